@@ -1,0 +1,3 @@
+//! Collects the texts of all pages.
+
+fn main() {}
