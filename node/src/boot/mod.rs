@@ -9,6 +9,7 @@ mod directories;
 mod error;
 mod gateways;
 mod heads;
+mod https;
 mod identity;
 mod init;
 mod join;

@@ -18,9 +18,7 @@ use quorate_replica::ArchiveCare;
 use quorate_seal::KeyRing;
 use quorate_statistics::Statistics;
 use quorate_storage::DataDir;
-use quorate_web::{Deps, UnixSocket, Web, bind_tls, tls_config};
-use rustls_pki_types::pem::PemObject;
-use rustls_pki_types::{CertificateDer, PrivateKeyDer, PrivatePkcs8KeyDer};
+use quorate_web::{Deps, Web};
 use tokio::sync::watch;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep};
@@ -29,6 +27,7 @@ use zeroize::Zeroizing;
 use super::backups::{self, Schedule, Source};
 use super::directories::LdapDirectories;
 use super::gateways::Gateways;
+use super::https::{Http, https_identity};
 use super::membership::{complete_removals, complete_replacements, keep_peers, take_part};
 use super::metrics::Metrics;
 use super::outside::{ExternalGauges, ExternalServices};
@@ -327,38 +326,6 @@ async fn consensus_ended(stack: &Stack) -> String {
     }
 }
 
-/// The listeners for API, health and metrics.
-struct Http {
-    tasks: JoinSet<()>,
-    addresses: Vec<SocketAddr>,
-}
-
-impl Http {
-    async fn start(
-        config: &Config,
-        web: Web,
-        tls: rustls::ServerConfig,
-        stop: &watch::Receiver<bool>,
-    ) -> Result<Http, BootError> {
-        let tls = Arc::new(tls);
-        let mut tasks = JoinSet::new();
-        let mut addresses = Vec::new();
-        for address in &config.https.listen {
-            let listener = bind_tls(*address).await?;
-            addresses.push(listener.local_addr()?);
-            let (web, tls, stop) = (web.clone(), tls.clone(), stop.clone());
-            tasks.spawn(async move { web.serve_tls(listener, tls, stop).await });
-        }
-        if let Some(folder) = config.api.socket.parent() {
-            std::fs::create_dir_all(folder).map_err(BootError::file("create", folder))?;
-        }
-        let socket = UnixSocket::bind(&config.api.socket)?;
-        let stop = stop.clone();
-        tasks.spawn(async move { web.serve_unix(socket, stop).await });
-        Ok(Http { tasks, addresses })
-    }
-}
-
 /// Sends the audit to the configured syslog servers.
 fn report(config: &Config, parts: &UseCases, stack: &Stack, metrics: &Metrics) -> Result<Reporting, BootError> {
     let deps = syslog::Deps {
@@ -491,29 +458,4 @@ async fn serve_radius(config: &Config, logins: AppLogins, metrics: &Metrics) -> 
         ..quorate_net::Config::listening_on(config.radius.listen.clone())
     };
     Ok(RadiusServer::start(radius, logins, counts).await?)
-}
-
-/// The operator's certificate, or the one that the cluster's CA issued to this node.
-fn https_identity(config: &Config, data_dir: &DataDir) -> Result<rustls::ServerConfig, BootError> {
-    let (chain, key) = match &config.https.certificate {
-        Some(own) => {
-            let unusable = |path: &std::path::Path, error: rustls_pki_types::pem::Error| {
-                BootError::Key(format!("{} cannot be used: {error}", path.display()))
-            };
-            let chain = CertificateDer::pem_file_iter(&own.chain_file)
-                .and_then(Iterator::collect)
-                .map_err(|error| unusable(&own.chain_file, error))?;
-            let key = PrivateKeyDer::from_pem_file(&own.key_file).map_err(|error| unusable(&own.key_file, error))?;
-            (chain, key)
-        }
-        None => {
-            let (who, _) = identity::load(data_dir)?;
-            let chain = vec![
-                CertificateDer::from(who.certificate_der),
-                CertificateDer::from(who.ca_der),
-            ];
-            (chain, PrivatePkcs8KeyDer::from(who.private_key_der.to_vec()).into())
-        }
-    };
-    Ok(tls_config(chain, key)?)
 }

@@ -34,19 +34,16 @@ mod serve;
 mod site;
 mod strangers;
 
-use std::sync::Arc;
-
 use axum::Router;
+use axum::middleware::from_fn_with_state;
 use quorate_core::Cidr;
-use rustls::ServerConfig;
-use tokio::net::TcpListener;
 
 pub use admin::audit::shape::record as audit_record;
 pub use health::ExtraCheck;
 pub use metrics::Refresh;
 pub use observe::REQUEST_ID;
 pub use peer::Peer;
-pub use serve::{ListenError, Stop, UnixSocket, bind_tls, tls_config};
+pub use serve::{Caller, Entrance, ListenError, Stop, UnixSocket, bind_tls, tls_config};
 pub use site::{Deps, WriteJoinToken};
 
 /// The HTTP side of one node.
@@ -54,6 +51,7 @@ pub use site::{Deps, WriteJoinToken};
 pub struct Web {
     site: site::Site,
     router: Router,
+    pages: Option<Router>,
 }
 
 impl Web {
@@ -64,7 +62,11 @@ impl Web {
     pub fn new(deps: Deps) -> prometheus::Result<Self> {
         let site = site::Site::new(deps)?;
         let router = routes::router(site.clone());
-        Ok(Self { site, router })
+        Ok(Self {
+            site,
+            router,
+            pages: None,
+        })
     }
 
     /// Only the router, for tests. Each request needs its [`Peer`] in the extensions.
@@ -72,12 +74,23 @@ impl Web {
         self.router.clone()
     }
 
-    /// Serves TLS until `stop`, then lets pending requests finish for at most [`limits::DRAIN`].
-    pub async fn serve_tls(&self, listener: TcpListener, config: Arc<ServerConfig>, stop: Stop) {
-        serve::tls(self, listener, config, stop).await;
+    /// Also serves these pages, over TLS only. They get every request outside the API, health and metrics, so they
+    /// need a fallback of their own.
+    #[must_use]
+    pub fn with_pages(mut self, pages: Router) -> Self {
+        self.pages = Some(pages.layer(from_fn_with_state(self.site.clone(), observe::observe)));
+        self
     }
 
-    /// Serves the Unix socket until `stop`, then lets pending requests finish in the same way.
+    /// Everything that is served over TLS.
+    pub fn entrance(&self) -> Entrance {
+        let mut entrance = Entrance::new(self.router());
+        entrance.pages.clone_from(&self.pages);
+        entrance.refused_connections = Some(self.site.counts.refused_connections.clone());
+        entrance
+    }
+
+    /// Serves the Unix socket until `stop`, then lets pending requests finish for at most [`limits::DRAIN`].
     pub async fn serve_unix(&self, socket: UnixSocket, stop: Stop) {
         serve::unix(self, socket, stop).await;
     }

@@ -11,20 +11,20 @@ use hyper_util::rt::{TokioIo, TokioTimer};
 use hyper_util::service::{TowerToHyperService, TowerToHyperServiceFuture};
 use tokio::io::{AsyncRead, AsyncWrite};
 
-use super::{Caller, Stop, stopped};
+use super::{Caller, Entrance, Stop, stopped};
 use crate::limits;
 use crate::peer::Peer;
 
 /// Serves a connection until it ends. After `stop`, or when the connection is too old, only the current request is
 /// finished.
-pub(super) async fn serve<T>(stream: T, peer: Peer, caller: Option<Arc<Caller>>, router: Router, mut stop: Stop)
+pub(super) async fn serve<T>(stream: T, peer: Peer, caller: Option<Arc<Caller>>, entrance: &Entrance, mut stop: Stop)
 where
     T: AsyncRead + AsyncWrite + Unpin,
 {
     let service = PeerService {
         peer,
         caller,
-        router: TowerToHyperService::new(router),
+        entrance: entrance.clone(),
     };
     let connection = http1::Builder::new()
         .timer(TokioTimer::new())
@@ -56,7 +56,7 @@ where
 struct PeerService {
     peer: Peer,
     caller: Option<Arc<Caller>>,
-    router: TowerToHyperService<Router>,
+    entrance: Entrance,
 }
 
 impl Service<Request<Incoming>> for PeerService {
@@ -70,6 +70,7 @@ impl Service<Request<Incoming>> for PeerService {
             caller.begins_request();
             request.extensions_mut().insert(caller.clone());
         }
-        self.router.call(request)
+        let router = self.entrance.router_for(request.uri().path());
+        TowerToHyperService::new(router.clone()).call(request)
     }
 }

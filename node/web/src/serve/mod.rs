@@ -1,17 +1,18 @@
-//! The listeners, which limit who can connect, how many, and for how long. Both serve the same router.
+//! The listeners, which limit who can connect, how many, and for how long. Only TLS serves pages.
 //!
 //! They work alike: accept a connection, check the limits, determine the peer, and serve HTTP/1.1 in a separate task.
 //! When stopping, they accept no more connections and give pending requests some time to finish.
 
 mod connection;
+mod entrance;
 mod places;
 mod tls;
 mod unix;
 
 use std::io;
 
-pub(crate) use places::Caller;
-pub(crate) use tls::serve as tls;
+pub use entrance::Entrance;
+pub use places::Caller;
 pub use tls::{bind_tls, tls_config};
 pub use unix::UnixSocket;
 pub(crate) use unix::serve as unix;

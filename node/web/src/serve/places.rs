@@ -30,7 +30,7 @@ pub(super) struct Place {
 
 /// The other end of a connection, as far as the places are concerned. Each of its requests carries it.
 #[derive(Debug)]
-pub(crate) struct Caller {
+pub struct Caller {
     site: IpAddr,
     standing: Mutex<Standing>,
     makes_room: Notify,
@@ -115,7 +115,7 @@ impl Caller {
     }
 
     /// The current request is authenticated.
-    pub(crate) fn has_authenticated(&self) {
+    pub fn has_authenticated(&self) {
         *self.standing.lock() = Standing::Authenticated;
     }
 

@@ -10,8 +10,7 @@ use tokio::task::JoinSet;
 use tokio_rustls::TlsAcceptor;
 
 use super::places::{Place, Places};
-use super::{Caller, ListenError, Stop, connection, stopped};
-use crate::Web;
+use super::{Caller, Entrance, ListenError, Stop, connection, stopped};
 use crate::limits;
 use crate::peer::Peer;
 
@@ -44,7 +43,7 @@ pub async fn bind_tls(address: SocketAddr) -> Result<TcpListener, ListenError> {
         .map_err(|error| ListenError::new(address, error))
 }
 
-pub(crate) async fn serve(web: &Web, listener: TcpListener, config: Arc<ServerConfig>, mut stop: Stop) {
+pub(super) async fn serve(entrance: Arc<Entrance>, listener: TcpListener, config: Arc<ServerConfig>, mut stop: Stop) {
     let acceptor = TlsAcceptor::from(config);
     let places = Places::new(limits::CONNECTIONS, limits::CONNECTIONS_PER_ADDRESS);
     let mut connections = JoinSet::new();
@@ -55,10 +54,10 @@ pub(crate) async fn serve(web: &Web, listener: TcpListener, config: Arc<ServerCo
                     let address = SocketAddr::new(address.ip().to_canonical(), address.port());
                     match places.take(address.ip()) {
                         Ok(place) => {
-                            let (acceptor, web, stop) = (acceptor.clone(), web.clone(), stop.clone());
-                            connections.spawn(hold(stream, address, place, acceptor, web, stop));
+                            let (acceptor, entrance, stop) = (acceptor.clone(), entrance.clone(), stop.clone());
+                            connections.spawn(hold(stream, address, place, acceptor, entrance, stop));
                         }
-                        Err(full) => refused(web, full.label()),
+                        Err(full) => entrance.refused(full.label()),
                     }
                 }
                 Err(error) => {
@@ -75,10 +74,17 @@ pub(crate) async fn serve(web: &Web, listener: TcpListener, config: Arc<ServerCo
 }
 
 /// Serves a connection until it ends, or until another one takes its place.
-async fn hold(stream: TcpStream, address: SocketAddr, place: Place, acceptor: TlsAcceptor, web: Web, stop: Stop) {
+async fn hold(
+    stream: TcpStream,
+    address: SocketAddr,
+    place: Place,
+    acceptor: TlsAcceptor,
+    entrance: Arc<Entrance>,
+    stop: Stop,
+) {
     tokio::select! {
-        () = place.caller.makes_room() => refused(&web, "made_room"),
-        () = accept_tls(stream, address, place.caller.clone(), acceptor, &web, stop) => {}
+        () = place.caller.makes_room() => entrance.refused("made_room"),
+        () = accept_tls(stream, address, place.caller.clone(), acceptor, &entrance, stop) => {}
     }
 }
 
@@ -87,25 +93,17 @@ async fn accept_tls(
     address: SocketAddr,
     caller: Arc<Caller>,
     acceptor: TlsAcceptor,
-    web: &Web,
+    entrance: &Entrance,
     stop: Stop,
 ) {
     // Responses are single writes; waiting to fill a segment would only add delay.
     let _ = stream.set_nodelay(true);
     match tokio::time::timeout(limits::HANDSHAKE, acceptor.accept(stream)).await {
-        Ok(Ok(stream)) => connection::serve(stream, Peer::Tls(address), Some(caller), web.router(), stop).await,
+        Ok(Ok(stream)) => connection::serve(stream, Peer::Tls(address), Some(caller), entrance, stop).await,
         Ok(Err(error)) => {
             tracing::debug!(%address, %error, "TLS handshake failed");
-            refused(web, "handshake");
+            entrance.refused("handshake");
         }
-        Err(_) => refused(web, "handshake_timeout"),
+        Err(_) => entrance.refused("handshake_timeout"),
     }
-}
-
-fn refused(web: &Web, reason: &str) {
-    web.site
-        .counts
-        .refused_connections
-        .with_label_values(&["tls", reason])
-        .inc();
 }

@@ -15,7 +15,7 @@ use tokio::net::{UnixListener, UnixStream};
 use tokio::sync::Semaphore;
 use tokio::task::JoinSet;
 
-use super::{ListenError, Stop, connection, stopped};
+use super::{Entrance, ListenError, Stop, connection, stopped};
 use crate::Web;
 use crate::limits;
 use crate::peer::Peer;
@@ -74,9 +74,9 @@ pub(crate) async fn serve(web: &Web, socket: UnixSocket, mut stop: Stop) {
             accepted = socket.listener.accept() => match accepted {
                 Ok((stream, _)) => match (allowed_uid(&stream, own), places.clone().try_acquire_owned()) {
                     (Some(uid), Ok(place)) => {
-                        let (router, stop) = (web.router(), stop.clone());
+                        let (entrance, stop) = (Entrance::new(web.router()), stop.clone());
                         connections.spawn(async move {
-                            connection::serve(stream, Peer::Unix { uid }, None, router, stop).await;
+                            connection::serve(stream, Peer::Unix { uid }, None, &entrance, stop).await;
                             drop(place);
                         });
                     }

@@ -36,7 +36,7 @@ impl Tls {
         let address = listener.local_addr().unwrap();
         let (stop, stopped) = watch::channel(false);
         let web = web.clone();
-        let served = tokio::spawn(async move { web.serve_tls(listener, Arc::new(config), stopped).await });
+        let served = tokio::spawn(web.entrance().serve_tls(listener, Arc::new(config), stopped));
 
         let mut roots = RootCertStore::empty();
         roots.add(made.cert.der().clone()).unwrap();
