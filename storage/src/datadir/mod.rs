@@ -8,6 +8,7 @@
 //! segments/     closed audit segments
 //! index/        finds records in the segments; rebuilt when it is gone
 //! statistics/   counts of logins; made again from the audit when they are gone
+//! setup/        how far the first start has come; the only thing that may be there before the node
 //! diverged      why this node's state differs from the cluster's, if it does
 //! successor/    the same, for the node that is to replace this one, which is damaged
 //! damaged-7/    what was left of node 7 when its successor replaced it
@@ -35,6 +36,7 @@ pub const FORMAT: u32 = 1;
 const IDENTITY: &str = "identity";
 const LOCK: &str = "lock";
 const CERTIFICATES: &str = "certificates";
+const SETUP: &str = "setup";
 const FOLDERS: [&str; 5] = ["log", "snapshots", "segments", "index", "statistics"];
 
 /// Whose data a directory holds. Never changes during the life of the directory.
@@ -216,6 +218,12 @@ impl DataDir {
         root.join(CERTIFICATES)
     }
 
+    /// Where the first start keeps its progress in the directory `root`.
+    #[must_use]
+    pub fn setup_in(root: &Path) -> PathBuf {
+        root.join(SETUP)
+    }
+
     /// For [`crate::DurableLog::open`].
     pub fn log_dir(&self) -> PathBuf {
         self.root.join("log")
@@ -252,7 +260,7 @@ fn refuse_strangers(path: &Path) -> Result<(), DataDirError> {
             .file_name()
             .to_string_lossy()
             .into_owned();
-        let ours = [IDENTITY, LOCK].contains(&name.as_str())
+        let ours = [IDENTITY, LOCK, SETUP].contains(&name.as_str())
             || name == format!("{IDENTITY}.{}", durable::UNFINISHED)
             || FOLDERS.contains(&name.as_str());
         if !ours {
