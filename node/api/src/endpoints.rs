@@ -260,6 +260,13 @@ endpoints! {
     TAKE_BACK_CHANGE: Nothing => PendingChange = Post "/pending-changes/{change}/undo"
         "takeBackChange" "Pending changes" "Undo a pending change";
 
+    SHOW_CONSOLE: Nothing => ConsoleSettings = Get "/console"
+        "showConsole" "Console" "Show the settings of the console";
+    CHANGE_CONSOLE: ChangeConsole => ConsoleSettings = Patch "/console"
+        "changeConsole" "Console" "Change the settings of the console".conditional();
+    CREATE_SIGN_IN_LINK: Nothing => SignInLink = Post "/users/{user}/sign-in-link"
+        "createSignInLink" "Console" "Create a one-time sign-in link; only over a node's socket".success(201);
+
     LIST_API_TOKENS: Nothing => Page<ApiToken> = Get "/api-tokens"
         "listApiTokens" "API tokens" "List API tokens by name".query::<PageQuery>();
     CREATE_API_TOKEN: CreateApiToken => CreatedApiToken = Post "/api-tokens"

@@ -26,6 +26,7 @@ pub mod backups;
 pub mod clients;
 pub mod cluster;
 mod confidential;
+pub mod console;
 pub mod devices;
 pub mod directories;
 pub mod endpoint;
@@ -67,6 +68,7 @@ pub use clients::{
 };
 pub use cluster::{AuditExtent, ClusterStatus, NodeRole, NodeStatus, TimeAhead};
 pub use confidential::Confidential;
+pub use console::{ChangeConsole, ConsoleSettings, SignInLink};
 pub use devices::Device;
 pub use directories::{
     ControllerState, Directory, DirectoryAttributes, DirectoryConnection, DirectoryGroups, DirectoryKind,

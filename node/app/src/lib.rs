@@ -37,6 +37,7 @@ mod ports;
 mod propose;
 mod received;
 mod secret_text;
+mod sessions;
 mod statistics;
 #[cfg(test)]
 mod testing;
@@ -63,5 +64,6 @@ pub use phones::{PhoneRefused, PhoneToEnrol, Phones, SignedAnswer};
 pub use ports::*;
 pub use quorate_seal::{Argon2idParts, ForeignHash, ForeignScheme, PasswordVerifier};
 pub use received::received_text;
+pub use sessions::*;
 pub use statistics::{Dimension, LoginGroup, LoginQuestion, StatisticsError, count_logins};
 pub use turns::{NoTurn, Turn, Turns};

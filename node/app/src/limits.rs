@@ -13,6 +13,12 @@ pub const REFERRERS_NAMED: usize = 5;
 /// retry.
 pub const ADMINISTRATION_DEADLINE: Duration = Duration::from_secs(10);
 
+/// How long a page waits for a quorum to confirm its session: longer than an election, shorter than people's patience.
+pub const SESSION_DEADLINE: Duration = Duration::from_secs(5);
+
+/// How long a form can be sent, in ms: it may stay open over lunch.
+pub const FORM_MS: u64 = 4 * 3_600_000;
+
 /// How long a change in a directory may take: its controllers are tried in turn, and one that received the change is
 /// waited for.
 pub const DIRECTORY_CHANGE_DEADLINE: Duration = Duration::from_secs(10);

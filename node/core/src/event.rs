@@ -13,16 +13,16 @@ use crate::{
     command::{Actor, Judged, Leap},
     ids::{
         ApiTokenId, ApplicationId, ClientId, DeviceId, DirectoryId, Fingerprint, GatewayId, JoinTokenId, NodeId,
-        PendingId, ReplyRuleId, Revision, RuleId, Sealed, TokenId, UserId,
+        PendingId, ReplyRuleId, Revision, RuleId, Sealed, SessionId, TokenId, UserId,
     },
     level::Level,
     limits,
     outcome::Verdict,
     plan::Grounds,
     records::{
-        ApiToken, Application, Channel, Client, Cluster, DefaultLanguage, Device, Directory, Dispatch, Gateway,
-        JoinToken, MessageText, Node, Pending, Policy, RememberedPassword, ReplyRule, Retention, Rule, SentCode, Token,
-        Used, User,
+        ApiToken, Application, Channel, Client, Cluster, ConsoleSettings, DefaultLanguage, Device, Directory, Dispatch,
+        Gateway, JoinToken, MessageText, Node, Pending, Policy, RememberedPassword, ReplyRule, Retention, Rule,
+        SentCode, SessionOffer, SessionRecord, Standing, Token, Used, User,
     },
     state::{Delay, SendCount, SourceDigest, State},
 };
@@ -321,6 +321,14 @@ pub enum Event {
         /// The new device.
         device: Device,
     },
+    /// The settings of the console were changed.
+    ConsoleSet(ConsoleSettings),
+    /// A sign-in link with this digest was issued.
+    LinkIssued(Fingerprint, SessionOffer),
+    /// A session was begun or changed; its offer is used up.
+    SessionSaved(SessionRecord),
+    /// A session was ended.
+    SessionEnded(UserId, SessionId),
     /// A trusted device replaced the codes of a login.
     DeviceUsed(DeviceId),
     /// A device was removed to make room for another one.
@@ -404,6 +412,14 @@ pub fn evolve(state: &mut State, event: &Event) {
             grounds,
         } => {
             state.remember_verdict(judged, *verdict);
+            if let (Verdict::Accept, ClientId::CONSOLE, Some((user, _))) = (*verdict, judged.client, judged.user) {
+                let offer = SessionOffer {
+                    user,
+                    tokens: tokens.clone(),
+                    is_link: false,
+                };
+                state.offer_session(judged.fingerprint, offer);
+            }
             // A password alone uses nothing up, so it can be judged again.
             if *verdict == Verdict::Accept && !tokens.is_empty() {
                 state.remember_login(judged);
@@ -444,6 +460,9 @@ pub fn evolve(state: &mut State, event: &Event) {
             if state.user(user.id).is_some_and(|former| user.ends_trust(former)) {
                 state.devices_mut().remove_of(user.id);
             }
+            if state.user(user.id).is_some_and(|former| user.ends_sessions(former)) {
+                state.end_sessions(user.id, None);
+            }
             state.put_user(user.clone());
         }
         Event::DirectorySaved(directory) => state.put_directory(directory.clone()),
@@ -451,10 +470,12 @@ pub fn evolve(state: &mut State, event: &Event) {
         Event::UserDeleted(user) => state.drop_user(*user),
         // Any administrative change to a token voids the code that was sent to its address.
         Event::TokenSaved(token) => {
+            state.withdraw_from_sessions(token.id, (token.standing == Standing::Enabled).then_some(token.user));
             state.put_token(token.clone());
             state.drop_sent_code(token.id);
         }
         Event::TokenDeleted(token) => {
+            state.withdraw_from_sessions(*token, None);
             state.drop_token(*token);
             state.drop_sent_code(*token);
         }
@@ -603,6 +624,10 @@ pub fn evolve(state: &mut State, event: &Event) {
             state.memory_mut().offers.remove(login);
             state.devices_mut().put(Arc::new(device.clone()));
         }
+        Event::ConsoleSet(settings) => state.put_console(settings.clone()),
+        Event::LinkIssued(digest, offer) => state.offer_session(*digest, offer.clone()),
+        Event::SessionSaved(session) => state.put_session(session.clone()),
+        Event::SessionEnded(user, session) => state.memory_mut().sessions.remove(&(*user, *session)),
         Event::DeviceUsed(device) => state.note_use(*device),
         Event::DeviceForgotten(device) => state.devices_mut().remove(*device),
         Event::DeviceRevoked { device, user } => {

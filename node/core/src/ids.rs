@@ -94,6 +94,24 @@ identifier!(
     DeviceId, "b-"
 );
 
+identifier!(
+    /// A session of the console.
+    SessionId, "e-"
+);
+
+/// The ID of the console's client and application: "console" in ASCII.
+const CONSOLE: u64 = u64::from_be_bytes(*b"\0console");
+
+impl ClientId {
+    /// The client through which people sign in to the console.
+    pub const CONSOLE: ClientId = ClientId(CONSOLE);
+}
+
+impl ApplicationId {
+    /// The application that the console's client begins with.
+    pub const CONSOLE: ApplicationId = ApplicationId(CONSOLE);
+}
+
 fn parse_hex(text: &str, prefix: &str) -> Option<u64> {
     let digits = text.strip_prefix(prefix)?;
     let hexadecimal = digits.len() == 16 && digits.bytes().all(|b| b.is_ascii_hexdigit());

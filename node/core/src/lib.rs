@@ -65,7 +65,7 @@ pub use self::{
     ids::{
         ApiTokenId, ApplicationId, ClientId, CodeId, ConversationId, DeviceId, DirectoryId, Fingerprint, GatewayId,
         JoinTokenId, LoginDigest, MalformedId, NodeId, PendingId, ProofDigest, ReplyRuleId, Revision, RuleId, Sealed,
-        Stamp, TokenId, UserId,
+        SessionId, Stamp, TokenId, UserId,
     },
     level::{Level, NewerLevel, Release},
     lockout::{Lockouts, lockouts},
@@ -82,6 +82,7 @@ pub use self::{
         SentCode, Settings, Standing, Station, Then, Token, TokenKind, Trust, Trusted, Used, UsedAhead, User, UserName,
         When, is_multi_factor, site_of,
     },
+    records::{ConsoleSettings, SessionOffer, SessionRecord, SpentForm},
     state::{DamagedImage, State, StateBuilder},
     violation::{Violation, Violations},
 };

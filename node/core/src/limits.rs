@@ -288,6 +288,30 @@ pub const TRUST_OFFER_MS: u64 = 300_000;
 /// before.
 pub const TRUST_OFFERS: usize = 500_000;
 
+/// How long after an accepted login its session may begin, in ms: the node that judged it asks at once.
+pub const SESSION_OFFER_MS: u64 = 60_000;
+
+/// How long a sign-in link works, in ms: long enough to carry it from a terminal to a browser.
+pub const SIGN_IN_LINK_MS: u64 = 900_000;
+
+/// Sessions of the console, and offers of one. Only administrators have any.
+pub const SESSIONS: usize = 20_000;
+
+/// Sessions of one user; one more ends the oldest. More browsers than anyone uses in a day.
+pub const SESSIONS_PER_USER: usize = 32;
+
+/// Sent forms that a session remembers. A form that has stayed open while so many newer ones were sent has expired.
+pub const FORMS_PER_SESSION: usize = 64;
+
+/// The limits that can be set for sessions, in ms. No one should be signed in for more than a week.
+pub const SESSION_MS: std::ops::RangeInclusive<u64> = 1_000..=7 * DAY_MS;
+
+/// Public addresses of the console: one for each node, and those of balancers.
+pub const CONSOLE_URLS: usize = 16;
+
+/// The length of a host name (RFC 1035, section 2.3.4).
+pub const HOST_BYTES: usize = 253;
+
 /// The minimum password length that a policy may set, in characters: less than four is no password, and no one types
 /// more than 64.
 pub const PASSWORD_CHARS_MIN: std::ops::RangeInclusive<u8> = 4..=64;

@@ -19,7 +19,7 @@ use crate::{
     method,
     outcome::{Outcome, Refusal},
     plan::{Plan, Question, plan},
-    records::{Client, Factor, Token, User},
+    records::{Client, Factor, Role, Token, User},
     state::State,
 };
 
@@ -39,13 +39,13 @@ struct ClientProfile {
     modes: [bool; 3],
     enabled: bool,
     required_groups: Box<[Box<str>]>,
-    /// The client itself, if a rule refers to it.
+    /// The client itself, if a rule refers to it or it is the console's.
     named: Option<ClientId>,
 }
 
 impl ClientProfile {
     fn of(state: &State, client: &Client) -> Self {
-        let is_named = state.rules().any(|rule| rule.when.client == Some(client.id));
+        let is_named = client.id == ClientId::CONSOLE || state.rules().any(|rule| rule.when.client == Some(client.id));
         let modes = client.modes;
         ClientProfile {
             application: client.application,
@@ -75,7 +75,9 @@ pub fn lockouts(state: &State, command: &Administer, bound: usize) -> Result<Loc
         let lost = distinct_clients.iter().find_map(|client_id| {
             let application = reachable_application(state, *client_id, user)?;
             let stays = then.is_some_and(|user| reachable_application(&after, *client_id, user).is_some());
-            (!stays).then_some(application)
+            // Losing the console with one's role is no surprise.
+            let is_meant = *client_id == ClientId::CONSOLE && then.is_some_and(|user| user.role == Role::User);
+            (!stays && !is_meant).then_some(application)
         });
         if let Some(application) = lost {
             found.users += 1;

@@ -217,11 +217,14 @@ pub enum Reason {
     /// like any wrong code.
     #[n(70)]
     ClockOff,
+    /// The user has no role that may use the console.
+    #[n(114)]
+    NoConsoleRole,
 }
 
 impl Reason {
     /// Every reason, for metrics that list all their labels from the start.
-    pub const ALL: [Reason; 44] = [
+    pub const ALL: [Reason; 45] = [
         Reason::UnknownUser,
         Reason::WrongPassword,
         Reason::WrongCode,
@@ -266,6 +269,7 @@ impl Reason {
         Reason::EapUsed,
         Reason::NoPassword,
         Reason::ClockOff,
+        Reason::NoConsoleRole,
     ];
 
     /// Whether it is a wrong code, which counts towards a lock.
@@ -333,6 +337,7 @@ impl Reason {
             Reason::PlanChanged => "plan_changed",
             Reason::NotEnrolled => "not_enrolled",
             Reason::NoPin => "no_pin",
+            Reason::NoConsoleRole => "no_console_role",
             Reason::NotValidYet => "not_valid_yet",
             Reason::PhoneDenied => "phone_denied",
             Reason::PhoneSilent => "phone_silent",
@@ -384,6 +389,7 @@ impl fmt::Display for Reason {
             Reason::PlanChanged => "what the login has to prove changed after it began",
             Reason::NotEnrolled => "too many wrong codes while a first token was enrolled",
             Reason::NoPin => "codes need a PIN before them, and the user has none",
+            Reason::NoConsoleRole => "the user has no role that may use the console",
             Reason::NotValidYet => "the user's token is not valid yet",
             Reason::PhoneDenied => "denied on the user's phone",
             Reason::PhoneSilent => "the user's phone did not answer in time, or was asked about another login",
@@ -712,6 +718,9 @@ pub enum Field {
     /// The organisation that authenticator apps show.
     #[n(100)]
     Issuer,
+    /// The public addresses of the console.
+    #[n(101)]
+    Urls,
 }
 
 impl Field {
@@ -719,6 +728,7 @@ impl Field {
     pub fn label(self) -> &'static str {
         match self {
             Field::Name => "name",
+            Field::Urls => "urls",
             Field::DisplayName => "display_name",
             Field::Password => "password",
             Field::Seed => "seed",

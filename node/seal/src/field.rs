@@ -28,6 +28,10 @@ pub enum Field {
     DirectorySettings = 8,
     /// The verifier of a user's PIN.
     UserPin = 9,
+    /// The cookie of a session of the console.
+    SessionCookie = 43,
+    /// The token in a form of a session.
+    FormToken = 44,
     /// The verifier of a password that the user's directory accepted, for outages of the directory.
     RememberedPassword = 42,
     /// The verifier of a code that was sent, or the number of a question to a phone.

@@ -28,8 +28,9 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use crate::admin::{
-    api_tokens, applications, audit, backups, clients, cluster, devices, directories, exports, gateways, imports,
-    join_tokens, logins, pending, plans, policy, replies, roles, rules, statistics, texts, tokens, upgrade, users,
+    api_tokens, applications, audit, backups, clients, cluster, console, devices, directories, exports, gateways,
+    imports, join_tokens, logins, pending, plans, policy, replies, roles, rules, statistics, texts, tokens, upgrade,
+    users,
 };
 use crate::call::{self, Answer, Call, OpenCall};
 use crate::failure::Failure;
@@ -175,6 +176,9 @@ fn administrators() -> Table {
         .at(ReadConfiguration, PREVIEW_TEXT, texts::preview)
         .at(ReadConfiguration, SHOW_DEFAULT_LANGUAGE, texts::show_default_language)
         .at(ManageGateways, SET_DEFAULT_LANGUAGE, texts::set_default_language)
+        .at(ReadConfiguration, SHOW_CONSOLE, console::show)
+        .at(ManagePolicy, CHANGE_CONSOLE, console::change)
+        .at(OverridePolicy, CREATE_SIGN_IN_LINK, console::link)
         .at(ReadApiTokens, LIST_API_TOKENS, api_tokens::list)
         .at(ManageApiTokens, CREATE_API_TOKEN, api_tokens::create)
         .at(ReadApiTokens, SHOW_API_TOKEN, api_tokens::show)

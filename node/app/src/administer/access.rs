@@ -66,7 +66,9 @@ impl Administrator {
     ) -> Result<IssuedApiToken, AdminError> {
         let mut errors = FieldErrors::default();
         errors.check_label("name", &name, false);
-        let is_of_api = |client| self.state().client(client).is_some_and(|client| client.is_of_api());
+        let is_of_api = |client| {
+            client != ClientId::CONSOLE && self.state().client(client).is_some_and(|client| client.is_of_api())
+        };
         errors.require(
             client.is_none_or(is_of_api),
             "client",

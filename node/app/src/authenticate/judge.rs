@@ -412,6 +412,11 @@ const fn method_of(command: &Command) -> Option<Method> {
         | Command::TakeBackOverdue(_)
         | Command::RememberPassword(_)
         | Command::TrustDevice(_)
+        | Command::OpenConsole
+        | Command::IssueSignInLink(_)
+        | Command::BeginSession(_)
+        | Command::EndSession(_)
+        | Command::SpendForm(_)
         | Command::RehashPassword(_)
         | Command::AnswerQuestion(_)
         | Command::EnrolPhone(_)

@@ -180,6 +180,14 @@ pub enum ChangeKind {
     RevokeDevice,
     #[n(77)]
     RevokeDevices,
+    #[n(94)]
+    SetConsole,
+    #[n(95)]
+    IssueSignInLink,
+    #[n(96)]
+    RedeemSignInLink,
+    #[n(97)]
+    EndSession,
     /// By the user, who had the phone's enrolment secret.
     #[n(88)]
     EnrolPhone,
@@ -294,6 +302,10 @@ impl ChangeKind {
             Kind::EvictDevice              => ("evict_device",               Nothing),
             Kind::RevokeDevice             => ("revoke_device",              Nothing),
             Kind::RevokeDevices            => ("revoke_devices",             Nothing),
+            Kind::SetConsole               => ("set_console",                Changes),
+            Kind::IssueSignInLink          => ("issue_sign_in_link",         Nothing),
+            Kind::RedeemSignInLink         => ("redeem_sign_in_link",        Nothing),
+            Kind::EndSession               => ("end_session",                Nothing),
             Kind::EnrolPhone               => ("enrol_phone",                Nothing),
             Kind::CreateReplyRule          => ("create_reply_rule",          Nothing),
             Kind::ChangeReplyRule          => ("change_reply_rule",          Changes),

@@ -56,7 +56,10 @@ impl Decide for CreateApiToken {
         require_free(state.api_token_by_name(&self.name).map(|token| token.id), self.id)?;
         if let Some(client) = self.client {
             let is_of_api = state.client(client).is_some_and(|client| client.is_of_api());
-            require(is_of_api && self.role == Role::User, Field::Client)?;
+            require(
+                is_of_api && client != ClientId::CONSOLE && self.role == Role::User,
+                Field::Client,
+            )?;
         }
         if state.api_token(self.id).is_some() {
             return Err(Refusal::IdTaken);

@@ -70,6 +70,8 @@ impl Configured for ClientId {
     }
 
     fn fits(self, settings: &ClientSettings, state: &State) -> Result<(), Refusal> {
+        // The console asks for one factor at a time, and checks no password itself.
+        require(self != ClientId::CONSOLE || settings.modes.two_step, Field::Modes)?;
         let mut networks = settings.radius_networks().iter();
         match networks.all(|network| state.networks().has_room(network, self)) {
             true => Ok(()),

@@ -11,6 +11,7 @@ mod application;
 mod ask_directory;
 mod client;
 mod configured;
+mod console;
 mod device;
 mod directory;
 mod export;
@@ -32,6 +33,7 @@ pub use self::{
     api_token::{CreateApiToken, DeleteApiToken},
     ask_directory::{AskDirectory, AskStage, AskedOfDirectory},
     configured::{Configure, Create, Delete, Disable, Enable},
+    console::SetConsole,
     device::{RevokeDevice, RevokeDevices},
     directory::ForgetPasswords,
     export::{ExportPassword, ExportToken, ExportUser},
@@ -144,6 +146,9 @@ pub enum Change {
     /// Changes the retention rule of the audit.
     #[n(25)]
     SetRetention(#[n(0)] SetRetention),
+    /// Changes the settings of the console.
+    #[n(67)]
+    SetConsole(#[n(0)] SetConsole),
     /// Puts a token into use after its first right code.
     #[n(26)]
     VerifyToken(#[n(0)] VerifyToken),
@@ -380,6 +385,7 @@ impl Change {
             Change::CreateApiToken(change) => change,
             Change::DeleteApiToken(change) => change,
             Change::SetRetention(change) => change,
+            Change::SetConsole(change) => change,
             Change::VerifyToken(change) => change,
             Change::ResyncToken(change) => change,
             Change::LoseToken(change) => change,

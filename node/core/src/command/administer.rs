@@ -10,7 +10,7 @@ use crate::{
     command::authority::removes_last_super_admin,
     decide::Decided,
     event::{Event, evolve},
-    ids::{ApiTokenId, DirectoryId, Fingerprint, NodeId, Revision, UserId},
+    ids::{ApiTokenId, DirectoryId, Fingerprint, NodeId, Revision, SessionId, UserId},
     limits,
     outcome::{Outcome, Refusal},
     pending::check_pending_changes,
@@ -70,6 +70,19 @@ pub enum Actor {
         /// The user.
         #[n(0)]
         user: UserId,
+    },
+    /// A user who has signed in to the console, with the user's own role.
+    #[n(4)]
+    Session {
+        /// The user.
+        #[n(0)]
+        user: UserId,
+        /// The session.
+        #[n(1)]
+        session: SessionId,
+        /// The address that the request came from.
+        #[n(2)]
+        source: IpAddr,
     },
 }
 

@@ -18,10 +18,12 @@ impl Actor {
     /// Checks that the actor's authority has not changed since the node checked it.
     ///
     /// # Errors
-    /// [`Refusal::NotAllowed`]: the actor's token is gone, disabled, or was changed after it was checked.
+    /// [`Refusal::NotAllowed`]: the actor's session has ended, or its token is gone, disabled or changed.
     pub(crate) fn authorize(&self, state: &State) -> Result<(), Refusal> {
         match self {
-            Actor::Root { .. } | Actor::ApiToken { .. } => self.role(state).map(|_| ()).ok_or(Refusal::NotAllowed),
+            Actor::Root { .. } | Actor::ApiToken { .. } | Actor::Session { .. } => {
+                self.role(state).map(|_| ()).ok_or(Refusal::NotAllowed)
+            }
             Actor::Directory { id } => {
                 let directory = state.directory(*id).filter(|directory| directory.enabled);
                 directory.map(|_| ()).ok_or(Refusal::NotAllowed)
@@ -38,6 +40,11 @@ impl Actor {
                 .api_token(*id)
                 .filter(|token| token.enabled && token.revision == *revision && token.client.is_none())
                 .map(|token| token.role),
+            Actor::Session { user, session, .. } => state
+                .session(*user, *session)
+                .and(state.user(*user))
+                .filter(|user| user.may_use_console())
+                .map(|user| user.role),
             Actor::Directory { .. } | Actor::Owner { .. } => None,
         }
     }
@@ -88,7 +95,7 @@ impl Actor {
     /// As [`Actor::permit`] and [`Actor::reach`].
     pub(super) fn may(&self, state: &State, change: &Change) -> Result<(), Refusal> {
         match self {
-            Actor::Root { .. } | Actor::ApiToken { .. } => {
+            Actor::Root { .. } | Actor::ApiToken { .. } | Actor::Session { .. } => {
                 if matches!(change, Change::SyncPerson(_)) {
                     return Err(Refusal::NotAllowed);
                 }

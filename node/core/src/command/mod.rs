@@ -28,6 +28,7 @@ mod genesis;
 mod hold_turn;
 mod issue_join_token;
 mod judged;
+mod open_console;
 mod prune_audit;
 mod queue_code;
 mod raise_level;
@@ -37,6 +38,7 @@ mod remember_password;
 mod remove_node;
 mod renew_password;
 mod report_message;
+mod session;
 mod sign_head;
 mod spend_join_token;
 mod summarize_rejects;
@@ -48,6 +50,7 @@ mod verdict;
 
 use minicbor::{Decode, Encode};
 
+pub(crate) use self::open_console::open_console;
 pub use self::{
     accept_single_factor::AcceptSingleFactor,
     administer::{Actor, Administer},
@@ -73,6 +76,7 @@ pub use self::{
     remove_node::RemoveNode,
     renew_password::{RenewPassword, Renewed},
     report_message::ReportMessage,
+    session::{BeginSession, EndSession, IssueSignInLink, SpendForm},
     sign_head::SignHead,
     spend_join_token::SpendJoinToken,
     summarize_rejects::SummarizeRejects,
@@ -162,6 +166,21 @@ pub enum Command {
     /// Remembers a browser as a trusted device of the user who has just logged in from it.
     #[n(23)]
     TrustDevice(#[n(0)] TrustDevice),
+    /// Creates the console's client and application.
+    #[n(40)]
+    OpenConsole,
+    /// Issues a link that signs a user in to the console, once.
+    #[n(41)]
+    IssueSignInLink(#[n(0)] IssueSignInLink),
+    /// Begins a session after an accepted login, or with a link.
+    #[n(42)]
+    BeginSession(#[n(0)] BeginSession),
+    /// Ends a session.
+    #[n(43)]
+    EndSession(#[n(0)] EndSession),
+    /// Uses up a form of a session.
+    #[n(44)]
+    SpendForm(#[n(0)] SpendForm),
     /// Replaces another product's password hash by a verifier of our own.
     #[n(24)]
     RehashPassword(#[n(0)] RehashPassword),
@@ -201,6 +220,11 @@ impl Command {
             Command::RenewPassword(renew) => renew.judged.required_level(),
             Command::QueueCode(queue) => queue.asker.required_level(),
             Command::HoldTurn(_) | Command::TurnBackTime(_) => Level::SECOND,
+            Command::OpenConsole
+            | Command::IssueSignInLink(_)
+            | Command::BeginSession(_)
+            | Command::EndSession(_)
+            | Command::SpendForm(_) => Level::SECOND,
             Command::Genesis(_)
             | Command::SummarizeRejects(_)
             | Command::IssueJoinToken(_)

@@ -127,6 +127,9 @@ pub enum Failure {
     /// Codes require a PIN in front of them, and the user has none.
     #[n(22)]
     NoPin,
+    /// The user has no role that may use the console.
+    #[n(114)]
+    NoConsoleRole,
     /// Denied on the user's phone. The denial was counted when the phone sent it.
     #[n(40)]
     PhoneDenied,
@@ -181,6 +184,7 @@ impl Failure {
             Failure::PlanChanged => Reason::PlanChanged,
             Failure::NotEnrolled => Reason::NotEnrolled,
             Failure::NoPin => Reason::NoPin,
+            Failure::NoConsoleRole => Reason::NoConsoleRole,
             Failure::PhoneDenied => Reason::PhoneDenied,
             Failure::PhoneSilent => Reason::PhoneSilent,
             Failure::ChapUsed => Reason::ChapUsed,
@@ -197,7 +201,7 @@ impl Failure {
 
     /// See [`crate::Command::required_level`].
     pub(crate) fn required_level(self) -> Level {
-        match self.is_of_device() {
+        match self.is_of_device() || self == Failure::NoConsoleRole {
             true => Level::SECOND,
             false => Level::FIRST,
         }

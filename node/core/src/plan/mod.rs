@@ -10,6 +10,7 @@
 //! - A login that is refused here is refused only *after* everything was proven, so that no one learns of it who could
 //!   not log in anyway. A blocked network reveals nothing about the user and is refused at once.
 
+mod console;
 mod glob;
 mod matching;
 mod question;
@@ -100,6 +101,8 @@ pub enum Refused {
     MfaRequired,
     /// A code is required, and the user has no PIN to put in front of it.
     NoPin,
+    /// The user has no role that may use the console.
+    NoConsoleRole,
 }
 
 impl Refused {
@@ -111,6 +114,7 @@ impl Refused {
             Refused::NotInGroups => Reason::NotInGroups,
             Refused::MfaRequired => Reason::MfaRequired,
             Refused::NoPin => Reason::NoPin,
+            Refused::NoConsoleRole => Reason::NoConsoleRole,
         }
     }
 
@@ -121,6 +125,7 @@ impl Refused {
             Refused::NotInGroups => Failure::NotInGroups,
             Refused::MfaRequired => Failure::MfaRequired,
             Refused::NoPin => Failure::NoPin,
+            Refused::NoConsoleRole => Failure::NoConsoleRole,
         }
     }
 }
@@ -235,6 +240,7 @@ pub fn plan_by<'a>(
     let is_enough = is_multi_factor(&plan.factors, question.client.modes.passcode_only);
     plan.recognise(state, question);
     plan.enrol(state, question);
+    plan.guard_console(question, state.level());
     plan.require_mfa_and_pin(state, question, is_enough);
     Some(plan)
 }

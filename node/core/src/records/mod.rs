@@ -8,6 +8,7 @@ mod attribute;
 mod client;
 mod cluster;
 mod code_kind;
+mod console;
 mod device;
 mod directory;
 mod entrance;
@@ -25,6 +26,7 @@ mod retention;
 mod role;
 mod rule;
 mod sent;
+mod session;
 mod station;
 mod text;
 mod token;
@@ -38,6 +40,7 @@ pub use self::{
     client::{Client, ClientSettings, Cut, Modes},
     cluster::{Cluster, Node, Replacement},
     code_kind::{CodeKind, CodeKinds},
+    console::ConsoleSettings,
     device::{Browser, Device, DeviceDigest, DeviceProof},
     directory::{Directory, DirectorySettings, Naming, Origin, PasswordMemory, RememberedPassword},
     entrance::{Entrance, FactorKind, Trusted},
@@ -55,6 +58,7 @@ pub use self::{
     role::{Mfa, Role, RoleRule, Trust, is_multi_factor},
     rule::{AttributeTest, Rule, RuleSettings, Then, When},
     sent::{BegunLogin, Channel, Dispatch, Report, SentCode},
+    session::{SessionOffer, SessionRecord, SpentForm},
     station::Station,
     text::{DefaultLanguage, MessageText},
     token::{OtpAlgorithm, Standing, Token, TokenKind, Used, UsedAhead},

@@ -3,8 +3,8 @@
 //! The backup does not know what happened after it was taken. So nothing that could have been used since is valid any
 //! more, whether it was used or not (`tokens.rs`): time-based codes are valid only from now on, counter-based tokens
 //! are suspended until they show a code, and written codes are used up. Everything in progress is void: remembered
-//! requests, conversations, sent codes, trusted devices, remembered passwords and join tokens. Pending changes are
-//! taken back.
+//! requests, conversations, sent codes, sessions, trusted devices, remembered passwords and join tokens. Pending
+//! changes are taken back.
 //!
 //! A user who enrolled a first token after the backup has none again. So that no one can take such a user's place with
 //! only the password, applications no longer let users without a token through, and first tokens require a registration

@@ -14,12 +14,13 @@ use crate::{
     codec,
     ids::{
         ApiTokenId, ApplicationId, ClientId, ConversationId, DeviceId, DirectoryId, Fingerprint, GatewayId,
-        JoinTokenId, LoginDigest, NodeId, PendingId, ReplyRuleId, Revision, RuleId, Stamp, TokenId, UserId,
+        JoinTokenId, LoginDigest, NodeId, PendingId, ReplyRuleId, Revision, RuleId, SessionId, Stamp, TokenId, UserId,
     },
     level::{Level, NewerLevel},
     records::{
-        ApiToken, Application, Channel, Client, Cluster, DefaultLanguage, Device, Directory, Dispatch, Gateway,
-        JoinToken, MessageText, Node, Pending, Policy, ReplyRule, Retention, Rule, SentCode, Token, User,
+        ApiToken, Application, Channel, Client, Cluster, ConsoleSettings, DefaultLanguage, Device, Directory, Dispatch,
+        Gateway, JoinToken, MessageText, Node, Pending, Policy, ReplyRule, Retention, Rule, SentCode, SessionOffer,
+        SessionRecord, Token, User,
     },
     state::{
         Delay, RememberedVerdict, SendCount, SourceDigest, State, TrustOffer,
@@ -79,6 +80,10 @@ mod table {
     pub const REPLY_RULES: u8 = 27;
     pub const LOGINS: u8 = 28;
     pub const TURNS: u8 = 29;
+    pub const SESSIONS: u8 = 30;
+    pub const SESSION_OFFERS: u8 = 31;
+    /// Has a row once the settings were changed.
+    pub const CONSOLE: u8 = 32;
 }
 
 /// The one row that changes with every command.
@@ -152,6 +157,9 @@ impl State {
             .chain(table_rows(table::REPLY_RULES, self.reply_rules.rows()))
             .chain(table_rows(table::LOGINS, self.memory.logins.rows()))
             .chain(table_rows(table::TURNS, self.memory.turns.rows()))
+            .chain(table_rows(table::SESSIONS, self.memory.sessions.rows()))
+            .chain(table_rows(table::SESSION_OFFERS, self.memory.session_offers.rows()))
+            .chain(console_row(&self.console))
     }
 
     /// Builds the state from these rows, in any order.
@@ -193,6 +201,10 @@ impl State {
         };
         (vec![table::HEAD], codec::to_bytes(&row))
     }
+}
+
+fn console_row(settings: &ConsoleSettings) -> Option<Row> {
+    (*settings != ConsoleSettings::default()).then(|| (vec![table::CONSOLE], codec::to_bytes(settings)))
 }
 
 fn cluster_row(cluster: &Cluster) -> Row {
@@ -260,6 +272,9 @@ impl StateBuilder {
             table::TEXTS => state.put_text(Arc::new(codec::from_bytes(value)?)),
             table::DEVICES => state.devices_mut().put(Arc::new(codec::from_bytes(value)?)),
             table::TRUST_OFFERS => take_expiring_row(&mut state.memory.offers, key, value)?,
+            table::SESSIONS => take_expiring_row(&mut state.memory.sessions, key, value)?,
+            table::SESSION_OFFERS => take_expiring_row(&mut state.memory.session_offers, key, value)?,
+            table::CONSOLE => state.console = codec::from_bytes(value)?,
             table::LOGINS => take_expiring_row(&mut state.memory.logins, key, value)?,
             table::REPLY_RULES => state.reply_rules_mut().put(Arc::new(codec::from_bytes(value)?)),
             table::TURNS => take_expiring_row(&mut state.memory.turns, key, value)?,
@@ -319,7 +334,7 @@ impl StateBuilder {
 
 fn take_expiring_row<K: Key + Copy, V>(table: &mut Expiring<K, V>, key: &[u8], value: &[u8]) -> Result<(), DamagedImage>
 where
-    V: Copy + for<'b> Decode<'b, ()>,
+    V: Clone + for<'b> Decode<'b, ()>,
 {
     let key = K::read(key).ok_or(DamagedImage::Key)?;
     let ExpiringRow { expires_ms, value } = codec::from_bytes(value)?;
@@ -370,6 +385,7 @@ wrapped_key!(
     RuleId,
     PendingId,
     DeviceId,
+    SessionId,
     ReplyRuleId
 );
 wrapped_key!(Fingerprint, ConversationId, LoginDigest, SourceDigest, SendCount);
@@ -453,7 +469,7 @@ macro_rules! expiring_value {
     ($($name:ident),*) => {$(
         impl Value for ExpiringValue<$name> {
             fn to_value(&self) -> Vec<u8> {
-                codec::to_bytes(&ExpiringRow { expires_ms: self.expires_ms, value: self.value })
+                codec::to_bytes(&ExpiringRow { expires_ms: self.expires_ms, value: &self.value })
             }
         }
     )*};
@@ -466,6 +482,8 @@ expiring_value!(
     Revision,
     Dispatch,
     TrustOffer,
+    SessionOffer,
+    SessionRecord,
     u32,
     NodeId
 );

@@ -9,12 +9,13 @@ use crate::{
     command::Judged,
     digest::digest_16,
     ids::{
-        ClientId, ConversationId, Fingerprint, GatewayId, LoginDigest, NodeId, ProofDigest, Revision, TokenId, UserId,
+        ClientId, ConversationId, Fingerprint, GatewayId, LoginDigest, NodeId, ProofDigest, Revision, SessionId,
+        TokenId, UserId,
     },
     level::Level,
     limits,
     outcome::Verdict,
-    records::{Dispatch, PhoneAnswer, SentCode, Station, site_of},
+    records::{Dispatch, PhoneAnswer, SentCode, SessionOffer, SessionRecord, Station, site_of},
     state::expiring::{Expiring, ExpiringValue},
 };
 
@@ -170,6 +171,9 @@ pub(crate) struct Memory {
     pub send_counts: Expiring<SendCount, u32>,
     /// Keyed by the login after which a device may be trusted.
     pub offers: Expiring<Fingerprint, TrustOffer>,
+    pub sessions: Expiring<(UserId, SessionId), SessionRecord>,
+    /// Keyed by the accepted login, or by the digest of the link.
+    pub session_offers: Expiring<Fingerprint, SessionOffer>,
     /// Accepted logins, by what stays the same if their device sends them again as another request.
     pub logins: Expiring<LoginDigest, RememberedVerdict>,
     /// Turns at gateways that take only so many messages at a time, and the nodes that hold them.
@@ -186,6 +190,8 @@ impl Memory {
         self.sent_codes.prune(now_ms, limits::PRUNED_PER_COMMAND);
         self.dispatches.prune(now_ms, limits::PRUNED_PER_COMMAND);
         self.send_counts.prune(now_ms, limits::PRUNED_PER_COMMAND);
+        self.sessions.prune(now_ms, limits::PRUNED_PER_COMMAND);
+        self.session_offers.prune(now_ms, limits::PRUNED_PER_COMMAND);
         self.offers.prune(now_ms, limits::PRUNED_PER_COMMAND);
         self.logins.prune(now_ms, limits::PRUNED_PER_COMMAND);
         self.turns.prune(now_ms, limits::PRUNED_PER_COMMAND);

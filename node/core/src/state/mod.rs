@@ -12,6 +12,7 @@ mod image;
 mod memory;
 mod networks;
 mod replies;
+mod sessions;
 mod turn_back;
 mod write;
 
@@ -31,9 +32,9 @@ use crate::{
     },
     level::Level,
     records::{
-        ApiToken, Application, Channel, Client, Cluster, DefaultLanguage, Directory, Dispatch, Gateway, JoinToken,
-        MessageText, Node, Pending, PhoneAnswer, PhoneSays, Policy, ReplyTexts, Retention, Rule, SentCode, Token, User,
-        UserName,
+        ApiToken, Application, Channel, Client, Cluster, ConsoleSettings, DefaultLanguage, Directory, Dispatch,
+        Gateway, JoinToken, MessageText, Node, Pending, PhoneAnswer, PhoneSays, Policy, ReplyTexts, Retention, Rule,
+        SentCode, Token, User, UserName,
     },
 };
 
@@ -45,6 +46,7 @@ pub struct State {
     revision: Revision,
     policy: Policy,
     retention: Retention,
+    console: ConsoleSettings,
     cluster: Option<Arc<Cluster>>,
     users: OrdMap<UserId, Arc<User>>,
     tokens: OrdMap<TokenId, Arc<Token>>,

@@ -20,7 +20,7 @@ use crate::{
         BegunLogin, Cluster, Device, Directory, DirectorySettings, Former, JoinToken, Node, PasswordMemory, Pending,
         SentCode, Standing, Token, TokenKind, Used, UsedAhead, User,
     },
-    state::{Delay, Memory, State},
+    state::{Delay, Memory, State, expiring::Expiring},
 };
 
 /// From when to when, in ms since 1970.
@@ -205,6 +205,9 @@ impl Memory {
         self.sent_codes.expire_by(in_ms(sent_ms));
         self.dispatches.expire_by(in_ms(limits::DISPATCH_MEMORY_MS));
         self.send_counts.expire_by(in_ms(limits::DAY_MS));
+        // Cookies carry times that cannot be turned back, and signing in again costs little.
+        self.sessions = Expiring::default();
+        self.session_offers = Expiring::default();
         self.offers.expire_by(in_ms(limits::TRUST_OFFER_MS));
         self.logins.expire_by(in_ms(limits::SAME_LOGIN_MS_MAX));
         self.turns.expire_by(in_ms(limits::TURN_MS_MAX));

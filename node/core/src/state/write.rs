@@ -124,6 +124,7 @@ impl State {
             self.user_names.remove(&user.name);
             self.super_admins.remove(&id);
             self.devices.remove_of(id);
+            self.end_sessions(id, None);
             self.reply_rules.remove_of(id);
             if let Some(origin) = &user.origin {
                 self.people.remove(&person_key(&user, origin));

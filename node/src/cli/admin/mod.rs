@@ -7,6 +7,7 @@ pub mod audit;
 pub mod care;
 pub mod client;
 pub mod cluster;
+pub mod console;
 mod device;
 pub mod directory;
 mod export;

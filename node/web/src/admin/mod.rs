@@ -8,6 +8,7 @@ pub(crate) mod backups;
 mod care;
 pub(crate) mod clients;
 pub(crate) mod cluster;
+pub(crate) mod console;
 mod device_problems;
 pub(crate) mod devices;
 pub(crate) mod directories;

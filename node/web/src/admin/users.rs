@@ -170,7 +170,7 @@ pub(crate) async fn change_own_password(call: Call<ChangeOwnPassword>) -> Answer
 /// The address for counting wrong passwords; local callers count as one.
 fn source(actor: &Actor) -> IpAddr {
     match actor {
-        Actor::ApiToken { source, .. } => *source,
+        Actor::ApiToken { source, .. } | Actor::Session { source, .. } => *source,
         Actor::Root { .. } | Actor::Directory { .. } | Actor::Owner { .. } => IpAddr::V4(Ipv4Addr::LOCALHOST),
     }
 }

@@ -116,6 +116,7 @@ struct GatheredImport {
 enum ImportOwner {
     Root,
     ApiToken(ApiTokenId),
+    User(quorate_core::UserId),
 }
 
 /// The gathered part of an import.
@@ -262,6 +263,7 @@ fn import_owner(actor: Actor) -> Result<ImportOwner, AdminError> {
     match actor {
         Actor::Root { .. } => Ok(ImportOwner::Root),
         Actor::ApiToken { id, .. } => Ok(ImportOwner::ApiToken(id)),
+        Actor::Session { user, .. } => Ok(ImportOwner::User(user)),
         Actor::Directory { .. } | Actor::Owner { .. } => Err(AdminError::NotAllowed),
     }
 }

@@ -319,6 +319,11 @@ fn by(state: &State, actor: &Actor, blank: AuditRecord) -> AuditRecord {
             actor: Some(user.to_string()),
             ..blank
         },
+        Actor::Session { user, source, .. } => AuditRecord {
+            actor: Some(user.to_string()),
+            source: Some(source.to_string()),
+            ..blank
+        },
         Actor::ApiToken { id, source, .. } => AuditRecord {
             actor: Some(id.to_string()),
             source: Some(source.to_string()),
@@ -332,7 +337,7 @@ fn name_of(state: &State, actor: &Actor) -> Option<String> {
     match actor {
         Actor::Root { .. } => None,
         Actor::Directory { id } => state.directory(*id).map(|directory| directory.name.to_string()),
-        Actor::Owner { user } => state.user(*user).map(|user| user.name.to_string()),
+        Actor::Owner { user } | Actor::Session { user, .. } => state.user(*user).map(|user| user.name.to_string()),
         Actor::ApiToken { id, .. } => state.api_token(*id).map(|token| token.name.to_string()),
     }
 }

@@ -1,0 +1,42 @@
+//! The web console: its settings, and sign-in links.
+
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+use crate::Confidential;
+
+/// Where the console is, and how long its sessions last.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+pub struct ConsoleSettings {
+    /// The public addresses, such as `https://mfa.example.com`. Links use the first.
+    pub urls: Vec<String>,
+    /// A session ends when it was not used for so long.
+    pub idle_ms: u64,
+    /// A session ends so long after it began.
+    pub absolute_ms: u64,
+    /// Dangerous changes ask for the factors again if they were proven longer ago than this.
+    pub step_up_ms: u64,
+    pub revision: u64,
+}
+
+/// Changes to the console's settings. Absent fields keep their value. Shorter limits also apply to existing sessions.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct ChangeConsole {
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub urls: Option<Vec<String>>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub idle_ms: Option<u64>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub absolute_ms: Option<u64>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub step_up_ms: Option<u64>,
+}
+
+/// A link that signs a user in to the console, once and without factors.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+pub struct SignInLink {
+    pub url: Confidential,
+    /// In ms since 1970.
+    pub expires_ms: u64,
+}

@@ -1,0 +1,81 @@
+//! The settings of the console, and sign-in links.
+
+use quorate_core::change::SetConsole;
+use quorate_core::command::IssueSignInLink;
+use quorate_core::{Actor, Change, Command, ConsoleSettings, Revision, UserId, limits as core_limits};
+use zeroize::Zeroizing;
+
+use super::{AdminError, Administrator};
+use crate::fields::FieldErrors;
+use crate::sessions::{LINK_PREFIX, link_digest};
+use crate::{limits, secret_text};
+
+/// A link that signs a user in, once. It is shown only this once.
+pub struct SignInLink {
+    /// For [`crate::Sessions::redeem_link`].
+    pub code: Zeroizing<String>,
+    /// At the console's first public address; without one, at this node.
+    pub url: Zeroizing<String>,
+    /// In ms since 1970.
+    pub expires_ms: u64,
+}
+
+impl Administrator {
+    /// Replaces the settings of the console.
+    ///
+    /// # Errors
+    /// [`AdminError`].
+    pub async fn set_console(
+        &self,
+        actor: Actor,
+        expected: Option<Revision>,
+        mut settings: ConsoleSettings,
+    ) -> Result<ConsoleSettings, AdminError> {
+        settings.urls = settings.urls.iter().map(|url| origin(url)).collect();
+        let mut errors = FieldErrors::default();
+        errors.judge(settings.check());
+        errors.finish()?;
+        let change = Change::SetConsole(SetConsole { expected, settings });
+        self.administer(actor, vec![change]).await?;
+        Ok(self.state().console().clone())
+    }
+
+    /// Issues a link that signs a user in without factors. Only root on a node may.
+    ///
+    /// # Errors
+    /// [`AdminError`].
+    pub async fn issue_sign_in_link(&self, actor: Actor, user: UserId) -> Result<SignInLink, AdminError> {
+        if !self.read_user(user)?.may_use_console() {
+            let hint = "choose an enabled user with the role helpdesk, auditor, admin or super_admin";
+            return Err(AdminError::field("user", "may not use the console", hint));
+        }
+        let secret = Zeroizing::new(self.random());
+        let code = secret_text::text(LINK_PREFIX, user.0, &secret);
+        let command = Command::IssueSignInLink(IssueSignInLink {
+            digest: link_digest(user.0, &*secret),
+            actor,
+            node: self.node,
+            user,
+        });
+        self.submit(&command, limits::ADMINISTRATION_DEADLINE).await?;
+        Ok(SignInLink {
+            url: Zeroizing::new(format!("{}/sign-in/link?code={}", self.console_url(), *code)),
+            code,
+            expires_ms: self.state().stamp().ms + core_limits::SIGN_IN_LINK_MS,
+        })
+    }
+
+    fn console_url(&self) -> Box<str> {
+        self.state().console().urls.first().cloned().unwrap_or_else(|| {
+            let members = self.replica.status().members;
+            let own = members.iter().find(|member| member.id == self.node);
+            origin(&format!("https://{}", own.map_or("localhost", |member| &member.https)))
+        })
+    }
+}
+
+/// An address as browsers write it.
+fn origin(typed: &str) -> Box<str> {
+    let url = typed.trim().trim_end_matches('/');
+    url.strip_suffix(":443").unwrap_or(url).to_ascii_lowercase().into()
+}

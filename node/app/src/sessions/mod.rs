@@ -1,0 +1,249 @@
+//! Sessions of the console: begun after a login or with a link, resumed at any node, ended at all of them at once.
+//!
+//! The browser has a sealed cookie, the replicated state has a row. A request needs both, and a quorum confirms first
+//! that this node's state is up to date. When the session was last used, and when its factors were last proven, is in
+//! the cookie alone: so using a session writes nothing, and a copy of the cookie gains nothing from a later step-up.
+//!
+//! Caveat: the cluster cannot tell an idle session from a busy one, so it lists both until their absolute limit.
+
+mod forms;
+mod sign_in;
+
+use std::net::IpAddr;
+use std::sync::Arc;
+
+use data_encoding::BASE64URL_NOPAD;
+use minicbor::{Decode, Encode};
+use quorate_core::command::{BeginSession, EndSession};
+use quorate_core::{
+    Actor, Command, Fingerprint, Outcome, SessionId, SessionRecord, State, User, UserId, limits as core_limits,
+};
+use quorate_seal::{Aad, Field};
+use sha2::{Digest, Sha256};
+use tokio::time::{Instant, sleep};
+use zeroize::Zeroizing;
+
+pub use self::forms::FormRefused;
+use crate::ports::{Deps, random, random_id};
+use crate::propose::propose_until_known;
+use crate::{Authenticator, limits, secret_text};
+
+pub(crate) const LINK_PREFIX: &str = "qsl1";
+
+const COOKIE: Aad = Aad {
+    field: Field::SessionCookie,
+    record: 0,
+};
+
+/// The use cases of sessions. One per node.
+pub struct Sessions {
+    deps: Deps,
+    authenticator: Arc<Authenticator>,
+}
+
+/// A session, as of one request.
+#[derive(Clone)]
+pub struct Session {
+    pub id: SessionId,
+    pub actor: Actor,
+    pub user: Arc<User>,
+    /// Whether the factors were proven recently enough for a dangerous change.
+    pub is_fresh: bool,
+    /// What the browser has to present from now on: its idle time begins anew.
+    pub cookie: Zeroizing<String>,
+}
+
+/// Why there is no session.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
+pub enum SessionRefused {
+    #[error("the session has ended, or never began")]
+    Ended,
+    #[error("no quorum: this node cannot tell whether the session has ended")]
+    NoQuorum,
+}
+
+/// The content of a cookie. Times are in ms since 1970.
+#[derive(Encode, Decode)]
+struct Cookie {
+    #[n(0)]
+    user: UserId,
+    #[n(1)]
+    session: SessionId,
+    #[n(2)]
+    proven_ms: u64,
+    #[n(3)]
+    used_ms: u64,
+    /// The idle limit when it was used, so that a longer one brings no session back.
+    #[n(4)]
+    idle_ms: u64,
+}
+
+impl Sessions {
+    #[must_use]
+    pub fn new(deps: &Deps, authenticator: Arc<Authenticator>) -> Self {
+        Self {
+            deps: deps.clone(),
+            authenticator,
+        }
+    }
+
+    /// The session that a cookie stands for.
+    ///
+    /// # Errors
+    /// [`SessionRefused`].
+    pub async fn resume(&self, cookie: &str, source: IpAddr) -> Result<Session, SessionRefused> {
+        let cookie: Cookie = self.open(COOKIE, cookie).ok_or(SessionRefused::Ended)?;
+        let state = self.confirmed_state().await?;
+        if self.now_ms().saturating_sub(cookie.used_ms) >= cookie.idle_ms.min(state.console().idle_ms) {
+            return Err(SessionRefused::Ended);
+        }
+        self.session(&state, (cookie.user, cookie.session), cookie.proven_ms, source)
+    }
+
+    /// Begins a session with the code of a sign-in link, and uses the link up.
+    ///
+    /// # Errors
+    /// [`SessionRefused`].
+    pub async fn redeem_link(&self, code: &str, source: IpAddr, browser: &str) -> Result<Session, SessionRefused> {
+        let (user, secret) = secret_text::parse(LINK_PREFIX, code).ok_or(SessionRefused::Ended)?;
+        self.begin(link_digest(user, &secret), source, browser, None).await
+    }
+
+    /// Begins a session after a login that this node has just had accepted. If the same user has a `current` session,
+    /// that one goes on, and is fresh again. The fingerprint is no secret, so it must never come from the browser.
+    ///
+    /// # Errors
+    /// [`SessionRefused`].
+    pub async fn begin(
+        &self,
+        login: Fingerprint,
+        source: IpAddr,
+        browser: &str,
+        current: Option<&Session>,
+    ) -> Result<Session, SessionRefused> {
+        // Looking first keeps guessed links out of the log.
+        let state = self.confirmed_state().await?;
+        let user = state
+            .session_offer(login, self.now_ms())
+            .ok_or(SessionRefused::Ended)?
+            .user;
+        let current = current.and_then(|current| state.session(user, current.id));
+        let session = current.map_or_else(|| SessionId(random_id(&*self.deps.entropy)), |current| current.id);
+        let printable = browser.chars().filter(|c| matches!(c, ' '..='~'));
+        let browser: String = printable.take(core_limits::DEVICE_NAME_BYTES).collect();
+        let begin = BeginSession {
+            user,
+            session,
+            goes_on: current.is_some(),
+            offer: login,
+            source,
+            browser: browser.trim().into(),
+            node: self.deps.node,
+        };
+        let state = self.commit(&Command::BeginSession(begin)).await?;
+        self.session(&state, (user, session), self.now_ms(), source)
+    }
+
+    /// The sessions of the same user, the newest first.
+    #[must_use]
+    pub fn list(&self, own: &Session) -> Vec<SessionRecord> {
+        let (state, now_ms) = (self.deps.replica.state(), self.now_ms());
+        let lasts = |session: &&SessionRecord| now_ms < session.ends_ms(state.console());
+        let mut sessions: Vec<_> = state.sessions_of(own.user.id).filter(lasts).cloned().collect();
+        sessions.sort_by_key(|session| std::cmp::Reverse(session.begun_ms));
+        sessions
+    }
+
+    /// Ends a session of the same user. Once this returns, every node refuses it.
+    ///
+    /// # Errors
+    /// [`SessionRefused`].
+    pub async fn end(&self, own: &Session, session: SessionId) -> Result<(), SessionRefused> {
+        let end = EndSession {
+            actor: own.actor,
+            node: self.deps.node,
+            session,
+        };
+        self.commit(&Command::EndSession(end)).await.map(drop)
+    }
+
+    /// The cluster's time in ms since 1970: a node whose clock is wrong neither ends sessions nor prolongs them.
+    #[must_use]
+    pub fn now_ms(&self) -> u64 {
+        let ahead_ms = self.deps.replica.clock().ahead_ms.unwrap_or(0);
+        self.deps
+            .clock
+            .now_ms()
+            .saturating_add_signed(ahead_ms.saturating_neg())
+    }
+
+    fn session(
+        &self,
+        state: &State,
+        (user, session): (UserId, SessionId),
+        proven_ms: u64,
+        source: IpAddr,
+    ) -> Result<Session, SessionRefused> {
+        let (settings, now_ms) = (state.console(), self.now_ms());
+        let lasting = state
+            .session(user, session)
+            .filter(|record| now_ms < record.ends_ms(settings));
+        let cookie = Cookie {
+            user,
+            session,
+            proven_ms,
+            used_ms: now_ms,
+            idle_ms: settings.idle_ms,
+        };
+        Ok(Session {
+            id: session,
+            actor: Actor::Session { user, session, source },
+            user: lasting.and(state.user(user)).ok_or(SessionRefused::Ended)?.clone(),
+            is_fresh: now_ms.saturating_sub(proven_ms) < settings.step_up_ms,
+            cookie: Zeroizing::new(self.seal(COOKIE, &cookie)),
+        })
+    }
+
+    /// A state with everything that was acknowledged anywhere. Waits out an election.
+    async fn confirmed_state(&self) -> Result<Arc<State>, SessionRefused> {
+        let deadline = Instant::now() + limits::SESSION_DEADLINE;
+        while Instant::now() < deadline {
+            if self.deps.replica.barrier(deadline).await.is_ok() {
+                return Ok(self.deps.replica.state());
+            }
+            sleep(limits::RETRY_PAUSE_MAX).await;
+        }
+        Err(SessionRefused::NoQuorum)
+    }
+
+    /// The state after a command.
+    async fn commit(&self, command: &Command) -> Result<Arc<State>, SessionRefused> {
+        let (replica, deadline) = (&*self.deps.replica, Instant::now() + limits::ADMINISTRATION_DEADLINE);
+        let proposed = propose_until_known(replica, command, deadline).await;
+        let proposed = proposed.map_err(|_| SessionRefused::NoQuorum)?;
+        if !matches!(proposed.outcome, Outcome::Done { .. }) {
+            return Err(SessionRefused::Ended);
+        }
+        let applied = replica.wait_applied(proposed.index, deadline).await;
+        applied.map(|()| replica.state()).map_err(|_| SessionRefused::NoQuorum)
+    }
+
+    fn seal(&self, aad: Aad, content: &impl Encode<()>) -> String {
+        let plain = minicbor::to_vec(content).expect("invariant: writing to memory does not fail");
+        BASE64URL_NOPAD.encode(&self.deps.keys.seal(random(&*self.deps.entropy), aad, &plain))
+    }
+
+    fn open<T: for<'b> Decode<'b, ()>>(&self, aad: Aad, text: &str) -> Option<T> {
+        let sealed = BASE64URL_NOPAD.decode(text.as_bytes()).ok()?;
+        minicbor::decode(&self.deps.keys.open(aad, &sealed).ok()?).ok()
+    }
+}
+
+/// What the state knows of a link. 256 random bits need no slow hash.
+pub(crate) fn link_digest(user: u64, secret: &[u8]) -> Fingerprint {
+    let full = Sha256::new_with_prefix(LINK_PREFIX)
+        .chain_update(user.to_be_bytes())
+        .chain_update(secret)
+        .finalize();
+    Fingerprint(*full.first_chunk().expect("invariant: SHA-256 gives more than 16 bytes"))
+}

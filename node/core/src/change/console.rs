@@ -1,0 +1,50 @@
+//! The change to the console's settings.
+
+use minicbor::{Decode, Encode};
+
+use crate::{
+    audit::{ChangeKind, Object},
+    change::{Decide, Effect, Terms, expect},
+    event::Event,
+    ids::Revision,
+    level::Level,
+    outcome::Refusal,
+    permissions::Permission,
+    records::ConsoleSettings,
+    state::State,
+};
+
+/// Replaces the settings of the console.
+#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
+pub struct SetConsole {
+    /// The expected revision; none accepts any.
+    #[n(0)]
+    pub expected: Option<Revision>,
+    /// The new settings; their revision is ignored.
+    #[n(1)]
+    pub settings: ConsoleSettings,
+}
+
+impl Decide for SetConsole {
+    fn terms(&self, _: &State) -> Terms {
+        Terms::new(ChangeKind::SetConsole, Permission::ManagePolicy)
+    }
+
+    fn decide(&self, state: &State, revision: Revision) -> Result<Effect, Refusal> {
+        expect(state.console().revision, self.expected)?;
+        self.settings.check().refuse()?;
+        let settings = ConsoleSettings {
+            revision,
+            ..self.settings.clone()
+        };
+        Ok(Effect {
+            events: vec![Event::ConsoleSet(settings)],
+            object: Object::Policy,
+            name: "console".into(),
+        })
+    }
+
+    fn required_level(&self) -> Level {
+        Level::SECOND
+    }
+}

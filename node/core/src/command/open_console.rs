@@ -1,0 +1,68 @@
+//! Creates the console's client and its application, if they are missing. Issued by a node when someone wants to sign
+//! in. It needs no actor and leaves no record, because it has no choices: these are the built-in defaults.
+
+use std::sync::Arc;
+
+use crate::{
+    decide::Decided,
+    event::Event,
+    ids::{ApplicationId, ClientId, Revision},
+    records::{ApplicationSettings, ClientSettings, Factor, Modes, Record},
+    state::State,
+};
+
+const NAME: &str = "console";
+
+pub(crate) fn open_console(state: &State) -> Decided {
+    if let Some(client) = state.client(ClientId::CONSOLE) {
+        return Decided::done(client.revision, Vec::new());
+    }
+    let revision = state.next_revision();
+    let mut events = vec![Event::RevisionSpent(revision)];
+    if state.application(ApplicationId::CONSOLE).is_none() {
+        let settings = ApplicationSettings {
+            name: free_name(|name| state.application_by_name(name).is_none()),
+            factors: [Factor::Password, Factor::ANY_CODE].into(),
+            ..ApplicationSettings::default()
+        };
+        events.push(Event::ApplicationSaved(record(
+            ApplicationId::CONSOLE,
+            settings,
+            revision,
+        )));
+    }
+    let settings = ClientSettings {
+        name: free_name(|name| state.client_by_name(name).is_none()),
+        device_type: NAME.into(),
+        modes: Modes {
+            one_step: false,
+            two_step: true,
+            passcode_only: false,
+        },
+        application: ApplicationId::CONSOLE,
+        ..ClientSettings::default()
+    };
+    events.push(Event::ClientSaved(Arc::new(record(
+        ClientId::CONSOLE,
+        settings,
+        revision,
+    ))));
+    Decided::done(revision, events)
+}
+
+/// Administrators may have given the name to something else, such as a serial console.
+fn free_name(is_free: impl Fn(&str) -> bool) -> Box<str> {
+    let numbered = (2..u32::MAX).map(|number| format!("{NAME}-{number}"));
+    let mut names = std::iter::once(NAME.to_owned()).chain(numbered);
+    names.find(|name| is_free(name)).unwrap_or_default().into()
+}
+
+fn record<Id, S>(id: Id, settings: S, revision: Revision) -> Record<Id, S> {
+    Record {
+        id,
+        settings,
+        enabled: true,
+        revision,
+        epoch: 0,
+    }
+}

@@ -1,0 +1,235 @@
+//! The life of a session of the console. Issued by the node that the browser asks; a link only for root on a node.
+//!
+//! A session does not rest on that node's word: an accepted login of the console, or a link, leaves an *offer* in the
+//! state, which begins one session. Whatever ends a user's sessions also voids the user's offers.
+
+use std::net::IpAddr;
+
+use minicbor::{Decode, Encode};
+
+use crate::{
+    audit::{ChangeEntry, ChangeKind, Object},
+    command::{
+        Actor,
+        administer::{Request, answer_again_or_next},
+    },
+    decide::Decided,
+    event::Event,
+    ids::{Fingerprint, NodeId, SessionId, UserId},
+    limits, names,
+    outcome::{Field, Refusal},
+    records::{SessionOffer, SessionRecord, SpentForm, User},
+    state::State,
+};
+
+/// Lets whoever has a link sign in as a user, once and without factors.
+#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
+pub struct IssueSignInLink {
+    /// The digest of the link's code, which itself is in no log. A repeated proposal is recognised by it too.
+    #[n(0)]
+    pub digest: Fingerprint,
+    /// On whose behalf; only root may.
+    #[n(1)]
+    pub actor: Actor,
+    /// The node that received the request.
+    #[n(2)]
+    pub node: NodeId,
+    /// The user.
+    #[n(3)]
+    pub user: UserId,
+}
+
+/// Takes an offer: for a new session, or for one whose user has proven the factors again.
+#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
+pub struct BeginSession {
+    /// The user.
+    #[n(0)]
+    pub user: UserId,
+    /// Random, or the session that goes on.
+    #[n(1)]
+    pub session: SessionId,
+    /// Whether it is one that goes on. It cannot, if it has ended meanwhile.
+    #[n(2)]
+    pub goes_on: bool,
+    /// The accepted login, or the digest of the link.
+    #[n(3)]
+    pub offer: Fingerprint,
+    /// The browser's address.
+    #[n(4)]
+    pub source: IpAddr,
+    /// The browser, for people; may be empty.
+    #[n(5)]
+    pub browser: Box<str>,
+    /// The node that received the request.
+    #[n(6)]
+    pub node: NodeId,
+}
+
+/// Ends one of the actor's own sessions.
+#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
+pub struct EndSession {
+    /// The session that asks.
+    #[n(0)]
+    pub actor: Actor,
+    /// The node that received the request.
+    #[n(1)]
+    pub node: NodeId,
+    /// The session that ends.
+    #[n(2)]
+    pub session: SessionId,
+}
+
+/// Uses up a form, so that it takes effect once, however often and wherever it is sent.
+#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
+pub struct SpendForm {
+    /// The user.
+    #[n(0)]
+    pub user: UserId,
+    /// The session in which it was shown.
+    #[n(1)]
+    pub session: SessionId,
+    /// The form.
+    #[n(2)]
+    pub form: SpentForm,
+}
+
+impl IssueSignInLink {
+    pub(crate) fn decide(&self, state: &State) -> Result<Decided, Refusal> {
+        let revision = match answer_again_or_next(state, self.digest, &self.actor)? {
+            Request::Answered(decided) => return Ok(decided),
+            Request::New(revision) => revision,
+        };
+        let user = state.user(self.user).ok_or(Refusal::NotFound)?;
+        if !matches!(self.actor, Actor::Root { .. }) || !user.may_use_console() {
+            return Err(Refusal::NotAllowed);
+        }
+        if state.memory().session_offers.len() >= limits::SESSIONS {
+            return Err(Refusal::LimitReached);
+        }
+        let offer = SessionOffer {
+            user: user.id,
+            tokens: Box::default(),
+            is_link: true,
+        };
+        let events = vec![
+            Event::LinkIssued(self.digest, offer),
+            recorded(self.actor, self.node, ChangeKind::IssueSignInLink, user),
+            Event::RequestAnswered {
+                request: self.digest,
+                revision,
+            },
+        ];
+        Ok(Decided::done(revision, events))
+    }
+}
+
+impl BeginSession {
+    pub(crate) fn decide(&self, state: &State, now_ms: u64) -> Result<Decided, Refusal> {
+        let former = state.session(self.user, self.session);
+        if former.is_some_and(|former| former.offer == self.offer) {
+            return Ok(done(state, Vec::new()));
+        }
+        let offer = state.session_offer(self.offer, now_ms).ok_or(Refusal::NotFound)?;
+        let user = state
+            .user(offer.user)
+            .filter(|user| user.id == self.user && user.may_use_console());
+        let user = user.ok_or(Refusal::NotAllowed)?;
+        let mut events = match (former, self.goes_on) {
+            (None, false) => self.begun(state, offer, now_ms)?,
+            (Some(former), true) => vec![Event::SessionSaved(SessionRecord {
+                offer: self.offer,
+                ..former.clone()
+            })],
+            (None, true) => return Err(Refusal::NotFound),
+            (Some(_), false) => return Err(Refusal::IdTaken),
+        };
+        // A login has its record already.
+        if offer.is_link {
+            let actor = Actor::Session {
+                user: self.user,
+                session: self.session,
+                source: self.source,
+            };
+            events.push(recorded(actor, self.node, ChangeKind::RedeemSignInLink, user));
+        }
+        Ok(done(state, events))
+    }
+
+    fn begun(&self, state: &State, offer: &SessionOffer, now_ms: u64) -> Result<Vec<Event>, Refusal> {
+        if self.browser.len() > limits::DEVICE_NAME_BYTES || !names::is_label(&self.browser) {
+            return Err(Refusal::Invalid(Field::Name));
+        }
+        let mut events = Vec::new();
+        if state.sessions_of(self.user).count() >= limits::SESSIONS_PER_USER {
+            let oldest = state.sessions_of(self.user).min_by_key(|session| session.begun_ms);
+            events.extend(oldest.map(|session| Event::SessionEnded(self.user, session.id)));
+        } else if state.memory().sessions.len() >= limits::SESSIONS {
+            return Err(Refusal::LimitReached);
+        }
+        events.push(Event::SessionSaved(SessionRecord {
+            id: self.session,
+            user: self.user,
+            offer: self.offer,
+            tokens: offer.tokens.clone(),
+            begun_ms: now_ms,
+            expires_ms: now_ms.saturating_add(state.console().absolute_ms),
+            source: self.source,
+            browser: self.browser.clone(),
+            forms: Box::default(),
+        }));
+        Ok(events)
+    }
+}
+
+impl EndSession {
+    pub(crate) fn decide(&self, state: &State) -> Result<Decided, Refusal> {
+        let Actor::Session { user, .. } = self.actor else {
+            return Err(Refusal::NotAllowed);
+        };
+        let (Some(user), Some(_)) = (state.user(user), state.session(user, self.session)) else {
+            return Ok(done(state, Vec::new()));
+        };
+        self.actor.authorize(state)?;
+        let record = recorded(self.actor, self.node, ChangeKind::EndSession, user);
+        Ok(done(state, vec![Event::SessionEnded(user.id, self.session), record]))
+    }
+}
+
+impl SpendForm {
+    pub(crate) fn decide(&self, state: &State) -> Result<Decided, Refusal> {
+        let session = state.session(self.user, self.session).ok_or(Refusal::NotFound)?;
+        match session.forms.iter().find(|spent| spent.id == self.form.id) {
+            Some(spent) if *spent == self.form => return Ok(done(state, Vec::new())),
+            Some(_) => return Err(Refusal::Spent),
+            None => {}
+        }
+        let mut forms = session.forms.to_vec();
+        forms.push(self.form);
+        forms.sort();
+        // A form that is older than all that are remembered may be among the forgotten ones.
+        if forms.len() > limits::FORMS_PER_SESSION && forms.remove(0) == self.form {
+            return Err(Refusal::TooOld);
+        }
+        let session = SessionRecord {
+            forms: forms.into(),
+            ..session.clone()
+        };
+        Ok(done(state, vec![Event::SessionSaved(session)]))
+    }
+}
+
+/// Sessions have no revisions.
+fn done(state: &State, events: Vec<Event>) -> Decided {
+    Decided::done(state.revision(), events)
+}
+
+fn recorded(actor: Actor, node: NodeId, kind: ChangeKind, user: &User) -> Event {
+    Event::ChangeRecorded(ChangeEntry {
+        actor,
+        node,
+        kind,
+        object: Object::User(user.id),
+        name: user.name.to_string().into(),
+        owner: None,
+    })
+}

@@ -1,0 +1,88 @@
+use std::net::Ipv6Addr;
+
+use minicbor::{Decode, Encode};
+
+use crate::{ids::Revision, limits, outcome::Field, violation::Violations};
+
+/// Where the console is, and how long its sessions last.
+#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
+pub struct ConsoleSettings {
+    /// The public addresses, written as browsers write origins (RFC 6454, section 6.2). Links use the first.
+    #[n(0)]
+    pub urls: Box<[Box<str>]>,
+    /// A session ends when it was not used for so long.
+    #[n(1)]
+    pub idle_ms: u64,
+    /// A session ends so long after it began.
+    #[n(2)]
+    pub absolute_ms: u64,
+    /// Dangerous changes ask for the factors again if they were proven longer ago than this.
+    #[n(3)]
+    pub step_up_ms: u64,
+    /// Set by every change.
+    #[n(4)]
+    pub revision: Revision,
+}
+
+impl Default for ConsoleSettings {
+    /// The limits of NIST SP 800-63B, section 4.3.3.
+    fn default() -> Self {
+        ConsoleSettings {
+            urls: Box::default(),
+            idle_ms: 900_000,
+            absolute_ms: 12 * limits::HOUR_MS,
+            step_up_ms: 300_000,
+            revision: Revision::default(),
+        }
+    }
+}
+
+impl ConsoleSettings {
+    /// The host of each address; an IPv6 address without its brackets.
+    pub fn hosts(&self) -> impl Iterator<Item = &str> {
+        self.urls.iter().filter_map(|url| host_of(url))
+    }
+
+    /// Every rule that the settings break.
+    pub fn check(&self) -> Violations {
+        let mut found = Violations::default();
+        found.count(Field::Urls, self.urls.len(), limits::CONSOLE_URLS);
+        for (place, url) in self.urls.iter().enumerate() {
+            found.require(
+                host_of(url).is_some(),
+                Field::Urls.part(format_args!("[{place}]")),
+                "is not valid",
+                "use https://HOST or https://HOST:PORT, without a path",
+            );
+        }
+        for (name, ms) in [
+            ("idle_ms", self.idle_ms),
+            ("absolute_ms", self.absolute_ms),
+            ("step_up_ms", self.step_up_ms),
+        ] {
+            found.within(Field::Expiry.named(name), ms, limits::SESSION_MS, "");
+        }
+        found
+    }
+}
+
+fn host_of(url: &str) -> Option<&str> {
+    let authority = url.strip_prefix("https://")?;
+    let is_port = |text: &str| !text.starts_with(['0', '+']) && text.parse::<u16>().is_ok();
+    let host = match authority.rsplit_once(':') {
+        Some((host, port)) if is_port(port) => host,
+        _ => authority,
+    };
+    if let Some(address) = host.strip_prefix('[') {
+        return address
+            .strip_suffix(']')
+            .filter(|address| address.parse::<Ipv6Addr>().is_ok());
+    }
+    let is_label = |label: &str| {
+        !label.is_empty()
+            && label
+                .bytes()
+                .all(|byte| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'-'))
+    };
+    (host.len() <= limits::HOST_BYTES && host.split('.').all(is_label)).then_some(host)
+}
