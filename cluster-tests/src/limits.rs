@@ -18,6 +18,9 @@ pub const STOP: Duration = Duration::from_secs(15);
 /// For one command of the CLI.
 pub const COMMAND: Duration = Duration::from_secs(60);
 
+/// For a page of the console to show something, which may need an election first.
+pub const PAGE: Duration = Duration::from_secs(20);
+
 /// The usual settings of a NAS: retry after one second, three times, each time at the next server.
 pub const NAS_RETRY: Duration = Duration::from_secs(1);
 pub const NAS_TRIES: u32 = 4;

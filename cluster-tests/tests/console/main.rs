@@ -1,1 +1,15 @@
-//! The console in a real browser.
+//! The console in a real browser, against real nodes.
+//!
+//! Starting a cluster and a browser takes longer than most scenarios, so all scenarios share one of each.
+//! `QUORATE_SCENARIO=audit,people` runs only those whose name contains one of these words.
+
+mod harness;
+mod harness_checks;
+
+#[test]
+fn scenarios() {
+    harness::play(&[
+        // First, because the other scenarios prove nothing if the harness overlooks mistakes.
+        harness_checks::SCENARIOS,
+    ]);
+}

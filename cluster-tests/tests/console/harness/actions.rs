@@ -1,0 +1,136 @@
+//! What a person does on a page. A click, a filled field and a choice count as one step each.
+
+use std::path::Path;
+
+use anyhow::{Result, bail, ensure};
+use cluster_tests::{limits, wait};
+use serde_json::{Value, json};
+
+use super::{Browser, webdriver::string};
+
+pub const TAB: &str = "\u{e004}";
+pub const ENTER: &str = "\u{e007}";
+/// Control and A, then Backspace.
+const ERASE: &str = "\u{e009}a\u{e000}\u{e003}";
+
+const CONTROLS: &str = "a[href], button, summary, input[type=submit], input[type=checkbox], input[type=radio]";
+const FIELDS: &str = "input:not([type=checkbox], [type=radio], [type=submit]), textarea";
+
+/// More stops than any page has.
+const TAB_STOPS: usize = 400;
+
+impl Browser {
+    /// From now on, reaches each control with the Tab key, and uses no mouse.
+    pub fn keyboard_only(&self) {
+        self.keyboard_only.set(true);
+    }
+
+    /// The number of steps since the last call.
+    pub fn steps(&self) -> u32 {
+        self.steps.take()
+    }
+
+    /// Clicks a link, a button, a summary, a checkbox or a radio button.
+    pub fn click(&self, label: &str) -> Result<()> {
+        self.click_in("", label)
+    }
+
+    /// The same for the one that is nearest to the text `near`, such as the name in a row.
+    pub fn click_in(&self, near: &str, label: &str) -> Result<()> {
+        let control = self.step_to(CONTROLS, label, near)?;
+        if self.keyboard_only.get() {
+            let is_box = self.script("return arguments[0].matches('input')", json!([control]))? == true;
+            return self.press(if is_box { " " } else { ENTER });
+        }
+        let target = self.call("aim", json!([control]))?;
+        self.on(&target, "click", json!({}))?;
+        self.settle()
+    }
+
+    /// Replaces the content of a field.
+    pub fn fill(&self, label: &str, text: &str) -> Result<()> {
+        let field = self.step_to(FIELDS, label, "")?;
+        if self.call("pick", json!([field, text]))? == true {
+            return Ok(());
+        }
+        self.on(&field, "value", json!({"text": format!("{ERASE}{text}")}))
+    }
+
+    /// Chooses an option of a list.
+    pub fn choose(&self, label: &str, option: &str) -> Result<()> {
+        let list = self.step_to("select", label, "")?;
+        let option = self.call("option", json!([list, option]))?;
+        if self.keyboard_only.get() {
+            return self.press(&string(&self.script("return arguments[0].text", json!([option]))?)?);
+        }
+        self.on(&option, "click", json!({}))?;
+        self.settle()
+    }
+
+    pub fn upload(&self, label: &str, file: &Path) -> Result<()> {
+        let field = self.step_to("input[type=file]", label, "")?;
+        self.on(&field, "value", json!({"text": file.canonicalize()?}))
+    }
+
+    /// Presses keys, wherever the focus is.
+    pub fn press(&self, keys: &str) -> Result<()> {
+        self.strike(keys)?;
+        self.settle()
+    }
+
+    /// The content of a field, or the value of a list.
+    pub fn value(&self, label: &str) -> Result<String> {
+        let field = self.find(&format!("{FIELDS}, select"), label, "")?;
+        string(&self.script("return arguments[0].value", json!([field]))?)
+    }
+
+    /// The URL that a link leads to.
+    pub fn href(&self, label: &str) -> Result<String> {
+        let link = self.find("a[href]", label, "")?;
+        string(&self.script(
+            "return new URL(arguments[0].getAttribute('href'), location).href",
+            json!([link]),
+        )?)
+    }
+
+    fn step_to(&self, selector: &str, label: &str, near: &str) -> Result<Value> {
+        let element = self.find(selector, label, near)?;
+        self.steps.set(self.steps.get() + 1);
+        if !self.keyboard_only.get() {
+            return Ok(element);
+        }
+        for _ in 0..TAB_STOPS {
+            match self.call("keyTowards", json!([element]))?.as_str() {
+                Some(key) => self.strike(key)?,
+                None => return Ok(element),
+            }
+        }
+        bail!("the keyboard does not reach {label:?}")
+    }
+
+    fn find(&self, selector: &str, label: &str, near: &str) -> Result<Value> {
+        wait::until_ok("the page", limits::PAGE, || {
+            self.call("find", json!([selector, label, near]))
+        })
+    }
+
+    fn on(&self, element: &Value, action: &str, body: Value) -> Result<()> {
+        let id = string(&element["element-6066-11e4-a52e-4f735466cecf"])?;
+        self.driver.post(&format!("/element/{id}/{action}"), body).map(drop)
+    }
+
+    fn strike(&self, keys: &str) -> Result<()> {
+        let stroke = |key| ["keyDown", "keyUp"].map(|kind| json!({"type": kind, "value": key}));
+        let strokes: Vec<Value> = keys.chars().flat_map(stroke).collect();
+        let keyboard = json!({"type": "key", "id": "keyboard", "actions": strokes});
+        self.driver.post("/actions", json!({"actions": [keyboard]})).map(drop)
+    }
+
+    /// Waits for the page that an action has asked for.
+    fn settle(&self) -> Result<()> {
+        wait::until_ok("the page", limits::PAGE, || {
+            ensure!(self.call("isSettled", json!([]))? == true, "it is still loading");
+            Ok(())
+        })
+    }
+}

@@ -1,0 +1,93 @@
+//! Checks of how a page looks, and its pictures. They go to `QUORATE_PICTURES`, or to `target/pictures`.
+
+use std::{env, fs, path::Path};
+
+use anyhow::{Context, Result, ensure};
+use data_encoding::BASE64;
+use serde_json::{Value, json};
+
+use super::{Browser, folder, repository, webdriver::string};
+
+const WCAG_22_AA: &[&str] = &["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa"];
+/// The rules whose result depends on colours.
+const COLOURS: &[&str] = &["color-contrast", "link-in-text-block"];
+
+const DESKTOP_PX: u64 = 1280;
+const PHONE_PX: u64 = 320;
+const WINDOW_HEIGHT_PX: u64 = 800;
+/// The rest of a longer page is more rows of the same list.
+const PICTURE_HEIGHT_PX: u64 = 2400;
+
+impl Browser {
+    /// Checks WCAG 2.2 AA in light and dark, and the layout. Scripts must be on.
+    pub fn inspect(&self, name: &str) -> Result<()> {
+        let axe = fs::read_to_string(folder("QUORATE_TOOLS", "tools").join("node_modules/axe-core/axe.min.js"))
+            .context("axe-core is missing: run ops/tools")?;
+        self.devtools("Runtime.evaluate", json!({"expression": axe}))?;
+        let mut findings = self.findings("violations", json!([WCAG_22_AA]))?;
+        self.scheme("dark")?;
+        let in_the_dark = self.findings("violations", json!([COLOURS]))?;
+        findings.extend(in_the_dark.iter().map(|finding| format!("dark: {finding}")));
+        self.screenshot(&format!("{name}-dark"))?;
+        self.scheme("light")?;
+        findings.extend(self.inspect_layout(name).err().map(|error| error.to_string()));
+        ensure!(findings.is_empty(), "{name}: {}", findings.join("\n"));
+        Ok(())
+    }
+
+    /// Checks that the page does not scroll sideways on a phone or a desktop.
+    pub fn inspect_layout(&self, name: &str) -> Result<()> {
+        let mut findings = Vec::new();
+        for (width_px, suffix) in [(PHONE_PX, "-320"), (DESKTOP_PX, "")] {
+            self.resize(width_px, WINDOW_HEIGHT_PX)?;
+            findings.extend(self.findings("overflow", json!([]))?);
+            self.screenshot(&format!("{name}{suffix}"))?;
+        }
+        ensure!(findings.is_empty(), "{name}: {}", findings.join("\n"));
+        Ok(())
+    }
+
+    /// Takes a picture for the guide. It replaces the one there only with `QUORATE_GOLDEN=write`.
+    pub fn picture(&self, name: &str) -> Result<()> {
+        if env::var("QUORATE_GOLDEN").is_ok_and(|mode| mode == "write") {
+            self.capture(&repository().join("docs/guide/pictures"), name)?;
+        }
+        self.screenshot(name)
+    }
+
+    pub(super) fn screenshot(&self, name: &str) -> Result<()> {
+        self.capture(&folder("QUORATE_PICTURES", "pictures"), name)
+    }
+
+    fn capture(&self, folder: &Path, name: &str) -> Result<()> {
+        let size = self.script("return [innerWidth, document.documentElement.scrollHeight]", json!([]))?;
+        let (width_px, height_px): (u64, u64) = serde_json::from_value(size)?;
+        self.resize(width_px, height_px.min(PICTURE_HEIGHT_PX))?;
+        let taken = self.devtools("Page.captureScreenshot", json!({}))?;
+        fs::create_dir_all(folder)?;
+        fs::write(
+            folder.join(format!("{name}.png")),
+            BASE64.decode(string(&taken["data"])?.as_bytes())?,
+        )?;
+        self.resize(width_px, WINDOW_HEIGHT_PX)
+    }
+
+    fn findings(&self, function: &str, arguments: Value) -> Result<Vec<String>> {
+        Ok(serde_json::from_value(self.call(function, arguments)?)?)
+    }
+
+    pub(super) fn desktop(&self) -> Result<()> {
+        self.scheme("light")?;
+        self.resize(DESKTOP_PX, WINDOW_HEIGHT_PX)
+    }
+
+    fn resize(&self, width_px: u64, height_px: u64) -> Result<()> {
+        let screen = json!({"width": width_px, "height": height_px, "deviceScaleFactor": 1, "mobile": false});
+        self.devtools("Emulation.setDeviceMetricsOverride", screen).map(drop)
+    }
+
+    fn scheme(&self, scheme: &str) -> Result<()> {
+        let media = json!({"features": [{"name": "prefers-color-scheme", "value": scheme}]});
+        self.devtools("Emulation.setEmulatedMedia", media).map(drop)
+    }
+}

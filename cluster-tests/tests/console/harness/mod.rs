@@ -1,0 +1,30 @@
+//! Drives Chromium as a person would: by the labels that a page shows.
+//!
+//! Caveats: the browser accepts any certificate, and resolves no name but `localhost`. Cookies do not depend on the
+//! port, so all nodes share them, as they do behind a balancer.
+
+mod actions;
+mod browser;
+mod http;
+mod inspect;
+mod stage;
+mod webdriver;
+
+use std::{env, path::PathBuf};
+
+pub use self::{
+    actions::{ENTER, TAB},
+    browser::Browser,
+    stage::{Scenario, Stage, play},
+};
+
+/// The root of the repository.
+pub fn repository() -> PathBuf {
+    PathBuf::from(env::var_os("CARGO_MANIFEST_DIR").expect("cargo runs the tests")).join("..")
+}
+
+/// The folder that an environment variable names, or else `default` below cargo's target directory.
+fn folder(variable: &str, default: &str) -> PathBuf {
+    let target = env::var_os("CARGO_TARGET_DIR").unwrap_or_else(|| "target".into());
+    env::var_os(variable).map_or_else(|| repository().join(target).join(default), PathBuf::from)
+}

@@ -1,0 +1,89 @@
+// What the harness runs inside a page. Nothing here may depend on timers or listeners: scripts can be off.
+
+function tidy(text) {
+  return (text ?? "").replace(/[\u2066-\u2069]/g, "").replace(/\s+/g, " ").trim();
+}
+
+function textOf(element) {
+  return tidy(element?.innerText ?? element?.textContent);
+}
+
+function texts(selector) {
+  return [...document.querySelectorAll(selector)].map(textOf);
+}
+
+function namesOf(element) {
+  const labelledBy = document.getElementById(element.getAttribute("aria-labelledby"));
+  const shown = [...(element.labels ?? []), labelledBy, element.matches("select, textarea") ? null : element];
+  const given = [element.ariaLabel, element.placeholder, element.matches("input[type=submit]") ? element.value : ""];
+  return [...shown.map(textOf), ...given.map(tidy)].filter(Boolean);
+}
+
+// The elements whose name is the label, or else starts with it, or else contains it.
+function named(elements, label) {
+  for (const fits of [(name) => name === label, (name) => name.startsWith(label), (name) => name.includes(label)]) {
+    const found = elements.filter((element) => namesOf(element).some(fits));
+    if (found.length > 0) return found;
+  }
+  throw new Error(`nothing is labelled '${label}', only: ${elements.map((one) => namesOf(one)[0]).join(" | ")}`);
+}
+
+function distance(element, words) {
+  if (!element) return Infinity;
+  return textOf(element).includes(words) ? 0 : 1 + distance(element.parentElement, words);
+}
+
+function find(selector, label, near) {
+  const usable = [...document.querySelectorAll(selector)].filter((one) => one.checkVisibility() && !one.disabled);
+  // The content comes before the navigation, and a button before the summary that has revealed it.
+  const rank = (one) => 4 * distance(one, near) + 2 * !one.closest("main") + one.matches("[open] > summary");
+  const [best] = named(usable, label).sort((a, b) => rank(a) - rank(b));
+  if (rank(best) === Infinity) throw new Error(`the page does not show '${near}'`);
+  return best;
+}
+
+function option(list, label) {
+  return named([...list.options], label)[0];
+}
+
+// Scrolls to a control, and returns what to click: its label, if the control is drawn by that.
+function aim(control) {
+  control.scrollIntoView({ block: "center", behavior: "instant" });
+  const { x, y, width, height } = control.getBoundingClientRect();
+  const isOnTop = document.elementFromPoint(x + width / 2, y + height / 2) === control;
+  return isOnTop ? control : (control.labels?.[0] ?? control);
+}
+
+// Sets a field whose picker belongs to the browser, and says whether it is one.
+function pick(field, value) {
+  if (!["date", "time", "datetime-local", "color"].includes(field.type)) return false;
+  field.value = value;
+  for (const kind of ["input", "change"]) field.dispatchEvent(new Event(kind, { bubbles: true }));
+  return true;
+}
+
+// Tab, or the down arrow within a group of radio buttons; nothing once the element has the focus.
+function keyTowards(element) {
+  const focused = document.activeElement;
+  if (focused === element) return null;
+  return element.type === "radio" && focused.name === element.name ? "\ue015" : "\ue004";
+}
+
+function isSettled() {
+  return document.readyState === "complete" && !document.querySelector("form.htmx-request, .htmx-settling");
+}
+
+async function violations(rules) {
+  for (const animation of document.getAnimations()) animation.cancel();
+  const found = await axe.run({ runOnly: rules, resultTypes: ["violations"], preload: false });
+  return found.violations.map(({ id, nodes: [first] }) => tidy(`${id}: ${first.html} ${first.failureSummary}`));
+}
+
+// Says what makes the page scroll sideways.
+function overflow() {
+  const { scrollWidth, clientWidth } = document.documentElement;
+  if (scrollWidth <= clientWidth) return [];
+  const isAtEdge = (box) => Math.abs(Math.max(box.right, clientWidth - box.left) - scrollWidth) < 1;
+  const widest = [...document.body.querySelectorAll("*")].find((one) => isAtEdge(one.getBoundingClientRect()));
+  return [`scrolls sideways at ${clientWidth} px, to ${scrollWidth} px: ${widest?.outerHTML.slice(0, 200)}`];
+}

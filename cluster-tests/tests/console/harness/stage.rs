@@ -1,0 +1,166 @@
+//! The cluster and the browser that scenarios share.
+//!
+//! A scenario starts signed out, at the first node, with all nodes running. What it stores stays: it uses names of its
+//! own, and restores the settings that it changes.
+
+use std::{
+    env,
+    ops::Deref,
+    panic::{self, AssertUnwindSafe},
+    time::Instant,
+};
+
+use anyhow::{Context, Result, anyhow, bail, ensure};
+use cluster_tests::{Cluster, Person, api::Api, crowd::Login, limits, people, wait, wire::Request};
+use serde_json::json;
+
+use super::{Browser, browser::origin, webdriver::string};
+
+pub type Scenario = (&'static str, fn(&mut Stage) -> Result<()>);
+
+pub struct Stage {
+    pub browser: Browser,
+    pub cluster: Cluster,
+}
+
+/// Plays the selected scenarios, and goes on after one that fails.
+///
+/// # Panics
+/// At the end, if any has failed.
+pub fn play(subjects: &[&[Scenario]]) {
+    let wanted = env::var("QUORATE_SCENARIO").unwrap_or_default();
+    let mut scenarios = subjects.concat();
+    scenarios.retain(|(name, _)| wanted.split(',').any(|part| name.contains(part)));
+    assert!(!scenarios.is_empty(), "no scenario is named like {wanted:?}");
+    let mut stage = Stage {
+        cluster: Cluster::on_loopback(3).expect("a cluster"),
+        browser: Browser::start().expect("a browser"),
+    };
+    let mut failed = Vec::new();
+    for (name, scenario) in scenarios {
+        let begun = Instant::now();
+        stage.clear().expect("the cluster and the browser still work");
+        let result = panic::catch_unwind(AssertUnwindSafe(|| scenario(&mut stage)))
+            .unwrap_or_else(|_| Err(anyhow!("it panicked")))
+            .and_then(|()| stage.finish());
+        let verdict = if result.is_ok() { "ok" } else { "FAILED" };
+        eprintln!("{verdict:6} {:5.1} s  {name}", begun.elapsed().as_secs_f64());
+        if let Err(error) = result {
+            eprintln!("{error:#}");
+            stage.explain(name).unwrap_or_else(|more| eprintln!("{more:#}"));
+            failed.push(name);
+        }
+    }
+    if !failed.is_empty() {
+        stage.cluster.explain();
+        panic!("these scenarios failed: {failed:#?}");
+    }
+}
+
+impl Stage {
+    pub fn api(&self) -> Result<Api> {
+        self.cluster.api()
+    }
+
+    pub fn origin_of(&self, node: usize) -> String {
+        format!("https://localhost:{}", self.cluster.nodes[node].https.port())
+    }
+
+    pub fn open_at(&self, node: usize, path: &str) -> Result<()> {
+        self.open(&(self.origin_of(node) + path))
+    }
+
+    /// Signs in as the user with this role, and returns their name.
+    pub fn sign_in(&self, role: &str) -> Result<String> {
+        let user = self.user(role)?;
+        self.sign_in_as(&user)?;
+        Ok(user)
+    }
+
+    pub fn sign_in_as(&self, user: &str) -> Result<()> {
+        self.admit(&self.browser, user)
+    }
+
+    /// Another browser at the same node, in which the user with this role has signed in.
+    pub fn second(&self, role: &str) -> Result<Browser> {
+        let browser = Browser::start()?;
+        self.admit(&browser, &self.user(role)?)?;
+        Ok(browser)
+    }
+
+    /// The name of the user with this role, who is created at the first call, with a password and a token.
+    pub fn user(&self, role: &str) -> Result<String> {
+        let name = match role {
+            "helpdesk" => "hanna.berg",
+            "auditor" => "aurelio.conti",
+            "admin" => "adem.kaya",
+            "super_admin" => "sofia.marin",
+            _ => bail!("{role} is not a role of the console"),
+        };
+        let (api, path) = (self.api()?, format!("/api/v1/users/{name}"));
+        if api.ask("GET", &path, None)?.status == 404 {
+            people::import_all(&api, &[Person::new(name)])?;
+            api.patch(&format!("{path}/access"), &json!({"role": role}))?;
+        }
+        Ok(name.to_owned())
+    }
+
+    /// The path of a one-time sign-in link.
+    pub fn link(&self, user: &str) -> Result<String> {
+        let node = &self.cluster.nodes[self.running()?];
+        let url = string(&node.json(&["console", "link", user, "--json"])?["url"])?;
+        Ok(url[origin(&url).len()..].to_owned())
+    }
+
+    /// Logs in through the client `gateway`, and says whether that was accepted.
+    pub fn radius(&self, user: &str, field: &str) -> Result<bool> {
+        let mut gateway = self.cluster.gateway();
+        let request = Request::access(gateway.secret(), user, field.as_bytes(), None);
+        let login = Login {
+            retry: limits::LAST_REPLY,
+            ..Login::once(request, self.cluster.nodes[self.running()?].radius)
+        };
+        gateway.send((), login)?;
+        let reply = gateway.all_ended()?.pop().and_then(|ended| ended.reply);
+        Ok(reply.context("no reply to the login")?.is_accept())
+    }
+
+    fn running(&self) -> Result<usize> {
+        self.cluster.running().next().context("no node is running")
+    }
+
+    fn admit(&self, browser: &Browser, user: &str) -> Result<()> {
+        browser.open(&self.url_of(&self.link(user)?))?;
+        if browser.without_scripts.get() {
+            browser.click("Sign in")?;
+        }
+        browser.steps();
+        wait::until_ok("the sign-in", limits::PAGE, || {
+            ensure!(!browser.path()?.starts_with("/sign-in"), "{user} is not signed in");
+            Ok(())
+        })
+    }
+
+    fn clear(&mut self) -> Result<()> {
+        self.reset()?;
+        self.origin.replace(self.origin_of(0));
+        for node in self.cluster.nodes.iter_mut().filter(|node| !node.is_running()) {
+            node.start()?;
+        }
+        self.cluster.nodes.iter().try_for_each(|node| node.ready())
+    }
+
+    fn explain(&self, name: &str) -> Result<()> {
+        eprintln!("{} shows: {:.2000}", self.path()?, self.text()?);
+        self.screenshot(&format!("failed-{}", name.replace(|c: char| !c.is_alphanumeric(), "-")))?;
+        self.finish()
+    }
+}
+
+impl Deref for Stage {
+    type Target = Browser;
+
+    fn deref(&self) -> &Browser {
+        &self.browser
+    }
+}

@@ -1,0 +1,122 @@
+//! A process of chromedriver with one session (W3C WebDriver).
+
+use std::{
+    io::{BufRead, BufReader, Read, Write},
+    net::{Ipv4Addr, SocketAddr, TcpStream},
+    process::{Child, Command, Stdio},
+};
+
+use anyhow::{Context, Result, ensure};
+use cluster_tests::{limits, ports, wait};
+use serde_json::{Value, json};
+use tempfile::TempDir;
+
+const SWITCHES: &[&str] = &[
+    "--headless",
+    "--disable-gpu",
+    "--hide-scrollbars",
+    "--force-prefers-reduced-motion",
+    // With a pipe, the browser ends with its driver.
+    "--remote-debugging-pipe",
+    // Unlike `acceptInsecureCerts`, this also allows passkeys.
+    "--ignore-certificate-errors",
+    // Nothing leaves this machine.
+    "--disable-background-networking",
+    "--disable-component-update",
+    "--disable-extensions",
+    "--no-proxy-server",
+    "--host-resolver-rules=MAP localhost 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1",
+    // Processes and frames that are made ahead of time only compete with the nodes.
+    "--disable-features=SpareRendererForSitePerProcess,RenderDocument,BackForwardCache,MediaRouter",
+];
+
+pub struct Driver {
+    process: Child,
+    address: SocketAddr,
+    session: String,
+    home: TempDir,
+}
+
+impl Driver {
+    pub fn start(mut preferences: Value) -> Result<Self> {
+        let address = ports::free_for(Ipv4Addr::LOCALHOST.into());
+        let home = tempfile::Builder::new().prefix("browser-").tempdir()?;
+        let process = Command::new("chromedriver")
+            .arg(format!("--port={}", address.port()))
+            .envs([("HOME", home.path()), ("TMPDIR", home.path())])
+            .stdout(Stdio::null())
+            .stderr(Stdio::null())
+            .spawn()
+            .context("cannot run chromedriver: install the package chromium-driver")?;
+        let mut driver = Self {
+            process,
+            address,
+            session: String::new(),
+            home,
+        };
+        wait::until_ok("chromedriver", limits::READY, || driver.get("/status"))?;
+
+        let mut switches = SWITCHES.to_vec();
+        if rustix::process::geteuid().is_root() {
+            // Chromium's sandbox does not run as root.
+            switches.push("--no-sandbox");
+        }
+        preferences["download.default_directory"] = json!(driver.home.path());
+        preferences["intl.accept_languages"] = json!("en");
+        let wanted = json!({
+            "goog:chromeOptions": {"args": switches, "prefs": preferences},
+            "goog:loggingPrefs": {"browser": "SEVERE"},
+            "timeouts": {"script": limits::COMMAND.as_millis()},
+        });
+        let made = driver.post("/session", json!({"capabilities": {"alwaysMatch": wanted}}))?;
+        driver.session = format!("/session/{}", string(&made["sessionId"])?);
+        Ok(driver)
+    }
+
+    pub fn get(&self, path: &str) -> Result<Value> {
+        self.ask("GET", path, "")
+    }
+
+    pub fn post(&self, path: &str, body: Value) -> Result<Value> {
+        self.ask("POST", path, &body.to_string())
+    }
+
+    pub fn delete(&self, path: &str) -> Result<()> {
+        self.ask("DELETE", path, "").map(drop)
+    }
+
+    fn ask(&self, method: &str, path: &str, body: &str) -> Result<Value> {
+        let mut stream = TcpStream::connect(self.address)?;
+        stream.set_read_timeout(Some(limits::COMMAND))?;
+        let (session, length) = (&self.session, body.len());
+        let head = format!("{method} {session}{path} HTTP/1.1\r\nhost: localhost\r\ncontent-length: {length}\r\n\r\n");
+        stream.write_all((head + body).as_bytes())?;
+
+        // chromedriver leaves the connection open, so only the length says where the response ends.
+        let (mut reader, mut head) = (BufReader::new(stream), String::new());
+        while reader
+            .read_line(&mut head)
+            .with_context(|| format!("no response to {method} {path}"))?
+            > 2
+        {}
+        let length = super::http::header(&head, "content-length").context("the response has no length")?;
+        let mut answer: Value = serde_json::from_reader(reader.take(length.parse()?))?;
+        ensure!(head.starts_with("HTTP/1.1 200"), "{}", answer["value"]["message"]);
+        Ok(answer["value"].take())
+    }
+}
+
+impl Drop for Driver {
+    fn drop(&mut self) {
+        let _ = self.delete("");
+        let _ = self.process.kill();
+        let _ = self.process.wait();
+    }
+}
+
+pub fn string(value: &Value) -> Result<String> {
+    value
+        .as_str()
+        .map(str::to_owned)
+        .with_context(|| format!("{value} is not a string"))
+}

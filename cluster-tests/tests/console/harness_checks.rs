@@ -1,0 +1,70 @@
+//! The harness on pages with known mistakes: its checks must be able to fail.
+
+use std::fs;
+
+use anyhow::Result;
+
+use crate::harness::{ENTER, Scenario, Stage, TAB};
+
+pub const SCENARIOS: &[Scenario] = &[
+    ("harness: finds the mistakes of a page", finds_mistakes),
+    (
+        "harness: sends a form by mouse, by keyboard and without scripts",
+        sends_a_form,
+    ),
+];
+
+fn finds_mistakes(stage: &mut Stage) -> Result<()> {
+    show(
+        stage,
+        r#"<meta http-equiv="content-security-policy" content="script-src 'none'"><script>1</script>
+        <style>p { width: 400px } @media (prefers-color-scheme: dark) { p { color: #eee } }</style>
+        <p>Faint and wide</p><input><img alt="" src="missing.png">"#,
+    )?;
+    let found = format!("{:?} {:?}", stage.inspect("mistakes"), stage.finish());
+    for mistake in [
+        "label: <input>",
+        "dark: color-contrast",
+        "sideways at 320",
+        "Content Security",
+        "missing.png",
+    ] {
+        assert!(found.contains(mistake), "{mistake} is not in {found}");
+    }
+    Ok(())
+}
+
+fn sends_a_form(stage: &mut Stage) -> Result<()> {
+    let send = || -> Result<()> {
+        show(
+            stage,
+            r#"<form><label>Name <input name="name" value="old"></label>
+            <label>Site <select name="site"><option>Bern<option>Izmir</select></label>
+            <label><input type="checkbox" name="sure">Sure</label><button>Save</button></form>
+            <script>document.write("Scripts run")</script>"#,
+        )?;
+        stage.fill("Name", "new")?;
+        stage.choose("Site", "Izmir")?;
+        stage.click("Sure")?;
+        stage.click("Save")?;
+        assert!(stage.path()?.ends_with("?name=new&site=Izmir&sure=on"));
+        assert_eq!(stage.steps(), 4);
+        Ok(())
+    };
+    send()?;
+    stage.see("Scripts run")?;
+    stage.scripts_off()?;
+    send()?;
+    stage.lacks("Scripts run")?;
+    stage.keyboard_only();
+    send()?;
+    stage.press(&format!("{TAB}typed{ENTER}"))?;
+    assert!(stage.path()?.contains("name=typed"));
+    Ok(())
+}
+
+fn show(stage: &Stage, body: &str) -> Result<()> {
+    let file = stage.cluster.folder().join("page.html");
+    fs::write(&file, format!("<!doctype html><html lang=en><title>Page</title>{body}"))?;
+    stage.open(&format!("file://{}", file.display()))
+}
