@@ -1,3 +1,96 @@
-//! Collects the texts of all pages.
+//! Collects the texts, styles and scripts of all pages, and fails if a text is missing in one of the languages.
 
-fn main() {}
+use std::collections::{BTreeMap, BTreeSet};
+use std::error::Error;
+use std::fmt::Write;
+use std::path::{Path, PathBuf};
+use std::{env, fs};
+
+/// In the order of `Language`, without English, which stands in the sources.
+const LANGUAGES: [&str; 5] = ["de", "fr", "it", "es", "tr"];
+
+type Catalogue = BTreeMap<String, Vec<String>>;
+type Result<T> = std::result::Result<T, Box<dyn Error>>;
+
+fn main() -> Result<()> {
+    println!("cargo::rerun-if-changed=src");
+    println!("cargo::rerun-if-changed=assets");
+    let out = PathBuf::from(env::var("OUT_DIR")?);
+    let mut files = Vec::new();
+    list(Path::new("assets"), &mut files)?;
+    list(Path::new("src"), &mut files)?;
+    fs::write(out.join("texts.rs"), texts(&files)?)?;
+    fs::write(out.join("assets.rs"), assets(&files)?)?;
+    Ok(())
+}
+
+fn list(folder: &Path, into: &mut Vec<PathBuf>) -> Result<()> {
+    let entries = fs::read_dir(folder)?.map(|entry| Ok(entry?.path()));
+    for path in entries.collect::<Result<BTreeSet<_>>>()? {
+        match path.is_dir() {
+            true => list(&path, into)?,
+            false => into.push(path),
+        }
+    }
+    Ok(())
+}
+
+fn ending_in<'a>(files: &'a [PathBuf], extensions: &'a [&str]) -> impl Iterator<Item = &'a PathBuf> {
+    let is_wanted = |file: &&PathBuf| extensions.iter().any(|one| file.extension() == Some(one.as_ref()));
+    files.iter().filter(is_wanted)
+}
+
+/// All styles as one file, and every script and drawing under its own name.
+fn assets(files: &[PathBuf]) -> Result<String> {
+    let styles = ending_in(files, &["css"]).map(fs::read_to_string);
+    let styles = styles.collect::<std::io::Result<String>>()?;
+    let mut code = format!("&[(\"console.css\", {styles:?}),");
+    for file in ending_in(files, &["js", "svg"]).filter(|file| file.starts_with("assets")) {
+        let name = file.file_name().unwrap_or_default();
+        write!(code, "({name:?}, {:?}),", fs::read_to_string(file)?)?;
+    }
+    Ok(code + "]")
+}
+
+fn texts(files: &[PathBuf]) -> Result<String> {
+    let (mut own, mut problems) = (Catalogue::new(), Catalogue::new());
+    for file in ending_in(files, &["toml"]) {
+        let is_of_problems = file.starts_with("src/problems");
+        read(file, if is_of_problems { &mut problems } else { &mut own })?;
+    }
+    let table = |catalogue: Catalogue| format!("&[Entry] = &{:?}", Vec::from_iter(catalogue));
+    Ok(format!(
+        "static OWN: {};\nstatic PROBLEMS: {};",
+        table(own),
+        table(problems)
+    ))
+}
+
+fn read(file: &Path, into: &mut Catalogue) -> Result<()> {
+    let entries = toml::from_str(&fs::read_to_string(file)?);
+    let entries: BTreeMap<String, BTreeMap<String, String>> =
+        entries.map_err(|error| format!("{}: {error}", file.display()))?;
+    for (english, mut others) in entries {
+        let translations = LANGUAGES.map(|language| others.remove(language).unwrap_or_default());
+        for (language, text) in LANGUAGES.iter().zip(&translations) {
+            if text.is_empty() || placeholders(text) != placeholders(&english) {
+                refuse(
+                    file,
+                    &english,
+                    &format!("needs `{language}`, with the same placeholders"),
+                );
+            }
+        }
+        into.insert(english, translations.into());
+    }
+    Ok(())
+}
+
+fn placeholders(text: &str) -> BTreeSet<&str> {
+    let opened = text.split('{').skip(1);
+    opened.filter_map(|rest| Some(rest.split_once('}')?.0)).collect()
+}
+
+fn refuse(file: &Path, english: &str, problem: &str) {
+    println!("cargo::error={}: {english:?} {problem}", file.display());
+}

@@ -1,1 +1,58 @@
-//! The web console.
+//! The web console: pages for administrators and the helpdesk, rendered by any node.
+//!
+//! ```text
+//! request ─► protect ─► routes ─────────► pages/NAME ─► layout, parts, form ─► HTML
+//!            origin,    session, form      │
+//!            headers    token, permission  └─► api ─► the handlers of /api/v1 ─► quorate-app
+//! ```
+//!
+//! Start with `pages/mod.rs`. A page is a folder with its handler, its templates and its texts. It has no rules of its
+//! own: it calls the API's handlers in this process, as its visitor, or a use case that checks the visitor's permission.
+//!
+//! A node keeps nothing between two requests. What a conversation needs travels in a cookie or a form, or is in the
+//! replicated state, so every request can go to another node.
+//!
+//! Caveat: what outside servers answer, such as the error of a directory, is shown as it came.
+
+#![forbid(unsafe_code)]
+
+mod api;
+mod assets;
+mod browser;
+mod csv;
+mod form;
+mod layout;
+mod limits;
+mod pages;
+mod parts;
+mod prelude;
+mod protect;
+mod routes;
+mod text;
+mod visit;
+
+use std::sync::Arc;
+
+use axum::Router;
+use quorate_app::{Administrator, AuditReader, Clock, LoginStatistics, Sessions};
+use quorate_core::NodeId;
+use quorate_web::Inside;
+
+/// What the pages of a node work with.
+pub struct Console {
+    pub api: Inside,
+    pub administrator: Arc<Administrator>,
+    pub sessions: Arc<Sessions>,
+    pub audit: AuditReader,
+    pub statistics: Arc<dyn LoginStatistics>,
+    pub clock: Arc<dyn Clock>,
+    /// This node.
+    pub node: NodeId,
+}
+
+impl Console {
+    /// All pages. Each request needs its [`quorate_web::Peer`] in the extensions.
+    pub fn router(self) -> Router {
+        protect::around(pages::routes().finish(Arc::new(self)))
+    }
+}

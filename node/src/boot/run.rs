@@ -8,8 +8,9 @@ use std::time::Duration;
 
 use quorate_app::{
     AdminError, Administrator, AuditKeeper, AuditReader, Authenticator, ClientSecrets, HashQueue, IssuedJoinToken,
-    LevelKeeper, PendingKeeper, Phones, Replica, TimeKeeper, Turns, WatchedDirectories, limits,
+    LevelKeeper, PendingKeeper, Phones, Replica, Sessions, TimeKeeper, Turns, WatchedDirectories, limits,
 };
+use quorate_console::Console;
 use quorate_core::NodeId;
 use quorate_net::{AppLogins, RadiusServer};
 use quorate_raft::Role;
@@ -204,7 +205,9 @@ impl Node {
         let reporting = report(config, &parts, &stack, &metrics)?;
         alert(config, &parts, &stack, &reporting, &mut background)?;
         let (http_stop, stopping) = watch::channel(false);
-        let http = Http::start(config, web(&parts, &stack, &metrics, &reporting)?, tls, &stopping).await?;
+        let web = web(&parts, &stack, &metrics, &reporting)?;
+        let pages = console(&parts, &stack, &web).router();
+        let http = Http::start(config, web.with_pages(pages), tls, &stopping).await?;
         let logins = AppLogins::new(parts.authenticator, parts.secrets, parts.replica, Arc::new(SystemClock));
         let radius = serve_radius(config, logins, &metrics).await?;
         Ok(Node {
@@ -262,6 +265,7 @@ struct UseCases {
     administrator: Arc<Administrator>,
     phones: Arc<Phones>,
     authenticator: Arc<Authenticator>,
+    sessions: Arc<Sessions>,
     secrets: Arc<ClientSecrets>,
     gateways: Arc<Gateways>,
     join_address: String,
@@ -294,6 +298,7 @@ impl UseCases {
             node,
         };
         let administrator = Arc::new(Administrator::new(deps.clone()));
+        let authenticator = Arc::new(Authenticator::new(deps.clone()));
         let backups = Source::new(stack.published.clone(), keys.clone());
         let schedule = config.backup.clone().map(|settings| {
             let (backups, administrator) = (backups.clone(), administrator.clone());
@@ -305,7 +310,8 @@ impl UseCases {
             hashes,
             phones: Arc::new(Phones::new(&deps)),
             administrator,
-            authenticator: Arc::new(Authenticator::new(deps)),
+            sessions: Arc::new(Sessions::new(&deps, authenticator.clone())),
+            authenticator,
             secrets: Arc::new(ClientSecrets::new(keys)),
             gateways,
             join_address,
@@ -412,6 +418,18 @@ fn web(parts: &UseCases, stack: &Stack, metrics: &Arc<Metrics>, reporting: &Repo
         backup_status: Box::new(move || schedule.as_ref().map(|schedule| schedule.status())),
     };
     Web::new(deps).map_err(|error| BootError::State(error.to_string()))
+}
+
+fn console(parts: &UseCases, stack: &Stack, web: &Web) -> Console {
+    Console {
+        api: web.inside(),
+        administrator: parts.administrator.clone(),
+        sessions: parts.sessions.clone(),
+        audit: reader(parts, stack),
+        statistics: parts.statistics.clone(),
+        clock: Arc::new(SystemClock),
+        node: parts.node,
+    }
 }
 
 /// Writes a join token in the format that consensus reads.

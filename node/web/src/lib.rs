@@ -22,6 +22,7 @@ mod call;
 mod failure;
 mod guard;
 mod health;
+mod inside;
 pub mod limits;
 mod metrics;
 mod observe;
@@ -40,6 +41,7 @@ use quorate_core::Cidr;
 
 pub use admin::audit::shape::record as audit_record;
 pub use health::ExtraCheck;
+pub use inside::{Inside, problem_of};
 pub use metrics::Refresh;
 pub use observe::REQUEST_ID;
 pub use peer::Peer;

@@ -54,6 +54,12 @@ pub(crate) fn router(site: Site) -> Router {
         .with_state(site)
 }
 
+/// The routes of administrators for callers in this process, whose requests bring their actor along.
+pub(crate) fn inside(site: Site) -> Router {
+    let router = administrators().router.fallback(no_such_path);
+    router.method_not_allowed_fallback(no_such_method).with_state(site)
+}
+
 fn everybody() -> Router<Site> {
     Router::new()
         .route("/livez", get(health::livez))

@@ -1,0 +1,58 @@
+// What every page gains from scripts. Nothing here is needed to do a job.
+
+/** How long a form may take before the page says that it is working, in ms. */
+const PATIENCE_MS = 700;
+
+/** How long a second click on the same form is taken for a slip, in ms. */
+const DOUBLE_CLICK_MS = 1000;
+
+/**
+ * @param {string} id
+ * @param {boolean} isShown
+ */
+function show(id, isShown) {
+  document.getElementById(id)?.toggleAttribute("hidden", !isShown);
+}
+
+// The server writes all times. It takes the zone from the browser, but never the time.
+const zone = Intl.DateTimeFormat().resolvedOptions().timeZone;
+document.cookie = `__Host-zone=${zone}; Path=/; Secure; SameSite=Lax; Max-Age=31536000`;
+
+document.addEventListener("keydown", (event) => {
+  const search = document.getElementById("search");
+  const isTyping = event.target instanceof Element && event.target.matches("input, textarea, select");
+  if (event.key === "/" && !isTyping && !event.ctrlKey && !event.metaKey && search instanceof HTMLInputElement) {
+    event.preventDefault();
+    search.focus();
+    search.select();
+  }
+});
+
+document.addEventListener("click", async ({ target }) => {
+  if (target instanceof HTMLElement && target.dataset.copied) {
+    await navigator.clipboard.writeText(target.previousElementSibling?.textContent ?? "");
+    target.textContent = target.dataset.copied;
+  }
+});
+
+/** @type {WeakMap<Element, number>} */
+const sentAt = new WeakMap();
+
+document.addEventListener("submit", (event) => {
+  const form = event.target;
+  if (event.defaultPrevented || !(form instanceof HTMLFormElement)) return;
+  // The answer to the second click would replace the first, which may show a secret only once.
+  if (event.timeStamp - (sentAt.get(form) ?? -Infinity) < DOUBLE_CLICK_MS) event.preventDefault();
+  sentAt.set(form, event.timeStamp);
+  // After a download the page stays, and the browser shows the progress.
+  if (!event.submitter?.closest(".download")) setTimeout(show, PATIENCE_MS, "working", true);
+});
+
+addEventListener("pageshow", () => show("working", false));
+document.addEventListener("htmx:afterSwap", () => show("interrupted", false));
+for (const name of ["interrupted", "htmx:sendError", "htmx:responseError"]) {
+  document.addEventListener(name, () => show("interrupted", true));
+}
+
+const atOnce = document.querySelector("button.at-once");
+if (atOnce instanceof HTMLButtonElement) atOnce.click();

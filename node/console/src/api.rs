@@ -1,0 +1,175 @@
+//! Calls of the API's handlers in this process, so that pages have the permissions, defaults and errors of scripts.
+
+use std::{marker::PhantomData, ops::Deref};
+
+use axum::body::Body;
+use axum::http::{Request, header};
+use quorate_api::endpoint::{ROOT, escape};
+use quorate_api::{Endpoint, Method, Page, Problem, ProblemKind, limits::PAGE_MAX};
+use quorate_app::AdminError;
+use serde::{Serialize, de::DeserializeOwned};
+use serde_json::Value;
+
+use crate::{browser::Values, visit::Visit};
+
+/// Why a request was not carried out. A form shows it at its fields; returned by a handler, it becomes a page.
+#[derive(Debug)]
+pub(crate) struct Refused(pub(crate) Box<Problem>);
+
+impl Refused {
+    /// A fault of this node, whose cause is only for its log.
+    pub(crate) fn internal(cause: impl std::fmt::Display) -> Self {
+        tracing::error!(%cause, "a page of the console failed");
+        ProblemKind::Internal.into()
+    }
+}
+
+impl Deref for Refused {
+    type Target = Problem;
+
+    fn deref(&self) -> &Problem {
+        &self.0
+    }
+}
+
+impl From<ProblemKind> for Refused {
+    fn from(kind: ProblemKind) -> Self {
+        Self(Box::new(Problem::new(kind)))
+    }
+}
+
+impl From<AdminError> for Refused {
+    fn from(error: AdminError) -> Self {
+        Self(quorate_web::problem_of(error))
+    }
+}
+
+/// An endpoint without its types.
+#[derive(Clone, Copy)]
+pub(crate) struct Target(Method, &'static str);
+
+impl Target {
+    pub(crate) const fn of<Req, Res>(endpoint: Endpoint<Req, Res>) -> Self {
+        Self(endpoint.method, endpoint.path)
+    }
+}
+
+/// A call that is being put together.
+#[must_use]
+pub(crate) struct Call<'a, Req, Res> {
+    untyped: Untyped<'a>,
+    types: PhantomData<fn(Req) -> Res>,
+}
+
+struct Untyped<'a> {
+    visit: &'a Visit,
+    method: Method,
+    path: String,
+    query: Values,
+    revision: Option<u64>,
+}
+
+impl<'a, Req, Res> Call<'a, Req, Res> {
+    pub(crate) fn new(visit: &'a Visit, Target(method, path): Target) -> Self {
+        let untyped = Untyped {
+            visit,
+            method,
+            path: format!("{ROOT}{path}"),
+            query: Values::default(),
+            revision: None,
+        };
+        Self {
+            untyped,
+            types: PhantomData,
+        }
+    }
+
+    /// Fills in the next `{placeholder}` of the path, if there is one.
+    pub(crate) fn at(mut self, segment: &str) -> Self {
+        let path = &mut self.untyped.path;
+        if let (Some(from), Some(to)) = (path.find('{'), path.find('}')) {
+            let mut escaped = String::new();
+            escape(segment, &mut escaped);
+            path.replace_range(from..=to, &escaped);
+        }
+        self
+    }
+
+    /// Sets a parameter of the query, unless the value is empty.
+    pub(crate) fn query(mut self, name: &str, value: impl ToString) -> Self {
+        self.untyped.query = self.untyped.query.with(name, value);
+        self
+    }
+
+    /// Takes from the visitor's form which revision it showed, and whether users may be locked out.
+    pub(crate) fn as_formed(mut self) -> Self {
+        let form = &self.untyped.visit.form;
+        self.untyped.revision = form.get("revision").parse().ok();
+        self.query("allow_lockout", form.get("allow_lockout"))
+    }
+
+    /// Calls an endpoint that answers with a file.
+    pub(crate) async fn file(self) -> Result<Body, Refused> {
+        self.untyped.call(&Value::Null).await
+    }
+}
+
+impl<Req, Res: DeserializeOwned> Call<'_, Req, Res> {
+    /// Calls without a body.
+    pub(crate) async fn call(self) -> Result<Res, Refused> {
+        self.json(&Value::Null).await
+    }
+
+    pub(crate) async fn send(self, body: &Req) -> Result<Res, Refused>
+    where
+        Req: Serialize,
+    {
+        self.json(&serde_json::to_value(body).map_err(Refused::internal)?).await
+    }
+
+    /// Sends what a form has read; the API says what is wrong with it.
+    pub(crate) async fn json(self, body: &Value) -> Result<Res, Refused> {
+        serde_json::from_slice(&self.untyped.read(body).await?).map_err(Refused::internal)
+    }
+}
+
+impl<Req, Item: DeserializeOwned> Call<'_, Req, Page<Item>> {
+    /// The items of all pages, for lists that the cluster keeps short.
+    pub(crate) async fn all(self) -> Result<Vec<Item>, Refused> {
+        let (mut call, mut items) = (self.query("limit", PAGE_MAX), Vec::new());
+        loop {
+            let bytes = call.untyped.read(&Value::Null).await?;
+            let page: Page<Item> = serde_json::from_slice(&bytes).map_err(Refused::internal)?;
+            items.extend(page.items);
+            let Some(next) = page.next else { return Ok(items) };
+            call = call.query("after", next);
+        }
+    }
+}
+
+impl Untyped<'_> {
+    async fn read(&self, body: &Value) -> Result<axum::body::Bytes, Refused> {
+        let bytes = axum::body::to_bytes(self.call(body).await?, usize::MAX).await;
+        let bytes = bytes.map_err(Refused::internal)?;
+        Ok(if bytes.is_empty() { "null".into() } else { bytes })
+    }
+
+    async fn call(&self, body: &Value) -> Result<Body, Refused> {
+        let request = Request::builder()
+            .method(self.method.as_str())
+            .uri(self.query.at(&self.path))
+            .header(header::CONTENT_TYPE, "application/json")
+            .header(
+                header::IF_MATCH,
+                self.revision.map_or("*".into(), |revision| format!("\"{revision}\"")),
+            )
+            .body(Body::from(body.to_string()))
+            .map_err(|_| ProblemKind::Malformed)?;
+        self.visit
+            .console
+            .api
+            .call(self.visit.actor(), request)
+            .await
+            .map_err(Refused)
+    }
+}

@@ -1,0 +1,57 @@
+//! Styles, scripts and icons. They are part of the program; nothing is fetched from elsewhere.
+
+use std::sync::LazyLock;
+
+use axum::extract::{Path, RawQuery};
+use axum::http::{StatusCode, header};
+use axum::response::{IntoResponse, Response};
+use data_encoding::HEXLOWER;
+use sha2::{Digest, Sha256};
+
+/// Name and content, collected by `build.rs`.
+static FILES: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/assets.rs"));
+
+/// Changes with every file, so that browsers can keep them for good.
+static VERSION: LazyLock<String> = LazyLock::new(|| {
+    let digest = FILES.iter().fold(Sha256::new(), |all, (_, one)| all.chain_update(one));
+    HEXLOWER.encode(&digest.finalize()[..6])
+});
+
+pub(crate) fn address(name: &str) -> String {
+    format!("/assets/{name}?{}", *VERSION)
+}
+
+pub(crate) async fn serve(Path(name): Path<String>, RawQuery(version): RawQuery) -> Response {
+    let Some((_, content)) = FILES.iter().find(|(known, _)| *known == name) else {
+        return StatusCode::NOT_FOUND.into_response();
+    };
+    let kind = match name.rsplit('.').next() {
+        Some("css") => "text/css; charset=utf-8",
+        Some("svg") => "image/svg+xml",
+        _ => "text/javascript; charset=utf-8",
+    };
+    // During an upgrade, the page may have come from a node with another release.
+    let caching = match version.as_ref() == Some(&*VERSION) {
+        true => "public, max-age=31536000, immutable",
+        false => "no-store",
+    };
+    (
+        [(header::CONTENT_TYPE, kind), (header::CACHE_CONTROL, caching)],
+        *content,
+    )
+        .into_response()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn htmx_is_as_it_was_published() {
+        let digest = HEXLOWER.encode(&Sha256::digest(include_bytes!("../assets/vendor/htmx.min.js")));
+        assert_eq!(
+            include_str!("../assets/vendor/SHA256SUMS"),
+            format!("{digest}  htmx.min.js\n")
+        );
+    }
+}

@@ -1,0 +1,220 @@
+//! A request as a page sees it, whether or not anyone is signed in.
+
+use std::net::{IpAddr, Ipv6Addr};
+
+use axum::body::Body;
+use axum::extract::{FromRequestParts, RawPathParams};
+use axum::http::{HeaderMap, header, request::Parts};
+use quorate_api::ProblemKind;
+use quorate_web::Peer;
+use tokio::time::timeout;
+use zeroize::Zeroizing;
+
+use crate::{api::Refused, limits, protect, text::Reader};
+
+/// What a browser asks for.
+pub(crate) struct Browser {
+    pub(crate) reader: Reader,
+    /// The user's own address.
+    pub(crate) source: IpAddr,
+    /// Path and query.
+    pub(crate) address: String,
+    pub(crate) is_post: bool,
+    pub(crate) query: Values,
+    pub(crate) form: Values,
+    uploads: Vec<(String, Upload)>,
+    segments: Vec<String>,
+    headers: HeaderMap,
+}
+
+/// A file that came with a form.
+pub(crate) struct Upload {
+    pub(crate) name: String,
+    /// `None` if it is larger than its route allows.
+    pub(crate) content: Option<Zeroizing<Vec<u8>>>,
+}
+
+impl Browser {
+    /// The request without its form.
+    pub(crate) async fn of(parts: &mut Parts, now_ms: u64) -> Self {
+        let segments = RawPathParams::from_request_parts(parts, &()).await;
+        Self {
+            reader: Reader::of(&parts.headers, now_ms),
+            source: match parts.extensions.get() {
+                Some(Peer::Tls(address)) => address.ip(),
+                _ => Ipv6Addr::UNSPECIFIED.into(),
+            },
+            address: protect::local(parts.uri.path_and_query().map_or("/", |all| all.as_str())).to_owned(),
+            is_post: !parts.method.is_safe(),
+            query: Values::parse(parts.uri.query().unwrap_or_default().as_bytes()),
+            form: Values::default(),
+            uploads: Vec::new(),
+            segments: segments.iter().flatten().map(|(_, value)| value.to_owned()).collect(),
+            headers: std::mem::take(&mut parts.headers),
+        }
+    }
+
+    /// Reads the form, which may have `upload_bytes` more than usual.
+    pub(crate) async fn read(&mut self, body: Body, upload_bytes: usize) -> Result<(), Refused> {
+        let patience = match upload_bytes {
+            0 => quorate_web::limits::BODY,
+            _ => limits::UPLOAD,
+        };
+        let reading = async {
+            match multer::parse_boundary(self.header(header::CONTENT_TYPE.as_str())) {
+                Ok(boundary) => self.read_parts(body, boundary, upload_bytes).await,
+                Err(_) => {
+                    let bytes = axum::body::to_bytes(body, limits::FORM_BYTES + upload_bytes).await;
+                    self.form = Values::parse(&bytes.map_err(|_| ProblemKind::TooLarge)?);
+                    Ok(())
+                }
+            }
+        };
+        Ok(timeout(patience, reading)
+            .await
+            .map_err(|_| ProblemKind::RequestTimeout)??)
+    }
+
+    async fn read_parts(&mut self, body: Body, boundary: String, upload_bytes: usize) -> Result<(), ProblemKind> {
+        let unreadable = |error| match error {
+            multer::Error::StreamSizeExceeded { .. } => ProblemKind::TooLarge,
+            _ => ProblemKind::Malformed,
+        };
+        let mut room = limits::FORM_BYTES + upload_bytes;
+        let excess = if upload_bytes > 0 {
+            limits::UPLOAD_EXCESS_BYTES
+        } else {
+            0
+        };
+        let size = multer::SizeLimit::new().whole_stream((room + excess) as u64);
+        let constraints = multer::Constraints::new().size_limit(size);
+        let mut parts = multer::Multipart::with_constraints(body.into_data_stream(), boundary, constraints);
+        for _ in 0..limits::FIELDS {
+            let Some(mut part) = parts.next_field().await.map_err(unreadable)? else {
+                return Ok(());
+            };
+            let most = part.file_name().map_or(room, |_| upload_bytes.min(room));
+            let mut content = Some(Zeroizing::new(Vec::new()));
+            while let Some(chunk) = part.chunk().await.map_err(unreadable)? {
+                match &mut content {
+                    Some(bytes) if bytes.len() + chunk.len() <= most => bytes.extend_from_slice(&chunk),
+                    _ => content = None,
+                }
+            }
+            room -= content.as_ref().map_or(0, |bytes| bytes.len());
+            let field = part.name().unwrap_or_default();
+            match part.file_name().map(str::to_owned) {
+                Some(name) if name.is_empty() => {}
+                Some(name) => self.uploads.push((field.to_owned(), Upload { name, content })),
+                None => self
+                    .form
+                    .add(field, String::from_utf8_lossy(&content.ok_or(ProblemKind::TooLarge)?)),
+            }
+        }
+        Err(ProblemKind::TooLarge)
+    }
+
+    pub(crate) fn path(&self) -> &str {
+        self.address.split('?').next().unwrap_or_default()
+    }
+
+    /// The value of a `{placeholder}` in the path, counted from 0.
+    pub(crate) fn segment(&self, place: usize) -> &str {
+        self.segments.get(place).map_or("", String::as_str)
+    }
+
+    pub(crate) fn upload(&self, field: &str) -> Option<&Upload> {
+        self.uploads
+            .iter()
+            .find(|(name, _)| name == field)
+            .map(|(_, upload)| upload)
+    }
+
+    /// A header; empty if there is none.
+    pub(crate) fn header(&self, name: &str) -> &str {
+        self.headers
+            .get(name)
+            .and_then(|value| value.to_str().ok())
+            .unwrap_or_default()
+    }
+
+    pub(crate) fn cookie(&self, name: &str) -> Option<&str> {
+        protect::cookie(&self.headers, name)
+    }
+
+    /// Whether htmx asks, to update a part of a page.
+    pub(crate) fn is_live(&self) -> bool {
+        self.headers.contains_key("hx-request")
+    }
+
+    /// The last address that the browser can open again: this one, or the page that the form was on.
+    pub(crate) fn page_address(&self) -> &str {
+        if !self.is_post {
+            return &self.address;
+        }
+        let referrer = self.header("referer").trim_start_matches("https://");
+        protect::local(referrer.find('/').map_or("/", |at| &referrer[at..]))
+    }
+}
+
+/// The fields of a form or a query, in order. A name may occur several times.
+#[derive(Clone, Default)]
+pub(crate) struct Values(Vec<(String, Zeroizing<String>)>);
+
+impl Values {
+    pub(crate) fn parse(encoded: &[u8]) -> Self {
+        let pairs = form_urlencoded::parse(encoded).take(limits::FIELDS);
+        Self(
+            pairs
+                .map(|(name, value)| (name.into(), value.into_owned().into()))
+                .collect(),
+        )
+    }
+
+    pub(crate) fn encoded(&self) -> String {
+        form_urlencoded::Serializer::new(String::new())
+            .extend_pairs(self.pairs())
+            .finish()
+    }
+
+    /// The first value, as it was typed; empty if there is none.
+    pub(crate) fn get(&self, name: &str) -> &str {
+        self.all(name).next().unwrap_or_default()
+    }
+
+    pub(crate) fn has(&self, name: &str) -> bool {
+        !self.get(name).trim().is_empty()
+    }
+
+    pub(crate) fn all<'a>(&'a self, name: &str) -> impl Iterator<Item = &'a str> {
+        self.pairs()
+            .filter(move |(other, _)| *other == name)
+            .map(|(_, value)| value)
+    }
+
+    pub(crate) fn pairs(&self) -> impl Iterator<Item = (&str, &str)> {
+        self.0.iter().map(|(name, value)| (name.as_str(), value.as_str()))
+    }
+
+    pub(crate) fn add(&mut self, name: &str, value: impl ToString) {
+        self.0.push((name.to_owned(), value.to_string().into()));
+    }
+
+    /// The same with another value for this name; an empty one removes it.
+    pub(crate) fn with(&self, name: &str, value: impl ToString) -> Self {
+        let (mut changed, value) = (self.clone(), value.to_string());
+        changed.0.retain(|(other, _)| other != name);
+        changed
+            .0
+            .extend((!value.is_empty()).then(|| (name.to_owned(), value.into())));
+        changed
+    }
+
+    /// The address of a page with these as its query.
+    pub(crate) fn at(&self, path: &str) -> String {
+        match self.0.is_empty() {
+            true => path.to_owned(),
+            false => format!("{path}?{}", self.encoded()),
+        }
+    }
+}

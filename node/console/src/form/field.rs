@@ -1,0 +1,289 @@
+//! The kinds of fields.
+
+use serde_json::Value;
+
+use crate::limits;
+use crate::prelude::*;
+
+#[derive(Clone)]
+#[must_use]
+pub(crate) struct Field {
+    /// The path in the request: `name`, `modes.one_step`, `factors[1]`.
+    pub(super) name: String,
+    pub(super) label: Text,
+    pub(super) kind: Kind,
+    pub(super) hint: Option<Text>,
+    pub(super) example: String,
+    pub(super) initial: Value,
+    /// What is sent if it is empty; null for nothing.
+    pub(super) if_empty: Value,
+    pub(super) is_required: bool,
+    pub(super) has_focus: bool,
+    pub(super) autocomplete: &'static str,
+    pub(super) suggestions: Vec<String>,
+}
+
+/// Values with their labels.
+pub(super) type Options = Vec<(String, Text)>;
+
+#[derive(Clone)]
+pub(super) enum Kind {
+    Line,
+    Area,
+    Secret,
+    Password,
+    Number,
+    Switch,
+    List,
+    Pairs,
+    Moment,
+    File,
+    Hidden,
+    /// With the unit of the API, in ms.
+    Duration(u64),
+    Choice(Options),
+    Choices(Options),
+    Rows(Vec<Field>),
+    Variants(Vec<(&'static str, Text, Vec<Field>)>),
+    Group(Vec<Field>),
+    Folded(Vec<Field>),
+    /// An object that is there only if its switch is on.
+    Optional(Vec<Field>),
+}
+
+macro_rules! plain_kinds {
+    ($($(#[$doc:meta])* $function:ident => $kind:ident;)*) => {$(
+        $(#[$doc])*
+        pub(crate) fn $function(name: &str, label: Text) -> Self {
+            Self::new(name, label, Kind::$kind)
+        }
+    )*};
+}
+
+impl Field {
+    fn new(name: &str, label: Text, kind: Kind) -> Self {
+        Self {
+            name: name.to_owned(),
+            label,
+            kind,
+            hint: None,
+            example: String::new(),
+            initial: Value::Null,
+            if_empty: Value::Null,
+            is_required: false,
+            has_focus: false,
+            autocomplete: "off",
+            suggestions: Vec::new(),
+        }
+    }
+
+    plain_kinds! {
+        line => Line;
+        area => Area;
+        /// A secret that is being set. It stays in the form if another field is wrong.
+        secret => Secret;
+        /// The visitor's own password, which is never sent back.
+        password => Password;
+        number => Number;
+        switch => Switch;
+        /// Texts, one per line.
+        list => List;
+        /// An object, with `name = value` on each line.
+        pairs => Pairs;
+        /// Day and time; ms since 1970 in the API.
+        moment => Moment;
+        file => File;
+    }
+
+    pub(crate) fn hidden(name: &str, value: impl ToString) -> Self {
+        Self::new(name, "".text(), Kind::Hidden).initially(value.to_string())
+    }
+
+    /// A number with a choice of units. The API's own unit is the end of the name: `_ms`, `_s` or `_h`.
+    pub(crate) fn duration(name: &str, label: Text) -> Self {
+        let unit_ms = match name.rsplit('_').next() {
+            Some("h") => 3_600_000,
+            Some("s") => 1_000,
+            _ => 1,
+        };
+        Self::new(name, label, Kind::Duration(unit_ms))
+    }
+
+    /// One of these.
+    pub(crate) fn choice(name: &str, label: Text, of: impl IntoIterator<Item = (impl ToString, Text)>) -> Self {
+        Self::new(name, label, Kind::Choice(options(of)))
+    }
+
+    /// Any of these.
+    pub(crate) fn choices(name: &str, label: Text, of: impl IntoIterator<Item = (impl ToString, Text)>) -> Self {
+        Self::new(name, label, Kind::Choices(options(of)))
+    }
+
+    /// A list of objects with these fields. A row counts if its first field is filled in.
+    pub(crate) fn rows(name: &str, label: Text, columns: Vec<Field>) -> Self {
+        Self::new(name, label, Kind::Rows(columns))
+    }
+
+    /// One of several ways, each with fields of its own: `"way"`, or `{"way": {fields}}`.
+    pub(crate) fn variants(name: &str, label: Text, of: Vec<(&'static str, Text, Vec<Field>)>) -> Self {
+        Self::new(
+            "",
+            label,
+            Kind::Variants(
+                of.into_iter()
+                    .map(|(way, label, fields)| (way, label, Self::all_under(way, fields)))
+                    .collect(),
+            ),
+        )
+        .under(name)
+    }
+
+    /// An object with these fields, or none.
+    pub(crate) fn optional(name: &str, label: Text, fields: Vec<Field>) -> Self {
+        Self::new("", label, Kind::Optional(fields)).under(name)
+    }
+
+    /// Fields under a heading.
+    pub(crate) fn group(heading: Text, fields: Vec<Field>) -> Self {
+        Self::new("", heading, Kind::Group(fields))
+    }
+
+    /// Fields that few need. They unfold on a click, or if one is wrong.
+    pub(crate) fn folded(heading: Text, fields: Vec<Field>) -> Self {
+        Self::new("", heading, Kind::Folded(fields))
+    }
+
+    pub(crate) fn hint(self, hint: Text) -> Self {
+        Self {
+            hint: Some(hint),
+            ..self
+        }
+    }
+
+    /// What the field shows, in grey, while it is empty.
+    pub(crate) fn example(self, example: impl ToString) -> Self {
+        Self {
+            example: example.to_string(),
+            ..self
+        }
+    }
+
+    /// Its value where the object has none.
+    pub(crate) fn initially(self, value: impl Into<Value>) -> Self {
+        Self {
+            initial: value.into(),
+            ..self
+        }
+    }
+
+    /// What to send if it is empty, where leaving it out would keep the former value.
+    pub(crate) fn if_empty(self, value: impl Into<Value>) -> Self {
+        Self {
+            if_empty: value.into(),
+            ..self
+        }
+    }
+
+    pub(crate) fn required(self) -> Self {
+        Self {
+            is_required: true,
+            ..self
+        }
+    }
+
+    pub(crate) fn focused(self) -> Self {
+        Self {
+            has_focus: true,
+            ..self
+        }
+    }
+
+    /// What browsers and password managers may fill in: `username`, `current-password`, `one-time-code`.
+    pub(crate) fn autocomplete(self, autocomplete: &'static str) -> Self {
+        Self { autocomplete, ..self }
+    }
+
+    pub(crate) fn suggesting(self, values: impl IntoIterator<Item = impl ToString>) -> Self {
+        Self {
+            suggestions: values.into_iter().map(|value| value.to_string()).collect(),
+            ..self
+        }
+    }
+
+    /// The same fields in the object at this path.
+    pub(crate) fn all_under(path: &str, fields: Vec<Field>) -> Vec<Field> {
+        fields.into_iter().map(|field| field.under(path)).collect()
+    }
+
+    fn under(mut self, path: &str) -> Self {
+        self.name = format!("{path}.{}", self.name).trim_matches('.').to_owned();
+        let inner = |fields: &mut Vec<Field>| *fields = Self::all_under(path, std::mem::take(fields));
+        match &mut self.kind {
+            Kind::Group(fields) | Kind::Folded(fields) | Kind::Optional(fields) => inner(fields),
+            Kind::Variants(ways) => ways.iter_mut().for_each(|way| inner(&mut way.2)),
+            _ => {}
+        }
+        self
+    }
+
+    /// The fields of one row of a list.
+    pub(super) fn row(&self, columns: &[Field], place: usize) -> Vec<Field> {
+        Self::all_under(&format!("{}[{place}]", self.name), columns.to_vec())
+    }
+
+    /// The places of the rows that are filled in.
+    pub(super) fn filled_rows(&self, columns: &[Field], values: &Values) -> Vec<usize> {
+        let first = columns.first().map_or("", |column| &column.name);
+        (0..limits::ROWS)
+            .filter(|place| values.has(&format!("{}[{place}].{first}", self.name)))
+            .collect()
+    }
+
+    /// The fields within this one that count, given what is chosen.
+    pub(super) fn inner(&self, values: &Values) -> Vec<Field> {
+        match &self.kind {
+            Kind::Group(fields) | Kind::Folded(fields) => fields.clone(),
+            Kind::Optional(fields) if values.has(&self.name) => fields.clone(),
+            Kind::Variants(ways) => {
+                let chosen = ways.iter().find(|way| way.0 == values.get(&self.name));
+                chosen.map(|way| way.2.clone()).unwrap_or_default()
+            }
+            Kind::Rows(columns) => {
+                let places = self.filled_rows(columns, values).into_iter();
+                places.flat_map(|place| self.row(columns, place)).collect()
+            }
+            _ => Vec::new(),
+        }
+    }
+}
+
+fn options(of: impl IntoIterator<Item = (impl ToString, Text)>) -> Options {
+    of.into_iter()
+        .map(|(value, label)| (value.to_string(), label))
+        .collect()
+}
+
+/// All fields that count, outer ones first, without headings.
+pub(super) fn in_use(fields: &[Field], values: &Values) -> Vec<Field> {
+    let with_inner = |field: &Field| {
+        let own = (!matches!(field.kind, Kind::Group(_) | Kind::Folded(_))).then(|| field.clone());
+        own.into_iter().chain(in_use(&field.inner(values), values))
+    };
+    fields.iter().flat_map(with_inner).collect()
+}
+
+/// The field that an error of the API is about: the innermost that contains its path, else the first within that path,
+/// else one whose name ends like it.
+pub(super) fn meant<'a>(fields: &'a [Field], path: &str) -> Option<&'a Field> {
+    let is_within = |inner: &str, outer: &str| {
+        inner
+            .strip_prefix(outer)
+            .is_some_and(|rest| rest.is_empty() || rest.starts_with(['.', '[']))
+    };
+    let seen = || fields.iter().filter(|field| !matches!(field.kind, Kind::Hidden));
+    let ending = format!(".{}", path.trim_start_matches("settings."));
+    seen()
+        .rfind(|field| is_within(path, &field.name))
+        .or_else(|| seen().find(|field| is_within(&field.name, path)))
+        .or_else(|| seen().find(|field| field.name.ends_with(&ending)))
+}

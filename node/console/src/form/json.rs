@@ -1,0 +1,215 @@
+//! Between the API's JSON and the texts in a form.
+
+use quorate_api::FieldProblem;
+use serde_json::{Map, Value, json};
+
+use super::field::{self, Field, Kind};
+use crate::prelude::*;
+use crate::text::Reader;
+
+/// The units of durations in ms, the largest first.
+pub(super) fn units() -> [(u64, Text); 5] {
+    [
+        (86_400_000, t("days")),
+        (3_600_000, t("hours")),
+        (60_000, t("minutes")),
+        (1_000, t("seconds")),
+        (1, "ms".text()),
+    ]
+}
+
+pub(super) fn unit_name(field: &Field) -> String {
+    format!("{}-unit", field.name)
+}
+
+/// What the fields show of an object.
+pub(super) fn show(fields: &[Field], object: &Value, reader: &Reader) -> Values {
+    let mut values = Values::default();
+    show_into(&mut values, fields, object, reader);
+    values
+}
+
+fn show_into(values: &mut Values, fields: &[Field], object: &Value, reader: &Reader) {
+    for field in fields {
+        let name = &field.name;
+        let found = object.pointer(&format!("/{}", Vec::from_iter(steps(name)).join("/")));
+        let value = found.filter(|value| !value.is_null()).unwrap_or(&field.initial);
+        let items = value.as_array().into_iter().flatten().map(plain);
+        let mut members = value.as_object().into_iter().flatten();
+        match (&field.kind, value.as_u64()) {
+            (Kind::Group(inner) | Kind::Folded(inner), _) => show_into(values, inner, object, reader),
+            (Kind::Optional(inner), _) => {
+                values.add(name, if value.is_null() { "" } else { "1" });
+                show_into(values, inner, object, reader);
+            }
+            (Kind::Variants(ways), _) => {
+                let chosen = value.as_str().or(members.next().map(|member| member.0.as_str()));
+                values.add(name, chosen.or(ways.first().map(|way| way.0)).unwrap_or_default());
+                ways.iter().for_each(|way| show_into(values, &way.2, object, reader));
+            }
+            (Kind::Rows(columns), _) => {
+                for place in 0..items.count() + crate::limits::SPARE_ROWS {
+                    show_into(values, &field.row(columns, place), object, reader);
+                }
+            }
+            (Kind::Switch, _) => values.add(name, if *value == true { "1" } else { "" }),
+            (Kind::Choices(_), _) => items.for_each(|item| values.add(name, item)),
+            (Kind::List, _) => values.add(name, Vec::from_iter(items).join("\n")),
+            (Kind::Pairs, _) => {
+                let lines = members.map(|(name, value)| format!("{name} = {}", plain(value)));
+                values.add(name, Vec::from_iter(lines).join("\n"));
+            }
+            (Kind::Moment, Some(ms)) => values.add(name, reader.format(ms, "%Y-%m-%dT%H:%M")),
+            (Kind::Duration(own_ms), Some(count @ 1..)) => {
+                let ms = count.saturating_mul(*own_ms);
+                let unit_ms = units()
+                    .into_iter()
+                    .find(|unit| ms.is_multiple_of(unit.0))
+                    .map_or(1, |unit| unit.0);
+                values.add(name, ms / unit_ms);
+                values.add(&unit_name(field), unit_ms);
+            }
+            _ => values.add(name, plain(value)),
+        }
+    }
+}
+
+/// A text without its quotes; nothing for null.
+pub(super) fn plain(value: &Value) -> String {
+    match value {
+        Value::Null => String::new(),
+        Value::String(text) => text.clone(),
+        other => other.to_string(),
+    }
+}
+
+/// The request that these texts stand for.
+pub(super) fn read(fields: &[Field], values: &Values, reader: &Reader) -> Result<Value, Vec<FieldProblem>> {
+    let (mut request, mut errors) = (json!({}), Vec::new());
+    for field in field::in_use(fields, values) {
+        match read_one(&field, values, reader) {
+            Ok(Value::Null) => {}
+            Ok(value) => *steps(&field.name).fold(&mut request, step_into) = value,
+            Err(problem) => errors.push(FieldProblem {
+                field: field.name,
+                problem: problem.read_by(reader),
+                hint: String::new(),
+            }),
+        }
+    }
+    close_gaps(&mut request);
+    if errors.is_empty() { Ok(request) } else { Err(errors) }
+}
+
+fn read_one(field: &Field, values: &Values, reader: &Reader) -> Result<Value, Text> {
+    let typed = values.get(&field.name);
+    let (text, no_number) = (typed.trim(), |_| t("is not a whole number"));
+    let lines = text.lines().map(str::trim).filter(|line| !line.is_empty());
+    Ok(match &field.kind {
+        Kind::File | Kind::Group(_) | Kind::Folded(_) => Value::Null,
+        Kind::Switch => json!(!text.is_empty()),
+        Kind::Rows(_) => json!([]),
+        _ if text.is_empty() && field.is_required => return Err(t("is required")),
+        Kind::List => lines.collect(),
+        _ if text.is_empty() => field.if_empty.clone(),
+        Kind::Line | Kind::Hidden | Kind::Choice(_) => json!(text),
+        Kind::Secret | Kind::Password => json!(typed),
+        Kind::Area => json!(typed.replace("\r\n", "\n")),
+        Kind::Number => json!(text.parse::<i64>().map_err(no_number)?),
+        Kind::Choices(_) => values.all(&field.name).collect(),
+        Kind::Moment => json!(reader.parse_ms(text).ok_or(t("is not a day and a time"))?),
+        Kind::Optional(_) => json!({}),
+        Kind::Variants(_) if field.inner(values).is_empty() => json!(text),
+        Kind::Variants(_) => json!({ text: {} }),
+        Kind::Duration(own_ms) => {
+            let unit_ms = values.get(&unit_name(field)).parse().unwrap_or(*own_ms);
+            json!(text.parse::<u64>().map_err(no_number)?.saturating_mul(unit_ms) / own_ms)
+        }
+        Kind::Pairs => {
+            let pair = |line: &str| {
+                line.split_once('=')
+                    .map(|(name, value)| (name.trim().into(), value.trim().into()))
+            };
+            let pairs: Option<Map<_, _>> = lines.map(pair).collect();
+            pairs.ok_or(t("needs name = value on every line"))?.into()
+        }
+    })
+}
+
+fn steps(path: &str) -> impl Iterator<Item = &str> {
+    path.split(['.', '[', ']']).filter(|step| !step.is_empty())
+}
+
+/// The member or item of a value, which is made if it is not there.
+fn step_into<'a>(value: &'a mut Value, step: &str) -> &'a mut Value {
+    let Ok(place) = step.parse::<usize>() else {
+        if !value.is_object() {
+            *value = json!({});
+        }
+        return &mut value[step];
+    };
+    let mut items = value.as_array_mut().map(std::mem::take).unwrap_or_default();
+    items.resize(items.len().max(place + 1), Value::Null);
+    *value = items.into();
+    &mut value[place]
+}
+
+/// Rows that were emptied leave no holes.
+fn close_gaps(value: &mut Value) {
+    match value {
+        Value::Array(items) => items.retain(|item| !item.is_null()),
+        Value::Object(members) => members.values_mut().for_each(close_gaps),
+        _ => {}
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::text::Language;
+
+    fn fields() -> Vec<Field> {
+        let label = || "label".text();
+        let ways = vec![
+            ("none", label(), vec![]),
+            ("basic", label(), vec![Field::line("user", label())]),
+        ];
+        vec![
+            Field::duration("own.every_s", label()),
+            Field::moment("until_ms", label()).if_empty(0),
+            Field::list("groups", label()),
+            Field::pairs("attributes", label()),
+            Field::rows(
+                "servers",
+                label(),
+                vec![Field::line("host", label()), Field::switch("tls", label())],
+            ),
+            Field::variants("way", label(), ways),
+            Field::optional("rate", label(), vec![Field::number("burst", label())]),
+        ]
+    }
+
+    #[test]
+    fn a_form_that_is_sent_untouched_changes_nothing() {
+        let reader = Reader::speaking(Language::English);
+        let object = json!({
+            "own": {"every_s": 5_400}, "until_ms": 1_800_000_000_000_u64, "groups": ["cn=a, dc=b", "c"],
+            "attributes": {"a": "b=c"}, "servers": [{"host": "a", "tls": true}, {"host": "b", "tls": false}],
+            "way": {"basic": {"user": "u"}}, "rate": {"burst": 3},
+        });
+        assert_eq!(read(&fields(), &show(&fields(), &object, &reader), &reader), Ok(object));
+    }
+
+    #[test]
+    fn only_what_is_chosen_and_filled_in_counts() {
+        let reader = Reader::speaking(Language::English);
+        let typed = Values::parse(b"servers[0].tls=1&servers[2].host=+b+&way=none&way.basic.user=u&rate.burst=x");
+        let request = json!({"until_ms": 0, "groups": [], "servers": [{"host": "b", "tls": false}], "way": "none"});
+        assert_eq!(read(&fields(), &typed, &reader), Ok(request));
+        let errors = read(&fields(), &typed.with("rate", 1).with("until_ms", "soon"), &reader).expect_err("two errors");
+        assert_eq!(
+            Vec::from_iter(errors.iter().map(|error| &error.field)),
+            ["until_ms", "rate.burst"]
+        );
+    }
+}

@@ -1,0 +1,148 @@
+//! Forms. A field is named by its path in the API's request, so one list of fields shows an object, reads what was
+//! typed, and puts each of the API's errors at its place.
+
+mod field;
+mod json;
+mod view;
+
+use quorate_api::{Lockouts, Problem};
+use serde::Serialize;
+use serde_json::Value;
+
+pub(crate) use self::field::Field;
+use self::view::FieldView;
+use crate::pages::trouble;
+use crate::prelude::*;
+use crate::text::Reader;
+
+/// A form with what is typed in it and what is wrong with that.
+#[derive(Template)]
+#[template(path = "form/form.html")]
+#[must_use]
+pub(crate) struct Form {
+    action: String,
+    fields: Vec<Field>,
+    /// Label and address. The Enter key presses the first.
+    buttons: Vec<(Text, String)>,
+    values: Values,
+    errors: Vec<(String, Text)>,
+    above: Html,
+    would_lock_out: bool,
+    reader: Reader,
+}
+
+impl Form {
+    /// The form with what the browser has sent, if it was this form; otherwise with the initial values of its fields.
+    pub(crate) fn new(browser: &Browser, action: impl Into<String>, button: Text, fields: Vec<Field>) -> Self {
+        let action = action.into();
+        let values = match browser.form.get("form") == action {
+            true => browser.form.clone(),
+            false => json::show(&fields, &Value::Null, &browser.reader),
+        };
+        Self {
+            buttons: vec![(button, action.clone())],
+            action,
+            fields,
+            values,
+            errors: Vec::new(),
+            above: Html::default(),
+            would_lock_out: false,
+            reader: browser.reader.clone(),
+        }
+    }
+
+    /// Shows an object of the API and notes its revision, unless the form already has what was typed.
+    pub(crate) fn showing(mut self, object: &impl Serialize) -> Self {
+        if !self.values.has("form") {
+            self.values = self.values_of(&serde_json::to_value(object).unwrap_or_default());
+        }
+        self
+    }
+
+    fn values_of(&self, object: &Value) -> Values {
+        json::show(&self.fields, object, &self.reader).with("revision", json::plain(&object["revision"]))
+    }
+
+    /// Another button, which sends the same fields elsewhere.
+    pub(crate) fn button(mut self, label: Text, address: impl Into<String>) -> Self {
+        self.buttons.push((label, address.into()));
+        self
+    }
+
+    /// Only to be read, unless the visitor may send it.
+    pub(crate) fn editable(mut self, may: bool) -> Self {
+        self.buttons.retain(|_| may);
+        self
+    }
+
+    /// What was typed, as the body of a request.
+    pub(crate) fn read(&self) -> Result<Value, Refused> {
+        let read = json::read(&self.fields, &self.values, &self.reader);
+        read.map_err(|errors| Refused(Box::new(Problem::new(ProblemKind::Invalid).errors(errors))))
+    }
+
+    /// Puts something above the fields.
+    pub(crate) fn part(mut self, part: impl IntoHtml) -> Self {
+        self.above = self.above.and(part);
+        self
+    }
+
+    pub(crate) fn error(mut self, field: &str, text: Text) -> Self {
+        self.errors.push((field.to_owned(), text));
+        self
+    }
+
+    /// Says why it was refused: at the fields that are meant, otherwise above them.
+    pub(crate) fn refused(mut self, refused: &Refused) -> Self {
+        if let Some(lockouts) = &refused.lockouts {
+            self.would_lock_out = true;
+            return self.part(locked_out(lockouts));
+        }
+        let shown = field::in_use(&self.fields, &self.values);
+        let mut notice = Notice::bad(trouble::sentence(refused));
+        for error in &refused.errors {
+            match field::meant(&shown, &error.field) {
+                Some(field) => self = self.error(&field.name, trouble::about(&field.label, error)),
+                None => notice = notice.part(trouble::about(&error.field, error)),
+            }
+        }
+        self.part(notice)
+    }
+
+    /// As [`Self::refused`]; if someone else has changed the object, shows both versions. Sending the form again then
+    /// replaces theirs.
+    pub(crate) fn refused_beside(mut self, refused: &Refused, current: &impl Serialize) -> Self {
+        if refused.kind != ProblemKind::Stale {
+            return self.refused(refused);
+        }
+        let theirs = self.values_of(&serde_json::to_value(current).unwrap_or_default());
+        self.values = self.values.with("revision", theirs.get("revision"));
+        let versions = view::differences(&self.fields, &theirs, &self.values);
+        let sentence =
+            t("Someone else has changed this in the meantime. Compare, then save again to keep your version.");
+        self.part(Notice::warning(sentence).part(versions))
+    }
+
+    fn views(&self, fields: &[Field]) -> Vec<FieldView<'_>> {
+        fields.iter().map(|field| FieldView::new(self, field.clone())).collect()
+    }
+
+    fn has_files(&self) -> bool {
+        field::in_use(&self.fields, &self.values)
+            .iter()
+            .any(|field| matches!(field.kind, field::Kind::File))
+    }
+}
+
+/// Whom a change would lock out.
+pub(crate) fn locked_out(lockouts: &Lockouts) -> Notice {
+    if lockouts.would_lock_out == 0 {
+        return Notice::good(t("Everyone who can log in now still could."));
+    }
+    let sentence = t("This would lock out {n} person.|This would lock out {n} people.");
+    let rows = lockouts
+        .first
+        .iter()
+        .map(|one| [(&one.user).html(), (&one.application).html()]);
+    Notice::warning(sentence.with("n", lockouts.would_lock_out)).part(Table::new([t("Person"), t("Application")], rows))
+}

@@ -1,0 +1,28 @@
+//! Limits of the console.
+
+use std::time::Duration;
+
+/// Size of a form without files, in bytes: a directory with a chain of certificates takes some tens of kilobytes.
+pub(crate) const FORM_BYTES: usize = 256 * 1024;
+
+/// Fields in a form or a query. A page of a list has one for each row.
+pub(crate) const FIELDS: usize = 2_000;
+
+/// Time for the body of a form with files, which may come over a slow link.
+pub(crate) const UPLOAD: Duration = Duration::from_secs(300);
+
+/// How much of a file that is too large is read and dropped, in bytes. A browser shows no response before it has sent
+/// everything.
+pub(crate) const UPLOAD_EXCESS_BYTES: usize = 256 * 1024 * 1024;
+
+/// Empty rows at the end of a list in a form. Each appears when the one before it is filled in.
+pub(crate) const SPARE_ROWS: usize = 4;
+
+/// Rows of a list in a form: more than any setting takes.
+pub(crate) const ROWS: usize = 300;
+
+/// How long a browser keeps the sentence for the page after a redirect, in seconds.
+pub(crate) const NOTICE_S: u32 = 30;
+
+/// How long a browser keeps the choice of a language, in seconds: a year.
+pub(crate) const LANGUAGE_S: u32 = 365 * 86_400;

@@ -1,0 +1,14 @@
+//! The pages, one folder each. Every folder adds its own routes.
+
+pub(crate) mod language;
+pub(crate) mod sign_in;
+pub(crate) mod trouble;
+
+use crate::routes::Routes;
+
+pub(crate) fn routes() -> Routes {
+    let mut routes = Routes::default();
+    routes = language::routes(routes);
+    routes = sign_in::routes(routes);
+    routes
+}

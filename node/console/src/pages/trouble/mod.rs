@@ -1,0 +1,117 @@
+//! When a request is not carried out: what happened, and a way on that loses nothing.
+
+use axum::http::{StatusCode, Uri};
+use axum::response::IntoResponse;
+use quorate_api::FieldProblem;
+
+use crate::layout::FORM_TOKEN;
+use crate::prelude::*;
+use crate::text::{Language, Reader};
+use crate::{form, protect};
+
+/// A form that was not carried out, and can be sent again.
+#[derive(Template)]
+#[template(path = "pages/trouble/held.html")]
+pub(crate) struct Held {
+    pub(crate) action: String,
+    pub(crate) values: Values,
+    /// The page that it was on.
+    pub(crate) back: String,
+}
+
+impl Held {
+    pub(crate) fn of(browser: &Browser) -> Self {
+        Self {
+            action: browser.address.clone(),
+            values: browser.form.with(FORM_TOKEN, ""),
+            back: browser.page_address().to_owned(),
+        }
+    }
+
+    pub(crate) fn page(self, why: Notice) -> Page {
+        Page::new(t("Your entries are kept")).part(why).part(Html::of(self))
+    }
+}
+
+pub(crate) fn page(refused: &Refused, browser: &Browser) -> Page {
+    if let Some(lockouts) = &refused.lockouts {
+        let mut held = Held::of(browser);
+        held.values.add("allow_lockout", 1);
+        return held.page(form::locked_out(lockouts));
+    }
+    let status = StatusCode::from_u16(refused.status).unwrap_or(StatusCode::INTERNAL_SERVER_ERROR);
+    let errors = refused.errors.iter().map(|error| about(&error.field, error));
+    let notice = errors.fold(Notice::bad(sentence(refused)), Notice::part);
+    if browser.is_post && status.is_server_error() {
+        return Held::of(browser).page(notice).status(status);
+    }
+    let way_on = match (browser.is_post, status.is_server_error()) {
+        (true, _) => Link::new(t("Go back"), browser.page_address()),
+        (false, true) => Link::new(t("Try again"), browser.page_address()),
+        (false, false) => Link::new(t("Go to the home page"), "/"),
+    };
+    let title = match refused.kind {
+        ProblemKind::NotFound => t("Not found"),
+        ProblemKind::Forbidden | ProblemKind::Unauthorized => t("Not allowed"),
+        _ => t("That did not work"),
+    };
+    Page::new(title)
+        .status(status)
+        .part(notice)
+        .part(way_on.class("button primary").html().within("row"))
+}
+
+/// What happened and what to do, without the errors of single fields.
+pub(crate) fn sentence(refused: &Refused) -> Text {
+    use ProblemKind::*;
+    match refused.kind {
+        _ if !refused.errors.is_empty() => t("Nothing was changed. Correct what is wrong, then try again."),
+        NotFound | MethodNotAllowed => t("This does not exist, or no longer. The search above may find what you want."),
+        Forbidden | Unauthorized => t("Your role does not allow this. Ask an administrator with a higher role."),
+        Stale => t("Someone else has changed this in the meantime. Look at it again first."),
+        TooLarge => t("This is too large. Go back and send less."),
+        Malformed | UnsupportedMediaType | RequestTimeout => t("The form did not arrive whole. Send it again."),
+        NoQuorum | NoVerdict => t("This node cannot reach a majority of the cluster. Try again, or use another node."),
+        Overloaded => t("This node is overloaded, so nothing was changed. Try again in a moment."),
+        OutcomeUnknown => t("The cluster did not answer in time. Check whether the change was made before you retry."),
+        Internal => t("This node has a fault; its log says which. Try another node."),
+        Conflict | WouldLockOut | Invalid | TooManyRequests => {
+            Text::Said(refused.detail.as_ref().unwrap_or(&refused.title).clone())
+        }
+    }
+}
+
+/// What is wrong with a field, and what would be right.
+pub(crate) fn about(label: impl ToText, error: &FieldProblem) -> Text {
+    let said = [&error.problem, &error.hint]
+        .into_iter()
+        .filter(|text| !text.is_empty());
+    let said = Text::Joined(said.cloned().map(Text::Said).collect(), " – ");
+    Text::Joined(vec![label.text(), said], ": ")
+}
+
+/// An unknown address. Its last part may be the name of something.
+pub(crate) async fn unknown(visit: Visit) -> Outcome {
+    let last = visit
+        .path()
+        .rsplit('/')
+        .find(|part| !part.is_empty())
+        .unwrap_or_default();
+    let query = Values::parse(format!("q={last}").as_bytes());
+    let search = Link::new(
+        t("Search for “{text}”").with("text", query.get("q")),
+        query.at("/search"),
+    );
+    visit.show(page(&ProblemKind::NotFound.into(), &visit).part(search))
+}
+
+/// The address of a form was opened as a page, from the history or a bookmark: goes to the page above it.
+pub(crate) async fn up(address: Uri) -> Response {
+    protect::redirect(address.path().rsplit_once('/').map_or("/", |(above, _)| above))
+}
+
+/// Another site has sent a form. It is not offered for sending again.
+pub(crate) fn from_elsewhere(language: Language) -> Response {
+    let sentence = t("This form came from another site, so nothing was changed.");
+    (StatusCode::FORBIDDEN, sentence.read_by(&Reader::speaking(language))).into_response()
+}

@@ -1,0 +1,158 @@
+//! Parts that take a block of their own: notices, cards, tables, facts, secrets.
+
+use zeroize::Zeroizing;
+
+use crate::prelude::*;
+
+/// A sentence that screen readers announce, and that stays.
+#[derive(Clone, Template)]
+#[template(path = "parts/notice.html")]
+pub(crate) struct Notice {
+    tone: Tone,
+    text: Text,
+    more: Html,
+}
+
+impl Notice {
+    pub(crate) fn new(tone: Tone, text: impl ToText) -> Self {
+        Self {
+            tone,
+            text: text.text(),
+            more: Html::default(),
+        }
+    }
+
+    pub(crate) fn good(text: impl ToText) -> Self {
+        Self::new(Tone::Good, text)
+    }
+
+    pub(crate) fn warning(text: impl ToText) -> Self {
+        Self::new(Tone::Warning, text)
+    }
+
+    pub(crate) fn bad(text: impl ToText) -> Self {
+        Self::new(Tone::Bad, text)
+    }
+
+    /// Adds the remedy, or details.
+    pub(crate) fn part(mut self, part: impl IntoHtml) -> Self {
+        self.more = self.more.and(part);
+        self
+    }
+}
+
+/// A section of a page, with a heading.
+#[derive(Template)]
+#[template(path = "parts/card.html")]
+pub(crate) struct Card {
+    title: Text,
+    lead: Option<Text>,
+    actions: Html,
+    parts: Html,
+}
+
+impl Card {
+    pub(crate) fn new(title: impl ToText) -> Self {
+        Self {
+            title: title.text(),
+            lead: None,
+            actions: Html::default(),
+            parts: Html::default(),
+        }
+    }
+
+    pub(crate) fn lead(self, lead: Text) -> Self {
+        Self {
+            lead: Some(lead),
+            ..self
+        }
+    }
+
+    pub(crate) fn action(mut self, action: impl IntoHtml) -> Self {
+        self.actions = self.actions.and(action);
+        self
+    }
+
+    pub(crate) fn part(mut self, part: impl IntoHtml) -> Self {
+        self.parts = self.parts.and(part);
+        self
+    }
+}
+
+/// A table. On a narrow screen, each row becomes a block.
+#[derive(Template)]
+#[template(path = "parts/table.html")]
+pub(crate) struct Table {
+    columns: Vec<Text>,
+    rows: Vec<Vec<Html>>,
+    empty: Text,
+}
+
+impl Table {
+    pub(crate) fn new<Row>(columns: impl Into<Vec<Text>>, rows: impl IntoIterator<Item = Row>) -> Self
+    where
+        Row: Into<Vec<Html>>,
+    {
+        let rows = rows.into_iter().map(Into::into).collect();
+        Self {
+            columns: columns.into(),
+            rows,
+            empty: t("Nothing here yet."),
+        }
+    }
+
+    /// What to say if it has no rows.
+    pub(crate) fn or(self, empty: Text) -> Self {
+        Self { empty, ..self }
+    }
+}
+
+/// Labels with their values.
+#[derive(Default, Template)]
+#[template(path = "parts/facts.html")]
+pub(crate) struct Facts(Vec<(Text, Html)>);
+
+impl Facts {
+    pub(crate) fn with(mut self, label: impl ToText, value: impl IntoHtml) -> Self {
+        self.0.push((label.text(), value.html()));
+        self
+    }
+}
+
+/// A secret, code or command to read out or copy.
+#[derive(Template)]
+#[template(path = "parts/shown.html")]
+pub(crate) struct Shown {
+    label: Text,
+    value: Zeroizing<String>,
+}
+
+impl Shown {
+    pub(crate) fn new(label: Text, value: &str) -> Self {
+        Self {
+            label,
+            value: value.to_owned().into(),
+        }
+    }
+}
+
+#[derive(Template)]
+#[template(path = "parts/qr_code.html")]
+pub(crate) struct QrCode {
+    width: usize,
+    path: String,
+}
+
+impl QrCode {
+    /// `None` if the text is too long for one.
+    pub(crate) fn of(text: &str) -> Option<Self> {
+        let code = qrcode::QrCode::new(text).ok()?;
+        let (width, modules) = (code.width(), code.into_colors().into_iter().enumerate());
+        let dark = modules.filter(|(_, colour)| *colour == qrcode::Color::Dark);
+        let squares = dark.map(|(place, _)| format!("M{} {}h1v1h-1z", place % width, place / width));
+        Some(Self {
+            width,
+            path: squares.collect(),
+        })
+    }
+}

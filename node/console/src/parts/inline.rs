@@ -1,0 +1,114 @@
+//! Parts within a line: links, buttons, badges, icons.
+
+use crate::assets;
+use crate::layout::Context;
+use crate::prelude::*;
+
+/// How things stand. Colour never says it alone.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Tone {
+    Neutral,
+    Good,
+    Warning,
+    Bad,
+}
+
+impl Tone {
+    /// The class in the style sheet, and the name of the icon.
+    pub(crate) fn name(self) -> &'static str {
+        match self {
+            Self::Neutral => "neutral",
+            Self::Good => "good",
+            Self::Warning => "warning",
+            Self::Bad => "bad",
+        }
+    }
+}
+
+/// A state in a word or two.
+#[derive(Clone, Template)]
+#[template(
+    ext = "html",
+    source = r#"<span class="badge {{ self.0.name() }}">{{ self.1 }}</span>"#
+)]
+pub(crate) struct Badge(pub(crate) Tone, pub(crate) Text);
+
+#[derive(Template)]
+#[template(path = "parts/icon.html")]
+pub(crate) struct Icon(pub(crate) &'static str);
+
+#[derive(Template)]
+#[template(path = "parts/form_token.html")]
+pub(crate) struct FormToken;
+
+#[derive(Clone, Template)]
+#[template(
+    ext = "html",
+    source = r#"<a class="{{ class }}" href="{{ address }}"><bdi>{{ label }}</bdi></a>"#
+)]
+pub(crate) struct Link {
+    label: Text,
+    address: String,
+    class: &'static str,
+}
+
+impl Link {
+    pub(crate) fn new(label: impl ToText, address: impl Into<String>) -> Self {
+        Self {
+            label: label.text(),
+            address: address.into(),
+            class: "",
+        }
+    }
+
+    /// Classes of the style sheet, such as `button primary`.
+    pub(crate) fn class(self, class: &'static str) -> Self {
+        Self { class, ..self }
+    }
+}
+
+/// A button that sends a form of its own.
+#[derive(Clone, Template)]
+#[template(path = "parts/action.html")]
+pub(crate) struct Action {
+    label: Text,
+    address: String,
+    class: &'static str,
+    values: Values,
+    question: Option<Text>,
+}
+
+impl Action {
+    pub(crate) fn new(label: Text, address: impl Into<String>) -> Self {
+        Self {
+            label,
+            address: address.into(),
+            class: "",
+            values: Values::default(),
+            question: None,
+        }
+    }
+
+    /// Classes of the style sheet: `primary`, `danger`, `quiet`, `small`.
+    pub(crate) fn class(self, class: &'static str) -> Self {
+        Self { class, ..self }
+    }
+
+    /// Adds a hidden field.
+    pub(crate) fn with(mut self, name: &str, value: impl ToString) -> Self {
+        self.values.add(name, value);
+        self
+    }
+
+    /// Says what will happen, and asks for a second click.
+    pub(crate) fn confirmed(self, question: Text) -> Self {
+        Self {
+            question: Some(question),
+            ..self
+        }
+    }
+
+    fn id(&self) -> String {
+        self.values.at(&self.address)
+    }
+}

@@ -1,0 +1,185 @@
+//! What protects every page: against requests that other sites make, framing, caching, and redirects to elsewhere.
+//! Cookies, redirects and downloads are made here and nowhere else.
+
+use axum::Router;
+use axum::body::Body;
+use axum::extract::Request;
+use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
+use axum::middleware::{Next, from_fn};
+use axum::response::{IntoResponse, Response};
+use axum::routing::get;
+
+use crate::{assets, pages::trouble, text::Language};
+
+/// The cookie with the sealed session.
+pub(crate) const SESSION: &str = "session";
+
+const HEADERS: [(&str, &str); 6] = [
+    (
+        "content-security-policy",
+        "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; \
+         form-action 'self'; base-uri 'none'; frame-ancestors 'none'",
+    ),
+    ("x-frame-options", "DENY"),
+    ("x-content-type-options", "nosniff"),
+    ("referrer-policy", "same-origin"),
+    ("cross-origin-opener-policy", "same-origin"),
+    ("cross-origin-resource-policy", "same-origin"),
+];
+
+/// These pages with their assets, protected.
+pub(crate) fn around(pages: Router) -> Router {
+    pages
+        .route("/assets/{name}", get(assets::serve))
+        .layer(from_fn(protect))
+}
+
+async fn protect(request: Request, next: Next) -> Response {
+    let mut response = match request.method().is_safe() || is_from_here(request.headers()) {
+        true => next.run(request).await,
+        false => trouble::from_elsewhere(Language::asked_by(request.headers())),
+    };
+    let headers = response.headers_mut();
+    for (name, value) in HEADERS {
+        headers.insert(name, HeaderValue::from_static(value));
+    }
+    headers
+        .entry(header::CACHE_CONTROL)
+        .or_insert(HeaderValue::from_static("no-store"));
+    response
+}
+
+/// Whether one of our own pages made the request. No script can set these headers.
+fn is_from_here(headers: &HeaderMap) -> bool {
+    let text = |name| headers.get(name).and_then(|value| value.to_str().ok());
+    match (text("sec-fetch-site"), text("origin"), text("host")) {
+        (Some(site), _, _) => site == "same-origin",
+        (None, Some(origin), Some(host)) => origin.strip_prefix("https://") == Some(host),
+        _ => false,
+    }
+}
+
+/// The value of a cookie. By its prefix, browsers let no other host set it.
+pub(crate) fn cookie<'a>(headers: &'a HeaderMap, name: &str) -> Option<&'a str> {
+    // Split as bytes: the cookie of another application in the same domain need not be ASCII.
+    let lines = headers.get_all(header::COOKIE).into_iter();
+    let pairs = lines.flat_map(|line| line.as_bytes().split(|byte| *byte == b';'));
+    pairs.filter_map(|pair| str::from_utf8(pair).ok()).find_map(|pair| {
+        pair.trim()
+            .strip_prefix("__Host-")?
+            .strip_prefix(name)?
+            .strip_prefix('=')
+    })
+}
+
+/// Sets a cookie, unless the response already does. Without a lifetime it ends with the browser; 0 removes it. Lifetimes
+/// are relative, so the browser's clock may be wrong.
+pub(crate) fn set_cookie(response: &mut Response, name: &str, value: &str, lifetime_s: Option<u32>) {
+    let start = format!("__Host-{name}=");
+    let mut lines = response.headers().get_all(header::SET_COOKIE).into_iter();
+    if lines.any(|line| line.as_bytes().starts_with(start.as_bytes())) || value.contains(';') {
+        return;
+    }
+    let lifetime = lifetime_s
+        .map(|seconds| format!("; Max-Age={seconds}"))
+        .unwrap_or_default();
+    // Lax, so that a link in a mail or a ticket opens its page; no GET changes anything.
+    if let Ok(line) = format!("{start}{value}; Path=/; Secure; HttpOnly; SameSite=Lax{lifetime}").parse() {
+        response.headers_mut().append(header::SET_COOKIE, line);
+    }
+}
+
+/// The address if it is one of this console, otherwise that of the home page.
+pub(crate) fn local(address: &str) -> &str {
+    let path = address.split('?').next().unwrap_or_default();
+    let is_path = path.starts_with('/') && !path.contains("//") && !path.contains('\\');
+    match is_path && address.bytes().all(|byte| byte.is_ascii_graphic()) {
+        true => address,
+        false => "/",
+    }
+}
+
+/// Sends the browser to a page of this console.
+pub(crate) fn redirect(to: &str) -> Response {
+    (StatusCode::SEE_OTHER, [(header::LOCATION, local(to))]).into_response()
+}
+
+/// A file to save.
+pub(crate) fn download(name: &str, media_type: &'static str, content: impl Into<Body>) -> Response {
+    let name = name.replace(|c: char| !c.is_ascii_alphanumeric() && c != '.', "-");
+    let disposition = format!("attachment; filename=\"{name}\"");
+    let headers = [
+        (header::CONTENT_TYPE, media_type),
+        (header::CONTENT_DISPOSITION, &disposition),
+    ];
+    (headers, content.into()).into_response()
+}
+
+#[cfg(test)]
+mod tests {
+    use axum::http::HeaderName;
+
+    use super::*;
+
+    fn headers(pairs: &[(&'static str, &'static str)]) -> HeaderMap {
+        let parsed = |&(name, value)| (HeaderName::from_static(name), HeaderValue::from_static(value));
+        pairs.iter().map(parsed).collect()
+    }
+
+    #[test]
+    fn only_our_own_pages_send_forms() {
+        let host = ("host", "mfa.example.org");
+        assert!(is_from_here(&headers(&[("sec-fetch-site", "same-origin")])));
+        assert!(is_from_here(&headers(&[host, ("origin", "https://mfa.example.org")])));
+        for other in [
+            ("sec-fetch-site", "same-site"),
+            ("sec-fetch-site", "cross-site"),
+            ("origin", "http://mfa.example.org"),
+            ("origin", "https://mfa.example.org.test"),
+            ("origin", "null"),
+            ("accept", "*/*"),
+        ] {
+            assert!(!is_from_here(&headers(&[host, other])), "{other:?}");
+        }
+    }
+
+    #[test]
+    fn redirects_stay_here() {
+        assert_eq!(local("/people?q=a//b"), "/people?q=a//b");
+        for away in [
+            "",
+            "//a.test",
+            "/\\a.test",
+            "/\t/a.test",
+            "/.//a.test",
+            "https://a.test",
+            "/\r\nx: y",
+        ] {
+            assert_eq!(redirect(away).headers()[header::LOCATION], "/", "{away:?}");
+        }
+    }
+
+    #[test]
+    fn cookies_belong_to_this_host_and_the_first_word_counts() {
+        let mut response = redirect("/");
+        set_cookie(&mut response, SESSION, "", Some(0));
+        set_cookie(&mut response, SESSION, "renewed", None);
+        set_cookie(&mut response, "language", "de; Domain=a.test", None);
+        let set = Vec::from_iter(response.headers().get_all(header::SET_COOKIE));
+        assert_eq!(
+            set,
+            ["__Host-session=; Path=/; Secure; HttpOnly; SameSite=Lax; Max-Age=0"]
+        );
+        let sent = headers(&[("cookie", "session=planted; __Host-sessions=x; __Host-session=ours")]);
+        assert_eq!(cookie(&sent, SESSION), Some("ours"));
+    }
+
+    #[test]
+    fn the_name_of_a_download_stays_a_name() {
+        let response = download("a\"\r\n/b.csv", "text/csv", "");
+        assert_eq!(
+            response.headers()[header::CONTENT_DISPOSITION],
+            "attachment; filename=\"a----b.csv\""
+        );
+    }
+}

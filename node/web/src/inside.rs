@@ -1,0 +1,47 @@
+//! The administrators' endpoints for callers in this process, who have authenticated their user in another way.
+
+use axum::{Router, body::Body, extract::Request};
+use hyper::service::Service;
+use hyper_util::service::TowerToHyperService;
+use quorate_api::Problem;
+use quorate_app::AdminError;
+use quorate_core::Actor;
+
+use crate::{Web, failure::Failure, routes};
+
+/// The API without a listener. Every endpoint checks its permission as usual.
+pub struct Inside(TowerToHyperService<Router>);
+
+impl Web {
+    /// The API for the console's pages.
+    pub fn inside(&self) -> Inside {
+        Inside(TowerToHyperService::new(routes::inside(self.site.clone())))
+    }
+}
+
+impl Inside {
+    /// Makes a request as this actor, and returns the body of the response.
+    ///
+    /// # Errors
+    /// What a client of the API would be told.
+    pub async fn call(&self, actor: Actor, mut request: Request) -> Result<Body, Box<Problem>> {
+        request.extensions_mut().insert(actor);
+        let Ok(mut response) = self.0.call(request).await;
+        match response.extensions_mut().remove() {
+            Some(failure) => Err(told(failure)),
+            None => Ok(response.into_body()),
+        }
+    }
+}
+
+/// What a client of the API is told about the error of a use case.
+pub fn problem_of(error: AdminError) -> Box<Problem> {
+    told(error.into())
+}
+
+fn told(failure: Failure) -> Box<Problem> {
+    if let Some(cause) = failure.cause {
+        tracing::warn!(cause, "a request of the console failed");
+    }
+    failure.problem
+}
