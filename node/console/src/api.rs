@@ -10,7 +10,7 @@ use quorate_app::AdminError;
 use serde::{Serialize, de::DeserializeOwned};
 use serde_json::Value;
 
-use crate::{browser::Values, visit::Visit};
+use crate::{browser::Values, form::Form, visit::Visit};
 
 /// Why a request was not carried out. A form shows it at its fields; returned by a handler, it becomes a page.
 #[derive(Debug)]
@@ -127,7 +127,11 @@ impl<Req, Res: DeserializeOwned> Call<'_, Req, Res> {
         self.json(&serde_json::to_value(body).map_err(Refused::internal)?).await
     }
 
-    /// Sends what a form has read; the API says what is wrong with it.
+    /// Sends what is typed in a form; the API says what is wrong with it.
+    pub(crate) async fn form(self, form: &Form) -> Result<Res, Refused> {
+        self.json(&form.read()?).await
+    }
+
     pub(crate) async fn json(self, body: &Value) -> Result<Res, Refused> {
         serde_json::from_slice(&self.untyped.read(body).await?).map_err(Refused::internal)
     }

@@ -21,6 +21,15 @@ pub(crate) const SPARE_ROWS: usize = 4;
 /// Rows of a list in a form: more than any setting takes.
 pub(crate) const ROWS: usize = 300;
 
+/// Rows on a page of clients, rules and the like.
+pub(crate) const OBJECTS_PER_PAGE: usize = 50;
+
+/// Time for trying a rule on past logins: less than load balancers wait for a response.
+pub(crate) const TRIAL: Duration = Duration::from_secs(20);
+
+/// The same while the rule is being typed.
+pub(crate) const LIVE_TRIAL: Duration = Duration::from_secs(2);
+
 /// How long a browser keeps the sentence for the page after a redirect, in seconds.
 pub(crate) const NOTICE_S: u32 = 30;
 

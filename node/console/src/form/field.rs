@@ -39,6 +39,7 @@ pub(super) enum Kind {
     Moment,
     File,
     Hidden,
+    Part(Html),
     /// With the unit of the API, in ms.
     Duration(u64),
     Choice(Options),
@@ -99,6 +100,11 @@ impl Field {
         Self::new(name, "".text(), Kind::Hidden).initially(value.to_string())
     }
 
+    /// Something between the fields that is none itself.
+    pub(crate) fn part(part: impl IntoHtml) -> Self {
+        Self::new("", "".text(), Kind::Part(part.html()))
+    }
+
     /// A number with a choice of units. The API's own unit is the end of the name: `_ms`, `_s` or `_h`.
     pub(crate) fn duration(name: &str, label: Text) -> Self {
         let unit_ms = match name.rsplit('_').next() {
@@ -109,7 +115,7 @@ impl Field {
         Self::new(name, label, Kind::Duration(unit_ms))
     }
 
-    /// One of these.
+    /// One of these. `true` and `false` are sent as such.
     pub(crate) fn choice(name: &str, label: Text, of: impl IntoIterator<Item = (impl ToString, Text)>) -> Self {
         Self::new(name, label, Kind::Choice(options(of)))
     }
@@ -121,7 +127,7 @@ impl Field {
 
     /// A list of objects with these fields. A row counts if its first field is filled in.
     pub(crate) fn rows(name: &str, label: Text, columns: Vec<Field>) -> Self {
-        Self::new(name, label, Kind::Rows(columns))
+        Self::new(name, label, Kind::Rows(columns)).if_empty(Vec::<Value>::new())
     }
 
     /// One of several ways, each with fields of its own: `"way"`, or `{"way": {fields}}`.
@@ -266,7 +272,7 @@ fn options(of: impl IntoIterator<Item = (impl ToString, Text)>) -> Options {
 /// All fields that count, outer ones first, without headings.
 pub(super) fn in_use(fields: &[Field], values: &Values) -> Vec<Field> {
     let with_inner = |field: &Field| {
-        let own = (!matches!(field.kind, Kind::Group(_) | Kind::Folded(_))).then(|| field.clone());
+        let own = (!matches!(field.kind, Kind::Group(_) | Kind::Folded(_) | Kind::Part(_))).then(|| field.clone());
         own.into_iter().chain(in_use(&field.inner(values), values))
     };
     fields.iter().flat_map(with_inner).collect()

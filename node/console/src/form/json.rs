@@ -52,6 +52,7 @@ fn show_into(values: &mut Values, fields: &[Field], object: &Value, reader: &Rea
                     show_into(values, &field.row(columns, place), object, reader);
                 }
             }
+            (Kind::Part(_), _) => {}
             (Kind::Switch, _) => values.add(name, if *value == true { "1" } else { "" }),
             (Kind::Choices(_), _) => items.for_each(|item| values.add(name, item)),
             (Kind::List, _) => values.add(name, Vec::from_iter(items).join("\n")),
@@ -106,13 +107,14 @@ fn read_one(field: &Field, values: &Values, reader: &Reader) -> Result<Value, Te
     let (text, no_number) = (typed.trim(), |_| t("is not a whole number"));
     let lines = text.lines().map(str::trim).filter(|line| !line.is_empty());
     Ok(match &field.kind {
-        Kind::File | Kind::Group(_) | Kind::Folded(_) => Value::Null,
+        Kind::File | Kind::Part(_) | Kind::Group(_) | Kind::Folded(_) => Value::Null,
         Kind::Switch => json!(!text.is_empty()),
-        Kind::Rows(_) => json!([]),
+        Kind::Rows(_) => field.if_empty.clone(),
         _ if text.is_empty() && field.is_required => return Err(t("is required")),
         Kind::List => lines.collect(),
         _ if text.is_empty() => field.if_empty.clone(),
-        Kind::Line | Kind::Hidden | Kind::Choice(_) => json!(text),
+        Kind::Line | Kind::Hidden => json!(text),
+        Kind::Choice(_) => text.parse().map_or(json!(text), Value::Bool),
         Kind::Secret | Kind::Password => json!(typed),
         Kind::Area => json!(typed.replace("\r\n", "\n")),
         Kind::Number => json!(text.parse::<i64>().map_err(no_number)?),

@@ -53,10 +53,19 @@ impl Form {
 
     /// Shows an object of the API and notes its revision, unless the form already has what was typed.
     pub(crate) fn showing(mut self, object: &impl Serialize) -> Self {
-        if !self.values.has("form") {
+        if !self.was_sent() {
             self.values = self.values_of(&serde_json::to_value(object).unwrap_or_default());
         }
         self
+    }
+
+    /// Shows what was typed in another form with these fields.
+    pub(crate) fn typed(self, values: Values) -> Self {
+        Self { values, ..self }
+    }
+
+    pub(crate) fn was_sent(&self) -> bool {
+        self.values.has("form")
     }
 
     fn values_of(&self, object: &Value) -> Values {
@@ -121,6 +130,17 @@ impl Form {
         let sentence =
             t("Someone else has changed this in the meantime. Compare, then save again to keep your version.");
         self.part(Notice::warning(sentence).part(versions))
+    }
+
+    /// Why it would be refused, for a place beside the form while it is being typed.
+    pub(crate) fn complaints(&self, refused: &Refused) -> Html {
+        let shown = field::in_use(&self.fields, &self.values);
+        let errors = refused.errors.iter().map(|error| {
+            let label = field::meant(&shown, &error.field).map_or(error.field.text(), |field| field.label.clone());
+            trouble::about(label, error)
+        });
+        let general = refused.errors.is_empty().then(|| trouble::sentence(refused));
+        Html::all(errors.chain(general).map(Notice::warning))
     }
 
     fn views(&self, fields: &[Field]) -> Vec<FieldView<'_>> {
