@@ -5,6 +5,8 @@
 //! ends a node's rights is its removal, which every peer checks on each connection.
 
 use std::net::IpAddr;
+use std::ops::Range;
+use std::time::Duration;
 
 use rcgen::{
     BasicConstraints, CertificateParams, CertificateSigningRequestParams, DistinguishedName, DnType,
@@ -101,6 +103,31 @@ impl ClusterCa {
         Ok(request.signed_by(&issuer)?.der().to_vec())
     }
 
+    /// Signs a certificate that serves HTTPS under these names and is no identity in the cluster. It is `valid`
+    /// between two times since 1970.
+    ///
+    /// # Errors
+    /// When a name is invalid or could pass for a node's.
+    pub fn issue_for_https(
+        &self,
+        key: &NodeKey,
+        names: Vec<String>,
+        valid: Range<Duration>,
+    ) -> Result<Vec<u8>, PkiError> {
+        if let Some(name) = names.iter().find(|name| impersonates(name)) {
+            return Err(PkiError(format!("a certificate must not contain the name {name}")));
+        }
+        let epoch = rcgen::date_time_ymd(1970, 1, 1);
+        let mut params = CertificateParams::new(names)?;
+        params.distinguished_name = named("Quorate");
+        (params.not_before, params.not_after) = (epoch + valid.start, epoch + valid.end);
+        params.key_usages = vec![KeyUsagePurpose::DigitalSignature];
+        params.extended_key_usages = vec![ExtendedKeyUsagePurpose::ServerAuth];
+        params.use_authority_key_identifier_extension = true;
+        let issuer = Issuer::from_ca_cert_der(&CertificateDer::from(self.certificate_der.as_slice()), &self.key)?;
+        Ok(params.signed_by(&key.0, &issuer)?.der().to_vec())
+    }
+
     fn node_params(&self, node_id: u64, names: &[String]) -> Result<CertificateParams, PkiError> {
         let id_name = node_name(&self.cluster_id, node_id);
         let mut params = CertificateParams::new(vec![id_name.clone()])?;
@@ -122,7 +149,8 @@ impl ClusterCa {
 }
 
 /// Whether a requested name could pass for a node's own: node names share this suffix, and a wildcard could cover them.
-fn impersonates(name: &str) -> bool {
+#[must_use]
+pub fn impersonates(name: &str) -> bool {
     let name = name.trim_end_matches('.').to_ascii_lowercase();
     name.contains('*') || name.ends_with(".quorate.internal")
 }
@@ -219,6 +247,17 @@ fn hex(bytes: &[u8]) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_certificate_for_https_is_no_identity() {
+        let (ca, key) = (ClusterCa::generate([7; 16]).unwrap(), NodeKey::generate().unwrap());
+        let issue = |name: String| ca.issue_for_https(&key, vec![name], Duration::ZERO..Duration::from_secs(9));
+        assert!(issue(node_name(&[7; 16], 1)).is_err());
+        let certificate = issue("mfa.example.org".to_owned()).unwrap();
+        assert_eq!(node_id_of(&[7; 16], &certificate), None);
+        let (_, parsed) = x509_parser::parse_x509_certificate(&certificate).unwrap();
+        assert!(!parsed.extended_key_usage().unwrap().unwrap().value.client_auth);
+    }
 
     #[test]
     fn nobody_gets_a_certificate_with_another_nodes_name() {

@@ -34,7 +34,9 @@ pub struct CertificateRefused {
 }
 
 impl Leaf {
-    pub(crate) fn of(der: &CertificateDer<'_>) -> Self {
+    /// Describes a certificate. One that cannot be read has no names and has expired.
+    #[must_use]
+    pub fn of(der: &CertificateDer<'_>) -> Self {
         let fingerprint = Sha256::digest(der).into();
         let Ok((_, certificate)) = X509Certificate::from_der(der) else {
             let (subject, issuer) = ("unreadable".to_owned(), String::new());

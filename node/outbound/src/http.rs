@@ -54,6 +54,12 @@ pub async fn exchange(stream: impl Stream + 'static, request: Request<Bytes>) ->
 }
 
 impl Response {
+    /// Status and headers.
+    #[must_use]
+    pub fn head(&self) -> &Parts {
+        &self.head
+    }
+
     /// The status.
     #[must_use]
     pub fn status(&self) -> StatusCode {

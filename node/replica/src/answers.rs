@@ -1,9 +1,11 @@
 //! Requests between nodes besides consensus: for audit segments, and to judge a login. The first byte says which.
 
+use std::collections::BTreeMap;
 use std::sync::{Arc, OnceLock};
 
 use async_trait::async_trait;
 use bytes::{BufMut, Bytes, BytesMut};
+use parking_lot::Mutex;
 use quorate_app::Authenticator;
 use quorate_raft::PeerService;
 
@@ -13,9 +15,11 @@ use crate::peer::SegmentService;
 /// What a request is about.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[repr(u8)]
-pub(crate) enum Topic {
+pub enum Topic {
     Segment = 1,
     Login = 2,
+    /// The certificate of the HTTPS listener.
+    Certificate = 5,
 }
 
 impl Topic {
@@ -30,6 +34,7 @@ impl Topic {
 
 /// Answers other nodes.
 pub struct PeerAnswers {
+    others: Mutex<BTreeMap<u8, Arc<dyn PeerService>>>,
     segments: SegmentService,
     logins: OnceLock<Arc<Authenticator>>,
 }
@@ -38,9 +43,15 @@ impl PeerAnswers {
     /// Answers requests for this archive's segments; logins are judged only after [`PeerAnswers::judge_with`].
     pub fn new(archive: Arc<Archive>) -> Arc<Self> {
         Arc::new(PeerAnswers {
+            others: Mutex::default(),
             segments: SegmentService::new(archive),
             logins: OnceLock::new(),
         })
+    }
+
+    /// From now on, requests on this topic go to `service`, without their first byte.
+    pub fn serve(&self, topic: Topic, service: Arc<dyn PeerService>) {
+        self.others.lock().insert(topic as u8, service);
     }
 
     /// From now on, logins that other nodes pass on are judged too.
@@ -51,10 +62,14 @@ impl PeerAnswers {
 
 #[async_trait]
 impl PeerService for PeerAnswers {
-    async fn answer(&self, _from: u64, request: Bytes) -> Bytes {
+    async fn answer(&self, from: u64, request: Bytes) -> Bytes {
         let Some((topic, about)) = request.split_first() else {
             return Bytes::new();
         };
+        let service = self.others.lock().get(topic).cloned();
+        if let Some(service) = service {
+            return service.answer(from, request.slice(1..)).await;
+        }
         if *topic == Topic::Segment as u8 {
             return self.segments.answer(about).await;
         }

@@ -24,7 +24,7 @@ mod port;
 mod published;
 mod rows;
 
-pub use answers::PeerAnswers;
+pub use answers::{PeerAnswers, Topic};
 pub use archive::Archive;
 pub use care::{ArchiveCare, SegmentPeers};
 pub use machine::{Halt, StateMachine, write_state};

@@ -28,7 +28,7 @@ use zeroize::Zeroizing;
 use super::backups::{self, Schedule, Source};
 use super::directories::LdapDirectories;
 use super::gateways::Gateways;
-use super::https::{Http, https_identity};
+use super::https::{self, Http};
 use super::membership::{complete_removals, complete_replacements, keep_peers, take_part};
 use super::metrics::Metrics;
 use super::outside::{ExternalGauges, ExternalServices};
@@ -140,7 +140,6 @@ impl Node {
         let node = NodeId(data_dir.identity().node_id);
         let keys = Arc::new(keys::load(&config.key, data_dir.root())?);
         let metrics = Arc::new(Metrics::new().map_err(|error| BootError::State(error.to_string()))?);
-        let tls = https_identity(config, &data_dir)?;
         let info = node_info(config)?;
         let join_address = info.cluster.clone();
         let stack = Stack::start(
@@ -157,6 +156,7 @@ impl Node {
         stack.answers.judge_with(parts.authenticator.clone());
 
         let mut background = JoinSet::new();
+        let tls = https::tls(config, &stack, &parts.administrator, &mut background)?;
         let authenticator = parts.authenticator.clone();
         background.spawn(async move { authenticator.summarize_rejects().await });
         background.spawn(take_part(
@@ -352,9 +352,7 @@ fn alert(
     background: &mut JoinSet<()>,
 ) -> Result<(), BootError> {
     let mut certificates = identity::certificate_files(stack.data_dir.root()).to_vec();
-    if let Some(own) = &config.https.certificate {
-        certificates.push(("HTTPS", own.chain_file.clone()));
-    }
+    certificates.extend(https::certificate_file(config).map(|file| ("HTTPS", file)));
     let deps = alerting::Deps {
         reader: reader(parts, stack),
         replica: parts.replica.clone(),

@@ -181,6 +181,7 @@ fn ports(config: &Config) -> Vec<Finding> {
     let tcp = |address: &SocketAddr| TcpListener::bind(address).map(drop);
     let mut findings: Vec<Finding> = Vec::new();
     findings.extend(config.radius.listen.iter().map(|a| port("RADIUS port", a, udp(a))));
+    findings.extend(config.console.listen.iter().map(|a| port("console port", a, tcp(a))));
     findings.extend(config.https.listen.iter().map(|a| port("HTTPS port", a, tcp(a))));
     findings.push(port(
         "cluster port",

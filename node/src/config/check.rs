@@ -62,7 +62,8 @@ fn ports_are_distinct(config: &Config, lines: &Lines, mistakes: &mut Mistakes<'_
     let mut udp: Vec<(&str, SocketAddr)> = Vec::new();
     udp.extend(config.radius.listen.iter().map(|a| ("radius.listen", *a)));
     udp.push(("cluster.listen", config.cluster.listen));
-    let tcp: Vec<(&str, SocketAddr)> = config.https.listen.iter().map(|a| ("https.listen", *a)).collect();
+    let mut tcp: Vec<(&str, SocketAddr)> = config.https.listen.iter().map(|a| ("https.listen", *a)).collect();
+    tcp.extend(config.console.listen.iter().map(|a| ("console.listen", *a)));
     for (transport, sockets) in [("UDP", udp), ("TCP", tcp)] {
         for (i, (setting, address)) in sockets.iter().enumerate() {
             for (other, earlier) in &sockets[..i] {

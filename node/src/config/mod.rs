@@ -18,6 +18,7 @@ mod read;
 mod section;
 #[cfg(test)]
 mod tests;
+mod web;
 mod write;
 
 use std::{
@@ -27,6 +28,7 @@ use std::{
 
 pub use mistake::ConfigError;
 use mistake::Mistake;
+pub use web::{AccountBinding, Acme, Console, Https, OwnCertificate, certificate_name};
 
 /// The configuration file, unless `--config` or `QUORATE_CONFIG` names another.
 pub const DEFAULT_FILE: &str = "/etc/quorate/quorate.toml";
@@ -42,6 +44,8 @@ pub struct Config {
     pub node: Node,
     pub radius: Radius,
     pub https: Https,
+    pub console: Console,
+    pub acme: Option<Acme>,
     pub cluster: Cluster,
     pub key: KeySource,
     pub api: Api,
@@ -77,21 +81,6 @@ pub struct Radius {
     pub listen: Vec<SocketAddr>,
     /// Size of the kernel's receive buffer (SO_RCVBUF), in bytes; it absorbs bursts.
     pub receive_buffer_bytes: u32,
-}
-
-/// `[https]`: API, health and metrics over TLS.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Https {
-    pub listen: Vec<SocketAddr>,
-    /// The operator's own certificate; without one the cluster's CA issues it.
-    pub certificate: Option<OwnCertificate>,
-}
-
-/// A certificate supplied by the operator: PEM chain and private key.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct OwnCertificate {
-    pub chain_file: PathBuf,
-    pub key_file: PathBuf,
 }
 
 /// `[cluster]`: consensus between the nodes, over QUIC (UDP).

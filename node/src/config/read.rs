@@ -1,4 +1,4 @@
-//! Converts text to [`Config`]: the only place that knows every section, key, range and default.
+//! Converts text to [`Config`]: with `web`, the only place that knows every section, key, range and default.
 
 use std::path::{Path, PathBuf};
 
@@ -8,14 +8,15 @@ use quorate_delivery::MailAddress;
 use toml::de::DeTable;
 
 use super::{
-    Api, Backup, Cluster, Config, ConfigError, DEFAULT_SOCKET, Https, KeySource, Limits, Log, LogLevel, Node,
-    OwnCertificate, Radius, check,
+    Api, Backup, Cluster, Config, ConfigError, Console, DEFAULT_SOCKET, Https, KeySource, Limits, Log, LogLevel, Node,
+    Radius, check,
     mistake::Mistakes,
     section::{Lines, Section, check_sections},
+    web::{read_acme, read_console, read_https},
 };
 
-const SECTIONS: [&str; 9] = [
-    "node", "radius", "https", "cluster", "key", "api", "log", "limits", "backup",
+const SECTIONS: [&str; 11] = [
+    "node", "radius", "https", "console", "acme", "cluster", "key", "api", "log", "limits", "backup",
 ];
 
 /// Sections that may occur several times.
@@ -74,6 +75,11 @@ fn read_sections<'t>(document: &DeTable<'t>, config: &mut Config, mistakes: &mut
         Section::open(document, "https", &mut lines, mistakes),
         &mut config.https,
     );
+    read_console(
+        Section::open(document, "console", &mut lines, mistakes),
+        &mut config.console,
+    );
+    config.acme = read_acme(Section::open(document, "acme", &mut lines, mistakes), &config.https);
     read_cluster(
         Section::open(document, "cluster", &mut lines, mistakes),
         &mut config.cluster,
@@ -130,29 +136,6 @@ fn read_radius(mut section: Section<'_, '_>, radius: &mut Radius) {
         &mut radius.receive_buffer_bytes,
         bytes.and_then(|n| u32::try_from(n).ok()),
     );
-    section.close();
-}
-
-fn read_https(mut section: Section<'_, '_>, https: &mut Https) {
-    set(&mut https.listen, section.addresses("listen", "[::]:443"));
-    let chain = section.path("certificate", "/etc/quorate/tls.crt");
-    let key = section.path("key", "/etc/quorate/tls.key");
-    match (section.has("certificate"), section.has("key")) {
-        (true, false) => section.complain(
-            "certificate",
-            "needs a key",
-            "set both, or leave both out for a certificate from the cluster's CA",
-        ),
-        (false, true) => section.complain(
-            "key",
-            "needs a certificate",
-            "set both, or leave both out for a certificate from the cluster's CA",
-        ),
-        _ => {}
-    }
-    if let (Some(chain_file), Some(key_file)) = (chain, key) {
-        https.certificate = Some(OwnCertificate { chain_file, key_file });
-    }
     section.close();
 }
 
@@ -452,8 +435,10 @@ impl Config {
             },
             https: Https {
                 listen: vec![any(443)],
-                certificate: None,
+                ..Https::default()
             },
+            console: Console::default(),
+            acme: None,
             cluster: Cluster {
                 listen: any(7443),
                 advertise: None,

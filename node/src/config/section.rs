@@ -243,6 +243,44 @@ impl<'a, 't> Section<'a, 't> {
         complete.then_some(addresses)
     }
 
+    /// A list of texts, each of which `parse` must accept as `what`; a single one may be written without brackets.
+    /// Empty if the key is absent.
+    pub(super) fn list<T>(
+        &mut self,
+        key: &'static str,
+        what: &str,
+        example: &str,
+        parse: impl Fn(&str) -> Option<T>,
+    ) -> Vec<T> {
+        let Some(value) = self.value(key) else {
+            return Vec::new();
+        };
+        let right = format!("write {key} = [\"{example}\"]");
+        let items = match value.get_ref() {
+            DeValue::Array(items) => items.iter().collect(),
+            _ => vec![value],
+        };
+        if items.is_empty() {
+            self.wrong(key, value.span(), "is an empty list", &right);
+        }
+        let mut list = Vec::new();
+        for item in items {
+            match item.get_ref() {
+                DeValue::String(text) => match parse(text) {
+                    Some(one) => list.push(one),
+                    None => self.wrong(key, item.span(), format!("\"{text}\" is not {what}"), &right),
+                },
+                other => self.wrong_type(key, item.span(), other, &right),
+            }
+        }
+        list
+    }
+
+    /// Whether the file has this section.
+    pub(super) fn exists(&self) -> bool {
+        self.table.is_some()
+    }
+
     /// Whether the key is present, valid or not.
     pub(super) fn has(&mut self, key: &'static str) -> bool {
         self.value(key).is_some()

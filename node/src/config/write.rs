@@ -4,7 +4,7 @@ use std::{fmt::Display, path::Path};
 
 use quorate_alerts::{Rule, syslog::ServerSettings};
 
-use super::{Config, KeySource};
+use super::{Acme, Config, Console, KeySource};
 
 impl Config {
     /// Every setting with its value; reading the text returns the same settings.
@@ -17,12 +17,7 @@ impl Config {
         section(&mut out, "radius");
         list(&mut out, "listen", &self.radius.listen);
         plain(&mut out, "receive_buffer_bytes", self.radius.receive_buffer_bytes);
-        section(&mut out, "https");
-        list(&mut out, "listen", &self.https.listen);
-        if let Some(own) = &self.https.certificate {
-            path(&mut out, "certificate", &own.chain_file);
-            path(&mut out, "key", &own.key_file);
-        }
+        web(&mut out, self);
         section(&mut out, "cluster");
         text(&mut out, "listen", &self.cluster.listen.to_string());
         if let Some(address) = &self.cluster.advertise {
@@ -83,6 +78,45 @@ impl Config {
             text(&mut out, "to", mail.as_str());
         }
         out
+    }
+}
+
+fn web(out: &mut String, config: &Config) {
+    section(out, "https");
+    list(out, "listen", &config.https.listen);
+    if let Some(own) = &config.https.certificate {
+        path(out, "certificate", &own.chain_file);
+        path(out, "key", &own.key_file);
+    }
+    list(out, "names", &config.https.names);
+    list(out, "http_proxies", &config.https.proxies.http);
+    list(out, "tcp_proxies", &config.https.proxies.tcp);
+    // Earlier releases do not know the section, and must be able to read a file that does not use it.
+    if config.console != Console::default() {
+        section(out, "console");
+        list(out, "listen", &config.console.listen);
+        list(out, "networks", &config.console.networks);
+    }
+    if let Some(settings) = &config.acme {
+        acme(out, settings);
+    }
+}
+
+fn acme(out: &mut String, acme: &Acme) {
+    section(out, "acme");
+    text(out, "directory", &acme.directory);
+    plain(out, "agree_to_terms", true);
+    for (key, value) in [("contact", &acme.contact), ("proxy", &acme.proxy)] {
+        if let Some(value) = value {
+            text(out, key, value);
+        }
+    }
+    if let Some(ca) = &acme.ca {
+        path(out, "ca", ca);
+    }
+    if let Some(binding) = &acme.binding {
+        text(out, "eab_key_id", &binding.key_id);
+        path(out, "eab_key_file", &binding.key_file);
     }
 }
 
@@ -147,6 +181,9 @@ fn path(out: &mut String, key: &str, value: &Path) {
 }
 
 fn list<T: Display>(out: &mut String, key: &str, values: &[T]) {
+    if values.is_empty() {
+        return;
+    }
     let values = values.iter().map(|value| toml::Value::String(value.to_string()));
     plain(out, key, toml::Value::Array(values.collect()));
 }

@@ -45,7 +45,9 @@ pub use inside::{Inside, problem_of};
 pub use metrics::Refresh;
 pub use observe::REQUEST_ID;
 pub use peer::Peer;
-pub use serve::{Caller, Entrance, ListenError, Stop, UnixSocket, bind_tls, tls_config};
+pub use serve::{
+    ACME_PROTOCOL, Caller, Entrance, ListenError, Proxies, Stop, UnixSocket, bind_tls, changing_tls_config, tls_config,
+};
 pub use site::{Deps, WriteJoinToken};
 
 /// The HTTP side of one node.
@@ -86,7 +88,16 @@ impl Web {
 
     /// Everything that is served over TLS.
     pub fn entrance(&self) -> Entrance {
-        let mut entrance = Entrance::new(self.router());
+        self.entrance_with(self.router())
+    }
+
+    /// Only the pages, and the health checks that a balancer in front of them needs.
+    pub fn entrance_without_api(&self) -> Entrance {
+        self.entrance_with(routes::health_router(self.site.clone()))
+    }
+
+    fn entrance_with(&self, router: Router) -> Entrance {
+        let mut entrance = Entrance::new(router);
         entrance.pages.clone_from(&self.pages);
         entrance.refused_connections = Some(self.site.counts.refused_connections.clone());
         entrance

@@ -16,6 +16,9 @@ pub const UNIX_CONNECTIONS: usize = 64;
 /// Time for a TLS handshake: three round trips, even over a very bad link.
 pub const HANDSHAKE: Duration = Duration::from_secs(5);
 
+/// Size of a binary header of the PROXY protocol. The addresses take 36 bytes; balancers add some hundred of their own.
+pub(crate) const PROXY_HEADER_BYTES: usize = 4_096;
+
 /// Time for the head of a request, and so also how long a connection may be idle between two: as long as the keep-alive
 /// of load balancers, but short enough to end a slow-loris attack.
 pub const HEAD: Duration = Duration::from_secs(15);

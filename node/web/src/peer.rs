@@ -2,8 +2,8 @@
 
 use std::net::SocketAddr;
 
-/// The other end of a connection, known before its first byte. Each listener adds it to every request; clients cannot
-/// influence it.
+/// The other end of a connection, or the user behind a declared proxy. Each listener adds it to every request;
+/// clients cannot influence it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Peer {
     /// Connected over TLS; not authenticated.

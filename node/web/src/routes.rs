@@ -60,11 +60,22 @@ pub(crate) fn inside(site: Site) -> Router {
     router.method_not_allowed_fallback(no_such_method).with_state(site)
 }
 
-fn everybody() -> Router<Site> {
+/// The router for a listener that does not serve the API.
+pub(crate) fn health_router(site: Site) -> Router {
+    probes()
+        .fallback(no_such_path)
+        .layer(from_fn_with_state(site.clone(), observe::observe))
+        .with_state(site)
+}
+
+fn probes() -> Router<Site> {
     Router::new()
         .route("/livez", get(health::livez))
         .route("/readyz", get(health::readyz))
-        .route(&format!("{ROOT}/openapi.json"), get(openapi::document))
+}
+
+fn everybody() -> Router<Site> {
+    probes().route(&format!("{ROOT}/openapi.json"), get(openapi::document))
 }
 
 /// Needs no API token: a phone is authenticated by its signature (`quorate_app::Phones`).

@@ -1,39 +1,60 @@
-//! Starts the HTTP listeners.
+//! Starts the HTTP listeners, and keeps their certificates current.
+//!
+//! Each source of certificates has a task that puts what it gets on the [`Shelf`], from which every handshake takes
+//! one. A source that fails leaves the last certificate there.
+
+mod acme;
+mod files;
+mod limits;
+mod named;
+mod pair;
+mod shelf;
 
 use std::net::SocketAddr;
+use std::path::PathBuf;
 use std::sync::Arc;
 
-use quorate_storage::DataDir;
-use quorate_web::{UnixSocket, Web, bind_tls, tls_config};
-use rustls_pki_types::pem::PemObject;
-use rustls_pki_types::{CertificateDer, PrivateKeyDer, PrivatePkcs8KeyDer};
-use tokio::sync::watch;
+use quorate_app::{Administrator, Clock};
+use quorate_web::{Stop, UnixSocket, Web, bind_tls, changing_tls_config};
+use rustls::ServerConfig;
 use tokio::task::JoinSet;
 
+use self::pair::Pair;
+use self::shelf::Shelf;
+use super::stack::Stack;
+use super::system::SystemClock;
 use super::{BootError, identity};
 use crate::config::Config;
 
-/// The listeners for API, health and metrics.
+/// The listeners for console, API, health and metrics.
 pub(super) struct Http {
     pub(super) tasks: JoinSet<()>,
+    /// Where the API is served.
     pub(super) addresses: Vec<SocketAddr>,
 }
 
 impl Http {
-    pub(super) async fn start(
-        config: &Config,
-        web: Web,
-        tls: rustls::ServerConfig,
-        stop: &watch::Receiver<bool>,
-    ) -> Result<Http, BootError> {
+    pub(super) async fn start(config: &Config, web: Web, tls: ServerConfig, stop: &Stop) -> Result<Http, BootError> {
         let tls = Arc::new(tls);
         let mut tasks = JoinSet::new();
-        let mut addresses = Vec::new();
-        for address in &config.https.listen {
-            let listener = bind_tls(*address).await?;
-            addresses.push(listener.local_addr()?);
-
-            tasks.spawn(web.entrance().serve_tls(listener, tls.clone(), stop.clone()));
+        let main = match config.console.listen.is_empty() {
+            true => web.entrance(),
+            false => web.entrance().without_pages(),
+        };
+        for (entrance, listen) in [
+            (main, &config.https.listen),
+            (web.entrance_without_api(), &config.console.listen),
+        ] {
+            let entrance = entrance
+                .behind(config.https.proxies.clone())
+                .pages_for(config.console.networks.clone());
+            for address in listen {
+                tasks.spawn(
+                    entrance
+                        .clone()
+                        .serve_tls(bind_tls(*address).await?, tls.clone(), stop.clone()),
+                );
+            }
         }
         if let Some(folder) = config.api.socket.parent() {
             std::fs::create_dir_all(folder).map_err(BootError::file("create", folder))?;
@@ -41,31 +62,45 @@ impl Http {
         let socket = UnixSocket::bind(&config.api.socket)?;
         let stop = stop.clone();
         tasks.spawn(async move { web.serve_unix(socket, stop).await });
-        Ok(Http { tasks, addresses })
+        Ok(Http {
+            tasks,
+            addresses: config.https.listen.clone(),
+        })
     }
 }
 
-/// The operator's certificate, or the one that the cluster's CA issued to this node.
-pub(super) fn https_identity(config: &Config, data_dir: &DataDir) -> Result<rustls::ServerConfig, BootError> {
-    let (chain, key) = match &config.https.certificate {
+/// TLS with the configured certificates, which tasks in `background` keep current.
+pub(super) fn tls(
+    config: &Config,
+    stack: &Stack,
+    administrator: &Arc<Administrator>,
+    background: &mut JoinSet<()>,
+) -> Result<ServerConfig, BootError> {
+    let unusable = |error: pair::PairError| BootError::Key(error.to_string());
+    let shelf = match &config.https.certificate {
         Some(own) => {
-            let unusable = |path: &std::path::Path, error: rustls_pki_types::pem::Error| {
-                BootError::Key(format!("{} cannot be used: {error}", path.display()))
-            };
-            let chain = CertificateDer::pem_file_iter(&own.chain_file)
-                .and_then(Iterator::collect)
-                .map_err(|error| unusable(&own.chain_file, error))?;
-            let key = PrivateKeyDer::from_pem_file(&own.key_file).map_err(|error| unusable(&own.key_file, error))?;
-            (chain, key)
+            let shelf = Shelf::new(Pair::read(&own.chain_file, &own.key_file).map_err(unusable)?);
+            background.spawn(files::follow(own.clone(), shelf.clone()));
+            shelf
         }
         None => {
-            let (who, _) = identity::load(data_dir)?;
-            let chain = vec![
-                CertificateDer::from(who.certificate_der),
-                CertificateDer::from(who.ca_der),
-            ];
-            (chain, PrivatePkcs8KeyDer::from(who.private_key_der.to_vec()).into())
+            let (who, _) = identity::load(&stack.data_dir)?;
+            let shelf = Shelf::new(Pair::of_node(&who).map_err(unusable)?);
+            background.spawn(named::keep(config, administrator.clone(), shelf.clone()));
+            shelf
         }
     };
-    Ok(tls_config(chain, key)?)
+    acme::start(config, stack, &shelf, background);
+    Ok(changing_tls_config(shelf)?)
+}
+
+/// The file with the certificate whose expiry may need a person. That from the cluster's CA never does.
+pub(super) fn certificate_file(config: &Config) -> Option<PathBuf> {
+    let own = config.https.certificate.as_ref().map(|own| own.chain_file.clone());
+    own.or_else(|| Some(acme::file(config, config.acme.as_ref()?, acme::CERTIFICATE)))
+}
+
+/// Seconds since 1970, as in certificates.
+fn now_s() -> i64 {
+    i64::try_from(SystemClock.now_ms() / 1_000).unwrap_or(i64::MAX)
 }

@@ -65,12 +65,16 @@ impl Service<Request<Incoming>> for PeerService {
     type Future = TowerToHyperServiceFuture<Router, Request<Incoming>>;
 
     fn call(&self, mut request: Request<Incoming>) -> Self::Future {
-        request.extensions_mut().insert(self.peer);
+        let peer = match self.peer {
+            Peer::Tls(from) => Peer::Tls(self.entrance.proxies.origin_of_request(request.headers(), from)),
+            Peer::Unix { .. } => self.peer,
+        };
+        request.extensions_mut().insert(peer);
         if let Some(caller) = &self.caller {
             caller.begins_request();
             request.extensions_mut().insert(caller.clone());
         }
-        let router = self.entrance.router_for(request.uri().path());
+        let router = self.entrance.router_for(request.uri().path(), peer);
         TowerToHyperService::new(router.clone()).call(request)
     }
 }

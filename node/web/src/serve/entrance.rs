@@ -4,10 +4,13 @@ use std::sync::Arc;
 
 use axum::Router;
 use prometheus::IntCounterVec;
+use quorate_core::Cidr;
 use rustls::ServerConfig;
 use tokio::net::TcpListener;
 
-use super::{Stop, tls};
+use super::proxies::is_in;
+use super::{Proxies, Stop, tls};
+use crate::Peer;
 
 /// The first segments of the paths for programs. All other paths are pages.
 const FOR_PROGRAMS: [&str; 4] = ["api", "livez", "readyz", "metrics"];
@@ -18,17 +21,40 @@ pub struct Entrance {
     /// Gets every request that is not for `pages`.
     router: Router,
     pub(crate) pages: Option<Router>,
+    /// Empty for all.
+    page_networks: Vec<Cidr>,
+    pub(super) proxies: Proxies,
     pub(crate) refused_connections: Option<IntCounterVec>,
 }
 
 impl Entrance {
-    /// Serves this router alone. Each request has its [`crate::Peer`] and `Arc<Caller>` in the extensions.
+    /// Serves this router alone. Each request has its [`Peer`] and `Arc<Caller>` in the extensions.
     pub fn new(router: Router) -> Self {
         Self {
             router,
             pages: None,
+            page_networks: Vec::new(),
+            proxies: Proxies::default(),
             refused_connections: None,
         }
+    }
+
+    /// Takes the addresses of users from these proxies.
+    #[must_use]
+    pub fn behind(self, proxies: Proxies) -> Self {
+        Self { proxies, ..self }
+    }
+
+    /// Serves the pages only to users in these networks, if any are given. For all others they do not exist.
+    #[must_use]
+    pub fn pages_for(self, page_networks: Vec<Cidr>) -> Self {
+        Self { page_networks, ..self }
+    }
+
+    /// Leaves the pages to another listener.
+    #[must_use]
+    pub fn without_pages(self) -> Self {
+        Self { pages: None, ..self }
     }
 
     /// Serves TLS until `stop`, then lets pending requests finish for at most [`crate::limits::DRAIN`].
@@ -36,9 +62,14 @@ impl Entrance {
         tls::serve(Arc::new(self), listener, config, stop).await;
     }
 
-    pub(super) fn router_for(&self, path: &str) -> &Router {
+    pub(super) fn router_for(&self, path: &str, peer: Peer) -> &Router {
+        let networks = &self.page_networks;
+        let is_welcome = matches!(peer, Peer::Tls(user) if networks.is_empty() || is_in(networks, user));
         let is_page = !FOR_PROGRAMS.contains(&path.split('/').nth(1).unwrap_or_default());
-        self.pages.as_ref().filter(|_| is_page).unwrap_or(&self.router)
+        self.pages
+            .as_ref()
+            .filter(|_| is_page && is_welcome)
+            .unwrap_or(&self.router)
     }
 
     pub(super) fn refused(&self, reason: &str) {

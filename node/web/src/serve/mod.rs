@@ -6,6 +6,7 @@
 mod connection;
 mod entrance;
 mod places;
+mod proxies;
 mod tls;
 mod unix;
 
@@ -13,7 +14,8 @@ use std::io;
 
 pub use entrance::Entrance;
 pub use places::Caller;
-pub use tls::{bind_tls, tls_config};
+pub use proxies::Proxies;
+pub use tls::{ACME_PROTOCOL, bind_tls, changing_tls_config, tls_config};
 pub use unix::UnixSocket;
 pub(crate) use unix::serve as unix;
 

@@ -4,15 +4,22 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 
 use rustls::ServerConfig;
+use rustls::crypto::ring::default_provider;
+use rustls::server::ResolvesServerCert;
+use rustls::sign::{CertifiedKey, SingleCertAndKey};
 use rustls_pki_types::{CertificateDer, PrivateKeyDer};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::task::JoinSet;
 use tokio_rustls::TlsAcceptor;
 
 use super::places::{Place, Places};
+use super::proxies::canonical;
 use super::{Caller, Entrance, ListenError, Stop, connection, stopped};
 use crate::limits;
 use crate::peer::Peer;
+
+/// What an ACME server asks for when it validates a name (RFC 8737). Such a connection ends after the handshake.
+pub const ACME_PROTOCOL: &[u8] = b"acme-tls/1";
 
 /// TLS 1.2 and 1.3 with this certificate chain (the node's own certificate first) and its key.
 ///
@@ -22,14 +29,22 @@ pub fn tls_config(
     chain: Vec<CertificateDer<'static>>,
     key: PrivateKeyDer<'static>,
 ) -> Result<ServerConfig, ListenError> {
-    let provider = Arc::new(rustls::crypto::ring::default_provider());
+    let pair = CertifiedKey::from_der(chain, key, &default_provider()).map_err(ListenError::Certificate)?;
+    changing_tls_config(Arc::new(SingleCertAndKey::from(pair)))
+}
+
+/// TLS 1.2 and 1.3 with a certificate that is chosen at each handshake.
+///
+/// # Errors
+/// The cryptographic library supports neither version.
+pub fn changing_tls_config(certificates: Arc<dyn ResolvesServerCert>) -> Result<ServerConfig, ListenError> {
+    let provider = Arc::new(default_provider());
     let mut config = ServerConfig::builder_with_provider(provider)
         .with_safe_default_protocol_versions()
         .map_err(ListenError::Certificate)?
         .with_no_client_auth()
-        .with_single_cert(chain, key)
-        .map_err(ListenError::Certificate)?;
-    config.alpn_protocols = vec![b"http/1.1".to_vec()];
+        .with_cert_resolver(certificates);
+    config.alpn_protocols = vec![b"http/1.1".to_vec(), ACME_PROTOCOL.to_vec()];
     Ok(config)
 }
 
@@ -51,7 +66,7 @@ pub(super) async fn serve(entrance: Arc<Entrance>, listener: TcpListener, config
         tokio::select! {
             accepted = listener.accept() => match accepted {
                 Ok((stream, address)) => {
-                    let address = SocketAddr::new(address.ip().to_canonical(), address.port());
+                    let address = canonical(address);
                     match places.take(address.ip()) {
                         Ok(place) => {
                             let (acceptor, entrance, stop) = (acceptor.clone(), entrance.clone(), stop.clone());
@@ -89,7 +104,7 @@ async fn hold(
 }
 
 async fn accept_tls(
-    stream: TcpStream,
+    mut stream: TcpStream,
     address: SocketAddr,
     caller: Arc<Caller>,
     acceptor: TlsAcceptor,
@@ -98,7 +113,13 @@ async fn accept_tls(
 ) {
     // Responses are single writes; waiting to fill a segment would only add delay.
     let _ = stream.set_nodelay(true);
+    let origin = entrance.proxies.origin_of_connection(&mut stream, address);
+    let Ok(Ok(address)) = tokio::time::timeout(limits::HANDSHAKE, origin).await else {
+        tracing::debug!(%address, "a declared TCP proxy sent no valid PROXY header");
+        return entrance.refused("proxy_header");
+    };
     match tokio::time::timeout(limits::HANDSHAKE, acceptor.accept(stream)).await {
+        Ok(Ok(stream)) if stream.get_ref().1.alpn_protocol() == Some(ACME_PROTOCOL) => {}
         Ok(Ok(stream)) => connection::serve(stream, Peer::Tls(address), Some(caller), entrance, stop).await,
         Ok(Err(error)) => {
             tracing::debug!(%address, %error, "TLS handshake failed");

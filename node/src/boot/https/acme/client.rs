@@ -1,0 +1,80 @@
+//! Requests to the authority, made like all other outbound connections.
+
+use std::error::Error;
+use std::future::poll_fn;
+use std::pin::Pin;
+
+use hyper::body::{Body, Bytes};
+use hyper::{Request, header};
+use instant_acme::{BodyWrapper, BytesResponse, HttpClient};
+use quorate_outbound::{Authorities, Patience, Tls, Trust, connect, host_and_port, http, proxy, resolve};
+use tokio::net::TcpStream;
+
+use super::limits;
+
+type Failure = Box<dyn Error + Send + Sync>;
+
+#[derive(Clone)]
+pub struct Client {
+    tls: Tls,
+    proxy: Option<String>,
+}
+
+impl Client {
+    pub fn new(authorities: Authorities, proxy: Option<String>) -> Client {
+        Client {
+            tls: Tls::new(Trust::Authorities(authorities)).for_http(),
+            proxy,
+        }
+    }
+
+    async fn exchange(self, request: Request<BodyWrapper<Bytes>>) -> Result<BytesResponse, Failure> {
+        let (mut head, mut body) = request.into_parts();
+        // The body is a single piece.
+        let body = poll_fn(|context| Pin::new(&mut body).poll_frame(context)).await;
+        let body = body.and_then(|frame| frame.ok()?.into_data().ok()).unwrap_or_default();
+        let url = head.uri;
+        let authority = url.authority().filter(|_| url.scheme_str() == Some("https"));
+        let authority = authority.ok_or_else(|| format!("{url} is not an https URL"))?.as_str();
+        head.uri = url.path_and_query().map_or("/", |path| path.as_str()).parse()?;
+        head.headers.insert(header::HOST, authority.parse()?);
+        let (host, port) = place(authority)?;
+        let stream = self.reach(host, port).await?;
+        let stream = self.tls.connect(stream, host).await?;
+        let response = http::exchange(stream, Request::from_parts(head, body)).await?;
+        let parts = response.head().clone();
+        let body = response.read(limits::RESPONSE_BYTES).await;
+        match body.cut {
+            Some(why) => Err(why.into()),
+            None => Ok(BytesResponse {
+                parts,
+                body: Box::new(Bytes::from(body.bytes)),
+            }),
+        }
+    }
+
+    async fn reach(&self, host: &str, port: u16) -> Result<TcpStream, Failure> {
+        let (next_host, next_port) = self.proxy.as_deref().map_or(Ok((host, port)), place)?;
+        let addresses = resolve(next_host, next_port).await?;
+        let mut stream = connect(&addresses, Patience::Each(limits::CONNECT)).await?;
+        if self.proxy.is_some() {
+            proxy::tunnel(&mut stream, host, port, None).await?;
+        }
+        Ok(stream)
+    }
+}
+
+impl HttpClient for Client {
+    fn request(
+        &self,
+        request: Request<BodyWrapper<Bytes>>,
+    ) -> Pin<Box<dyn Future<Output = Result<BytesResponse, instant_acme::Error>> + Send>> {
+        let client = self.clone();
+        Box::pin(async move { client.exchange(request).await.map_err(instant_acme::Error::Other) })
+    }
+}
+
+fn place(authority: &str) -> Result<(&str, u16), Failure> {
+    let (host, port) = host_and_port(authority).ok_or_else(|| format!("{authority} is not a host"))?;
+    Ok((host, port.unwrap_or(443)))
+}

@@ -1,0 +1,144 @@
+//! Certificates by ACME (RFC 8555), validated on the HTTPS listener itself (TLS-ALPN-01, RFC 8737).
+//!
+//! A node that needs a certificate first asks the others for theirs. It orders only if none has one and none is
+//! ordering, so a cluster uses up the authority's limits like a single server. Behind a balancer the validation reaches
+//! any node, so all of them get the proof before the authority is told to look.
+//!
+//! Caveat: nodes that cannot reach each other may order at the same time and spoil each other's validation. They try
+//! again later. None of this needs a quorum.
+
+mod client;
+mod order;
+mod peers;
+
+use std::path::PathBuf;
+use std::sync::Arc;
+
+use data_encoding::HEXLOWER;
+use quorate_outbound::read_pem;
+use quorate_replica::Topic;
+use quorate_storage::write_whole;
+use ring::digest::{SHA256, digest};
+use tokio::task::{JoinSet, block_in_place};
+use tokio::time::{Instant, sleep, timeout};
+use zeroize::Zeroizing;
+
+use self::order::{Order, OrderError};
+use self::peers::Peers;
+use super::pair::Pair;
+use super::shelf::Shelf;
+use super::{limits, now_s};
+use crate::boot::identity;
+use crate::boot::stack::Stack;
+use crate::config::{Acme, Config};
+
+pub const CERTIFICATE: &str = "pem";
+const ACCOUNT: &str = "account.json";
+
+/// A certificate chain followed by its key, in PEM.
+type Bundle = Zeroizing<Vec<u8>>;
+
+/// Each authority has its own files, so that nothing from a staging server is used in production.
+pub fn file(config: &Config, acme: &Acme, ending: &str) -> PathBuf {
+    let authority = HEXLOWER.encode(&digest(&SHA256, acme.directory.as_bytes()).as_ref()[..8]);
+    identity::folder(&config.node.data_dir).join(format!("acme-{authority}.{ending}"))
+}
+
+/// Shows the proofs of other nodes' orders, and keeps a certificate on the shelf if `[acme]` is configured.
+pub fn start(config: &Config, stack: &Stack, shelf: &Arc<Shelf>, background: &mut JoinSet<()>) {
+    let peers = Arc::new(Peers::new(stack.raft.clone(), shelf.clone()));
+    stack.answers.serve(Topic::Certificate, peers.clone());
+    let Some(acme) = &config.acme else { return };
+    let renewal = Renewal {
+        order: Order {
+            acme: acme.clone(),
+            names: config.https.host_names(),
+            account_file: file(config, acme, ACCOUNT),
+        },
+        file: file(config, acme, CERTIFICATE),
+        shelf: shelf.clone(),
+        peers,
+    };
+    if let Ok(bundle) = read_pem(&renewal.file)
+        && let Ok(pair) = Pair::from_pem(&bundle, &bundle)
+    {
+        renewal.serve(pair, bundle);
+    }
+    background.spawn(renewal.run());
+}
+
+struct Renewal {
+    order: Order,
+    file: PathBuf,
+    shelf: Arc<Shelf>,
+    peers: Arc<Peers>,
+}
+
+impl Renewal {
+    async fn run(self) {
+        let (mut pause, mut next_order) = (limits::PAUSE_FIRST, Instant::now());
+        loop {
+            // At random, so that two nodes that gave way to each other do not meet again.
+            let share = f64::from(getrandom::u32().unwrap_or_default()) / f64::from(u32::MAX);
+            sleep(limits::CHECK.mul_f64(0.5 + share)).await;
+            if self
+                .shelf
+                .ordered
+                .read()
+                .as_ref()
+                .is_some_and(|pair| self.suffices(pair))
+            {
+                pause = limits::PAUSE_FIRST;
+                continue;
+            }
+            // The turn is taken first: whoever had it before has their certificate on offer by then.
+            let turn = match Instant::now() >= next_order {
+                true => self.peers.take_turn().await,
+                false => None,
+            };
+            if self.adopt().await || turn.is_none() {
+                continue;
+            }
+            if let Err(error) = self.renew().await {
+                let (directory, retry_s) = (&self.order.acme.directory, pause.as_secs());
+                tracing::warn!(directory, %error, retry_s, "cannot get a certificate by ACME");
+            }
+            next_order = Instant::now() + pause;
+            pause = (pause * 2).min(limits::PAUSE_MAX);
+        }
+    }
+
+    fn suffices(&self, pair: &Pair) -> bool {
+        !pair.is_due(now_s()) && self.order.names.iter().all(|name| pair.has_name(name))
+    }
+
+    /// Takes another node's certificate, if one will do.
+    async fn adopt(&self) -> bool {
+        for bundle in self.peers.certificates(&self.order.acme.directory).await {
+            if let Some(pair) = Pair::from_pem(&bundle, &bundle).ok().filter(|pair| self.suffices(pair)) {
+                self.keep(pair, bundle);
+                return true;
+            }
+        }
+        false
+    }
+
+    async fn renew(&self) -> Result<(), OrderError> {
+        let bundle = timeout(limits::ORDER, self.order.place(&self.peers)).await??;
+        self.keep(Pair::from_pem(&bundle, &bundle)?, bundle);
+        Ok(())
+    }
+
+    fn keep(&self, pair: Pair, bundle: Bundle) {
+        if let Err(error) = block_in_place(|| write_whole(&self.file, &[&bundle])) {
+            tracing::warn!(%error, "cannot save the certificate from ACME; it is used until the next start");
+        }
+        self.serve(pair, bundle);
+    }
+
+    fn serve(&self, pair: Pair, bundle: Bundle) {
+        tracing::info!(certificate = %pair.leaf, "HTTPS uses a certificate from ACME");
+        *self.shelf.ordered.write() = Some(pair);
+        self.peers.offer(&self.order.acme.directory, bundle);
+    }
+}

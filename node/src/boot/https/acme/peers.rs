@@ -1,0 +1,134 @@
+//! What nodes tell each other about ACME, over the cluster's authenticated and encrypted connections.
+//!
+//! An empty answer means no. That is also what a node says that does not know the question.
+
+use std::sync::Arc;
+
+use async_trait::async_trait;
+use hyper::body::Bytes;
+use parking_lot::Mutex;
+use quorate_raft::{PeerService, Raft};
+use quorate_replica::Topic;
+use rcgen::{CertificateParams, CustomExtension, KeyPair};
+use rustls::crypto::ring::sign::any_ecdsa_type;
+use rustls::sign::CertifiedKey;
+use rustls_pki_types::PrivatePkcs8KeyDer;
+use serde::{Deserialize, Serialize};
+use tokio::sync::{Semaphore, SemaphorePermit};
+use tokio::task::JoinSet;
+use tokio::time::Instant;
+
+use super::{Bundle, Shelf, limits};
+
+#[derive(Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+enum Question {
+    IsOrdering,
+    Certificate {
+        directory: String,
+    },
+    /// Show this digest of a key authorization to whoever validates the name.
+    Prove {
+        name: String,
+        digest: [u8; 32],
+    },
+}
+
+/// This node's side of the exchange.
+pub struct Peers {
+    raft: Raft,
+    shelf: Arc<Shelf>,
+    turn: Semaphore,
+    /// This node's certificate, with the directory that it is from.
+    offered: Mutex<Option<(String, Bundle)>>,
+}
+
+impl Peers {
+    pub fn new(raft: Raft, shelf: Arc<Shelf>) -> Peers {
+        Peers {
+            raft,
+            shelf,
+            turn: Semaphore::new(1),
+            offered: Mutex::default(),
+        }
+    }
+
+    /// The right to order. Each node claims it before it asks, so of two that try at once at least one gives way.
+    pub async fn take_turn(&self) -> Option<SemaphorePermit<'_>> {
+        let turn = self.turn.try_acquire().ok()?;
+        self.ask(&Question::IsOrdering).await.is_empty().then_some(turn)
+    }
+
+    pub fn offer(&self, directory: &str, bundle: Bundle) {
+        *self.offered.lock() = Some((directory.to_owned(), bundle));
+    }
+
+    /// What the others have from this authority.
+    pub async fn certificates(&self, directory: &str) -> Vec<Bundle> {
+        let answers = self
+            .ask(&Question::Certificate {
+                directory: directory.to_owned(),
+            })
+            .await;
+        answers.into_iter().map(|answer| Bundle::new(answer.into())).collect()
+    }
+
+    /// Prepares every node that answers for the validation of a name.
+    pub async fn prove(&self, name: String, digest: [u8; 32]) {
+        self.show(name.clone(), digest);
+        self.ask(&Question::Prove { name, digest }).await;
+    }
+
+    fn show(&self, name: String, digest: [u8; 32]) {
+        let proof = proof(&name, digest).map(|proof| (name, (proof, Instant::now() + limits::ORDER)));
+        let mut proofs = self.shelf.proofs.write();
+        proofs.retain(|_, (_, until)| Instant::now() < *until);
+        proofs.extend(proof);
+    }
+
+    /// The answers that are not empty.
+    async fn ask(&self, question: &Question) -> Vec<Bytes> {
+        let question = serde_json::to_vec(question).expect("invariant: questions are plain data");
+        let (status, deadline) = (self.raft.status(), Instant::now() + limits::PEER);
+        let mut asked = JoinSet::new();
+        for node in status.nodes.keys().copied().filter(|node| *node != status.id) {
+            let (raft, question) = (self.raft.clone(), Topic::Certificate.question(&question));
+            asked.spawn(async move { raft.ask(node, question, deadline).await });
+        }
+        asked
+            .join_all()
+            .await
+            .into_iter()
+            .flatten()
+            .filter(|answer| !answer.is_empty())
+            .collect()
+    }
+}
+
+#[async_trait]
+impl PeerService for Peers {
+    async fn answer(&self, _from: u64, request: Bytes) -> Bytes {
+        match serde_json::from_slice(&request) {
+            Ok(Question::IsOrdering) if self.turn.available_permits() == 0 => Bytes::from_static(b"yes"),
+            Ok(Question::Certificate { directory }) => match &*self.offered.lock() {
+                Some((from, bundle)) if *from == directory => Bytes::from_owner(bundle.clone()),
+                _ => Bytes::new(),
+            },
+            Ok(Question::Prove { name, digest }) => {
+                self.show(name, digest);
+                Bytes::new()
+            }
+            Ok(Question::IsOrdering) | Err(_) => Bytes::new(),
+        }
+    }
+}
+
+/// The self-signed certificate of RFC 8737 section 3.
+fn proof(name: &str, digest: [u8; 32]) -> Option<Arc<CertifiedKey>> {
+    let key = KeyPair::generate().ok()?;
+    let mut params = CertificateParams::new([name.to_owned()]).ok()?;
+    params.custom_extensions = vec![CustomExtension::new_acme_identifier(&digest)];
+    let certificate = params.self_signed(&key).ok()?.der().clone();
+    let key = any_ecdsa_type(&PrivatePkcs8KeyDer::from(key.serialize_der()).into()).ok()?;
+    Some(Arc::new(CertifiedKey::new(vec![certificate], key)))
+}

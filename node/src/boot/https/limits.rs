@@ -1,0 +1,30 @@
+//! Limits for the certificates of the HTTPS listener, with reasons.
+
+use std::time::Duration;
+
+/// How often files, names and dates are checked: whoever has changed one is waiting to see the result.
+pub const CHECK: Duration = Duration::from_secs(1);
+
+/// Lifetime of a certificate from the cluster's CA. Apple's systems refuse more than 825 days, whoever issued it.
+pub const LIFETIME: Duration = Duration::from_secs(365 * 86_400);
+
+/// How long before its issue such a certificate is valid, for clients whose clock is behind.
+pub const BACKDATING: Duration = Duration::from_secs(7 * 86_400);
+
+/// Time for a whole order. Public authorities take seconds, some corporate ones minutes.
+pub const ORDER: Duration = Duration::from_secs(300);
+
+/// Time to connect to one address of the authority: several lost packets.
+pub const CONNECT: Duration = Duration::from_secs(10);
+
+/// Size of a response of the authority. A chain of certificates has about 5 KB.
+pub const RESPONSE_BYTES: usize = 256 << 10;
+
+/// Pause after an order. It doubles with each that does not help, because authorities limit failed validations.
+pub const PAUSE_FIRST: Duration = Duration::from_secs(5);
+
+/// The longest such pause: a repaired firewall takes effect within the hour.
+pub const PAUSE_MAX: Duration = Duration::from_secs(3_600);
+
+/// Time for another node's answer: a round trip between continents, several times.
+pub const PEER: Duration = Duration::from_secs(2);

@@ -1,0 +1,99 @@
+//! A certificate from the cluster's CA with the names that are set, when the node's own lacks one of them.
+//!
+//! It is no identity in the cluster: it has a key of its own, no node's name, and is not for clients. It is kept in a
+//! file, so that a restart does not void the exceptions that people have made in their browsers.
+
+use std::collections::BTreeSet;
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::time::Duration;
+
+use quorate_app::{AdminError, Administrator};
+use quorate_raft::pki::{ClusterCa, NodeKey, PkiError};
+use quorate_storage::write_whole;
+use tokio::task::block_in_place;
+use tokio::time::sleep;
+use zeroize::Zeroizing;
+
+use super::pair::{Pair, PairError};
+use super::shelf::Shelf;
+use super::{limits, now_s};
+use crate::boot::identity::{self, pem};
+use crate::config::{Config, certificate_name};
+
+struct Named {
+    configured: Vec<String>,
+    of_node: Pair,
+    issued: Option<Pair>,
+    file: PathBuf,
+    administrator: Arc<Administrator>,
+}
+
+#[derive(Debug, thiserror::Error)]
+enum IssueError {
+    #[error(transparent)]
+    Key(#[from] AdminError),
+    #[error(transparent)]
+    Signing(#[from] PkiError),
+    #[error(transparent)]
+    Unusable(#[from] PairError),
+}
+
+/// Takes a shelf with the node's own certificate. What was issued earlier is on it when this returns; the future
+/// follows the names and renews.
+pub fn keep(config: &Config, administrator: Arc<Administrator>, shelf: Arc<Shelf>) -> impl Future<Output = ()> + use<> {
+    let file = identity::folder(&config.node.data_dir).join("https.pem");
+    let mut named = Named {
+        configured: config.https.names.clone(),
+        of_node: shelf.usual.read().clone(),
+        issued: Pair::read(&file, &file).ok(),
+        file,
+        administrator,
+    };
+    named.issued.iter().cloned().for_each(|issued| shelf.put(issued));
+    async move {
+        let mut told = None;
+        loop {
+            let problem = named.update(&shelf).err().map(|error| error.to_string());
+            if let Some(why) = problem.as_ref().filter(|_| problem != told) {
+                tracing::warn!(
+                    why,
+                    "cannot issue a certificate for HTTPS; the previous one stays in use"
+                );
+            }
+            told = problem;
+            sleep(limits::CHECK).await;
+        }
+    }
+}
+
+impl Named {
+    /// A name that is no longer set stays until the next issue: after a start, the state may just not have it yet.
+    fn update(&mut self, shelf: &Shelf) -> Result<(), IssueError> {
+        let state = self.administrator.state();
+        let Some(cluster) = state.cluster() else { return Ok(()) };
+        let names = self.of_node.leaf.names.iter().chain(&self.configured).cloned();
+        let names: BTreeSet<String> = names.filter_map(|name| certificate_name(&name)).collect();
+        let (current, now_s) = (self.issued.as_ref().unwrap_or(&self.of_node), now_s());
+        if names.iter().all(|name| current.has_name(name)) && current.is_valid(now_s) && !current.is_due(now_s) {
+            return Ok(());
+        }
+        let authority = ClusterCa::load(cluster.id, &cluster.ca_cert, &self.administrator.ca_key()?)?;
+        let pair = self.issue(&authority, names.into_iter().collect(), now_s)?;
+        shelf.put(self.issued.insert(pair).clone());
+        Ok(())
+    }
+
+    fn issue(&self, authority: &ClusterCa, names: Vec<String>, now_s: i64) -> Result<Pair, IssueError> {
+        let now = Duration::from_secs(now_s.unsigned_abs());
+        let key = NodeKey::generate()?;
+        let valid = now.saturating_sub(limits::BACKDATING)..now + limits::LIFETIME;
+        let chain = pem("CERTIFICATE", &authority.issue_for_https(&key, names, valid)?)
+            + &pem("CERTIFICATE", authority.certificate_der());
+        let key = Zeroizing::new(pem("PRIVATE KEY", &key.private_key_der()));
+        if let Err(error) = block_in_place(|| write_whole(&self.file, &[chain.as_bytes(), key.as_bytes()])) {
+            tracing::warn!(%error, "cannot save the certificate for HTTPS; the next start issues another");
+        }
+        Ok(Pair::from_pem(chain.as_bytes(), key.as_bytes())?)
+    }
+}

@@ -1,0 +1,85 @@
+//! A certificate chain with the key that belongs to it.
+
+use std::path::Path;
+use std::sync::Arc;
+
+use quorate_outbound::{Leaf, plain, read_pem};
+use quorate_raft::Identity;
+use rustls::crypto::ring::default_provider;
+use rustls::sign::CertifiedKey;
+use rustls_pki_types::pem::PemObject;
+use rustls_pki_types::{CertificateDer, PrivateKeyDer, PrivatePkcs8KeyDer};
+
+/// A certificate chain with the key that belongs to it.
+#[derive(Clone, Debug)]
+pub struct Pair {
+    pub signer: Arc<CertifiedKey>,
+    pub leaf: Leaf,
+    valid_from_s: i64,
+}
+
+/// Why a certificate and a key cannot be used.
+#[derive(Debug, PartialEq, Eq, thiserror::Error)]
+#[error("{0}")]
+pub struct PairError(String);
+
+impl Pair {
+    /// Reads two PEM files, which may be the same.
+    pub fn read(chain: &Path, key: &Path) -> Result<Pair, PairError> {
+        let read = |file: &Path| {
+            read_pem(file).map_err(|error| PairError(format!("{} cannot be used: {}", file.display(), plain(&error))))
+        };
+        Pair::from_pem(&read(chain)?, &read(key)?).map_err(|why| {
+            PairError(format!(
+                "{} cannot be used with {}: {why}",
+                chain.display(),
+                key.display()
+            ))
+        })
+    }
+
+    pub fn from_pem(chain: &[u8], key: &[u8]) -> Result<Pair, PairError> {
+        let chain: Result<_, _> = CertificateDer::pem_slice_iter(chain).collect();
+        let chain = chain.map_err(|_| PairError("the certificate is damaged".to_owned()))?;
+        let key = PrivateKeyDer::from_pem_slice(key);
+        Pair::new(
+            chain,
+            key.map_err(|_| PairError("there is no unencrypted private key".to_owned()))?,
+        )
+    }
+
+    /// The certificate that the node got when it joined.
+    pub fn of_node(who: &Identity) -> Result<Pair, PairError> {
+        let chain = vec![who.certificate_der.clone().into(), who.ca_der.clone().into()];
+        Pair::new(chain, PrivatePkcs8KeyDer::from(who.private_key_der.to_vec()).into())
+    }
+
+    fn new(chain: Vec<CertificateDer<'static>>, key: PrivateKeyDer<'static>) -> Result<Pair, PairError> {
+        let missing = || PairError("there is no certificate".to_owned());
+        let first = chain.first().ok_or_else(missing)?;
+        let (_, parsed) = x509_parser::parse_x509_certificate(first).map_err(|_| missing())?;
+        let (leaf, valid_from_s) = (Leaf::of(first), parsed.validity().not_before.timestamp());
+        let signer = CertifiedKey::from_der(chain, key, &default_provider()).map_err(|error| match error {
+            rustls::Error::InconsistentKeys(_) => PairError("the key belongs to another certificate".to_owned()),
+            other => PairError(other.to_string()),
+        })?;
+        Ok(Pair {
+            signer: Arc::new(signer),
+            leaf,
+            valid_from_s,
+        })
+    }
+
+    pub fn has_name(&self, name: &str) -> bool {
+        self.leaf.names.iter().any(|own| own.eq_ignore_ascii_case(name))
+    }
+
+    pub fn is_valid(&self, now_s: i64) -> bool {
+        (self.valid_from_s..=self.leaf.expires_s).contains(&now_s)
+    }
+
+    /// Whether two thirds of its lifetime are over.
+    pub fn is_due(&self, now_s: i64) -> bool {
+        now_s >= self.leaf.expires_s - (self.leaf.expires_s - self.valid_from_s) / 3
+    }
+}

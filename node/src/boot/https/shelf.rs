@@ -1,0 +1,56 @@
+//! The certificates in use, and which of them a client gets.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use parking_lot::RwLock;
+use quorate_web::ACME_PROTOCOL;
+use rustls::server::{ClientHello, ResolvesServerCert};
+use rustls::sign::CertifiedKey;
+use tokio::time::Instant;
+
+use super::pair::Pair;
+
+/// The certificates in use.
+#[derive(Debug)]
+pub struct Shelf {
+    /// From files or from the cluster's CA.
+    pub usual: RwLock<Pair>,
+    /// From ACME, for clients that ask for one of its names. The others address this node directly, and know only the
+    /// cluster's CA.
+    pub ordered: RwLock<Option<Pair>>,
+    /// What an ACME server must see for each name, and until when.
+    pub proofs: RwLock<BTreeMap<String, (Arc<CertifiedKey>, Instant)>>,
+}
+
+impl Shelf {
+    pub fn new(usual: Pair) -> Arc<Shelf> {
+        Arc::new(Shelf {
+            usual: RwLock::new(usual),
+            ordered: RwLock::default(),
+            proofs: RwLock::default(),
+        })
+    }
+
+    /// Replaces the usual certificate. Open connections continue.
+    pub fn put(&self, pair: Pair) {
+        if pair.signer.cert != self.usual.read().signer.cert {
+            tracing::info!(certificate = %pair.leaf, "HTTPS uses a new certificate");
+            *self.usual.write() = pair;
+        }
+    }
+}
+
+impl ResolvesServerCert for Shelf {
+    fn resolve(&self, hello: ClientHello<'_>) -> Option<Arc<CertifiedKey>> {
+        let name = hello.server_name().unwrap_or_default();
+        if hello.alpn().is_some_and(|offered| offered.eq([ACME_PROTOCOL])) {
+            let (proof, until) = self.proofs.read().get(name)?.clone();
+            return (Instant::now() < until).then_some(proof);
+        }
+        match &*self.ordered.read() {
+            Some(ordered) if ordered.has_name(name) => Some(ordered.signer.clone()),
+            _ => Some(self.usual.read().signer.clone()),
+        }
+    }
+}

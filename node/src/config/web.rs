@@ -1,0 +1,186 @@
+//! `[https]`, `[console]` and `[acme]`: where the node serves, behind which proxies, and with which certificate.
+
+use std::net::{IpAddr, SocketAddr};
+use std::path::PathBuf;
+
+use hyper::Uri;
+use quorate_core::Cidr;
+use quorate_outbound::{host_and_port, is_server_name};
+use quorate_raft::pki::impersonates;
+use quorate_web::Proxies;
+
+use super::section::Section;
+
+/// `[https]`: console, API, health and metrics over TLS.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct Https {
+    pub listen: Vec<SocketAddr>,
+    /// The operator's own certificate; without one, ACME or the cluster's CA issues it.
+    pub certificate: Option<OwnCertificate>,
+    /// Host names and addresses that an issued certificate must have, in lower case.
+    pub names: Vec<String>,
+    pub proxies: Proxies,
+}
+
+/// A certificate supplied by the operator: PEM chain and private key.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct OwnCertificate {
+    pub chain_file: PathBuf,
+    pub key_file: PathBuf,
+}
+
+/// `[console]`: who can reach the pages.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct Console {
+    /// Addresses of its own; empty for those of `[https]`.
+    pub listen: Vec<SocketAddr>,
+    /// The networks of its users; empty for all.
+    pub networks: Vec<Cidr>,
+}
+
+/// `[acme]`: the certificate authority that issues a certificate for `https.names`.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct Acme {
+    /// The URL of its directory. There is no default: nobody is contacted whom the operator has not named.
+    pub directory: String,
+    /// An email address for the account.
+    pub contact: Option<String>,
+    /// Verifies the directory's own certificate, instead of the system's authorities.
+    pub ca: Option<PathBuf>,
+    /// `HOST:PORT` of an HTTP proxy through which it is reached.
+    pub proxy: Option<String>,
+    pub binding: Option<AccountBinding>,
+}
+
+/// An account that the operator already has with the authority (RFC 8555 section 7.3.4).
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct AccountBinding {
+    pub key_id: String,
+    pub key_file: PathBuf,
+}
+
+pub(super) fn read_https(mut section: Section<'_, '_>, https: &mut Https) {
+    if let Some(listen) = section.addresses("listen", "[::]:443") {
+        https.listen = listen;
+    }
+    let chain = section.path("certificate", "/etc/quorate/tls.crt");
+    let key = section.path("key", "/etc/quorate/tls.key");
+    let right = "set both, or leave both out for a certificate from the cluster's CA";
+    match (section.has("certificate"), section.has("key")) {
+        (true, false) => section.complain("certificate", "needs a key", right),
+        (false, true) => section.complain("key", "needs a certificate", right),
+        _ => {}
+    }
+    https.certificate = chain
+        .zip(key)
+        .map(|(chain_file, key_file)| OwnCertificate { chain_file, key_file });
+    https.names = section.list("names", "a name for a certificate", "mfa.example.org", certificate_name);
+    https.proxies.http = proxies(&mut section, "http_proxies");
+    https.proxies.tcp = proxies(&mut section, "tcp_proxies");
+    section.close();
+}
+
+/// A host name or address as it stands in a certificate, unless no certificate for HTTPS may have it.
+pub fn certificate_name(text: &str) -> Option<String> {
+    match text.trim_matches(['[', ']']).parse::<IpAddr>() {
+        Ok(address) => Some(address.to_string()),
+        Err(_) if text.contains(['[', ']']) || impersonates(text) => None,
+        Err(_) => is_server_name(text).then(|| text.trim_end_matches('.').to_ascii_lowercase()),
+    }
+}
+
+fn proxies(section: &mut Section<'_, '_>, key: &'static str) -> Vec<Cidr> {
+    let proxies = networks(section, key);
+    if proxies.iter().any(|network| network.prefix() == 0) {
+        section.complain(
+            key,
+            "would let everybody choose their own address",
+            "list only the proxies",
+        );
+    }
+    proxies
+}
+
+fn networks(section: &mut Section<'_, '_>, key: &'static str) -> Vec<Cidr> {
+    section.list(key, "an address or a network", "192.0.2.0/24", |text| text.parse().ok())
+}
+
+pub(super) fn read_console(mut section: Section<'_, '_>, console: &mut Console) {
+    console.listen = section.addresses("listen", "10.0.0.1:8443").unwrap_or_default();
+    console.networks = networks(&mut section, "networks");
+    section.close();
+}
+
+pub(super) fn read_acme(mut section: Section<'_, '_>, https: &Https) -> Option<Acme> {
+    if !section.exists() {
+        return None;
+    }
+    let directory = section
+        .text("directory", "https://ca.example.org/directory")
+        .unwrap_or_default();
+    if !directory
+        .parse::<Uri>()
+        .is_ok_and(|url| url.scheme_str() == Some("https"))
+    {
+        let right = "write the authority's URL, as in directory = \"https://ca.example.org/directory\"";
+        section.complain("directory", "must be an https URL", right);
+    }
+    if https.certificate.is_some() {
+        section.complain(
+            "directory",
+            "has no effect with https.certificate",
+            "keep only one of them",
+        );
+    }
+    if https.host_names().is_empty() {
+        let right = "add names = [\"mfa.example.org\"] to [https]";
+        section.complain("directory", "has no host name to order a certificate for", right);
+    }
+    if section.flag("agree_to_terms", false) != Some(true) {
+        let right = "read the authority's terms of service, then write agree_to_terms = true";
+        section.complain("agree_to_terms", "must be true", right);
+    }
+    let acme = Acme {
+        directory,
+        contact: section.text("contact", "pki@example.org"),
+        ca: section.path("ca", "/etc/quorate/acme-ca.pem"),
+        proxy: section.text("proxy", "proxy.example.org:3128"),
+        binding: read_binding(&mut section),
+    };
+    if acme
+        .proxy
+        .as_deref()
+        .is_some_and(|proxy| !matches!(host_and_port(proxy), Some((_, Some(_)))))
+    {
+        section.complain("proxy", "is not HOST:PORT", "write proxy = \"proxy.example.org:3128\"");
+    }
+    section.close();
+    Some(acme)
+}
+
+fn read_binding(section: &mut Section<'_, '_>) -> Option<AccountBinding> {
+    let key_id = section.text("eab_key_id", "kid-1");
+    let key_file = section.path("eab_key_file", "/etc/quorate/acme-eab.key");
+    if section.has("eab_key_id") != section.has("eab_key_file") {
+        section.complain(
+            "eab_key_id",
+            "works only together with eab_key_file",
+            "set both, or neither",
+        );
+    }
+    Some(AccountBinding {
+        key_id: key_id?,
+        key_file: key_file?,
+    })
+}
+
+impl Https {
+    /// Those of the names that are no addresses.
+    pub fn host_names(&self) -> Vec<String> {
+        self.names
+            .iter()
+            .filter(|name| name.parse::<IpAddr>().is_err())
+            .cloned()
+            .collect()
+    }
+}
