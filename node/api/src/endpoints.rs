@@ -53,6 +53,10 @@ endpoints! {
         "enableUser" "Users" "Enable a disabled user".conditional();
     UNLOCK_USER: Nothing => User = Post "/users/{user}/unlock"
         "unlockUser" "Users" "Unlock a user before the lockout ends".conditional();
+    LIST_LOGINS: Nothing => Page<AuditRecord> = Get "/users/{user}/logins"
+        "listLogins" "Users" "List a user's logins, the newest first".query::<PageQuery>();
+    IDENTIFY_CALLER: IdentifyCaller => Identification = Post "/users/{user}/identify"
+        "identifyCaller" "Users" "Check that a caller is this user";
     CHANGE_ACCESS: ChangeAccess => Previewed<User> = Patch "/users/{user}/access"
         "changeAccess" "Users" "Change a user's role, and the rules for factors and trusted devices"
         .conditional().query::<CareQuery>();
@@ -97,6 +101,11 @@ endpoints! {
 
     LOSE_TOKEN: Nothing => Token = Post "/tokens/{token}/lose"
         "loseToken" "Tokens" "Mark a token as lost; its codes are rejected".conditional();
+    REPLACE_TOKENS: ReplaceTokens => CreatedToken = Post "/users/{user}/replace"
+        "replaceTokens" "Tokens" "Block a user's lost phone or token, and create an app in its place"
+        .success(201).conditional();
+    ASK_CALLER: Nothing => AskedCaller = Post "/tokens/{token}/ask"
+        "askCaller" "Tokens" "Send a code to a caller, or ask the caller's phone";
     VERIFY_TOKEN: VerifyToken => Token = Post "/tokens/{token}/verify"
         "verifyToken" "Tokens" "Activate a token with its first code".conditional();
     RESYNC_TOKEN: ResyncToken => Token = Post "/tokens/{token}/resync"

@@ -34,6 +34,7 @@ pub mod endpoints;
 pub mod exports;
 pub mod gateways;
 pub mod health;
+pub mod helpdesk;
 pub mod imports;
 pub mod join_tokens;
 pub mod limits;
@@ -78,6 +79,7 @@ pub use endpoint::{Endpoint, Method, Nothing};
 pub use exports::{ExportTokens, ExportUsers, ExportedToken, ExportedTokens, ExportedUser, ExportedUsers};
 pub use gateways::{Gateway, GatewayHealth, GatewaySettings, GatewayStanding, GatewayState, TestGateway};
 pub use health::{Check, Readiness};
+pub use helpdesk::{AskedCaller, CallerOutcome, Identification, IdentifyCaller, ReplaceTokens};
 pub use imports::{
     Argon2idHash, CommitImport, ForeignHash, ForeignScheme, GatherRows, GatheredRows, Import, ImportRow, ImportedToken,
     ImportedUser, LeftOut, WrongRow,

@@ -167,6 +167,13 @@ pub const SYNC_REFUSALS_SHOWN: usize = 100;
 /// Default number of codes on a recovery sheet.
 pub const RECOVERY_CODES: u8 = 10;
 
+/// People, tokens or clients that a search lists: what fits on a screen. Whoever finds more types on.
+pub const FINDINGS: usize = 8;
+
+/// Records of a person that are read besides the logins to tell: changes and messages in between, and the earlier use
+/// of a code, which is rarely more than a few attempts back.
+pub const STORY_LOOK_BACK: usize = 64;
+
 /// Default lifetime of a temporary code: a working day and the following night.
 pub const TEMPORARY_LIFETIME: Duration = Duration::from_secs(24 * 3600);
 

@@ -46,6 +46,15 @@ pub enum Permission {
     /// Put a token into use by its first code, and resynchronise one.
     #[n(8)]
     VerifyTokens,
+    /// See the logins of one person at a time, and have a login explained.
+    #[n(60)]
+    ReadLogins,
+    /// Give a user a new app in place of a lost token.
+    #[n(61)]
+    ReplaceTokens,
+    /// Check a code that a caller reads out, have one sent, or ask the caller's phone.
+    #[n(62)]
+    IdentifyCallers,
     /// Have a code sent to a token's address.
     #[n(9)]
     SendCodes,
@@ -114,7 +123,7 @@ pub enum Permission {
 
 impl Permission {
     /// Every permission, in the order of the table.
-    pub const ALL: [Permission; 30] = [
+    pub const ALL: [Permission; 33] = [
         Permission::ReadUsers,
         Permission::UnlockUsers,
         Permission::DisableUsers,
@@ -124,6 +133,9 @@ impl Permission {
         Permission::WithdrawTokens,
         Permission::GiveTemporaryCodes,
         Permission::VerifyTokens,
+        Permission::ReadLogins,
+        Permission::ReplaceTokens,
+        Permission::IdentifyCallers,
         Permission::SendCodes,
         Permission::ManageTokens,
         Permission::ReadConfiguration,
@@ -160,6 +172,9 @@ impl Permission {
             Permission::WithdrawTokens     => ("withdraw_tokens",      &[Helpdesk,          Admin, SuperAdmin]),
             Permission::GiveTemporaryCodes => ("give_temporary_codes", &[Helpdesk,          Admin, SuperAdmin]),
             Permission::VerifyTokens       => ("verify_tokens",        &[Helpdesk,          Admin, SuperAdmin]),
+            Permission::ReadLogins         => ("read_logins",          &[Helpdesk, Auditor, Admin, SuperAdmin]),
+            Permission::ReplaceTokens      => ("replace_tokens",       &[Helpdesk,          Admin, SuperAdmin]),
+            Permission::IdentifyCallers    => ("identify_callers",     &[Helpdesk,          Admin, SuperAdmin]),
             Permission::SendCodes          => ("send_codes",           &[                   Admin, SuperAdmin]),
             Permission::ManageTokens       => ("manage_tokens",        &[                   Admin, SuperAdmin]),
             Permission::ReadConfiguration  => ("read_configuration",   &[          Auditor, Admin, SuperAdmin]),

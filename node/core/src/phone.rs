@@ -36,11 +36,18 @@ impl Shown {
     pub fn of(state: &State, phone: &Token) -> Option<Shown> {
         let sent = state.sent_code(phone.id)?;
         let asked = sent.question.as_ref()?;
+        let (client, application) = match asked.is_about_call() {
+            true => ("helpdesk", "caller identification"),
+            false => (
+                &*state.client(asked.client)?.name,
+                &*state.application(asked.application)?.name,
+            ),
+        };
         Some(Shown {
             question: sent.id,
             user: state.user(phone.user)?.name.to_string(),
-            client: state.client(asked.client)?.name.to_string(),
-            application: state.application(asked.application)?.name.to_string(),
+            client: client.to_owned(),
+            application: application.to_owned(),
             station: asked.station.to_string(),
             asked_ms: asked.asked_ms,
             is_numbered: asked.is_numbered,

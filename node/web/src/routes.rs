@@ -29,8 +29,8 @@ use serde::de::DeserializeOwned;
 
 use crate::admin::{
     api_tokens, applications, audit, backups, clients, cluster, console, devices, directories, exports, gateways,
-    imports, join_tokens, logins, pending, plans, policy, replies, roles, rules, statistics, texts, tokens, upgrade,
-    users,
+    helpdesk, imports, join_tokens, logins, pending, plans, policy, replies, roles, rules, statistics, texts, tokens,
+    upgrade, users,
 };
 use crate::call::{self, Answer, Call, OpenCall};
 use crate::failure::Failure;
@@ -104,6 +104,8 @@ fn administrators() -> Table {
         .at(DisableUsers, DISABLE_USER, users::disable)
         .at(ManageUsers, ENABLE_USER, users::enable)
         .at(UnlockUsers, UNLOCK_USER, users::unlock)
+        .at(ReadLogins, LIST_LOGINS, helpdesk::logins)
+        .at(IdentifyCallers, IDENTIFY_CALLER, helpdesk::identify)
         .at(AssignRoles, CHANGE_ACCESS, roles::change_access)
         .at(ReadUsers, LIST_DEVICES, devices::list)
         .at(RevokeDevices, REVOKE_DEVICES, devices::revoke_all)
@@ -122,6 +124,8 @@ fn administrators() -> Table {
         .at(WithdrawTokens, DISABLE_TOKEN, tokens::disable)
         .at(ManageTokens, ENABLE_TOKEN, tokens::enable)
         .at(WithdrawTokens, LOSE_TOKEN, tokens::lose)
+        .at(ReplaceTokens, REPLACE_TOKENS, helpdesk::replace)
+        .at(IdentifyCallers, ASK_CALLER, helpdesk::ask)
         .at(VerifyTokens, VERIFY_TOKEN, tokens::verify)
         .at(VerifyTokens, RESYNC_TOKEN, tokens::resync)
         .at(SendCodes, SEND_CODE, tokens::send)
@@ -158,7 +162,7 @@ fn administrators() -> Table {
         .at(ManageApplications, DELETE_RULE, rules::delete)
         .at(ManageApplications, DISABLE_RULE, rules::disable)
         .at(ManageApplications, ENABLE_RULE, rules::enable)
-        .at(ReadConfiguration, EXPLAIN, plans::explain)
+        .at(ReadLogins, EXPLAIN, plans::explain)
         .at(ReadConfiguration, LIST_REPLY_RULES, replies::list)
         .at(ManageApplications, CREATE_REPLY_RULE, replies::create)
         .at(ReadConfiguration, SHOW_REPLY_RULE, replies::show)

@@ -26,6 +26,7 @@ mod directory_person_tests;
 mod directory_sync;
 mod export;
 mod gateways;
+mod helpdesk;
 mod kept_here;
 mod means;
 mod nodes;
@@ -72,6 +73,9 @@ pub use self::clients::{Credentials, SecretChange};
 pub use self::console::SignInLink;
 pub use self::directory_sync::{SyncOrder, SyncReport};
 pub use self::export::{TakenToken, TakenTokens, TakenUser};
+pub use self::helpdesk::{
+    AskedCaller, EarlierUse, FactorOutcome, Findings, FoundBy, Identification, LoginStory, RecentLogins, StoryError,
+};
 pub use self::nodes::{FoundingNode, IssuedJoinToken, found_cluster};
 pub use self::own_password::OwnPasswordChange;
 pub use self::pending::PendingKeeper;

@@ -166,6 +166,7 @@ impl From<Refusal> for AdminError {
             | Refusal::Expired
             | Refusal::Spent
             | Refusal::NotYet
+            | Refusal::NoTriesLeft
             | Refusal::NotOverdue
             | Refusal::SendLimit => AdminError::Refused(refusal),
         }

@@ -257,6 +257,21 @@ impl TokenSpec {
 impl Administrator {
     /// Generates the random parts of a token and seals its secret.
     pub(super) fn plan_token(&self, user: UserId, owner: Option<&UserName>, spec: TokenSpec) -> PlannedToken {
+        let (create, enrolment) = self.draft_token(user, owner, spec);
+        PlannedToken {
+            token: create.id,
+            change: Change::CreateToken(create),
+            enrolment,
+        }
+    }
+
+    /// The same, for a change that contains the new token.
+    pub(super) fn draft_token(
+        &self,
+        user: UserId,
+        owner: Option<&UserName>,
+        spec: TokenSpec,
+    ) -> (CreateToken, Enrolment) {
         let id = TokenId(self.random_id());
         let verified = spec.is_verified();
         let begins_ms = self.clock.now_ms().max(spec.valid_from_ms.unwrap_or(0));
@@ -272,7 +287,7 @@ impl Administrator {
             issuer: spec.issuer.unwrap_or_else(|| self.state().policy().issuer().to_owned()),
         };
         let (secret, enrolment) = self.secret_of(id, &caption, spec.counter, spec.kind, spec.material);
-        let change = Change::CreateToken(CreateToken {
+        let create = CreateToken {
             id,
             user,
             name: spec.name.into(),
@@ -285,12 +300,8 @@ impl Administrator {
             valid_from_ms: spec.valid_from_ms,
             // Members of release 0.1 do not know it: until they are upgraded, the token finds its step by its codes.
             drift: Some(spec.drift).filter(|drift| *drift != 0 && self.state().level() >= Level::SECOND),
-        });
-        PlannedToken {
-            token: id,
-            change,
-            enrolment,
-        }
+        };
+        (create, enrolment)
     }
 
     /// What authenticator apps call the account of a new token: different for each of a user's tokens.

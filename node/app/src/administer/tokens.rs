@@ -38,7 +38,9 @@ impl Administrator {
             change,
             enrolment,
         } = self.plan_token(user.unwrap_or(UserId(0)), owner, spec);
-        self.administer(actor, vec![change]).await?;
+        let room = user.and_then(|user| self.make_room(user));
+        self.administer(actor, room.into_iter().chain([change]).collect())
+            .await?;
         Ok((self.read_token(token)?, enrolment))
     }
 
@@ -270,7 +272,7 @@ impl Administrator {
         self.read_token(id)
     }
 
-    fn read_token(&self, id: TokenId) -> Result<Arc<Token>, AdminError> {
+    pub(super) fn read_token(&self, id: TokenId) -> Result<Arc<Token>, AdminError> {
         let state = self.state();
         state.token(id).cloned().ok_or(AdminError::NotFound { what: "token" })
     }
@@ -281,7 +283,7 @@ impl Administrator {
         self.read_token(token)
     }
 
-    fn open_secret(&self, token: &Token) -> Result<Zeroizing<Vec<u8>>, AdminError> {
+    pub(super) fn open_secret(&self, token: &Token) -> Result<Zeroizing<Vec<u8>>, AdminError> {
         self.open(Field::TokenSecret, token.id.0, &token.secret)
     }
 }

@@ -428,7 +428,7 @@ const fn method_of(command: &Command) -> Option<Method> {
         Command::RenewPassword(renew) => Some(renew.judged.facts.method),
         Command::QueueCode(queue) => match &queue.asker {
             Asker::Login { judged, .. } => Some(judged.facts.method),
-            Asker::Administrator(_) => None,
+            Asker::Administrator(_) | Asker::Helpdesk(_) => None,
         },
     }
 }
@@ -460,6 +460,7 @@ pub(super) fn refused(refusal: Refusal) -> Silence {
         | Refusal::Expired
         | Refusal::Spent
         | Refusal::NotYet
+        | Refusal::NoTriesLeft
         | Refusal::OfDirectory
         | Refusal::SendLimit
         | Refusal::Missing(_)

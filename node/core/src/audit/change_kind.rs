@@ -65,6 +65,14 @@ pub enum ChangeKind {
     ResyncToken,
     #[n(28)]
     LoseToken,
+    #[n(105)]
+    ReplaceToken,
+    /// A caller has proven to have this token.
+    #[n(106)]
+    CallerIdentified,
+    /// A caller who claimed to be this user gave a wrong code.
+    #[n(107)]
+    CallerNotIdentified,
     #[n(29)]
     AssignToken,
     #[n(30)]
@@ -252,6 +260,9 @@ impl ChangeKind {
             Kind::VerifyToken              => ("verify_token",               Nothing),
             Kind::ResyncToken              => ("resync_token",               Nothing),
             Kind::LoseToken                => ("lose_token",                 Withdraws),
+            Kind::ReplaceToken             => ("replace_token",              Nothing),
+            Kind::CallerIdentified         => ("caller_identified",          Nothing),
+            Kind::CallerNotIdentified      => ("caller_not_identified",      Nothing),
             Kind::AssignToken              => ("assign_token",               Nothing),
             Kind::CreateDirectory          => ("create_directory",           Nothing),
             Kind::ChangeDirectory          => ("change_directory",           Changes),

@@ -16,6 +16,7 @@ mod device;
 mod directory;
 mod export;
 mod gateway;
+mod helpdesk;
 mod local;
 mod person;
 mod policy;
@@ -37,6 +38,7 @@ pub use self::{
     device::{RevokeDevice, RevokeDevices},
     directory::ForgetPasswords,
     export::{ExportPassword, ExportToken, ExportUser},
+    helpdesk::{IdentifyCaller, ReplaceToken},
     local::SetLocal,
     person::{LeaveDirectory, SyncPerson, SyncedAddress},
     policy::SetPolicy,
@@ -158,6 +160,12 @@ pub enum Change {
     /// Reports a token lost: its codes are refused.
     #[n(28)]
     LoseToken(#[n(0)] LoseToken),
+    /// Gives a user an app in place of a lost token.
+    #[n(78)]
+    ReplaceToken(#[n(0)] ReplaceToken),
+    /// Records whether a caller has proven to be a user.
+    #[n(79)]
+    IdentifyCaller(#[n(0)] IdentifyCaller),
     /// Assigns a token to another user, or returns it to stock.
     #[n(29)]
     AssignToken(#[n(0)] AssignToken),
@@ -389,6 +397,8 @@ impl Change {
             Change::VerifyToken(change) => change,
             Change::ResyncToken(change) => change,
             Change::LoseToken(change) => change,
+            Change::ReplaceToken(change) => change,
+            Change::IdentifyCaller(change) => change,
             Change::AssignToken(change) => change,
             Change::CreateDirectory(change) => change,
             Change::ChangeDirectory(change) => change,

@@ -434,7 +434,11 @@ impl Decide for AssignToken {
 
 impl Decide for DeleteToken {
     fn terms(&self, state: &State) -> Terms {
-        Terms::new(ChangeKind::DeleteToken, Permission::ManageTokens).of(owner(state, self.token))
+        let permission = match state.token(self.token) {
+            Some(token) if token.is_left_over(state.level(), state.stamp().ms) => Permission::GiveTemporaryCodes,
+            _ => Permission::ManageTokens,
+        };
+        Terms::new(ChangeKind::DeleteToken, permission).of(owner(state, self.token))
     }
 
     fn decide(&self, state: &State, revision: Revision) -> Result<Effect, Refusal> {

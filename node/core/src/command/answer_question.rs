@@ -52,7 +52,7 @@ impl AnswerQuestion {
             None => (),
         }
         let user = state.user(token.user).ok_or(Refusal::NotFound)?;
-        if sent.expires_ms <= now_ms || state.epochs(question.client, user.id) != Some(question.epochs) {
+        if sent.expires_ms <= now_ms || question.is_void(state, user.id) {
             return Err(Refusal::NotFound);
         }
         let mut events = vec![Event::PhoneAnswered(PhoneEntry {

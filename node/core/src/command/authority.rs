@@ -88,6 +88,31 @@ impl Actor {
         }
     }
 
+    /// Checks that the actor may use a permission on this user. Replacing a token and identifying a caller show the
+    /// actor a secret of that user. They reach the actor's own role only if the actor could create any token anyway.
+    ///
+    /// # Errors
+    /// As [`Actor::permit`] and [`Actor::reach`].
+    pub fn may_help(&self, state: &State, permission: Permission, user: UserId) -> Result<(), Refusal> {
+        self.permit(state, permission)?;
+        let role = state.user(user).map(|user| user.role);
+        self.reach(state, role)?;
+        let shows_secret = matches!(permission, Permission::ReplaceTokens | Permission::IdentifyCallers);
+        match shows_secret && role == self.role(state) {
+            true => self.permit(state, Permission::ManageTokens),
+            false => Ok(()),
+        }
+    }
+
+    /// Checks that the actor may see the logins of this user. Those of higher roles are for readers of the audit.
+    ///
+    /// # Errors
+    /// As [`Actor::permit`] and [`Actor::reach`].
+    pub fn may_read_logins(&self, state: &State, user: UserId) -> Result<(), Refusal> {
+        self.permit(state, Permission::ReadAudit)
+            .or_else(|_| self.may_help(state, Permission::ReadLogins, user))
+    }
+
     /// Checks that the actor may make this change. Administrators may make every change that their role permits, except
     /// those that only a directory can know; a directory changes only its own users.
     ///
@@ -104,11 +129,10 @@ impl Actor {
                 if departs_from_policy(state, change) {
                     self.permit(state, Permission::OverridePolicy)?;
                 }
-                let of_users = terms
-                    .users
-                    .iter()
-                    .filter_map(|id| state.user(*id).map(|user| user.role));
-                self.reach(state, of_users.max().max(terms.role))
+                for user in &terms.users {
+                    self.may_help(state, terms.permission, *user)?;
+                }
+                self.reach(state, terms.role)
             }
             Actor::Directory { id } => match directory_of(state, change) == Some(*id) {
                 true => Ok(()),

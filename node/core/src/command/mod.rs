@@ -51,6 +51,7 @@ mod verdict;
 use minicbor::{Decode, Encode};
 
 pub(crate) use self::open_console::open_console;
+pub(crate) use self::record_failure::counted;
 pub use self::{
     accept_single_factor::AcceptSingleFactor,
     administer::{Actor, Administer},

@@ -80,6 +80,9 @@ pub enum Asker {
     /// An administrator who wants to test the token.
     #[n(1)]
     Administrator(#[n(0)] Actor),
+    /// An agent who wants to know who is calling.
+    #[n(13)]
+    Helpdesk(#[n(0)] Actor),
 }
 
 impl Asker {
@@ -88,6 +91,7 @@ impl Asker {
         match self {
             Asker::Login { judged, .. } => judged.required_level(),
             Asker::Administrator(_) => Level::FIRST,
+            Asker::Helpdesk(_) => Level::SECOND,
         }
     }
 }
@@ -104,6 +108,7 @@ impl QueueCode {
             Asker::Login { judged, .. } => {
                 decide_verdict(state, judged, now_ms, |subject| self.for_login(subject, judged))
             }
+            Asker::Helpdesk(actor) => self.for_helpdesk(state, actor, now_ms),
             Asker::Administrator(actor) => {
                 actor.permit(state, Permission::SendCodes)?;
                 actor.reach(state, self.owner_role(state))?;
@@ -154,6 +159,15 @@ impl QueueCode {
             return Err(Refusal::NotAllowed);
         }
         Ok(queued(self.code, vec![self.queue(state, token, None, now_ms)?]))
+    }
+
+    fn for_helpdesk(&self, state: &State, actor: &Actor, now_ms: u64) -> Result<Decided, Refusal> {
+        let token = self.token(state)?;
+        actor.may_help(state, Permission::IdentifyCallers, token.user)?;
+        let user = state.user(token.user).filter(|_| token.identifies_at(now_ms));
+        let user = user.ok_or(Refusal::NotAllowed)?;
+        let question = (token.kind == TokenKind::Push).then(|| PhoneQuestion::about_call(user, now_ms));
+        Ok(queued(self.code, vec![self.queue(state, token, question, now_ms)?]))
     }
 
     fn owner_role(&self, state: &State) -> Option<Role> {
@@ -226,7 +240,7 @@ impl QueueCode {
     fn conversation(&self) -> Option<ConversationId> {
         match &self.asker {
             Asker::Login { conversation, .. } => Some(*conversation),
-            Asker::Administrator(_) => None,
+            Asker::Administrator(_) | Asker::Helpdesk(_) => None,
         }
     }
 
@@ -243,7 +257,7 @@ impl QueueCode {
     fn entry(&self, token: &Token) -> SendEntry {
         let (actor, judged) = match &self.asker {
             Asker::Login { judged, .. } => (None, Some(judged)),
-            Asker::Administrator(actor) => (Some(*actor), None),
+            Asker::Administrator(actor) | Asker::Helpdesk(actor) => (Some(*actor), None),
         };
         SendEntry {
             code: self.code,

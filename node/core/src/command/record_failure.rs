@@ -327,7 +327,7 @@ fn wrong_password(state: &State, user: &User, judged: &Judged, now_ms: u64) -> E
 }
 
 /// Counts another wrong code, or locks the user if it was one too many.
-pub(super) fn counted(user: &User, policy: &Policy, now_ms: u64) -> Event {
+pub(crate) fn counted(user: &User, policy: &Policy, now_ms: u64) -> Event {
     let failures = user.code_failures.saturating_add(1);
     match failures >= policy.max_code_failures {
         true => Event::UserLocked {

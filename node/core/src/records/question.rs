@@ -2,16 +2,17 @@ use minicbor::{Decode, Encode};
 
 use crate::{
     command::Judged,
-    ids::{ApplicationId, ClientId},
+    ids::{ApplicationId, ClientId, UserId},
     level::Level,
     limits,
-    records::Station,
+    records::{Station, User},
+    state::State,
 };
 
 /// The question to a user's phone: is this login yours? Contains what the phone shows.
 #[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
 pub struct PhoneQuestion {
-    /// The client that the user logs in through.
+    /// The client that the user logs in through; 0 if the question is about a call to the helpdesk.
     #[n(0)]
     pub client: ClientId,
     /// The application that the user logs in to.
@@ -74,6 +75,32 @@ impl PhoneAnswer {
 }
 
 impl PhoneQuestion {
+    /// Are you calling the helpdesk? Numbered, so that the user cannot approve somebody else's call by habit.
+    pub(crate) fn about_call(user: &User, now_ms: u64) -> Self {
+        PhoneQuestion {
+            client: ClientId(0),
+            application: ApplicationId(0),
+            station: "".into(),
+            asked_ms: now_ms,
+            is_numbered: true,
+            epochs: user.epoch,
+            answer: None,
+        }
+    }
+
+    pub(crate) fn is_about_call(&self) -> bool {
+        (self.client, self.application) == (ClientId(0), ApplicationId(0))
+    }
+
+    /// Whether its user or its client was disabled, locked or deleted since.
+    pub(crate) fn is_void(&self, state: &State, user: UserId) -> bool {
+        let epochs = match self.is_about_call() {
+            true => state.user(user).map(|user| user.epoch),
+            false => state.epochs(self.client, user),
+        };
+        epochs != Some(self.epochs)
+    }
+
     pub(crate) fn of(judged: &Judged, epochs: u32, is_numbered: bool, now_ms: u64, level: Level) -> Self {
         PhoneQuestion {
             client: judged.client,

@@ -2,6 +2,7 @@ use minicbor::{Decode, Encode};
 
 use crate::{
     ids::{Revision, Sealed, TokenId, UserId},
+    level::Level,
     records::{Channel, CodeKind},
 };
 
@@ -360,6 +361,24 @@ impl Token {
     pub(crate) fn was_used_ahead(&self, timestep: u64) -> bool {
         let span = self.used_ahead.map(|used| used.first..=used.last);
         span.is_some_and(|span| span.contains(&timestep))
+    }
+
+    /// Whether only its owner has its codes. Others know a code that was handed out, or that never changes.
+    pub fn is_personal(&self) -> bool {
+        !matches!(
+            self.kind,
+            TokenKind::Temporary { .. } | TokenKind::Registration | TokenKind::Static
+        )
+    }
+
+    /// Whether it can prove who is calling the helpdesk.
+    pub fn identifies_at(&self, now_ms: u64) -> bool {
+        self.is_personal() && self.active_at(now_ms)
+    }
+
+    /// Whether it is an expired temporary code, which gives way when its user has no room for another token.
+    pub fn is_left_over(&self, level: Level, now_ms: u64) -> bool {
+        level >= Level::SECOND && matches!(self.kind, TokenKind::Temporary { .. }) && self.expired_at(now_ms)
     }
 
     /// Whether its validity has ended.

@@ -359,7 +359,7 @@ impl State {
             return Some(PhoneSays::Nothing);
         };
         let asked = sent.question.as_ref()?;
-        let is_over = sent.expires_ms <= now_ms || self.epochs(asked.client, token.user) != Some(asked.epochs);
+        let is_over = sent.expires_ms <= now_ms || asked.is_void(self, token.user);
         match asked.answer {
             Some(PhoneAnswer::Denied | PhoneAnswer::WrongNumber) => Some(PhoneSays::No),
             _ if is_over => Some(PhoneSays::Nothing),

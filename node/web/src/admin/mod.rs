@@ -14,6 +14,7 @@ pub(crate) mod devices;
 pub(crate) mod directories;
 pub(crate) mod exports;
 pub(crate) mod gateways;
+pub(crate) mod helpdesk;
 pub(crate) mod imports;
 pub(crate) mod join_tokens;
 pub(crate) mod logins;

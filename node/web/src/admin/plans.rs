@@ -19,6 +19,10 @@ pub(crate) async fn explain(call: Call<Explain>) -> Answer<Explanation> {
         nas_identifier: asked.nas_identifier,
         attributes: asked.attributes.into_iter().collect(),
     })?;
+    if let Some(user) = &explained.user {
+        let may = call.actor.may_read_logins(&call.site.replica.state(), user.id);
+        may.map_err(quorate_app::AdminError::from)?;
+    }
     Ok(Reply::plain(shape(&explained)))
 }
 

@@ -63,10 +63,18 @@ async fn make(call: Call<CreateToken>, user: Option<UserId>) -> Answer<CreatedTo
         .create_token(call.actor, user, spec)
         .await
         .map_err(seed_field)?;
+    Ok(created(&token, enrolment, now_ms))
+}
+
+pub(super) fn created(
+    token: &quorate_core::Token,
+    enrolment: quorate_app::Enrolment,
+    now_ms: u64,
+) -> Reply<CreatedToken> {
     let shown = |secret: &Option<_>| secret.as_ref().map(secret::shown);
     let (aes_key, private_id) = enrolment.yubikey.unzip();
     let created = CreatedToken {
-        token: shape(&token, now_ms),
+        token: shape(token, now_ms),
         otpauth_uri: shown(&enrolment.otpauth_uri),
         secret_base32: shown(&enrolment.seed_base32),
         aes_key: shown(&aes_key),
@@ -74,7 +82,7 @@ async fn make(call: Call<CreateToken>, user: Option<UserId>) -> Answer<CreatedTo
         codes: enrolment.codes.iter().map(secret::shown).collect(),
         phone_uri: shown(&enrolment.phone_uri),
     };
-    Ok(Reply::revised(created, token.revision.0))
+    Reply::revised(created, token.revision.0)
 }
 
 /// The use case names the field for a seed in bytes; this API has it in Base32.

@@ -486,6 +486,30 @@ pub fn changes() -> Vec<Change> {
             },
         }),
         Change::LoseToken(LoseToken { token, expected }),
+        Change::ReplaceToken(ReplaceToken {
+            lost: token,
+            new: CreateToken {
+                id: TokenId(3),
+                user,
+                name: "app".into(),
+                kind: TokenKind::DEFAULT,
+                secret: Sealed::from(vec![4; 8]),
+                verified: false,
+                counter: 0,
+                expires_ms: None,
+                hint: "".into(),
+                valid_from_ms: None,
+                drift: None,
+            },
+        }),
+        Change::IdentifyCaller(IdentifyCaller {
+            user,
+            proof: Some(CodeProof {
+                token,
+                revision: Revision(3),
+                used: Use::Counter(4),
+            }),
+        }),
         Change::AssignToken(AssignToken { token, expected, user }),
         Change::CreateDirectory(Create {
             id: directory,
@@ -772,6 +796,7 @@ pub fn outcomes() -> Vec<Outcome> {
         Refusal::Waits(PendingId(20)),
         Refusal::NotOverdue,
         Refusal::LevelTooLow,
+        Refusal::NoTriesLeft,
     ];
     let mut outcomes = vec![
         verdict(Verdict::Accept),

@@ -258,7 +258,12 @@ pub(super) fn change(world: &World, words: &Words) -> Change {
         "enable-user" => Change::EnableUser(EnableUser { user, expected }),
         "unlock-user" => Change::UnlockUser(UnlockUser { user, expected }),
         "delete-user" => Change::DeleteUser(DeleteUser { user, expected }),
-        "create-token" => tokens::create(words, name, world.now_ms),
+        "create-token" => Change::CreateToken(tokens::create(words, name, world.now_ms)),
+        "replace-token" => Change::ReplaceToken(ReplaceToken {
+            lost: TokenId(id(&words.or("lost", ""))),
+            new: tokens::create(words, name, world.now_ms),
+        }),
+        "identify" => tokens::identify(world, words, user),
         "verify-token" => tokens::verify(world, words, token),
         "resync-token" => tokens::resync(world, words, token),
         "assign-token" => tokens::assign(words, token),

@@ -130,7 +130,7 @@ impl World {
             "own" => self.own_password(&Words::parse(rest)),
             "remember" => self.remember(&Words::parse(rest)),
             "rehash" => self.rehash(&Words::parse(rest)),
-            "send-code" | "queue" | "report" => self.sending(verb, &Words::parse(rest)),
+            "send-code" | "ask-caller" | "queue" | "report" => self.sending(verb, &Words::parse(rest)),
             "turn" => self.turn(&Words::parse(rest)),
             "phone" => self.phone(&Words::parse(rest)),
             "enrol-phone" => self.enrol_phone(&Words::parse(rest)),

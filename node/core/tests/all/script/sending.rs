@@ -52,6 +52,7 @@ impl World {
                 judged: self.judged(words),
                 conversation: ConversationId(digest(&words.or("conversation", "conversation"))),
             },
+            "ask-caller" => Asker::Helpdesk(self.actor(words)),
             _ => Asker::Administrator(Actor::Root { uid: 0 }),
         };
         let command = Command::QueueCode(QueueCode {

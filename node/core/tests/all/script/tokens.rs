@@ -6,7 +6,7 @@ use aes::{
 };
 use quorate_core::{
     Change, Channel, CodeId, CodeKind, OtpAlgorithm, Sealed, Token, TokenId, TokenKind, UserId,
-    change::{AssignToken, CreateToken, ResyncToken, VerifyToken},
+    change::{AssignToken, CreateToken, IdentifyCaller, ResyncToken, VerifyToken},
     method::{self, Use},
     otp,
 };
@@ -20,7 +20,7 @@ const ALGORITHM: OtpAlgorithm = OtpAlgorithm::Sha1;
 
 /// `create-token phone user=alice kind=totp`; `create-token note user=alice kind=static code=445566` for another code
 /// than the default.
-pub fn create(words: &Words, name: &str, now_ms: u64) -> Change {
+pub fn create(words: &Words, name: &str, now_ms: u64) -> CreateToken {
     let digits = words.number("digits", 6) as u8;
     let kind = match words.or("kind", "totp").as_str() {
         "totp" => TokenKind::Totp {
@@ -49,7 +49,7 @@ pub fn create(words: &Words, name: &str, now_ms: u64) -> Change {
             channel: Channel::of_label(channel).unwrap_or_else(|| panic!("no such kind: {channel}")),
         },
     };
-    Change::CreateToken(CreateToken {
+    CreateToken {
         id: TokenId(id(name)),
         user: words.key("user").map_or(UserId(0), |user| UserId(id(user))),
         name: words.or("name", name).into(),
@@ -69,7 +69,7 @@ pub fn create(words: &Words, name: &str, now_ms: u64) -> Change {
         hint: words.or("hint", "").into(),
         valid_from_ms: words.key("from").map(|from| now_ms + duration_ms(from)),
         drift: words.key("drift").map(|drift| drift.parse().unwrap()),
-    })
+    }
 }
 
 /// `verify-token phone use=now` or `use=7`.
@@ -80,6 +80,17 @@ pub fn verify(world: &World, words: &Words, token: TokenId) -> Change {
         other => used(world, other.unwrap_or("now")),
     };
     Change::VerifyToken(VerifyToken { token, expected, used })
+}
+
+/// `identify alice with=phone use=now`; without a token, the code was wrong.
+pub fn identify(world: &World, words: &Words, user: UserId) -> Change {
+    let token = words.key("with").and_then(|name| world.state.token(TokenId(id(name))));
+    let proof = token.map(|token| quorate_core::CodeProof {
+        token: token.id,
+        revision: token.revision,
+        used: used(world, &words.or("use", "now")),
+    });
+    Change::IdentifyCaller(IdentifyCaller { user, proof })
 }
 
 /// `resync-token fob counter=50`, `resync-token phone step=now+7`.

@@ -77,6 +77,8 @@ pub fn change_name(change: &Change) -> &'static str {
         Change::VerifyToken(_) => "VerifyToken",
         Change::ResyncToken(_) => "ResyncToken",
         Change::LoseToken(_) => "LoseToken",
+        Change::ReplaceToken(_) => "ReplaceToken",
+        Change::IdentifyCaller(_) => "IdentifyCaller",
         Change::AssignToken(_) => "AssignToken",
         Change::CreateDirectory(_) => "CreateDirectory",
         Change::ChangeDirectory(_) => "ChangeDirectory",

@@ -85,7 +85,8 @@ pub fn record(state: &State, stored: &Stored) -> AuditRecord {
         Entry::MessageReported(reported) => of_report(state, blank, reported),
         Entry::PhoneAnswered(phone) => AuditRecord {
             user: Some(user(state, phone.user)),
-            client: Some(client(state, phone.client)),
+            // A question about a call to the helpdesk has no client.
+            client: (phone.client.0 != 0).then(|| client(state, phone.client)),
             node: Some(phone.node.0),
             details: details([
                 ("question", phone.code.to_string()),

@@ -1,0 +1,169 @@
+//! Whether a caller is who they claim to be: by a code of one of their tokens, or by an approval on their phone.
+//!
+//! Nothing is told about a code before the log has used it up or counted it. The PIN is never asked for.
+
+use std::sync::Arc;
+
+use quorate_core::change::IdentifyCaller;
+use quorate_core::command::QueueCode;
+use quorate_core::method::{self, Code, Moment, Use};
+use quorate_core::{
+    Actor, Asker, Change, CodeId, CodeProof, Command, Permission, PhoneSays, Refusal, State, Token, TokenKind, UserId,
+};
+use zeroize::Zeroizing;
+
+use crate::administer::{AdminError, Administrator};
+use crate::limits;
+
+/// A code that was sent to a caller, or a question to the caller's phone.
+pub struct AskedCaller {
+    pub question: CodeId,
+    /// What the agent tells the caller to enter on the phone; `None` if a code was sent.
+    pub number: Option<Zeroizing<String>>,
+}
+
+/// What is known about a caller.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Identification {
+    /// The caller has this token of the user.
+    Identified(Arc<Token>),
+    /// The code is wrong, used or expired.
+    WrongCode,
+    /// The phone has denied the call, or was given another number.
+    Denied,
+    /// The phone may still answer.
+    Waiting,
+    /// The phone did not answer in time, or its answer is used up.
+    Unanswered,
+    /// Too many codes were wrong. None is judged until the user's lock ends.
+    Locked,
+}
+
+impl Administrator {
+    /// Sends a code to the address of a token, or asks the phone that it is.
+    ///
+    /// # Errors
+    /// [`AdminError`].
+    pub async fn ask_caller(&self, actor: Actor, token: &Token) -> Result<AskedCaller, AdminError> {
+        let draft = match token.kind {
+            TokenKind::Sent { channel } => Some(self.courier.draft(token, channel)?),
+            TokenKind::Push => None,
+            _ => {
+                return Err(AdminError::field(
+                    "token",
+                    "generates its own codes",
+                    "enter the token's current code",
+                ));
+            }
+        };
+        let question = self.courier.question();
+        let new = draft.as_ref().map_or(&question, |draft| &draft.new);
+        let number = match draft {
+            Some(_) => None,
+            None => Some(self.open(quorate_seal::Field::SentCode, new.id.0, &new.verifier)?),
+        };
+        let asked = AskedCaller {
+            question: new.id,
+            number: number.map(|number| Zeroizing::new(String::from_utf8_lossy(&number).into_owned())),
+        };
+        let command = Command::QueueCode(QueueCode {
+            request: self.request(),
+            asker: Asker::Helpdesk(actor),
+            token: token.id,
+            token_revision: token.revision,
+            code: new.id,
+            verifier: new.verifier.clone(),
+            prefix: new.prefix,
+            chosen: false,
+            node: self.node,
+        });
+        let outcome = self.submit(&command, limits::ADMINISTRATION_DEADLINE).await?;
+        if let Some(draft) = draft {
+            self.courier.send_if_confirmed(draft, &command, &outcome);
+        }
+        Ok(asked)
+    }
+
+    /// Judges a code that the caller reads out.
+    ///
+    /// # Errors
+    /// [`AdminError`].
+    pub async fn identify_by_code(&self, actor: Actor, user: UserId, code: &str) -> Result<Identification, AdminError> {
+        let state = self.state();
+        actor.may_help(&state, Permission::IdentifyCallers, user)?;
+        let code = Code::read(code.as_bytes());
+        if code.is_empty() {
+            return Err(AdminError::field(
+                "code",
+                "is missing",
+                "enter the token's current code",
+            ));
+        }
+        let mut found = None;
+        for token in state.tokens_of(user) {
+            found = found.or(self.unused_code(&state, token, &code)?.map(|used| (token, used)));
+        }
+        self.identify(actor, user, found).await
+    }
+
+    /// Looks what the caller's phone has answered to a question. An approval counts once.
+    ///
+    /// # Errors
+    /// [`AdminError`].
+    pub async fn identify_by_phone(
+        &self,
+        actor: Actor,
+        user: UserId,
+        question: CodeId,
+    ) -> Result<Identification, AdminError> {
+        let state = self.state();
+        actor.may_help(&state, Permission::IdentifyCallers, user)?;
+        let was_asked = |token: &&Arc<Token>| {
+            token.kind == TokenKind::Push && state.sent_code(token.id).is_some_and(|sent| sent.id == question)
+        };
+        let Some(phone) = state.tokens_of(user).find(was_asked) else {
+            return Ok(Identification::Unanswered);
+        };
+        match state.phone_says(phone.id, question, self.clock.now_ms()) {
+            None => Ok(Identification::Waiting),
+            Some(PhoneSays::No) => Ok(Identification::Denied),
+            Some(PhoneSays::Nothing) => Ok(Identification::Unanswered),
+            Some(PhoneSays::Yes) => self.identify(actor, user, Some((phone, Use::Pending(question)))).await,
+        }
+    }
+
+    fn unused_code(&self, state: &State, token: &Token, code: &Code) -> Result<Option<Use>, AdminError> {
+        let sent = state.sent_code(token.id).map(|sent| &**sent);
+        let at = Moment::new(self.clock.now_ms(), state.policy()).after(sent);
+        if !token.identifies_at(at.now_ms) {
+            return Ok(None);
+        }
+        let secret = match sent {
+            Some(sent) => self.courier.open_verifier(sent)?,
+            None => self.open_secret(token)?,
+        };
+        let method = method::of_token(token);
+        let used = method.find(token, &secret, code, at);
+        Ok(used.filter(|used| method.refuse(token, *used, at).is_none()))
+    }
+
+    async fn identify(
+        &self,
+        actor: Actor,
+        user: UserId,
+        found: Option<(&Arc<Token>, Use)>,
+    ) -> Result<Identification, AdminError> {
+        let proof = found.map(|(token, used)| CodeProof {
+            token: token.id,
+            revision: token.revision,
+            used,
+        });
+        let change = Change::IdentifyCaller(IdentifyCaller { user, proof });
+        match (self.administer(actor, vec![change]).await, found) {
+            (Ok(_), Some((token, _))) => Ok(Identification::Identified(token.clone())),
+            (Ok(_), None) => Ok(Identification::WrongCode),
+            (Err(AdminError::Refused(Refusal::NoTriesLeft)), _) => Ok(Identification::Locked),
+            (Err(error), _) => Err(error),
+        }
+    }
+}

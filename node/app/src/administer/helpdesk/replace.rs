@@ -1,0 +1,80 @@
+//! Blocking what was lost and making its replacement, in one command.
+
+use std::sync::Arc;
+
+use quorate_core::change::{DeleteToken, LoseToken, ReplaceToken, RevokeDevices};
+use quorate_core::{Actor, Change, CodeKind, Revision, Standing, Token, TokenId, TokenKind, UserId, limits};
+
+use crate::administer::{AdminError, Administrator, Enrolment, TokenSpec};
+
+impl Administrator {
+    /// What whoever finds the user's phone could log in with: apps, and codes that are sent to a number. A time-based
+    /// hardware token is among them, as nothing tells it from an app.
+    #[must_use]
+    pub fn tokens_on_phone(&self, user: UserId) -> Vec<Arc<Token>> {
+        let is_on_phone = |token: &&Arc<Token>| match token.kind.code_kind() {
+            CodeKind::Totp | CodeKind::Sms | CodeKind::Voice => {
+                !matches!(token.standing, Standing::Lost | Standing::Disabled)
+            }
+            CodeKind::Push => token.standing == Standing::Enabled,
+            _ => false,
+        };
+        self.state().tokens_of(user).filter(is_on_phone).cloned().collect()
+    }
+
+    /// Reports tokens of a user lost, revokes the user's trusted devices, and creates an app in their place: all or
+    /// nothing. Without `lost`, those on the phone are meant. `expected` is a revision of the user.
+    ///
+    /// # Errors
+    /// [`AdminError`].
+    pub async fn replace_tokens(
+        &self,
+        actor: Actor,
+        user: UserId,
+        expected: Option<Revision>,
+        lost: Option<Arc<Token>>,
+    ) -> Result<(Arc<Token>, Enrolment), AdminError> {
+        let owner = self.read_user(user)?;
+        let lost = lost.map_or_else(|| self.tokens_on_phone(user), |token| vec![token]);
+        let are_theirs = lost.iter().all(|token| token.user == user && token.is_personal());
+        let Some(first) = lost.first().filter(|_| are_theirs) else {
+            return Err(AdminError::field(
+                "lost",
+                "is wrong",
+                "name a token that this user carries",
+            ));
+        };
+        let has = |kind| lost.iter().any(|token| token.kind.code_kind() == kind);
+        let (kind, name) = match has(CodeKind::Push) && !has(CodeKind::Totp) {
+            true => (TokenKind::Push, "phone"),
+            false => (TokenKind::DEFAULT, "authenticator"),
+        };
+        let spec = TokenSpec {
+            kind,
+            name: name.into(),
+            ..TokenSpec::default()
+        };
+        let (new, enrolment) = self.draft_token(user, Some(&owner.name), spec);
+        let id = new.id;
+        let mut changes = vec![Change::RevokeDevices(RevokeDevices { user, expected })];
+        changes.extend(lost.iter().map(|token| lose(token.id)));
+        changes.extend(self.make_room(user));
+        changes.push(Change::ReplaceToken(ReplaceToken { lost: first.id, new }));
+        self.administer(actor, changes).await?;
+        Ok((self.read_token(id)?, enrolment))
+    }
+
+    /// Deletes an expired temporary code if the user has no room for another token: the helpdesk deletes nothing else,
+    /// and would have to turn away whoever forgets the phone often.
+    pub(in crate::administer) fn make_room(&self, user: UserId) -> Option<Change> {
+        let state = self.state();
+        let is_full = state.user(user)?.tokens.len() >= limits::TOKENS_PER_USER;
+        let is_left_over = |token: &&Arc<Token>| token.is_left_over(state.level(), self.clock.now_ms());
+        let token = state.tokens_of(user).find(is_left_over)?.id;
+        is_full.then_some(Change::DeleteToken(DeleteToken { token, expected: None }))
+    }
+}
+
+fn lose(token: TokenId) -> Change {
+    Change::LoseToken(LoseToken { token, expected: None })
+}

@@ -1,0 +1,273 @@
+//! One search for people, tokens and clients: by name, mail address, phone number, serial number or IP address.
+//!
+//! It reads every user and token once, away from the threads that serve logins; there is no index to keep.
+//!
+//! Caveats
+//! - Addresses of tokens are sealed. Only those whose masked form fits are opened, and a fragment finds none of them,
+//!   so that the search does not spell out what the mask hides.
+//! - People are found by IP address only among the newest records of the audit.
+
+use std::collections::BTreeMap;
+use std::net::IpAddr;
+use std::sync::Arc;
+
+use quorate_core::audit::Entry;
+use quorate_core::{
+    Actor, Channel, Client, Permission, State, Station, Token, TokenId, TokenKind, User, UserId, method,
+};
+use unicode_normalization::UnicodeNormalization;
+use unicode_normalization::char::is_combining_mark;
+
+use super::story::{StoryError, newest};
+use crate::administer::{AdminError, Administrator};
+use crate::audit::{AuditFilter, AuditReader};
+use crate::{address, limits};
+
+/// What a search has found: at most [`limits::FINDINGS`] of each kind, the best first.
+#[derive(Debug, Default)]
+pub struct Findings {
+    pub people: Vec<(Arc<User>, FoundBy)>,
+    /// How many people match, listed or not.
+    pub people_count: usize,
+    pub tokens: Vec<Arc<Token>>,
+    /// Empty unless the actor may read the configuration.
+    pub clients: Vec<Arc<Client>>,
+}
+
+/// Why a person was found, the best reason first.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum FoundBy {
+    /// The text is what the person logs in with.
+    LoginName,
+    Mail,
+    Number,
+    /// The person has logged in from this IP address.
+    Address,
+    StartOfName,
+    PartOfName,
+    Serial,
+}
+
+impl Administrator {
+    /// Searches.
+    ///
+    /// # Errors
+    /// [`StoryError`].
+    pub async fn search(&self, actor: Actor, audit: &AuditReader, text: &str) -> Result<Findings, StoryError> {
+        let state = self.state();
+        actor.permit(&state, Permission::ReadUsers)?;
+        let text: String = text.trim().chars().take(limits::MAIL_BYTES).collect();
+        let mut sought = Sought::new(&text);
+        if sought.words.is_empty() {
+            return Ok(Findings::default());
+        }
+        let mut known = BTreeMap::new();
+        if let Some(address) = sought.address {
+            let seen = seen_at(audit, address).await?.into_iter();
+            let seen = seen.filter(|user| actor.may_read_logins(&state, *user).is_ok());
+            known.extend(seen.map(|user| (user, FoundBy::Address)));
+        }
+        known.extend(self.find_user(&text).ok().map(|user| (user.id, FoundBy::LoginName)));
+        let administrator = self.clone();
+        let scan = move || {
+            let tokens = administrator.scan_tokens(&state, &mut sought, &mut known);
+            let (people, people_count) = scan_people(&state, &mut sought, &known);
+            let sees_clients = actor.permit(&state, Permission::ReadConfiguration).is_ok();
+            let clients = state
+                .clients()
+                .filter(|client| sees_clients && sought.is_client(client));
+            let clients = clients.take(limits::FINDINGS).cloned().collect();
+            Findings {
+                people,
+                people_count,
+                tokens,
+                clients,
+            }
+        };
+        Ok(tokio::task::spawn_blocking(scan)
+            .await
+            .map_err(|_| AdminError::Overloaded)?)
+    }
+
+    /// Returns the tokens that are found by their serial number, and notes the owners of all that are found.
+    fn scan_tokens(
+        &self,
+        state: &State,
+        sought: &mut Sought,
+        owners: &mut BTreeMap<UserId, FoundBy>,
+    ) -> Vec<Arc<Token>> {
+        let mut tokens = Vec::new();
+        for token in state.tokens_after(None) {
+            if let Some(by) = self.address_match(token, sought) {
+                owners.entry(token.user).or_insert(by);
+            } else if sought.is_serial(token) {
+                owners.entry(token.user).or_insert(FoundBy::Serial);
+                tokens.push(token);
+            }
+        }
+        // The whole serial number comes before longer ones that contain it.
+        tokens.sort_by_key(|token| token.name.len());
+        tokens.into_iter().take(limits::FINDINGS).cloned().collect()
+    }
+
+    fn address_match(&self, token: &Token, sought: &Sought) -> Option<FoundBy> {
+        let opened = |hint: &str| {
+            token
+                .hint
+                .eq_ignore_ascii_case(hint)
+                .then(|| self.open_secret(token).ok())?
+        };
+        match token.kind.channel()? {
+            Channel::Email => {
+                let (mail, hint) = sought.mail.as_ref()?;
+                opened(hint)?
+                    .eq_ignore_ascii_case(mail.as_bytes())
+                    .then_some(FoundBy::Mail)
+            }
+            Channel::Sms | Channel::Voice => {
+                let (_, hint) = sought.number.as_ref()?;
+                sought.is_number(&opened(hint)?).then_some(FoundBy::Number)
+            }
+        }
+    }
+}
+
+fn scan_people(
+    state: &State,
+    sought: &mut Sought,
+    known: &BTreeMap<UserId, FoundBy>,
+) -> (Vec<(Arc<User>, FoundBy)>, usize) {
+    let found = state.users_after(None).filter_map(|user| {
+        let reasons = known
+            .get(&user.id)
+            .copied()
+            .into_iter()
+            .chain(sought.person_match(user));
+        Some((user, reasons.min()?))
+    });
+    let mut found: Vec<_> = found.collect();
+    found.sort_by_key(|(_, by)| *by);
+    let best = found.iter().take(limits::FINDINGS);
+    (best.map(|(user, by)| (Arc::clone(user), *by)).collect(), found.len())
+}
+
+async fn seen_at(audit: &AuditReader, address: IpAddr) -> Result<Vec<UserId>, StoryError> {
+    let page = audit
+        .list(newest(AuditFilter::default(), 0..u64::MAX, limits::AUDIT_PAGE_MAX))
+        .await?;
+    let users = page.records.iter().filter_map(|record| {
+        let Entry::Login(login) = &record.entry else {
+            return None;
+        };
+        let station = Station::read(login.facts.calling_station_id.as_deref()?);
+        login.user.filter(|_| station == Station::Address(address))
+    });
+    Ok(users.collect())
+}
+
+/// The text of a search, in each of the ways it can be meant.
+struct Sought {
+    /// Folded; all of them have to occur.
+    words: Vec<String>,
+    /// With its masked form.
+    mail: Option<(String, String)>,
+    /// The digits after leading zeros, which stand for a country's prefix, with their masked form.
+    number: Option<(String, String)>,
+    address: Option<IpAddr>,
+    token: Option<TokenId>,
+    /// Names of tokens such as "phone" are no serial numbers.
+    has_digit: bool,
+    /// Reused for every candidate.
+    folded: String,
+}
+
+impl Sought {
+    fn new(text: &str) -> Self {
+        let mut folded = String::new();
+        fold(text, &mut folded);
+        let masked = |channel, address: String| (address.clone(), address::hint(channel, &address));
+        let digits: String = text
+            .chars()
+            .filter(char::is_ascii_digit)
+            .skip_while(|digit| *digit == '0')
+            .collect();
+        let is_number = limits::NUMBER_DIGITS.contains(&digits.len()) && !text.contains(char::is_alphabetic);
+        Sought {
+            words: folded
+                .split([' ', ','])
+                .filter(|word| !word.is_empty())
+                .map(str::to_owned)
+                .collect(),
+            mail: address::normal(Channel::Email, text).map(|mail| masked(Channel::Email, mail)),
+            number: is_number.then(|| masked(Channel::Sms, digits)),
+            address: text.parse().ok(),
+            token: text.parse().ok(),
+            has_digit: text.bytes().any(|byte| byte.is_ascii_digit()),
+            folded,
+        }
+    }
+
+    fn person_match(&mut self, user: &User) -> Option<FoundBy> {
+        let (mail, mobile) = user
+            .origin
+            .as_ref()
+            .map_or(("", ""), |origin| (&*origin.mail, &*origin.mobile));
+        if self
+            .mail
+            .as_ref()
+            .is_some_and(|(sought, _)| sought.eq_ignore_ascii_case(mail))
+        {
+            return Some(FoundBy::Mail);
+        }
+        if self.is_number(mobile.as_bytes()) {
+            return Some(FoundBy::Number);
+        }
+        if !self.is_in(&[&user.name.name, "@", &user.name.domain, " ", &user.display_name]) {
+            return None;
+        }
+        let starts = |word: &String| self.folded.split([' ', '.', '-']).any(|part| part.starts_with(word));
+        Some(match self.words.iter().all(starts) {
+            true => FoundBy::StartOfName,
+            false => FoundBy::PartOfName,
+        })
+    }
+
+    fn is_number(&self, written: &[u8]) -> bool {
+        let mut digits = written.iter().rev().filter(|byte| byte.is_ascii_digit());
+        let sought = self.number.as_ref();
+        sought.is_some_and(|(number, _)| number.bytes().rev().all(|digit| digits.next() == Some(&digit)))
+    }
+
+    /// A YubiKey is found by touching it, too: its codes begin with its public ID.
+    fn is_serial(&mut self, token: &Token) -> bool {
+        let is_touched = matches!((token.kind, &self.words[..]),
+            (TokenKind::Yubikey { public_id }, [word]) if word.starts_with(&method::modhex(&public_id)));
+        is_touched || self.token == Some(token.id) || self.has_digit && self.is_in(&[&token.name])
+    }
+
+    fn is_client(&mut self, client: &Client) -> bool {
+        let contains = |address| client.networks.iter().any(|network| network.contains(address));
+        self.address.is_some_and(contains) || self.is_in(&[&client.name])
+    }
+
+    fn is_in(&mut self, parts: &[&str]) -> bool {
+        self.folded.clear();
+        parts.iter().for_each(|part| fold(part, &mut self.folded));
+        self.words.iter().all(|word| self.folded.contains(word))
+    }
+}
+
+/// Appends a text in lower case and without accents: nobody hears them on the phone.
+fn fold(text: &str, folded: &mut String) {
+    if text.is_ascii() {
+        let start = folded.len();
+        folded.push_str(text);
+        folded[start..].make_ascii_lowercase();
+    } else {
+        let letters = text
+            .nfkd()
+            .filter(|c| !is_combining_mark(*c))
+            .flat_map(char::to_lowercase);
+        folded.extend(letters.map(|letter| if letter == 'ı' { 'i' } else { letter }));
+    }
+}

@@ -1,0 +1,129 @@
+//! What the helpdesk does for a caller: it checks who is calling, and replaces a lost token.
+//!
+//! Both put a secret of the caller into the agent's hands, so neither reaches the agent's peers
+//! ([`crate::Actor::may_help`]).
+
+use minicbor::{Decode, Encode};
+
+use crate::{
+    audit::{ChangeKind, Object},
+    change::{CreateToken, Decide, Effect, Terms, require},
+    command::{CodeProof, counted},
+    event::Event,
+    ids::{Revision, TokenId, UserId},
+    level::Level,
+    method::{self, Moment},
+    outcome::{Field, Refusal},
+    permissions::Permission,
+    records::{CodeKind, PhoneQuestion, PhoneSays, Standing, Token, User},
+    state::State,
+};
+
+/// Gives a user an app in place of a token that is reported lost, usually by the same command.
+#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
+pub struct ReplaceToken {
+    /// The lost token.
+    #[n(0)]
+    pub lost: TokenId,
+    /// An unverified authenticator app or phone of the same user.
+    #[n(1)]
+    pub new: CreateToken,
+}
+
+/// Records whether a caller has proven to be this user. A proof is used up; a failure counts as a wrong code.
+#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
+pub struct IdentifyCaller {
+    /// Who the caller claims to be.
+    #[n(0)]
+    pub user: UserId,
+    /// The right code, or the approval on a phone; none if the caller gave another code.
+    #[n(1)]
+    pub proof: Option<CodeProof>,
+}
+
+impl Decide for ReplaceToken {
+    fn terms(&self, _: &State) -> Terms {
+        Terms::new(ChangeKind::ReplaceToken, Permission::ReplaceTokens).of(self.new.user)
+    }
+
+    fn decide(&self, state: &State, revision: Revision) -> Result<Effect, Refusal> {
+        let lost = state.token(self.lost).ok_or(Refusal::NotFound)?;
+        require(lost.user == self.new.user && lost.user != UserId(0), Field::Owner)?;
+        let is_app = matches!(self.new.kind.code_kind(), CodeKind::Totp | CodeKind::Push);
+        // Otherwise a temporary code, which the helpdesk can make, would lead to a token that lasts.
+        match lost.standing == Standing::Lost && lost.is_personal() && is_app && !self.new.verified {
+            true => self.new.decide(state, revision),
+            false => Err(Refusal::NotAllowed),
+        }
+    }
+
+    fn required_level(&self) -> Level {
+        Level::SECOND
+    }
+}
+
+impl Decide for IdentifyCaller {
+    fn terms(&self, _: &State) -> Terms {
+        let kind = match self.proof {
+            Some(_) => ChangeKind::CallerIdentified,
+            None => ChangeKind::CallerNotIdentified,
+        };
+        Terms::new(kind, Permission::IdentifyCallers).of(self.user)
+    }
+
+    /// People call because they are locked. So a lock leaves them as many tries as led to it.
+    fn decide(&self, state: &State, _: Revision) -> Result<Effect, Refusal> {
+        let user = state.user(self.user).ok_or(Refusal::NotFound)?;
+        let (policy, now_ms) = (state.policy(), state.stamp().ms);
+        let is_locked = user.locked_at(now_ms);
+        if is_locked && user.code_failures >= policy.max_code_failures {
+            return Err(Refusal::NoTriesLeft);
+        }
+        let event = match self.proof {
+            Some(proof) => return use_up(state, user, proof),
+            None if is_locked => Event::WrongCodeCounted {
+                user: user.id,
+                failures: user.code_failures.saturating_add(1),
+            },
+            None => counted(user, policy, now_ms),
+        };
+        Ok(Effect {
+            events: vec![event],
+            object: Object::User(user.id),
+            name: user.name.to_string().into(),
+        })
+    }
+
+    fn required_level(&self) -> Level {
+        Level::SECOND
+    }
+}
+
+fn use_up(state: &State, user: &User, proof: CodeProof) -> Result<Effect, Refusal> {
+    let token = state.token(proof.token).ok_or(Refusal::Stale)?;
+    require(token.user == user.id, Field::Owner)?;
+    let (method, at) = (method::of_token(token), moment(state, token));
+    let is_current = token.revision == proof.revision && token.identifies_at(at.now_ms);
+    if !is_current || method.refuse(token, proof.used, at).is_some() {
+        return Err(Refusal::Stale);
+    }
+    Ok(Effect {
+        events: vec![Event::CodeConsumed {
+            token: token.id,
+            used: method.after(token, proof.used, at),
+        }],
+        object: Object::Token(token.id),
+        name: token.name.clone(),
+    })
+}
+
+/// The approval of a login says nothing about who is calling.
+fn moment(state: &State, token: &Token) -> Moment {
+    let now_ms = state.stamp().ms;
+    let sent = state.sent_code(token.id).map(|sent| &**sent);
+    let asked = sent.filter(|sent| sent.question.as_ref().is_some_and(PhoneQuestion::is_about_call));
+    Moment {
+        is_approved: asked.and_then(|sent| state.phone_says(token.id, sent.id, now_ms)) == Some(PhoneSays::Yes),
+        ..Moment::new(now_ms, state.policy()).after(sent)
+    }
+}
