@@ -29,6 +29,7 @@ mod hash_queue;
 pub mod limits;
 mod log_time;
 mod names;
+pub mod nodes;
 mod outages;
 mod passwords;
 mod phone_signature;
@@ -47,8 +48,8 @@ mod turns;
 
 pub use administer::*;
 pub use audit::{
-    AuditError, AuditFilter, AuditKeeper, AuditPage, AuditQuery, AuditReader, AuditStanding, HeadNow, INDEX_VERSION,
-    LoginResult, SignedHead, VerifiedAudit, index_keys,
+    AuditError, AuditFilter, AuditKeeper, AuditPage, AuditQuery, AuditReader, AuditStanding, CONFIGURATION, HeadNow,
+    INDEX_VERSION, LoginResult, Rise, SignedHead, VerifiedAudit, index_keys,
 };
 pub use authenticate::*;
 pub use buckets::{Buckets, Rate};

@@ -303,6 +303,24 @@ pub const REMEMBERED_USERS: usize = 100_000;
 /// Groups in one answer of the statistics: a year by day and client for 25 clients, about 1 MB of JSON.
 pub const LOGIN_GROUPS: usize = 10_000;
 
+/// Failures in an hour below which there is no rise: one person with a new phone makes a few.
+pub const RISE_FAILURES: u64 = 10;
+/// Percentage points by which the share of failures must exceed the usual one: more than a Monday morning does.
+pub const RISE_POINTS: u64 = 20;
+/// Hours over which the usual share is taken: every day of the week once.
+pub const RISE_USUAL_HOURS: u64 = 7 * 24;
+/// Hours for which a rise is shown: the morning shift sees that of the night.
+pub const RISE_SHOWN_HOURS: u64 = 24;
+/// Changes that are named with a rise: as many as are read at a glance.
+pub const RISE_CHANGES: usize = 5;
+
+/// How long a member's report is waited for: a round trip between continents, and [`REPORT_CATCH_UP`].
+pub const REPORT_DEADLINE: Duration = Duration::from_millis(500);
+/// How long a member waits for the entries that the asking node has applied: about one heartbeat.
+pub const REPORT_CATCH_UP: Duration = Duration::from_millis(150);
+/// How long a leader tries to hand over at an administrator's request: several elections.
+pub const HAND_OVER_DEADLINE: Duration = Duration::from_secs(5);
+
 /// First pause before a message is given to the gateways again that all of them refused for now. It doubles each time.
 pub const RESEND_PAUSE_MIN: Duration = Duration::from_secs(1);
 /// Longest such pause: the user is waiting.

@@ -34,6 +34,7 @@ mod visit;
 use std::sync::Arc;
 
 use axum::Router;
+use quorate_app::nodes::Nodes;
 use quorate_app::{Administrator, AuditReader, Clock, LoginStatistics, Sessions};
 use quorate_core::NodeId;
 use quorate_web::Inside;
@@ -43,6 +44,7 @@ pub struct Console {
     pub api: Inside,
     pub administrator: Arc<Administrator>,
     pub sessions: Arc<Sessions>,
+    pub nodes: Arc<Nodes>,
     pub audit: AuditReader,
     pub statistics: Arc<dyn LoginStatistics>,
     pub clock: Arc<dyn Clock>,

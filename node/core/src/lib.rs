@@ -68,7 +68,7 @@ pub use self::{
         SessionId, Stamp, TokenId, UserId,
     },
     level::{Level, NewerLevel, Release},
-    lockout::{Lockouts, lockouts},
+    lockout::{Lockouts, Proof, lockouts, stranded},
     outcome::{Field, Outcome, Reason, Refusal, Verdict},
     permissions::Permission,
     records::{

@@ -73,8 +73,8 @@ pub fn lockouts(state: &State, command: &Administer, bound: usize) -> Result<Loc
     let mut look = |user: &User| {
         let then = after.user(user.id);
         let lost = distinct_clients.iter().find_map(|client_id| {
-            let application = reachable_application(state, *client_id, user)?;
-            let stays = then.is_some_and(|user| reachable_application(&after, *client_id, user).is_some());
+            let application = reachable_application(state, *client_id, user, &|_| true)?;
+            let stays = then.is_some_and(|user| reachable_application(&after, *client_id, user, &|_| true).is_some());
             // Losing the console with one's role is no surprise.
             let is_meant = *client_id == ClientId::CONSOLE && then.is_some_and(|user| user.role == Role::User);
             (!stays && !is_meant).then_some(application)
@@ -94,6 +94,35 @@ pub fn lockouts(state: &State, command: &Administer, bound: usize) -> Result<Loc
         None => state.users_after(None).for_each(|user| look(user)),
     }
     Ok(found)
+}
+
+/// Something that proves a factor, and may depend on a server outside the cluster.
+#[derive(Clone, Copy)]
+pub enum Proof<'a> {
+    /// This user's password.
+    Password(&'a User),
+    /// A code of this token.
+    Token(&'a Token),
+}
+
+/// Whether a proof can be given and checked.
+type Works<'a> = &'a dyn Fn(Proof<'_>) -> bool;
+
+/// All users who can log in to an application with the proofs that work `now`, but not with those that work `then`.
+pub fn stranded(state: &State, now: Works<'_>, then: Works<'_>) -> Lockouts {
+    let clients = distinct_clients(state, state);
+    let lost = state.users_after(None).filter_map(|user| {
+        let mut closed = clients
+            .iter()
+            .filter(|client| reachable_application(state, **client, user, then).is_none());
+        let application = closed.find_map(|client| reachable_application(state, *client, user, now))?;
+        Some((user.id, application))
+    });
+    let first: Vec<_> = lost.collect();
+    Lockouts {
+        users: first.len() as u64,
+        first,
+    }
 }
 
 /// The users whom the changes concern; none if that may be everyone.
@@ -118,7 +147,7 @@ fn distinct_clients(state: &State, after: &State) -> Vec<ClientId> {
 }
 
 /// The application that a user can log in to through this client, with the right password and codes.
-fn reachable_application(state: &State, client_id: ClientId, user: &User) -> Option<ApplicationId> {
+fn reachable_application(state: &State, client_id: ClientId, user: &User, works: Works<'_>) -> Option<ApplicationId> {
     let client = state.client(client_id).filter(|client| client.enabled)?;
     let question = Question {
         client,
@@ -132,15 +161,16 @@ fn reachable_application(state: &State, client_id: ClientId, user: &User) -> Opt
     };
     let plan = plan(state, &question)?;
     let open = plan.application.enabled && plan.refused.is_none() && user.enabled && user.is_active();
-    (open && can_prove(state, &plan, user)).then_some(plan.application.id)
+    (open && can_prove(state, &plan, user, works)).then_some(plan.application.id)
 }
 
-fn can_prove(state: &State, plan: &Plan, user: &User) -> bool {
+fn can_prove(state: &State, plan: &Plan, user: &User, works: Works<'_>) -> bool {
     let is_code = |factor: &Factor| factor.code_kinds().is_some();
     let codes: Vec<Factor> = plan.factors.iter().copied().filter(is_code).collect();
     let tokens = method::usable(state.tokens_of(user.id), state.stamp().ms);
-    let tokens: Vec<&Token> = tokens.into_iter().map(|token| &**token).collect();
-    let password = !plan.asks_for_password() || has_password(state, user);
+    let mut tokens: Vec<&Token> = tokens.into_iter().map(|token| &**token).collect();
+    tokens.retain(|token| works(Proof::Token(token)));
+    let password = !plan.asks_for_password() || (has_password(state, user) && works(Proof::Password(user)));
     !plan.factors.is_empty() && password && has_tokens(&codes, &tokens)
 }
 

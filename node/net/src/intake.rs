@@ -26,6 +26,7 @@ use crate::held::Held;
 use crate::judge::{self, Pending, ReturnPath};
 use crate::metrics::Metrics;
 use crate::port::Logins;
+use crate::recent::RecentDrops;
 use crate::session::session;
 use crate::socket::{Peer, RadiusSocket};
 
@@ -41,12 +42,13 @@ pub(crate) struct Intake<L> {
     in_flight: Arc<Semaphore>,
     in_flight_max: usize,
     drop_log: DropLog,
+    drops: Arc<RecentDrops>,
     pub(crate) advice_log: AdviceLog,
     pub(crate) left_out: LeftOutLog,
 }
 
 impl<L: Logins> Intake<L> {
-    pub(crate) fn new(logins: L, metrics: Metrics, in_flight_max: usize) -> Self {
+    pub(crate) fn new(logins: L, metrics: Metrics, in_flight_max: usize, drops: Arc<RecentDrops>) -> Self {
         metrics
             .in_flight_max
             .set(i64::try_from(in_flight_max).unwrap_or(i64::MAX));
@@ -58,6 +60,7 @@ impl<L: Logins> Intake<L> {
             in_flight: Arc::new(Semaphore::new(in_flight_max)),
             in_flight_max,
             drop_log: DropLog::new(),
+            drops,
             advice_log: AdviceLog::default(),
             left_out: LeftOutLog::new(),
         }
@@ -206,11 +209,13 @@ impl<L: Logins> Intake<L> {
     pub(crate) fn discard(&self, reason: DropReason, peer: &Peer) {
         self.metrics.dropped(reason);
         self.drop_log.note(reason, &peer.address(), None);
+        self.drops.note(reason, peer.address().ip(), self.logins.now_ms());
     }
 
     pub(crate) fn discard_with(&self, reason: DropReason, peer: &Peer, why: &dyn fmt::Display) {
         self.metrics.dropped(reason);
         self.drop_log.note(reason, &peer.address(), Some(why));
+        self.drops.note(reason, peer.address().ip(), self.logins.now_ms());
     }
 }
 

@@ -13,6 +13,7 @@ use crate::intake::Intake;
 use crate::limits::{IN_FLIGHT_MAX, RECEIVE_BUFFER_BYTES, RECEIVE_ERROR_PAUSE, REPLY_WITHIN, SOCKETS_MAX};
 use crate::metrics::Metrics;
 use crate::port::Logins;
+use crate::recent::RecentDrops;
 use crate::socket::{self, Batch, BindError, RadiusSocket};
 
 /// Configuration of RADIUS over UDP.
@@ -26,6 +27,8 @@ pub struct Config {
     pub receive_buffer_bytes: usize,
     /// Logins processed at once, at least 1; more are dropped and counted as `queue_full`.
     pub in_flight_max: usize,
+    /// Where requests without a reply are noted.
+    pub drops: Arc<RecentDrops>,
 }
 
 impl Config {
@@ -36,6 +39,7 @@ impl Config {
             sockets: available_parallelism().map_or(1, NonZeroUsize::get).min(SOCKETS_MAX),
             receive_buffer_bytes: RECEIVE_BUFFER_BYTES,
             in_flight_max: IN_FLIGHT_MAX,
+            drops: Arc::default(),
         }
     }
 }
@@ -66,7 +70,7 @@ impl RadiusServer {
             addresses.push(bound);
             sockets.extend(opened);
         }
-        let intake = Arc::new(Intake::new(logins, metrics, config.in_flight_max.max(1)));
+        let intake = Arc::new(Intake::new(logins, metrics, config.in_flight_max.max(1), config.drops));
         let (stop, stopped) = watch::channel(false);
         let serve = |socket| tokio::spawn(serve(socket, Arc::clone(&intake), stopped.clone()));
         let loops: Vec<_> = sockets.into_iter().map(serve).collect();

@@ -1,4 +1,5 @@
-//! Requests between nodes besides consensus: for audit segments, and to judge a login. The first byte says which.
+//! Requests between nodes besides consensus: for audit segments, to judge a login, and for reports. The first byte says
+//! which.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, OnceLock};
@@ -7,6 +8,7 @@ use async_trait::async_trait;
 use bytes::{BufMut, Bytes, BytesMut};
 use parking_lot::Mutex;
 use quorate_app::Authenticator;
+use quorate_app::nodes::Nodes;
 use quorate_raft::PeerService;
 
 use crate::archive::Archive;
@@ -18,6 +20,8 @@ use crate::peer::SegmentService;
 pub enum Topic {
     Segment = 1,
     Login = 2,
+    /// A node's report, and orders to it.
+    Node = 3,
     /// The certificate of the HTTPS listener.
     Certificate = 5,
 }
@@ -54,6 +58,11 @@ impl PeerAnswers {
         self.others.lock().insert(topic as u8, service);
     }
 
+    /// From now on, this node reports on itself and takes orders.
+    pub fn report_with(&self, nodes: Arc<Nodes>) {
+        self.serve(Topic::Node, Arc::new(NodeService(nodes)));
+    }
+
     /// From now on, logins that other nodes pass on are judged too.
     pub fn judge_with(&self, logins: Arc<Authenticator>) {
         let _ = self.logins.set(logins);
@@ -77,5 +86,14 @@ impl PeerService for PeerAnswers {
             Some(logins) if *topic == Topic::Login as u8 => logins.judge_passed(about).await.into(),
             _ => Bytes::new(),
         }
+    }
+}
+
+struct NodeService(Arc<Nodes>);
+
+#[async_trait]
+impl PeerService for NodeService {
+    async fn answer(&self, _from: u64, request: Bytes) -> Bytes {
+        self.0.answer(&request).await.into()
     }
 }

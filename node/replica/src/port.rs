@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use bytes::Bytes;
+use quorate_app::nodes::Peers;
 use quorate_app::{
     ClockStanding, ClusterStatus, DiskStanding, Late, Member, MemberKind, ProposalCounts, ProposeError, Proposed,
     Replica, Role,
@@ -142,6 +143,14 @@ impl Replica for ClusterReplica {
 
     async fn hand_over(&self, deadline: Instant) -> Result<(), Late> {
         self.raft.hand_over(deadline).await.map(|_| ()).map_err(|_| Late)
+    }
+}
+
+#[async_trait]
+impl Peers for ClusterReplica {
+    async fn ask(&self, node: NodeId, question: &[u8], deadline: Instant) -> Option<Vec<u8>> {
+        let answer = self.raft.ask(node.0, Topic::Node.question(question), deadline).await;
+        answer.map(Vec::from)
     }
 }
 

@@ -238,7 +238,7 @@ impl Directories for LdapDirectories {
         let status = adapter.status();
         let controller = |one: quorate_directory::ControllerStatus| {
             let (well, said) = match one.health {
-                Health::Untried => (true, "not asked yet".to_owned()),
+                Health::Untried => (true, UNTRIED.to_owned()),
                 Health::Up if one.is_active => (true, "in use".to_owned()),
                 Health::Up => (true, "standby".to_owned()),
                 Health::Down { reason, failures, .. } => {
@@ -252,6 +252,9 @@ impl Directories for LdapDirectories {
         }
     }
 }
+
+/// What is said about a controller before the first request to it.
+pub const UNTRIED: &str = "not asked yet";
 
 /// A lockout ends by itself, and an expired password can be changed: only a disabled or expired account is inactive.
 fn person(addresses: &Addresses, found: quorate_directory::Person) -> Person {

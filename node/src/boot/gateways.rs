@@ -13,7 +13,7 @@ use async_trait::async_trait;
 use parking_lot::Mutex;
 use quorate_api::Confidential;
 use quorate_app::{
-    AskedGateway, Delivery, ExaminedStep, FieldError, GatewayStanding, Message, Notifier, Preview, ReadGateway,
+    AskedGateway, Delivery, ExaminedStep, FieldError, GatewayStanding, Message, Notifier, Preview, Reach, ReadGateway,
     ShownGateway, Wording, WrittenText,
 };
 use quorate_core::{Channel, Gateway, GatewayId, Level, Report, Revision};
@@ -305,6 +305,14 @@ impl Notifier for Gateways {
         steps
     }
 
+    fn reach(&self, gateways: &[Arc<Gateway>]) -> Reach {
+        let opened: Vec<_> = gateways.iter().filter_map(|one| self.opened(one)).collect();
+        Box::new(move |channel, address| {
+            let to = recipient(channel, address);
+            to.is_ok_and(|to| opened.iter().any(|one| one.serves(delivery_channel(channel), &to)))
+        })
+    }
+
     fn standing(&self, gateway: &Gateway) -> GatewayStanding {
         let id = gateway.id.to_string();
         let status = self.routes.lock().routes.status();
@@ -420,17 +428,21 @@ fn composed(
     reference: &str,
     text: Rendered,
 ) -> Result<quorate_delivery::Message, String> {
-    let to = match channel {
+    let to = recipient(channel, address)?;
+    quorate_delivery::Message::new(delivery_channel(channel), to, reference, text.text)
+        .and_then(|made| made.with_subject(text.subject))
+        .map_err(|error| error.to_string())
+}
+
+fn recipient(channel: Channel, address: &str) -> Result<Recipient, String> {
+    match channel {
         Channel::Email => MailAddress::parse(address)
             .map(Recipient::Mail)
             .map_err(|error| error.to_string()),
         Channel::Sms | Channel::Voice => Phone::parse(address, "")
             .map(Recipient::Phone)
             .map_err(|error| error.to_string()),
-    };
-    quorate_delivery::Message::new(delivery_channel(channel), to?, reference, text.text)
-        .and_then(|made| made.with_subject(text.subject))
-        .map_err(|error| error.to_string())
+    }
 }
 
 const fn kind(kind: &Kind) -> &'static str {

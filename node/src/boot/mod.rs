@@ -9,6 +9,7 @@ mod directories;
 mod error;
 mod gateways;
 mod heads;
+mod host;
 mod https;
 mod identity;
 mod init;
@@ -32,6 +33,7 @@ use quorate_outbound::{authority, host_and_port};
 use quorate_raft::NodeInfo;
 
 pub use error::{BootError, BootErrorKind};
+pub use host::Restart;
 pub use identity::ca_file;
 pub use init::init;
 pub use join::join;

@@ -1,4 +1,4 @@
-//! Gateways and directories as seen from this node, for Prometheus and for the alert rules.
+//! Gateways and directories as seen from this node, for Prometheus, the alert rules and the console.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -6,7 +6,11 @@ use std::sync::Arc;
 use parking_lot::Mutex;
 use prometheus::{IntCounterVec, IntGaugeVec, Opts, Registry};
 use quorate_alerts::Fact;
+use quorate_app::nodes::Connection;
 use quorate_app::{Administrator, DirectoryStanding, GatewayStanding};
+use quorate_core::{Directory, DirectoryId, Gateway, GatewayId};
+
+use super::directories::UNTRIED;
 
 /// Observes the services outside the cluster that it depends on.
 #[derive(Clone)]
@@ -30,6 +34,30 @@ impl ExternalServices {
             down: why_down(&standing),
         });
         gateways.chain(directories).collect()
+    }
+
+    pub fn gateway_connections(&self) -> Vec<(GatewayId, Connection)> {
+        let connection = |gateway: &Arc<Gateway>| {
+            let standing = self.administrator.gateway_standing(gateway);
+            let problem = (!standing.well).then_some(standing.said);
+            (
+                gateway.id,
+                Connection::new(gateway.name.to_string(), standing.sent > 0, problem),
+            )
+        };
+        let state = self.administrator.state();
+        state.gateways().filter(|it| it.enabled).map(connection).collect()
+    }
+
+    pub fn controller_connections(&self) -> Vec<(DirectoryId, Vec<Connection>)> {
+        let connection =
+            |(name, well, said): (_, bool, String)| Connection::new(name, said != UNTRIED, (!well).then_some(said));
+        let connections = |directory: &Arc<Directory>| {
+            let controllers = self.administrator.directory_standing(directory).controllers;
+            (directory.id, controllers.into_iter().map(connection).collect())
+        };
+        let state = self.administrator.state();
+        state.directories().filter(|it| it.enabled).map(connections).collect()
     }
 
     fn gateways(&self) -> Vec<(String, GatewayStanding)> {

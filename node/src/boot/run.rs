@@ -6,13 +6,15 @@ use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
 
+use quorate_app::nodes::{CertificateUse, Job, Nodes};
 use quorate_app::{
-    AdminError, Administrator, AuditKeeper, AuditReader, Authenticator, ClientSecrets, HashQueue, IssuedJoinToken,
-    LevelKeeper, PendingKeeper, Phones, Replica, Sessions, TimeKeeper, Turns, WatchedDirectories, limits,
+    AdminError, Administrator, AuditKeeper, AuditReader, Authenticator, ClientSecrets, Clock as _, HashQueue,
+    IssuedJoinToken, LevelKeeper, PendingKeeper, Phones, Replica, Sessions, TimeKeeper, Turns, WatchedDirectories,
+    limits,
 };
 use quorate_console::Console;
 use quorate_core::NodeId;
-use quorate_net::{AppLogins, RadiusServer};
+use quorate_net::{AppLogins, RadiusServer, RecentDrops};
 use quorate_raft::Role;
 use quorate_raft::join::Token;
 use quorate_replica::ArchiveCare;
@@ -21,13 +23,14 @@ use quorate_statistics::Statistics;
 use quorate_storage::DataDir;
 use quorate_web::{Deps, Web};
 use tokio::sync::watch;
-use tokio::task::JoinSet;
+use tokio::task::{AbortHandle, JoinSet};
 use tokio::time::{Instant, sleep};
 use zeroize::Zeroizing;
 
 use super::backups::{self, Schedule, Source};
 use super::directories::LdapDirectories;
 use super::gateways::Gateways;
+use super::host::{Process, Restart};
 use super::https::{self, Http};
 use super::membership::{complete_removals, complete_replacements, keep_peers, take_part};
 use super::metrics::Metrics;
@@ -35,7 +38,7 @@ use super::outside::{ExternalGauges, ExternalServices};
 use super::replacement::{ReplacementResult, replace};
 use super::stack::Stack;
 use super::statistics::{self, StatisticsGauges};
-use super::synchronising::synchronise;
+use super::synchronising::{SyncFailures, synchronise};
 use super::syslog::{self, Reporting};
 use super::system::{SystemClock, SystemEntropy};
 use super::turnstile::LogTurnstile;
@@ -68,13 +71,14 @@ pub struct Ready {
 /// See [`BootError`]. It is also an error if consensus stops by itself, as after a disk failure.
 pub async fn run(
     config: Config,
+    restart: Restart,
     stop: impl Future<Output = ()> + Send,
     ready: impl FnOnce(Ready) + Send,
 ) -> Result<(), BootError> {
     let mut stop = pin!(stop);
     let node = tokio::select! {
         () = &mut stop => return Ok(()),
-        started = start_or_replace(&config) => started?,
+        started = start_or_replace(&config, &restart) => started?,
     };
     ready(node.ready());
     let ended = tokio::select! {
@@ -87,10 +91,10 @@ pub async fn run(
 
 /// Starts the node. A damaged node is replaced first, as soon as the cluster permits it. Until then its files are read
 /// again on every attempt: a read error may be temporary.
-async fn start_or_replace(config: &Config) -> Result<Node, BootError> {
+async fn start_or_replace(config: &Config, restart: &Restart) -> Result<Node, BootError> {
     let mut told = None;
     loop {
-        let damage = match Node::start(config).await {
+        let damage = match Node::start(config, restart).await {
             Err(BootError::Quarantine { damage, .. }) if config.cluster.replace_damaged => damage,
             started => return started,
         };
@@ -135,7 +139,7 @@ struct Node {
 }
 
 impl Node {
-    async fn start(config: &Config) -> Result<Node, BootError> {
+    async fn start(config: &Config, restart: &Restart) -> Result<Node, BootError> {
         let data_dir = DataDir::open(&config.node.data_dir)?;
         let node = NodeId(data_dir.identity().node_id);
         let keys = Arc::new(keys::load(&config.key, data_dir.root())?);
@@ -167,18 +171,19 @@ impl Node {
         background.spawn(keep_peers(stack.raft.clone(), stack.data_dir.clone()));
         let administrator = parts.administrator.clone();
         background.spawn(complete_replacements(stack.raft.clone(), administrator.clone()));
-        background.spawn(synchronise(stack.raft.clone(), administrator));
+        let synchronising = synchronise(stack.raft.clone(), administrator, parts.sync_failures.clone());
+        let mut jobs = vec![(Job::Synchronisation, background.spawn(synchronising))];
         background.spawn(complete_removals(stack.raft.clone(), stack.published.clone()));
         let care = ArchiveCare::new(
             stack.archive.clone(),
             stack.published.clone(),
             Arc::new(stack.raft.clone()),
         );
-        background.spawn(async move { care.run().await });
+        jobs.push((Job::Archive, background.spawn(async move { care.run().await })));
         let keeper = AuditKeeper::new(parts.replica.clone(), stack.heads.clone(), Arc::new(SystemClock), node);
-        background.spawn(async move { keeper.run().await });
+        jobs.push((Job::Signing, background.spawn(async move { keeper.run().await })));
         let pending = PendingKeeper::new(parts.replica.clone(), Arc::new(SystemClock), node);
-        background.spawn(async move { pending.run().await });
+        jobs.push((Job::Undo, background.spawn(async move { pending.run().await })));
         let time = TimeKeeper::new(
             parts.replica.clone(),
             reader(&parts, &stack),
@@ -193,7 +198,7 @@ impl Node {
             background.spawn(async move { levels.run().await });
         }
         if let Some(schedule) = &parts.schedule {
-            background.spawn(schedule.clone().run());
+            jobs.push((Job::Backups, background.spawn(schedule.clone().run())));
         }
         let follower = statistics::follower(
             &parts.statistics,
@@ -201,15 +206,16 @@ impl Node {
             reader(&parts, &stack),
             &stack.data_dir,
         );
-        background.spawn(follower.run());
+        jobs.push((Job::Statistics, background.spawn(follower.run())));
         let reporting = report(config, &parts, &stack, &metrics)?;
+        let nodes = nodes(config, &parts, &stack, &reporting, jobs, restart.clone());
+        stack.answers.report_with(nodes.clone());
         alert(config, &parts, &stack, &reporting, &mut background)?;
         let (http_stop, stopping) = watch::channel(false);
         let web = web(&parts, &stack, &metrics, &reporting)?;
-        let pages = console(&parts, &stack, &web).router();
+        let pages = console(&parts, &stack, &web, nodes).router();
         let http = Http::start(config, web.with_pages(pages), tls, &stopping).await?;
-        let logins = AppLogins::new(parts.authenticator, parts.secrets, parts.replica, Arc::new(SystemClock));
-        let radius = serve_radius(config, logins, &metrics).await?;
+        let radius = serve_radius(config, &parts, &metrics).await?;
         Ok(Node {
             stack,
             radius,
@@ -273,6 +279,9 @@ struct UseCases {
     backups: Arc<Source>,
     /// The scheduled backups of this node, if configured.
     schedule: Option<Arc<Schedule>>,
+    sync_failures: SyncFailures,
+    alerts: alerting::Board,
+    drops: Arc<RecentDrops>,
 }
 
 impl UseCases {
@@ -318,6 +327,9 @@ impl UseCases {
             statistics: Statistics::new(stack.replica.clone()),
             backups,
             schedule,
+            sync_failures: Arc::default(),
+            alerts: Arc::default(),
+            drops: Arc::default(),
         })
     }
 }
@@ -362,8 +374,50 @@ fn alert(
         gateways: parts.gateways.clone(),
         backups: parts.schedule.clone(),
         syslog: reporting.servers().to_vec(),
+        board: parts.alerts.clone(),
     };
     alerting::start(config, deps, &syslog::dice(), background)
+}
+
+/// Connects this node's report to its parts, and to the other members.
+fn nodes(
+    config: &Config,
+    parts: &UseCases,
+    stack: &Stack,
+    reporting: &Reporting,
+    jobs: Vec<(Job, AbortHandle)>,
+    restart: Restart,
+) -> Arc<Nodes> {
+    let [(_, node), (_, authority)] = identity::certificate_files(stack.data_dir.root());
+    let mut certificates = vec![(CertificateUse::Node, node), (CertificateUse::Authority, authority)];
+    certificates.extend(https::certificate_file(config).map(|file| (CertificateUse::Https, file)));
+    let process = Process {
+        started_ms: SystemClock.now_ms(),
+        restart,
+        replica: parts.replica.clone(),
+        logins: logins(parts),
+        audit: reader(parts, stack),
+        statistics: parts.statistics.clone(),
+        certificates,
+        backups: parts.schedule.clone(),
+        jobs,
+        sync_failures: parts.sync_failures.clone(),
+        alerts: parts.alerts.clone(),
+        syslog: reporting.servers().to_vec(),
+        outside: ExternalServices::new(parts.administrator.clone()),
+        drops: parts.drops.clone(),
+    };
+    Arc::new(Nodes {
+        replica: parts.replica.clone(),
+        audit: reader(parts, stack),
+        peers: stack.replica.clone(),
+        host: Arc::new(process),
+    })
+}
+
+fn logins(parts: &UseCases) -> AppLogins {
+    let (authenticator, secrets) = (parts.authenticator.clone(), parts.secrets.clone());
+    AppLogins::new(authenticator, secrets, parts.replica.clone(), Arc::new(SystemClock))
 }
 
 fn reader(parts: &UseCases, stack: &Stack) -> AuditReader {
@@ -418,9 +472,10 @@ fn web(parts: &UseCases, stack: &Stack, metrics: &Arc<Metrics>, reporting: &Repo
     Web::new(deps).map_err(|error| BootError::State(error.to_string()))
 }
 
-fn console(parts: &UseCases, stack: &Stack, web: &Web) -> Console {
+fn console(parts: &UseCases, stack: &Stack, web: &Web, nodes: Arc<Nodes>) -> Console {
     Console {
         api: web.inside(),
+        nodes,
         administrator: parts.administrator.clone(),
         sessions: parts.sessions.clone(),
         audit: reader(parts, stack),
@@ -465,13 +520,14 @@ fn check_same_cluster(stack: &Stack, parts: &UseCases) -> Result<(), BootError> 
     }
 }
 
-async fn serve_radius(config: &Config, logins: AppLogins, metrics: &Metrics) -> Result<RadiusServer, BootError> {
+async fn serve_radius(config: &Config, parts: &UseCases, metrics: &Metrics) -> Result<RadiusServer, BootError> {
     let counts =
         quorate_net::Metrics::register(&metrics.registry).map_err(|error| BootError::State(error.to_string()))?;
     let radius = quorate_net::Config {
         receive_buffer_bytes: config.radius.receive_buffer_bytes as usize,
         in_flight_max: config.limits.pending_requests as usize,
+        drops: parts.drops.clone(),
         ..quorate_net::Config::listening_on(config.radius.listen.clone())
     };
-    Ok(RadiusServer::start(radius, logins, counts).await?)
+    Ok(RadiusServer::start(radius, logins(parts), counts).await?)
 }

@@ -40,6 +40,8 @@ pub struct OutboxStatus {
     pub lost: u64,
     /// The last error, which may be long resolved.
     pub last_error: Option<String>,
+    /// Whether the last attempt failed.
+    pub failing: bool,
 }
 
 struct Shared {
@@ -67,6 +69,7 @@ impl Outbox {
             given_up: 0,
             lost: 0,
             last_error: None,
+            failing: false,
         };
         let shared = Arc::new(Shared {
             sink,
@@ -121,7 +124,10 @@ async fn deliver_all(shared: Arc<Shared>, dice: Dice) {
         shared.waiting.lock().pop_front();
         let mut status = shared.status.lock();
         match outcome {
-            Outcome::Delivered => status.delivered += 1,
+            Outcome::Delivered => {
+                status.delivered += 1;
+                status.failing = false;
+            }
             Outcome::GivenUp => status.given_up += 1,
         }
     }
@@ -151,6 +157,7 @@ fn note(shared: &Shared, alert: &Alert, error: &DeliveryError, give_up: bool) {
     let message: String = error.to_string().chars().take(limits::ERROR_BYTES).collect();
     let mut status = shared.status.lock();
     status.failures += 1;
+    status.failing = true;
     if give_up {
         tracing::error!(to = status.name, alert = %alert.id, error = message, "alert not delivered; giving up");
     } else if status.last_error.as_ref() != Some(&message) {

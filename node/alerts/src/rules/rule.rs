@@ -164,13 +164,11 @@ impl Rule {
         }
     }
 
-    /// Checks that every value is in range and applies to this kind of rule.
-    ///
-    /// # Errors
-    /// All invalid fields.
-    pub fn check(&self) -> Result<(), Vec<Problem>> {
+    /// Every setting by its name; none where the default applies.
+    #[must_use]
+    pub fn fields(&self) -> [(&'static str, Option<u64>); 7] {
         let whole = |value: Option<u32>| value.map(u64::from);
-        let fields: [(&'static str, Option<u64>); 7] = [
+        [
             ("count", whole(self.count)),
             ("percent", whole(self.percent)),
             ("within_s", self.within_s),
@@ -178,7 +176,14 @@ impl Rule {
             ("hours", whole(self.hours)),
             ("after_s", self.after_s),
             ("interval_s", Some(self.interval_s)),
-        ];
+        ]
+    }
+
+    /// Checks that every value is in range and applies to this kind of rule.
+    ///
+    /// # Errors
+    /// All invalid fields.
+    pub fn check(&self) -> Result<(), Vec<Problem>> {
         let meant = self.rule.settings();
         let problem = |(field, value): (&'static str, Option<u64>)| {
             let value = value?;
@@ -190,7 +195,7 @@ impl Rule {
             let right = format!("write a whole number from {} to {}", bounds.start(), bounds.end());
             (!bounds.contains(&value)).then(|| Problem::new(field, format!("{value} is out of range"), right))
         };
-        none_of(fields.into_iter().filter_map(problem).collect())
+        none_of(self.fields().into_iter().filter_map(problem).collect())
     }
 
     /// Ten locked users are more than a few forgetful people; a rate needs at least twenty logins to be meaningful.

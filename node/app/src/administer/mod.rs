@@ -30,6 +30,7 @@ mod helpdesk;
 mod kept_here;
 mod means;
 mod nodes;
+mod outage;
 mod own_password;
 #[cfg(test)]
 mod password_tests;
@@ -77,6 +78,7 @@ pub use self::helpdesk::{
     AskedCaller, EarlierUse, FactorOutcome, Findings, FoundBy, Identification, LoginStory, RecentLogins, StoryError,
 };
 pub use self::nodes::{FoundingNode, IssuedJoinToken, found_cluster};
+pub use self::outage::Outage;
 pub use self::own_password::OwnPasswordChange;
 pub use self::pending::PendingKeeper;
 pub use self::planning::{ExplainSpec, Explained, Rerouted, WhatIf, WhatIfError, WhatIfSpec};

@@ -6,6 +6,9 @@ use quorate_core::{ClientId, NodeId, UserId, UserName, Verdict};
 use super::keys::Key;
 use crate::names::{fold_name, fold_received_name};
 
+/// As a filter's kind: every change to something that decides about the logins of many users.
+pub const CONFIGURATION: &str = "configuration";
+
 /// All criteria that are set must match. The default matches every record.
 #[derive(Debug, Clone, Default)]
 pub struct AuditFilter {
@@ -61,7 +64,11 @@ impl AuditFilter {
         let entry = &record.entry;
         wanted(self.since_ms.map(|since_ms| record.at_ms >= since_ms))
             && wanted(self.until_ms.map(|until_ms| record.at_ms < until_ms))
-            && wanted(self.kind.as_ref().map(|kind| entry.label() == kind))
+            && wanted(
+                self.kind
+                    .as_ref()
+                    .map(|kind| entry.label() == kind || class_of(entry) == Some(kind)),
+            )
             && wanted(self.node.map(|node| node_of(entry) == node))
             && wanted(self.client.map(|client| client_of(entry) == Some(client)))
             && wanted(self.user.map(|user| user_of(entry) == Some(user)))
@@ -85,6 +92,22 @@ pub(super) fn name_of(entry: &Entry) -> Option<UserName> {
     user_changed(change)?;
     let owner = change.owner.as_ref().map(|(_, name)| name);
     fold_name(owner.unwrap_or(&change.name)).ok()
+}
+
+/// The wider kind that a record is also found by.
+pub(super) fn class_of(entry: &Entry) -> Option<&'static str> {
+    let is_configuration = matches!(
+        change_of(entry)?.object,
+        Object::Client(_)
+            | Object::Application(_)
+            | Object::Policy
+            | Object::Directory(_)
+            | Object::Gateway(_)
+            | Object::Rule(_)
+            | Object::ReplyRule(_)
+            | Object::Texts
+    );
+    is_configuration.then_some(CONFIGURATION)
 }
 
 const fn login_of(entry: &Entry) -> Option<&LoginEntry> {

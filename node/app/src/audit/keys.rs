@@ -9,10 +9,10 @@ use quorate_core::audit::AuditRecord;
 use quorate_core::{ClientId, NodeId, UserId, UserName};
 use sha2::{Digest, Sha256};
 
-use super::filter::{client_of, name_of, node_of, reason_of, user_of};
+use super::filter::{class_of, client_of, name_of, node_of, reason_of, user_of};
 
 /// Increase this when the keys of a record change: indexes of another version are rebuilt.
-pub const INDEX_VERSION: u32 = 2;
+pub const INDEX_VERSION: u32 = 3;
 
 /// Something to find records by.
 pub(super) enum Key<'a> {
@@ -33,6 +33,7 @@ pub fn index_keys(record: &AuditRecord) -> Vec<u64> {
         user_of(entry).map(Key::User),
         name.as_ref().map(Key::Name),
         client_of(entry).map(Key::Client),
+        class_of(entry).map(Key::Kind),
         Some(Key::Kind(entry.label())),
         reason_of(entry).map(Key::Reason),
         Some(Key::Node(node_of(entry))),

@@ -10,6 +10,7 @@
 mod filter;
 mod keeper;
 mod keys;
+mod rise;
 mod search;
 #[cfg(test)]
 mod tests;
@@ -24,12 +25,14 @@ use std::sync::Arc;
 
 use quorate_core::audit::{AuditRecord, ChainFault, Head, HeadSignature, Segment};
 use quorate_core::command::Leap;
+use quorate_core::limits::RECORDS_PER_SEGMENT;
 use quorate_core::{NodeId, State};
 use tokio::time::{Instant, timeout_at};
 
-pub use self::filter::{AuditFilter, LoginResult};
+pub use self::filter::{AuditFilter, CONFIGURATION, LoginResult};
 pub use self::keeper::AuditKeeper;
 pub use self::keys::{INDEX_VERSION, index_keys};
+pub use self::rise::Rise;
 use self::search::{Found, Search};
 pub use self::verify::{SignedHead, VerifiedAudit};
 use self::walk::Walk;
@@ -134,6 +137,14 @@ impl AuditReader {
             node: self.node,
             signature: self.signer.sign(records, &head),
         }
+    }
+
+    /// The head over the first `records` records; none if this node cannot read the last of them.
+    pub(crate) async fn head_over(&self, records: u64) -> Option<Head> {
+        let last = records.checked_sub(1)?;
+        let segment = self.segment(last / RECORDS_PER_SEGMENT).await.ok()??;
+        let place = usize::try_from(last % RECORDS_PER_SEGMENT).ok()?;
+        blocking(move || Ok(segment.head_after(place))).await.ok()?
     }
 
     /// The status of the audit on this node.

@@ -26,7 +26,7 @@ pub use directory::{
     People, Person,
 };
 pub use notifier::{
-    AskedGateway, Delivery, GatewayStanding, Message, NoGateways, Notifier, Preview, ReadGateway, ShownGateway,
+    AskedGateway, Delivery, GatewayStanding, Message, NoGateways, Notifier, Preview, Reach, ReadGateway, ShownGateway,
     Wording, WrittenText,
 };
 pub use statistics::{LoginCount, LoginStatistics, StatisticsStanding};

@@ -60,7 +60,17 @@ pub trait Notifier: Send + Sync + 'static {
 
     /// The status of a gateway, as seen by this node.
     fn standing(&self, gateway: &Gateway) -> GatewayStanding;
+
+    /// Whom these gateways serve. Unless the adapter has filters, that is everybody on their channels.
+    fn reach(&self, gateways: &[Arc<Gateway>]) -> Reach {
+        let enabled = gateways.iter().filter(|gateway| gateway.enabled);
+        let channels: Vec<Channel> = enabled.flat_map(|gateway| gateway.channels.iter().copied()).collect();
+        Box::new(move |channel, _| channels.contains(&channel))
+    }
 }
+
+/// Whether some gateway takes messages on this channel to this address.
+pub type Reach = Box<dyn Fn(Channel, &str) -> bool>;
 
 /// The requested settings of a gateway.
 pub struct AskedGateway<'a> {

@@ -52,6 +52,12 @@ impl Segment {
         self.head
     }
 
+    /// The head after the record at this place, computed from the records; none if there are fewer.
+    pub fn head_after(&self, place: usize) -> Option<Head> {
+        let records = self.records.get(..=place)?.iter();
+        Some(records.fold(self.base, |head, record| super::chain::next_head(&head, record)))
+    }
+
     /// Its records as they were hashed, oldest first.
     pub fn records(&self) -> &[Arc<[u8]>] {
         &self.records

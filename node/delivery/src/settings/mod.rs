@@ -217,7 +217,8 @@ impl Gateway {
     }
 
     /// Whether it serves this channel and recipient.
-    pub(crate) fn serves(&self, channel: Channel, to: &Recipient) -> bool {
+    #[must_use]
+    pub fn serves(&self, channel: Channel, to: &Recipient) -> bool {
         let reaches = match to {
             Recipient::Phone(phone) => any_or_all(&self.country_codes, |code| phone.digits().starts_with(code)),
             Recipient::Mail(address) => any_or_all(&self.mail_domains, |domain| is_of_domain(address.domain(), domain)),

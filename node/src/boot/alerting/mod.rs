@@ -9,6 +9,7 @@
 //! Caveats: rules about backups cover only scheduled backups, not those requested by an administrator. Alerts that wait
 //! for a webhook are kept in memory and are lost when the node stops.
 
+mod board;
 mod mail;
 mod notice;
 
@@ -16,15 +17,16 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use quorate_alerts::syslog::Server;
-use quorate_alerts::{Alert, Dice, Fact, Machine, Outbox, Rule, RuleKind, Webhook};
+use quorate_alerts::{Alert, Dice, Fact, Machine, Outbox, Phase, Rule, RuleKind, Webhook};
 use quorate_app::{AuditFilter, AuditReader, Clock as _, Replica};
 use quorate_core::audit::AuditRecord;
 use quorate_raft::{Raft, Role};
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, timeout};
 
+pub use self::board::Board;
 use self::mail::Mail;
-pub use self::notice::Certificates;
+pub use self::notice::{Certificates, expiry_ms};
 use self::notice::{audit, clock, of_record, quorum};
 use super::BootError;
 use super::backups::Schedule;
@@ -58,6 +60,7 @@ pub struct Deps {
     pub backups: Option<Arc<Schedule>>,
     /// Alerts are sent as syslog records, too.
     pub syslog: Vec<Arc<Server>>,
+    pub board: Board,
 }
 
 /// Starts evaluating the rules, as a task in `background`. Does nothing if there are no rules.
@@ -99,7 +102,9 @@ pub fn start(config: &Config, deps: Deps, dice: &Dice, background: &mut JoinSet<
     let now_ms = SystemClock.now_ms();
     let follows = config.alerts.iter().any(|rule| rule.rule.is_of_the_cluster());
     let next = deps.replica.state().audit().next_seq();
+    deps.board.lock().rules = config.alerts.iter().map(board::rule).collect();
     let watch = Watch {
+        firing: Vec::new(),
         looks_at_audit: config.alerts.iter().any(|rule| rule.rule == RuleKind::AuditDamaged),
         machine: begin(now_ms),
         begin: Box::new(begin),
@@ -120,6 +125,8 @@ struct Watch {
     /// This node's clock at the last evaluation.
     looked_ms: u64,
     outboxes: Vec<Outbox>,
+    /// The last message of each alert that is not over.
+    firing: Vec<Alert>,
     /// The first audit record that has not been evaluated.
     next: u64,
     /// Whether any rule needs the state of the audit archive; finding it counts every segment.
@@ -172,6 +179,7 @@ impl Watch {
         if now_ms.saturating_add(SET_BACK_MS) < self.looked_ms {
             self.machine = (self.begin)(now_ms);
             self.backup_seen_ms = None;
+            self.firing.clear();
         }
         self.looked_ms = now_ms;
         now_ms
@@ -210,10 +218,22 @@ impl Watch {
     fn send_due(&mut self) {
         let leads = self.deps.raft.status().role == Role::Leader;
         for alert in self.machine.due(SystemClock.now_ms()) {
+            self.firing
+                .retain(|other| (other.rule, &other.subject) != (alert.rule, &alert.subject));
+            if alert.phase != Phase::Over {
+                self.firing.push(alert.clone());
+            }
             if !alert.rule.is_of_the_cluster() || leads {
                 self.send(alert);
             }
         }
+        let own = self
+            .firing
+            .iter()
+            .filter(|alert| !alert.rule.is_of_the_cluster() || leads);
+        let mut shown = self.deps.board.lock();
+        shown.firing = own.map(board::firing).collect();
+        shown.targets = self.outboxes.iter().map(board::target).collect();
     }
 
     fn send(&self, alert: Alert) {

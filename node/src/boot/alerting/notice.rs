@@ -107,7 +107,7 @@ impl Certificates {
 }
 
 /// The end of the first certificate's validity (RFC 5280 §4.1.2.5), in ms since 1970.
-fn expiry_ms(file: &std::path::Path) -> Option<u64> {
+pub fn expiry_ms(file: &std::path::Path) -> Option<u64> {
     let bytes = std::fs::read(file).ok()?;
     let der = match CertificateDer::from_pem_slice(&bytes) {
         Ok(certificate) => certificate.to_vec(),

@@ -16,6 +16,7 @@ use std::time::Duration;
 use parking_lot::Mutex;
 use quorate_alerts::Fact;
 use quorate_api::BackupStatus;
+use quorate_app::nodes::Backups;
 use quorate_app::{Administrator, Clock as _, Entropy as _, Replica};
 use quorate_replica::Published;
 use quorate_seal::{BLOCK_SALT_LEN, KeyRing};
@@ -168,6 +169,18 @@ impl Schedule {
         }
         tracing::info!(bytes, directory = %directory.display(), "backup written and verified");
         Ok(TakenBackup { at_ms, bytes })
+    }
+
+    /// For the console.
+    pub fn report(&self) -> Backups {
+        let status = self.status();
+        Backups {
+            directory: status.directory,
+            every_hours: self.settings.every_hours,
+            keep: self.settings.keep,
+            last: status.last_ms.zip(status.last_bytes),
+            failed: status.failed,
+        }
     }
 
     /// For `quorate status`.

@@ -2,6 +2,7 @@
 
 pub mod init;
 pub mod join;
+mod restart;
 pub mod restore;
 pub mod run;
 

@@ -8,6 +8,7 @@ use std::{
         linux::net::SocketAddrExt,
         unix::net::{SocketAddr, UnixDatagram},
     },
+    sync::Arc,
     time::Duration,
 };
 
@@ -19,6 +20,7 @@ use tracing_subscriber::layer::SubscriberExt;
 use tracing_subscriber::util::SubscriberInitExt;
 
 use super::failure;
+use super::restart::Restarter;
 use crate::{
     boot::{self, Ready},
     cli::{
@@ -60,15 +62,18 @@ impl Run {
             .thread_name("node")
             .build()
             .map_err(|e| Failure::system("cannot start threads", e))?;
-        let result = runtime.block_on(serve(config));
+        let restarter = Restarter::new(context);
+        let result = runtime.block_on(serve(config, &restarter));
         runtime.shutdown_timeout(RUNTIME_SHUTDOWN_TIMEOUT);
-        result
+        result.and_then(|()| restarter.finish())
     }
 }
 
-async fn serve(config: Config) -> Done {
-    let stop = told_to_stop()?;
-    boot::run(config, stop, announce).await.map_err(|e| failure(&e))
+async fn serve(config: Config, restarter: &Arc<Restarter>) -> Done {
+    let stop = restarter.or_signal(told_to_stop()?);
+    boot::run(config, restarter.trigger(), stop, announce)
+        .await
+        .map_err(|e| failure(&e))
 }
 
 /// Completes on SIGTERM or Ctrl-C.

@@ -1,0 +1,74 @@
+//! Who could not log in if a directory, a gateway or a site failed now.
+//!
+//! Caveat: devices are taken to know nodes at more than one site, and directories and gateways to be at no site.
+
+use std::sync::Arc;
+
+use quorate_core::{Actor, DirectoryId, GatewayId, Lockouts, Permission, Proof, State, Token, stranded};
+use quorate_seal::Field;
+
+use super::{AdminError, Administrator};
+use crate::ports::Reach;
+
+/// What fails.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Outage {
+    /// With all its controllers.
+    Directory(DirectoryId),
+    Gateway(GatewayId),
+    /// All nodes at this site, besides those that are down already.
+    Site(String),
+}
+
+impl Administrator {
+    /// All users who would lose an application that they can log in to now.
+    ///
+    /// # Errors
+    /// The actor may not see users, configuration or cluster.
+    pub async fn stranded_by(&self, actor: Actor, outage: Outage) -> Result<Lockouts, AdminError> {
+        let (this, state) = (self.clone(), self.state());
+        for permission in [
+            Permission::ReadUsers,
+            Permission::ReadConfiguration,
+            Permission::ReadCluster,
+        ] {
+            actor.permit(&state, permission)?;
+        }
+        let found = tokio::task::spawn_blocking(move || match outage {
+            Outage::Directory(directory) => this.without_directory(&state, directory),
+            Outage::Gateway(gateway) => this.without_gateway(&state, gateway),
+            Outage::Site(site) if this.replica.status().survives(|member| member.site == site) => Lockouts::default(),
+            Outage::Site(_) => stranded(&state, &|_| true, &|_| false),
+        });
+        found.await.map_err(|_| AdminError::Overloaded)
+    }
+
+    fn without_directory(&self, state: &State, id: DirectoryId) -> Lockouts {
+        let (directory, now_ms) = (state.directory(id), self.clock.now_ms());
+        stranded(state, &|_| true, &|proof| match proof {
+            Proof::Password(user) if user.origin.as_ref().is_some_and(|origin| origin.directory == id) => {
+                directory.is_some_and(|directory| directory.recalled(user, now_ms).is_some())
+            }
+            Proof::Password(_) | Proof::Token(_) => true,
+        })
+    }
+
+    fn without_gateway(&self, state: &State, id: GatewayId) -> Lockouts {
+        let mut gateways: Vec<_> = state.gateways().map(Arc::clone).collect();
+        let now = self.notifier.reach(&gateways);
+        gateways.retain(|gateway| gateway.id != id);
+        let then = self.notifier.reach(&gateways);
+        let works = |reach: &Reach, proof: Proof<'_>| match proof {
+            Proof::Password(_) => true,
+            Proof::Token(token) => self.gets_codes(reach, token),
+        };
+        stranded(state, &|proof| works(&now, proof), &|proof| works(&then, proof))
+    }
+
+    fn gets_codes(&self, reach: &Reach, token: &Token) -> bool {
+        token.kind.channel().is_none_or(|channel| {
+            let address = self.open(Field::TokenSecret, token.id.0, &token.secret);
+            address.is_ok_and(|address| str::from_utf8(&address).is_ok_and(|address| reach(channel, address)))
+        })
+    }
+}

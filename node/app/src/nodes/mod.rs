@@ -1,0 +1,270 @@
+//! The whole cluster from any of its nodes: asks every member for a report, and passes orders to the one they are for.
+//!
+//! Members are asked at once and waited for briefly; one that misses its heartbeats is not asked at all. An order names
+//! its actor, whose permission the receiving node checks again.
+//!
+//! Caveats: reports are not replicated, and a member is believed. Orders are in the log of the node that carries them
+//! out, not in the audit.
+
+mod report;
+#[cfg(test)]
+mod tests;
+
+use std::sync::Arc;
+
+use async_trait::async_trait;
+use minicbor::{Decode, Encode};
+use quorate_core::audit::Head;
+use quorate_core::{Actor, NodeId, Permission};
+use tokio::task::JoinSet;
+use tokio::time::Instant;
+
+pub use self::report::*;
+use crate::{AdminError, AuditReader, ClusterStatus, Member, MemberKind, Replica, limits};
+
+/// Port for the channel between the members.
+#[async_trait]
+pub trait Peers: Send + Sync + 'static {
+    /// What [`Nodes::answer`] returns on that node; none if it does not in time. A former release answers no bytes.
+    async fn ask(&self, node: NodeId, question: &[u8], deadline: Instant) -> Option<Vec<u8>>;
+}
+
+/// Port for the process that this node runs in. Both calls may read files.
+pub trait Host: Send + Sync + 'static {
+    fn report(&self) -> NodeReport;
+
+    /// Begins to stop cleanly, and then starts again.
+    ///
+    /// # Errors
+    /// Why it would not start again. It then goes on running.
+    fn restart(&self) -> Result<(), String>;
+}
+
+/// The use cases that concern other nodes than this one, too.
+#[derive(Clone)]
+pub struct Nodes {
+    pub replica: Arc<dyn Replica>,
+    pub audit: AuditReader,
+    pub peers: Arc<dyn Peers>,
+    pub host: Arc<dyn Host>,
+}
+
+/// All members at one moment.
+#[derive(Debug, Clone)]
+pub struct Survey {
+    pub status: ClusterStatus,
+    /// The number of audit records over which heads were compared.
+    pub records: u64,
+    /// In the order of their IDs.
+    pub nodes: Vec<Surveyed>,
+}
+
+/// One member.
+#[derive(Debug, Clone)]
+pub struct Surveyed {
+    /// Its `lag` is known here even if this node does not lead.
+    pub member: Member,
+    /// None if it is down, late, or of a release without reports.
+    pub report: Option<NodeReport>,
+    /// Its own hash over the first [`Survey::records`] records; none if it does not have them all.
+    pub head: Option<Head>,
+}
+
+/// The result of comparing the members' audits.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Heads {
+    /// Every member has answered with the same head.
+    Same,
+    /// Those that are known are the same.
+    Incomplete,
+    Different,
+}
+
+impl Survey {
+    /// The members that have reported.
+    pub fn reports(&self) -> impl Iterator<Item = (&Member, &NodeReport)> {
+        let nodes = self.nodes.iter();
+        nodes.filter_map(|node| Some((&node.member, node.report.as_ref()?)))
+    }
+
+    #[must_use]
+    pub fn heads(&self) -> Heads {
+        let known: Vec<Head> = self.nodes.iter().filter_map(|node| node.head).collect();
+        if known.windows(2).any(|pair| pair[0] != pair[1]) {
+            Heads::Different
+        } else if known.len() < self.nodes.len() {
+            Heads::Incomplete
+        } else {
+            Heads::Same
+        }
+    }
+}
+
+impl ClusterStatus {
+    /// Whether the voters that answer now would still be a majority without those that fail.
+    pub fn survives(&self, fails: impl Fn(&Member) -> bool) -> bool {
+        let voters = || self.members.iter().filter(|member| member.kind == MemberKind::Voter);
+        let left = voters().filter(|member| member.release.is_some() && !fails(member));
+        left.count() * 2 > voters().count()
+    }
+}
+
+/// Why an order was not carried out.
+#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode, thiserror::Error)]
+pub enum OrderError {
+    #[n(0)]
+    #[error("not allowed")]
+    NotAllowed,
+    #[n(1)]
+    #[error("the node did not answer; it may have carried out the order")]
+    NoAnswer,
+    #[n(2)]
+    #[error("no other voter took over in time")]
+    NoSuccessor,
+    #[n(3)]
+    #[error("another node is down, and the cluster would lose its quorum")]
+    Needed,
+    #[n(4)]
+    #[error("the node would not start again: {0}")]
+    WouldNotStart(#[n(0)] String),
+}
+
+#[derive(Clone, Copy, Encode, Decode)]
+enum Question {
+    /// After this log index, with the head over this many audit records.
+    #[n(0)]
+    Report(#[n(0)] u64, #[n(1)] u64),
+    #[n(1)]
+    HandOver(#[n(0)] Actor),
+    #[n(2)]
+    Restart(#[n(0)] Actor),
+}
+
+#[derive(Encode, Decode)]
+struct Reported {
+    #[n(0)]
+    report: NodeReport,
+    #[n(1)]
+    applied: u64,
+    #[n(2)]
+    head: Option<Head>,
+}
+
+impl Nodes {
+    /// Asks all members. Needs no quorum.
+    ///
+    /// # Errors
+    /// The actor may not see the cluster.
+    pub async fn survey(&self, actor: Actor) -> Result<Survey, AdminError> {
+        let state = self.replica.state();
+        actor.permit(&state, Permission::ReadCluster)?;
+        let (records, index) = (state.audit().next_seq(), *self.replica.applied().borrow());
+        let status = self.replica.status();
+        let deadline = Instant::now() + limits::REPORT_DEADLINE;
+        let mut asked = JoinSet::new();
+        for mut member in status.members.iter().cloned() {
+            let (this, committed) = (self.clone(), status.committed);
+            asked.spawn(async move {
+                let reported: Option<Reported> = match member.release {
+                    Some(_) => this.ask(member.id, Question::Report(index, records), deadline).await,
+                    None => None,
+                };
+                member.lag = reported.as_ref().map(|it| committed.saturating_sub(it.applied));
+                let head = reported.as_ref().and_then(|it| it.head);
+                let report = reported.map(|it| it.report);
+                Surveyed { member, report, head }
+            });
+        }
+        let mut nodes = asked.join_all().await;
+        nodes.sort_by_key(|node| node.member.id);
+        Ok(Survey { status, records, nodes })
+    }
+
+    /// Has this member hand over leadership, if it still leads. An order that is sent twice thus takes effect once.
+    ///
+    /// # Errors
+    /// [`OrderError`].
+    pub async fn hand_over(&self, actor: Actor, leader: NodeId) -> Result<(), OrderError> {
+        self.order(actor, leader, Question::HandOver(actor)).await
+    }
+
+    /// Has a member finish its logins, hand over leadership, and start again. Returns when it has begun.
+    ///
+    /// # Errors
+    /// [`OrderError`].
+    pub async fn restart(&self, actor: Actor, node: NodeId) -> Result<(), OrderError> {
+        self.order(actor, node, Question::Restart(actor)).await
+    }
+
+    /// Answers a member; with no bytes if the question is of a later release.
+    pub async fn answer(&self, question: &[u8]) -> Vec<u8> {
+        let answer = match minicbor::decode(question) {
+            Ok(Question::Report(index, records)) => minicbor::to_vec(self.report(index, records).await),
+            Ok(Question::HandOver(actor)) => minicbor::to_vec(self.hand_over_here(actor).await),
+            Ok(Question::Restart(actor)) => minicbor::to_vec(self.restart_here(actor).await),
+            Err(_) => return Vec::new(),
+        };
+        answer.unwrap_or_default()
+    }
+
+    async fn order(&self, actor: Actor, node: NodeId, order: Question) -> Result<(), OrderError> {
+        self.permit(actor)?;
+        let deadline = Instant::now() + limits::HAND_OVER_DEADLINE + limits::REPORT_DEADLINE;
+        let answer = self.ask(node, order, deadline).await;
+        answer.unwrap_or(Err(OrderError::NoAnswer))
+    }
+
+    async fn ask<T: for<'a> Decode<'a, ()>>(&self, node: NodeId, question: Question, deadline: Instant) -> Option<T> {
+        let question = minicbor::to_vec(question).ok()?;
+        let answer = match node == self.replica.status().node {
+            true => self.answer(&question).await,
+            false => self.peers.ask(node, &question, deadline).await?,
+        };
+        minicbor::decode(&answer).ok()
+    }
+
+    async fn report(&self, index: u64, records: u64) -> Option<Reported> {
+        // A node that stays behind reports all the same, without a head.
+        let _ = self
+            .replica
+            .wait_applied(index, Instant::now() + limits::REPORT_CATCH_UP)
+            .await;
+        let host = self.host.clone();
+        let report = tokio::task::spawn_blocking(move || host.report()).await.ok()?;
+        let head = self.audit.head_over(records).await;
+        let applied = self.replica.status().applied;
+        Some(Reported { report, applied, head })
+    }
+
+    async fn hand_over_here(&self, actor: Actor) -> Result<(), OrderError> {
+        self.permit(actor)?;
+        tracing::info!(?actor, "handing over leadership at an administrator's request");
+        let handed = self
+            .replica
+            .hand_over(Instant::now() + limits::HAND_OVER_DEADLINE)
+            .await;
+        handed.map_err(|_| OrderError::NoSuccessor)
+    }
+
+    async fn restart_here(&self, actor: Actor) -> Result<(), OrderError> {
+        self.permit(actor)?;
+        let status = self.replica.status();
+        // With one or two nodes every restart interrupts logins, so waiting for a better moment would not help.
+        let is_complete = status.members.iter().all(|member| member.release.is_some());
+        if !is_complete && !status.survives(|member| member.id == status.node) {
+            return Err(OrderError::Needed);
+        }
+        let host = self.host.clone();
+        let begun = tokio::task::spawn_blocking(move || host.restart()).await;
+        begun
+            .map_err(|_| OrderError::NoAnswer)?
+            .map_err(OrderError::WouldNotStart)?;
+        tracing::warn!(?actor, "restarting at an administrator's request");
+        Ok(())
+    }
+
+    fn permit(&self, actor: Actor) -> Result<(), OrderError> {
+        let permitted = actor.permit(&self.replica.state(), Permission::ManageCluster);
+        permitted.map_err(|_| OrderError::NotAllowed)
+    }
+}

@@ -1,0 +1,211 @@
+//! What a node tells the others about itself. Nodes of different releases exchange it, so numbers are never used again
+//! and new fields are optional. It contains no secrets.
+
+use std::net::IpAddr;
+
+use minicbor::{Decode, Encode};
+use quorate_core::{DirectoryId, GatewayId};
+
+/// What only the node itself knows. Times are in ms since 1970, by its own clock.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Encode, Decode)]
+pub struct NodeReport {
+    #[n(0)]
+    pub started_ms: u64,
+    /// Whether it answers logins.
+    #[n(1)]
+    pub serves: bool,
+    #[n(2)]
+    pub clock_in_time: bool,
+    /// None while the cluster's time is unknown.
+    #[n(3)]
+    pub clock_ahead_ms: Option<i64>,
+    /// Whether its disk is full or stalled.
+    #[n(4)]
+    pub disk_failing: bool,
+    #[n(5)]
+    pub disk_free_bytes: Option<u64>,
+    /// When each certificate expires.
+    #[n(6)]
+    pub certificates: Vec<(CertificateUse, u64)>,
+    /// None without scheduled backups.
+    #[n(7)]
+    pub backups: Option<Backups>,
+    #[n(8)]
+    pub jobs: Vec<(Job, JobState)>,
+    #[n(9)]
+    pub alerts: Alerts,
+    #[n(10)]
+    pub syslog: Vec<Connection>,
+    /// The controllers of each enabled directory.
+    #[n(11)]
+    pub directories: Vec<(DirectoryId, Vec<Connection>)>,
+    /// The enabled gateways.
+    #[n(12)]
+    pub gateways: Vec<(GatewayId, Connection)>,
+    /// Newest first.
+    #[n(13)]
+    pub drops: Vec<Dropped>,
+}
+
+/// What a certificate is for.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
+#[cbor(index_only)]
+pub enum CertificateUse {
+    #[n(0)]
+    Node,
+    #[n(1)]
+    Authority,
+    #[n(2)]
+    Https,
+}
+
+/// A node's scheduled backups.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Encode, Decode)]
+pub struct Backups {
+    #[n(0)]
+    pub directory: String,
+    #[n(1)]
+    pub every_hours: u32,
+    #[n(2)]
+    pub keep: u32,
+    /// Time and size in bytes of the newest verified one.
+    #[n(3)]
+    pub last: Option<(u64, u64)>,
+    /// Why the last attempt failed.
+    #[n(4)]
+    pub failed: Option<String>,
+}
+
+/// Work that a node does in the background.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Encode, Decode)]
+#[cbor(index_only)]
+pub enum Job {
+    #[n(0)]
+    Synchronisation,
+    /// Checks, repairs and indexes audit segments.
+    #[n(1)]
+    Archive,
+    /// Signs heads, and prunes by the retention rule.
+    #[n(2)]
+    Signing,
+    /// Undoes changes that were not confirmed.
+    #[n(3)]
+    Undo,
+    #[n(4)]
+    Statistics,
+    #[n(5)]
+    Backups,
+}
+
+/// How a job is doing, from good to bad.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Encode, Decode)]
+pub enum JobState {
+    #[n(0)]
+    Running,
+    #[n(1)]
+    CatchingUp,
+    /// Its last attempt failed for this reason; it tries again.
+    #[n(2)]
+    Failed(#[n(0)] String),
+    /// Only a restart of the node brings it back.
+    #[n(3)]
+    Stopped,
+}
+
+/// A node's alert rules, where it sends alerts, and those that are not over.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Encode, Decode)]
+pub struct Alerts {
+    /// Each rule's label with the settings that are written in the configuration.
+    #[n(0)]
+    pub rules: Vec<(String, Vec<(String, u64)>)>,
+    #[n(1)]
+    pub targets: Vec<Connection>,
+    #[n(2)]
+    pub firing: Vec<Firing>,
+}
+
+/// An alert that has begun and is not over.
+#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
+pub struct Firing {
+    /// The label of its rule.
+    #[n(0)]
+    pub rule: String,
+    #[n(1)]
+    pub since_ms: u64,
+    /// The message as it was sent.
+    #[n(2)]
+    pub text: String,
+}
+
+/// A server outside the cluster, as one node sees it.
+#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
+pub struct Connection {
+    #[n(0)]
+    pub name: String,
+    #[n(1)]
+    pub health: Health,
+    /// What went wrong; empty unless it is down.
+    #[n(2)]
+    pub problem: String,
+}
+
+impl Connection {
+    #[must_use]
+    pub fn new(name: String, was_tried: bool, problem: Option<String>) -> Self {
+        let health = match (&problem, was_tried) {
+            (Some(_), _) => Health::Down,
+            (None, true) => Health::Up,
+            (None, false) => Health::Untried,
+        };
+        let problem = problem.unwrap_or_default();
+        Self { name, health, problem }
+    }
+}
+
+/// How the last request to a server ended. Of several nodes' views, the greatest says most.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Encode, Decode)]
+#[cbor(index_only)]
+pub enum Health {
+    #[n(0)]
+    Untried,
+    #[n(1)]
+    Up,
+    #[n(2)]
+    Down,
+}
+
+/// RADIUS requests from one address that got no reply for one cause. The address may be forged.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
+pub struct Dropped {
+    #[n(0)]
+    pub source: IpAddr,
+    #[n(1)]
+    pub cause: DropCause,
+    /// When the last one came.
+    #[n(2)]
+    pub at_ms: u64,
+    #[n(3)]
+    pub count: u64,
+}
+
+/// Why a request got no reply, as far as the remedies differ.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
+#[cbor(index_only)]
+pub enum DropCause {
+    #[n(0)]
+    UnknownClient,
+    #[n(1)]
+    WrongSecret,
+    /// It has no Message-Authenticator.
+    #[n(2)]
+    Unsigned,
+    /// It violates the protocol.
+    #[n(3)]
+    Invalid,
+    /// It is not a login, but accounting for example.
+    #[n(4)]
+    Unsupported,
+    /// The request was in order, but the node could not answer.
+    #[n(5)]
+    NotServing,
+}

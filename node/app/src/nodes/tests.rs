@@ -1,0 +1,77 @@
+use quorate_core::{DirectoryId, Factor, Level};
+
+use super::*;
+use crate::testing::{ROOT, TestArchive, TestSigner, World};
+
+const UP: Option<Level> = Some(Level::CURRENT);
+
+struct Idle;
+
+impl Host for Idle {
+    fn report(&self) -> NodeReport {
+        NodeReport::default()
+    }
+
+    fn restart(&self) -> Result<(), String> {
+        Ok(())
+    }
+}
+
+/// Every other member; without one, a former release.
+struct Other(Option<Nodes>);
+
+#[async_trait]
+impl Peers for Other {
+    async fn ask(&self, _node: NodeId, question: &[u8], _deadline: Instant) -> Option<Vec<u8>> {
+        match &self.0 {
+            Some(other) => Some(other.answer(question).await),
+            None => Some(Vec::new()),
+        }
+    }
+}
+
+fn nodes(world: &World, other: Option<&World>) -> Nodes {
+    let (archive, signer) = (TestArchive::of(&world.replica), Arc::new(TestSigner(NodeId(1))));
+    Nodes {
+        replica: world.replica.clone(),
+        audit: AuditReader::new(world.replica.clone(), archive, signer, NodeId(1)),
+        peers: Arc::new(Other(other.map(|other| nodes(other, None)))),
+        host: Arc::new(Idle),
+    }
+}
+
+#[tokio::test]
+async fn heads_are_compared_over_the_same_records() {
+    let (here, there) = (World::founded(), World::founded());
+    here.replica.run_releases(&[UP, UP]);
+    let nodes = nodes(&here, Some(&there));
+    let heads = async || nodes.survey(ROOT).await.unwrap().heads();
+    there.application("vpn", &[Factor::Password]).await;
+    assert_eq!(heads().await, Heads::Same, "the other is only ahead");
+    here.application("mail", &[Factor::Password]).await;
+    assert_eq!(heads().await, Heads::Different);
+    here.application("door", &[Factor::Password]).await;
+    assert_eq!(heads().await, Heads::Incomplete, "the other is behind");
+}
+
+#[tokio::test]
+async fn dead_members_are_not_asked_and_former_releases_have_no_report() {
+    let world = World::founded();
+    world.replica.run_releases(&[UP, UP, None]);
+    for (other, reports) in [(Some(&world), 2), (None, 1)] {
+        let survey = nodes(&world, other).survey(ROOT).await.unwrap();
+        assert_eq!((survey.reports().count(), survey.heads()), (reports, Heads::Incomplete));
+    }
+}
+
+#[tokio::test]
+async fn a_restart_needs_the_permission_and_spares_the_quorum() {
+    let world = World::founded();
+    let (nodes, stranger) = (nodes(&world, None), Actor::Directory { id: DirectoryId(1) });
+    world.replica.run_releases(&[UP, UP, UP]);
+    assert_eq!(nodes.restart(ROOT, NodeId(1)).await, Ok(()));
+    assert_eq!(nodes.restart_here(stranger).await, Err(OrderError::NotAllowed));
+    assert!(nodes.survey(stranger).await.is_err());
+    world.replica.run_releases(&[UP, UP, None]);
+    assert_eq!(nodes.restart(ROOT, NodeId(1)).await, Err(OrderError::Needed));
+}

@@ -1,0 +1,35 @@
+//! What the console shows of this node's alerts.
+
+use std::sync::Arc;
+
+use parking_lot::Mutex;
+use quorate_alerts::{Alert, Outbox, Rule};
+use quorate_app::nodes::{Alerts, Connection, Firing};
+
+/// Written after each evaluation of the rules.
+pub type Board = Arc<Mutex<Alerts>>;
+
+pub(super) fn rule(rule: &Rule) -> (String, Vec<(String, u64)>) {
+    let settings = rule.fields().into_iter();
+    let written = settings.filter_map(|(name, value)| Some((name.to_owned(), value?)));
+    (rule.rule.label().to_owned(), written.collect())
+}
+
+pub(super) fn target(outbox: &Outbox) -> Connection {
+    let status = outbox.status();
+    let problem = status.last_error.filter(|_| status.failing);
+    Connection::new(without_path(&status.name), status.delivered > 0, problem)
+}
+
+pub(super) fn firing(alert: &Alert) -> Firing {
+    Firing {
+        rule: alert.rule.label().to_owned(),
+        since_ms: alert.since_ms,
+        text: alert.text.clone(),
+    }
+}
+
+/// Chat services put the secret of a webhook into its path.
+fn without_path(name: &str) -> String {
+    name.split('/').take(3).collect::<Vec<_>>().join("/")
+}

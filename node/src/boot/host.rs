@@ -1,0 +1,92 @@
+//! This process as the other nodes and the console see it: its report, and the way to restart it.
+
+use std::path::PathBuf;
+use std::sync::Arc;
+
+use quorate_alerts::syslog::Server;
+use quorate_app::nodes::{CertificateUse, Connection, Host, Job, JobState, NodeReport};
+use quorate_app::{AuditReader, LoginStatistics, Replica};
+use quorate_core::limits::RECORDS_PER_SEGMENT;
+use quorate_net::{AppLogins, Logins as _, RecentDrops};
+use tokio::task::AbortHandle;
+
+use super::alerting::{Board, expiry_ms};
+use super::backups::Schedule;
+use super::outside::ExternalServices;
+use super::synchronising::SyncFailures;
+
+/// Has the program stop and start again, or says why it would not start.
+pub type Restart = Arc<dyn Fn() -> Result<(), String> + Send + Sync>;
+
+/// The parts that a report is made from.
+pub struct Process {
+    pub started_ms: u64,
+    pub restart: Restart,
+    pub replica: Arc<dyn Replica>,
+    pub logins: AppLogins,
+    pub audit: AuditReader,
+    pub statistics: Arc<dyn LoginStatistics>,
+    pub certificates: Vec<(CertificateUse, PathBuf)>,
+    pub backups: Option<Arc<Schedule>>,
+    pub jobs: Vec<(Job, AbortHandle)>,
+    pub sync_failures: SyncFailures,
+    pub alerts: Board,
+    pub syslog: Vec<Arc<Server>>,
+    pub outside: ExternalServices,
+    pub drops: Arc<RecentDrops>,
+}
+
+impl Host for Process {
+    fn report(&self) -> NodeReport {
+        let status = self.replica.status();
+        let expiry = |(purpose, file): &(CertificateUse, PathBuf)| Some((*purpose, expiry_ms(file)?));
+        let job = |(job, task): &(Job, AbortHandle)| match task.is_finished() {
+            true => (*job, JobState::Stopped),
+            false => (*job, self.progress(*job).unwrap_or(JobState::Running)),
+        };
+        NodeReport {
+            started_ms: self.started_ms,
+            serves: self.logins.hindrance().is_none(),
+            clock_in_time: status.clock.in_time,
+            clock_ahead_ms: status.clock.ahead_ms,
+            disk_failing: status.disk.short || status.disk.stalled,
+            disk_free_bytes: status.disk.free_bytes,
+            certificates: self.certificates.iter().filter_map(expiry).collect(),
+            backups: self.backups.as_ref().map(|schedule| schedule.report()),
+            jobs: self.jobs.iter().map(job).collect(),
+            syslog: self.syslog.iter().map(|server| syslog(server)).collect(),
+            directories: self.outside.controller_connections(),
+            gateways: self.outside.gateway_connections(),
+            drops: self.drops.list(),
+            alerts: self.alerts.lock().clone(),
+        }
+    }
+
+    fn restart(&self) -> Result<(), String> {
+        (self.restart)()
+    }
+}
+
+impl Process {
+    /// What there is to say about a job besides that it runs. One segment of backlog is usual on a busy node.
+    fn progress(&self, job: Job) -> Option<JobState> {
+        match job {
+            Job::Synchronisation => self.sync_failures.lock().values().next().cloned().map(JobState::Failed),
+            Job::Backups => self.backups.as_ref()?.report().failed.map(JobState::Failed),
+            Job::Archive => {
+                let archive = self.audit.archive_standing();
+                (archive.missing > 0 || archive.indexed + 1 < archive.segments).then_some(JobState::CatchingUp)
+            }
+            Job::Statistics => {
+                (self.statistics.standing().behind > RECORDS_PER_SEGMENT).then_some(JobState::CatchingUp)
+            }
+            Job::Signing | Job::Undo => None,
+        }
+    }
+}
+
+fn syslog(server: &Server) -> Connection {
+    let status = server.status();
+    let name = format!("{}://{}", status.transport, status.address);
+    Connection::new(name, status.connected, status.last_error.filter(|_| !status.connected))
+}
