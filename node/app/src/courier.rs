@@ -20,7 +20,7 @@ use tokio::time::{Instant, sleep_until};
 use zeroize::Zeroizing;
 
 use crate::limits;
-use crate::ports::{Clock, Delivery, Deps, Entropy, Message, Notifier, Replica, Wording, random};
+use crate::ports::{Clock, Delivery, Deps, Entropy, Message, Notifier, Occasion, Replica, Wording, random};
 use crate::propose::propose_until_known;
 
 /// Generates codes and has them sent.
@@ -84,7 +84,7 @@ impl Courier {
                 code,
                 lifetime_ms: state.policy().sent_code_ms,
                 user: user.map_or_else(String::new, |user| user.name.to_string()),
-                by_administrator: false,
+                occasion: Occasion::Login,
                 application: String::new(),
                 client: String::new(),
                 language: user.map_or_else(String::new, |user| user.language().to_owned()),
@@ -122,7 +122,7 @@ impl Courier {
     fn with_asker(&self, message: Message, asker: &Asker) -> Message {
         let Asker::Login { judged, .. } = asker else {
             return Message {
-                by_administrator: true,
+                occasion: Occasion::Requested,
                 ..message
             };
         };
@@ -168,7 +168,9 @@ impl Courier {
         let last_try = begun + (life * 3 / 4).min(limits::RESEND_MAX);
         let (mut attempts, mut pause) = (0_u8, limits::RESEND_PAUSE_MIN);
         loop {
-            let tried = self.try_gateways(&message).await;
+            let tried = self
+                .try_gateways(&message, Instant::now() + limits::CARRY_DEADLINE)
+                .await;
             attempts = attempts.saturating_add(tried.attempts);
             let tried = Delivery { attempts, ..tried };
             let wait = tried.retry_after.map(|wait| wait.max(pause));
@@ -187,8 +189,20 @@ impl Courier {
         }
     }
 
-    async fn try_gateways(&self, message: &Message) -> Delivery {
-        let deadline = Instant::now() + limits::CARRY_DEADLINE;
+    /// Sends a registration code that the cluster has stored. Waits briefly for a gateway that is at its rate limit.
+    pub(crate) async fn invite(self, message: Message) -> Report {
+        let deadline = Instant::now() + limits::INVITATION_DEADLINE;
+        loop {
+            let tried = self.try_gateways(&message, deadline).await;
+            let wait = tried.retry_after.map(|wait| wait.max(limits::RESEND_PAUSE_MIN));
+            match wait.and_then(|wait| Instant::now().checked_add(wait)) {
+                Some(next) if next < deadline => sleep_until(next).await,
+                _ => return tried.report,
+            }
+        }
+    }
+
+    async fn try_gateways(&self, message: &Message, deadline: Instant) -> Delivery {
         let state = self.replica.state();
         let gateways: Vec<_> = state.gateways().cloned().collect();
         let wording = Wording::of(&state);

@@ -27,6 +27,7 @@ mod courier;
 mod fields;
 mod hash_queue;
 pub mod limits;
+pub mod lists;
 mod log_time;
 mod names;
 pub mod nodes;

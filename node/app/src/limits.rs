@@ -177,7 +177,7 @@ pub const STORY_LOOK_BACK: usize = 64;
 /// Default lifetime of a temporary code: a working day and the following night.
 pub const TEMPORARY_LIFETIME: Duration = Duration::from_secs(24 * 3600);
 
-/// Default lifetime of a registration code: a letter takes a few days.
+/// Default lifetime of a registration code: a letter takes a few days. The invitation mails name it.
 pub const REGISTRATION_LIFETIME: Duration = Duration::from_secs(7 * 86_400);
 
 /// Default number of times that a temporary code can be used.
@@ -224,6 +224,33 @@ pub const IMPORT_LEFT_OUT_SHOWN: usize = 100;
 
 /// Users or tokens in one export command, and in one answer: 500 KB for users with everything that belongs to them.
 pub const EXPORTED_PER_COMMAND: usize = 500;
+
+/// Tokens whose last uses are looked up one by one. For more, reading all uses at once is faster.
+pub const USES_READ_SINGLY: usize = 1_000;
+
+/// Rows of one bulk action. The job travels with every step, at 15 bytes a row.
+pub const BULK_ROWS: usize = 50_000;
+
+/// Bytes of the name that a job keeps of a row that it deletes: enough to recognise it.
+pub const BULK_NAME_BYTES: usize = 80;
+
+/// Bytes of a sealed job at most: its rows and their names, in Base64.
+pub const BULK_JOB_BYTES: usize = BULK_ROWS * (BULK_NAME_BYTES + 16) * 4 / 3;
+
+/// Rows of a bulk action in one command: logins wait a few milliseconds behind it.
+pub const BULK_BATCH: usize = 200;
+
+/// How long a bulk action works before it reports its progress.
+pub const BULK_STEP: Duration = Duration::from_millis(800);
+
+/// How long a bulk action may rest between two steps, in ms: enough to read a long preview, or to hand out codes.
+pub const BULK_IDLE_MS: u64 = 3_600_000;
+
+/// Invitations that are mailed at once. Mail servers limit connections, and login codes need some too.
+pub const INVITATIONS_AT_ONCE: usize = 4;
+
+/// How long the gateways may take for an invitation. The administrator waits, and is shown the code after that.
+pub const INVITATION_DEADLINE: Duration = Duration::from_secs(10);
 
 /// How long a synchronisation retries one command: it has to survive a change of leader.
 pub const SYNC_COMMAND_DEADLINE: Duration = Duration::from_secs(60);

@@ -107,6 +107,10 @@ mod tests {
             Ok(None)
         }
 
+        fn token_uses(&self) -> io::Result<std::collections::HashMap<TokenId, u64>> {
+            Ok([].into())
+        }
+
         fn client_used_ms(&self, _client: ClientId) -> io::Result<Option<u64>> {
             Ok(None)
         }

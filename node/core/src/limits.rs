@@ -65,6 +65,12 @@ pub const CHANGES_PER_COMMAND: usize = 4_096;
 /// Minimum time between the replacements of two damaged nodes, in ms: long enough for an operator to hear of the first.
 pub const REPLACEMENT_INTERVAL_MS: u64 = 3_600_000;
 
+/// Saved views of one administrator: more would not fit above a list.
+pub const VIEWS_PER_USER: usize = 20;
+
+/// Bytes of a saved view's query: every filter, with names of the usual length, percent-encoded.
+pub const VIEW_QUERY_BYTES: usize = 1_024;
+
 /// Tokens of one user: a phone, a spare, a tablet and some old ones.
 pub const TOKENS_PER_USER: usize = 16;
 

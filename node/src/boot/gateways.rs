@@ -13,8 +13,8 @@ use async_trait::async_trait;
 use parking_lot::Mutex;
 use quorate_api::Confidential;
 use quorate_app::{
-    AskedGateway, Delivery, ExaminedStep, FieldError, GatewayStanding, Message, Notifier, Preview, Reach, ReadGateway,
-    ShownGateway, Wording, WrittenText,
+    AskedGateway, Delivery, ExaminedStep, FieldError, GatewayStanding, Message, Notifier, Occasion, Preview, Reach,
+    ReadGateway, ShownGateway, Wording, WrittenText,
 };
 use quorate_core::{Channel, Gateway, GatewayId, Level, Report, Revision};
 use quorate_delivery::presets::Preset;
@@ -159,11 +159,12 @@ impl Gateways {
             client: &message.client,
             minutes: &minutes,
         };
-        let shipped = match message.by_administrator {
-            true => &self.requested_texts,
-            false => &self.texts,
+        let texts = match message.occasion {
+            Occasion::Login => texts::under(&self.texts, wording, channel),
+            Occasion::Requested => texts::under(&self.requested_texts, wording, channel),
+            Occasion::Invitation => texts::invitations(&wording.default_language),
         };
-        let text = texts::under(shipped, wording, channel)
+        let text = texts
             .render(channel, &message.language, &values)
             .map_err(|error| error.to_string())?;
         let made = composed(message.channel, &message.address, &message.id.to_string(), text)?;

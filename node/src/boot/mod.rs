@@ -13,6 +13,7 @@ mod host;
 mod https;
 mod identity;
 mod init;
+mod invitations;
 mod join;
 mod keys;
 mod membership;

@@ -5,6 +5,7 @@ use quorate_delivery::{Channel, MessageTemplate, PLACEHOLDERS, Problem, Rendered
 use zeroize::Zeroizing;
 
 use super::gateways::{core_channel, delivery_channel, listed};
+use super::invitations::INVITATIONS;
 
 /// Language; text for SMS; text for calls; subject and text for mail. An SMS has to fit into a single message: 160
 /// characters of the GSM alphabet, or 70 characters otherwise.
@@ -124,6 +125,17 @@ pub fn shipped() -> Texts {
 pub fn requested() -> Texts {
     let mails = REQUESTED.map(|(language, subject, text)| template(language, Channel::Email, subject, text));
     with_built_in(shipped(), mails)
+}
+
+/// The invitations. Operators' texts are about login codes, so they do not replace these.
+///
+/// # Panics
+/// Never: a test compiles them.
+pub fn invitations(default_language: &str) -> Texts {
+    let mails = INVITATIONS.map(|(language, subject, text)| template(language, Channel::Email, subject, text));
+    let mut texts = with_built_in(Texts::new("en"), mails);
+    texts.prefer(default_language);
+    texts
 }
 
 fn with_built_in(mut texts: Texts, templates: impl IntoIterator<Item = MessageTemplate>) -> Texts {
@@ -287,6 +299,15 @@ mod tests {
             REQUESTED.map(|(language, ..)| language),
             SHIPPED.map(|(language, ..)| language)
         );
+    }
+
+    #[test]
+    fn there_is_an_invitation_in_every_language() {
+        let used = |language| preview(&invitations("it"), Channel::Email, language).unwrap().language;
+        for (language, ..) in SHIPPED {
+            assert_eq!(used(language), language);
+        }
+        assert_eq!(used("fi"), "it");
     }
 
     #[test]

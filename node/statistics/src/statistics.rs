@@ -1,5 +1,6 @@
 //! What the rest of the node sees: the port of `quorate_app`, on the store that is open.
 
+use std::collections::HashMap;
 use std::io;
 use std::ops::Range;
 use std::sync::Arc;
@@ -67,6 +68,11 @@ impl LoginStatistics for Statistics {
 
     fn token_used_ms(&self, token: TokenId) -> io::Result<Option<u64>> {
         self.read(|store| store.used_ms(Table::Tokens, token.0))
+    }
+
+    fn token_uses(&self) -> io::Result<HashMap<TokenId, u64>> {
+        let uses = self.read(|store| store.uses(Table::Tokens))?;
+        Ok(uses.into_iter().map(|(id, at_ms)| (TokenId(id), at_ms)).collect())
     }
 
     fn client_used_ms(&self, client: ClientId) -> io::Result<Option<u64>> {

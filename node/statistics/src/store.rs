@@ -160,6 +160,15 @@ impl Store {
         Ok(minicbor::decode::<Uses>(&bytes)?.get(&id).copied())
     }
 
+    /// All tokens or clients with their last uses, in no particular order.
+    pub fn uses(&self, table: Table) -> Result<Vec<(u64, u64)>, Unusable> {
+        let mut uses = Vec::new();
+        for row in self.rows.scan_prefix([table as u8]) {
+            uses.extend(minicbor::decode::<Uses>(&row?.1)?);
+        }
+        Ok(uses)
+    }
+
     /// Adds what the next audit records add up to.
     pub fn add(&mut self, mut tally: Tally) -> Result<(), Unusable> {
         let mut change = Change::of(self);

@@ -3,10 +3,13 @@
 //! The log first authorises and audits the export, with one record for each user, password and token. Only then are
 //! secrets opened. If the log does not answer, nothing is exported.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use quorate_core::change::{ExportPassword, ExportToken, ExportUser};
-use quorate_core::{Actor, Change, Channel, Standing, State, Token, TokenId, TokenKind, User, UserId, UserName};
+use quorate_core::{
+    Actor, Change, Channel, Permission, Standing, State, Token, TokenId, TokenKind, User, UserId, UserName,
+};
 use quorate_seal::{Field, PasswordVerifier};
 use zeroize::Zeroizing;
 
@@ -113,6 +116,22 @@ impl Administrator {
         })
     }
 
+    /// Authorises and audits the export of a list that names these users. It must not be handed out otherwise.
+    ///
+    /// # Errors
+    /// [`AdminError`].
+    pub async fn export_list(&self, actor: Actor, users: BTreeSet<UserId>) -> Result<(), AdminError> {
+        self.permit(actor, Permission::ExportUsers)?;
+        for users in Vec::from_iter(users).chunks(limits::EXPORTED_PER_COMMAND) {
+            let changes = users
+                .iter()
+                .map(|&user| Change::ExportUser(ExportUser { user }))
+                .collect();
+            self.record_export(actor, changes).await?;
+        }
+        Ok(())
+    }
+
     async fn record_export(&self, actor: Actor, changes: Vec<Change>) -> Result<(), AdminError> {
         match changes.is_empty() {
             true => Ok(()),
@@ -120,7 +139,12 @@ impl Administrator {
         }
     }
 
-    fn taken_user(&self, state: &State, user: Arc<User>, with_passwords: bool) -> Result<TakenUser, AdminError> {
+    pub(super) fn taken_user(
+        &self,
+        state: &State,
+        user: Arc<User>,
+        with_passwords: bool,
+    ) -> Result<TakenUser, AdminError> {
         let said = |text: &str| (!text.is_empty()).then(|| Zeroizing::new(text.to_owned()));
         let origin = user.origin.as_deref();
         let mail = match origin.and_then(|origin| said(&origin.mail)) {

@@ -15,6 +15,7 @@
 mod access;
 mod applications;
 mod backups;
+mod bulk;
 mod care;
 mod clients;
 mod console;
@@ -28,6 +29,7 @@ mod export;
 mod gateways;
 mod helpdesk;
 mod kept_here;
+mod listing;
 mod means;
 mod nodes;
 mod outage;
@@ -68,6 +70,7 @@ use quorate_seal::{Aad, Field, KeyRing, NONCE_LEN};
 use zeroize::Zeroizing;
 
 pub use self::access::{BearerRefused, IssuedApiToken};
+pub use self::bulk::{BulkAction, BulkJob, BulkRow, Fate, PeopleAction, TokenAction, takes_registration_codes};
 pub use self::care::Care;
 pub(crate) use self::clients::secret_aad;
 pub use self::clients::{Credentials, SecretChange};

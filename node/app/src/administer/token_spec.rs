@@ -395,7 +395,7 @@ const TEMPORARY_MS: u64 = limits::TEMPORARY_LIFETIME.as_secs() * 1_000;
 const PHONE_ENROLMENT_MS: u64 = limits::PHONE_ENROLMENT_LIFETIME.as_secs() * 1_000;
 
 /// See [`limits::REGISTRATION_LIFETIME`].
-const REGISTRATION_MS: u64 = limits::REGISTRATION_LIFETIME.as_secs() * 1_000;
+pub(super) const REGISTRATION_MS: u64 = limits::REGISTRATION_LIFETIME.as_secs() * 1_000;
 
 fn check_digits(errors: &mut FieldErrors, prefix: &str, digits: u8) {
     errors.require(

@@ -26,8 +26,8 @@ pub use directory::{
     People, Person,
 };
 pub use notifier::{
-    AskedGateway, Delivery, GatewayStanding, Message, NoGateways, Notifier, Preview, Reach, ReadGateway, ShownGateway,
-    Wording, WrittenText,
+    AskedGateway, Delivery, GatewayStanding, Message, NoGateways, Notifier, Occasion, Preview, Reach, ReadGateway,
+    ShownGateway, Wording, WrittenText,
 };
 pub use statistics::{LoginCount, LoginStatistics, StatisticsStanding};
 pub use status::{ClockStanding, ClusterStatus, DiskStanding, Member, MemberKind, ProposalCounts, Role};

@@ -159,13 +159,22 @@ pub struct Message {
     pub lifetime_ms: u64,
     /// The user's name.
     pub user: String,
-    /// Whether an administrator requested the code. Otherwise somebody logs in.
-    pub by_administrator: bool,
+    pub occasion: Occasion,
     /// The application and RADIUS client that the user logs in to; empty if an administrator requested the code.
     pub application: String,
     pub client: String,
     /// The user's language, such as `de` or `en-GB`; empty if unknown.
     pub language: String,
+}
+
+/// Why a code is sent.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Occasion {
+    Login,
+    /// An administrator asked for it.
+    Requested,
+    /// It is a registration code.
+    Invitation,
 }
 
 /// The result of sending a message.

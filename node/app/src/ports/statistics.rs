@@ -1,5 +1,6 @@
 //! Port for what this node has counted in the audit.
 
+use std::collections::HashMap;
 use std::io;
 use std::ops::Range;
 
@@ -20,6 +21,12 @@ pub trait LoginStatistics: Send + Sync + 'static {
     /// # Errors
     /// As [`LoginStatistics::counts`].
     fn token_used_ms(&self, token: TokenId) -> io::Result<Option<u64>>;
+
+    /// The same for all tokens of which it is known.
+    ///
+    /// # Errors
+    /// As [`LoginStatistics::counts`].
+    fn token_uses(&self) -> io::Result<HashMap<TokenId, u64>>;
 
     /// When somebody last tried to log in through this client, in ms since 1970; `None` if that is not known.
     ///

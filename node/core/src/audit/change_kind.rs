@@ -123,6 +123,8 @@ pub enum ChangeKind {
     DeleteRule,
     #[n(52)]
     SetLocal,
+    #[n(109)]
+    SetView,
     /// By the user, in the login that ended with this token's first code.
     #[n(53)]
     EnrolToken,
@@ -287,6 +289,7 @@ impl ChangeKind {
             Kind::DisableRule              => ("disable_rule",               Withdraws),
             Kind::EnableRule               => ("enable_rule",                GivesBack),
             Kind::DeleteRule               => ("delete_rule",                Withdraws),
+            Kind::SetView                  => ("set_view",                   Nothing),
             Kind::SetLocal                 => ("set_local",                  Changes),
             Kind::EnrolToken               => ("enrol_token",                Nothing),
             Kind::SetPin                   => ("set_pin",                    Changes),

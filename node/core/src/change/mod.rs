@@ -26,6 +26,7 @@ mod rule;
 mod text;
 mod token;
 mod user;
+mod view;
 
 use minicbor::{Decode, Encode};
 
@@ -52,6 +53,7 @@ pub use self::{
         ChangeUser, CreateUser, DeleteUser, DisableUser, EnableUser, RequirePasswordChange, SetPassword, SetPin,
         UnlockUser,
     },
+    view::SetView,
 };
 use crate::{
     audit::{ChangeKind, Object},
@@ -246,6 +248,9 @@ pub enum Change {
     /// Sets a user's local groups, enrolment deadline and language.
     #[n(51)]
     SetLocal(#[n(0)] SetLocal),
+    /// Saves or removes an administrator's view of a list.
+    #[n(82)]
+    SetView(#[n(0)] SetView),
     /// Sets or removes a user's PIN.
     #[n(37)]
     SetPin(#[n(0)] SetPin),
@@ -421,6 +426,7 @@ impl Change {
             Change::EnableRule(change) => change,
             Change::DeleteRule(change) => change,
             Change::SetLocal(change) => change,
+            Change::SetView(change) => change,
             Change::ExportUser(change) => change,
             Change::ExportPassword(change) => change,
             Change::ExportToken(change) => change,

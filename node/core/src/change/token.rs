@@ -184,7 +184,7 @@ impl Decide for CreateToken {
         check_kind(self.kind)?;
         // Only the phone itself can put its token into use.
         require(self.kind != TokenKind::Push || !self.verified, Field::Seed)?;
-        self.check_hint()?;
+        self.check_hint(state.level())?;
         self.check_end(state.stamp().ms)?;
         check_start(self.valid_from_ms, self.expires_ms)?;
         self.check_drift()?;
@@ -253,9 +253,10 @@ impl CreateToken {
         require(fits, Field::Counter)
     }
 
-    fn check_hint(&self) -> Result<(), Refusal> {
+    fn check_hint(&self, level: Level) -> Result<(), Refusal> {
         let bounded = names::is_label(&self.hint) && self.hint.len() <= limits::HINT_BYTES;
-        let fits = self.hint.is_empty() || self.kind.channel().is_some();
+        let may_be_mailed = self.kind == TokenKind::Registration && level >= Level::SECOND;
+        let fits = self.hint.is_empty() || self.kind.channel().is_some() || may_be_mailed;
         require(bounded && fits, Field::Hint)
     }
 

@@ -161,6 +161,11 @@ pub fn ready<'a>(tokens: impl Iterator<Item = &'a Arc<Token>>, now_ms: u64) -> V
     usable
 }
 
+/// Whether its owner counts as having a factor. A registration code only leads to a first one.
+pub fn is_factor(token: &Token, now_ms: u64) -> bool {
+    token.active_at(now_ms) && !is_used_up(token) && token.kind != TokenKind::Registration
+}
+
 /// Whether none of its codes is left.
 fn is_used_up(token: &Token) -> bool {
     match (token.kind, token.used) {

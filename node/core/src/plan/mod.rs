@@ -322,6 +322,8 @@ impl Plan {
         match way {
             Enrolment::Off => return,
             Enrolment::ByPassword => self.factors.retain(|factor| *factor == Factor::Password),
+            // Whoever only reads the mailbox must get no token.
+            Enrolment::ByRegistrationCode if !self.asks_for_password() && has_mailed_code(state, question) => return,
             Enrolment::ByRegistrationCode => {
                 let to_first_token = |factor: &mut Factor| match factor {
                     Factor::Password => {}
@@ -349,10 +351,15 @@ impl Plan {
 
 /// Whether a user has never had a token in use: the user has no tokens, or only unverified ones and registration codes.
 /// A user who had one and lost it does not qualify, or losing a token would be a way around it.
-fn has_never_enrolled(state: &State, user: &User) -> bool {
+pub fn has_never_enrolled(state: &State, user: &User) -> bool {
     state
         .tokens_of(user.id)
         .all(|token| token.standing == Standing::Unverified || token.kind == TokenKind::Registration)
+}
+
+fn has_mailed_code(state: &State, question: &Question<'_>) -> bool {
+    let mut tokens = question.user.into_iter().flat_map(|user| state.tokens_of(user.id));
+    tokens.any(|token| token.is_mailed_registration() && token.active_at(question.now_ms))
 }
 
 /// The groups of a user: those from the directory, and the local ones.

@@ -62,5 +62,5 @@ pub use self::{
     station::Station,
     text::{DefaultLanguage, MessageText},
     token::{OtpAlgorithm, Standing, Token, TokenKind, Used, UsedAhead},
-    user::{Pin, User, UserName},
+    user::{Pin, SavedView, User, UserName},
 };

@@ -381,6 +381,11 @@ impl Token {
         level >= Level::SECOND && matches!(self.kind, TokenKind::Temporary { .. }) && self.expired_at(now_ms)
     }
 
+    /// Whether it is a registration code that was sent to an address.
+    pub fn is_mailed_registration(&self) -> bool {
+        self.kind == TokenKind::Registration && !self.hint.is_empty()
+    }
+
     /// Whether its validity has ended.
     pub fn expired_at(&self, now_ms: u64) -> bool {
         self.expires_ms.is_some_and(|expires_ms| expires_ms <= now_ms)

@@ -121,6 +121,23 @@ pub struct User {
     /// time.
     #[n(22)]
     pub foreign_password: bool,
+    /// The views of lists that the user has saved in the console; none instead of an empty list.
+    #[n(23)]
+    pub views: Option<Box<[SavedView]>>,
+}
+
+/// A filtered and sorted list, under a name.
+#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
+pub struct SavedView {
+    /// Which list, as the console calls it.
+    #[n(0)]
+    pub list: Box<str>,
+    /// Unique among the user's views of this list.
+    #[n(1)]
+    pub name: Box<str>,
+    /// Filters and order, as the query of the list's address.
+    #[n(2)]
+    pub query: Box<str>,
 }
 
 /// Digits that only the user knows.
@@ -158,6 +175,7 @@ impl User {
             password_changed_ms: now_ms,
             must_change_password: false,
             local: None,
+            views: None,
             pin: None,
             remembered: None,
             foreign_password: false,

@@ -143,6 +143,11 @@ impl State {
             .filter_map(|(_, id)| self.user(*id))
     }
 
+    /// Users in the order of their IDs, which is much faster than that of their names.
+    pub fn users_by_id(&self) -> impl Iterator<Item = &Arc<User>> + '_ {
+        self.users.values()
+    }
+
     /// How many users there are.
     pub fn user_count(&self) -> usize {
         self.users.len()

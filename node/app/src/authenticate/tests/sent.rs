@@ -4,6 +4,7 @@
 use quorate_core::{Channel, Report, Token, TokenKind};
 
 use super::*;
+use crate::Occasion;
 
 const ADDRESS: &str = "+49 171 234 56 67";
 
@@ -90,7 +91,7 @@ async fn one_request_sent_to_every_node_is_one_message_and_its_code_works_once()
     let letter = letters.remove(0);
     assert_eq!(letter.address.as_str(), "+491712345667");
     assert_eq!((letter.channel, letter.code.len()), (Channel::Sms, 6));
-    assert!(!letter.by_administrator);
+    assert_eq!(letter.occasion, Occasion::Login);
     assert_eq!(reports(&gateway), [Report::Sent { gateway: None }]);
 
     // The challenge of either node can be answered, on any node.
@@ -210,7 +211,7 @@ async fn an_address_is_verified_by_a_code_that_was_sent_to_it() {
     admin.send_code(ROOT, token.id).await.unwrap();
     let letters = gateway.world.letters.take().await;
     assert_eq!(letters[0].address.as_str(), "alice@example.org");
-    assert!(letters[0].by_administrator);
+    assert_eq!(letters[0].occasion, Occasion::Requested);
     assert!(admin.verify_token(ROOT, token.id, None, "x").await.is_err());
     let verified = admin
         .verify_token(ROOT, token.id, None, &letters[0].code)

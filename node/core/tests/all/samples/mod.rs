@@ -640,6 +640,12 @@ pub fn changes() -> Vec<Change> {
         Change::ExportUser(ExportUser { user }),
         Change::ExportPassword(ExportPassword { user }),
         Change::ExportToken(ExportToken { token }),
+        Change::SetView(SetView {
+            user,
+            list: "people".into(),
+            name: "Locked".into(),
+            query: Some("state=locked".into()),
+        }),
         Change::SetText(SetText {
             channel: Channel::Email,
             language: "de".into(),

@@ -235,6 +235,12 @@ pub(super) fn change(world: &World, words: &Words) -> Change {
                 display_name,
             })
         }
+        "set-view" => Change::SetView(SetView {
+            user,
+            list: words.or("list", "people").into(),
+            name: renamed,
+            query: words.key("query").map(Into::into),
+        }),
         "set-pin" => Change::SetPin(SetPin {
             user,
             expected,

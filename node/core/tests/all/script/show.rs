@@ -45,6 +45,10 @@ impl World {
                     ))
                 )
             }),
+            "views" => self
+                .state
+                .user(UserId(id(name)))
+                .map(|user| format!("{:?}", user.views)),
             "token" => self.state.token(TokenId(id(name))).map(|token| {
                 let used = match token.used {
                     Used::Time {

@@ -105,6 +105,7 @@ pub fn change_name(change: &Change) -> &'static str {
         Change::SetLocal(_) => "SetLocal",
         Change::ExportUser(_) => "ExportUser",
         Change::ExportPassword(_) => "ExportPassword",
+        Change::SetView(_) => "SetView",
         Change::ExportToken(_) => "ExportToken",
         Change::SetText(_) => "SetText",
         Change::RemoveText(_) => "RemoveText",

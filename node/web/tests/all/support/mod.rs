@@ -385,6 +385,10 @@ impl LoginStatistics for OneHour {
         Ok(Some(NOW_MS - 1))
     }
 
+    fn token_uses(&self) -> std::io::Result<std::collections::HashMap<quorate_core::TokenId, u64>> {
+        Ok([].into())
+    }
+
     fn client_used_ms(&self, _client: quorate_core::ClientId) -> std::io::Result<Option<u64>> {
         Ok(None)
     }

@@ -1,0 +1,75 @@
+//! Reading [lists](crate::lists), and the views of them that administrators save.
+
+use std::sync::Arc;
+
+use quorate_core::change::SetView;
+use quorate_core::{Actor, Change, Permission, State, User};
+
+use super::{AdminError, Administrator};
+use crate::fields::FieldErrors;
+use crate::lists::{Listed, ListedToken, PeopleFilter, PeopleOrder, TokenFilter, TokenOrder, Window};
+use crate::ports::LoginStatistics;
+
+impl Administrator {
+    /// One page of the people who match.
+    ///
+    /// # Errors
+    /// [`AdminError::Missing`].
+    pub async fn list_people(
+        &self,
+        actor: Actor,
+        filter: PeopleFilter,
+        window: Window<PeopleOrder>,
+    ) -> Result<Listed<Arc<User>>, AdminError> {
+        self.scan(actor, move |state, now_ms| filter.list(state, now_ms, window))
+            .await
+    }
+
+    /// How many people match.
+    ///
+    /// # Errors
+    /// [`AdminError::Missing`].
+    pub async fn count_people(&self, actor: Actor, filter: PeopleFilter) -> Result<usize, AdminError> {
+        self.scan(actor, move |state, now_ms| filter.count(state, now_ms)).await
+    }
+
+    /// One page of the tokens that match.
+    ///
+    /// # Errors
+    /// [`AdminError::Missing`]; [`AdminError::Overloaded`] if the statistics have to be made again first.
+    pub async fn list_tokens(
+        &self,
+        actor: Actor,
+        statistics: Arc<dyn LoginStatistics>,
+        filter: TokenFilter,
+        window: Window<TokenOrder>,
+    ) -> Result<Listed<ListedToken>, AdminError> {
+        let listed = self.scan(actor, move |state, now_ms| {
+            filter.list(state, &*statistics, now_ms, window)
+        });
+        listed.await?.map_err(|_| AdminError::Overloaded)
+    }
+
+    /// Saves or removes a view.
+    ///
+    /// # Errors
+    /// [`AdminError`]; [`LimitReached`](quorate_core::Refusal::LimitReached) if the user has too many.
+    pub async fn set_view(&self, actor: Actor, view: SetView) -> Result<(), AdminError> {
+        let mut errors = FieldErrors::default();
+        errors.check_label("name", &view.name, false);
+        errors.finish()?;
+        self.administer(actor, vec![Change::SetView(view)]).await.map(drop)
+    }
+
+    /// Looks at many users or tokens, on a blocking thread, away from logins.
+    pub(super) async fn scan<T: Send + 'static>(
+        &self,
+        actor: Actor,
+        look: impl FnOnce(&Arc<State>, u64) -> T + Send + 'static,
+    ) -> Result<T, AdminError> {
+        self.permit(actor, Permission::ReadUsers)?;
+        let (state, now_ms) = (self.state(), self.clock.now_ms());
+        let found = tokio::task::spawn_blocking(move || look(&state, now_ms)).await;
+        found.map_err(|_| AdminError::Overloaded)
+    }
+}

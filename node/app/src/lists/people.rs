@@ -1,0 +1,170 @@
+//! The list of people.
+
+use std::sync::Arc;
+
+use quorate_core::{CodeKind, DirectoryId, Role, State, Token, TokenKind, User, method, plan};
+
+use super::{Listed, Needle, Window};
+
+/// Which people are listed: those for whom everything holds.
+#[derive(Debug, Clone, Default)]
+pub struct PeopleFilter {
+    /// Part of the name or display name, or of the directory's mail address or mobile number.
+    pub text: String,
+    pub state: Option<PersonState>,
+    /// [`FactorState::Missing`] includes those who are invited.
+    pub factor: Option<FactorState>,
+    /// They can log in with a token of this kind.
+    pub kind: Option<CodeKind>,
+    pub roles: Option<Roles>,
+    /// `Some(None)` for local users.
+    pub directory: Option<Option<DirectoryId>>,
+    pub group: Option<String>,
+}
+
+/// Whether somebody may log in.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum PersonState {
+    Active,
+    Locked,
+    /// Here or in the directory.
+    Disabled,
+}
+
+/// Whether somebody has a token to log in with.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum FactorState {
+    Missing,
+    /// Only a valid registration code.
+    Invited,
+    Present,
+}
+
+/// One role, or several.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Roles {
+    Only(Role),
+    /// All that have any permission.
+    Privileged,
+}
+
+/// What people are sorted by. The name decides among equals.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub enum PeopleOrder {
+    #[default]
+    Name,
+    State,
+    Factors,
+    Role,
+}
+
+impl PeopleFilter {
+    /// People who are locked after wrong codes.
+    #[must_use]
+    pub fn locked() -> Self {
+        Self {
+            state: Some(PersonState::Locked),
+            ..Self::default()
+        }
+    }
+
+    /// People who have no token that they could log in with.
+    #[must_use]
+    pub fn without_factor() -> Self {
+        Self {
+            factor: Some(FactorState::Missing),
+            ..Self::default()
+        }
+    }
+
+    /// How many rows the list has. Looks at every user.
+    #[must_use]
+    pub fn count(&self, state: &State, now_ms: u64) -> usize {
+        self.matches(state, now_ms).count()
+    }
+
+    pub(crate) fn list(&self, state: &Arc<State>, now_ms: u64, window: Window<PeopleOrder>) -> Listed<Arc<User>> {
+        let key = |user: &User| match window.order {
+            PeopleOrder::Name => 0,
+            PeopleOrder::State => PersonState::of(user, now_ms) as usize,
+            PeopleOrder::Factors => factors_of(state, user, now_ms).count(),
+            PeopleOrder::Role => user.role as usize,
+        };
+        let matches = self.matches(state, now_ms);
+        let mut rows: Vec<_> = matches
+            .map(|user| ((key(user), &*user.name.name, &*user.name.domain), user))
+            .collect();
+        let total = rows.len();
+        let (page, rows) = window.cut(&mut rows, |one, other| one.0.cmp(&other.0));
+        let rows = rows.iter().map(|(_, user)| Arc::clone(user)).collect();
+        Listed {
+            rows,
+            total,
+            page,
+            state: state.clone(),
+            now_ms,
+        }
+    }
+
+    fn matches<'a>(&'a self, state: &'a State, now_ms: u64) -> impl Iterator<Item = &'a Arc<User>> {
+        let needle = Needle::new(&self.text);
+        state.users_by_id().filter(move |user| {
+            self.fits_account(user, now_ms) && needle.is_in_user(user) && self.fits_tokens(state, user, now_ms)
+        })
+    }
+
+    fn fits_account(&self, user: &User, now_ms: u64) -> bool {
+        let has_role = |roles| match roles {
+            Roles::Only(role) => user.role == role,
+            Roles::Privileged => user.role != Role::User,
+        };
+        let is_from = |directory| user.origin.as_ref().map(|origin| origin.directory) == directory;
+        let is_member = |wanted: &str| plan::groups_of(user).any(|group| group.eq_ignore_ascii_case(wanted));
+        self.state.is_none_or(|wanted| PersonState::of(user, now_ms) == wanted)
+            && self.roles.is_none_or(has_role)
+            && self.directory.is_none_or(is_from)
+            && self.group.as_deref().is_none_or(is_member)
+    }
+
+    fn fits_tokens(&self, state: &State, user: &User, now_ms: u64) -> bool {
+        let stands = |wanted| {
+            let found = FactorState::of(state, user, now_ms);
+            found == wanted || (found, wanted) == (FactorState::Invited, FactorState::Missing)
+        };
+        let has_kind = |kind| factors_of(state, user, now_ms).any(|token| token.kind.code_kind() == kind);
+        self.factor.is_none_or(stands) && self.kind.is_none_or(has_kind)
+    }
+}
+
+impl PersonState {
+    #[must_use]
+    pub fn of(user: &User, now_ms: u64) -> Self {
+        if !user.enabled || !user.is_active() {
+            PersonState::Disabled
+        } else if user.locked_at(now_ms) {
+            PersonState::Locked
+        } else {
+            PersonState::Active
+        }
+    }
+}
+
+impl FactorState {
+    #[must_use]
+    pub fn of(state: &State, user: &User, now_ms: u64) -> Self {
+        if factors_of(state, user, now_ms).next().is_some() {
+            return FactorState::Present;
+        }
+        let ready = method::ready(state.tokens_of(user.id), now_ms);
+        match ready.iter().any(|token| token.kind == TokenKind::Registration) {
+            true => FactorState::Invited,
+            false => FactorState::Missing,
+        }
+    }
+}
+
+/// The tokens that count as somebody's factors.
+pub fn factors_of<'a>(state: &'a State, user: &'a User, now_ms: u64) -> impl Iterator<Item = &'a Arc<Token>> {
+    let tokens = user.tokens.iter().filter_map(|id| state.token(*id));
+    tokens.filter(move |token| method::is_factor(token, now_ms))
+}

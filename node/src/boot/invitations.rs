@@ -1,0 +1,62 @@
+//! The mail that invites somebody to enrol a first token. It has no link, so people do not learn to follow one.
+
+/// Language, subject and text.
+pub const INVITATIONS: [(&str, &str, &str); 6] = [
+    (
+        "en",
+        "Set up your second factor",
+        "Hello,\n\nyour account {user} needs a second factor. Your registration code is\n\n    {code}\n\n\
+         1. Install an authenticator app on your phone.\n\
+         2. Log in with your password as usual, and enter this code when you are asked for it.\n\
+         3. Add the key that is shown to the app, and enter the app's code.\n\n\
+         The registration code is valid for one week, once, and only with your password. Give it to nobody.\n",
+    ),
+    (
+        "de",
+        "Richten Sie Ihren zweiten Faktor ein",
+        "Guten Tag,\n\nIhr Konto {user} braucht einen zweiten Faktor. Ihr Registrierungscode ist\n\n    {code}\n\n\
+         1. Installieren Sie eine Authenticator-App auf Ihrem Telefon.\n\
+         2. Melden Sie sich wie gewohnt mit Ihrem Passwort an und geben Sie auf Nachfrage diesen Code ein.\n\
+         3. Fügen Sie den angezeigten Schlüssel der App hinzu und geben Sie den Code der App ein.\n\n\
+         Der Registrierungscode gilt eine Woche, einmal und nur mit Ihrem Passwort. Geben Sie ihn nicht weiter.\n",
+    ),
+    (
+        "tr",
+        "İkinci faktörünüzü ayarlayın",
+        "Merhaba,\n\n{user} hesabınız için ikinci bir faktör gerekiyor. Kayıt kodunuz:\n\n    {code}\n\n\
+         1. Telefonunuza bir doğrulama uygulaması yükleyin.\n\
+         2. Her zamanki gibi parolanızla giriş yapın ve istendiğinde bu kodu girin.\n\
+         3. Gösterilen anahtarı uygulamaya ekleyin ve uygulamadaki kodu girin.\n\n\
+         Kayıt kodu bir hafta boyunca, bir kez ve yalnızca parolanızla geçerlidir. Kimseyle paylaşmayın.\n",
+    ),
+    (
+        "fr",
+        "Configurez votre second facteur",
+        "Bonjour,\n\nvotre compte {user} nécessite un second facteur. Votre code d'inscription est\n\n    {code}\n\n\
+         1. Installez une application d'authentification sur votre téléphone.\n\
+         2. Connectez-vous avec votre mot de passe habituel et saisissez ce code lorsqu'il est demandé.\n\
+         3. Ajoutez la clé affichée à l'application, puis saisissez le code de l'application.\n\n\
+         Le code d'inscription est valable une semaine, une seule fois et uniquement avec votre mot de passe. \
+         Ne le communiquez à personne.\n",
+    ),
+    (
+        "es",
+        "Configure su segundo factor",
+        "Hola:\n\nsu cuenta {user} necesita un segundo factor. Su código de registro es\n\n    {code}\n\n\
+         1. Instale una aplicación de autenticación en su teléfono.\n\
+         2. Inicie sesión con su contraseña habitual e introduzca este código cuando se le pida.\n\
+         3. Añada a la aplicación la clave que aparece e introduzca el código de la aplicación.\n\n\
+         El código de registro es válido una semana, una sola vez y solo con su contraseña. No lo comparta.\n",
+    ),
+    (
+        "it",
+        "Configuri il suo secondo fattore",
+        "Buongiorno,\n\nil suo account {user} richiede un secondo fattore. Il codice di registrazione è\n\n    \
+         {code}\n\n\
+         1. Installi un'app di autenticazione sul telefono.\n\
+         2. Acceda come al solito con la password e inserisca questo codice quando richiesto.\n\
+         3. Aggiunga all'app la chiave mostrata e inserisca il codice dell'app.\n\n\
+         Il codice di registrazione vale una settimana, una volta sola e solo con la sua password. \
+         Non lo comunichi a nessuno.\n",
+    ),
+];
