@@ -124,6 +124,8 @@ pub enum Way {
     Voice,
     /// Approval on the user's phone.
     Push,
+    /// A passkey, in the console only. It replaces the password too.
+    Passkey,
     /// A static code; a weak second factor.
     Static,
     /// A registration code, which lets the user enrol a first token. Applications cannot request it otherwise.

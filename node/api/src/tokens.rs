@@ -85,6 +85,8 @@ pub enum TokenKind {
     Voice,
     /// A phone that approves logins.
     Push,
+    /// A passkey. Only its owner can add one, in the console.
+    Passkey,
 }
 
 /// Whether the codes of a token are accepted.

@@ -46,6 +46,7 @@ mod testing;
 #[cfg(test)]
 mod testing_directory;
 mod turns;
+mod webauthn;
 
 pub use administer::*;
 pub use audit::{
@@ -69,3 +70,6 @@ pub use received::received_text;
 pub use sessions::*;
 pub use statistics::{Dimension, LoginGroup, LoginQuestion, StatisticsError, count_logins};
 pub use turns::{NoTurn, Turn, Turns};
+pub use webauthn::{
+    Assertion, Attestation, ClientData, PASSKEY_ALGORITHMS, PasskeyChallenge, relying_party, user_handle,
+};

@@ -55,6 +55,21 @@ pub const PHONE_ENROLMENT_LIFETIME: Duration = Duration::from_secs(24 * 3600);
 /// Length in bytes of the secret that a phone enrols with.
 pub const PHONE_SECRET_BYTES: usize = 32;
 
+/// How long a passkey ceremony may take: time enough to fetch a phone or a key.
+pub const CEREMONY_MS: u64 = 300_000;
+
+/// The length of a passkey's credential ID (WebAuthn, section 7.1).
+pub const CREDENTIAL_ID_BYTES: std::ops::RangeInclusive<usize> = 1..=1_023;
+
+/// RSA keys of passkeys have 2,048 to 8,192 bits: shorter ones are weak, longer ones slow.
+pub const RSA_MODULUS_BYTES: std::ops::RangeInclusive<usize> = 256..=1_024;
+
+/// The largest map in a passkey's answer, its key, has five members. Each is compared with all before it.
+pub const PASSKEY_MAP_MEMBERS: u64 = 16;
+
+/// The least contrast of the accent colour with white: it leaves the 4.5 of WCAG 2.2 AA on tinted backgrounds.
+pub const ACCENT_CONTRAST: f64 = 5.4;
+
 /// How often a login is judged if the state changes in the meantime. Each time requires an administrative change to the
 /// very objects that the login depends on; four in ten seconds are no coincidence. Without a reply, the NAS asks again.
 pub const JUDGEMENTS_PER_LOGIN: u32 = 4;

@@ -301,6 +301,7 @@ fn name_of(command: &Command) -> &'static str {
         Command::RehashPassword(_) => "rehash_password",
         Command::AnswerQuestion(_) => "answer_question",
         Command::EnrolPhone(_) => "enrol_phone",
+        Command::ChangeOwnPasskey(_) => "change_own_passkey",
         Command::ChangeOwnPassword(_) => "change_own_password",
         Command::TryChange(_) => "try_change",
         Command::ConfirmChange(_) => "confirm_change",
@@ -691,6 +692,14 @@ impl World {
 
     fn authenticator_with(&self, node: NodeId, directories: Arc<dyn crate::ports::Directories>) -> Authenticator {
         Authenticator::new(self.deps(node, directories))
+    }
+
+    /// The sessions of the console on a node.
+    pub(crate) fn sessions_at(&self, node: NodeId) -> crate::Sessions {
+        crate::Sessions::new(
+            &self.deps(node, self.directories.clone()),
+            Arc::new(self.authenticator_at(node)),
+        )
     }
 
     /// Handles the requests of phones on a node.

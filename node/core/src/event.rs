@@ -20,9 +20,9 @@ use crate::{
     outcome::Verdict,
     plan::Grounds,
     records::{
-        ApiToken, Application, Channel, Client, Cluster, ConsoleSettings, DefaultLanguage, Device, Directory, Dispatch,
-        Gateway, JoinToken, MessageText, Node, Pending, Policy, RememberedPassword, ReplyRule, Retention, Rule,
-        SentCode, SessionOffer, SessionRecord, Standing, Token, Used, User,
+        ApiToken, Appearance, Application, Channel, Client, Cluster, ConsoleSettings, DefaultLanguage, Device,
+        Directory, Dispatch, Gateway, JoinToken, MessageText, Node, Pending, Policy, RememberedPassword, ReplyRule,
+        Retention, Rule, SentCode, SessionOffer, SessionRecord, Standing, Token, Used, User,
     },
     state::{Delay, SendCount, SourceDigest, State},
 };
@@ -305,6 +305,8 @@ pub enum Event {
     },
     /// The language for people whose own language has no text was set.
     DefaultLanguageSet(DefaultLanguage),
+    /// The appearance was changed.
+    AppearanceSet(Arc<Appearance>),
     /// A browser that has just logged in with a code may be trusted, once, within the next minutes.
     TrustOffered {
         /// The login.
@@ -619,6 +621,7 @@ pub fn evolve(state: &mut State, event: &Event) {
         Event::TextSaved(text) => state.put_text(text.clone()),
         Event::TextRemoved { channel, language } => state.drop_text(*channel, language),
         Event::DefaultLanguageSet(default) => state.put_default_language(default.clone()),
+        Event::AppearanceSet(appearance) => state.put_appearance(appearance.clone()),
         Event::TrustOffered { login, user, client } => state.offer_trust(*login, *user, *client),
         Event::DeviceTrusted { login, device } => {
             state.memory_mut().offers.remove(login);

@@ -72,8 +72,8 @@ pub use self::{
     outcome::{Field, Outcome, Reason, Refusal, Verdict},
     permissions::Permission,
     records::{
-        ApiToken, Application, ApplicationSettings, Attribute, AttributeKind, AttributeTest, BegunLogin, Browser,
-        Channel, Cidr, Client, ClientSettings, Cluster, CodeKind, CodeKinds, Cut, DefaultLanguage, Device,
+        ApiToken, Appearance, Application, ApplicationSettings, Attribute, AttributeKind, AttributeTest, BegunLogin,
+        Browser, Channel, Cidr, Client, ClientSettings, Cluster, CodeKind, CodeKinds, Cut, DefaultLanguage, Device,
         DeviceDigest, DeviceProof, Directory, DirectorySettings, Dispatch, Enrolment, Entrance, Factor, FactorKind,
         Former, Gateway, GatewaySettings, JoinToken, Local, LocalDomains, MalformedCidr, MessageText, Mfa, Modes,
         Naming, Node, Origin, OtpAlgorithm, OwnRules, PasswordMemory, PasswordRules, Pending, PhoneAnswer,

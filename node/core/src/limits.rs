@@ -400,5 +400,14 @@ pub const TEXT_BYTES: usize = 4_096;
 /// Bytes of a mail's subject. Once encoded, it has to fit into a line (RFC 5322 section 2.1.1: 998).
 pub const SUBJECT_BYTES: usize = 512;
 
+/// The name in the head of every page has to fit beside the menu of a phone.
+pub const BRAND_BYTES: usize = 64;
+
+/// A logo travels in one command, and is in every snapshot.
+pub const LOGO_BYTES: usize = COMMAND_BYTES / 2;
+
+/// The languages that pages are translated into.
+pub const PAGE_LANGUAGES: [&str; 6] = ["en", "de", "fr", "it", "es", "tr"];
+
 /// Bytes of a language tag: RFC 5646 section 4.4.1 recommends room for 35.
 pub const LANGUAGE_BYTES: usize = 35;

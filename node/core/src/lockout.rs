@@ -19,7 +19,7 @@ use crate::{
     method,
     outcome::{Outcome, Refusal},
     plan::{Plan, Question, plan},
-    records::{Client, Factor, Role, Token, User},
+    records::{Client, Factor, Role, Token, TokenKind, User},
     state::State,
 };
 
@@ -160,16 +160,19 @@ fn reachable_application(state: &State, client_id: ClientId, user: &User, works:
         now_ms: state.stamp().ms,
     };
     let plan = plan(state, &question)?;
-    let open = plan.application.enabled && plan.refused.is_none() && user.enabled && user.is_active();
-    (open && can_prove(state, &plan, user, works)).then_some(plan.application.id)
+    let open = plan.application.enabled && user.enabled && user.is_active();
+    let is_way_in = |plan: &Plan| plan.refused.is_none() && can_prove(state, client, plan, user, works);
+    let by_passkey = || client.id == ClientId::CONSOLE && is_way_in(&plan.clone().by_passkey());
+    (open && (is_way_in(&plan) || by_passkey())).then_some(plan.application.id)
 }
 
-fn can_prove(state: &State, plan: &Plan, user: &User, works: Works<'_>) -> bool {
+fn can_prove(state: &State, client: &Client, plan: &Plan, user: &User, works: Works<'_>) -> bool {
     let is_code = |factor: &Factor| factor.code_kinds().is_some();
     let codes: Vec<Factor> = plan.factors.iter().copied().filter(is_code).collect();
-    let tokens = method::usable(state.tokens_of(user.id), state.stamp().ms);
-    let mut tokens: Vec<&Token> = tokens.into_iter().map(|token| &**token).collect();
+    let mut tokens = method::usable(state.tokens_of(user.id), state.stamp().ms);
+    tokens.retain(|token| token.kind != TokenKind::Passkey || client.id == ClientId::CONSOLE);
     tokens.retain(|token| works(Proof::Token(token)));
+    let tokens: Vec<&Token> = tokens.into_iter().map(|token| &**token).collect();
     let password = !plan.asks_for_password() || (has_password(state, user) && works(Proof::Password(user)));
     !plan.factors.is_empty() && password && has_tokens(&codes, &tokens)
 }

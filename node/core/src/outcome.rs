@@ -217,6 +217,15 @@ pub enum Reason {
     /// like any wrong code.
     #[n(70)]
     ClockOff,
+    /// The passkey is unknown, or its answer is not valid.
+    #[n(120)]
+    PasskeyInvalid,
+    /// The passkey's signature counter did not rise: it may have been copied.
+    #[n(121)]
+    PasskeyCopied,
+    /// The application does not accept passkeys.
+    #[n(122)]
+    PasskeyNotAccepted,
     /// The user has no role that may use the console.
     #[n(114)]
     NoConsoleRole,
@@ -224,7 +233,7 @@ pub enum Reason {
 
 impl Reason {
     /// Every reason, for metrics that list all their labels from the start.
-    pub const ALL: [Reason; 45] = [
+    pub const ALL: [Reason; 48] = [
         Reason::UnknownUser,
         Reason::WrongPassword,
         Reason::WrongCode,
@@ -269,6 +278,9 @@ impl Reason {
         Reason::EapUsed,
         Reason::NoPassword,
         Reason::ClockOff,
+        Reason::PasskeyInvalid,
+        Reason::PasskeyCopied,
+        Reason::PasskeyNotAccepted,
         Reason::NoConsoleRole,
     ];
 
@@ -341,6 +353,9 @@ impl Reason {
             Reason::NotValidYet => "not_valid_yet",
             Reason::PhoneDenied => "phone_denied",
             Reason::PhoneSilent => "phone_silent",
+            Reason::PasskeyInvalid => "passkey_invalid",
+            Reason::PasskeyCopied => "passkey_copied",
+            Reason::PasskeyNotAccepted => "passkey_not_accepted",
             Reason::ChapUsed => "chap_used",
             Reason::MsChapUsed => "ms_chap_used",
             Reason::EapUsed => "eap_used",
@@ -392,6 +407,9 @@ impl fmt::Display for Reason {
             Reason::NoConsoleRole => "the user has no role that may use the console",
             Reason::NotValidYet => "the user's token is not valid yet",
             Reason::PhoneDenied => "denied on the user's phone",
+            Reason::PasskeyInvalid => "the passkey is unknown, or its answer is not valid",
+            Reason::PasskeyCopied => "the passkey's signature counter did not rise: it may have been copied",
+            Reason::PasskeyNotAccepted => "the application does not accept passkeys",
             Reason::PhoneSilent => "the user's phone did not answer in time, or was asked about another login",
             Reason::ChapUsed => "the device used CHAP",
             Reason::MsChapUsed => "the device used MS-CHAP",

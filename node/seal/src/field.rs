@@ -28,6 +28,8 @@ pub enum Field {
     DirectorySettings = 8,
     /// The verifier of a user's PIN.
     UserPin = 9,
+    /// A passkey ceremony that has begun.
+    PasskeyCeremony = 49,
     /// The cookie of a session of the console.
     SessionCookie = 43,
     /// The token in a form of a session.

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use quorate_core::plan::{Plan, Question, Waiver};
-use quorate_core::{Factor, FactorKind, Reason, State, Token, TokenKind, method};
+use quorate_core::{ClientId, Factor, FactorKind, Reason, State, Token, TokenKind, method};
 
 /// What a user could prove at this time.
 pub(super) struct Means<'a> {
@@ -22,6 +22,7 @@ impl<'a> Means<'a> {
         let mut tokens = method::ready(state.tokens_of(user.id), question.now_ms);
         let may_ask_phone = plan.may_ask_phone(question.client, user, state.policy());
         tokens.retain(|token| token.kind != TokenKind::Push || may_ask_phone);
+        tokens.retain(|token| token.kind != TokenKind::Passkey || question.client.id == ClientId::CONSOLE);
         Means {
             has_password: user.password.is_some() || user.origin.is_some(),
             tokens,
@@ -101,7 +102,9 @@ pub(super) fn refusals(state: &State, plan: &Plan, question: &Question<'_>, mean
 
 /// Why the user has no code for the plan.
 fn missing_code(state: &State, plan: &Plan, question: &Question<'_>) -> Reason {
-    let is_asked = |token: &&Arc<Token>| plan.factors.iter().any(|factor| factor.takes(token.kind.code_kind()));
+    let is_asked = |token: &&Arc<Token>| {
+        token.kind != TokenKind::Passkey && plan.factors.iter().any(|factor| factor.takes(token.kind.code_kind()))
+    };
     let tokens = || question.user.into_iter().flat_map(|user| state.tokens_of(user.id));
     if method::usable(tokens(), question.now_ms).iter().any(is_asked) {
         Reason::CodeUsed

@@ -13,6 +13,7 @@
 //! ([`Administrator::authenticate_bearer`]).
 
 mod access;
+mod appearance;
 mod applications;
 mod backups;
 mod bulk;
@@ -34,6 +35,7 @@ mod means;
 mod nodes;
 mod outage;
 mod own_password;
+mod passkeys;
 #[cfg(test)]
 mod password_tests;
 mod pending;

@@ -61,7 +61,7 @@ fn described(state: &State, object: Object) -> String {
         Object::Directory(id) => ("directory", state.directory(id).map(|found| found.name.to_string())),
         Object::Gateway(id) => ("gateway", state.gateway(id).map(|gateway| gateway.name.to_string())),
         Object::Token(_) | Object::Device(..) => ("token", None),
-        Object::Policy | Object::Retention | Object::Texts => ("setting", None),
+        Object::Policy | Object::Retention | Object::Appearance | Object::Texts => ("setting", None),
     };
     format!("{kind} {}", name.unwrap_or_else(|| object.to_string()))
 }

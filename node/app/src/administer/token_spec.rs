@@ -173,6 +173,11 @@ impl TokenSpec {
                 "is out of range",
                 &format!("1 to {uses}"),
             ),
+            TokenKind::Passkey => errors.add(
+                format!("{prefix}kind"),
+                "cannot be created for somebody else",
+                "its owner adds a passkey in the console",
+            ),
             TokenKind::Yubikey { .. }
             | TokenKind::Static
             | TokenKind::Sent { .. }
@@ -362,6 +367,8 @@ impl Administrator {
                 enrolment.codes = vec![code];
                 verifier
             }
+            // Refused by `check_kind`.
+            TokenKind::Passkey => Zeroizing::default(),
             TokenKind::Push => {
                 let secret = self.draw(limits::PHONE_SECRET_BYTES);
                 let uri = format!("quorate-phone:{id}?secret={}", *hexadecimal(&secret));

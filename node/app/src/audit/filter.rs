@@ -167,6 +167,7 @@ fn user_changed(change: &ChangeEntry) -> Option<UserId> {
         | Object::Gateway(_)
         | Object::Rule(_)
         | Object::ReplyRule(_)
+        | Object::Appearance
         | Object::Texts => None,
     }
 }
@@ -209,6 +210,7 @@ pub(super) fn client_of(entry: &Entry) -> Option<ClientId> {
             | Object::Gateway(_)
             | Object::Rule(_)
             | Object::ReplyRule(_)
+            | Object::Appearance
             | Object::Texts
             | Object::Device(..) => None,
         },

@@ -42,9 +42,10 @@ impl Authenticator {
     pub(super) async fn judge(&self, login: &Login) -> Judgement {
         let state = self.replica.state();
         let request = login.request.clone();
-        let mut step = match &login.opened {
-            None => login::start(&state, request),
-            Some(opened) => login::resume(&state, opened.clone(), request),
+        let mut step = match (login.passkey, &login.opened) {
+            (Some(answer), _) => login::by_passkey(&state, answer, request),
+            (None, None) => login::start(&state, request),
+            (None, Some(opened)) => login::resume(&state, opened.clone(), request),
         };
         loop {
             let performed = match step {
@@ -420,6 +421,7 @@ const fn method_of(command: &Command) -> Option<Method> {
         | Command::RehashPassword(_)
         | Command::AnswerQuestion(_)
         | Command::EnrolPhone(_)
+        | Command::ChangeOwnPasskey(_)
         | Command::BackUp(_)
         | Command::RaiseLevel(_)
         | Command::HoldTurn(_)

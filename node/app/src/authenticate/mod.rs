@@ -54,7 +54,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use parking_lot::Mutex;
-use quorate_core::login::{Conversation, OpenedState, Request};
+use quorate_core::login::{Conversation, OpenedState, PasskeyAnswer, Request};
 use quorate_core::{Client, ClientId, ConversationId, LoginDigest, NodeId, ProofDigest, State, UserName};
 use quorate_seal::{KeyRing, StateBinding};
 use tokio::time::Instant;
@@ -140,8 +140,20 @@ impl Authenticator {
         self.with_reply(answer, &asked)
     }
 
+    /// Judges a login by a passkey whose answer has been checked.
+    pub(crate) async fn judge_passkey(&self, access: AccessRequest, answer: PasskeyAnswer) -> Decision {
+        let login = Login {
+            passkey: Some(answer),
+            ..self.prepare(access)
+        };
+        self.settle(login).await.decision
+    }
+
     async fn judge_until_settled(&self, access: AccessRequest) -> Answer {
-        let mut login = self.prepare(access);
+        self.settle(self.prepare(access)).await
+    }
+
+    async fn settle(&self, mut login: Login) -> Answer {
         let mut answer = Answer::silent(Silence::Restless);
         let mut judgements = 0..limits::JUDGEMENTS_PER_LOGIN;
         while judgements.next().is_some() {
@@ -210,6 +222,7 @@ impl Authenticator {
             is_converted: typed.is_converted,
             lane,
             opened,
+            passkey: None,
             request: Request {
                 client: lane.client,
                 user,
@@ -258,6 +271,7 @@ impl Authenticator {
 struct Login {
     request: Request,
     opened: Option<OpenedState>,
+    passkey: Option<PasskeyAnswer>,
     /// What was typed did not arrive in UTF-8.
     is_converted: bool,
     lane: HashLane,

@@ -7,6 +7,9 @@
 //! Caveat: the cluster cannot tell an idle session from a busy one, so it lists both until their absolute limit.
 
 mod forms;
+#[cfg(test)]
+mod passkey_tests;
+mod passkeys;
 mod sign_in;
 
 use std::net::IpAddr;

@@ -180,6 +180,8 @@ pub enum ChangeKind {
     RemoveText,
     #[n(73)]
     SetDefaultLanguage,
+    #[n(100)]
+    SetAppearance,
     /// By the user, after a login with a code.
     #[n(74)]
     TrustDevice,
@@ -312,6 +314,7 @@ impl ChangeKind {
             Kind::SetText                  => ("set_text",                   Nothing),
             Kind::RemoveText               => ("remove_text",                Nothing),
             Kind::SetDefaultLanguage       => ("set_default_language",       Nothing),
+            Kind::SetAppearance            => ("set_appearance",             Nothing),
             Kind::TrustDevice              => ("trust_device",               Nothing),
             Kind::EvictDevice              => ("evict_device",               Nothing),
             Kind::RevokeDevice             => ("revoke_device",              Nothing),

@@ -460,6 +460,9 @@ pub enum Object {
     /// The texts of messages.
     #[n(10)]
     Texts,
+    /// How the pages look.
+    #[n(19)]
+    Appearance,
     /// A device, and the user who trusted it.
     #[n(11)]
     Device(#[n(0)] DeviceId, #[n(1)] UserId),
@@ -482,6 +485,7 @@ impl fmt::Display for Object {
             Object::Gateway(id) => id.fmt(f),
             Object::Rule(id) => id.fmt(f),
             Object::Texts => f.write_str("texts"),
+            Object::Appearance => f.write_str("appearance"),
             Object::Device(id, _) => id.fmt(f),
             Object::ReplyRule(id) => id.fmt(f),
         }

@@ -7,6 +7,7 @@
 
 mod access;
 mod api_token;
+mod appearance;
 mod application;
 mod ask_directory;
 mod client;
@@ -30,9 +31,11 @@ mod view;
 
 use minicbor::{Decode, Encode};
 
+pub(crate) use self::token::assign;
 pub use self::{
     access::{SetRoleRule, SetUserAccess},
     api_token::{CreateApiToken, DeleteApiToken},
+    appearance::SetAppearance,
     ask_directory::{AskDirectory, AskStage, AskedOfDirectory},
     configured::{Configure, Create, Delete, Disable, Enable},
     console::SetConsole,
@@ -278,6 +281,9 @@ pub enum Change {
     /// Sets the language for people whose own language has no text.
     #[n(59)]
     SetDefaultLanguage(#[n(0)] SetDefaultLanguage),
+    /// Changes how the pages look.
+    #[n(73)]
+    SetAppearance(#[n(0)] SetAppearance),
     /// Revokes a trusted device.
     #[n(60)]
     RevokeDevice(#[n(0)] RevokeDevice),
@@ -435,6 +441,7 @@ impl Change {
             Change::SetText(change) => change,
             Change::RemoveText(change) => change,
             Change::SetDefaultLanguage(change) => change,
+            Change::SetAppearance(change) => change,
             Change::RevokeDevice(change) => change,
             Change::RevokeDevices(change) => change,
             Change::CreateReplyRule(change) => change,

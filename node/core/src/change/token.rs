@@ -173,6 +173,7 @@ impl Decide for CreateToken {
             | TokenKind::Recovery { .. }
             | TokenKind::Static
             | TokenKind::Push
+            | TokenKind::Passkey
             | TokenKind::Sent { .. } => Permission::ManageTokens,
         };
         Terms::new(ChangeKind::CreateToken, permission).of(self.user)
@@ -182,6 +183,8 @@ impl Decide for CreateToken {
         require(names::is_label(&self.name), Field::Name)?;
         require(is_sealed(&self.secret), Field::Seed)?;
         check_kind(self.kind)?;
+        // Only its owner can register a passkey.
+        require(self.kind != TokenKind::Passkey, Field::Seed)?;
         // Only the phone itself can put its token into use.
         require(self.kind != TokenKind::Push || !self.verified, Field::Seed)?;
         self.check_hint(state.level())?;
@@ -214,9 +217,9 @@ impl Decide for CreateToken {
     }
 
     fn required_level(&self) -> Level {
-        match self.drift {
-            None => Level::FIRST,
-            Some(_) => Level::SECOND,
+        match self.drift.is_some() || self.kind == TokenKind::Passkey {
+            false => Level::FIRST,
+            true => Level::SECOND,
         }
     }
 }
@@ -343,7 +346,7 @@ impl Decide for ResyncToken {
                 },
                 Used::Time { .. },
             ) => drift.unsigned_abs() <= most,
-            (Used::Counter { .. }, Used::Counter { .. }) => true,
+            (Used::Counter { .. }, Used::Counter { .. }) => token.kind != TokenKind::Passkey,
             _ => false,
         };
         let last = self.used.last();
@@ -397,7 +400,7 @@ impl Decide for EnableToken {
         let restored = state.cluster().is_some_and(|cluster| cluster.restored_ms.is_some());
         let enabled = Token {
             standing: match token.used {
-                Used::Counter { .. } if restored => Standing::Suspended,
+                Used::Counter { .. } if restored && token.kind != TokenKind::Passkey => Standing::Suspended,
                 _ => Standing::Enabled,
             },
             revision,
@@ -416,6 +419,7 @@ impl Decide for AssignToken {
 
     fn decide(&self, state: &State, revision: Revision) -> Result<Effect, Refusal> {
         let token = expected_token(state, self.token, self.expected)?;
+        require(token.kind != TokenKind::Passkey, Field::Owner)?;
         let former = former_owner(state, token, revision);
         let free = Token {
             user: UserId(0),
@@ -494,6 +498,7 @@ fn check_kind(kind: TokenKind) -> Result<(), Refusal> {
         | TokenKind::Static
         | TokenKind::Sent { channel: _ }
         | TokenKind::Push
+        | TokenKind::Passkey
         | TokenKind::Registration => Ok(()),
     }
 }
@@ -549,7 +554,7 @@ fn former_owner(state: &State, token: &Token, revision: Revision) -> Option<User
 }
 
 /// Gives the token to this user or returns it to stock.
-fn assign(state: &State, token: Token, user: UserId, revision: Revision) -> Result<Effect, Refusal> {
+pub(crate) fn assign(state: &State, token: Token, user: UserId, revision: Revision) -> Result<Effect, Refusal> {
     if user == UserId(0) {
         require(token.kind.is_device(), Field::Owner)?;
         let room = state.stock_count() < limits::STOCK;

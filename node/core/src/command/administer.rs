@@ -130,7 +130,7 @@ impl Administer {
         }
     }
 
-    fn entry(&self, draft: &State, terms: &Terms, effect: &Effect) -> ChangeEntry {
+    pub(super) fn entry(&self, draft: &State, terms: &Terms, effect: &Effect) -> ChangeEntry {
         let owner = match effect.object {
             // An assignment touches two users, the new owner last.
             Object::Token(_) => terms.users.iter().rev().find_map(|user| draft.user(*user)),

@@ -6,7 +6,7 @@ use minicbor::{Decode, Encode};
 
 use crate::{
     command::{
-        Judged,
+        Judged, Method,
         verdict::{Subject, conclude, decide_verdict},
     },
     decide::Decided,
@@ -110,7 +110,13 @@ impl ConsumeCode {
         let factors = &subject.plan.factors;
         let asked: Vec<_> = factors.iter().filter_map(|factor| factor.code_kinds()).collect();
         let proves = |(kinds, token): (&crate::CodeKinds, &&Arc<Token>)| kinds.contains(token.kind.code_kind());
-        subject.password_settled() && asked.len() == tokens.len() && asked.iter().zip(tokens).all(proves)
+        // Only its ceremony makes the answer of a passkey single-use.
+        let is_ceremony = self.judged.facts.method == Method::Passkey && self.judged.conversation.is_some();
+        let fits = |token: &&Arc<Token>| (token.kind.code_kind() == CodeKind::Passkey) == is_ceremony;
+        subject.password_settled()
+            && tokens.iter().all(fits)
+            && asked.len() == tokens.len()
+            && asked.iter().zip(tokens).all(proves)
     }
 
     /// A code that is used or expired, or whose token is suspended by a temporary code, was right all the same. It

@@ -71,9 +71,9 @@ pub struct Judged {
 impl Judged {
     /// See [`crate::Command::required_level`].
     pub(crate) fn required_level(&self) -> Level {
-        match self.login {
-            None => Level::FIRST,
-            Some(_) => Level::SECOND,
+        match self.login.is_some() || self.facts.method == Method::Passkey {
+            false => Level::FIRST,
+            true => Level::SECOND,
         }
     }
 }
@@ -120,15 +120,19 @@ pub enum Method {
     /// Only a password.
     #[n(3)]
     PasswordOnly,
+    /// Only a passkey, which has verified its user.
+    #[n(10)]
+    Passkey,
 }
 
 impl Method {
     /// Every method, for metrics that list all their labels from the start.
-    pub const ALL: [Method; 4] = [
+    pub const ALL: [Method; 5] = [
         Method::PasscodeOnly,
         Method::OneStep,
         Method::TwoStep,
         Method::PasswordOnly,
+        Method::Passkey,
     ];
 
     /// A stable label for metrics, JSON and searches.
@@ -138,6 +142,7 @@ impl Method {
             Method::OneStep => "one_step",
             Method::TwoStep => "two_step",
             Method::PasswordOnly => "password_only",
+            Method::Passkey => "passkey",
         }
     }
 }

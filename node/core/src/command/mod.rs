@@ -18,6 +18,7 @@ mod admit_successor;
 mod answer_question;
 mod authority;
 mod back_up;
+mod change_own_passkey;
 mod change_own_password;
 mod complete_replacement;
 mod confirm_change;
@@ -58,6 +59,7 @@ pub use self::{
     admit_successor::AdmitSuccessor,
     answer_question::AnswerQuestion,
     back_up::BackUp,
+    change_own_passkey::{ChangeOwnPasskey, OwnPasskey},
     change_own_password::{ChangeOwnPassword, OwnPassword},
     complete_replacement::CompleteReplacement,
     confirm_change::ConfirmChange,
@@ -191,6 +193,9 @@ pub enum Command {
     /// Puts a phone into use.
     #[n(36)]
     EnrolPhone(#[n(0)] EnrolPhone),
+    /// Adds, renames or removes a user's own passkey.
+    #[n(46)]
+    ChangeOwnPasskey(#[n(0)] ChangeOwnPasskey),
     /// Authorises and records a backup.
     #[n(25)]
     BackUp(#[n(0)] BackUp),
@@ -220,7 +225,7 @@ impl Command {
             Command::EnrolToken(enrol) => enrol.proven.judged.required_level(),
             Command::RenewPassword(renew) => renew.judged.required_level(),
             Command::QueueCode(queue) => queue.asker.required_level(),
-            Command::HoldTurn(_) | Command::TurnBackTime(_) => Level::SECOND,
+            Command::ChangeOwnPasskey(_) | Command::HoldTurn(_) | Command::TurnBackTime(_) => Level::SECOND,
             Command::OpenConsole
             | Command::IssueSignInLink(_)
             | Command::BeginSession(_)

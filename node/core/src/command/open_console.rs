@@ -7,7 +7,7 @@ use crate::{
     decide::Decided,
     event::Event,
     ids::{ApplicationId, ClientId, Revision},
-    records::{ApplicationSettings, ClientSettings, Factor, Modes, Record},
+    records::{ApplicationSettings, ClientSettings, CodeKinds, Factor, Modes, Record},
     state::State,
 };
 
@@ -22,7 +22,7 @@ pub(crate) fn open_console(state: &State) -> Decided {
     if state.application(ApplicationId::CONSOLE).is_none() {
         let settings = ApplicationSettings {
             name: free_name(|name| state.application_by_name(name).is_none()),
-            factors: [Factor::Password, Factor::ANY_CODE].into(),
+            factors: [Factor::Password, Factor::Code(CodeKinds::CARRIED_OR_PASSKEY)].into(),
             ..ApplicationSettings::default()
         };
         events.push(Event::ApplicationSaved(record(

@@ -136,6 +136,12 @@ pub enum Failure {
     /// The phone did not answer in time, or was asked about another login.
     #[n(41)]
     PhoneSilent,
+    /// The passkey is unknown, or its answer is not valid.
+    #[n(120)]
+    PasskeyInvalid,
+    /// The application does not accept passkeys.
+    #[n(122)]
+    PasskeyNotAccepted,
     /// The device sent the password by CHAP.
     #[n(110)]
     ChapUsed,
@@ -187,6 +193,8 @@ impl Failure {
             Failure::NoConsoleRole => Reason::NoConsoleRole,
             Failure::PhoneDenied => Reason::PhoneDenied,
             Failure::PhoneSilent => Reason::PhoneSilent,
+            Failure::PasskeyInvalid => Reason::PasskeyInvalid,
+            Failure::PasskeyNotAccepted => Reason::PasskeyNotAccepted,
             Failure::ChapUsed => Reason::ChapUsed,
             Failure::MsChapUsed => Reason::MsChapUsed,
             Failure::EapUsed => Reason::EapUsed,
@@ -201,7 +209,10 @@ impl Failure {
 
     /// See [`crate::Command::required_level`].
     pub(crate) fn required_level(self) -> Level {
-        match self.is_of_device() || self == Failure::NoConsoleRole {
+        match self.is_of_device()
+            || matches!(self, Failure::PasskeyInvalid | Failure::PasskeyNotAccepted)
+            || self == Failure::NoConsoleRole
+        {
             true => Level::SECOND,
             false => Level::FIRST,
         }

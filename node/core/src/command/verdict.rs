@@ -13,7 +13,7 @@
 use std::sync::Arc;
 
 use crate::{
-    command::{CodeProof, Judged},
+    command::{CodeProof, Judged, Method},
     decide::Decided,
     event::{Event, PasswordSource},
     limits,
@@ -167,6 +167,10 @@ fn current<'a>(state: &'a State, judged: &'a Judged, now_ms: u64) -> Option<Subj
         let application = &plan.application;
         application.id == judged.application && application.revision == judged.application_revision
     })?;
+    let plan = match judged.facts.method {
+        Method::Passkey => plan.by_passkey(),
+        _ => plan,
+    };
     // If a device replaced the codes on the judging node but does not here, the codes are required after all.
     let device = judged.browser.and_then(|browser| browser.device);
     let same_device = device.map(|proof| proof.device) == plan.device;
@@ -234,14 +238,14 @@ impl Subject<'_> {
         (due && self.asks_for_password()).then_some(Reason::PasswordExpired)
     }
 
-    /// Whether the password is required, and the directory that would check it is disabled or gone.
+    /// Whether the password is required or a passkey replaces it, and the user's directory is disabled or gone.
     fn lacks_directory(&self, user: &User) -> bool {
         let directory = user
             .origin
             .as_ref()
             .map(|origin| self.state.directory(origin.directory));
         let silent = directory.is_some_and(|found| !found.is_some_and(|directory| directory.enabled));
-        silent && self.asks_for_password()
+        silent && (self.asks_for_password() || self.judged.facts.method == Method::Passkey)
     }
 
     /// Whether the login must prove a password.

@@ -20,7 +20,7 @@ use crate::{
     plan::{Plan, Question, Refused, plan},
     records::{
         BegunLogin, Browser, Client, DeviceProof, Directory, Factor, Pin, Policy, RememberedPassword, SentCode, Token,
-        User,
+        TokenKind, User,
     },
     reply::{ReplyKind, text_for_strangers},
     state::State,
@@ -75,6 +75,8 @@ impl Account {
     fn of(state: &State, user: &Arc<User>, now_ms: u64) -> Self {
         let tokens: Vec<Arc<Token>> = method::usable(state.tokens_of(user.id), now_ms)
             .into_iter()
+            // Nothing that is typed proves a passkey.
+            .filter(|token| token.kind != TokenKind::Passkey)
             .cloned()
             .collect();
         let sent = |token: &Arc<Token>| Some((token.id, state.sent_code(token.id)?.clone()));

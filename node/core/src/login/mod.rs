@@ -43,6 +43,7 @@ mod early;
 mod enrolling;
 mod factor;
 mod machine;
+mod passkey;
 mod phone;
 mod reading;
 mod renewal;
@@ -56,6 +57,7 @@ pub use self::{
     conversation::{Conversation, OpenedState},
     enrolling::{EnrolToken, MakeKey},
     factor::Proof,
+    passkey::{PasskeyAnswer, by_passkey},
     phone::{HearPhone, ShowNumber},
     renewal::{JudgeNewPassword, SetNewPassword},
     request::{Protocol, Request},

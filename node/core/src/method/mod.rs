@@ -16,6 +16,7 @@
 
 mod clock;
 mod hotp;
+mod passkey;
 mod push;
 mod recovery;
 mod resync;
@@ -136,6 +137,7 @@ pub fn of(kind: CodeKind) -> &'static dyn Method {
         CodeKind::Static | CodeKind::Temporary | CodeKind::Registration => &reusable::Reusable,
         CodeKind::Sms | CodeKind::Email | CodeKind::Voice => &sent::Sent,
         CodeKind::Push => &push::Push,
+        CodeKind::Passkey => &passkey::Passkey,
     }
 }
 
@@ -162,8 +164,9 @@ pub fn ready<'a>(tokens: impl Iterator<Item = &'a Arc<Token>>, now_ms: u64) -> V
 }
 
 /// Whether its owner counts as having a factor. A registration code only leads to a first one.
+/// A passkey opens only the console.
 pub fn is_factor(token: &Token, now_ms: u64) -> bool {
-    token.active_at(now_ms) && !is_used_up(token) && token.kind != TokenKind::Registration
+    token.active_at(now_ms) && !is_used_up(token) && !matches!(token.kind, TokenKind::Registration | TokenKind::Passkey)
 }
 
 /// Whether none of its codes is left.

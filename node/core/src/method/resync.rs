@@ -38,6 +38,7 @@ pub fn in_step_by(token: &Token, secret: &[u8], codes: [&[u8]; 2], now_ms: u64, 
         | TokenKind::Temporary { .. }
         | TokenKind::Registration
         | TokenKind::Push
+        | TokenKind::Passkey
         | TokenKind::Sent { .. } => None,
     }
 }

@@ -32,6 +32,7 @@ pub fn otpauth_uri(
         | TokenKind::Temporary { .. }
         | TokenKind::Registration
         | TokenKind::Push
+        | TokenKind::Passkey
         | TokenKind::Sent { .. } => return None,
     };
     let algorithm = match algorithm {

@@ -22,12 +22,12 @@ use minicbor::{Decode, Encode};
 pub use self::{matching::Mismatch, question::Question};
 use crate::{
     command::Failure,
-    ids::{DeviceId, RuleId},
+    ids::{ClientId, DeviceId, RuleId},
     level::Level,
     outcome::Reason,
     records::{
-        Application, Client, CodeKinds, Enrolment, Factor, FactorKind, Pins, Policy, Rule, Standing, Then, TokenKind,
-        Trusted, User, is_multi_factor,
+        Application, Client, CodeKind, CodeKinds, Enrolment, Factor, FactorKind, Pins, Policy, Rule, Standing, Then,
+        TokenKind, Trusted, User, is_multi_factor,
     },
     state::State,
 };
@@ -74,6 +74,9 @@ pub enum Waiver {
     /// A trusted device replaces the codes: one was proven on it before.
     #[n(3)]
     Device,
+    /// A passkey replaces the password: it has verified its user itself.
+    #[n(10)]
+    Passkey,
 }
 
 impl Waiver {
@@ -84,6 +87,7 @@ impl Waiver {
             Waiver::TrustedNetwork => "trusted_network",
             Waiver::Migration => "migration",
             Waiver::Device => "device",
+            Waiver::Passkey => "passkey",
         }
     }
 }
@@ -177,6 +181,29 @@ impl Plan {
             device: self.device,
             clock_s: None,
             after_restore: false,
+        }
+    }
+
+    /// The plan for the same login by a passkey, which is two factors in one and has a PIN of its own. Unchanged if the
+    /// application does not accept passkeys.
+    pub fn by_passkey(self) -> Plan {
+        if !self.application.takes_passkey() {
+            return self;
+        }
+        let password = self
+            .application
+            .asks_for_password()
+            .then_some((Factor::Password, Waiver::Passkey));
+        Plan {
+            factors: vec![Factor::Code([CodeKind::Passkey].into_iter().collect())],
+            typed_before: 0,
+            waived: password.into_iter().collect(),
+            enrols: false,
+            device: None,
+            refused: self
+                .refused
+                .filter(|why| !matches!(why, Refused::MfaRequired | Refused::NoPin)),
+            ..self
         }
     }
 
@@ -277,6 +304,8 @@ impl Plan {
             .passthru_until_ms
             .map(|until| until.min(own.unwrap_or(until)));
         let lasts = until.is_some_and(|until_ms| question.now_ms < until_ms);
+        // Only the console can ask for a passkey.
+        let lasts = lasts && !(question.client.id == ClientId::CONSOLE && has_passkey(state, question));
         if lasts && self.asks_for_password() && question.user.is_some_and(|user| has_never_enrolled(state, user)) {
             self.waive(FactorKind::Code, Waiver::Migration);
         }
@@ -321,6 +350,8 @@ impl Plan {
         }
         match way {
             Enrolment::Off => return,
+            // The password alone would lead to a token, and that token around the passkey.
+            Enrolment::ByPassword if has_passkey(state, question) => return,
             Enrolment::ByPassword => self.factors.retain(|factor| *factor == Factor::Password),
             // Whoever only reads the mailbox must get no token.
             Enrolment::ByRegistrationCode if !self.asks_for_password() && has_mailed_code(state, question) => return,
@@ -349,12 +380,17 @@ impl Plan {
     }
 }
 
-/// Whether a user has never had a token in use: the user has no tokens, or only unverified ones and registration codes.
+/// Whether a user has never had a token with codes in use: only unverified ones, registration codes and passkeys.
 /// A user who had one and lost it does not qualify, or losing a token would be a way around it.
 pub fn has_never_enrolled(state: &State, user: &User) -> bool {
-    state
-        .tokens_of(user.id)
-        .all(|token| token.standing == Standing::Unverified || token.kind == TokenKind::Registration)
+    state.tokens_of(user.id).all(|token| {
+        token.standing == Standing::Unverified || matches!(token.kind, TokenKind::Registration | TokenKind::Passkey)
+    })
+}
+
+fn has_passkey(state: &State, question: &Question<'_>) -> bool {
+    let mut tokens = question.user.into_iter().flat_map(|user| state.tokens_of(user.id));
+    tokens.any(|token| token.kind == TokenKind::Passkey)
 }
 
 fn has_mailed_code(state: &State, question: &Question<'_>) -> bool {

@@ -2,6 +2,7 @@ use minicbor::{Decode, Encode};
 
 use crate::{
     ids::ApplicationId,
+    level::Level,
     limits,
     outcome::Field,
     records::{CodeKind, CodeKinds, Places, Policy, Record, Settings},
@@ -127,6 +128,13 @@ impl Settings for ApplicationSettings {
         &self.name
     }
 
+    fn required_level(&self) -> Level {
+        match self.takes_passkey() {
+            true => Level::SECOND,
+            false => Level::FIRST,
+        }
+    }
+
     fn check(&self, state: &State) -> Violations {
         let mut found = Violations::default();
         found.name::<ApplicationId>(&self.name);
@@ -135,6 +143,13 @@ impl Settings for ApplicationSettings {
             Field::Factors,
             "are not a valid combination",
             "one to three factors: codes, optionally with one password before or after them",
+        );
+        let codes = self.factors.iter().filter_map(|factor| factor.code_kinds()).count();
+        found.require(
+            codes == 1 || !self.takes_passkey(),
+            Field::Factors,
+            "are not a valid combination",
+            "a passkey signs in alone, so it cannot be one of several codes",
         );
         // Users who are let through without a token still have to prove a password.
         let has_both = self.asks_for_password() && self.factors.len() > 1;
@@ -168,6 +183,11 @@ impl ApplicationSettings {
     /// Whether it asks for a password.
     pub fn asks_for_password(&self) -> bool {
         self.factors.contains(&Factor::Password)
+    }
+
+    /// Whether a passkey is a way in.
+    pub fn takes_passkey(&self) -> bool {
+        self.factors.iter().any(|factor| factor.takes(CodeKind::Passkey))
     }
 
     /// Whether it asks for a code.

@@ -29,11 +29,13 @@ pub enum CodeKind {
     Registration,
     /// Approved on a phone, without entering a code.
     Push = 20,
+    /// Signed by a passkey, in a browser.
+    Passkey = 27,
 }
 
 impl CodeKind {
     /// Every kind; the number of a kind is its bit in [`CodeKinds`].
-    pub const ALL: [CodeKind; 11] = [
+    pub const ALL: [CodeKind; 12] = [
         CodeKind::Totp,
         CodeKind::Hotp,
         CodeKind::Yubikey,
@@ -45,6 +47,7 @@ impl CodeKind {
         CodeKind::Voice,
         CodeKind::Registration,
         CodeKind::Push,
+        CodeKind::Passkey,
     ];
 
     /// A stable label for the API, the command line and searches.
@@ -61,6 +64,7 @@ impl CodeKind {
             CodeKind::Voice => "voice",
             CodeKind::Registration => "registration",
             CodeKind::Push => "push",
+            CodeKind::Passkey => "passkey",
         }
     }
 
@@ -78,6 +82,7 @@ impl CodeKind {
             | CodeKind::Recovery
             | CodeKind::Static
             | CodeKind::Temporary
+            | CodeKind::Passkey
             | CodeKind::Registration => None,
         }
     }
@@ -102,6 +107,9 @@ impl CodeKinds {
     /// What a user carries or is sent, and what replaces it when it is lost. Static codes are accepted only where an
     /// application names them.
     pub const CARRIED: CodeKinds = CodeKinds(0b1_1110_1111 | 1 << CodeKind::Push as u32);
+
+    /// What a user carries or is sent, or a passkey.
+    pub const CARRIED_OR_PASSKEY: CodeKinds = CodeKinds(Self::CARRIED.0 | 1 << CodeKind::Passkey as u32);
 
     /// The registration code, which leads to a first token.
     pub const REGISTRATION: CodeKinds = CodeKinds(1 << CodeKind::Registration as u32);

@@ -3,6 +3,7 @@
 //! A million users must fit, so texts are `Box<str>` (no spare capacity) and each secret is one sealed box.
 
 mod access;
+mod appearance;
 mod application;
 mod attribute;
 mod client;
@@ -35,6 +36,7 @@ mod user;
 pub(crate) use self::user::NewPassword;
 pub use self::{
     access::{ApiToken, JoinToken},
+    appearance::Appearance,
     application::{Application, ApplicationSettings, Enrolment, Factor, OwnRules, ReplyTexts},
     attribute::{Attribute, AttributeKind},
     client::{Client, ClientSettings, Cut, Modes},

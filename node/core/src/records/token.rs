@@ -88,6 +88,9 @@ pub enum TokenKind {
     /// the enrolment secret.
     #[n(18)]
     Push,
+    /// A WebAuthn credential that verifies its user. The secret is its ID and public key.
+    #[n(25)]
+    Passkey,
 }
 
 impl TokenKind {
@@ -107,6 +110,7 @@ impl TokenKind {
             | TokenKind::Temporary { .. }
             | TokenKind::Sent { .. }
             | TokenKind::Push
+            | TokenKind::Passkey
             | TokenKind::Registration => false,
         }
     }
@@ -123,6 +127,7 @@ impl TokenKind {
             TokenKind::Sent { channel } => channel.code_kind(),
             TokenKind::Registration => CodeKind::Registration,
             TokenKind::Push => CodeKind::Push,
+            TokenKind::Passkey => CodeKind::Passkey,
         }
     }
 
@@ -150,6 +155,7 @@ impl TokenKind {
             | TokenKind::Static
             | TokenKind::Temporary { .. }
             | TokenKind::Push
+            | TokenKind::Passkey
             | TokenKind::Registration => None,
         }
     }
@@ -251,7 +257,7 @@ impl Used {
                 off: None,
                 by_restore: false,
             },
-            CodeKind::Hotp | CodeKind::Yubikey => Used::Counter { last: None },
+            CodeKind::Hotp | CodeKind::Yubikey | CodeKind::Passkey => Used::Counter { last: None },
             CodeKind::Recovery => Used::Slots { spent: 0 },
             CodeKind::Static
             | CodeKind::Temporary

@@ -133,7 +133,7 @@ fn withdrawal(state: &State, change: &ChangeEntry) -> Option<Change> {
         Object::Gateway(id) => Change::DisableGateway(Disable { id, expected }),
         Object::Rule(id) => Change::DisableRule(Disable { id, expected }),
         Object::ReplyRule(id) => Change::DisableReplyRule(Disable { id, expected }),
-        Object::Policy | Object::Retention | Object::Texts | Object::Device(..) => return None,
+        Object::Policy | Object::Retention | Object::Appearance | Object::Texts | Object::Device(..) => return None,
     })
 }
 
@@ -153,6 +153,6 @@ fn is_there(state: &State, object: Object) -> bool {
         Object::Rule(id) => state.rule(id).is_some(),
         Object::ReplyRule(id) => state.reply_rule(id).is_some(),
         Object::Device(id, _) => state.device(id).is_some(),
-        Object::Policy | Object::Retention | Object::Texts => true,
+        Object::Policy | Object::Retention | Object::Appearance | Object::Texts => true,
     }
 }

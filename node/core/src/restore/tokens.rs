@@ -85,6 +85,8 @@ fn after(token: &Token, revision: Revision, state: &State, since: &Since, window
         }
         // A static code never changes; sent codes are void already.
         TokenKind::Static | TokenKind::Sent { .. } => RestoreEffect::Unaffected,
+        // Its answers were for ceremonies of the former cluster.
+        TokenKind::Passkey => RestoreEffect::Unaffected,
     };
     if matches!(fate, RestoreEffect::UsedUp) {
         next.standing = Standing::Suspended;

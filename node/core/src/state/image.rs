@@ -80,6 +80,7 @@ mod table {
     pub const REPLY_RULES: u8 = 27;
     pub const LOGINS: u8 = 28;
     pub const TURNS: u8 = 29;
+    pub const APPEARANCE: u8 = 36;
     pub const SESSIONS: u8 = 30;
     pub const SESSION_OFFERS: u8 = 31;
     /// Has a row once the settings were changed.
@@ -157,6 +158,7 @@ impl State {
             .chain(table_rows(table::REPLY_RULES, self.reply_rules.rows()))
             .chain(table_rows(table::LOGINS, self.memory.logins.rows()))
             .chain(table_rows(table::TURNS, self.memory.turns.rows()))
+            .chain(self.appearance_row())
             .chain(table_rows(table::SESSIONS, self.memory.sessions.rows()))
             .chain(table_rows(table::SESSION_OFFERS, self.memory.session_offers.rows()))
             .chain(console_row(&self.console))
@@ -183,6 +185,11 @@ impl State {
             hash.update(&value);
         }
         hash.finalize().into()
+    }
+
+    fn appearance_row(&self) -> Option<Row> {
+        let is_set = self.appearance.revision > Revision(0);
+        is_set.then(|| (vec![table::APPEARANCE], codec::to_bytes(&*self.appearance)))
     }
 
     fn head_row(&self) -> Row {
@@ -270,6 +277,7 @@ impl StateBuilder {
             table::RULES => state.put_rule(Arc::new(codec::from_bytes(value)?)),
             table::PENDING => state.put_pending(Arc::new(codec::from_bytes(value)?)),
             table::TEXTS => state.put_text(Arc::new(codec::from_bytes(value)?)),
+            table::APPEARANCE => state.put_appearance(Arc::new(codec::from_bytes(value)?)),
             table::DEVICES => state.devices_mut().put(Arc::new(codec::from_bytes(value)?)),
             table::TRUST_OFFERS => take_expiring_row(&mut state.memory.offers, key, value)?,
             table::SESSIONS => take_expiring_row(&mut state.memory.sessions, key, value)?,

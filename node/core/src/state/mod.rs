@@ -32,9 +32,9 @@ use crate::{
     },
     level::Level,
     records::{
-        ApiToken, Application, Channel, Client, Cluster, ConsoleSettings, DefaultLanguage, Directory, Dispatch,
-        Gateway, JoinToken, MessageText, Node, Pending, PhoneAnswer, PhoneSays, Policy, ReplyTexts, Retention, Rule,
-        SentCode, Token, User, UserName,
+        ApiToken, Appearance, Application, Channel, Client, Cluster, ConsoleSettings, DefaultLanguage, Directory,
+        Dispatch, Gateway, JoinToken, MessageText, Node, Pending, PhoneAnswer, PhoneSays, Policy, ReplyTexts,
+        Retention, Rule, SentCode, Token, User, UserName,
     },
 };
 
@@ -75,6 +75,7 @@ pub struct State {
     pending: OrdMap<PendingId, Arc<Pending>>,
     texts: OrdMap<(Channel, Box<str>), Arc<MessageText>>,
     default_language: DefaultLanguage,
+    appearance: Arc<Appearance>,
     devices: Devices,
     reply_rules: ReplyRules,
 }
@@ -113,6 +114,11 @@ impl State {
     /// How much of the audit is kept.
     pub fn retention(&self) -> &Retention {
         &self.retention
+    }
+
+    /// How the pages look.
+    pub fn appearance(&self) -> &Arc<Appearance> {
+        &self.appearance
     }
 
     /// The cluster's identity; none before the cluster is founded.

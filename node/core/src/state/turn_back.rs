@@ -224,6 +224,7 @@ fn is_for_days(token: &Token) -> bool {
         | TokenKind::Yubikey { .. }
         | TokenKind::Recovery { .. }
         | TokenKind::Static
+        | TokenKind::Passkey
         | TokenKind::Sent { .. } => false,
     }
 }

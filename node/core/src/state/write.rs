@@ -16,8 +16,8 @@ use crate::{
     limits,
     outcome::Verdict,
     records::{
-        ApiToken, Application, Channel, Client, Cluster, DefaultLanguage, Directory, Dispatch, Gateway, JoinToken,
-        MessageText, Node, Origin, Pending, PhoneAnswer, Policy, Retention, Rule, SentCode, Token, User,
+        ApiToken, Appearance, Application, Channel, Client, Cluster, DefaultLanguage, Directory, Dispatch, Gateway,
+        JoinToken, MessageText, Node, Origin, Pending, PhoneAnswer, Policy, Retention, Rule, SentCode, Token, User,
     },
     state::{
         Delay, Memory, RememberedVerdict, SendCount, SourceDigest, State, TrustOffer, devices::Devices,
@@ -92,6 +92,10 @@ impl State {
 
     pub(crate) fn put_retention(&mut self, retention: Retention) {
         self.retention = retention;
+    }
+
+    pub(crate) fn put_appearance(&mut self, appearance: Arc<Appearance>) {
+        self.appearance = appearance;
     }
 
     pub(crate) fn put_user(&mut self, user: Arc<User>) {

@@ -130,6 +130,7 @@ fn is_suspicious(reason: Reason) -> bool {
             | Reason::ConversationSpent
             | Reason::OverBudget
             | Reason::PhoneDenied
+            | Reason::PasskeyCopied
     )
 }
 

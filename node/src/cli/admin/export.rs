@@ -358,6 +358,7 @@ fn token(token: &ExportedToken, issuer: &str) -> Done<ImportedToken> {
         | TokenKind::Sms
         | TokenKind::Email
         | TokenKind::Push
+        | TokenKind::Passkey
         | TokenKind::Voice => return Err(odd()),
     };
     let owner = token.owner.as_deref().map(|owner| match owner.split_once('@') {

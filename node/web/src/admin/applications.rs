@@ -208,6 +208,7 @@ fn code_kinds(way: &Way) -> Option<Vec<CodeKind>> {
         Way::Email => CodeKind::Email,
         Way::Voice => CodeKind::Voice,
         Way::Push => CodeKind::Push,
+        Way::Passkey => CodeKind::Passkey,
         Way::Static => CodeKind::Static,
         Way::Registration => CodeKind::Registration,
     };
@@ -218,6 +219,7 @@ pub(super) fn api_factor(factor: &quorate_core::Factor) -> Factor {
     match factor {
         quorate_core::Factor::Password => vec![Way::Password],
         quorate_core::Factor::Code(CodeKinds::CARRIED) => vec![Way::Code],
+        quorate_core::Factor::Code(CodeKinds::CARRIED_OR_PASSKEY) => vec![Way::Code, Way::Passkey],
         quorate_core::Factor::Code(kinds) => kinds.iter().map(api_way).collect(),
     }
 }
@@ -233,6 +235,7 @@ const fn api_way(kind: CodeKind) -> Way {
         CodeKind::Email => Way::Email,
         CodeKind::Voice => Way::Voice,
         CodeKind::Push => Way::Push,
+        CodeKind::Passkey => Way::Passkey,
         CodeKind::Static => Way::Static,
         CodeKind::Registration => Way::Registration,
     }

@@ -91,6 +91,7 @@ fn token(taken: &TakenToken) -> ExportedToken {
         | TokenKind::Temporary { .. }
         | TokenKind::Registration
         | TokenKind::Push
+        | TokenKind::Passkey
         | TokenKind::Sent { .. } => (None, None, None, None),
     };
     ExportedToken {

@@ -28,6 +28,7 @@ const fn usual_name(kind: TokenKind) -> &'static str {
         TokenKind::Email => "e-mail",
         TokenKind::Voice => "call",
         TokenKind::Push => "phone",
+        TokenKind::Passkey => "passkey",
     }
 }
 
@@ -115,6 +116,7 @@ fn kind(body: &CreateToken) -> Result<quorate_core::TokenKind, Failure> {
         TokenKind::Email => sent(Channel::Email),
         TokenKind::Voice => sent(Channel::Voice),
         TokenKind::Push => quorate_core::TokenKind::Push,
+        TokenKind::Passkey => quorate_core::TokenKind::Passkey,
     })
 }
 
@@ -210,5 +212,6 @@ pub(super) const fn api_kind(kind: CodeKind) -> TokenKind {
         CodeKind::Email => TokenKind::Email,
         CodeKind::Voice => TokenKind::Voice,
         CodeKind::Push => TokenKind::Push,
+        CodeKind::Passkey => TokenKind::Passkey,
     }
 }

@@ -278,7 +278,7 @@ fn shape(token: &quorate_core::Token, now_ms: u64) -> Token {
                 shaped.uses_left = Some(u32::from(codes).saturating_sub(spent.count_ones()));
             }
         }
-        TokenKind::Static | TokenKind::Registration | TokenKind::Push => (),
+        TokenKind::Static | TokenKind::Registration | TokenKind::Push | TokenKind::Passkey => (),
         TokenKind::Sent { channel: _ } => shaped.address = Some(token.hint.to_string()),
         TokenKind::Temporary { uses, suspends } => {
             if let Used::Times { uses: used } = token.used {

@@ -66,12 +66,12 @@ fn by_tokens(
     Ok(Reply::plain(Page { items, next }))
 }
 
-/// How many tokens the user can log in with. A registration code only leads to a first one.
+/// How many tokens the user can log in with over RADIUS. A registration code only leads to a first one.
 fn usable_tokens(state: &quorate_core::State, user: &quorate_core::User, now_ms: u64) -> usize {
     let ready = method::ready(state.tokens_of(user.id), now_ms);
     ready
         .iter()
-        .filter(|token| token.kind != TokenKind::Registration)
+        .filter(|token| !matches!(token.kind, TokenKind::Registration | TokenKind::Passkey))
         .count()
 }
 

@@ -140,7 +140,7 @@ impl LoginStory {
         let application = state.application(self.login.application);
         let asks_codes_only =
             application.is_some_and(|it| it.factors.len() > 1 && !it.factors.contains(&Factor::Password));
-        if self.login.facts.method == Method::PasscodeOnly || asks_codes_only {
+        if matches!(self.login.facts.method, Method::PasscodeOnly | Method::Passkey) || asks_codes_only {
             return self.left_out();
         }
         match self.login.verdict {
@@ -191,6 +191,9 @@ fn is_about_code(reason: Reason) -> bool {
             | Reason::NotValidYet
             | Reason::PhoneDenied
             | Reason::PhoneSilent
+            | Reason::PasskeyInvalid
+            | Reason::PasskeyCopied
+            | Reason::PasskeyNotAccepted
             | Reason::ClockOff
     )
 }

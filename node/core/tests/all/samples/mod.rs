@@ -274,6 +274,19 @@ pub fn commands() -> Vec<Command> {
             node,
             pending: PendingId(20),
         }),
+        Command::ChangeOwnPasskey(ChangeOwnPasskey {
+            request,
+            actor: actor(),
+            node,
+            token: TokenId(26),
+            change: OwnPasskey::Add {
+                ceremony: Fingerprint([27; 16]),
+                expires_ms: 1_760_011_500_000,
+                name: "laptop".into(),
+                secret: vec![28; 4].into(),
+                counter: 29,
+            },
+        }),
         Command::BackUp(BackUp {
             actor: Some(Actor::Root { uid: 1_000 }),
             node,
@@ -657,6 +670,16 @@ pub fn changes() -> Vec<Change> {
             channel: Channel::Sms,
             language: "pt-br".into(),
             expected,
+        }),
+        Change::SetAppearance(SetAppearance {
+            appearance: Appearance {
+                name: Some("Bank".into()),
+                logo: Some([0xff, 0xd8, 0xff].into()),
+                accent: Some([1, 2, 3]),
+                languages: Some(["de".into()].into()),
+                default_language: Some("de".into()),
+                revision: Revision(4),
+            },
         }),
         Change::SetDefaultLanguage(SetDefaultLanguage {
             expected,

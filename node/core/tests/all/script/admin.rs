@@ -459,6 +459,18 @@ pub(super) fn change(world: &World, words: &Words) -> Change {
             language: words.plain[2].as_str().into(),
             expected,
         }),
+        "set-appearance" => Change::SetAppearance(quorate_core::change::SetAppearance {
+            appearance: quorate_core::Appearance {
+                name: Some(name.into()),
+                logo: words.key("logo").map(|logo| logo.as_bytes().into()),
+                accent: None,
+                languages: words
+                    .key("languages")
+                    .map(|tags| tags.split(',').map(Into::into).collect()),
+                default_language: words.key("default").map(Into::into),
+                revision: expected.unwrap_or_default(),
+            },
+        }),
         "set-default-language" => Change::SetDefaultLanguage(SetDefaultLanguage {
             expected,
             language: name.into(),

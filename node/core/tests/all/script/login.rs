@@ -22,6 +22,9 @@ impl World {
             .key("state")
             .map(|name| self.conversations.get(name).cloned().unwrap_or(OpenedState::Unreadable));
         let mut step = match opened.clone() {
+            None if words.key("passkey").is_some() => {
+                login::by_passkey(&self.state, super::passkeys::answer(&words), request.clone())
+            }
             None => login::start(&self.state, request.clone()),
             Some(opened) => login::resume(&self.state, opened, request.clone()),
         };

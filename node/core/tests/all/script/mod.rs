@@ -10,6 +10,7 @@ pub mod devices;
 pub mod enrolling;
 pub mod level;
 mod login;
+mod passkeys;
 mod passwords;
 mod pending;
 mod phones;
@@ -134,6 +135,7 @@ impl World {
             "turn" => self.turn(&Words::parse(rest)),
             "phone" => self.phone(&Words::parse(rest)),
             "enrol-phone" => self.enrol_phone(&Words::parse(rest)),
+            "passkey" => self.passkey(&Words::parse(rest)),
             "trust" => self.trust(&Words::parse(rest)),
             "back-up" => self.back_up(&Words::parse(rest)),
             "restore" => self.restore(&Words::parse(rest)),

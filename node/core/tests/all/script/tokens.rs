@@ -40,6 +40,7 @@ pub fn create(words: &Words, name: &str, now_ms: u64) -> CreateToken {
         },
         "static" => TokenKind::Static,
         "push" => TokenKind::Push,
+        "passkey" => TokenKind::Passkey,
         "registration" => TokenKind::Registration,
         "temporary" => TokenKind::Temporary {
             uses: words.number("uses", 2) as u32,
@@ -141,6 +142,7 @@ fn secret(kind: TokenKind, name: &str) -> Sealed {
         CodeKind::Registration => Sealed::from(method::verifiers(digest(name), [b"55667788".as_slice()])),
         CodeKind::Sms | CodeKind::Email | CodeKind::Voice => sealed("address"),
         CodeKind::Push => sealed("what the phone enrols by"),
+        CodeKind::Passkey => sealed("a public key"),
     }
 }
 
@@ -165,6 +167,7 @@ pub fn code(world: &World, token: &Token, name: &str, offset: &str) -> String {
         TokenKind::Yubikey { public_id } => yubikey_code(public_id, name, next()),
         TokenKind::Recovery { .. } => sheet(name).0[number(offset) as usize].clone(),
         TokenKind::Push => "push".into(),
+        TokenKind::Passkey => panic!("a passkey has no codes"),
         TokenKind::Static => "112233".into(),
         TokenKind::Temporary { .. } => "11223344".into(),
         TokenKind::Registration => "55667788".into(),

@@ -233,6 +233,7 @@ fn kind(token: &Token) -> String {
         TokenKind::Email => format!("email to {}", token.address.as_deref().unwrap_or("")),
         TokenKind::Voice => format!("call to {}", token.address.as_deref().unwrap_or("")),
         TokenKind::Push => "phone approval".to_owned(),
+        TokenKind::Passkey => "passkey".to_owned(),
     }
 }
 

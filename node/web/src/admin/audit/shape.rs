@@ -227,6 +227,7 @@ fn of_change(state: &State, blank: AuditRecord, change: &ChangeEntry) -> AuditRe
         | Object::Gateway(_)
         | Object::Rule(_)
         | Object::ReplyRule(_)
+        | Object::Appearance
         | Object::Texts => (None, None),
     };
     AuditRecord {

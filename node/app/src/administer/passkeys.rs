@@ -1,0 +1,100 @@
+//! A user's own passkeys. Every role may have them; adding and removing one needs a fresh session.
+
+use quorate_core::change::DeleteToken;
+use quorate_core::command::{ChangeOwnPasskey, OwnPasskey};
+use quorate_core::{Actor, Change, Command, Fingerprint, Refusal, TokenId};
+use quorate_seal::Field;
+
+use super::{AdminError, Administrator, Care};
+use crate::fields::FieldErrors;
+use crate::webauthn::{Attestation, Ceremony, Purpose, token_id};
+use crate::{Session, limits};
+
+impl Administrator {
+    /// Ends the ceremony of [`crate::Sessions::begin_passkey`], and stores the passkey.
+    ///
+    /// # Errors
+    /// [`AdminError`]. What is wrong with the answer is an error of the field `passkey`.
+    pub async fn add_passkey(
+        &self,
+        session: &Session,
+        name: &str,
+        sealed: &[u8],
+        answer: &Attestation,
+    ) -> Result<TokenId, AdminError> {
+        require_fresh(session)?;
+        let name = checked(name)?;
+        let too_late = || AdminError::field("passkey", "was confirmed too late", "try again");
+        let ceremony = Ceremony::open(&self.state(), &self.keys, sealed, Purpose::Register(session.user.id));
+        let ceremony = ceremony.ok_or_else(too_late)?;
+        let (credential, counter) = answer.verify(&ceremony).map_err(|flaw| {
+            tracing::info!(?flaw, user = %session.user.name, "a new passkey was refused");
+            AdminError::field(
+                "passkey",
+                "is not valid",
+                "use a device that asks for a PIN or a fingerprint",
+            )
+        })?;
+        let token = token_id(&credential.id);
+        let plain = minicbor::to_vec(&credential).expect("invariant: writing to memory does not fail");
+        let add = OwnPasskey::Add {
+            ceremony: Fingerprint(ceremony.challenge),
+            expires_ms: ceremony.expires_ms,
+            name,
+            secret: self.seal(Field::TokenSecret, token.0, &plain),
+            counter,
+        };
+        match self.change_passkey(session, token, add).await {
+            Err(AdminError::Refused(Refusal::TooOld)) => Err(too_late()),
+            Err(AdminError::Conflict | AdminError::Refused(Refusal::IdTaken)) => {
+                Err(AdminError::field("passkey", "was added before", ""))
+            }
+            done => done.map(|()| token),
+        }
+    }
+
+    /// # Errors
+    /// [`AdminError`].
+    pub async fn rename_passkey(&self, session: &Session, token: TokenId, name: &str) -> Result<(), AdminError> {
+        self.change_passkey(session, token, OwnPasskey::Rename(checked(name)?))
+            .await
+    }
+
+    /// Also ends the sessions that were begun with it.
+    ///
+    /// # Errors
+    /// [`AdminError::WouldLockOut`] if it is the user's last way in, or another [`AdminError`].
+    pub async fn remove_passkey(&self, session: &Session, token: TokenId) -> Result<(), AdminError> {
+        require_fresh(session)?;
+        if !session.user.tokens.contains(&token) {
+            return Err(AdminError::NotFound { what: "token" });
+        }
+        // Only a preview, so it need not be the owner's, whose role may not delete tokens.
+        let delete = Change::DeleteToken(DeleteToken { token, expected: None });
+        let careful = self.clone().with_care(Care::Careful);
+        careful.check_lockouts(Actor::Root { uid: 0 }, &[delete]).await?;
+        self.change_passkey(session, token, OwnPasskey::Remove).await
+    }
+
+    async fn change_passkey(&self, session: &Session, token: TokenId, change: OwnPasskey) -> Result<(), AdminError> {
+        let command = Command::ChangeOwnPasskey(ChangeOwnPasskey {
+            request: self.request(),
+            actor: session.actor,
+            node: self.node,
+            token,
+            change,
+        });
+        self.submit(&command, limits::ADMINISTRATION_DEADLINE).await.map(drop)
+    }
+}
+
+fn require_fresh(session: &Session) -> Result<(), AdminError> {
+    session.is_fresh.then_some(()).ok_or(AdminError::NotAllowed)
+}
+
+fn checked(name: &str) -> Result<Box<str>, AdminError> {
+    let mut errors = FieldErrors::default();
+    errors.check_label("name", name, false);
+    errors.finish()?;
+    Ok(name.into())
+}

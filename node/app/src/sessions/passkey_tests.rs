@@ -1,0 +1,126 @@
+use std::net::Ipv4Addr;
+
+use quorate_core::{ConsoleSettings, NodeId, Role, TokenId};
+
+use super::*;
+use crate::testing::{ROOT, World};
+use crate::webauthn::testing::{Device, ORIGIN};
+use crate::{AccessChange, AdminError, NewUser, user_handle};
+
+const SOURCE: IpAddr = IpAddr::V4(Ipv4Addr::new(192, 0, 2, 1));
+
+/// Ceremonies begin at the first node and end at the second.
+struct Nodes(World, Sessions, Sessions);
+
+impl Nodes {
+    async fn new() -> Self {
+        let world = World::founded();
+        world.raise_level();
+        let settings = ConsoleSettings {
+            urls: [ORIGIN.into()].into(),
+            ..ConsoleSettings::default()
+        };
+        world.admin.set_console(ROOT, None, settings).await.unwrap();
+        let [first, second] = [1, 2].map(|node| world.sessions_at(NodeId(node)));
+        first.client().await.unwrap();
+        Self(world, first, second)
+    }
+
+    /// An auditor who has nothing but a passkey.
+    async fn owner(&self, name: &str, seed: u8) -> (Session, Device) {
+        let (admin, name, role) = (&self.0.admin, name.to_owned(), Some(Role::Auditor));
+        let (user, _) = admin
+            .create_user(
+                ROOT,
+                NewUser {
+                    name,
+                    ..NewUser::default()
+                },
+            )
+            .await
+            .unwrap();
+        admin
+            .change_access(
+                ROOT,
+                user.id,
+                None,
+                AccessChange {
+                    role,
+                    ..AccessChange::default()
+                },
+            )
+            .await
+            .unwrap();
+        let link = admin.issue_sign_in_link(ROOT, user.id).await.unwrap();
+        let session = self.1.redeem_link(&link.code, SOURCE, "").await.unwrap();
+        let mut device = Device::ed25519(seed);
+        self.add(&session, &mut device).await.unwrap();
+        (self.1.resume(&session.cookie, SOURCE).await.unwrap(), device)
+    }
+
+    async fn add(&self, session: &Session, device: &mut Device) -> Result<TokenId, AdminError> {
+        let begun = self.1.begin_passkey(session, ORIGIN).unwrap();
+        (device.challenge, device.handle) = (begun.challenge, user_handle(session.user.id).into());
+        self.0
+            .admin
+            .add_passkey(session, "laptop", &begun.sealed, &device.create())
+            .await
+    }
+
+    fn ask(&self, device: &mut Device, current: Option<&Session>) -> Vec<u8> {
+        let begun = self.1.ask_for_passkey(current, ORIGIN).unwrap();
+        device.challenge = begun.challenge;
+        begun.sealed
+    }
+
+    async fn answer(&self, sealed: &[u8], device: &Device, current: Option<&Session>) -> Option<SessionId> {
+        let assertion = device.get();
+        let session = self.2.sign_in_by_passkey(sealed, &assertion, SOURCE, "", current);
+        session.await.ok().map(|session| session.id)
+    }
+}
+
+#[tokio::test]
+async fn a_ceremony_ends_once_and_in_time() {
+    let nodes = Nodes::new().await;
+    let (_, mut device) = nodes.owner("alice", 1).await;
+    let sealed = nodes.ask(&mut device, None);
+    assert_eq!(nodes.answer(&sealed[1..], &device, None).await, None);
+    assert!(nodes.answer(&sealed, &device, None).await.is_some());
+    assert_eq!(nodes.answer(&sealed, &device, None).await, None);
+    let sealed = nodes.ask(&mut device, None);
+    nodes.0.clock.advance_ms(limits::CEREMONY_MS + 1);
+    assert_eq!(nodes.answer(&sealed, &device, None).await, None);
+}
+
+#[tokio::test]
+async fn a_step_up_needs_its_own_ceremony_and_passkey() {
+    let nodes = Nodes::new().await;
+    let ((alice, mut hers), (_, mut his)) = (nodes.owner("alice", 1).await, nodes.owner("bob", 2).await);
+    let current = Some(&alice);
+    let sealed = nodes.ask(&mut his, current);
+    assert_eq!(nodes.answer(&sealed, &his, current).await, None);
+    let sealed = nodes.ask(&mut hers, current);
+    assert_eq!(nodes.answer(&sealed, &hers, None).await, None);
+    assert_eq!(nodes.answer(&sealed, &hers, current).await, Some(alice.id));
+}
+
+#[tokio::test]
+async fn changes_need_a_fresh_session_and_leave_a_way_in() {
+    let nodes = Nodes::new().await;
+    let ((alice, _), (_, mut his)) = (nodes.owner("alice", 1).await, nodes.owner("bob", 2).await);
+    let stale = Session {
+        is_fresh: false,
+        ..alice.clone()
+    };
+    let remove = |session| nodes.0.admin.remove_passkey(session, alice.user.tokens[0]);
+    assert!(matches!(remove(&alice).await, Err(AdminError::WouldLockOut(_))));
+    assert!(matches!(nodes.add(&alice, &mut his).await, Err(AdminError::Invalid(_))));
+    assert!(matches!(
+        nodes.add(&stale, &mut Device::p256()).await,
+        Err(AdminError::NotAllowed)
+    ));
+    nodes.add(&alice, &mut Device::p256()).await.unwrap();
+    assert!(matches!(remove(&stale).await, Err(AdminError::NotAllowed)));
+    remove(&alice).await.unwrap();
+}

@@ -1,0 +1,120 @@
+//! A ceremony between its beginning and its end. Nothing is stored: it travels sealed with the browser, to any node.
+
+use std::net::Ipv4Addr;
+
+use minicbor::{Decode, Encode};
+use quorate_core::{State, UserId, limits as core_limits};
+use quorate_seal::{Aad, Field, KeyRing};
+
+use crate::limits;
+use crate::ports::{Entropy, random};
+
+const AAD: Aad = Aad {
+    field: Field::PasskeyCeremony,
+    record: 0,
+};
+
+/// What a browser needs to make or use a passkey.
+#[derive(Debug, Clone)]
+pub struct PasskeyChallenge {
+    /// For a cookie, so that no other browser can end the ceremony.
+    pub sealed: Vec<u8>,
+    pub challenge: [u8; 16],
+    pub relying_party: String,
+    /// The user's passkeys, if the user is known: those to choose from, or not to make again.
+    pub credential_ids: Vec<Vec<u8>>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
+pub(crate) enum Purpose {
+    #[n(0)]
+    Register(#[n(0)] UserId),
+    /// By this user, or by whoever has a passkey.
+    #[n(1)]
+    LogIn(#[n(0)] Option<UserId>),
+}
+
+#[derive(Debug, Clone, Encode, Decode)]
+pub(crate) struct Ceremony {
+    /// Random. Also the name under which the log remembers that the ceremony has ended.
+    #[cbor(n(0), with = "minicbor::bytes")]
+    pub challenge: [u8; 16],
+    #[n(1)]
+    pub origin: String,
+    #[n(2)]
+    pub relying_party: String,
+    #[n(3)]
+    pub purpose: Purpose,
+    #[n(4)]
+    pub expires_ms: u64,
+    /// A restored cluster has another ID, and does not know which ceremonies have ended.
+    #[cbor(n(5), with = "minicbor::bytes")]
+    pub cluster: [u8; 16],
+}
+
+impl Ceremony {
+    /// None if passkeys cannot be used at this origin.
+    pub fn begin(
+        state: &State,
+        keys: &KeyRing,
+        entropy: &dyn Entropy,
+        origin: &str,
+        purpose: Purpose,
+        now_ms: u64,
+    ) -> Option<PasskeyChallenge> {
+        let ceremony = Self {
+            challenge: random(entropy),
+            origin: origin.to_owned(),
+            relying_party: relying_party(&state.console().urls, origin)?.to_owned(),
+            purpose,
+            expires_ms: now_ms.saturating_add(limits::CEREMONY_MS),
+            cluster: state.cluster()?.id,
+        };
+        let user = match purpose {
+            Purpose::Register(user) => Some(user),
+            Purpose::LogIn(user) => user,
+        };
+        let tokens = user.into_iter().flat_map(|user| state.tokens_of(user));
+        Some(PasskeyChallenge {
+            sealed: keys.seal(random(entropy), AAD, &minicbor::to_vec(&ceremony).ok()?),
+            challenge: ceremony.challenge,
+            relying_party: ceremony.relying_party,
+            credential_ids: tokens
+                .filter_map(|token| Some(super::Credential::of(keys, token)?.id))
+                .collect(),
+        })
+    }
+
+    /// None unless this cluster began it, for this purpose, at an origin of the console.
+    pub fn open(state: &State, keys: &KeyRing, sealed: &[u8], purpose: Purpose) -> Option<Self> {
+        let ceremony: Self = minicbor::decode(&keys.open(AAD, sealed).ok()?).ok()?;
+        let is_here = relying_party(&state.console().urls, &ceremony.origin) == Some(&*ceremony.relying_party);
+        (is_here && ceremony.purpose == purpose && ceremony.cluster == state.cluster()?.id).then_some(ceremony)
+    }
+
+    /// One that a clock far ahead began would outlive the log's memory of its end.
+    pub fn is_open_at(&self, now_ms: u64) -> bool {
+        (now_ms..=now_ms.saturating_add(core_limits::CHALLENGE_MS_MAX)).contains(&self.expires_ms)
+    }
+}
+
+/// The RP ID at one of the console's origins: the shortest of the console's host names that is its own or above it.
+/// With `mfa.example.org` and `a.mfa.example.org`, one passkey works at both. None for an IP address.
+#[must_use]
+pub fn relying_party<'a>(urls: &'a [impl AsRef<str>], origin: &str) -> Option<&'a str> {
+    let urls = || urls.iter().map(|url| url.as_ref());
+    let own = host_name(urls().find(|url| *url == origin)?)?;
+    let covers = |name: &&str| {
+        own.strip_suffix(*name)
+            .is_some_and(|front| front.is_empty() || front.ends_with('.') && name.contains('.'))
+    };
+    urls()
+        .filter_map(host_name)
+        .filter(covers)
+        .min_by_key(|name| name.len())
+}
+
+fn host_name(origin: &str) -> Option<&str> {
+    let host = origin.strip_prefix("https://")?.split(':').next()?;
+    (!host.starts_with('[') && host.parse::<Ipv4Addr>().is_err()).then_some(host)
+}

@@ -1,0 +1,280 @@
+//! The checks of a relying party: WebAuthn Level 3, sections 7.1 (registration) and 7.2 (assertion). Pure.
+//!
+//! Every passkey is discoverable and verifies its user. No attestation is asked for. That a challenge is answered only
+//! once, that a credential belongs to one user, and that its signature counter rises is decided in the log.
+//!
+//! Caveat: without attestation, the make of an authenticator is unknown, and its flags are its own word.
+
+mod ceremony;
+mod key;
+#[cfg(test)]
+pub(crate) mod testing;
+#[cfg(test)]
+mod tests;
+
+use data_encoding::BASE64URL_NOPAD;
+use minicbor::data::Type;
+use minicbor::{Decode, Decoder, Encode};
+use quorate_core::{Token, TokenId, TokenKind, UserId};
+use quorate_seal::{Aad, Field, KeyRing};
+use sha2::{Digest, Sha256};
+
+pub(crate) use self::ceremony::{Ceremony, Purpose};
+pub use self::ceremony::{PasskeyChallenge, relying_party};
+pub use self::key::PASSKEY_ALGORITHMS;
+use self::key::PublicKey;
+use crate::limits;
+
+/// The flags of authenticator data (section 6.1).
+mod flag {
+    pub const PRESENT: u8 = 1;
+    pub const VERIFIED: u8 = 1 << 2;
+    pub const MAY_BACK_UP: u8 = 1 << 3;
+    pub const BACKED_UP: u8 = 1 << 4;
+    pub const CREDENTIAL: u8 = 1 << 6;
+    pub const EXTENSIONS: u8 = 1 << 7;
+}
+
+/// `clientDataJSON`, and the members that were read from these very bytes.
+#[derive(Debug, Clone)]
+pub struct ClientData {
+    pub json: Vec<u8>,
+    /// `type`.
+    pub kind: String,
+    pub challenge: String,
+    pub origin: String,
+    /// `crossOrigin` is true, or there is a `topOrigin`.
+    pub is_framed: bool,
+}
+
+/// What a browser answers when it has made a passkey.
+#[derive(Debug, Clone)]
+pub struct Attestation {
+    pub client: ClientData,
+    /// `attestationObject`.
+    pub object: Vec<u8>,
+}
+
+/// What a browser answers when it has used a passkey.
+#[derive(Debug, Clone)]
+pub struct Assertion {
+    pub client: ClientData,
+    pub credential_id: Vec<u8>,
+    pub user_handle: Vec<u8>,
+    pub authenticator_data: Vec<u8>,
+    pub signature: Vec<u8>,
+}
+
+/// The check that an answer fails.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Flaw {
+    Malformed,
+    Kind,
+    Challenge,
+    Origin,
+    Framed,
+    RelyingParty,
+    NotPresent,
+    NotVerified,
+    Backup,
+    Algorithm,
+    Attestation,
+    CredentialId,
+    UserHandle,
+    Signature,
+}
+
+/// What is kept of a passkey. It is public, but sealed as the token's secret, so that nobody can exchange it.
+#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
+pub(crate) struct Credential {
+    #[cbor(n(0), with = "minicbor::bytes")]
+    pub id: Vec<u8>,
+    #[n(1)]
+    key: PublicKey,
+    #[n(2)]
+    may_back_up: bool,
+}
+
+impl Credential {
+    /// None if the token is no passkey, or its secret does not open.
+    pub fn of(keys: &KeyRing, token: &Token) -> Option<Self> {
+        let (field, record) = (Field::TokenSecret, token.id.0);
+        let secret = (token.kind == TokenKind::Passkey).then_some(&token.secret)?;
+        minicbor::decode(&keys.open(Aad { field, record }, secret.as_bytes()).ok()?).ok()
+    }
+}
+
+/// The ID of a credential's token. So a passkey is found without an index, and the log refuses to register it twice.
+pub(crate) fn token_id(credential_id: &[u8]) -> TokenId {
+    let digest = Sha256::digest(credential_id);
+    let first = digest
+        .first_chunk()
+        .expect("invariant: SHA-256 gives more than 8 bytes");
+    TokenId(u64::from_be_bytes(*first))
+}
+
+/// What an authenticator knows a user by: the random ID, which stays when the name changes.
+#[must_use]
+pub fn user_handle(user: UserId) -> [u8; 8] {
+    user.0.to_be_bytes()
+}
+
+impl Attestation {
+    /// Returns the new credential and its signature counter.
+    pub(crate) fn verify(&self, ceremony: &Ceremony) -> Result<(Credential, u32), Flaw> {
+        self.client.verify("webauthn.create", ceremony)?;
+        let object = AttestationObject::read(&self.object).ok_or(Flaw::Malformed)?;
+        let data = AuthenticatorData::verify(object.data, ceremony)?;
+        require(data.has(flag::CREDENTIAL), Flaw::Malformed)?;
+        let (id, rest) = credential_id(data.rest).ok_or(Flaw::Malformed)?;
+        require(limits::CREDENTIAL_ID_BYTES.contains(&id.len()), Flaw::CredentialId)?;
+        let mut rest = Decoder::new(rest);
+        let key = PublicKey::read(&mut rest).ok_or(Flaw::Algorithm)?;
+        data.verify_end(rest)?;
+        let is_attested = object.is_attested(&key, &self.client.signed(object.data));
+        require(is_attested == Some(true), Flaw::Attestation)?;
+        let (id, may_back_up) = (id.to_vec(), data.has(flag::MAY_BACK_UP));
+        Ok((Credential { id, key, may_back_up }, data.counter))
+    }
+}
+
+impl Assertion {
+    /// Returns the signature counter.
+    pub(crate) fn verify(&self, ceremony: &Ceremony, credential: &Credential, handle: &[u8]) -> Result<u32, Flaw> {
+        require(self.credential_id == credential.id, Flaw::CredentialId)?;
+        // An authenticator that was told which passkeys to choose from need not name the user.
+        let is_known = self.user_handle.is_empty() && matches!(ceremony.purpose, Purpose::LogIn(Some(_)));
+        require(is_known || self.user_handle == handle, Flaw::UserHandle)?;
+        self.client.verify("webauthn.get", ceremony)?;
+        let data = AuthenticatorData::verify(&self.authenticator_data, ceremony)?;
+        require(!data.has(flag::CREDENTIAL), Flaw::Malformed)?;
+        data.verify_end(Decoder::new(data.rest))?;
+        require(data.has(flag::MAY_BACK_UP) == credential.may_back_up, Flaw::Backup)?;
+        let signed = self.client.signed(&self.authenticator_data);
+        require(credential.key.has_signed(&signed, &self.signature), Flaw::Signature)?;
+        Ok(data.counter)
+    }
+}
+
+impl ClientData {
+    fn verify(&self, kind: &str, ceremony: &Ceremony) -> Result<(), Flaw> {
+        require(self.kind == kind, Flaw::Kind)?;
+        require(
+            self.challenge == BASE64URL_NOPAD.encode(&ceremony.challenge),
+            Flaw::Challenge,
+        )?;
+        require(self.origin == ceremony.origin, Flaw::Origin)?;
+        require(!self.is_framed, Flaw::Framed)
+    }
+
+    /// What an authenticator signs.
+    fn signed(&self, authenticator_data: &[u8]) -> Vec<u8> {
+        [authenticator_data, &Sha256::digest(&self.json)[..]].concat()
+    }
+}
+
+struct AuthenticatorData<'a> {
+    flags: u8,
+    counter: u32,
+    /// The credential and the extensions, as far as the flags announce them.
+    rest: &'a [u8],
+}
+
+impl<'a> AuthenticatorData<'a> {
+    fn verify(bytes: &'a [u8], ceremony: &Ceremony) -> Result<Self, Flaw> {
+        let (party, rest) = bytes.split_first_chunk::<32>().ok_or(Flaw::Malformed)?;
+        let (&[flags, counter @ ..], rest) = rest.split_first_chunk::<5>().ok_or(Flaw::Malformed)?;
+        let counter = u32::from_be_bytes(counter);
+        let data = Self { flags, counter, rest };
+        require(
+            party[..] == Sha256::digest(&ceremony.relying_party)[..],
+            Flaw::RelyingParty,
+        )?;
+        require(data.has(flag::PRESENT), Flaw::NotPresent)?;
+        require(data.has(flag::VERIFIED), Flaw::NotVerified)?;
+        require(data.has(flag::MAY_BACK_UP) || !data.has(flag::BACKED_UP), Flaw::Backup)?;
+        Ok(data)
+    }
+
+    /// Browsers ask for extensions of their own accord, such as `credProtect`. They are ignored.
+    fn verify_end(&self, mut rest: Decoder<'_>) -> Result<(), Flaw> {
+        if self.has(flag::EXTENSIONS) {
+            require(
+                matches!(rest.datatype(), Ok(Type::Map)) && rest.skip().is_ok(),
+                Flaw::Malformed,
+            )?;
+        }
+        require(rest.position() == rest.input().len(), Flaw::Malformed)
+    }
+
+    fn has(&self, flag: u8) -> bool {
+        self.flags & flag != 0
+    }
+}
+
+/// The ID in attested credential data, after the AAGUID and its length, and what follows it.
+fn credential_id(attested: &[u8]) -> Option<(&[u8], &[u8])> {
+    let (length, rest) = attested.get(16..)?.split_first_chunk()?;
+    rest.split_at_checked(u16::from_be_bytes(*length).into())
+}
+
+struct AttestationObject<'a> {
+    format: &'a str,
+    statement: Decoder<'a>,
+    data: &'a [u8],
+}
+
+impl<'a> AttestationObject<'a> {
+    fn read(bytes: &'a [u8]) -> Option<Self> {
+        let mut decoder = Decoder::new(bytes);
+        let members = Members::read(&mut decoder, |name| name.str().ok())?;
+        (decoder.position() == bytes.len()).then_some(Self {
+            format: members.find(&"fmt")?.str().ok()?,
+            statement: members.find(&"attStmt")?,
+            data: members.find(&"authData")?.bytes().ok()?,
+        })
+    }
+
+    /// Asked for no attestation, a browser sends none, or passes on one by the credential's own key (section 5.1.3).
+    fn is_attested(&self, key: &PublicKey, signed: &[u8]) -> Option<bool> {
+        let members = Members::read(&mut self.statement.clone(), |name| name.str().ok())?;
+        Some(match (self.format, members.0.len()) {
+            ("none", 0) => true,
+            ("packed", 2) => {
+                members.find(&"alg")?.i32().ok()? == key.algorithm()
+                    && key.has_signed(signed, members.find(&"sig")?.bytes().ok()?)
+            }
+            _ => false,
+        })
+    }
+}
+
+/// A small CBOR map in which no name occurs twice: a decoder in front of each value.
+struct Members<'a, Name>(Vec<(Name, Decoder<'a>)>);
+
+impl<'a, Name: PartialEq> Members<'a, Name> {
+    fn read(decoder: &mut Decoder<'a>, name: impl Fn(&mut Decoder<'a>) -> Option<Name>) -> Option<Self> {
+        let count = decoder
+            .map()
+            .ok()?
+            .filter(|count| *count <= limits::PASSKEY_MAP_MEMBERS)?;
+        let mut members = Self(Vec::new());
+        for _ in 0..count {
+            let name = name(decoder).filter(|name| members.find(name).is_none())?;
+            members.0.push((name, decoder.clone()));
+            decoder.skip().ok()?;
+        }
+        Some(members)
+    }
+
+    fn find(&self, wanted: &Name) -> Option<Decoder<'a>> {
+        self.0
+            .iter()
+            .find(|(name, _)| name == wanted)
+            .map(|(_, value)| value.clone())
+    }
+}
+
+fn require(holds: bool, flaw: Flaw) -> Result<(), Flaw> {
+    if holds { Ok(()) } else { Err(flaw) }
+}

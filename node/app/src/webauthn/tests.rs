@@ -1,0 +1,154 @@
+use data_encoding::BASE64;
+
+use super::testing::{Device, ORIGIN, PARTY};
+use super::*;
+
+/// Made by OpenSSL, since ring makes no RSA keys: a modulus, and its signature of "message".
+const MODULUS: &str = "\
+    yCctRhRApq5V+98QdoMk88sY26+EzKNt4p9RZIBHgA2lLZJ8zX/+jnKA5RxUS8Y/Ek11qjUIfUAHw8uetjxawMZ93S5XkGtoB+Z1\
+    BGE2LgSi7exH1KU1qb83mplNqLwg31M4hheRq4TaGOcgCwi5QnTdqMl1TutHPLhxhWSZN+GxrJMp/aO3wI95nnsjtswRkB6SZhAF\
+    uTQC3HtcKA0I5G0977QGzG9+29PRHW8qhPNEcgk6NHMedo6y0C5D80/BQTHRwNlG9dM5vssSVZgxKf//rW1eSaWzB5HeoTHfT4yk\
+    c+PuUzSKwEh8t/QAUth0f1ue0X+rtsml3D11yxmX8Q==";
+const SIGNATURE: &str = "\
+    V+pJz8BJTV8Bd46eDM1Eecxy/zGpqsf9SmFOaZ/v7GAIM3kHQgWs/zdub+6V0xIRWECei+E1G0oZJvrn4YXIg5+nREd0aEa4L72o\
+    NtD8IC39z9TFq28uNMAWIjcG5KLjt6g0PPp8Gx1Y+EBa2b8UHZe5QzNFjuGCY2xZzv+FFCVo8bYG1vwfd+isWNeeOkiusutQ2YaS\
+    vqPo535FPfRE7FLcUX2+qddU569nxRFzMYXZzpgjTWz4y4/Oiaiv7Mt8H/9xn6dyRncy7krdvwY8cTZBs4kCHASAT2AY2QJnaV/q\
+    BmR3cmyK6KyffCwLE3WALbckwvlInpoz2HZ6EQTk3A==";
+
+type Case = (fn(&mut Device), Option<Flaw>);
+
+fn ceremony() -> Ceremony {
+    Ceremony {
+        challenge: [1; 16],
+        origin: ORIGIN.into(),
+        relying_party: PARTY.into(),
+        purpose: Purpose::LogIn(None),
+        expires_ms: 0,
+        cluster: [0; 16],
+    }
+}
+
+fn check(cases: &[Case], verify: fn(&Device, &Credential) -> Option<Flaw>) {
+    let of_both: &[Case] = &[
+        (|_| (), None),
+        (|it| it.challenge[15] = 2, Some(Flaw::Challenge)),
+        (|it| it.origin = "https://mfa.example.org:8443", Some(Flaw::Origin)),
+        (|it| it.origin = "https://a.mfa.example.org", Some(Flaw::Origin)),
+        (|it| it.is_framed = true, Some(Flaw::Framed)),
+        (|it| it.party = "example.org", Some(Flaw::RelyingParty)),
+        (|it| it.flags = flag::VERIFIED, Some(Flaw::NotPresent)),
+        (|it| it.flags = flag::PRESENT, Some(Flaw::NotVerified)),
+        (|it| it.flags |= flag::BACKED_UP, Some(Flaw::Backup)),
+        (|it| it.flags |= flag::CREDENTIAL, Some(Flaw::Malformed)),
+        (|it| it.flags |= flag::EXTENSIONS, Some(Flaw::Malformed)),
+        (|it| it.extensions = b"\xa0", Some(Flaw::Malformed)),
+        (
+            |it| (it.flags, it.extensions) = (0x85, b"\xa1\x6bcredProtect\x02"),
+            None,
+        ),
+    ];
+    for (place, (change, flaw)) in cases.iter().chain(of_both).enumerate() {
+        for mut device in [Device::ed25519(1), Device::p256()] {
+            let (credential, _) = device.create().verify(&ceremony()).unwrap();
+            change(&mut device);
+            assert_eq!(verify(&device, &credential), *flaw, "case {place}");
+        }
+    }
+}
+
+#[test]
+fn every_check_of_a_registration() {
+    let cases: &[Case] = &[
+        (|it| it.kind = Some("webauthn.get"), Some(Flaw::Kind)),
+        (|it| it.flags |= flag::MAY_BACK_UP | flag::BACKED_UP, None),
+        (|it| it.id = vec![1; 1_023], None),
+        (|it| it.id = vec![1; 1_024], Some(Flaw::CredentialId)),
+        (|it| it.id.clear(), Some(Flaw::CredentialId)),
+        // Another key type, algorithm, and curve.
+        (|it| it.cose[2] = 3, Some(Flaw::Algorithm)),
+        (|it| it.cose[4] = 0x25, Some(Flaw::Algorithm)),
+        (|it| it.cose[6] = 2, Some(Flaw::Algorithm)),
+        (|it| it.format = "tpm", Some(Flaw::Attestation)),
+        (|it| it.format = "packed", Some(Flaw::Attestation)),
+        (|it| it.attests = Some(-7), Some(Flaw::Attestation)),
+    ];
+    check(cases, |device, _| device.create().verify(&ceremony()).err());
+}
+
+#[test]
+fn every_check_of_an_assertion() {
+    let cases: &[Case] = &[
+        (|it| it.kind = Some("webauthn.create"), Some(Flaw::Kind)),
+        (|it| it.id.push(0), Some(Flaw::CredentialId)),
+        (|it| it.handle = b"bob".to_vec(), Some(Flaw::UserHandle)),
+        (|it| it.handle.clear(), Some(Flaw::UserHandle)),
+        (|it| it.flags |= flag::MAY_BACK_UP, Some(Flaw::Backup)),
+        (|it| it.sign = Device::p256().sign, Some(Flaw::Signature)),
+        (|it| it.sign = Device::ed25519(2).sign, Some(Flaw::Signature)),
+    ];
+    check(cases, |device, known| {
+        device.get().verify(&ceremony(), known, b"alice").err()
+    });
+}
+
+#[test]
+fn self_attestation_needs_the_key_and_its_algorithm() {
+    for (algorithm, signer, is_right) in [(-8, 1, true), (-7, 1, false), (-8, 2, false)] {
+        let device = Device {
+            format: "packed",
+            attests: Some(algorithm),
+            sign: Device::ed25519(signer).sign,
+            ..Device::ed25519(1)
+        };
+        assert_eq!(device.create().verify(&ceremony()).is_ok(), is_right);
+    }
+}
+
+#[test]
+fn nothing_can_be_cut_off_or_changed() {
+    let device = Device::ed25519(1);
+    let mut made = device.create();
+    let (known, _) = made.verify(&ceremony()).unwrap();
+    while made.object.pop().is_some() {
+        assert_eq!(made.verify(&ceremony()), Err(Flaw::Malformed));
+    }
+    for place in 0..37 {
+        let mut answers = [device.get(), device.get(), device.get()];
+        answers[0].authenticator_data[place] ^= 2;
+        answers[1].authenticator_data.truncate(place);
+        answers[2].client.json[place] ^= 2;
+        assert!(
+            answers
+                .iter()
+                .all(|answer| answer.verify(&ceremony(), &known, b"alice").is_err())
+        );
+    }
+}
+
+#[test]
+fn rsa_keys_are_verified_and_short_ones_refused() {
+    let [modulus, signature] = [MODULUS, SIGNATURE].map(|text| BASE64.decode(text.as_bytes()).unwrap());
+    let read = |length: u16| {
+        let head = &b"\xa4\x01\x03\x03\x39\x01\x00\x21\x43\x01\x00\x01\x20\x59"[..];
+        PublicKey::read(&mut Decoder::new(
+            &[head, &length.to_be_bytes(), &modulus[..length.into()]].concat(),
+        ))
+    };
+    assert!(read(256).unwrap().has_signed(b"message", &signature));
+    assert!(!read(256).unwrap().has_signed(b"massage", &signature));
+    assert_eq!(read(128), None);
+}
+
+#[test]
+fn the_relying_party_is_the_widest_name_of_the_console() {
+    let urls = [
+        "https://a.mfa.example.org:8443",
+        ORIGIN,
+        "https://xmfa.example.org",
+        "https://192.0.2.1",
+        "https://[::1]",
+    ];
+    let found = urls.map(|origin| relying_party(&urls, origin));
+    assert_eq!(found, [Some(PARTY), Some(PARTY), Some("xmfa.example.org"), None, None]);
+    assert_eq!(relying_party(&urls, "https://b.mfa.example.org"), None);
+}

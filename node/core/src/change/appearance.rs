@@ -1,0 +1,47 @@
+//! The change to how the pages look.
+
+use minicbor::{Decode, Encode};
+
+use crate::{
+    audit::{ChangeKind, Object},
+    change::{Decide, Effect, Terms, expect},
+    event::Event,
+    ids::Revision,
+    level::Level,
+    outcome::Refusal,
+    permissions::Permission,
+    records::Appearance,
+    state::State,
+};
+
+/// Replaces the appearance.
+#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
+pub struct SetAppearance {
+    /// The new one, with the revision of the one that it replaces.
+    #[n(0)]
+    pub appearance: Appearance,
+}
+
+impl Decide for SetAppearance {
+    fn terms(&self, _: &State) -> Terms {
+        Terms::new(ChangeKind::SetAppearance, Permission::ManagePolicy)
+    }
+
+    fn decide(&self, state: &State, revision: Revision) -> Result<Effect, Refusal> {
+        expect(state.appearance().revision, Some(self.appearance.revision))?;
+        self.appearance.check().refuse()?;
+        let appearance = Appearance {
+            revision,
+            ..self.appearance.clone()
+        };
+        Ok(Effect {
+            events: vec![Event::AppearanceSet(appearance.into())],
+            object: Object::Appearance,
+            name: "appearance".into(),
+        })
+    }
+
+    fn required_level(&self) -> Level {
+        Level::SECOND
+    }
+}

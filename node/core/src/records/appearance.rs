@@ -1,0 +1,95 @@
+use minicbor::{Decode, Encode};
+
+use crate::{ids::Revision, limits, outcome::Field, violation::Violations};
+
+/// How the pages look. What is not set is as the product has it.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Encode, Decode)]
+pub struct Appearance {
+    /// Shown in place of the product's name.
+    #[n(0)]
+    pub name: Option<Box<str>>,
+    /// A PNG, JPEG or WebP file.
+    #[cbor(n(1), with = "minicbor::bytes")]
+    pub logo: Option<Box<[u8]>>,
+    /// The colour of buttons and links: red, green and blue in sRGB.
+    #[n(2)]
+    pub accent: Option<[u8; 3]>,
+    /// The languages that people can choose from; none for all.
+    #[n(3)]
+    pub languages: Option<Box<[Box<str>]>>,
+    /// For browsers that ask for none of them; none for English.
+    #[n(4)]
+    pub default_language: Option<Box<str>>,
+    /// Set by every change.
+    #[n(5)]
+    pub revision: Revision,
+}
+
+impl Appearance {
+    /// The media type of the logo, by its content. SVG is not among them, because it can contain scripts.
+    pub fn logo_type(&self) -> Option<&'static str> {
+        match self.logo.as_deref()? {
+            png if png.starts_with(b"\x89PNG\r\n\x1a\n\0\0\0\rIHDR") => Some("image/png"),
+            [0xff, 0xd8, 0xff, ..] => Some("image/jpeg"),
+            [b'R', b'I', b'F', b'F', _, _, _, _, rest @ ..] if rest.starts_with(b"WEBPVP8") => Some("image/webp"),
+            _ => None,
+        }
+    }
+
+    /// Whether people can choose this language.
+    pub fn offers(&self, tag: &str) -> bool {
+        self.languages
+            .as_ref()
+            .is_none_or(|all| all.iter().any(|offered| **offered == *tag))
+    }
+
+    /// The language for browsers that ask for none that is offered.
+    pub fn fallback_language(&self) -> &str {
+        self.default_language.as_deref().unwrap_or("en")
+    }
+
+    /// Every rule that it breaks, except that of contrast: floating point may differ between nodes.
+    pub fn check(&self) -> Violations {
+        let mut found = Violations::default();
+        if let Some(name) = &self.name {
+            let most = limits::BRAND_BYTES;
+            found.require(
+                name.len() <= most,
+                Field::Name,
+                "is too long",
+                format_args!("at most {most} bytes of UTF-8"),
+            );
+            found.text(Field::Name, name);
+        }
+        if let Some(logo) = &self.logo {
+            let (place, most) = (Field::Settings.named("logo"), limits::LOGO_BYTES);
+            found.require(
+                logo.len() <= most,
+                place.clone(),
+                "is too large",
+                format_args!("at most {} KiB", most / 1024),
+            );
+            found.require(
+                self.logo_type().is_some(),
+                place,
+                "is not a supported picture",
+                "use PNG, JPEG or WebP",
+            );
+        }
+        let known = limits::PAGE_LANGUAGES;
+        if let Some(offered) = &self.languages {
+            let place = Field::Language.named("languages");
+            let each_once = known.iter().filter(|tag| self.offers(tag)).count() == offered.len();
+            found.require(!offered.is_empty(), place.clone(), "is empty", "choose at least one");
+            found.require(each_once, place, "is not supported; use one of these", known.join(", "));
+        }
+        let fallback = self.fallback_language();
+        found.require(
+            known.contains(&fallback) && self.offers(fallback),
+            Field::Language.named("default_language"),
+            "is not offered",
+            "choose one of the offered languages",
+        );
+        found
+    }
+}
