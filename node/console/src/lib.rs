@@ -30,6 +30,7 @@ mod protect;
 mod routes;
 mod text;
 mod visit;
+mod words;
 
 use std::sync::Arc;
 

@@ -1,0 +1,143 @@
+//! What the console calls things, the same on every page.
+
+mod reasons;
+mod remedies;
+
+use quorate_api::{TokenKind, TokenState};
+use quorate_core::plan::Waiver;
+use quorate_core::{CodeKind, Method, Reason, Role, Standing, Token, User, Verdict};
+
+use crate::prelude::*;
+
+/// Why a login was rejected, and what helps.
+pub(crate) struct Rejection {
+    /// In a few words, for lists.
+    pub(crate) name: Text,
+    pub(crate) sentence: Text,
+    pub(crate) remedy: Text,
+    /// Who can apply the remedy.
+    pub(crate) who: Text,
+}
+
+pub(crate) fn reason(reason: Reason) -> Rejection {
+    let ((name, sentence), (who, remedy)) = (reasons::of(reason), remedies::of(reason));
+    Rejection {
+        name,
+        sentence,
+        remedy,
+        who: who.text(),
+    }
+}
+
+/// The reason that the API names by this label.
+pub(crate) fn reason_of(label: &str) -> Option<Reason> {
+    Reason::ALL.into_iter().find(|reason| reason.label() == label)
+}
+
+pub(crate) fn verdict(verdict: Verdict) -> Badge {
+    match verdict {
+        Verdict::Accept => Badge(Tone::Good, t("Accepted")),
+        Verdict::Reject(why) => Badge(Tone::Bad, reason(why).name),
+    }
+}
+
+pub(crate) fn method(method: Method) -> Text {
+    match method {
+        Method::PasscodeOnly => t("Code only"),
+        Method::OneStep => t("Password and code together"),
+        Method::TwoStep => t("Password, then code"),
+        Method::PasswordOnly => t("Password only"),
+    }
+}
+
+pub(crate) fn waiver(waiver: Waiver) -> Text {
+    match waiver {
+        Waiver::CheckedByClient => t("Checked by the client"),
+        Waiver::TrustedNetwork => t("Not needed from a trusted network"),
+        Waiver::Migration => t("Not needed until the enrolment deadline"),
+        Waiver::Device => t("Not needed on a trusted device"),
+    }
+}
+
+pub(crate) fn kind(kind: CodeKind) -> Text {
+    match kind {
+        CodeKind::Totp => t("Authenticator (TOTP)"),
+        CodeKind::Hotp => t("Counter token (HOTP)"),
+        CodeKind::Yubikey => "YubiKey".text(),
+        CodeKind::Recovery => t("Recovery codes"),
+        CodeKind::Static => t("Static code"),
+        CodeKind::Temporary => t("Temporary code"),
+        CodeKind::Sms => t("Code by SMS"),
+        CodeKind::Email => t("Code by mail"),
+        CodeKind::Voice => t("Code by phone call"),
+        CodeKind::Registration => t("Registration code"),
+        CodeKind::Push => t("Approval on the phone"),
+    }
+}
+
+pub(crate) fn api_kind(of_api: TokenKind) -> Text {
+    serde_json::json!(of_api)
+        .as_str()
+        .and_then(CodeKind::of_label)
+        .map(kind)
+        .text()
+}
+
+/// A token among others of its owner: its kind, and its masked address or its name.
+pub(crate) fn token(token: &Token) -> Text {
+    let own = [&token.hint, &token.name].into_iter().find(|text| !text.is_empty());
+    let kind = kind(token.kind.code_kind());
+    // Default names only repeat the kind, in English.
+    let own = own.filter(|own| !kind.to_string().to_lowercase().starts_with(&own.to_lowercase()));
+    Text::Joined([kind].into_iter().chain(own.map(ToText::text)).collect(), " – ")
+}
+
+pub(crate) fn token_state(token: &Token, now_ms: u64) -> Badge {
+    state(match token.standing {
+        _ if token.expired_at(now_ms) => TokenState::Expired,
+        _ if token.waits_at(now_ms) => TokenState::Waiting,
+        Standing::Unverified => TokenState::Unverified,
+        Standing::Enabled => TokenState::Enabled,
+        Standing::Disabled => TokenState::Disabled,
+        Standing::Lost => TokenState::Lost,
+        Standing::Suspended => TokenState::Suspended,
+    })
+}
+
+pub(crate) fn state(state: TokenState) -> Badge {
+    match state {
+        TokenState::Unverified => Badge(Tone::Warning, t("Unverified")),
+        TokenState::Enabled => Badge(Tone::Good, t("Enabled")),
+        TokenState::Disabled => Badge(Tone::Neutral, t("Disabled")),
+        TokenState::Lost => Badge(Tone::Bad, t("Lost")),
+        TokenState::Waiting => Badge(Tone::Neutral, t("Not valid yet")),
+        TokenState::Suspended => Badge(Tone::Warning, t("Suspended")),
+        TokenState::Expired => Badge(Tone::Neutral, t("Expired")),
+    }
+}
+
+pub(crate) fn person(user: &User) -> Text {
+    match user.display_name.is_empty() {
+        true => user.name.text(),
+        false => user.display_name.text(),
+    }
+}
+
+/// What keeps a person from logging in, if anything.
+pub(crate) fn person_state(user: &User, now_ms: u64) -> Option<Badge> {
+    match (user.enabled, user.is_active()) {
+        (false, _) => Some(Badge(Tone::Bad, t("Disabled"))),
+        (true, false) => Some(Badge(Tone::Bad, t("Disabled in the directory"))),
+        (true, true) => user.locked_at(now_ms).then(|| Badge(Tone::Warning, t("Locked"))),
+    }
+}
+
+pub(crate) fn role(role: Role) -> Text {
+    match role {
+        Role::User => t("User"),
+        Role::Helpdesk => t("Helpdesk"),
+        Role::Auditor => t("Auditor"),
+        Role::Admin => t("Admin"),
+        Role::SuperAdmin => t("Super admin"),
+    }
+}

@@ -1,0 +1,96 @@
+//! What to do about a rejection, and who can do it.
+
+use quorate_core::Reason;
+
+use crate::prelude::*;
+
+pub(super) fn of(reason: Reason) -> (Who, Text) {
+    use Reason::*;
+    match reason {
+        UnknownUser => (Who::Person, t("Check the spelling of the name and its domain.")),
+        WrongPassword => (
+            Who::Person,
+            t("Check Caps Lock and the keyboard layout, then type the password again."),
+        ),
+        WrongCode => (
+            Who::Person,
+            t("Use the current code of the right token, after the PIN if there is one."),
+        ),
+        MalformedCode => (
+            Who::Person,
+            t("Type the code too. If there is only one field, type it right after the password."),
+        ),
+        CodeUsed => (
+            Who::Person,
+            t("Log in with a new code. If someone else used this one, change the password."),
+        ),
+        CodeExpired | CodeSent | CodeReplaced => (Who::Person, t("Log in again with the newest code.")),
+        PasswordChanged | ConversationExpired | ConversationSpent | Voided | PlanChanged => {
+            (Who::Person, t("Start the login again."))
+        }
+        OverBudget | QueueFull => (Who::Person, t("Wait a minute, then log in again.")),
+        PasswordExpired => (Who::Person, t("Change the password, then log in with the new one.")),
+        NotEnrolled => (
+            Who::Person,
+            t("Delete the entry in the app, log in again and add the new key."),
+        ),
+        PhoneDenied => (
+            Who::Person,
+            t("Log in again and approve it. If it was someone else’s login, change the password."),
+        ),
+        PhoneSilent => (Who::Person, t("Check that the phone is online, then log in again.")),
+        ClockOff => (
+            Who::Person,
+            t("Set the phone to automatic time, or have the token resynchronised."),
+        ),
+        NoToken | SendLimit | NotValidYet => (Who::Helpdesk, t("Identify the caller, then give a temporary code.")),
+        Locked | PasswordDelayed => (Who::Helpdesk, t("Identify the caller, then unlock the account.")),
+        UserDisabled | ClientDisabled | ApplicationDisabled => (
+            Who::Admin,
+            t("Find out in the audit why it was disabled before you enable it."),
+        ),
+        UnreadableState | ConversationMismatch => (
+            Who::Admin,
+            t("Check that the client returns the State attribute unchanged, and only to this cluster."),
+        ),
+        NothingToProve | MfaRequired => (Who::Admin, t("Have the application ask for a code in this login.")),
+        NetworkBlocked => (
+            Who::Admin,
+            t("If this login should work, change the client’s blocked networks."),
+        ),
+        RefusedByRule => (Who::Admin, t("If this login should work, change the rule.")),
+        NotInGroups => (
+            Who::Admin,
+            t("If this login should work, add the person to one of the groups."),
+        ),
+        NoConsoleRole => (Who::Admin, t("If this login should work, give the person a role.")),
+        NoPin => (Who::Admin, t("Set a PIN for the person.")),
+        ChapUsed | MsChapUsed | EapUsed | NoPassword => {
+            (Who::Device, t("Set the device’s authentication method to PAP."))
+        }
+        DisabledInDirectory | LockedInDirectory | ExpiredInDirectory | NotPermittedNow => (
+            Who::Directory,
+            t("If this login should work, change the account in the directory."),
+        ),
+    }
+}
+
+pub(super) enum Who {
+    Person,
+    Helpdesk,
+    Admin,
+    Device,
+    Directory,
+}
+
+impl ToText for Who {
+    fn text(&self) -> Text {
+        match self {
+            Who::Person => t("The person"),
+            Who::Helpdesk => t("The helpdesk"),
+            Who::Admin => t("An administrator"),
+            Who::Device => t("The device’s administrator"),
+            Who::Directory => t("The directory’s administrator"),
+        }
+    }
+}
