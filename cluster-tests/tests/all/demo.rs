@@ -76,7 +76,15 @@ impl Demo {
         let mut line = String::new();
         BufReader::new(process.stdout.take().context("the process has no output")?).read_line(&mut line)?;
         let said: Value = serde_json::from_str(&line).with_context(|| format!("the demo printed {line:?}"))?;
-        for key in ["nodes", "secret", "user", "password", "otpauth_uri", "ca_file"] {
+        for key in [
+            "nodes",
+            "secret",
+            "user",
+            "password",
+            "otpauth_uri",
+            "ca_file",
+            "console",
+        ] {
             ensure!(!said[key].is_null(), "no {key} in {said}");
         }
         let leaders = said["nodes"]

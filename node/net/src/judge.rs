@@ -162,6 +162,7 @@ fn reply_of(answer: &Answer) -> Result<Reply, Silence> {
             state,
             prompt,
             is_secret,
+            ..
         } => {
             // RFC 2869 §5.10: 0 for No-Echo, 1 for Echo.
             let echo = u32::from(!is_secret).to_be_bytes();

@@ -36,6 +36,8 @@ pub enum Field {
     FormToken = 44,
     /// A bulk action between two of its steps; the record is its administrator.
     BulkJob = 58,
+    /// A sign-in to the console that waits for an answer.
+    SignIn = 45,
     /// The verifier of a password that the user's directory accepted, for outages of the directory.
     RememberedPassword = 42,
     /// The verifier of a code that was sent, or the number of a question to a phone.

@@ -2,6 +2,7 @@
 
 use std::borrow::Cow;
 
+use quorate_core::login::Asks;
 use quorate_core::reply::Reply;
 use quorate_core::{Method, Reason};
 
@@ -46,6 +47,8 @@ pub enum Decision {
         prompt: Cow<'static, str>,
         /// Whether the answer must not be shown while it is typed.
         is_secret: bool,
+        /// The same as the prompt, for a page.
+        asks: Asks,
     },
     /// No reply: the NAS asks another node.
     Silent(Silence),

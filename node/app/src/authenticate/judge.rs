@@ -371,11 +371,13 @@ pub(super) fn finish(decision: login::Decision) -> Judgement {
             state,
             message,
             is_secret,
+            asks,
         } => {
             let challenge = Decision::Challenge {
                 state,
                 prompt: String::from(message).into(),
                 is_secret,
+                asks,
             };
             (challenge, Some(Method::TwoStep))
         }

@@ -8,7 +8,7 @@ use std::net::IpAddr;
 use std::time::Duration;
 
 use minicbor::{Decode, Encode};
-use quorate_core::login::Protocol;
+use quorate_core::login::{Asks, Protocol};
 use quorate_core::reply::Reply;
 use quorate_core::{Attribute, ClientId, Fingerprint, Method, Reason};
 use tokio::time::Instant;
@@ -90,6 +90,8 @@ enum ForwardedDecision {
         /// Release 0.1 does not say.
         #[n(2)]
         is_secret: Option<bool>,
+        #[n(3)]
+        asks: Option<Asks>,
     },
 }
 
@@ -113,10 +115,12 @@ impl Authenticator {
                 state,
                 prompt,
                 is_secret,
+                asks,
             } => Decision::Challenge {
                 state,
                 prompt: prompt.into(),
                 is_secret: is_secret.unwrap_or(true),
+                asks: asks.unwrap_or_default(),
             },
         };
         Some(Answer {
@@ -142,10 +146,12 @@ impl Authenticator {
                 state,
                 prompt,
                 is_secret,
+                asks,
             } => ForwardedDecision::Challenge {
                 state,
                 prompt: prompt.into(),
                 is_secret: Some(is_secret),
+                asks: Some(asks),
             },
             Decision::Silent(_) => return Vec::new(),
         };

@@ -11,6 +11,8 @@ mod forms;
 mod passkey_tests;
 mod passkeys;
 mod sign_in;
+#[cfg(test)]
+mod tests;
 
 use std::net::IpAddr;
 use std::sync::Arc;
@@ -27,6 +29,7 @@ use tokio::time::{Instant, sleep};
 use zeroize::Zeroizing;
 
 pub use self::forms::FormRefused;
+pub use self::sign_in::{Challenge, FirstKey, SignIn, SignInStep};
 use crate::ports::{Deps, random, random_id};
 use crate::propose::propose_until_known;
 use crate::{Authenticator, limits, secret_text};
@@ -191,6 +194,9 @@ impl Sessions {
         let lasting = state
             .session(user, session)
             .filter(|record| now_ms < record.ends_ms(settings));
+        let is_fresh = now_ms.saturating_sub(proven_ms) < settings.step_up_ms;
+        // A proof that has grown too old stays so, whatever is set later.
+        let proven_ms = if is_fresh { proven_ms } else { 0 };
         let cookie = Cookie {
             user,
             session,
@@ -202,7 +208,7 @@ impl Sessions {
             id: session,
             actor: Actor::Session { user, session, source },
             user: lasting.and(state.user(user)).ok_or(SessionRefused::Ended)?.clone(),
-            is_fresh: now_ms.saturating_sub(proven_ms) < settings.step_up_ms,
+            is_fresh,
             cookie: Zeroizing::new(self.seal(COOKIE, &cookie)),
         })
     }

@@ -9,7 +9,7 @@ use zeroize::Zeroizing;
 use crate::{
     limits,
     login::{
-        SealState, Step,
+        Asks, SealState, Step,
         attempt::Attempt,
         conversation::TypedInput,
         reading::{Part, Reading},
@@ -66,9 +66,9 @@ pub(super) fn keep(attempt: &Attempt) -> Step {
     kept.push(TypedInput::new(if fits { &typed } else { b"-" }));
     // The same for every name, whoever has a PIN.
     let prompt = match (kept.len() < attempt.plan.typed_before, attempt.policy.pins) {
-        (false, _) => Prompt::secret(PASSWORD),
-        (true, Pins::Off) => Prompt::plain(NEXT),
-        (true, Pins::IfSet | Pins::Required) => Prompt::secret(NEXT),
+        (false, _) => Prompt::secret(Asks::Password, PASSWORD),
+        (true, Pins::Off) => Prompt::plain(Asks::default(), NEXT),
+        (true, Pins::IfSet | Pins::Required) => Prompt::secret(Asks::default(), NEXT),
     };
     let conversation = attempt.conversation_unjudged(kept.into());
     Step::SealState(SealState::new(conversation, prompt))

@@ -12,7 +12,7 @@ use crate::{
     ids::{Sealed, TokenId, UserId},
     level::Level,
     limits,
-    login::{Proof, Propose, SealState, Step, attempt::Attempt, step::Prompt},
+    login::{Asks, Conversation, Proof, Propose, SealState, Step, attempt::Attempt, step::Prompt},
     method::{self, ClockOff, Code, Moment, Use},
     otp,
     records::{CodeKind, Token},
@@ -38,6 +38,14 @@ impl std::fmt::Debug for Enrolling {
         f.debug_struct("Enrolling")
             .field("asked", &self.asked)
             .finish_non_exhaustive()
+    }
+}
+
+impl Conversation {
+    /// The kind and the key of the token that is being enrolled.
+    pub fn first_token(&self) -> Option<(crate::TokenKind, &[u8])> {
+        let token = Token::first(TokenId(0), self.user, Sealed::default());
+        Some((token.kind, &self.enrolling.as_ref()?.key))
     }
 }
 
@@ -91,7 +99,10 @@ impl MakeKey {
         };
         let enrolling = Enrolling { key: *key, asked: 1 };
         let conversation = attempt.conversation_enrolling(&account.user, &proofs, enrolling);
-        Step::SealState(SealState::new(conversation, Prompt::plain(invitation(key))))
+        Step::SealState(SealState::new(
+            conversation,
+            Prompt::plain(Asks::FirstCode { is_again: false }, invitation(key)),
+        ))
     }
 }
 
@@ -170,6 +181,9 @@ impl EnrolToken {
         };
         enrolling.asked += 1;
         let conversation = attempt.conversation_enrolling(&account.user, &[], enrolling);
-        Step::SealState(SealState::new(conversation, Prompt::plain(AGAIN)))
+        Step::SealState(SealState::new(
+            conversation,
+            Prompt::plain(Asks::FirstCode { is_again: true }, AGAIN),
+        ))
     }
 }

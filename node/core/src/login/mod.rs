@@ -36,6 +36,7 @@
 //!   still to be proven.
 //! - A challenge is not stored anywhere: its State attribute carries what was proven, sealed.
 
+mod asks;
 mod attempt;
 mod clock;
 mod conversation;
@@ -52,8 +53,8 @@ mod sending;
 mod step;
 mod untyped;
 
-use self::{attempt::Attempt, machine::Machine};
 pub use self::{
+    asks::{Asks, CodeAsked},
     conversation::{Conversation, OpenedState},
     enrolling::{EnrolToken, MakeKey},
     factor::Proof,
@@ -63,6 +64,7 @@ pub use self::{
     request::{Protocol, Request},
     step::{CheckPassword, Decision, DirectorySays, MatchCode, NewCode, Opening, Propose, SealState, SendCode, Step},
 };
+use self::{attempt::Attempt, machine::Machine};
 use crate::{command::Failure, state::State};
 
 /// Judges a first packet.

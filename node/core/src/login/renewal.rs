@@ -20,7 +20,7 @@ use crate::{
     ids::{ConversationId, Fingerprint, ProofDigest, Sealed},
     limits,
     login::{
-        Conversation, Decision, Proof, Request, SealState, Step,
+        Asks, Conversation, Decision, Proof, Request, SealState, Step,
         attempt::Attempt,
         conversation::TypedInput,
         factor, machine,
@@ -152,7 +152,8 @@ fn ask(attempt: Attempt, proofs: &[Proof], renewal: Renewal, why: &str) -> Step 
     };
     let room = limits::PROMPT_BYTES - ENTER_NEW.len() - 1;
     let why = &why[..why.floor_char_boundary(room)];
-    challenge(attempt, proofs, renewal, &format!("{why} {ENTER_NEW}"))
+    let prompt = Prompt::secret(Asks::NewPassword(why.into()), format!("{why} {ENTER_NEW}"));
+    challenge(attempt, proofs, renewal, prompt)
 }
 
 /// Asks again, a limited number of times: each try costs an Argon2id per remembered password, or a change that a
@@ -165,13 +166,13 @@ fn ask_again(attempt: Attempt, renewal: Renewal, why: &str) -> Step {
 }
 
 /// Sends the challenge, unless the former password is too long to be carried in it.
-fn challenge(attempt: Attempt, proofs: &[Proof], renewal: Renewal, prompt: &str) -> Step {
+fn challenge(attempt: Attempt, proofs: &[Proof], renewal: Renewal, prompt: Prompt) -> Step {
     let Some(account) = &attempt.account else {
         return attempt.fail(Failure::UnknownUser);
     };
     let conversation = attempt.conversation_renewing(&account.user, proofs, renewal);
     match conversation.to_bytes().len() <= limits::CONVERSATION_BYTES {
-        true => Step::SealState(SealState::new(conversation, Prompt::secret(prompt))),
+        true => Step::SealState(SealState::new(conversation, prompt)),
         false => attempt.fail(Failure::PasswordExpired),
     }
 }
@@ -209,7 +210,12 @@ impl JudgeNewPassword {
             first: Some(attempt.request.proof),
             ..renewal
         };
-        challenge(attempt, &[], renewal, ENTER_AGAIN)
+        challenge(
+            attempt,
+            &[],
+            renewal,
+            Prompt::secret(Asks::NewPasswordAgain, ENTER_AGAIN),
+        )
     }
 }
 

@@ -10,7 +10,7 @@ use std::{fmt::Write, sync::Arc};
 use crate::{
     ids::CodeId,
     limits,
-    login::{Proof, attempt::Attempt, factor, machine::Machine, step::Prompt},
+    login::{Asks, CodeAsked, Proof, attempt::Attempt, factor, machine::Machine, step::Prompt},
     method::Code,
     records::{Channel, CodeKind, CodeKinds, Factor, Token, TokenKind},
 };
@@ -101,9 +101,29 @@ pub(super) enum Sent<'a> {
 /// What a challenge asks for.
 pub(super) fn prompt(attempt: &Attempt, asked: Factor, proofs: &[Proof], sent: Sent<'_>) -> Prompt {
     let text = text(attempt, asked, proofs, sent);
+    let asks = asks(attempt, asked, proofs, sent);
     match !matches!(sent, Sent::Question(_)) && is_secret(attempt, asked) {
-        true => Prompt::secret(text),
-        false => Prompt::plain(text),
+        true => Prompt::secret(asks, text),
+        false => Prompt::plain(asks, text),
+    }
+}
+
+fn asks(attempt: &Attempt, asked: Factor, proofs: &[Proof], sent: Sent<'_>) -> Asks {
+    let (sent_to, number) = match sent {
+        Sent::Nothing => (None, None),
+        Sent::Code(token) => (Some(token.hint.clone()), None),
+        Sent::Question(number) => (None, Some(number.into())),
+    };
+    let choice = |token: &Arc<Token>| (token.kind.channel(), token.hint.clone());
+    match asked {
+        Factor::Password => Asks::Password,
+        Factor::Code(CodeKinds::REGISTRATION) => Asks::RegistrationCode,
+        Factor::Code(_) => Asks::Code(CodeAsked {
+            has_pin: attempt.account.as_ref().is_some_and(|account| account.pin.is_some()),
+            sent_to,
+            number,
+            choices: addresses(attempt, asked, proofs).iter().map(choice).collect(),
+        }),
     }
 }
 

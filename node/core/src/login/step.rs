@@ -8,7 +8,7 @@ use crate::{
     command::{Asker, CodeProof, Command, Failure, QueueCode},
     ids::{CodeId, Sealed, TokenId, UserId},
     login::{
-        Conversation, EnrolToken, HearPhone, JudgeNewPassword, MakeKey, Proof, SetNewPassword, ShowNumber,
+        Asks, Conversation, EnrolToken, HearPhone, JudgeNewPassword, MakeKey, Proof, SetNewPassword, ShowNumber,
         attempt::Attempt,
         conversation::TypedInput,
         factor,
@@ -69,6 +69,8 @@ pub enum Decision {
         message: Box<str>,
         /// Whether the answer must not be shown while it is typed.
         is_secret: bool,
+        /// The same as the message, for a page.
+        asks: Asks,
     },
     /// No reply at all, so that the client tries another node.
     Silent,
@@ -411,19 +413,20 @@ pub(super) fn after_outcome(outcome: &Outcome) -> Step {
 pub(super) struct Prompt {
     text: Box<str>,
     is_secret: bool,
+    asks: Asks,
 }
 
 impl Prompt {
     /// Something that nobody else may see: a password, a PIN, or a code that works more than once.
-    pub fn secret(text: impl Into<Box<str>>) -> Self {
+    pub fn secret(asks: Asks, text: impl Into<Box<str>>) -> Self {
         let (text, is_secret) = (text.into(), true);
-        Prompt { text, is_secret }
+        Prompt { text, is_secret, asks }
     }
 
     /// Something that is worth nothing once it is typed.
-    pub fn plain(text: impl Into<Box<str>>) -> Self {
+    pub fn plain(asks: Asks, text: impl Into<Box<str>>) -> Self {
         let (text, is_secret) = (text.into(), false);
-        Prompt { text, is_secret }
+        Prompt { text, is_secret, asks }
     }
 }
 
@@ -449,6 +452,7 @@ impl SealState {
             state: sealed,
             message: self.prompt.text,
             is_secret: self.prompt.is_secret,
+            asks: self.prompt.asks,
         })
     }
 }

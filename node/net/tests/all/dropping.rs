@@ -201,6 +201,7 @@ async fn a_reply_that_does_not_fit_is_counted() {
         state: vec![0; 254],
         prompt: "".into(),
         is_secret: false,
+        asks: quorate_core::login::Asks::default(),
     });
     let harness = harness.await;
     let nas = Nas::new(harness.address()).await;

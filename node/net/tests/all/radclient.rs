@@ -40,6 +40,7 @@ async fn radclient_is_carried_through_a_challenge() {
             state: b"opaque".to_vec(),
             prompt: "Code?".into(),
             is_secret: false,
+            asks: quorate_core::login::Asks::default(),
         },
         Some(b"opaque") if login.password[..] == *b"123456" => Decision::Accept,
         Some(_) => Decision::Reject(Reason::WrongCode),

@@ -22,6 +22,7 @@ async fn a_login_in_two_steps_is_carried_through() {
             state: vec![7; 200],
             prompt: "Code?".into(),
             is_secret: false,
+            asks: quorate_core::login::Asks::default(),
         },
         Some(state) if state == [7; 200] && &login.password[..] == b"123456" => Decision::Accept,
         _ => Decision::Reject(Reason::WrongPassword),

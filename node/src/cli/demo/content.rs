@@ -1,7 +1,7 @@
 //! What a login needs: an application, two RADIUS clients, a user with a password and a token.
 
 use quorate_api::{
-    ApplicationSettings, ClientSettings, Confidential, CreateToken, CreateUser, Endpoint, Modes, Way, endpoints,
+    ApplicationSettings, ClientSettings, Confidential, CreateToken, CreateUser, Endpoint, Modes, Role, Way, endpoints,
 };
 use serde::{Serialize, de::DeserializeOwned};
 
@@ -52,15 +52,7 @@ pub async fn create(api: &Api, home: &Home, plan: &mut Plan) -> Done {
         &client(plan, "demo-passcode", PASSCODE_FROM, passcode),
     )
     .await?;
-    let user = CreateUser {
-        name: plan.user.clone(),
-        display_name: "Demo User".to_owned(),
-        password: Some(Confidential::from(plan.password.as_str())),
-        role: None,
-        must_change_password: false,
-    };
-    make(api, endpoints::CREATE_USER, &[], &user).await?;
-    token(api, plan).await?;
+    person(api, plan, &plan.user, "Demo User", None).await?;
     plan.filled = true;
     home.remember(plan)
 }
@@ -77,16 +69,29 @@ fn client(plan: &Plan, name: &str, network: &str, modes: Modes) -> ClientSetting
     }
 }
 
+/// Creates a user with the demo's password and seed.
+pub async fn person(api: &Api, plan: &Plan, name: &str, display_name: &str, role: Option<Role>) -> Done {
+    let user = CreateUser {
+        name: name.to_owned(),
+        display_name: display_name.to_owned(),
+        password: Some(Confidential::from(plan.password.as_str())),
+        role,
+        must_change_password: false,
+    };
+    make(api, endpoints::CREATE_USER, &[], &user).await?;
+    token(api, plan, name).await
+}
+
 /// Token names need not be unique, so a repeated start checks whether the user has a token.
-async fn token(api: &Api, plan: &Plan) -> Done {
-    let (tokens, _) = api.list(endpoints::LIST_TOKENS, &[&plan.user], 1).await?;
+async fn token(api: &Api, plan: &Plan, user: &str) -> Done {
+    let (tokens, _) = api.list(endpoints::LIST_TOKENS, &[user], 1).await?;
     if tokens.is_empty() {
         let create = CreateToken {
             name: "demo".to_owned(),
             secret_base32: Some(Confidential::from(plan.seed_base32.as_str())),
             ..CreateToken::default()
         };
-        api.tell(endpoints::CREATE_TOKEN, &[&plan.user], &create).await?;
+        api.tell(endpoints::CREATE_TOKEN, &[user], &create).await?;
     }
     Ok(())
 }

@@ -6,12 +6,13 @@
 //!   killed at any moment can be started again.
 //! - [`children`] starts the nodes and watches them. Killing a node, for example with `kill -9`, is what the demo is
 //!   for: it reports that and continues. The nodes end with the demo, however it ends.
-//! - [`content`] creates what a login needs; [`crowd`] creates thousands of users.
+//! - [`content`] creates what a login needs; [`crowd`] creates thousands of users; [`console`] opens the console.
 //! - [`report`] prints the result, as text or as one line of JSON.
 //!
 //! For testing only: everything listens on loopback, and the secrets are printed.
 
 mod children;
+mod console;
 mod content;
 mod crowd;
 mod plan;
@@ -45,7 +46,8 @@ const POLL: Duration = Duration::from_millis(50);
 ///
 /// Runs three processes on loopback, each with its own data directory, real fsync and real QUIC. Creates a user with a
 /// password and a TOTP token, and two RADIUS clients, and prints everything needed to log in, with a QR code for a
-/// phone. Runs until Ctrl-C, which stops all three nodes. Run it again to continue where it stopped.
+/// phone and a link to the console. Runs until Ctrl-C, which stops all three nodes. Run it again to
+/// continue where it stopped.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Examples:
@@ -83,8 +85,8 @@ impl Demo {
             }
         };
         let result = match raised {
-            Ok(status) => {
-                present(context.format, &home, &plan, &children, &status);
+            Ok((status, link)) => {
+                present(context.format, &home, &plan, &children, &status, link.as_deref());
                 supervise(&plan, &home, &mut children, &mut stop).await
             }
             Err(failure) => Err(failure),
@@ -94,8 +96,13 @@ impl Demo {
     }
 }
 
-/// Creates, starts and fills the cluster, from wherever an earlier demo stopped.
-async fn bring_up(home: &Home, plan: &mut Plan, children: &mut Children, users: u32) -> Done<ClusterStatus> {
+/// Creates, starts and fills the cluster, from wherever an earlier demo stopped. Returns the sign-in link too.
+async fn bring_up(
+    home: &Home,
+    plan: &mut Plan,
+    children: &mut Children,
+    users: u32,
+) -> Done<(ClusterStatus, Option<String>)> {
     plan.ports_are_free().await?;
     for index in 0..plan.nodes.len() {
         home.write_settings(plan, index)?;
@@ -119,7 +126,9 @@ async fn bring_up(home: &Home, plan: &mut Plan, children: &mut Children, users: 
     let api = home.api(0);
     content::create(&api, home, plan).await?;
     crowd::create(&api, home, plan, users).await?;
-    Ok(status)
+    // The nodes are of use without it, and whoever tries the demo may have removed its administrator.
+    let link = console::link(&api, plan).await.map_err(|failure| failure.report()).ok();
+    Ok((status, link))
 }
 
 async fn create_cluster(home: &Home, plan: &mut Plan, children: &mut Children) -> Done {
@@ -210,10 +219,10 @@ async fn all_vote(home: &Home, plan: &Plan, children: &mut Children) -> Done<Clu
     }
 }
 
-fn present(format: Format, home: &Home, plan: &Plan, children: &Children, status: &ClusterStatus) {
+fn present(format: Format, home: &Home, plan: &Plan, children: &Children, status: &ClusterStatus, link: Option<&str>) {
     match format {
-        Format::Json => say(report::json_line(home, plan, children, status)),
-        Format::Text => say(report::text(home, plan, children, status)),
+        Format::Json => say(report::json_line(home, plan, children, status, link)),
+        Format::Text => say(report::text(home, plan, children, status, link)),
     }
 }
 

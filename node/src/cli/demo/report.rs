@@ -8,6 +8,7 @@ use serde::Serialize;
 
 use super::{
     children::Children,
+    console::ADMINISTRATOR,
     content::{BOTH_STEPS_FROM, PASSCODE_FROM},
     leader_index,
     plan::{Home, Plan},
@@ -19,6 +20,8 @@ use crate::cli::{otpauth, output::Table, terminal};
 #[derive(Serialize)]
 struct Line<'a> {
     nodes: Vec<Node>,
+    /// A one-time sign-in link.
+    console: Option<&'a str>,
     secret: &'a str,
     user: &'a str,
     password: &'a str,
@@ -46,9 +49,10 @@ struct Node {
     config: String,
 }
 
-pub fn json_line(home: &Home, plan: &Plan, children: &Children, status: &ClusterStatus) -> String {
+pub fn json_line(home: &Home, plan: &Plan, children: &Children, status: &ClusterStatus, link: Option<&str>) -> String {
     let line = Line {
         nodes: nodes(home, plan, children, status),
+        console: link,
         secret: &plan.secret,
         user: &plan.user,
         password: &plan.password,
@@ -84,7 +88,7 @@ fn nodes(home: &Home, plan: &Plan, children: &Children, status: &ClusterStatus) 
     plan.nodes.iter().enumerate().map(node).collect()
 }
 
-pub fn text(home: &Home, plan: &Plan, children: &Children, status: &ClusterStatus) -> String {
+pub fn text(home: &Home, plan: &Plan, children: &Children, status: &ClusterStatus, link: Option<&str>) -> String {
     let nodes = nodes(home, plan, children, status);
     let quorate = program(children.exe());
     let uri = otpauth::uri(&plan.user, &plan.seed_base32);
@@ -108,6 +112,16 @@ pub fn text(home: &Home, plan: &Plan, children: &Children, status: &ClusterStatu
             "\n{} (u000001, …), with the same password and its precomputed hash:\n  {}\n",
             counted(plan.crowd, "user"),
             home.users_file().display()
+        );
+    }
+    if let Some(link) = link {
+        out += &format!(
+            "
+Open the console. Your browser will warn about the demo's own certificate:
+  {link}
+The link works once. Later, sign in as {ADMINISTRATOR}, with the password and the
+codes from above.
+"
         );
     }
     out += "\nPress Ctrl-C to stop all three nodes. Run the same command to start them again,\n\

@@ -304,6 +304,40 @@ pub fn commands() -> Vec<Command> {
                 after_ms: 1_760_014_800_000,
             }),
         }),
+        Command::OpenConsole,
+        Command::IssueSignInLink(IssueSignInLink {
+            digest: request,
+            actor: Actor::Root { uid: 0 },
+            node,
+            user: UserId(9),
+        }),
+        Command::BeginSession(BeginSession {
+            user: UserId(9),
+            session: SessionId(26),
+            goes_on: true,
+            offer: request,
+            source: [192, 0, 2, 9].into(),
+            browser: "Firefox".into(),
+            node,
+        }),
+        Command::EndSession(EndSession {
+            actor: Actor::Session {
+                user: UserId(9),
+                session: SessionId(26),
+                source: [192, 0, 2, 9].into(),
+            },
+            node,
+            session: SessionId(27),
+        }),
+        Command::SpendForm(SpendForm {
+            user: UserId(9),
+            session: SessionId(26),
+            form: SpentForm {
+                shown_ms: 1_760_011_200_000,
+                id: 28,
+                request: 29,
+            },
+        }),
         Command::HoldTurn(HoldTurn {
             gateway: GatewayId(17),
             turn: 25,
@@ -476,6 +510,13 @@ pub fn changes() -> Vec<Change> {
         Change::DeleteApiToken(DeleteApiToken {
             token: ApiTokenId(5),
             expected,
+        }),
+        Change::SetConsole(SetConsole {
+            expected,
+            settings: ConsoleSettings {
+                urls: ["https://mfa.example.org".into()].into(),
+                ..ConsoleSettings::default()
+            },
         }),
         Change::SetRetention(SetRetention {
             expected,
@@ -854,6 +895,11 @@ pub fn state_of_second_level() -> State {
     for line in [
         "genesis",
         "admin create-reply-rule staff groups=staff set=Tunnel-Private-Group-Id:1=20 accept=Welcome",
+        "admin create-user ada ; set-access ada role=admin ; set-console url=https://mfa.example.org",
+        "session link ada used",
+        "session begin ada/desk used",
+        "session form ada/desk form request",
+        "session link ada unused",
     ] {
         world.run_line(line);
     }

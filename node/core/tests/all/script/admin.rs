@@ -155,6 +155,7 @@ impl World {
     pub(super) fn actor(&self, words: &Words) -> Actor {
         match words.key("by") {
             None => Actor::Root { uid: 0 },
+            Some(session) if session.contains('/') => super::sessions::actor(session),
             Some(token) => {
                 let id = ApiTokenId(id(token));
                 let revision = self.state.api_token(id).map_or(Revision(0), |token| token.revision);
@@ -475,6 +476,7 @@ pub(super) fn change(world: &World, words: &Words) -> Change {
             expected,
             language: name.into(),
         }),
+        "set-console" => super::sessions::set_console(words, expected),
         "set-retention" => Change::SetRetention(SetRetention {
             expected,
             max_age_ms: words.key("age").map(duration_ms),

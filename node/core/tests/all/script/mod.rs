@@ -19,6 +19,7 @@ mod restore;
 mod roles;
 mod rules;
 mod sending;
+mod sessions;
 mod show;
 pub mod time;
 mod tokens;
@@ -137,6 +138,7 @@ impl World {
             "enrol-phone" => self.enrol_phone(&Words::parse(rest)),
             "passkey" => self.passkey(&Words::parse(rest)),
             "trust" => self.trust(&Words::parse(rest)),
+            "session" => self.session(&Words::parse(rest)),
             "back-up" => self.back_up(&Words::parse(rest)),
             "restore" => self.restore(&Words::parse(rest)),
             "plan" => self.plan(&Words::parse(rest)),

@@ -6,6 +6,9 @@ use quorate_core::{Fingerprint, Sealed};
 
 /// FNV-1a: the ID of a name, always the same.
 pub fn id(name: &str) -> u64 {
+    if name == "console" {
+        return quorate_core::ClientId::CONSOLE.0;
+    }
     name.bytes().fold(0xcbf2_9ce4_8422_2325, |hash, byte| {
         (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3)
     })

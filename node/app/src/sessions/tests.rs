@@ -1,0 +1,156 @@
+//! What only the nodes know about sessions: cookies, their times, forms, and nodes that are behind.
+
+use quorate_core::{ConsoleSettings, NodeId, OtpAlgorithm, Role, otp};
+
+use super::*;
+use crate::testing::{Fault, ROOT, World, secret};
+use crate::{AccessChange, Clock, Material, NewUser, TokenSpec};
+
+const PASSWORD: &str = "Old horse, 1";
+const SEED: &[u8] = b"12345678901234567890";
+const HOME: IpAddr = IpAddr::V4(std::net::Ipv4Addr::new(198, 51, 100, 7));
+const MINUTE_MS: u64 = 60_000;
+
+/// A cluster with Alice, an administrator with a password and a token.
+struct Desk {
+    world: World,
+    sessions: Sessions,
+}
+
+impl Desk {
+    async fn new() -> Self {
+        let world = World::founded();
+        world.raise_level();
+        let new = NewUser {
+            name: "alice".to_owned(),
+            password: Some(secret(PASSWORD)),
+            access: AccessChange {
+                role: Some(Role::Admin),
+                ..AccessChange::default()
+            },
+            token: Some(TokenSpec {
+                material: Material::Seed(Zeroizing::new(SEED.to_vec())),
+                ..TokenSpec::default()
+            }),
+            ..NewUser::default()
+        };
+        world.admin.create_user(ROOT, new).await.unwrap();
+        let sessions = world.sessions_at(NodeId(1));
+        Self { world, sessions }
+    }
+
+    /// The password at one node, the code at another.
+    async fn sign_in(&self, current: Option<&Session>) -> Session {
+        let entry = |typed, challenge| SignIn {
+            user_name: "alice",
+            typed,
+            challenge,
+            source: HOME,
+            browser: "Firefox",
+            current,
+        };
+        let SignInStep::Asks(challenge) = self.sessions.sign_in(entry(PASSWORD, None)).await else {
+            panic!("no challenge");
+        };
+        self.world.clock.advance_ms(30_000);
+        let step = otp::timestep(self.world.clock.now_ms(), 30);
+        let code = otp::code_text(otp::hotp(OtpAlgorithm::Sha1, SEED, step, 6), 6);
+        let other = self.world.sessions_at(NodeId(2));
+        let SignInStep::Done(session) = other.sign_in(entry(&code, Some(&challenge))).await else {
+            panic!("no session");
+        };
+        session
+    }
+
+    async fn after(&self, minutes: u64, session: &Session) -> Option<Session> {
+        self.world.clock.advance_ms(minutes * MINUTE_MS);
+        self.sessions.resume(&session.cookie, HOME).await.ok()
+    }
+}
+
+#[tokio::test]
+async fn a_session_in_use_writes_nothing_and_ends_after_twelve_hours() {
+    let desk = Desk::new().await;
+    let mut session = desk.sign_in(None).await;
+    desk.world.replica.take_commands();
+    for _ in 0..71 {
+        session = desk.after(10, &session).await.unwrap();
+    }
+    assert!(desk.after(10, &session).await.is_none());
+    assert_eq!(desk.world.replica.take_commands(), []);
+}
+
+#[tokio::test]
+async fn an_idle_session_ends_and_a_longer_limit_does_not_bring_it_back() {
+    let desk = Desk::new().await;
+    let session = desk.sign_in(None).await;
+    assert!(desk.after(14, &session).await.is_some());
+    assert!(desk.after(1, &session).await.is_none());
+    let longer = ConsoleSettings {
+        idle_ms: 60 * MINUTE_MS,
+        ..ConsoleSettings::default()
+    };
+    desk.world.admin.set_console(ROOT, None, longer).await.unwrap();
+    assert!(desk.after(0, &session).await.is_none());
+}
+
+#[tokio::test]
+async fn a_step_up_keeps_the_forms_and_does_nothing_for_a_copy_of_the_cookie() {
+    let desk = Desk::new().await;
+    let stale = desk.after(5, &desk.sign_in(None).await).await.unwrap();
+    let form = desk.sessions.form_token(&stale);
+    let fresh = desk.sign_in(Some(&stale)).await;
+    assert!(desk.after(1, &fresh).await.unwrap().is_fresh);
+    assert!(!desk.after(0, &stale).await.unwrap().is_fresh);
+    assert_eq!(desk.sessions.check_form(&fresh, &form), Ok(()));
+}
+
+#[tokio::test]
+async fn a_node_that_is_behind_refuses_an_ended_session() {
+    let desk = Desk::new().await;
+    let session = desk.sign_in(None).await;
+    desk.world.replica.fall_behind();
+    desk.world.replica.commit(&Command::EndSession(EndSession {
+        actor: session.actor,
+        node: NodeId(2),
+        session: session.id,
+    }));
+    assert_eq!(desk.sessions.list(&session).len(), 1, "this node does not know yet");
+    assert!(desk.after(0, &session).await.is_none());
+}
+
+#[tokio::test]
+async fn a_form_works_once_in_its_own_session_and_in_time() {
+    let desk = Desk::new().await;
+    let (own, other, sessions) = (desk.sign_in(None).await, desk.sign_in(None).await, &desk.sessions);
+    let form = sessions.form_token(&own);
+    assert_eq!(sessions.spend_form(&other, &form).await, Err(FormRefused::Expired));
+    assert!(sessions.resume(&form, HOME).await.is_err());
+    desk.world.replica.fail_next([Fault::LostAfter]);
+    assert_eq!(sessions.spend_form(&own, &form).await, Ok(()));
+    assert_eq!(sessions.spend_form(&own, &form).await, Err(FormRefused::Doubled));
+    for _ in 0..core_limits::FORMS_PER_SESSION {
+        desk.world.clock.advance_ms(1);
+        sessions.spend_form(&own, &sessions.form_token(&own)).await.unwrap();
+    }
+    assert_eq!(sessions.spend_form(&own, &form).await, Err(FormRefused::Expired));
+    let late = sessions.form_token(&own);
+    desk.world.clock.advance_ms(limits::FORM_MS);
+    assert_eq!(sessions.check_form(&own, &late), Err(FormRefused::Expired));
+}
+
+#[tokio::test]
+async fn links_work_once_and_too_many_sessions_end_the_oldest() {
+    let desk = Desk::new().await;
+    let first = desk.sign_in(None).await;
+    for _ in 0..core_limits::SESSIONS_PER_USER {
+        desk.world.clock.advance_ms(1);
+        assert!(desk.after(0, &first).await.is_some());
+        let link = desk.world.admin.issue_sign_in_link(ROOT, first.user.id).await.unwrap();
+        desk.world.replica.take_commands();
+        assert!(desk.sessions.redeem_link(&link.code, HOME, "").await.unwrap().is_fresh);
+        assert!(desk.sessions.redeem_link(&link.code, HOME, "").await.is_err());
+        assert_eq!(desk.world.replica.take_commands().len(), 1);
+    }
+    assert!(desk.after(0, &first).await.is_none());
+}

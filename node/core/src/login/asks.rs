@@ -1,0 +1,55 @@
+//! What a challenge asks for. A device shows the challenge's text; a page makes a form of this, in its reader's language.
+
+use minicbor::{Decode, Encode};
+
+use crate::records::Channel;
+
+/// What a challenge asks for.
+#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
+pub enum Asks {
+    /// The password.
+    #[n(0)]
+    Password,
+    /// A code, or what takes its place.
+    #[n(1)]
+    Code(#[n(0)] CodeAsked),
+    /// A registration code.
+    #[n(2)]
+    RegistrationCode,
+    /// A new password, for the reason in these sentences.
+    #[n(3)]
+    NewPassword(#[n(0)] Box<str>),
+    /// The new password once more.
+    #[n(4)]
+    NewPasswordAgain,
+    /// The first code of a new token; [`super::Conversation::first_token`] has its key.
+    #[n(5)]
+    FirstCode {
+        /// Whether a wrong one was entered before.
+        #[n(0)]
+        is_again: bool,
+    },
+}
+
+/// The ways to answer a challenge for a code.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Encode, Decode)]
+pub struct CodeAsked {
+    /// Whether the PIN comes in front of it.
+    #[n(0)]
+    pub has_pin: bool,
+    /// A hint at the address to which it was just sent.
+    #[n(1)]
+    pub sent_to: Option<Box<str>>,
+    /// The number to enter on the phone that was just asked. An answer that is no code waits for the phone.
+    #[n(2)]
+    pub number: Option<Box<str>>,
+    /// What the answers 1, 2, … choose: a channel with a hint at the address, or a phone.
+    #[n(3)]
+    pub choices: Box<[(Option<Channel>, Box<str>)]>,
+}
+
+impl Default for Asks {
+    fn default() -> Self {
+        Asks::Code(CodeAsked::default())
+    }
+}

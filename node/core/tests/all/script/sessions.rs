@@ -1,0 +1,82 @@
+//! Sessions of the console in scripts. `alice/desk` is the session `desk` of the user `alice`.
+
+use quorate_core::{
+    Actor, Change, Command, ConsoleSettings, NodeId, Revision, SessionId, SpentForm, UserId,
+    change::SetConsole,
+    command::{BeginSession, EndSession, IssueSignInLink, SpendForm},
+};
+
+use super::{
+    World,
+    words::{Words, duration_ms, fingerprint, id},
+};
+
+const SOURCE: [u8; 4] = [192, 0, 2, 9];
+
+fn ids(name: &str) -> (UserId, SessionId) {
+    let (user, session) = name.split_once('/').unwrap_or((name, ""));
+    (UserId(id(user)), SessionId(id(session)))
+}
+
+pub fn actor(name: &str) -> Actor {
+    let (user, session) = ids(name);
+    Actor::Session {
+        user,
+        session,
+        source: SOURCE.into(),
+    }
+}
+
+/// `set-console [url=…] [absolute=60s]`.
+pub fn set_console(words: &Words, expected: Option<Revision>) -> Change {
+    let settings = ConsoleSettings {
+        urls: words.key("url").into_iter().map(Into::into).collect(),
+        absolute_ms: duration_ms(&words.or("absolute", "43200s")),
+        ..ConsoleSettings::default()
+    };
+    Change::SetConsole(SetConsole { expected, settings })
+}
+
+impl World {
+    /// `session open`, `session link alice NAME`, `session begin|step-up alice/desk OFFER`, `session end alice/desk
+    /// by=…`, `session form alice/desk FORM REQUEST`, `session role alice/desk`.
+    pub fn session(&mut self, words: &Words) {
+        let word = |place: usize| words.plain.get(place).map_or("", String::as_str);
+        let ((user, session), node) = (ids(word(1)), NodeId(1));
+        let command = match word(0) {
+            "open" => Command::OpenConsole,
+            "link" => Command::IssueSignInLink(IssueSignInLink {
+                digest: fingerprint(word(2)),
+                actor: self.actor(words),
+                node,
+                user,
+            }),
+            "begin" | "step-up" => Command::BeginSession(BeginSession {
+                user,
+                session,
+                goes_on: word(0) == "step-up",
+                offer: fingerprint(word(2)),
+                source: SOURCE.into(),
+                browser: "Firefox".into(),
+                node,
+            }),
+            "end" => Command::EndSession(EndSession {
+                actor: self.actor(words),
+                node,
+                session,
+            }),
+            "form" => Command::SpendForm(SpendForm {
+                user,
+                session,
+                form: SpentForm {
+                    shown_ms: self.now_ms,
+                    id: id(word(2)),
+                    request: id(word(3)),
+                },
+            }),
+            "role" => return self.say(actor(word(1)).role(&self.state).map_or("ended", |role| role.label())),
+            other => panic!("no such thing to do with a session: {other}"),
+        };
+        self.apply_and_say(&command);
+    }
+}

@@ -1,0 +1,72 @@
+//! The way into the demo's console: an administrator, a link, and two logins to look at.
+
+use std::{net::SocketAddr, time::Duration};
+
+use data_encoding::BASE32_NOPAD;
+use quorate_api::{ChangeConsole, Role, endpoints};
+use quorate_core::{OtpAlgorithm, otp};
+use quorate_nas::Request;
+use tokio::{net::UdpSocket, time::timeout};
+
+use super::{
+    content,
+    plan::{Plan, random},
+};
+use crate::cli::{
+    api::Api,
+    exit::{Done, Failure},
+    output::now_ms,
+};
+
+/// Has the password and the seed of the demo's user.
+pub const ADMINISTRATOR: &str = "demo-admin";
+
+/// Logs in by itself, so that the codes of the demo's user stay unused.
+const GUEST: &str = "demo-guest";
+
+/// A node answers within ten seconds, or not at all.
+const REPLY_TIMEOUT: Duration = Duration::from_secs(10);
+
+/// A new sign-in link. Prepares the console first, unless an earlier demo has done so.
+pub async fn link(api: &Api, plan: &Plan) -> Done<String> {
+    if api.ask(endpoints::SHOW_CONSOLE, &[]).await?.urls.is_empty() {
+        content::person(api, plan, ADMINISTRATOR, "Demo Administrator", Some(Role::SuperAdmin)).await?;
+        content::person(api, plan, GUEST, "Demo Guest", None).await?;
+        use_a_code_twice(plan).await?;
+        // Browsers make passkeys only for names, not for addresses.
+        let urls = plan
+            .nodes
+            .iter()
+            .map(|node| format!("https://localhost:{}", node.https.port()));
+        let change = ChangeConsole {
+            urls: Some(urls.collect()),
+            ..ChangeConsole::default()
+        };
+        api.tell(endpoints::CHANGE_CONSOLE, &[], &change).await?;
+    }
+    let link = api.ask(endpoints::CREATE_SIGN_IN_LINK, &[ADMINISTRATOR]).await?;
+    Ok(link.url.expose().to_owned())
+}
+
+/// One node accepts it, and the next one rejects it.
+async fn use_a_code_twice(plan: &Plan) -> Done {
+    let seed = BASE32_NOPAD.decode(plan.seed_base32.as_bytes()).map_err(failed)?;
+    let code = otp::hotp(OtpAlgorithm::Sha1, &seed, otp::timestep(now_ms(), 30), 6);
+    let field = format!("{}{}", plan.password, otp::code_text(code, 6));
+    let request = Request::access(GUEST.as_bytes()).password(field.as_bytes());
+    for node in plan.nodes.iter().take(2) {
+        let sent = request.encode(0, random()?, plan.secret.as_bytes()).map_err(failed)?;
+        exchange(node.radius, sent.datagram()).await.map_err(failed)?;
+    }
+    Ok(())
+}
+
+async fn exchange(node: SocketAddr, datagram: &[u8]) -> std::io::Result<()> {
+    let socket = UdpSocket::bind((content::BOTH_STEPS_FROM, 0)).await?;
+    socket.send_to(datagram, node).await?;
+    timeout(REPLY_TIMEOUT, socket.recv(&mut [0; 1])).await?.map(drop)
+}
+
+fn failed(cause: impl std::fmt::Display) -> Failure {
+    Failure::system("the demo's first login failed", cause)
+}
