@@ -5,11 +5,15 @@
 
 mod harness;
 mod harness_checks;
+mod sessions;
+mod sign_in;
 
 #[test]
 fn scenarios() {
     harness::play(&[
         // First, because the other scenarios prove nothing if the harness overlooks mistakes.
         harness_checks::SCENARIOS,
+        sign_in::SCENARIOS,
+        sessions::SCENARIOS,
     ]);
 }

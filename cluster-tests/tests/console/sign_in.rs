@@ -1,0 +1,189 @@
+//! Signing in, with every challenge that a login can have.
+
+use anyhow::{Context, Result, ensure};
+use cluster_tests::{
+    Person,
+    cluster::audit,
+    otp,
+    people::{self, PASSWORD},
+};
+use serde_json::{Value, json};
+
+use crate::harness::{Browser, Scenario, Stage};
+
+pub const SCENARIOS: &[Scenario] = &[
+    ("sign-in: password and code", password_and_code),
+    ("sign-in: refusals look alike", refusals),
+    ("sign-in: ten stale tabs", stale_tabs),
+    ("sign-in: new password and first token", newcomer),
+    ("sign-in: phone and sent code, without scripts", phone_and_message),
+    ("sign-in: a link works once, and needs cookies", link),
+];
+
+pub const NEW_PASSWORD: &str = "Seven blue lanterns, 4";
+
+/// A new user with a password, a token and this role.
+pub fn person(stage: &Stage, name: &str, role: &str) -> Result<Person> {
+    let (api, person) = (stage.api()?, Person::new(name));
+    people::import_all(&api, std::slice::from_ref(&person))?;
+    api.patch(
+        &format!("/api/v1/users/{name}/access?allow_lockout=1"),
+        &json!({"role": role}),
+    )?;
+    Ok(person)
+}
+
+pub fn enter(browser: &Browser, name: &str, password: &str) -> Result<()> {
+    browser.fill("User name", name)?;
+    browser.fill("Password", password)?;
+    browser.click("Sign in")
+}
+
+pub fn answer(browser: &Browser, label: &str, text: &str) -> Result<()> {
+    browser.fill(label, text)?;
+    browser.click("Continue")
+}
+
+fn last_record(stage: &Stage, user: &str) -> Result<Value> {
+    stage.cluster.converged()?;
+    audit(&stage.api()?, user)?.pop().context("no record")
+}
+
+fn password_and_code(stage: &mut Stage) -> Result<()> {
+    let mut ines = person(stage, "ines.duarte", "admin")?;
+    stage.open("/account")?;
+    stage.inspect("sign-in")?;
+    ensure!(
+        stage
+            .texts("[autocomplete=username], [autocomplete=current-password]")?
+            .len()
+            == 2
+    );
+    stage.keyboard_only();
+    enter(stage, &ines.name, PASSWORD)?;
+    ensure!(stage.texts("[autocomplete=one-time-code]")?.len() == 1);
+    ensure!(!stage.html()?.contains(PASSWORD) && stage.get("/account")?.status == 303);
+    stage.inspect("sign-in-code")?;
+    let code = ines.code();
+    answer(stage, "Code", &code)?;
+    stage.see("Signed in as ines.duarte")?;
+    let record = last_record(stage, &ines.name)?;
+    ensure!(
+        record["kind"] == "login_accepted" && record["client"] == "console",
+        "{record}"
+    );
+    stage.click("Sign out")?;
+    stage.open_at(1, "/account")?;
+    enter(stage, &ines.name, PASSWORD)?;
+    answer(stage, "Code", &code)?;
+    stage.see("Each code works once")?;
+    ensure!(stage.value("User name")? == ines.name);
+    stage.inspect_layout("sign-in-refused")
+}
+
+fn refusals(stage: &mut Stage) -> Result<()> {
+    let plain = person(stage, "piet.smit", "user")?;
+    stage.open("/sign-in")?;
+    enter(stage, "no.such.person", PASSWORD)?;
+    stage.see("The sign-in failed")?;
+    let for_strangers = stage.text()?;
+    for (password, reason) in [("mistyped", "wrong_password"), (PASSWORD, "no_console_role")] {
+        enter(stage, &plain.name, password)?;
+        ensure!(stage.text()? == for_strangers);
+        ensure!(last_record(stage, &plain.name)?["reason"] == reason);
+    }
+    Ok(())
+}
+
+fn stale_tabs(stage: &mut Stage) -> Result<()> {
+    let mut tomas = person(stage, "tomas.novak", "helpdesk")?;
+    let mut tabs = Vec::new();
+    for number in 0..10 {
+        let path = format!("/account?tab={number}");
+        let tab = stage.new_tab()?;
+        stage.open_at(number % 3, &path)?;
+        tabs.push((tab, path));
+    }
+    for (number, (tab, path)) in tabs.iter().enumerate() {
+        stage.switch_to(tab)?;
+        match number {
+            0 => enter(stage, &tomas.name, PASSWORD).and_then(|()| answer(stage, "Code", &tomas.code()))?,
+            1 => enter(stage, &tomas.name, PASSWORD)?,
+            2 => stage.click("Sign in")?,
+            _ => stage.reload()?,
+        }
+        ensure!(stage.path()? == *path);
+    }
+    ensure!(stage.get("/sign-in?next=//elsewhere.invalid")?.header("location") == Some("/"));
+    Ok(())
+}
+
+fn newcomer(stage: &mut Stage) -> Result<()> {
+    let (api, application) = (stage.api()?, "/api/v1/applications/console?allow_lockout=1");
+    let user = json!({"name": "nora.lind", "password": PASSWORD, "role": "auditor", "must_change_password": true});
+    api.post("/api/v1/users", &user)?;
+    stage.open("/account")?;
+    enter(stage, "nora.lind", PASSWORD)?;
+    stage.see("The sign-in failed")?;
+    api.patch(application, &json!({"enrolment": "password"}))?;
+    enter(stage, "nora.lind", PASSWORD)?;
+    answer(stage, "New password", "Brief, without a number")?;
+    stage.see("A digit is missing.")?;
+    answer(stage, "New password", NEW_PASSWORD)?;
+    answer(stage, "Repeat the new password", NEW_PASSWORD)?;
+    let key = stage.texts(".shown code")?.concat();
+    let seed = otp::seed_from_base32(&key).context("no key is shown")?;
+    answer(stage, "Code", &otp::wrong_code(&seed, 0))?;
+    ensure!(stage.href("Open in the app")?.contains(&key));
+    stage.inspect("sign-in-enrol")?;
+    answer(stage, "Code", &otp::code(&seed, otp::timestep()))?;
+    api.patch(application, &json!({"enrolment": "off"}))?;
+    stage.see("Signed in as nora.lind")
+}
+
+fn phone_and_message(stage: &mut Stage) -> Result<()> {
+    let (name, node) = (person(stage, "omar.haddad", "admin")?.name, &stage.cluster.nodes[0]);
+    node.json(&[
+        "token",
+        "create",
+        &name,
+        "--kind",
+        "sms",
+        "--address",
+        "+491712345667",
+        "--json",
+    ])?;
+    let made = node.json(&["token", "create", &name, "--kind", "push", "--json"])?;
+    let key_file = stage.cluster.folder().join("omar.phone").display().to_string();
+    let phone = |words: &[&str]| node.json(&[&["phone"], words, &["--key-file", &key_file, "--json"]].concat());
+    phone(&["enrol", made["phone_uri"].as_str().context("no URI")?])?;
+    stage.scripts_off()?;
+    stage.open("/account")?;
+    enter(stage, &name, PASSWORD)?;
+    stage.click("Ask my phone")?;
+    stage.click("Use another way")?;
+    stage.click("Send a code to")?;
+    stage.see("It was sent to")?;
+    stage.inspect_layout("sign-in-sent")?;
+    stage.click("Ask my phone")?;
+    stage.inspect_layout("sign-in-phone")?;
+    phone(&["approve", &stage.texts(".phone-number")?.concat()])?;
+    stage.click("Continue")?;
+    stage.see("Signed in as omar.haddad")
+}
+
+fn link(stage: &mut Stage) -> Result<()> {
+    let user = stage.user("admin")?;
+    let (link, strict) = (stage.link(&user)?, Browser::without_cookies()?);
+    strict.open(&(stage.origin_of(0) + &link))?;
+    strict.see("The console needs cookies")?;
+    strict.open("/sign-in")?;
+    enter(&strict, &user, PASSWORD)?;
+    strict.see("The console needs cookies")?;
+    strict.finish()?;
+    stage.open_at(1, &link)?;
+    stage.see(&user)?;
+    stage.forget_cookies()?;
+    stage.open_at(2, &link)?;
+    stage.see("This link was used already")
+}

@@ -1,0 +1,113 @@
+//! The visitor's own account: sessions and password.
+
+use quorate_app::{OwnPasswordChange, SessionRefused};
+use quorate_core::SessionRecord;
+
+use crate::prelude::*;
+
+pub(super) fn routes(routes: Routes) -> Routes {
+    routes
+        .page("/account", Permission::ReadUsers, show)
+        .change("/account/end-sessions", Permission::ReadUsers, end_sessions)
+        .change("/account/password", Permission::ReadUsers, change_password)
+}
+
+async fn show(visit: Visit) -> Outcome {
+    page(&visit, password_form(&visit))
+}
+
+fn page(visit: &Visit, form: Form) -> Outcome {
+    let user = &visit.session.user;
+    let password = Card::new(t("Password"));
+    let password = match user.password.is_some() || user.origin.is_some() {
+        true => password
+            .lead(t("A new password ends all your sessions, including this one."))
+            .part(form),
+        false => password.lead(t("Your account has no password.")),
+    };
+    let page = Page::new(t("My account"))
+        .lead(t("Signed in as {name}").with("name", &user.name))
+        .action(Link::new(t("My factors and logins"), format!("/people/{}", user.id)).class("button"))
+        .part(sessions(visit))
+        .part(password);
+    visit.show(page)
+}
+
+fn sessions(visit: &Visit) -> Card {
+    let (state, sessions) = (visit.state(), visit.console.sessions.list(&visit.session));
+    let end = |label| Action::new(label, "/account/end-sessions");
+    let row = |session: &SessionRecord| {
+        [
+            Some(&*session.browser).filter(|name| !name.is_empty()).html(),
+            session.source.to_canonical().html(),
+            Text::Time(session.begun_ms).html(),
+            Text::Time(session.ends_ms(state.console())).html(),
+            match session.id == visit.session.id {
+                true => Badge(Tone::Good, t("This session")).html(),
+                false => end(t("End session")).with("session", session.id).class("small").html(),
+            },
+        ]
+    };
+    let columns = [
+        t("Browser"),
+        t("Address"),
+        t("Signed in"),
+        t("Ends at the latest"),
+        t("Session"),
+    ];
+    let lead = t("A session also ends when it is not used. Limit: {duration}.");
+    Card::new(t("Sessions"))
+        .lead(lead.with("duration", Text::duration(state.console().idle_ms)))
+        .action(Html::all((sessions.len() > 1).then(|| end(t("End all others")))))
+        .part(Table::new(columns, sessions.iter().map(row)))
+}
+
+/// Ends the session that the form names, or all but this one.
+async fn end_sessions(visit: Visit) -> Outcome {
+    let (sessions, named) = (&visit.console.sessions, visit.form.get("session"));
+    let mut ending = sessions.list(&visit.session);
+    ending.retain(|session| session.id != visit.session.id && (named.is_empty() || named.parse() == Ok(session.id)));
+    for session in &ending {
+        sessions
+            .end(&visit.session, session.id)
+            .await
+            .map_err(|refused| match refused {
+                SessionRefused::Ended => ProblemKind::Unauthorized,
+                SessionRefused::NoQuorum => ProblemKind::NoQuorum,
+            })?;
+    }
+    visit.done(
+        "/account",
+        t("{n} session was ended.|{n} sessions were ended.").with("n", ending.len()),
+    )
+}
+
+fn password_form(visit: &Visit) -> Form {
+    let field = |name, label, autocomplete| Field::password(name, label).autocomplete(autocomplete).required();
+    let fields = vec![
+        field("old_password", t("Current password"), "current-password"),
+        field("new_password", t("New password"), "new-password"),
+        field("repeated", t("Repeat the new password"), "new-password"),
+    ];
+    Form::new(visit, "/account/password", t("Change password"), fields)
+}
+
+async fn change_password(visit: Visit) -> Outcome {
+    let (form, typed) = (password_form(&visit), &visit.form);
+    if let Err(refused) = form.read() {
+        return page(&visit, form.refused(&refused));
+    }
+    if typed.get("new_password") != typed.get("repeated") {
+        return page(&visit, form.error("repeated", t("The passwords do not match.")));
+    }
+    let change = OwnPasswordChange {
+        name: visit.session.user.name.to_string(),
+        old: typed.get("old_password").to_owned().into(),
+        new: typed.get("new_password").to_owned().into(),
+        source: visit.source,
+    };
+    match visit.console.administrator.change_own_password(change).await {
+        Ok(_) => visit.done("/account", t("Your password was changed.")),
+        Err(error) => page(&visit, form.refused(&error.into())),
+    }
+}
