@@ -46,6 +46,7 @@ pub(crate) fn method(method: Method) -> Text {
         Method::PasscodeOnly => t("Code only"),
         Method::OneStep => t("Password and code together"),
         Method::TwoStep => t("Password, then code"),
+        Method::Passkey => t("Passkey"),
         Method::PasswordOnly => t("Password only"),
     }
 }
@@ -55,6 +56,7 @@ pub(crate) fn waiver(waiver: Waiver) -> Text {
         Waiver::CheckedByClient => t("Checked by the client"),
         Waiver::TrustedNetwork => t("Not needed from a trusted network"),
         Waiver::Migration => t("Not needed until the enrolment deadline"),
+        Waiver::Passkey => t("Not needed with a passkey"),
         Waiver::Device => t("Not needed on a trusted device"),
     }
 }
@@ -71,6 +73,7 @@ pub(crate) fn kind(kind: CodeKind) -> Text {
         CodeKind::Email => t("Code by mail"),
         CodeKind::Voice => t("Code by phone call"),
         CodeKind::Registration => t("Registration code"),
+        CodeKind::Passkey => t("Passkey"),
         CodeKind::Push => t("Approval on the phone"),
     }
 }

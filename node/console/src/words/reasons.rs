@@ -128,6 +128,18 @@ pub(super) fn of(reason: Reason) -> (Text, Text) {
             t("Wrong time on the phone"),
             t("The code was one of another time, so the token’s clock is wrong."),
         ),
+        Reason::PasskeyInvalid => (
+            t("Invalid passkey"),
+            t("The passkey is unknown, or its answer was not valid."),
+        ),
+        Reason::PasskeyCopied => (
+            t("Passkey may be a copy"),
+            t("The passkey’s counter did not rise, so it may have been copied."),
+        ),
+        Reason::PasskeyNotAccepted => (
+            t("Passkey not accepted"),
+            t("The application does not accept passkeys."),
+        ),
         Reason::NoConsoleRole => (
             t("No role for the console"),
             t("The person has no role that may use the console."),

@@ -65,6 +65,11 @@ pub(super) fn of(reason: Reason) -> (Who, Text) {
         ),
         NoConsoleRole => (Who::Admin, t("If this login should work, give the person a role.")),
         NoPin => (Who::Admin, t("Set a PIN for the person.")),
+        PasskeyInvalid | PasskeyNotAccepted => (Who::Person, t("Sign in with another factor.")),
+        PasskeyCopied => (
+            Who::Helpdesk,
+            t("Block this passkey, and have the person add a new one."),
+        ),
         ChapUsed | MsChapUsed | EapUsed | NoPassword => {
             (Who::Device, t("Set the device’s authentication method to PAP."))
         }
