@@ -88,7 +88,7 @@ impl Sessions {
             session: None,
             nas: None,
             received: Instant::now(),
-            received_ms: self.deps.clock.now_ms(),
+            received_ms: self.now_ms(),
             // No trusted device stands in for a factor of an administrator.
             browser: None,
         };
