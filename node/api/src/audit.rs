@@ -30,11 +30,12 @@ pub struct AuditRecord {
     /// user.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub actor: Option<String>,
-    /// The current name of the API token, directory or user that made the change. Absent if it has none, or no longer
-    /// exists.
+    /// The name of the API token, directory or user that made the change, at that time. Records that do not have it
+    /// give the current name, if there is one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub actor_name: Option<String>,
-    /// Further details, depending on the kind of record.
+    /// Further details, depending on the kind of record. A change has `old.SETTING` and `new.SETTING` for each setting
+    /// that it changed; one is absent if the setting had or has no value.
     #[serde(default, skip_serializing_if = "std::collections::BTreeMap::is_empty")]
     pub details: std::collections::BTreeMap<String, String>,
 }
@@ -113,6 +114,9 @@ pub struct AuditQuery {
     /// Only logins rejected for this reason, such as `wrong_code`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reason: Option<String>,
+    /// Only logins by this method, such as `two_step`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub method: Option<String>,
     /// Only records of this kind.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub kind: Option<String>,

@@ -50,8 +50,8 @@ mod webauthn;
 
 pub use administer::*;
 pub use audit::{
-    AuditError, AuditFilter, AuditKeeper, AuditPage, AuditQuery, AuditReader, AuditStanding, CONFIGURATION, HeadNow,
-    INDEX_VERSION, LoginResult, Rise, SignedHead, VerifiedAudit, index_keys,
+    AuditCount, AuditError, AuditFilter, AuditKeeper, AuditPage, AuditQuery, AuditReader, AuditStanding, CONFIGURATION,
+    HeadNow, INDEX_VERSION, LoginResult, Rise, SignedHead, VerifiedAudit, index_keys,
 };
 pub use authenticate::*;
 pub use buckets::{Buckets, Rate};

@@ -5,6 +5,7 @@ use crate::{
     command::{Command, open_console},
     event::{Event, evolve},
     ids::{Revision, Stamp},
+    level::Level,
     outcome::{Outcome, Refusal, Verdict},
     state::State,
 };
@@ -59,6 +60,23 @@ pub fn decide(state: &State, stamp: Stamp, command: &Command) -> Result<Decided,
     if command.required_level() > state.level() {
         return Err(Refusal::LevelTooLow);
     }
+    let mut decided = dispatch(state, stamp, now_ms, command)?;
+    if state.level() >= Level::SECOND {
+        name_actors(state, &mut decided.events);
+    }
+    Ok(decided)
+}
+
+/// An actor may be renamed or deleted before its changes are read in the audit.
+fn name_actors(state: &State, events: &mut [Event]) {
+    for event in events {
+        if let Event::ChangeRecorded(entry) = event {
+            entry.actor_name = entry.actor.name(state).map(Into::into);
+        }
+    }
+}
+
+fn dispatch(state: &State, stamp: Stamp, now_ms: u64, command: &Command) -> Result<Decided, Refusal> {
     match command {
         Command::Genesis(genesis) => genesis.decide(state, now_ms),
         Command::ConsumeCode(consume) => consume.decide(state, now_ms),

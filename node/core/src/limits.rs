@@ -131,6 +131,12 @@ pub const RECORDS_PER_SEGMENT: u64 = 8_192;
 /// will hold.
 pub const RECORD_BYTES: u32 = 16_384;
 
+/// Settings with old and new values in one audit record: more than any change can touch.
+pub const DIFFERENCES: usize = 64;
+
+/// The bytes that the texts of these values share: half a record, which leaves room for labels and names.
+pub const DIFFERENCES_TEXT_BYTES: usize = RECORD_BYTES as usize / 2;
+
 /// Segments that one command may drop. If a rule becomes much stricter, several commands are needed, each of which is
 /// applied within a millisecond.
 pub const SEGMENTS_PRUNED_PER_COMMAND: u64 = 1_024;

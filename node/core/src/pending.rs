@@ -10,7 +10,7 @@
 use std::sync::Arc;
 
 use crate::{
-    audit::{ChangeEntry, ChangeKind, Object},
+    audit::{ChangeEntry, ChangeKind, Object, evolve_and_compare},
     command::Actor,
     event::Event,
     ids::{NodeId, Revision},
@@ -127,23 +127,29 @@ impl Pending {
         kind: ChangeKind,
         (actor, node): (Actor, NodeId),
     ) -> Vec<Event> {
-        vec![
-            self.former.restored(state, revision),
-            Event::PendingSettled(self.id),
-            self.recorded(kind, (actor, node)),
-        ]
+        let mut events = vec![self.former.restored(state, revision), Event::PendingSettled(self.id)];
+        let mut entry = self.entry(kind, (actor, node));
+        entry.differences = evolve_and_compare(&mut state.clone(), entry.object, &events);
+        events.push(Event::ChangeRecorded(entry));
+        events
     }
 
     /// The audit record about a pending change.
-    pub(crate) fn recorded(&self, kind: ChangeKind, (actor, node): (Actor, NodeId)) -> Event {
-        Event::ChangeRecorded(ChangeEntry {
+    pub(crate) fn recorded(&self, kind: ChangeKind, by: (Actor, NodeId)) -> Event {
+        Event::ChangeRecorded(self.entry(kind, by))
+    }
+
+    fn entry(&self, kind: ChangeKind, (actor, node): (Actor, NodeId)) -> ChangeEntry {
+        ChangeEntry {
             actor,
             node,
             kind,
             object: self.object(),
             name: self.name.clone(),
             owner: None,
-        })
+            actor_name: None,
+            differences: None,
+        }
     }
 
     /// The object that was changed.

@@ -178,7 +178,7 @@ impl Administrator {
         let Draft { settings, mut errors } = draft;
         errors.extend(self.directories.check(adapter));
         let settings = DirectorySettings {
-            adapter: self.seal(Field::DirectorySettings, id.0, adapter),
+            adapter: self.reseal(Field::DirectorySettings, id.0, &settings.adapter, adapter),
             ..settings
         };
         Ok(Draft { settings, errors }.check(&self.state())?)

@@ -190,7 +190,7 @@ impl Administrator {
         let settings = GatewaySettings {
             at_once: settings.at_once.or(usual).filter(|messages| *messages > 0),
             channels: read.channels.into(),
-            adapter: self.seal(Field::GatewaySettings, id.0, &read.kept),
+            adapter: self.reseal(Field::GatewaySettings, id.0, &settings.adapter, &read.kept),
             adapter_level: read.level,
             ..settings
         };

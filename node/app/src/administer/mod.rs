@@ -156,6 +156,14 @@ impl Administrator {
         self.keys.seal(nonce, Aad { field, record }, plain).into()
     }
 
+    /// Keeps the former bytes if their content is the same: the audit takes other bytes for a change.
+    fn reseal(&self, field: Field, record: u64, former: &Sealed, plain: &[u8]) -> Sealed {
+        match self.open(field, record, former) {
+            Ok(kept) if quorate_seal::constant_time_eq(&kept, plain) => former.clone(),
+            _ => self.seal(field, record, plain),
+        }
+    }
+
     fn open(&self, field: Field, record: u64, sealed: &Sealed) -> Result<Zeroizing<Vec<u8>>, AdminError> {
         Ok(self.keys.open(Aad { field, record }, sealed.as_bytes())?)
     }

@@ -22,6 +22,8 @@ pub struct AuditFilter {
     pub result: Option<LoginResult>,
     /// Only logins that were rejected for the reason with this label.
     pub reason: Option<String>,
+    /// Only logins by the method with this label.
+    pub method: Option<String>,
     /// Only records of the kind with this label.
     pub kind: Option<String>,
     /// Only records of logins and requests that this node handled.
@@ -54,6 +56,7 @@ impl AuditFilter {
             result.map(|kind| Key::Kind(kind).hash()),
             self.kind.as_ref().map(|kind| Key::Kind(kind).hash()),
             self.reason.as_ref().map(|reason| Key::Reason(reason).hash()),
+            self.method.as_ref().map(|method| Key::Method(method).hash()),
             self.node.map(|node| Key::Node(node).hash()),
         ];
         parts.into_iter().flatten().collect()
@@ -77,6 +80,7 @@ impl AuditFilter {
                     .as_ref()
                     .map(|name| name_of(entry).as_ref() == Some(name)),
             )
+            && wanted(self.method.as_ref().map(|method| method_of(entry) == Some(method)))
             && wanted(self.result.map(|result| result_of(entry) == Some(result)))
             && wanted(self.reason.as_ref().map(|reason| reason_of(entry) == Some(reason)))
     }
@@ -253,4 +257,8 @@ pub(super) fn reason_of(entry: &Entry) -> Option<&'static str> {
         Verdict::Accept => None,
         Verdict::Reject(reason) => Some(reason.label()),
     }
+}
+
+pub(super) fn method_of(entry: &Entry) -> Option<&'static str> {
+    login_of(entry).map(|login| login.facts.method.label())
 }

@@ -9,7 +9,7 @@ use quorate_core::audit::AuditRecord;
 use quorate_core::{ClientId, NodeId, UserId, UserName};
 use sha2::{Digest, Sha256};
 
-use super::filter::{class_of, client_of, name_of, node_of, reason_of, user_of};
+use super::filter::{class_of, client_of, method_of, name_of, node_of, reason_of, user_of};
 
 /// Increase this when the keys of a record change: indexes of another version are rebuilt.
 pub const INDEX_VERSION: u32 = 3;
@@ -21,6 +21,7 @@ pub(super) enum Key<'a> {
     Client(ClientId),
     Kind(&'a str),
     Reason(&'a str),
+    Method(&'a str),
     Node(NodeId),
 }
 
@@ -36,6 +37,7 @@ pub fn index_keys(record: &AuditRecord) -> Vec<u64> {
         class_of(entry).map(Key::Kind),
         Some(Key::Kind(entry.label())),
         reason_of(entry).map(Key::Reason),
+        method_of(entry).map(Key::Method),
         Some(Key::Node(node_of(entry))),
     ];
     keys.into_iter().flatten().map(|key| key.hash()).collect()
@@ -49,6 +51,7 @@ impl Key<'_> {
             Key::Client(client) => hash("client", client),
             Key::Kind(kind) => hash("kind", kind),
             Key::Reason(reason) => hash("reason", reason),
+            Key::Method(method) => hash("method", method),
             Key::Node(node) => hash("node", node),
         }
     }

@@ -71,6 +71,14 @@ pub struct AuditPage {
     pub unavailable: u64,
 }
 
+/// How many records match a filter.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct AuditCount {
+    pub records: u64,
+    /// False if there may be more: the time ran out, or a part cannot be read on this node.
+    pub is_complete: bool,
+}
+
 /// The status of the audit on this node.
 #[derive(Debug, Clone)]
 pub struct AuditStanding {
@@ -180,6 +188,26 @@ impl AuditReader {
                 return Ok(page);
             }
         }
+    }
+
+    /// Counts the matching records before number `end`.
+    ///
+    /// # Errors
+    /// [`AuditError`].
+    pub async fn count(&self, filter: AuditFilter, end: u64, deadline: Instant) -> Result<AuditCount, AuditError> {
+        let walk = self.walk();
+        blocking(move || {
+            let search = Search {
+                walk: &walk,
+                filter: &filter,
+                keys: filter.keys(),
+                order: Order::NewestFirst,
+                limit: usize::MAX,
+                deadline: deadline.into_std(),
+            };
+            search.count(end)
+        })
+        .await
     }
 
     /// Waits until there are matching records from number `from` on, at most until `deadline`, and returns them, oldest

@@ -9,9 +9,9 @@ use std::time::Instant;
 
 use quorate_core::audit::AuditRecord;
 
-use super::AuditError;
 use super::filter::AuditFilter;
 use super::walk::{Walk, first_record, segment_of};
+use super::{AuditCount, AuditError};
 use crate::ports::Order;
 
 /// The result of a search.
@@ -72,6 +72,60 @@ impl Search<'_> {
             self.search(&piece, &mut found)?;
         }
         Ok(found)
+    }
+
+    /// Counts the matching records before number `end`.
+    pub(super) fn count(&self, end: u64) -> Result<AuditCount, AuditError> {
+        let all = self.walk.records();
+        let mut count = AuditCount {
+            records: 0,
+            is_complete: true,
+        };
+        for run in self.walk.runs(&(all.start..end.clamp(all.start, all.end))) {
+            let within = match self.walk.within(run, self.filter.since_ms, self.filter.until_ms) {
+                Err(AuditError::Segment { .. }) => {
+                    count.is_complete = false;
+                    continue;
+                }
+                within => within?,
+            };
+            for piece in self.pieces(within) {
+                let part = self.count_piece(&piece)?;
+                count.records += part.records;
+                count.is_complete &= part.is_complete;
+            }
+        }
+        Ok(count)
+    }
+
+    /// Counts in a piece that lies within the filter's time. The index is believed: reading millions of records to rule
+    /// out a collision of 64 bits would take minutes.
+    fn count_piece(&self, piece: &Piece) -> Result<AuditCount, AuditError> {
+        let (Piece::Open(range) | Piece::Indexed(range) | Piece::Plain(range)) = piece;
+        let (records, is_complete) = match piece {
+            _ if self.keys.is_empty() => (range.end - range.start, true),
+            _ if Instant::now() >= self.deadline => (0, false),
+            Piece::Indexed(_) => {
+                let (mut records, mut is_in_time) = (0, true);
+                let searched = self
+                    .walk
+                    .archive()
+                    .search(range.clone(), &self.keys, self.order, &mut |_| {
+                        records += 1;
+                        is_in_time = Instant::now() < self.deadline;
+                        is_in_time
+                    });
+                (records, searched.is_ok() && is_in_time)
+            }
+            Piece::Open(_) | Piece::Plain(_) => {
+                let found = self.run(range.clone())?;
+                (
+                    found.records.len() as u64,
+                    found.left.is_empty() && found.unavailable == 0,
+                )
+            }
+        };
+        Ok(AuditCount { records, is_complete })
     }
 
     fn search(&self, piece: &Piece, found: &mut Found) -> Result<(), AuditError> {

@@ -161,6 +161,12 @@ async fn an_index_changes_no_answer() {
         for index in &indexes {
             for damaged in [false, true] {
                 *shelf.indexed.lock() = index.clone();
+                if !damaged {
+                    shelf.index_is_damaged.store(false, Ordering::Relaxed);
+                    let query = newest(filter.clone());
+                    let count = reader.count(query.filter, total, query.deadline).await.unwrap();
+                    assert_eq!((count.records, count.is_complete), (expected.len() as u64, true));
+                }
                 shelf.index_is_damaged.store(damaged, Ordering::Relaxed);
                 let mut seen = all(&reader, newest(filter.clone())).await;
                 seen.reverse();

@@ -116,7 +116,7 @@ impl Walk {
     }
 
     /// The records in runs, in each of which time never decreases.
-    fn runs(&self, records: &Range<u64>) -> Vec<Range<u64>> {
+    pub(super) fn runs(&self, records: &Range<u64>) -> Vec<Range<u64>> {
         let turns = self.chain().turns().filter(|turn| records.contains(turn));
         let starts: Vec<u64> = std::iter::once(records.start).chain(turns).collect();
         let ends = starts.iter().copied().skip(1).chain([records.end]);

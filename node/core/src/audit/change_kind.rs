@@ -2,6 +2,8 @@
 
 use minicbor::{Decode, Encode};
 
+use crate::codec;
+
 /// What was done to an object. The numbers are those of [`crate::Change`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
 #[cbor(index_only)]
@@ -330,6 +332,11 @@ impl ChangeKind {
             Kind::EnableReplyRule          => ("enable_reply_rule",          GivesBack),
             Kind::DeleteReplyRule          => ("delete_reply_rule",          Withdraws),
         }
+    }
+
+    /// Every kind, in the order of their numbers.
+    pub fn all() -> impl Iterator<Item = ChangeKind> {
+        (0..=u8::MAX).filter_map(|number| codec::from_bytes(&codec::to_bytes(&number)).ok())
     }
 
     /// A stable label for JSON and searches.

@@ -14,14 +14,16 @@
 
 mod chain;
 mod change_kind;
+mod difference;
 mod record;
 mod segment;
+mod values;
 mod verify;
 
-pub(crate) use self::change_kind::Meaning;
 pub use self::{
     chain::{Chain, Checkpoint, Head, HeadSignature, Seal, head_statement},
     change_kind::ChangeKind,
+    difference::{Difference, Value},
     record::{
         AuditRecord, ChangeEntry, Entry, LoginEntry, Object, PhoneEntry, RejectsEntry, ReportEntry, RestoreEntry,
         SendEntry,
@@ -29,3 +31,4 @@ pub use self::{
     segment::{Located, Segment, slots},
     verify::{ChainFault, Verified, Verifier, verify},
 };
+pub(crate) use self::{change_kind::Meaning, difference::evolve_and_compare};

@@ -3,7 +3,7 @@ use std::{fmt, net::IpAddr};
 use minicbor::{Decode, Encode};
 
 use crate::{
-    audit::{ChangeKind, Head},
+    audit::{ChangeKind, Difference, Head},
     codec::{self, Undecodable},
     command::{Actor, LoginFacts},
     ids::{
@@ -322,6 +322,12 @@ pub struct ChangeEntry {
     /// in stock, and in records of the first level.
     #[n(5)]
     pub owner: Option<(UserId, Box<str>)>,
+    /// The actor's name at that time, which [`crate::decide()`] fills in. None for root, and at the first level.
+    #[n(6)]
+    pub actor_name: Option<Box<str>>,
+    /// The old and new values. None if no setting has changed, and at the first level.
+    #[n(7)]
+    pub differences: Option<Box<[Difference]>>,
 }
 
 impl ChangeEntry {

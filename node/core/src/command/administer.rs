@@ -5,11 +5,11 @@ use std::net::IpAddr;
 use minicbor::{Decode, Encode};
 
 use crate::{
-    audit::{ChangeEntry, Object},
+    audit::{ChangeEntry, Object, evolve_and_compare},
     change::{Change, Effect, Terms},
     command::authority::removes_last_super_admin,
     decide::Decided,
-    event::{Event, evolve},
+    event::Event,
     ids::{ApiTokenId, DirectoryId, Fingerprint, NodeId, Revision, SessionId, UserId},
     limits,
     outcome::{Outcome, Refusal},
@@ -86,6 +86,18 @@ pub enum Actor {
     },
 }
 
+impl Actor {
+    /// The name of the user, API token or directory; none for root, and for what no longer exists.
+    pub fn name(&self, state: &State) -> Option<String> {
+        match *self {
+            Actor::Root { .. } => None,
+            Actor::Directory { id } => state.directory(id).map(|directory| directory.name.to_string()),
+            Actor::Owner { user } | Actor::Session { user, .. } => state.user(user).map(|user| user.name.to_string()),
+            Actor::ApiToken { id, .. } => state.api_token(id).map(|token| token.name.to_string()),
+        }
+    }
+}
+
 impl Administer {
     pub(crate) fn decide(&self, state: &State) -> Result<Decided, Refusal> {
         let revision = match answer_again_or_next(state, self.request, &self.actor)? {
@@ -100,13 +112,10 @@ impl Administer {
         for (index, change) in self.changes.iter().enumerate() {
             match self.effect(&draft, change, revision) {
                 Ok(effect) => {
-                    let recorded = Event::ChangeRecorded(self.entry(&draft, &change.terms(&draft), &effect));
-                    let is_last = index + 1 == self.changes.len();
-                    if !is_last {
-                        effect.events.iter().for_each(|event| evolve(&mut draft, event));
-                    }
+                    let mut entry = self.entry(&draft, &change.terms(&draft), &effect);
+                    entry.differences = evolve_and_compare(&mut draft, effect.object, &effect.events);
                     events.extend(effect.events);
-                    events.push(recorded);
+                    events.push(Event::ChangeRecorded(entry));
                 }
                 Err(refusal) => return Ok(refused_change(index, refusal)),
             }
@@ -143,6 +152,8 @@ impl Administer {
             object: effect.object,
             name: effect.name.clone(),
             owner: owner.and_then(|user| ChangeEntry::owned_by(draft, user)),
+            actor_name: None,
+            differences: None,
         }
     }
 }

@@ -211,5 +211,7 @@ fn recorded(user: &User, node: NodeId, kind: ChangeKind) -> Event {
         object: Object::User(user.id),
         name: user.name.to_string().into(),
         owner: None,
+        actor_name: None,
+        differences: None,
     })
 }

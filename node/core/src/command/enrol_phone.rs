@@ -68,6 +68,8 @@ impl EnrolPhone {
             object: Object::Token(token.id),
             name: token.name.clone(),
             owner: ChangeEntry::owned_by(state, user),
+            actor_name: None,
+            differences: None,
         };
         let user = User {
             revision,

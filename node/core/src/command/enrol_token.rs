@@ -87,6 +87,8 @@ impl EnrolToken {
             object: Object::Token(token.id),
             name: user.name.to_string().into(),
             owner: ChangeEntry::owned_by(subject.state, user),
+            actor_name: None,
+            differences: None,
         }));
         events.push(Event::TokenSaved(token.into()));
         events.push(Event::RevisionSpent(revision));

@@ -231,5 +231,7 @@ fn recorded(actor: Actor, node: NodeId, kind: ChangeKind, user: &User) -> Event 
         object: Object::User(user.id),
         name: user.name.to_string().into(),
         owner: None,
+        actor_name: None,
+        differences: None,
     })
 }

@@ -123,6 +123,8 @@ impl TrustDevice {
             object: Object::Device(device, owner.id),
             name: owner.name.to_string().into(),
             owner: None,
+            actor_name: None,
+            differences: None,
         })
     }
 }

@@ -53,6 +53,7 @@ fn filter(site: &Site, query: &AuditQuery) -> Result<AuditFilter, Failure> {
             LoginResult::Rejected => quorate_app::LoginResult::Rejected,
         }),
         reason: query.reason.clone(),
+        method: query.method.clone(),
         kind: query.kind.clone(),
         since_ms: query.since_ms,
         until_ms: query.until_ms,

@@ -146,12 +146,25 @@ impl World {
             )),
             "remembered" => Some(format!("{} requests", self.state.fingerprint_count())),
             "audit" => return self.show_audit(name),
+            "values" => self.last_values(),
             "owner" => self.last_owner(),
             "chain" => Some(self.show_chain()),
             "retention" => Some(format!("{:?}", self.state.retention())),
             other => panic!("nothing to show: {other}"),
         };
         self.say(shown.unwrap_or("nothing".into()));
+    }
+
+    /// Who made the last change of the audit, and its old and new values.
+    fn last_values(&self) -> Option<String> {
+        let (_, bytes) = self.state.audit().open_records().last()?;
+        let Entry::Changed(change) = AuditRecord::from_bytes(bytes).unwrap().entry else {
+            return None;
+        };
+        let mut lines = vec![format!("{} by {:?}", change.kind.label(), change.actor_name)];
+        let differences = change.differences.iter().flatten();
+        lines.extend(differences.map(|one| format!("{}: {:?} to {:?}", one.setting, one.old, one.new)));
+        Some(lines.join("\n"))
     }
 
     /// Whose token the last record of the audit is about.

@@ -24,6 +24,9 @@ pub struct Filter {
     /// Only logins rejected for this reason, such as wrong_code
     #[arg(long)]
     reason: Option<String>,
+    /// Only logins by this method, such as two_step
+    #[arg(long)]
+    method: Option<String>,
     /// Only records of this kind, such as login_accepted or create_user
     #[arg(long)]
     kind: Option<String>,
@@ -77,6 +80,7 @@ impl Filter {
                 ResultWord::Rejected => LoginResult::Rejected,
             }),
             reason: self.reason,
+            method: self.method,
             kind: self.kind,
             since_ms: time(self.since)?,
             until_ms: time(self.until)?,

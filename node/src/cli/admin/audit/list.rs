@@ -9,7 +9,7 @@ use super::filter::cursor;
 use crate::cli::{
     admin::or_dash,
     api::Api,
-    exit::Done,
+    exit::{Done, Exit, Failure},
     output::{Format, Table, remark, say, utc},
 };
 
@@ -19,6 +19,55 @@ pub async fn list(api: &Api, format: Format, query: &AuditQuery) -> Done {
     format.show(&page.items, |items| table(items).render("No matching records."));
     say_what_to_set(&page.items);
     Ok(())
+}
+
+pub async fn show(api: &Api, format: Format, seq: u64) -> Done {
+    let query = AuditQuery {
+        after: seq.checked_sub(1),
+        limit: Some(1),
+        ..AuditQuery::default()
+    };
+    let page = api.ask_with(endpoints::LIST_AUDIT, &[], &query).await?;
+    say_what_is_missing(&page);
+    let Some(record) = page.items.iter().find(|record| record.seq == seq) else {
+        return Err(Failure::new(Exit::NotFound, format!("the audit has no record {seq}")));
+    };
+    format.show(record, |record| {
+        format!(
+            "{}\n\n{}",
+            table(&page.items).render(""),
+            details(record).render("No details.")
+        )
+    });
+    Ok(())
+}
+
+/// The old and new values of a change, or else all details.
+fn details(record: &AuditRecord) -> Table {
+    let keys = record.details.keys();
+    let settings: BTreeSet<&str> = keys
+        .filter_map(|key| key.strip_prefix("old.").or(key.strip_prefix("new.")))
+        .collect();
+    if settings.is_empty() {
+        let mut table = Table::new(&["DETAIL", "VALUE"]);
+        for (name, value) in &record.details {
+            table.row(vec![name.clone(), value.clone()]);
+        }
+        return table;
+    }
+    let mut table = Table::new(&["SETTING", "OLD", "NEW"]);
+    for setting in settings {
+        let value = |side| {
+            or_dash(
+                record
+                    .details
+                    .get(&format!("{side}.{setting}"))
+                    .map_or("", String::as_str),
+            )
+        };
+        table.row(vec![setting.to_owned(), value("old"), value("new")]);
+    }
+    table
 }
 
 /// Says once per client and reason what to set on a device that cannot log anyone in, on standard error like other

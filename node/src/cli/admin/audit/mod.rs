@@ -24,6 +24,7 @@ Examples:
   quorate audit list --client vpn --result rejected --since 24h
   quorate audit list --after 0             # the oldest records first
   quorate audit list --since 2026-11-01 --until 2026-11-02 --last 1000 --json
+  quorate audit show 4711                  # old and new values of a change
   quorate audit follow                     # until Ctrl-C
   quorate audit follow --json | jq 'select(.kind == \"login_rejected\")'
   quorate audit status                     # extent, index, signatures
@@ -55,6 +56,11 @@ enum Action {
         /// Show the first records after this number instead of the newest ones; 0 starts with the very first
         #[arg(long, value_name = "SEQ")]
         after: Option<u64>,
+    },
+    /// Show one record; for a change, with the old and new values
+    Show {
+        /// The number of the record
+        seq: u64,
     },
     /// Show new records as they arrive, until Ctrl-C; with --json, one per line
     Follow {
@@ -98,6 +104,7 @@ impl AuditCommand {
                 let query = filter.following(after)?;
                 list::follow(&self.at.api(context)?, format, query).await
             }
+            Action::Show { seq } => list::show(&self.at.api(context)?, format, seq).await,
             Action::Status => keep::status(&self.at.api(context)?, format).await,
             Action::Retention(retain) => retain.perform(&self.at.api(context)?, format).await,
             Action::Export { dir } => export::export(&self.at.api(context)?, format, &dir).await,

@@ -230,12 +230,23 @@ fn of_change(state: &State, blank: AuditRecord, change: &ChangeEntry) -> AuditRe
         | Object::Appearance
         | Object::Texts => (None, None),
     };
+    let mut more = details([("object", change.object.to_string()), ("name", name)]);
+    for difference in change.differences.iter().flatten() {
+        for (side, value) in [("old", &difference.old), ("new", &difference.new)] {
+            let text = value
+                .as_ref()
+                .map(|value| printable(value.to_string().replace('\n', " ").as_bytes()));
+            more.extend(text.map(|text| (format!("{side}.{}", difference.setting), text)));
+        }
+    }
+    let record = by(state, &change.actor, blank);
     AuditRecord {
         user,
         client,
         node: Some(change.node.0),
-        details: details([("object", change.object.to_string()), ("name", name)]),
-        ..by(state, &change.actor, blank)
+        details: more,
+        actor_name: change.actor_name.as_deref().map(str::to_owned).or(record.actor_name),
+        ..record
     }
 }
 
@@ -305,7 +316,7 @@ fn user(state: &State, id: UserId) -> String {
 
 fn by(state: &State, actor: &Actor, blank: AuditRecord) -> AuditRecord {
     let blank = AuditRecord {
-        actor_name: name_of(state, actor),
+        actor_name: actor.name(state),
         ..blank
     };
     match actor {
@@ -331,16 +342,6 @@ fn by(state: &State, actor: &Actor, blank: AuditRecord) -> AuditRecord {
             source: Some(source.to_string()),
             ..blank
         },
-    }
-}
-
-/// The current name of whoever made a change.
-fn name_of(state: &State, actor: &Actor) -> Option<String> {
-    match actor {
-        Actor::Root { .. } => None,
-        Actor::Directory { id } => state.directory(*id).map(|directory| directory.name.to_string()),
-        Actor::Owner { user } | Actor::Session { user, .. } => state.user(*user).map(|user| user.name.to_string()),
-        Actor::ApiToken { id, .. } => state.api_token(*id).map(|token| token.name.to_string()),
     }
 }
 

@@ -1,0 +1,437 @@
+//! The settings of each kind of object, as the audit compares them.
+//!
+//! Settings are taken apart without `..`, so that a new one does not compile until it has its line here.
+
+use std::{borrow::Cow, fmt::Display};
+
+use crate::{
+    audit::{Object, Value},
+    ids::{ApplicationId, ClientId, Sealed, UserId},
+    records::*,
+    state::State,
+};
+
+/// All settings of one object; none if it does not exist.
+#[derive(Default)]
+pub(super) struct Values(Vec<(Setting, Option<Held>)>);
+
+type Setting = Cow<'static, str>;
+
+/// A value while it is compared.
+#[derive(PartialEq)]
+pub(super) enum Held {
+    Open(Value),
+    /// Never enters a record, not even sealed.
+    Hidden(Sealed),
+}
+
+impl Held {
+    pub(super) fn recorded(&self) -> Value {
+        match self {
+            Held::Open(value) => value.clone(),
+            Held::Hidden(_) => Value::Secret,
+        }
+    }
+}
+
+impl Values {
+    pub(super) fn of(state: &State, object: Object) -> Values {
+        let mut values = Values::default();
+        values.object(state, object);
+        values
+    }
+
+    pub(super) fn settings(&self) -> impl Iterator<Item = &str> {
+        self.0.iter().map(|(setting, _)| &**setting)
+    }
+
+    pub(super) fn find(&self, wanted: &str) -> Option<&Held> {
+        self.0.iter().find(|(setting, _)| setting == wanted)?.1.as_ref()
+    }
+
+    fn put(&mut self, setting: impl Into<Setting>, value: Option<Held>) {
+        self.0.push((setting.into(), value));
+    }
+
+    fn object(&mut self, state: &State, object: Object) -> Option<()> {
+        match object {
+            Object::User(id) => self.user(state.user(id)?),
+            Object::Token(id) => self.token(state, state.token(id)?),
+            Object::Client(id) => self.client(state, state.client(id)?),
+            Object::Application(id) => self.application(state.application(id)?),
+            Object::Directory(id) => self.directory(state.directory(id)?),
+            Object::Gateway(id) => self.gateway(state.gateway(id)?),
+            Object::Rule(id) => self.rule(state, state.rule(id)?),
+            Object::ReplyRule(id) => self.reply_rule(state, state.reply_rule(id)?),
+            Object::Policy => {
+                self.policy(state.policy());
+                self.console(state.console());
+            }
+            Object::Texts => self.texts(state),
+            Object::ApiToken(id) => {
+                let token = state.api_token(id)?;
+                self.put("role", labels([token.role.label()]));
+                self.put("client", list(token.client.map(|id| client_name(state, id))));
+            }
+            Object::Retention => {
+                self.put("max_age_ms", state.retention().max_age_ms.and_then(duration));
+                self.put("max_bytes", state.retention().max_bytes.and_then(number));
+            }
+            Object::Device(id, _) => self.put("name", text(&state.device(id)?.name)),
+        }
+        Some(())
+    }
+
+    fn user(&mut self, user: &User) {
+        self.put("name", text(&user.name));
+        self.put("display_name", text(&user.display_name));
+        self.put("enabled", flag(user.enabled));
+        self.put("role", labels([user.role.label()]));
+        self.put("mfa", labels([user.mfa.label()]));
+        self.put("trust", labels([user.trust.label()]));
+        self.put("password", user.password.as_ref().and_then(secret));
+        self.put("must_change_password", flag(user.must_change_password));
+        self.put("pin", user.pin.as_ref().and_then(|pin| secret(&pin.verifier)));
+        self.put("locked_until_ms", user.locked_until_ms.and_then(time));
+        if let Some(local) = &user.local {
+            self.put("groups", list(&local.groups));
+            self.put("language", text(&local.language));
+            self.put("enrol_by_ms", local.enrol_by_ms.and_then(time));
+        }
+        if let Some(origin) = &user.origin {
+            self.put("directory.enabled", flag(origin.active));
+            self.put("directory.groups", list(&origin.groups));
+            self.put("directory.language", text(&origin.language));
+            // Addresses would stay in every export, long after their owner has left.
+            let hidden = |address: &str| text(address).and(secret(&address.as_bytes().to_vec().into()));
+            self.put("directory.mail", hidden(&origin.mail));
+            self.put("directory.mobile", hidden(&origin.mobile));
+        }
+    }
+
+    fn token(&mut self, state: &State, token: &Token) {
+        self.put("name", text(&token.name));
+        self.put("kind", labels([token.kind.code_kind().label()]));
+        self.put("user", list(state.user(token.user).map(|user| &user.name)));
+        self.put("state", labels([token.standing.label()]));
+        self.put("hint", text(&token.hint));
+        self.put("valid_from_ms", token.valid_from_ms.and_then(time));
+        self.put("expires_ms", token.expires_ms.and_then(time));
+    }
+
+    fn client(&mut self, state: &State, client: &Client) {
+        let ClientSettings {
+            name,
+            device_type,
+            networks,
+            nas_identifier,
+            secrets,
+            modes,
+            require_message_authenticator,
+            application,
+            retry_timeout_ms,
+            retry_tries,
+            entrance,
+            cut,
+            note,
+        } = &client.settings;
+        self.put("name", text(name));
+        self.put("enabled", flag(client.enabled));
+        self.put("device_type", text(device_type));
+        self.put("networks", list(networks));
+        self.put("nas_identifier", list(nas_identifier));
+        self.put("secret", secrets.first().and_then(secret));
+        self.put("second_secret", secrets.get(1).and_then(secret));
+        self.put("one_step", flag(modes.one_step));
+        self.put("two_step", flag(modes.two_step));
+        self.put("passcode_only", flag(modes.passcode_only));
+        self.put("require_message_authenticator", flag(*require_message_authenticator));
+        self.put("application", text(application_name(state, *application)));
+        self.put("retry_timeout_ms", duration((*retry_timeout_ms).into()));
+        self.put("retry_tries", number(*retry_tries));
+        self.put("required_groups", list(&entrance.required_groups));
+        self.put("blocked_networks", list(&entrance.blocked));
+        for kind in [FactorKind::Password, FactorKind::Code] {
+            let waiving = entrance.trusted.iter().filter(|trusted| trusted.waives == kind);
+            self.put(
+                format!("networks_without_{}", kind.label()),
+                list(waiving.map(|trusted| trusted.network)),
+            );
+        }
+        match *cut {
+            Cut::ByToken => {}
+            Cut::At(separator) => self.put("separator", text(char::from(separator))),
+            Cut::Length(length) => self.put("code_length", number(length)),
+        }
+        self.put("note", list(note));
+    }
+
+    fn application(&mut self, application: &Application) {
+        let ApplicationSettings {
+            name,
+            factors,
+            passthru_until_ms,
+            enrolment,
+            own,
+            replies,
+        } = &application.settings;
+        self.put("name", text(name));
+        self.put("enabled", flag(application.enabled));
+        for (place, factor) in (1..).zip(factors) {
+            let ways = match factor {
+                Factor::Password => labels(["password"]),
+                Factor::Code(kinds) => labels(kinds.iter().map(CodeKind::label)),
+            };
+            self.put(format!("factor.{place}"), ways);
+        }
+        self.put("passthru_until_ms", passthru_until_ms.and_then(time));
+        let enrolment = match enrolment {
+            Enrolment::Off => "off",
+            Enrolment::ByPassword => "password",
+            Enrolment::ByRegistrationCode => "registration",
+        };
+        self.put("enrolment", labels([enrolment]));
+        self.put("max_code_failures", own.max_code_failures.and_then(number));
+        self.put("lock_ms", own.lock_ms.and_then(duration));
+        self.put("totp_window", own.totp_window.and_then(number));
+        self.put("hotp_look_ahead", own.hotp_look_ahead.and_then(number));
+        self.put("challenge_ms", own.challenge_ms.and_then(duration));
+        self.replies(replies);
+    }
+
+    fn replies(
+        &mut self,
+        ReplyTexts {
+            accept,
+            reject,
+            challenge,
+        }: &ReplyTexts,
+    ) {
+        self.put("accept_message", list(accept));
+        self.put("reject_message", list(reject));
+        self.put("challenge_message", list(challenge));
+    }
+
+    fn directory(&mut self, directory: &Directory) {
+        let DirectorySettings {
+            name,
+            domain,
+            adapter,
+            naming,
+            memory,
+        } = &directory.settings;
+        self.put("name", text(name));
+        self.put("enabled", flag(directory.enabled));
+        self.put("domain", text(domain));
+        self.put("aliases", list(&naming.aliases));
+        self.put("is_default", flag(naming.is_default));
+        self.put("remember_passwords_h", number(memory.hours));
+        self.put("connection", secret(adapter));
+    }
+
+    fn gateway(&mut self, gateway: &Gateway) {
+        let GatewaySettings {
+            name,
+            channels,
+            priority,
+            adapter,
+            at_once,
+            adapter_level: _,
+        } = &gateway.settings;
+        self.put("name", text(name));
+        self.put("enabled", flag(gateway.enabled));
+        self.put("channels", labels(channels.iter().map(|channel| channel.label())));
+        self.put("priority", number(*priority));
+        self.put("at_once", at_once.and_then(number));
+        self.put("connection", secret(adapter));
+    }
+
+    fn rule(&mut self, state: &State, rule: &Rule) {
+        let RuleSettings {
+            name,
+            position,
+            when,
+            then,
+        } = &rule.settings;
+        let When {
+            client,
+            groups,
+            user,
+            networks,
+            attributes,
+        } = when;
+        self.put("name", text(name));
+        self.put("enabled", flag(rule.enabled));
+        self.put("position", number(*position));
+        self.put("client", list(client.map(|id| client_name(state, id))));
+        self.put("groups", list(groups));
+        self.put("user", list(user));
+        self.put("networks", list(networks));
+        let tests = attributes
+            .iter()
+            .map(|test| format!("{}={}", test.kind.label(), test.value));
+        self.put("attributes", list(tests));
+        match *then {
+            Then::Application(id) => self.put("application", text(application_name(state, id))),
+            Then::Refuse => self.put("refuse", flag(true)),
+        }
+    }
+
+    fn reply_rule(&mut self, state: &State, rule: &ReplyRule) {
+        let ReplyRuleSettings {
+            name,
+            position,
+            when,
+            attributes,
+            messages,
+            last,
+        } = &rule.settings;
+        let ReplyWhen {
+            clients,
+            applications,
+            groups,
+            user,
+        } = when;
+        self.put("name", text(name));
+        self.put("enabled", flag(rule.enabled));
+        self.put("position", number(*position));
+        self.put("client", list(clients.iter().map(|id| client_name(state, *id))));
+        self.put(
+            "application",
+            list(applications.iter().map(|id| application_name(state, *id))),
+        );
+        self.put("groups", list(groups));
+        self.put("user", list(user.map(|id| user_name(state, id))));
+        let assignments = attributes.iter().map(|ReplyAttribute { name, tag, value, adds }| {
+            let tag = tag.map(|tag| format!(":{tag}")).unwrap_or_default();
+            format!("{name}{tag}{}{value}", if *adds { "+=" } else { "=" })
+        });
+        self.put("attributes", list(assignments));
+        self.put("last", flag(*last));
+        self.replies(messages);
+    }
+
+    fn policy(&mut self, policy: &Policy) {
+        let Policy {
+            max_code_failures,
+            lock_ms,
+            totp_window,
+            challenge_ms,
+            hotp_look_ahead,
+            revision: _,
+            sent_code_ms,
+            sends_per_user,
+            sends_per_prefix,
+            roles,
+            passwords,
+            pins,
+            issuer,
+            local_domains,
+        } = policy;
+        self.put("max_code_failures", number(*max_code_failures));
+        self.put("lock_ms", duration(*lock_ms));
+        self.put("totp_window", number(*totp_window));
+        self.put("challenge_ms", duration(*challenge_ms));
+        self.put("hotp_look_ahead", number(*hotp_look_ahead));
+        self.put("sent_code_ms", duration(*sent_code_ms));
+        self.put("sends_per_user", number(*sends_per_user));
+        self.put("sends_per_prefix", number(*sends_per_prefix));
+        self.put("pin", labels([pins.label()]));
+        self.put("issuer", list(issuer));
+        self.put("local_domains", list(local_domains.iter()));
+        for (role, rule) in Role::ALL.map(Role::label).iter().zip(roles) {
+            self.put(format!("{role}.mfa_required"), flag(rule.mfa_required));
+            self.put(format!("{role}.may_trust"), flag(rule.may_trust));
+            self.put(format!("{role}.trust_ms"), duration(rule.trust_ms));
+        }
+        self.put("password.min_chars", number(passwords.min_chars));
+        self.put("password.upper", flag(passwords.upper));
+        self.put("password.lower", flag(passwords.lower));
+        self.put("password.digit", flag(passwords.digit));
+        self.put("password.special", flag(passwords.special));
+        self.put("password.not_the_name", flag(passwords.not_the_name));
+        self.put("password.not_common", flag(passwords.not_common));
+        self.put("password.history", number(passwords.history));
+        self.put("password.max_age_days", passwords.max_age_days.and_then(number));
+    }
+
+    fn console(&mut self, console: &ConsoleSettings) {
+        let ConsoleSettings {
+            urls,
+            idle_ms,
+            absolute_ms,
+            step_up_ms,
+            revision: _,
+        } = console;
+        self.put("urls", list(urls));
+        self.put("idle_ms", duration(*idle_ms));
+        self.put("absolute_ms", duration(*absolute_ms));
+        self.put("step_up_ms", duration(*step_up_ms));
+    }
+
+    fn texts(&mut self, state: &State) {
+        self.put("default_language", text(&state.default_language().language));
+        for own in state.texts() {
+            let (channel, language) = (own.channel.label(), &own.language);
+            self.put(format!("{channel}.{language}.subject"), text(&own.subject));
+            self.put(format!("{channel}.{language}.text"), text(&own.text));
+        }
+    }
+}
+
+fn text(shown: impl Display) -> Option<Held> {
+    let text = shown.to_string();
+    (!text.is_empty()).then(|| Held::Open(Value::Text(text.into())))
+}
+
+fn list(items: impl IntoIterator<Item: Display>) -> Option<Held> {
+    text(
+        items
+            .into_iter()
+            .map(|item| item.to_string())
+            .collect::<Vec<_>>()
+            .join(", "),
+    )
+}
+
+fn labels(labels: impl IntoIterator<Item = &'static str>) -> Option<Held> {
+    Some(Held::Open(Value::Labels(Vec::from_iter(labels).join(" ").into())))
+}
+
+fn flag(is_on: bool) -> Option<Held> {
+    Some(Held::Open(Value::Flag(is_on)))
+}
+
+fn number(number: impl Into<u64>) -> Option<Held> {
+    Some(Held::Open(Value::Number(number.into())))
+}
+
+fn duration(duration_ms: u64) -> Option<Held> {
+    Some(Held::Open(Value::Duration(duration_ms)))
+}
+
+fn time(at_ms: u64) -> Option<Held> {
+    Some(Held::Open(Value::Time(at_ms)))
+}
+
+fn secret(sealed: &Sealed) -> Option<Held> {
+    Some(Held::Hidden(sealed.clone()))
+}
+
+fn client_name(state: &State, id: ClientId) -> String {
+    state
+        .client(id)
+        .map_or_else(|| id.to_string(), |client| client.name.to_string())
+}
+
+fn application_name(state: &State, id: ApplicationId) -> String {
+    state
+        .application(id)
+        .map_or_else(|| id.to_string(), |application| application.name.to_string())
+}
+
+fn user_name(state: &State, id: UserId) -> String {
+    state
+        .user(id)
+        .map_or_else(|| id.to_string(), |user| user.name.to_string())
+}
