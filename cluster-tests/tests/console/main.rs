@@ -3,10 +3,12 @@
 //! Starting a cluster and a browser takes longer than most scenarios, so all scenarios share one of each.
 //! `QUORATE_SCENARIO=audit,people` runs only those whose name contains one of these words.
 
+mod audit;
 mod harness;
 mod harness_checks;
 mod sessions;
 mod sign_in;
+mod tour;
 
 #[test]
 fn scenarios() {
@@ -15,5 +17,8 @@ fn scenarios() {
         harness_checks::SCENARIOS,
         sign_in::SCENARIOS,
         sessions::SCENARIOS,
+        audit::SCENARIOS,
+        // Last, so that the pages show what the others have left.
+        tour::SCENARIOS,
     ]);
 }

@@ -15,6 +15,18 @@ pub(crate) const UPLOAD: Duration = Duration::from_secs(300);
 /// everything.
 pub(crate) const UPLOAD_EXCESS_BYTES: usize = 256 * 1024 * 1024;
 
+/// Records on a page of the audit: a few screens.
+pub(crate) const AUDIT_ROWS: usize = 50;
+
+/// Records that an export reads at a time: some milliseconds of work between two pieces of the download.
+pub(crate) const AUDIT_EXPORT_ROWS: usize = 1_000;
+
+/// How long a page searches or counts in the audit. If that is not enough, it shows how far it came.
+pub(crate) const AUDIT_SEARCH: Duration = Duration::from_secs(2);
+
+/// A list names the settings of a change if they are so few that they fit on a line.
+pub(crate) const AUDIT_SETTINGS_NAMED: usize = 3;
+
 /// Empty rows at the end of a list in a form. Each appears when the one before it is filled in.
 pub(crate) const SPARE_ROWS: usize = 4;
 

@@ -3,11 +3,11 @@
 use axum::{Router, body::Body, extract::Request};
 use hyper::service::Service;
 use hyper_util::service::TowerToHyperService;
-use quorate_api::Problem;
-use quorate_app::AdminError;
-use quorate_core::Actor;
+use quorate_api::{AuditQuery, Problem};
+use quorate_app::{AdminError, AuditFilter};
+use quorate_core::{Actor, State};
 
-use crate::{Web, failure::Failure, routes};
+use crate::{Web, admin::audit, failure::Failure, routes};
 
 /// The API without a listener. Every endpoint checks its permission as usual.
 pub struct Inside(TowerToHyperService<Router>);
@@ -37,6 +37,14 @@ impl Inside {
 /// What a client of the API is told about the error of a use case.
 pub fn problem_of(error: AdminError) -> Box<Problem> {
     told(error.into())
+}
+
+/// Which records the filters of a query select.
+///
+/// # Errors
+/// What a client of the API would be told.
+pub fn audit_filter(state: &State, query: &AuditQuery) -> Result<AuditFilter, Box<Problem>> {
+    audit::filter(state, query).map_err(told)
 }
 
 fn told(failure: Failure) -> Box<Problem> {

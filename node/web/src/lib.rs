@@ -40,8 +40,9 @@ use axum::middleware::from_fn_with_state;
 use quorate_core::Cidr;
 
 pub use admin::audit::shape::record as audit_record;
+pub use admin::backups::body_of_chunks;
 pub use health::ExtraCheck;
-pub use inside::{Inside, problem_of};
+pub use inside::{Inside, audit_filter, problem_of};
 pub use metrics::Refresh;
 pub use observe::REQUEST_ID;
 pub use peer::Peer;

@@ -1,6 +1,6 @@
 //! Requests with the browser's cookies, made by curl: for statuses, headers and downloads, which a browser hides.
 
-use std::process::Command;
+use std::{path::Path, process::Command};
 
 use anyhow::{Context, Result};
 use cluster_tests::process;
@@ -24,6 +24,11 @@ impl Response {
 impl Browser {
     pub fn get(&self, place: &str) -> Result<Response> {
         self.http(place, &[])
+    }
+
+    pub fn download(&self, place: &str, to: &Path) -> Result<()> {
+        self.http(place, &["--fail", "--output", &to.to_string_lossy()])
+            .map(drop)
     }
 
     /// Sends a form, as a page of the same origin would.
@@ -54,7 +59,8 @@ impl Browser {
         curl.args([
             "--silent",
             "--show-error",
-            "--include",
+            "--dump-header",
+            "-",
             "--insecure",
             "--globoff",
             "--noproxy",

@@ -2,6 +2,7 @@
 
 pub(crate) mod account;
 pub(crate) mod console_settings;
+pub(crate) mod audit;
 pub(crate) mod language;
 pub(crate) mod sign_in;
 pub(crate) mod trouble;
@@ -10,6 +11,7 @@ use crate::routes::Routes;
 
 pub(crate) fn routes() -> Routes {
     let mut routes = Routes::default();
+    routes = audit::routes(routes);
     routes = language::routes(routes);
     routes = sign_in::routes(routes);
     routes = account::routes(routes);

@@ -11,7 +11,7 @@ use quorate_api::{
     VerifyQuery, limits as contract,
 };
 use quorate_app::{AuditError, AuditFilter, Order};
-use quorate_core::ClientId;
+use quorate_core::{ClientId, State};
 use tokio::time::Instant;
 
 pub(crate) use self::keep::{heads, segment, set_retention, status};
@@ -23,7 +23,7 @@ use crate::site::Site;
 
 pub(crate) async fn list(call: Call<Nothing>) -> Answer<AuditPage> {
     let query: AuditQuery = call.query()?;
-    let filter = filter(&call.site, &query)?;
+    let filter = filter(&call.site.replica.state(), &query)?;
     let page = match query.last {
         Some(_) if query.after.is_some() || query.limit.is_some() || query.wait_s.is_some() => {
             return Err(Failure::field(
@@ -45,9 +45,9 @@ pub(crate) async fn list(call: Call<Nothing>) -> Answer<AuditPage> {
     Ok(Reply::plain(page))
 }
 
-fn filter(site: &Site, query: &AuditQuery) -> Result<AuditFilter, Failure> {
+pub(crate) fn filter(state: &State, query: &AuditQuery) -> Result<AuditFilter, Failure> {
     let mut filter = AuditFilter {
-        client: query.client.as_deref().map(|text| client(site, text)).transpose()?,
+        client: query.client.as_deref().map(|text| client(state, text)).transpose()?,
         result: query.result.map(|result| match result {
             LoginResult::Accepted => quorate_app::LoginResult::Accepted,
             LoginResult::Rejected => quorate_app::LoginResult::Rejected,
@@ -73,8 +73,7 @@ fn filter(site: &Site, query: &AuditQuery) -> Result<AuditFilter, Failure> {
 }
 
 /// A client by name, or by ID even if it no longer exists.
-pub(super) fn client(site: &Site, text: &str) -> Result<ClientId, Failure> {
-    let state = site.replica.state();
+pub(super) fn client(state: &State, text: &str) -> Result<ClientId, Failure> {
     let named = || state.client_by_name(text).map(|client| client.id);
     text.parse().ok().or_else(named).ok_or_else(|| {
         Failure::field(

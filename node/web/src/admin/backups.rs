@@ -28,7 +28,7 @@ pub(crate) async fn take(call: Call<Nothing>) -> Answer<Binary> {
         }
         drop(turn);
     });
-    Ok(Reply::file(Body::from_stream(ChunkStream(from))))
+    Ok(Reply::file(body_of_chunks(from)))
 }
 
 /// Passes on what is written to the connection, in chunks.
@@ -44,6 +44,11 @@ impl Write for ChunkWriter {
     fn flush(&mut self) -> io::Result<()> {
         Ok(())
     }
+}
+
+/// A body that is sent while it is being written. An error aborts the response.
+pub fn body_of_chunks(chunks: Receiver<io::Result<Bytes>>) -> Body {
+    Body::from_stream(ChunkStream(chunks))
 }
 
 struct ChunkStream(Receiver<io::Result<Bytes>>);

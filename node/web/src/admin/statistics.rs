@@ -26,7 +26,7 @@ pub(crate) async fn logins(call: Call<Nothing>) -> Answer<Statistics> {
     let question = LoginQuestion {
         hours: hours.clone(),
         client: match &query.client {
-            Some(text) => Some(audit::client(&call.site, text)?),
+            Some(text) => Some(audit::client(&call.site.replica.state(), text)?),
             None => None,
         },
         by: dimensions(query.by.as_deref().unwrap_or_default())?,

@@ -1,0 +1,169 @@
+//! The audit: filters, old and new values, the live list, exports, verification and retention.
+
+use std::process::Command;
+
+use anyhow::{Context, Result};
+use cluster_tests::{
+    people::{self, PASSWORD},
+    process,
+};
+use serde_json::json;
+
+use crate::harness::{Scenario, Stage};
+
+pub const SCENARIOS: &[Scenario] = &[
+    (
+        "audit: a filter is a link, and its export equals its pages",
+        filters_and_export,
+    ),
+    ("audit: a change shows old and new values, and who made it", old_and_new),
+    ("audit: logins at another node appear live", live),
+    ("audit: verifies, and so does its download", verification),
+];
+
+fn filters_and_export(stage: &mut Stage) -> Result<()> {
+    let api = stage.api()?;
+    api.post("/api/v1/users", &json!({"name": "often.renamed"}))?;
+    for round in 0..53 {
+        api.patch(
+            "/api/v1/users/often.renamed",
+            &json!({"display_name": format!("<b>{round}")}),
+        )?;
+    }
+    assert!(!stage.radius("=cmd()", "wrong123456")?);
+    stage.scripts_off()?;
+    stage.sign_in("auditor")?;
+    stage.open("/audit")?;
+    stage.fill("Person", "often.renamed")?;
+    stage.choose("Event", "User changed")?;
+    stage.fill("Since", "2020-01-01T00:00")?;
+    stage.click("Apply filters")?;
+    stage.see("53 records")?;
+    let link = stage.path()?;
+    assert_eq!(
+        link,
+        "/audit?user=often.renamed&kind=change_user&since_ms=1577836800000"
+    );
+
+    stage.open_at(1, &link)?;
+    let (export, mut listed) = (stage.href("Export as CSV")?, numbers(stage)?);
+    // What happens after the list was shown is not in its export.
+    api.patch("/api/v1/users/often.renamed", &json!({"display_name": "Late"}))?;
+    stage.click("Older records")?;
+    stage.gone("Older records")?;
+    listed.extend(numbers(stage)?);
+    let file = stage.get(&export)?.body;
+    let exported: Vec<&str> = file.lines().skip(1).filter_map(|line| line.split('"').nth(1)).collect();
+    assert_eq!(listed.len(), 53);
+    assert_eq!(exported, listed);
+    assert!(file.contains("<b>51 → <b>52"), "{file}");
+    assert!(
+        stage
+            .get("/audit/export.csv?result=rejected")?
+            .body
+            .contains("\"'=cmd()\"")
+    );
+
+    stage.open(&format!("/audit/{}", listed[0]))?;
+    stage.see("<b>51 <b>52")?;
+    stage.open("/audit?client=nowhere&user=kept")?;
+    stage.see("is not a RADIUS client")?;
+    assert_eq!(stage.value("Person")?, "kept");
+    stage.open("/audit?since_ms=soon")?;
+    stage.see("This address is damaged")
+}
+
+/// The numbers of the records on the page.
+fn numbers(stage: &Stage) -> Result<Vec<String>> {
+    let script = "return [...document.querySelectorAll('.event a')].map((link) => link.href.split('/').pop())";
+    Ok(serde_json::from_value(stage.script(script, json!([]))?)?)
+}
+
+fn old_and_new(stage: &mut Stage) -> Result<()> {
+    let user = stage.sign_in("super_admin")?;
+    stage.open("/audit/integrity")?;
+    stage.fill("Maximum age", "5")?;
+    stage.fill("Maximum size", "2048")?;
+    stage.click("Save")?;
+    stage.see("Maximum age:")?;
+    stage.fill("Maximum age", "")?;
+    stage.click("Save")?;
+    stage.see("The retention rule was saved")?;
+    stage.api()?.put("/api/v1/audit/retention", &json!({}))?;
+    stage.open_at(2, "/audit?kind=set_retention")?;
+    stage.click_in(&user, "Retention changed")?;
+    stage.see("Not set 2,147,483,648")?;
+    stage.see(&format!("Origin {user}"))?;
+
+    let api = stage.api()?;
+    people::create_client(
+        &api,
+        "branch-firewall",
+        [192, 0, 2, 71].into(),
+        "a long secret of the branch",
+        false,
+    )?;
+    let change = json!({"networks": ["192.0.2.72/29"], "retry_timeout_ms": 5000});
+    api.patch("/api/v1/clients/branch-firewall", &change)?;
+    stage.open("/audit?client=branch-firewall")?;
+    stage.click("Client changed")?;
+    stage.see("1 second 5 seconds")?;
+    stage.picture("audit-change")?;
+    let path = stage.path()?;
+    let shown = stage.cluster.nodes[0].quorate(&["audit", "show", path.trim_start_matches("/audit/")])?;
+    for value in ["192.0.2.71", "192.0.2.72/29"] {
+        assert!(shown.contains(value), "{shown}");
+    }
+    stage.back()?;
+    stage.click("Client created")?;
+    stage.see("Shared secret Not set Not recorded")?;
+    stage.lacks("long secret")
+}
+
+fn live(stage: &mut Stage) -> Result<()> {
+    let mut person = cluster_tests::Person::new("lena.vogt");
+    people::import_all(&stage.api()?, std::slice::from_ref(&person))?;
+    stage.sign_in("auditor")?;
+    stage.open_at(1, "/audit?user=lena.vogt&method=one_step")?;
+    stage.see("0 records")?;
+    stage.click("Follow live")?;
+    stage.see("Stop following")?;
+    let field = format!("{PASSWORD}{}", person.code());
+    assert!(!stage.radius(&person.name, &format!("{PASSWORD}{}", person.wrong_code(1)))?);
+    assert!(stage.radius(&person.name, &field)?);
+    assert!(stage.href("Login accepted")?.contains("/logins/"));
+    stage.click("Stop following")?;
+    stage.see("2 records")?;
+    stage.open("/audit?user=lena.vogt&method=passcode_only")?;
+    stage.see("0 records")?;
+    stage.open("/audit?user=lena.vogt")?;
+    stage.picture("audit")
+}
+
+fn verification(stage: &mut Stage) -> Result<()> {
+    stage.sign_in("auditor")?;
+    stage.open("/audit/integrity")?;
+    stage.click("Verify the audit")?;
+    stage.see("records are intact")?;
+    stage.fill("Expected head", &"0".repeat(64))?;
+    stage.click("Verify the audit")?;
+    stage.see("The audit does not verify")?;
+
+    let (node, folder) = (&stage.cluster.nodes[0], stage.cluster.folder());
+    stage.download(&stage.href("Download the whole audit")?, &folder.join("audit.tar"))?;
+    let mut tar = Command::new("tar");
+    tar.args(["xf", "audit.tar"]).current_dir(folder);
+    process::succeed(tar)?;
+    let mut verify = node.command(&["audit", "verify", "--dir", "audit", "--ca"])?;
+    verify
+        .arg(node.data_dir().join("certificates/ca.pem"))
+        .current_dir(folder);
+    process::succeed(verify).context("the download does not verify")?;
+    assert!(
+        stage
+            .get(&stage.href("Download the signed heads")?)?
+            .body
+            .contains("\"signature\"")
+    );
+    Ok(())
+}

@@ -1,0 +1,183 @@
+//! Every page that links lead to: as each role, and for each kind of reader. A new page needs no line here.
+//!
+//! `QUORATE_PAGES=people,audit` inspects only pages whose path contains one of these words.
+//!
+//! Caveat: forms are tried as far as the gate, and not carried out. What follows a form is for other scenarios.
+
+use std::{collections::BTreeSet, env, sync::LazyLock};
+
+use anyhow::{Result, ensure};
+use cluster_tests::{
+    Person,
+    people::{self, PASSWORD},
+};
+use quorate_gateways::ClosedPort;
+use serde::{Deserialize, Serialize, de::DeserializeOwned};
+use serde_json::{Value, json};
+
+use crate::harness::{Scenario, Stage};
+
+pub const SCENARIOS: &[Scenario] = &[
+    ("tour: roles are offered what they may do, and refused the rest", roles),
+    ("tour: accessible in light and dark", |stage| each_page(stage, "en")),
+    ("tour: German keeps the layout", |stage| each_page(stage, "de")),
+    ("tour: right-to-left keeps the layout", |stage| {
+        each_page(stage, "ar-XB")
+    }),
+];
+
+/// Someone with a name that is hard on a layout.
+const GUEST: &str = "maximiliane.von-hohenzollern-sigmaringen";
+
+/// All that the helpdesk may see.
+const OF_THE_HELPDESK: &[&str] = &["", "account", "logins", "people", "search", "tokens"];
+
+/// How many addresses of one kind are tried for each role.
+const SAMPLES: usize = 4;
+
+/// The server of the tour's gateway and directory.
+static NOBODY: LazyLock<ClosedPort> = LazyLock::new(ClosedPort::new);
+
+/// Where a link or a button leads.
+#[derive(Deserialize, Serialize)]
+struct Stop {
+    method: String,
+    kind: String,
+    address: String,
+    from: String,
+    status: u16,
+    is_page: bool,
+}
+
+fn roles(stage: &mut Stage) -> Result<()> {
+    stage.tolerate("status of 403");
+    let (mut everything, mut findings) = (Vec::<Stop>::new(), Vec::new());
+    for role in ["super_admin", "admin", "auditor", "helpdesk"] {
+        let offered = crawl(stage, role, SAMPLES)?;
+        for Stop {
+            method,
+            kind,
+            address,
+            from,
+            status,
+            ..
+        } in &offered
+        {
+            let section = kind.split('/').nth(1).unwrap_or_default();
+            if *status >= 400 || (role == "helpdesk" && !OF_THE_HELPDESK.contains(&section)) {
+                findings.push(format!(
+                    "{role}: {from} offers {method} {address}, which answers {status}"
+                ));
+            }
+        }
+        let mut kinds: BTreeSet<_> = offered.iter().map(|stop| (&stop.method, &stop.kind)).collect();
+        let withheld = Vec::from_iter(
+            everything
+                .iter()
+                .filter(|stop| kinds.insert((&stop.method, &stop.kind))),
+        );
+        assert_eq!(withheld.is_empty(), role == "super_admin");
+        let statuses: Vec<u16> = call(stage, "statuses", json!([withheld]))?;
+        for (Stop { method, address, .. }, status) in withheld.into_iter().zip(statuses) {
+            // Everyone has an account, and what it offers depends on its sessions and passkeys.
+            if status != 403 && !address.starts_with("/account") {
+                findings.push(format!(
+                    "{role}: {method} {address} is not offered, but answers {status}"
+                ));
+            }
+        }
+        everything.extend(offered);
+    }
+    stage.forget_cookies()?;
+    for stop in one_of_each_kind(everything) {
+        let response = stage.get(&stop.address)?;
+        if !response.header("location").is_some_and(|to| to.starts_with("/sign-in")) {
+            findings.push(format!(
+                "{} answers {} without a session",
+                stop.address, response.status
+            ));
+        }
+    }
+    ensure!(findings.is_empty(), "{}", findings.join("\n"));
+    Ok(())
+}
+
+fn each_page(stage: &Stage, language: &str) -> Result<()> {
+    let wanted = env::var("QUORATE_PAGES").unwrap_or_default();
+    let pages = one_of_each_kind(crawl(stage, "super_admin", 1)?);
+    let mut findings = Vec::new();
+    let mut inspect = |kind: &str, address: &str| -> Result<()> {
+        if wanted.split(',').any(|part| kind.contains(part)) {
+            stage.language(language)?;
+            stage.open(address)?;
+            let direction = if language == "ar-XB" { "rtl" } else { "ltr" };
+            assert_eq!(stage.script("return document.dir", json!([]))?, direction);
+            let name = format!("tour-{language}{}", kind.replace('/', "-"));
+            let result = if language == "en" {
+                stage.inspect(&name)
+            } else {
+                stage.inspect_layout(&name)
+            };
+            findings.extend(result.err().map(|error| format!("{error:#}")));
+        }
+        Ok(())
+    };
+    for page in pages.iter().filter(|stop| stop.is_page) {
+        inspect(if page.kind == "/" { "/home" } else { &page.kind }, &page.address)?;
+    }
+    stage.tolerate("/nowhere");
+    inspect("/nowhere", "/nowhere")?;
+    stage.forget_cookies()?;
+    inspect("/sign-in", "/sign-in")?;
+    ensure!(findings.is_empty(), "{}", findings.join("\n"));
+    Ok(())
+}
+
+fn one_of_each_kind(mut stops: Vec<Stop>) -> Vec<Stop> {
+    let mut kinds = BTreeSet::new();
+    stops.retain(|stop| stop.method == "get" && kinds.insert(stop.kind.clone()));
+    stops
+}
+
+fn crawl(stage: &Stage, role: &str, samples: usize) -> Result<Vec<Stop>> {
+    furnish(stage)?;
+    stage.forget_cookies()?;
+    stage.sign_in(role)?;
+    call(stage, "crawl", json!([[format!("/search?q={GUEST}"), "/"], samples]))
+}
+
+fn call<T: DeserializeOwned>(stage: &Stage, function: &str, arguments: Value) -> Result<T> {
+    let script = format!("{}\nreturn {function}(...arguments)", include_str!("tour.js"));
+    Ok(serde_json::from_value(stage.script(&script, arguments)?)?)
+}
+
+/// Makes sure that there is an object of each kind, so that its page is found.
+fn furnish(stage: &Stage) -> Result<()> {
+    let api = stage.api()?;
+    if api.ask("GET", &format!("/api/v1/users/{GUEST}"), None)?.status == 200 {
+        return Ok(());
+    }
+    let mut guest = Person::new(GUEST);
+    people::import_all(&api, std::slice::from_ref(&guest))?;
+    for code in [guest.code(), guest.wrong_code(1)] {
+        stage.radius(GUEST, &format!("{PASSWORD}{code}"))?;
+    }
+    let server = format!("127.0.0.1:{}", NOBODY.number());
+    let settings = json!({"kind": {"http": {"url": format!("http://{server}/send")}}});
+    api.post(
+        "/api/v1/gateways",
+        &json!({"name": "tour-sms", "channels": ["sms"], "settings": settings}),
+    )?;
+    let settings = json!({
+        "controllers": [format!("plain://{server}")], "base": "dc=tour,dc=example",
+        "account": "cn=quorate", "account_password": "secret",
+    });
+    api.post(
+        "/api/v1/directories",
+        &json!({"name": "tour-office", "domain": "tour.example", "settings": settings}),
+    )?;
+    let node = &stage.cluster.nodes[0];
+    node.quorate(&["rule", "create", "tour-guests", "--user", "tour-*", "--refuse"])?;
+    node.quorate(&["reply", "create", "tour-vlan", "--group", "tour", "--vlan", "20"])?;
+    Ok(())
+}

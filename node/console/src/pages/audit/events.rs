@@ -1,0 +1,199 @@
+//! Records in a few words each: what happened, to whom, and where it came from.
+
+use askama::filters::HtmlSafe;
+use quorate_core::audit::{AuditRecord, ChangeEntry, Entry, Object};
+use quorate_core::{Actor, ClientId, NodeId, PhoneAnswer, Report, State, UserId, Verdict};
+
+use super::{kinds, settings};
+use crate::prelude::*;
+use crate::text::Reader;
+use crate::{limits, words};
+
+/// A table of records, in the given order. Each leads to its own page.
+#[derive(Template)]
+#[template(path = "pages/audit/events.html")]
+pub(crate) struct Events(Vec<Event>);
+
+impl HtmlSafe for Events {}
+
+impl Events {
+    pub(crate) fn new(visit: &Visit, records: &[AuditRecord]) -> Self {
+        let state = visit.state();
+        Self(
+            records
+                .iter()
+                .map(|record| Event::of(&state, &visit.reader, record))
+                .collect(),
+        )
+    }
+}
+
+pub(super) struct Event {
+    seq: u64,
+    address: String,
+    tone: Tone,
+    symbol: &'static str,
+    pub(super) time: String,
+    pub(super) title: Text,
+    pub(super) note: Option<Text>,
+    pub(super) subject: Option<Text>,
+    /// Who made a change, or the client of a login, or else the node.
+    pub(super) origin: Text,
+    pub(super) source: Option<String>,
+    pub(super) node: Text,
+}
+
+impl Event {
+    pub(super) fn of(state: &State, reader: &Reader, record: &AuditRecord) -> Self {
+        let (entry, told) = (&record.entry, quorate_web::audit_record(state, record));
+        let section = if matches!(entry, Entry::Login(_)) {
+            "logins"
+        } else {
+            "audit"
+        };
+        let node = told.node.map(|id| node(state, NodeId(id))).text();
+        let (tone, symbol) = look(entry);
+        Self {
+            seq: record.seq,
+            address: format!("/{section}/{}", record.seq),
+            tone,
+            symbol,
+            time: format!(
+                "{} {}",
+                Text::Date(record.at_ms).read_by(reader),
+                reader.format(record.at_ms, "%T")
+            ),
+            title: kinds::of(entry),
+            note: note(state, entry),
+            subject: subject(state, entry).or(told.user.map(Text::Plain)),
+            origin: origin(state, entry, told.actor_name).unwrap_or_else(|| node.clone()),
+            source: told.source,
+            node,
+        }
+    }
+}
+
+fn look(entry: &Entry) -> (Tone, &'static str) {
+    match entry {
+        Entry::Login(login) if login.verdict == Verdict::Accept => (Tone::Good, "good"),
+        Entry::Login(_) | Entry::RejectsSummarized(_) => (Tone::Bad, "bad"),
+        Entry::Changed(change) => match change.object {
+            Object::User(_) | Object::Device(..) => (Tone::Neutral, "person"),
+            Object::Token(_) | Object::ApiToken(_) => (Tone::Neutral, "key"),
+            _ => (Tone::Neutral, "sliders"),
+        },
+        Entry::MessageReported(sent) if sent.report == Report::Failed => (Tone::Warning, "warning"),
+        Entry::CodeQueued(_) | Entry::MessageReported(_) => (Tone::Neutral, "message"),
+        Entry::PhoneAnswered(_) => (Tone::Neutral, "phone"),
+        _ => (Tone::Neutral, "cluster"),
+    }
+}
+
+fn subject(state: &State, entry: &Entry) -> Option<Text> {
+    match entry {
+        Entry::Changed(change) => changed(change),
+        Entry::CodeQueued(send) => Some(person(state, send.user)),
+        Entry::MessageReported(sent) => Some(person(state, sent.user)),
+        Entry::PhoneAnswered(phone) => Some(person(state, phone.user)),
+        Entry::RejectsSummarized(rejects) => Some(rejects.source.text()),
+        Entry::NodeAdmitted { name, .. } => Some(name.text()),
+        Entry::NodeRemoved { removed: id, .. }
+        | Entry::SuccessorAdmitted { node: id, .. }
+        | Entry::ReplacementCompleted { successor: id, .. } => Some(node(state, *id)),
+        _ => None,
+    }
+}
+
+fn changed(change: &ChangeEntry) -> Option<Text> {
+    if matches!(change.object, Object::Policy | Object::Retention) {
+        return None;
+    }
+    let mut names = Vec::from_iter(change.owner.iter().map(|(_, owner)| owner).chain([&change.name]));
+    names.retain(|name| !name.is_empty());
+    names.dedup();
+    Some(Text::Joined(names.iter().map(ToText::text).collect(), " · "))
+}
+
+fn origin(state: &State, entry: &Entry, actor_name: Option<String>) -> Option<Text> {
+    let by = |actor: Actor| named(actor, actor_name);
+    let client = |id: ClientId| {
+        state
+            .client(id)
+            .map_or(t("Deleted client"), |client| client.name.text())
+    };
+    match entry {
+        Entry::Login(login) => Some(client(login.client)),
+        Entry::RejectsSummarized(rejects) => Some(client(rejects.client)),
+        Entry::CodeQueued(send) => send.actor.map(by).or(send.client.map(client)),
+        Entry::PhoneAnswered(phone) => state.token(phone.token).map(|token| words::token(token)),
+        Entry::Changed(ChangeEntry { actor, .. })
+        | Entry::JoinTokenIssued { actor, .. }
+        | Entry::NodeRemoved { actor, .. } => Some(by(*actor)),
+        Entry::BackupTaken { actor, .. } | Entry::LevelRaised { actor, .. } => actor.map(by),
+        _ => None,
+    }
+}
+
+fn note(state: &State, entry: &Entry) -> Option<Text> {
+    Some(match entry {
+        Entry::Login(login) => match login.verdict {
+            Verdict::Accept => words::method(login.facts.method),
+            Verdict::Reject(reason) => words::reason(reason).name,
+        },
+        Entry::Changed(change) => {
+            let differences = change
+                .differences
+                .as_ref()
+                .filter(|all| all.len() <= limits::AUDIT_SETTINGS_NAMED)?;
+            Text::list(differences.iter().map(|difference| settings::name(&difference.setting)))
+        }
+        Entry::RejectsSummarized(rejects) => t("{n} login|{n} logins").with("n", rejects.rejects),
+        Entry::CodeQueued(send) => words::token(state.token(send.token)?),
+        Entry::MessageReported(sent) => match sent.report {
+            Report::Sent { gateway } => match gateway.and_then(|id| state.gateway(id)) {
+                Some(gateway) => t("Sent through {gateway}").with("gateway", &gateway.name),
+                None => t("Sent"),
+            },
+            Report::Failed => t("No gateway accepted it"),
+            Report::Unknown => t("It may or may not have been sent"),
+        },
+        Entry::PhoneAnswered(phone) if phone.answer == PhoneAnswer::WrongNumber => t("The wrong number was chosen"),
+        Entry::JoinTokenIssued { expires_ms, .. } => t("Valid until {time}").with("time", Text::Time(*expires_ms)),
+        Entry::AuditPruned { first_seq, .. } => t("The audit now begins with record {n}").with("n", first_seq),
+        Entry::LevelRaised { to, .. } => t("Level {level}").with("level", to.to_string()),
+        Entry::TimeTurnedBack { from_ms, .. } => t("The clocks had shown {time}").with("time", Text::Time(*from_ms)),
+        Entry::Restored(restored) => t("From the backup of {time}").with("time", Text::Time(restored.backup_ms)),
+        Entry::PhoneAnswered(_)
+        | Entry::Founded { .. }
+        | Entry::NodeAdmitted { .. }
+        | Entry::NodeRemoved { .. }
+        | Entry::SuccessorAdmitted { .. }
+        | Entry::ReplacementCompleted { .. }
+        | Entry::BackupTaken { .. } => return None,
+    })
+}
+
+fn person(state: &State, id: UserId) -> Text {
+    state.user(id).map_or(t("Deleted account"), |user| user.name.text())
+}
+
+pub(super) fn node(state: &State, id: NodeId) -> Text {
+    state
+        .node(id)
+        .map_or_else(|| t("Former node {n}").with("n", id.0), |node| node.name.text())
+}
+
+/// An actor by its current name.
+pub(crate) fn actor_words(state: &State, actor: &Actor) -> Text {
+    named(*actor, actor.name(state))
+}
+
+fn named(actor: Actor, actor_name: Option<String>) -> Text {
+    match (actor, actor_name) {
+        (Actor::Root { .. }, _) => t("Local administrator"),
+        (_, None) => t("Deleted account"),
+        (Actor::ApiToken { .. }, Some(name)) => t("API token {name}").with("name", name),
+        (Actor::Directory { .. }, Some(name)) => t("Directory {name}").with("name", name),
+        (Actor::Owner { .. } | Actor::Session { .. }, Some(name)) => name.text(),
+    }
+}

@@ -1,0 +1,163 @@
+//! Downloads: the filtered list for a spreadsheet, and the whole chain for an auditor.
+//!
+//! Both are sent while they are read. If a part cannot be read or the session ends, the download is aborted: a file
+//! that arrives is complete.
+
+use std::{io, ops::Range};
+
+use axum::body::Bytes;
+use data_encoding::BASE64;
+use quorate_api::AuditHeads;
+use quorate_app::AuditFilter;
+use quorate_core::State;
+use quorate_core::audit::{AuditRecord, Difference, Entry, Value};
+use quorate_core::limits::RECORDS_PER_SEGMENT;
+use tokio::sync::mpsc::{Sender, channel};
+
+use super::{events::Event, filters::Filters, newest, settings};
+use crate::prelude::*;
+use crate::text::Reader;
+use crate::{csv, limits, protect, routes};
+
+/// Headers and contents of a tar file fill whole blocks of this size.
+const BLOCK_BYTES: usize = 512;
+
+pub(super) async fn list(visit: Visit) -> Outcome {
+    let filter = Filters::of(&visit).read(&visit)?;
+    let end = visit.query.get("before").parse().unwrap_or(u64::MAX);
+    Ok(stream("audit.csv", csv::MEDIA_TYPE, |to| {
+        write_list(visit, filter, 0..end, to)
+    }))
+}
+
+pub(super) async fn heads(visit: Visit) -> Outcome {
+    Ok(protect::download(
+        "heads.json",
+        "application/json",
+        visit.api(AUDIT_HEADS).file().await?,
+    ))
+}
+
+/// The files of `quorate audit export`.
+pub(super) async fn archive(visit: Visit) -> Outcome {
+    let heads = visit.api(AUDIT_HEADS).call().await?;
+    Ok(stream("audit.tar", "application/x-tar", |to| {
+        write_archive(visit, heads, to)
+    }))
+}
+
+async fn write_list(visit: Visit, filter: AuditFilter, mut left: Range<u64>, to: Download) -> Result<(), Refused> {
+    let mut lines = String::from(csv::BEGIN);
+    let columns = [
+        t("Record"),
+        t("Time"),
+        t("Event"),
+        t("Concerns"),
+        t("Origin"),
+        t("Address"),
+        t("Node"),
+        t("Details"),
+    ];
+    csv::line(&mut lines, columns.map(|column| column.read_by(&visit.reader)));
+    loop {
+        let found = newest(&visit, &filter, left, limits::AUDIT_EXPORT_ROWS).await?;
+        if found.unavailable > 0 {
+            return Err(Refused::internal("audit records are missing on this node"));
+        }
+        let state = visit.state();
+        for record in &found.records {
+            csv::line(&mut lines, cells(&state, &visit.reader, record));
+        }
+        to.send(std::mem::take(&mut lines)).await?;
+        left = found.left;
+        if left.is_empty() {
+            return Ok(());
+        }
+        routes::resume(&visit.console, &visit)
+            .await
+            .map_err(|_| ProblemKind::Unauthorized)?;
+    }
+}
+
+fn cells(state: &State, reader: &Reader, record: &AuditRecord) -> [String; 8] {
+    let event = Event::of(state, reader, record);
+    let read = |text: Text| text.read_by(reader);
+    let value = |value: &Option<Value>| read(value.as_ref().map(settings::value).text());
+    let changed = |one: &Difference| {
+        format!(
+            "{}: {} → {}",
+            read(settings::name(&one.setting)),
+            value(&one.old),
+            value(&one.new)
+        )
+    };
+    let details = match &record.entry {
+        Entry::Changed(change) => Vec::from_iter(change.differences.iter().flatten().map(changed)).join(" | "),
+        _ => event.note.map(read).unwrap_or_default(),
+    };
+    [
+        record.seq.to_string(),
+        reader.format(record.at_ms, "%Y-%m-%dT%H:%M:%S%.3f%:z"),
+        read(event.title),
+        event.subject.map(read).unwrap_or_default(),
+        read(event.origin),
+        event.source.unwrap_or_default(),
+        read(event.node),
+        details,
+    ]
+}
+
+async fn write_archive(visit: Visit, heads: AuditHeads, to: Download) -> Result<(), Refused> {
+    let now_s = visit.reader.now_ms / 1_000;
+    for number in heads.first_seq / RECORDS_PER_SEGMENT..heads.now.records.div_ceil(RECORDS_PER_SEGMENT) {
+        let segment = visit.api(AUDIT_SEGMENT).at(&number.to_string()).call().await?;
+        let content = BASE64.decode(segment.content.as_bytes()).map_err(Refused::internal)?;
+        to.send(member(&format!("audit/segments/{number:020}.segment"), now_s, &content))
+            .await?;
+    }
+    let heads = serde_json::to_vec_pretty(&heads).map_err(Refused::internal)?;
+    to.send(member("audit/heads.json", now_s, &heads)).await?;
+    to.send(vec![0; 2 * BLOCK_BYTES]).await
+}
+
+/// A file in the ustar format of POSIX.
+fn member(name: &str, changed_s: u64, content: &[u8]) -> Vec<u8> {
+    let (mode, owner, size, link) = (0o600, 0, content.len(), "");
+    let header = |checksum: &str| {
+        let numbers = format!("{mode:07o}\0{owner:07o}\0{owner:07o}\0{size:011o}\0{changed_s:011o}\0");
+        format!("{name:\0<100}{numbers}{checksum:8}0{link:\0<100}ustar\x0000").into_bytes()
+    };
+    let checksum: u32 = header("").into_iter().map(u32::from).sum();
+    let mut bytes = header(&format!("{checksum:06o}\0"));
+    bytes.resize(BLOCK_BYTES, 0);
+    bytes.extend(content);
+    bytes.resize(bytes.len().next_multiple_of(BLOCK_BYTES), 0);
+    bytes
+}
+
+/// A file on its way. One piece waits at most, so a slow browser slows the reading down.
+struct Download(Sender<io::Result<Bytes>>);
+
+impl Download {
+    async fn send(&self, piece: impl Into<Bytes>) -> Result<(), Refused> {
+        self.0
+            .send(Ok(piece.into()))
+            .await
+            .map_err(|_| ProblemKind::RequestTimeout.into())
+    }
+}
+
+fn stream<Writing>(name: &str, media_type: &'static str, write: impl FnOnce(Download) -> Writing) -> Response
+where
+    Writing: Future<Output = Result<(), Refused>> + Send + 'static,
+{
+    let (to, from) = channel(1);
+    let writing = write(Download(to.clone()));
+    tokio::spawn(async move {
+        if let Err(refused) = writing.await {
+            // If this fails too, the browser has left.
+            let _ = to.send(Err(io::Error::other(refused.title.clone()))).await;
+        }
+    });
+    protect::download(name, media_type, quorate_web::body_of_chunks(from))
+}

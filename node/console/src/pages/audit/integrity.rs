@@ -1,0 +1,149 @@
+//! Whether the audit is intact, its proof for auditors, and how much of it is kept.
+
+use quorate_api::{AuditStatus, AuditVerification, Retention};
+use quorate_core::NodeId;
+use serde_json::{Value, json};
+
+use super::{events, gap};
+use crate::prelude::*;
+
+const MIB: u64 = 1024 * 1024;
+
+pub(super) async fn show(visit: Visit) -> Outcome {
+    page(&visit, verification(&visit), retention(&visit)).await
+}
+
+pub(super) async fn verify(visit: Visit) -> Outcome {
+    let call = visit
+        .api(VERIFY_AUDIT)
+        .query("expected_head", visit.form.get("expected_head").trim());
+    let form = match call.call().await {
+        Ok(verified) => verification(&visit).part(finding(verified)),
+        Err(refused) => verification(&visit).refused(&refused),
+    };
+    page(&visit, form, retention(&visit)).await
+}
+
+pub(super) async fn retain(visit: Visit) -> Outcome {
+    let form = retention(&visit);
+    let saved = async {
+        let mut rule = form.read()?;
+        if let Some(size_mib) = rule["max_bytes"].as_u64() {
+            rule["max_bytes"] = json!(size_mib.saturating_mul(MIB));
+        }
+        visit.api(SET_RETENTION).as_formed().json(&rule).await
+    };
+    let Err(refused) = saved.await else {
+        return visit.done("/audit/integrity", t("The retention rule was saved."));
+    };
+    let current = visit.api(AUDIT_STATUS).call().await?.retention;
+    page(
+        &visit,
+        verification(&visit),
+        form.refused_beside(&refused, &as_typed(&current)),
+    )
+    .await
+}
+
+async fn page(visit: &Visit, verification: Form, retention: Form) -> Outcome {
+    let status = visit.api(AUDIT_STATUS).call().await?;
+    let verify = Card::new(t("Verification"))
+        .lead(t(
+            "Reads every record on this node, and checks the chain and the signatures.",
+        ))
+        .part(verification);
+    let downloads = [
+        Link::new(t("Download the whole audit"), "/audit/export.tar"),
+        Link::new(t("Download the signed heads"), "/audit/heads.json"),
+    ];
+    let export = Card::new(t("Proof for auditors"))
+        .lead(t(
+            "An export can be verified without a node. Keep the heads where no node can write.",
+        ))
+        .part(Shown::new(
+            t("To verify an export"),
+            "tar xf audit.tar\nquorate audit verify --dir audit --ca ca.pem",
+        ))
+        .part(Html::all(downloads.map(|link| link.class("button"))).within("row"));
+    let retain = Card::new(t("Retention"))
+        .lead(t(
+            "Beyond either limit, the oldest records are deleted for good. Export them first.",
+        ))
+        .part(retention.showing(&as_typed(&status.retention)));
+    let page = Page::new(t("Integrity and retention"))
+        .under(t("Audit"), "/audit")
+        .lead(t(
+            "Each record is hashed together with the one before it, so none can be altered unnoticed.",
+        ))
+        .part(Html::all((status.missing > 0).then(gap)))
+        .part(chain(visit, &status));
+    visit.show(page.part(verify.html().and(export).within("columns")).part(retain))
+}
+
+fn chain(visit: &Visit, status: &AuditStatus) -> Html {
+    let state = visit.state();
+    let node = |id| events::node(&state, NodeId(id));
+    let valid = || status.signed.iter().filter(|signed| signed.good);
+    let signed = match valid().map(|signed| signed.records).max() {
+        Some(records) => {
+            let signers = valid()
+                .filter(|signed| signed.records == records)
+                .map(|signed| node(signed.node));
+            t("{n} records, by {nodes}")
+                .with("n", records)
+                .with("nodes", Text::list(signers))
+        }
+        None => t("After every {n} records").with("n", quorate_core::limits::RECORDS_PER_SEGMENT),
+    };
+    let index = match status.index_building {
+        true => Badge(
+            Tone::Warning,
+            t("Being built: {n} %").with("n", 100 * status.indexed / status.segments.max(1)),
+        ),
+        false => Badge(Tone::Good, t("Up to date")),
+    };
+    let facts = Facts::default()
+        .with(t("Records kept"), status.records - status.first_seq)
+        .with(t("Signatures"), signed)
+        .with(t("Search index"), index)
+        .with(t("Node"), node(status.node));
+    facts
+        .html()
+        .and(Shown::new(t("Head: the hash of all records"), &status.head))
+        .within("card")
+}
+
+fn verification(visit: &Visit) -> Form {
+    let head =
+        Field::line("expected_head", t("Expected head")).hint(t("Optional: the head that another node shows now."));
+    Form::new(visit, "/audit/integrity/verify", t("Verify the audit"), vec![head])
+}
+
+fn finding(verified: AuditVerification) -> Notice {
+    match verified.problem {
+        None => {
+            let intact = t("All {n} records are intact: none was deleted, edited or moved.");
+            Notice::good(intact.with("n", verified.records - verified.first_seq))
+        }
+        Some(problem) => {
+            let broken = t("The audit does not verify. Keep this node's files, and verify on another node.");
+            Notice::bad(broken).part(Text::Said(problem))
+        }
+    }
+}
+
+fn retention(visit: &Visit) -> Form {
+    let fields = [
+        Field::duration("max_age_ms", t("Maximum age")),
+        Field::number("max_bytes", t("Maximum size in MiB")),
+    ];
+    let fields = fields.map(|field| field.hint(t("Leave it empty for no limit.")));
+    Form::new(visit, "/audit/integrity/retention", t("Save"), fields.into())
+        .editable(visit.may(Permission::ManageAudit))
+}
+
+/// The size is typed in MiB. Its field keeps the API's name, so that errors find it.
+fn as_typed(rule: &Retention) -> Value {
+    let size_mib = rule.max_bytes.map(|bytes| bytes.div_ceil(MIB));
+    json!({"max_age_ms": rule.max_age_ms, "max_bytes": size_mib, "revision": rule.revision})
+}

@@ -1,0 +1,141 @@
+//! What each kind of record is called.
+
+use quorate_core::audit::{ChangeKind, Entry};
+
+use crate::prelude::*;
+
+/// Records that are not changes, by their labels.
+static OTHERS: [(&str, Text); 19] = [
+    ("login_accepted", t("Login accepted")),
+    ("login_rejected", t("Login rejected")),
+    ("rejects_summarized", t("Flood of logins rejected")),
+    ("cluster_founded", t("Cluster created")),
+    ("cluster_restored", t("Cluster restored")),
+    ("join_token_issued", t("Join token issued")),
+    ("node_admitted", t("Node admitted")),
+    ("node_removed", t("Node removed")),
+    ("successor_admitted", t("Successor of a damaged node admitted")),
+    ("replacement_completed", t("Damaged node replaced")),
+    ("audit_pruned", t("Old records deleted")),
+    ("code_queued", t("Code requested")),
+    ("message_reported", t("Delivery result")),
+    ("phone_asked", t("Approval requested")),
+    ("phone_approved", t("Approved on the phone")),
+    ("phone_denied", t("Denied on the phone")),
+    ("backup_taken", t("Backup taken")),
+    ("level_raised", t("Feature level raised")),
+    ("time_turned_back", t("Time turned back")),
+];
+
+pub(super) fn of(entry: &Entry) -> Text {
+    match entry {
+        Entry::Changed(change) => change_words(change.kind),
+        _ => {
+            let known = OTHERS.iter().find(|(label, _)| *label == entry.label());
+            known.map_or_else(|| entry.label().text(), |(_, words)| words.clone())
+        }
+    }
+}
+
+/// Everything that the filter by kind knows.
+pub(super) fn all() -> impl Iterator<Item = (&'static str, Text)> {
+    let changes = ChangeKind::all().map(|kind| (kind.label(), change_words(kind)));
+    let configuration = (quorate_app::CONFIGURATION, t("Any change of the configuration"));
+    OTHERS.iter().cloned().chain(changes).chain([configuration])
+}
+
+pub(crate) fn change_words(kind: ChangeKind) -> Text {
+    match kind {
+        ChangeKind::CreateUser => t("User created"),
+        ChangeKind::ChangeUser => t("User changed"),
+        ChangeKind::SetPassword => t("Password set"),
+        ChangeKind::DisableUser => t("User disabled"),
+        ChangeKind::EnableUser => t("User enabled"),
+        ChangeKind::UnlockUser => t("User unlocked"),
+        ChangeKind::DeleteUser => t("User deleted"),
+        ChangeKind::CreateToken => t("Token created"),
+        ChangeKind::ChangeToken => t("Token changed"),
+        ChangeKind::DisableToken => t("Token disabled"),
+        ChangeKind::EnableToken => t("Token enabled"),
+        ChangeKind::DeleteToken => t("Token deleted"),
+        ChangeKind::CreateClient => t("Client created"),
+        ChangeKind::ChangeClient => t("Client changed"),
+        ChangeKind::DisableClient => t("Client disabled"),
+        ChangeKind::EnableClient => t("Client enabled"),
+        ChangeKind::DeleteClient => t("Client deleted"),
+        ChangeKind::CreateApplication => t("Application created"),
+        ChangeKind::ChangeApplication => t("Application changed"),
+        ChangeKind::DisableApplication => t("Application disabled"),
+        ChangeKind::EnableApplication => t("Application enabled"),
+        ChangeKind::DeleteApplication => t("Application deleted"),
+        ChangeKind::SetPolicy => t("Policy changed"),
+        ChangeKind::CreateApiToken => t("API token created"),
+        ChangeKind::DeleteApiToken => t("API token deleted"),
+        ChangeKind::SetRetention => t("Retention changed"),
+        ChangeKind::VerifyToken => t("Token verified"),
+        ChangeKind::ResyncToken => t("Token resynchronised"),
+        ChangeKind::LoseToken => t("Token reported lost"),
+        ChangeKind::ReplaceToken => t("Token replaced"),
+        ChangeKind::CallerIdentified => t("Caller identified"),
+        ChangeKind::CallerNotIdentified => t("Caller not identified"),
+        ChangeKind::AssignToken => t("Token assigned"),
+        ChangeKind::CreateDirectory => t("Directory created"),
+        ChangeKind::ChangeDirectory => t("Directory changed"),
+        ChangeKind::DisableDirectory => t("Directory disabled"),
+        ChangeKind::EnableDirectory => t("Directory enabled"),
+        ChangeKind::DeleteDirectory => t("Directory deleted"),
+        ChangeKind::SyncPerson => t("User synchronised"),
+        ChangeKind::LeaveDirectory => t("User left the directory"),
+        ChangeKind::CreateGateway => t("Gateway created"),
+        ChangeKind::ChangeGateway => t("Gateway changed"),
+        ChangeKind::DisableGateway => t("Gateway disabled"),
+        ChangeKind::EnableGateway => t("Gateway enabled"),
+        ChangeKind::DeleteGateway => t("Gateway deleted"),
+        ChangeKind::SetUserAccess => t("Role or access changed"),
+        ChangeKind::SetRoleRule => t("Policy of a role changed"),
+        ChangeKind::RequirePasswordChange => t("Password change required"),
+        ChangeKind::ChangeOwnPassword => t("Password changed by its user"),
+        ChangeKind::OwnPasswordWrong => t("Password change refused"),
+        ChangeKind::CreateRule => t("Rule created"),
+        ChangeKind::ChangeRule => t("Rule changed"),
+        ChangeKind::DisableRule => t("Rule disabled"),
+        ChangeKind::EnableRule => t("Rule enabled"),
+        ChangeKind::DeleteRule => t("Rule deleted"),
+        ChangeKind::SetLocal => t("User details changed"),
+        ChangeKind::EnrolToken => t("Token enrolled"),
+        ChangeKind::SetPin => t("PIN changed"),
+        ChangeKind::AwaitConfirmation => t("Change awaits confirmation"),
+        ChangeKind::ConfirmChange => t("Change confirmed"),
+        ChangeKind::TakeBackChange => t("Change undone"),
+        ChangeKind::ChangeNotConfirmed => t("Change undone automatically"),
+        ChangeKind::ExportUser => t("User exported"),
+        ChangeKind::ExportPassword => t("Password hash exported"),
+        ChangeKind::ExportToken => t("Token exported"),
+        ChangeKind::OrderDirectoryPassword => t("Password sent to the directory"),
+        ChangeKind::DirectoryPasswordSet => t("Password set by the directory"),
+        ChangeKind::DirectoryPasswordRefused => t("Password refused by the directory"),
+        ChangeKind::DirectoryPasswordUnknown => t("Password not confirmed by the directory"),
+        ChangeKind::OrderDirectoryContact => t("Contact data sent to the directory"),
+        ChangeKind::DirectoryContactWritten => t("Contact data saved by the directory"),
+        ChangeKind::DirectoryContactRefused => t("Contact data refused by the directory"),
+        ChangeKind::DirectoryContactUnknown => t("Contact data not confirmed by the directory"),
+        ChangeKind::ForgetPasswords => t("Remembered passwords deleted"),
+        ChangeKind::SetText => t("Message text changed"),
+        ChangeKind::RemoveText => t("Message text removed"),
+        ChangeKind::SetDefaultLanguage => t("Default language changed"),
+        ChangeKind::TrustDevice => t("Device trusted"),
+        ChangeKind::EvictDevice => t("Device displaced by another"),
+        ChangeKind::RevokeDevice => t("Device revoked"),
+        ChangeKind::RevokeDevices => t("All devices revoked"),
+        ChangeKind::SetConsole => t("Console settings changed"),
+        ChangeKind::IssueSignInLink => t("Sign-in link issued"),
+        ChangeKind::RedeemSignInLink => t("Sign-in link used"),
+        ChangeKind::EndSession => t("Session ended"),
+        ChangeKind::EnrolPhone => t("Phone enrolled"),
+        ChangeKind::CreateReplyRule => t("Reply rule created"),
+        ChangeKind::ChangeReplyRule => t("Reply rule changed"),
+        ChangeKind::DisableReplyRule => t("Reply rule disabled"),
+        ChangeKind::EnableReplyRule => t("Reply rule enabled"),
+        ChangeKind::DeleteReplyRule => t("Reply rule deleted"),
+    }
+}

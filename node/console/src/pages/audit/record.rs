@@ -1,0 +1,74 @@
+//! One record, with the old and new values of a change. A login has its own page.
+
+use quorate_app::AuditFilter;
+use quorate_core::State;
+use quorate_core::audit::{Difference, Entry, Object, Value};
+
+use super::{events::Event, gap, newest, settings};
+use crate::prelude::*;
+use crate::protect;
+
+pub(super) async fn show(visit: Visit) -> Outcome {
+    let seq: u64 = visit.segment(0).parse().map_err(|_| ProblemKind::NotFound)?;
+    let found = newest(&visit, &AuditFilter::default(), seq..seq.saturating_add(1), 1).await?;
+    if found.unavailable > 0 {
+        return visit.show(Page::new(t("Audit")).part(gap()));
+    }
+    let record = found.records.first().ok_or(ProblemKind::NotFound)?;
+    let state = visit.state();
+    let (address, differences) = match &record.entry {
+        Entry::Login(_) => return Ok(protect::redirect(&format!("/logins/{seq}"))),
+        Entry::Changed(change) => (page_of(&state, change.object), change.differences.as_deref()),
+        _ => (None, None),
+    };
+    let event = Event::of(&state, &visit.reader, record);
+    let mut facts = Facts::default();
+    if let Some(subject) = &event.subject {
+        let link = address.map(|address| Link::new(subject, address).html());
+        facts = facts.with(t("Concerns"), link.unwrap_or_else(|| subject.html()));
+    }
+    facts = facts.with(t("Origin"), event.origin).with(t("Node"), event.node);
+    if let Some(source) = event.source {
+        facts = facts.with(t("Address"), source);
+    }
+    if let (Some(note), None) = (event.note, differences) {
+        facts = facts.with(t("Details"), note);
+    }
+    let page = Page::new(event.title)
+        .under(t("Audit"), "/audit")
+        .lead(t("Record {n}, {time}").with("n", seq).with("time", event.time));
+    visit.show(
+        page.part(facts.html().within("card"))
+            .part(Html::all(differences.map(values))),
+    )
+}
+
+fn values(differences: &[Difference]) -> Card {
+    let cell = |value: &Option<Value>, class| match value {
+        Some(value) => settings::value(value).html().within(class),
+        None => t("Not set").html().within("muted"),
+    };
+    let rows = differences.iter().map(|Difference { setting, old, new }| {
+        [
+            settings::name(setting).html(),
+            cell(old, "old-value"),
+            cell(new, "new-value"),
+        ]
+    });
+    Card::new(t("What changed")).part(Table::new([t("Setting"), t("Old value"), t("New value")], rows))
+}
+
+/// The page of an object, if it still exists.
+fn page_of(state: &State, object: Object) -> Option<String> {
+    match object {
+        Object::User(id) | Object::Device(_, id) => state.user(id).map(|_| format!("/people/{id}")),
+        Object::Token(id) => state.token(id).map(|_| format!("/tokens/{id}")),
+        Object::Client(id) => state.client(id).map(|_| format!("/clients/{id}")),
+        Object::Application(id) => state.application(id).map(|_| format!("/applications/{id}")),
+        Object::Directory(id) => state.directory(id).map(|_| format!("/directories/{id}")),
+        Object::Gateway(id) => state.gateway(id).map(|_| format!("/gateways/{id}")),
+        Object::Rule(id) => state.rule(id).map(|_| format!("/rules/{id}")),
+        Object::ReplyRule(id) => state.reply_rule(id).map(|_| format!("/reply-rules/{id}")),
+        _ => None,
+    }
+}
