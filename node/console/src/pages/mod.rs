@@ -1,8 +1,8 @@
 //! The pages, one folder each. Every folder adds its own routes.
 
 pub(crate) mod account;
-pub(crate) mod console_settings;
 pub(crate) mod audit;
+pub(crate) mod console_settings;
 pub(crate) mod language;
 pub(crate) mod sign_in;
 pub(crate) mod trouble;

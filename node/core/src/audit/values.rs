@@ -67,6 +67,7 @@ impl Values {
                 self.policy(state.policy());
                 self.console(state.console());
             }
+            Object::Appearance => self.appearance(state.appearance()),
             Object::Texts => self.texts(state),
             Object::ApiToken(id) => {
                 let token = state.api_token(id)?;
@@ -367,6 +368,25 @@ impl Values {
         self.put("idle_ms", duration(*idle_ms));
         self.put("absolute_ms", duration(*absolute_ms));
         self.put("step_up_ms", duration(*step_up_ms));
+    }
+
+    fn appearance(&mut self, appearance: &Appearance) {
+        let Appearance {
+            name,
+            logo,
+            accent,
+            languages,
+            default_language,
+            revision: _,
+        } = appearance;
+        self.put("name", list(name));
+        self.put("logo", logo.clone().map(|bytes| Held::Hidden(Sealed(bytes))));
+        self.put(
+            "accent",
+            list(accent.map(|[red, green, blue]| format!("#{red:02x}{green:02x}{blue:02x}"))),
+        );
+        self.put("languages", list(languages.iter().flatten()));
+        self.put("default_language", list(default_language));
     }
 
     fn texts(&mut self, state: &State) {
