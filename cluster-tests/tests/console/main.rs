@@ -9,6 +9,8 @@ mod harness_checks;
 mod sessions;
 mod sign_in;
 mod tour;
+mod helpdesk;
+mod person;
 
 #[test]
 fn scenarios() {
@@ -20,5 +22,7 @@ fn scenarios() {
         audit::SCENARIOS,
         // Last, so that the pages show what the others have left.
         tour::SCENARIOS,
+        helpdesk::SCENARIOS,
+        person::SCENARIOS,
     ]);
 }

@@ -33,6 +33,12 @@ pub(crate) const SPARE_ROWS: usize = 4;
 /// Rows of a list in a form: more than any setting takes.
 pub(crate) const ROWS: usize = 300;
 
+/// Logins on a person's page: those that a caller is likely to ask about.
+pub(crate) const LAST_LOGINS: usize = 6;
+
+/// Logins on a page of a person's history: about two screens.
+pub(crate) const LOGINS_PER_PAGE: usize = 25;
+
 /// Rows on a page of clients, rules and the like.
 pub(crate) const OBJECTS_PER_PAGE: usize = 50;
 

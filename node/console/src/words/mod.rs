@@ -119,6 +119,14 @@ pub(crate) fn state(state: TokenState) -> Badge {
     }
 }
 
+pub(crate) fn clock_off(ahead_s: i32) -> Text {
+    let sentence = match ahead_s > 0 {
+        true => t("Its clock is {duration} ahead."),
+        false => t("Its clock is {duration} behind."),
+    };
+    sentence.with("duration", Text::duration(u64::from(ahead_s.unsigned_abs()) * 1_000))
+}
+
 pub(crate) fn person(user: &User) -> Text {
     match user.display_name.is_empty() {
         true => user.name.text(),

@@ -1,0 +1,221 @@
+//! The helpdesk's five jobs with their steps counted, and what the helpdesk does not get to see.
+
+use anyhow::{Context, Result, ensure};
+use cluster_tests::{
+    Person, otp,
+    people::{self, PASSWORD},
+};
+use serde_json::json;
+
+use crate::harness::{ENTER, Scenario, Stage};
+
+pub const SCENARIOS: &[Scenario] = &[
+    ("helpdesk: five jobs by mouse", by_mouse),
+    ("helpdesk: five jobs by keyboard", by_keyboard),
+    ("helpdesk: a caller approves on the phone", by_phone),
+    ("helpdesk: sees nothing else", sees_nothing_else),
+    ("helpdesk: markup stays text, without scripts", markup),
+];
+
+fn by_mouse(stage: &mut Stage) -> Result<()> {
+    five_jobs(stage, caller(stage, "mira.novak", "Mira Novák")?, |name| {
+        stage.picture(name)
+    })?;
+    stage.picture("person")?;
+    stage.click("This code was already used")?;
+    stage.see("The client’s own: no rule applied.")?;
+    let factors = stage.texts(".login-steps strong")?;
+    ensure!(
+        factors[3..] == ["Correct", "Code already used", "Rejected"],
+        "{factors:?}"
+    );
+    stage.picture("login-story")?;
+    stage.inspect("login-story")?;
+    stage.click("Mira Novák")?;
+    stage.click("Explain a login")?;
+    stage.see("This login would be accepted")
+}
+
+fn by_keyboard(stage: &mut Stage) -> Result<()> {
+    stage.keyboard_only();
+    five_jobs(stage, caller(stage, "kenji.mori", "Kenji Mori")?, |_| Ok(()))
+}
+
+/// A refusal on the way would fail the scenario, as every failed request does.
+fn five_jobs(stage: &Stage, mut person: Person, picture: impl Fn(&str) -> Result<()>) -> Result<()> {
+    let name = person.name.clone();
+    let logs_in = |code: &str| stage.radius(&name, &format!("{PASSWORD}{code}"));
+    stage.sign_in("helpdesk")?;
+
+    let code = person.code();
+    ensure!(logs_in(&code)? && !logs_in(&code)?);
+    job(stage, &name, 1, || {
+        stage.see("This code was already used. The token was last accepted at")
+    })?;
+    stage.see("at gateway.")?;
+    picture("search")?;
+
+    job(stage, &name, 2, || stage.click("Give a temporary code"))?;
+    let temporary = shown(stage)?;
+    ensure!(logs_in(&temporary)?, "the temporary code does not work");
+
+    job(stage, &name, 2, || stage.click("Block and replace"))?;
+    picture("replacement")?;
+    ensure!(!logs_in(&person.code())?, "the lost phone still works");
+    let mut person = owner_of_shown_key(stage, &name)?;
+    enter(stage, "Current code", &person.code(), "The token is verified")?;
+
+    let code = person.code();
+    job(stage, &name, 2, || {
+        enter(stage, "Caller’s code", &code, "The caller is identified")
+    })?;
+    ensure!(!logs_in(&code)?, "the agent could log in with the caller's code");
+    enter(stage, "Caller’s code", &code, "The caller is not identified")?;
+
+    // With the lost phone's code and the repeated one, these make five wrong codes.
+    for attempt in 0..3 {
+        ensure!(!logs_in(&person.wrong_code(attempt))?);
+    }
+    ensure!(!logs_in(&temporary)?, "the person is not locked");
+    job(stage, &name, 2, || stage.click("Unlock"))?;
+    stage.see("This no longer applies")?;
+    ensure!(logs_in(&temporary)?, "the person is still locked");
+    Ok(())
+}
+
+/// Types the name, does the rest, and counts.
+fn job(stage: &Stage, name: &str, steps: u32, rest: impl FnOnce() -> Result<()>) -> Result<()> {
+    stage.open("/search")?;
+    stage.steps();
+    stage.press("/")?;
+    stage.fill("Search", name)?;
+    stage.see(&format!("Results for “{name}”"))?;
+    rest()?;
+    let taken = stage.steps();
+    ensure!(taken == steps, "the job took {taken} steps instead of {steps}");
+    Ok(())
+}
+
+fn by_phone(stage: &mut Stage) -> Result<()> {
+    let name = caller(stage, "noor.haddad", "Noor Haddad")?.name;
+    let created = stage
+        .api()?
+        .post(&format!("/api/v1/users/{name}/tokens"), &json!({"kind": "push"}))?;
+    let node = &stage.cluster.nodes[0];
+    let key_file = node.config_file().with_file_name("caller.phone").display().to_string();
+    let phone = |words: &[&str]| node.json(&[&["phone"], words, &["--key-file", &key_file, "--json"]].concat());
+    stage.cluster.converged()?;
+    phone(&["enrol", created["phone_uri"].as_str().context("no link")?])?;
+    stage.sign_in("helpdesk")?;
+    job(stage, &name, 2, || stage.click("to approve"))?;
+    stage.inspect("caller-waiting")?;
+    phone(&["approve", &stage.texts(".caller-waiting strong")?.concat()])?;
+    stage.see("The caller is identified as Noor Haddad")?;
+    stage.inspect("caller-identified")?;
+    stage.click("to approve")?;
+    phone(&["deny"])?;
+    stage.see("The request was denied on the phone")
+}
+
+fn sees_nothing_else(stage: &mut Stage) -> Result<()> {
+    let (api, admin) = (stage.api()?, stage.user("admin")?);
+    let colleague = caller(stage, "colleague", "A Colleague")?.name;
+    api.patch("/api/v1/users/colleague/access", &json!({"role": "helpdesk"}))?;
+    let (own, above) = (last_login(stage, &colleague)?, last_login(stage, &admin)?);
+    let id = api.get("/api/v1/users/colleague")?["id"]
+        .as_str()
+        .context("no ID")?
+        .to_owned();
+    stage.sign_in("helpdesk")?;
+    for (path, status) in [
+        (format!("/logins/{own}?person={id}"), 200),
+        (format!("/logins/{own}"), 403),
+        (format!("/logins/{above}?person={id}"), 404),
+        (format!("/people/{admin}/logins"), 403),
+        (format!("/people/{admin}/explain"), 403),
+        (format!("/people/{id}/edit"), 403),
+        ("/people/new".into(), 403),
+        ("/audit".into(), 403),
+        ("/clients".into(), 403),
+    ] {
+        let answered = stage.get(&path)?.status;
+        ensure!(answered == status, "{path}: {answered}");
+    }
+    job(stage, "gateway", 1, || stage.see("Nothing was found"))?;
+    job(stage, &admin, 1, || {
+        stage.see("The logins of higher roles are not shown")
+    })?;
+    stage.lacks("Give a temporary code")?;
+    job(stage, &colleague, 1, || stage.see("needs someone with a higher role"))?;
+    stage.lacks("Block and replace")?;
+    let token = stage.script("return document.querySelector('[name=form_token]').value", json!([]))?;
+    let sent = stage.post(
+        &format!("/people/{id}/replace"),
+        &[("form_token", token.as_str().context("no token")?)],
+    )?;
+    ensure!(
+        sent.status == 403 && sent.body.contains("Your role does not allow this"),
+        "{}",
+        sent.status
+    );
+    Ok(())
+}
+
+/// Fails a login, and returns the number of its record.
+fn last_login(stage: &Stage, name: &str) -> Result<u64> {
+    stage.cluster.converged()?;
+    ensure!(!stage.radius(name, "not the password")?);
+    let logins = stage.cluster.nodes[0]
+        .api()
+        .get(&format!("/api/v1/users/{name}/logins?limit=1"))?;
+    logins["items"][0]["seq"].as_u64().context("the login is not listed")
+}
+
+fn markup(stage: &mut Stage) -> Result<()> {
+    const NAME: &str = "\"><marquee>Mallory</marquee> {name}";
+    let person = caller(stage, "mallory.markup", NAME)?;
+    stage
+        .api()?
+        .post("/api/v1/users/mallory.markup/tokens", &json!({"name": NAME}))?;
+    last_login(stage, &person.name)?;
+    stage.scripts_off()?;
+    stage.sign_in("helpdesk")?;
+    enter(stage, "Search", NAME, "The password was wrong")?;
+    for next in ["Step by step", NAME, "Give a temporary code", "Done"] {
+        stage.see(NAME)?;
+        ensure!(stage.texts("marquee")?.is_empty(), "markup on {}", stage.path()?);
+        stage.click(next)?;
+    }
+    Ok(())
+}
+
+fn caller(stage: &Stage, name: &str, display_name: &str) -> Result<Person> {
+    let (api, person) = (stage.api()?, Person::new(name));
+    people::import_all(&api, std::slice::from_ref(&person))?;
+    api.patch(&format!("/api/v1/users/{name}"), &json!({"display_name": display_name}))?;
+    stage.cluster.converged()?;
+    Ok(person)
+}
+
+/// Fills a field, presses Enter, and waits for the answer.
+pub fn enter(stage: &Stage, field: &str, text: &str, answer: &str) -> Result<()> {
+    stage.fill(field, text)?;
+    stage.press(ENTER)?;
+    stage.see(answer)
+}
+
+fn shown(stage: &Stage) -> Result<String> {
+    stage.see("shown only this once")?;
+    stage.texts(".shown code")?.pop().context("no secret is shown")
+}
+
+/// Someone who has typed the key on the page into an app.
+pub fn owner_of_shown_key(stage: &Stage, name: &str) -> Result<Person> {
+    let key = shown(stage)?;
+    ensure!(
+        stage.href("Open in the app")?.contains(&key),
+        "the link has another key"
+    );
+    let seed = otp::seed_from_base32(&key).context("the key is not Base32")?;
+    Ok(Person::with_seed(name, seed.as_slice().try_into()?))
+}

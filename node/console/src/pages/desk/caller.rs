@@ -1,0 +1,150 @@
+//! Is the caller who they say?
+
+use axum::{http::StatusCode, response::IntoResponse};
+use quorate_api::{CallerOutcome, Identification};
+use quorate_core::{Channel, Token, User, UserId};
+use serde_json::json;
+
+use super::{Desk, Job};
+use crate::pages::person;
+use crate::prelude::*;
+use crate::words;
+
+pub(super) fn routes(routes: Routes) -> Routes {
+    routes
+        .change("/people/{id}/identify", Permission::IdentifyCallers, check_code)
+        .change("/tokens/{id}/ask", Permission::IdentifyCallers, ask)
+        .ask("/people/{id}/answer", Permission::IdentifyCallers, hear_phone)
+}
+
+#[derive(Template)]
+#[template(path = "pages/desk/code.html")]
+struct CodeField {
+    user: UserId,
+    has_focus: bool,
+}
+
+#[derive(Template)]
+#[template(path = "pages/desk/waiting.html")]
+struct Waiting {
+    user: UserId,
+    question: String,
+    number: String,
+}
+
+pub(super) fn job(visit: &Visit, user: &User) -> Job {
+    let state = visit.state();
+    let tokens: Vec<_> = state
+        .tokens_of(user.id)
+        .filter(|token| token.identifies_at(visit.reader.now_ms))
+        .collect();
+    // A phone that approves has no code to read out, and neither has a passkey.
+    let has_codes = tokens
+        .iter()
+        .any(|token| !quorate_core::method::of_token(token).lengths(token.kind).is_empty());
+    let field = has_codes.then(|| {
+        Html::of(CodeField {
+            user: user.id,
+            has_focus: false,
+        })
+    });
+    let buttons: Vec<_> = tokens
+        .iter()
+        .filter(|token| token.kind.is_on_request())
+        .map(|token| asking(token))
+        .collect();
+    Job {
+        symbol: "shield",
+        title: t("Identify the caller"),
+        note: match (has_codes, buttons.is_empty()) {
+            (true, _) => t("Ask for a code, never for the password or PIN."),
+            (false, false) => t("The caller approves on the phone."),
+            (false, true) => t("No token of this person can prove who is calling."),
+        },
+        controls: Html::all(field).and(Html::all(buttons)),
+    }
+}
+
+fn asking(token: &Token) -> Action {
+    let label = match token.kind.channel() {
+        Some(Channel::Sms | Channel::Email) => t("Send a code to {address}").with("address", &token.hint),
+        Some(Channel::Voice) => t("Call {address} with a code").with("address", &token.hint),
+        None => t("Ask “{name}” to approve").with("name", &token.name),
+    };
+    Action::new(label, format!("/tokens/{}/ask", token.id)).class("small")
+}
+
+async fn ask(visit: Visit) -> Outcome {
+    let token = visit.console.administrator.find_token(visit.segment(0))?;
+    let user = visit.state().user(token.user).cloned().ok_or(ProblemKind::NotFound)?;
+    let asked = visit.api(ASK_CALLER).at(visit.segment(0)).call().await?;
+    let next = match asked.number {
+        Some(number) => Html::of(Waiting {
+            user: user.id,
+            question: asked.question,
+            number: number.expose().to_owned(),
+        }),
+        None => Card::new(t("A code is on its way to {address}.").with("address", &token.hint))
+            .lead(t("Have the caller read it out."))
+            .part(Html::of(CodeField {
+                user: user.id,
+                has_focus: true,
+            }))
+            .html(),
+    };
+    show(&visit, &user, next)
+}
+
+async fn check_code(visit: Visit) -> Outcome {
+    let call = visit.api(IDENTIFY_CALLER).at(visit.segment(0));
+    let known = call.json(&json!({"code": visit.form.get("code")})).await?;
+    let user = person::of_path(&visit)?;
+    let said = result(&visit, &user, &known).await?;
+    show(&visit, &user, said)
+}
+
+async fn hear_phone(visit: Visit) -> Outcome {
+    let [question, number] = ["question", "number"].map(|name| visit.form.get(name).to_owned());
+    let call = visit.api(IDENTIFY_CALLER).at(visit.segment(0));
+    let known = call.json(&json!({"question": question})).await?;
+    let user = person::of_path(&visit)?;
+    let said = match known.outcome {
+        CallerOutcome::Waiting if visit.is_live() => return Ok(StatusCode::NO_CONTENT.into_response()),
+        CallerOutcome::Waiting => Html::of(Waiting {
+            user: user.id,
+            question,
+            number,
+        }),
+        _ => result(&visit, &user, &known).await?,
+    };
+    show(&visit, &user, said)
+}
+
+/// The answer, and the jobs that the caller may have called about.
+async fn result(visit: &Visit, user: &User, known: &Identification) -> Result<Html, Refused> {
+    let not = |why: Text| Notice::bad(t("The caller is not identified.")).part(why);
+    let notice = match known.outcome {
+        CallerOutcome::Identified => {
+            let token = visit
+                .console
+                .administrator
+                .find_token(known.token.as_deref().unwrap_or_default())?;
+            Notice::good(t("The caller is identified as {name}.").with("name", words::person(user)))
+                .part(t("Proven by: {token}. This proof cannot be used again.").with("token", words::token(&token)))
+        }
+        CallerOutcome::WrongCode => not(t(
+            "The code is wrong or was already used. Temporary codes identify nobody.",
+        )),
+        CallerOutcome::Denied => not(t("The request was denied on the phone, or a wrong number was entered.")),
+        CallerOutcome::Waiting | CallerOutcome::Unanswered => not(t("The phone did not answer in time.")),
+        CallerOutcome::Locked => not(t("Too many codes were wrong. No more are checked until the lock ends.")),
+    };
+    Ok(notice.html().and(Desk::named(visit, user).await?))
+}
+
+fn show(visit: &Visit, user: &User, part: Html) -> Outcome {
+    match visit.is_live() {
+        true => visit.fragment(part),
+        false => visit.show(person::page_under(user, t("Identify the caller")).part(part)),
+    }
+}

@@ -1,0 +1,169 @@
+//! The helpdesk's five jobs, one click each, wherever a person is shown.
+
+mod caller;
+
+use quorate_api::{CreateToken, ReplaceTokens, TokenKind};
+use quorate_core::{Role, Token, User};
+
+use crate::pages::{login, person, sign_in, token};
+use crate::prelude::*;
+use crate::words;
+
+pub(crate) fn routes(routes: Routes) -> Routes {
+    caller::routes(routes)
+        .change("/people/{id}/temporary-code", Permission::GiveTemporaryCodes, give_code)
+        .change("/people/{id}/replace", Permission::ReplaceTokens, replace)
+        .change("/people/{id}/unlock", Permission::UnlockUsers, unlock)
+}
+
+/// The last login of a person, and the jobs that the visitor may do for them.
+#[derive(Template)]
+#[template(path = "pages/desk/desk.html")]
+pub(crate) struct Desk {
+    /// Name, states and details, unless the page's title has them.
+    header: Option<(Link, Html, Text)>,
+    last_login: Html,
+    jobs: Vec<Job>,
+    is_out_of_reach: bool,
+}
+
+struct Job {
+    symbol: &'static str,
+    title: Text,
+    note: Text,
+    controls: Html,
+}
+
+impl Desk {
+    pub(crate) async fn of(visit: &Visit, user: &User) -> Result<Self, Refused> {
+        let jobs = [
+            (Permission::IdentifyCallers, caller::job(visit, user)),
+            (Permission::GiveTemporaryCodes, forgotten(user)),
+            (Permission::ReplaceTokens, lost(visit, user)),
+            (Permission::UnlockUsers, locked(visit, user)),
+        ];
+        let may = |permission| person::may(visit, permission, user.id);
+        let last = login::last(visit, user.id).await?;
+        Ok(Self {
+            header: None,
+            last_login: last.map_or_else(|why| Notice::new(Tone::Neutral, why).html(), Html::of),
+            is_out_of_reach: jobs.iter().any(|job| visit.may(job.0) && !may(job.0)),
+            jobs: jobs.into_iter().filter(|job| may(job.0)).map(|job| job.1).collect(),
+        })
+    }
+
+    /// With the person's name above it.
+    pub(crate) async fn named(visit: &Visit, user: &User) -> Result<Html, Refused> {
+        let header = (
+            person::link(user),
+            Html::all(person::badges(visit, user)),
+            person::details(visit, user),
+        );
+        Ok(Html::of(Self {
+            header: Some(header),
+            ..Self::of(visit, user).await?
+        }))
+    }
+}
+
+fn forgotten(user: &User) -> Job {
+    let lifetime = Text::duration(quorate_app::limits::TEMPORARY_LIFETIME.as_secs() * 1_000);
+    Job {
+        symbol: "clock",
+        title: t("Phone forgotten"),
+        note: t("A code to read out, valid for {duration}.").with("duration", lifetime),
+        controls: Action::new(
+            t("Give a temporary code"),
+            format!("/people/{}/temporary-code", user.id),
+        )
+        .html(),
+    }
+}
+
+fn lost(visit: &Visit, user: &User) -> Job {
+    let tokens = visit.console.administrator.tokens_on_phone(user.id);
+    let names = Text::list(tokens.iter().map(|token| words::token(token)));
+    let (note, controls) = match tokens.is_empty() {
+        true => (t("No token of this person is on a phone."), Html::default()),
+        false => (
+            t("Blocks at once: {tokens}.").with("tokens", names),
+            replacement(user, None).html(),
+        ),
+    };
+    Job {
+        symbol: "phone",
+        title: t("Phone lost"),
+        note,
+        controls,
+    }
+}
+
+/// The button that replaces one token, or all that are on the phone.
+pub(crate) fn replacement(user: &User, lost: Option<&Token>) -> Action {
+    Action::new(t("Block and replace"), format!("/people/{}/replace", user.id))
+        .class("danger")
+        .with("revision", user.revision.0)
+        .with("lost", lost.map(|token| token.id.to_string()).unwrap_or_default())
+}
+
+fn locked(visit: &Visit, user: &User) -> Job {
+    let button = Action::new(t("Unlock"), format!("/people/{}/unlock", user.id));
+    let (note, button) = match user.locked_until_ms.filter(|_| user.locked_at(visit.reader.now_ms)) {
+        Some(until_ms) => (
+            t("Locked until {time}.").with("time", Text::Time(until_ms)),
+            button.class("primary"),
+        ),
+        None => (
+            t("Not locked. Unlocking also ends the wait after wrong passwords."),
+            button,
+        ),
+    };
+    Job {
+        symbol: "lock",
+        title: t("Too many attempts"),
+        note,
+        controls: button.html(),
+    }
+}
+
+/// These jobs are routine, unless what they hand out opens the console.
+fn is_dangerous_now(visit: &Visit, user: &User) -> bool {
+    user.role != Role::User && !visit.session.is_fresh
+}
+
+async fn give_code(visit: Visit) -> Outcome {
+    let user = person::of_path(&visit)?;
+    if is_dangerous_now(&visit, &user) {
+        return sign_in::step_up(&visit);
+    }
+    let temporary = CreateToken {
+        kind: TokenKind::Temporary,
+        ..CreateToken::default()
+    };
+    let created = visit.api(CREATE_TOKEN).at(visit.segment(0)).send(&temporary).await?;
+    visit.show(person::page_under(&user, t("Temporary code")).part(token::handover(&visit, &created)))
+}
+
+async fn replace(visit: Visit) -> Outcome {
+    let user = person::of_path(&visit)?;
+    if is_dangerous_now(&visit, &user) {
+        return sign_in::step_up(&visit);
+    }
+    let lost = visit.form.has("lost").then(|| visit.form.get("lost").to_owned());
+    let call = visit.api(REPLACE_TOKENS).at(visit.segment(0)).as_formed();
+    let created = call.send(&ReplaceTokens { lost }).await?;
+    let blocked = Notice::good(t(
+        "What was lost is blocked on all nodes, and trusted devices are revoked.",
+    ));
+    visit.show(
+        person::page_under(&user, t("Replacement"))
+            .part(blocked)
+            .part(token::handover(&visit, &created)),
+    )
+}
+
+async fn unlock(visit: Visit) -> Outcome {
+    let user = person::of_path(&visit)?;
+    visit.api(UNLOCK_USER).at(visit.segment(0)).call().await?;
+    visit.done(&person::address(user.id), t("The account is unlocked."))
+}

@@ -1,0 +1,124 @@
+//! What a person would have to prove at a client now, and why. It starts with the circumstances of the last login.
+
+use quorate_api::{AskedRule, Explanation, PlannedFactor, Way};
+use quorate_app::{RecentLogins, received_text};
+use quorate_core::{CodeKind, User, plan::Waiver};
+use serde_json::json;
+
+use crate::pages::{login, person};
+use crate::prelude::*;
+use crate::{limits, words};
+
+pub(crate) fn routes(routes: Routes) -> Routes {
+    routes.page("/people/{id}/explain", Permission::ReadLogins, show).ask(
+        "/people/{id}/explain",
+        Permission::ReadLogins,
+        show,
+    )
+}
+
+async fn show(visit: Visit) -> Outcome {
+    let user = person::of_path(&visit)?;
+    let recent = login::recent(&visit, user.id, None, limits::LOGINS_PER_PAGE).await?;
+    let form = form(&visit, &user, &recent);
+    let page = person::page_under(&user, t("Explain a login"))
+        .lead(t("What would happen now. Nobody logs in, and no code is used up."));
+    let explained = visit.api(EXPLAIN).form(&form).await;
+    visit.show(match explained {
+        Ok(explanation) => page.part(form).part(answer(&explanation)),
+        Err(refused) if form.was_sent() => page.part(form.refused(&refused)),
+        Err(_) => page.part(form),
+    })
+}
+
+fn form(visit: &Visit, user: &User, recent: &RecentLogins) -> Form {
+    let state = visit.state();
+    let is_known =
+        |id| visit.may(Permission::ReadConfiguration) || recent.stories.iter().any(|it| it.login.client == id);
+    let clients = state
+        .clients()
+        .filter(|client| is_known(client.id))
+        .map(|client| &client.name);
+    let more = vec![
+        Field::line("nas_identifier", "NAS-Identifier".text()),
+        Field::pairs("attributes", t("RADIUS attributes")).example("NAS-Port-Type = 5"),
+    ];
+    let fields = vec![
+        Field::hidden("user", user.id),
+        Field::line("client", t("Client")).required().suggesting(clients),
+        Field::line("calling_station_id", t("The person’s address")),
+        Field::folded(t("More about the request"), more),
+    ];
+    let last = recent.stories.first().map(|story| {
+        let login = &story.login;
+        json!({
+            "client": state.client(login.client).map(|client| &client.name),
+            "calling_station_id": login.facts.calling_station_id.as_deref().map(received_text),
+            "nas_identifier": login.facts.nas_identifier.as_deref().map(received_text),
+        })
+    });
+    Form::new(visit, format!("/people/{}/explain", user.id), t("Explain"), fields).showing(&last)
+}
+
+fn answer(explanation: &Explanation) -> Html {
+    let reasons = explanation
+        .refusals
+        .iter()
+        .filter_map(|label| words::reason_of(label))
+        .map(words::reason);
+    let rejections = reasons
+        .map(|why| Notice::bad(t("This login would be rejected: {reason}").with("reason", why.name)).part(why.remedy));
+    let verdict = match explanation.refusals.is_empty() {
+        true if explanation.enrols => Notice::good(t("The person would enrol a first token during this login.")).html(),
+        true => Notice::good(t("This login would be accepted with the factors below.")).html(),
+        false => Html::all(rejections),
+    };
+    let rules = Table::new([t("Rule"), t("Result")], explanation.rules.iter().map(rule));
+    let rules = Card::new(t("Rules")).part(rules.or(t("There are no rules, so the client’s own application applies.")));
+    let factors = Card::new(t("Application {name}").with("name", &explanation.application)).part(Table::new(
+        [t("Factor"), t("State")],
+        explanation.factors.iter().map(factor),
+    ));
+    let attributes = &explanation.reply.attributes;
+    let rows = attributes
+        .iter()
+        .map(|it| [&it.name, &it.value, &it.rule].map(IntoHtml::html));
+    let reply = Card::new(t("What the reply would carry"))
+        .part(Table::new([t("Attribute"), t("Value"), t("Reply rule")], rows));
+    verdict
+        .and(Html::all([rules, factors]).within("columns"))
+        .and(Html::all((!attributes.is_empty()).then_some(reply)))
+}
+
+fn rule(rule: &AskedRule) -> [Html; 2] {
+    let passed = rule.mismatch.as_deref().map(|mismatch| match mismatch {
+        "disabled" => t("Disabled"),
+        "client" => t("For another client"),
+        "user" => t("For other names"),
+        "network" => t("For other networks"),
+        "no_address" => t("Needs the person’s address"),
+        "group" => t("For other groups"),
+        attribute => t("For another value of {attribute}").with("attribute", attribute),
+    });
+    let result = passed.map_or(Badge(Tone::Good, t("Applies")), |why| Badge(Tone::Neutral, why));
+    [rule.name.text().html(), result.html()]
+}
+
+fn factor(planned: &PlannedFactor) -> [Html; 2] {
+    let ways = planned.factor.iter().map(|way| match way {
+        Way::Password => t("Password"),
+        Way::Code => t("Any code"),
+        other => json!(other)
+            .as_str()
+            .and_then(CodeKind::of_label)
+            .map(words::kind)
+            .text(),
+    });
+    let mut waivers = [Waiver::CheckedByClient, Waiver::TrustedNetwork, Waiver::Migration].into_iter();
+    let state = match waivers.find(|waiver| planned.waiver.as_deref() == Some(waiver.label())) {
+        Some(waiver) => Badge(Tone::Neutral, words::waiver(waiver)),
+        None if planned.provable => Badge(Tone::Good, t("The person has it")),
+        None => Badge(Tone::Bad, t("The person does not have it")),
+    };
+    [Text::list(ways).html(), state.html()]
+}

@@ -1,0 +1,131 @@
+//! The story of one login, and the logins of one person.
+
+mod steps;
+mod told;
+
+use quorate_app::{LoginStory, RecentLogins, StoryError, received_text};
+use quorate_core::UserId;
+
+pub(crate) use self::told::Told;
+use crate::pages::person;
+use crate::prelude::*;
+use crate::{limits, words};
+
+pub(crate) fn routes(routes: Routes) -> Routes {
+    routes
+        .page("/logins/{seq}", Permission::ReadLogins, show)
+        .page("/people/{id}/logins", Permission::ReadLogins, list)
+}
+
+async fn show(visit: Visit) -> Outcome {
+    let (console, state) = (&visit.console, visit.state());
+    let seq = visit.segment(0).parse().map_err(|_| ProblemKind::NotFound)?;
+    let whose = visit.query.get("person").parse().ok();
+    let story = console
+        .administrator
+        .login_story(visit.actor(), &console.audit, seq, whose)
+        .await?;
+    let user = story.login.user.and_then(|user| state.user(user));
+    let name = user.map_or_else(|| received(&story.login.facts.user_name), |user| words::person(user));
+    let mut page = Page::new(t("Login of {name}").with("name", &name))
+        .badge(words::verdict(story.login.verdict))
+        .lead(Text::Time(story.at_ms))
+        .part(Html::of(Told::of(&visit, &story)))
+        .part(Card::new(t("Step by step")).part(steps::of(&visit, &story)))
+        .part(Card::new(t("What the client sent")).part(facts(&story)));
+    if let Some(user) = user {
+        page = page.under(name, person::address(user.id));
+    }
+    if let Some(earlier) = story.earlier.filter(|earlier| earlier.client.is_some()) {
+        page = page.action(Link::new(t("The earlier login"), address(earlier.seq, story.login.user)).class("button"));
+    }
+    if visit.may(Permission::ReadAudit) {
+        page = page.action(Link::new(t("Audit record"), format!("/audit/{seq}")).class("button"));
+    }
+    visit.show(page)
+}
+
+fn facts(story: &LoginStory) -> Facts {
+    let facts = &story.login.facts;
+    Facts::default()
+        .with(t("Name as typed"), received(&facts.user_name))
+        .with(t("Method"), words::method(facts.method))
+        .with(
+            t("The person’s address"),
+            facts.calling_station_id.as_deref().map(received),
+        )
+        .with("NAS-Identifier", facts.nas_identifier.as_deref().map(received))
+}
+
+fn received(bytes: &[u8]) -> Text {
+    Text::Plain(received_text(bytes).into_owned())
+}
+
+fn address(seq: u64, whose: Option<UserId>) -> String {
+    whose.map_or_else(
+        || format!("/logins/{seq}"),
+        |user| format!("/logins/{seq}?person={user}"),
+    )
+}
+
+async fn list(visit: Visit) -> Outcome {
+    let user = person::of_path(&visit)?;
+    let before = visit.query.get("before").parse().ok();
+    let logins = recent(&visit, user.id, before, limits::LOGINS_PER_PAGE).await?;
+    let page = person::page_under(&user, t("Logins"));
+    visit.show(page.part(history(&visit, user.id, &logins).within("card")))
+}
+
+pub(crate) async fn recent(
+    visit: &Visit,
+    user: UserId,
+    before: Option<u64>,
+    limit: usize,
+) -> Result<RecentLogins, Refused> {
+    let console = &visit.console;
+    Ok(console
+        .administrator
+        .recent_logins(visit.actor(), &console.audit, user, before, limit)
+        .await?)
+}
+
+/// The last login of a person, or why there is none to tell.
+pub(crate) async fn last(visit: &Visit, user: UserId) -> Result<Result<Told, Text>, Refused> {
+    if visit.actor().may_read_logins(&visit.state(), user).is_err() {
+        return Ok(Err(t("The logins of higher roles are not shown.")));
+    }
+    let logins = recent(visit, user, None, 1).await?;
+    let none = match logins.before.is_some() || logins.unavailable > 0 {
+        true => t("No recent login was found."),
+        false => t("No login of this person has reached Quorate."),
+    };
+    Ok(logins.stories.first().map(|story| Told::of(visit, story)).ok_or(none))
+}
+
+#[derive(Template)]
+#[template(path = "pages/login/history.html")]
+struct History {
+    logins: Vec<Told>,
+    older: Option<String>,
+    has_gaps: bool,
+}
+
+/// Logins on a timeline, with a link to older ones.
+pub(crate) fn history(visit: &Visit, user: UserId, logins: &RecentLogins) -> Html {
+    Html::of(History {
+        logins: logins.stories.iter().map(|story| Told::of(visit, story)).collect(),
+        older: logins
+            .before
+            .map(|before| format!("/people/{user}/logins?before={before}")),
+        has_gaps: logins.unavailable > 0,
+    })
+}
+
+impl From<StoryError> for Refused {
+    fn from(error: StoryError) -> Self {
+        match error {
+            StoryError::Admin(error) => error.into(),
+            StoryError::Audit(error) => Refused::internal(error),
+        }
+    }
+}

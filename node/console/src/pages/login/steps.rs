@@ -1,0 +1,145 @@
+//! The way of a login from the client to its result, drawn.
+
+use quorate_app::{FactorOutcome, LoginStory};
+use quorate_core::audit::LoginEntry;
+use quorate_core::{Reason, Verdict};
+
+use crate::pages::token;
+use crate::prelude::*;
+use crate::{assets, words};
+
+#[derive(Template)]
+#[template(path = "pages/login/steps.html")]
+struct Steps {
+    steps: [Step; 6],
+}
+
+struct Step {
+    symbol: &'static str,
+    label: Text,
+    tone: Tone,
+    value: Html,
+    note: Html,
+}
+
+pub(super) fn of(visit: &Visit, story: &LoginStory) -> Html {
+    let (state, login) = (visit.state(), &story.login);
+    let recalled = login
+        .recalled
+        .then(|| t("Checked against the remembered one: the directory was unreachable."));
+    let tokens = login.tokens.iter().filter_map(|id| state.token(*id));
+    let tokens = Html::all(tokens.map(|it| token::link(it)));
+    Html::of(Steps {
+        steps: [
+            client(visit, login),
+            node(visit, login),
+            application(visit, login),
+            factor("lock", t("Password"), story.password(&state), Html::all(recalled)),
+            factor("phone", t("Second factor"), story.second_factor(), tokens),
+            result(login.verdict),
+        ],
+    })
+}
+
+fn client(visit: &Visit, login: &LoginEntry) -> Step {
+    let name = visit.state().client(login.client).map(|client| client.name.text());
+    let is_cause = |reason: Reason| {
+        reason.advice().is_some()
+            || matches!(
+                reason,
+                Reason::ClientDisabled | Reason::NetworkBlocked | Reason::NotInGroups
+            )
+    };
+    Step {
+        symbol: "server",
+        label: t("Client"),
+        tone: tone(login, is_cause),
+        value: setting(visit, name, format!("/clients/{}", login.client)),
+        note: login.facts.source.html(),
+    }
+}
+
+fn node(visit: &Visit, login: &LoginEntry) -> Step {
+    let state = visit.state();
+    let node = state.node(login.facts.node);
+    Step {
+        symbol: "cluster",
+        label: t("Node"),
+        tone: Tone::Good,
+        value: node.map_or(t("No longer exists"), |node| node.name.text()).html(),
+        note: Html::all(node.map(|node| node.site.text())),
+    }
+}
+
+fn application(visit: &Visit, login: &LoginEntry) -> Step {
+    let state = visit.state();
+    let name = state
+        .application(login.application)
+        .map(|application| application.name.text());
+    let is_cause = |reason| {
+        matches!(
+            reason,
+            Reason::ApplicationDisabled | Reason::RefusedByRule | Reason::NothingToProve | Reason::MfaRequired
+        )
+    };
+    Step {
+        symbol: "branch",
+        label: t("Application"),
+        tone: tone(login, is_cause),
+        value: setting(visit, name, format!("/applications/{}", login.application)),
+        note: match login.rule.map(|rule| state.rule(rule)) {
+            None => t("The client’s own: no rule applied.").html(),
+            Some(None) => t("By a rule that no longer exists").html(),
+            Some(Some(rule)) => {
+                let by = t("By the rule “{rule}”").with("rule", &rule.name);
+                setting(visit, Some(by), format!("/rules/{}", rule.id))
+            }
+        },
+    }
+}
+
+fn factor(symbol: &'static str, label: Text, outcome: FactorOutcome, note: Html) -> Step {
+    let (tone, value) = match outcome {
+        FactorOutcome::Right => (Tone::Good, t("Correct")),
+        FactorOutcome::Failed(reason) => (Tone::Bad, words::reason(reason).name),
+        FactorOutcome::Waived(waiver) => (Tone::Neutral, words::waiver(waiver)),
+        FactorOutcome::NotAsked => (Tone::Neutral, t("Not asked for by Quorate")),
+        FactorOutcome::Undecided => (Tone::Neutral, t("Did not matter")),
+    };
+    Step {
+        symbol,
+        label,
+        tone,
+        value: value.html(),
+        note,
+    }
+}
+
+fn result(verdict: Verdict) -> Step {
+    let (tone, value, why) = match verdict {
+        Verdict::Accept => (Tone::Good, t("Accepted"), None),
+        Verdict::Reject(reason) => (Tone::Bad, t("Rejected"), Some(words::reason(reason).name)),
+    };
+    Step {
+        symbol: tone.name(),
+        label: t("Result"),
+        tone,
+        value: value.html(),
+        note: Html::all(why),
+    }
+}
+
+fn tone(login: &LoginEntry, is_cause: impl Fn(Reason) -> bool) -> Tone {
+    match login.verdict {
+        Verdict::Reject(reason) if is_cause(reason) => Tone::Bad,
+        Verdict::Accept | Verdict::Reject(_) => Tone::Good,
+    }
+}
+
+/// A part of the configuration, as a link for those who may open it.
+fn setting(visit: &Visit, name: Option<Text>, address: String) -> Html {
+    match name {
+        Some(name) if visit.may(Permission::ReadConfiguration) => Link::new(name, address).html(),
+        name => name.unwrap_or(t("No longer exists")).html(),
+    }
+}

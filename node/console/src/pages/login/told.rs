@@ -1,0 +1,100 @@
+//! A login in a sentence.
+
+use quorate_app::LoginStory;
+use quorate_core::{ClientId, Reason, State, Verdict};
+
+use crate::prelude::*;
+use crate::words;
+
+#[derive(Template)]
+#[template(path = "pages/login/told.html")]
+pub(crate) struct Told {
+    pub(super) tone: Tone,
+    /// Why it ended so.
+    pub(crate) sentence: Text,
+    /// When and where it was.
+    pub(crate) place: Text,
+    pub(crate) address: String,
+    /// What to do, and who can.
+    remedy: Option<(Text, Text)>,
+    is_on_own_page: bool,
+}
+
+impl Told {
+    pub(super) fn of(visit: &Visit, story: &LoginStory) -> Self {
+        let (state, login) = (visit.state(), &story.login);
+        let (tone, sentence, remedy) = match login.verdict {
+            Verdict::Accept => (Tone::Good, t("The login was accepted."), None),
+            Verdict::Reject(reason) => {
+                let usual = words::reason(reason);
+                let sentence = [usual.sentence].into_iter().chain(detail(visit, story, reason));
+                let remedy = present_remedy(visit, story, reason).unwrap_or((usual.remedy, usual.who));
+                (Tone::Bad, Text::Joined(sentence.collect(), " "), Some(remedy))
+            }
+        };
+        let place = [Text::Ago(story.at_ms), client_name(&state, login.client)];
+        let station = login.facts.calling_station_id.as_deref().map(super::received);
+        Self {
+            tone,
+            sentence,
+            place: Text::Joined(place.into_iter().chain(station).collect(), " · "),
+            address: super::address(story.seq, login.user),
+            remedy,
+            is_on_own_page: visit.path().starts_with("/logins/"),
+        }
+    }
+}
+
+/// What is known about this login beyond its reason.
+fn detail(visit: &Visit, story: &LoginStory, reason: Reason) -> Option<Text> {
+    let (state, login) = (visit.state(), &story.login);
+    if let Some(earlier) = story.earlier {
+        let sentence = match earlier.client {
+            Some(client) => {
+                t("The token was last accepted at {time} at {client}.").with("client", client_name(&state, client))
+            }
+            None => t("The token was last used at {time}, to verify it or to identify the caller."),
+        };
+        return Some(sentence.with("time", moment(visit, earlier.at_ms)));
+    }
+    if let Some(ahead_s) = login.clock_s {
+        return Some(words::clock_off(ahead_s));
+    }
+    if login.after_restore {
+        return Some(t("After a restore, codes count as used for a few minutes."));
+    }
+    let rule = state.rule(login.rule.filter(|_| reason == Reason::RefusedByRule)?)?;
+    Some(t("It is the rule “{rule}”.").with("rule", &rule.name))
+}
+
+/// The remedy where the cause has passed by now, so that nobody is told to unlock someone who is not locked.
+fn present_remedy(visit: &Visit, story: &LoginStory, reason: Reason) -> Option<(Text, Text)> {
+    let state = visit.state();
+    let user = state.user(story.login.user?)?;
+    let is_locked = user.locked_at(visit.reader.now_ms);
+    if is_locked && reason.is_wrong_code() {
+        let locked = words::reason(Reason::Locked);
+        return Some((locked.remedy, locked.who));
+    }
+    let has_passed = match reason {
+        Reason::Locked => !is_locked,
+        Reason::UserDisabled => user.enabled,
+        _ => false,
+    };
+    has_passed.then(|| (t("This no longer applies. Log in again."), t("The person")))
+}
+
+/// Hour and minute, and the day unless it is today.
+fn moment(visit: &Visit, at_ms: u64) -> Text {
+    let day = |ms| visit.reader.format(ms, "%F");
+    match day(at_ms) == day(visit.reader.now_ms) {
+        true => Text::Clock(at_ms),
+        false => Text::Joined(vec![Text::Clock(at_ms), Text::Date(at_ms)], ", "),
+    }
+}
+
+fn client_name(state: &State, client: ClientId) -> Text {
+    state
+        .client(client)
+        .map_or(t("a deleted client"), |client| client.name.text())
+}

@@ -1,0 +1,99 @@
+//! The sections of a person's page.
+
+use quorate_core::{User, plan::groups_of};
+
+use super::may;
+use crate::pages::{login, token};
+use crate::prelude::*;
+use crate::{limits, words};
+
+pub(super) async fn logins(visit: &Visit, user: &User) -> Result<Option<Card>, Refused> {
+    if visit.actor().may_read_logins(&visit.state(), user.id).is_err() {
+        return Ok(None);
+    }
+    let recent = login::recent(visit, user.id, None, limits::LAST_LOGINS).await?;
+    let explain = Link::new(t("Explain a login"), format!("/people/{}/explain", user.id)).class("button small");
+    Ok(Some(
+        Card::new(t("Last logins"))
+            .action(explain)
+            .part(login::history(visit, user.id, &recent)),
+    ))
+}
+
+pub(super) async fn tokens(visit: &Visit, user: &User) -> Result<Card, Refused> {
+    let listed = visit.api(LIST_TOKENS).at(&user.id.to_string()).all().await?;
+    let rows = listed.iter().rev().filter_map(|shown| {
+        let stored = visit.console.administrator.find_token(&shown.id).ok()?;
+        let name = token::link(&stored)
+            .html()
+            .and(token::remarks(shown).html().within("muted"));
+        Some([
+            name,
+            words::state(shown.state).html(),
+            token::last_use(visit, &stored).html(),
+        ])
+    });
+    let table = Table::new([t("Token"), t("State"), t("Last login")], rows).or(t("This person has no token yet."));
+    let add = Link::new(t("Add a token"), format!("/tokens/new?user={}", user.id)).class("button small");
+    let add = may(visit, Permission::GiveTemporaryCodes, user.id).then_some(add);
+    Ok(Card::new(t("Tokens")).action(Html::all(add)).part(table))
+}
+
+pub(super) async fn devices(visit: &Visit, user: &User) -> Result<Card, Refused> {
+    let devices = visit.api(LIST_DEVICES).at(&user.id.to_string()).all().await?;
+    let card = Card::new(t("Trusted devices"));
+    if devices.is_empty() {
+        return Ok(card.lead(t("This person trusts no browser to log in without a code.")));
+    }
+    let revoke = |label, device: &str| {
+        let button = Action::new(label, format!("/people/{}/revoke", user.id)).with("device", device);
+        Html::all(may(visit, Permission::RevokeDevices, user.id).then(|| button.class("small")))
+    };
+    let rows = devices.iter().map(|device| {
+        let name = if device.name.is_empty() {
+            t("Browser")
+        } else {
+            device.name.text()
+        };
+        let suspended = device.suspended.then(|| Badge(Tone::Warning, t("Suspended")));
+        [
+            name.html().and(Html::all(suspended)).within("row"),
+            device.used_ms.map(Text::Ago).html(),
+            Text::Date(device.expires_ms)
+                .html()
+                .and(revoke(t("Revoke"), &device.id))
+                .within("row"),
+        ]
+    });
+    let table = Table::new([t("Device"), t("Last login"), t("Valid until")], rows);
+    Ok(card.action(revoke(t("Revoke all"), "")).part(table))
+}
+
+pub(super) fn account(visit: &Visit, user: &User) -> Card {
+    let state = visit.state();
+    let groups: Vec<_> = groups_of(user).collect();
+    let deadline_ms = user.local.as_ref().and_then(|local| local.enrol_by_ms);
+    let facts = Facts::default()
+        .with(t("Role"), words::role(user.role))
+        .with(t("Password"), password(visit, user))
+        .with(t("Always needs two factors"), user.needs_mfa(state.policy()))
+        .with(t("May trust devices"), user.may_trust(state.policy()))
+        .with("PIN", user.pin.is_some())
+        .with(t("Wrong codes in a row"), user.code_failures)
+        .with(
+            t("Language of messages"),
+            Some(user.language()).filter(|tag| !tag.is_empty()),
+        )
+        .with(t("Enrolment deadline"), deadline_ms.map(Text::Time))
+        .with(t("Groups"), (!groups.is_empty()).then(|| Text::list(groups)));
+    Card::new(t("Account")).part(facts)
+}
+
+fn password(visit: &Visit, user: &User) -> Text {
+    match (&user.origin, &user.password) {
+        (Some(_), _) => t("In the directory"),
+        (None, None) => t("Not set"),
+        _ if user.is_password_due(&visit.state().policy().passwords, visit.reader.now_ms) => t("Must be changed"),
+        _ => t("Set on {date}").with("date", Text::Date(user.password_changed_ms)),
+    }
+}

@@ -1,0 +1,213 @@
+//! Changing an account: one form for each request of the API.
+
+use quorate_core::User;
+use serde_json::{Value, json};
+
+use super::{address, may, must_change_field, of_path, page_under, role_field};
+use crate::prelude::*;
+use crate::words;
+
+#[derive(Clone, Copy, PartialEq)]
+enum Section {
+    Details,
+    Access,
+    Password,
+    Pin,
+}
+
+pub(super) fn routes(routes: Routes) -> Routes {
+    let routes = Section::ALL.into_iter().fold(routes, |routes, section| {
+        let (name, permission, _) = section.row();
+        routes.dangerous(&format!("/people/{{id}}/edit/{name}"), permission, move |visit| {
+            save(visit, section)
+        })
+    });
+    routes
+        .page("/people/{id}/edit", Permission::ManageUsers, |visit| show(visit, None))
+        .dangerous("/people/{id}/edit/no-password", Permission::ManageUsers, |visit| {
+            remove(visit, Section::Password)
+        })
+        .dangerous("/people/{id}/edit/no-pin", Permission::ManageTokens, |visit| {
+            remove(visit, Section::Pin)
+        })
+}
+
+async fn show(visit: Visit, refused: Option<Refused>) -> Outcome {
+    let (user, current) = (of_path(&visit)?, current(&visit).await?);
+    if !may(&visit, Permission::ManageUsers, user.id) {
+        return Err(ProblemKind::Forbidden.into());
+    }
+    let cards = Section::ALL.into_iter().filter_map(|section| {
+        let form = section.form(&visit, &user);
+        let form = match &refused {
+            None => form.showing(&current),
+            Some(refused) if form.was_sent() => form.refused_beside(refused, &current),
+            // What was refused stands alone, where it cannot be overlooked.
+            Some(_) => return None,
+        };
+        Some(
+            Card::new(section.row().2)
+                .action(Html::all(section.removal(&user)))
+                .part(form),
+        )
+    });
+    let warning = t("{name} and all their tokens will be deleted. This cannot be undone.");
+    let delete = Action::new(t("Delete"), format!("/people/{}/delete", user.id))
+        .class("danger")
+        .with("revision", user.revision.0)
+        .confirmed(warning.with("name", words::person(&user)));
+    visit.show(
+        page_under(&user, t("Edit the account"))
+            .action(delete)
+            .part(Html::all(cards)),
+    )
+}
+
+async fn save(visit: Visit, section: Section) -> Outcome {
+    let (user, current) = (of_path(&visit)?, current(&visit).await?);
+    let sent = match section.form(&visit, &user).read() {
+        Ok(typed) if section == Section::Password => section.send(&visit, &typed).await,
+        Ok(typed) => match changed(typed, &current) {
+            Some(changed) => section.send(&visit, &changed).await,
+            None => Ok(()),
+        },
+        Err(refused) => Err(refused),
+    };
+    match sent {
+        Ok(()) => visit.done(&address(user.id), t("The account is saved.")),
+        Err(refused) => show(visit, Some(refused)).await,
+    }
+}
+
+async fn remove(visit: Visit, section: Section) -> Outcome {
+    section.send(&visit, &json!({})).await?;
+    super::back(&visit, t("The account is saved."))
+}
+
+/// What the forms show.
+async fn current(visit: &Visit) -> Result<Value, Refused> {
+    let shown = visit.api(SHOW_USER).at(visit.segment(0)).call().await?;
+    let mut current = json!(shown);
+    if let Some(origin) = &of_path(visit)?.origin {
+        current["mail"] = json!(origin.mail);
+        current["mobile"] = json!(origin.mobile);
+    }
+    Ok(current)
+}
+
+/// Only what differs is sent: a higher role then brings its default of two factors, and a directory is not written to
+/// for nothing.
+fn changed(mut typed: Value, current: &Value) -> Option<Value> {
+    let fields = typed.as_object_mut()?;
+    fields.retain(|name, value| current[name] != *value);
+    (!fields.is_empty()).then_some(typed)
+}
+
+impl Section {
+    const ALL: [Self; 4] = [Self::Details, Self::Access, Self::Password, Self::Pin];
+
+    /// The end of its address, what it needs, and its title.
+    fn row(self) -> (&'static str, Permission, Text) {
+        match self {
+            Self::Details => ("details", Permission::ManageUsers, t("Details")),
+            Self::Access => ("access", Permission::AssignRoles, t("Role and exceptions")),
+            Self::Password => ("password", Permission::ManageUsers, t("Password")),
+            Self::Pin => ("pin", Permission::ManageTokens, "PIN".text()),
+        }
+    }
+
+    fn form(self, visit: &Visit, user: &User) -> Form {
+        let (button, fields) = match self {
+            Self::Details => (t("Save"), details(user)),
+            Self::Access => (t("Save"), access(visit)),
+            Self::Password => (
+                t("Set the password"),
+                vec![
+                    Field::secret("password", t("New password")).required(),
+                    must_change_field(),
+                ],
+            ),
+            Self::Pin => {
+                let hint = t("4 to 12 digits, typed in front of every code if the policy says so.");
+                (
+                    t("Set the PIN"),
+                    vec![Field::secret("pin", t("New PIN")).required().hint(hint)],
+                )
+            }
+        };
+        Form::new(
+            visit,
+            format!("/people/{}/edit/{}", user.id, self.row().0),
+            button,
+            fields,
+        )
+    }
+
+    fn removal(self, user: &User) -> Option<Action> {
+        let label = match self {
+            Self::Password if user.password.is_some() => t("Remove the password"),
+            Self::Pin if user.pin.is_some() => t("Remove the PIN"),
+            _ => return None,
+        };
+        let button = Action::new(label, format!("/people/{}/edit/no-{}", user.id, self.row().0));
+        Some(
+            button
+                .class("small danger")
+                .confirmed(t("Logins that require it will be rejected.")),
+        )
+    }
+
+    async fn send(self, visit: &Visit, body: &Value) -> Result<(), Refused> {
+        let user = visit.segment(0);
+        let changed = match self {
+            Self::Details => visit.api(CHANGE_USER).at(user).as_formed().json(body).await,
+            Self::Access => visit.api(CHANGE_ACCESS).at(user).as_formed().json(body).await,
+            Self::Password => visit.api(SET_PASSWORD).at(user).as_formed().json(body).await,
+            Self::Pin => visit.api(SET_PIN).at(user).as_formed().json(body).await,
+        };
+        changed.map(drop)
+    }
+}
+
+fn details(user: &User) -> Vec<Field> {
+    let written = |name, label| {
+        Field::line(name, label)
+            .if_empty("")
+            .hint(t("A change is written to the directory."))
+    };
+    let mut fields = match user.origin {
+        Some(_) => vec![written("mail", t("Mail address")), written("mobile", t("Phone number"))],
+        None => vec![
+            Field::line("name", t("User name")).required(),
+            Field::line("display_name", t("Display name")).if_empty(""),
+        ],
+    };
+    let deadline = t("Until then, applications that permit it let the person in without a token.");
+    fields.extend([
+        Field::list("groups", t("Groups")).hint(t("One per line, in addition to those of a directory.")),
+        Field::line("language", t("Language of messages"))
+            .if_empty("")
+            .example("de"),
+        Field::moment("enrol_by_ms", t("Enrolment deadline"))
+            .if_empty(0)
+            .hint(deadline),
+    ]);
+    fields.extend(user.password.is_some().then(must_change_field));
+    fields
+}
+
+fn access(visit: &Visit) -> Vec<Field> {
+    let rule = |yes, no| {
+        [
+            ("by_role", t("As the policy says for the role")),
+            (yes, t("Yes")),
+            (no, t("No")),
+        ]
+    };
+    let hint = || t("Only a super admin can relax the policy.");
+    vec![
+        role_field(visit),
+        Field::choice("mfa", t("Always needs two factors"), rule("required", "exempt")).hint(hint()),
+        Field::choice("trust", t("May trust devices"), rule("allowed", "denied")).hint(hint()),
+    ]
+}

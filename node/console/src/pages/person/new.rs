@@ -1,0 +1,42 @@
+//! A new local account.
+
+use crate::prelude::*;
+
+pub(super) fn routes(routes: Routes) -> Routes {
+    routes
+        .page("/people/new", Permission::ManageUsers, show)
+        .dangerous("/people/new", Permission::ManageUsers, create)
+}
+
+async fn show(visit: Visit) -> Outcome {
+    visit.show(page(form(&visit)))
+}
+
+async fn create(visit: Visit) -> Outcome {
+    let form = form(&visit);
+    match visit.api(CREATE_USER).form(&form).await {
+        Ok(user) => visit.done(
+            &format!("/people/{}", user.id),
+            t("The account is created. Add a token next."),
+        ),
+        Err(refused) => visit.show(page(form.refused(&refused))),
+    }
+}
+
+fn page(form: Form) -> Page {
+    Page::new(t("New person"))
+        .under(t("People"), "/people")
+        .lead(t("For a local account. People of a directory appear by themselves."))
+        .part(form)
+}
+
+fn form(visit: &Visit) -> Form {
+    let fields = vec![
+        Field::line("name", t("User name")).required().focused(),
+        Field::line("display_name", t("Display name")),
+        Field::secret("password", t("Password")).hint(t("Leave it empty if the client checks the password.")),
+        super::role_field(visit),
+        super::must_change_field(),
+    ];
+    Form::new(visit, "/people/new", t("Create"), fields)
+}

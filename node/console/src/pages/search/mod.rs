@@ -1,0 +1,95 @@
+//! The search. The header loads it while a name is typed, so it answers the helpdesk's questions by itself.
+
+use quorate_app::{Findings, FoundBy};
+use quorate_core::User;
+
+use crate::pages::{desk::Desk, login, person, token};
+use crate::prelude::*;
+use crate::words;
+
+pub(crate) fn routes(routes: Routes) -> Routes {
+    routes.page("/search", Permission::ReadUsers, show)
+}
+
+async fn show(visit: Visit) -> Outcome {
+    let (console, text) = (&visit.console, visit.query.get("q").trim());
+    let advice = t("Type a part of a name or serial number, or a whole mail address, phone number or IP address.");
+    if text.is_empty() {
+        return visit.show(Page::new(t("Search")).part(advice.html().within("empty")));
+    }
+    let found = console
+        .administrator
+        .search(visit.actor(), &console.audit, text)
+        .await?;
+    let mut page = Page::new(t("Results for “{text}”").with("text", text));
+    if found.people.is_empty() && found.tokens.is_empty() && found.clients.is_empty() {
+        return visit.show(page.part(Notice::new(Tone::Neutral, t("Nothing was found.")).part(advice)));
+    }
+    let meant = meant(&found);
+    if let Some(user) = meant {
+        page = page.part(Desk::named(&visit, user).await?);
+    }
+    let people = people(&visit, &found, meant.is_some()).await?;
+    visit.show(page.part(Html::all(
+        [people, tokens(&visit, &found), clients(&found)].into_iter().flatten(),
+    )))
+}
+
+/// The one person who is meant. Buttons that act at once are not offered for a guess.
+fn meant(found: &Findings) -> Option<&User> {
+    match &found.people[..] {
+        [(only, _)] => Some(only),
+        [(first, by), (_, next), ..] if by < next && *by <= FoundBy::Number => Some(first),
+        _ => None,
+    }
+}
+
+async fn people(visit: &Visit, found: &Findings, is_first_shown: bool) -> Result<Option<Card>, Refused> {
+    let mut rows = Vec::new();
+    for (user, _) in found.people.iter().skip(is_first_shown.into()) {
+        let state = Html::all(words::person_state(user, visit.reader.now_ms));
+        let name = person::link(user).html().and(state).within("row");
+        let last = match login::last(visit, user.id).await? {
+            Ok(told) => Link::new(told.sentence, told.address)
+                .html()
+                .and(told.place.html().within("muted")),
+            Err(why) => why.html().within("muted"),
+        };
+        rows.push([name.and(person::details(visit, user).html().within("muted")), last]);
+    }
+    if rows.is_empty() {
+        return Ok(None);
+    }
+    let title = if is_first_shown { t("Other people") } else { t("People") };
+    let card = Card::new(title).part(Table::new([t("Person"), t("Last login")], rows));
+    let more = t("{count} people match. Type more to narrow the search.").with("count", found.people_count);
+    Ok(Some(if found.people_count > found.people.len() {
+        card.lead(more)
+    } else {
+        card
+    }))
+}
+
+fn tokens(visit: &Visit, found: &Findings) -> Option<Card> {
+    let rows = found.tokens.iter().map(|it| {
+        [
+            token::link(it).html(),
+            token::owner(visit, it),
+            words::token_state(it, visit.reader.now_ms).html(),
+        ]
+    });
+    let table = Table::new([t("Token"), t("Owner"), t("State")], rows);
+    (!found.tokens.is_empty()).then(|| Card::new(t("Tokens")).part(table))
+}
+
+fn clients(found: &Findings) -> Option<Card> {
+    let rows = found.clients.iter().map(|client| {
+        let networks = Text::list(client.networks.iter().map(ToString::to_string));
+        [
+            Link::new(&client.name, format!("/clients/{}", client.id)).html(),
+            networks.html(),
+        ]
+    });
+    let table = Table::new([t("Client"), t("Networks")], rows);
+    (!found.clients.is_empty()).then(|| Card::new(t("Clients")).part(table))
+}

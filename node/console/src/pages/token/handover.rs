@@ -1,0 +1,58 @@
+//! What the owner of a new token needs. It is shown once: afterwards the secret exists only sealed.
+
+use quorate_api::{CreatedToken, TokenKind, TokenState};
+
+use super::forms::Task;
+use crate::parts::QrCode;
+use crate::prelude::*;
+
+/// The secrets, and the way on.
+pub(crate) fn handover(visit: &Visit, created: &CreatedToken) -> Html {
+    let token = &created.token;
+    let title = match token.kind {
+        TokenKind::Totp | TokenKind::Hotp | TokenKind::Push => t("Scan this with the app"),
+        TokenKind::Yubikey => t("Write this to the YubiKey"),
+        _ => t("Give this to the person"),
+    };
+    let card = Card::new(title)
+        .lead(t("It is saved, and shown only this once."))
+        .part(secrets(created))
+        .part(Html::all(
+            token.expires_ms.map(|_| super::remarks(token).html().within("muted")),
+        ));
+    match token.state == TokenState::Unverified && token.kind != TokenKind::Push {
+        true => Html::all([card, Task::Verify.card(Task::Verify.form(visit, token))]).within("columns"),
+        false => card
+            .part(
+                Link::new(t("Done"), super::above(token))
+                    .class("button primary")
+                    .html()
+                    .within("row"),
+            )
+            .html(),
+    }
+}
+
+/// A phone cannot scan its own screen, so a QR code comes with a link and with its key as text.
+fn secrets(created: &CreatedToken) -> Html {
+    let app = created.otpauth_uri.as_ref().or(created.phone_uri.as_ref()).map(|uri| {
+        let link = Link::new(t("Open in the app"), uri.expose()).class("button");
+        Html::all(QrCode::of(uri.expose())).and(link).within("token-scan")
+    });
+    let keys = [
+        (t("Key to type instead"), &created.secret_base32),
+        (t("Enrolment link"), &created.phone_uri),
+        (t("Private ID"), &created.private_id),
+        (t("AES key"), &created.aes_key),
+    ];
+    let keys = keys
+        .into_iter()
+        .filter_map(|(label, key)| Some(Shown::new(label, key.as_ref()?.expose())));
+    let codes: Vec<_> = created.codes.iter().map(|code| code.expose()).collect();
+    let codes = match codes[..] {
+        [] => Html::default(),
+        [code] => Shown::new(t("Code"), code).html().within("token-code"),
+        _ => Shown::new(t("Each code works once"), &zeroize::Zeroizing::new(codes.join("\n"))).html(),
+    };
+    Html::all(app).and(Html::all(keys)).and(codes)
+}
