@@ -11,7 +11,7 @@ use std::{
 use serde_json::Value;
 
 /// No crate on the left may depend on one on the right, not even indirectly (dev-dependencies excepted).
-const FORBIDDEN: [(&str, &[&str]); 19] = [
+const FORBIDDEN: [(&str, &[&str]); 20] = [
     ("quorate-core", PERFORMS_IO),
     ("quorate-radius", PERFORMS_IO),
     ("quorate-seal", PERFORMS_IO),
@@ -58,6 +58,17 @@ const FORBIDDEN: [(&str, &[&str]); 19] = [
             "quorate-replica",
             "quorate-net",
             "quorate-radius",
+        ],
+    ),
+    (
+        "quorate-console",
+        &[
+            "quorate-raft",
+            "quorate-storage",
+            "quorate-replica",
+            "quorate-net",
+            "quorate-directory",
+            "quorate-delivery",
         ],
     ),
     // Adapters: only the composition root connects them to the use cases. They share how connections are made.

@@ -4,9 +4,11 @@
 //! `QUORATE_SCENARIO=audit,people` runs only those whose name contains one of these words.
 
 mod audit;
+mod forms;
 mod harness;
 mod harness_checks;
 mod sessions;
+mod settings;
 mod sign_in;
 mod tour;
 mod helpdesk;
@@ -24,5 +26,7 @@ fn scenarios() {
         tour::SCENARIOS,
         helpdesk::SCENARIOS,
         person::SCENARIOS,
+        forms::SCENARIOS,
+        settings::SCENARIOS,
     ]);
 }

@@ -23,6 +23,7 @@ mod csv;
 mod form;
 mod layout;
 mod limits;
+mod objects;
 mod pages;
 mod parts;
 mod prelude;
@@ -40,6 +41,8 @@ use quorate_app::{Administrator, AuditReader, Clock, LoginStatistics, Sessions};
 use quorate_core::NodeId;
 use quorate_web::Inside;
 
+pub use crate::pages::gateways::{Preset, PresetField};
+
 /// What the pages of a node work with.
 pub struct Console {
     pub api: Inside,
@@ -48,6 +51,7 @@ pub struct Console {
     pub nodes: Arc<Nodes>,
     pub audit: AuditReader,
     pub statistics: Arc<dyn LoginStatistics>,
+    pub presets: Vec<Preset>,
     pub clock: Arc<dyn Clock>,
     /// This node.
     pub node: NodeId,

@@ -19,6 +19,7 @@ mod keys;
 mod membership;
 mod metrics;
 mod outside;
+mod presets;
 mod replacement;
 mod restore;
 mod run;

@@ -476,6 +476,7 @@ fn console(parts: &UseCases, stack: &Stack, web: &Web, nodes: Arc<Nodes>) -> Con
     Console {
         api: web.inside(),
         nodes,
+        presets: super::presets::all(),
         administrator: parts.administrator.clone(),
         sessions: parts.sessions.clone(),
         audit: reader(parts, stack),

@@ -29,6 +29,7 @@ pub(super) type Options = Vec<(String, Text)>;
 #[derive(Clone)]
 pub(super) enum Kind {
     Line,
+    Verbatim,
     Area,
     Secret,
     Password,
@@ -80,6 +81,8 @@ impl Field {
 
     plain_kinds! {
         line => Line;
+        /// A line that keeps the spaces at its ends.
+        verbatim => Verbatim;
         area => Area;
         /// A secret that is being set. It stays in the form if another field is wrong.
         secret => Secret;

@@ -7,6 +7,9 @@ use super::field::{self, Field, Kind};
 use crate::prelude::*;
 use crate::text::Reader;
 
+/// How browsers write a day with a time.
+const MOMENT: &str = "%Y-%m-%dT%H:%M";
+
 /// The units of durations in ms, the largest first.
 pub(super) fn units() -> [(u64, Text); 5] {
     [
@@ -20,6 +23,11 @@ pub(super) fn units() -> [(u64, Text); 5] {
 
 pub(super) fn unit_name(field: &Field) -> String {
     format!("{}-unit", field.name)
+}
+
+/// The hidden field by which a time that no one touches keeps its seconds.
+pub(super) fn exact_name(field: &Field) -> String {
+    format!("{}-exact", field.name)
 }
 
 /// What the fields show of an object.
@@ -60,7 +68,10 @@ fn show_into(values: &mut Values, fields: &[Field], object: &Value, reader: &Rea
                 let lines = members.map(|(name, value)| format!("{name} = {}", plain(value)));
                 values.add(name, Vec::from_iter(lines).join("\n"));
             }
-            (Kind::Moment, Some(ms)) => values.add(name, reader.format(ms, "%Y-%m-%dT%H:%M")),
+            (Kind::Moment, Some(ms)) => {
+                values.add(name, reader.format(ms, MOMENT));
+                values.add(&exact_name(field), ms);
+            }
             (Kind::Duration(own_ms), Some(count @ 1..)) => {
                 let ms = count.saturating_mul(*own_ms);
                 let unit_ms = units()
@@ -112,6 +123,7 @@ fn read_one(field: &Field, values: &Values, reader: &Reader) -> Result<Value, Te
         Kind::Rows(_) => field.if_empty.clone(),
         _ if text.is_empty() && field.is_required => return Err(t("is required")),
         Kind::List => lines.collect(),
+        Kind::Verbatim => json!(typed),
         _ if text.is_empty() => field.if_empty.clone(),
         Kind::Line | Kind::Hidden => json!(text),
         Kind::Choice(_) => text.parse().map_or(json!(text), Value::Bool),
@@ -119,7 +131,14 @@ fn read_one(field: &Field, values: &Values, reader: &Reader) -> Result<Value, Te
         Kind::Area => json!(typed.replace("\r\n", "\n")),
         Kind::Number => json!(text.parse::<i64>().map_err(no_number)?),
         Kind::Choices(_) => values.all(&field.name).collect(),
-        Kind::Moment => json!(reader.parse_ms(text).ok_or(t("is not a day and a time"))?),
+        Kind::Moment => {
+            let exact = values
+                .get(&exact_name(field))
+                .parse()
+                .ok()
+                .filter(|ms| reader.format(*ms, MOMENT) == text);
+            json!(exact.or(reader.parse_ms(text)).ok_or(t("is not a day and a time"))?)
+        }
         Kind::Optional(_) => json!({}),
         Kind::Variants(_) if field.inner(values).is_empty() => json!(text),
         Kind::Variants(_) => json!({ text: {} }),
@@ -195,7 +214,7 @@ mod tests {
     fn a_form_that_is_sent_untouched_changes_nothing() {
         let reader = Reader::speaking(Language::English);
         let object = json!({
-            "own": {"every_s": 5_400}, "until_ms": 1_800_000_000_000_u64, "groups": ["cn=a, dc=b", "c"],
+            "own": {"every_s": 5_400}, "until_ms": 1_800_000_001_234_u64, "groups": ["cn=a, dc=b", "c"],
             "attributes": {"a": "b=c"}, "servers": [{"host": "a", "tls": true}, {"host": "b", "tls": false}],
             "way": {"basic": {"user": "u"}}, "rate": {"burst": 3},
         });

@@ -1,7 +1,10 @@
 //! The pages, one folder each. Every folder adds its own routes.
 
+pub(crate) mod access;
 pub(crate) mod account;
+pub(crate) mod applications;
 pub(crate) mod audit;
+pub(crate) mod clients;
 pub(crate) mod console_settings;
 pub(crate) mod desk;
 pub(crate) mod explain;
@@ -11,6 +14,13 @@ pub(crate) mod person;
 pub(crate) mod search;
 pub(crate) mod sign_in;
 pub(crate) mod token;
+pub(crate) mod directories;
+pub(crate) mod gateways;
+pub(crate) mod pending;
+pub(crate) mod policy;
+pub(crate) mod reply_rules;
+pub(crate) mod rules;
+pub(crate) mod texts;
 pub(crate) mod trouble;
 
 use crate::routes::Routes;
@@ -24,6 +34,16 @@ pub(crate) fn routes() -> Routes {
     routes = person::routes(routes);
     routes = search::routes(routes);
     routes = token::routes(routes);
+    routes = access::routes(routes);
+    routes = applications::routes(routes);
+    routes = clients::routes(routes);
+    routes = directories::routes(routes);
+    routes = gateways::routes(routes);
+    routes = pending::routes(routes);
+    routes = policy::routes(routes);
+    routes = reply_rules::routes(routes);
+    routes = rules::routes(routes);
+    routes = texts::routes(routes);
     routes = language::routes(routes);
     routes = sign_in::routes(routes);
     routes = account::routes(routes);

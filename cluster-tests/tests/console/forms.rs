@@ -1,0 +1,212 @@
+//! What holds for every form: nothing typed is lost, nothing is done twice, and no other site can send one.
+
+use anyhow::{Context, Result, ensure};
+use cluster_tests::people::APPLICATION;
+use serde_json::{Value, json};
+
+use crate::harness::{Scenario, Stage};
+
+pub const SCENARIOS: &[Scenario] = &[
+    ("forms: errors stand at their fields", errors),
+    ("forms: two administrators change the same object", two_administrators),
+    ("forms: doubled and expired", doubled_and_expired),
+    ("forms: the node dies in the middle", node_dies),
+    ("forms: other sites can neither send nor frame them", other_sites),
+    ("forms: saving keeps every setting", saving_keeps_everything),
+];
+
+fn errors(stage: &mut Stage) -> Result<()> {
+    stage.sign_in("admin")?;
+    stage.open("/clients/new")?;
+    stage.fill("Name", "\"><i>lab")?;
+    stage.fill("Addresses", "192.0.2.300")?;
+    stage.fill("Shared secret", "a-secret-that-took-long-to-type")?;
+    stage.click("RADIUS")?;
+    stage.fill("Tries in total", "0")?;
+    stage.click("Add")?;
+    stage.see("Nothing was changed.")?;
+    let wrong = stage.texts(".field:has(> [aria-invalid]) > label")?;
+    ensure!(wrong == ["Addresses", "Tries in total"], "{wrong:?}");
+    ensure!(stage.value("Name")? == "\"><i>lab" && stage.value("Shared secret")? == "a-secret-that-took-long-to-type");
+    stage.inspect("form-errors")?;
+    stage.tolerate("404");
+    stage.open("/users/adem.kaya")?;
+    stage.inspect("not-found")?;
+    stage.click("Search for “adem.kaya”")?;
+    ensure!(stage.path()?.starts_with("/search"));
+    Ok(())
+}
+
+fn client(stage: &Stage, name: &str, address: &str) -> Result<String> {
+    let settings = json!({"name": name, "networks": [address], "application": APPLICATION});
+    let made = stage.api()?.post("/api/v1/clients", &settings)?;
+    Ok(format!("/clients/{}", made["client"]["id"].as_str().context("no ID")?))
+}
+
+/// The object of a page, as the API shows it.
+fn stored(stage: &Stage, page: &str) -> Result<Value> {
+    stage.cluster.converged()?;
+    stage.api()?.get(&format!("/api/v1{page}"))
+}
+
+fn two_administrators(stage: &mut Stage) -> Result<()> {
+    let page = client(stage, "core-switch", "192.0.2.51")?;
+    stage.sign_in("admin")?;
+    let other = stage.second("super_admin")?;
+    stage.open_at(1, &page)?;
+    stage.fill("Note", "rack 4")?;
+    other.open(&page)?;
+    other.fill("Note", "basement")?;
+    other.click("Save")?;
+    other.see("Saved.")?;
+    stage.click("Save")?;
+    stage.see("Someone else has changed this")?;
+    let versions = stage.texts(".notice td")?;
+    ensure!(versions == ["Note", "basement", "rack 4"], "{versions:?}");
+    ensure!(stored(stage, &page)?["note"] == "basement");
+    stage.inspect("both-versions")?;
+    stage.click("Save")?;
+    stage.see("Saved.")?;
+    ensure!(stored(stage, &page)?["note"] == "rack 4");
+
+    other.open("/clients")?;
+    other.click("core-switch")?;
+    stage.tolerate("404");
+    stage.fill("Note", "rack 5")?;
+    other.click("Delete")?;
+    other.click("Yes, go ahead")?;
+    other.see("core-switch is deleted.")?;
+    stage.click("Save")?;
+    stage.see("Someone has deleted this")?;
+    ensure!(stage.value("Note")? == "rack 5");
+    other.finish()
+}
+
+/// What the browser would send for the page's form.
+fn typed(stage: &Stage) -> Result<String> {
+    let body = "return String(new URLSearchParams(new FormData(document.querySelector('.form'))))";
+    Ok(stage.script(body, json!([]))?.as_str().context("no form")?.to_owned())
+}
+
+fn doubled_and_expired(stage: &mut Stage) -> Result<()> {
+    stage.sign_in("admin")?;
+    stage.open("/applications/new")?;
+    stage.fill("Name", "wiki")?;
+    let first = ["-H", "Sec-Fetch-Site: same-origin", "--data", &typed(stage)?];
+    ensure!(stage.http(&(stage.origin_of(1) + "/applications/new"), &first)?.status == 303);
+    stage.click("Add")?;
+    stage.see("This form was already sent.")?;
+    stage.inspect("doubled-form")?;
+
+    // A form outlives its session if its user signs in again in another tab.
+    stage.open("/applications/new")?;
+    stage.fill("Name", "webmail")?;
+    let tab = stage.tab()?;
+    stage.new_tab()?;
+    stage.forget_cookies()?;
+    stage.sign_in("admin")?;
+    stage.switch_to(&tab)?;
+    stage.click("Add")?;
+    stage.see("This form has expired")?;
+    ensure!(stored(stage, "/applications/webmail").is_err());
+    stage.click("Send again")?;
+    stage.see("Saved.")?;
+    ensure!(stored(stage, "/applications/webmail")?["factors"] == json!([["password"], ["code"]]));
+    Ok(())
+}
+
+fn node_dies(stage: &mut Stage) -> Result<()> {
+    let leader = stage.cluster.leader()?;
+    stage.sign_in("admin")?;
+    stage.open_at(leader, "/applications/new")?;
+    stage.fill("Name", "workstations")?;
+    stage.cluster.nodes[leader].kill()?;
+    // What a balancer does with the browser's request.
+    let elsewhere = stage.origin_of(stage.cluster.leader()?) + "/applications/new";
+    let sent = stage.http(
+        &elsewhere,
+        &["-H", "Sec-Fetch-Site: same-origin", "--data", &typed(stage)?],
+    )?;
+    ensure!(sent.status == 303, "{}", sent.body);
+    stored(stage, "/applications/workstations").map(drop)
+}
+
+fn other_sites(stage: &mut Stage) -> Result<()> {
+    stage.sign_in("admin")?;
+    stage.open("/applications/new")?;
+    stage.fill("Name", "planted")?;
+    for origin in [
+        "Sec-Fetch-Site: cross-site",
+        "Sec-Fetch-Site: same-site",
+        "Origin: https://elsewhere.test",
+    ] {
+        let sent = stage.http("/applications/new", &["-H", origin, "--data", &typed(stage)?])?;
+        ensure!(
+            sent.status == 403 && !sent.body.contains("planted"),
+            "{origin}: {}",
+            sent.status
+        );
+    }
+    let without_token = [
+        ("form", "/applications/new"),
+        ("name", "planted"),
+        ("factors[0]", "password"),
+    ];
+    ensure!(
+        stage
+            .post("/applications/new", &without_token)?
+            .body
+            .contains("This form has expired")
+    );
+    ensure!(stored(stage, "/applications/planted").is_err());
+    ensure!(stage.get("/api/v1/users")?.status == 401, "the API takes the cookie");
+
+    for path in ["/", "/sign-in", "/nowhere"] {
+        let page = stage.get(path)?;
+        let policy = page.header("content-security-policy").context("no policy")?;
+        ensure!(policy.contains("default-src 'none'") && policy.contains("frame-ancestors 'none'"));
+        ensure!(
+            !policy.contains("unsafe") && page.header("cache-control") == Some("no-store"),
+            "{path}"
+        );
+    }
+    let away = stage.post("/language", &[("language", "de"), ("back", "//elsewhere.test")])?;
+    ensure!(away.header("location") == Some("/"));
+    let cookie = stage.cookie("__Host-session")?;
+    ensure!(cookie["httpOnly"] == true && cookie["secure"] == true && cookie["sameSite"] == "Lax");
+    Ok(())
+}
+
+/// A setting without a field, or with one of the wrong kind, would be lost or changed by saving.
+fn saving_keeps_everything(stage: &mut Stage) -> Result<()> {
+    let objects: Vec<(String, Value)> = serde_json::from_str(include_str!("forms.json"))?;
+    let mut pages = Vec::new();
+    for (kind, settings) in &objects {
+        let made = stage.api()?.post(&format!("/api/v1/{kind}"), settings)?;
+        let id = made["id"].as_str().or(made["client"]["id"].as_str()).context("no ID")?;
+        stage
+            .api()?
+            .ask("POST", &format!("/api/v1/{kind}/{id}/disable"), None)?;
+        pages.push(format!("/{kind}/{id}"));
+    }
+    stage.sign_in("super_admin")?;
+    for page in pages.iter().map(String::as_str).chain(["/policy"]) {
+        let mut before = stored(stage, page)?;
+        stage.open(page)?;
+        if page.starts_with("/rules") {
+            stage.click("Apply")?;
+            stage.click("Confirm")?;
+            stage.see("is confirmed.")?;
+        } else {
+            stage.click("Save")?;
+            stage.see("Saved.")?;
+        }
+        let mut after = stored(stage, page)?;
+        ensure!(
+            before["revision"].take() != after["revision"].take(),
+            "{page} was not saved"
+        );
+        ensure!(before == after, "{page}\nwas {before}\n is {after}");
+    }
+    Ok(())
+}

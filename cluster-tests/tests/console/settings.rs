@@ -1,0 +1,253 @@
+//! The pages that configure logins: clients, applications, rules, directories, gateways, texts and access.
+
+use anyhow::{Context, Result, ensure};
+use cluster_tests::radclient::{self, Habits, Reply};
+use cluster_tests::{Person, limits, people, wait};
+use quorate_directories::{Authority, PASSWORD, SERVICE, SERVICE_PASSWORD, SUFFIX, Slapd};
+use quorate_gateways::mail_server;
+use serde_json::json;
+
+use crate::harness::{Scenario, Stage};
+
+pub const SCENARIOS: &[Scenario] = &[
+    ("settings: a client and its first login", |stage| {
+        first_login(stage, "office-firewall", "127.0.0.41")
+    }),
+    ("settings: a client by keyboard", |stage| {
+        stage.keyboard_only();
+        first_login(stage, "branch-vpn", "127.0.0.42")
+    }),
+    ("settings: a rule is tried, applied and undone", |stage| {
+        rule(stage, "contractor")
+    }),
+    ("settings: a rule by keyboard", |stage| {
+        stage.keyboard_only();
+        rule(stage, "intern")
+    }),
+    ("settings: a rule without scripts undoes itself", rule_without_scripts),
+    ("settings: a directory is tested step by step", directory),
+    ("settings: a gateway is tested step by step", gateway),
+    ("settings: a text has a preview", text),
+    ("settings: an API token is shown once and revoked", api_token),
+];
+
+fn person(stage: &Stage, name: &str) -> Result<Person> {
+    let person = Person::new(name);
+    people::import_all(&stage.api()?, std::slice::from_ref(&person))?;
+    stage.cluster.converged()?;
+    Ok(person)
+}
+
+fn factors(person: &mut Person) -> String {
+    format!("{}{}", people::PASSWORD, person.code())
+}
+
+/// A login at another node than the browser's.
+fn from_device(stage: &Stage, address: &str, habits: Habits<'_>, user: &str, field: &str) -> Result<Option<Reply>> {
+    let attributes = format!(
+        "User-Name = \"{user}\"\nUser-Password = \"{field}\"\nMessage-Authenticator = 0x00\n\
+         Packet-Src-IP-Address = {address}\n"
+    );
+    radclient::send(stage.cluster.nodes[2].radius, habits, &attributes)
+}
+
+fn first_login(stage: &Stage, name: &str, address: &str) -> Result<()> {
+    let mut user = person(stage, &format!("tester-of-{name}"))?;
+    stage.sign_in("admin")?;
+    stage.click_in("Reply rules", "Clients")?;
+    stage.click("Add a client")?;
+    stage.fill("Name", name)?;
+    stage.fill("Addresses", address)?;
+    stage.click("Add")?;
+    stage.see(&format!("Waiting for the first request of {address}"))?;
+    let secret = stage.texts(".shown code")?.remove(0);
+    stage.cluster.converged()?;
+
+    let mistyped = Habits {
+        secret: "not-the-secret",
+        tries: 1,
+        timeout_s: 1,
+    };
+    ensure!(from_device(stage, address, mistyped, &user.name, "x")?.is_none());
+    stage.see("A request came, but the secret is wrong.")?;
+    stage.picture("client-live-test")?;
+
+    let (right, field) = (
+        Habits {
+            secret: &secret,
+            ..Habits::default()
+        },
+        factors(&mut user),
+    );
+    let reply = from_device(stage, address, right, &user.name, &field)?.context("no reply")?;
+    ensure!(reply.code == 2, "{reply:?}");
+    stage.see(&format!("It works: {} has logged in.", user.name))?;
+    ensure!(stage.steps() == 5);
+    stage.inspect("client-connect")
+}
+
+fn rule(stage: &Stage, name: &str) -> Result<()> {
+    let api = stage.api()?;
+    let (mut user, application) = (person(stage, name)?, format!("{name}-wifi"));
+    api.post(
+        "/api/v1/applications",
+        &json!({"name": application, "factors": [["password"]]}),
+    )?;
+    ensure!(stage.radius(name, &factors(&mut user))?);
+    stage.sign_in("admin")?;
+    // A menu path is one step.
+    stage.click_in("Reply rules", "Rules")?;
+    stage.steps();
+    stage.click("Add a rule")?;
+    stage.fill("Pattern for the name", &format!("{name}*"))?;
+    stage.choose("Application", &application)?;
+    stage.see("would go another way: 1 of")?;
+    stage.see(&format!("{application}: Password"))?;
+    stage.picture("rule-trial")?;
+    stage.click("Apply")?;
+    stage.see("The change is in force.")?;
+    ensure!(stage.steps() == 4);
+    ensure!(stage.radius(name, people::PASSWORD)?, "the rule is not in force");
+    stage.inspect("pending-change")?;
+    stage.click("Undo")?;
+    stage.see("No change waits")?;
+    ensure!(!stage.radius(name, people::PASSWORD)?, "the rule is still in force");
+    Ok(())
+}
+
+fn rule_without_scripts(stage: &mut Stage) -> Result<()> {
+    let mut user = person(stage, "leaver")?;
+    ensure!(stage.radius("leaver", &factors(&mut user))?);
+    stage.scripts_off()?;
+    stage.sign_in("admin")?;
+    stage.open("/rules/new")?;
+    stage.fill("Name", "leavers")?;
+    stage.fill("Pattern for the name", "leaver")?;
+    stage.choose("Application", "Refuse the login")?;
+    stage.fill("Undo after", "1")?;
+    stage.choose("Unit of", "seconds")?;
+    stage.click("Whom does it affect?")?;
+    stage.see("would go another way: 1 of")?;
+    stage.click("Apply")?;
+    stage.see("This would lock out 1 person.")?;
+    stage.click("Lock them out")?;
+    stage.click("Apply")?;
+    stage.see("The change is in force.")?;
+    wait::until_ok("the rule to be undone", limits::PAGE, || {
+        ensure!(stage.api()?.ask("GET", "/api/v1/rules/leavers", None)?.status == 404);
+        Ok(())
+    })
+}
+
+fn directory(stage: &mut Stage) -> Result<()> {
+    let authority = Authority::new("Example CA")?;
+    let slapd = Slapd::start(&authority.certify(&["127.0.0.1"])?)?;
+    slapd.add_people("p", 3)?;
+    stage.sign_in("admin")?;
+    stage.open("/directories/new")?;
+    stage.fill("Name", "head-office")?;
+    stage.fill("Domain", "head.example")?;
+    stage.fill("Controllers", &format!("ldaps://{}", slapd.tls_address()))?;
+    stage.fill("Base DN", SUFFIX)?;
+    stage.fill("Service account", SERVICE)?;
+    stage.fill("Password of the service account", SERVICE_PASSWORD)?;
+    stage.click("Add")?;
+    stage.click("Run the test")?;
+    stage.see("The test failed.")?;
+    stage.see("certificate")?;
+
+    // The password is not typed again, and stays.
+    stage.click("head-office")?;
+    stage.click("Trusted certificates")?;
+    stage.fill("CA certificates", &authority.pem)?;
+    stage.click("Save")?;
+    stage.fill("Person to test with", "p1")?;
+    stage.fill("Their password", PASSWORD)?;
+    stage.click("Run the test")?;
+    stage.see("The test passed")?;
+    stage.picture("directory-test")?;
+    stage.inspect("directory-test")?;
+
+    stage.click("head-office")?;
+    stage.click("Preview a synchronisation")?;
+    stage.see("What would change")?;
+    let status = || {
+        Ok::<_, anyhow::Error>(
+            stage.cluster.nodes[0]
+                .api()
+                .ask("GET", "/api/v1/users/p2@head.example", None)?
+                .status,
+        )
+    };
+    ensure!(status()? == 404, "the preview has changed something");
+    stage.click("Synchronise now")?;
+    stage.see("What has changed")?;
+    ensure!(status()? == 200);
+    stage.click("head-office")?;
+    disable(stage)
+}
+
+/// The server behind the object ends with its scenario.
+fn disable(stage: &Stage) -> Result<()> {
+    stage.click("Disable")?;
+    stage.click("Yes, go ahead")?;
+    stage.see("is disabled.")
+}
+
+fn gateway(stage: &mut Stage) -> Result<()> {
+    let mailbox = mail_server(&[], None);
+    stage.sign_in("admin")?;
+    stage.open("/gateways/new")?;
+    stage.fill("Name", "post-room")?;
+    stage.fill("Host", "127.0.0.1")?;
+    stage.fill("Port", &mailbox.port("port").to_string())?;
+    stage.choose("Encryption", "None")?;
+    stage.fill("Sender’s address", "quorate@example.org")?;
+    stage.click("Add")?;
+    stage.fill("Send to", "someone@example.org")?;
+    stage.click("Run the test")?;
+    stage.see("The test passed.")?;
+    ensure!(mailbox.wait_for(1)[0].to_string().contains("someone@example.org"));
+    stage.click("post-room")?;
+    disable(stage)
+}
+
+fn text(stage: &mut Stage) -> Result<()> {
+    stage.sign_in("admin")?;
+    stage.open("/texts")?;
+    stage.fill("Language tag", "nl")?;
+    stage.click("Write a text")?;
+    stage.fill("Text", "<b>Uw code</b> is {code}")?;
+    wait::until_ok("the preview", limits::PAGE, || {
+        let preview = stage.texts(".bubble")?.concat();
+        ensure!(
+            preview.contains("<b>Uw code</b> is") && preview.ends_with(char::is_numeric),
+            "{preview}"
+        );
+        Ok(())
+    })?;
+    stage.click("Save")?;
+    stage.see("Saved.")?;
+    ensure!(stage.cluster.nodes[0].api().get("/api/v1/texts/sms/nl")?["text"] == "<b>Uw code</b> is {code}");
+    stage.click("Delete")?;
+    stage.click("Yes, go ahead")?;
+    stage.see("Your text is deleted.")
+}
+
+fn api_token(stage: &mut Stage) -> Result<()> {
+    stage.sign_in("super_admin")?;
+    stage.open("/access")?;
+    stage.click("Create an API token")?;
+    stage.fill("Name", "monitoring")?;
+    stage.choose("Rights", "Auditor")?;
+    stage.click("Create")?;
+    stage.see("shown only now")?;
+    let header = format!("Authorization: Bearer {}", stage.texts(".shown code")?.concat());
+    ensure!(stage.http("/api/v1/cluster", &["-H", &header])?.status == 200);
+    stage.open("/access")?;
+    stage.click_in("monitoring", "Revoke")?;
+    stage.click("Yes, go ahead")?;
+    stage.see("is revoked.")?;
+    ensure!(stage.http("/api/v1/cluster", &["-H", &header])?.status == 401);
+    Ok(())
+}

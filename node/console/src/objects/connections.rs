@@ -1,0 +1,58 @@
+//! What directories and gateways share: how each node gets on with them, and tests that show every step.
+
+use quorate_api::{Examination, ExaminedStep};
+use quorate_app::nodes::{Connection, Health, NodeReport};
+
+use crate::prelude::*;
+
+/// The connections of every node, as `pick` finds them in its report.
+pub(crate) async fn card(visit: &Visit, pick: impl Fn(&NodeReport) -> Vec<&Connection>) -> Result<Card, Refused> {
+    let survey = visit.console.nodes.survey(visit.actor()).await?;
+    let rows = survey.nodes.iter().map(|node| {
+        let connections = match &node.report {
+            Some(report) => Html::all(pick(report).into_iter().map(line)),
+            None => Badge(Tone::Warning, t("No answer")).html(),
+        };
+        [(&node.member.name).html(), connections]
+    });
+    Ok(Card::new(t("Connections")).part(Table::new([t("Node"), t("State")], rows)))
+}
+
+fn line(connection: &Connection) -> Html {
+    let badge = match connection.health {
+        Health::Untried => Badge(Tone::Neutral, t("Not used yet")),
+        Health::Up => Badge(Tone::Good, t("Working")),
+        Health::Down => Badge(Tone::Bad, t("Failing")),
+    };
+    let problem = Text::Said(connection.problem.clone()).html().within("muted");
+    badge.html().and(&connection.name).within("row").and(problem)
+}
+
+#[derive(Template)]
+#[template(path = "objects/steps.html")]
+struct Steps(Vec<ExaminedStep>);
+
+/// The page of a test: its steps, and the form to try again.
+pub(crate) fn tested(page: Page, form: Form, result: Result<Examination, Refused>) -> Page {
+    let steps = match result {
+        Ok(examination) => examination.steps,
+        Err(refused) => return page.part(form.refused(&refused)),
+    };
+    let verdict = match steps.iter().map(|step| outcome(step).0).max() {
+        Some(Tone::Bad) => Notice::bad(t("The test failed. The steps show where.")),
+        Some(Tone::Warning) => Notice::warning(t("The test passed, with warnings.")),
+        _ => Notice::good(t("The test passed.")),
+    };
+    page.part(verdict)
+        .part(Card::new(t("Steps")).part(Html::of(Steps(steps))))
+        .part(form)
+}
+
+fn outcome(step: &ExaminedStep) -> Badge {
+    match step.outcome.as_str() {
+        "ok" => Badge(Tone::Good, t("Passed")),
+        "warning" => Badge(Tone::Warning, t("Warning")),
+        "skipped" => Badge(Tone::Neutral, t("Skipped")),
+        _ => Badge(Tone::Bad, t("Failed")),
+    }
+}

@@ -1,0 +1,164 @@
+//! Who may administer: people with a role, the roles, and API tokens.
+
+mod permissions;
+
+use quorate_api::{ApiToken, RoleRule};
+use quorate_core::{ClientId, Role};
+use serde_json::json;
+
+use crate::api::Target;
+use crate::objects::{names, take};
+use crate::pages::policy;
+use crate::prelude::*;
+use crate::{limits, words};
+
+const NEW_TOKEN: &str = "/access/api-token";
+
+pub(super) fn routes(routes: Routes) -> Routes {
+    routes
+        .page("/access", Permission::ReadApiTokens, show)
+        .page("/access/roles/{role}", Permission::ReadConfiguration, role)
+        .dangerous("/access/roles/{role}", Permission::ManagePolicy, role)
+        .ask("/access/roles/{role}/try", Permission::ManagePolicy, role)
+        .page(NEW_TOKEN, Permission::ManageApiTokens, create_token)
+        .dangerous(NEW_TOKEN, Permission::ManageApiTokens, create_token)
+        .dangerous("/access/revoke", Permission::ManageApiTokens, revoke_token)
+}
+
+/// The same role as the core knows it.
+fn known(role: quorate_api::Role) -> Role {
+    Role::ALL
+        .into_iter()
+        .find(|known| json!(role) == known.label())
+        .unwrap_or_default()
+}
+
+async fn show(visit: Visit) -> Outcome {
+    let roles = visit.api(LIST_ROLES).call().await?.items;
+    let columns = [t("Role"), t("Needs two factors"), t("May trust a browser")];
+    let roles = Card::new(t("Roles")).part(Table::new(columns, roles.iter().map(role_row)));
+    let tokens = visit.api(LIST_API_TOKENS).all().await?;
+    let page = Page::new(t("Access")).lead(t("Who may administer Quorate, in person or by script."));
+    let page = page.action(Link::new(t("Console settings"), "/access/console").class("button"));
+    visit.show(
+        page.part(administrators(&visit))
+            .part(roles)
+            .part(api_tokens(&visit, &tokens)),
+    )
+}
+
+fn administrators(visit: &Visit) -> Card {
+    let state = visit.state();
+    let people = state.users_after(None).filter(|user| user.role != Role::User);
+    let rows = people.take(limits::OBJECTS_PER_PAGE).map(|user| {
+        let name = Link::new(&user.name, format!("/people/{}", user.id));
+        [
+            name.html(),
+            words::role(user.role).html(),
+            user.needs_mfa(state.policy()).html(),
+        ]
+    });
+    Card::new(t("Administrators"))
+        .lead(t("To give someone a role, open that person’s page."))
+        .action(Link::new(t("Show all"), "/people?role=privileged").class("button small"))
+        .part(Table::new([t("Person"), t("Role"), t("Needs two factors")], rows))
+}
+
+fn role_row(rule: &RoleRule) -> [Html; 3] {
+    let role = known(rule.role);
+    let name = Link::new(words::role(role), format!("/access/roles/{}", role.label()));
+    let trust = if rule.may_trust {
+        Text::duration(rule.trust_ms)
+    } else {
+        false.text()
+    };
+    [name.html(), rule.mfa_required.html(), trust.html()]
+}
+
+fn api_tokens(visit: &Visit, tokens: &[ApiToken]) -> Card {
+    let may = visit.may(Permission::ManageApiTokens);
+    let rows = tokens.iter().map(|token| {
+        let rights = match &token.client {
+            Some(client) => of_client(names::of(visit, client)),
+            None => words::role(known(token.role)),
+        };
+        let question = t("Revoke {name}? Whatever uses it stops working at once.").with("name", &token.name);
+        let revoke = Action::new(t("Revoke"), "/access/revoke")
+            .with("id", &token.id)
+            .class("small danger");
+        [(&token.name).html(), rights.html(), revoke.confirmed(question).html()]
+    });
+    let columns = [t("Name"), t("Rights")].into_iter().chain(may.then_some(t("Actions")));
+    let create = may.then(|| Link::new(t("Create an API token"), NEW_TOKEN).class("button small"));
+    Card::new(t("API tokens"))
+        .action(Html::all(create))
+        .part(Table::new(Vec::from_iter(columns), rows))
+}
+
+fn of_client(name: impl ToText) -> Text {
+    t("Only logins of the client {name}").with("name", name)
+}
+
+async fn role(visit: Visit) -> Outcome {
+    let rules = visit.api(LIST_ROLES).call().await?.items;
+    let rule = rules
+        .iter()
+        .find(|rule| known(rule.role).label() == visit.segment(0))
+        .ok_or(ProblemKind::NotFound)?;
+    let role = known(rule.role);
+    let badges = role
+        .permissions()
+        .map(|permission| Badge(Tone::Neutral, permissions::name(permission)));
+    let rights = (role != Role::User).then(|| Card::new(t("Rights")).part(Html::all(badges).within("row")));
+    let fields = vec![
+        Field::switch("mfa_required", t("Needs two factors")),
+        Field::switch("may_trust", t("May trust a browser")),
+        Field::duration("trust_ms", t("A browser is trusted for")),
+    ];
+    let page = Page::new(words::role(role))
+        .under(t("Access"), "/access")
+        .part(Html::all(rights));
+    policy::edit(&visit, page, fields, &json!(rule), Target::of(CHANGE_ROLE)).await
+}
+
+async fn create_token(visit: Visit) -> Outcome {
+    let page = Page::new(t("Create an API token")).under(t("Access"), "/access");
+    let form = token_form(&visit);
+    if !visit.is_post {
+        return visit.show(page.part(form));
+    }
+    let created = async {
+        let mut request = form.read()?;
+        if visit.form.get("role").parse::<ClientId>().is_ok() {
+            request["client"] = take(&mut request, "role");
+        }
+        visit.api(CREATE_API_TOKEN).json(&request).await
+    };
+    match created.await {
+        Ok(created) => {
+            let bearer = Shown::new(t("Bearer token, shown only now"), created.bearer.expose());
+            visit.show(page.part(Card::new(created.api_token.name).part(bearer)))
+        }
+        Err(refused) => visit.show(page.part(form.refused(&refused))),
+    }
+}
+
+fn token_form(visit: &Visit) -> Form {
+    let state = visit.state();
+    let clients = state
+        .clients()
+        .filter(|client| client.is_of_api() && client.id != ClientId::CONSOLE);
+    let roles = Role::ALL.into_iter().filter(|role| *role != Role::User);
+    let rights = clients.map(|client| (client.id.to_string(), of_client(&client.name)));
+    let rights = rights.chain(roles.map(|role| (role.label().to_owned(), words::role(role))));
+    let fields = vec![
+        Field::line("name", t("Name")).required(),
+        Field::choice("role", t("Rights"), rights),
+    ];
+    Form::new(visit, NEW_TOKEN, t("Create"), fields)
+}
+
+async fn revoke_token(visit: Visit) -> Outcome {
+    visit.api(DELETE_API_TOKEN).at(visit.form.get("id")).call().await?;
+    visit.done("/access", t("The API token is revoked."))
+}

@@ -1,0 +1,150 @@
+//! The live test: the last request of a client at any node, whether it was judged or dropped.
+
+use axum::http::StatusCode;
+use axum::response::IntoResponse;
+use quorate_api::{AuditRecord, Client};
+use quorate_app::nodes::{DropCause, Dropped};
+use quorate_core::Cidr;
+
+use crate::prelude::*;
+use crate::words;
+
+#[derive(Template)]
+#[template(path = "pages/clients/live.html")]
+struct Live {
+    client: String,
+    since_ms: u64,
+    /// The time of the newest thing that is shown, so that nothing is announced twice.
+    seen_ms: u64,
+    waiting: Text,
+    last: Option<Notice>,
+    /// A request from an address that no client has, which may be this one's behind NAT.
+    stranger: Option<Notice>,
+}
+
+pub(super) async fn card(visit: &Visit, client: &Client, since_ms: u64) -> Result<Card, Refused> {
+    let logins = Link::new(
+        t("All its logins"),
+        Values::default().with("client", &client.name).at("/audit"),
+    );
+    let live = look(visit, client, since_ms).await?;
+    Ok(Card::new(t("Live test"))
+        .action(logins.class("button small"))
+        .part(Html::of(live)))
+}
+
+pub(super) async fn update(visit: Visit) -> Outcome {
+    let client = visit.api(SHOW_CLIENT).at(visit.segment(0)).call().await?;
+    let live = look(&visit, &client, visit.query.get("since_ms").parse().unwrap_or(0)).await?;
+    match visit.query.get("seen_ms").parse() == Ok(live.seen_ms) {
+        true => Ok(StatusCode::NO_CONTENT.into_response()),
+        false => visit.fragment(Html::of(live)),
+    }
+}
+
+async fn look(visit: &Visit, client: &Client, since_ms: u64) -> Result<Live, Refused> {
+    let mut seen = Vec::new();
+    for result in ["accepted", "rejected"] {
+        let logins = visit
+            .api(LIST_AUDIT)
+            .query("client", &client.id)
+            .query("result", result)
+            .query("last", 1);
+        seen.extend(
+            logins
+                .call()
+                .await?
+                .items
+                .iter()
+                .map(|login| (login.at_ms, judged(login))),
+        );
+    }
+    let survey = visit.console.nodes.survey(visit.actor()).await?;
+    let networks: Vec<Cidr> = client
+        .networks
+        .iter()
+        .filter_map(|network| network.parse().ok())
+        .collect();
+    let drops = survey
+        .reports()
+        .flat_map(|(member, report)| report.drops.iter().map(|drop| (&member.name, drop)));
+    let mut strangers = Vec::new();
+    for (node, drop) in drops.filter(|_| !client.api) {
+        if networks.iter().any(|network| network.contains(drop.source)) {
+            seen.push((drop.at_ms, dropped(node, drop)));
+        } else if matches!(drop.cause, DropCause::UnknownClient) {
+            strangers.push((drop.at_ms, dropped(node, drop)));
+        }
+    }
+    let newest = |all: Vec<(u64, Notice)>| all.into_iter().filter(|one| one.0 >= since_ms).max_by_key(|one| one.0);
+    let (last_ms, last) = newest(seen).unzip();
+    let (stranger_ms, stranger) = newest(strangers).filter(|_| last.is_none()).unzip();
+    let waiting = match last {
+        Some(_) => t("Waiting for the next request of {sender}…"),
+        None => t("Waiting for the first request of {sender}…"),
+    };
+    let sender = if client.api {
+        client.name.text()
+    } else {
+        Text::list(&client.networks)
+    };
+    Ok(Live {
+        client: client.id.clone(),
+        since_ms,
+        seen_ms: last_ms.or(stranger_ms).unwrap_or(0),
+        waiting: waiting.with("sender", sender),
+        last,
+        stranger,
+    })
+}
+
+fn judged(login: &AuditRecord) -> Notice {
+    let notice = match login.reason.as_deref().and_then(words::reason_of).map(words::reason) {
+        _ if login.kind == "login_accepted" => {
+            Notice::good(t("It works: {name} has logged in.").with("name", &login.user))
+        }
+        why => {
+            let sentence = t("The device is connected, but the login of {name} was rejected.");
+            Notice::warning(sentence.with("name", &login.user)).part(Html::all(why.map(|why| why.sentence)))
+        }
+    };
+    let label = t("The login of {time}, step by step").with("time", Text::Time(login.at_ms));
+    notice.part(Link::new(label, format!("/logins/{}", login.seq)))
+}
+
+/// A reason for which logins keep failing, with its remedy.
+pub(super) fn rejection(reason: &str) -> Option<Notice> {
+    let why = words::reason(words::reason_of(reason)?);
+    Some(Notice::bad(why.sentence).part(why.remedy))
+}
+
+fn dropped(node: &str, drop: &Dropped) -> Notice {
+    let (what, remedy) = match drop.cause {
+        DropCause::WrongSecret => (
+            t("A request came, but the secret is wrong."),
+            t("Enter the shared secret in the device again, or replace it."),
+        ),
+        DropCause::Unsigned => (
+            t("A request came, but without Message-Authenticator."),
+            t("Turn it on in the device. Only if it cannot send one, stop requiring it here."),
+        ),
+        DropCause::UnknownClient => (
+            t("A request came, but it matches no client."),
+            t("If it is from this device, correct the addresses or the NAS-Identifier here."),
+        ),
+        DropCause::Invalid | DropCause::Unsupported => (
+            t("A packet came, but it is no valid login request."),
+            t("Check that the device sends authentication to this port, and not accounting."),
+        ),
+        DropCause::NotServing => (
+            t("A request came, but the node could not answer it."),
+            t("Look at the state of the cluster."),
+        ),
+    };
+    let facts = t("From {address} to {node}, {time}")
+        .with("address", drop.source)
+        .with("node", node);
+    Notice::bad(what)
+        .part(remedy)
+        .part(facts.with("time", Text::Time(drop.at_ms)).html().within("muted small"))
+}

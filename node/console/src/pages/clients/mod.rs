@@ -1,0 +1,213 @@
+//! Clients: their settings, their secret, and what they send.
+
+mod live;
+
+use quorate_api::{Client, ShownClient};
+use quorate_core::{ApplicationId, ClientId, ClientSettings};
+use serde_json::{Value, json};
+
+use crate::api::Target;
+use crate::objects::{Care, Endpoints, Kind, names, text, texts, typed};
+use crate::pages::reply_rules;
+use crate::prelude::*;
+
+static CLIENTS: Kind = Kind {
+    path: "/clients",
+    title: t("Clients"),
+    lead: t("The VPN gateways, firewalls, switches and programs that ask Quorate who may log in."),
+    add: t("Add a client"),
+    permission: Permission::ManageClients,
+    endpoints: Endpoints {
+        list: Target::of(LIST_CLIENTS),
+        create: Target::of(CREATE_CLIENT),
+        show: Target::of(SHOW_CLIENT),
+        change: Target::of(CHANGE_CLIENT),
+        enable: Target::of(ENABLE_CLIENT),
+        disable: Target::of(DISABLE_CLIENT),
+        delete: Target::of(DELETE_CLIENT),
+    },
+    care: Care::Preview,
+    columns: &[
+        (t("Addresses"), |_, client| Text::list(texts(&client["networks"]))),
+        (t("Application"), |visit, client| {
+            names::of(visit, text(&client["application"])).text()
+        }),
+        (t("Note"), |_, client| client["note"].as_str().text()),
+    ],
+    fields,
+    request: |_, _| {},
+    overview: |visit, client| Box::pin(overview(visit, client)),
+};
+
+pub(super) fn routes(routes: Routes) -> Routes {
+    CLIENTS
+        .routes(routes)
+        .page("/clients/{id}/live", Permission::ReadAudit, live::update)
+        .dangerous("/clients/{id}/secret", Permission::ManageClients, rotate)
+}
+
+fn fields(visit: &Visit, client: Option<&Value>) -> Vec<Field> {
+    let usual = ClientSettings::default();
+    let is_console = client.is_some_and(|client| client["id"] == ClientId::CONSOLE.to_string());
+    let mut applications = names::applications(visit);
+    applications.retain(|(id, _)| is_console || *id != ApplicationId::CONSOLE.to_string());
+    let lacks_application = applications.is_empty().then(|| {
+        let notice = Notice::warning(t(
+            "A client needs an application, which says what people have to prove.",
+        ));
+        Field::part(notice.part(Link::new(t("Add an application"), "/applications/new")))
+    });
+    let mut fields = Vec::from_iter(lacks_application);
+    fields.extend([
+        Field::line("name", t("Name")).example("office-firewall").required(),
+        Field::list("networks", t("Addresses"))
+            .example("192.0.2.1")
+            .hint(t("Where its requests come from: one address or network per line.")),
+        Field::choice("application", t("Application"), applications),
+        Field::line("device_type", t("Type of device"))
+            .if_empty(&*usual.device_type)
+            .suggesting(["vpn", "firewall", "switch", "router", "wireless"]),
+        Field::line("note", t("Note")).if_empty(""),
+    ]);
+    if client.is_none() {
+        fields.extend([
+            secret_field(),
+            Field::switch("api", t("It uses the API instead of RADIUS")),
+        ]);
+    }
+    fields.extend([modes(&usual), entrance(), radius(&usual)]);
+    fields
+}
+
+fn secret_field() -> Field {
+    Field::secret("secret", t("Shared secret")).hint(t("Leave it empty to have one generated."))
+}
+
+fn modes(usual: &ClientSettings) -> Field {
+    let fields = vec![
+        Field::switch("modes.one_step", t("Password and code in one field")).initially(usual.modes.one_step),
+        Field::switch("modes.two_step", t("The password first, then the code")).initially(usual.modes.two_step),
+        Field::switch(
+            "modes.passcode_only",
+            t("Only the code: the device checks the password itself"),
+        ),
+        Field::verbatim("separator", t("Character between password and code")),
+        Field::number("code_length", t("Length of the code"))
+            .if_empty(0)
+            .hint(t("If both are empty, the person’s tokens say where the code begins.")),
+    ];
+    Field::folded(t("How people type their factors"), fields)
+}
+
+fn entrance() -> Field {
+    let trusted = vec![
+        Field::line("network", t("Network")).example("10.0.0.0/8"),
+        Field::choice(
+            "waives",
+            t("Does not need"),
+            [("code", t("Code")), ("password", t("Password"))],
+        ),
+    ];
+    let fields = vec![
+        Field::list("required_groups", t("Required groups")).hint(t("One per line. Any one of them is enough.")),
+        Field::list("blocked_networks", t("Blocked networks")).hint(t("Compared with the person’s own address.")),
+        Field::rows("trusted_networks", t("Trusted networks"), trusted),
+    ];
+    Field::folded(t("Who may log in, and from where"), fields)
+}
+
+fn radius(usual: &ClientSettings) -> Field {
+    let fields = vec![
+        Field::duration("retry_timeout_ms", t("The device repeats a request after")).initially(usual.retry_timeout_ms),
+        Field::number("retry_tries", t("Tries in total")).initially(usual.retry_tries),
+        Field::line("nas_identifier", "NAS-Identifier".text())
+            .if_empty("")
+            .hint(t("Only needed if several clients share an address.")),
+        Field::switch("require_message_authenticator", t("Require Message-Authenticator"))
+            .initially(usual.require_message_authenticator)
+            .hint(t("Without it, replies can be forged (CVE-2024-3596).")),
+    ];
+    Field::folded("RADIUS".text(), fields)
+}
+
+async fn overview(visit: &Visit, object: &Value) -> Result<Html, Refused> {
+    let client: Client = typed(object)?;
+    let problems = client
+        .problems
+        .iter()
+        .filter_map(|problem| live::rejection(&problem.reason));
+    let secret = (!client.api && visit.may(Permission::ManageClients)).then(|| {
+        let lead = match client.secrets {
+            1 => t("It is stored encrypted and cannot be shown again."),
+            _ => t("Two secrets are valid. Set the new one again, alone, once the device has it."),
+        };
+        Card::new(t("Shared secret"))
+            .lead(lead)
+            .part(secret_form(visit, object))
+    });
+    let replies = reply_rules::of_client(visit, &client).await?;
+    let beside = replies.html().and(Html::all(secret)).within("columns");
+    let problems = Html::all(problems);
+    Ok(problems.and(live::card(visit, &client, 0).await?).and(beside))
+}
+
+fn secret_form(visit: &Visit, client: &Value) -> Form {
+    let keep = Field::switch("keep_current", t("Keep the current one valid, too")).initially(client["secrets"] == 1);
+    let form = Form::new(
+        visit,
+        CLIENTS.action(client, "secret"),
+        t("Replace the secret"),
+        vec![secret_field(), keep],
+    );
+    form.showing(client)
+}
+
+async fn rotate(visit: Visit) -> Outcome {
+    let client = CLIENTS.find(&visit).await?;
+    let form = secret_form(&visit, &client);
+    match visit
+        .api(ROTATE_SECRET)
+        .at(visit.segment(0))
+        .as_formed()
+        .form(&form)
+        .await
+    {
+        Ok(shown) => connect(&visit, shown).await,
+        Err(refused) => visit.show(
+            CLIENTS
+                .subpage(&client, t("Shared secret"))
+                .part(form.refused_beside(&refused, &client)),
+        ),
+    }
+}
+
+/// What to enter in the device, and its first request as it comes.
+pub(crate) async fn connect(visit: &Visit, ShownClient { client, secret }: ShownClient) -> Outcome {
+    if client.api {
+        return visit.done(
+            "/access",
+            t("{name} is added. It needs an API token next.").with("name", &client.name),
+        );
+    }
+    // Whatever else fails, the secret has to be shown.
+    let survey = visit.console.nodes.survey(visit.actor()).await;
+    let servers = survey
+        .iter()
+        .flat_map(|survey| &survey.nodes)
+        .map(|node| node.member.radius.as_str());
+    let servers = Vec::from_iter(servers).join("\n");
+    let secret = secret.map(|secret| Shown::new(t("Shared secret, shown only now"), secret.expose()));
+    let device = Card::new(t("Enter this in the device"))
+        .lead(t(
+            "Choose PAP as the authentication method, and turn on Message-Authenticator.",
+        ))
+        .part(Html::all(secret))
+        .part(Shown::new(t("RADIUS servers"), &servers));
+    let live = live::card(visit, &client, visit.reader.now_ms).await;
+    visit.show(
+        CLIENTS
+            .subpage(&json!(client), t("Connect the device"))
+            .part(device)
+            .part(Html::all(live)),
+    )
+}

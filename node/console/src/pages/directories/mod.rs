@@ -1,0 +1,148 @@
+//! Directories: their settings, their health at each node, a test, and synchronisation.
+
+mod fields;
+
+use quorate_api::DirectorySync;
+use serde_json::Value;
+
+use crate::api::Target;
+use crate::objects::{Care, Endpoints, Kind, connections, take, text, texts};
+use crate::prelude::*;
+
+static DIRECTORIES: Kind = Kind {
+    path: "/directories",
+    title: t("Directories"),
+    lead: t("The Active Directory and LDAP servers that know your people and their passwords."),
+    add: t("Add a directory"),
+    permission: Permission::ManageDirectories,
+    endpoints: Endpoints {
+        list: Target::of(LIST_DIRECTORIES),
+        create: Target::of(CREATE_DIRECTORY),
+        show: Target::of(SHOW_DIRECTORY),
+        change: Target::of(CHANGE_DIRECTORY),
+        enable: Target::of(ENABLE_DIRECTORY),
+        disable: Target::of(DISABLE_DIRECTORY),
+        delete: Target::of(DELETE_DIRECTORY),
+    },
+    care: Care::Undo,
+    columns: &[
+        (t("Domain"), |_, directory| text(&directory["domain"]).text()),
+        (t("Controllers"), |_, directory| {
+            Text::list(texts(&directory["settings"]["controllers"]))
+        }),
+    ],
+    fields: fields::all,
+    // An attribute that is left out has its default; one with an empty name does not exist.
+    request: |_, request| {
+        for lacking in texts(&take(request, "lacking")) {
+            request["settings"]["attributes"][lacking] = "".into();
+        }
+    },
+    overview: |visit, directory| Box::pin(overview(visit, directory)),
+};
+
+pub(super) fn routes(routes: Routes) -> Routes {
+    let manage = DIRECTORIES.permission;
+    DIRECTORIES
+        .routes(routes)
+        .ask("/directories/{id}/test", manage, test)
+        .ask("/directories/{id}/compare", manage, compare)
+        .dangerous("/directories/{id}/sync", manage, synchronise)
+        .change("/directories/{id}/forget", manage, forget)
+}
+
+async fn overview(visit: &Visit, directory: &Value) -> Result<Html, Refused> {
+    let at = |path| Values::default().with("directory", text(&directory["name"])).at(path);
+    let health = connections::card(visit, |report| {
+        let own = report
+            .directories
+            .iter()
+            .filter(|one| directory["id"] == one.0.to_string());
+        own.flat_map(|one| &one.1).collect()
+    });
+    let health = health
+        .await?
+        .action(Link::new(t("What if it fails?"), at("/outages")).class("button small"));
+    let people = Link::new(t("Its people"), at("/people")).class("button").html();
+    if !visit.may(DIRECTORIES.permission) {
+        return Ok(health.part(people.within("row")).html());
+    }
+    let compare = Action::new(t("Preview a synchronisation"), DIRECTORIES.action(directory, "compare"));
+    let forget = Action::new(
+        t("Forget remembered passwords"),
+        DIRECTORIES.action(directory, "forget"),
+    );
+    let forget = Html::all((directory["remember_passwords_h"] != 0).then_some(forget));
+    let health = health.part(people.and(compare).and(forget).within("row"));
+    let test = Card::new(t("Test")).lead(t("With a name and a password, a whole login is tested."));
+    Ok(health
+        .html()
+        .and(test.part(test_form(visit, directory)))
+        .within("columns"))
+}
+
+fn test_form(visit: &Visit, directory: &Value) -> Form {
+    let password = Field::password("password", t("Their password")).autocomplete("new-password");
+    let fields = vec![Field::line("user", t("Person to test with")), password];
+    Form::new(visit, DIRECTORIES.action(directory, "test"), t("Run the test"), fields)
+}
+
+async fn test(visit: Visit) -> Outcome {
+    let directory = DIRECTORIES.find(&visit).await?;
+    let form = test_form(&visit, &directory);
+    let result = visit.api(EXAMINE_DIRECTORY).at(visit.segment(0)).form(&form).await;
+    visit.show(connections::tested(
+        DIRECTORIES.subpage(&directory, t("Test")),
+        form,
+        result,
+    ))
+}
+
+async fn compare(visit: Visit) -> Outcome {
+    let directory = DIRECTORIES.find(&visit).await?;
+    let dry_run = serde_json::json!({"dry_run": true});
+    let found = visit.api(SYNC_DIRECTORY).at(visit.segment(0)).json(&dry_run).await?;
+    // No more lose access than the administrator has seen, or than may anyway.
+    let apply = Action::new(t("Synchronise now"), DIRECTORIES.action(&directory, "sync")).class("primary");
+    let apply = match found.gone > found.gone_allowed {
+        true => apply
+            .with("allow_leavers", found.gone)
+            .confirmed(t("Unusually many people would lose access: {n}.").with("n", found.gone)),
+        false => apply,
+    };
+    let page = DIRECTORIES.subpage(&directory, t("Synchronisation"));
+    visit.show(page.part(report(t("What would change"), &found).part(apply)))
+}
+
+async fn synchronise(visit: Visit) -> Outcome {
+    let directory = DIRECTORIES.find(&visit).await?;
+    let order = serde_json::json!({"allow_leavers": visit.form.get("allow_leavers").parse::<u64>().ok()});
+    let done = visit.api(SYNC_DIRECTORY).at(visit.segment(0)).json(&order).await?;
+    visit.show(
+        DIRECTORIES
+            .subpage(&directory, t("Synchronisation"))
+            .part(report(t("What has changed"), &done)),
+    )
+}
+
+fn report(title: Text, sync: &DirectorySync) -> Card {
+    let facts = Facts::default()
+        .with(t("In the directory"), sync.seen)
+        .with(t("New"), sync.created)
+        .with(t("Updated"), sync.updated)
+        .with(t("Lose access"), sync.gone);
+    let rows = sync
+        .refused
+        .iter()
+        .map(|[name, why]| [name.html(), Text::Said(why.clone()).html()]);
+    let refused = (!sync.refused.is_empty()).then(|| Table::new([t("Left out"), t("Reason")], rows));
+    Card::new(title).part(facts).part(Html::all(refused))
+}
+
+async fn forget(visit: Visit) -> Outcome {
+    let directory = visit.api(FORGET_PASSWORDS).at(visit.segment(0)).call().await?;
+    visit.done(
+        &format!("/directories/{}", directory.id),
+        t("The remembered passwords are deleted."),
+    )
+}

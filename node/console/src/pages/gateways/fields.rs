@@ -1,0 +1,274 @@
+//! The settings of a gateway. Terms of a protocol stay as its providers write them.
+
+use serde_json::{Value, json};
+
+use super::{Preset, PresetField, channel, channels};
+use crate::prelude::*;
+
+const PLACEHOLDERS: &str = "{to} {to_digits} {text} {subject} {code} {reference} {parameter.NAME} {secret.NAME}";
+
+type Way = (&'static str, Text, Vec<Field>);
+
+pub(super) fn all(visit: &Visit, gateway: Option<&Value>) -> Vec<Field> {
+    let mut kinds = vec![("smtp", t("Mail server (SMTP)"), smtp())];
+    // A preset becomes ordinary settings, which can be changed like any others.
+    kinds.extend(visit.console.presets.iter().filter(|_| gateway.is_none()).map(preset));
+    kinds.extend([
+        ("smpp", t("SMS centre (SMPP)"), smpp()),
+        ("http", t("Any provider (HTTP)"), http()),
+        ("console", t("Print messages on the node, for trials only"), Vec::new()),
+    ]);
+    let kind = Field::variants("settings.kind", t("Kind"), kinds);
+    vec![
+        Field::line("name", t("Name")).required(),
+        Field::number("priority", t("Priority")).hint(t("Lower numbers come first.")),
+        match gateway {
+            Some(_) => kind.hint(t("A secret that you leave empty stays as it is.")),
+            None => kind,
+        },
+        reach(),
+        limits(gateway.is_some()),
+    ]
+}
+
+fn preset(preset: &Preset) -> Way {
+    let field = |of: &PresetField| {
+        let kind = if of.is_secret { Field::secret } else { Field::line };
+        let field = kind(of.name, of.name.text()).hint(Text::Said(of.about.to_owned()));
+        match of.default {
+            Some(default) => field.initially(default),
+            None => field.required(),
+        }
+    };
+    let label = Text::Joined(vec![preset.provider.text(), channel(preset.channel)], " · ");
+    (preset.id, label, preset.fields.iter().map(field).collect())
+}
+
+fn reach() -> Field {
+    let fields = vec![
+        Field::choices("channels", t("Channels"), channels()),
+        Field::list("settings.country_codes", t("Country codes"))
+            .example("49")
+            .hint(t("One per line.")),
+        Field::list("settings.mail_domains", t("Mail domains"))
+            .example("example.org")
+            .hint(t("One per line.")),
+    ];
+    Field::folded(t("Which messages it gets"), fields).hint(t("Where nothing is chosen, it gets all."))
+}
+
+fn limits(exists: bool) -> Field {
+    let rate = vec![
+        Field::number("per_minute", t("Messages per minute")).required(),
+        Field::number("burst", t("Messages at once after a pause")).required(),
+    ];
+    let fields = vec![
+        Field::number("at_once", t("Messages at a time, from all nodes")).if_empty(exists.then_some(0)),
+        Field::number("settings.retries", t("Retries if it cannot be reached")),
+        Field::duration("settings.connect_timeout_ms", t("Timeout for connecting")),
+        Field::duration("settings.timeout_ms", t("Timeout for an answer")),
+        Field::switch(
+            "settings.retry_unknown",
+            t("Send again even if the message may have arrived"),
+        ),
+        Field::optional("settings.rate", t("Limit the rate"), rate),
+    ];
+    Field::folded(t("Limits and failures"), fields).hint(t("Where a field is empty, the default applies."))
+}
+
+fn smtp() -> Vec<Field> {
+    let encryption = [
+        ("starttls", "STARTTLS".text()),
+        ("implicit", "TLS".text()),
+        ("none", t("None")),
+    ];
+    let tokens = vec![
+        ("o_auth2", t("Fetch it by OAuth 2.0"), oauth()),
+        ("fixed", t("A fixed token"), vec![secret("", t("Access token"))]),
+    ];
+    let mailbox = vec![
+        Field::line("user", t("Mailbox")).required(),
+        Field::variants("token", t("Access token"), tokens),
+    ];
+    let ways = vec![
+        ("none", t("None"), Vec::new()),
+        ("plain", "PLAIN".text(), account()),
+        ("login", "LOGIN".text(), account()),
+        ("xoauth2", "XOAUTH2".text(), mailbox),
+    ];
+    let more = vec![
+        Field::line("reply_to", t("Address for replies")),
+        Field::line("helo_name", t("Name in EHLO")),
+        in_clear(),
+    ];
+    vec![
+        servers(587, Field::choice("tls", t("Encryption"), encryption)),
+        Field::line("from", t("Sender’s address"))
+            .example("quorate@example.org")
+            .required(),
+        Field::line("from_name", t("Sender’s name")),
+        Field::variants("authentication", t("Authentication"), ways),
+        more_with_trust(more),
+    ]
+}
+
+fn smpp() -> Vec<Field> {
+    let types = [
+        "unknown",
+        "international",
+        "national",
+        "network_specific",
+        "subscriber_number",
+        "alphanumeric",
+        "abbreviated",
+    ];
+    let plans = ["unknown", "isdn", "data", "telex", "land_mobile", "national", "private"];
+    let more = vec![
+        terms("sender.ton", "source_addr_ton".text(), &types),
+        terms("sender.npi", "source_addr_npi".text(), &plans),
+        terms("destination.ton", "dest_addr_ton".text(), &types).initially("international"),
+        terms("destination.npi", "dest_addr_npi".text(), &plans).initially("isdn"),
+        Field::line("system_type", "system_type".text()),
+        terms("coding", "data_coding".text(), &["automatic", "ucs2"]),
+        terms("long_messages", t("Long messages"), &["udh", "message_payload"]),
+        Field::number("sessions", t("Sessions per node")),
+        in_clear(),
+    ];
+    vec![
+        servers(
+            2775,
+            Field::choice("tls", t("Encryption"), [(true, "TLS".text()), (false, t("None"))]),
+        ),
+        Field::line("system_id", "system_id".text()).required(),
+        secret("password", t("Password")),
+        Field::line("sender.address", t("Sender’s address")),
+        more_with_trust(more),
+    ]
+}
+
+fn http() -> Vec<Field> {
+    let pair = || vec![Field::line("name", t("Name")), Field::verbatim("value", t("Value"))];
+    let template = || vec![Field::area("", t("Template")).required()];
+    let bodies = vec![
+        ("none", t("None"), Vec::new()),
+        ("form", t("Form"), vec![Field::rows("", t("Fields"), pair())]),
+        ("json", "JSON".text(), template()),
+        ("xml", "XML".text(), template()),
+    ];
+    let ways = vec![
+        ("none", t("None"), Vec::new()),
+        ("basic", "Basic".text(), account()),
+        ("bearer", "Bearer".text(), vec![secret("token", t("Access token"))]),
+        ("o_auth2", "OAuth 2.0".text(), oauth()),
+    ];
+    let placeholders = t("Placeholders: {list}").with("list", PLACEHOLDERS);
+    vec![
+        Field::line("url", "URL".text()).required().hint(placeholders),
+        terms("method", t("Method"), &["POST", "GET", "PUT"]),
+        Field::rows("headers", t("Headers"), pair()),
+        Field::variants("body", t("Body"), bodies),
+        Field::variants("authentication", t("Authentication"), ways),
+        Field::pairs("parameters", t("Parameters")).example("sender = Quorate"),
+        Field::pairs("secrets", t("Secrets")).example("key = …"),
+        answer(),
+        more_with_trust(vec![proxy()]),
+    ]
+}
+
+fn answer() -> Field {
+    let statuses = |name, label| {
+        let range = vec![
+            Field::number("from", t("Lowest")),
+            Field::number("to", t("Highest")).required(),
+        ];
+        Field::rows(name, label, range)
+    };
+    let text = || vec![Field::line("", t("Text")).required()];
+    let value = vec![
+        Field::line("path", t("Path")).required(),
+        Field::list("one_of", t("Accepted values")),
+    ];
+    let bodies = vec![
+        ("any", t("Anything"), Vec::new()),
+        ("contains", t("Contains a text"), text()),
+        ("wildcard", t("Matches a pattern"), text()),
+        ("json", t("Has a JSON value"), value),
+    ];
+    let fields = vec![
+        statuses("success.statuses", t("Statuses of an accepted message")).if_empty(json!(null)),
+        Field::variants("success.body", t("Body for an accepted message"), bodies),
+        statuses("refused", t("Statuses of a refused message")).if_empty(json!(null)),
+        Field::line("reference", t("Path of the provider’s reference")).example("messages.0.id"),
+    ];
+    Field::folded(t("The provider’s answer"), fields).hint(t("Where a field is empty, the default applies."))
+}
+
+fn oauth() -> Vec<Field> {
+    let grants = vec![
+        ("client_credentials", "client_credentials".text(), Vec::new()),
+        ("refresh_token", "refresh_token".text(), vec![secret("", t("Value"))]),
+    ];
+    let more = vec![
+        Field::choice(
+            "client.sent_in",
+            t("Send the credentials in"),
+            [("header", t("Headers")), ("body", t("Body"))],
+        ),
+        Field::pairs("parameters", t("Parameters")).example("audience = …"),
+        proxy(),
+    ];
+    vec![
+        Field::line("token_url", t("URL of the token endpoint")).required(),
+        Field::line("scope", "scope".text()),
+        Field::line("client.id", "client_id".text()).required(),
+        secret("client.secret", "client_secret".text()),
+        Field::variants("grant", "grant_type".text(), grants),
+        more_with_trust(more),
+    ]
+}
+
+fn servers(port: u16, encryption: Field) -> Field {
+    let port = Field::number("port", t("Port")).example(port).if_empty(port);
+    Field::rows(
+        "servers",
+        t("Servers"),
+        vec![Field::line("host", t("Host")), port, encryption],
+    )
+}
+
+fn proxy() -> Field {
+    let place = [
+        Field::line("host", t("Host")).required(),
+        Field::number("port", t("Port")).required(),
+    ];
+    Field::optional("proxy", t("Use a proxy"), place.into_iter().chain(account()).collect())
+}
+
+fn account() -> Vec<Field> {
+    vec![
+        Field::line("user", t("User name")).if_empty(""),
+        secret("password", t("Password")),
+    ]
+}
+
+/// The API keeps a secret that is sent empty.
+fn secret(name: &str, label: Text) -> Field {
+    Field::secret(name, label).if_empty("")
+}
+
+fn in_clear() -> Field {
+    Field::switch("allow_clear_authentication", t("The password may be sent without TLS"))
+}
+
+fn terms(name: &str, label: Text, terms: &[&str]) -> Field {
+    Field::choice(name, label, terms.iter().map(|term| (term, term.text())))
+}
+
+fn more_with_trust(mut fields: Vec<Field>) -> Field {
+    fields.extend([
+        Field::area("trust.ca_pem", t("CA certificates (PEM)")),
+        Field::line("trust.ca_file", t("File with CA certificates, on every node"))
+            .hint(t("If both are empty, the CAs of the system are trusted.")),
+    ]);
+    Field::folded(t("More settings"), fields)
+}

@@ -1,0 +1,66 @@
+//! Changes that are in force, and are undone unless someone confirms them.
+
+use quorate_api::PendingChange;
+
+use crate::pages::audit;
+use crate::prelude::*;
+
+pub(super) fn routes(routes: Routes) -> Routes {
+    // Undoing asks for no factor: the change may be what keeps the administrator from proving one.
+    routes
+        .page("/pending", Permission::ReadConfiguration, list)
+        .change("/pending/confirm", Permission::SettleChanges, confirm)
+        .change("/pending/undo", Permission::SettleChanges, undo)
+}
+
+async fn list(visit: Visit) -> Outcome {
+    let changes = visit.api(LIST_PENDING_CHANGES).call().await?.items;
+    let columns = [t("Change"), t("By"), t("Undone at"), t("Actions")];
+    let table = Table::new(columns, changes.iter().filter_map(|change| row(&visit, change)));
+    let page =
+        Page::new(t("Pending changes")).lead(t("They are in force now, and are undone unless they are confirmed."));
+    visit.show(page.part(table.or(t("No change waits to be confirmed."))))
+}
+
+fn row(visit: &Visit, change: &PendingChange) -> Option<[Html; 4]> {
+    let state = visit.state();
+    let pending = state.pending_change(change.id.parse().ok()?)?;
+    let what = (&change.name)
+        .html()
+        .and(audit::change_words(pending.kind).html().within("muted"));
+    let left = Text::duration(change.until_ms.saturating_sub(visit.reader.now_ms));
+    let until = Text::Time(change.until_ms)
+        .html()
+        .and(t("Time left: {time}").with("time", left).html().within("muted"));
+    let buttons = visit.may(pending.former.permission()).then(|| {
+        let confirm = Action::new(t("Confirm"), "/pending/confirm")
+            .with("id", &change.id)
+            .class("primary small");
+        let undo = Action::new(t("Undo"), "/pending/undo")
+            .with("id", &change.id)
+            .class("small");
+        confirm.html().and(undo).within("row")
+    });
+    Some([
+        what,
+        audit::actor_words(&state, &pending.actor).html(),
+        until,
+        Html::all(buttons),
+    ])
+}
+
+async fn confirm(visit: Visit) -> Outcome {
+    let change = visit.api(CONFIRM_CHANGE).at(visit.form.get("id")).call().await?;
+    visit.done(
+        "/pending",
+        t("The change to {name} is confirmed.").with("name", change.name),
+    )
+}
+
+async fn undo(visit: Visit) -> Outcome {
+    let change = visit.api(TAKE_BACK_CHANGE).at(visit.form.get("id")).call().await?;
+    visit.done(
+        "/pending",
+        t("The change to {name} is undone.").with("name", change.name),
+    )
+}

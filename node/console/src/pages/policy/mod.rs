@@ -1,0 +1,102 @@
+//! The policy for all logins.
+
+use serde_json::Value;
+
+use crate::api::Target;
+use crate::objects;
+use crate::prelude::*;
+
+pub(super) fn routes(routes: Routes) -> Routes {
+    routes
+        .page("/policy", Permission::ReadConfiguration, policy)
+        .dangerous("/policy", Permission::ManagePolicy, policy)
+        .ask("/policy/try", Permission::ManagePolicy, policy)
+}
+
+async fn policy(visit: Visit) -> Outcome {
+    let policy = objects::call(&visit, Target::of(SHOW_POLICY)).call().await?;
+    let page = Page::new(t("Policy")).lead(t(
+        "What holds for all logins, unless an application makes an exception.",
+    ));
+    edit(&visit, page, fields(), &policy, Target::of(CHANGE_POLICY)).await
+}
+
+/// Shows, previews or saves a part of the policy, as the request says.
+pub(crate) async fn edit(
+    visit: &Visit,
+    page: Page,
+    mut fields: Vec<Field>,
+    current: &Value,
+    change: Target,
+) -> Outcome {
+    let (may, previewed) = (visit.may(Permission::ManagePolicy), visit.path().strip_suffix("/try"));
+    let address = previewed.unwrap_or(visit.path());
+    fields.extend(may.then(|| objects::undo_field(None)));
+    let form = Form::new(visit, address, t("Save"), fields).showing(current);
+    let form = form
+        .button(t("Whom does it affect?"), format!("{address}/try"))
+        .editable(may);
+    if !visit.is_post {
+        return visit.show(page.part(form));
+    }
+    let call = objects::call(visit, change);
+    let effect = match form.read() {
+        Ok(request) if previewed.is_some() => objects::whom(call, &request).await.map(Some),
+        Ok(request) => objects::send(call, request).await.map(|_| None),
+        Err(refused) => Err(refused),
+    };
+    match effect {
+        Ok(None) => objects::saved(visit, address),
+        Ok(Some(whom)) => visit.show(page.part(form.part(whom))),
+        Err(refused) => visit.show(page.part(form.refused_beside(&refused, current))),
+    }
+}
+
+/// What an application can set for itself.
+pub(crate) fn code_fields() -> Vec<Field> {
+    vec![
+        Field::number("max_code_failures", t("Wrong codes until a lock")),
+        Field::duration("lock_ms", t("A lock lasts")),
+        Field::number("totp_window", t("TOTP window")).hint(t("Timesteps accepted before and after the current one.")),
+        Field::number("hotp_look_ahead", t("HOTP look-ahead")).hint(t("Codes that a token may skip.")),
+        Field::duration("challenge_ms", t("Time to answer a challenge")),
+    ]
+}
+
+fn fields() -> Vec<Field> {
+    let pins = [
+        ("off", t("No one")),
+        ("if_set", t("Those who have a PIN")),
+        ("required", t("Everyone")),
+    ];
+    let mut codes = code_fields();
+    codes.push(Field::choice("pins", t("Who types a PIN before every code"), pins));
+    let sent = vec![
+        Field::number("sends_per_user", t("Messages per person and day")),
+        Field::number("sends_per_prefix", t("Messages per number prefix and day")),
+        Field::duration("sent_code_ms", t("A sent code is valid for")),
+    ];
+    let passwords = vec![
+        Field::number("min_chars", t("Minimum length")),
+        Field::number("history", t("Recent passwords that are barred")),
+        Field::number("max_age_days", t("Days until a password expires")).hint(t("0 means never.")),
+        Field::switch("upper", t("Needs an upper-case letter")),
+        Field::switch("lower", t("Needs a lower-case letter")),
+        Field::switch("digit", t("Needs a digit")),
+        Field::switch("special", t("Needs a special character")),
+        Field::switch("not_the_name", t("Must not contain the person’s name")),
+        Field::switch("not_common", t("Must not be a common password")),
+    ];
+    let names = vec![
+        Field::line("issuer", t("Issuer"))
+            .if_empty("")
+            .hint(t("What authenticator apps show above the codes.")),
+        Field::list("local_domain.aliases", t("Domains that local people may type")).hint(t("One per line.")),
+    ];
+    vec![
+        Field::group(t("Codes"), codes),
+        Field::group(t("Sent codes"), sent),
+        Field::group(t("Local passwords"), Field::all_under("passwords", passwords)),
+        Field::group(t("Names"), names),
+    ]
+}
