@@ -82,16 +82,17 @@ fn numbers(stage: &Stage) -> Result<Vec<String>> {
 fn old_and_new(stage: &mut Stage) -> Result<()> {
     let user = stage.sign_in("super_admin")?;
     stage.open("/audit/integrity")?;
-    stage.fill("Maximum age", "5")?;
+    stage.fill("Maximum age", "0")?;
     stage.fill("Maximum size", "2048")?;
     stage.click("Save")?;
-    stage.see("Maximum age:")?;
-    stage.fill("Maximum age", "")?;
+    stage.see("Maximum age in days:")?;
+    stage.fill("Maximum age", "365")?;
     stage.click("Save")?;
     stage.see("The retention rule was saved")?;
     stage.api()?.put("/api/v1/audit/retention", &json!({}))?;
     stage.open_at(2, "/audit?kind=set_retention")?;
     stage.click_in(&user, "Retention changed")?;
+    stage.see("Not set 365 days")?;
     stage.see("Not set 2,147,483,648")?;
     stage.see(&format!("Origin {user}"))?;
 

@@ -7,12 +7,12 @@ mod audit;
 mod forms;
 mod harness;
 mod harness_checks;
+mod helpdesk;
+mod person;
 mod sessions;
 mod settings;
 mod sign_in;
 mod tour;
-mod helpdesk;
-mod person;
 
 #[test]
 fn scenarios() {

@@ -7,7 +7,8 @@ use serde_json::{Value, json};
 use super::{events, gap};
 use crate::prelude::*;
 
-const MIB: u64 = 1024 * 1024;
+/// Limits are typed in days and MiB. Their fields keep the API's names, so that its errors find them.
+const UNITS: [(&str, u64); 2] = [("max_age_ms", 86_400_000), ("max_bytes", 1024 * 1024)];
 
 pub(super) async fn show(visit: Visit) -> Outcome {
     page(&visit, verification(&visit), retention(&visit)).await
@@ -28,8 +29,10 @@ pub(super) async fn retain(visit: Visit) -> Outcome {
     let form = retention(&visit);
     let saved = async {
         let mut rule = form.read()?;
-        if let Some(size_mib) = rule["max_bytes"].as_u64() {
-            rule["max_bytes"] = json!(size_mib.saturating_mul(MIB));
+        for (limit, unit) in UNITS {
+            if let Some(typed) = rule[limit].as_u64() {
+                rule[limit] = json!(typed.saturating_mul(unit));
+            }
         }
         visit.api(SET_RETENTION).as_formed().json(&rule).await
     };
@@ -62,7 +65,7 @@ async fn page(visit: &Visit, verification: Form, retention: Form) -> Outcome {
         ))
         .part(Shown::new(
             t("To verify an export"),
-            "tar xf audit.tar\nquorate audit verify --dir audit --ca ca.pem",
+            "tar xf audit.tar\nquorate audit verify --dir audit \\\n  --ca ca.pem",
         ))
         .part(Html::all(downloads.map(|link| link.class("button"))).within("row"));
     let retain = Card::new(t("Retention"))
@@ -114,8 +117,9 @@ fn chain(visit: &Visit, status: &AuditStatus) -> Html {
 }
 
 fn verification(visit: &Visit) -> Form {
-    let head =
-        Field::line("expected_head", t("Expected head")).hint(t("Optional: the head that another node shows now."));
+    let head = Field::line("expected_head", t("Expected head")).hint(t(
+        "Optional: the head of another node. It matches only until the next record is added.",
+    ));
     Form::new(visit, "/audit/integrity/verify", t("Verify the audit"), vec![head])
 }
 
@@ -134,7 +138,7 @@ fn finding(verified: AuditVerification) -> Notice {
 
 fn retention(visit: &Visit) -> Form {
     let fields = [
-        Field::duration("max_age_ms", t("Maximum age")),
+        Field::number("max_age_ms", t("Maximum age in days")),
         Field::number("max_bytes", t("Maximum size in MiB")),
     ];
     let fields = fields.map(|field| field.hint(t("Leave it empty for no limit.")));
@@ -142,8 +146,10 @@ fn retention(visit: &Visit) -> Form {
         .editable(visit.may(Permission::ManageAudit))
 }
 
-/// The size is typed in MiB. Its field keeps the API's name, so that errors find it.
 fn as_typed(rule: &Retention) -> Value {
-    let size_mib = rule.max_bytes.map(|bytes| bytes.div_ceil(MIB));
-    json!({"max_age_ms": rule.max_age_ms, "max_bytes": size_mib, "revision": rule.revision})
+    let mut typed = json!(rule);
+    for (limit, unit) in UNITS {
+        typed[limit] = json!(typed[limit].as_u64().map(|value| value.div_ceil(unit)));
+    }
+    typed
 }
