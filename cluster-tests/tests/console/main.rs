@@ -5,10 +5,12 @@
 
 mod audit;
 mod forms;
+mod appearance;
 mod harness;
 mod harness_checks;
 mod helpdesk;
 mod person;
+mod passkeys;
 mod sessions;
 mod settings;
 mod sign_in;
@@ -28,5 +30,7 @@ fn scenarios() {
         person::SCENARIOS,
         forms::SCENARIOS,
         settings::SCENARIOS,
+        passkeys::SCENARIOS,
+        appearance::SCENARIOS,
     ]);
 }

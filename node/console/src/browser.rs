@@ -1,20 +1,27 @@
 //! A request as a page sees it, whether or not anyone is signed in.
 
 use std::net::{IpAddr, Ipv6Addr};
+use std::sync::Arc;
 
 use axum::body::Body;
 use axum::extract::{FromRequestParts, RawPathParams};
 use axum::http::{HeaderMap, header, request::Parts};
 use quorate_api::ProblemKind;
+use quorate_core::Appearance;
 use quorate_web::Peer;
 use tokio::time::timeout;
 use zeroize::Zeroizing;
 
-use crate::{api::Refused, limits, protect, text::Reader};
+use crate::{
+    api::Refused,
+    limits, protect,
+    text::{Language, Reader},
+};
 
 /// What a browser asks for.
 pub(crate) struct Browser {
     pub(crate) reader: Reader,
+    pub(crate) appearance: Arc<Appearance>,
     /// The user's own address.
     pub(crate) source: IpAddr,
     /// Path and query.
@@ -40,6 +47,7 @@ impl Browser {
         let segments = RawPathParams::from_request_parts(parts, &()).await;
         Self {
             reader: Reader::of(&parts.headers, now_ms),
+            appearance: Arc::default(),
             source: match parts.extensions.get() {
                 Some(Peer::Tls(address)) => address.ip(),
                 _ => Ipv6Addr::UNSPECIFIED.into(),
@@ -52,6 +60,12 @@ impl Browser {
             segments: segments.iter().flatten().map(|(_, value)| value.to_owned()).collect(),
             headers: std::mem::take(&mut parts.headers),
         }
+    }
+
+    /// Has pages shown as the cluster's settings say.
+    pub(crate) fn apply(&mut self, appearance: &Arc<Appearance>) {
+        self.reader.language = Language::among(&self.headers, appearance);
+        self.appearance = appearance.clone();
     }
 
     /// Reads the form, which may have `upload_bytes` more than usual.

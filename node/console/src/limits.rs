@@ -51,5 +51,8 @@ pub(crate) const LIVE_TRIAL: Duration = Duration::from_secs(2);
 /// How long a browser keeps the sentence for the page after a redirect, in seconds.
 pub(crate) const NOTICE_S: u32 = 30;
 
+/// With so few recovery codes left, their owner is warned: there are still some to sign in with.
+pub(crate) const FEW_RECOVERY_CODES: u32 = 3;
+
 /// How long a browser keeps the choice of a language, in seconds: a year.
 pub(crate) const LANGUAGE_S: u32 = 365 * 86_400;

@@ -97,6 +97,7 @@ impl Routes {
         let serve = move |State(console): State<Arc<Console>>, request: Request| async move {
             let (mut parts, body) = request.into_parts();
             let mut browser = Browser::of(&mut parts, console.clock.now_ms()).await;
+            browser.apply(console.administrator.state().appearance());
             match browser.read(body, 0).await {
                 Ok(()) => to_its_end(Box::pin(handler(console, browser))).await,
                 Err(refused) => browser.show(trouble::page(&refused, &browser)),
@@ -141,6 +142,7 @@ impl Gate {
         let (mut parts, body) = request.into_parts();
         let mut browser = Browser::of(&mut parts, console.clock.now_ms()).await;
         let session = resume(&console, &browser).await;
+        browser.apply(console.administrator.state().appearance());
         let is_permitted = session
             .as_ref()
             .is_ok_and(|session| session.user.role.has(self.permission));

@@ -9,6 +9,7 @@ use axum::http::StatusCode;
 use axum::response::IntoResponse;
 use data_encoding::BASE64URL_NOPAD;
 
+use crate::pages::{appearance, passkeys};
 use crate::parts::{FormToken, Icon};
 use crate::prelude::*;
 use crate::text::{Language, Reader};

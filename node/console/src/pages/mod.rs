@@ -5,6 +5,7 @@ pub(crate) mod account;
 pub(crate) mod applications;
 pub(crate) mod audit;
 pub(crate) mod clients;
+pub(crate) mod appearance;
 pub(crate) mod console_settings;
 pub(crate) mod desk;
 pub(crate) mod directories;
@@ -12,15 +13,16 @@ pub(crate) mod explain;
 pub(crate) mod gateways;
 pub(crate) mod language;
 pub(crate) mod login;
-pub(crate) mod pending;
 pub(crate) mod person;
+pub(crate) mod search;
+pub(crate) mod passkeys;
+pub(crate) mod sign_in;
+pub(crate) mod token;
+pub(crate) mod pending;
 pub(crate) mod policy;
 pub(crate) mod reply_rules;
 pub(crate) mod rules;
-pub(crate) mod search;
-pub(crate) mod sign_in;
 pub(crate) mod texts;
-pub(crate) mod token;
 pub(crate) mod trouble;
 
 use crate::routes::Routes;
@@ -46,6 +48,8 @@ pub(crate) fn routes() -> Routes {
     routes = texts::routes(routes);
     routes = language::routes(routes);
     routes = sign_in::routes(routes);
+    routes = passkeys::routes(routes);
+    routes = appearance::routes(routes);
     routes = account::routes(routes);
     routes = console_settings::routes(routes);
     routes

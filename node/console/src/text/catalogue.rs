@@ -16,6 +16,10 @@ pub(super) fn own(english: &'static str, language: Language) -> &'static str {
 
 /// Translates by the pattern that leaves the least to placeholders. What fits none stays English.
 pub(super) fn said(english: &str, language: Language) -> String {
+    by_pattern(english, language, &|part| by_pattern(part, language, &str::to_owned))
+}
+
+fn by_pattern(english: &str, language: Language, inner: &dyn Fn(&str) -> String) -> String {
     let translated = || {
         let column = language.column()?;
         let fitting = PROBLEMS
@@ -23,7 +27,8 @@ pub(super) fn said(english: &str, language: Language) -> String {
             .filter_map(|(pattern, others)| Some((others[column], fit(pattern, english)?)));
         let (text, values) = fitting.min_by_key(|(_, values)| values.iter().map(|one| one.1.len()).sum::<usize>())?;
         Some(fill(text, |name| {
-            Some(values.iter().find(|one| one.0 == name)?.1.to_owned())
+            let value = values.iter().find(|one| one.0 == name)?.1;
+            Some(if name == "what" { inner(value) } else { value.to_owned() })
         }))
     };
     translated().unwrap_or_else(|| english.to_owned())
@@ -41,6 +46,9 @@ fn fit<'a>(pattern: &'a str, text: &'a str) -> Option<Vec<(&'a str, &'a str)>> {
             Some(_) => rest.split_once(after)?,
             None => (rest.strip_suffix(after)?, ""),
         };
+        if matches!(name, "n" | "m") && value.parse::<u64>().is_err() {
+            return None;
+        }
         values.push((name, value));
     }
     rest.is_empty().then_some(values)
@@ -71,5 +79,6 @@ mod tests {
         assert_eq!(fit("{a} to {b} ms", "1 to 20 ms"), Some(vec![("a", "1"), ("b", "20")]));
         assert_eq!(fit("{a} to {b} ms", "1 to 20 ms or so"), None);
         assert_eq!(fit("is taken", "is taken twice"), None);
+        assert_eq!(fit("{n} to {m}", "belongs to it"), None);
     }
 }

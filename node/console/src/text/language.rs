@@ -1,6 +1,7 @@
 //! The languages of the console, and how each writes numbers and days.
 
 use axum::http::{HeaderMap, header};
+use quorate_core::Appearance;
 
 use crate::protect;
 
@@ -62,6 +63,19 @@ impl Language {
 
     /// The one that was chosen here, otherwise the first known one of those that the browser lists.
     pub(crate) fn asked_by(headers: &HeaderMap) -> Self {
+        Self::among(headers, &Appearance::default())
+    }
+
+    pub(crate) fn offered(appearance: &Appearance) -> Vec<Self> {
+        Vec::from_iter(
+            Self::ALL
+                .into_iter()
+                .filter(|language| appearance.offers(language.tag())),
+        )
+    }
+
+    /// As [`Self::asked_by`], among the languages that are offered.
+    pub(crate) fn among(headers: &HeaderMap, appearance: &Appearance) -> Self {
         let listed = headers
             .get(header::ACCEPT_LANGUAGE)
             .and_then(|value| value.to_str().ok());
@@ -69,8 +83,11 @@ impl Language {
             .unwrap_or_default()
             .split(',')
             .filter_map(|one| one.trim().split(['-', ';']).next());
-        let mut tags = protect::cookie(headers, "language").into_iter().chain(listed);
-        tags.find_map(Self::of_tag).unwrap_or(Self::English)
+        let tags = protect::cookie(headers, "language").into_iter().chain(listed);
+        let mut known = tags.chain([appearance.fallback_language()]).filter_map(Self::of_tag);
+        known
+            .find(|language| appearance.offers(language.tag()))
+            .unwrap_or(Self::English)
     }
 
     /// Its place among the translations of a text.

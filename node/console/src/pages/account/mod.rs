@@ -28,6 +28,7 @@ fn page(visit: &Visit, form: Form) -> Outcome {
     let page = Page::new(t("My account"))
         .lead(t("Signed in as {name}").with("name", &user.name))
         .action(Link::new(t("My factors and logins"), format!("/people/{}", user.id)).class("button"))
+        .part(super::passkeys::card(visit))
         .part(sessions(visit))
         .part(password);
     visit.show(page)

@@ -5,6 +5,7 @@ use quorate_core::login::{Asks, CodeAsked};
 use quorate_core::{Channel, ClientId, Factor, Level, State};
 
 use super::{Onward, PROBE};
+use crate::pages::passkeys;
 use crate::parts::QrCode;
 use crate::prelude::*;
 
@@ -67,6 +68,7 @@ pub(super) fn first(console: &Console, browser: &Browser, onward: &Onward, notic
             .lead(t("This change needs your factors once more. Your entries are kept.")),
     };
     page.part(Html::all(notice))
+        .part(Html::all(passkeys::sign_in_button(console, browser, &onward.values)))
         .part(Html::of(question))
         .part(Html::of(Help))
 }

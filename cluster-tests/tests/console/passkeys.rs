@@ -1,0 +1,173 @@
+//! Passkeys, with Chromium's virtual authenticator.
+
+use anyhow::{Result, ensure};
+use cluster_tests::{cluster::audit_of, limits, people, wait};
+use serde_json::{Value, json};
+
+use crate::harness::{Scenario, Stage};
+
+pub const SCENARIOS: &[Scenario] = &[
+    ("passkeys: add, sign in, rename, remove", |stage| {
+        with_addresses(stage, life)
+    }),
+    ("passkeys: a ceremony outlives its node and ends once", |stage| {
+        with_addresses(stage, ceremonies)
+    }),
+    ("passkeys: step-up and recovery codes", |stage| {
+        with_addresses(stage, step_up)
+    }),
+];
+
+const SETTINGS: &str = "/api/v1/console";
+const PAGE: &str = "/account/passkeys";
+
+fn life(stage: &mut Stage) -> Result<()> {
+    let laptop = newcomer(stage, "paula.keller", "helpdesk")?;
+    stage.click("Add a passkey")?;
+    stage.see("This passkey is your only way in.")?;
+    stage.click("Add a passkey")?;
+    stage.see("This device already has a passkey of yours.")?;
+    remove_first(stage)?;
+    stage.see("you could not sign in without this passkey")?;
+    stage.inspect("passkeys-last")?;
+    ensure!(!stage.radius("paula.keller", people::PASSWORD)?);
+
+    stage.forget_cookies()?;
+    stage.open_at(1, PAGE)?;
+    stage.inspect("passkeys-sign-in")?;
+    stage.steps();
+    stage.click("Use a passkey")?;
+    stage.see("Your passkeys")?;
+    ensure!(stage.steps() == 1, "unlocking the device is the second step");
+
+    stage.fill("Name", "Laptop")?;
+    stage.click("Rename")?;
+    stage.see("The passkey is renamed.")?;
+    ensure!(stage.value("Name")? == "Laptop");
+    stage.devtools(
+        "WebAuthn.removeVirtualAuthenticator",
+        json!({"authenticatorId": laptop}),
+    )?;
+    stage.authenticator()?;
+    stage.click("Add a passkey")?;
+    stage.see("The passkey is stored.")?;
+    stage.lacks("your only way in")?;
+    wait::until_ok("the last use", limits::PAGE, || {
+        stage.reload()?;
+        let used = stage.texts("td:nth-child(2)")?;
+        ensure!(used[0] != "–" && used[1] == "–", "{used:?}");
+        Ok(())
+    })?;
+    stage.picture("passkeys")?;
+
+    // The session began with the first passkey, and ends with it.
+    remove_first(stage)?;
+    stage.click("Use a passkey")?;
+    stage.see("Your passkeys")?;
+    ensure!(stage.texts("tbody tr")?.len() == 1);
+    Ok(())
+}
+
+fn ceremonies(stage: &mut Stage) -> Result<()> {
+    newcomer(stage, "pavel.novak", "auditor")?;
+    let made = held_back(stage, "Add a passkey")?;
+    stage.cluster.nodes[0].kill()?;
+    send(stage, 1, PAGE, &made)?;
+    stage.see("The passkey is stored.")?;
+    stage.cluster.nodes[0].start()?;
+    stage.cluster.nodes[0].ready()?;
+
+    stage.forget_cookies()?;
+    stage.open_at(1, PAGE)?;
+    let signed = held_back(stage, "Use a passkey")?;
+    stage.cluster.nodes[1].kill()?;
+    stage.cluster.leader()?;
+    send(stage, 2, "/sign-in/passkey", &signed)?;
+    stage.see("Your passkeys")?;
+    stage.click("Sign out")?;
+    send(stage, 0, "/sign-in/passkey", &signed)?;
+    stage.see("The passkey was not accepted.")?;
+    wait::until_ok("both verdicts in the audit", limits::PAGE, || {
+        let records = audit_of(&stage.api()?, "user=pavel.novak")?;
+        let logins = records.iter().filter(|record| record["method"] == "passkey");
+        let reasons: Value = logins.map(|record| record["reason"].clone()).collect();
+        ensure!(reasons == json!([null, "conversation_spent"]), "{records:?}");
+        Ok(())
+    })
+}
+
+fn step_up(stage: &mut Stage) -> Result<()> {
+    newcomer(stage, "petra.lind", "admin")?;
+    stage.click("Add a passkey")?;
+    stage.see("Create recovery codes")?;
+    let api = stage.api()?;
+    api.post(
+        "/api/v1/users/petra.lind/tokens",
+        &json!({"kind": "recovery", "count": 3}),
+    )?;
+    api.patch(SETTINGS, &json!({"step_up_ms": 2_000}))?;
+    stage.reload()?;
+    stage.see("You have 3 recovery codes left.")?;
+    wait::until_ok("the session to be no longer fresh", limits::PAGE, || {
+        ensure!(
+            stage
+                .post("/account/recovery-codes", &[])?
+                .body
+                .contains("Confirm that it is you")
+        );
+        Ok(())
+    })?;
+    stage.click("Create recovery codes")?;
+    stage.click("Use a passkey")?;
+    stage.see("They are shown only now.")?;
+    stage.inspect("passkeys-recovery")?;
+    stage.lacks("recovery codes left")
+}
+
+fn with_addresses(stage: &mut Stage, scenario: fn(&mut Stage) -> Result<()>) -> Result<()> {
+    let (former, urls) = (stage.api()?.get(SETTINGS)?, [0, 1, 2].map(|node| stage.origin_of(node)));
+    stage.api()?.patch(SETTINGS, &json!({"urls": urls}))?;
+    let played = scenario(stage);
+    stage.api()?.patch(
+        SETTINGS,
+        &json!({"urls": former["urls"], "step_up_ms": former["step_up_ms"]}),
+    )?;
+    played
+}
+
+/// Shows the account of a new user who has only a password. Returns the ID of the user's authenticator.
+fn newcomer(stage: &Stage, name: &str, role: &str) -> Result<String> {
+    let api = stage.api()?;
+    api.post("/api/v1/users", &json!({"name": name, "password": people::PASSWORD}))?;
+    api.patch(
+        &format!("/api/v1/users/{name}/access?allow_lockout=1"),
+        &json!({"role": role}),
+    )?;
+    stage.sign_in_as(name)?;
+    stage.open("/account")?;
+    stage.authenticator()
+}
+
+fn remove_first(stage: &Stage) -> Result<()> {
+    stage.click("Remove")?;
+    stage.click("Yes, go ahead")
+}
+
+/// The fields that a passkey's button would have sent.
+fn held_back(stage: &Stage, button: &str) -> Result<Value> {
+    let hold = "const form = document.querySelector('form.passkey');
+        window.held = new Promise(resolve => form.submit = () => resolve([...new FormData(form)]));";
+    stage.script(hold, json!([]))?;
+    stage.click(button)?;
+    stage.script("return window.held", json!([]))
+}
+
+/// Sends them to another node, as a balancer would.
+fn send(stage: &Stage, node: usize, path: &str, fields: &Value) -> Result<()> {
+    let send = "const make = (tag, values) => Object.assign(document.createElement(tag), values);
+        const form = document.body.appendChild(make('form', {method: 'post', action: arguments[0]}));
+        for (const [name, value] of arguments[1]) form.append(make('input', {name, value}));
+        form.submit();";
+    stage.open_at(node, "/account")?;
+    stage.script(send, json!([path, fields])).map(drop)
+}

@@ -1,0 +1,56 @@
+// Makes and uses passkeys. A form with `data-passkey` fetches its challenge when it is sent, so that the page may be
+// of any age, and then goes on with the authenticator's answer. All its sentences are in the page.
+
+/**
+ * Shows the sentence for one kind of problem, or none.
+ * @param {HTMLFormElement} form
+ * @param {string} problem
+ */
+function say(form, problem) {
+  for (const sentence of form.querySelectorAll("[data-problem]")) {
+    sentence.toggleAttribute("hidden", sentence.getAttribute("data-problem") !== problem);
+  }
+}
+
+/**
+ * @param {string} address where the ceremony begins
+ * @returns {Promise<Credential | null>}
+ */
+async function askAuthenticator(address) {
+  const response = await fetch(address, { method: "POST" });
+  const options = await response.json();
+  return "user" in options
+    ? navigator.credentials.create({ publicKey: PublicKeyCredential.parseCreationOptionsFromJSON(options) })
+    : navigator.credentials.get({ publicKey: PublicKeyCredential.parseRequestOptionsFromJSON(options) });
+}
+
+/** @param {unknown} error */
+function problemOf(error) {
+  if (!globalThis.PublicKeyCredential?.parseRequestOptionsFromJSON) return "browser";
+  if (!(error instanceof DOMException)) return "node";
+  return error.name === "InvalidStateError" ? "known" : "device";
+}
+
+/** @param {HTMLFormElement} form */
+async function send(form) {
+  const answer = form.elements.namedItem("passkey");
+  if (form.ariaBusy || !(answer instanceof HTMLInputElement)) return;
+  form.ariaBusy = "true";
+  say(form, "");
+  try {
+    answer.value = JSON.stringify(await askAuthenticator(form.dataset.passkey ?? ""));
+    form.submit();
+  } catch (error) {
+    say(form, problemOf(error));
+  } finally {
+    form.ariaBusy = null;
+  }
+}
+
+for (const form of document.forms) {
+  if (!form.dataset.passkey) continue;
+  form.addEventListener("submit", (event) => {
+    event.preventDefault();
+    send(form);
+  });
+}

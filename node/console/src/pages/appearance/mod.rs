@@ -1,0 +1,161 @@
+//! Name, logo, colour and languages of all pages. They are settings, not templates, so they survive upgrades.
+
+use std::sync::Arc;
+
+use axum::http::{StatusCode, header};
+use axum::response::IntoResponse;
+use data_encoding::HEXLOWER_PERMISSIVE;
+use quorate_app::{AdminError, FieldError};
+use quorate_core::limits::LOGO_BYTES;
+use quorate_core::{Appearance, Revision};
+use serde_json::{Value, json};
+
+use crate::assets;
+use crate::prelude::*;
+use crate::text::Language;
+
+const PAGE: &str = "/appearance";
+pub(crate) const STYLE: &str = "/appearance/accent.css";
+const LOGO: &str = "/appearance/logo";
+const PRODUCT: &str = "Quorate";
+
+pub(super) fn routes(routes: Routes) -> Routes {
+    routes
+        .page(PAGE, Permission::ManagePolicy, show)
+        .upload(PAGE, Permission::ManagePolicy, LOGO_BYTES, save)
+        .open(STYLE, |_, browser| async move { style(&browser.appearance) })
+        .open(LOGO, |_, browser| async move { logo(&browser) })
+}
+
+impl Browser {
+    /// The name in the head of every page.
+    pub(crate) fn brand(&self) -> &str {
+        self.appearance.name.as_deref().unwrap_or(PRODUCT)
+    }
+
+    pub(crate) fn logo_address(&self) -> String {
+        match self.appearance.logo {
+            Some(_) => format!("{LOGO}?{}", self.appearance.revision.0),
+            None => assets::address("mark.svg"),
+        }
+    }
+}
+
+#[derive(Template)]
+#[template(path = "pages/appearance/preview.html")]
+struct Preview(Arc<Browser>);
+
+async fn show(visit: Visit) -> Outcome {
+    page(&visit, form(&visit))
+}
+
+fn page(visit: &Visit, form: Form) -> Outcome {
+    let page = Page::new(t("Appearance")).lead(t("How every page looks, on all nodes. Upgrades keep it."));
+    let preview = Card::new(t("In light and dark")).part(Html::of(Preview(visit.browser.clone())));
+    visit.show(page.part(preview).part(Card::new(t("Settings")).part(form)))
+}
+
+fn form(visit: &Visit) -> Form {
+    let languages = || Language::ALL.map(|language| (language.tag(), language.name().text()));
+    let mut fields = vec![
+        Field::line("name", t("Name")).example(PRODUCT),
+        Field::line("accent", t("Accent colour"))
+            .example("#3b4bd8")
+            .hint(t("For buttons and links. Dark pages use a lighter shade.")),
+        Field::file("logo", t("Logo")).hint(t("PNG, JPEG or WebP, up to {n} KiB.").with("n", LOGO_BYTES / 1024)),
+    ];
+    fields.extend(
+        visit
+            .appearance
+            .logo
+            .is_some()
+            .then(|| Field::switch("without_logo", t("Remove the logo"))),
+    );
+    fields.extend([
+        Field::choices("languages", t("Offered languages"), languages()),
+        Field::choice("default_language", t("Default language"), languages())
+            .hint(t("For browsers that ask for none of the offered languages.")),
+    ]);
+    Form::new(visit, PAGE, t("Save"), fields).showing(&shown(&visit.appearance))
+}
+
+fn shown(appearance: &Appearance) -> Value {
+    json!({
+        "name": appearance.name,
+        "accent": appearance.accent.map(colour),
+        "languages": Vec::from_iter(Language::offered(appearance).into_iter().map(Language::tag)),
+        "default_language": appearance.fallback_language(),
+        "revision": appearance.revision.0,
+    })
+}
+
+async fn save(visit: Visit) -> Outcome {
+    let saved = match read(&visit) {
+        Ok(appearance) => {
+            visit
+                .console
+                .administrator
+                .set_appearance(visit.actor(), appearance)
+                .await
+        }
+        Err(error) => Err(AdminError::Invalid(vec![error])),
+    };
+    match saved {
+        Ok(()) => visit.done(PAGE, t("The appearance is saved.")),
+        Err(error) => page(
+            &visit,
+            form(&visit).refused_beside(&error.into(), &shown(visit.state().appearance())),
+        ),
+    }
+}
+
+fn read(visit: &Visit) -> Result<Appearance, FieldError> {
+    let form = &visit.form;
+    let text = |name: &str| form.has(name).then(|| form.get(name).trim());
+    let too_large = || FieldError::new("logo", "is too large", format!("at most {} KiB", LOGO_BYTES / 1024));
+    let languages: Box<[Box<str>]> = form.all("languages").map(Into::into).collect();
+    Ok(Appearance {
+        name: text("name").map(Into::into),
+        logo: match visit.upload("logo") {
+            Some(upload) => Some(upload.content.as_ref().ok_or_else(too_large)?.as_slice().into()),
+            None => visit.appearance.logo.clone().filter(|_| !form.has("without_logo")),
+        },
+        accent: text("accent").map(read_colour).transpose()?,
+        languages: (languages.len() != Language::ALL.len()).then_some(languages),
+        default_language: text("default_language").map(Into::into),
+        revision: Revision(form.get("revision").parse().unwrap_or(0)),
+    })
+}
+
+fn read_colour(text: &str) -> Result<[u8; 3], FieldError> {
+    let bytes = HEXLOWER_PERMISSIVE
+        .decode(text.trim_start_matches('#').as_bytes())
+        .unwrap_or_default();
+    bytes
+        .try_into()
+        .map_err(|_| FieldError::new("accent", "has an invalid format", "6 hexadecimal digits"))
+}
+
+fn colour(accent: [u8; 3]) -> String {
+    format!("#{}", HEXLOWER_PERMISSIVE.encode(&accent))
+}
+
+fn style(appearance: &Appearance) -> Response {
+    let rule = appearance
+        .accent
+        .map(|accent| format!(":root {{ --brand: {}; }}", colour(accent)));
+    ([(header::CONTENT_TYPE, "text/css")], rule.unwrap_or_default()).into_response()
+}
+
+fn logo(browser: &Browser) -> Response {
+    let Some((kind, logo)) = browser.appearance.logo_type().zip(browser.appearance.logo.clone()) else {
+        return StatusCode::NOT_FOUND.into_response();
+    };
+    // The page may have come from a node that is a moment ahead of this one.
+    let caching = if browser.address == browser.logo_address() {
+        "max-age=86400"
+    } else {
+        "no-store"
+    };
+    ([(header::CONTENT_TYPE, kind), (header::CACHE_CONTROL, caching)], logo).into_response()
+}

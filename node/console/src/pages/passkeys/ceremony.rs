@@ -1,0 +1,187 @@
+//! The buttons that make and use a passkey, and the two requests behind each. In between, the ceremony is in a cookie.
+
+use std::sync::Arc;
+
+use axum::http::{StatusCode, header};
+use axum::response::IntoResponse;
+use data_encoding::BASE64URL_NOPAD;
+use quorate_app::{PasskeyChallenge, SessionRefused, relying_party};
+use serde_json::Value;
+
+use super::{PAGE, json};
+use crate::pages::{sign_in, trouble};
+use crate::prelude::*;
+use crate::{assets, protect, routes};
+
+const SIGN_IN: &str = "/sign-in/passkey";
+
+/// Two cookies, because a step-up may come between making a passkey and storing it.
+const ADDING: &str = "passkey-new";
+const USING: &str = "passkey";
+
+pub(super) fn routes(routes: Routes) -> Routes {
+    routes
+        .open(&format!("{PAGE}/begin"), begin_adding)
+        .dangerous(PAGE, Permission::ReadUsers, add)
+        .open(&format!("{SIGN_IN}/begin"), begin_signing_in)
+        .open(SIGN_IN, end_signing_in)
+}
+
+#[derive(Template)]
+#[template(path = "pages/passkeys/button.html")]
+struct Button {
+    label: Text,
+    action: &'static str,
+    values: Values,
+}
+
+impl Button {
+    fn problems() -> [(&'static str, Notice); 4] {
+        [
+            (
+                "device",
+                t("Your device gave no passkey. Try again. The browser must trust this site’s certificate."),
+            ),
+            (
+                "known",
+                t("This device already has a passkey of yours. Use another device or a security key."),
+            ),
+            (
+                "node",
+                t("The request could not be started. Reload the page, then try again."),
+            ),
+            (
+                "browser",
+                t("This browser is too old for passkeys. Update it, or use another one."),
+            ),
+        ]
+        .map(|(problem, sentence)| (problem, Notice::bad(sentence)))
+    }
+}
+
+/// A button that adds a passkey and then goes to `next`; or why there is none.
+pub(crate) fn registration(visit: &Visit, next: &str) -> Html {
+    if is_possible(&visit.console, visit) {
+        return Html::of(Button {
+            label: t("Add a passkey"),
+            action: PAGE,
+            values: Values::default().with("next", next),
+        });
+    }
+    let why = t("Passkeys need a host name that is among the console’s addresses. {address} is not.");
+    let settings = visit
+        .may(Permission::ManagePolicy)
+        .then(|| Link::new(t("Set the console’s addresses"), "/access/console"));
+    Notice::warning(why.with("address", origin(visit)))
+        .part(Html::all(settings))
+        .html()
+}
+
+/// The button for a sign-in or a step-up, which passes these values on.
+pub(crate) fn sign_in_button(console: &Console, browser: &Browser, values: &Values) -> Option<Html> {
+    is_possible(console, browser).then(|| {
+        Html::of(Button {
+            label: t("Use a passkey"),
+            action: SIGN_IN,
+            values: values.clone(),
+        })
+    })
+}
+
+fn is_possible(console: &Console, browser: &Browser) -> bool {
+    relying_party(&console.administrator.state().console().urls, &origin(browser)).is_some()
+}
+
+/// It only chooses among the console's addresses, so a browser gains nothing by naming another.
+fn origin(browser: &Browser) -> String {
+    match browser.header("origin") {
+        "" => format!("https://{}", browser.header("host")),
+        origin => origin.to_owned(),
+    }
+}
+
+async fn begin_adding(console: Arc<Console>, browser: Browser) -> Response {
+    let Ok(session) = routes::resume(&console, &browser).await else {
+        return StatusCode::FORBIDDEN.into_response();
+    };
+    let begun = console.sessions.begin_passkey(&session, &origin(&browser));
+    challenge(&browser, ADDING, begun, |begun| {
+        json::creation_options(begun, browser.brand(), &session.user)
+    })
+}
+
+async fn add(visit: Visit) -> Outcome {
+    let answer = json::attestation(visit.form.get("passkey")).ok_or(ProblemKind::Malformed)?;
+    let (name, sealed) = (first_name(&visit), sealed(&visit, ADDING));
+    visit
+        .console
+        .administrator
+        .add_passkey(&visit.session, &name, &sealed, &answer)
+        .await?;
+    visit.done(
+        visit.form.get("next"),
+        t("The passkey is stored. You can sign in with it from now on."),
+    )
+}
+
+/// A name that none of the visitor's tokens has.
+fn first_name(visit: &Visit) -> String {
+    let (state, word) = (visit.state(), t("Passkey").read_by(&visit.reader));
+    let is_free = |name: &String| {
+        state
+            .tokens_of(visit.session.user.id)
+            .all(|token| *token.name != **name)
+    };
+    (1..=quorate_core::limits::TOKENS_PER_USER)
+        .map(|number| format!("{word} {number}"))
+        .find(is_free)
+        .unwrap_or(word)
+}
+
+async fn begin_signing_in(console: Arc<Console>, browser: Browser) -> Response {
+    let current = routes::resume(&console, &browser).await.ok();
+    let begun = console.sessions.ask_for_passkey(current.as_ref(), &origin(&browser));
+    challenge(&browser, USING, begun, json::request_options)
+}
+
+async fn end_signing_in(console: Arc<Console>, browser: Browser) -> Response {
+    let Some(answer) = json::assertion(browser.form.get("passkey")).filter(|_| browser.is_post) else {
+        return protect::redirect("/sign-in");
+    };
+    let (sealed, name) = (sealed(&browser, USING), sign_in::browser_name(&browser));
+    let current = routes::resume(&console, &browser).await.ok();
+    let signed_in = console
+        .sessions
+        .sign_in_by_passkey(&sealed, &answer, browser.source, &name, current.as_ref());
+    let why = match signed_in.await {
+        Ok(session) => return sign_in::finish(console, browser, session),
+        Err(SessionRefused::NoQuorum) => trouble::sentence(&ProblemKind::NoQuorum.into()),
+        Err(SessionRefused::Ended) if sealed.is_empty() => t("Allow cookies for this site, then try again."),
+        Err(SessionRefused::Ended) => t("The passkey was not accepted. Try again, or sign in another way."),
+    };
+    sign_in::again(&console, &browser, Notice::bad(why))
+}
+
+fn challenge(
+    browser: &Browser,
+    cookie: &str,
+    begun: Option<PasskeyChallenge>,
+    options: impl Fn(&PasskeyChallenge) -> Value,
+) -> Response {
+    let Some(begun) = begun.filter(|_| browser.is_post) else {
+        return StatusCode::BAD_REQUEST.into_response();
+    };
+    let mut response = (
+        [(header::CONTENT_TYPE, "application/json")],
+        options(&begun).to_string(),
+    )
+        .into_response();
+    protect::set_cookie(&mut response, cookie, &BASE64URL_NOPAD.encode(&begun.sealed), None);
+    response
+}
+
+fn sealed(browser: &Browser, cookie: &str) -> Vec<u8> {
+    BASE64URL_NOPAD
+        .decode(browser.cookie(cookie).unwrap_or_default().as_bytes())
+        .unwrap_or_default()
+}

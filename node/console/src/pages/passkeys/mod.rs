@@ -1,0 +1,180 @@
+//! The visitor's own passkeys, and a second way in for the day when one is lost.
+
+mod ceremony;
+mod json;
+
+use std::sync::Arc;
+
+use quorate_app::AdminError;
+use quorate_core::{Token, TokenId, TokenKind, Used, method};
+
+pub(crate) use self::ceremony::{registration, sign_in_button};
+use crate::limits;
+use crate::prelude::*;
+
+const PAGE: &str = "/account/passkeys";
+const RECOVERY: &str = "/account/recovery-codes";
+
+pub(super) fn routes(routes: Routes) -> Routes {
+    ceremony::routes(routes)
+        .page(PAGE, Permission::ReadUsers, show)
+        .change("/account/passkeys/{id}/name", Permission::ReadUsers, rename)
+        .dangerous("/account/passkeys/{id}/remove", Permission::ReadUsers, remove)
+        .dangerous(RECOVERY, Permission::ManageTokens, create_recovery_codes)
+}
+
+#[derive(Template)]
+#[template(path = "pages/passkeys/rename.html")]
+struct Rename(Arc<Token>);
+
+async fn show(visit: Visit) -> Outcome {
+    page(&visit, None).await
+}
+
+async fn page(visit: &Visit, problem: Option<Notice>) -> Outcome {
+    let (passkeys, statistics) = (passkeys(visit), visit.console.statistics.clone());
+    let with_use = move |token: Arc<Token>| (statistics.token_used_ms(token.id).ok().flatten(), token);
+    let read = tokio::task::spawn_blocking(move || Vec::from_iter(passkeys.into_iter().map(with_use))).await;
+    let rows = read
+        .map_err(Refused::internal)?
+        .into_iter()
+        .map(|(used_ms, token)| row(visit, token, used_ms));
+    let table = Table::new([t("Name"), t("Last used"), t("Actions")], rows).or(t("You have no passkey yet."));
+    let page = Page::new(t("Passkeys"))
+        .under(t("My account"), "/account")
+        .lead(purpose());
+    let card = Card::new(t("Your passkeys"))
+        .part(table)
+        .part(registration(visit, PAGE));
+    visit.show(
+        page.part(Html::all(problem))
+            .part(Html::all(second_way(visit)))
+            .part(card),
+    )
+}
+
+fn row(visit: &Visit, token: Arc<Token>, used_ms: Option<u64>) -> [Html; 3] {
+    let used = used_ms.map(Text::Ago).html();
+    if !token.active_at(visit.reader.now_ms) {
+        return [
+            token.name.text().html(),
+            used,
+            Badge(Tone::Bad, t("Blocked by an administrator")).html(),
+        ];
+    }
+    let question = t("Remove “{name}”? Sessions that began with it will end.").with("name", &token.name);
+    let remove = Action::new(t("Remove"), format!("{PAGE}/{}/remove", token.id));
+    [
+        Html::of(Rename(token)),
+        used,
+        remove.class("small danger").confirmed(question).html(),
+    ]
+}
+
+/// For the account's page.
+pub(crate) fn card(visit: &Visit) -> Card {
+    let passkeys = passkeys(visit);
+    let card = Card::new(t("Passkeys"))
+        .lead(purpose())
+        .action(Link::new(t("Manage passkeys"), PAGE).class("button"));
+    match passkeys.is_empty() {
+        true => card.part(registration(visit, PAGE)),
+        false => card.part(Text::list(passkeys.iter().map(|token| &token.name))),
+    }
+}
+
+fn purpose() -> Text {
+    t("Sign in with your fingerprint, face or device PIN, without a password or code.")
+}
+
+fn passkeys(visit: &Visit) -> Vec<Arc<Token>> {
+    let state = visit.state();
+    state
+        .tokens_of(visit.session.user.id)
+        .filter(|token| token.kind == TokenKind::Passkey)
+        .cloned()
+        .collect()
+}
+
+fn chosen(visit: &Visit) -> Result<TokenId, ProblemKind> {
+    visit.segment(0).parse().map_err(|_| ProblemKind::NotFound)
+}
+
+async fn rename(visit: Visit) -> Outcome {
+    let (token, name) = (chosen(&visit)?, visit.form.get("name").trim());
+    visit
+        .console
+        .administrator
+        .rename_passkey(&visit.session, token, name)
+        .await?;
+    visit.done(PAGE, t("The passkey is renamed."))
+}
+
+async fn remove(visit: Visit) -> Outcome {
+    match visit
+        .console
+        .administrator
+        .remove_passkey(&visit.session, chosen(&visit)?)
+        .await
+    {
+        Ok(()) => visit.done(PAGE, t("The passkey is removed. Delete it on your device too.")),
+        Err(AdminError::WouldLockOut(_)) => {
+            let why = t("Nothing was removed: you could not sign in without this passkey.");
+            page(&visit, Some(Notice::bad(why))).await
+        }
+        Err(error) => Err(error.into()),
+    }
+}
+
+/// An offer for someone whose only way in is one passkey. Codes are a way in only together with a password.
+fn second_way(visit: &Visit) -> Option<Notice> {
+    let (state, user) = (visit.state(), &visit.session.user);
+    let has_password = user.password.is_some() || user.origin.is_some();
+    let mut ways = method::ready(state.tokens_of(user.id), visit.reader.now_ms);
+    ways.retain(|token| match token.kind {
+        TokenKind::Passkey => true,
+        TokenKind::Temporary { .. } | TokenKind::Registration => false,
+        _ => has_password,
+    });
+    matches!(ways[..], [only] if only.kind == TokenKind::Passkey).then(|| {
+        let why = t("This passkey is your only way in. Add one on another device, in case you lose it.");
+        Notice::warning(why).part(Html::all(has_password.then(|| way_to_codes(visit))))
+    })
+}
+
+/// A warning on the home page and the account's pages, if few recovery codes are left.
+pub(crate) fn recovery_warning(visit: &Visit) -> Option<Notice> {
+    let state = (visit.path() == "/" || visit.path().starts_with("/account")).then(|| visit.state())?;
+    let active = state
+        .tokens_of(visit.session.user.id)
+        .filter(|token| token.active_at(visit.reader.now_ms));
+    let sheets = active.filter_map(|token| match (token.kind, token.used) {
+        (TokenKind::Recovery { codes }, Used::Slots { spent }) => {
+            Some(u32::from(codes).saturating_sub(spent.count_ones()))
+        }
+        _ => None,
+    });
+    let left = sheets
+        .reduce(u32::saturating_add)
+        .filter(|left| *left <= limits::FEW_RECOVERY_CODES)?;
+    let sentence = t("You have {n} recovery code left.|You have {n} recovery codes left.").with("n", left);
+    Some(Notice::warning(sentence).part(way_to_codes(visit)))
+}
+
+fn way_to_codes(visit: &Visit) -> Html {
+    match visit.may(Permission::ManageTokens) {
+        true => Action::new(t("Create recovery codes"), RECOVERY).html(),
+        false => t("An administrator can create recovery codes for you.").html(),
+    }
+}
+
+async fn create_recovery_codes(visit: Visit) -> Outcome {
+    let call = visit.api(CREATE_TOKEN).at(&visit.session.user.id.to_string());
+    let made = call.json(&serde_json::json!({ "kind": "recovery" })).await?;
+    let codes = zeroize::Zeroizing::new(Vec::from_iter(made.codes.iter().map(|code| code.expose())).join("\n"));
+    let page = Page::new(t("Recovery codes")).under(t("My account"), "/account");
+    let page = page.lead(t(
+        "Each works once, together with your password. Keep them away from your devices.",
+    ));
+    visit.show(page.part(Shown::new(t("They are shown only now."), &codes)))
+}
