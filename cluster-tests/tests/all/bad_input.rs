@@ -82,8 +82,9 @@ fn a_data_directory_that_is_in_use_or_not_initialised_is_refused() {
         explains(&first.try_quorate(&["run"])?, &[&first.data_dir().to_string_lossy()])?;
         // A second `init` leaves existing data alone.
         explains(&first.try_quorate(&["init"])?, &[&first.data_dir().to_string_lossy()])?;
-        // A directory that was never initialised.
+        // A directory with only a part of a node does not open the setup.
         let third = cluster.prepare(Ipv4Addr::LOCALHOST.into(), None)?;
+        std::fs::create_dir_all(third.data_dir().join("log"))?;
         explains(&third.try_quorate(&["run"])?, &["quorate init"])?;
         // Joining with the directory of an existing node.
         let (token, host) = (cluster.join_token(0)?, first.cluster.to_string());

@@ -13,6 +13,7 @@ mod person;
 mod passkeys;
 mod sessions;
 mod settings;
+mod setup;
 mod sign_in;
 mod tour;
 
@@ -32,5 +33,6 @@ fn scenarios() {
         settings::SCENARIOS,
         passkeys::SCENARIOS,
         appearance::SCENARIOS,
+        setup::SCENARIOS,
     ]);
 }

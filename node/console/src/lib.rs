@@ -42,10 +42,13 @@ use quorate_core::NodeId;
 use quorate_web::Inside;
 
 pub use crate::pages::gateways::{Preset, PresetField};
+pub use crate::pages::setup;
 
 /// What the pages of a node work with.
 pub struct Console {
     pub api: Inside,
+    /// On the first node of a cluster, if its setup was not finished when it started.
+    pub setup: Option<Arc<dyn setup::Machine>>,
     pub administrator: Arc<Administrator>,
     pub sessions: Arc<Sessions>,
     pub nodes: Arc<Nodes>,

@@ -11,6 +11,9 @@ pub(crate) const FIELDS: usize = 2_000;
 /// Time for the body of a form with files, which may come over a slow link.
 pub(crate) const UPLOAD: Duration = Duration::from_secs(300);
 
+/// Size of a backup that the setup restores, in MiB. It is held in memory; `quorate restore` reads any size.
+pub(crate) const BACKUP_MIB: usize = 256;
+
 /// How much of a file that is too large is read and dropped, in bytes. A browser shows no response before it has sent
 /// everything.
 pub(crate) const UPLOAD_EXCESS_BYTES: usize = 256 * 1024 * 1024;

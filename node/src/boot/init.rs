@@ -17,7 +17,7 @@ use tokio::time::Instant;
 use super::admission::certificate_names;
 use super::stack::{Observers, Stack, require_room};
 use super::system::SystemEntropy;
-use super::{BootError, identity, keys, node_info};
+use super::{BootError, identity, keys, node_info, setup};
 use crate::config::Config;
 
 /// The first node's number.
@@ -38,13 +38,41 @@ pub struct Initialised {
     pub ca_fingerprint: String,
 }
 
+/// Who a new cluster and its first node will be. The setup draws it early and serves its pages with that certificate,
+/// so that a browser is not warned a second time.
+pub(super) struct Seed {
+    authority: ClusterCa,
+    pub who: Identity,
+    key_digest: [u8; 32],
+    info: NodeInfo,
+}
+
+impl Seed {
+    pub fn draw(config: &Config) -> Result<Seed, BootError> {
+        let mut cluster_id = [0; 16];
+        SystemEntropy.fill(&mut cluster_id);
+        let info = node_info(config)?;
+        let authority = ClusterCa::generate(cluster_id).map_err(|error| BootError::Key(error.to_string()))?;
+        let (who, key_digest) = first_identity(&authority, cluster_id, FIRST, &info)?;
+        Ok(Seed {
+            authority,
+            who,
+            key_digest,
+            info,
+        })
+    }
+}
+
 /// Founds a cluster in the configured data directory.
 ///
 /// # Errors
 /// See [`BootError`]; everything written so far is removed.
 pub async fn init(config: &Config) -> Result<Initialised, BootError> {
-    let mut cluster_id = [0; 16];
-    SystemEntropy.fill(&mut cluster_id);
+    init_from(config, &Seed::draw(config)?).await
+}
+
+pub(super) async fn init_from(config: &Config, seed: &Seed) -> Result<Initialised, BootError> {
+    let cluster_id = seed.who.cluster_id;
     let data_dir = DataDir::create(
         &config.node.data_dir,
         quorate_storage::Identity {
@@ -54,7 +82,7 @@ pub async fn init(config: &Config) -> Result<Initialised, BootError> {
     )?;
     let root = data_dir.root().to_owned();
     let mut key_file = None;
-    let founded = found(config, data_dir, cluster_id, &mut key_file).await;
+    let founded = found(config, data_dir, seed, &mut key_file).await;
     if founded.is_err() {
         remove_partial_node(&root, key_file.as_deref());
     }
@@ -64,14 +92,12 @@ pub async fn init(config: &Config) -> Result<Initialised, BootError> {
 async fn found(
     config: &Config,
     data_dir: DataDir,
-    cluster_id: [u8; 16],
+    seed: &Seed,
     key_file: &mut Option<std::path::PathBuf>,
 ) -> Result<Initialised, BootError> {
     require_room(config, data_dir.root())?;
-    let info = node_info(config)?;
-    let authority = ClusterCa::generate(cluster_id).map_err(|error| BootError::Key(error.to_string()))?;
-    let (who, key_digest) = first_identity(&authority, cluster_id, FIRST, &info)?;
-    identity::store(&data_dir, &who, &BTreeMap::from([(FIRST, info.clone())]))?;
+    let (authority, cluster_id, info) = (&seed.authority, seed.who.cluster_id, seed.info.clone());
+    identity::store(&data_dir, &seed.who, &BTreeMap::from([(FIRST, info.clone())]))?;
     let (ring, made) = keys::create(&config.key, data_dir.root())?;
     *key_file = made;
     let founding = FoundingNode {
@@ -81,7 +107,7 @@ async fn found(
         node: NodeId(FIRST),
         name: &info.name,
         site: &info.site,
-        key_digest,
+        key_digest: seed.key_digest,
     };
     let genesis = found_cluster(&ring, &SystemEntropy, &founding);
     // Consensus of a single node needs no peers yet, so it listens on loopback only.
@@ -98,6 +124,7 @@ async fn found(
     if founded.is_ok() {
         founded = propose(&stack, &raise).await;
     }
+    let founded = founded.and_then(|()| setup::mark_new_cluster(stack.data_dir.root()));
     stack.stop().await;
     founded?;
     Ok(Initialised {
@@ -156,13 +183,16 @@ async fn propose(stack: &Stack, command: &Command) -> Result<(), BootError> {
 }
 
 /// Removes what a failed founding left behind. The directory is ours: `DataDir::create` accepts only a new or an empty
-/// one.
+/// one. The notes of a waiting setup were there before.
 pub(super) fn remove_partial_node(root: &Path, key_file: Option<&Path>) {
     if let Some(key_file) = key_file {
         let _ = std::fs::remove_file(key_file);
     }
     if let Ok(entries) = std::fs::read_dir(root) {
-        for entry in entries.flatten() {
+        for entry in entries
+            .flatten()
+            .filter(|entry| entry.path() != DataDir::setup_in(root))
+        {
             let path = entry.path();
             let _ = if path.is_dir() {
                 std::fs::remove_dir_all(&path)

@@ -7,7 +7,7 @@ use quorate_storage::DataDir;
 
 use super::stack::{release, require_room};
 use super::system::SystemClock;
-use super::{BootError, identity, keys, node_info};
+use super::{BootError, identity, keys, node_info, setup};
 use crate::config::Config;
 
 /// The result of `join`.
@@ -77,8 +77,7 @@ pub async fn join(
 /// The call spends the token, so an unusable data directory must be found before it.
 fn refuse_used_directory(config: &Config) -> Result<(), BootError> {
     let path = &config.node.data_dir;
-    let used = std::fs::read_dir(path).is_ok_and(|mut entries| entries.next().is_some());
-    if used {
+    if std::fs::read_dir(path).is_ok() && !setup::is_vacant(path) {
         return Err(BootError::Refused(format!(
             "{} is not empty, and a node joins with an empty data directory. \
              Move its contents away, or set another node.data_dir",

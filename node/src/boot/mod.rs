@@ -23,6 +23,7 @@ mod presets;
 mod replacement;
 mod restore;
 mod run;
+pub mod setup;
 mod stack;
 mod statistics;
 mod synchronising;

@@ -12,7 +12,7 @@ use quorate_app::{
     IssuedJoinToken, LevelKeeper, PendingKeeper, Phones, Replica, Sessions, TimeKeeper, Turns, WatchedDirectories,
     limits,
 };
-use quorate_console::Console;
+use quorate_console::{Console, setup::Machine};
 use quorate_core::NodeId;
 use quorate_net::{AppLogins, RadiusServer, RecentDrops};
 use quorate_raft::Role;
@@ -42,7 +42,7 @@ use super::synchronising::{SyncFailures, synchronise};
 use super::syslog::{self, Reporting};
 use super::system::{SystemClock, SystemEntropy};
 use super::turnstile::LogTurnstile;
-use super::{BootError, alerting, identity, keys, node_info};
+use super::{BootError, alerting, identity, keys, node_info, setup};
 use crate::config::Config;
 
 /// How long a stopping leader tries to hand over leadership before it stops anyway. An election takes less than a
@@ -154,7 +154,7 @@ impl Node {
             &keys,
             metrics.observers(),
         )?;
-        let parts = UseCases::new(config, &stack, keys, node, join_address)?;
+        let parts = UseCases::new(config, &stack, keys.clone(), node, join_address)?;
         check_same_cluster(&stack, &parts)?;
         stack.admissions.serve_with(parts.administrator.clone());
         stack.answers.judge_with(parts.authenticator.clone());
@@ -212,8 +212,9 @@ impl Node {
         stack.answers.report_with(nodes.clone());
         alert(config, &parts, &stack, &reporting, &mut background)?;
         let (http_stop, stopping) = watch::channel(false);
+        let setup = setup::resume(config, &stack, keys, &mut background);
         let web = web(&parts, &stack, &metrics, &reporting)?;
-        let pages = console(&parts, &stack, &web, nodes).router();
+        let pages = console(&parts, &stack, &web, nodes, setup).router();
         let http = Http::start(config, web.with_pages(pages), tls, &stopping).await?;
         let radius = serve_radius(config, &parts, &metrics).await?;
         Ok(Node {
@@ -472,11 +473,12 @@ fn web(parts: &UseCases, stack: &Stack, metrics: &Arc<Metrics>, reporting: &Repo
     Web::new(deps).map_err(|error| BootError::State(error.to_string()))
 }
 
-fn console(parts: &UseCases, stack: &Stack, web: &Web, nodes: Arc<Nodes>) -> Console {
+fn console(parts: &UseCases, stack: &Stack, web: &Web, nodes: Arc<Nodes>, setup: Option<Arc<dyn Machine>>) -> Console {
     Console {
         api: web.inside(),
         nodes,
         presets: super::presets::all(),
+        setup,
         administrator: parts.administrator.clone(),
         sessions: parts.sessions.clone(),
         audit: reader(parts, stack),

@@ -7,15 +7,17 @@
 
 use std::time::Duration;
 
-use axum::Json;
 use axum::extract::{RawQuery, State};
 use axum::http::StatusCode;
 use axum::response::{IntoResponse, Response};
-use quorate_api::{Check, Readiness, health::ReadinessQuery};
+use axum::routing::get;
+use axum::{Json, Router};
+use quorate_api::{Check, ProblemKind, Readiness, health::ReadinessQuery};
 use quorate_app::{ClockStanding, DiskStanding, Role, TimeAhead};
 use tokio::time::Instant;
 
 use crate::call::parse_query;
+use crate::failure::Failure;
 use crate::limits;
 use crate::site::Site;
 
@@ -46,6 +48,23 @@ pub(crate) async fn readyz(State(site): State<Site>, RawQuery(query): RawQuery) 
         StatusCode::SERVICE_UNAVAILABLE
     };
     (status, Json(Readiness { ready, checks })).into_response()
+}
+
+/// The answers of a machine that waits for its setup: alive, and not ready.
+pub(crate) fn before_node() -> Router {
+    let not_ready = || async {
+        (
+            StatusCode::SERVICE_UNAVAILABLE,
+            Json(Readiness {
+                ready: false,
+                checks: Vec::new(),
+            }),
+        )
+    };
+    Router::new()
+        .route("/livez", get(livez))
+        .route("/readyz", get(not_ready))
+        .fallback(|| async { Failure::new(ProblemKind::NoQuorum).detail("this machine is not part of a cluster yet") })
 }
 
 /// Callers that wait for the lock while a check is running get the result of that check.

@@ -22,6 +22,7 @@ pub(crate) mod pending;
 pub(crate) mod policy;
 pub(crate) mod reply_rules;
 pub(crate) mod rules;
+pub mod setup;
 pub(crate) mod texts;
 pub(crate) mod trouble;
 
@@ -47,6 +48,7 @@ pub(crate) fn routes() -> Routes {
     routes = rules::routes(routes);
     routes = texts::routes(routes);
     routes = language::routes(routes);
+    routes = setup::routes(routes);
     routes = sign_in::routes(routes);
     routes = passkeys::routes(routes);
     routes = appearance::routes(routes);

@@ -15,7 +15,8 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use quorate_app::{Administrator, Clock};
-use quorate_web::{Stop, UnixSocket, Web, bind_tls, changing_tls_config};
+use quorate_raft::Identity;
+use quorate_web::{Entrance, Stop, UnixSocket, Web, bind_tls, changing_tls_config};
 use rustls::ServerConfig;
 use tokio::task::JoinSet;
 
@@ -35,27 +36,7 @@ pub(super) struct Http {
 
 impl Http {
     pub(super) async fn start(config: &Config, web: Web, tls: ServerConfig, stop: &Stop) -> Result<Http, BootError> {
-        let tls = Arc::new(tls);
-        let mut tasks = JoinSet::new();
-        let main = match config.console.listen.is_empty() {
-            true => web.entrance(),
-            false => web.entrance().without_pages(),
-        };
-        for (entrance, listen) in [
-            (main, &config.https.listen),
-            (web.entrance_without_api(), &config.console.listen),
-        ] {
-            let entrance = entrance
-                .behind(config.https.proxies.clone())
-                .pages_for(config.console.networks.clone());
-            for address in listen {
-                tasks.spawn(
-                    entrance
-                        .clone()
-                        .serve_tls(bind_tls(*address).await?, tls.clone(), stop.clone()),
-                );
-            }
-        }
+        let mut tasks = listen(config, web.entrance(), web.entrance_without_api(), tls, stop).await?;
         if let Some(folder) = config.api.socket.parent() {
             std::fs::create_dir_all(folder).map_err(BootError::file("create", folder))?;
         }
@@ -67,6 +48,45 @@ impl Http {
             addresses: config.https.listen.clone(),
         })
     }
+}
+
+/// Serves `main` at `[https]`, and `console` at the console's own addresses, if it has any.
+pub(super) async fn listen(
+    config: &Config,
+    main: Entrance,
+    console: Entrance,
+    tls: ServerConfig,
+    stop: &Stop,
+) -> Result<JoinSet<()>, BootError> {
+    let tls = Arc::new(tls);
+    let mut tasks = JoinSet::new();
+    let main = match config.console.listen.is_empty() {
+        true => main,
+        false => main.without_pages(),
+    };
+    for (entrance, listen) in [(main, &config.https.listen), (console, &config.console.listen)] {
+        let entrance = entrance
+            .behind(config.https.proxies.clone())
+            .pages_for(config.console.networks.clone());
+        for address in listen {
+            tasks.spawn(
+                entrance
+                    .clone()
+                    .serve_tls(bind_tls(*address).await?, tls.clone(), stop.clone()),
+            );
+        }
+    }
+    Ok(tasks)
+}
+
+/// TLS for the setup, with the certificate that a node of this identity would begin with.
+pub(super) fn tls_before_node(config: &Config, who: &Identity) -> Result<ServerConfig, BootError> {
+    let pair = match &config.https.certificate {
+        Some(own) => Pair::read(&own.chain_file, &own.key_file),
+        None => Pair::of_node(who),
+    };
+    let pair = pair.map_err(|error| BootError::Key(error.to_string()))?;
+    Ok(changing_tls_config(Shelf::new(pair))?)
 }
 
 /// TLS with the configured certificates, which tasks in `background` keep current.

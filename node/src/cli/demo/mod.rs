@@ -135,6 +135,7 @@ async fn create_cluster(home: &Home, plan: &mut Plan, children: &mut Children) -
     tell("creating the cluster: quorate init");
     home.discard_data(0)?;
     children.command(0, &["init"], &[]).await?;
+    crate::boot::setup::discard(&home.data_dir(0)).map_err(|e| Failure::system("cannot skip the setup", e))?;
     std::fs::copy(crate::boot::ca_file(&home.data_dir(0)), home.ca_file())
         .map_err(|e| Failure::system("cannot copy the cluster's ca.pem", e))?;
     plan.nodes[0].made = true;

@@ -36,8 +36,9 @@ const RUNTIME_SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Run this node in the foreground
 ///
-/// Logs to standard error, notifies systemd when it is ready, and stops cleanly on SIGTERM or Ctrl-C. The data
-/// directory must have been created by `quorate init`, `quorate join` or `quorate restore`.
+/// Logs to standard error, notifies systemd when it is ready, and stops cleanly on SIGTERM or Ctrl-C. If the data
+/// directory is empty, it serves the setup to browsers and prints its one-time code. The node starts as soon as the
+/// setup, `quorate init`, `quorate join` or `quorate restore` has created it.
 #[derive(Debug, Default, Args)]
 #[command(after_help = "\
 Examples:
@@ -70,8 +71,17 @@ impl Run {
 }
 
 async fn serve(config: Config, restarter: &Arc<Restarter>) -> Done {
-    let stop = restarter.or_signal(told_to_stop()?);
-    boot::run(config, restarter.trigger(), stop, announce)
+    let mut stop = std::pin::pin!(restarter.or_signal(told_to_stop()?));
+    // `systemctl start` must return while the setup waits for a person.
+    let waited = boot::setup::wait_for_node(&config, &mut stop, || notify_systemd("READY=1")).await;
+    let Some(hand_over) = waited.map_err(|e| failure(&e))? else {
+        return Ok(());
+    };
+    let ready = |ready| {
+        announce(ready);
+        hand_over.complete();
+    };
+    boot::run(config, restarter.trigger(), stop, ready)
         .await
         .map_err(|e| failure(&e))
 }

@@ -39,6 +39,14 @@ impl Entrance {
         }
     }
 
+    /// Serves these pages on a machine that has no node yet, and tells programs so.
+    pub fn before_node(pages: Router) -> Self {
+        Self {
+            pages: Some(pages),
+            ..Self::new(crate::health::before_node())
+        }
+    }
+
     /// Takes the addresses of users from these proxies.
     #[must_use]
     pub fn behind(self, proxies: Proxies) -> Self {

@@ -15,7 +15,7 @@ use quorate_core::login::Asks;
 
 pub(crate) use self::agent::browser_name;
 use self::onward::Onward;
-use crate::pages::trouble;
+use crate::pages::{setup, trouble};
 use crate::prelude::*;
 use crate::{protect, routes::resume};
 
@@ -61,6 +61,9 @@ pub(crate) fn finish(console: Arc<Console>, browser: Browser, session: Session) 
 }
 
 async fn sign_in(console: Arc<Console>, browser: Browser) -> Response {
+    if let Some(to_setup) = setup::instead_of_sign_in(&console) {
+        return to_setup;
+    }
     let current = match resume(&console, &browser).await {
         Ok(session) if is_enough(&console, &browser, &session) => return finish(console, browser, session),
         other => other.ok(),

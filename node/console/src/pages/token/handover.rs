@@ -34,7 +34,7 @@ pub(crate) fn handover(visit: &Visit, created: &CreatedToken) -> Html {
 }
 
 /// A phone cannot scan its own screen, so a QR code comes with a link and with its key as text.
-fn secrets(created: &CreatedToken) -> Html {
+pub(crate) fn secrets(created: &CreatedToken) -> Html {
     let app = created.otpauth_uri.as_ref().or(created.phone_uri.as_ref()).map(|uri| {
         let link = Link::new(t("Open in the app"), uri.expose()).class("button");
         Html::all(QrCode::of(uri.expose())).and(link).within("token-scan")

@@ -8,7 +8,7 @@ use quorate_api::{Endpoint, Nothing, TokenState};
 use quorate_core::{Standing, Token, TokenKind};
 
 use self::forms::Task;
-pub(crate) use self::handover::handover;
+pub(crate) use self::handover::{handover, secrets};
 use crate::pages::{desk, person};
 use crate::prelude::*;
 use crate::words;

@@ -1,0 +1,334 @@
+//! The first start, on machines of its own.
+
+use std::{
+    fs::{self, File, Permissions},
+    net::Ipv4Addr,
+    os::unix::fs::PermissionsExt,
+};
+
+use anyhow::{Context, Result, ensure};
+use cluster_tests::{
+    Cluster, Person,
+    cluster::{SECRET, Sources},
+    limits,
+    node::Node,
+    otp,
+    people::{self, PASSWORD},
+    process, radclient, wait, wire,
+};
+
+use crate::harness::{Browser, Scenario, Stage};
+
+pub const SCENARIOS: &[Scenario] = &[
+    ("setup: from an empty machine to a login and three nodes", |stage| {
+        on_machines(stage, whole)
+    }),
+    ("setup: after init, without scripts, with an app", |stage| {
+        on_machines(stage, after_init)
+    }),
+    ("setup: restore", |stage| on_machines(stage, restore)),
+    ("setup: closed by an administrator, and not opened by damage", |stage| {
+        on_machines(stage, closed)
+    }),
+];
+
+const ADMINISTRATOR: &str = "ada.keller";
+const OWN_PASSWORD: &str = "7 green Lanterns at noon!";
+
+fn whole(stage: &Stage, machines: &mut Cluster) -> Result<()> {
+    let node = switch_on(machines)?;
+    ensure!(stage.get(&at(node, "/readyz"))?.status == 503 && stage.get(&at(node, "/livez"))?.status == 200);
+    stage.post(&at(node, "/setup"), &[("new", "1")])?;
+    ensure!(
+        !node.data_dir().join("identity").exists(),
+        "a cluster was created without the code"
+    );
+    stage.open(&at(node, "/any/address"))?;
+    stage.fill("One-time code", "AAAA-BBBB-CCCC-DDDD")?;
+    stage.click("Continue")?;
+    stage.see("This code is wrong")?;
+    stage.inspect("setup-code")?;
+    let used = code(node)?;
+    enter(stage, node)?;
+    restart(stage, node)?;
+    stage.inspect("setup-start")?;
+    stage.picture("setup-start")?;
+    stage.click("Create a new cluster")?;
+    stage.fill("Name of the console", "not a name")?;
+    stage.click("Continue")?;
+    stage.see("Nothing was changed")?;
+    let name = format!("localhost:{}", node.https.port());
+    stage.fill("Name of the console", &name)?;
+    stage.click("Test the name")?;
+    stage.see("The name leads to this cluster.")?;
+    stage.inspect("setup-name")?;
+    let certificates = node.data_dir().join("certificates");
+    ensure!(stage.get("/setup/ca.pem")?.body == fs::read_to_string(certificates.join("ca.pem"))?);
+    let mut sum = std::process::Command::new("sha256sum");
+    sum.arg(certificates.join("node.der"));
+    ensure!(
+        node.has_logged(&process::succeed(sum)?[..64]),
+        "the node has another certificate than the setup"
+    );
+    stage.click("Continue")?;
+    ensure!(
+        stage
+            .post(&format!("https://{name}/setup"), &[("code", &used)])?
+            .body
+            .contains("used up")
+    );
+    stage.click("Continue at localhost")?;
+    stage.click("Continue")?;
+    create_administrator(stage)?;
+    stage.inspect("setup-sheet")?;
+    stage.authenticator()?;
+    stage.click("I have kept the sheet")?;
+    stage.inspect("setup-factor")?;
+    stage.click("Add a passkey")?;
+    prove_key(stage, node)?;
+    restart(stage, node)?;
+    first_login(stage, node)?;
+    more_nodes(stage, machines)
+}
+
+fn prove_key(stage: &Stage, node: &Node) -> Result<()> {
+    stage.click("Show the key")?;
+    let key = shown(stage)?;
+    ensure!(fs::read_to_string(node.home.join("application.key"))?.contains(&key));
+    stage.click("I have kept the key")?;
+    stage.fill(
+        "Your copy",
+        &fs::read_to_string(stage.cluster.nodes[0].home.join("application.key"))?,
+    )?;
+    stage.click("Check the copy")?;
+    stage.see("This is not the key of this cluster")?;
+    stage.inspect("setup-key")?;
+    stage.fill("Your copy", &key)?;
+    stage.click("Check the copy")?;
+    stage.see("Who will log in?")
+}
+
+fn first_login(stage: &Stage, node: &Node) -> Result<()> {
+    stage.click("Connect a directory")?;
+    stage.see("Step 7 of 10")?;
+    let mut alice = Person::new("alice");
+    people::import_all(&node.api(), std::slice::from_ref(&alice))?;
+    stage.click("Continue the setup")?;
+    stage.click("Connect a mail server")?;
+    stage.click("Continue the setup")?;
+    stage.click("Skip for now")?;
+    stage.click("Add a RADIUS client")?;
+    stage.fill("Name", "office-vpn")?;
+    stage.fill("Addresses", "127.0.0.1")?;
+    stage.fill("Shared secret", SECRET)?;
+    stage.click("Add")?;
+    let log_in = |field: &str| {
+        anyhow::Ok(
+            radclient::ask(node.radius, "alice", field, None)?
+                .context("no reply")?
+                .code,
+        )
+    };
+    ensure!(log_in(&format!("{PASSWORD}{}", alice.wrong_code(0)))? != wire::ACCESS_ACCEPT);
+    stage.click("Continue the setup")?;
+    stage.click("Test office-vpn")?;
+    ensure!(log_in(&format!("{PASSWORD}{}", alice.code()))? == wire::ACCESS_ACCEPT);
+    stage.click("Continue the setup")?;
+    stage.see("Logins work: alice was accepted at office-vpn.")
+}
+
+fn more_nodes(stage: &Stage, machines: &mut Cluster) -> Result<()> {
+    stage.click("Show the join lines")?;
+    stage.inspect("setup-nodes")?;
+    stage.picture("setup-nodes")?;
+    let (lines, first_tab) = (stage.texts(".shown code")?, stage.tab()?);
+    switch_on(machines)?.quorate(&Vec::from_iter(lines[0].split(' ').skip(1)))?;
+    stage.new_tab()?;
+    let third = switch_on(machines)?;
+    stage.open(&at(third, "/"))?;
+    stage.fill("One-time code", &code(third)?)?;
+    stage.click("Continue")?;
+    stage.click("Join a cluster")?;
+    machines.until_voter(1)?;
+    for (line, answer) in [
+        (&lines[1][..60], "incomplete or mistyped"),
+        (&lines[0], "did not admit this machine"),
+        (&lines[1], "has joined the cluster"),
+    ] {
+        stage.fill("Join line", line)?;
+        stage.click("Join")?;
+        stage.see(answer)?;
+    }
+    machines.until_voter(2)?;
+    stage.switch_to(&first_tab)?;
+    stage.gone("Not joined yet")?;
+    stage.click("Finish the setup")?;
+    stage.see("The setup is finished.")?;
+    stage.lacks("Continue the setup")?;
+    ensure!(
+        machines
+            .nodes
+            .iter()
+            .all(|node| !node.data_dir().join("setup").exists())
+    );
+    Ok(())
+}
+
+fn after_init(stage: &Stage, machines: &mut Cluster) -> Result<()> {
+    let node = switch_on(machines)?;
+    node.quorate(&["init"])?;
+    node.ready()?;
+    node.quorate(&["console", "change", "--url", &at(node, "")])?;
+    stage.scripts_off()?;
+    stage.open(&at(node, "/people"))?;
+    enter(stage, node)?;
+    let sheet = create_administrator(stage)?;
+    // The browser closes before there is a factor: the sheet is the way in.
+    stage.forget_cookies()?;
+    stage.open("/setup")?;
+    stage.fill("User name", ADMINISTRATOR)?;
+    stage.fill("Password", OWN_PASSWORD)?;
+    stage.click("Sign in")?;
+    stage.fill("Code", sheet.split_whitespace().next().context("the sheet is empty")?)?;
+    stage.click("Continue")?;
+    stage.click("Use an authenticator app")?;
+    let seed = otp::seed_from_base32(&shown(stage)?.replace(' ', "")).context("the key is not Base32")?;
+    for code in [otp::wrong_code(&seed, 0), otp::code(&seed, otp::timestep())] {
+        stage.fill("Code that the app shows", &code)?;
+        stage.click("Continue")?;
+    }
+    stage.see("Copy it from the machine")?;
+    let token = stage.script(
+        "return document.querySelector('[name=form_token]').value",
+        serde_json::json!([]),
+    )?;
+    let answer = stage.post(
+        "/setup/key",
+        &[("form_token", token.as_str().context("no form token")?)],
+    )?;
+    ensure!(
+        answer.header("location") == Some("/setup/next"),
+        "a session alone must not see the key"
+    );
+    Ok(())
+}
+
+fn restore(stage: &Stage, machines: &mut Cluster) -> Result<()> {
+    let (former, backup) = (&stage.cluster.nodes[0], machines.folder().join("quorate.backup"));
+    let user = stage.user("super_admin")?;
+    former.quorate(&["backup", "create", &backup.to_string_lossy()])?;
+    let key = fs::read_to_string(former.home.join("application.key"))?;
+    let node = switch_on(machines)?;
+    stage.open(&at(node, "/"))?;
+    enter(stage, node)?;
+    stage.click("Restore a backup")?;
+    for (file, key, answer) in [
+        (&backup, "", "needs the key of the cluster"),
+        (&node.config_file(), &key, "cannot be read as a backup"),
+        (&backup, &key, "The backup is restored"),
+    ] {
+        stage.upload("Backup file", file)?;
+        stage.fill("Application key", key)?;
+        stage.click("Restore")?;
+        stage.see(answer)?;
+    }
+    node.ready()?;
+    node.quorate(&["user", "show", &user])?;
+    stage.click("Open the console")?;
+    stage.see("Sign in")
+}
+
+fn closed(stage: &Stage, machines: &mut Cluster) -> Result<()> {
+    let mut node = machines.prepare(Ipv4Addr::LOCALHOST.into(), None)?;
+    File::create(node.log_file())?.set_permissions(Permissions::from_mode(0o644))?;
+    node.quorate(&["init"])?;
+    node.start()?;
+    node.ready()?;
+    wait::until("the place of the code", limits::READY, || {
+        node.has_logged("setup/code").then_some(())
+    })?;
+    let code = fs::read_to_string(node.data_dir().join("setup/code"))?;
+    ensure!(
+        !node.has_logged(code.trim()),
+        "the code is in a log that everyone can read"
+    );
+    node.quorate(&["console", "change", "--url", &at(&node, "")])?;
+    let intruder = [
+        ("name", ADMINISTRATOR),
+        ("password", OWN_PASSWORD),
+        ("again", OWN_PASSWORD),
+    ];
+    stage.post(&at(&node, "/setup"), &intruder)?;
+    stage.open(&at(&node, &format!("/setup?language=en&code={}", code.trim())))?;
+    stage.click("Continue")?;
+    stage.see("Create the administrator")?;
+    node.quorate(&["user", "create", "carol", "--role", "admin", "--no-password"])?;
+    stage.post("/setup", &intruder)?;
+    ensure!(!node.try_quorate(&["user", "show", ADMINISTRATOR])?.status.success());
+    node.quorate(&["user", "delete", "carol", "--yes"])?;
+    restart(stage, &mut node)?;
+    stage.see("Sign in")?;
+    node.kill()?;
+    fs::remove_file(node.data_dir().join("identity"))?;
+    ensure!(node.try_quorate(&["run"])?.status.code() == Some(3));
+    Ok(())
+}
+
+fn on_machines(stage: &Stage, scenario: fn(&Stage, &mut Cluster) -> Result<()>) -> Result<()> {
+    let mut machines = Cluster::empty(Sources::LOOPBACK)?;
+    scenario(stage, &mut machines).inspect_err(|_| machines.explain())?;
+    // A page that updates itself must not outlive its node.
+    stage.open_at(0, "/livez")
+}
+
+/// Runs `quorate run` on an empty machine, with a log that only its owner reads.
+fn switch_on(machines: &mut Cluster) -> Result<&mut Node> {
+    let mut node = machines.prepare(Ipv4Addr::LOCALHOST.into(), None)?;
+    File::create(node.log_file())?.set_permissions(Permissions::from_mode(0o600))?;
+    node.start()?;
+    wait::until_ok("the code", limits::READY, || code(&node))?;
+    machines.nodes.push(node);
+    machines.nodes.last_mut().context("there is no node")
+}
+
+/// The newest code that the machine has shown.
+fn code(node: &Node) -> Result<String> {
+    let log = fs::read_to_string(node.log_file())?;
+    let (_, rest) = log.rsplit_once("one-time code ").context("no code was shown")?;
+    Ok(rest.lines().next().unwrap_or_default().to_owned())
+}
+
+fn at(node: &Node, path: &str) -> String {
+    format!("https://{}{path}", node.https)
+}
+
+fn enter(browser: &Browser, node: &Node) -> Result<()> {
+    browser.fill("One-time code", &code(node)?)?;
+    browser.click("Continue")?;
+    browser.click_in("Choose your language", "English")
+}
+
+fn restart(browser: &Browser, node: &mut Node) -> Result<()> {
+    node.kill()?;
+    node.start()?;
+    wait::until_ok("the listener", limits::READY, || browser.get("/livez"))?;
+    browser.open("/setup")
+}
+
+/// Returns the recovery codes.
+fn create_administrator(browser: &Browser) -> Result<String> {
+    browser.fill("User name", ADMINISTRATOR)?;
+    browser.fill("Password", OWN_PASSWORD)?;
+    browser.fill("Password again", OWN_PASSWORD)?;
+    browser.click("Create the administrator")?;
+    browser.see("Your recovery sheet")?;
+    shown(browser)
+}
+
+fn shown(browser: &Browser) -> Result<String> {
+    browser
+        .texts(".shown code")?
+        .into_iter()
+        .next()
+        .context("nothing is shown to copy")
+}

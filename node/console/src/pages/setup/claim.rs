@@ -1,0 +1,161 @@
+//! From a cluster without an administrator to its first one. Whoever had the code acts as root would on the socket.
+
+use std::sync::Arc;
+
+use quorate_app::{AccessChange, NewUser, TokenSpec, limits};
+use quorate_core::{Actor, Role, TokenKind, User};
+use zeroize::Zeroizing;
+
+use super::{Machine, NEXT, START, Step, gate, has_administrator, machine, name};
+use crate::pages::{sign_in, trouble};
+use crate::prelude::*;
+use crate::protect::{self, redirect};
+
+pub(super) async fn serve(console: Arc<Console>, browser: Browser) -> Response {
+    let outcome = guarded(&console, &browser).await;
+    outcome.unwrap_or_else(|refused| browser.show(trouble::page(&refused, &browser)))
+}
+
+async fn guarded(console: &Console, browser: &Browser) -> Outcome {
+    let Ok(machine) = machine(console) else {
+        return Ok(redirect("/"));
+    };
+    if machine.gate().code().is_none() {
+        return Ok(redirect(NEXT));
+    }
+    let state = machine.confirmed_state().await.ok_or(ProblemKind::NoQuorum)?;
+    if has_administrator(&state) {
+        machine.gate().close();
+        return Ok(redirect(NEXT));
+    }
+    if let Some(response) = gate::stop(machine.gate(), browser) {
+        return Ok(response);
+    }
+    match state.console().urls.first() {
+        _ if browser.path() == name::PATH => Ok(name::serve(console, machine, browser).await),
+        None => Ok(redirect(name::PATH)),
+        Some(url) => administrator(console, machine, browser, url).await,
+    }
+}
+
+async fn administrator(console: &Console, machine: &dyn Machine, browser: &Browser, url: &str) -> Outcome {
+    let typed = |field| browser.form.get(field);
+    let form = Form::new(
+        browser,
+        START,
+        t("Create the administrator"),
+        vec![
+            Field::line("name", t("User name"))
+                .required()
+                .focused()
+                .autocomplete("username"),
+            Field::secret("password", t("Password")).required(),
+            Field::secret("again", t("Password again")).required(),
+        ],
+    );
+    let form = match browser.is_post {
+        false => form,
+        true if typed("password") != typed("again") => form.error("again", t("The two passwords differ.")),
+        true => {
+            let root = Actor::Root {
+                uid: machine.installation().uid,
+            };
+            match console
+                .administrator
+                .create_user(root, first(typed("name"), typed("password")))
+                .await
+            {
+                Ok((user, enrolment)) => {
+                    let mut response = browser.show(sheet(&user, url, &enrolment.unwrap_or_default().codes));
+                    // Whatever fails from here on, the sheet is shown: it is the way in.
+                    machine.gate().close();
+                    if let Err(error) = machine.pass(Step::Administrator) {
+                        tracing::warn!(%error, "cannot record the progress of the setup");
+                    }
+                    if let Some(cookie) = session(console, browser, root, &user).await {
+                        protect::set_cookie(&mut response, protect::SESSION, &cookie, None);
+                    }
+                    return Ok(response);
+                }
+                Err(error) => form.refused(&error.into()),
+            }
+        }
+    };
+    let page = Step::Administrator
+        .page(t("First administrator"))
+        .under(t("Change the name"), name::PATH);
+    let page = page.lead(t(
+        "This account may do everything, and works even when your directory is down.",
+    ));
+    Ok(browser.show(page.part(Html::all(elsewhere(machine, browser, url))).part(form)))
+}
+
+/// The recovery codes come with the account, so that a browser that closes before the passkey locks no one out.
+fn first(name: &str, password: &str) -> NewUser {
+    NewUser {
+        name: name.trim().to_owned(),
+        password: Some(password.to_owned().into()),
+        token: Some(TokenSpec {
+            kind: TokenKind::Recovery {
+                codes: limits::RECOVERY_CODES,
+            },
+            ..TokenSpec::default()
+        }),
+        access: AccessChange {
+            role: Some(Role::SuperAdmin),
+            ..AccessChange::default()
+        },
+        ..NewUser::default()
+    }
+}
+
+async fn session(console: &Console, browser: &Browser, root: Actor, user: &User) -> Option<Zeroizing<String>> {
+    let link = console.administrator.issue_sign_in_link(root, user.id).await.ok()?;
+    let name = sign_in::browser_name(browser);
+    Some(
+        console
+            .sessions
+            .redeem_link(&link.code, browser.source, &name)
+            .await
+            .ok()?
+            .cookie,
+    )
+}
+
+/// Cookies and passkeys stay with their host, so a browser at another one is offered the move, with the next code.
+fn elsewhere(machine: &dyn Machine, browser: &Browser, url: &str) -> Option<Notice> {
+    let name = url.trim_start_matches("https://");
+    let code = machine.gate().code().filter(|_| name != browser.header("host"))?;
+    let query = Values::default()
+        .with("code", code.as_str())
+        .with("language", browser.reader.language.tag());
+    let there = Link::new(
+        t("Continue at {name}").with("name", name),
+        query.at(&format!("{url}{START}")),
+    );
+    Some(Notice::warning(t("A passkey can only be added at the console's name.")).part(there))
+}
+
+fn sheet(user: &User, url: &str, codes: &[Zeroizing<String>]) -> Page {
+    let lines = Zeroizing::new(Vec::from_iter(codes.iter().map(|code| code.as_str())).join("\n"));
+    Step::Administrator
+        .page(t("Your recovery sheet"))
+        .lead(t(
+            "If you lose your passkey, sign in with your password and one of these codes. Each works once.",
+        ))
+        .part(Notice::warning(t(
+            "Print this page and lock it away. The codes are not shown again.",
+        )))
+        .part(
+            Facts::default()
+                .with(t("Name of the console"), url)
+                .with(t("User name"), &user.name),
+        )
+        .part(Shown::new(t("Recovery codes"), &lines))
+        .part(
+            Link::new(t("I have kept the sheet"), NEXT)
+                .class("button primary")
+                .html()
+                .within("row"),
+        )
+}

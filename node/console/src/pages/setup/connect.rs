@@ -1,0 +1,107 @@
+//! People, mail and the first RADIUS client. The work is done on the console's usual pages, with their test buttons.
+
+use quorate_core::{ApplicationId, Client, ClientId, State};
+use serde_json::json;
+
+use super::steps::Choice;
+use super::{Step, machine};
+use crate::prelude::*;
+use crate::protect::redirect;
+
+pub(super) fn people() -> Page {
+    let link = |label, address| Link::new(label, address).html();
+    let choices = Choice::list([
+        (
+            "book",
+            link(t("Connect a directory"), "/directories/new"),
+            t("Active Directory or LDAP. Passwords stay there."),
+        ),
+        (
+            "archive",
+            link(t("Import a file"), "/imports"),
+            t("People and tokens from a table or another product."),
+        ),
+        (
+            "person",
+            link(t("Add one person"), "/people/new"),
+            t("Enough for the first test login."),
+        ),
+    ]);
+    Step::People
+        .page(t("Who will log in?"))
+        .part(choices)
+        .part(Step::People.skip())
+}
+
+pub(super) fn mail() -> Page {
+    let server = Link::new(t("Connect a mail server"), "/gateways/new").html();
+    let choices = Choice::list([("mail", server, t("For invitations, codes and alerts."))]);
+    Step::Mail
+        .page(t("Should Quorate send mail?"))
+        .part(choices)
+        .part(Step::Mail.skip())
+}
+
+pub(super) fn client(visit: &Visit) -> Page {
+    let device = match radius_clients(&visit.state()).next() {
+        None => (
+            Action::new(t("Add a RADIUS client"), "/setup/client").html(),
+            t("A VPN gateway, firewall or switch."),
+        ),
+        Some(client) => {
+            let test = Link::new(
+                t("Test {name}").with("name", &client.name),
+                format!("/clients/{}", client.id),
+            );
+            (
+                test.html(),
+                t("No login has been accepted yet. See what arrives from the device."),
+            )
+        }
+    };
+    let token = Link::new(t("Give someone a token"), "/people").html();
+    let choices = [
+        ("server", device.0, device.1),
+        ("phone", token, t("The test needs a person with a password and a code.")),
+    ];
+    let page = Step::Client
+        .page(t("First RADIUS client"))
+        .lead(t("This step is done when a real login is accepted."));
+    page.part(Choice::list(choices)).part(Step::Client.skip())
+}
+
+/// A client needs an application. The first one asks for a password and a code.
+pub(super) async fn begin_client(visit: Visit) -> Outcome {
+    machine(&visit.console)?;
+    if visit
+        .state()
+        .applications()
+        .all(|application| application.id == ApplicationId::CONSOLE)
+    {
+        visit
+            .api(CREATE_APPLICATION)
+            .json(&json!({"name": "vpn", "factors": [["password"], ["code"]]}))
+            .await?;
+    }
+    Ok(redirect("/clients/new"))
+}
+
+/// An accepted login through a RADIUS client, if the audit has one.
+pub(super) async fn first_login(visit: &Visit) -> Result<Option<Notice>, Refused> {
+    let names = Vec::from_iter(radius_clients(&visit.state()).map(|client| client.name.clone()));
+    for name in names {
+        let accepted = visit.api(LIST_AUDIT).query("client", &name).query("result", "accepted");
+        if let Some(login) = accepted.query("last", 1).call().await?.items.first() {
+            let sentence = t("Logins work: {user} was accepted at {client}.");
+            return Ok(Some(Notice::good(
+                sentence.with("user", &login.user).with("client", name),
+            )));
+        }
+    }
+    Ok(None)
+}
+
+fn radius_clients(state: &State) -> impl Iterator<Item = &Client> {
+    let clients = state.clients().map(AsRef::as_ref);
+    clients.filter(|client: &&Client| client.id != ClientId::CONSOLE && !client.is_of_api())
+}

@@ -1,0 +1,121 @@
+//! The first start, from an empty machine to three nodes.
+//!
+//! | Steps | Served by | Who may | In |
+//! |---|---|---|---|
+//! | code, language | both | everyone | `gate` |
+//! | new cluster, join or restore | a machine without a node | who had the code | `vacant` |
+//! | name, first administrator | the node, while it has no administrator | who had the code | `name`, `claim` |
+//! | factor, key, people, mail, client, nodes | the node | a super admin | `factor`, `key`, `connect`, `nodes` |
+//!
+//! A step is done when the state has what it makes, so whatever was done on the command line is not asked again.
+//!
+//! Caveat: unlike all other pages, these belong to one machine. It alone knows the code and what was skipped.
+
+mod claim;
+mod connect;
+mod factor;
+mod gate;
+mod key;
+mod name;
+mod nodes;
+mod ports;
+mod steps;
+mod vacant;
+
+use quorate_core::State;
+
+pub use self::ports::{
+    Cause, CodeRefused, Founded, Founder, Gate, Installation, Machine, NotFounded, Order, Probe, Step,
+};
+pub use self::vacant::Vacant;
+use crate::prelude::*;
+use crate::protect::redirect;
+
+const START: &str = "/setup";
+
+/// Leads a super admin to the first step that is not done.
+const NEXT: &str = "/setup/next";
+
+/// Who may do this can already give the application key to a new node.
+const MAY: Permission = Permission::ManageCluster;
+
+pub(super) fn routes(routes: Routes) -> Routes {
+    routes
+        .open(START, claim::serve)
+        .open(name::PATH, claim::serve)
+        .open("/setup/ca.pem", name::authority)
+        .page(NEXT, MAY, next)
+        .change("/setup/skip", MAY, skip)
+        .dangerous("/setup/app", MAY, factor::add_app)
+        .change("/setup/app/verify", MAY, factor::verify_app)
+        .dangerous("/setup/key", MAY, key::show)
+        .ask("/setup/key/proof", MAY, key::prove)
+        .change("/setup/client", MAY, connect::begin_client)
+        .dangerous("/setup/nodes", MAY, nodes::join_lines)
+        .change("/setup/finish", MAY, finish)
+}
+
+/// Whether anyone may use the console. From then on, the code opens nothing.
+pub fn has_administrator(state: &State) -> bool {
+    state.users_after(None).any(|user| user.may_use_console())
+}
+
+/// The way to the setup, as long as no one could sign in.
+pub(crate) fn instead_of_sign_in(console: &Console) -> Option<Response> {
+    let gate = console.setup.as_ref()?.gate();
+    gate.code()?;
+    if has_administrator(&console.administrator.state()) {
+        gate.close();
+        return None;
+    }
+    Some(redirect(START))
+}
+
+/// The progress and the way on, above the other pages, for a setup that was begun in a browser.
+pub(crate) fn banner(visit: &Visit) -> Option<Html> {
+    let passed = visit.console.setup.as_ref()?.passed()?;
+    let is_wanted = passed.contains(&Step::Administrator) && visit.may(MAY) && !visit.path().starts_with(START);
+    is_wanted.then(|| steps::first_open(visit, &passed).banner())
+}
+
+/// The machine, while its setup is under way.
+fn machine(console: &Console) -> Result<&dyn Machine, Refused> {
+    let machine = console.setup.as_deref().filter(|machine| machine.passed().is_some());
+    Ok(machine.ok_or(ProblemKind::NotFound)?)
+}
+
+async fn next(visit: Visit) -> Outcome {
+    let Some(passed) = visit.console.setup.as_ref().and_then(|machine| machine.passed()) else {
+        return Ok(redirect("/"));
+    };
+    let page = match steps::first_open(&visit, &passed) {
+        Step::Code | Step::Language | Step::Cluster | Step::Name => name::in_settings(),
+        Step::Administrator => factor::page(&visit),
+        Step::Key => key::page(&visit)?,
+        Step::People => connect::people(),
+        Step::Mail => connect::mail(),
+        Step::Client => match connect::first_login(&visit).await? {
+            None => connect::client(&visit),
+            Some(login) => nodes::page(&visit, login.html(), None).await?,
+        },
+        Step::Nodes => nodes::page(&visit, Html::default(), None).await?,
+    };
+    visit.show(page)
+}
+
+async fn skip(visit: Visit) -> Outcome {
+    let number = visit.form.get("step").parse();
+    let step = Step::OPTIONAL.into_iter().find(|step| number == Ok(step.number()));
+    let passed = machine(&visit.console)?.pass(step.ok_or(ProblemKind::Malformed)?);
+    passed.map_err(Refused::internal)?;
+    Ok(redirect(NEXT))
+}
+
+async fn finish(visit: Visit) -> Outcome {
+    let machine = machine(&visit.console)?;
+    if steps::first_open(&visit, &machine.passed().unwrap_or_default()) <= Step::Key {
+        return Ok(redirect(NEXT));
+    }
+    machine.finish().map_err(Refused::internal)?;
+    visit.done("/", t("The setup is finished."))
+}

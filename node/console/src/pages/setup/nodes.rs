@@ -1,0 +1,62 @@
+//! The last step: the join lines for nodes two and three, and the nodes as they arrive.
+
+use quorate_api::{NodeRole, NodeStatus};
+use serde_json::json;
+
+use super::{NEXT, Step, machine};
+use crate::prelude::*;
+
+/// The fewest nodes that survive the loss of one.
+const NODES: usize = 3;
+
+#[derive(Template)]
+#[template(path = "pages/setup/nodes.html")]
+struct Places {
+    places: Vec<(Text, Badge)>,
+    is_complete: bool,
+}
+
+pub(super) async fn page(visit: &Visit, above: Html, lines: Option<Html>) -> Result<Page, Refused> {
+    let nodes = visit.api(SHOW_CLUSTER).call().await?.nodes;
+    let places = Vec::from_iter((0..NODES).map(|at| place(at, nodes.get(at))));
+    let is_complete = places.iter().all(|(_, badge)| badge.0 == Tone::Good);
+    let ask = || {
+        Action::new(t("Show the join lines"), "/setup/nodes")
+            .class("primary")
+            .html()
+    };
+    let lines = Card::new(t("Join lines"))
+        .lead(t(
+            "Paste a line into the setup of the new machine, or run it there. It works once, within an hour.",
+        ))
+        .part(lines.unwrap_or_else(ask));
+    Ok(Step::Nodes
+        .page(t("Add two more nodes"))
+        .lead(t("With three nodes, logins go on when one fails."))
+        .part(above)
+        .part(Html::of(Places { places, is_complete }))
+        .part(Html::all((nodes.len() < NODES).then_some(lines)))
+        .part(Action::new(t("Finish the setup"), "/setup/finish").class(if is_complete { "primary" } else { "" })))
+}
+
+fn place(at: usize, node: Option<&NodeStatus>) -> (Text, Badge) {
+    match node {
+        None => (numbered(at), Badge(Tone::Neutral, t("Not joined yet"))),
+        Some(node) if node.role == NodeRole::Learner => (node.name.text(), Badge(Tone::Warning, t("Copying data"))),
+        Some(node) => (node.name.text(), Badge(Tone::Good, t("Joined"))),
+    }
+}
+
+fn numbered(at: usize) -> Text {
+    t("Node {number}").with("number", at + 1)
+}
+
+pub(super) async fn join_lines(visit: Visit) -> Outcome {
+    machine(&visit.console)?;
+    let mut lines = Html::default();
+    for at in visit.api(SHOW_CLUSTER).call().await?.nodes.len()..NODES {
+        let created = visit.api(CREATE_JOIN_TOKEN).json(&json!({})).await?;
+        lines = lines.and(Shown::new(numbered(at), created.command.expose()));
+    }
+    visit.show(page(&visit, Html::default(), Some(lines)).await?)
+}

@@ -1,0 +1,117 @@
+//! The steps: which is next, and how they are shown.
+
+use std::collections::BTreeSet;
+
+use quorate_core::{Channel, Role};
+
+use super::{NEXT, Step, factor};
+use crate::prelude::*;
+
+impl Step {
+    const ALL: [Step; 10] = [
+        Step::Code,
+        Step::Language,
+        Step::Cluster,
+        Step::Name,
+        Step::Administrator,
+        Step::Key,
+        Step::People,
+        Step::Mail,
+        Step::Client,
+        Step::Nodes,
+    ];
+
+    /// What can be made up for later without risk.
+    pub(super) const OPTIONAL: [Step; 4] = [Step::Name, Step::People, Step::Mail, Step::Client];
+
+    pub(super) fn number(self) -> usize {
+        self as usize + 1
+    }
+
+    fn label(self) -> Text {
+        match self {
+            Step::Code => t("One-time code"),
+            Step::Language => t("Language"),
+            Step::Cluster => t("Cluster"),
+            Step::Name => t("Name and certificate"),
+            Step::Administrator => t("First administrator"),
+            Step::Key => t("Application key"),
+            Step::People => t("Directory or import"),
+            Step::Mail => t("Mail"),
+            Step::Client => t("First RADIUS client"),
+            Step::Nodes => t("More nodes"),
+        }
+    }
+
+    fn caption(self) -> Text {
+        let caption = t("Step {step} of {all}: {name}").with("step", self.number());
+        caption.with("all", Self::ALL.len()).with("name", self.label())
+    }
+
+    /// The beginning of a page of this step.
+    pub(super) fn page(self, title: Text) -> Page {
+        Page::new(title).part(Html::of(Progress {
+            current: self,
+            way_on: None,
+        }))
+    }
+
+    pub(super) fn banner(self) -> Html {
+        let way_on = Link::new(t("Continue the setup"), NEXT).class("button small");
+        Html::of(Progress {
+            current: self,
+            way_on: Some(way_on),
+        })
+    }
+
+    pub(super) fn skip(self) -> Action {
+        Action::new(t("Skip for now"), "/setup/skip").with("step", self.number())
+    }
+}
+
+#[derive(Template)]
+#[template(path = "pages/setup/progress.html")]
+struct Progress {
+    current: Step,
+    way_on: Option<Link>,
+}
+
+/// The first step that is neither done nor skipped. Whether a client has had its login, only the audit knows.
+pub(super) fn first_open(visit: &Visit, passed: &BTreeSet<Step>) -> Step {
+    let state = visit.state();
+    let is_done = |step| match step {
+        Step::Code | Step::Language | Step::Cluster => true,
+        Step::Administrator => factor::has_one(visit),
+        _ if passed.contains(&step) => true,
+        Step::Name => !state.console().urls.is_empty(),
+        Step::People => {
+            state.directories().next().is_some() || state.users_after(None).any(|user| user.role == Role::User)
+        }
+        Step::Mail => state
+            .gateways()
+            .any(|gateway| gateway.channels.contains(&Channel::Email)),
+        Step::Key | Step::Client | Step::Nodes => false,
+    };
+    Step::ALL
+        .into_iter()
+        .find(|step| !is_done(*step))
+        .unwrap_or(Step::Nodes)
+}
+
+/// One of several ways on, as a large button.
+#[derive(Template)]
+#[template(path = "pages/setup/choice.html")]
+pub(super) struct Choice {
+    symbol: &'static str,
+    control: Html,
+    about: Text,
+}
+
+impl Choice {
+    pub(super) fn list(of: impl IntoIterator<Item = (&'static str, Html, Text)>) -> Html {
+        let choices = of
+            .into_iter()
+            .map(|(symbol, control, about)| Html::of(Self { symbol, control, about }));
+        Html::all(choices).within("setup-choices")
+    }
+}

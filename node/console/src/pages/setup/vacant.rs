@@ -1,0 +1,278 @@
+//! The pages of a machine without a node: new cluster, join or restore. There is no state, no key and no session yet.
+
+use std::sync::Arc;
+
+use axum::Router;
+use axum::extract::{Request, State};
+use quorate_app::Clock;
+use quorate_core::{TokenId, restore::Restored};
+use quorate_web::Caller;
+
+use super::steps::Choice;
+use super::{Cause, Founded, Founder, Gate, NotFounded, Order, START, Step, gate};
+use crate::limits;
+use crate::pages::{language, trouble};
+use crate::prelude::*;
+use crate::protect::{self, redirect};
+
+const JOIN: &str = "/setup/join";
+const RESTORE: &str = "/setup/restore";
+
+/// What these pages work with.
+pub struct Vacant {
+    pub gate: Arc<dyn Gate>,
+    pub founder: Box<dyn Founder>,
+    pub clock: Arc<dyn Clock>,
+}
+
+impl Vacant {
+    /// Every address leads to the setup. Each request needs its [`quorate_web::Peer`] in the extensions.
+    pub fn router(self) -> Router {
+        protect::around(Router::new().fallback(serve).with_state(Arc::new(self)))
+    }
+}
+
+async fn serve(State(vacant): State<Arc<Vacant>>, request: Request) -> Response {
+    let (mut parts, body) = request.into_parts();
+    let mut browser = Browser::of(&mut parts, vacant.clock.now_ms()).await;
+    let is_admitted = gate::admits(&*vacant.gate, &browser);
+    if is_admitted && let Some(caller) = parts.extensions.get::<Arc<Caller>>() {
+        caller.has_authenticated();
+    }
+    let upload_bytes = if is_admitted { limits::BACKUP_MIB << 20 } else { 0 };
+    if let Err(refused) = browser.read(body, upload_bytes).await {
+        return browser.show(trouble::page(&refused, &browser));
+    }
+    let way = match browser.path() {
+        START => Way::New,
+        JOIN => Way::Join,
+        RESTORE => Way::Restore,
+        "/language" => return language::choose(&browser),
+        _ => return redirect(START),
+    };
+    if let Some(response) = gate::stop(&*vacant.gate, &browser) {
+        return response;
+    }
+    let order = match browser.is_post.then(|| way.order(&browser)).transpose() {
+        Ok(Some(Some(order))) => order,
+        Ok(_) => return browser.show(way.page(&browser, None)),
+        Err(mistake) => return browser.show(way.page(&browser, Some(mistake))),
+    };
+    match vacant.founder.found(order).await {
+        Ok(Founded::New) => redirect(START),
+        Ok(Founded::Joined) => browser.show(joined()),
+        Ok(Founded::Restored { backup_ms, restored }) => browser.show(report(backup_ms, &restored)),
+        Err(refused) => browser.show(way.page(&browser, Some(refused.into()))),
+    }
+}
+
+#[derive(Clone, Copy)]
+enum Way {
+    New,
+    Join,
+    Restore,
+}
+
+/// What is wrong, at which field if at any.
+struct Mistake {
+    field: Option<&'static str>,
+    sentence: Text,
+}
+
+impl Way {
+    /// `None` if the form is another one, such as the code sent twice.
+    fn order(self, browser: &Browser) -> Result<Option<Order>, Mistake> {
+        let at = |field, sentence| Mistake {
+            field: Some(field),
+            sentence,
+        };
+        match self {
+            Way::New => Ok(browser.form.has("new").then_some(Order::New)),
+            Way::Join => {
+                let words: Vec<&str> = browser.form.get("line").split_whitespace().collect();
+                let found = words.windows(3).find(|three| three[1] == "--token");
+                let found = found.ok_or_else(|| at("line", incomplete()))?;
+                Ok(Some(Order::Join {
+                    address: found[0].to_owned(),
+                    token: found[2].to_owned().into(),
+                }))
+            }
+            Way::Restore => {
+                let upload = browser
+                    .upload("backup")
+                    .ok_or_else(|| at("backup", t("Choose the backup file.")))?;
+                let large = t("This file is larger than {size} MiB. Use quorate restore on the machine.");
+                let backup = upload
+                    .content
+                    .as_ref()
+                    .ok_or_else(|| at("backup", large.with("size", limits::BACKUP_MIB)))?;
+                let key = browser
+                    .form
+                    .has("key")
+                    .then(|| browser.form.get("key").to_owned().into());
+                Ok(Some(Order::Restore {
+                    backup: backup.to_vec(),
+                    key,
+                }))
+            }
+        }
+    }
+
+    fn page(self, browser: &Browser, mistake: Option<Mistake>) -> Page {
+        let (page, form) = match self {
+            Way::New => return choices(mistake),
+            Way::Join => join(browser),
+            Way::Restore => restore(browser),
+        };
+        page.under(t("Other ways to start"), START).part(match mistake {
+            Some(Mistake {
+                field: Some(field),
+                sentence,
+            }) => form.error(field, sentence),
+            Some(Mistake { field: None, sentence }) => form.part(Notice::bad(sentence)),
+            None => form,
+        })
+    }
+}
+
+impl From<NotFounded> for Mistake {
+    fn from(refused: NotFounded) -> Self {
+        let (field, sentence) = match refused.cause {
+            Cause::TokenDamaged => {
+                return Self {
+                    field: Some("line"),
+                    sentence: incomplete(),
+                };
+            }
+            Cause::TokenRefused => (
+                Some("line"),
+                t("The cluster did not admit this machine. Create a new join line."),
+            ),
+            Cause::Unreachable => (
+                Some("line"),
+                t("That node does not answer. Check that its UDP port is open."),
+            ),
+            Cause::Backup => (
+                Some("backup"),
+                t("This file cannot be read as a backup. Choose another one."),
+            ),
+            Cause::Key => (
+                Some("key"),
+                t("The backup needs the key of the cluster that it was taken from."),
+            ),
+            Cause::Taken => (None, t("This machine is already being set up. Reload the page.")),
+            Cause::Machine => (None, t("The node cannot be created on this machine.")),
+        };
+        Self {
+            field,
+            sentence: Text::Joined(vec![sentence, format!("({})", refused.detail).text()], " "),
+        }
+    }
+}
+
+fn incomplete() -> Text {
+    t("The join line is incomplete or mistyped. Copy the whole line.")
+}
+
+fn choices(mistake: Option<Mistake>) -> Page {
+    let new = Action::new(t("Create a new cluster"), START).with("new", 1);
+    let choices = Choice::list([
+        ("server", new.html(), t("This machine becomes the first node.")),
+        (
+            "cluster",
+            Link::new(t("Join a cluster"), JOIN).html(),
+            t("You need a join line from one of its nodes."),
+        ),
+        (
+            "archive",
+            Link::new(t("Restore a backup"), RESTORE).html(),
+            t("You need the backup and its application key."),
+        ),
+    ]);
+    let notice = Html::all(mistake.map(|mistake| Notice::bad(mistake.sentence)));
+    Step::Cluster
+        .page(t("How do you want to start?"))
+        .part(notice)
+        .part(choices)
+}
+
+fn join(browser: &Browser) -> (Page, Form) {
+    let line = Field::area("line", t("Join line")).required().focused();
+    let line = line.example("quorate join mfa-1.example.org:7443 --token qj1-…");
+    let line = line.hint(t(
+        "The console of the cluster shows it, and so does quorate join-token create.",
+    ));
+    (
+        Step::Cluster.page(t("Join a cluster")),
+        Form::new(browser, JOIN, t("Join"), vec![line]),
+    )
+}
+
+fn restore(browser: &Browser) -> (Page, Form) {
+    let key = Field::area("key", t("Application key")).example("qk1-…");
+    let fields = vec![
+        Field::file("backup", t("Backup file")).required(),
+        key.hint(t("Leave it empty if the key is already on this machine.")),
+    ];
+    let warning = Notice::warning(t(
+        "Stop all nodes of the former cluster first, or they keep answering logins.",
+    ));
+    (
+        Step::Cluster.page(t("Restore a backup")).part(warning),
+        Form::new(browser, RESTORE, t("Restore"), fields),
+    )
+}
+
+fn joined() -> Page {
+    let page = Page::new(t("This machine has joined the cluster"));
+    with_way_on(page.part(Notice::good(t("It copies all data, then becomes a voter by itself."))))
+}
+
+/// What `quorate restore` reports.
+fn report(backup_ms: u64, restored: &Restored) -> Page {
+    let state = &restored.state;
+    let owners = |tokens: &[TokenId]| -> Vec<Text> {
+        let tokens = tokens.iter().filter_map(|id| state.token(*id));
+        tokens
+            .map(|token| {
+                state
+                    .user(token.user)
+                    .map_or_else(|| token.name.text(), |user| user.name.text())
+            })
+            .collect()
+    };
+    let narrowed = restored
+        .narrowed
+        .iter()
+        .filter_map(|id| Some(state.application(*id)?.name.text()));
+    let lists = [
+        (
+            t("Tokens with a counter are suspended until they show a valid code:"),
+            owners(&restored.suspended),
+        ),
+        (
+            t("Recovery, temporary and registration codes have to be replaced:"),
+            owners(&restored.used_up),
+        ),
+        (
+            t("These applications no longer accept the password alone:"),
+            narrowed.collect(),
+        ),
+    ];
+    let lists = lists.into_iter().filter(|(_, names)| !names.is_empty());
+    let lead = t("The state is that of {time}. Authenticator apps work again in a minute or two.");
+    let page = with_way_on(Page::new(t("The backup is restored")).lead(lead.with("time", Text::Time(backup_ms))));
+    page.part(Notice::warning(t(
+        "Whatever was disabled, lost or deleted after the backup is active again. Review it.",
+    )))
+    .part(Html::all(
+        lists.map(|(sentence, names)| Notice::warning(sentence).part(Text::list(names))),
+    ))
+}
+
+fn with_way_on(page: Page) -> Page {
+    page.part(t(
+        "The node has a new certificate from its cluster, so your browser may warn you once more.",
+    ))
+    .part(Link::new(t("Open the console"), "/").class("button primary"))
+}

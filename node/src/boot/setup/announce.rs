@@ -1,0 +1,31 @@
+//! Shows the code on standard output, which the service manager copies to the machine's console.
+//!
+//! It is not part of the node's log on standard error, which no log level may hide it from and which is often passed on.
+
+use std::io::{self, Write};
+use std::path::Path;
+
+use rustix::fs::{FileType, Mode, fstat};
+
+/// Says where the setup is and what its code is. A file that others can read gets only the place of the code.
+pub fn announce(url: &str, code: &str, file: &Path) {
+    let mut out = io::stdout().lock();
+    let is_private = fstat(&out).is_ok_and(|stat| {
+        FileType::from_raw_mode(stat.st_mode) != FileType::RegularFile
+            || !Mode::from_raw_mode(stat.st_mode).intersects(Mode::RGRP | Mode::ROTH)
+    });
+    // Without an output the code is still in its file.
+    let _ = match is_private {
+        true => writeln!(out, "Set up Quorate at {url} with the one-time code {code}"),
+        false => writeln!(
+            out,
+            "Set up Quorate at {url} with the one-time code in {}",
+            file.display()
+        ),
+    };
+}
+
+/// Shows what the browser's warning can be checked against.
+pub fn announce_certificate(fingerprint: &str) {
+    let _ = writeln!(io::stdout(), "The certificate's SHA-256 fingerprint is {fingerprint}");
+}

@@ -1,0 +1,72 @@
+//! Carries out what the setup's pages order, with the code of `init`, `join` and `restore`.
+
+use quorate_backup::BackupError;
+use quorate_console::setup::{Cause, Founded, NotFounded, Order};
+use quorate_core::restore::Since;
+use quorate_raft::join::JoinError;
+use quorate_seal::KeyRing;
+
+use super::is_vacant;
+use crate::boot::init::{Seed, init_from};
+use crate::boot::{self, BootError, RestoreOrder, keys};
+use crate::config::Config;
+
+pub async fn carry_out(config: &Config, seed: &Seed, order: Order) -> Result<Founded, NotFounded> {
+    if !is_vacant(&config.node.data_dir) {
+        return Err(taken());
+    }
+    match order {
+        Order::New => {
+            init_from(config, seed).await?;
+            Ok(Founded::New)
+        }
+        Order::Join { address, token } => {
+            boot::join(config, &address, &token, &mut |sentence| tracing::info!("{sentence}")).await?;
+            Ok(Founded::Joined)
+        }
+        Order::Restore { backup, key } => restore(config, &backup, key.as_deref().map(String::as_str)),
+    }
+}
+
+fn restore(config: &Config, backup: &[u8], key: Option<&str>) -> Result<Founded, NotFounded> {
+    let keys = match key {
+        Some(text) => KeyRing::from_text(text).map_err(|error| because(Cause::Key, &error))?,
+        None => keys::load(&config.key, &config.node.data_dir).map_err(|error| because(Cause::Key, &error))?,
+    };
+    let (about, state) = quorate_backup::read(&keys, backup).map_err(|error| match error {
+        BackupError::MissingKey { .. } | BackupError::WrongKey => because(Cause::Key, &error),
+        _ => because(Cause::Backup, &error),
+    })?;
+    let backup_ms = about.at_ms;
+    let order = RestoreOrder {
+        about,
+        state,
+        keys: &keys,
+        since: &Since::default(),
+    };
+    let restored = Box::new(boot::restore(config, order)?.restored);
+    Ok(Founded::Restored { backup_ms, restored })
+}
+
+pub fn taken() -> NotFounded {
+    because(Cause::Taken, &"the data directory is no longer empty")
+}
+
+fn because(cause: Cause, detail: &impl ToString) -> NotFounded {
+    NotFounded {
+        cause,
+        detail: detail.to_string(),
+    }
+}
+
+impl From<BootError> for NotFounded {
+    fn from(error: BootError) -> Self {
+        let cause = match error {
+            BootError::Token(_) => Cause::TokenDamaged,
+            BootError::Join(JoinError::Unreachable { .. }) => Cause::Unreachable,
+            BootError::Join(_) => Cause::TokenRefused,
+            _ => Cause::Machine,
+        };
+        because(cause, &error)
+    }
+}
