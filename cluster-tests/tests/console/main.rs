@@ -16,6 +16,8 @@ mod settings;
 mod setup;
 mod sign_in;
 mod tour;
+mod https;
+mod imports;
 
 #[test]
 fn scenarios() {
@@ -34,5 +36,7 @@ fn scenarios() {
         passkeys::SCENARIOS,
         appearance::SCENARIOS,
         setup::SCENARIOS,
+        https::SCENARIOS,
+        imports::SCENARIOS,
     ]);
 }

@@ -43,12 +43,14 @@ use quorate_web::Inside;
 
 pub use crate::pages::gateways::{Preset, PresetField};
 pub use crate::pages::setup;
+pub use crate::pages::imports::{ImportPeers, Imports};
 
 /// What the pages of a node work with.
 pub struct Console {
     pub api: Inside,
     /// On the first node of a cluster, if its setup was not finished when it started.
     pub setup: Option<Arc<dyn setup::Machine>>,
+    pub imports: Arc<Imports>,
     pub administrator: Arc<Administrator>,
     pub sessions: Arc<Sessions>,
     pub nodes: Arc<Nodes>,

@@ -30,6 +30,18 @@ pub(crate) const AUDIT_SEARCH: Duration = Duration::from_secs(2);
 /// A list names the settings of a change if they are so few that they fit on a line.
 pub(crate) const AUDIT_SETTINGS_NAMED: usize = 3;
 
+/// Size of a file to import, in bytes: as CSV, more users than one import takes. The node holds it in memory.
+pub(crate) const IMPORT_BYTES: usize = 64 << 20;
+
+/// Files that a node holds at a time. With their rows and reports, each can take some hundred megabytes.
+pub(crate) const IMPORTS: usize = 2;
+
+/// Rows of a dry run on one page: a few screens.
+pub(crate) const IMPORT_LINES: usize = 100;
+
+/// How long a page waits for an import before it shows the progress instead.
+pub(crate) const IMPORT_WAIT: Duration = Duration::from_secs(1);
+
 /// Empty rows at the end of a list in a form. Each appears when the one before it is filled in.
 pub(crate) const SPARE_ROWS: usize = 4;
 

@@ -24,6 +24,8 @@ pub enum Topic {
     Node = 3,
     /// The certificate of the HTTPS listener.
     Certificate = 5,
+    /// A file that the console of one node holds.
+    Import = 6,
 }
 
 impl Topic {

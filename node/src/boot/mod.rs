@@ -12,6 +12,7 @@ mod heads;
 mod host;
 mod https;
 mod identity;
+mod imports;
 mod init;
 mod invitations;
 mod join;

@@ -479,6 +479,7 @@ fn console(parts: &UseCases, stack: &Stack, web: &Web, nodes: Arc<Nodes>, setup:
         nodes,
         presets: super::presets::all(),
         setup,
+        imports: super::imports::connect(stack),
         administrator: parts.administrator.clone(),
         sessions: parts.sessions.clone(),
         audit: reader(parts, stack),

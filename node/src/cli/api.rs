@@ -263,7 +263,7 @@ impl Api {
         }
     }
 
-    async fn succeed<B: Serialize>(&self, method: Method, path: &str, body: Option<&B>) -> Done<Bytes> {
+    pub(super) async fn succeed<B: Serialize>(&self, method: Method, path: &str, body: Option<&B>) -> Done<Bytes> {
         let Some(within_ms) = self.confirm_within_ms.filter(|_| method != Method::Get) else {
             return self.answer(method, path, body).await;
         };
@@ -537,7 +537,7 @@ fn query_string(query: &impl Serialize) -> String {
 }
 
 /// Parses an answer; an empty one counts as `null`.
-fn read<T: DeserializeOwned>(answer: Bytes) -> Done<T> {
+pub(super) fn read<T: DeserializeOwned>(answer: Bytes) -> Done<T> {
     let text: &[u8] = if answer.is_empty() { b"null" } else { &answer };
     serde_json::from_slice(text).map_err(|e| {
         Failure::system("the node's answer is not what this version expects", e)

@@ -22,20 +22,6 @@ pub const SYNC_TIMEOUT: Duration = Duration::from_secs(840);
 /// A backup of a million users is about 1 GB; a node closes connections that are older than 15 minutes.
 pub const BACKUP_TIMEOUT: Duration = Duration::from_secs(840);
 
-/// Bytes of rows in one request of an import: half of what a node accepts.
-pub const IMPORT_PAGE_BYTES: usize = quorate_api::limits::BODY_MAX_BYTES / 2;
-
-/// Passwords in one request of an import. At 30 to 40 ms each on a node with one hash thread, they take two of its ten
-/// seconds and leave room for logins.
-pub const IMPORT_PAGE_HASHES: usize = 50;
-
-/// How often the commit of an import is retried while the node has no quorum or does not answer: for about a minute,
-/// longer than any failover.
-pub const IMPORT_ORDERS: u32 = 8;
-
-/// Pause before each of these retries.
-pub const IMPORT_PAUSE: Duration = Duration::from_secs(1);
-
 /// Pause between two polls of a phone: too short to notice, long enough for a node with many phones.
 pub const PHONE_PAUSE: Duration = Duration::from_millis(500);
 

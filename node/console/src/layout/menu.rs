@@ -41,6 +41,7 @@ pub(super) fn of(visit: &Visit) -> Vec<(Option<Text>, Vec<Item>)> {
         ]),
         (Some(t("System")), vec![
             item(t("Cluster"),         "/cluster",      "cluster",  ReadCluster),
+            item(t("Import"),          "/imports",      "upload",   ManageUsers),
             item(t("Backups"),         "/backups",      "archive",  ReadCluster),
             item(t("Alerts"),          "/alerts",       "bell",     ReadCluster),
             item(t("Access"),          "/access",       "shield",   ReadApiTokens),

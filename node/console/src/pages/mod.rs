@@ -11,6 +11,7 @@ pub(crate) mod desk;
 pub(crate) mod directories;
 pub(crate) mod explain;
 pub(crate) mod gateways;
+pub(crate) mod imports;
 pub(crate) mod language;
 pub(crate) mod login;
 pub(crate) mod person;
@@ -47,6 +48,7 @@ pub(crate) fn routes() -> Routes {
     routes = reply_rules::routes(routes);
     routes = rules::routes(routes);
     routes = texts::routes(routes);
+    routes = imports::routes(routes);
     routes = language::routes(routes);
     routes = setup::routes(routes);
     routes = sign_in::routes(routes);

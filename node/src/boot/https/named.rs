@@ -72,8 +72,15 @@ impl Named {
     fn update(&mut self, shelf: &Shelf) -> Result<(), IssueError> {
         let state = self.administrator.state();
         let Some(cluster) = state.cluster() else { return Ok(()) };
-        let names = self.of_node.leaf.names.iter().chain(&self.configured).cloned();
-        let names: BTreeSet<String> = names.filter_map(|name| certificate_name(&name)).collect();
+        let names = self
+            .of_node
+            .leaf
+            .names
+            .iter()
+            .chain(&self.configured)
+            .map(String::as_str);
+        let names = names.chain(state.console().hosts());
+        let names: BTreeSet<String> = names.filter_map(certificate_name).collect();
         let (current, now_s) = (self.issued.as_ref().unwrap_or(&self.of_node), now_s());
         if names.iter().all(|name| current.has_name(name)) && current.is_valid(now_s) && !current.is_due(now_s) {
             return Ok(());

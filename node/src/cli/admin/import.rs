@@ -1,26 +1,22 @@
 //! `quorate import`: users and tokens from another product.
 //!
 //! The file is read here completely before anything is sent. A node then checks every row against the existing users
-//! ([`import_send::look`]). If all rows are valid, or invalid ones are to be skipped, it collects them, and a final
-//! request creates them ([`import_send::send`]). Nothing is written before that request.
+//! ([`Plan::look`]). If all rows are valid, or invalid ones are to be skipped, it collects them, and a final
+//! request creates them ([`Plan::apply`]). Nothing is written before that request.
 
 use std::path::PathBuf;
 
-use clap::Args;
+use clap::{Args, ValueEnum};
+use quorate_api::{Endpoint, ReplyRule, endpoints};
 use quorate_app::{counted, limits::IMPORT_ROWS};
 use quorate_core::PasswordRules;
 use quorate_import::{Charset, Format, Import, Options, Outcome, Report, limits::INPUT_BYTES};
-use serde::Serialize;
-use zeroize::Zeroizing;
+use quorate_importer::{Destination, ImportResult, Phase, Plan, Setback, password_rules, unmarked};
+use serde::{Serialize, de::DeserializeOwned};
 
 use crate::cli::{
     Context,
-    admin::{
-        import_passwords, import_replies,
-        import_rows::{self, Channel, OutgoingRow},
-        import_send,
-    },
-    api::{Api, Connection},
+    api::{Api, Connection, read},
     exit::{Done, Exit, Failure},
     limits,
     output::{Table, facts, now_ms},
@@ -64,65 +60,49 @@ pub struct ImportCommand {
     send_codes_to: Vec<Channel>,
 }
 
-/// The result of an import, for scripts.
-#[derive(Debug, Default, Serialize)]
-struct ImportResult {
-    users_created: u64,
-    users_there_before: u64,
-    tokens_created: u64,
-    tokens_there_before: u64,
-    reply_rules_created: u64,
-    reply_rules_there_before: u64,
-    /// Passwords whose hash cannot be verified; their users need a new one.
-    passwords_left_out: u64,
-    rows_wrong: usize,
-    /// Rows that were valid, but could not be imported in the end: how many, and the first of them with the reason.
-    left_out: u64,
-    first_left_out: Vec<(String, String)>,
+/// A channel on which codes are sent to the imported addresses.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
+enum Channel {
+    /// Text messages to the mobile number
+    Sms,
+    /// Phone calls to the mobile number
+    Voice,
+    /// Messages to the email address
+    Email,
 }
 
 impl ImportCommand {
     pub async fn perform(self, context: &Context) -> Done {
-        let mut import = self.read()?;
+        let import = self.read()?;
         let api = self.at.api(context);
         let rules = match (self.dry_run, &api) {
             (true, api) => rules_of_a_trial(api.as_ref().ok()).await,
-            (false, Ok(api)) => import_passwords::rules_of(api).await?,
+            (false, Ok(api)) => password_rules(api).await?,
             // The failure is reported below, if the rows are valid.
             (false, Err(_)) => PasswordRules::default(),
         };
-        import_passwords::judge(&mut import, &rules);
-        let replies = std::mem::take(&mut import.replies);
-        let (mut rows, mut report, passwords_left_out) = import_rows::rows_of(import, &self.send_codes_to, now_ms());
-        let replies = import_replies::rules_of(replies, &mut report);
-        check_size(rows.len())?;
-        if self.dry_run {
-            look_if_possible(api.as_ref().ok(), &mut rows, &mut report).await;
-            return shown(context, &report, self.partial);
+        let channels: Vec<_> = self.send_codes_to.iter().map(|channel| channel.in_core()).collect();
+        let mut plan = Plan::new(import, &rules, &channels, now_ms());
+        if plan.omitted.addresses > 0 {
+            plan.report.notes.push(format!(
+                "not imported: a mobile number or email address of {}; see --send-codes-to",
+                counted(plan.omitted.addresses, "user")
+            ));
         }
-        if report.totals().wrong > 0 && !self.partial {
-            return shown(context, &report, false);
+        check_size(plan.rows.len())?;
+        if self.dry_run {
+            look_if_possible(api.as_ref().ok(), &mut plan).await;
+            return shown(context, &plan.report, self.partial);
+        }
+        if plan.report.totals().wrong > 0 && !self.partial {
+            return shown(context, &plan.report, false);
         }
         let api = api?;
-        import_send::look(&api, &mut rows, &mut report).await?;
-        if report.totals().wrong > 0 && !self.partial {
-            return shown(context, &report, false);
+        plan.look(&api).await?;
+        if plan.report.totals().wrong > 0 && !self.partial {
+            return shown(context, &plan.report, false);
         }
-        let made = import_send::send(&api, &rows, &mut report, self.partial).await?;
-        let replies = import_replies::send(&api, &replies).await?;
-        let left_out = made.first_left_out.into_iter().map(|one| (one.subject, one.why));
-        let result = ImportResult {
-            users_created: made.users_created,
-            users_there_before: made.users_there,
-            tokens_created: made.tokens_created,
-            tokens_there_before: made.tokens_there,
-            reply_rules_created: replies.created,
-            reply_rules_there_before: replies.there,
-            passwords_left_out,
-            rows_wrong: report.totals().wrong,
-            left_out: made.left_out + replies.left_out,
-            first_left_out: left_out.chain(replies.first_left_out).collect(),
-        };
+        let result = plan.apply(&api, self.partial).await?;
         context.format.show(&result, result_text);
         match result.left_out {
             0 => Ok(()),
@@ -139,15 +119,10 @@ impl ImportCommand {
             .key_file
             .as_ref()
             .map(|file| terminal::bytes_from(file, limits::KEY_FILE_BYTES));
-        // Notepad marks UTF-8.
-        let unmarked = |key: Zeroizing<Vec<u8>>| match key.strip_prefix("\u{feff}".as_bytes()) {
-            Some(text) => Zeroizing::new(text.to_vec()),
-            None => key,
-        };
         let options = Options {
             format: self.format,
             charset: self.encoding,
-            key_file: key_file.transpose()?.map(unmarked),
+            key_file: key_file.transpose()?.map(|key| unmarked(&key)),
             now_s: Some((now_ms() / 1_000) as i64),
             ..Options::default()
         };
@@ -160,25 +135,67 @@ impl ImportCommand {
     }
 }
 
+impl Channel {
+    fn in_core(self) -> quorate_core::Channel {
+        match self {
+            Channel::Sms => quorate_core::Channel::Sms,
+            Channel::Voice => quorate_core::Channel::Voice,
+            Channel::Email => quorate_core::Channel::Email,
+        }
+    }
+}
+
+impl Destination for Api {
+    type Error = Failure;
+
+    async fn call<Req: Serialize, Res: DeserializeOwned>(
+        &self,
+        endpoint: Endpoint<Req, Res>,
+        names: &[&str],
+        body: Option<&Req>,
+    ) -> Done<Res> {
+        read(self.succeed(endpoint.method, &endpoint.path_with(names), body).await?)
+    }
+
+    async fn reply_rules(&self) -> Done<Vec<ReplyRule>> {
+        Ok(self.list(endpoints::LIST_REPLY_RULES, &[], usize::MAX).await?.0)
+    }
+
+    fn setback(failure: &Failure) -> Setback {
+        match failure.exit {
+            Exit::Unavailable | Exit::OutcomeUnknown => Setback::Passing,
+            Exit::Refused if !failure.conflict => Setback::Invalid(failure.to_string()),
+            _ => Setback::Final,
+        }
+    }
+
+    fn interrupted(failure: Failure, phase: Phase) -> Failure {
+        failure.advise(match phase {
+            Phase::ReplyRules => {
+                "users and tokens were imported; run the same command again to continue with the reply rules"
+            }
+            _ => "what was imported stays; run the same command again to continue",
+        })
+    }
+}
+
 /// A dry run does not need a node: without one, the password rules of a new cluster apply.
 async fn rules_of_a_trial(api: Option<&Api>) -> PasswordRules {
     match api {
-        Some(api) => import_passwords::rules_of(api).await.unwrap_or_default(),
+        Some(api) => password_rules(api).await.unwrap_or_default(),
         None => PasswordRules::default(),
     }
 }
 
 /// Asks a node, if there is one, which rows exist already and which are invalid.
-async fn look_if_possible(api: Option<&Api>, rows: &mut Vec<OutgoingRow>, report: &mut Report) {
+async fn look_if_possible(api: Option<&Api>, plan: &mut Plan) {
     let looked = match api {
-        Some(api) => import_send::look(api, rows, report)
-            .await
-            .map_err(|failure| failure.message),
+        Some(api) => plan.look(api).await.map_err(|failure| failure.message),
         None => Err("no node is configured".to_owned()),
     };
     if let Err(why) = looked {
         let sentence = "rows not compared with existing users";
-        report.notes.push(format!("{sentence}: {why}"));
+        plan.report.notes.push(format!("{sentence}: {why}"));
     }
 }
 

@@ -90,18 +90,3 @@ pub fn lines(rules: &PasswordRules) -> [(&'static str, String); 6] {
         ),
     ]
 }
-
-/// The rules as the core takes them.
-pub fn record(rules: &PasswordRules) -> quorate_core::PasswordRules {
-    quorate_core::PasswordRules {
-        min_chars: rules.min_chars,
-        upper: rules.upper,
-        lower: rules.lower,
-        digit: rules.digit,
-        special: rules.special,
-        not_the_name: rules.not_the_name,
-        not_common: rules.not_common,
-        history: rules.history,
-        max_age_days: Some(rules.max_age_days).filter(|days| *days > 0),
-    }
-}

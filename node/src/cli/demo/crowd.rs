@@ -14,11 +14,11 @@ use data_encoding::{BASE32_NOPAD, HEXLOWER};
 use quorate_api::{Argon2idHash, Confidential, CreateToken, ImportRow, ImportedToken, ImportedUser};
 use quorate_app::counted;
 use quorate_import::{Format, Report};
+use quorate_importer::OutgoingRow;
 use quorate_seal::{HashMemory, PasswordVerifier};
 
 use super::plan::{Home, Plan, random};
 use crate::cli::{
-    admin::{import_rows::OutgoingRow, import_send},
     api::Api,
     exit::{Done, Exit, Failure},
     limits,
@@ -44,7 +44,7 @@ pub async fn create(api: &Api, home: &Home, plan: &mut Plan, wanted: u32) -> Don
             notes: Vec::new(),
             rows: Vec::new(),
         };
-        let made = import_send::send(api, &sent, &mut report, false).await?;
+        let made = quorate_importer::send(api, &sent, &mut report, false).await?;
         if made.left_out > 0 {
             let why = made.first_left_out.first().map_or("", |row| &row.why);
             return Err(Failure::new(

@@ -5,11 +5,7 @@ use std::collections::BTreeSet;
 use quorate_api::{FieldProblem, ReplyAttribute, ReplyConditions, ReplyRuleSettings, ReplyTexts, endpoints};
 use quorate_import::{ImportedAttribute, ImportedReply, ReplyOwner, Report};
 
-use super::import_rows;
-use crate::cli::{
-    api::Api,
-    exit::{Done, Exit},
-};
+use crate::{Destination, Phase, Setback, rows};
 
 /// What became of the reply rules.
 #[derive(Debug, Default)]
@@ -78,7 +74,7 @@ fn attribute(read: &ImportedAttribute, report: &mut Report) -> Option<ReplyAttri
             hint: violation.hint,
         })
         .collect();
-    import_rows::refuse(report, read.row, &problems);
+    rows::refuse(report, read.row, &problems);
     problems.is_empty().then(|| ReplyAttribute {
         name: attribute.name.into(),
         tag: attribute.tag,
@@ -96,32 +92,30 @@ fn escaped(text: &str) -> String {
 ///
 /// # Errors
 /// No node answers, or this is not the time or the caller for reply rules. What was created until then stays.
-pub async fn send(api: &Api, rules: &[ReplyRuleSettings]) -> Done<Made> {
+pub async fn send<D: Destination>(api: &D, rules: &[ReplyRuleSettings]) -> Result<Made, D::Error> {
     let mut made = Made::default();
     if rules.is_empty() {
         return Ok(made);
     }
-    let (there, _) = api.list(endpoints::LIST_REPLY_RULES, &[], usize::MAX).await?;
+    let there = api.reply_rules().await?;
     let there: BTreeSet<String> = there.into_iter().map(|rule| rule.name).collect();
-    for rule in rules {
+    for (done, rule) in rules.iter().enumerate() {
+        api.progress(Phase::ReplyRules, done, rules.len());
         let name = rule.name.clone().unwrap_or_default();
         if there.contains(&name) {
             made.there += 1;
             continue;
         }
-        match api.tell(endpoints::CREATE_REPLY_RULE, &[], rule).await {
-            Ok(_) => made.created += 1,
-            Err(failure) if failure.exit == Exit::Refused && !failure.conflict => {
-                made.left_out += 1;
-                if made.first_left_out.len() < quorate_app::limits::IMPORT_LEFT_OUT_SHOWN {
-                    made.first_left_out.push((name, failure.to_string()));
-                }
-            }
-            Err(failure) => {
-                return Err(failure.advise(
-                    "users and tokens were imported; run the same command again to continue with the reply rules",
-                ));
-            }
+        let Err(error) = api.call(endpoints::CREATE_REPLY_RULE, &[], Some(rule)).await else {
+            made.created += 1;
+            continue;
+        };
+        let Setback::Invalid(why) = D::setback(&error) else {
+            return Err(D::interrupted(error, Phase::ReplyRules));
+        };
+        made.left_out += 1;
+        if made.first_left_out.len() < quorate_app::limits::IMPORT_LEFT_OUT_SHOWN {
+            made.first_left_out.push((name, why));
         }
     }
     Ok(made)
@@ -133,7 +127,7 @@ mod tests {
 
     #[test]
     fn replies_become_rules_in_their_order_without_what_no_rule_can_send() {
-        let file = include_bytes!("../../../import/tests/fixtures/freeradius-replies.sql");
+        let file = include_bytes!("../../import/tests/fixtures/freeradius-replies.sql");
         let import = quorate_import::read(file, &quorate_import::Options::default()).expect("a dump");
         let mut report = import.report;
         let rules = rules_of(import.replies, &mut report);

@@ -5,22 +5,18 @@ use std::collections::BTreeSet;
 use quorate_api::{CommitImport, GatherRows, Import, ImportRow, endpoints, limits as contract};
 use quorate_import::Report;
 
-use super::import_rows::{self, OutgoingRow};
-use crate::cli::{
-    api::Api,
-    exit::{Done, Exit, Failure},
-    limits,
-};
+use crate::rows::{self, OutgoingRow};
+use crate::{Destination, Phase, Setback, limits};
 
 /// Has a node check all rows without keeping them. Invalid rows are marked in the report and removed from `rows`.
 ///
 /// # Errors
 /// The node does not answer, or refuses the request.
-pub async fn look(api: &Api, rows: &mut Vec<OutgoingRow>, report: &mut Report) -> Done {
-    let import: Import = api.ask(endpoints::BEGIN_IMPORT, &[]).await?;
+pub async fn look<D: Destination>(api: &D, rows: &mut Vec<OutgoingRow>, report: &mut Report) -> Result<(), D::Error> {
+    let import: Import = api.call(endpoints::BEGIN_IMPORT, &[], None).await?;
     let said = gather(api, &import.id, rows, true, report).await;
     // This import holds nothing; if the request fails, the node forgets it after half an hour.
-    let _ = api.order(endpoints::DROP_IMPORT, &[&import.id]).await;
+    let _ = api.call(endpoints::DROP_IMPORT, &[&import.id], None).await;
     let wrong = said?;
     let mut place = 0;
     rows.retain(|_| {
@@ -35,46 +31,53 @@ pub async fn look(api: &Api, rows: &mut Vec<OutgoingRow>, report: &mut Report) -
 /// # Errors
 /// A row has become invalid in the meantime and `skip_wrong` is not set, or no node answers. What was created until
 /// then stays.
-pub async fn send(api: &Api, rows: &[OutgoingRow], report: &mut Report, skip_wrong: bool) -> Done<Import> {
-    let import: Import = api.ask(endpoints::BEGIN_IMPORT, &[]).await?;
+pub async fn send<D: Destination>(
+    api: &D,
+    rows: &[OutgoingRow],
+    report: &mut Report,
+    skip_wrong: bool,
+) -> Result<Import, D::Error> {
+    let import: Import = api.call(endpoints::BEGIN_IMPORT, &[], None).await?;
     let done = async {
         gather(api, &import.id, rows, false, report).await?;
-        commit(api, &import.id, skip_wrong).await
+        commit(api, &import.id, rows.len(), skip_wrong).await
     };
     let done = done.await;
     // Whatever the result, the next attempt begins a new import, and a node holds only a few. If this request fails,
     // the node forgets the import after half an hour.
-    let _ = api.order(endpoints::DROP_IMPORT, &[&import.id]).await;
+    let _ = api.call(endpoints::DROP_IMPORT, &[&import.id], None).await;
     done
 }
 
 /// Sends the rows, and returns the positions of the invalid ones.
-async fn gather(
-    api: &Api,
+async fn gather<D: Destination>(
+    api: &D,
     import: &str,
     rows: &[OutgoingRow],
     only_look: bool,
     report: &mut Report,
-) -> Done<BTreeSet<usize>> {
+) -> Result<BTreeSet<usize>, D::Error> {
     let mut wrong = BTreeSet::new();
     let mut sent = 0;
+    let phase = if only_look { Phase::Checking } else { Phase::Preparing };
     while sent < rows.len() {
+        api.progress(phase, sent, rows.len());
         let page = page(&rows[sent..], only_look);
         let asked = GatherRows {
             only_look,
             rows: rows[sent..sent + page].iter().map(|one| one.row.clone()).collect(),
         };
-        let said = api.tell(endpoints::GATHER_ROWS, &[import], &asked).await?;
+        let said = api.call(endpoints::GATHER_ROWS, &[import], Some(&asked)).await?;
         for row in said.wrong {
             let place = sent + row.row as usize;
             if let Some(one) = rows.get(place) {
-                import_rows::refuse(report, one.from, &row.errors);
+                rows::refuse(report, one.from, &row.errors);
                 wrong.insert(place);
             }
         }
         for row in said.there.into_iter().filter(|_| only_look) {
             if let Some(one) = rows.get(sent + row as usize) {
-                import_rows::note(report, one.from, "already exists and stays unchanged");
+                rows::note(report, one.from, "already exists and stays unchanged");
             }
         }
         sent += page;
@@ -103,29 +106,24 @@ fn is_hashed(row: &ImportRow) -> bool {
 }
 
 /// Commits until no rows are waiting. A node that cannot do so at the moment is asked again: no row is created twice.
-async fn commit(api: &Api, import: &str, skip_wrong: bool) -> Done<Import> {
-    let mut patience = limits::IMPORT_ORDERS;
+async fn commit<D: Destination>(api: &D, import: &str, rows: usize, skip_wrong: bool) -> Result<Import, D::Error> {
+    let (mut patience, mut waiting) = (limits::IMPORT_ORDERS, rows);
     loop {
+        api.progress(Phase::Creating, rows.saturating_sub(waiting), rows);
         let order = CommitImport { skip_wrong };
-        match api.tell(endpoints::COMMIT_IMPORT, &[import], &order).await {
+        match api.call(endpoints::COMMIT_IMPORT, &[import], Some(&order)).await {
             Ok(standing) if standing.waiting == 0 => return Ok(standing),
-            Ok(_) => patience = limits::IMPORT_ORDERS,
-            Err(failure) => {
-                let later = matches!(failure.exit, Exit::Unavailable | Exit::OutcomeUnknown);
+            Ok(standing) => {
+                patience = limits::IMPORT_ORDERS;
+                waiting = standing.waiting as usize;
+            }
+            Err(error) if D::setback(&error) != Setback::Passing => return Err(error),
+            Err(error) if patience == 1 => return Err(D::interrupted(error, Phase::Creating)),
+            Err(_) => {
                 patience -= 1;
-                if !later || patience == 0 {
-                    return Err(stopped(failure, later));
-                }
                 tokio::time::sleep(limits::IMPORT_PAUSE).await;
             }
         }
-    }
-}
-
-fn stopped(failure: Failure, later: bool) -> Failure {
-    match later {
-        true => failure.advise("what was imported stays; run the same command again to continue"),
-        false => failure,
     }
 }
 

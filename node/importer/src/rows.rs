@@ -1,24 +1,12 @@
 //! Converts the content of a file into rows for a node, and adds the node's findings to the report.
 
-use clap::ValueEnum;
 use data_encoding::{BASE32_NOPAD, HEXLOWER};
 use quorate_api::{
     Argon2idHash, Confidential, CreateToken, FieldProblem, ForeignHash, ForeignScheme, ImportRow, ImportedToken,
     ImportedUser, TokenKind,
 };
-use quorate_app::counted;
+use quorate_core::Channel;
 use quorate_import::{Algorithm, Import, ImportedPassword, Outcome, Report, RowReport};
-
-/// A channel on which codes are sent to the imported addresses.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
-pub enum Channel {
-    /// Text messages to the mobile number
-    Sms,
-    /// Phone calls to the mobile number
-    Voice,
-    /// Messages to the email address
-    Email,
-}
 
 /// A row to send, and the row of the file that it comes from.
 pub struct OutgoingRow {
@@ -26,8 +14,8 @@ pub struct OutgoingRow {
     pub from: u64,
 }
 
-/// The rows of an import, users first, and the number of passwords that cannot be verified.
-pub fn rows_of(import: Import, channels: &[Channel], now_ms: u64) -> (Vec<OutgoingRow>, Report, u64) {
+/// The rows of an import, users first, and what is left out of them.
+pub fn rows_of(import: Import, channels: &[Channel], now_ms: u64) -> (Vec<OutgoingRow>, Report, Omitted) {
     let mut report = import.report;
     let mut left_out = Omitted::default();
     let users = import.users.into_iter().zip(import.user_rows);
@@ -47,26 +35,16 @@ pub fn rows_of(import: Import, channels: &[Channel], now_ms: u64) -> (Vec<Outgoi
             Err(Unfit::Wrong(field, sentence)) => make_wrong(&mut report, from, field, sentence),
         }
     }
-    left_out.tell(&mut report);
-    (rows, report, left_out.passwords)
+    (rows, report, left_out)
 }
 
 /// How many items of a file are not imported.
 #[derive(Default)]
-struct Omitted {
-    passwords: u64,
-    addresses: u64,
-}
-
-impl Omitted {
-    fn tell(&self, report: &mut Report) {
-        if self.addresses > 0 {
-            report.notes.push(format!(
-                "not imported: a mobile number or email address of {}; see --send-codes-to",
-                counted(self.addresses, "user")
-            ));
-        }
-    }
+pub struct Omitted {
+    /// Passwords whose hash cannot be verified.
+    pub passwords: u64,
+    /// Users with a number or an address for a channel that was not chosen.
+    pub addresses: u64,
 }
 
 fn user_row(user: quorate_import::ImportedUser, channels: &[Channel], left: &mut Omitted) -> ImportedUser {
@@ -270,7 +248,7 @@ fn find(report: &mut Report, row: u64) -> Option<&mut RowReport> {
 mod tests {
     use super::*;
 
-    fn sent(file: &[u8], channels: &[Channel]) -> (Vec<OutgoingRow>, Report, u64) {
+    fn sent(file: &[u8], channels: &[Channel]) -> (Vec<OutgoingRow>, Report, Omitted) {
         let import = quorate_import::read(file, &quorate_import::Options::default()).expect("a file of users");
         rows_of(import, channels, 1_800_000_000_000)
     }
@@ -285,7 +263,7 @@ mod tests {
              carol,,,,,{{CRYPT}}abcdefghijklm\n"
         );
         let (rows, report, without) = sent(file.as_bytes(), &[Channel::Sms]);
-        assert_eq!((rows.len(), without, report.totals().wrong), (3, 1, 0));
+        assert_eq!((rows.len(), without.passwords, report.totals().wrong), (3, 1, 0));
         let ImportRow::User(alice) = &rows[0].row else {
             panic!("a user")
         };
@@ -293,11 +271,7 @@ mod tests {
         assert_eq!(alice.language, "de-AT", "the first of several");
         assert_eq!(alice.sms.as_ref().map(Confidential::expose), Some("+491712345667"));
         assert!(alice.email.is_none() && alice.voice.is_none() && alice.password_hash.is_some());
-        assert!(
-            report.notes.iter().any(|note| note.contains("address of 1 user;")),
-            "{:?}",
-            report.notes
-        );
+        assert_eq!(without.addresses, 1);
         let noted = |row: usize, note: &str| report.rows[row].notes.iter().any(|found| found.contains(note));
         assert!(noted(1, "{SSHA} hash is weak") && noted(2, "DES crypt hash cannot be verified"));
         let ImportRow::User(bob) = &rows[1].row else {

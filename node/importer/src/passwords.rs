@@ -5,18 +5,25 @@ use quorate_app::{BrokenRule, broken_rules, fold_name};
 use quorate_core::PasswordRules;
 use quorate_import::{Import, ImportedPassword, ImportedUser};
 
-use crate::cli::api::Api;
-use crate::cli::exit::Done;
-
-use super::{import_rows, password_rules};
+use crate::{Destination, rows};
 
 /// The password rules of the cluster.
 ///
 /// # Errors
 /// No node answers.
-pub async fn rules_of(api: &Api) -> Done<PasswordRules> {
-    let policy = api.ask(endpoints::SHOW_POLICY, &[]).await?;
-    Ok(password_rules::record(&policy.passwords))
+pub async fn password_rules<D: Destination>(api: &D) -> Result<PasswordRules, D::Error> {
+    let rules = api.call(endpoints::SHOW_POLICY, &[], None).await?.passwords;
+    Ok(PasswordRules {
+        min_chars: rules.min_chars,
+        upper: rules.upper,
+        lower: rules.lower,
+        digit: rules.digit,
+        special: rules.special,
+        not_the_name: rules.not_the_name,
+        not_common: rules.not_common,
+        history: rules.history,
+        max_age_days: Some(rules.max_age_days).filter(|days| *days > 0),
+    })
 }
 
 /// Marks every row as invalid whose password breaks a rule, and removes its user. The check for the user's name in the
@@ -32,7 +39,7 @@ pub fn judge(import: &mut Import, rules: &PasswordRules) {
             return true;
         }
         let problems: Vec<String> = broken.into_iter().map(BrokenRule::problem).collect();
-        import_rows::make_wrong(report, row, "password", &problems.join(", "));
+        rows::make_wrong(report, row, "password", &problems.join(", "));
         false
     });
     import.user_rows = kept;

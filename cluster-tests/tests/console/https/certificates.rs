@@ -1,0 +1,153 @@
+//! The three sources of certificates, each verified by curl.
+
+use std::{fs, net::SocketAddr, path::Path};
+
+use anyhow::{Result, ensure};
+use cluster_tests::{Cluster, limits::READY, wait, with_cluster};
+use serde_json::json;
+
+use super::servers::{BALANCER, Server, certificate, configure, curl, free, self_signed};
+
+const CLUSTER_CA: &str = "n1/data/certificates/ca.pem";
+
+#[test]
+fn files_are_read_again_and_half_a_pair_changes_nothing() {
+    with_cluster(1, |cluster| {
+        let folder = &cluster.folder().to_owned();
+        self_signed(folder, "old")?;
+        self_signed(folder, "new")?;
+        let (chain, key) = (folder.join("tls.crt"), folder.join("old.pem.key"));
+        fs::copy(folder.join("old.pem"), &chain)?;
+        configure(&mut cluster.nodes, &format!("certificate = {chain:?}\nkey = {key:?}"))?;
+        let node = &cluster.nodes[0];
+        fs::copy(folder.join("new.pem"), &chain)?;
+        logged(cluster, "the key belongs to another certificate")?;
+        certificate(folder, node.https, "old.test", "old.pem")?;
+        fs::copy(folder.join("new.pem.key"), &key)?;
+        awaited(folder, node.https, "new.test", "new.pem").map(drop)
+    });
+}
+
+#[test]
+fn the_clusters_own_certificate_has_the_names_that_are_set() {
+    with_cluster(1, |cluster| {
+        let (folder, server) = (&cluster.folder().to_owned(), cluster.nodes[0].https);
+        ensure!(certificate(folder, server, "localhost", CLUSTER_CA)?.contains("quorate.internal"));
+        configure(&mut cluster.nodes, "names = 'MFA.test'")?;
+        awaited(folder, server, "mfa.test", CLUSTER_CA)?;
+        ensure!(certificate(folder, server, "console.test", CLUSTER_CA).is_err());
+        cluster.nodes[0].quorate(&[
+            "console",
+            "change",
+            "--url",
+            "https://console.test:8443",
+            "--url",
+            "https://n.quorate.internal",
+        ])?;
+        let issued = awaited(folder, server, "console.test", CLUSTER_CA)?;
+        ensure!(
+            !issued.contains("quorate.internal") && !issued.contains("Client Authentication"),
+            "{issued}"
+        );
+        configure(&mut cluster.nodes, "names = 'MFA.test'")?;
+        for name in ["mfa.test", "console.test", "localhost", "127.0.0.1"] {
+            ensure!(
+                certificate(folder, server, name, CLUSTER_CA)? == issued,
+                "{name} after a restart"
+            );
+        }
+        Ok(())
+    });
+}
+
+/// Pebble validates over three connections, so the balancer takes it to every node.
+#[test]
+fn one_acme_order_serves_all_nodes_behind_a_balancer() {
+    with_cluster(3, |cluster| {
+        let folder = &cluster.folder().to_owned();
+        let balancer = Server::tcp_balancer(cluster, "send-proxy-v2")?;
+        let (authority, settings) = pebble(folder, balancer.address, 3_600)?;
+        let settings = format!("tcp_proxies = '{BALANCER}'\n{settings}");
+        configure(&mut cluster.nodes, &format!("tcp_proxies = '{BALANCER}'"))?;
+        configure(&mut cluster.nodes, &settings)?;
+        let issued = awaited(folder, balancer.address, "mfa.test", "root.pem")?;
+        for node in &cluster.nodes {
+            ensure!(awaited(folder, node.https, "mfa.test", "root.pem")? == issued);
+            certificate(folder, node.https, "127.0.0.1", CLUSTER_CA)?;
+        }
+        drop(authority);
+        configure(&mut cluster.nodes, &settings)?;
+        ensure!(certificate(folder, balancer.address, "mfa.test", "root.pem")? == issued);
+        Ok(())
+    });
+}
+
+#[test]
+fn a_certificate_from_acme_is_renewed() {
+    with_cluster(1, |cluster| {
+        let (folder, server) = (&cluster.folder().to_owned(), cluster.nodes[0].https);
+        let (_authority, settings) = pebble(folder, server, 7)?;
+        configure(&mut cluster.nodes, &settings)?;
+        let first = awaited(folder, server, "mfa.test", "root.pem")?;
+        wait::until("the renewal", READY, || {
+            (certificate(folder, server, "mfa.test", "root.pem").ok()? != first).then_some(())
+        })
+    });
+}
+
+#[test]
+fn a_failed_validation_is_explained_and_the_clusters_certificate_stays() {
+    with_cluster(1, |cluster| {
+        let (folder, server) = (&cluster.folder().to_owned(), cluster.nodes[0].https);
+        // A balancer that ends TLS answers the validation itself.
+        let balancer = Server::http_balancer(cluster)?;
+        let (_authority, settings) = pebble(folder, balancer.address, 3_600)?;
+        configure(&mut cluster.nodes, &settings)?;
+        logged(cluster, "must reach a node, with TLS passed through")?;
+        awaited(folder, server, "mfa.test", CLUSTER_CA).map(drop)
+    });
+}
+
+/// Starts an authority that requires an external account and validates every name at `target`, and writes its
+/// `root.pem`. Returns the settings for a node, too.
+fn pebble(folder: &Path, target: SocketAddr, lifetime_s: u32) -> Result<([Server; 2], String)> {
+    const KEY: &str = "YW4gaW52ZW50ZWQga2V5IGZvciB0aGlzIHRlc3Qgb25seQ";
+    let [dns, dns_management, directory, management] = [(); 4].map(|()| free());
+    let line = format!(
+        "pebble-challtestsrv -dns01={dns} -management={dns_management} -defaultIPv4={} -defaultIPv6= \
+         -http01= -https01= -tlsalpn01=",
+        target.ip()
+    );
+    let names = Server::start(folder, &line, "dns.log", dns_management)?;
+    self_signed(folder, "pebble")?;
+    let config = json!({"pebble": {
+        "listenAddress": directory, "managementListenAddress": management,
+        "certificate": "pebble.pem", "privateKey": "pebble.pem.key",
+        "tlsPort": target.port(), "certificateValidityPeriod": lifetime_s,
+        "externalAccountBindingRequired": true, "externalAccountMACKeys": {"bank": KEY},
+    }});
+    fs::write(folder.join("pebble.json"), config.to_string())?;
+    let line = format!("PEBBLE_VA_NOSLEEP=1 PEBBLE_WFE_NONCEREJECT=0 pebble -config pebble.json -dnsserver {dns}");
+    let authority = Server::start(folder, &line, "pebble.log", management)?;
+    curl(
+        folder,
+        &format!("--cacert pebble.pem -o root.pem https://{management}/roots/0"),
+    )?;
+    let (ca, key) = (folder.join("pebble.pem"), folder.join("eab.key"));
+    fs::write(&key, format!("{KEY}==\n"))?;
+    let settings = format!(
+        "names = ['mfa.test', 'other.test']\n[acme]\ndirectory = 'https://{directory}/dir'\nagree_to_terms = true\n\
+         contact = 'pki@example.org'\nca = {ca:?}\neab_key_id = 'bank'\neab_key_file = {key:?}"
+    );
+    Ok(([names, authority], settings))
+}
+
+fn awaited(folder: &Path, server: SocketAddr, name: &str, ca: &str) -> Result<String> {
+    wait::until_ok(&format!("a certificate for {name}"), READY, || {
+        certificate(folder, server, name, ca)
+    })
+}
+
+fn logged(cluster: &Cluster, words: &str) -> Result<()> {
+    wait::until(words, READY, || cluster.nodes[0].has_logged(words).then_some(()))
+}

@@ -1,0 +1,116 @@
+//! Real servers around a cluster, all on loopback, and what a client sees of it.
+
+use std::{
+    fs::{self, File},
+    net::{IpAddr, Ipv4Addr, SocketAddr, TcpStream},
+    path::Path,
+    process::{Child, Command},
+};
+
+use anyhow::{Context, Result};
+use cluster_tests::{Cluster, Node, limits, ports, process, wait};
+
+/// Where a balancer's connections to the nodes come from.
+pub const BALANCER: &str = "127.0.0.9";
+
+/// A process that listens. It is killed when this is dropped.
+pub struct Server {
+    pub address: SocketAddr,
+    child: Child,
+}
+
+impl Server {
+    /// Runs a command line in `folder`, with its output in the file `log` there.
+    pub fn start(folder: &Path, line: &str, log: &str, address: SocketAddr) -> Result<Self> {
+        let output = File::create(folder.join(log))?;
+        let child = command(folder, line)
+            .stdout(output.try_clone()?)
+            .stderr(output)
+            .spawn()?;
+        let server = Self { address, child };
+        wait::until_ok(line, limits::READY, || Ok(TcpStream::connect(address)?))
+            .with_context(|| fs::read_to_string(folder.join(log)).unwrap_or_default())?;
+        Ok(server)
+    }
+
+    /// HAProxy that ends TLS and sends each request to the next node.
+    pub fn http_balancer(cluster: &Cluster) -> Result<Self> {
+        self_signed(cluster.folder(), "balancer")?;
+        let front = "ssl crt balancer.pem\n mode http\n option forwardfor";
+        Self::haproxy(
+            cluster,
+            front,
+            "ssl verify required ca-file n1/data/certificates/ca.pem",
+        )
+    }
+
+    /// HAProxy that passes each connection on to the next node.
+    pub fn tcp_balancer(cluster: &Cluster, proxy_protocol: &str) -> Result<Self> {
+        Self::haproxy(cluster, "\n mode tcp", proxy_protocol)
+    }
+
+    fn haproxy(cluster: &Cluster, front: &str, back: &str) -> Result<Self> {
+        let address = free();
+        let mut config = format!(
+            "global\n maxconn 100\nlisten mfa\n bind {address} {front}\n balance roundrobin\n source {BALANCER}\n\
+             timeout connect 5s\n timeout client 60s\n timeout server 60s\n retries 3\n option redispatch 1\n"
+        );
+        for node in &cluster.nodes {
+            config += &format!(" server {} {} {back}\n", node.name, node.https);
+        }
+        fs::write(cluster.folder().join("haproxy.cfg"), config)?;
+        Self::start(cluster.folder(), "haproxy -db -f haproxy.cfg", "haproxy.log", address)
+    }
+}
+
+impl Drop for Server {
+    fn drop(&mut self) {
+        let _ = self.child.kill();
+        let _ = self.child.wait();
+    }
+}
+
+pub fn free() -> SocketAddr {
+    ports::free_for(IpAddr::V4(Ipv4Addr::LOCALHOST))
+}
+
+/// Restarts the nodes with these lines at the end of `[https]`, which may begin further sections.
+pub fn configure(nodes: &mut [Node], lines: &str) -> Result<()> {
+    for node in nodes.iter_mut() {
+        node.kill()?;
+        fs::write(
+            node.config_file(),
+            node.config().replace("[cluster]", &format!("{lines}\n[cluster]")),
+        )?;
+        node.start()?;
+    }
+    nodes.iter().try_for_each(Node::ready)
+}
+
+/// Writes `NAME.pem` and `NAME.pem.key`, for `NAME.test` and this machine.
+pub fn self_signed(folder: &Path, name: &str) -> Result<()> {
+    let line = format!(
+        "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN={name} -out {name}.pem \
+         -keyout {name}.pem.key -addext basicConstraints=CA:FALSE -addext subjectAltName=DNS:{name}.test,IP:127.0.0.1"
+    );
+    process::succeed(command(folder, &line)).map(drop)
+}
+
+pub fn curl(folder: &Path, options: &str) -> Result<String> {
+    process::succeed(command(folder, &format!("curl -sS --noproxy * {options}")))
+}
+
+/// The certificates that `server` presents for `name`, if the authority in the file `ca` vouches for them.
+pub fn certificate(folder: &Path, server: SocketAddr, name: &str, ca: &str) -> Result<String> {
+    curl(
+        folder,
+        &format!("--fail -w %{{certs}} --cacert {ca} --connect-to ::{server} https://{name}/livez"),
+    )
+}
+
+/// The words of a line, which may begin with variables for the environment.
+fn command(folder: &Path, line: &str) -> Command {
+    let mut command = Command::new("env");
+    command.current_dir(folder).args(line.split_whitespace());
+    command
+}

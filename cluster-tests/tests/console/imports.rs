@@ -1,0 +1,150 @@
+//! Imports in the console.
+
+use std::{fs, path::PathBuf};
+
+use anyhow::{Result, ensure};
+use cluster_tests::people::PASSWORD;
+
+use crate::harness::{Scenario, Stage};
+
+pub const SCENARIOS: &[Scenario] = &[
+    ("imports: each step at another node", across_nodes),
+    ("imports: what is wrong with a file stands at its field", wrong_files),
+    ("imports: a long one", long),
+    ("imports: without scripts, and the node dies", node_dies),
+];
+
+fn across_nodes(stage: &mut Stage) -> Result<()> {
+    stage.sign_in("admin")?;
+    stage.open("/imports")?;
+    stage.click("Text message")?;
+    let file = format!(
+        "name,password,mobile\nines.moreau,{PASSWORD},+491712345601\nivo.petrov,,+491712345602\nida.lund,Ab1!,\n"
+    );
+    dry_run(stage, "branch-office.csv", file)?;
+    let path = stage.path()?;
+    stage.open_at(1, &path)?;
+    stage.see("1 row is invalid.")?;
+    ensure!(stage.texts("tbody tr")?[0].contains("is too short"));
+    ensure!(!stage.html()?.contains(PASSWORD) && !exists(stage, "ines.moreau")?);
+    stage.inspect("import-dry-run")?;
+    stage.picture("import")?;
+    stage.click("Import 2 valid rows")?;
+    stage.open_at(2, &path)?;
+    stage.see("1 row was left out.")?;
+    stage.inspect("import-result")?;
+    ensure!(exists(stage, "ines.moreau")? && !exists(stage, "ida.lund")?);
+    ensure!(stage.api()?.get("/api/v1/users/ivo.petrov/tokens")?["items"][0]["kind"] == "sms");
+    stage.forget_cookies()?;
+    stage.sign_in("super_admin")?;
+    stage.open(&path)?;
+    stage.see("This import has expired")
+}
+
+fn wrong_files(stage: &mut Stage) -> Result<()> {
+    stage.sign_in("admin")?;
+    stage.open("/imports")?;
+    stage.click("Start the dry run")?;
+    wrong_at(stage, "file", "Choose a file.")?;
+    dry_run(stage, "huge.csv", vec![b'a'; (64 << 20) + 1])?;
+    wrong_at(stage, "file", "larger than 64 MiB")?;
+    dry_run(stage, "workbook.csv", b"PK\x03\x04\x14\0\0\0")?;
+    wrong_at(stage, "file", "save the sheet as CSV")?;
+
+    let encrypted = include_bytes!("../../../node/import/tests/fixtures/python-pskc-password.pskc");
+    dry_run(stage, "tokens.pskc", encrypted)?;
+    wrong_at(stage, "password", "The file is encrypted.")?;
+    stage.inspect("import-mistake")?;
+    stage.fill("Password of the file", "another")?;
+    dry_run(stage, "tokens.pskc", encrypted)?;
+    wrong_at(stage, "password", "does not decrypt")?;
+    stage.upload("Key file", &written(stage, "key.txt", "invented password\n")?)?;
+    dry_run(stage, "tokens.pskc", encrypted)?;
+    stage.see("TOKEN-2")?;
+    stage.click("Discard")?;
+    stage.see("The file was discarded.")?;
+
+    stage.click("If the file is not recognised")?;
+    stage.choose("Format", "People (CSV)")?;
+    stage.fill("Encoding", "western")?;
+    dry_run(stage, "latin.csv", b"name\nj\xfcrgen\n")?;
+    wrong_at(stage, "encoding", "This encoding is unknown.")?;
+    ensure!(stage.value("Encoding")? == "western");
+    stage.fill("Encoding", "windows-1252")?;
+    dry_run(stage, "latin.csv", b"name\nj\xfcrgen\n")?;
+    stage.see("jürgen")?;
+    stage.click("Discard")
+}
+
+/// On most machines the passwords take long enough for the page to show its progress. It must end by itself.
+fn long(stage: &mut Stage) -> Result<()> {
+    stage.sign_in("admin")?;
+    stage.open("/imports")?;
+    let names: Vec<String> = (1..=120).map(|number| format!("zz.imported{number}")).collect();
+    let rows: Vec<String> = names.iter().map(|name| format!("{name},{PASSWORD}\n")).collect();
+    dry_run(stage, "many.csv", format!("name,password\n{}", rows.concat()))?;
+    stage.see("zz.imported100")?;
+    stage.lacks("zz.imported101")?;
+    stage.click("Next")?;
+    stage.see("zz.imported101")?;
+    stage.click("Import 120 rows")?;
+    stage.inspect_layout("import-progress")?;
+    stage.see("The import is complete.")?;
+    let api = stage.api()?;
+    for name in names {
+        ensure!(
+            api.ask("DELETE", &format!("/api/v1/users/{name}"), None)?.status == 204,
+            "{name} is missing"
+        );
+    }
+    Ok(())
+}
+
+fn node_dies(stage: &mut Stage) -> Result<()> {
+    stage.scripts_off()?;
+    stage.sign_in("admin")?;
+    stage.open("/imports")?;
+    dry_run(stage, "late.csv", "name\nimre.nagy\n")?;
+    let path = stage.path()?;
+    stage.cluster.nodes[0].kill()?;
+    stage.cluster.restart(0)?;
+    stage.open_at(1, &path)?;
+    stage.see("Import the same file again")?;
+    stage.click("Import a file")?;
+    dry_run(stage, "late.csv", "name\nimre.nagy\n")?;
+    refresh_until(stage, "The file has no errors.")?;
+    stage.click("Import 1 row")?;
+    refresh_until(stage, "The import is complete.")?;
+    ensure!(exists(stage, "imre.nagy")?);
+    Ok(())
+}
+
+fn refresh_until(stage: &Stage, words: &str) -> Result<()> {
+    cluster_tests::wait::until_ok(words, cluster_tests::limits::PAGE, || {
+        stage.reload()?;
+        ensure!(stage.text()?.contains(words));
+        Ok(())
+    })
+}
+
+fn dry_run(stage: &Stage, name: &str, content: impl AsRef<[u8]>) -> Result<()> {
+    stage.upload("File", &written(stage, name, content)?)?;
+    stage.click("Start the dry run")
+}
+
+fn written(stage: &Stage, name: &str, content: impl AsRef<[u8]>) -> Result<PathBuf> {
+    let file = stage.cluster.folder().join(name);
+    fs::write(&file, content)?;
+    Ok(file)
+}
+
+fn wrong_at(stage: &Stage, field: &str, words: &str) -> Result<()> {
+    stage.see(words)?;
+    let errors = stage.texts(&format!(".field:has([name={field}]) .error"))?;
+    ensure!(errors.concat().contains(words), "at {field}: {errors:?}");
+    Ok(())
+}
+
+fn exists(stage: &Stage, user: &str) -> Result<bool> {
+    Ok(stage.api()?.ask("GET", &format!("/api/v1/users/{user}"), None)?.status == 200)
+}

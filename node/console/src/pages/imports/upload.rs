@@ -1,0 +1,177 @@
+//! The form for a file, and what can be wrong with the file as a whole.
+
+use quorate_app::limits::IMPORT_ROWS;
+use quorate_core::{Channel, PasswordRules};
+use quorate_import::{Format, ImportError, Options, limits::KEY_FILE_BYTES};
+use quorate_importer::{Plan, password_rules, unmarked};
+
+use super::job::{Job, Runner};
+use crate::prelude::*;
+use crate::{limits, protect};
+
+/// A field, and what is wrong with it.
+type Mistake = (&'static str, Text);
+
+pub(super) async fn show(visit: Visit) -> Outcome {
+    page(&visit, form(&visit))
+}
+
+pub(super) async fn take(visit: Visit) -> Outcome {
+    let wrong = |field: &str, text| page(&visit, form(&visit).error(field, text));
+    let (console, user) = (&visit.console, visit.session.user.id.0);
+    let Some(file) = visit.upload("file") else {
+        return wrong("file", t("Choose a file."));
+    };
+    let Some(place) = console.imports.place_for(user).await else {
+        return wrong("file", t("Another import is under way. Try again when it has ended."));
+    };
+    let now_ms = console.clock.now_ms();
+    let runner = Runner {
+        visit: visit.clone(),
+        job: Job::new(now_ms, file.name.clone()),
+    };
+    let (rules, browser) = (password_rules(&runner).await?, visit.browser.clone());
+    let plan = tokio::task::spawn_blocking(move || plan(&browser, &rules, now_ms)).await;
+    match plan.map_err(Refused::internal)? {
+        Ok(plan) => {
+            console.imports.keep(user, runner.job.clone());
+            tokio::spawn(runner.run(plan, place));
+            Ok(protect::redirect(&format!("/imports/{}/{now_ms}", console.node.0)))
+        }
+        Err((field, text)) => wrong(field, text),
+    }
+}
+
+fn page(visit: &Visit, form: Form) -> Outcome {
+    let lead = t("Bring in people and tokens from another product. You see a dry run before anything changes.");
+    visit.show(Page::new(t("Import")).lead(lead).part(form.html().within("card")))
+}
+
+fn form(visit: &Visit) -> Form {
+    let formats = Format::ALL.map(|format| (format.name(), format_name(format)));
+    let formats = [("", t("Detect from the content"))].into_iter().chain(formats);
+    let products = "CSV, LDIF, privacyIDEA, FreeRADIUS, PSKC, SafeNet, Yubico, otpauth";
+    let hint = t("Drop it here or choose it: {formats}. At most {size} MiB.");
+    let key = vec![
+        Field::secret("password", t("Password of the file")),
+        Field::file("key_file", t("Key file")),
+    ];
+    let reading = vec![
+        Field::choice("format", t("Format"), formats),
+        Field::line("encoding", t("Encoding"))
+            .example("windows-1252")
+            .hint(t("Only if it is neither UTF-8 nor UTF-16.")),
+    ];
+    let fields = vec![
+        Field::file("file", t("File")).hint(hint.with("formats", products).with("size", limits::IMPORT_BYTES >> 20)),
+        Field::choices(
+            "channels",
+            t("Send codes by"),
+            channels().map(|(name, label, _)| (name, label)),
+        )
+        .hint(t(
+            "Numbers and addresses in the file become factors only for what you choose here.",
+        )),
+        Field::folded(t("If the file is encrypted"), key),
+        Field::folded(t("If the file is not recognised"), reading),
+    ];
+    Form::new(visit, "/imports", t("Start the dry run"), fields)
+}
+
+fn channels() -> [(&'static str, Text, Channel); 3] {
+    [
+        ("sms", t("Text message"), Channel::Sms),
+        ("voice", t("Phone call"), Channel::Voice),
+        ("email", t("Email"), Channel::Email),
+    ]
+}
+
+pub(super) fn format_name(format: Format) -> Text {
+    match format {
+        Format::UsersCsv => t("People (CSV)"),
+        Format::Ldif => "LDIF".text(),
+        Format::PrivacyideaCsv => "privacyIDEA (CSV)".text(),
+        Format::PrivacyideaExport => t("privacyIDEA (export)"),
+        Format::PrivacyideaTables => t("privacyIDEA (tables)"),
+        Format::Freeradius => "FreeRADIUS".text(),
+        Format::Pskc => "PSKC".text(),
+        Format::SafenetXml => "SafeNet (XML)".text(),
+        Format::OathCsv => "OATH (CSV)".text(),
+        Format::YubicoCsv => "Yubico (CSV)".text(),
+        Format::Otpauth => "otpauth".text(),
+    }
+}
+
+fn plan(browser: &Browser, rules: &PasswordRules, now_ms: u64) -> Result<Plan, Mistake> {
+    let content = browser.upload("file").and_then(|file| file.content.as_ref());
+    let content = content.ok_or_else(|| mistake(browser, ImportError::TooLarge))?;
+    let import = quorate_import::read(content, &options(browser, now_ms)?).map_err(|error| mistake(browser, error))?;
+    let chosen = channels()
+        .into_iter()
+        .filter(|one| browser.form.all("channels").any(|name| name == one.0));
+    let plan = Plan::new(import, rules, &Vec::from_iter(chosen.map(|one| one.2)), now_ms);
+    match plan.rows.len() <= IMPORT_ROWS {
+        true => Ok(plan),
+        false => Err(too_many_rows()),
+    }
+}
+
+fn options(browser: &Browser, now_ms: u64) -> Result<Options, Mistake> {
+    let form = &browser.form;
+    let key = match browser.upload("key_file").map(|file| &file.content) {
+        Some(Some(key)) if key.len() <= KEY_FILE_BYTES => Some(key.as_slice()),
+        Some(_) => return Err(("key_file", t("This file is too large to be a key."))),
+        None => form.has("password").then(|| form.get("password").as_bytes()),
+    };
+    let charset = form.has("encoding").then(|| form.get("encoding").parse()).transpose();
+    let unknown = t("This encoding is unknown. Use a name such as windows-1252.");
+    Ok(Options {
+        format: form.get("format").parse().ok(),
+        charset: charset.map_err(|_| ("encoding", unknown))?,
+        key_file: key.map(unmarked),
+        now_s: i64::try_from(now_ms / 1_000).ok(),
+        ..Options::default()
+    })
+}
+
+fn mistake(browser: &Browser, error: ImportError) -> Mistake {
+    let key = browser.upload("key_file").map_or("password", |_| "key_file");
+    match error {
+        ImportError::TooLarge => {
+            let sentence = t("The file is larger than {size} MiB. Split it, or use quorate import.");
+            ("file", sentence.with("size", limits::IMPORT_BYTES >> 20))
+        }
+        ImportError::TooManyRows { .. } => too_many_rows(),
+        ImportError::UnknownFormat => (
+            "file",
+            t("The content is not in a known format. Check the file, or name its format."),
+        ),
+        ImportError::NotUtf8 { line } | ImportError::NotInCharset { line, .. } => (
+            "encoding",
+            t("Line {line} is in another encoding. Name it, and choose the file again.").with("line", line),
+        ),
+        ImportError::KeyMissing { .. } => (
+            key,
+            t("The file is encrypted. Choose it again, with its password or key file."),
+        ),
+        ImportError::WrongKey => (
+            key,
+            t("This does not decrypt the file. Check it, and choose the file again."),
+        ),
+        ImportError::KeyForm(why) => (
+            key,
+            t("The key cannot be used: {why}.").with("why", Text::Said(why.into())),
+        ),
+        other => (
+            "file",
+            t("This cannot be imported: {why}.").with("why", Text::Said(other.to_string())),
+        ),
+    }
+}
+
+fn too_many_rows() -> Mistake {
+    (
+        "file",
+        t("One import takes at most {most} people and tokens. Split the file.").with("most", IMPORT_ROWS),
+    )
+}
