@@ -116,6 +116,27 @@ fn what_is_shown_reads_back_the_same() {
 }
 
 #[test]
+fn the_settings_of_https_survive_being_written() {
+    let config = read(
+        r#"
+        https = { names = "MFA.example.org.", http_proxies = "192.0.2.1", tcp_proxies = ["2001:db8::/64"] }
+        console = { listen = "10.0.0.1:8443", networks = ["10.0.0.0/8"] }
+        [acme]
+        directory = "https://ca.example.org/directory"
+        agree_to_terms = true
+        contact = "pki@example.org"
+        ca = "/ca.pem"
+        proxy = "proxy:3128"
+        eab_key_id = "kid-1"
+        eab_key_file = "/eab.key"
+        "#,
+    );
+    assert_eq!(config.https.names, ["mfa.example.org"]);
+    assert_eq!(read(&config.to_toml()), config);
+    assert_eq!(read("").acme, None);
+}
+
+#[test]
 fn a_missing_file_is_only_forgiven_where_nobody_named_it() {
     let missing = Path::new("/nonexistent/quorate.toml");
     assert!(matches!(

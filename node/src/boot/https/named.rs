@@ -43,8 +43,10 @@ enum IssueError {
 /// follows the names and renews.
 pub fn keep(config: &Config, administrator: Arc<Administrator>, shelf: Arc<Shelf>) -> impl Future<Output = ()> + use<> {
     let file = identity::folder(&config.node.data_dir).join("https.pem");
+    let console = config.console.listen.iter().map(|address| address.ip());
+    let console = console.filter(|ip| !ip.is_unspecified()).map(|ip| ip.to_string());
     let mut named = Named {
-        configured: config.https.names.clone(),
+        configured: console.chain(config.https.names.clone()).collect(),
         of_node: shelf.usual.read().clone(),
         issued: Pair::read(&file, &file).ok(),
         file,

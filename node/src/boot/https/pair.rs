@@ -78,8 +78,8 @@ impl Pair {
         (self.valid_from_s..=self.leaf.expires_s).contains(&now_s)
     }
 
-    /// Whether two thirds of its lifetime are over.
+    /// Whether three fifths of its lifetime are over. With the usual 90 days, that is before the alert at 30 days.
     pub fn is_due(&self, now_s: i64) -> bool {
-        now_s >= self.leaf.expires_s - (self.leaf.expires_s - self.valid_from_s) / 3
+        now_s >= self.leaf.expires_s - (self.leaf.expires_s - self.valid_from_s) * 2 / 5
     }
 }
