@@ -42,6 +42,27 @@ pub(crate) const IMPORT_LINES: usize = 100;
 /// How long a page waits for an import before it shows the progress instead.
 pub(crate) const IMPORT_WAIT: Duration = Duration::from_secs(1);
 
+/// Audit records on the dashboard.
+pub(crate) const LAST_EVENTS: usize = 10;
+
+/// Methods or reasons on the dashboard: the most frequent ones.
+pub(crate) const SHARES: usize = 8;
+
+/// Seconds of logins on the cluster's page: a hand-over with some time before and after.
+pub(crate) const PULSE_S: u64 = 60;
+
+/// Characters of a node's name that fit into the drawing.
+pub(crate) const DRAWN_NAME_CHARS: usize = 16;
+
+/// How long before its expiry a certificate needs a person, in ms. ACME has renewed one of 90 days by then.
+pub(crate) const RENEW_WITHIN_MS: u64 = 28 * 86_400_000;
+
+/// How late a scheduled backup may be, in ms: as in the default of the alert.
+pub(crate) const BACKUP_LATE_MS: u64 = 2 * 3_600_000;
+
+/// People named on the page of an outage. Its export has all.
+pub(crate) const STRANDED_SHOWN: usize = 100;
+
 /// Empty rows at the end of a list in a form. Each appears when the one before it is filled in.
 pub(crate) const SPARE_ROWS: usize = 4;
 

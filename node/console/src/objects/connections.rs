@@ -1,8 +1,9 @@
 //! What directories and gateways share: how each node gets on with them, and tests that show every step.
 
 use quorate_api::{Examination, ExaminedStep};
-use quorate_app::nodes::{Connection, Health, NodeReport};
+use quorate_app::nodes::{Connection, NodeReport};
 
+use crate::pages::cluster::words;
 use crate::prelude::*;
 
 /// The connections of every node, as `pick` finds them in its report.
@@ -19,11 +20,7 @@ pub(crate) async fn card(visit: &Visit, pick: impl Fn(&NodeReport) -> Vec<&Conne
 }
 
 fn line(connection: &Connection) -> Html {
-    let badge = match connection.health {
-        Health::Untried => Badge(Tone::Neutral, t("Not used yet")),
-        Health::Up => Badge(Tone::Good, t("Working")),
-        Health::Down => Badge(Tone::Bad, t("Failing")),
-    };
+    let badge = words::health(connection.health);
     let problem = Text::Said(connection.problem.clone()).html().within("muted");
     badge.html().and(&connection.name).within("row").and(problem)
 }

@@ -2,10 +2,13 @@
 
 pub(crate) mod access;
 pub(crate) mod account;
+pub(crate) mod alerts;
 pub(crate) mod applications;
 pub(crate) mod audit;
+pub(crate) mod backups;
 pub(crate) mod clients;
 pub(crate) mod appearance;
+pub(crate) mod cluster;
 pub(crate) mod console_settings;
 pub(crate) mod desk;
 pub(crate) mod directories;
@@ -19,6 +22,8 @@ pub(crate) mod search;
 pub(crate) mod passkeys;
 pub(crate) mod sign_in;
 pub(crate) mod token;
+pub(crate) mod home;
+pub(crate) mod outages;
 pub(crate) mod pending;
 pub(crate) mod policy;
 pub(crate) mod reply_rules;
@@ -49,6 +54,11 @@ pub(crate) fn routes() -> Routes {
     routes = rules::routes(routes);
     routes = texts::routes(routes);
     routes = imports::routes(routes);
+    routes = alerts::routes(routes);
+    routes = backups::routes(routes);
+    routes = cluster::routes(routes);
+    routes = home::routes(routes);
+    routes = outages::routes(routes);
     routes = language::routes(routes);
     routes = setup::routes(routes);
     routes = sign_in::routes(routes);

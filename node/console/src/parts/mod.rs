@@ -1,6 +1,7 @@
 //! The parts that pages are made of. Markup comes from templates only, so users' text stays text.
 
 mod blocks;
+mod chart;
 mod inline;
 
 use std::{fmt, sync::Arc};
@@ -8,6 +9,7 @@ use std::{fmt, sync::Arc};
 use askama::{FastWritable, Template, filters::HtmlSafe};
 
 pub(crate) use self::blocks::{Card, Facts, Notice, QrCode, Shown, Table};
+pub(crate) use self::chart::{Chart, Column};
 pub(crate) use self::inline::{Action, Badge, FormToken, Icon, Link, Tone};
 use crate::form::Form;
 use crate::text::{Text, ToText};

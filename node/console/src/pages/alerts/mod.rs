@@ -1,0 +1,86 @@
+//! Alerts: which are active, by which rules, and whether they arrive. Rules and receivers belong to each node's
+//! configuration file, so that a node without a quorum has them too.
+
+use std::collections::BTreeMap;
+
+use quorate_app::nodes::Survey;
+
+use crate::pages::cluster::words;
+use crate::prelude::*;
+
+const EXAMPLE: &str = "[[alert]]\nrule = \"quorum_lost\"\n\n[[mail]]\nto = \"operators@example.org\"";
+
+pub(super) fn routes(routes: Routes) -> Routes {
+    routes.page("/alerts", Permission::ReadCluster, show)
+}
+
+async fn show(visit: Visit) -> Outcome {
+    let survey = visit.console.nodes.survey(visit.actor()).await?;
+    let page = Page::new(t("Alerts")).lead(t("Each node reports what needs a person: by webhook, mail and syslog."));
+    let cards = [active(&survey), rules(&survey), receivers(&survey)];
+    visit.show(page.part(words::unreported(&survey)).part(Html::all(cards)))
+}
+
+fn active(survey: &Survey) -> Card {
+    let rows = survey.reports().flat_map(|(member, report)| {
+        report.alerts.firing.iter().map(move |alert| {
+            let what = words::because(Badge(Tone::Bad, rule(&alert.rule)), &alert.text);
+            [what, words::link(member), Text::Time(alert.since_ms).html()]
+        })
+    });
+    let table = Table::new([t("Alert"), t("Node"), t("Since")], rows);
+    Card::new(t("Active alerts")).part(table.or(t("No alert is active.")))
+}
+
+/// Equal rules share a row, so a node that lacks one stands out.
+fn rules(survey: &Survey) -> Card {
+    let mut nodes = BTreeMap::<_, Vec<_>>::new();
+    for (member, report) in survey.reports() {
+        for rule in &report.alerts.rules {
+            nodes.entry(rule).or_default().push(&member.name);
+        }
+    }
+    let rows = nodes.into_iter().map(|((label, settings), names)| {
+        let settings = Text::list(settings.iter().map(|(name, value)| format!("{name} = {value}")));
+        let nodes = match survey.nodes.iter().all(|node| names.contains(&&node.member.name)) {
+            true => Badge(Tone::Good, t("All nodes")),
+            false => Badge(Tone::Warning, t("Only {nodes}").with("nodes", Text::list(names))),
+        };
+        [rule(label).html(), settings.html().within("muted"), nodes.html()]
+    });
+    let table = Table::new([t("Rule"), t("Settings"), t("Nodes")], rows);
+    let how = t("To add a rule or a receiver, put lines like these into each node’s configuration, and restart it");
+    Card::new(t("Rules"))
+        .part(table.or(t("No rule is set, so nobody is alerted.")))
+        .part(Shown::new(how, EXAMPLE))
+}
+
+fn receivers(survey: &Survey) -> Card {
+    let rows = survey.reports().flat_map(|(member, report)| {
+        report.alerts.targets.iter().chain(&report.syslog).map(move |to| {
+            [
+                (&to.name).html(),
+                words::link(member),
+                words::because(words::health(to.health), &to.problem),
+            ]
+        })
+    });
+    let table = Table::new([t("Receiver"), t("Node"), t("State")], rows);
+    Card::new(t("Receivers")).part(table.or(t("No receiver is set. Alerts appear only here and in the nodes’ logs.")))
+}
+
+fn rule(label: &str) -> Text {
+    match label {
+        "lockouts" => t("Many people are locked"),
+        "failure_rate" => t("Many logins fail"),
+        "gateway_down" => t("A gateway is down"),
+        "directory_down" => t("A directory is down"),
+        "certificate_expires" => t("A certificate expires"),
+        "quorum_lost" => t("A node has no quorum"),
+        "backup_failed" => t("A backup failed"),
+        "backup_old" => t("The last backup is old"),
+        "clock_fenced" => t("A node’s clock is wrong"),
+        "audit_damaged" => t("The audit is damaged"),
+        of_a_later_release => of_a_later_release.text(),
+    }
+}

@@ -1,0 +1,109 @@
+//! Backups: those that the nodes take by their schedules, and one to download.
+
+use quorate_app::nodes::{Backups, Survey};
+use quorate_app::{AuditFilter, Member};
+
+use crate::pages::{audit::Events, cluster::words, home};
+use crate::prelude::*;
+use crate::{limits, protect};
+
+const EXAMPLE: &str = "[backup]\ndirectory = \"/var/backups/quorate\"\nevery_hours = 24\nkeep = 7";
+
+pub(super) fn routes(routes: Routes) -> Routes {
+    routes.page("/backups", Permission::ReadCluster, show).dangerous(
+        "/backups/download",
+        Permission::TakeBackups,
+        download,
+    )
+}
+
+/// The number of rows of `?due=1`.
+pub(super) fn due(survey: &Survey, now_ms: u64) -> usize {
+    rows(survey, now_ms, true).len()
+}
+
+async fn show(visit: Visit) -> Outcome {
+    let survey = visit.console.nodes.survey(visit.actor()).await?;
+    let taken = AuditFilter {
+        kind: Some("backup_taken".to_owned()),
+        ..AuditFilter::default()
+    };
+    let taken = home::newest(&visit, taken, limits::LAST_EVENTS).await?;
+    let only_due = visit.query.has("due");
+    let columns = [t("Node"), t("State"), t("Last backup"), t("Schedule")];
+    let table = Table::new(columns, rows(&survey, visit.reader.now_ms, only_due));
+    let how = t("To schedule backups, add this to the configuration of one or two nodes, and restart them");
+    let scheduled = Card::new(if only_due {
+        t("Backups to check")
+    } else {
+        t("Scheduled backups")
+    })
+    .action(Html::all(
+        only_due.then(|| Link::new(t("Show all"), "/backups").class("button small")),
+    ))
+    .part(table.or(t("All scheduled backups are up to date.")))
+    .part(Html::all(
+        schedules(&survey).is_empty().then(|| Shown::new(how, EXAMPLE)),
+    ));
+    let history = Card::new(t("Last events")).part(Html::of(Events::new(&visit, &taken)));
+    let download = Action::new(t("Download a backup"), "/backups/download").class("primary download");
+    let page = Page::new(t("Backups"))
+        .lead(t(
+            "Only the application key opens a backup. Keep the two in different places.",
+        ))
+        .action(Html::all(visit.may(Permission::TakeBackups).then_some(download)))
+        .part(words::unreported(&survey))
+        .part(scheduled);
+    visit.show(page.part(Html::all((!only_due && !taken.is_empty()).then_some(history))))
+}
+
+fn schedules(survey: &Survey) -> Vec<(&Member, &Backups)> {
+    survey
+        .reports()
+        .filter_map(|(member, report)| Some((member, report.backups.as_ref()?)))
+        .collect()
+}
+
+/// One row per schedule. That there is none needs a person, too.
+fn rows(survey: &Survey, now_ms: u64, only_due: bool) -> Vec<[Html; 4]> {
+    let mut schedules = schedules(survey);
+    if schedules.is_empty() {
+        let none = Badge(Tone::Warning, t("Not scheduled"));
+        return vec![[t("All nodes").html(), none.html(), "–".html(), "–".html()]];
+    }
+    schedules.retain(|(_, backups)| !only_due || standing(backups, now_ms).0 > Tone::Good);
+    let row = |(member, backups): (&Member, &Backups)| {
+        let last = backups
+            .last
+            .map(|(at_ms, bytes)| Text::list([Text::Time(at_ms), words::size(bytes)]));
+        let plan = t("Interval: {time}; kept: {count}")
+            .with("time", Text::duration(every_ms(backups)))
+            .with("count", backups.keep);
+        [
+            words::link(member),
+            words::because(standing(backups, now_ms), backups.failed.as_deref().unwrap_or_default()),
+            last.html(),
+            plan.html().and((&backups.directory).html().within("muted")),
+        ]
+    };
+    schedules.into_iter().map(row).collect()
+}
+
+fn every_ms(backups: &Backups) -> u64 {
+    u64::from(backups.every_hours) * 3_600_000
+}
+
+fn standing(backups: &Backups, now_ms: u64) -> Badge {
+    let is_recent = |at_ms: u64| now_ms.saturating_sub(at_ms) < every_ms(backups) + limits::BACKUP_LATE_MS;
+    match backups.last {
+        _ if backups.failed.is_some() => Badge(Tone::Bad, t("Failed")),
+        Some((at_ms, _)) if is_recent(at_ms) => Badge(Tone::Good, t("Up to date")),
+        _ => Badge(Tone::Warning, t("Overdue")),
+    }
+}
+
+async fn download(visit: Visit) -> Outcome {
+    let file = visit.api(TAKE_BACKUP).file().await?;
+    let name = visit.reader.format(visit.reader.now_ms, "quorate-%Y%m%d-%H%M%S.backup");
+    Ok(protect::download(&name, "application/octet-stream", file))
+}

@@ -1,0 +1,180 @@
+//! The part of the cluster's page that updates itself: the drawing, the logins of the last minute, and the nodes.
+
+use std::f64::consts::TAU;
+
+use data_encoding::HEXLOWER;
+use quorate_app::AuditFilter;
+use quorate_app::limits::AUDIT_PAGE_MAX;
+use quorate_app::nodes::{Survey, Surveyed};
+use quorate_core::Verdict;
+use quorate_core::audit::Entry;
+
+use super::words;
+use crate::pages::home;
+use crate::parts::{Chart, Column};
+use crate::prelude::*;
+use crate::{assets, limits};
+
+#[derive(Template)]
+#[template(path = "pages/cluster/live.html")]
+struct Live {
+    /// Where updates come from; none while they are paused.
+    address: Option<String>,
+    title: Text,
+    margin: Text,
+    spots: Vec<Spot>,
+    pulse: Card,
+    nodes: Card,
+}
+
+/// A node in the drawing.
+struct Spot {
+    at: (f64, f64),
+    /// Where the leader is.
+    from: (f64, f64),
+    /// Its name stands on the side that no line comes from.
+    label_y: i32,
+    name: String,
+    role: Text,
+    tone: Tone,
+    symbol: &'static str,
+    leads: bool,
+}
+
+pub(super) async fn update(visit: Visit) -> Outcome {
+    let survey = visit.console.nodes.survey(visit.actor()).await?;
+    visit.fragment(part(&visit, &survey).await?)
+}
+
+pub(super) async fn part(visit: &Visit, survey: &Survey) -> Result<Html, Refused> {
+    let pulse = pulse(visit).await?;
+    let leader = survey
+        .nodes
+        .iter()
+        .position(|node| Some(node.member.id) == survey.status.leader);
+    Ok(Html::of(Live {
+        address: (!visit.query.has("paused")).then(|| visit.query.at("/cluster/live")),
+        title: match leader {
+            Some(place) => t("{node} leads").with("node", &survey.nodes[place].member.name),
+            None => t("The nodes are electing a leader"),
+        },
+        margin: words::margin(survey),
+        spots: spots(survey, leader),
+        pulse,
+        nodes: nodes(survey),
+    }))
+}
+
+/// On a ring, where each node keeps its place whoever leads.
+fn spots(survey: &Survey, leader: Option<usize>) -> Vec<Spot> {
+    let count = survey.nodes.len();
+    let position = |place: usize| match count {
+        1 => (0.0, 0.0),
+        2 => (place as f64 * 200.0 - 100.0, 0.0),
+        _ => {
+            let (sine, cosine) = (TAU * place as f64 / count as f64).sin_cos();
+            ((sine * 125.0).round(), (cosine * -62.0).round())
+        }
+    };
+    let spot = |(place, node): (usize, &Surveyed)| {
+        let (at, tone) = (position(place), words::standing(node).0);
+        Spot {
+            at,
+            from: leader.map_or(at, position),
+            label_y: if at.1 < 0.0 { -50 } else { 44 },
+            name: shortened(&node.member.name),
+            role: words::role(survey, &node.member),
+            tone,
+            symbol: if tone == Tone::Good { "server" } else { tone.name() },
+            leads: leader == Some(place),
+        }
+    };
+    survey.nodes.iter().enumerate().map(spot).collect()
+}
+
+fn shortened(name: &str) -> String {
+    match name.char_indices().nth(limits::DRAWN_NAME_CHARS) {
+        Some((end, _)) => format!("{}…", &name[..end]),
+        None => name.to_owned(),
+    }
+}
+
+/// The logins at all nodes, second by second; of a busy cluster, those of a shorter time in finer steps.
+async fn pulse(visit: &Visit) -> Result<Card, Refused> {
+    let (end_ms, steps) = ((visit.reader.now_ms + 1).next_multiple_of(1_000), limits::PULSE_S);
+    let since_ms = end_ms.saturating_sub(steps * 1_000);
+    let filter = AuditFilter {
+        since_ms: Some(since_ms),
+        ..AuditFilter::default()
+    };
+    let records = home::newest(visit, filter, AUDIT_PAGE_MAX).await?;
+    let (since_ms, end_ms) = match records.get(AUDIT_PAGE_MAX - 1) {
+        Some(oldest) => (oldest.at_ms, records[0].at_ms + 1),
+        None => (since_ms, end_ms),
+    };
+    let step_ms = end_ms.saturating_sub(since_ms).div_ceil(steps).max(1);
+    let place = |at_ms: u64| usize::try_from((at_ms.checked_sub(since_ms)? / step_ms).min(steps - 1)).ok();
+    let mut columns = Vec::from_iter((0..steps).map(|step| Column {
+        label: visit.reader.format(since_ms + step * step_ms, "%T").text(),
+        accepted: 0,
+        rejected: 0,
+    }));
+    for record in &records {
+        if let (Entry::Login(login), Some(place)) = (&record.entry, place(record.at_ms)) {
+            match login.verdict {
+                Verdict::Accept => columns[place].accepted += 1,
+                Verdict::Reject(_) => columns[place].rejected += 1,
+            }
+        }
+    }
+    let sum = |count: fn(&Column) -> u64| columns.iter().map(count).sum::<u64>();
+    let totals = t("{time}: {accepted} accepted, {rejected} rejected")
+        .with("time", Text::duration(steps * step_ms))
+        .with("accepted", sum(|it| it.accepted))
+        .with("rejected", sum(|it| it.rejected));
+    let handed = visit.query.get("handed_ms").parse().ok().and_then(place);
+    let legend = handed.map(|_| t("The dashed line marks the hand-over.").html().within("muted small"));
+    let chart = Chart::new(totals.clone(), &columns).marked(handed);
+    Ok(Card::new(t("Logins right now"))
+        .lead(totals)
+        .part(Html::of(chart))
+        .part(Html::all(legend)))
+}
+
+fn nodes(survey: &Survey) -> Card {
+    let rows = survey.nodes.iter().map(|node| {
+        let head = node
+            .head
+            .map(|head| HEXLOWER.encode(&head[..6]))
+            .html()
+            .within("cluster-head");
+        let mut cells = vec![words::name(survey, &node.member), words::standing(node).html()];
+        cells.extend(vitals(node).map(IntoHtml::html).into_iter().chain([head]));
+        cells
+    });
+    let columns = [t("Node"), t("State")]
+        .into_iter()
+        .chain(vital_names())
+        .chain([t("Audit head")]);
+    let (tone, verdict, meaning) = words::heads(survey);
+    Card::new(t("Nodes"))
+        .part(Table::new(Vec::from_iter(columns), rows))
+        .part(Notice::new(tone, verdict).part(meaning.html().within("muted small")))
+}
+
+pub(super) fn vital_names() -> [Text; 4] {
+    [t("Version"), t("Lag"), t("Clock"), t("Free disk space")]
+}
+
+pub(super) fn vitals(node: &Surveyed) -> [Text; 4] {
+    let (member, report) = (&node.member, node.report.as_ref());
+    [
+        member.release.as_ref().map(|release| &release.version).text(),
+        member.lag.map(|lag| t("{n} entry|{n} entries").with("n", lag)).text(),
+        report
+            .and_then(|it| it.clock_ahead_ms)
+            .map(|ms| format!("{ms:+}\u{a0}ms"))
+            .text(),
+        report.and_then(|it| it.disk_free_bytes).map(words::size).text(),
+    ]
+}

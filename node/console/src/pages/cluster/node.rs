@@ -1,0 +1,103 @@
+//! One node: its services and jobs, its restart, and its removal.
+
+use std::sync::Arc;
+
+use quorate_app::nodes::{JobState, NodeReport, Survey, Surveyed};
+use quorate_core::{Node, NodeId};
+
+use super::{live, words};
+use crate::prelude::*;
+
+/// The node whose number is in the path.
+pub(super) fn named(visit: &Visit) -> Result<Arc<Node>, Refused> {
+    let id = visit.segment(0).parse().map_err(|_| ProblemKind::NotFound)?;
+    Ok(visit.state().node(NodeId(id)).ok_or(ProblemKind::NotFound)?.clone())
+}
+
+pub(super) async fn show(visit: Visit) -> Outcome {
+    let survey = visit.console.nodes.survey(visit.actor()).await?;
+    let node = survey
+        .nodes
+        .iter()
+        .find(|node| visit.segment(0).parse() == Ok(node.member.id.0));
+    let node = node.ok_or(ProblemKind::NotFound)?;
+    let (member, report) = (&node.member, node.report.as_ref());
+    let vitals = live::vital_names().into_iter().zip(live::vitals(node));
+    let facts = vitals
+        .fold(Facts::default(), |facts, (name, value)| facts.with(name, value))
+        .with(t("Running since"), report.map(|report| Text::Time(report.started_ms)))
+        .with("RADIUS", &member.radius)
+        .with("HTTPS", &member.https)
+        .with(t("Cluster"), &member.cluster);
+    let trouble = words::trouble(node).map(|(what, remedy)| Notice::warning(what).part(remedy));
+    let page = Page::new(&member.name)
+        .under(t("Cluster"), "/cluster")
+        .lead(words::place(&survey, member))
+        .badge(words::standing(node))
+        .action(Html::all(restart_button(&visit, &survey, node)))
+        .action(Html::all(remove_button(&visit, &survey, node)))
+        .part(Html::all(trouble))
+        .part(Card::new(t("Service")).part(facts));
+    visit.show(page.part(Html::all(report.map(jobs))))
+}
+
+fn jobs(report: &NodeReport) -> Card {
+    let rows = report.jobs.iter().map(|(job, state)| {
+        let why = if let JobState::Failed(why) = state {
+            why.as_str()
+        } else {
+            ""
+        };
+        [words::job(*job).html(), words::because(words::job_state(state), why)]
+    });
+    Card::new(t("Background jobs")).part(Table::new([t("Job"), t("State")], rows))
+}
+
+pub(crate) fn restart_button(visit: &Visit, survey: &Survey, node: &Surveyed) -> Option<Action> {
+    let question = match survey.status.survives(|member| member.id == node.member.id) {
+        true => t("Restart {node}? It finishes its logins first, and the other nodes go on."),
+        false => t("Restart {node}? No login is answered until it is back."),
+    };
+    let button = Action::new(t("Restart"), words::address(&node.member) + "/restart");
+    let is_offered = visit.may(Permission::ManageCluster) && node.report.is_some();
+    is_offered.then(|| button.confirmed(question.with("node", &node.member.name)))
+}
+
+/// A removed node is fenced off at once, so the others must be a majority without it.
+fn remove_button(visit: &Visit, survey: &Survey, node: &Surveyed) -> Option<Action> {
+    let question = t("Remove {node} for good? It can come back only as a new node, with an empty data directory.");
+    let button = Action::new(t("Remove from the cluster"), words::address(&node.member) + "/remove").class("danger");
+    let is_offered = visit.may(Permission::ManageCluster) && survey.status.survives(|it| it.id == node.member.id);
+    is_offered.then(|| button.confirmed(question.with("node", &node.member.name)))
+}
+
+pub(super) async fn restart(visit: Visit) -> Outcome {
+    let node = named(&visit)?;
+    match visit.console.nodes.restart(visit.actor(), node.id).await {
+        Ok(()) => gone(&visit, &node, t("{node} is restarting. That takes a few seconds.")),
+        Err(error) => super::not_carried_out(&visit, error),
+    }
+}
+
+pub(super) async fn remove(visit: Visit) -> Outcome {
+    let node = named(&visit)?;
+    visit.api(REMOVE_NODE).at(visit.segment(0)).call().await?;
+    gone(
+        &visit,
+        &node,
+        t("{node} is removed. Take its address out of your devices and load balancers."),
+    )
+}
+
+/// If it is this node that goes away, it could not answer after a redirect.
+fn gone(visit: &Visit, node: &Node, sentence: Text) -> Outcome {
+    let sentence = sentence.with("node", &node.name);
+    match node.id == visit.console.node {
+        true => visit.show(
+            Page::new(&node.name)
+                .under(t("Cluster"), "/cluster")
+                .part(Notice::good(sentence)),
+        ),
+        false => visit.done("/cluster", sentence),
+    }
+}

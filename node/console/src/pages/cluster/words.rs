@@ -1,0 +1,151 @@
+//! How nodes and what they report are named, on every page alike.
+
+use quorate_app::nodes::{Heads, Health, Job, JobState, Survey, Surveyed};
+use quorate_app::{Member, MemberKind};
+
+use crate::prelude::*;
+
+pub(crate) fn address(member: &Member) -> String {
+    format!("/cluster/nodes/{}", member.id.0)
+}
+
+pub(crate) fn link(member: &Member) -> Html {
+    Link::new(&member.name, address(member)).html()
+}
+
+/// A link to the node, with its role and site below.
+pub(crate) fn name(survey: &Survey, member: &Member) -> Html {
+    link(member).and(place(survey, member).html().within("muted"))
+}
+
+pub(super) fn place(survey: &Survey, member: &Member) -> Text {
+    Text::Joined(vec![role(survey, member), member.site.text()], " · ")
+}
+
+pub(super) fn role(survey: &Survey, member: &Member) -> Text {
+    match member.kind {
+        _ if survey.status.leader == Some(member.id) => t("Leader"),
+        MemberKind::Voter => t("Voter"),
+        MemberKind::Learner => t("Learner"),
+    }
+}
+
+pub(crate) fn standing(node: &Surveyed) -> Badge {
+    match (&node.report, &node.member.release) {
+        (None, None) => Badge(Tone::Bad, t("No answer")),
+        (None, Some(_)) => Badge(Tone::Neutral, t("No report")),
+        _ if trouble(node).is_some() => Badge(Tone::Warning, t("Needs attention")),
+        _ => Badge(Tone::Good, t("Serving")),
+    }
+}
+
+/// What keeps a node from doing its share of the logins, and the remedy.
+pub(crate) fn trouble(node: &Surveyed) -> Option<(Text, Text)> {
+    let (what, remedy) = match &node.report {
+        None if node.member.release.is_none() => (
+            t("The node {node} does not answer"),
+            t("Logins go on at the other nodes. Check its machine and its network."),
+        ),
+        Some(report) if report.disk_failing => (
+            t("The disk of {node} is full or stalled"),
+            t("Free some space, or repair the disk. The node then resumes by itself."),
+        ),
+        Some(report) if !report.clock_in_time => (
+            t("The clock of {node} is wrong"),
+            t("Set its clock. Until then, other nodes judge its codes."),
+        ),
+        Some(report) if !report.serves => (
+            t("The node {node} answers no logins"),
+            t("Run “quorate doctor” on its machine."),
+        ),
+        _ => return None,
+    };
+    Some((what.with("node", &node.member.name), remedy))
+}
+
+/// How many more nodes may fail.
+pub(crate) fn margin(survey: &Survey) -> Text {
+    let voters = || {
+        survey
+            .status
+            .members
+            .iter()
+            .filter(|member| member.kind == MemberKind::Voter)
+    };
+    let answering = voters().filter(|member| member.release.is_some()).count();
+    match answering.saturating_sub(voters().count() / 2 + 1) {
+        0 => t("No node is to spare: if one fails now, logins stop."),
+        spare => t("Logins go on if {n} node fails.|Logins go on if {n} nodes fail.").with("n", spare),
+    }
+}
+
+/// The result of comparing the audits, and what it means.
+pub(crate) fn heads(survey: &Survey) -> (Tone, Text, Text) {
+    match survey.heads() {
+        Heads::Same => (
+            Tone::Good,
+            t("All nodes have the same audit"),
+            t("Just now, each node reported the same hash over all {count} records.").with("count", survey.records),
+        ),
+        Heads::Incomplete => (
+            Tone::Warning,
+            t("Not all audits could be compared"),
+            t("A node does not report, or is catching up. The others have the same audit."),
+        ),
+        Heads::Different => (
+            Tone::Bad,
+            t("The nodes have different audits"),
+            t("Keep a copy of each node’s data, then verify the audit on each node."),
+        ),
+    }
+}
+
+pub(crate) fn job(job: Job) -> Text {
+    match job {
+        Job::Synchronisation => t("Directory synchronisation"),
+        Job::Archive => t("Audit checks and index"),
+        Job::Signing => t("Audit signing and retention"),
+        Job::Undo => t("Undo of unconfirmed changes"),
+        Job::Statistics => t("Statistics"),
+        Job::Backups => t("Scheduled backups"),
+    }
+}
+
+pub(crate) fn job_state(state: &JobState) -> Badge {
+    match state {
+        JobState::Running => Badge(Tone::Good, t("Running")),
+        JobState::CatchingUp => Badge(Tone::Neutral, t("Catching up")),
+        JobState::Failed(_) => Badge(Tone::Bad, t("Failed")),
+        JobState::Stopped => Badge(Tone::Bad, t("Stopped: restart the node")),
+    }
+}
+
+pub(crate) fn health(health: Health) -> Badge {
+    match health {
+        Health::Untried => Badge(Tone::Neutral, t("Not used yet")),
+        Health::Up => Badge(Tone::Good, t("Working")),
+        Health::Down => Badge(Tone::Bad, t("Failing")),
+    }
+}
+
+/// A state, with what the node has said about it below.
+pub(crate) fn because(badge: Badge, why: &str) -> Html {
+    badge.html().and(Text::Said(why.to_owned()).html().within("muted"))
+}
+
+pub(crate) fn size(bytes: u64) -> Text {
+    let units = [(30, "GiB"), (20, "MiB")];
+    let (bits, unit) = units
+        .into_iter()
+        .find(|(bits, _)| bytes >> bits >= 10)
+        .unwrap_or((10, "KiB"));
+    Text::Joined(vec![bytes.div_ceil(1 << bits).text(), unit.text()], "\u{a0}")
+}
+
+/// Says whose part of a list is missing, if anyone's.
+pub(crate) fn unreported(survey: &Survey) -> Html {
+    let silent = survey.nodes.iter().filter(|node| node.report.is_none());
+    let names = Vec::from_iter(silent.map(|node| &node.member.name));
+    let sentence = t("This list may be incomplete. No report came from: {nodes}.").with("nodes", Text::list(&names));
+    Html::all((!names.is_empty()).then(|| Notice::warning(sentence)))
+}

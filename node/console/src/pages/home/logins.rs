@@ -1,0 +1,226 @@
+//! The logins of the last days, counted by this node's statistics and linked to the same records in the audit.
+
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+
+use quorate_api::{LoginCount, LoginResult};
+use quorate_core::Method;
+use quorate_core::audit::AuditRecord;
+
+use super::findings::Finding;
+use crate::pages::audit::Events;
+use crate::parts::{Chart, Column};
+use crate::prelude::*;
+use crate::{limits, words};
+
+const HOUR_MS: u64 = 3_600_000;
+const DAY_MS: u64 = 24 * HOUR_MS;
+
+/// The periods to choose from, in days. The last is the default.
+const PERIODS: [u64; 3] = [7, 14, 30];
+
+#[derive(Template)]
+#[template(path = "pages/home/logins.html")]
+struct Logins {
+    /// Days, their name, and whether they are chosen.
+    periods: [(u64, Text, bool); 3],
+    totals: [Share; 2],
+    chart: Html,
+    notes: Vec<Html>,
+    days: Table,
+}
+
+/// Bars beside each other's lengths, the longest first.
+#[derive(Template)]
+#[template(path = "pages/home/shares.html")]
+struct Shares(Vec<Share>);
+
+struct Share {
+    label: Text,
+    count: u64,
+    percent: u64,
+    class: &'static str,
+    address: String,
+}
+
+/// Counts of logins that have a record each, and the audit's filter for the same time.
+struct Period {
+    counts: Vec<LoginCount>,
+    filter: Values,
+}
+
+pub(super) async fn cards(visit: &Visit) -> Result<Html, Refused> {
+    let asked = visit.query.get("days").parse().ok();
+    let days = asked.filter(|days| PERIODS.contains(days)).unwrap_or(PERIODS[2]);
+    let now_ms = visit.reader.now_ms;
+    let from_ms = (now_ms / DAY_MS + 1).saturating_sub(days) * DAY_MS;
+    let call = visit.api(COUNT_LOGINS).query("from_ms", from_ms);
+    let counted = call.query("by", "day,method,result,reason").call().await?;
+    let (counts, floods): (Vec<_>, Vec<_>) = counted.items.into_iter().partition(|count| count.method.is_some());
+    let until_ms = uncounted_since_ms(visit).unwrap_or_else(|| visit.console.clock.now_ms());
+    let filter = Values::default().with("since_ms", from_ms).with("until_ms", until_ms);
+    let period = Period { counts, filter };
+    let mut notes = Vec::new();
+    if !floods.is_empty() {
+        let address = period.filter.with("kind", "rejects_summarized").at("/audit");
+        notes.push(Link::new(t("Floods of rejected logins are not included."), address).html());
+    }
+    if counted.behind > quorate_core::limits::RECORDS_PER_SEGMENT {
+        notes.push(t("This node is still counting. The newest logins are missing.").html());
+    }
+    if let Some(ms) = counted.complete_from_ms {
+        notes.push(
+            t("Counts before {time} are incomplete.")
+                .with("time", Text::Time(ms))
+                .html(),
+        );
+    }
+    let each_day = Vec::from_iter((0..days).map(|day| period.day(from_ms + day * DAY_MS, until_ms)));
+    let logins = Logins {
+        periods: PERIODS.map(|one| (one, Text::duration(one * DAY_MS), one == days)),
+        totals: period.totals(),
+        chart: chart(&each_day),
+        notes,
+        days: table(&each_day),
+    };
+    let methods = period.shares("method", "accepted", |count| count.method.as_deref(), method);
+    let reasons = period.shares("reason", "rejected", |count| count.reason.as_deref(), reason);
+    let cards = [
+        Card::new(t("By method")).part(methods),
+        Card::new(t("Why logins were rejected")).part(reasons),
+    ];
+    Ok(Html::of(logins).and(Html::all(cards).within("columns")))
+}
+
+/// The statistics follow the audit by a second or two. The lists must end where they do.
+fn uncounted_since_ms(visit: &Visit) -> Option<u64> {
+    let state = visit.state();
+    let first = state
+        .audit()
+        .next_seq()
+        .checked_sub(visit.console.statistics.standing().behind)?;
+    Some(AuditRecord::from_bytes(state.audit().open_record(first)?).ok()?.at_ms)
+}
+
+impl Period {
+    /// The name and the totals of a day in UTC. Its noon has the same date in nearly every zone.
+    fn day(&self, from_ms: u64, until_ms: u64) -> (Text, [Share; 2]) {
+        let counts = self
+            .counts
+            .iter()
+            .filter(|count| count.at_ms == Some(from_ms))
+            .cloned()
+            .collect();
+        let filter = self
+            .filter
+            .with("since_ms", from_ms)
+            .with("until_ms", until_ms.min(from_ms + DAY_MS));
+        (Text::Date(from_ms + DAY_MS / 2), Self { counts, filter }.totals())
+    }
+
+    fn totals(&self) -> [Share; 2] {
+        let all: u64 = self.counts.iter().map(|count| count.logins).sum();
+        let results = [
+            (LoginResult::Accepted, "accepted", t("Accepted")),
+            (LoginResult::Rejected, "rejected", t("Rejected")),
+        ];
+        results.map(|(result, class, label)| {
+            let counts = self.counts.iter().filter(|count| count.result == Some(result));
+            let count: u64 = counts.map(|count| count.logins).sum();
+            let address = self.filter.with("result", class).at("/audit");
+            Share {
+                label,
+                count,
+                percent: (count * 100 + all / 2) / all.max(1),
+                class,
+                address,
+            }
+        })
+    }
+
+    fn shares(
+        &self,
+        by: &str,
+        class: &'static str,
+        key: fn(&LoginCount) -> Option<&str>,
+        name: fn(&str) -> Text,
+    ) -> Html {
+        let mut sums = BTreeMap::<_, u64>::new();
+        for (key, logins) in self.counts.iter().filter_map(|count| Some((key(count)?, count.logins))) {
+            *sums.entry(key).or_default() += logins;
+        }
+        let all: u64 = sums.values().sum();
+        let mut shares = Vec::from_iter(sums.into_iter().map(|(key, count)| Share {
+            label: name(key),
+            count,
+            percent: (count * 100).div_ceil(all.max(1)),
+            class,
+            address: self.filter.with(by, key).at("/audit"),
+        }));
+        shares.sort_by_key(|share| Reverse(share.count));
+        shares.truncate(limits::SHARES);
+        Html::of(Shares(shares))
+    }
+}
+
+fn chart(days: &[(Text, [Share; 2])]) -> Html {
+    let columns = days.iter().map(|(day, [accepted, rejected])| Column {
+        label: day.clone(),
+        accepted: accepted.count,
+        rejected: rejected.count,
+    });
+    Html::of(Chart::new(t("Logins per day (UTC)"), &Vec::from_iter(columns)))
+}
+
+fn table(days: &[(Text, [Share; 2])]) -> Table {
+    let link = |share: &Share| Link::new(share.count, &share.address).html();
+    let rows = days
+        .iter()
+        .rev()
+        .map(|(day, [accepted, rejected])| [day.html(), link(accepted), link(rejected)]);
+    Table::new([t("Day"), t("Accepted"), t("Rejected")], rows)
+}
+
+fn method(label: &str) -> Text {
+    Method::ALL
+        .into_iter()
+        .find(|method| method.label() == label)
+        .map(words::method)
+        .text()
+}
+
+/// Only the summaries of floods have no reason of their own.
+fn reason(label: &str) -> Text {
+    words::reason_of(label).map_or(t("A flood of rejected logins"), |reason| words::reason(reason).name)
+}
+
+/// A rise in failures with the changes before it, and a sentence for the top while it lasts.
+pub(super) async fn rise(visit: &Visit) -> Result<(Option<Finding>, Html), Refused> {
+    let (console, now_ms) = (&visit.console, visit.reader.now_ms);
+    let found = console.audit.rise(console.statistics.clone(), now_ms).await;
+    let Some(rise) = found.map_err(Refused::internal)? else {
+        return Ok((None, Html::default()));
+    };
+    let during = Values::default()
+        .with("since_ms", rise.during_ms.start)
+        .with("until_ms", rise.during_ms.end);
+    let address = during.with("result", "rejected").at("/audit");
+    let mostly = t("Most frequent reason: {reason}.").with("reason", reason(rise.reason));
+    let shares = t("From {time} on, {percent}% of logins failed; {usual}% is usual.")
+        .with("time", Text::Time(rise.during_ms.start))
+        .with("percent", rise.percent)
+        .with("usual", rise.usual_percent);
+    let changes = match rise.changes.is_empty() {
+        true => t("The configuration was not changed just before.").html(),
+        false => Html::of(Events::new(visit, &rise.changes)),
+    };
+    let card = Card::new(t("Changes just before failures rose"))
+        .lead(Text::Joined(vec![shares, mostly], " "))
+        .action(Link::new(t("Show the failures"), &address).class("button small"));
+    // An hour that has just begun has too few logins to show that the rise is over.
+    let finding = (now_ms < rise.during_ms.end + HOUR_MS).then(|| {
+        let remedy = t("Check the reason and the changes below.");
+        Finding::new(Tone::Warning, t("More logins fail than usual"), remedy, address)
+    });
+    Ok((finding, card.part(changes).html().within("home-rise")))
+}

@@ -1,0 +1,148 @@
+//! The dashboard: whether logins work, how many there were, and what needs a person.
+//!
+//! Each count is a link to the list that it counts. The search box is that of the frame, drawn larger here.
+
+mod findings;
+mod logins;
+mod services;
+
+use quorate_app::lists::PeopleFilter;
+use quorate_app::nodes::Survey;
+use quorate_app::{AuditFilter, AuditQuery, Order};
+use quorate_core::audit::AuditRecord;
+use tokio::time::Instant;
+
+use self::findings::Finding;
+use crate::limits;
+use crate::pages::audit::Events;
+use crate::pages::{backups, cluster};
+use crate::prelude::*;
+
+pub(super) fn routes(routes: Routes) -> Routes {
+    routes.page("/", Permission::ReadUsers, show)
+}
+
+/// The sentence on top, and what else there is to do.
+#[derive(Template)]
+#[template(path = "pages/home/headline.html")]
+struct Headline {
+    symbol: &'static str,
+    first: Finding,
+    others: Vec<Finding>,
+}
+
+/// A count of things that need a person.
+#[derive(Template)]
+#[template(path = "pages/home/tile.html")]
+struct Tile {
+    symbol: &'static str,
+    label: Text,
+    count: usize,
+    address: &'static str,
+}
+
+fn tile(symbol: &'static str, label: Text, count: usize, address: &'static str) -> Html {
+    Html::of(Tile {
+        symbol,
+        label,
+        count,
+        address,
+    })
+}
+
+async fn show(visit: Visit) -> Outcome {
+    let page = Page::new(t("Home"));
+    if !visit.may(Permission::ReadCluster) || !visit.may(Permission::ReadAudit) {
+        let hint = t("Type a name, mail address, number or serial above. The last login is explained at once.");
+        let first = Finding::new(Tone::Neutral, t("Who needs help?"), hint, "");
+        let headline = Headline {
+            symbol: "search",
+            first,
+            others: Vec::new(),
+        };
+        let people = people(&visit).await?;
+        return visit.show(page.part(Html::of(headline)).part(people.within("home-tiles")));
+    }
+    let (survey, people, logins, rise, events) = tokio::join!(
+        visit.console.nodes.survey(visit.actor()),
+        people(&visit),
+        logins::cards(&visit),
+        logins::rise(&visit),
+        last_events(&visit),
+    );
+    let survey = survey?;
+    let (rising, rise) = rise.unwrap_or_else(|refused| (None, unreadable(refused)));
+    let (first, others) = findings::of(&visit, &survey, rising);
+    let symbol = first.tone.name();
+    let page = page
+        .part(Html::of(Headline { symbol, first, others }))
+        .part(rise)
+        .part(people?.and(chores(&visit, &survey)).within("home-tiles"))
+        .part(logins.unwrap_or_else(unreadable))
+        .part(events.unwrap_or_else(unreadable));
+    visit.show(page.part(services::cards(&visit, &survey)))
+}
+
+/// The rest of the page is needed most when a part of the node is damaged.
+fn unreadable(refused: Refused) -> Html {
+    Notice::warning(crate::pages::trouble::sentence(&refused)).html()
+}
+
+async fn people(visit: &Visit) -> Result<Html, Refused> {
+    let (administrator, actor) = (&visit.console.administrator, visit.actor());
+    let (locked, without) = tokio::try_join!(
+        administrator.count_people(actor, PeopleFilter::locked()),
+        administrator.count_people(actor, PeopleFilter::without_factor()),
+    )?;
+    Ok(Html::all([
+        tile("lock", t("Locked people"), locked, "/people?state=locked"),
+        tile("key", t("Without a factor"), without, "/people?factor=none"),
+    ]))
+}
+
+fn chores(visit: &Visit, survey: &Survey) -> Html {
+    let certificates = cluster::certificates::due(survey, visit.reader.now_ms);
+    let backups = backups::due(survey, visit.reader.now_ms);
+    Html::all([
+        tile(
+            "clock",
+            t("Pending changes"),
+            visit.state().pending().count(),
+            "/pending",
+        ),
+        tile(
+            "shield",
+            t("Certificates to renew"),
+            certificates,
+            "/cluster/certificates?due=1",
+        ),
+        tile("archive", t("Backups to check"), backups, "/backups?due=1"),
+    ])
+}
+
+async fn last_events(visit: &Visit) -> Result<Html, Refused> {
+    let records = newest(visit, AuditFilter::default(), limits::LAST_EVENTS).await?;
+    let card = Card::new(t("Last events")).action(Link::new(t("Show all"), "/audit").class("button small"));
+    Ok(card.part(Html::of(Events::new(visit, &records))).html())
+}
+
+/// The last audit records that match, newest first.
+pub(super) async fn newest(visit: &Visit, filter: AuditFilter, limit: usize) -> Result<Vec<AuditRecord>, Refused> {
+    if !visit.may(Permission::ReadAudit) {
+        return Ok(Vec::new());
+    }
+    let query = AuditQuery {
+        filter,
+        range: 0..u64::MAX,
+        order: Order::NewestFirst,
+        limit,
+        deadline: Instant::now() + quorate_app::limits::AUDIT_LOOK,
+    };
+    Ok(visit
+        .console
+        .audit
+        .list(query)
+        .await
+        .map_err(Refused::internal)?
+        .records)
+}

@@ -1,0 +1,96 @@
+//! Nodes, background jobs, directories and gateways, each as the node sees it that has the worst to say.
+
+use std::collections::BTreeMap;
+
+use quorate_app::nodes::{Connection, Health, JobState, Survey};
+use quorate_core::{DirectoryId, GatewayId, State};
+
+use crate::pages::cluster::{node, words};
+use crate::prelude::*;
+
+pub(super) fn cards(visit: &Visit, survey: &Survey) -> Html {
+    let state = visit.state();
+    let what_if = Link::new(t("What if it fails?"), "/outages").class("button small");
+    let cards = [
+        card(t("Nodes"), nodes(visit, survey)).action(what_if),
+        card(t("Background jobs"), jobs(survey)),
+        card(t("Directories"), directories(&state, survey)),
+        card(t("Gateways"), gateways(&state, survey)),
+    ];
+    Html::all(cards).within("columns")
+}
+
+fn card(title: Text, lines: Vec<Html>) -> Card {
+    Card::new(title).part(match lines.is_empty() {
+        true => t("None is in use.").html().within("muted"),
+        false => Html::all(lines).within("home-lines"),
+    })
+}
+
+fn line(name: impl IntoHtml, standing: impl IntoHtml) -> Html {
+    name.html().within("home-name").and(standing).within("row")
+}
+
+fn nodes(visit: &Visit, survey: &Survey) -> Vec<Html> {
+    let lines = survey.nodes.iter().map(|one| {
+        let restart = node::restart_button(visit, survey, one).map(|button| button.class("small"));
+        line(
+            words::name(survey, &one.member),
+            words::standing(one).html().and(Html::all(restart)),
+        )
+    });
+    lines.collect()
+}
+
+fn jobs(survey: &Survey) -> Vec<Html> {
+    let mut worst = BTreeMap::<_, &JobState>::new();
+    for (job, state) in survey.reports().flat_map(|(_, report)| &report.jobs) {
+        let so_far = worst.entry(*job).or_insert(state);
+        *so_far = state.max(*so_far);
+    }
+    worst
+        .into_iter()
+        .map(|(job, state)| line(words::job(job), words::job_state(state)))
+        .collect()
+}
+
+fn directories(state: &State, survey: &Survey) -> Vec<Html> {
+    let mut lines = Vec::new();
+    for directory in state.directories() {
+        let mut worst = BTreeMap::new();
+        for controller in controllers(survey, directory.id).into_iter().flatten() {
+            let so_far = worst.entry(&controller.name).or_insert(controller.health);
+            *so_far = controller.health.max(*so_far);
+        }
+        let link = Link::new(&directory.name, format!("/directories/{}", directory.id)).html();
+        for (name, health) in worst {
+            lines.push(line(
+                link.clone().and(name.html().within("muted")),
+                words::health(health),
+            ));
+        }
+    }
+    lines
+}
+
+fn gateways(state: &State, survey: &Survey) -> Vec<Html> {
+    let lines = state.gateways().filter(|one| one.enabled).map(|one| {
+        let link = Link::new(&one.name, format!("/gateways/{}", one.id));
+        line(link, words::health(gateway(survey, one.id)))
+    });
+    lines.collect()
+}
+
+/// The controllers of a directory, as each node sees them.
+pub(super) fn controllers(survey: &Survey, directory: DirectoryId) -> Vec<&[Connection]> {
+    let all = survey.reports().flat_map(|(_, report)| &report.directories);
+    all.filter(|(id, _)| *id == directory)
+        .map(|(_, view)| view.as_slice())
+        .collect()
+}
+
+pub(super) fn gateway(survey: &Survey, gateway: GatewayId) -> Health {
+    let all = survey.reports().flat_map(|(_, report)| &report.gateways);
+    let views = all.filter(|(id, _)| *id == gateway).map(|(_, view)| view.health);
+    views.max().unwrap_or(Health::Untried)
+}

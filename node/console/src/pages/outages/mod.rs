@@ -1,0 +1,137 @@
+//! Who could not log in if a site, a directory or a gateway failed now.
+
+use std::collections::BTreeSet;
+
+use quorate_app::{ClusterStatus, Outage};
+use quorate_core::{Lockouts, State};
+
+use crate::prelude::*;
+use crate::{csv, limits, protect};
+
+pub(super) fn routes(routes: Routes) -> Routes {
+    routes.page("/outages", Permission::ReadCluster, show)
+}
+
+/// Something that can fail.
+#[derive(Template)]
+#[template(path = "pages/outages/choice.html")]
+struct Choice {
+    outage: Outage,
+    name: Text,
+    kind: Text,
+    symbol: &'static str,
+    query: Values,
+    is_chosen: bool,
+}
+
+impl Choice {
+    fn new(visit: &Visit, outage: Outage, name: &str) -> Self {
+        let (parameter, kind, symbol) = match outage {
+            Outage::Site(_) => ("site", t("Site"), "cluster"),
+            Outage::Directory(_) => ("directory", t("Directory"), "book"),
+            Outage::Gateway(_) => ("gateway", t("Gateway"), "mail"),
+        };
+        let mut query = Values::default();
+        query.add(parameter, name);
+        let is_chosen = visit.query.all(parameter).any(|asked| asked == name);
+        let name = name.text();
+        Self {
+            outage,
+            name,
+            kind,
+            symbol,
+            query,
+            is_chosen,
+        }
+    }
+}
+
+async fn show(visit: Visit) -> Outcome {
+    let status = visit.console.nodes.survey(visit.actor()).await?.status;
+    let choices = choices(&visit, &status);
+    let result = match choices.iter().find(|choice| choice.is_chosen) {
+        None => t("Choose what fails.").html().within("empty"),
+        Some(choice) => {
+            let stranded = visit
+                .console
+                .administrator
+                .stranded_by(visit.actor(), choice.outage.clone())
+                .await?;
+            if visit.query.has("export") {
+                return Ok(export(&visit.state(), &stranded));
+            }
+            result(&visit.state(), &status, choice, &stranded).html()
+        }
+    };
+    let page = Page::new(t("What if it fails?"))
+        .under(t("Cluster"), "/cluster")
+        .lead(t(
+            "See who could not log in without a site, a directory or a gateway. Nothing is switched off.",
+        ));
+    visit.show(
+        page.part(Html::all(choices.into_iter().map(Html::of)).within("outage-choices"))
+            .part(result),
+    )
+}
+
+fn choices(visit: &Visit, status: &ClusterStatus) -> Vec<Choice> {
+    let state = visit.state();
+    let sites = BTreeSet::from_iter(status.members.iter().map(|member| member.site.as_str()));
+    let sites = sites.into_iter().map(|site| (Outage::Site(site.to_owned()), site));
+    let directories = state.directories().map(|it| (Outage::Directory(it.id), &*it.name));
+    let gateways = state.gateways().map(|it| (Outage::Gateway(it.id), &*it.name));
+    let all = sites.chain(directories).chain(gateways);
+    all.map(|(outage, name)| Choice::new(visit, outage, name)).collect()
+}
+
+fn result(state: &State, status: &ClusterStatus, choice: &Choice, stranded: &Lockouts) -> Card {
+    let (card, advice) = (Card::new(&choice.name), advice(status, &choice.outage));
+    if stranded.users == 0 {
+        return card.part(Notice::good(t("Everyone who can log in now still could.")).part(advice));
+    }
+    let rows = stranded
+        .first
+        .iter()
+        .take(limits::STRANDED_SHOWN)
+        .filter_map(|(user, application)| {
+            let person = Link::new(&state.user(*user)?.name, format!("/people/{user}"));
+            Some([person.html(), (&state.application(*application)?.name).html()])
+        });
+    let sentence = t("{n} person could not log in.|{n} people could not log in.").with("n", stranded.users);
+    let more = t("These are the first. The export has them all.")
+        .html()
+        .within("muted");
+    card.action(Link::new(t("Export"), choice.query.with("export", 1).at("/outages")).class("button small download"))
+        .part(Notice::warning(sentence).part(advice))
+        .part(Table::new([t("Person"), t("Application")], rows))
+        .part(Html::all(
+            (stranded.first.len() > limits::STRANDED_SHOWN).then_some(more),
+        ))
+}
+
+fn advice(status: &ClusterStatus, outage: &Outage) -> Text {
+    match outage {
+        Outage::Directory(_) => t("Its people get in only with a remembered password, or where none is asked for."),
+        Outage::Gateway(_) => t("People get in if another gateway serves their address, or with another token."),
+        Outage::Site(site) if status.survives(|member| member.site == *site) => {
+            let left = status
+                .members
+                .iter()
+                .filter(|member| member.site != *site && member.release.is_some());
+            t("The other sites keep a majority. Each device must know one of these addresses: {addresses}.")
+                .with("addresses", Text::list(left.map(|member| &member.radius)))
+        }
+        Outage::Site(_) => t("No majority of the nodes would be left. Run nodes at three sites to survive this."),
+    }
+}
+
+fn export(state: &State, stranded: &Lockouts) -> Response {
+    let mut file = csv::BEGIN.to_owned();
+    csv::line(&mut file, ["user", "application"]);
+    for (user, application) in &stranded.first {
+        if let (Some(user), Some(application)) = (state.user(*user), state.application(*application)) {
+            csv::line(&mut file, [user.name.to_string(), application.name.to_string()]);
+        }
+    }
+    protect::download("outage.csv", csv::MEDIA_TYPE, file)
+}
