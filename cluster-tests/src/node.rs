@@ -19,6 +19,7 @@ use crate::{api::Api, disk::Disk, faketime::FakeClock, limits, ports, process, w
 /// A node under test. Its process is killed when this is dropped.
 pub struct Node {
     pub name: String,
+    pub site: Option<String>,
     /// The folder with everything that belongs to this node: configuration, data, key, socket, log.
     pub home: PathBuf,
     pub radius: SocketAddr,
@@ -47,6 +48,7 @@ impl Node {
         fs::create_dir_all(home)?;
         let node = Self {
             name: name.to_owned(),
+            site: None,
             home: home.to_owned(),
             radius: ports::free_for(ip),
             https: ports::free_for(ip),
@@ -81,11 +83,15 @@ impl Node {
             sections,
             ..
         } = self;
+        let site = self
+            .site
+            .as_ref()
+            .map_or_else(String::new, |site| format!("site = \"{site}\"\n"));
         let dialled = self.advertise.unwrap_or(*cluster);
         // A simulated disk is in memory, and so is its reserve.
         let limits = self.disk.as_ref().map_or("", |_| "\n[limits]\ndisk_reserve_mib = 8\n");
         format!(
-            "[node]\nname = \"{name}\"\ndata_dir = \"{home}/data\"\n\n\
+            "[node]\nname = \"{name}\"\n{site}data_dir = \"{home}/data\"\n\n\
              [radius]\nlisten = [\"{radius}\"]\n\n[https]\nlisten = [\"{https}\"]\n\n\
              [cluster]\nlisten = \"{cluster}\"\nadvertise = \"{dialled}\"\nreplace_damaged = {replace_damaged}\n\n\
              [key]\nfile = \"{home}/application.key\"\n\n\

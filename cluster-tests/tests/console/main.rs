@@ -11,6 +11,7 @@ mod harness_checks;
 mod helpdesk;
 mod person;
 mod passkeys;
+mod operations;
 mod sessions;
 mod settings;
 mod setup;
@@ -38,5 +39,6 @@ fn scenarios() {
         setup::SCENARIOS,
         https::SCENARIOS,
         imports::SCENARIOS,
+        operations::SCENARIOS,
     ]);
 }

@@ -1,0 +1,145 @@
+//! What the home page says, and what an outage would do.
+
+use anyhow::{Result, ensure};
+use cluster_tests::{limits, otp, wait};
+use serde_json::json;
+
+use super::{Company, comes_to_show};
+use crate::harness::{Browser, Stage};
+
+pub fn of_the_helpdesk(stage: &mut Stage) -> Result<()> {
+    stage.sign_in("helpdesk")?;
+    stage.open("/")?;
+    stage.see("Who needs help?")?;
+    stage.lacks("Last events")?;
+    stage.inspect("home-helpdesk")?;
+    for path in ["/cluster", "/cluster/live", "/outages", "/backups", "/alerts"] {
+        ensure!(stage.get(path)?.status == 403, "the helpdesk may open {path}");
+    }
+    let tiles = stage.texts(".home-tile span")?;
+    ensure!(tiles == ["Locked people", "Without a factor"], "{tiles:?}");
+    Ok(())
+}
+
+pub fn each_number_is_its_list(browser: &Browser, company: &mut Company) -> Result<()> {
+    for days in [7, 14, 30] {
+        let within = company
+            .rejected
+            .iter()
+            .filter(|(day, _)| day + days > otp::now_s() / 86_400);
+        let rejected: usize = within.map(|(_, rejected)| rejected).sum();
+        wait::until_ok("the statistics", limits::PAGE, || {
+            browser.click(&format!("{days} days"))?;
+            let shown = browser.texts(".home-totals .rejected strong")?;
+            ensure!(
+                shown == [rejected.to_string()],
+                "{shown:?} in {days} days, not {rejected}"
+            );
+            Ok(())
+        })?;
+    }
+    comes_to_show(browser, "/", "Logins work at all sites")?;
+    browser.picture("dashboard")?;
+    browser.inspect("dashboard")?;
+    let links = numbers(browser, ".home-totals a, .home-shares a")?;
+    ensure!(links.len() >= 6, "totals, methods or reasons are missing: {links:?}");
+    // Neither page has counted this one, whenever the lists are opened.
+    company.login(&company.people[1], "", &company.people[1].wrong_code(1))?;
+    for (number, address) in links {
+        browser.open(&address)?;
+        let count = browser.texts("#count")?.concat();
+        ensure!(
+            count.starts_with(&format!("{number} record")),
+            "{number} leads to {count}: {address}"
+        );
+    }
+    tiles_are_their_lists(browser)
+}
+
+pub fn tiles_are_their_lists(browser: &Browser) -> Result<()> {
+    browser.open("/")?;
+    let tiles = numbers(browser, ".home-tile")?;
+    ensure!(tiles.len() == 5, "{tiles:?}");
+    for (number, address) in tiles {
+        browser.open(&address)?;
+        let rows = browser.texts("tbody tr")?.len();
+        ensure!(rows.to_string() == number, "{number} leads to {rows} rows: {address}");
+    }
+    Ok(())
+}
+
+/// The number in each of these links, and where it leads.
+fn numbers(browser: &Browser, selector: &str) -> Result<Vec<(String, String)>> {
+    let script = "return [...document.querySelectorAll(arguments[0])]
+        .map((link) => [link.querySelector('strong').textContent, link.href])";
+    Ok(serde_json::from_value(browser.script(script, json!([selector]))?)?)
+}
+
+pub fn outages_name_the_stranded(browser: &Browser, _: &mut Company) -> Result<()> {
+    browser.open("/")?;
+    browser.click("What if it fails?")?;
+    for spare in ["Zurich", "sms-germany"] {
+        browser.click(spare)?;
+        browser.see("Everyone who can log in now still could.")?;
+    }
+    for (failing, stranded) in [("staff", "p1@example.org"), ("sms-worldwide", "lucia.roma")] {
+        browser.click(failing)?;
+        browser.see("1 person could not log in.")?;
+        browser.see(stranded)?;
+        let file = browser.get(&browser.href("Export")?)?.body;
+        ensure!(file.lines().count() == 2 && file.contains(stranded), "{file}");
+    }
+    browser.picture("outages")?;
+    browser.inspect("outages")
+}
+
+pub fn a_rise_names_the_change_before_it(browser: &Browser, company: &mut Company) -> Result<()> {
+    let api = company.cluster.api()?;
+    api.post(
+        "/api/v1/applications",
+        &json!({"name": "hardware", "factors": [["yubikey"]]}),
+    )?;
+    let rule = json!({"name": "hardware-only", "when": {"client": "remote-desktop"}, "application": "hardware"});
+    api.post("/api/v1/rules?allow_lockout=true", &rule)?;
+    for person in &company.people {
+        ensure!(
+            !company.login(person, "", &otp::code(&person.seed, otp::timestep() + 1))?,
+            "the rule does nothing"
+        );
+    }
+    api.post(
+        "/api/v1/applications",
+        &json!({"name": "afterwards", "factors": [["password"]]}),
+    )?;
+    comes_to_show(browser, "/", "More logins fail than usual")?;
+    let changes = browser.texts(".home-rise tbody tr")?;
+    ensure!(
+        changes.first().is_some_and(|last| last.contains("hardware-only")),
+        "{changes:?}"
+    );
+    ensure!(
+        !changes.concat().contains("lucia.roma"),
+        "a user is no configuration: {changes:?}"
+    );
+    api.ask("DELETE", "/api/v1/rules/hardware-only", None)?;
+    browser.inspect("dashboard-rise")
+}
+
+pub fn what_fails_at_another_node_is_named(browser: &Browser, company: &mut Company) -> Result<()> {
+    company.provider.stop();
+    company.controller.kill();
+    let elsewhere = company.cluster.nodes[1].api();
+    elsewhere.post(
+        "/api/v1/gateways/sms-germany/test",
+        &json!({"address": "+491712345678"}),
+    )?;
+    elsewhere.ask("POST", "/api/v1/directories/staff/sync", Some(&json!({})))?;
+    comes_to_show(
+        browser,
+        &company.url(0, "/"),
+        "The gateway sms-germany does not deliver",
+    )?;
+    let top = browser.texts(".home-headline h2")?;
+    ensure!(top == ["The directory staff does not answer"], "{top:?}");
+    browser.inspect("dashboard-broken")
+}

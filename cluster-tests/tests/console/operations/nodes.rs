@@ -1,0 +1,165 @@
+//! What is seen of one node, and done to it, from another.
+
+use std::fs;
+
+use anyhow::{Result, ensure};
+use cluster_tests::load::Load;
+use cluster_tests::{limits, people, wait};
+use serde_json::json;
+
+use super::{Company, comes_to_show, dashboard};
+use crate::harness::Browser;
+
+pub fn a_follower_has_the_leader_hand_over(browser: &Browser, company: &mut Company) -> Result<()> {
+    let cluster = &company.cluster;
+    let guests = people::import(&cluster.api()?, "guest", 200)?;
+    let (leader, term) = (cluster.leader()?, cluster.nodes[0].status()?["term"].as_u64());
+    browser.open(&company.url((leader + 1) % 3, "/cluster"))?;
+    browser.see(&format!("{} leads", cluster.nodes[leader].name))?;
+    cluster.converged()?;
+    let load = Load::start(cluster.servers(), cluster.sources.passcode, guests, 5);
+    let more_logins = || {
+        let enough = load.accepted() + 5;
+        wait::until("more logins", limits::READY, || {
+            (load.accepted() >= enough).then_some(())
+        })
+    };
+    more_logins()?;
+    browser.click("Hand over leadership")?;
+    browser.see(&format!("{} has handed over leadership.", cluster.nodes[leader].name))?;
+    let successor = &cluster.nodes[cluster.leader()?];
+    ensure!(successor.status()?["term"].as_u64() > term, "there was no election");
+    browser.see(&format!("{} leads", successor.name))?;
+
+    // Without a reload, the page comes to show later logins, and that all nodes have their records.
+    more_logins()?;
+    let lost = load.stop()?.lost;
+    ensure!(lost.is_empty(), "lost: {lost:?}");
+    cluster.converged()?;
+    browser.see(&format!(
+        "the same hash over all {} records",
+        grouped(&successor.status()?["audit"]["records"])
+    ))?;
+    let after_the_mark = "const mark = document.querySelector('.chart-mark').x1.baseVal.value;
+        return [...document.querySelectorAll('rect.accepted')]
+            .some((bar) => bar.x.baseVal.value > mark && bar.height.baseVal.value > 0)";
+    ensure!(
+        browser.script(after_the_mark, json!([]))? == true,
+        "no login is drawn after the hand-over"
+    );
+    let heads = browser.texts(".cluster-head")?;
+    ensure!(
+        heads.len() == 3 && heads.iter().all(|head| *head == heads[0]),
+        "{heads:?}"
+    );
+    browser.picture("cluster")
+}
+
+/// A number below a million, as English pages write it.
+fn grouped(number: &serde_json::Value) -> String {
+    match number.as_u64().unwrap_or_default() {
+        small @ ..1_000 => small.to_string(),
+        large => format!("{},{:03}", large / 1_000, large % 1_000),
+    }
+}
+
+pub fn a_downloaded_backup_is_whole(browser: &Browser, company: &mut Company) -> Result<()> {
+    let folder = tempfile::tempdir()?;
+    comes_to_show(browser, &company.url(0, "/backups"), "Up to date")?;
+    browser.picture("backups")?;
+    browser.devtools(
+        "Page.setDownloadBehavior",
+        json!({"behavior": "allow", "downloadPath": folder.path()}),
+    )?;
+    browser.click("Download a backup")?;
+    let file = wait::until("the download", limits::PAGE, || {
+        let mut files = fs::read_dir(folder.path()).ok()?.flatten().map(|entry| entry.path());
+        files.find(|file| file.extension() == Some("backup".as_ref()))
+    })?;
+    company.cluster.nodes[1]
+        .quorate(&["backup", "verify", &file.to_string_lossy()])
+        .map(drop)
+}
+
+fn restart(browser: &Browser, node: &str) -> Result<()> {
+    browser.open("/cluster?paused=1")?;
+    browser.click(node)?;
+    browser.click("Restart")?;
+    browser.click("Yes, go ahead")
+}
+
+pub fn a_restart_reads_the_configuration_again(browser: &Browser, company: &mut Company) -> Result<()> {
+    company.sign_in(browser)?;
+    let node = &mut company.cluster.nodes[0];
+    fs::write(node.config_file(), "not = [valid")?;
+    restart(browser, "mfa-1")?;
+    browser.see("The node keeps running, because it would not start again")?;
+
+    node.sections += "\n[[alert]]\nrule = \"quorum_lost\"\n";
+    node.write_config()?;
+    restart(browser, "mfa-1")?;
+    browser.see("mfa-1 is restarting.")?;
+    comes_to_show(browser, &company.url(1, "/alerts"), "Only mfa-1")?;
+    company.cluster.nodes[0].ready()?;
+    browser.open(&company.url(0, "/"))
+}
+
+pub fn a_failed_backup_and_an_expired_certificate_need_a_person(
+    browser: &Browser,
+    company: &mut Company,
+) -> Result<()> {
+    let node = &company.cluster.nodes[2];
+    let [backups, chain, key] = ["backups", "https.pem", "https.key"].map(|name| node.home.join(name));
+    fs::remove_dir_all(&backups)?;
+    fs::write(&backups, "in the way")?;
+    let expired = company.authority.certify_expired(&["localhost"])?;
+    fs::write(&chain, expired.certificate_pem)?;
+    fs::write(&key, expired.key_pem)?;
+    let https = format!("[https]\ncertificate = {chain:?}\nkey = {key:?}");
+    fs::write(node.config_file(), node.config().replace("[https]", &https))?;
+    restart(browser, "mfa-3")?;
+    browser.see("mfa-3 is restarting.")?;
+    comes_to_show(browser, "/", "1 alert is active")?;
+    browser.see("A background job fails on mfa-3")?;
+    let tiles = browser.texts(".home-tile strong")?;
+    ensure!(tiles[3..] == ["1", "1"], "certificates and backups: {tiles:?}");
+    browser.click("1 alert is active")?;
+    browser.see("cannot create")?;
+    browser.picture("alerts")?;
+    dashboard::tiles_are_their_lists(browser)
+}
+
+pub fn a_dead_node_is_named_and_takes_the_green_mark(browser: &Browser, company: &mut Company) -> Result<()> {
+    company.cluster.nodes[2].kill()?;
+    company.cluster.leader()?;
+    comes_to_show(browser, "/", "The node mfa-3 does not answer")?;
+    browser.open("/cluster?paused=1")?;
+    browser.see("Not all audits could be compared")?;
+    browser.see("No node is to spare")?;
+    browser.inspect("cluster-degraded")?;
+    browser.open("/outages?site=Zurich")?;
+    browser.see("people could not log in.")?;
+    restart(browser, "mfa-2")?;
+    browser.see("Another node is down, so a restart would stop all logins.")
+}
+
+pub fn a_node_is_removed_and_another_joins(browser: &Browser, company: &mut Company) -> Result<()> {
+    company.sign_in(browser)?;
+    browser.click("mfa-3")?;
+    browser.click("Remove from the cluster")?;
+    browser.click("Yes, go ahead")?;
+    browser.see("mfa-3 is removed.")?;
+    browser.click("Add a node")?;
+    browser.fill("Address to connect to", "no port")?;
+    browser.click("Create a join token")?;
+    browser.see("is not HOST:PORT")?;
+    browser.fill("Address to connect to", "")?;
+    browser.click("Create a join token")?;
+    browser.see("quorate join")?;
+    let line = browser.texts(".shown code")?.concat();
+    company.join("Lyon", &Vec::from_iter(line.split(' ').skip(1)))?;
+    browser.open("/cluster")?;
+    browser.see("Lyon")?;
+    browser.see("All nodes have the same audit")?;
+    browser.lacks("Milan")
+}
