@@ -3,9 +3,9 @@
 //! `login` drives RADIUS logins against one and three nodes; `gap` kills leaders under load; `overload` asks for three
 //! times what there is; `size` counts memory, disk and the time from start to ready as users grow; `audit` asks ten
 //! million records questions; `compare` does the same work with etcd, Galera and privacyIDEA in turn; `ldap` logs the
-//! people of a slapd in, and `sync` takes a hundred thousand of them over; `ceilings` measures the machine alone.
-//! `login`, `gap` and `compare` print the ceilings of the same run beside their figures: absolute figures move from
-//! machine to machine.
+//! people of a slapd in, and `sync` takes a hundred thousand of them over; `pages` times the console; `ceilings`
+//! measures the machine alone. `login`, `gap` and `compare` print the ceilings of the same run beside their figures:
+//! absolute figures move from machine to machine.
 //!
 //! The clusters are the ones of `cluster-tests`: real processes with real fsync, made with the real commands. Caveat:
 //! nodes, load generator and kernel share this machine's processors; the processor time of each is printed.
@@ -22,6 +22,7 @@ mod generator;
 mod login;
 mod magazine;
 mod overload;
+mod pages;
 mod passwords;
 mod size;
 mod sockets;
@@ -59,6 +60,8 @@ enum Work {
     Sync(directory::sync::Options),
     /// Ten million audit records: memory, index and questions
     Audit(audit::Options),
+    /// The console's pages with 50,000 users and 150,000 tokens, also while a directory is down
+    Pages(pages::Options),
     /// UDP echo, batched fdatasync and Argon2id: what this machine can do at all
     Ceilings,
 }
@@ -67,7 +70,7 @@ impl Work {
     fn needs_quorate(&self) -> bool {
         match self {
             Work::Login(_) | Work::Gap(_) | Work::Overload(_) | Work::Size(_) => true,
-            Work::Ldap(_) | Work::Sync(_) => true,
+            Work::Ldap(_) | Work::Sync(_) | Work::Pages(_) => true,
             Work::Compare(options) => options.needs_quorate(),
             Work::Audit(_) | Work::Ceilings => false,
         }
@@ -88,6 +91,7 @@ fn main() -> Result<()> {
         Work::Ldap(options) => directory::ldap::run(&options),
         Work::Sync(options) => directory::sync::run(&options),
         Work::Audit(options) => audit::run(&options),
+        Work::Pages(options) => pages::run(&options),
         Work::Ceilings => ceilings::run().map(drop),
     }
 }

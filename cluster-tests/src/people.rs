@@ -23,8 +23,8 @@ pub const PASSWORD: &str = "Correct horse, 9 battery staples";
 const HASH: &str = "2063e441de00a58059fe86619c8f30218797e589efb6e2ff55955317da320130";
 const SALT: &[u8; 16] = b"one salt for all";
 
-/// Users per request, each with a token: half the number of rows that the API accepts.
-const CHUNK: usize = 250;
+/// Rows per request, within what the API accepts.
+const CHUNK: usize = 500;
 
 #[derive(Clone, Debug)]
 pub struct Person {
@@ -106,24 +106,27 @@ pub fn import(api: &Api, stem: &str, count: usize) -> Result<Vec<Person>> {
 }
 
 pub fn import_all(api: &Api, people: &[Person]) -> Result<()> {
+    let hash = json!({"memory_kib": 19_456, "passes": 2, "lanes": 1, "salt": HEXLOWER.encode(SALT), "hash": HASH});
+    let rows = people.iter().flat_map(|person| {
+        let token = json!({"secret_base32": otp::seed_to_base32(&person.seed)});
+        [
+            json!({"user": {"name": person.name, "password_hash": hash}}),
+            json!({"token": {"owner": person.name, "token": token}}),
+        ]
+    });
+    import_rows(api, rows)
+}
+
+/// Imports users and tokens, given as the API's rows.
+pub fn import_rows(api: &Api, rows: impl Iterator<Item = Value>) -> Result<()> {
     let begun = api.ask("POST", "/api/v1/imports", None)?.body;
     let path = format!(
         "/api/v1/imports/{}",
         begun["id"].as_str().context("the import has no ID")?
     );
-    let hash = json!({"memory_kib": 19_456, "passes": 2, "lanes": 1, "salt": HEXLOWER.encode(SALT), "hash": HASH});
-    for chunk in people.chunks(CHUNK) {
-        let user = |person: &Person| json!({"user": {"name": person.name, "password_hash": hash}});
-        let token = |person: &Person| json!({"secret_base32": otp::seed_to_base32(&person.seed)});
-        let rows: Vec<Value> = chunk
-            .iter()
-            .flat_map(|person| {
-                [
-                    user(person),
-                    json!({"token": {"owner": person.name, "token": token(person)}}),
-                ]
-            })
-            .collect();
+    let mut all = rows.peekable();
+    while all.peek().is_some() {
+        let rows = Vec::from_iter(all.by_ref().take(CHUNK));
         let gathered = api.post(&format!("{path}/rows"), &json!({"rows": rows}))?;
         ensure!(gathered["wrong"] == json!([]), "some rows are invalid: {gathered}");
     }

@@ -13,7 +13,7 @@ use quorate_directories::{Authority, SERVICE, SERVICE_PASSWORD, SUFFIX, Slapd};
 use serde_json::{Value, json};
 
 /// The domain of its people.
-const DOMAIN: &str = "example.org";
+pub const DOMAIN: &str = "example.org";
 
 const NAME: &str = "office";
 
@@ -24,20 +24,20 @@ const EVERYBODY: &str = "(&(objectClass=inetOrgPerson)(uid=*))";
 /// As long as a synchronisation may take before it is given up: the CLI waits so long.
 const PATIENCE: Duration = Duration::from_secs(840);
 
-struct Office {
-    slapd: Slapd,
+pub struct Office {
+    pub slapd: Slapd,
     authority: Authority,
 }
 
 impl Office {
-    fn open() -> Result<Self> {
+    pub fn open() -> Result<Self> {
         let authority = Authority::new("Example CA")?;
         let slapd = Slapd::start(&authority.certify(&["127.0.0.1"])?)?;
         Ok(Self { slapd, authority })
     }
 
     /// Makes the directory known to a cluster. Groups are not asked for: they are a search more, of whatever depth.
-    fn make_known(&self, api: &Api) -> Result<()> {
+    pub fn make_known(&self, api: &Api) -> Result<()> {
         let settings = json!({
             "kind": "ldap", "controllers": [format!("ldaps://{}", self.slapd.tls_address())], "base": SUFFIX,
             "account": SERVICE, "account_password": SERVICE_PASSWORD, "ca_pem": self.authority.pem,
@@ -48,7 +48,7 @@ impl Office {
     }
 }
 
-fn synchronise(api: &Api) -> Result<Value> {
+pub fn synchronise(api: &Api) -> Result<Value> {
     let api = api.clone().with_patience(PATIENCE);
     api.post(&format!("/api/v1/directories/{NAME}/sync"), &json!({}))
 }

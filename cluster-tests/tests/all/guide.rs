@@ -179,6 +179,18 @@ fn the_chapters_on_rules_replies_roles_and_passwords_work_as_they_are_written() 
 }
 
 #[test]
+fn the_chapter_on_lists_works_as_it_is_written() {
+    let stage = Stage {
+        before: vec![
+            "application create vpn --factor password --factor code",
+            "user create bob --no-password",
+        ],
+        ..Stage::default()
+    };
+    with_cluster(1, |cluster| perform(cluster, "lists", &stage));
+}
+
+#[test]
 fn the_chapter_on_directories_works_as_it_is_written() {
     with_cluster(1, |cluster| {
         let authority = Authority::new("Example CA")?;

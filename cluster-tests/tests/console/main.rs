@@ -3,22 +3,24 @@
 //! Starting a cluster and a browser takes longer than most scenarios, so all scenarios share one of each.
 //! `QUORATE_SCENARIO=audit,people` runs only those whose name contains one of these words.
 
+mod appearance;
 mod audit;
 mod forms;
-mod appearance;
 mod harness;
 mod harness_checks;
 mod helpdesk;
-mod person;
-mod passkeys;
+mod https;
+mod imports;
+mod invitations;
+mod lists;
 mod operations;
+mod passkeys;
+mod person;
 mod sessions;
 mod settings;
 mod setup;
 mod sign_in;
 mod tour;
-mod https;
-mod imports;
 
 #[test]
 fn scenarios() {
@@ -40,5 +42,7 @@ fn scenarios() {
         https::SCENARIOS,
         imports::SCENARIOS,
         operations::SCENARIOS,
+        invitations::SCENARIOS,
+        lists::SCENARIOS,
     ]);
 }

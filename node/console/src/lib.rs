@@ -20,6 +20,7 @@ mod api;
 mod assets;
 mod browser;
 mod csv;
+pub mod exported;
 mod form;
 mod layout;
 mod limits;
@@ -42,8 +43,8 @@ use quorate_core::NodeId;
 use quorate_web::Inside;
 
 pub use crate::pages::gateways::{Preset, PresetField};
-pub use crate::pages::setup;
 pub use crate::pages::imports::{ImportPeers, Imports};
+pub use crate::pages::setup;
 
 /// What the pages of a node work with.
 pub struct Console {

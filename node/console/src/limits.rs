@@ -8,6 +8,15 @@ pub(crate) const FORM_BYTES: usize = 256 * 1024;
 /// Fields in a form or a query. A page of a list has one for each row.
 pub(crate) const FIELDS: usize = 2_000;
 
+/// Rows on a page of people, tokens or a bulk action: two screens.
+pub(crate) const LIST_ROWS: usize = 50;
+
+/// Rows that a report shows of its list, so that the next report stays in sight.
+pub(crate) const REPORT_ROWS: usize = 4;
+
+/// Audit records that the statistics may lag behind before a list of unused tokens warns. A busy node always lags a bit.
+pub(crate) const UNCOUNTED_RECORDS: u64 = 1_000;
+
 /// Time for the body of a form with files, which may come over a slow link.
 pub(crate) const UPLOAD: Duration = Duration::from_secs(300);
 

@@ -74,6 +74,18 @@ impl Routes {
         self.gated(path, Gate::new(Effect::Asks, permission, Box::new(handler)))
     }
 
+    /// The same for a form that is so many bytes larger than others.
+    pub(crate) fn ask_large(
+        self,
+        path: &str,
+        permission: Permission,
+        upload_bytes: usize,
+        handler: impl Handler,
+    ) -> Self {
+        let gate = Gate::new(Effect::Asks, permission, Box::new(handler));
+        self.gated(path, Gate { upload_bytes, ..gate })
+    }
+
     pub(crate) fn change(self, path: &str, permission: Permission, handler: impl Handler) -> Self {
         self.gated(path, Gate::new(Effect::Changes, permission, Box::new(handler)))
     }

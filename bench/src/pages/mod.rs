@@ -1,0 +1,133 @@
+//! How long the console's pages take with many users and tokens, also while a directory hangs.
+//!
+//! A time is that of the whole HTML over a new TLS connection, as curl reports it. Caveat: no browser draws the page.
+
+mod population;
+mod visitor;
+
+use std::time::Duration;
+
+use anyhow::{Context, Result, ensure};
+use clap::Args;
+use cluster_tests::Cluster;
+
+use self::visitor::Visitor;
+use crate::directory::Office;
+use crate::table::{Table, milliseconds, whole};
+
+/// What any page may take.
+const TARGET: Duration = Duration::from_millis(300);
+
+const PAGES: [&str; 33] = [
+    "/",
+    "/search?q=u000001",
+    "/search?q=example",
+    "/search?q=nobody",
+    "/people/PERSON",
+    "/audit",
+    "/audit?user=u000001",
+    "/audit?result=accepted",
+    "/reports",
+    "/people",
+    "/people?page=500",
+    "/people?q=123",
+    "/people?state=locked",
+    "/people?factor=none",
+    "/people?kind=hotp",
+    "/people?role=privileged",
+    "/people?directory=office",
+    "/people?group=staff",
+    "/people?sort=state",
+    "/people?sort=-factors",
+    "/people?sort=-role",
+    "/people/invite",
+    "/tokens",
+    "/tokens?page=1500",
+    "/tokens?q=123",
+    "/tokens?kind=totp",
+    "/tokens?state=disabled",
+    "/tokens?owner=stock",
+    "/tokens?unused=90",
+    "/tokens?sort=name",
+    "/tokens?sort=kind",
+    "/tokens?sort=state",
+    "/tokens?sort=-used",
+];
+
+#[derive(Args)]
+pub struct Options {
+    /// Users; a tenth are of a directory, and half of those have no token
+    #[arg(long, default_value_t = 50_000)]
+    users: usize,
+    /// Tokens; one in fifty is in stock
+    #[arg(long, default_value_t = 150_000)]
+    tokens: usize,
+    /// Nodes of the cluster; the last one serves the pages
+    #[arg(long, default_value_t = 1)]
+    nodes: usize,
+    /// How often each page is fetched
+    #[arg(long, default_value_t = 5)]
+    rounds: usize,
+}
+
+pub fn run(options: &Options) -> Result<()> {
+    ensure!(
+        options.users >= 20 && options.rounds > 0 && options.nodes > 0,
+        "at least 20 users, one round and one node"
+    );
+    let (mut office, cluster) = (Office::open()?, Cluster::on_loopback(options.nodes)?);
+    let logins = population::create(&cluster, &mut office, options)?;
+    let visitor = Visitor::sign_in(&cluster, population::ADMINISTRATOR)?;
+    let sizes = [options.users, options.tokens].map(|size| whole(size as f64));
+    for (list, size) in ["people", "tokens"].iter().zip(&sizes) {
+        let (page, _) = visitor.fetch(&format!("/{list}"))?;
+        ensure!(
+            page.contains(&format!(">{size} {list}<")),
+            "the console does not list {size} {list}"
+        );
+    }
+    let person = cluster
+        .api()?
+        .get(&format!("/api/v1/users/{}", population::OF_DIRECTORY))?;
+    let person = person["id"].as_str().context("a user without an ID")?;
+    let all = || -> Result<Vec<_>> {
+        PAGES
+            .iter()
+            .map(|page| measure(&visitor, &page.replace("PERSON", person), options.rounds))
+            .collect()
+    };
+    let up = all()?;
+    office.slapd.pause()?;
+    let down = all()?;
+
+    let mut table = Table::new(&["page", "median ms", "worst", "directory down: median", "worst"]);
+    for ((page, up), down) in PAGES.iter().zip(&up).zip(&down) {
+        let times = up.iter().chain(down).copied().map(milliseconds);
+        table.row([(*page).to_owned()].into_iter().chain(times).collect());
+    }
+    println!(
+        "{} users, {} tokens, {} logins; nodes: {}",
+        sizes[0],
+        sizes[1],
+        whole(logins as f64),
+        options.nodes
+    );
+    table.print();
+    let worst = up.into_iter().chain(down).flatten().max().unwrap_or_default();
+    let verdict = if worst <= TARGET { "met" } else { "missed" };
+    println!(
+        "  worst of all: {} ms; target of {} ms {verdict}",
+        milliseconds(worst),
+        TARGET.as_millis()
+    );
+    Ok(())
+}
+
+/// The median and the worst time, the first request included.
+fn measure(visitor: &Visitor, page: &str, rounds: usize) -> Result<[Duration; 2]> {
+    let mut times = (0..rounds)
+        .map(|_| Ok(visitor.fetch(page)?.1))
+        .collect::<Result<Vec<_>>>()?;
+    times.sort();
+    Ok([times[rounds / 2], times[rounds - 1]])
+}

@@ -1,0 +1,72 @@
+//! The users, tokens and logins that the pages show.
+
+use std::time::{Duration, Instant};
+
+use anyhow::{Result, ensure};
+use cluster_tests::{Cluster, Person, crowd::Login, limits, otp, people, wait};
+use serde_json::json;
+
+use super::Options;
+use crate::directory::{DOMAIN, Office, synchronise};
+
+pub const ADMINISTRATOR: &str = "u000000";
+pub const OF_DIRECTORY: &str = "p0@example.org";
+
+/// How long logins may go on, so that a slow machine ends in time too.
+const LOGGING_IN: Duration = Duration::from_secs(40);
+
+/// Logins that are under way at once.
+const WAVE: usize = 200;
+
+/// Returns the number of logins.
+pub fn create(cluster: &Cluster, office: &mut Office, options: &Options) -> Result<usize> {
+    let (api, listed) = (cluster.api()?, options.users / 10);
+    let entries = (0..listed).map(|number| quorate_directories::person(&format!("p{number}"), ""));
+    office.slapd.load(&entries.collect::<String>())?;
+    office.make_known(&api)?;
+    synchronise(&api)?;
+
+    let local = (0..options.users - listed).map(|number| format!("u{number:06}"));
+    let owners = local
+        .clone()
+        .chain((0..listed / 2).map(|number| format!("p{number}@{DOMAIN}")));
+    let mut holders = Vec::from_iter(owners.cycle().take(options.tokens).map(Person::new));
+    let assigned = options.tokens - options.tokens / 50;
+    let users = local.enumerate().map(|(number, name)| {
+        let given = ["Anna", "Jürgen", "Mehmet", "Claire"][number % 4];
+        json!({"user": {"name": name, "display_name": format!("{given} Example {number}"), "groups": ["staff"]}})
+    });
+    let tokens = holders.iter().enumerate().map(|(number, holder)| {
+        let token = json!({"name": format!("FOB{number:08}"), "secret_base32": otp::seed_to_base32(&holder.seed)});
+        json!({"token": {"owner": (number < assigned).then_some(&holder.name), "token": token}})
+    });
+    people::import_rows(&api, users.chain(tokens))?;
+    holders.truncate(assigned);
+    holders.retain(|holder| !holder.name.ends_with(DOMAIN));
+    let logins = log_in(cluster, &mut holders)?;
+    api.patch(
+        &format!("/api/v1/users/{ADMINISTRATOR}/access"),
+        &json!({"role": "super_admin"}),
+    )?;
+    cluster.converged()?;
+    for node in &cluster.nodes {
+        let is_counted = || (node.metric("quorate_statistics_behind_records").ok()? == 0.0).then_some(());
+        wait::until("the statistics", limits::READY, is_counted)?;
+    }
+    Ok(logins)
+}
+
+/// One login with each token, so that the audit and the last uses are as large as in real life.
+fn log_in(cluster: &Cluster, holders: &mut [Person]) -> Result<usize> {
+    let (mut client, begun, mut accepted) = (cluster.passcode_client(), Instant::now(), 0);
+    for wave in holders.chunks_mut(WAVE).take_while(|_| begun.elapsed() < LOGGING_IN) {
+        for holder in wave {
+            let request = holder.login(client.secret());
+            client.send((), Login::with_retries(request, cluster.servers()))?;
+        }
+        let replies = client.all_ended()?.into_iter().filter_map(|ended| ended.reply);
+        accepted += replies.filter(|reply| reply.is_accept()).count();
+    }
+    ensure!(accepted > 0, "no login was accepted");
+    Ok(accepted)
+}

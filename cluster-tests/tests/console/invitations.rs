@@ -1,0 +1,163 @@
+//! Inviting everybody who has no factor, with a real mail server.
+
+use anyhow::{Context, Result, ensure};
+use cluster_tests::{
+    crowd::Login,
+    limits, people,
+    wire::{Reply, Request},
+};
+use data_encoding::BASE64_MIME;
+use quorate_gateways::{Server, mail_server};
+use serde_json::json;
+
+use crate::harness::{Scenario, Stage};
+use crate::lists::{download, hidden};
+
+pub const SCENARIOS: &[Scenario] = &[
+    ("invitations: everybody in two steps", |stage| {
+        with_mail(stage, &[], everybody)
+    }),
+    ("invitations: by keyboard", by_keyboard),
+    ("invitations: each step at another node", |stage| {
+        with_mail(stage, &["--mode", "silent-after-mail"], in_steps)
+    }),
+];
+
+/// Plays a scenario with a mail gateway, and an application that takes registration codes.
+fn with_mail(stage: &Stage, options: &[&str], scenario: fn(&Stage, &Server) -> Result<()>) -> Result<()> {
+    let (api, server) = (stage.api()?, mail_server(options, None));
+    let servers = [json!({"host": "127.0.0.1", "port": server.port("port"), "tls": "none"})];
+    let mut settings = json!({"kind": {"smtp": {"servers": servers, "from": "quorate@example.org"}}});
+    if !options.is_empty() {
+        settings["timeout_ms"] = json!(1_000);
+    }
+    api.post(
+        "/api/v1/gateways",
+        &json!({"name": "invitations", "priority": 0, "settings": settings}),
+    )?;
+    let application = format!("/api/v1/applications/{}?allow_lockout=1", people::APPLICATION);
+    api.patch(&application, &json!({"enrolment": "registration_code"}))?;
+    let result = scenario(stage, &server);
+    api.patch(&application, &json!({"enrolment": "off"}))?;
+    api.ask("DELETE", "/api/v1/gateways/invitations", None)?;
+    result
+}
+
+/// Somebody with a password, and perhaps an address that is not verified.
+fn newcomer(stage: &Stage, name: &str, address: Option<&str>) -> Result<()> {
+    let api = stage.api()?;
+    let user = api.post("/api/v1/users", &json!({"name": name, "password": people::PASSWORD}))?;
+    let path = format!("/api/v1/users/{}", user["id"].as_str().context("no ID")?);
+    api.patch(&path, &json!({"language": "de"}))?;
+    if let Some(address) = address {
+        api.post(&format!("{path}/tokens"), &json!({"kind": "email", "address": address}))?;
+    }
+    Ok(())
+}
+
+/// The last reply of a RADIUS login in which these inputs follow each other.
+fn log_in(stage: &Stage, user: &str, inputs: &[&str]) -> Result<Reply> {
+    let (mut gateway, mut reply) = (stage.cluster.gateway(), None);
+    for input in inputs {
+        let request = Request::access(
+            gateway.secret(),
+            user,
+            input.as_bytes(),
+            reply.as_ref().and_then(Reply::state),
+        );
+        gateway.send(
+            (),
+            Login {
+                retry: limits::LAST_REPLY,
+                ..Login::once(request, stage.cluster.nodes[0].radius)
+            },
+        )?;
+        reply = gateway.all_ended()?.pop().and_then(|ended| ended.reply);
+    }
+    reply.context("no reply")
+}
+
+fn code_in(text: &str) -> Result<&str> {
+    text.split(|c: char| !c.is_ascii_digit())
+        .find(|digits| digits.len() == 8)
+        .context("no code")
+}
+
+fn invite_from_the_dashboard(stage: &Stage) -> Result<()> {
+    stage.sign_in("admin")?;
+    stage.click("Invite")?;
+    stage.see("Preview: nothing has changed yet")?;
+    stage.click("Invite:")?;
+    stage.see("Finished")?;
+    ensure!(stage.steps() == 2);
+    Ok(())
+}
+
+fn everybody(stage: &Stage, server: &Server) -> Result<()> {
+    let odd = "<b>{code}";
+    newcomer(stage, odd, Some("odd@example.org"))?;
+    newcomer(stage, "greta.vogel", Some("greta@example.org"))?;
+    newcomer(stage, "ivo.novak", None)?;
+    invite_from_the_dashboard(stage)?;
+    stage.inspect("invited")?;
+
+    let mut mails = server.recorded();
+    mails.retain(|mail| mail["to"] == json!(["odd@example.org"]));
+    ensure!(mails.len() == 1, "{mails:?}");
+    let (head, body) = mails[0]["content"]
+        .as_str()
+        .and_then(|mail| mail.split_once("\r\n\r\n"))
+        .context("no mail")?;
+    let body = String::from_utf8(BASE64_MIME.decode(body.as_bytes())?)?;
+    ensure!(
+        head.contains("text/plain") && body.contains(&format!("Ihr Konto {odd} braucht")),
+        "{head}\n{body}"
+    );
+    let (mailed, file) = (code_in(&body)?, download(stage, "Export as CSV")?);
+    ensure!(!file.contains(mailed), "a mailed code is for its recipient only");
+    let handed = code_in(file.lines().find(|line| line.contains("ivo.novak")).context("no row")?)?;
+    for (user, code) in [(odd, mailed), ("ivo.novak", handed)] {
+        let reply = log_in(stage, user, &[people::PASSWORD, code])?;
+        ensure!(reply.message.contains("Add this key"), "{}", reply.message);
+        ensure!(log_in(stage, user, &[code])?.is_reject());
+    }
+    stage.open("/people/invite")?;
+    stage.see("There is nothing to do")
+}
+
+fn by_keyboard(stage: &mut Stage) -> Result<()> {
+    newcomer(stage, "abel.tamm", None)?;
+    stage.keyboard_only();
+    invite_from_the_dashboard(stage)?;
+    let rows = stage.texts("tbody tr")?;
+    code_in(rows.iter().find(|row| row.contains("abel.tamm")).context("no row")?).map(drop)
+}
+
+/// The mail server never confirms, so each batch of mails fills a step.
+fn in_steps(stage: &Stage, _: &Server) -> Result<()> {
+    for number in 1..=9 {
+        newcomer(stage, &format!("trainee{number}"), Some("trainees@example.org"))?;
+    }
+    stage.sign_in("admin")?;
+    stage.open("/people/invite?q=trainee")?;
+    let (job, token) = (hidden(stage, "job")?, hidden(stage, "form_token")?);
+    let fields = [("job", &*job), ("form_token", &token), ("do", "apply")];
+    let first = stage.post(&(stage.origin_of(1) + "/people/job"), &fields)?;
+    ensure!(first.body.contains("4 of 9 done"), "{}", first.body);
+
+    // The browser never got that answer. It sends the step again, to another node, and goes on by itself.
+    stage.click("Invite: 9 people")?;
+    stage.see("Finished")?;
+    stage.see("no gateway confirmed the mail")?;
+    stage.picture("invitations")?;
+    let codes = stage.texts("td code")?;
+    ensure!(codes.len() == 9, "{codes:?}");
+    ensure!(
+        log_in(stage, "trainee1", &[people::PASSWORD, &codes[0]])?
+            .message
+            .contains("Add this key")
+    );
+    stage.open_at(2, "/tokens?q=trainee&kind=registration")?;
+    ensure!(stage.texts("#count")? == ["9 tokens"]);
+    Ok(())
+}

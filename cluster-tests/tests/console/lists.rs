@@ -1,0 +1,216 @@
+//! Lists, their exports and views, and bulk actions.
+
+use anyhow::{Context, Result, ensure};
+use cluster_tests::{Person, cluster::audit_of, people};
+use serde_json::json;
+
+use crate::harness::{Scenario, Stage};
+
+pub const SCENARIOS: &[Scenario] = &[
+    ("lists: an export equals the list", export),
+    ("lists: saved views, without scripts", views),
+    ("lists: a bulk action does what was previewed", bulk),
+    ("lists: selected tokens, without scripts", tokens),
+    ("lists: reports, and exports for another system", reports),
+];
+
+const NAMES: &str = "tbody td:first-child";
+
+/// The value of a hidden field of the page.
+pub fn hidden(stage: &Stage, name: &str) -> Result<String> {
+    let value = stage.script(
+        "return document.getElementsByName(arguments[0])[0].value",
+        json!([name]),
+    )?;
+    Ok(value.as_str().context("no such field")?.to_owned())
+}
+
+/// What a click on the button with this label would save.
+pub fn download(stage: &Stage, label: &str) -> Result<String> {
+    let script = "const button = [...document.querySelectorAll('button')].find(b => b.innerText === arguments[0]);
+        return [button.getAttribute('formaction') ?? button.form.action, [...new FormData(button.form, button)]]";
+    let (address, fields): (String, Vec<(String, String)>) =
+        serde_json::from_value(stage.script(script, json!([label]))?)?;
+    let response = stage.post(
+        &address,
+        &Vec::from_iter(fields.iter().map(|(name, value)| (&**name, &**value))),
+    )?;
+    ensure!(
+        response.status == 200 && !response.body.contains("<html"),
+        "no file: {}",
+        response.body
+    );
+    Ok(response.body)
+}
+
+fn export(stage: &mut Stage) -> Result<()> {
+    let api = stage.api()?;
+    people::import(&api, "teller", 56)?;
+    api.post("/api/v1/users/teller000007/disable", &json!({}))?;
+    api.patch("/api/v1/users/teller000056", &json!({"display_name": "=1+1 <b>"}))?;
+    stage.sign_in("admin")?;
+    stage.open("/people")?;
+    stage.fill("Name contains", "TELLER0")?;
+    stage.choose("State", "Active")?;
+    stage.click("Filter")?;
+    stage.click("User name")?;
+    stage.see("55 people")?;
+    let mut cells = stage.texts("th, td")?;
+    ensure!(cells[6..8] == ["teller000056", "=1+1 <b>"], "{cells:?}");
+    stage.click("Next page")?;
+    cells.extend(stage.texts("td")?);
+    cells[7].insert(0, '\'');
+    let lines = cells.chunks(6).map(|row| format!("\"{}\"\r\n", row.join("\",\"")));
+    let file = download(stage, "Export as CSV")?;
+    ensure!(
+        file.trim_matches('\u{feff}').trim() == lines.collect::<String>().trim(),
+        "{file}"
+    );
+    stage.cluster.converged()?;
+    let records = audit_of(&api, "kind=export_user")?;
+    ensure!(
+        records
+            .iter()
+            .filter(|record| record.to_string().contains("teller0"))
+            .count()
+            == 55
+    );
+
+    stage.open("/people?directory=closed")?;
+    stage.see("filters by “closed”")?;
+    ensure!(stage.texts("#count")? == ["0 people"]);
+
+    stage.sign_in("auditor")?;
+    stage.open("/people")?;
+    stage.lacks("Export as CSV")?;
+    stage.lacks("Preview for")?;
+    for path in ["/people/export", "/people/bulk", "/tokens/job"] {
+        ensure!(
+            stage
+                .post(path, &[("form_token", &hidden(stage, "form_token")?)])?
+                .status
+                == 403
+        );
+    }
+    Ok(())
+}
+
+fn views(stage: &mut Stage) -> Result<()> {
+    stage.scripts_off()?;
+    stage.sign_in("auditor")?;
+    stage.open("/people?role=auditor&sort=-name")?;
+    stage.click("Save this view")?;
+    stage.see("Name of the view:")?;
+    stage.fill("Name of the view", "Checkers <i>")?;
+    stage.click("Save this view")?;
+    stage.see("The view was saved.")?;
+    stage.sign_in("admin")?;
+    stage.open("/people")?;
+    stage.lacks("Checkers")?;
+    stage.sign_in("auditor")?;
+    stage.open_at(2, "/people")?;
+    stage.click("Checkers <i>")?;
+    ensure!(stage.path()? == "/people?role=auditor&sort=-name");
+    stage.click("Remove this view")?;
+    stage.see("The view was removed.")?;
+    stage.lacks("Checkers")
+}
+
+fn bulk(stage: &mut Stage) -> Result<()> {
+    let api = stage.api()?;
+    let staff = [
+        "Amira Haddad",
+        "Bruno Costa",
+        "Chloe Martin",
+        "Deniz Aydin",
+        "Erik Lindqvist",
+    ];
+    let names = staff.map(|name| name.to_lowercase().replace(' ', ".") + "@lisbon");
+    let path = |place: usize, more: &str| format!("/api/v1/users/{}{more}", names[place]);
+    people::import_all(&api, &names.each_ref().map(Person::new))?;
+    for (place, name) in staff.iter().enumerate() {
+        api.patch(&path(place, ""), &json!({"display_name": name}))?;
+    }
+    api.post(&path(1, "/disable"), &json!({}))?;
+    api.patch(&path(2, "/access"), &json!({"role": "super_admin"}))?;
+    stage.sign_in("admin")?;
+    stage.open("/people?q=@lisbon")?;
+    stage.picture("people")?;
+    stage.choose("Bulk action", "Disable")?;
+    stage.click("Preview for all matches")?;
+    stage.inspect("bulk-preview")?;
+    ensure!(api.get(&path(0, ""))?["enabled"] == true, "a preview changes nothing");
+
+    api.patch(&path(3, ""), &json!({"language": "tr"}))?;
+    api.post("/api/v1/users", &json!({"name": "newcomer@lisbon"}))?;
+    stage.click("Disable: 3 people")?;
+    stage.see("Finished")?;
+    let results = stage.texts("td + td")?;
+    let skipped = [
+        "changed since the preview",
+        "nothing to change",
+        "a higher role than yours",
+    ];
+    ensure!(
+        results[..3] == skipped.map(|why| format!("Skipped: {why}")) && results[3..] == ["Done"; 2],
+        "{results:?}"
+    );
+    stage.open_at(1, "/people?q=@lisbon&state=active")?;
+    ensure!(stage.texts(NAMES)? == [&*names[2], &*names[3], "newcomer@lisbon"]);
+    Ok(())
+}
+
+fn tokens(stage: &mut Stage) -> Result<()> {
+    for serial in ["CRATE-1", "CRATE-2", "CRATE-3"] {
+        stage.api()?.post("/api/v1/tokens", &json!({"name": serial}))?;
+    }
+    stage.scripts_off()?;
+    stage.sign_in("admin")?;
+    stage.open("/tokens?q=crate&owner=stock")?;
+    stage.click_in("CRATE-1", "Select")?;
+    stage.click_in("CRATE-3", "Select")?;
+    stage.click("Preview for the selected rows")?;
+    stage.see("Choose a bulk action first.")?;
+    stage.choose("Bulk action", "Delete")?;
+    stage.click("Preview for the selected rows")?;
+    stage.click("Delete: 2 tokens")?;
+    ensure!(stage.texts("td")? == ["CRATE-1", "Done", "CRATE-3", "Done"]);
+    stage.click("Back to the list")?;
+    ensure!(stage.texts("td:nth-child(2)")? == ["CRATE-2"]);
+    Ok(())
+}
+
+fn reports(stage: &mut Stage) -> Result<()> {
+    let mut clerks = people::import(&stage.api()?, "clerk", 2)?;
+    let field = people::PASSWORD.to_owned() + &clerks[0].code();
+    ensure!(stage.radius(&clerks[0].name, &field)?);
+    stage.sign_in("super_admin")?;
+    cluster_tests::wait::until_ok("the login to be counted", cluster_tests::limits::READY, || {
+        stage.open("/tokens?unused=90&q=clerk0")?;
+        ensure!(stage.texts("td:nth-child(3)")? == ["clerk000002"]);
+        Ok(())
+    })?;
+    stage.open("/reports")?;
+    let counts = stage.texts(".report-share a")?;
+    for (place, title) in ["People without a factor", "Unused tokens", "Privileged users"]
+        .iter()
+        .enumerate()
+    {
+        stage.click_in(title, &counts[place])?;
+        ensure!(stage.texts("#count")? == counts[place..=place]);
+        stage.back()?;
+    }
+
+    stage.click("Export for another system")?;
+    ensure!(download(stage, "Export users")?.contains("\nclerk000002,"));
+    stage.fill("Only the tokens of this user", "clerk000002")?;
+    stage.click("Export tokens")?;
+    stage.see("Enter a password for the file.")?;
+    stage.fill("Password or key of the file", people::PASSWORD)?;
+    let file = download(stage, "Export tokens")?;
+    ensure!(
+        file.matches("<KeyPackage>").count() == 1 && file.contains("EncryptedValue"),
+        "{file}"
+    );
+    Ok(())
+}

@@ -1,0 +1,180 @@
+//! A job as a page.
+
+use std::collections::BTreeMap;
+
+use quorate_app::{BulkAction, BulkJob, takes_registration_codes};
+use quorate_core::{State, TokenId, UserId};
+use zeroize::Zeroizing;
+
+use super::{INVITE, offers};
+use crate::pages::lists::List;
+use crate::prelude::*;
+use crate::{limits, words};
+
+#[derive(PartialEq)]
+enum Phase {
+    Preview,
+    Running,
+    /// A step has failed, and the visitor decides when to go on.
+    Paused,
+    Finished,
+}
+
+#[derive(Template)]
+#[template(path = "pages/bulk/job.html")]
+struct Job {
+    phase: Phase,
+    address: String,
+    back: String,
+    sealed: String,
+    /// The label of the button that starts it, if there is anything to do.
+    start: Option<Text>,
+    is_dangerous: bool,
+    finished: usize,
+    total: usize,
+    sums: Vec<(Text, Badge)>,
+    columns: Vec<Text>,
+    lines: Vec<Line>,
+    /// From 1.
+    page: usize,
+    pages: usize,
+}
+
+pub(super) struct Line {
+    pub(super) name: Text,
+    pub(super) person: Option<UserId>,
+    pub(super) fate: Badge,
+    pub(super) code: Option<Zeroizing<String>>,
+}
+
+pub(super) fn page(visit: &Visit, job: &BulkJob, failure: Option<Notice>) -> Page {
+    let (list, offer, state) = (List::of(job.action), offers::offer(job.action), visit.state());
+    let phase = match job.finished {
+        0 => Phase::Preview,
+        _ if job.is_finished() => Phase::Finished,
+        _ if failure.is_none() && visit.form.get("do") == "apply" => Phase::Running,
+        _ => Phase::Paused,
+    };
+    let affected = job.rows.iter().filter(|row| row.fate.takes_effect()).count();
+    let start = Text::Joined(vec![offer.label.clone(), list.count(affected)], ": ");
+    let (total, back) = (job.rows.len(), visit.query.at(list.path()));
+    let pages = total.div_ceil(limits::LIST_ROWS).max(1);
+    let page = visit.form.get("page").parse().unwrap_or(1).clamp(1, pages);
+    // Rows that need attention come first: codes to hand over, then those that were skipped.
+    let mut places = Vec::from_iter(0..total);
+    places[..job.finished].sort_by_key(|place| {
+        (
+            !job.rows[*place].fate.is_handed_over(),
+            job.rows[*place].fate.takes_effect(),
+        )
+    });
+    let places = places
+        .into_iter()
+        .skip((page - 1) * limits::LIST_ROWS)
+        .take(limits::LIST_ROWS);
+    Page::new(offer.label)
+        .under(list.title(), &back)
+        .lead(offer.consequence)
+        .part(Html::all(failure.into_iter().chain(warnings(&state, job))))
+        .part(Html::of(Job {
+            phase,
+            address: visit.query.at(&list.below("job")),
+            back,
+            sealed: visit.console.administrator.seal_bulk(job),
+            start: (affected > 0).then_some(start),
+            is_dangerous: job.action.withdraws(),
+            finished: job.finished,
+            total,
+            sums: sums(job),
+            columns: columns(job),
+            lines: places.map(|place| Line::of(&state, job, place)).collect(),
+            page,
+            pages,
+        }))
+}
+
+fn warnings(state: &State, job: &BulkJob) -> Vec<Notice> {
+    let mut warnings = Vec::new();
+    if job.action == INVITE && !state.applications().any(|one| takes_registration_codes(one)) {
+        let sentence = t("No application accepts registration codes yet. Turn that on, or the codes cannot be used.");
+        warnings.push(Notice::warning(sentence).part(Link::new(t("Applications"), "/applications")));
+    }
+    if job.left_out > 0 {
+        let sentence = t("Too many for one bulk action. Left for a second one: {rows}.");
+        warnings.push(Notice::warning(
+            sentence.with("rows", List::of(job.action).count(job.left_out)),
+        ));
+    }
+    if job.is_finished() && has_codes(job) {
+        warnings.push(Notice::warning(t(
+            "The codes are shown only here. Hand them over or export them before you leave.",
+        )));
+    }
+    warnings
+}
+
+fn has_codes(job: &BulkJob) -> bool {
+    job.rows[..job.finished].iter().any(|row| row.fate.is_handed_over())
+}
+
+/// How many rows have each fate: all in a preview, later those with a result.
+fn sums(job: &BulkJob) -> Vec<(Text, Badge)> {
+    let (mut counts, has_begun) = (BTreeMap::new(), job.finished > 0);
+    for row in if has_begun {
+        &job.rows[..job.finished]
+    } else {
+        &job.rows
+    } {
+        *counts.entry(row.fate).or_insert(0_usize) += 1;
+    }
+    counts
+        .into_iter()
+        .map(|(fate, count)| (count.text(), offers::fate(job.action, fate, has_begun)))
+        .collect()
+}
+
+pub(super) fn columns(job: &BulkJob) -> Vec<Text> {
+    let fate = if job.finished > 0 {
+        t("Result")
+    } else {
+        t("What will happen")
+    };
+    [t("Name"), fate]
+        .into_iter()
+        .chain(has_codes(job).then(|| t("Registration code")))
+        .collect()
+}
+
+impl Line {
+    pub(super) fn of(state: &State, job: &BulkJob, place: usize) -> Self {
+        let row = job.rows[place];
+        let (person, detail) = match job.action {
+            BulkAction::People(_) => {
+                let user = state.user(UserId(row.id));
+                (
+                    user,
+                    user.filter(|user| !user.display_name.is_empty())
+                        .map(|user| user.display_name.text()),
+                )
+            }
+            BulkAction::Tokens(_) => {
+                let token = state.token(TokenId(row.id));
+                (
+                    token.and_then(|token| state.user(token.user)),
+                    token.map(|token| words::token(token)),
+                )
+            }
+        };
+        let parts = Vec::from_iter(person.map(|user| user.name.text()).into_iter().chain(detail));
+        Line {
+            name: if parts.is_empty() {
+                job.names.get(place).text()
+            } else {
+                Text::Joined(parts, " – ")
+            },
+            person: person.map(|user| user.id),
+            fate: offers::fate(job.action, row.fate, place < job.finished),
+            code: job.code_at(place),
+        }
+    }
+}

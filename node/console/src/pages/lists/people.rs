@@ -1,0 +1,96 @@
+//! Filters and columns of the list of people.
+
+use std::sync::Arc;
+
+use quorate_app::lists::{FactorState, PeopleFilter, PeopleOrder, PersonState, Roles, factors_of};
+use quorate_core::{CodeKind, Role, State, User};
+
+use super::{Cell, Query, Row, Sheet};
+use crate::prelude::*;
+use crate::words;
+
+pub(super) async fn sheet(visit: &Visit, mut query: Query) -> Result<Sheet, Refused> {
+    let filter = filter(&visit.state(), &mut query);
+    let window = query.window(&[
+        (t("User name"), Some(("name", PeopleOrder::Name))),
+        (t("Display name"), None),
+        (t("State"), Some(("state", PeopleOrder::State))),
+        (t("Factors"), Some(("factors", PeopleOrder::Factors))),
+        (t("Role"), Some(("role", PeopleOrder::Role))),
+        (t("Directory"), None),
+    ]);
+    let listed = visit
+        .console
+        .administrator
+        .list_people(visit.actor(), filter, window)
+        .await?;
+    Ok(Sheet::new(query, listed, row))
+}
+
+fn filter(state: &State, query: &mut Query) -> PeopleFilter {
+    let states = [
+        ("active", t("Active"), PersonState::Active),
+        ("locked", t("Locked"), PersonState::Locked),
+        ("disabled", t("Disabled"), PersonState::Disabled),
+    ];
+    let factors = [
+        ("none", t("No factor"), FactorState::Missing),
+        ("invited", t("Invited"), FactorState::Invited),
+        ("some", t("At least one"), FactorState::Present),
+    ];
+    let kinds = CodeKind::ALL.into_iter().filter(|kind| *kind != CodeKind::Registration);
+    let roles = Role::ALL.map(|role| (role.label(), words::role(role), Roles::Only(role)));
+    let roles = roles
+        .into_iter()
+        .chain([("privileged", t("Privileged users"), Roles::Privileged)]);
+    let directories = state
+        .directories()
+        .map(|one| (&*one.name, one.name.text(), Some(one.id)));
+    PeopleFilter {
+        text: query.line("q", t("Name contains")).unwrap_or_default(),
+        state: query.choice("state", t("State"), states),
+        factor: query.choice("factor", t("Factors"), factors),
+        kind: query.kind(t("Kind of factor"), kinds),
+        roles: query.choice("role", t("Role"), roles),
+        directory: query.choice(
+            "directory",
+            t("Directory"),
+            directories.chain([("-", t("Local"), None)]),
+        ),
+        group: query.line("group", t("Group")),
+    }
+}
+
+fn row(state: &State, user: &Arc<User>, now_ms: u64) -> Row {
+    let directory = user
+        .origin
+        .as_ref()
+        .and_then(|origin| state.directory(origin.directory));
+    Row {
+        id: user.id.0,
+        name: user.name.text(),
+        person: Some(user.id),
+        cells: vec![
+            Cell::Link(user.name.text(), format!("/people/{}", user.id)),
+            Cell::Plain(user.display_name.text()),
+            Cell::Badge(words::person_state(user, now_ms).unwrap_or(Badge(Tone::Good, t("Active")))),
+            factors(state, user, now_ms),
+            Cell::Plain(words::role(user.role)),
+            Cell::Plain(directory.map_or(t("Local"), |directory| directory.name.text())),
+        ],
+    }
+}
+
+fn factors(state: &State, user: &User, now_ms: u64) -> Cell {
+    let kinds = Vec::from_iter(factors_of(state, user, now_ms).map(|token| token.kind.code_kind()));
+    let counted = |kind| match kinds.iter().filter(|other| **other == kind).count() {
+        0 => None,
+        1 => Some(words::kind(kind)),
+        count => Some(Text::Joined(vec![count.text(), words::kind(kind)], " × ")),
+    };
+    match FactorState::of(state, user, now_ms) {
+        FactorState::Missing => Cell::Badge(Badge(Tone::Warning, t("No factor"))),
+        FactorState::Invited => Cell::Badge(Badge(Tone::Neutral, t("Invited"))),
+        FactorState::Present => Cell::Plain(Text::list(CodeKind::ALL.into_iter().filter_map(counted))),
+    }
+}

@@ -1,0 +1,82 @@
+//! Filters and columns of the list of tokens.
+
+use quorate_api::TokenState as Named;
+use quorate_app::lists::{ListedToken, TokenFilter, TokenOrder, TokenState};
+use quorate_core::{CodeKind, State};
+
+use super::{Cell, Query, Row, Sheet};
+use crate::prelude::*;
+use crate::{limits, words};
+
+const DAY_MS: u64 = 86_400_000;
+
+pub(super) async fn sheet(visit: &Visit, mut query: Query) -> Result<Sheet, Refused> {
+    let filter = filter(&mut query);
+    let window = query.window(&[
+        (t("Token"), Some(("kind", TokenOrder::Kind))),
+        (t("Name or serial"), Some(("name", TokenOrder::Name))),
+        (t("Owner"), Some(("owner", TokenOrder::Owner))),
+        (t("State"), Some(("state", TokenOrder::State))),
+        (t("Last login"), Some(("used", TokenOrder::LastUse))),
+    ]);
+    let (doubt, console) = (filter.unused_ms.and_then(|ms| doubt(visit, ms)), &visit.console);
+    let listed = console
+        .administrator
+        .list_tokens(visit.actor(), console.statistics.clone(), filter, window)
+        .await?;
+    let sheet = Sheet::new(query, listed, row);
+    Ok(Sheet {
+        notice: sheet.notice.or(doubt),
+        ..sheet
+    })
+}
+
+fn filter(query: &mut Query) -> TokenFilter {
+    let states = [
+        ("enabled", Named::Enabled, TokenState::Enabled),
+        ("unverified", Named::Unverified, TokenState::Unverified),
+        ("waiting", Named::Waiting, TokenState::NotValidYet),
+        ("suspended", Named::Suspended, TokenState::Suspended),
+        ("expired", Named::Expired, TokenState::Expired),
+        ("disabled", Named::Disabled, TokenState::Disabled),
+        ("lost", Named::Lost, TokenState::Lost),
+    ];
+    let states = states.map(|(key, named, state)| (key, words::state(named).1, state));
+    let owners = [("person", t("Assigned"), false), ("stock", t("In stock"), true)];
+    let spans = [("30", 30), ("90", 90), ("180", 180), ("365", 365)];
+    let spans = spans.map(|(key, days)| (key, Text::duration(days * DAY_MS), days * DAY_MS));
+    TokenFilter {
+        text: query.line("q", t("Serial or owner contains")).unwrap_or_default(),
+        kind: query.kind(t("Kind"), CodeKind::ALL),
+        state: query.choice("state", t("State"), states),
+        in_stock: query.choice("owner", t("Owner"), owners),
+        unused_ms: query.choice("unused", t("Unused for"), spans),
+    }
+}
+
+/// Nobody should delete tokens that only look unused.
+fn doubt(visit: &Visit, unused_ms: u64) -> Option<Notice> {
+    let standing = visit.console.statistics.standing();
+    let has_gap = standing.complete_from_ms > visit.reader.now_ms.saturating_sub(unused_ms);
+    let sentence = t("This node has not counted all logins of that period. Some of these tokens may be in use.");
+    (has_gap || standing.behind > limits::UNCOUNTED_RECORDS).then(|| Notice::warning(sentence))
+}
+
+fn row(state: &State, ListedToken { token, used_ms }: &ListedToken, now_ms: u64) -> Row {
+    let person = state.user(token.user);
+    let owner = person.map_or(Cell::Plain(t("In stock")), |user| {
+        Cell::Link(user.name.text(), format!("/people/{}", user.id))
+    });
+    Row {
+        id: token.id.0,
+        name: Text::list([&words::token(token), owner.text()]),
+        person: person.map(|user| user.id),
+        cells: vec![
+            Cell::Link(words::kind(token.kind.code_kind()), format!("/tokens/{}", token.id)),
+            Cell::Plain(token.name.text()),
+            owner,
+            Cell::Badge(words::token_state(token, now_ms)),
+            Cell::Plain(used_ms.map_or(t("None recorded"), Text::Time)),
+        ],
+    }
+}

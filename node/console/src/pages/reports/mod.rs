@@ -1,0 +1,58 @@
+//! Reports: the lists that auditors ask for, each with its number, its share and its first rows.
+
+use crate::limits;
+use crate::pages::lists::{Extent, List};
+use crate::prelude::*;
+
+pub(super) fn routes(routes: Routes) -> Routes {
+    routes.page("/reports", Permission::ReadAudit, show)
+}
+
+#[derive(Template)]
+#[template(path = "pages/reports/share.html")]
+struct Share {
+    count: Link,
+    part: usize,
+    whole: usize,
+}
+
+async fn show(visit: Visit) -> Outcome {
+    let invite = Link::new(t("Invite them"), "/people/invite").class("button small primary");
+    let without = Card::new(t("People without a factor"))
+        .lead(t("They have no token that they could log in with."))
+        .action(Html::all(visit.may(Permission::ManageUsers).then_some(invite)));
+    let unused = Card::new(t("Unused tokens")).lead(t(
+        "No login for 90 days, or none yet. Stock and recovery codes do not count.",
+    ));
+    let privileged = Card::new(t("Privileged users")).lead(t("Their role lets them sign in to this console."));
+    let (without, unused, privileged) = tokio::try_join!(
+        report(&visit, without, List::People, "factor=none"),
+        report(&visit, unused, List::Tokens, "unused=90"),
+        report(&visit, privileged, List::People, "role=privileged&sort=-role"),
+    )?;
+    let exports = Link::new(t("Export for another system"), "/reports/exports").class("button");
+    let page = Page::new(t("Reports")).action(Html::all(visit.may(Permission::ExportUsers).then_some(exports)));
+    visit.show(page.part(without).part(unused).part(privileged))
+}
+
+async fn report(visit: &Visit, card: Card, list: List, query: &str) -> Result<Card, Refused> {
+    let query = Values::parse(query.as_bytes());
+    let mut sheet = list.sheet(visit, &query, Extent::Page(limits::REPORT_ROWS)).await?;
+    let share = Share {
+        count: Link::new(list.count(sheet.total), query.at(list.path())),
+        part: sheet.total,
+        whole: match list {
+            List::People => visit.state().user_count(),
+            List::Tokens => visit.state().token_count(),
+        },
+    };
+    let card = card.part(Html::all(sheet.notice.take())).part(Html::of(share));
+    if sheet.total == 0 {
+        return Ok(card);
+    }
+    let export = Action::new(t("Export as CSV"), query.at(&list.below("export"))).class("small download");
+    Ok(card
+        .action(Link::new(t("Show all"), query.at(list.path())).class("button small"))
+        .action(Html::all(visit.may(Permission::ExportUsers).then_some(export)))
+        .part(sheet.table()))
+}
