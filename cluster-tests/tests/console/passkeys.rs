@@ -89,7 +89,7 @@ fn ceremonies(stage: &mut Stage) -> Result<()> {
     stage.see("The passkey was not accepted.")?;
     wait::until_ok("both verdicts in the audit", limits::PAGE, || {
         let records = audit_of(&stage.api()?, "user=pavel.novak")?;
-        let logins = records.iter().filter(|record| record["method"] == "passkey");
+        let logins = records.iter().filter(|record| record["details"]["method"] == "passkey");
         let reasons: Value = logins.map(|record| record["reason"].clone()).collect();
         ensure!(reasons == json!([null, "conversation_spent"]), "{records:?}");
         Ok(())

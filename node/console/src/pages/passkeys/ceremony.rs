@@ -111,6 +111,13 @@ async fn begin_adding(console: Arc<Console>, browser: Browser) -> Response {
 }
 
 async fn add(visit: Visit) -> Outcome {
+    // After a sign-in link, the console may have no client yet, and no guard would see the passkey as a way in.
+    visit
+        .console
+        .sessions
+        .client()
+        .await
+        .map_err(|_| ProblemKind::NoQuorum)?;
     let answer = json::attestation(visit.form.get("passkey")).ok_or(ProblemKind::Malformed)?;
     let (name, sealed) = (first_name(&visit), sealed(&visit, ADDING));
     visit
