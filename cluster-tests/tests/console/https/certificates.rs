@@ -68,7 +68,6 @@ fn one_acme_order_serves_all_nodes_behind_a_balancer() {
         let balancer = Server::tcp_balancer(cluster, "send-proxy-v2")?;
         let (authority, settings) = pebble(folder, balancer.address, 3_600)?;
         let settings = format!("tcp_proxies = '{BALANCER}'\n{settings}");
-        configure(&mut cluster.nodes, &format!("tcp_proxies = '{BALANCER}'"))?;
         configure(&mut cluster.nodes, &settings)?;
         let issued = awaited(folder, balancer.address, "mfa.test", "root.pem")?;
         for node in &cluster.nodes {

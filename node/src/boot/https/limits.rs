@@ -28,3 +28,6 @@ pub const PAUSE_MAX: Duration = Duration::from_secs(3_600);
 
 /// Time for another node's answer: a round trip between continents, several times.
 pub const PEER: Duration = Duration::from_secs(2);
+
+/// How long after its start a node orders only if all others answer: it may not be connected to them yet.
+pub const PEERS_AT_START: Duration = Duration::from_secs(20);

@@ -38,6 +38,7 @@ enum Question {
 pub struct Peers {
     raft: Raft,
     shelf: Arc<Shelf>,
+    started: Instant,
     turn: Semaphore,
     /// This node's certificate, with the directory that it is from.
     offered: Mutex<Option<(String, Bundle)>>,
@@ -48,6 +49,7 @@ impl Peers {
         Peers {
             raft,
             shelf,
+            started: Instant::now(),
             turn: Semaphore::new(1),
             offered: Mutex::default(),
         }
@@ -56,7 +58,10 @@ impl Peers {
     /// The right to order. Each node claims it before it asks, so of two that try at once at least one gives way.
     pub async fn take_turn(&self) -> Option<SemaphorePermit<'_>> {
         let turn = self.turn.try_acquire().ok()?;
-        self.ask(&Question::IsOrdering).await.is_empty().then_some(turn)
+        let may_be_silent = self.started.elapsed() > limits::PEERS_AT_START;
+        let answers = self.ask(&Question::IsOrdering).await;
+        let agrees = |answer: &Option<Bytes>| answer.as_ref().map_or(may_be_silent, Bytes::is_empty);
+        answers.iter().all(agrees).then_some(turn)
     }
 
     pub fn offer(&self, directory: &str, bundle: Bundle) {
@@ -70,7 +75,11 @@ impl Peers {
                 directory: directory.to_owned(),
             })
             .await;
-        answers.into_iter().map(|answer| Bundle::new(answer.into())).collect()
+        answers
+            .into_iter()
+            .flatten()
+            .map(|answer| Bundle::new(answer.into()))
+            .collect()
     }
 
     /// Prepares every node that answers for the validation of a name.
@@ -86,8 +95,8 @@ impl Peers {
         proofs.extend(proof);
     }
 
-    /// The answers that are not empty.
-    async fn ask(&self, question: &Question) -> Vec<Bytes> {
+    /// The answer of each other node; `None` for one that is silent.
+    async fn ask(&self, question: &Question) -> Vec<Option<Bytes>> {
         let question = serde_json::to_vec(question).expect("invariant: questions are plain data");
         let (status, deadline) = (self.raft.status(), Instant::now() + limits::PEER);
         let mut asked = JoinSet::new();
@@ -95,13 +104,7 @@ impl Peers {
             let (raft, question) = (self.raft.clone(), Topic::Certificate.question(&question));
             asked.spawn(async move { raft.ask(node, question, deadline).await });
         }
-        asked
-            .join_all()
-            .await
-            .into_iter()
-            .flatten()
-            .filter(|answer| !answer.is_empty())
-            .collect()
+        asked.join_all().await
     }
 }
 
