@@ -148,6 +148,7 @@ fn sees_nothing_else(stage: &mut Stage) -> Result<()> {
     stage.lacks("Give a temporary code")?;
     job(stage, &colleague, 1, || stage.see("needs someone with a higher role"))?;
     stage.lacks("Block and replace")?;
+    stage.lacks("Give a temporary code")?;
     let token = stage.script("return document.querySelector('[name=form_token]').value", json!([]))?;
     let sent = stage.post(
         &format!("/people/{id}/replace"),

@@ -97,7 +97,12 @@ impl Actor {
         self.permit(state, permission)?;
         let role = state.user(user).map(|user| user.role);
         self.reach(state, role)?;
-        let shows_secret = matches!(permission, Permission::ReplaceTokens | Permission::IdentifyCallers);
+        let shows_secret = match permission {
+            Permission::ReplaceTokens | Permission::IdentifyCallers => true,
+            // Scripts could always give a code to their own role, and may rely on it.
+            Permission::GiveTemporaryCodes => matches!(self, Actor::Session { .. }),
+            _ => false,
+        };
         match shows_secret && role == self.role(state) {
             true => self.permit(state, Permission::ManageTokens),
             false => Ok(()),

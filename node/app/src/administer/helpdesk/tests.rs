@@ -115,7 +115,8 @@ async fn people_are_found_by_whatever_a_caller_can_say() {
         },
     )
     .await;
-    desk.log_in(&desk.client("vpn", "192.0.2.0/24").await, "zoe", "1").await;
+    desk.log_in(&desk.client("vpn", "192.0.2.0/24").await, "zoe", "000000")
+        .await;
     assert_eq!(desk.find("ZOE").await, [zoe, other]);
     for text in [
         "yildiz, zoe",
