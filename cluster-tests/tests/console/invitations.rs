@@ -85,7 +85,7 @@ fn code_in(text: &str) -> Result<&str> {
 
 fn invite_from_the_dashboard(stage: &Stage) -> Result<()> {
     stage.sign_in("admin")?;
-    stage.click("Invite")?;
+    stage.click("Invite everybody without a factor")?;
     stage.see("Preview: nothing has changed yet")?;
     stage.click("Invite:")?;
     stage.see("Finished")?;

@@ -20,7 +20,6 @@ mod api;
 mod assets;
 mod browser;
 mod csv;
-pub mod exported;
 mod form;
 mod layout;
 mod limits;

@@ -14,7 +14,7 @@ pub(crate) const LIST_ROWS: usize = 50;
 /// Rows that a report shows of its list, so that the next report stays in sight.
 pub(crate) const REPORT_ROWS: usize = 4;
 
-/// Audit records that the statistics may lag behind before a list of unused tokens warns. A busy node always lags a bit.
+/// Audit records that the statistics may lag behind before a list of unused tokens warns. A busy node always lags.
 pub(crate) const UNCOUNTED_RECORDS: u64 = 1_000;
 
 /// Time for the body of a form with files, which may come over a slow link.

@@ -12,6 +12,7 @@
 #![forbid(unsafe_code)]
 
 mod destination;
+pub mod exported;
 mod limits;
 mod passwords;
 mod replies;

@@ -4,10 +4,11 @@
 
 use quorate_api::{ExportTokens, ExportUsers};
 use quorate_import::{Hashes, Protection, ldif, pskc, shared_key, users_csv};
+use quorate_importer::exported;
 use zeroize::Zeroizing;
 
 use crate::prelude::*;
-use crate::{exported, protect};
+use crate::protect;
 
 const USERS: &str = "/reports/exports/users";
 const TOKENS: &str = "/reports/exports/tokens";

@@ -60,7 +60,7 @@ async fn show(visit: Visit) -> Outcome {
             first,
             others: Vec::new(),
         };
-        let people = people(&visit).await?;
+        let (people, _) = people(&visit).await?;
         return visit.show(page.part(Html::of(headline)).part(people.within("home-tiles")));
     }
     let (survey, people, logins, rise, events) = tokio::join!(
@@ -70,14 +70,15 @@ async fn show(visit: Visit) -> Outcome {
         logins::rise(&visit),
         last_events(&visit),
     );
-    let survey = survey?;
+    let (survey, (people, invite)) = (survey?, people?);
     let (rising, rise) = rise.unwrap_or_else(|refused| (None, unreadable(refused)));
     let (first, others) = findings::of(&visit, &survey, rising);
     let symbol = first.tone.name();
     let page = page
         .part(Html::of(Headline { symbol, first, others }))
         .part(rise)
-        .part(people?.and(chores(&visit, &survey)).within("home-tiles"))
+        .action(Html::all(invite))
+        .part(people.and(chores(&visit, &survey)).within("home-tiles"))
         .part(logins.unwrap_or_else(unreadable))
         .part(events.unwrap_or_else(unreadable));
     visit.show(page.part(services::cards(&visit, &survey)))
@@ -88,16 +89,22 @@ fn unreadable(refused: Refused) -> Html {
     Notice::warning(crate::pages::trouble::sentence(&refused)).html()
 }
 
-async fn people(visit: &Visit) -> Result<Html, Refused> {
+/// Their tiles, and the link to invite those without a factor.
+async fn people(visit: &Visit) -> Result<(Html, Option<Link>), Refused> {
     let (administrator, actor) = (&visit.console.administrator, visit.actor());
     let (locked, without) = tokio::try_join!(
         administrator.count_people(actor, PeopleFilter::locked()),
         administrator.count_people(actor, PeopleFilter::without_factor()),
     )?;
-    Ok(Html::all([
+    let tiles = Html::all([
         tile("lock", t("Locked people"), locked, "/people?state=locked"),
         tile("key", t("Without a factor"), without, "/people?factor=none"),
-    ]))
+    ]);
+    let invite = Link::new(t("Invite everybody without a factor"), "/people/invite").class("button");
+    Ok((
+        tiles,
+        (without > 0 && visit.may(Permission::ManageUsers)).then_some(invite),
+    ))
 }
 
 fn chores(visit: &Visit, survey: &Survey) -> Html {

@@ -38,7 +38,9 @@ fn filter(state: &State, query: &mut Query) -> PeopleFilter {
         ("invited", t("Invited"), FactorState::Invited),
         ("some", t("At least one"), FactorState::Present),
     ];
-    let kinds = CodeKind::ALL.into_iter().filter(|kind| *kind != CodeKind::Registration);
+    let kinds = CodeKind::ALL
+        .into_iter()
+        .filter(|kind| !matches!(kind, CodeKind::Registration | CodeKind::Passkey));
     let roles = Role::ALL.map(|role| (role.label(), words::role(role), Roles::Only(role)));
     let roles = roles
         .into_iter()
@@ -88,9 +90,17 @@ fn factors(state: &State, user: &User, now_ms: u64) -> Cell {
         1 => Some(words::kind(kind)),
         count => Some(Text::Joined(vec![count.text(), words::kind(kind)], " × ")),
     };
+    let mut active = state.tokens_of(user.id).filter(|token| token.active_at(now_ms));
+    let has_passkey = active.any(|token| token.kind.code_kind() == CodeKind::Passkey);
+    let all = CodeKind::ALL
+        .into_iter()
+        .filter_map(counted)
+        .chain(has_passkey.then(|| words::kind(CodeKind::Passkey)));
     match FactorState::of(state, user, now_ms) {
+        // A passkey does not count, because no RADIUS client can ask for it.
+        FactorState::Missing if has_passkey => Cell::Badge(Badge(Tone::Warning, t("Passkey only"))),
         FactorState::Missing => Cell::Badge(Badge(Tone::Warning, t("No factor"))),
         FactorState::Invited => Cell::Badge(Badge(Tone::Neutral, t("Invited"))),
-        FactorState::Present => Cell::Plain(Text::list(CodeKind::ALL.into_iter().filter_map(counted))),
+        FactorState::Present => Cell::Plain(Text::list(all)),
     }
 }
