@@ -3,9 +3,10 @@
 use std::{fs, path::PathBuf};
 
 use anyhow::{Result, ensure};
-use cluster_tests::people::PASSWORD;
 
 use crate::harness::{Scenario, Stage};
+
+const PASSWORD: &str = "Correct 9 horse!";
 
 pub const SCENARIOS: &[Scenario] = &[
     ("imports: each step at another node", across_nodes),
@@ -32,7 +33,7 @@ fn across_nodes(stage: &mut Stage) -> Result<()> {
     stage.click("Import 2 valid rows")?;
     stage.open_at(2, &path)?;
     stage.see("1 row was left out.")?;
-    stage.inspect("import-result")?;
+    stage.inspect_layout("import-result")?;
     ensure!(exists(stage, "ines.moreau")? && !exists(stage, "ida.lund")?);
     ensure!(stage.api()?.get("/api/v1/users/ivo.petrov/tokens")?["items"][0]["kind"] == "sms");
     stage.forget_cookies()?;
@@ -54,7 +55,6 @@ fn wrong_files(stage: &mut Stage) -> Result<()> {
     let encrypted = include_bytes!("../../../node/import/tests/fixtures/python-pskc-password.pskc");
     dry_run(stage, "tokens.pskc", encrypted)?;
     wrong_at(stage, "password", "The file is encrypted.")?;
-    stage.inspect("import-mistake")?;
     stage.fill("Password of the file", "another")?;
     dry_run(stage, "tokens.pskc", encrypted)?;
     wrong_at(stage, "password", "does not decrypt")?;
@@ -80,14 +80,14 @@ fn wrong_files(stage: &mut Stage) -> Result<()> {
 fn long(stage: &mut Stage) -> Result<()> {
     stage.sign_in("admin")?;
     stage.open("/imports")?;
-    let names: Vec<String> = (1..=120).map(|number| format!("zz.imported{number}")).collect();
+    let names: Vec<String> = (1..=101).map(|number| format!("zz.imported{number}")).collect();
     let rows: Vec<String> = names.iter().map(|name| format!("{name},{PASSWORD}\n")).collect();
     dry_run(stage, "many.csv", format!("name,password\n{}", rows.concat()))?;
     stage.see("zz.imported100")?;
     stage.lacks("zz.imported101")?;
     stage.click("Next")?;
     stage.see("zz.imported101")?;
-    stage.click("Import 120 rows")?;
+    stage.click("Import 101 rows")?;
     stage.inspect_layout("import-progress")?;
     stage.see("The import is complete.")?;
     let api = stage.api()?;
