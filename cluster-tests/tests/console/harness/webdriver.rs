@@ -15,6 +15,7 @@ const SWITCHES: &[&str] = &[
     "--headless",
     "--disable-gpu",
     "--hide-scrollbars",
+    "--accept-lang=en",
     "--force-prefers-reduced-motion",
     // With a pipe, the browser ends with its driver.
     "--remote-debugging-pipe",
@@ -34,11 +35,11 @@ pub struct Driver {
     process: Child,
     address: SocketAddr,
     session: String,
-    home: TempDir,
+    _home: TempDir,
 }
 
 impl Driver {
-    pub fn start(mut preferences: Value) -> Result<Self> {
+    pub fn start(preferences: Value) -> Result<Self> {
         let address = ports::free_for(Ipv4Addr::LOCALHOST.into());
         let home = tempfile::Builder::new().prefix("browser-").tempdir()?;
         let process = Command::new("chromedriver")
@@ -52,7 +53,7 @@ impl Driver {
             process,
             address,
             session: String::new(),
-            home,
+            _home: home,
         };
         wait::until_ok("chromedriver", limits::READY, || driver.get("/status"))?;
 
@@ -61,10 +62,14 @@ impl Driver {
             // Chromium's sandbox does not run as root.
             switches.push("--no-sandbox");
         }
-        preferences["download.default_directory"] = json!(driver.home.path());
-        preferences["intl.accept_languages"] = json!("en");
+        // The same engine without a window's own pages takes far less time, but has no preferences.
+        let (name, binary) = match preferences == json!({}) {
+            true => ("chrome-headless-shell", "/usr/lib/chromium/chromium-headless-shell"),
+            false => ("chrome", "/usr/bin/chromium"),
+        };
         let wanted = json!({
-            "goog:chromeOptions": {"args": switches, "prefs": preferences},
+            "browserName": name,
+            "goog:chromeOptions": {"binary": binary, "args": switches, "prefs": preferences},
             "goog:loggingPrefs": {"browser": "SEVERE"},
             "timeouts": {"script": limits::COMMAND.as_millis()},
         });
