@@ -91,7 +91,7 @@ fn rule(stage: &Stage, name: &str) -> Result<()> {
     let (mut user, application) = (person(stage, name)?, format!("{name}-wifi"));
     api.post(
         "/api/v1/applications",
-        &json!({"name": application, "factors": [["password"]]}),
+        &json!({"name": application, "factors": [["code"]]}),
     )?;
     ensure!(stage.radius(name, &factors(&mut user))?);
     stage.sign_in("admin")?;
@@ -102,16 +102,17 @@ fn rule(stage: &Stage, name: &str) -> Result<()> {
     stage.fill("Pattern for the name", &format!("{name}*"))?;
     stage.choose("Application", &application)?;
     stage.see("would go another way: 1 of")?;
-    stage.see(&format!("{application}: Password"))?;
+    stage.see(&format!("{application}: Any code"))?;
     stage.picture("rule-trial")?;
     stage.click("Apply")?;
     stage.see("The change is in force.")?;
     ensure!(stage.steps() == 4);
-    ensure!(stage.radius(name, people::PASSWORD)?, "the rule is not in force");
+    ensure!(stage.radius(name, &user.code())?, "the rule is not in force");
     stage.inspect("pending-change")?;
     stage.click("Undo")?;
     stage.see("No change waits")?;
-    ensure!(!stage.radius(name, people::PASSWORD)?, "the rule is still in force");
+    let login = json!({"client": "gateway", "user": name});
+    ensure!(stage.cluster.nodes[0].api().post("/api/v1/explain", &login)?["application"] == people::APPLICATION);
     Ok(())
 }
 

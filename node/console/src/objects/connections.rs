@@ -29,6 +29,12 @@ fn line(connection: &Connection) -> Html {
 #[template(path = "objects/steps.html")]
 struct Steps(Vec<ExaminedStep>);
 
+/// The server that a step was taken at, if any, and the name of the step.
+fn server_and_name(step: &ExaminedStep) -> (&str, Text) {
+    let (server, name) = step.step.rsplit_once(": ").unwrap_or(("", &step.step));
+    (server, Text::Said(name.to_owned()))
+}
+
 /// The page of a test: its steps, and the form to try again.
 pub(crate) fn tested(page: Page, form: Form, result: Result<Examination, Refused>) -> Page {
     let steps = match result {
@@ -40,9 +46,13 @@ pub(crate) fn tested(page: Page, form: Form, result: Result<Examination, Refused
         Some(Tone::Warning) => Notice::warning(t("The test passed, with warnings.")),
         _ => Notice::good(t("The test passed.")),
     };
-    page.part(verdict)
-        .part(Card::new(t("Steps")).part(Html::of(Steps(steps))))
-        .part(form)
+    let servers = steps
+        .chunk_by(|a, b| server_and_name(a).0 == server_and_name(b).0)
+        .map(|steps| {
+            let server = server_and_name(&steps[0]).0;
+            Card::new(if server.is_empty() { t("Steps") } else { server.text() }).part(Html::of(Steps(steps.to_vec())))
+        });
+    page.part(verdict).part(Html::all(servers).within("columns")).part(form)
 }
 
 fn outcome(step: &ExaminedStep) -> Badge {

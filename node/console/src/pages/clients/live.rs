@@ -86,7 +86,7 @@ async fn look(visit: &Visit, client: &Client, since_ms: u64) -> Result<Live, Ref
     let sender = if client.api {
         client.name.text()
     } else {
-        Text::list(&client.networks)
+        Text::list(client.networks.iter().map(|network| super::address(network)))
     };
     Ok(Live {
         client: client.id.clone(),

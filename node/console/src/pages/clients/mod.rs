@@ -28,7 +28,9 @@ static CLIENTS: Kind = Kind {
     },
     care: Care::Preview,
     columns: &[
-        (t("Addresses"), |_, client| Text::list(texts(&client["networks"]))),
+        (t("Addresses"), |_, client| {
+            Text::list(texts(&client["networks"]).map(address))
+        }),
         (t("Application"), |visit, client| {
             names::of(visit, text(&client["application"])).text()
         }),
@@ -77,6 +79,11 @@ fn fields(visit: &Visit, client: Option<&Value>) -> Vec<Field> {
     }
     fields.extend([modes(&usual), entrance(), radius(&usual)]);
     fields
+}
+
+/// A network of one address is written as that address.
+fn address(network: &str) -> &str {
+    network.trim_end_matches(if network.contains(':') { "/128" } else { "/32" })
 }
 
 fn secret_field() -> Field {

@@ -94,7 +94,7 @@ pub(crate) fn message_fields(path: &str) -> Field {
         ("reject", t("When a login is rejected")),
         ("challenge", t("When a code is asked for")),
     ];
-    let fields = texts.map(|(name, label)| Field::verbatim(name, label));
+    let fields = texts.map(|(name, label)| Field::line(name, label).if_empty(""));
     Field::folded(t("Texts that people see"), Field::all_under(path, fields.into()))
 }
 
