@@ -49,20 +49,25 @@ impl Browser {
 
     /// Takes a picture for the guide. It replaces the one there only with `QUORATE_GOLDEN=write`.
     pub fn picture(&self, name: &str) -> Result<()> {
+        self.picture_of_top(name, PICTURE_HEIGHT_PX)
+    }
+
+    /// The same, cut off at this height.
+    pub fn picture_of_top(&self, name: &str, limit_px: u64) -> Result<()> {
         if env::var("QUORATE_GOLDEN").is_ok_and(|mode| mode == "write") {
-            self.capture(&repository().join("docs/guide/pictures"), name)?;
+            self.capture(&repository().join("docs/guide/pictures"), name, limit_px)?;
         }
         self.screenshot(name)
     }
 
     pub(super) fn screenshot(&self, name: &str) -> Result<()> {
-        self.capture(&folder("QUORATE_PICTURES", "pictures"), name)
+        self.capture(&folder("QUORATE_PICTURES", "pictures"), name, PICTURE_HEIGHT_PX)
     }
 
-    fn capture(&self, folder: &Path, name: &str) -> Result<()> {
+    fn capture(&self, folder: &Path, name: &str, limit_px: u64) -> Result<()> {
         let size = self.script("return [innerWidth, document.documentElement.scrollHeight]", json!([]))?;
         let (width_px, height_px): (u64, u64) = serde_json::from_value(size)?;
-        self.resize(width_px, height_px.min(PICTURE_HEIGHT_PX))?;
+        self.resize(width_px, height_px.min(limit_px))?;
         let taken = self.devtools("Page.captureScreenshot", json!({}))?;
         fs::create_dir_all(folder)?;
         fs::write(

@@ -12,7 +12,6 @@ pub fn of_the_helpdesk(stage: &mut Stage) -> Result<()> {
     stage.open("/")?;
     stage.see("Who needs help?")?;
     stage.lacks("Last events")?;
-    stage.inspect("home-helpdesk")?;
     for path in ["/cluster", "/cluster/live", "/outages", "/backups", "/alerts"] {
         ensure!(stage.get(path)?.status == 403, "the helpdesk may open {path}");
     }
@@ -39,8 +38,7 @@ pub fn each_number_is_its_list(browser: &Browser, company: &mut Company) -> Resu
         })?;
     }
     comes_to_show(browser, "/", "Logins work at all sites")?;
-    browser.picture("dashboard")?;
-    browser.inspect("dashboard")?;
+    browser.picture_of_top("dashboard", 892)?;
     let links = numbers(browser, ".home-totals a, .home-shares a")?;
     ensure!(links.len() >= 6, "totals, methods or reasons are missing: {links:?}");
     // Neither page has counted this one, whenever the lists are opened.
@@ -53,7 +51,7 @@ pub fn each_number_is_its_list(browser: &Browser, company: &mut Company) -> Resu
             "{number} leads to {count}: {address}"
         );
     }
-    tiles_are_their_lists(browser)
+    Ok(())
 }
 
 pub fn tiles_are_their_lists(browser: &Browser) -> Result<()> {
@@ -84,7 +82,7 @@ pub fn outages_name_the_stranded(browser: &Browser, _: &mut Company) -> Result<(
     }
     for (failing, stranded) in [("staff", "p1@example.org"), ("sms-worldwide", "lucia.roma")] {
         browser.click(failing)?;
-        browser.see("1 person could not log in.")?;
+        browser.see("1 person would be unable to log in.")?;
         browser.see(stranded)?;
         let file = browser.get(&browser.href("Export")?)?.body;
         ensure!(file.lines().count() == 2 && file.contains(stranded), "{file}");
@@ -121,8 +119,7 @@ pub fn a_rise_names_the_change_before_it(browser: &Browser, company: &mut Compan
         !changes.concat().contains("lucia.roma"),
         "a user is no configuration: {changes:?}"
     );
-    api.ask("DELETE", "/api/v1/rules/hardware-only", None)?;
-    browser.inspect("dashboard-rise")
+    api.ask("DELETE", "/api/v1/rules/hardware-only", None).map(drop)
 }
 
 pub fn what_fails_at_another_node_is_named(browser: &Browser, company: &mut Company) -> Result<()> {

@@ -116,7 +116,10 @@ pub fn a_failed_backup_and_an_expired_certificate_need_a_person(
     fs::write(&chain, expired.certificate_pem)?;
     fs::write(&key, expired.key_pem)?;
     let https = format!("[https]\ncertificate = {chain:?}\nkey = {key:?}");
-    fs::write(node.config_file(), node.config().replace("[https]", &https))?;
+    fs::write(
+        node.config_file(),
+        node.config().replace("[https]", &https) + "\n[[mail]]\nto = \"operators@example.org\"\n",
+    )?;
     restart(browser, "mfa-3")?;
     browser.see("mfa-3 is restarting.")?;
     comes_to_show(browser, "/", "1 alert is active")?;
@@ -125,6 +128,7 @@ pub fn a_failed_backup_and_an_expired_certificate_need_a_person(
     ensure!(tiles[3..] == ["1", "1"], "certificates and backups: {tiles:?}");
     browser.click("1 alert is active")?;
     browser.see("cannot create")?;
+    comes_to_show(browser, "/alerts", "no gateway is set up for mail")?;
     browser.picture("alerts")?;
     dashboard::tiles_are_their_lists(browser)
 }
@@ -138,7 +142,7 @@ pub fn a_dead_node_is_named_and_takes_the_green_mark(browser: &Browser, company:
     browser.see("No node is to spare")?;
     browser.inspect("cluster-degraded")?;
     browser.open("/outages?site=Zurich")?;
-    browser.see("people could not log in.")?;
+    browser.see("people would be unable to log in.")?;
     restart(browser, "mfa-2")?;
     browser.see("Another node is down, so a restart would stop all logins.")
 }

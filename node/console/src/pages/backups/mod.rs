@@ -45,7 +45,9 @@ async fn show(visit: Visit) -> Outcome {
     .part(Html::all(
         schedules(&survey).is_empty().then(|| Shown::new(how, EXAMPLE)),
     ));
-    let history = Card::new(t("Last events")).part(Html::of(Events::new(&visit, &taken)));
+    let history = Card::new(t("Last events"))
+        .lead(t("A backup is recorded when it begins, even if it fails later."))
+        .part(Html::of(Events::new(&visit, &taken)));
     let download = Action::new(t("Download a backup"), "/backups/download").class("primary download");
     let page = Page::new(t("Backups"))
         .lead(t(

@@ -46,6 +46,10 @@ pub(crate) fn trouble(node: &Surveyed) -> Option<(Text, Text)> {
             t("The node {node} does not answer"),
             t("Logins go on at the other nodes. Check its machine and its network."),
         ),
+        None => (
+            t("The node {node} has not reported"),
+            t("It may be starting, or very busy. Look again in a moment."),
+        ),
         Some(report) if report.disk_failing => (
             t("The disk of {node} is full or stalled"),
             t("Free some space, or repair the disk. The node then resumes by itself."),
@@ -130,7 +134,9 @@ pub(crate) fn health(health: Health) -> Badge {
 
 /// A state, with what the node has said about it below.
 pub(crate) fn because(badge: Badge, why: &str) -> Html {
-    badge.html().and(Text::Said(why.to_owned()).html().within("muted"))
+    badge
+        .html()
+        .and(Text::Said(why.to_owned()).html().within("muted cluster-why"))
 }
 
 pub(crate) fn size(bytes: u64) -> Text {

@@ -62,7 +62,12 @@ fn of_nodes(survey: &Survey) -> Vec<Finding> {
         let is_served = survey
             .reports()
             .any(|(member, report)| member.site == *site && report.serves);
-        let tone = if is_served { Tone::Warning } else { Tone::Bad };
+        let is_only_late = node.report.is_none() && node.member.release.is_some();
+        let tone = if is_served || is_only_late {
+            Tone::Warning
+        } else {
+            Tone::Bad
+        };
         found.push(Finding::new(tone, what, remedy, words::address(&node.member)));
     }
     found

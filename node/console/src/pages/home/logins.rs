@@ -206,8 +206,9 @@ pub(super) async fn rise(visit: &Visit) -> Result<(Option<Finding>, Html), Refus
         .with("until_ms", rise.during_ms.end);
     let address = during.with("result", "rejected").at("/audit");
     let mostly = t("Most frequent reason: {reason}.").with("reason", reason(rise.reason));
-    let shares = t("From {time} on, {percent}% of logins failed; {usual}% is usual.")
-        .with("time", Text::Time(rise.during_ms.start))
+    let shares = t("{from} to {until}: {percent}% of logins failed; {usual}% is usual.")
+        .with("from", Text::Time(rise.during_ms.start))
+        .with("until", Text::Time(rise.during_ms.end.min(now_ms)))
         .with("percent", rise.percent)
         .with("usual", rise.usual_percent);
     let changes = match rise.changes.is_empty() {

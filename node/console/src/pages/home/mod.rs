@@ -29,6 +29,7 @@ struct Headline {
     symbol: &'static str,
     first: Finding,
     others: Vec<Finding>,
+    invite: Option<Link>,
 }
 
 /// A count of things that need a person.
@@ -59,6 +60,7 @@ async fn show(visit: Visit) -> Outcome {
             symbol: "search",
             first,
             others: Vec::new(),
+            invite: None,
         };
         let (people, _) = people(&visit).await?;
         return visit.show(page.part(Html::of(headline)).part(people.within("home-tiles")));
@@ -75,9 +77,13 @@ async fn show(visit: Visit) -> Outcome {
     let (first, others) = findings::of(&visit, &survey, rising);
     let symbol = first.tone.name();
     let page = page
-        .part(Html::of(Headline { symbol, first, others }))
+        .part(Html::of(Headline {
+            symbol,
+            first,
+            others,
+            invite,
+        }))
         .part(rise)
-        .action(Html::all(invite))
         .part(people.and(chores(&visit, &survey)).within("home-tiles"))
         .part(logins.unwrap_or_else(unreadable))
         .part(events.unwrap_or_else(unreadable));

@@ -97,7 +97,8 @@ fn result(state: &State, status: &ClusterStatus, choice: &Choice, stranded: &Loc
             let person = Link::new(&state.user(*user)?.name, format!("/people/{user}"));
             Some([person.html(), (&state.application(*application)?.name).html()])
         });
-    let sentence = t("{n} person could not log in.|{n} people could not log in.").with("n", stranded.users);
+    let sentence =
+        t("{n} person would be unable to log in.|{n} people would be unable to log in.").with("n", stranded.users);
     let more = t("These are the first. The export has them all.")
         .html()
         .within("muted");
