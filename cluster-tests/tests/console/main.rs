@@ -30,8 +30,6 @@ fn scenarios() {
         sign_in::SCENARIOS,
         sessions::SCENARIOS,
         audit::SCENARIOS,
-        // Last, so that the pages show what the others have left.
-        tour::SCENARIOS,
         helpdesk::SCENARIOS,
         person::SCENARIOS,
         forms::SCENARIOS,
@@ -45,4 +43,10 @@ fn scenarios() {
         invitations::SCENARIOS,
         lists::SCENARIOS,
     ]);
+}
+
+/// On a cluster of its own, so that the pages that it finds do not depend on what other scenarios have left.
+#[test]
+fn tour() {
+    harness::play(&[tour::SCENARIOS]);
 }

@@ -2,7 +2,7 @@
 
 // Addresses of one kind differ only in IDs, numbers and their query.
 function kindOf(url) {
-  return url.pathname.replace(/\/([a-z]+-[0-9a-f]{16}|\d+)(?=\/|$)/g, "/one").replace(/^(\/texts)\/.+\/[^/]+$/, "$1/one");
+  return url.pathname.replace(/\/([a-z]+-[0-9a-f]{16}|\d+)(?=\/|$)/g, "/one");
 }
 
 // A form is sent without its token: the gate judges the role first, and then carries nothing out.
@@ -19,8 +19,15 @@ async function statuses(stops) {
 function waysOn(page) {
   const links = [...page.querySelectorAll("a[href]")].map((link) => ["get", link.getAttribute("href")]);
   const buttons = [...page.querySelectorAll("button:enabled")].filter((one) => one.form && one.type === "submit");
-  const setting = (button, name) => button.getAttribute(`form${name}`) ?? button.form.getAttribute(name);
-  return [...links, ...buttons.map((button) => [setting(button, "method") ?? "get", setting(button, "action") ?? ""])];
+  const updates = [...page.querySelectorAll("[hx-post]")].map((part) => ["post", part.getAttribute("hx-post")]);
+  return [...links, ...buttons.flatMap(waysOf), ...updates];
+}
+
+function waysOf(button) {
+  const setting = (name) => button.getAttribute(`form${name}`) ?? button.form.getAttribute(name) ?? "";
+  if (setting("method") === "post") return [["post", setting("action")]];
+  const query = new URLSearchParams(new FormData(button.form, button));
+  return button.form.checkValidity() ? [["get", `${setting("action")}?${query}`]] : [];
 }
 
 async function crawl(starts, samples) {

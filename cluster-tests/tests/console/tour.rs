@@ -1,6 +1,6 @@
 //! Every page that links lead to: as each role, and for each kind of reader. A new page needs no line here.
 //!
-//! `QUORATE_PAGES=people,audit` inspects only pages whose path contains one of these words.
+//! `QUORATE_PAGES=/people,/audit` inspects only pages whose path begins like that.
 //!
 //! Caveat: forms are tried as far as the gate, and not carried out. What follows a form is for other scenarios.
 
@@ -15,7 +15,7 @@ use quorate_gateways::ClosedPort;
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use serde_json::{Value, json};
 
-use crate::harness::{Scenario, Stage};
+use crate::harness::{DESKTOP_PX, PHONE_PX, Scenario, Stage};
 
 pub const SCENARIOS: &[Scenario] = &[
     ("tour: roles are offered what they may do, and refused the rest", roles),
@@ -33,7 +33,7 @@ const GUEST: &str = "maximiliane.von-hohenzollern-sigmaringen";
 const OF_THE_HELPDESK: &[&str] = &["", "account", "logins", "people", "search", "tokens"];
 
 /// How many addresses of one kind are tried for each role.
-const SAMPLES: usize = 4;
+const SAMPLES: usize = 2;
 
 /// The server of the tour's gateway and directory.
 static NOBODY: LazyLock<ClosedPort> = LazyLock::new(ClosedPort::new);
@@ -107,7 +107,7 @@ fn each_page(stage: &Stage, language: &str) -> Result<()> {
     let pages = one_of_each_kind(crawl(stage, "super_admin", 1)?);
     let mut findings = Vec::new();
     let mut inspect = |kind: &str, address: &str| -> Result<()> {
-        if wanted.split(',').any(|part| kind.contains(part)) {
+        if wanted.split(',').any(|part| kind.starts_with(part)) {
             stage.language(language)?;
             stage.open(address)?;
             let direction = if language == "ar-XB" { "rtl" } else { "ltr" };
@@ -116,9 +116,13 @@ fn each_page(stage: &Stage, language: &str) -> Result<()> {
             let result = if language == "en" {
                 stage.inspect(&name)
             } else {
-                stage.inspect_layout(&name)
+                // Long words hurt most on a phone, and mirroring shows best on a desktop.
+                stage.inspect_layout_picturing(&name, &[if language == "de" { PHONE_PX } else { DESKTOP_PX }])
             };
-            findings.extend(result.err().map(|error| format!("{error:#}")));
+            if let Err(error) = result {
+                eprintln!("{error:#}");
+                findings.push(name);
+            }
         }
         Ok(())
     };

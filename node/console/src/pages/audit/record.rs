@@ -1,4 +1,4 @@
-//! One record, with the old and new values of a change. A login has its own page.
+//! One record, with the old and new values of a change. A login leads on to its story.
 
 use quorate_app::AuditFilter;
 use quorate_core::State;
@@ -6,7 +6,6 @@ use quorate_core::audit::{Difference, Entry, Object, Value};
 
 use super::{events::Event, gap, newest, settings};
 use crate::prelude::*;
-use crate::protect;
 
 pub(super) async fn show(visit: Visit) -> Outcome {
     let seq: u64 = visit.segment(0).parse().map_err(|_| ProblemKind::NotFound)?;
@@ -17,7 +16,7 @@ pub(super) async fn show(visit: Visit) -> Outcome {
     let record = found.records.first().ok_or(ProblemKind::NotFound)?;
     let state = visit.state();
     let (address, differences) = match &record.entry {
-        Entry::Login(_) => return Ok(protect::redirect(&format!("/logins/{seq}"))),
+        Entry::Login(_) => (Some(format!("/logins/{seq}")), None),
         Entry::Changed(change) => (page_of(&state, change.object), change.differences.as_deref()),
         _ => (None, None),
     };

@@ -39,7 +39,7 @@ fn word(label: &str) -> Text {
     let role = || Role::of_label(label).map(words::role);
     let kind = || CodeKind::of_label(label).map(words::kind);
     match label {
-        "absolute_ms" => t("Longest session"),
+        "absolute_ms" => t("Absolute limit"),
         "accent" => t("Accent colour"),
         "accept_message" => t("Message on acceptance"),
         "aliases" => t("Other names of the domain"),
@@ -64,7 +64,7 @@ fn word(label: &str) -> Text {
         "display_name" => t("Display name"),
         "domain" => t("Domain"),
         "enabled" => t("Enabled"),
-        "enrol_by_ms" => t("Must enrol by"),
+        "enrol_by_ms" => t("Enrolment deadline"),
         "enrolment" => t("Enrolment during a login"),
         "exempt" => t("Exempt"),
         "expires_ms" => t("Valid until"),
@@ -73,8 +73,8 @@ fn word(label: &str) -> Text {
         "hint" => t("Address"),
         "history" => t("Recent passwords that are barred"),
         "hotp_look_ahead" => t("HOTP look-ahead"),
-        "idle_ms" => t("Longest idle time"),
-        "if_set" => t("Those who have one"),
+        "idle_ms" => t("Idle limit"),
+        "if_set" => t("Those who have a PIN"),
         "is_default" => t("Names without a domain belong to this directory"),
         "issuer" => t("Issuer"),
         "kind" => t("Kind"),
@@ -130,7 +130,7 @@ fn word(label: &str) -> Text {
         "separator" => t("Character between password and code"),
         "special" => t("Needs a special character"),
         "state" => t("State"),
-        "step_up_ms" => t("Ask for the factor again after"),
+        "step_up_ms" => t("Ask again after"),
         "subject" => t("Subject"),
         "suspended" => t("Suspended"),
         "text" => t("Text"),
