@@ -1,7 +1,15 @@
 //! Sessions go on at every node, and end at all of them at once.
 
+use std::time::Duration;
+
 use anyhow::{Context, Result, ensure};
-use cluster_tests::{cluster::audit_of, limits, people::PASSWORD, wait};
+use cluster_tests::{
+    cluster::audit_of,
+    faketime::{Clocks, FakeClock},
+    limits,
+    people::PASSWORD,
+    wait,
+};
 use serde_json::json;
 
 use crate::harness::{Scenario, Stage};
@@ -9,6 +17,7 @@ use crate::sign_in::{NEW_PASSWORD, answer, enter, person};
 
 pub const SCENARIOS: &[Scenario] = &[
     ("sessions: the leader dies", leader_dies),
+    ("sessions: a node's clock is wrong", wrong_clock),
     ("sessions: ended by their user", ended_by_user),
     ("sessions: ended with the user's rights", ended_with_rights),
     ("sessions: a form outlives a step-up", step_up),
@@ -58,6 +67,32 @@ fn leader_dies(stage: &mut Stage) -> Result<()> {
     stage.cluster.restart(leader)?;
     stage.set_cookie(COOKIE, cookie["value"].as_str().context("no cookie")?)?;
     ensure!(admitting(stage)? == 0, "a node that was down has not heard of the end");
+    Ok(())
+}
+
+fn wrong_clock(stage: &mut Stage) -> Result<()> {
+    let (mut emre, late) = (person(stage, "emre.aydin", "admin")?, stage.cluster.follower()?);
+    let node = &mut stage.cluster.nodes[late];
+    let clock = FakeClock::new(&node.home, Clocks::Realtime)?;
+    node.kill()?;
+    node.clock = Some(clock);
+    stage.cluster.restart(late)?;
+    // Taken, so that the node starts again with the real one.
+    let clock = stage.cluster.nodes[late].clock.take().context("no clock")?;
+    clock.behind(Duration::from_secs(1_800))?;
+    let mut sign_in = || {
+        wait::until_ok("the node to notice", limits::READY, || {
+            ensure!(stage.cluster.nodes[late].metric("quorate_clock_in_time")? == 0.0);
+            Ok(())
+        })?;
+        stage.open_at(late, "/account")?;
+        enter(stage, &emre.name, PASSWORD)?;
+        answer(stage, "Code", &emre.code())?;
+        admitting(stage)
+    };
+    let nodes = sign_in();
+    stage.cluster.nodes[late].kill()?;
+    ensure!(nodes? == 3);
     Ok(())
 }
 

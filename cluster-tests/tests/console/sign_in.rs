@@ -4,8 +4,9 @@ use anyhow::{Context, Result, ensure};
 use cluster_tests::{
     Person,
     cluster::audit,
-    otp,
+    limits, otp,
     people::{self, PASSWORD},
+    wait,
 };
 use serde_json::{Value, json};
 
@@ -16,7 +17,7 @@ pub const SCENARIOS: &[Scenario] = &[
     ("sign-in: refusals look alike", refusals),
     ("sign-in: ten stale tabs", stale_tabs),
     ("sign-in: new password and first token", newcomer),
-    ("sign-in: phone and sent code, without scripts", phone_and_message),
+    ("sign-in: phone and sent code", phone_and_message),
     ("sign-in: a link works once, and needs cookies", link),
 ];
 
@@ -131,7 +132,7 @@ fn newcomer(stage: &mut Stage) -> Result<()> {
     stage.see("A digit is missing.")?;
     answer(stage, "New password", NEW_PASSWORD)?;
     answer(stage, "Repeat the new password", NEW_PASSWORD)?;
-    let key = stage.texts(".shown code")?.concat();
+    let key = stage.texts(".shown code")?.concat().replace(' ', "");
     let seed = otp::seed_from_base32(&key).context("no key is shown")?;
     answer(stage, "Code", &otp::wrong_code(&seed, 0))?;
     ensure!(stage.href("Open in the app")?.contains(&key));
@@ -151,12 +152,21 @@ fn phone_and_message(stage: &mut Stage) -> Result<()> {
         "sms",
         "--address",
         "+491712345667",
+        "--verified",
         "--json",
     ])?;
     let made = node.json(&["token", "create", &name, "--kind", "push", "--json"])?;
     let key_file = stage.cluster.folder().join("omar.phone").display().to_string();
     let phone = |words: &[&str]| node.json(&[&["phone"], words, &["--key-file", &key_file, "--json"]].concat());
     phone(&["enrol", made["phone_uri"].as_str().context("no URI")?])?;
+    stage.open("/account")?;
+    enter(stage, &name, PASSWORD)?;
+    // With scripts the page waits by itself, and the browser takes no orders meanwhile.
+    std::thread::scope(|scope| {
+        scope.spawn(|| wait::until_ok("the question", limits::PAGE, || phone(&["deny"])));
+        stage.click("Ask my phone")?;
+        stage.see("not approved on your phone")
+    })?;
     stage.scripts_off()?;
     stage.open("/account")?;
     enter(stage, &name, PASSWORD)?;

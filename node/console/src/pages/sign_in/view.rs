@@ -26,8 +26,6 @@ struct Question {
     is_secret: bool,
     /// What to enter on the phone; the form then waits instead of asking.
     number: Option<Box<str>>,
-    /// Whether it sends itself again. After a fault it does not.
-    goes_on: bool,
     choices: Vec<Text>,
 }
 
@@ -58,7 +56,6 @@ pub(super) fn first(console: &Console, browser: &Browser, onward: &Onward, notic
         autocomplete,
         is_secret: true,
         number: None,
-        goes_on: false,
         choices: Vec::new(),
     };
     let page = match onward.step_up_of() {
@@ -127,9 +124,10 @@ pub(super) fn challenge(console: &Console, browser: &Browser, challenge: &Challe
         autocomplete,
         is_secret: challenge.is_secret,
         number: code.number,
-        goes_on: fault.is_none(),
         choices: code.choices.iter().map(choice).collect(),
     };
+    let waits = question.number.is_some() && fault.is_none();
+    let page = if waits { page.script("phone.js") } else { page };
     page.part(Html::all(fault)).part(Html::of(question))
 }
 
@@ -156,7 +154,8 @@ fn enrolment(key: Option<FirstKey>, is_again: bool) -> Page {
     let shown = key.map(|key| {
         let app = Link::new(t("Open in the app"), key.uri.as_str());
         let picture = Html::all(QrCode::of(&key.uri)).and(app).within("first-key");
-        picture.and(Shown::new(t("Or type this key"), &key.base32))
+        let fours = Vec::from_iter(key.base32.as_bytes().chunks(4).map(String::from_utf8_lossy));
+        picture.and(Shown::new(t("Or type this key"), &fours.join(" ")))
     });
     let wrong = Notice::bad(t("That was not its code. Enter the code that it shows now."));
     Page::new(t("Set up an authenticator app"))
