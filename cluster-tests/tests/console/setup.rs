@@ -47,7 +47,6 @@ fn whole(stage: &Stage, machines: &mut Cluster) -> Result<()> {
     stage.fill("One-time code", "AAAA-BBBB-CCCC-DDDD")?;
     stage.click("Continue")?;
     stage.see("This code is wrong")?;
-    stage.inspect("setup-code")?;
     let used = code(node)?;
     enter(stage, node)?;
     restart(stage, node)?;
@@ -83,7 +82,6 @@ fn whole(stage: &Stage, machines: &mut Cluster) -> Result<()> {
     stage.inspect("setup-sheet")?;
     stage.authenticator()?;
     stage.click("I have kept the sheet")?;
-    stage.inspect("setup-factor")?;
     stage.click("Add a passkey")?;
     prove_key(stage, node)?;
     restart(stage, node)?;
@@ -102,7 +100,6 @@ fn prove_key(stage: &Stage, node: &Node) -> Result<()> {
     )?;
     stage.click("Check the copy")?;
     stage.see("This is not the key of this cluster")?;
-    stage.inspect("setup-key")?;
     stage.fill("Your copy", &key)?;
     stage.click("Check the copy")?;
     stage.see("Who will log in?")
@@ -221,6 +218,11 @@ fn restore(stage: &Stage, machines: &mut Cluster) -> Result<()> {
     let node = switch_on(machines)?;
     stage.open(&at(node, "/"))?;
     enter(stage, node)?;
+    let key_file = node.home.join("application.key");
+    fs::write(&key_file, &key)?;
+    stage.click("Create a new cluster")?;
+    stage.see("There is a key here, but no data.")?;
+    fs::remove_file(key_file)?;
     stage.click("Restore a backup")?;
     for (file, key, answer) in [
         (&backup, "", "needs the key of the cluster"),
@@ -312,7 +314,7 @@ fn restart(browser: &Browser, node: &mut Node) -> Result<()> {
     node.kill()?;
     node.start()?;
     wait::until_ok("the listener", limits::READY, || browser.get("/livez"))?;
-    browser.open("/setup")
+    browser.reload()
 }
 
 /// Returns the recovery codes.

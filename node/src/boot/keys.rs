@@ -20,12 +20,7 @@ const WRAPPED: &str = "keys.sealed";
 ///
 /// Also returns the file that was created, if any, so that a failed `init` can remove it.
 pub fn create(source: &KeySource, data_dir: &Path) -> Result<(KeyRing, Option<PathBuf>), BootError> {
-    if let KeySource::File(path) = source
-        && path.exists()
-    {
-        return Ok((load(source, data_dir)?, None));
-    }
-    if let KeySource::SystemdCredential(_) = source {
+    if is_supplied(source) {
         return Ok((load(source, data_dir)?, None));
     }
     let mut bytes = Zeroizing::new([0; 32]);
@@ -33,6 +28,15 @@ pub fn create(source: &KeySource, data_dir: &Path) -> Result<(KeyRing, Option<Pa
     let ring = KeyRing::new(KeyId(1), bytes);
     let made = keep(source, data_dir, &ring)?;
     Ok((ring, made))
+}
+
+/// Whether there is a key outside the data directory already.
+pub fn is_supplied(source: &KeySource) -> bool {
+    match source {
+        KeySource::File(path) => path.exists(),
+        KeySource::SystemdCredential(_) => true,
+        KeySource::PassphraseEnv(_) | KeySource::PassphraseFile(_) => false,
+    }
 }
 
 /// Stores a key ring as configured. A key that is already there must be the same one.

@@ -1,6 +1,6 @@
 //! Shows the code on standard output, which the service manager copies to the machine's console.
 //!
-//! It is not part of the node's log on standard error, which no log level may hide it from and which is often passed on.
+//! It is kept apart from the node's messages on standard error: those are filtered by level, and often passed on.
 
 use std::io::{self, Write};
 use std::path::Path;

@@ -16,6 +16,10 @@ pub async fn carry_out(config: &Config, seed: &Seed, order: Order) -> Result<Fou
         return Err(taken());
     }
     match order {
+        // It may be the key of a working cluster, whose disk is not mounted. The code must not lead to that key.
+        Order::New if keys::is_supplied(&config.key) => {
+            Err(because(Cause::KeyInPlace, &config.node.data_dir.display()))
+        }
         Order::New => {
             init_from(config, seed).await?;
             Ok(Founded::New)

@@ -85,6 +85,8 @@ pub enum Cause {
     Unreachable,
     Backup,
     Key,
+    /// A new cluster would take over a key that the machine already has.
+    KeyInPlace,
     /// Another browser or a command was quicker.
     Taken,
     Machine,

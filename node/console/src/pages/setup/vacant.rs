@@ -160,6 +160,10 @@ impl From<NotFounded> for Mistake {
                 Some("key"),
                 t("The backup needs the key of the cluster that it was taken from."),
             ),
+            Cause::KeyInPlace => (
+                None,
+                t("There is a key here, but no data. Mount the disk, or run quorate init to use this key."),
+            ),
             Cause::Taken => (None, t("This machine is already being set up. Reload the page.")),
             Cause::Machine => (None, t("The node cannot be created on this machine.")),
         };
