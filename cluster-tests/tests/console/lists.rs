@@ -46,7 +46,7 @@ pub fn download(stage: &Stage, label: &str) -> Result<String> {
 fn export(stage: &mut Stage) -> Result<()> {
     let api = stage.api()?;
     people::import(&api, "teller", 56)?;
-    api.post("/api/v1/users/teller000007/disable", &json!({}))?;
+    api.post("/api/v1/users/teller000007/disable", &json!(null))?;
     api.patch("/api/v1/users/teller000056", &json!({"display_name": "=1+1 <b>"}))?;
     stage.sign_in("admin")?;
     stage.open("/people")?;
@@ -131,11 +131,12 @@ fn bulk(stage: &mut Stage) -> Result<()> {
     for (place, name) in staff.iter().enumerate() {
         api.patch(&path(place, ""), &json!({"display_name": name}))?;
     }
-    api.post(&path(1, "/disable"), &json!({}))?;
+    api.post(&path(1, "/disable"), &json!(null))?;
     api.patch(&path(2, "/access"), &json!({"role": "super_admin"}))?;
     stage.sign_in("admin")?;
     stage.open("/people?q=@lisbon")?;
     stage.picture("people")?;
+    stage.inspect("people-filtered")?;
     stage.choose("Bulk action", "Disable")?;
     stage.click("Preview for all matches")?;
     stage.inspect("bulk-preview")?;
@@ -191,6 +192,7 @@ fn reports(stage: &mut Stage) -> Result<()> {
         Ok(())
     })?;
     stage.open("/reports")?;
+    stage.picture("reports")?;
     let counts = stage.texts(".report-share a")?;
     for (place, title) in ["People without a factor", "Unused tokens", "Privileged users"]
         .iter()
@@ -206,6 +208,7 @@ fn reports(stage: &mut Stage) -> Result<()> {
     stage.fill("Only the tokens of this user", "clerk000002")?;
     stage.click("Export tokens")?;
     stage.see("Enter a password for the file.")?;
+    stage.inspect("exports-wrong")?;
     stage.fill("Password or key of the file", people::PASSWORD)?;
     let file = download(stage, "Export tokens")?;
     ensure!(

@@ -4,9 +4,10 @@
 //! |---|---|---|---|---|
 //! | `open` | GET, POST | | | |
 //! | `page` | GET | yes | | |
-//! | `ask` | POST | yes | valid | |
+//! | `ask`, `ask_large` | POST | yes | valid | |
 //! | `change`, `upload` | POST | yes | used up | |
 //! | `dangerous` | POST | yes | used up | yes |
+//! | `reveal` | POST | yes | valid | yes |
 //!
 //! A form that does not get through is not lost: it is shown again, ready to be sent.
 
@@ -51,6 +52,7 @@ enum Effect {
     Asks,
     Changes,
     IsDangerous,
+    Reveals,
 }
 
 struct Gate {
@@ -93,6 +95,11 @@ impl Routes {
     /// A change that decides who gets in, gives out secrets, or cannot be undone.
     pub(crate) fn dangerous(self, path: &str, permission: Permission, handler: impl Handler) -> Self {
         self.gated(path, Gate::new(Effect::IsDangerous, permission, Box::new(handler)))
+    }
+
+    /// A download of secrets. Its page stays, so the form token must stay valid too.
+    pub(crate) fn reveal(self, path: &str, permission: Permission, handler: impl Handler) -> Self {
+        self.gated(path, Gate::new(Effect::Reveals, permission, Box::new(handler)))
     }
 
     /// A change with files of at most this size.
@@ -185,13 +192,13 @@ impl Gate {
     }
 
     async fn admit(&self, visit: Visit) -> Outcome {
-        if self.effect == Effect::IsDangerous && !visit.session.is_fresh {
+        if matches!(self.effect, Effect::IsDangerous | Effect::Reveals) && !visit.session.is_fresh {
             return sign_in::step_up(&visit);
         }
         let (sessions, token) = (&visit.console.sessions, visit.form.get(FORM_TOKEN));
         let checked = match self.effect {
             Effect::Shows => Ok(()),
-            Effect::Asks => sessions.check_form(&visit.session, token),
+            Effect::Asks | Effect::Reveals => sessions.check_form(&visit.session, token),
             Effect::Changes | Effect::IsDangerous => sessions.spend_form(&visit.session, token).await,
         };
         let why = match checked {

@@ -16,8 +16,8 @@ const TOKENS: &str = "/reports/exports/tokens";
 pub(super) fn routes(routes: Routes) -> Routes {
     routes
         .page("/reports/exports", Permission::ExportUsers, show)
-        .dangerous(USERS, Permission::ExportUsers, users)
-        .dangerous(TOKENS, Permission::ExportSecrets, tokens)
+        .reveal(USERS, Permission::ExportUsers, users)
+        .reveal(TOKENS, Permission::ExportSecrets, tokens)
 }
 
 async fn show(visit: Visit) -> Outcome {
