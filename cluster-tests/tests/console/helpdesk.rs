@@ -13,6 +13,7 @@ pub const SCENARIOS: &[Scenario] = &[
     ("helpdesk: five jobs by mouse", by_mouse),
     ("helpdesk: five jobs by keyboard", by_keyboard),
     ("helpdesk: a caller approves on the phone", by_phone),
+    ("helpdesk: no button for a guess", namesakes),
     ("helpdesk: sees nothing else", sees_nothing_else),
     ("helpdesk: markup stays text, without scripts", markup),
 ];
@@ -21,8 +22,10 @@ fn by_mouse(stage: &mut Stage) -> Result<()> {
     five_jobs(stage, caller(stage, "mira.novak", "Mira Novák")?, |name| {
         stage.picture(name)
     })?;
+    stage.reload()?;
     stage.picture("person")?;
-    stage.click("This code was already used")?;
+    stage.click("Older logins")?;
+    stage.click("The token was last accepted")?;
     stage.see("The client’s own: no rule applied.")?;
     let factors = stage.texts(".login-steps strong")?;
     ensure!(
@@ -33,6 +36,7 @@ fn by_mouse(stage: &mut Stage) -> Result<()> {
     stage.inspect("login-story")?;
     stage.click("Mira Novák")?;
     stage.click("Explain a login")?;
+    stage.picture("explain")?;
     stage.see("This login would be accepted")
 }
 
@@ -61,6 +65,7 @@ fn five_jobs(stage: &Stage, mut person: Person, picture: impl Fn(&str) -> Result
 
     job(stage, &name, 2, || stage.click("Block and replace"))?;
     picture("replacement")?;
+    stage.see("Still valid: Temporary code.")?;
     ensure!(!logs_in(&person.code())?, "the lost phone still works");
     let mut person = owner_of_shown_key(stage, &name)?;
     enter(stage, "Current code", &person.code(), "The token is verified")?;
@@ -72,8 +77,7 @@ fn five_jobs(stage: &Stage, mut person: Person, picture: impl Fn(&str) -> Result
     ensure!(!logs_in(&code)?, "the agent could log in with the caller's code");
     enter(stage, "Caller’s code", &code, "The caller is not identified")?;
 
-    // With the lost phone's code and the repeated one, these make five wrong codes.
-    for attempt in 0..3 {
+    for attempt in 0..5 {
         ensure!(!logs_in(&person.wrong_code(attempt))?);
     }
     ensure!(!logs_in(&temporary)?, "the person is not locked");
@@ -94,6 +98,16 @@ fn job(stage: &Stage, name: &str, steps: u32, rest: impl FnOnce() -> Result<()>)
     let taken = stage.steps();
     ensure!(taken == steps, "the job took {taken} steps instead of {steps}");
     Ok(())
+}
+
+fn namesakes(stage: &mut Stage) -> Result<()> {
+    caller(stage, "ida.lindqvist", "Ida Lindqvist")?;
+    last_login(stage, &caller(stage, "ole.lindqvist", "Ole Lindqvist")?.name)?;
+    stage.sign_in("helpdesk")?;
+    job(stage, "lindqvist", 1, || stage.see("The password was wrong"))?;
+    stage.see("Ida Lindqvist")?;
+    stage.lacks("Block and replace")?;
+    stage.inspect("namesakes")
 }
 
 fn by_phone(stage: &mut Stage) -> Result<()> {
@@ -212,7 +226,7 @@ fn shown(stage: &Stage) -> Result<String> {
 
 /// Someone who has typed the key on the page into an app.
 pub fn owner_of_shown_key(stage: &Stage, name: &str) -> Result<Person> {
-    let key = shown(stage)?;
+    let key = shown(stage)?.replace(' ', "");
     ensure!(
         stage.href("Open in the app")?.contains(&key),
         "the link has another key"

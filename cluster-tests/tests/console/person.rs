@@ -41,7 +41,10 @@ fn life(stage: &mut Stage) -> Result<()> {
     enter(stage, "new owner", &lena.name, "The token is saved")?;
     ensure!(stage.radius(&lena.name, &format!("{PASSWORD}{}", otp::code(&lena.seed, ahead + 1)))?);
 
+    stage.picture("token")?;
+
     stage.open("/people/lena.fischer/edit")?;
+    stage.picture("edit-person")?;
     api.patch(path, &json!({"display_name": "L. Fischer"}))?;
     enter(stage, "Display name", "Lena Fischer", "Their version")?;
     stage.click("Save")?;

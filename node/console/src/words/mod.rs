@@ -3,7 +3,7 @@
 mod reasons;
 mod remedies;
 
-use quorate_api::{TokenKind, TokenState};
+use quorate_api::TokenState;
 use quorate_core::plan::Waiver;
 use quorate_core::{CodeKind, Method, Reason, Role, Standing, Token, User, Verdict};
 
@@ -78,20 +78,13 @@ pub(crate) fn kind(kind: CodeKind) -> Text {
     }
 }
 
-pub(crate) fn api_kind(of_api: TokenKind) -> Text {
-    serde_json::json!(of_api)
-        .as_str()
-        .and_then(CodeKind::of_label)
-        .map(kind)
-        .text()
-}
-
 /// A token among others of its owner: its kind, and its masked address or its name.
 pub(crate) fn token(token: &Token) -> Text {
     let own = [&token.hint, &token.name].into_iter().find(|text| !text.is_empty());
     let kind = kind(token.kind.code_kind());
     // Default names only repeat the kind, in English.
-    let own = own.filter(|own| !kind.to_string().to_lowercase().starts_with(&own.to_lowercase()));
+    let words = format!(" {kind} ").to_lowercase();
+    let own = own.filter(|own| !words.contains(&format!(" {own} ").to_lowercase()));
     Text::Joined([kind].into_iter().chain(own.map(ToText::text)).collect(), " – ")
 }
 

@@ -99,7 +99,7 @@ async fn check_code(visit: Visit) -> Outcome {
     let call = visit.api(IDENTIFY_CALLER).at(visit.segment(0));
     let known = call.json(&json!({"code": visit.form.get("code")})).await?;
     let user = person::of_path(&visit)?;
-    let said = result(&visit, &user, &known).await?;
+    let said = result(&visit, &user, &known)?;
     show(&visit, &user, said)
 }
 
@@ -115,13 +115,14 @@ async fn hear_phone(visit: Visit) -> Outcome {
             question,
             number,
         }),
-        _ => result(&visit, &user, &known).await?,
+        _ => result(&visit, &user, &known)?,
     };
     show(&visit, &user, said)
 }
 
-/// The answer, and the jobs that the caller may have called about.
-async fn result(visit: &Visit, user: &User, known: &Identification) -> Result<Html, Refused> {
+/// The answer, and the jobs that the caller may have called about. The last login is left out: its green or red could
+/// be taken for the answer.
+fn result(visit: &Visit, user: &User, known: &Identification) -> Result<Html, Refused> {
     let not = |why: Text| Notice::bad(t("The caller is not identified.")).part(why);
     let notice = match known.outcome {
         CallerOutcome::Identified => {
@@ -139,7 +140,7 @@ async fn result(visit: &Visit, user: &User, known: &Identification) -> Result<Ht
         CallerOutcome::Waiting | CallerOutcome::Unanswered => not(t("The phone did not answer in time.")),
         CallerOutcome::Locked => not(t("Too many codes were wrong. No more are checked until the lock ends.")),
     };
-    Ok(notice.html().and(Desk::named(visit, user).await?))
+    Ok(notice.html().and(Html::of(Desk::named(visit, user))))
 }
 
 fn show(visit: &Visit, user: &User, part: Html) -> Outcome {

@@ -35,7 +35,7 @@ struct Job {
 }
 
 impl Desk {
-    pub(crate) async fn of(visit: &Visit, user: &User) -> Result<Self, Refused> {
+    pub(crate) fn of(visit: &Visit, user: &User) -> Self {
         let jobs = [
             (Permission::IdentifyCallers, caller::job(visit, user)),
             (Permission::GiveTemporaryCodes, forgotten(user)),
@@ -43,26 +43,27 @@ impl Desk {
             (Permission::UnlockUsers, locked(visit, user)),
         ];
         let may = |permission| person::may(visit, permission, user.id);
-        let last = login::last(visit, user.id).await?;
-        Ok(Self {
+        Self {
             header: None,
-            last_login: last.map_or_else(|why| Notice::new(Tone::Neutral, why).html(), Html::of),
+            last_login: Html::default(),
             is_out_of_reach: jobs.iter().any(|job| visit.may(job.0) && !may(job.0)),
             jobs: jobs.into_iter().filter(|job| may(job.0)).map(|job| job.1).collect(),
-        })
+        }
     }
 
     /// With the person's name above it.
-    pub(crate) async fn named(visit: &Visit, user: &User) -> Result<Html, Refused> {
-        let header = (
-            person::link(user),
-            Html::all(person::badges(visit, user)),
-            person::details(visit, user),
-        );
-        Ok(Html::of(Self {
-            header: Some(header),
-            ..Self::of(visit, user).await?
-        }))
+    pub(crate) fn named(visit: &Visit, user: &User) -> Self {
+        let badges = Html::all(person::badges(visit, user));
+        Self {
+            header: Some((person::link(user), badges, person::details(visit, user))),
+            ..Self::of(visit, user)
+        }
+    }
+
+    pub(crate) async fn with_last_login(self, visit: &Visit, user: &User) -> Result<Html, Refused> {
+        let last = login::last(visit, user.id).await?;
+        let last_login = last.map_or_else(|why| Notice::new(Tone::Neutral, why).html(), Html::of);
+        Ok(Html::of(Self { last_login, ..self }))
     }
 }
 
@@ -157,9 +158,20 @@ async fn replace(visit: Visit) -> Outcome {
     ));
     visit.show(
         person::page_under(&user, t("Replacement"))
-            .part(blocked)
+            .part(blocked.part(Html::all(still_valid(&visit, &user))))
             .part(token::handover(&visit, &created)),
     )
+}
+
+/// A mailbox or a passkey may be on the lost phone too, which only the caller knows.
+fn still_valid(visit: &Visit, user: &User) -> Option<Text> {
+    let state = visit.state();
+    let active = state
+        .tokens_of(user.id)
+        .filter(|token| token.active_at(visit.reader.now_ms));
+    let names: Vec<_> = active.map(|token| words::token(token)).collect();
+    let sentence = t("Still valid: {tokens}. Ask whether any of these was lost too.");
+    (!names.is_empty()).then(|| sentence.with("tokens", Text::list(names)))
 }
 
 async fn unlock(visit: Visit) -> Outcome {

@@ -95,10 +95,7 @@ pub(crate) async fn last(visit: &Visit, user: UserId) -> Result<Result<Told, Tex
         return Ok(Err(t("The logins of higher roles are not shown.")));
     }
     let logins = recent(visit, user, None, 1).await?;
-    let none = match logins.before.is_some() || logins.unavailable > 0 {
-        true => t("No recent login was found."),
-        false => t("No login of this person has reached Quorate."),
-    };
+    let none = t("No recent login was found.");
     Ok(logins.stories.first().map(|story| Told::of(visit, story)).ok_or(none))
 }
 

@@ -116,16 +116,16 @@ fn factor(symbol: &'static str, label: Text, outcome: FactorOutcome, note: Html)
 }
 
 fn result(verdict: Verdict) -> Step {
-    let (tone, value, why) = match verdict {
-        Verdict::Accept => (Tone::Good, t("Accepted"), None),
-        Verdict::Reject(reason) => (Tone::Bad, t("Rejected"), Some(words::reason(reason).name)),
+    let (tone, value) = match verdict {
+        Verdict::Accept => (Tone::Good, t("Accepted")),
+        Verdict::Reject(_) => (Tone::Bad, t("Rejected")),
     };
     Step {
         symbol: tone.name(),
         label: t("Result"),
         tone,
         value: value.html(),
-        note: Html::all(why),
+        note: Html::default(),
     }
 }
 

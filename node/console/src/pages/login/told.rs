@@ -1,7 +1,9 @@
 //! A login in a sentence.
 
+use std::sync::Arc;
+
 use quorate_app::LoginStory;
-use quorate_core::{ClientId, Reason, State, Verdict};
+use quorate_core::{ClientId, Reason, State, Token, Verdict};
 
 use crate::prelude::*;
 use crate::words;
@@ -67,7 +69,7 @@ fn detail(visit: &Visit, story: &LoginStory, reason: Reason) -> Option<Text> {
     Some(t("It is the rule “{rule}”.").with("rule", &rule.name))
 }
 
-/// The remedy where the cause has passed by now, so that nobody is told to unlock someone who is not locked.
+/// The remedy by how the account stands now, so that nobody is told to unlock someone who is not locked.
 fn present_remedy(visit: &Visit, story: &LoginStory, reason: Reason) -> Option<(Text, Text)> {
     let state = visit.state();
     let user = state.user(story.login.user?)?;
@@ -75,6 +77,13 @@ fn present_remedy(visit: &Visit, story: &LoginStory, reason: Reason) -> Option<(
     if is_locked && reason.is_wrong_code() {
         let locked = words::reason(Reason::Locked);
         return Some((locked.remedy, locked.who));
+    }
+    let is_unverified = |token: &Arc<Token>| token.standing.waits_for_code() && token.kind.is_device();
+    if reason == Reason::NoToken && state.tokens_of(user.id).any(is_unverified) {
+        return Some((
+            t("Open the person’s new token and verify it with its current code."),
+            t("The helpdesk"),
+        ));
     }
     let has_passed = match reason {
         Reason::Locked => !is_locked,

@@ -23,7 +23,7 @@ pub(crate) fn routes(routes: Routes) -> Routes {
 
 async fn show(visit: Visit) -> Outcome {
     let user = of_path(&visit)?;
-    let desk = Desk::of(&visit, &user).await?;
+    let desk = Desk::of(&visit, &user).with_last_login(&visit, &user).await?;
     let logins = cards::logins(&visit, &user).await?;
     let devices = cards::devices(&visit, &user).await?;
     let tokens = cards::tokens(&visit, &user).await?;
@@ -31,7 +31,7 @@ async fn show(visit: Visit) -> Outcome {
         .under(t("People"), "/people")
         .lead(details(&visit, &user))
         .action(actions(&visit, &user))
-        .part(Html::of(desk))
+        .part(desk)
         .part(tokens)
         .part(Html::all(logins).and(cards::account(&visit, &user)).within("columns"))
         .part(devices);

@@ -27,7 +27,7 @@ async fn show(visit: Visit) -> Outcome {
     }
     let meant = meant(&found);
     if let Some(user) = meant {
-        page = page.part(Desk::named(&visit, user).await?);
+        page = page.part(Desk::named(&visit, user).with_last_login(&visit, user).await?);
     }
     let people = people(&visit, &found, meant.is_some()).await?;
     visit.show(page.part(Html::all(

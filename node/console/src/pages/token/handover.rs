@@ -1,6 +1,7 @@
 //! What the owner of a new token needs. It is shown once: afterwards the secret exists only sealed.
 
 use quorate_api::{CreatedToken, TokenKind, TokenState};
+use zeroize::Zeroizing;
 
 use super::forms::Task;
 use crate::parts::QrCode;
@@ -40,7 +41,6 @@ pub(crate) fn secrets(created: &CreatedToken) -> Html {
         Html::all(QrCode::of(uri.expose())).and(link).within("token-scan")
     });
     let keys = [
-        (t("Key to type instead"), &created.secret_base32),
         (t("Enrolment link"), &created.phone_uri),
         (t("Private ID"), &created.private_id),
         (t("AES key"), &created.aes_key),
@@ -52,7 +52,15 @@ pub(crate) fn secrets(created: &CreatedToken) -> Html {
     let codes = match codes[..] {
         [] => Html::default(),
         [code] => Shown::new(t("Code"), code).html().within("token-code"),
-        _ => Shown::new(t("Each code works once"), &zeroize::Zeroizing::new(codes.join("\n"))).html(),
+        _ => Shown::new(t("Each code works once"), &Zeroizing::new(codes.join("\n"))).html(),
     };
-    Html::all(app).and(Html::all(keys)).and(codes)
+    let seed = created.secret_base32.as_ref();
+    let seed = seed.map(|key| Shown::new(t("Key to type instead"), &in_groups(key.expose())));
+    Html::all(app).and(Html::all(seed)).and(Html::all(keys)).and(codes)
+}
+
+/// In fours, to be read out on the phone. Apps ignore the blanks.
+fn in_groups(key: &str) -> Zeroizing<String> {
+    let groups: Vec<_> = key.as_bytes().chunks(4).flat_map(str::from_utf8).collect();
+    Zeroizing::new(groups.join(" "))
 }
