@@ -21,7 +21,7 @@ pub(crate) async fn card(visit: &Visit, pick: impl Fn(&NodeReport) -> Vec<&Conne
 
 fn line(connection: &Connection) -> Html {
     let badge = words::health(connection.health);
-    let problem = Text::Said(connection.problem.clone()).html().within("muted");
+    let problem = clauses(&connection.problem).html().within("muted");
     badge.html().and(&connection.name).within("row").and(problem)
 }
 
@@ -32,7 +32,12 @@ struct Steps(Vec<ExaminedStep>);
 /// The server that a step was taken at, if any, and the name of the step.
 fn server_and_name(step: &ExaminedStep) -> (&str, Text) {
     let (server, name) = step.step.rsplit_once(": ").unwrap_or(("", &step.step));
-    (server, Text::Said(name.to_owned()))
+    (server, Text::Said(name.replace("tls", "TLS")))
+}
+
+/// What went wrong and its remedy are separate clauses, which are translated one by one.
+fn clauses(said: &str) -> Text {
+    Text::Joined(said.split("; ").map(|one| Text::Said(one.to_owned())).collect(), "; ")
 }
 
 /// The page of a test: its steps, and the form to try again.

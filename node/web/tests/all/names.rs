@@ -44,5 +44,5 @@ async fn the_audit_names_whose_token_was_changed_and_who_did_it() {
     assert_eq!(all[2]["actor_name"], "test admin");
     let script = format!("/api/v1/api-tokens/{}", all[2]["actor"].as_str().unwrap());
     assert_eq!(node.root("DELETE", &script, None).await.status, 204);
-    assert_eq!(records().await[2]["actor_name"], Value::Null, "only the ID is left");
+    assert_eq!(records().await[2]["actor_name"], "test admin", "the record keeps it");
 }
