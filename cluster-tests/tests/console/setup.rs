@@ -140,13 +140,13 @@ fn more_nodes(stage: &Stage, machines: &mut Cluster) -> Result<()> {
     stage.picture("setup-nodes")?;
     let (lines, first_tab) = (stage.texts(".shown code")?, stage.tab()?);
     switch_on(machines)?.quorate(&Vec::from_iter(lines[0].split(' ').skip(1)))?;
+    machines.until_voter(1)?;
     stage.new_tab()?;
     let third = switch_on(machines)?;
     stage.open(&at(third, "/"))?;
     stage.fill("One-time code", &code(third)?)?;
     stage.click("Continue")?;
     stage.click("Join a cluster")?;
-    machines.until_voter(1)?;
     for (line, answer) in [
         (&lines[1][..60], "incomplete or mistyped"),
         (&lines[0], "did not admit this machine"),
