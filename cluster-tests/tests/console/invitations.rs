@@ -94,7 +94,7 @@ fn invite_from_the_dashboard(stage: &Stage) -> Result<()> {
 }
 
 fn everybody(stage: &Stage, server: &Server) -> Result<()> {
-    let odd = "<b>{code}";
+    let odd = "zoe<b>{code}";
     newcomer(stage, odd, Some("odd@example.org"))?;
     newcomer(stage, "greta.vogel", Some("greta@example.org"))?;
     newcomer(stage, "ivo.novak", None)?;

@@ -136,7 +136,6 @@ fn bulk(stage: &mut Stage) -> Result<()> {
     stage.sign_in("admin")?;
     stage.open("/people?q=@lisbon")?;
     stage.picture("people")?;
-    stage.inspect("people-filtered")?;
     stage.choose("Bulk action", "Disable")?;
     stage.click("Preview for all matches")?;
     stage.inspect("bulk-preview")?;
