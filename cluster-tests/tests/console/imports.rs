@@ -3,6 +3,7 @@
 use std::{fs, path::PathBuf};
 
 use anyhow::{Result, ensure};
+use cluster_tests::{limits, wait};
 
 use crate::harness::{Scenario, Stage};
 
@@ -89,7 +90,7 @@ fn long(stage: &mut Stage) -> Result<()> {
     stage.see("zz.imported101")?;
     stage.click("Import 101 rows")?;
     stage.inspect_layout("import-progress")?;
-    stage.see("The import is complete.")?;
+    wait::until_ok("the import", limits::COMMAND, || stage.see("The import is complete."))?;
     let api = stage.api()?;
     for name in names {
         ensure!(
@@ -120,7 +121,7 @@ fn node_dies(stage: &mut Stage) -> Result<()> {
 }
 
 fn refresh_until(stage: &Stage, words: &str) -> Result<()> {
-    cluster_tests::wait::until_ok(words, cluster_tests::limits::PAGE, || {
+    wait::until_ok(words, limits::PAGE, || {
         stage.reload()?;
         ensure!(stage.text()?.contains(words));
         Ok(())
