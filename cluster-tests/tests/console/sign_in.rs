@@ -170,7 +170,7 @@ fn phone_and_message(stage: &mut Stage) -> Result<()> {
     stage.scripts_off()?;
     stage.open("/account")?;
     enter(stage, &name, PASSWORD)?;
-    stage.click("Ask my phone")?;
+    // The phone was chosen last, so it is asked at once.
     stage.click("Use another way")?;
     stage.click("Send a code to")?;
     stage.see("It was sent to")?;
