@@ -62,6 +62,13 @@ impl AuditFilter {
         parts.into_iter().flatten().collect()
     }
 
+    /// Whether a record is worth decoding. One of a user contains the user's ID, in eight bytes unless it is small.
+    pub(super) fn may_match(&self, encoded: &[u8]) -> bool {
+        let id = self.user.map(|user| user.0).filter(|id| *id > u64::from(u32::MAX));
+        id.map(u64::to_be_bytes)
+            .is_none_or(|id| encoded.windows(id.len()).any(|bytes| bytes[0] == id[0] && *bytes == id))
+    }
+
     pub(super) fn matches(&self, record: &AuditRecord) -> bool {
         let wanted = |wish: Option<bool>| wish.unwrap_or(true);
         let entry = &record.entry;

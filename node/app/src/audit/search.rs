@@ -243,7 +243,7 @@ impl Search<'_> {
 
     /// False once the limit is reached.
     fn take_all<'a>(&self, records: impl Iterator<Item = &'a [u8]>, found: &mut Found) -> Result<bool, AuditError> {
-        for bytes in records {
+        for bytes in records.filter(|bytes| self.filter.may_match(bytes)) {
             if !self.take(AuditRecord::from_bytes(bytes)?, found) {
                 return Ok(false);
             }
