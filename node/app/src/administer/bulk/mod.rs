@@ -1,6 +1,6 @@
 //! Bulk actions: one action on many people or tokens, with a preview and a result for each.
 //!
-//! The preview is a [`BulkJob`]: the rows, what will become of each, and the revision that this was judged at. It travels
+//! The preview is a [`BulkJob`]: the rows, what will become of each, and the revision of that forecast. It travels
 //! sealed with the administrator, so any node can take its next step, and no node stores it. A row that has changed
 //! since the preview is left alone. That also makes a step harmless that is sent twice.
 //!
