@@ -58,6 +58,7 @@ fn texts(files: &[PathBuf]) -> Result<String> {
         let is_of_problems = file.starts_with("src/problems");
         read(file, if is_of_problems { &mut problems } else { &mut own })?;
     }
+    compare(files, &own)?;
     let table = |catalogue: Catalogue| format!("&[Entry] = &{:?}", Vec::from_iter(catalogue));
     Ok(format!(
         "static OWN: {};\nstatic PROBLEMS: {};",
@@ -81,9 +82,42 @@ fn read(file: &Path, into: &mut Catalogue) -> Result<()> {
                 );
             }
         }
-        into.insert(english, translations.into());
+        if into.insert(english.clone(), translations.into()).is_some() {
+            refuse(
+                file,
+                &english,
+                "is translated twice: keep it in the folder above both uses",
+            );
+        }
     }
     Ok(())
+}
+
+/// Every text of the sources is translated, and every translation is used.
+fn compare(files: &[PathBuf], catalogue: &Catalogue) -> Result<()> {
+    let mut unused = BTreeSet::from_iter(catalogue.keys().map(String::as_str));
+    for file in ending_in(files, &["rs", "html"]) {
+        for english in literals(&fs::read_to_string(file)?) {
+            unused.remove(english);
+            if !catalogue.contains_key(english) {
+                refuse(file, english, "is in no texts.toml");
+            }
+        }
+    }
+    for english in unused {
+        refuse(Path::new("texts.toml"), english, "is not used");
+    }
+    Ok(())
+}
+
+/// The arguments of the function `t` in Rust or in a template.
+fn literals(source: &str) -> impl Iterator<Item = &str> {
+    let calls = source
+        .match_indices("t(")
+        .map(|(at, call)| (&source[..at], &source[at + call.len()..]));
+    calls
+        .filter(|(before, _)| !before.ends_with(|c: char| c.is_alphanumeric() || c == '_'))
+        .filter_map(|(_, after)| after.trim_start().strip_prefix('"')?.split('"').next())
 }
 
 fn placeholders(text: &str) -> BTreeSet<&str> {

@@ -118,6 +118,9 @@ fn step_up(stage: &mut Stage) -> Result<()> {
         Ok(())
     })?;
     stage.click("Create recovery codes")?;
+    stage.see("Confirm that it is you")?;
+    // However long the ceremony takes, its proof is still fresh when the form follows.
+    api.patch(SETTINGS, &json!({"step_up_ms": 300_000}))?;
     stage.click("Use a passkey")?;
     stage.see("They are shown only now.")?;
     stage.inspect("passkeys-recovery")?;
