@@ -102,7 +102,7 @@ impl<'a, Req, Res> Call<'a, Req, Res> {
     }
 
     /// Takes from the visitor's form which revision it showed, and whether users may be locked out.
-    pub(crate) fn as_formed(mut self) -> Self {
+    pub(crate) fn on_form_terms(mut self) -> Self {
         let form = &self.untyped.visit.form;
         self.untyped.revision = form.get("revision").parse().ok();
         self.query("allow_lockout", form.get("allow_lockout"))

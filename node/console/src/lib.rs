@@ -7,7 +7,8 @@
 //! ```
 //!
 //! Start with `pages/mod.rs`. A page is a folder with its handler, its templates and its texts. It has no rules of its
-//! own: it calls the API's handlers in this process, as its visitor, or a use case that checks the visitor's permission.
+//! own: it calls the API's handlers in this process, as its visitor, or a use case that checks the visitor's
+//! permission.
 //!
 //! A node keeps nothing between two requests. What a conversation needs travels in a cookie or a form, or is in the
 //! replicated state, so every request can go to another node.

@@ -72,8 +72,8 @@ pub(crate) fn cookie<'a>(headers: &'a HeaderMap, name: &str) -> Option<&'a str> 
     })
 }
 
-/// Sets a cookie, unless the response already does. Without a lifetime it ends with the browser; 0 removes it. Lifetimes
-/// are relative, so the browser's clock may be wrong.
+/// Sets a cookie, unless the response already does. Without a lifetime it ends with the browser; 0 removes it.
+/// Lifetimes are relative, so the browser's clock may be wrong.
 pub(crate) fn set_cookie(response: &mut Response, name: &str, value: &str, lifetime_s: Option<u32>) {
     let start = format!("__Host-{name}=");
     let mut lines = response.headers().get_all(header::SET_COOKIE).into_iter();

@@ -262,7 +262,7 @@ impl Kind {
 
 /// A call about the object that the address names, in the revision that the form showed.
 pub(crate) fn call(visit: &Visit, target: Target) -> Call<'_, Value, Value> {
-    Call::new(visit, target).at(visit.segment(0)).as_formed()
+    Call::new(visit, target).at(visit.segment(0)).on_form_terms()
 }
 
 /// Makes a change whose form may have an [`undo_field`].

@@ -1,4 +1,5 @@
-//! What a challenge asks for. A device shows the challenge's text; a page makes a form of this, in its reader's language.
+//! What a challenge asks for. A device shows the challenge's text; a page makes a form of this, in its reader's
+//! language.
 
 use minicbor::{Decode, Encode};
 

@@ -34,7 +34,7 @@ pub(super) async fn retain(visit: Visit) -> Outcome {
                 rule[limit] = json!(typed.saturating_mul(unit));
             }
         }
-        visit.api(SET_RETENTION).as_formed().json(&rule).await
+        visit.api(SET_RETENTION).on_form_terms().json(&rule).await
     };
     let Err(refused) = saved.await else {
         return visit.done("/audit/integrity", t("The retention rule was saved."));

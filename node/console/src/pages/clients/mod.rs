@@ -175,7 +175,7 @@ async fn rotate(visit: Visit) -> Outcome {
     match visit
         .api(ROTATE_SECRET)
         .at(visit.segment(0))
-        .as_formed()
+        .on_form_terms()
         .form(&form)
         .await
     {

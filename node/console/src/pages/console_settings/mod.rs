@@ -19,7 +19,7 @@ async fn show(visit: Visit) -> Outcome {
 
 async fn save(visit: Visit) -> Outcome {
     let form = form(&visit);
-    let saved = async { visit.api(CHANGE_CONSOLE).as_formed().json(&form.read()?).await }.await;
+    let saved = async { visit.api(CHANGE_CONSOLE).on_form_terms().json(&form.read()?).await }.await;
     let Err(refused) = saved else {
         return visit.done(PATH, t("The settings were saved."));
     };

@@ -151,7 +151,7 @@ async fn replace(visit: Visit) -> Outcome {
         return sign_in::step_up(&visit);
     }
     let lost = visit.form.has("lost").then(|| visit.form.get("lost").to_owned());
-    let call = visit.api(REPLACE_TOKENS).at(visit.segment(0)).as_formed();
+    let call = visit.api(REPLACE_TOKENS).at(visit.segment(0)).on_form_terms();
     let created = call.send(&ReplaceTokens { lost }).await?;
     let blocked = Notice::good(t(
         "What was lost is blocked on all nodes, and trusted devices are revoked.",

@@ -160,10 +160,10 @@ impl Section {
     async fn send(self, visit: &Visit, body: &Value) -> Result<(), Refused> {
         let user = visit.segment(0);
         let changed = match self {
-            Self::Details => visit.api(CHANGE_USER).at(user).as_formed().json(body).await,
-            Self::Access => visit.api(CHANGE_ACCESS).at(user).as_formed().json(body).await,
-            Self::Password => visit.api(SET_PASSWORD).at(user).as_formed().json(body).await,
-            Self::Pin => visit.api(SET_PIN).at(user).as_formed().json(body).await,
+            Self::Details => visit.api(CHANGE_USER).at(user).on_form_terms().json(body).await,
+            Self::Access => visit.api(CHANGE_ACCESS).at(user).on_form_terms().json(body).await,
+            Self::Password => visit.api(SET_PASSWORD).at(user).on_form_terms().json(body).await,
+            Self::Pin => visit.api(SET_PIN).at(user).on_form_terms().json(body).await,
         };
         changed.map(drop)
     }

@@ -66,7 +66,12 @@ async fn enable(visit: Visit) -> Outcome {
 }
 
 async fn delete(visit: Visit) -> Outcome {
-    visit.api(DELETE_USER).at(visit.segment(0)).as_formed().call().await?;
+    visit
+        .api(DELETE_USER)
+        .at(visit.segment(0))
+        .on_form_terms()
+        .call()
+        .await?;
     visit.done("/people", t("The account and its tokens are deleted."))
 }
 

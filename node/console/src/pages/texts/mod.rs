@@ -57,7 +57,7 @@ async fn list(visit: Visit) -> Outcome {
         .showing(&default)
         .editable(may);
     if visit.is_post {
-        match visit.api(SET_DEFAULT_LANGUAGE).as_formed().form(&form).await {
+        match visit.api(SET_DEFAULT_LANGUAGE).on_form_terms().form(&form).await {
             Ok(_) => return visit.done("/texts", t("Saved.")),
             Err(refused) => form = form.refused_beside(&refused, &default),
         }
@@ -196,7 +196,7 @@ async fn save(visit: Visit) -> Outcome {
         .api(SET_TEXT)
         .at(text.channel)
         .at(text.tag)
-        .as_formed()
+        .on_form_terms()
         .form(&form)
         .await
     {
@@ -211,7 +211,7 @@ async fn remove(visit: Visit) -> Outcome {
         .api(REMOVE_TEXT)
         .at(text.channel)
         .at(text.tag)
-        .as_formed()
+        .on_form_terms()
         .call()
         .await?;
     visit.done("/texts", t("Your text is deleted."))

@@ -97,7 +97,7 @@ impl Task {
                 t("The token is resynchronised."),
             ),
             Self::Change => (
-                visit.api(CHANGE_TOKEN).at(id).as_formed().json(&typed).await,
+                visit.api(CHANGE_TOKEN).at(id).on_form_terms().json(&typed).await,
                 t("The token is saved."),
             ),
             Self::Assign => {
@@ -106,7 +106,7 @@ impl Task {
                     visit
                         .api(ASSIGN_TOKEN)
                         .at(id)
-                        .as_formed()
+                        .on_form_terms()
                         .json(&owner)
                         .await
                         .map_err(at_owner),

@@ -140,13 +140,13 @@ fn actions(visit: &Visit, token: &Token) -> Html {
 }
 
 async fn act(visit: Visit, endpoint: Endpoint<Nothing, quorate_api::Token>, said: Text) -> Outcome {
-    let token = visit.api(endpoint).at(visit.segment(0)).as_formed().call().await?;
+    let token = visit.api(endpoint).at(visit.segment(0)).on_form_terms().call().await?;
     visit.done(&format!("/tokens/{}", token.id), said)
 }
 
 async fn delete(visit: Visit) -> Outcome {
     let token = visit.api(SHOW_TOKEN).at(visit.segment(0)).call().await?;
-    visit.api(DELETE_TOKEN).at(&token.id).as_formed().call().await?;
+    visit.api(DELETE_TOKEN).at(&token.id).on_form_terms().call().await?;
     visit.done(&above(&token), t("The token is deleted."))
 }
 
