@@ -2,7 +2,12 @@
 
 // Addresses of one kind differ only in IDs, numbers and their query.
 function kindOf(url) {
-  return url.pathname.replace(/\/([a-z]+-[0-9a-f]{16}|\d+)(?=\/|$)/g, "/one");
+  return url.pathname.replace(/\/([a-z]+-[0-9a-f]{16}|\d+)(?=\/|$)/g, "/one") + (isChosenForm(url) ? "/form" : "");
+}
+
+// Some objects are made in two steps at one path: the choice of a kind, then its form.
+function isChosenForm(url) {
+  return url.pathname.endsWith("/new") && url.searchParams.has("kind");
 }
 
 // A form is sent without its token: the gate judges the role first, and then carries nothing out.
@@ -40,7 +45,7 @@ async function crawl(starts, samples) {
     const key = `${method} ${kind} ${[...url.searchParams.keys()].sort()}`;
     const alike = seen.get(key) ?? [];
     // Lists combine their filters without end.
-    const isCombined = url.searchParams.size > 1 && from.startsWith(`${url.pathname}?`);
+    const isCombined = url.searchParams.size > 1 && from.startsWith(`${url.pathname}?`) && !isChosenForm(url);
     if (isCombined || alike.includes(address) || alike.length >= samples) return;
     seen.set(key, [...alike, address]);
     stops.push({ method, kind, address, from });
