@@ -7,6 +7,7 @@ use cluster_tests::{
     people::{self, PASSWORD},
     process,
 };
+use quorate_gateways::ClosedPort;
 use serde_json::json;
 
 use crate::harness::{Scenario, Stage};
@@ -17,6 +18,7 @@ pub const SCENARIOS: &[Scenario] = &[
         filters_and_export,
     ),
     ("audit: a change shows old and new values, and who made it", old_and_new),
+    ("audit: a sealed connection counts as changed only if it is", sealed),
     ("audit: logins at another node appear live", live),
     ("audit: verifies, and so does its download", verification),
 ];
@@ -119,6 +121,26 @@ fn old_and_new(stage: &mut Stage) -> Result<()> {
     stage.click("Client created")?;
     stage.see("Shared secret Not set Not recorded")?;
     stage.lacks("long secret")
+}
+
+fn sealed(stage: &mut Stage) -> Result<()> {
+    let (api, nobody) = (stage.api()?, ClosedPort::new());
+    let at = |path| json!({"kind": {"http": {"url": format!("http://127.0.0.1:{}/{path}", nobody.number())}}});
+    api.post(
+        "/api/v1/gateways",
+        &json!({"name": "sealed", "channels": ["sms"], "settings": at("old")}),
+    )?;
+    api.patch("/api/v1/gateways/sealed", &json!({"priority": 7}))?;
+    api.patch(
+        "/api/v1/gateways/sealed",
+        &json!({"channels": ["sms"], "settings": at("new")}),
+    )?;
+    api.ask("DELETE", "/api/v1/gateways/sealed", None)?;
+    let records = &api.get("/api/v1/audit?kind=change_gateway&last=2")?["items"];
+    assert_eq!(records[0]["details"]["new.priority"], "7");
+    assert_eq!(records[0]["details"].get("new.connection"), None);
+    assert_eq!(records[1]["details"]["new.connection"], "(secret)");
+    Ok(())
 }
 
 fn live(stage: &mut Stage) -> Result<()> {

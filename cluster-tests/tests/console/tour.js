@@ -1,8 +1,9 @@
 // Follows the links of the console from within a page, which is much faster than opening each of them.
 
-// Addresses of one kind differ only in IDs, numbers and their query.
+// Addresses of one kind differ only in IDs, numbers, roles and their query.
 function kindOf(url) {
-  return url.pathname.replace(/\/([a-z]+-[0-9a-f]{16}|\d+)(?=\/|$)/g, "/one") + (isChosenForm(url) ? "/form" : "");
+  const path = url.pathname.replace(/\/([a-z]+-[0-9a-f]{16}|\d+|(?<=roles\/)\w+)(?=\/|$)/g, "/one");
+  return path + (isChosenForm(url) ? "/form" : "");
 }
 
 // Some objects are made in two steps at one path: the choice of a kind, then its form.
