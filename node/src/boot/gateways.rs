@@ -192,6 +192,11 @@ impl Notifier for Gateways {
         let channels = gateway.channels.iter().map(|one| core_channel(*one)).collect();
         let level = (!gateway.is_of_first_release()).then_some(Level::SECOND);
         let at_once = gateway.known_limit();
+        // The record has the name and priority that count. Changing these copies would be audited as a new connection.
+        if let Some(former) = &former {
+            gateway.name.clone_from(&former.gateway.name);
+            gateway.priority = former.gateway.priority;
+        }
         let kept = StoredSettings::of(gateway);
         let kept = serde_json::to_vec(&kept).map_err(|error| vec![problem("settings", &error.to_string())])?;
         Ok(ReadGateway {
