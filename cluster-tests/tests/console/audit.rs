@@ -144,10 +144,10 @@ fn sealed(stage: &mut Stage) -> Result<()> {
 }
 
 fn live(stage: &mut Stage) -> Result<()> {
-    let mut person = cluster_tests::Person::new("lena.vogt");
+    let mut person = cluster_tests::Person::new("livia.roth");
     people::import_all(&stage.api()?, std::slice::from_ref(&person))?;
     stage.sign_in("auditor")?;
-    stage.open_at(1, "/audit?user=lena.vogt&method=one_step")?;
+    stage.open_at(1, "/audit?user=livia.roth&method=one_step")?;
     stage.see("0 records")?;
     stage.click("Follow live")?;
     stage.see("Stop following")?;
@@ -157,9 +157,9 @@ fn live(stage: &mut Stage) -> Result<()> {
     assert!(stage.href("Login accepted")?.contains("/logins/"));
     stage.click("Stop following")?;
     stage.see("2 records")?;
-    stage.open("/audit?user=lena.vogt&method=passcode_only")?;
+    stage.open("/audit?user=livia.roth&method=passcode_only")?;
     stage.see("0 records")?;
-    stage.open("/audit?user=lena.vogt")?;
+    stage.open("/audit?user=livia.roth")?;
     stage.picture("audit")
 }
 

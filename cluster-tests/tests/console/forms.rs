@@ -11,6 +11,7 @@ pub const SCENARIOS: &[Scenario] = &[
     ("forms: two administrators change the same object", two_administrators),
     ("forms: doubled and expired", doubled_and_expired),
     ("forms: the node dies in the middle", node_dies),
+    ("forms: kept while there is no quorum", no_quorum),
     ("forms: other sites can neither send nor frame them", other_sites),
     ("forms: saving keeps every setting", saving_keeps_everything),
 ];
@@ -129,6 +130,21 @@ fn node_dies(stage: &mut Stage) -> Result<()> {
     )?;
     ensure!(sent.status == 303, "{}", sent.body);
     stored(stage, "/applications/workstations").map(drop)
+}
+
+fn no_quorum(stage: &mut Stage) -> Result<()> {
+    stage.tolerate("503");
+    stage.sign_in("admin")?;
+    stage.open("/applications/new")?;
+    stage.fill("Name", "warehouse")?;
+    stage.cluster.nodes[1..].iter_mut().try_for_each(|node| node.kill())?;
+    stage.click("Add")?;
+    stage.see("cannot reach a majority")?;
+    stage.cluster.nodes[1..].iter_mut().try_for_each(|node| node.start())?;
+    stage.cluster.nodes.iter().try_for_each(|node| node.ready())?;
+    stage.click("Send again")?;
+    stage.see("Saved.")?;
+    stored(stage, "/applications/warehouse").map(drop)
 }
 
 fn other_sites(stage: &mut Stage) -> Result<()> {

@@ -19,7 +19,7 @@ pub const SCENARIOS: &[Scenario] = &[
 fn across_nodes(stage: &mut Stage) -> Result<()> {
     stage.sign_in("admin")?;
     stage.open("/imports")?;
-    stage.click("Text message")?;
+    stage.click("SMS")?;
     let file = format!(
         "name,password,mobile\nines.moreau,{PASSWORD},+491712345601\nivo.petrov,,+491712345602\nida.lund,Ab1!,\n"
     );

@@ -27,6 +27,11 @@ pub const SCENARIOS: &[Scenario] = &[
     ("settings: a rule without scripts undoes itself", rule_without_scripts),
     ("settings: a directory is tested step by step", directory),
     ("settings: a gateway is tested step by step", gateway),
+    ("settings: a gateway from a preset", preset),
+    (
+        "settings: many clients; one gets a new secret and is disabled on trial",
+        many_clients,
+    ),
     ("settings: a text has a preview", text),
     ("settings: an API token is shown once and revoked", api_token),
 ];
@@ -211,6 +216,58 @@ fn gateway(stage: &mut Stage) -> Result<()> {
     ensure!(mailbox.wait_for(1)[0].to_string().contains("someone@example.org"));
     stage.click("post-room")?;
     disable(stage)
+}
+
+fn preset(stage: &mut Stage) -> Result<()> {
+    stage.sign_in("admin")?;
+    stage.open("/gateways/new")?;
+    stage.fill("Name", "modem")?;
+    stage.click("Kannel")?;
+    for (field, value) in [
+        ("url", "http://127.0.0.1:1"),
+        ("username", "sms"),
+        ("password", "box"),
+        ("sender", "Clinic"),
+    ] {
+        stage.fill(field, value)?;
+    }
+    stage.click("Add")?;
+    stage.see("Saved.")?;
+    ensure!(stage.value("URL")?.contains("sendsms"));
+    disable(stage)
+}
+
+fn many_clients(stage: &mut Stage) -> Result<()> {
+    let api = stage.cluster.nodes[0].api();
+    for number in 1..=51 {
+        let (name, networks) = (format!("ward-{number}"), [format!("198.51.100.{number}")]);
+        api.post(
+            "/api/v1/clients",
+            &json!({"name": name, "networks": networks, "application": people::APPLICATION, "note": "=1+1"}),
+        )?;
+    }
+    stage.sign_in("admin")?;
+    stage.open("/clients?filter=WARD-&sort=0")?;
+    let file = stage.get(&stage.href("Export as CSV")?)?.body;
+    ensure!(
+        file.lines().count() == 52 && file.matches("\"'=1+1\"").count() == 51,
+        "{file}"
+    );
+    stage.click("Next")?;
+    ensure!(stage.texts("td > a")? == ["ward-51"]);
+    stage.click("ward-51")?;
+    stage.click("Replace the secret")?;
+    stage.see("shown only now")?;
+    stage.click("ward-51")?;
+    stage.see("Two secrets are valid.")?;
+    stage.click("Disable")?;
+    stage.click("Try it for 10 minutes")?;
+    stage.see("The change is in force.")?;
+    ensure!(api.get("/api/v1/clients/ward-51")?["enabled"] == false);
+    stage.click("Undo")?;
+    stage.see("is undone.")?;
+    ensure!(api.get("/api/v1/clients/ward-51")?["enabled"] == true);
+    Ok(())
 }
 
 fn text(stage: &mut Stage) -> Result<()> {

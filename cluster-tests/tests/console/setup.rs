@@ -44,15 +44,21 @@ fn whole(stage: &Stage, machines: &mut Cluster) -> Result<()> {
         "a cluster was created without the code"
     );
     stage.open(&at(node, "/any/address"))?;
+    inspect(stage, "setup-code")?;
     stage.fill("One-time code", "AAAA-BBBB-CCCC-DDDD")?;
     stage.click("Continue")?;
     stage.see("This code is wrong")?;
     let used = code(node)?;
-    enter(stage, node)?;
+    stage.forget_cookies()?;
+    stage.fill("One-time code", &used)?;
+    stage.click("Continue")?;
+    stage.inspect("setup-language")?;
+    stage.click_in("Choose your language", "English")?;
     restart(stage, node)?;
-    stage.inspect("setup-start")?;
+    inspect(stage, "setup-start")?;
     stage.picture("setup-start")?;
     stage.click("Create a new cluster")?;
+    inspect(stage, "setup-name")?;
     stage.fill("Name of the console", "not a name")?;
     stage.click("Continue")?;
     stage.see("Nothing was changed")?;
@@ -60,7 +66,6 @@ fn whole(stage: &Stage, machines: &mut Cluster) -> Result<()> {
     stage.fill("Name of the console", &name)?;
     stage.click("Test the name")?;
     stage.see("The name leads to this cluster.")?;
-    stage.inspect("setup-name")?;
     let certificates = node.data_dir().join("certificates");
     ensure!(stage.get("/setup/ca.pem")?.body == fs::read_to_string(certificates.join("ca.pem"))?);
     let mut sum = std::process::Command::new("sha256sum");
@@ -78,10 +83,12 @@ fn whole(stage: &Stage, machines: &mut Cluster) -> Result<()> {
     );
     stage.click("Continue at localhost")?;
     stage.click("Continue")?;
+    inspect(stage, "setup-administrator")?;
     create_administrator(stage)?;
     stage.inspect("setup-sheet")?;
     stage.authenticator()?;
     stage.click("I have kept the sheet")?;
+    inspect(stage, "setup-factor")?;
     stage.click("Add a passkey")?;
     prove_key(stage, node)?;
     restart(stage, node)?;
@@ -90,6 +97,8 @@ fn whole(stage: &Stage, machines: &mut Cluster) -> Result<()> {
 }
 
 fn prove_key(stage: &Stage, node: &Node) -> Result<()> {
+    stage.see("Show the key")?;
+    inspect(stage, "setup-key")?;
     stage.click("Show the key")?;
     let key = shown(stage)?;
     ensure!(fs::read_to_string(node.home.join("application.key"))?.contains(&key));
@@ -106,14 +115,17 @@ fn prove_key(stage: &Stage, node: &Node) -> Result<()> {
 }
 
 fn first_login(stage: &Stage, node: &Node) -> Result<()> {
+    inspect(stage, "setup-people")?;
     stage.click("Connect a directory")?;
     stage.see("Step 7 of 10")?;
     let mut alice = Person::new("alice");
     people::import_all(&node.api(), std::slice::from_ref(&alice))?;
     stage.click("Continue the setup")?;
+    inspect(stage, "setup-mail")?;
     stage.click("Connect a mail server")?;
     stage.click("Continue the setup")?;
     stage.click("Skip for now")?;
+    inspect(stage, "setup-client")?;
     stage.click("Add a RADIUS client")?;
     stage.fill("Name", "office-vpn")?;
     stage.fill("Addresses", "127.0.0.1")?;
@@ -147,6 +159,7 @@ fn more_nodes(stage: &Stage, machines: &mut Cluster) -> Result<()> {
     stage.fill("One-time code", &code(third)?)?;
     stage.click("Continue")?;
     stage.click("Join a cluster")?;
+    inspect(stage, "setup-join")?;
     for (line, answer) in [
         (&lines[1][..60], "incomplete or mistyped"),
         (&lines[0], "did not admit this machine"),
@@ -224,6 +237,7 @@ fn restore(stage: &Stage, machines: &mut Cluster) -> Result<()> {
     stage.see("There is a key here, but no data.")?;
     fs::remove_file(key_file)?;
     stage.click("Restore a backup")?;
+    inspect(stage, "setup-restore")?;
     for (file, key, answer) in [
         (&backup, "", "needs the key of the cluster"),
         (&node.config_file(), &key, "cannot be read as a backup"),
@@ -274,6 +288,18 @@ fn closed(stage: &Stage, machines: &mut Cluster) -> Result<()> {
     fs::remove_file(node.data_dir().join("identity"))?;
     ensure!(node.try_quorate(&["run"])?.status.code() == Some(3));
     Ok(())
+}
+
+/// What the tour does with the other pages. No link leads it to these.
+fn inspect(stage: &Stage, name: &str) -> Result<()> {
+    for language in ["de", "ar-XB"] {
+        stage.language(language)?;
+        stage.reload()?;
+        stage.inspect_layout(&format!("{name}-{language}"))?;
+    }
+    stage.language("en")?;
+    stage.reload()?;
+    stage.inspect(name)
 }
 
 fn on_machines(stage: &Stage, scenario: fn(&Stage, &mut Cluster) -> Result<()>) -> Result<()> {

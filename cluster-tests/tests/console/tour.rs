@@ -15,7 +15,7 @@ use quorate_gateways::ClosedPort;
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use serde_json::{Value, json};
 
-use crate::harness::{DESKTOP_PX, PHONE_PX, Scenario, Stage};
+use crate::harness::{Scenario, Stage};
 
 pub const SCENARIOS: &[Scenario] = &[
     ("tour: roles are offered what they may do, and refused the rest", roles),
@@ -116,8 +116,7 @@ fn each_page(stage: &Stage, language: &str) -> Result<()> {
             let result = if language == "en" {
                 stage.inspect(&name)
             } else {
-                // Long words hurt most on a phone, and mirroring shows best on a desktop.
-                stage.inspect_layout_picturing(&name, &[if language == "de" { PHONE_PX } else { DESKTOP_PX }])
+                stage.inspect_layout(&name)
             };
             if let Err(error) = result {
                 eprintln!("{error:#}");

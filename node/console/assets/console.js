@@ -6,6 +6,9 @@ const PATIENCE_MS = 700;
 /** How long a second click on the same form is taken for a slip, in ms. */
 const DOUBLE_CLICK_MS = 1000;
 
+/** After a download the page stays. It learns that the file has come because the answer removes this cookie. */
+const WAITING = "__Host-waiting=1";
+
 /**
  * @param {string} id
  * @param {boolean} isShown
@@ -37,6 +40,7 @@ document.addEventListener("click", async ({ target }) => {
 
 /** @type {WeakMap<Element, number>} */
 const sentAt = new WeakMap();
+let waiting = 0;
 
 document.addEventListener("submit", (event) => {
   const form = event.target;
@@ -44,11 +48,19 @@ document.addEventListener("submit", (event) => {
   // The answer to the second click would replace the first, which may show a secret only once.
   if (event.timeStamp - (sentAt.get(form) ?? -Infinity) < DOUBLE_CLICK_MS) event.preventDefault();
   sentAt.set(form, event.timeStamp);
-  // After a download the page stays, and the browser shows the progress.
-  if (!event.submitter?.closest(".download")) setTimeout(show, PATIENCE_MS, "working", true);
+  document.cookie = `${WAITING}; Path=/; Secure; SameSite=Lax; Max-Age=600`;
+  clearInterval(waiting);
+  waiting = setInterval(() => {
+    const isWaiting = document.cookie.includes(WAITING);
+    show("working", isWaiting);
+    if (!isWaiting) clearInterval(waiting);
+  }, PATIENCE_MS);
 });
 
-addEventListener("pageshow", () => show("working", false));
+addEventListener("pagehide", () => {
+  clearInterval(waiting);
+  show("working", false);
+});
 document.addEventListener("htmx:afterSwap", () => show("interrupted", false));
 for (const name of ["interrupted", "htmx:sendError", "htmx:responseError"]) {
   document.addEventListener(name, () => show("interrupted", true));

@@ -87,6 +87,9 @@ pub(crate) const LOGINS_PER_PAGE: usize = 25;
 /// Rows on a page of clients, rules and the like.
 pub(crate) const OBJECTS_PER_PAGE: usize = 50;
 
+/// The time that is offered for confirming a change, in ms: enough to try a login.
+pub(crate) const UNDO_MS: u64 = 600_000;
+
 /// Time for trying a rule on past logins: less than load balancers wait for a response.
 pub(crate) const TRIAL: Duration = Duration::from_secs(20);
 

@@ -112,7 +112,10 @@ pub(crate) fn download(name: &str, media_type: &'static str, content: impl Into<
         (header::CONTENT_TYPE, media_type),
         (header::CONTENT_DISPOSITION, &disposition),
     ];
-    (headers, content.into()).into_response()
+    let mut response = (headers, content.into()).into_response();
+    // Tells the page that has asked for it to stop showing that it is working.
+    set_cookie(&mut response, "waiting", "", Some(0));
+    response
 }
 
 #[cfg(test)]

@@ -1,4 +1,5 @@
-//! Checks of how a page looks, and its pictures. They go to `QUORATE_PICTURES`, or to `target/pictures`.
+//! Checks of how a page looks, and its pictures. These take most of the time, so they are taken only if
+//! `QUORATE_PICTURES` names a folder for them.
 
 use std::{env, fs, path::Path};
 
@@ -12,8 +13,8 @@ const WCAG_22_AA: &[&str] = &["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag2
 /// The rules whose result depends on colours.
 const COLOURS: &[&str] = &["color-contrast", "link-in-text-block"];
 
-pub const DESKTOP_PX: u64 = 1280;
-pub const PHONE_PX: u64 = 320;
+const DESKTOP_PX: u64 = 1280;
+const PHONE_PX: u64 = 320;
 const WINDOW_HEIGHT_PX: u64 = 800;
 /// The rest of a longer page is more rows of the same list.
 const PICTURE_HEIGHT_PX: u64 = 2400;
@@ -37,18 +38,11 @@ impl Browser {
 
     /// Checks that the page does not scroll sideways on a phone or a desktop.
     pub fn inspect_layout(&self, name: &str) -> Result<()> {
-        self.inspect_layout_picturing(name, &[PHONE_PX, DESKTOP_PX])
-    }
-
-    /// The same with pictures at these widths only: they take most of the time.
-    pub fn inspect_layout_picturing(&self, name: &str, pictured_px: &[u64]) -> Result<()> {
         let mut findings = Vec::new();
         for (width_px, suffix) in [(PHONE_PX, "-320"), (DESKTOP_PX, "")] {
             self.resize(width_px, WINDOW_HEIGHT_PX)?;
             findings.extend(self.findings("overflow", json!([]))?);
-            if pictured_px.contains(&width_px) {
-                self.screenshot(&format!("{name}{suffix}"))?;
-            }
+            self.screenshot(&format!("{name}{suffix}"))?;
         }
         ensure!(findings.is_empty(), "{name}: {}", findings.join("\n"));
         Ok(())
@@ -68,7 +62,7 @@ impl Browser {
     }
 
     pub(super) fn screenshot(&self, name: &str) -> Result<()> {
-        self.capture(&folder("QUORATE_PICTURES", "pictures"), name, PICTURE_HEIGHT_PX)
+        env::var_os("QUORATE_PICTURES").map_or(Ok(()), |folder| self.capture(folder.as_ref(), name, PICTURE_HEIGHT_PX))
     }
 
     fn capture(&self, folder: &Path, name: &str, limit_px: u64) -> Result<()> {

@@ -15,7 +15,6 @@ use std::{env, path::PathBuf};
 pub use self::{
     actions::{ENTER, TAB},
     browser::Browser,
-    inspect::{DESKTOP_PX, PHONE_PX},
     stage::{Scenario, Stage, play},
 };
 

@@ -10,8 +10,8 @@ use serde::de::DeserializeOwned;
 use serde_json::Value;
 
 use crate::api::{Call, Target};
-use crate::form;
 use crate::prelude::*;
+use crate::{form, limits};
 
 /// The field that says after what time a change is undone, unless it is confirmed.
 const CONFIRM_WITHIN: &str = "confirm_within_ms";
@@ -178,7 +178,13 @@ impl Kind {
 
     async fn act(&self, visit: Visit, target: Target, done: Text) -> Outcome {
         let object = self.find(&visit).await?;
-        let after = call(&visit, target).call().await?;
+        let after = call(&visit, target)
+            .query(CONFIRM_WITHIN, visit.form.get(CONFIRM_WITHIN))
+            .call()
+            .await?;
+        if visit.form.has(CONFIRM_WITHIN) {
+            return saved(&visit, self.path);
+        }
         let to = after["id"].as_str().map_or(self.path.to_owned(), |id| self.address(id));
         visit.done(&to, done.with("name", text(&object["name"])))
     }
@@ -204,7 +210,10 @@ impl Kind {
         let mut fields = (self.fields)(visit, object);
         let button = match care {
             Care::Trial => {
-                fields.extend([crate::pages::rules::trial_field(&preview), undo_field(Some(600_000))]);
+                fields.extend([
+                    crate::pages::rules::trial_field(&preview),
+                    undo_field(Some(limits::UNDO_MS)),
+                ]);
                 t("Apply")
             }
             Care::Undo | Care::Preview => {
@@ -242,7 +251,11 @@ impl Kind {
 
     fn buttons(&self, object: &Value) -> Html {
         let name = text(&object["name"]);
-        let button = |label, verb| Action::new(label, self.action(object, verb)).with("revision", &object["revision"]);
+        let button = |label, verb| {
+            Action::new(label, self.action(object, verb))
+                .with("revision", &object["revision"])
+                .on_trial((self.care >= Care::Undo).then_some(limits::UNDO_MS))
+        };
         let switch = match object["enabled"] == true {
             true => button(t("Disable"), "disable")
                 .confirmed(t("Disable {name}? Logins that depend on it may fail.").with("name", name)),

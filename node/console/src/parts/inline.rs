@@ -76,6 +76,7 @@ pub(crate) struct Action {
     class: &'static str,
     values: Values,
     question: Option<Text>,
+    trial: Option<(u64, Text)>,
 }
 
 impl Action {
@@ -86,6 +87,7 @@ impl Action {
             class: "",
             values: Values::default(),
             question: None,
+            trial: None,
         }
     }
 
@@ -106,6 +108,12 @@ impl Action {
             question: Some(question),
             ..self
         }
+    }
+
+    /// Lets the question also offer to undo the change after this time, unless it is confirmed.
+    pub(crate) fn on_trial(self, trial_ms: Option<u64>) -> Self {
+        let trial = trial_ms.map(|ms| (ms, t("Try it for {time}").with("time", Text::duration(ms))));
+        Self { trial, ..self }
     }
 
     fn id(&self) -> String {

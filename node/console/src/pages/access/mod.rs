@@ -35,7 +35,7 @@ fn known(role: quorate_api::Role) -> Role {
 
 async fn show(visit: Visit) -> Outcome {
     let roles = visit.api(LIST_ROLES).call().await?.items;
-    let columns = [t("Role"), t("Needs two factors"), t("May trust a browser")];
+    let columns = [t("Role"), t("Always needs two factors"), t("May trust devices")];
     let roles = Card::new(t("Roles")).part(Table::new(columns, roles.iter().map(role_row)));
     let tokens = visit.api(LIST_API_TOKENS).all().await?;
     let page = Page::new(t("Access")).lead(t("Who may administer Quorate, in person or by script."));
@@ -61,7 +61,10 @@ fn administrators(visit: &Visit) -> Card {
     Card::new(t("Administrators"))
         .lead(t("To give someone a role, open that person’s page."))
         .action(Link::new(t("Show all"), "/people?role=privileged").class("button small"))
-        .part(Table::new([t("Person"), t("Role"), t("Needs two factors")], rows))
+        .part(Table::new(
+            [t("Person"), t("Role"), t("Always needs two factors")],
+            rows,
+        ))
 }
 
 fn role_row(rule: &RoleRule) -> [Html; 3] {
@@ -111,8 +114,8 @@ async fn role(visit: Visit) -> Outcome {
         .map(|permission| Badge(Tone::Neutral, permissions::name(permission)));
     let rights = (role != Role::User).then(|| Card::new(t("Rights")).part(Html::all(badges).within("row")));
     let fields = vec![
-        Field::switch("mfa_required", t("Needs two factors")),
-        Field::switch("may_trust", t("May trust a browser")),
+        Field::switch("mfa_required", t("Always needs two factors")),
+        Field::switch("may_trust", t("May trust devices")),
         Field::duration("trust_ms", t("A browser is trusted for")),
     ];
     let page = Page::new(words::role(role))

@@ -48,7 +48,7 @@ async fn show(visit: Visit) -> Outcome {
     let history = Card::new(t("Last events"))
         .lead(t("A backup is recorded when it begins, even if it fails later."))
         .part(Html::of(Events::new(&visit, &taken)));
-    let download = Action::new(t("Download a backup"), "/backups/download").class("primary download");
+    let download = Action::new(t("Download a backup"), "/backups/download").class("primary");
     let page = Page::new(t("Backups"))
         .lead(t(
             "Only the application key opens a backup. Keep the two in different places.",

@@ -29,12 +29,12 @@ fn page(visit: &Visit, users: Form, tokens: Form) -> Outcome {
         .lead(t(
             "With addresses and groups, exactly as stored. For a spreadsheet, export the list of people instead.",
         ))
-        .part(users.html().within("download"));
+        .part(users);
     let tokens = Card::new(t("Tokens with their secrets"))
         .lead(t(
             "An encrypted PSKC file with all TOTP, HOTP and YubiKey tokens, except suspended ones.",
         ))
-        .part(tokens.html().within("download"));
+        .part(tokens);
     visit.show(
         Page::new(t("Export for another system"))
             .under(t("Reports"), "/reports")

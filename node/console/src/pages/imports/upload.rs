@@ -80,9 +80,9 @@ fn form(visit: &Visit) -> Form {
 
 fn channels() -> [(&'static str, Text, Channel); 3] {
     [
-        ("sms", t("Text message"), Channel::Sms),
+        ("sms", "SMS".text(), Channel::Sms),
         ("voice", t("Phone call"), Channel::Voice),
-        ("email", t("Email"), Channel::Email),
+        ("email", t("Mail"), Channel::Email),
     ]
 }
 

@@ -102,7 +102,7 @@ fn result(state: &State, status: &ClusterStatus, choice: &Choice, stranded: &Loc
     let more = t("These are the first. The export has them all.")
         .html()
         .within("muted");
-    card.action(Link::new(t("Export"), choice.query.with("export", 1).at("/outages")).class("button small download"))
+    card.action(Link::new(t("Export"), choice.query.with("export", 1).at("/outages")).class("button small"))
         .part(Notice::warning(sentence).part(advice))
         .part(Table::new([t("Person"), t("Application")], rows))
         .part(Html::all(

@@ -50,7 +50,7 @@ async fn report(visit: &Visit, card: Card, list: List, query: &str) -> Result<Ca
     if sheet.total == 0 {
         return Ok(card);
     }
-    let export = Action::new(t("Export as CSV"), query.at(&list.below("export"))).class("small download");
+    let export = Action::new(t("Export as CSV"), query.at(&list.below("export"))).class("small");
     Ok(card
         .action(Link::new(t("Show all"), query.at(list.path())).class("button small"))
         .action(Html::all(visit.may(Permission::ExportUsers).then_some(export)))
