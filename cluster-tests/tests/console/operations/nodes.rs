@@ -66,7 +66,7 @@ fn grouped(number: &serde_json::Value) -> String {
 pub fn a_downloaded_backup_is_whole(browser: &Browser, company: &mut Company) -> Result<()> {
     let folder = tempfile::tempdir()?;
     comes_to_show(browser, &company.url(0, "/backups"), "Up to date")?;
-    browser.picture("backups")?;
+    browser.inspect("backups")?;
     browser.devtools(
         "Page.setDownloadBehavior",
         json!({"behavior": "allow", "downloadPath": folder.path()}),
@@ -129,7 +129,7 @@ pub fn a_failed_backup_and_an_expired_certificate_need_a_person(
     browser.click("1 alert is active")?;
     browser.see("cannot create")?;
     comes_to_show(browser, "/alerts", "no gateway is set up for mail")?;
-    browser.picture("alerts")?;
+    browser.inspect("alerts")?;
     dashboard::tiles_are_their_lists(browser)
 }
 
