@@ -10,7 +10,7 @@ use crate::{limits, protect};
 const EXAMPLE: &str = "[backup]\ndirectory = \"/var/backups/quorate\"\nevery_hours = 24\nkeep = 7";
 
 pub(super) fn routes(routes: Routes) -> Routes {
-    routes.page("/backups", Permission::ReadCluster, show).dangerous(
+    routes.page("/backups", Permission::ReadCluster, show).reveal(
         "/backups/download",
         Permission::TakeBackups,
         download,
