@@ -107,7 +107,7 @@ mod tests {
             Ok(None)
         }
 
-        fn token_uses(&self) -> io::Result<std::collections::HashMap<TokenId, u64>> {
+        fn token_uses(&self) -> io::Result<Vec<(TokenId, u64)>> {
             Ok([].into())
         }
 

@@ -1,6 +1,5 @@
 //! What the rest of the node sees: the port of `quorate_app`, on the store that is open.
 
-use std::collections::HashMap;
 use std::io;
 use std::ops::Range;
 use std::sync::Arc;
@@ -70,7 +69,7 @@ impl LoginStatistics for Statistics {
         self.read(|store| store.used_ms(Table::Tokens, token.0))
     }
 
-    fn token_uses(&self) -> io::Result<HashMap<TokenId, u64>> {
+    fn token_uses(&self) -> io::Result<Vec<(TokenId, u64)>> {
         let uses = self.read(|store| store.uses(Table::Tokens))?;
         Ok(uses.into_iter().map(|(id, at_ms)| (TokenId(id), at_ms)).collect())
     }

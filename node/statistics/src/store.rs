@@ -160,12 +160,15 @@ impl Store {
         Ok(minicbor::decode::<Uses>(&bytes)?.get(&id).copied())
     }
 
-    /// All tokens or clients with their last uses, in no particular order.
+    /// All tokens or clients with their last uses, in the order of their IDs.
     pub fn uses(&self, table: Table) -> Result<Vec<(u64, u64)>, Unusable> {
         let mut uses = Vec::new();
         for row in self.rows.scan_prefix([table as u8]) {
-            uses.extend(minicbor::decode::<Uses>(&row?.1)?);
+            for last_use in minicbor::Decoder::new(&row?.1).map_iter::<u64, u64>()? {
+                uses.push(last_use?);
+            }
         }
+        uses.sort_unstable_by_key(|(id, _)| *id);
         Ok(uses)
     }
 

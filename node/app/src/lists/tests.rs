@@ -1,4 +1,4 @@
-use std::collections::HashMap;
+use std::collections::BTreeMap;
 use std::io;
 use std::ops::Range;
 
@@ -12,7 +12,7 @@ use crate::{Clock, LoginCount, LoginStatistics, NewUser, StatisticsStanding, Tok
 
 const DAY_MS: u64 = 86_400_000;
 
-struct Uses(HashMap<TokenId, u64>);
+struct Uses(BTreeMap<TokenId, u64>);
 
 impl LoginStatistics for Uses {
     fn counts(&self, _: Range<u64>, _: &mut dyn FnMut(LoginCount) -> bool) -> io::Result<()> {
@@ -23,8 +23,8 @@ impl LoginStatistics for Uses {
         Ok(self.0.get(&token).copied())
     }
 
-    fn token_uses(&self) -> io::Result<HashMap<TokenId, u64>> {
-        Ok(self.0.clone())
+    fn token_uses(&self) -> io::Result<Vec<(TokenId, u64)>> {
+        Ok(self.0.clone().into_iter().collect())
     }
 
     fn client_used_ms(&self, _: ClientId) -> io::Result<Option<u64>> {

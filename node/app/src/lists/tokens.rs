@@ -73,7 +73,7 @@ impl TokenFilter {
         let uses = if needs_all {
             statistics.token_uses()?
         } else {
-            HashMap::new()
+            Vec::new()
         };
         let (needle, id) = (Needle::new(&self.text), self.text.trim().parse::<TokenId>().ok());
         // Spares a search of the state for each token's owner.
@@ -83,8 +83,11 @@ impl TokenFilter {
                 .users_by_id()
                 .map(|user| (user.id, (&*user.name.name, needle.is_in_user(user)))),
         );
+        // Both are in the order of the IDs. Looking up each token's use instead misses the processor's cache each time.
+        let mut later_uses = uses.iter().peekable();
         let matches = state.tokens_after(None).filter_map(|token| {
-            let used_ms = uses.get(&token.id).copied();
+            while later_uses.next_if(|(id, _)| *id < token.id).is_some() {}
+            let used_ms = later_uses.next_if(|(id, _)| *id == token.id).map(|(_, at_ms)| *at_ms);
             self.fits(token, used_ms, now_ms).then_some(())?;
             let (owner, is_found) = owners.get(&token.user).copied().unwrap_or_default();
             let key = (
@@ -96,12 +99,16 @@ impl TokenFilter {
             );
             (is_found || needle.is_in(&token.name) || id == Some(token.id)).then_some((key, token))
         });
-        let mut rows: Vec<_> = matches.collect();
+        let mut rows = Vec::with_capacity(state.token_count());
+        rows.extend(matches);
         let total = rows.len();
         let (page, rows) = window.cut(&mut rows, |one, other| one.0.cmp(&other.0));
         let rows = rows.iter().map(|(_, token)| {
             let used_ms = match needs_all {
-                true => uses.get(&token.id).copied(),
+                true => uses
+                    .binary_search_by_key(&token.id, |(id, _)| *id)
+                    .ok()
+                    .map(|place| uses[place].1),
                 false => statistics.token_used_ms(token.id)?,
             };
             Ok(ListedToken {

@@ -1,6 +1,5 @@
 //! Port for what this node has counted in the audit.
 
-use std::collections::HashMap;
 use std::io;
 use std::ops::Range;
 
@@ -22,11 +21,11 @@ pub trait LoginStatistics: Send + Sync + 'static {
     /// As [`LoginStatistics::counts`].
     fn token_used_ms(&self, token: TokenId) -> io::Result<Option<u64>>;
 
-    /// The same for all tokens of which it is known.
+    /// The same for all tokens of which it is known, in the order of their IDs.
     ///
     /// # Errors
     /// As [`LoginStatistics::counts`].
-    fn token_uses(&self) -> io::Result<HashMap<TokenId, u64>>;
+    fn token_uses(&self) -> io::Result<Vec<(TokenId, u64)>>;
 
     /// When somebody last tried to log in through this client, in ms since 1970; `None` if that is not known.
     ///

@@ -385,7 +385,7 @@ impl LoginStatistics for OneHour {
         Ok(Some(NOW_MS - 1))
     }
 
-    fn token_uses(&self) -> std::io::Result<std::collections::HashMap<quorate_core::TokenId, u64>> {
+    fn token_uses(&self) -> std::io::Result<Vec<(quorate_core::TokenId, u64)>> {
         Ok([].into())
     }
 
