@@ -79,8 +79,9 @@ impl Follower {
         }
         let dir = self.dir.clone();
         let store = blocking(move || Store::open(&dir)).await?;
-        *self.statistics.reached.lock() = store.reached();
+        let reached = store.reached();
         *self.statistics.store.write() = Some(store);
+        *self.statistics.reached.lock() = reached;
         Ok(())
     }
 
@@ -149,6 +150,14 @@ impl Follower {
         if let Err(error) = closed.await {
             tracing::warn!(%error, dir = %self.dir.display(), "cannot remove unusable statistics");
         }
+    }
+}
+
+impl Drop for Follower {
+    /// Closing the store writes what is new. Readers may hold on to the statistics until the process ends.
+    fn drop(&mut self) {
+        *self.statistics.reached.lock() = Reached::default();
+        drop(self.statistics.store.write().take());
     }
 }
 
