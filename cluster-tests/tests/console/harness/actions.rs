@@ -43,6 +43,7 @@ impl Browser {
             return self.press(if is_box { " " } else { ENTER });
         }
         let target = self.call("aim", json!([control]))?;
+        self.call("anticipate", json!([control]))?;
         self.on(&target, "click", json!({}))?;
         self.settle()
     }
@@ -74,7 +75,11 @@ impl Browser {
 
     /// Presses keys, wherever the focus is.
     pub fn press(&self, keys: &str) -> Result<()> {
-        self.strike(keys)?;
+        self.strike(keys.trim_end_matches(ENTER))?;
+        if keys.ends_with(ENTER) {
+            self.call("anticipate", json!([]))?;
+            self.strike(ENTER)?;
+        }
         self.settle()
     }
 

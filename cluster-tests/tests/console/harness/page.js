@@ -69,7 +69,16 @@ function keyTowards(element) {
   return element.type === "radio" && focused.name === element.name ? "\ue015" : "\ue004";
 }
 
+// A browser sends a form only after the click has returned, and without scripts no event tells of it. So a page whose
+// form is about to be sent is marked first. It stays only for a file, or if a script takes over the form.
+function anticipate(control = document.activeElement) {
+  const sends = control.type === "submit" || control.matches("input:not([type=checkbox], [type=radio])");
+  const stays = /^(Download|Export)/.test(control.innerText) || control.closest("form.passkey, [hx-post]");
+  document.isLeaving = sends && !stays && control.form?.matches(":valid");
+}
+
 function isSettled() {
+  if (document.isLeaving) return false;
   return document.readyState === "complete" && !document.querySelector("form.htmx-request, .htmx-settling");
 }
 

@@ -58,7 +58,9 @@ pub fn play(subjects: &[&[Scenario]]) {
 }
 
 impl Stage {
+    /// The API of a node that knows what was done at the others so far.
     pub fn api(&self) -> Result<Api> {
+        self.cluster.converged()?;
         self.cluster.api()
     }
 
@@ -122,6 +124,8 @@ impl Stage {
         };
         gateway.send((), login)?;
         let reply = gateway.all_ended()?.pop().and_then(|ended| ended.reply);
+        // A follower may answer before it has applied the verdict.
+        self.cluster.converged()?;
         Ok(reply.context("no reply to the login")?.is_accept())
     }
 
