@@ -18,6 +18,7 @@
 //! | `standing`, `ledger` | who may vote (not a node that lost acknowledged data), and when a leader must keep silent |
 //! | `membership` | learner, voter, removal, leadership hand-over, linearizable reads |
 //! | [`join`](mod@join), [`pki`] | how a machine with a token becomes a node |
+//! | [`recovery`] | what a stopped node has, and who still answers, when the majority may be lost |
 //! | [`replacement`] | how a damaged node is replaced by a successor with a new id |
 //!
 //! A node runs on its own threads (a small runtime, one thread for the machine, those of the log), so that neither
@@ -43,6 +44,7 @@ pub mod pki;
 pub mod ports;
 mod proposer;
 mod raft;
+pub mod recovery;
 pub mod replacement;
 mod shared;
 pub mod signing;

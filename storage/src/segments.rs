@@ -91,6 +91,20 @@ impl SegmentStore {
         durable::write_whole(&path, &[&header, bytes]).map_err(io_at("write", &path))
     }
 
+    /// Takes over a segment of another store on the same file system, without copying it. False if that has none.
+    ///
+    /// # Errors
+    /// [`SegmentError::Io`].
+    pub fn link(&self, seq: u64, other: &SegmentStore) -> Result<bool, SegmentError> {
+        let path = self.path(seq);
+        match fs::hard_link(other.path(seq), &path) {
+            Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(false),
+            linked => linked.map_err(io_at("link", &path))?,
+        }
+        durable::sync_dir(&self.dir).map_err(io_at("sync", &self.dir))?;
+        Ok(true)
+    }
+
     /// The bytes of a segment, verified; `None` when there is no such segment.
     ///
     /// # Errors

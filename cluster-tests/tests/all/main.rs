@@ -38,6 +38,7 @@ mod pending;
 mod phones;
 mod plans;
 mod replies;
+mod runbook;
 mod sent_codes;
 mod single_use;
 mod specimen;

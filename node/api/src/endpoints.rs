@@ -294,6 +294,8 @@ endpoints! {
         "showUpgrade" "Cluster" "Show the release of every node and the cluster level";
     FINALIZE_UPGRADE: Nothing => UpgradeStatus = Post "/upgrade/finalize"
         "finalizeUpgrade" "Cluster" "Raise the cluster level; no node can go back to a former release after this";
+    DELETE_JOIN_TOKEN: Nothing => Nothing = Delete "/join-tokens/{join_token}"
+        "deleteJoinToken" "Cluster" "Delete a join token; refused if a node has joined with it".success(204);
     LIST_JOIN_TOKENS: Nothing => Page<JoinToken> = Get "/join-tokens"
         "listJoinTokens" "Cluster" "List join tokens".query::<PageQuery>();
     CREATE_JOIN_TOKEN: CreateJoinToken => CreatedJoinToken = Post "/join-tokens"

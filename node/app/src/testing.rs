@@ -286,6 +286,7 @@ fn name_of(command: &Command) -> &'static str {
         Command::RecordFailure(_) => "record_failure",
         Command::SummarizeRejects(_) => "summarize_rejects",
         Command::Administer(_) => "administer",
+        Command::DeleteJoinToken(_) => "delete_join_token",
         Command::IssueJoinToken(_) => "issue_join_token",
         Command::SpendJoinToken(_) => "spend_join_token",
         Command::RemoveNode(_) => "remove_node",

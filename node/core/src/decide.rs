@@ -84,6 +84,7 @@ fn dispatch(state: &State, stamp: Stamp, now_ms: u64, command: &Command) -> Resu
         Command::RecordFailure(record) => record.decide(state, now_ms),
         Command::SummarizeRejects(summary) => summary.decide(state),
         Command::Administer(administer) => administer.decide(state),
+        Command::DeleteJoinToken(delete) => delete.decide(state),
         Command::IssueJoinToken(issue) => issue.decide(state, now_ms),
         Command::SpendJoinToken(spend) => spend.decide(state, now_ms),
         Command::RemoveNode(remove) => remove.decide(state),

@@ -157,6 +157,15 @@ pub enum Event {
     },
     /// An expired join token was deleted.
     JoinTokenForgotten(JoinTokenId),
+    /// An administrator deleted a join token.
+    JoinTokenDeleted {
+        /// Who did it.
+        actor: Actor,
+        /// The node that received the request.
+        node: NodeId,
+        /// The token.
+        token: JoinTokenId,
+    },
     /// A node was admitted, and its join token is spent.
     NodeAdmitted {
         /// The node.
@@ -501,6 +510,10 @@ pub fn evolve(state: &mut State, event: &Event) {
             });
         }
         Event::JoinTokenForgotten(token) => state.drop_join_token(*token),
+        &Event::JoinTokenDeleted { actor, node, token } => {
+            state.drop_join_token(token);
+            state.append_audit(Entry::JoinTokenDeleted { actor, node, token });
+        }
         Event::NodeAdmitted {
             node,
             token,

@@ -22,6 +22,7 @@ mod machine;
 mod peer;
 mod port;
 mod published;
+mod remains;
 mod rows;
 
 pub use answers::{PeerAnswers, Topic};
@@ -30,3 +31,4 @@ pub use care::{ArchiveCare, SegmentPeers};
 pub use machine::{Halt, StateMachine, write_state};
 pub use port::{ClusterReplica, CommitObserver};
 pub use published::{Published, View};
+pub use remains::Remains;

@@ -21,6 +21,7 @@ mod membership;
 mod metrics;
 mod outside;
 mod presets;
+mod recover;
 mod replacement;
 mod restore;
 mod run;
@@ -42,7 +43,8 @@ pub use identity::ca_file;
 pub use init::init;
 pub use join::join;
 pub use keys::find as find_key;
-pub use restore::{RestoreOrder, restore};
+pub use recover::Survivor;
+pub use restore::{RestoreOrder, RestoredNode, restore};
 pub use run::{Ready, run};
 
 use crate::config::Config;

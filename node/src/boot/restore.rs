@@ -24,7 +24,6 @@ use crate::config::Config;
 
 /// What to restore.
 pub struct RestoreOrder<'a> {
-    pub about: About,
     pub state: State,
     pub keys: &'a KeyRing,
     /// What is known about the time after the backup.
@@ -45,20 +44,9 @@ pub struct RestoredNode {
 ///
 /// # Errors
 /// See [`BootError`]; everything written so far is removed.
-pub fn restore(config: &Config, order: RestoreOrder<'_>) -> Result<RestoredNode, BootError> {
-    let now_ms = Clock::now_ms(&SystemClock);
-    let newest_ms = order.about.at_ms.max(order.since.until_ms());
-    if now_ms < newest_ms {
-        return Err(BootError::Refused(format!(
-            "this machine's clock is {} s behind the data to restore. \
-             Set the clock first, or used codes could be accepted again",
-            (newest_ms - now_ms).div_ceil(1_000)
-        )));
-    }
-    let mut cluster_id = [0; 16];
-    SystemEntropy.fill(&mut cluster_id);
-    let node_id = restore::first_node(&order.state).0;
-    let data_dir = DataDir::create(&config.node.data_dir, quorate_storage::Identity { cluster_id, node_id })?;
+pub fn restore(config: &Config, about: &About, order: RestoreOrder<'_>) -> Result<RestoredNode, BootError> {
+    let now_ms = now_after(about.at_ms.max(order.since.until_ms()))?;
+    let data_dir = DataDir::create(&config.node.data_dir, new_identity(&order.state))?;
     let root = data_dir.root().to_owned();
     let mut key_file = None;
     let founded = found(config, &data_dir, order, now_ms, &mut key_file);
@@ -68,7 +56,28 @@ pub fn restore(config: &Config, order: RestoreOrder<'_>) -> Result<RestoredNode,
     founded
 }
 
-fn found(
+/// The time, in ms since 1970, unless it is before that of the newest data.
+pub(super) fn now_after(newest_ms: u64) -> Result<u64, BootError> {
+    let now_ms = Clock::now_ms(&SystemClock);
+    if now_ms < newest_ms {
+        return Err(BootError::Refused(format!(
+            "this machine's clock is {} s behind the data to restore. \
+             Set the clock first, or used codes could be accepted again",
+            (newest_ms - now_ms).div_ceil(1_000)
+        )));
+    }
+    Ok(now_ms)
+}
+
+/// Draws the ID of the cluster that follows this one.
+pub(super) fn new_identity(former: &State) -> quorate_storage::Identity {
+    let mut cluster_id = [0; 16];
+    SystemEntropy.fill(&mut cluster_id);
+    let node_id = restore::first_node(former).0;
+    quorate_storage::Identity { cluster_id, node_id }
+}
+
+pub(super) fn found(
     config: &Config,
     data_dir: &DataDir,
     order: RestoreOrder<'_>,

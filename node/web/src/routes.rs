@@ -212,6 +212,7 @@ fn administrators() -> Table {
         .at(ManageCluster, HAND_OVER, cluster::hand_over)
         .at(ReadCluster, LIST_JOIN_TOKENS, join_tokens::list)
         .at(ManageCluster, CREATE_JOIN_TOKEN, join_tokens::create)
+        .at(ManageCluster, DELETE_JOIN_TOKEN, join_tokens::delete)
         .at(TakeBackups, TAKE_BACKUP, backups::take)
         .at(ReadAudit, LIST_AUDIT, audit::list)
         .at(ReadAudit, VERIFY_AUDIT, audit::verify)

@@ -19,6 +19,9 @@ use crate::node::Identity;
 use crate::ports::{CallError, Link, Network};
 use crate::{limits, pki};
 
+/// Why there is no connection if nothing at all came back.
+pub const NO_ANSWER: &str = "no answer";
+
 /// Connects from the node's only socket.
 pub struct Quic {
     endpoint: Endpoint,
@@ -65,8 +68,8 @@ impl Network for Quic {
             .connect_with(self.client.clone(), address, &name)
             .map_err(|e| e.to_string())?;
         let connection = match timeout(Duration::from_millis(limits::CONNECT_TIMEOUT_MS), connecting).await {
+            Err(_) | Ok(Err(quinn::ConnectionError::TimedOut)) => return Err(NO_ANSWER.into()),
             Ok(connection) => connection.map_err(|e| e.to_string())?,
-            Err(_) => return Err("no answer".into()),
         };
         // TLS has checked that one of the certificate's names is this node's. We also check that it is the node name
         // that the certificate stands for.

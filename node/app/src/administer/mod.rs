@@ -82,7 +82,7 @@ pub use self::export::{TakenToken, TakenTokens, TakenUser};
 pub use self::helpdesk::{
     AskedCaller, EarlierUse, FactorOutcome, Findings, FoundBy, Identification, LoginStory, RecentLogins, StoryError,
 };
-pub use self::nodes::{FoundingNode, IssuedJoinToken, found_cluster};
+pub use self::nodes::{FoundingNode, IssuedJoinToken, found_cluster, is_key_of};
 pub use self::outage::Outage;
 pub use self::own_password::OwnPasswordChange;
 pub use self::pending::PendingKeeper;

@@ -3,8 +3,10 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use quorate_core::command::{AdmitSuccessor, CompleteReplacement, Genesis, IssueJoinToken, RemoveNode, SpendJoinToken};
-use quorate_core::{Actor, Command, JoinTokenId, Node, NodeId, Outcome, Sealed};
+use quorate_core::command::{
+    AdmitSuccessor, CompleteReplacement, DeleteJoinToken, Genesis, IssueJoinToken, RemoveNode, SpendJoinToken,
+};
+use quorate_core::{Actor, Command, JoinTokenId, Node, NodeId, Outcome, Refusal, Sealed, State};
 use quorate_seal::{Aad, Field, KeyRing, NONCE_LEN};
 use sha2::{Digest, Sha256};
 use tokio::time::Instant;
@@ -54,6 +56,14 @@ pub fn found_cluster(keys: &KeyRing, entropy: &dyn Entropy, founding: &FoundingN
     })
 }
 
+/// Whether these keys open the secrets of this state.
+#[must_use]
+pub fn is_key_of(keys: &KeyRing, state: &State) -> bool {
+    state
+        .cluster()
+        .is_some_and(|cluster| keys.open(ca_key_aad(&cluster.id), cluster.ca_key.as_bytes()).is_ok())
+}
+
 impl Administrator {
     /// Issues a token that lets one node join within `lifetime`.
     ///
@@ -88,6 +98,27 @@ impl Administrator {
             expires_ms,
             ca_fingerprint,
         })
+    }
+
+    /// Deletes a join token. If this succeeds, no node has joined with it, and none will.
+    ///
+    /// # Errors
+    /// [`AdminError`]; it says what to do if the token was used.
+    pub async fn delete_join_token(&self, actor: Actor, token: JoinTokenId) -> Result<(), AdminError> {
+        let command = Command::DeleteJoinToken(DeleteJoinToken {
+            request: self.request(),
+            actor,
+            node: self.node,
+            token,
+        });
+        match self.submit(&command, limits::ADMINISTRATION_DEADLINE).await {
+            Err(AdminError::Refused(Refusal::Spent)) => Err(AdminError::field(
+                "join_token",
+                "has already admitted a node",
+                "if that node is not yours, remove it and treat the application key as stolen",
+            )),
+            result => result.map(drop),
+        }
     }
 
     /// The secret of a join token that is neither used nor expired. The joining node has to prove that it knows it.

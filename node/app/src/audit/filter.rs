@@ -127,6 +127,7 @@ const fn login_of(entry: &Entry) -> Option<&LoginEntry> {
         Entry::RejectsSummarized(_)
         | Entry::Changed(_)
         | Entry::Founded { .. }
+        | Entry::JoinTokenDeleted { .. }
         | Entry::JoinTokenIssued { .. }
         | Entry::NodeAdmitted { .. }
         | Entry::NodeRemoved { .. }
@@ -149,6 +150,7 @@ const fn change_of(entry: &Entry) -> Option<&ChangeEntry> {
         Entry::Login(_)
         | Entry::RejectsSummarized(_)
         | Entry::Founded { .. }
+        | Entry::JoinTokenDeleted { .. }
         | Entry::JoinTokenIssued { .. }
         | Entry::NodeAdmitted { .. }
         | Entry::NodeRemoved { .. }
@@ -196,6 +198,7 @@ pub(super) const fn node_of(entry: &Entry) -> NodeId {
         | Entry::SuccessorAdmitted { by, .. }
         | Entry::ReplacementCompleted { by, .. } => *by,
         Entry::Founded { node }
+        | Entry::JoinTokenDeleted { node, .. }
         | Entry::JoinTokenIssued { node, .. }
         | Entry::NodeRemoved { node, .. }
         | Entry::AuditPruned { node, .. }
@@ -226,6 +229,7 @@ pub(super) fn client_of(entry: &Entry) -> Option<ClientId> {
             | Object::Device(..) => None,
         },
         Entry::Founded { .. }
+        | Entry::JoinTokenDeleted { .. }
         | Entry::JoinTokenIssued { .. }
         | Entry::NodeAdmitted { .. }
         | Entry::NodeRemoved { .. }

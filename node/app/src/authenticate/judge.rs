@@ -400,6 +400,7 @@ const fn method_of(command: &Command) -> Option<Method> {
         Command::Genesis(_)
         | Command::SummarizeRejects(_)
         | Command::Administer(_)
+        | Command::DeleteJoinToken(_)
         | Command::IssueJoinToken(_)
         | Command::SpendJoinToken(_)
         | Command::RemoveNode(_)

@@ -307,12 +307,10 @@ impl Chain {
         self.keep_needed_signatures();
     }
 
-    /// Drops every closed segment, and the signatures with them: they belong to the former cluster.
-    pub(crate) fn begin_at_open_segment(&mut self) {
-        let segment = self.open_segment();
-        let head = self
-            .base(segment)
-            .expect("invariant: a segment is open after the one before it");
+    /// Drops the segments before this one, and all signatures: they belong to the former cluster.
+    pub(crate) fn begin_at(&mut self, segment: u64) {
+        let segment = segment.clamp(self.checkpoint.segment, self.open_segment());
+        let head = self.base(segment).expect("invariant: a kept segment has a base");
         self.prune(Checkpoint { segment, head });
         self.signatures = OrdMap::new();
     }

@@ -77,6 +77,19 @@ pub enum Entry {
         #[n(3)]
         expires_ms: u64,
     },
+    /// A join token was deleted before it was used.
+    #[n(37)]
+    JoinTokenDeleted {
+        /// Who did it.
+        #[n(0)]
+        actor: Actor,
+        /// The node that received the request.
+        #[n(1)]
+        node: NodeId,
+        /// The token.
+        #[n(2)]
+        token: JoinTokenId,
+    },
     /// A node was admitted.
     #[n(5)]
     NodeAdmitted {
@@ -208,6 +221,7 @@ impl Entry {
             Entry::Changed(change) => change.kind.label(),
             Entry::Founded { .. } => "cluster_founded",
             Entry::JoinTokenIssued { .. } => "join_token_issued",
+            Entry::JoinTokenDeleted { .. } => "join_token_deleted",
             Entry::NodeAdmitted { .. } => "node_admitted",
             Entry::NodeRemoved { .. } => "node_removed",
             Entry::AuditPruned { .. } => "audit_pruned",
@@ -225,6 +239,7 @@ impl Entry {
             Entry::BackupTaken { .. } => "backup_taken",
             Entry::LevelRaised { .. } => "level_raised",
             Entry::TimeTurnedBack { .. } => "time_turned_back",
+            Entry::Restored(RestoreEntry { gone: Some(_), .. }) => "cluster_recovered",
             Entry::Restored(_) => "cluster_restored",
         }
     }
@@ -412,7 +427,7 @@ pub struct ReportEntry {
     pub attempts: u8,
 }
 
-/// A cluster that was founded again from a backup.
+/// A cluster that was founded again from a backup, or from a surviving node.
 #[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
 pub struct RestoreEntry {
     /// Its first node.
@@ -428,6 +443,9 @@ pub struct RestoreEntry {
     /// the backup.
     #[n(3)]
     pub audit_records: Option<u64>,
+    /// The members that the operator declared gone, if a surviving node took the place of the backup.
+    #[n(4)]
+    pub gone: Option<Box<[Box<str>]>>,
 }
 
 /// The object of a change.

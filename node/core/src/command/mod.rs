@@ -23,6 +23,7 @@ mod change_own_password;
 mod complete_replacement;
 mod confirm_change;
 mod consume_code;
+mod delete_join_token;
 mod enrol_phone;
 mod enrol_token;
 mod genesis;
@@ -64,6 +65,7 @@ pub use self::{
     complete_replacement::CompleteReplacement,
     confirm_change::ConfirmChange,
     consume_code::{CodeProof, ConsumeCode},
+    delete_join_token::DeleteJoinToken,
     enrol_phone::EnrolPhone,
     enrol_token::EnrolToken,
     genesis::Genesis,
@@ -118,6 +120,9 @@ pub enum Command {
     /// Issues a join token.
     #[n(6)]
     IssueJoinToken(#[n(0)] IssueJoinToken),
+    /// Deletes a join token that has not been used.
+    #[n(60)]
+    DeleteJoinToken(#[n(0)] DeleteJoinToken),
     /// Admits a node, once per token.
     #[n(7)]
     SpendJoinToken(#[n(0)] SpendJoinToken),
@@ -219,6 +224,7 @@ impl Command {
                 changes.max().unwrap_or_default()
             }
             Command::TryChange(attempt) => attempt.change.required_level(),
+            Command::DeleteJoinToken(_) => Level::SECOND,
             Command::ConsumeCode(consume) => consume.judged.required_level(),
             Command::AcceptSingleFactor(accept) => accept.judged.required_level(),
             Command::RecordFailure(record) => record.required_level(),

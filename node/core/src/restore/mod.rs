@@ -17,6 +17,9 @@
 //!
 //! If the former cluster's audit of the time after the backup is available, it is taken into account too ([`Since`]).
 //!
+//! A node that has survived the majority of its cluster knows as little about what happened without it, so a recovery
+//! takes the same way ([`Survival`]).
+//!
 //! Caveats
 //! - A password, permission or API token that was withdrawn after the backup is valid again, unless the newer audit is
 //!   available and says so.
@@ -27,7 +30,7 @@ mod tokens;
 
 use std::sync::Arc;
 
-pub use self::since::Since;
+pub use self::since::{Since, Survival};
 use crate::{
     audit::{ChangeEntry, ChangeKind, Entry, RestoreEntry},
     command::Genesis,
@@ -81,7 +84,9 @@ pub fn restore(backup: State, founding: &Genesis, now_ms: u64, since: &Since) ->
     state.advance(Stamp {
         ms: now_ms.max(since.until_ms()),
     });
-    state.audit_mut().begin_at_open_segment();
+    let survival = since.survival();
+    let first_segment = survival.map_or(state.audit().open_segment(), |it| it.first_segment);
+    state.audit_mut().begin_at(first_segment);
     found_cluster(&mut state, &former, founding);
     // The new cluster has one node, and this is its release.
     state.set_level(Level::CURRENT);
@@ -90,6 +95,7 @@ pub fn restore(backup: State, founding: &Genesis, now_ms: u64, since: &Since) ->
         former: former.id,
         backup_ms,
         audit_records: since.records(),
+        gone: survival.map(|it| it.gone.clone()),
     }));
     // A pending change may have widened or narrowed the window, and codes were judged by either.
     let waiting = tokens::widest_window(&state);

@@ -30,9 +30,34 @@ pub struct Since {
     resynced: BTreeSet<TokenId>,
     /// Whether a window for time-based codes may have been wider for a while than the backup knows.
     may_widen: bool,
+    survival: Option<Survival>,
+}
+
+/// What differs if the state is that of a surviving node, and not of a backup.
+#[derive(Debug, Clone)]
+pub struct Survival {
+    /// The names of the members that the operator declared gone.
+    pub gone: Box<[Box<str>]>,
+    /// The node has the audit from this segment on, and the new cluster keeps it.
+    pub first_segment: u64,
+    /// Whether to assume the worst: that every token was resynchronised since, and the window widened to its limit.
+    pub strict: bool,
 }
 
 impl Since {
+    /// The time after the last entry of a surviving node, of which there are no records.
+    pub fn after(survival: Survival) -> Self {
+        Since {
+            may_widen: survival.strict,
+            survival: Some(survival),
+            ..Since::default()
+        }
+    }
+
+    pub(super) fn survival(&self) -> Option<&Survival> {
+        self.survival.as_ref()
+    }
+
     /// Adds the next record after the backup.
     pub fn take(&mut self, record: &AuditRecord) {
         *self.records.get_or_insert(0) += 1;
@@ -75,7 +100,7 @@ impl Since {
 
     /// Whether the token's clock may be further ahead than the backup knows.
     pub(super) fn moves(&self, token: TokenId) -> bool {
-        self.resynced.contains(&token)
+        self.resynced.contains(&token) || self.survival().is_some_and(|it| it.strict)
     }
 
     /// Withdraws again what was withdrawn, if it exists in the backup, and repeats the audit records about it. Returns

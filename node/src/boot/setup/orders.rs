@@ -43,12 +43,11 @@ fn restore(config: &Config, backup: &[u8], key: Option<&str>) -> Result<Founded,
     })?;
     let backup_ms = about.at_ms;
     let order = RestoreOrder {
-        about,
         state,
         keys: &keys,
         since: &Since::default(),
     };
-    let restored = Box::new(boot::restore(config, order)?.restored);
+    let restored = Box::new(boot::restore(config, &about, order)?.restored);
     Ok(Founded::Restored { backup_ms, restored })
 }
 

@@ -5,7 +5,7 @@ use quorate_core::audit::{AuditRecord, Entry};
 use quorate_core::{NodeId, PhoneAnswer, Reason, State, Verdict};
 
 /// Further fields of the API, the most important first.
-const DETAILS: [&str; 32] = [
+const DETAILS: [&str; 33] = [
     "method",
     "rule",
     "application",
@@ -23,6 +23,7 @@ const DETAILS: [&str; 32] = [
     "removed",
     "admitted",
     "damaged",
+    "gone",
     "successor",
     "rejects",
     "from_ms",
@@ -105,6 +106,7 @@ fn kind(entry: &Entry) -> Kind {
         }
         Entry::Founded { .. }
         | Entry::Restored(_)
+        | Entry::JoinTokenDeleted { .. }
         | Entry::JoinTokenIssued { .. }
         | Entry::NodeAdmitted { .. }
         | Entry::NodeRemoved { .. }

@@ -5,7 +5,7 @@ use quorate_api::{CreateJoinToken, CreatedJoinToken, JoinToken, endpoints};
 
 use crate::cli::{
     Context,
-    admin::Listing,
+    admin::{self, Listing},
     api::Connection,
     exit::Done,
     output::{Table, duration, now_ms, utc},
@@ -21,7 +21,8 @@ that you sent the node.
 Examples:
   quorate join-token create             # prints the command for the new machine
   quorate join-token create --lifetime-s 600
-  quorate join-token list")]
+  quorate join-token list
+  quorate join-token delete j-00c0ffee00c0ffee")]
 pub struct JoinTokenCommand {
     #[command(flatten)]
     at: Connection,
@@ -42,12 +43,26 @@ enum Action {
     },
     /// List join tokens, without the tokens themselves
     List(Listing),
+    /// Delete a join token; if this succeeds, no node has joined with it, and none will
+    Delete {
+        /// Its ID as the list shows it, j-…
+        #[arg(value_name = "JOIN_TOKEN")]
+        id: String,
+    },
 }
 
 impl JoinTokenCommand {
     pub async fn perform(self, context: &Context) -> Done {
         let api = self.at.api(context)?;
         match self.action {
+            Action::Delete { id } => {
+                api.order(endpoints::DELETE_JOIN_TOKEN, &[&id]).await?;
+                admin::done(
+                    context.format,
+                    format!("Deleted join token {id}. No node has joined with it."),
+                );
+                Ok(())
+            }
             Action::List(listing) => {
                 listing
                     .show(&api, context, (endpoints::LIST_JOIN_TOKENS, &[]), table)

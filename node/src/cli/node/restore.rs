@@ -10,7 +10,7 @@ use serde::Serialize;
 
 use super::failure;
 use crate::{
-    boot::{self, RestoreOrder},
+    boot::{self, RestoreOrder, RestoredNode},
     cli::{
         Context,
         admin::audit::offline,
@@ -18,6 +18,7 @@ use crate::{
         exit::{Done, Exit, Failure},
         output::{Table, facts, utc},
     },
+    config::Config,
 };
 
 /// Create a new cluster from a backup, with this machine as its first node
@@ -50,14 +51,24 @@ pub struct Restore {
 /// What `--json` prints.
 #[derive(Serialize)]
 struct Report {
-    cluster_id: String,
-    node_id: u64,
-    ca_file: String,
-    ca_fingerprint: String,
+    #[serde(flatten)]
+    cluster: NewCluster,
     backup_ms: u64,
     former_cluster_id: String,
     /// How many records of the former cluster's audit were read.
     audit_records: Option<u64>,
+    disabled_again: Vec<Change>,
+    /// Changes made after the backup, which are lost.
+    undone: Vec<Change>,
+}
+
+/// What both a restore and a recovery have to report.
+#[derive(Serialize)]
+pub(super) struct NewCluster {
+    cluster_id: String,
+    node_id: u64,
+    ca_file: String,
+    ca_fingerprint: String,
     /// Tokens that need a valid code before they work again.
     suspended: Vec<AffectedToken>,
     /// Tokens that have to be replaced.
@@ -65,9 +76,6 @@ struct Report {
     changes_taken_back: usize,
     /// Applications that no longer accept the password alone, nor give out a first token for it.
     applications_narrowed: Vec<String>,
-    disabled_again: Vec<Change>,
-    /// Changes made after the backup, which are lost.
-    undone: Vec<Change>,
 }
 
 #[derive(Serialize)]
@@ -98,29 +106,17 @@ impl Restore {
             _ => Since::default(),
         };
         let order = RestoreOrder {
-            about: about.clone(),
             state,
             keys: &keys,
             since: &since,
         };
-        let made = boot::restore(&config, order).map_err(|error| failure(&error))?;
+        let made = boot::restore(&config, &about, order).map_err(|error| failure(&error))?;
         let restored = &made.restored;
         let report = Report {
-            cluster_id: made.cluster_id,
-            node_id: made.node_id,
-            ca_file: boot::ca_file(&config.node.data_dir).display().to_string(),
-            ca_fingerprint: made.ca_fingerprint,
+            cluster: NewCluster::of(&made, &config),
             backup_ms: about.at_ms,
             former_cluster_id: data_encoding::HEXLOWER.encode(&about.cluster),
             audit_records: since.records(),
-            suspended: tokens(&restored.state, &restored.suspended),
-            used_up: tokens(&restored.state, &restored.used_up),
-            changes_taken_back: restored.taken_back,
-            applications_narrowed: restored
-                .narrowed
-                .iter()
-                .filter_map(|id| Some(restored.state.application(*id)?.name.to_string()))
-                .collect(),
             disabled_again: changes(&restored.withdrawn),
             undone: changes(&restored.undone),
         };
@@ -156,45 +152,12 @@ fn changes(entries: &[ChangeEntry]) -> Vec<Change> {
 const SHOWN: usize = 20;
 
 fn text(report: &Report) -> String {
-    let head = facts(&[
-        ("cluster", report.cluster_id.clone()),
-        ("node", report.node_id.to_string()),
-        ("CA certificate", report.ca_file.clone()),
-        ("CA fingerprint", report.ca_fingerprint.clone()),
-        ("state of", format!("{} UTC", utc(report.backup_ms))),
-    ]);
-    let mut parts = vec![format!("A new cluster was created from the backup.\n\n{head}")];
-    let of_tokens = |tokens: &[AffectedToken], what: &str| {
-        list(tokens, what, &["TOKEN", "KIND", "USER", "NAME"], |it| {
-            vec![
-                it.token.clone(),
-                it.kind.to_owned(),
-                it.user.clone().unwrap_or("-".to_owned()),
-                it.name.clone(),
-            ]
-        })
-    };
     let of_changes = |changes: &[Change], what: &str| {
         list(changes, what, &["CHANGE", "OBJECT", "NAME"], |it| {
             vec![it.kind.to_owned(), it.object.clone(), it.name.clone()]
         })
     };
-    parts.extend(of_tokens(
-        &report.suspended,
-        "suspended until they show a valid code (quorate token verify;\n\
-         quorate token resync if the button was pressed many times)",
-    ));
-    parts.extend(of_tokens(
-        &report.used_up,
-        "used up; replace them (quorate token create)",
-    ));
-    parts.extend(list(
-        &report.applications_narrowed,
-        "changed: users without a token can no longer log in with the password\n\
-         alone, nor get a first token for it (to allow it: quorate application change)",
-        &["APPLICATION"],
-        |name| vec![name.clone()],
-    ));
+    let mut parts = Vec::new();
     parts.extend(of_changes(
         &report.disabled_again,
         "disabled again, because the newer audit says so",
@@ -210,12 +173,69 @@ fn text(report: &Report) -> String {
                 .to_owned(),
         );
     }
-    parts.push(
-        "Next:\n  systemctl start quorate      (or: quorate run)\n  \
-         quorate join-token create    prints the command for the next machine"
-            .to_owned(),
-    );
-    parts.join("\n\n")
+    report.cluster.text("the backup", report.backup_ms, parts)
+}
+
+impl NewCluster {
+    pub(super) fn of(made: &RestoredNode, config: &Config) -> Self {
+        let restored = &made.restored;
+        NewCluster {
+            cluster_id: made.cluster_id.clone(),
+            node_id: made.node_id,
+            ca_file: boot::ca_file(&config.node.data_dir).display().to_string(),
+            ca_fingerprint: made.ca_fingerprint.clone(),
+            suspended: tokens(&restored.state, &restored.suspended),
+            used_up: tokens(&restored.state, &restored.used_up),
+            changes_taken_back: restored.taken_back,
+            applications_narrowed: restored
+                .narrowed
+                .iter()
+                .filter_map(|id| Some(restored.state.application(*id)?.name.to_string()))
+                .collect(),
+        }
+    }
+
+    /// What was created and what needs attention, then the paragraphs of `remarks`, then the next steps.
+    pub(super) fn text(&self, source: &str, state_ms: u64, remarks: Vec<String>) -> String {
+        let head = facts(&[
+            ("cluster", self.cluster_id.clone()),
+            ("node", self.node_id.to_string()),
+            ("CA certificate", self.ca_file.clone()),
+            ("CA fingerprint", self.ca_fingerprint.clone()),
+            ("state of", format!("{} UTC", utc(state_ms))),
+        ]);
+        let mut parts = vec![format!("A new cluster was created from {source}.\n\n{head}")];
+        let of_tokens = |tokens: &[AffectedToken], what: &str| {
+            list(tokens, what, &["TOKEN", "KIND", "USER", "NAME"], |it| {
+                vec![
+                    it.token.clone(),
+                    it.kind.to_owned(),
+                    it.user.clone().unwrap_or("-".to_owned()),
+                    it.name.clone(),
+                ]
+            })
+        };
+        parts.extend(of_tokens(
+            &self.suspended,
+            "suspended until they show a valid code (quorate token verify;\n\
+             quorate token resync if the button was pressed many times)",
+        ));
+        parts.extend(of_tokens(&self.used_up, "used up; replace them (quorate token create)"));
+        parts.extend(list(
+            &self.applications_narrowed,
+            "changed: users without a token can no longer log in with the password\n\
+             alone, nor get a first token for it (to allow it: quorate application change)",
+            &["APPLICATION"],
+            |name| vec![name.clone()],
+        ));
+        parts.extend(remarks);
+        parts.push(
+            "Next:\n  systemctl start quorate      (or: quorate run)\n  \
+             quorate join-token create    prints the command for the next machine"
+                .to_owned(),
+        );
+        parts.join("\n\n")
+    }
 }
 
 /// `None` if there are no items.

@@ -56,6 +56,15 @@ pub(crate) async fn create(call: Call<CreateJoinToken>) -> Answer<CreatedJoinTok
     Ok(Reply::plain(created))
 }
 
+pub(crate) async fn delete(call: Call<Nothing>) -> Answer<Nothing> {
+    let token: JoinTokenId = call
+        .name()
+        .parse()
+        .map_err(|_| Failure::not_found("join token", call.name()))?;
+    call.site.administrator.delete_join_token(call.actor, token).await?;
+    Ok(Reply::plain(Nothing))
+}
+
 /// The address becomes part of a command that someone pastes into a root shell, so it must be harmless: a name or an
 /// address, and nothing else.
 fn checked(address: String) -> Result<String, Failure> {

@@ -190,6 +190,10 @@ async fn a_join_token_comes_with_the_whole_line() {
     assert_eq!(made["join_token"]["expires_ms"], crate::support::NOW_MS + 3_600_000);
     let listed = node.must("GET", "/api/v1/join-tokens", None).await;
     assert_eq!(listed["items"], json!([made["join_token"]]));
+    node.must("POST", "/api/v1/upgrade/finalize", None).await;
+    let path = format!("/api/v1/join-tokens/{}", made["join_token"]["id"].as_str().unwrap());
+    node.must("DELETE", &path, None).await;
+    assert_eq!(node.must("GET", "/api/v1/join-tokens", None).await["items"], json!([]));
 
     let elsewhere = json!({"address": "[2001:db8::1]:7443", "lifetime_s": 60});
     let made = node.must("POST", "/api/v1/join-tokens", Some(elsewhere)).await;

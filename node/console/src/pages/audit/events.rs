@@ -127,6 +127,7 @@ fn origin(state: &State, entry: &Entry, actor_name: Option<String>) -> Option<Te
         Entry::CodeQueued(send) => send.actor.map(by).or(send.client.map(client)),
         Entry::PhoneAnswered(phone) => state.token(phone.token).map(|token| words::token(token)),
         Entry::Changed(ChangeEntry { actor, .. })
+        | Entry::JoinTokenDeleted { actor, .. }
         | Entry::JoinTokenIssued { actor, .. }
         | Entry::NodeRemoved { actor, .. } => Some(by(*actor)),
         Entry::BackupTaken { actor, .. } | Entry::LevelRaised { actor, .. } => actor.map(by),
@@ -162,9 +163,13 @@ fn note(state: &State, entry: &Entry) -> Option<Text> {
         Entry::AuditPruned { first_seq, .. } => t("The audit now begins with record {n}").with("n", first_seq),
         Entry::LevelRaised { to, .. } => t("Level {level}").with("level", to.to_string()),
         Entry::TimeTurnedBack { from_ms, .. } => t("The clocks had shown {time}").with("time", Text::Time(*from_ms)),
+        Entry::Restored(recovered) if recovered.gone.is_some() => {
+            t("With its data of {time}").with("time", Text::Time(recovered.backup_ms))
+        }
         Entry::Restored(restored) => t("From the backup of {time}").with("time", Text::Time(restored.backup_ms)),
         Entry::PhoneAnswered(_)
         | Entry::Founded { .. }
+        | Entry::JoinTokenDeleted { .. }
         | Entry::NodeAdmitted { .. }
         | Entry::NodeRemoved { .. }
         | Entry::SuccessorAdmitted { .. }

@@ -5,12 +5,14 @@ use quorate_core::audit::{ChangeKind, Entry};
 use crate::prelude::*;
 
 /// Records that are not changes, by their labels.
-static OTHERS: [(&str, Text); 19] = [
+static OTHERS: &[(&str, Text)] = &[
     ("login_accepted", t("Login accepted")),
     ("login_rejected", t("Login rejected")),
     ("rejects_summarized", t("Flood of logins rejected")),
     ("cluster_founded", t("Cluster created")),
     ("cluster_restored", t("Cluster restored")),
+    ("cluster_recovered", t("Cluster recovered from one node")),
+    ("join_token_deleted", t("Join token deleted")),
     ("join_token_issued", t("Join token issued")),
     ("node_admitted", t("Node admitted")),
     ("node_removed", t("Node removed")),

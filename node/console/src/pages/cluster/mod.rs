@@ -26,6 +26,11 @@ pub(super) fn routes(routes: Routes) -> Routes {
             node::restart,
         )
         .dangerous("/cluster/nodes/{node}/remove", Permission::ManageCluster, node::remove)
+        .change(
+            "/cluster/join-tokens/{token}/delete",
+            Permission::ManageCluster,
+            delete_join_token,
+        )
         .page(JOIN, Permission::ManageCluster, join)
         .dangerous(JOIN, Permission::ManageCluster, join)
         .dangerous("/cluster/upgrade", Permission::ManageCluster, finalize)
@@ -97,20 +102,28 @@ fn join_tokens(visit: &Visit, tokens: &[JoinToken]) -> Card {
             None => Badge(Tone::Warning, t("Waits for a node")),
         };
         let node = token.spent_by.and_then(|id| state.node(NodeId(id)));
+        let may_delete = token.spent_by.is_none() && visit.may(Permission::ManageCluster);
+        let delete = Action::new(t("Delete"), format!("/cluster/join-tokens/{}/delete", token.id));
         [
             standing.html(),
             node.map(|node| &node.name).html(),
             Text::Time(token.expires_ms).html(),
+            Html::all(may_delete.then(|| delete.class("small"))),
         ]
     });
     let add = visit
         .may(Permission::ManageCluster)
         .then(|| Link::new(t("Add a node"), JOIN).class("button small"));
-    let table = Table::new([t("State"), t("Node"), t("Valid until")], rows);
+    let table = Table::new([t("State"), t("Node"), t("Valid until"), t("Actions")], rows);
     Card::new(t("Join tokens"))
         .lead(t("A join token admits one new node, which then receives all data."))
         .action(Html::all(add))
         .part(table)
+}
+
+async fn delete_join_token(visit: Visit) -> Outcome {
+    visit.api(DELETE_JOIN_TOKEN).at(visit.segment(0)).call().await?;
+    visit.done("/cluster", t("The join token is deleted. No node has joined with it."))
 }
 
 async fn join(visit: Visit) -> Outcome {

@@ -136,6 +136,12 @@ pub fn commands() -> Vec<Command> {
             node,
             changes: Vec::new(),
         }),
+        Command::DeleteJoinToken(DeleteJoinToken {
+            request,
+            actor: actor(),
+            node,
+            token: JoinTokenId(6),
+        }),
         Command::IssueJoinToken(IssueJoinToken {
             request,
             actor: actor(),

@@ -33,6 +33,12 @@ impl World {
             }),
             "admin" => self.changes(changes),
             "sync" | "leave" => self.people(verb, &words, request, node),
+            "delete-join-token" => Command::DeleteJoinToken(DeleteJoinToken {
+                request,
+                actor,
+                node,
+                token: JoinTokenId(id(&name)),
+            }),
             "join-token" => Command::IssueJoinToken(IssueJoinToken {
                 request,
                 actor,

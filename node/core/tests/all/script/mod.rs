@@ -118,6 +118,7 @@ impl World {
             "back" => self.now_ms -= words::duration_ms(rest),
             "genesis"
             | "admin"
+            | "delete-join-token"
             | "join-token"
             | "spend"
             | "remove-node"

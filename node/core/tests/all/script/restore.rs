@@ -1,10 +1,11 @@
-//! Backups and restores in scripts: `back-up [by=TOKEN]`, `restore [audit=yes] [cluster=NAME]`.
+//! Backups and restores in scripts: `back-up [by=TOKEN]`, `restore [audit=yes] [cluster=NAME]`. With
+//! `gone=NAME [strict=yes]`, the backup stands for a surviving node.
 
 use quorate_core::{
     Command, NodeId, Sealed, TokenId,
     audit::{AuditRecord, ChangeEntry},
     command::{BackUp, Genesis},
-    restore::{self, Since},
+    restore::{self, Since, Survival},
 };
 
 use super::{
@@ -22,7 +23,13 @@ impl World {
     /// The current state is the former cluster's. Its audit is taken into account if the script says so.
     pub fn restore(&mut self, words: &Words) {
         let backup = self.backup.clone().unwrap();
-        let mut since = Since::default();
+        let mut since = words.key("gone").map_or_else(Since::default, |gone| {
+            Since::after(Survival {
+                gone: [gone.into()].into(),
+                first_segment: 0,
+                strict: words.key("strict").is_some(),
+            })
+        });
         if words.key("audit").is_some() {
             let from = backup.audit().next_seq();
             let records = self.state.audit().open_records().filter(|(seq, _)| *seq >= from);

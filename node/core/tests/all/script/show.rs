@@ -217,6 +217,7 @@ impl World {
                 Entry::RejectsSummarized(entry) => format!("{} rejects from {}", entry.rejects, entry.source),
                 Entry::Founded { node } => format!("founded by node {node}"),
                 Entry::JoinTokenIssued { .. } => "join token issued".into(),
+                Entry::JoinTokenDeleted { .. } => "join token deleted".into(),
                 Entry::NodeAdmitted { node, name, .. } => format!("node {node} {name} admitted"),
                 Entry::NodeRemoved { removed, .. } => format!("node {removed} removed"),
                 Entry::SuccessorAdmitted { node, damaged, .. } => format!("node {node} admitted for damaged {damaged}"),

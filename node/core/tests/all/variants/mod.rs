@@ -11,6 +11,7 @@ pub fn command_name(command: &Command) -> &'static str {
         Command::RecordFailure(_) => "RecordFailure",
         Command::SummarizeRejects(_) => "SummarizeRejects",
         Command::Administer(_) => "Administer",
+        Command::DeleteJoinToken(_) => "DeleteJoinToken",
         Command::IssueJoinToken(_) => "IssueJoinToken",
         Command::SpendJoinToken(_) => "SpendJoinToken",
         Command::RemoveNode(_) => "RemoveNode",

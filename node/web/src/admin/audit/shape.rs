@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 
 use quorate_api::AuditRecord;
 use quorate_core::audit::{
-    AuditRecord as Stored, ChangeEntry, Entry, LoginEntry, Object, RejectsEntry, ReportEntry, SendEntry,
+    AuditRecord as Stored, ChangeEntry, Entry, LoginEntry, Object, RejectsEntry, ReportEntry, RestoreEntry, SendEntry,
 };
 use quorate_core::{Actor, ClientId, Report, State, UserId, Verdict};
 
@@ -21,6 +21,11 @@ pub fn record(state: &State, stored: &Stored) -> AuditRecord {
         Entry::Founded { node } => AuditRecord {
             node: Some(node.0),
             ..blank
+        },
+        Entry::JoinTokenDeleted { actor, node, token } => AuditRecord {
+            node: Some(node.0),
+            details: details([("join_token", token.to_string())]),
+            ..by(state, actor, blank)
         },
         Entry::JoinTokenIssued {
             actor,
@@ -67,6 +72,15 @@ pub fn record(state: &State, stored: &Stored) -> AuditRecord {
         Entry::TimeTurnedBack { node, from_ms, to_ms } => AuditRecord {
             node: Some(node.0),
             details: details([("from_ms", from_ms.to_string()), ("to_ms", to_ms.to_string())]),
+            ..blank
+        },
+        Entry::Restored(recovered @ RestoreEntry { gone: Some(gone), .. }) => AuditRecord {
+            node: Some(recovered.node.0),
+            details: details([
+                ("former_cluster", data_encoding::HEXLOWER.encode(&recovered.former)),
+                ("state_ms", recovered.backup_ms.to_string()),
+                ("gone", gone.join(",")),
+            ]),
             ..blank
         },
         Entry::Restored(restored) => AuditRecord {

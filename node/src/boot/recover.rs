@@ -1,0 +1,174 @@
+//! `quorate recover`: founds a new cluster on what a stopped node has, after its cluster has lost the majority.
+//!
+//! A survivor is a very recent backup: the others may have gone on without it. So its state takes the way of a
+//! restore. The new node is built beside the old one, and takes its place in one step that survives a power cut.
+//!
+//! Caveat: silence does not tell a dead node from one that is cut off. Only the operator knows, and has to say so.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use quorate_core::State;
+use quorate_core::restore::{Since, Survival};
+use quorate_raft::NodeInfo;
+use quorate_raft::recovery::{Presence, call_roll};
+use quorate_replica::Remains;
+use quorate_storage::{DataDir, DurableLog, LogOptions, SegmentStore, SnapshotStore};
+
+use super::restore::{self, RestoreOrder, RestoredNode};
+use super::{BootError, identity, keys};
+use crate::config::Config;
+
+/// A stopped node that does not reach a majority of its cluster.
+pub struct Survivor {
+    /// Locked, so that the node cannot start meanwhile.
+    data_dir: DataDir,
+    pub remains: Remains,
+    /// The other members, by their numbers.
+    pub others: BTreeMap<u64, (NodeInfo, Presence)>,
+}
+
+impl Survivor {
+    /// Reads the node's files, and tries to reach the other members. Changes nothing.
+    ///
+    /// # Errors
+    /// [`BootError::Refused`] if the node runs, is damaged, or would have a majority if it ran.
+    pub async fn examine(config: &Config) -> Result<Survivor, BootError> {
+        let data_dir = DataDir::open(&config.node.data_dir).map_err(|error| match error {
+            quorate_storage::DataDirError::Locked { .. } => BootError::Refused(
+                "this node is running; only if `quorate status` shows no quorum, stop it and recover".to_owned(),
+            ),
+            other => other.into(),
+        })?;
+        let remains = read(&data_dir).map_err(|why| {
+            BootError::Refused(format!(
+                "cannot recover from this node: {why}; use another one, or restore a backup"
+            ))
+        })?;
+        let (who, _) = identity::load(&data_dir)?;
+        let found = call_roll(&who, config.cluster.listen, &remains.end.members).await?;
+        let running = found.iter().filter(|(_, presence)| **presence == Presence::Running);
+        let reachable: BTreeSet<u64> = running.map(|(id, _)| *id).chain([who.node_id]).collect();
+        if remains.end.is_majority(&reachable) {
+            return Err(BootError::Refused(
+                "there is nothing to recover: with this node the cluster has a majority, so start it again".to_owned(),
+            ));
+        }
+        let described = |(id, presence): (u64, Presence)| (id, (remains.end.members[&id].clone(), presence));
+        let others = found.into_iter().map(described).collect();
+        Ok(Survivor {
+            data_dir,
+            remains,
+            others,
+        })
+    }
+
+    /// The names of the other members.
+    pub fn other_names(&self) -> Vec<&str> {
+        self.others.values().map(|(node, _)| node.name.as_str()).collect()
+    }
+
+    /// Turns the node into the first one of a new cluster. `gone` are the members that, as the operator knows, will
+    /// never run again with their data. For `strict`, see [`Survival`].
+    ///
+    /// # Errors
+    /// See [`BootError`]; the node is then as it was.
+    pub fn recover(self, config: &Config, gone: &[String], strict: bool) -> Result<RestoredNode, BootError> {
+        if let Some(why) = self.objection(gone) {
+            return Err(BootError::Refused(why));
+        }
+        let gone = self.other_names().into_iter().map(Into::into).collect();
+        let (data_dir, state) = (self.data_dir, self.remains.state);
+        let keys = keys::load(&config.key, data_dir.root())?;
+        if !quorate_app::is_key_of(&keys, &state) {
+            return Err(BootError::Refused(
+                "the application key is not the one of this cluster; put that one in its place".to_owned(),
+            ));
+        }
+        let now_ms = restore::now_after(state.stamp().ms)?;
+        let successor = data_dir.begin_successor(restore::new_identity(&state))?;
+        let founded = carry_audit(&state, &data_dir, &successor).and_then(|first_segment| {
+            let since = &Since::after(Survival {
+                gone,
+                first_segment,
+                strict,
+            });
+            let order = RestoreOrder {
+                state,
+                keys: &keys,
+                since,
+            };
+            restore::found(config, &successor, order, now_ms, &mut None)
+        });
+        match founded {
+            Ok(_) => data_dir.give_way_to(successor)?,
+            // What cannot be removed now is removed by the next attempt.
+            Err(_) => drop(std::fs::remove_dir_all(successor.root())),
+        }
+        founded
+    }
+
+    /// Every member has to be accounted for, not only enough of them to rule out a majority: the membership may have
+    /// changed since this node last heard of it.
+    fn objection(&self, gone: &[String]) -> Option<String> {
+        let answering = self
+            .others
+            .values()
+            .find_map(|(NodeInfo { name, cluster, .. }, presence)| match presence {
+                Presence::Silent => None,
+                Presence::Running => Some(format!(
+                    "{name} is still running; stop it, and recover where --dry-run shows the newest data"
+                )),
+                Presence::Other(why) => Some(format!(
+                    "a node answers at {cluster}, the address of {name} ({why}); \
+                 if the cluster was recovered there, join it, and otherwise stop that node"
+                )),
+            });
+        if answering.is_some() {
+            return answering;
+        }
+        let names = self.other_names();
+        if let Some(unknown) = gone.iter().find(|name| !names.contains(&name.as_str())) {
+            return Some(format!(
+                "{unknown} is not one of the other members, which are {}",
+                names.join(", ")
+            ));
+        }
+        let all_gone = names.iter().all(|name| gone.iter().any(|gone| gone == name));
+        (!all_gone).then(|| {
+            format!(
+                "a majority may still exist out of this node's reach; \
+                 if you know that the other nodes are off and stay off, say so with --gone {}",
+                names.join(",")
+            )
+        })
+    }
+}
+
+fn read(data_dir: &DataDir) -> Result<Remains, Box<dyn std::error::Error>> {
+    if let Some(why) = data_dir.diverged()? {
+        return Err(format!("its state had diverged from the cluster's ({why})").into());
+    }
+    let log = DurableLog::open(&data_dir.log_dir(), LogOptions::default())?;
+    let remains = Remains::read(&log, &SnapshotStore::open(&data_dir.snapshots_dir())?)?;
+    log.close()?;
+    match remains.state.cluster() {
+        Some(_) => Ok(remains),
+        None => Err("it has not received any data".into()),
+    }
+}
+
+/// Gives the new node the closed segments of the audit, back to the newest one that is missing: there is nobody left
+/// to fetch that one from. Returns the first segment that it has.
+fn carry_audit(state: &State, old: &DataDir, new: &DataDir) -> Result<u64, BootError> {
+    let (old, new) = (
+        SegmentStore::open(&old.segments_dir())?,
+        SegmentStore::open(&new.segments_dir())?,
+    );
+    let chain = state.audit();
+    let in_memory = chain.closed_segments().first();
+    let mut first = in_memory.map_or(chain.open_segment(), |segment| segment.number());
+    while first > chain.checkpoint().segment && new.link(first - 1, &old)? {
+        first -= 1;
+    }
+    Ok(first)
+}

@@ -1,0 +1,138 @@
+//! What a stopped node can find out when its cluster may have lost the majority: what its own log holds, and which
+//! of the other members still answer. Nothing here changes the node.
+//!
+//! The whole log counts, not only what is known to be committed. A follower learns of a commit after the client does,
+//! so its last entries may have been acknowledged. The others had an unknown outcome, and may as well take effect.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::io;
+use std::net::SocketAddr;
+use std::sync::Arc;
+
+use openraft::EntryPayload;
+use quorate_storage::{LogId, SnapshotFile};
+use tokio::task::JoinSet;
+
+use crate::errors::StartError;
+use crate::ports::{Log, Network};
+use crate::transport::quic::{self, Quic};
+use crate::transport::tls;
+use crate::{Identity, NodeInfo, batch, limits};
+
+/// Where a node's log ends, and who the members were by then.
+#[derive(Debug, Clone)]
+pub struct LogEnd {
+    /// The last entry. Of two survivors, the one with the greater has every committed entry that the other has.
+    pub last: Option<LogId>,
+    /// Voters and learners.
+    pub members: BTreeMap<u64, NodeInfo>,
+    /// Two sets while the membership changes.
+    voters: Vec<BTreeSet<u64>>,
+}
+
+impl LogEnd {
+    /// Whether these nodes could elect a leader.
+    pub fn is_majority(&self, nodes: &BTreeSet<u64>) -> bool {
+        self.voters
+            .iter()
+            .all(|voters| voters.intersection(nodes).count() * 2 > voters.len())
+    }
+}
+
+/// Passes every command that follows the snapshot to `apply`, with the time of its entry in ms since 1970.
+///
+/// # Errors
+/// When the log cannot be read or does not continue the snapshot, and those of `apply`.
+pub fn replay(
+    log: &dyn Log,
+    snapshot: Option<&SnapshotFile>,
+    mut apply: impl FnMut(u64, &[u8]) -> io::Result<()>,
+) -> io::Result<LogEnd> {
+    let mut last = snapshot.and_then(SnapshotFile::last);
+    let stored = batch::decode_stored_membership(snapshot.map_or(&[][..], SnapshotFile::meta));
+    let mut membership = stored.map_err(io::Error::other)?.membership().clone();
+    let end = if is_superseded(log, last)? {
+        0
+    } else {
+        index_after(log.last())
+    };
+    while index_after(last) < end {
+        let next = index_after(last);
+        let entries = log.read(next..end, limits::MAX_APPEND_BYTES)?;
+        if entries.first().is_none_or(|(id, _)| id.index != next) {
+            return Err(io::Error::other(format!(
+                "entry {next} is neither in the log nor in a snapshot"
+            )));
+        }
+        for (id, bytes) in entries {
+            match batch::decode_payload(bytes).map_err(io::Error::other)? {
+                EntryPayload::Blank => {}
+                EntryPayload::Membership(newer) => membership = newer,
+                EntryPayload::Normal(entry) => {
+                    let (stamp_ms, commands) = batch::decode(&entry.encoded).map_err(io::Error::other)?;
+                    commands.iter().try_for_each(|command| apply(stamp_ms, command))?;
+                }
+            }
+            last = Some(id);
+        }
+    }
+    Ok(LogEnd {
+        last,
+        members: membership.nodes().map(|(id, node)| (*id, node.clone())).collect(),
+        voters: membership.get_joint_config().clone(),
+    })
+}
+
+fn index_after(id: Option<LogId>) -> u64 {
+    id.map_or(0, |id| id.index + 1)
+}
+
+/// Whether the log contradicts the snapshot: the node received one, and stopped before it had cut its own entries.
+fn is_superseded(log: &dyn Log, snapshot: Option<LogId>) -> io::Result<bool> {
+    let Some(at) = snapshot else { return Ok(false) };
+    let own = log.read(at.index..at.index + 1, 0)?;
+    Ok(own.first().is_some_and(|(id, _)| *id != at))
+}
+
+/// What is at the address of a member.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Presence {
+    /// Nothing that answers. The member may be dead, or only cut off.
+    Silent,
+    /// The member itself.
+    Running,
+    /// A node that does not complete the handshake, for this reason: one of another cluster, for example.
+    Other(String),
+}
+
+/// Tries to reach all other members at once. Sends from `listen`, where the node would listen if it ran, because
+/// firewalls may let nothing else through.
+///
+/// # Errors
+/// When this node cannot ask.
+pub async fn call_roll(
+    identity: &Identity,
+    listen: SocketAddr,
+    members: &BTreeMap<u64, NodeInfo>,
+) -> Result<BTreeMap<u64, Presence>, StartError> {
+    let network = Arc::new(Quic::new(tls::client_endpoint(listen)?, identity.clone())?);
+    let mut calls = JoinSet::new();
+    for (&id, member) in members.iter().filter(|(id, _)| **id != identity.node_id) {
+        let (network, address) = (network.clone(), member.cluster.clone());
+        calls.spawn(async move { (id, call(&network, id, &address).await) });
+    }
+    let found = calls.join_all().await.into_iter().collect();
+    network.close().await;
+    Ok(found)
+}
+
+async fn call(network: &Quic, id: u64, address: &str) -> Presence {
+    if quic::resolve(address, None).await.is_err() {
+        return Presence::Silent;
+    }
+    match network.connect(id, address).await {
+        Ok(_) => Presence::Running,
+        Err(why) if why == quic::NO_ANSWER => Presence::Silent,
+        Err(why) => Presence::Other(why),
+    }
+}
