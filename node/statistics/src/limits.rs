@@ -20,9 +20,9 @@ pub const CACHE_BYTES: u64 = 256 * 1024;
 /// has to be rare enough not to compete with the log for the disk.
 pub const FLUSH_MS: u64 = 10_000;
 
-/// Rows over which the last uses of tokens are spread, and those of clients. Fewer rows need less memory, smaller ones
-/// are written faster: with a million tokens, a row has 300 bytes.
-pub const USE_ROWS: u64 = 65_536;
+/// Rows over which the last uses of tokens are spread, and those of clients. Fewer rows need less memory and are
+/// listed faster, smaller ones are written faster: with a million tokens, a row has 1,200 bytes.
+pub const USE_ROWS: u64 = 16_384;
 
 /// How long new records are gathered before they are counted together: a burst of logins is one small write.
 pub const GATHER: Duration = Duration::from_secs(1);

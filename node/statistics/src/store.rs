@@ -15,6 +15,7 @@
 //! has a digest over all other rows, and [`Store::verify`] shows whether they belong together.
 
 use std::collections::BTreeMap;
+use std::fs::File;
 use std::ops::Range;
 use std::path::Path;
 
@@ -25,7 +26,7 @@ use crate::limits::{CACHE_BYTES, FLUSH_MS, HOURS_BYTES, HOURS_DROPPED, HOURS_KEP
 use crate::tally::{HOUR_MS, Hour, Tally, Uses, add_hour};
 
 /// Raise this when stored rows change their meaning: a store of another format is made again.
-const FORMAT: u32 = 1;
+const FORMAT: u32 = 2;
 
 const HEAD: &[u8] = &[0];
 
@@ -103,11 +104,7 @@ impl Store {
     ///
     /// Caveat: sled may panic if its files are damaged; see [`crate::examine`].
     pub fn open(dir: &Path) -> Result<Store, Unusable> {
-        let rows = sled::Config::new()
-            .path(dir)
-            .cache_capacity(CACHE_BYTES)
-            .flush_every_ms(Some(FLUSH_MS))
-            .open()?;
+        let rows = open_rows(dir)?;
         let head = match rows.get(HEAD)? {
             Some(bytes) => read_head(&bytes)?,
             None => Head {
@@ -283,6 +280,16 @@ impl<'a> Change<'a> {
         self.batch.insert(HEAD, encode(&self.head));
         (self.batch, self.head)
     }
+}
+
+/// Waits for the former user of the files: sled's threads keep their lock for a moment after a database is dropped.
+pub(crate) fn open_rows(dir: &Path) -> Result<sled::Db, Unusable> {
+    if let Ok(file) = File::open(dir.join("db")) {
+        file.lock()?;
+        file.unlock()?;
+    }
+    let config = sled::Config::new().path(dir).cache_capacity(CACHE_BYTES);
+    Ok(config.flush_every_ms(Some(FLUSH_MS)).open()?)
 }
 
 /// Groups last uses by the row that they belong to.

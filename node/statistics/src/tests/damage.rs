@@ -10,7 +10,7 @@ use quorate_core::{Method, Verdict};
 
 use super::records::{bytes, login, records};
 use crate::examine::{examine, verdict};
-use crate::store::{Store, Unusable};
+use crate::store::{Store, Unusable, open_rows};
 use crate::tally::{HOUR_MS, Hour, Tally};
 
 const DIR: &str = "QUORATE_TEST_EXAMINE";
@@ -117,23 +117,23 @@ async fn rows_of_another_state_or_format_are_refused() {
     let folder = tempfile::tempdir().unwrap();
     fill(folder.path(), &three_days()[..100]);
     let change = |key: &[u8], row: Option<&[u8]>| {
-        let db = sled::open(folder.path()).unwrap();
+        let db = open_rows(folder.path()).unwrap();
         match row {
             Some(row) => db.insert(key, row).unwrap(),
             None => db.remove(key).unwrap(),
         }
     };
     let (hour, counts) = {
-        let db = sled::open(folder.path()).unwrap();
+        let db = open_rows(folder.path()).unwrap();
         db.range([1]..[2]).next().unwrap().unwrap()
     };
     change(&hour, None);
     assert!(check(folder.path()).await.is_err(), "an hour is missing");
     change(&hour, Some(&counts));
     check(folder.path()).await.unwrap();
-    // The head of format 2, as an array with more fields.
-    let head = change(&[0], Some(&[0x86, 2, 0, 0, 0, 0, 0])).unwrap();
-    assert!(matches!(Store::open(folder.path()), Err(Unusable::Format(2))));
+    // The head of format 9, as an array with more fields.
+    let head = change(&[0], Some(&[0x86, 9, 0, 0, 0, 0, 0])).unwrap();
+    assert!(matches!(Store::open(folder.path()), Err(Unusable::Format(9))));
     change(&[0], Some(&head));
     check(folder.path()).await.unwrap();
 }
