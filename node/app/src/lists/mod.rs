@@ -53,24 +53,56 @@ impl<Order> Window<Order> {
         }
     }
 
-    /// The number of the page and its rows. No two rows may compare as equal, or pages could overlap.
-    fn cut<'a, Row>(&self, rows: &'a mut [Row], ascending: impl Fn(&Row, &Row) -> Ordering) -> (usize, &'a [Row]) {
+    /// How many rows there are, the number of the page, and its rows. No two rows may compare as equal, or pages could
+    /// overlap.
+    fn cut<Row>(
+        &self,
+        rows: impl Iterator<Item = Row>,
+        ascending: impl Fn(&Row, &Row) -> Ordering,
+    ) -> (usize, usize, Vec<Row>) {
         let compare = |one: &Row, other: &Row| match self.descending {
             true => ascending(other, one),
             false => ascending(one, other),
         };
         let size = self.rows_per_page.max(1);
-        let page = self.page.min(rows.len().saturating_sub(1) / size);
-        let mut rest = rows;
+        let (total, mut first) = least(rows, self.page.saturating_add(1).saturating_mul(size), compare);
+        let page = self.page.min(total.saturating_sub(1) / size);
         if page > 0 {
-            rest = rest.select_nth_unstable_by(page * size - 1, compare).2;
+            first.select_nth_unstable_by(page * size - 1, compare);
         }
-        if rest.len() > size {
-            rest = rest.select_nth_unstable_by(size, compare).0;
-        }
-        rest.sort_unstable_by(compare);
-        (page, rest)
+        let mut rows = first.split_off(page * size);
+        rows.sort_unstable_by(compare);
+        (total, page, rows)
     }
+}
+
+/// Counts the rows, and keeps the `wanted` least ones, in any order. Most others are compared once and never stored.
+fn least<Row>(
+    rows: impl Iterator<Item = Row>,
+    wanted: usize,
+    compare: impl Fn(&Row, &Row) -> Ordering,
+) -> (usize, Vec<Row>) {
+    let thin_out = |kept: &mut Vec<Row>| {
+        kept.select_nth_unstable_by(wanted, &compare);
+        kept.drain(wanted..).next()
+    };
+    let (mut total, mut kept, mut least_dropped) = (0, Vec::new(), None);
+    for row in rows {
+        total += 1;
+        if least_dropped
+            .as_ref()
+            .is_none_or(|dropped| compare(&row, dropped).is_lt())
+        {
+            kept.push(row);
+        }
+        if kept.len() / 2 >= wanted {
+            least_dropped = thin_out(&mut kept);
+        }
+    }
+    if kept.len() > wanted {
+        thin_out(&mut kept);
+    }
+    (total, kept)
 }
 
 /// A text to look for, whatever its case.
@@ -96,7 +128,10 @@ impl Needle {
     fn is_in_user(&self, user: &quorate_core::User) -> bool {
         let origin = user.origin.as_deref();
         self.0.is_empty()
-            || self.is_in(&user.name.to_string())
+            || match user.name.domain.is_empty() {
+                true => self.is_in(&user.name.name),
+                false => self.is_in(&user.name.to_string()),
+            }
             || self.is_in(&user.display_name)
             || origin.is_some_and(|origin| self.is_in(&origin.mail) || self.is_in(&origin.mobile))
     }

@@ -91,11 +91,8 @@ impl PeopleFilter {
             PeopleOrder::Role => user.role as usize,
         };
         let matches = self.matches(state, now_ms);
-        let mut rows: Vec<_> = matches
-            .map(|user| ((key(user), &*user.name.name, &*user.name.domain), user))
-            .collect();
-        let total = rows.len();
-        let (page, rows) = window.cut(&mut rows, |one, other| one.0.cmp(&other.0));
+        let rows = matches.map(|user| ((key(user), &*user.name.name, &*user.name.domain), user));
+        let (total, page, rows) = window.cut(rows, |one, other| one.0.cmp(&other.0));
         let rows = rows.iter().map(|(_, user)| Arc::clone(user)).collect();
         Listed {
             rows,

@@ -161,12 +161,13 @@ async fn views_are_bounded_but_can_still_be_replaced() {
 proptest! {
     #[test]
     fn a_page_is_its_part_of_the_sorted_list(
-        mut rows: Vec<u32>, descending: bool, page in 0..12_usize, rows_per_page in 1..20_usize,
+        rows: Vec<u32>, descending: bool, page in 0..12_usize, rows_per_page in 1..20_usize,
     ) {
         let mut sorted = rows.clone();
         sorted.sort_by_key(|row| if descending { !*row } else { *row });
         let wanted = sorted.chunks(rows_per_page).enumerate().take(page + 1).next_back();
         let window = Window { order: (), descending, page, rows_per_page };
-        prop_assert_eq!(window.cut(&mut rows, Ord::cmp), wanted.unwrap_or_default());
+        let (page, wanted) = wanted.unwrap_or_default();
+        prop_assert_eq!(window.cut(rows.into_iter(), Ord::cmp), (sorted.len(), page, wanted.to_vec()));
     }
 }

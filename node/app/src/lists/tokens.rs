@@ -99,10 +99,7 @@ impl TokenFilter {
             );
             (is_found || needle.is_in(&token.name) || id == Some(token.id)).then_some((key, token))
         });
-        let mut rows = Vec::with_capacity(state.token_count());
-        rows.extend(matches);
-        let total = rows.len();
-        let (page, rows) = window.cut(&mut rows, |one, other| one.0.cmp(&other.0));
+        let (total, page, rows) = window.cut(matches, |one, other| one.0.cmp(&other.0));
         let rows = rows.iter().map(|(_, token)| {
             let used_ms = match needs_all {
                 true => uses
