@@ -5,22 +5,11 @@ pub(crate) const BEGIN: &str = "\u{feff}";
 
 pub(crate) const MEDIA_TYPE: &str = "text/csv; charset=utf-8";
 
-/// Appends one line. A cell that a spreadsheet would take for a formula gets an apostrophe in front; so does such a
-/// text after a semicolon, where spreadsheets in much of Europe begin a new cell.
+/// Appends one line.
 pub(crate) fn line(into: &mut String, cells: impl IntoIterator<Item = impl AsRef<str>>) {
     for (place, cell) in cells.into_iter().enumerate() {
         into.push_str(if place == 0 { "\"" } else { ",\"" });
-        let mut at_start = true;
-        for character in cell.as_ref().chars() {
-            match character {
-                '=' | '+' | '-' | '@' | '＝' | '＋' | '－' | '＠' if at_start => into.push('\''),
-                '"' => into.push('"'),
-                _ => {}
-            }
-            into.push(character);
-            let is_skipped = character.is_whitespace() || character == '"';
-            at_start = matches!(character, ';' | '\t' | '\r' | '\n') || (at_start && is_skipped);
-        }
+        into.push_str(&quorate_import::guarded(cell.as_ref()).replace('"', "\"\""));
         into.push('"');
     }
     into.push_str("\r\n");

@@ -77,4 +77,5 @@ pub use password::{Argon2id, ForeignHash, ForeignScheme, PasswordHash, PasswordS
 pub use pskc::{Protection, PskcDocument, PskcWriteError, pskc, shared_key};
 pub use read::{Import, Options, dry_run, read};
 pub use report::{Outcome, Report, RowReport, Totals};
+pub use spreadsheet::guarded;
 pub use users_csv_write::{Hashes, users_csv};

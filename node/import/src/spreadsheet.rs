@@ -1,4 +1,5 @@
-//! What spreadsheets do to numbers that are names: serials, phone numbers, secrets, employee numbers.
+//! What spreadsheets do to numbers that are names (serials, phone numbers, secrets), and to texts that look like
+//! formulas.
 
 /// Completes a sentence that starts with the field's name.
 pub(crate) const ROUNDED: &str =
@@ -33,6 +34,34 @@ pub(crate) fn unforced(text: &str) -> &str {
     inside.filter(|inside| !inside.contains('"')).unwrap_or(text)
 }
 
+/// A cell with an apostrophe in front of what a spreadsheet would take for a formula.
+#[must_use]
+pub fn guarded(cell: &str) -> String {
+    before_formulas(cell, |text| text.push('\''))
+}
+
+/// Undoes [`guarded`].
+pub(crate) fn unguarded(cell: &str) -> String {
+    before_formulas(cell, |text| {
+        text.truncate(text.strip_suffix('\'').unwrap_or(text).len())
+    })
+}
+
+/// Copies a cell, and edits the copy wherever a formula begins: at the start, or after a semicolon, where spreadsheets
+/// in much of Europe begin a new cell.
+fn before_formulas(cell: &str, edit: impl Fn(&mut String)) -> String {
+    let (mut text, mut at_start) = (String::with_capacity(cell.len()), true);
+    for character in cell.chars() {
+        if at_start && "=+-@＝＋－＠".contains(character) {
+            edit(&mut text);
+        }
+        text.push(character);
+        let is_skipped = character.is_whitespace() || matches!(character, '"' | '\'');
+        at_start = matches!(character, ';' | '\t' | '\r' | '\n') || (at_start && is_skipped);
+    }
+    text
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -53,6 +82,18 @@ mod tests {
             "",
         ] {
             assert!(!is_rounded(text), "{text}");
+        }
+    }
+
+    #[test]
+    fn a_guard_can_be_taken_off() {
+        for (cell, written) in [
+            ("=1", "'=1"),
+            ("'=1", "''=1"),
+            ("a;@b", "a;'@b"),
+            ("'t Hooft", "'t Hooft"),
+        ] {
+            assert_eq!((&*guarded(cell), &*unguarded(written)), (written, cell));
         }
     }
 

@@ -17,6 +17,7 @@ use crate::{
     password,
     report::Wrong,
     secret::SecretAlphabet,
+    spreadsheet::unguarded,
 };
 
 /// The columns that can hold a token secret, and its encoding there.
@@ -100,10 +101,11 @@ fn row(header: &Header, record: &Record, intake: &Intake) -> Result<Content, Row
 /// The user's name, with its domain from the same cell or from a column of its own.
 pub(crate) fn name(header: &Header, record: &Record) -> Result<UserName, Wrong> {
     let field = Column::Name.name();
-    let name = header
+    let name = &header
         .text(record, Column::Name)?
+        .map(unguarded)
         .ok_or_else(|| Wrong::new(field, "is empty"))?;
-    match header.text(record, Column::Domain)? {
+    match header.text(record, Column::Domain)?.map(unguarded).as_deref() {
         Some(domain) => fields::name_in(field, Some(domain), name),
         None => fields::user_name(field, name),
     }
@@ -133,7 +135,8 @@ fn is_enabled(header: &Header, record: &Record) -> Result<bool, RowRefusal> {
 }
 
 fn user(header: &Header, record: &Record, name: UserName, enabled: bool) -> Result<ImportedUser, Wrong> {
-    let description = |column: Column| fields::description(column.name(), header.text(record, column)?);
+    let text = |column| header.text(record, column).map(|text| text.map(unguarded));
+    let description = |column: Column| fields::description(column.name(), text(column)?.as_deref());
     let mut user = ImportedUser::named(name);
     user.enabled = enabled;
     user.display_name = description(Column::DisplayName)?;
@@ -143,10 +146,10 @@ fn user(header: &Header, record: &Record, name: UserName, enabled: bool) -> Resu
         user.display_name = fields::description(Column::DisplayName.name(), Some(&parts.join(" ")))?;
     }
     user.mail = description(Column::Mail)?;
-    user.mobile = fields::phone_number(Column::Mobile.name(), header.text(record, Column::Mobile)?)?;
+    user.mobile = fields::phone_number(Column::Mobile.name(), text(Column::Mobile)?.as_deref())?;
     user.language = description(Column::Language)?;
-    if let Some(groups) = header.text(record, Column::Groups)? {
-        add_groups(&mut user, groups)?;
+    if let Some(groups) = text(Column::Groups)? {
+        add_groups(&mut user, &groups)?;
     }
     if let Some(groups) = header.text(record, Column::MemberOf)? {
         active_directory::refuse_type_name(Column::MemberOf.name(), groups)?;

@@ -1,14 +1,11 @@
 //! Writes users as CSV: without passwords, and with hashes only on request. Tokens are written as encrypted PSKC.
-//!
-//! Caveat: a spreadsheet treats a field that starts with `=`, `+`, `-` or `@` as a formula. Fields are written
-//! unchanged, because they could not be read back otherwise. To open the file in a spreadsheet, import its columns as
-//! text.
 
 use zeroize::Zeroizing;
 
 use crate::{
     csv::push_field,
     model::{ImportedPassword, ImportedUser},
+    spreadsheet::guarded,
 };
 
 /// Whether the file contains password hashes.
@@ -37,7 +34,7 @@ pub fn users_csv(users: &[ImportedUser], hashes: Hashes) -> Zeroizing<String> {
 }
 
 fn push_user(text: &mut String, user: &ImportedUser, hashes: Hashes) {
-    push_field(text, &user.name.name);
+    push_text(text, &user.name.name);
     for field in [
         &user.name.domain,
         &user.display_name,
@@ -46,13 +43,13 @@ fn push_user(text: &mut String, user: &ImportedUser, hashes: Hashes) {
         &user.language,
     ] {
         text.push(',');
-        push_field(text, field.as_deref().unwrap_or_default());
+        push_text(text, field.as_deref().unwrap_or_default());
     }
     text.push(',');
     let groups: Vec<&str> = user.groups.iter().map(String::as_str).collect();
     // A single group with a comma must not be read as two: a `;` at the end shows which character separates.
     let end = if groups.len() == 1 { ";" } else { "" };
-    push_field(text, &(groups.join(";") + end));
+    push_text(text, &(groups.join(";") + end));
     text.push_str(if user.enabled { ",yes" } else { ",no" });
     if hashes == Hashes::Written {
         text.push(',');
@@ -61,4 +58,12 @@ fn push_user(text: &mut String, user: &ImportedUser, hashes: Hashes) {
         }
     }
     text.push('\n');
+}
+
+/// Writes what a user may have chosen. A phone number computes nothing, and other programs expect it as it is.
+fn push_text(row: &mut String, text: &str) {
+    match text.strip_prefix('+') {
+        Some(number) if number.chars().all(|digit| digit.is_ascii_digit() || digit == ' ') => push_field(row, text),
+        _ => push_field(row, &guarded(text)),
+    }
 }

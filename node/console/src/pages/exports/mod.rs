@@ -101,8 +101,7 @@ async fn users(visit: Visit) -> Outcome {
     };
     let write = move || match base {
         Some(base) => ("users.ldif", Zeroizing::new(ldif(&users, &base))),
-        // Its fields are not guarded against formulas, so it gets a name that no spreadsheet opens by itself.
-        None => ("users.txt", users_csv(&users, hashes)),
+        None => ("users.csv", users_csv(&users, hashes)),
     };
     let (name, file) = tokio::task::spawn_blocking(write).await.map_err(Refused::internal)?;
     Ok(protect::download(
