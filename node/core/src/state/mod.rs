@@ -69,6 +69,8 @@ pub struct State {
     gateways: OrdMap<GatewayId, Arc<Gateway>>,
     /// Users who are super admins and can log in.
     super_admins: OrdSet<UserId>,
+    /// The users who may use the console.
+    administrators: OrdSet<UserId>,
     rules: OrdMap<RuleId, Arc<Rule>>,
     /// The rules in the order in which they are tried.
     rule_order: OrdSet<(u32, RuleId)>,
@@ -157,6 +159,11 @@ impl State {
     /// How many users there are.
     pub fn user_count(&self) -> usize {
         self.users.len()
+    }
+
+    /// Whether anyone may use the console.
+    pub fn has_administrator(&self) -> bool {
+        !self.administrators.is_empty()
     }
 
     /// A token by ID.

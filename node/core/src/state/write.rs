@@ -120,6 +120,10 @@ impl State {
             true => self.super_admins.insert(user.id),
             false => self.super_admins.remove(&user.id),
         };
+        match user.may_use_console() {
+            true => self.administrators.insert(user.id),
+            false => self.administrators.remove(&user.id),
+        };
         self.users.insert(user.id, user);
     }
 
@@ -127,6 +131,7 @@ impl State {
         if let Some(user) = self.users.remove(&id) {
             self.user_names.remove(&user.name);
             self.super_admins.remove(&id);
+            self.administrators.remove(&id);
             self.devices.remove_of(id);
             self.end_sessions(id, None);
             self.reply_rules.remove_of(id);

@@ -1,19 +1,20 @@
-//! Shows the code on standard output, which the service manager copies to the machine's console.
+//! Shows the code on standard output, if that is a terminal or a file that only its owner reads.
 //!
 //! It is kept apart from the node's messages on standard error: those are filtered by level, and often passed on.
 
-use std::io::{self, Write};
+use std::io::{self, IsTerminal, Write};
 use std::path::Path;
 
 use rustix::fs::{FileType, Mode, fstat};
 
-/// Says where the setup is and what its code is. A file that others can read gets only the place of the code.
+/// Says where the setup is and what its code is. The journal, a pipe or a shared file gets only the code's place.
 pub fn announce(url: &str, code: &str, file: &Path) {
     let mut out = io::stdout().lock();
-    let is_private = fstat(&out).is_ok_and(|stat| {
-        FileType::from_raw_mode(stat.st_mode) != FileType::RegularFile
-            || !Mode::from_raw_mode(stat.st_mode).intersects(Mode::RGRP | Mode::ROTH)
-    });
+    let is_private = out.is_terminal()
+        || fstat(&out).is_ok_and(|stat| {
+            FileType::from_raw_mode(stat.st_mode) == FileType::RegularFile
+                && !Mode::from_raw_mode(stat.st_mode).intersects(Mode::RGRP | Mode::ROTH)
+        });
     // Without an output the code is still in its file.
     let _ = match is_private {
         true => writeln!(out, "Set up Quorate at {url} with the one-time code {code}"),

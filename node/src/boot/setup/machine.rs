@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use async_trait::async_trait;
 use quorate_app::Replica;
-use quorate_console::setup::{Gate, Installation, Machine, Probe, Step, has_administrator};
+use quorate_console::setup::{Gate, Installation, Machine, Probe, Step};
 use quorate_core::State;
 use quorate_outbound::{Authorities, Leaf, Patience, Tls, TlsError, Trust, connect, host_and_port, resolve};
 use quorate_seal::{KeyRing, constant_time_eq};
@@ -41,7 +41,7 @@ pub fn resume(
 async fn announce_or_close(node: Arc<FirstNode>) {
     while node.notes.code().is_some() {
         match node.confirmed_state().await {
-            Some(state) if has_administrator(&state) => node.notes.close(),
+            Some(state) if state.has_administrator() => node.notes.close(),
             Some(_) => return node.notes.announce(),
             None => {}
         }

@@ -6,7 +6,7 @@ use quorate_app::{AccessChange, NewUser, TokenSpec, limits};
 use quorate_core::{Actor, Role, TokenKind, User};
 use zeroize::Zeroizing;
 
-use super::{Machine, NEXT, START, Step, gate, has_administrator, machine, name};
+use super::{Machine, NEXT, START, Step, gate, machine, name};
 use crate::pages::{sign_in, trouble};
 use crate::prelude::*;
 use crate::protect::{self, redirect};
@@ -24,7 +24,7 @@ async fn guarded(console: &Console, browser: &Browser) -> Outcome {
         return Ok(redirect(NEXT));
     }
     let state = machine.confirmed_state().await.ok_or(ProblemKind::NoQuorum)?;
-    if has_administrator(&state) {
+    if state.has_administrator() {
         machine.gate().close();
         return Ok(redirect(NEXT));
     }

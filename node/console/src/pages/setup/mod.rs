@@ -22,8 +22,6 @@ mod ports;
 mod steps;
 mod vacant;
 
-use quorate_core::State;
-
 pub use self::ports::{
     Cause, CodeRefused, Founded, Founder, Gate, Installation, Machine, NotFounded, Order, Probe, Step,
 };
@@ -55,16 +53,11 @@ pub(super) fn routes(routes: Routes) -> Routes {
         .change("/setup/finish", MAY, finish)
 }
 
-/// Whether anyone may use the console. From then on, the code opens nothing.
-pub fn has_administrator(state: &State) -> bool {
-    state.users_after(None).any(|user| user.may_use_console())
-}
-
 /// The way to the setup, as long as no one could sign in.
 pub(crate) fn instead_of_sign_in(console: &Console) -> Option<Response> {
     let gate = console.setup.as_ref()?.gate();
     gate.code()?;
-    if has_administrator(&console.administrator.state()) {
+    if console.administrator.state().has_administrator() {
         gate.close();
         return None;
     }
