@@ -122,3 +122,23 @@ fn microsoft_365_has_its_limit_unless_another_one_is_set() {
         Ok(())
     });
 }
+
+#[test]
+fn the_audit_has_old_and_new_values_of_a_connection() {
+    with_cluster(1, |cluster| {
+        let node = &cluster.nodes[0];
+        for line in [
+            "gateway create mail --smtp starttls://old.example.org --from a@example.org --json",
+            "gateway change mail --smtp starttls://new.example.org --from a@example.org --json",
+        ] {
+            node.json(&line.split(' ').collect::<Vec<_>>())?;
+        }
+        let records = audit_of(&cluster.api()?, "kind=gateway_changed")?;
+        let host = |side| &records[0]["details"][format!("{side}.connection.kind.smtp.servers.host")];
+        ensure!(
+            host("old") == "old.example.org" && host("new") == "new.example.org",
+            "{records:?}"
+        );
+        Ok(())
+    });
+}

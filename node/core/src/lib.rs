@@ -82,7 +82,7 @@ pub use self::{
         SavedView, SentCode, Settings, Standing, Station, Then, Token, TokenKind, Trust, Trusted, Used, UsedAhead,
         User, UserName, When, is_multi_factor, site_of,
     },
-    records::{ConsoleSettings, SessionOffer, SessionRecord, SpentForm},
+    records::{ConsoleSettings, Outline, SessionOffer, SessionRecord, SpentForm},
     state::{DamagedImage, State, StateBuilder},
     violation::{Violation, Violations},
 };

@@ -131,6 +131,15 @@ pub const RECORDS_PER_SEGMENT: u64 = 8_192;
 /// will hold.
 pub const RECORD_BYTES: u32 = 16_384;
 
+/// Values in the outline of a connection: more than any has, and with the other settings fewer than [`DIFFERENCES`].
+pub const OUTLINE_VALUES: usize = 56;
+
+/// The path of such a value: [`DIFFERENCES`] of them must fit into a record.
+pub const OUTLINE_PATH_BYTES: usize = 72;
+
+/// Such a value: a long LDAP filter.
+pub const OUTLINE_VALUE_BYTES: usize = 1_024;
+
 /// Settings with old and new values in one audit record: more than any change can touch.
 pub const DIFFERENCES: usize = 64;
 

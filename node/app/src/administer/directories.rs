@@ -179,6 +179,7 @@ impl Administrator {
         errors.extend(self.directories.check(adapter));
         let settings = DirectorySettings {
             adapter: self.reseal(Field::DirectorySettings, id.0, &settings.adapter, adapter),
+            outline: self.outline(adapter),
             ..settings
         };
         Ok(Draft { settings, errors }.check(&self.state())?)

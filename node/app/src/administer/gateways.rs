@@ -192,6 +192,7 @@ impl Administrator {
             channels: read.channels.into(),
             adapter: self.reseal(Field::GatewaySettings, id.0, &settings.adapter, &read.kept),
             adapter_level: read.level,
+            outline: self.outline(&self.notifier.shown(&read.kept).settings),
             ..settings
         };
         Ok(Draft { settings, errors }.check(&self.state())?)

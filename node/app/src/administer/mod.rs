@@ -34,6 +34,7 @@ mod listing;
 mod means;
 mod nodes;
 mod outage;
+mod outline;
 mod own_password;
 mod passkeys;
 #[cfg(test)]

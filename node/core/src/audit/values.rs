@@ -220,6 +220,7 @@ impl Values {
             adapter,
             naming,
             memory,
+            outline,
         } = &directory.settings;
         self.put("name", text(name));
         self.put("enabled", flag(directory.enabled));
@@ -227,7 +228,7 @@ impl Values {
         self.put("aliases", list(&naming.aliases));
         self.put("is_default", flag(naming.is_default));
         self.put("remember_passwords_h", number(memory.hours));
-        self.put("connection", secret(adapter));
+        self.connection(adapter, outline.as_ref());
     }
 
     fn gateway(&mut self, gateway: &Gateway) {
@@ -238,13 +239,24 @@ impl Values {
             adapter,
             at_once,
             adapter_level: _,
+            outline,
         } = &gateway.settings;
         self.put("name", text(name));
         self.put("enabled", flag(gateway.enabled));
         self.put("channels", labels(channels.iter().map(|channel| channel.label())));
         self.put("priority", number(*priority));
         self.put("at_once", at_once.and_then(number));
+        self.connection(adapter, outline.as_ref());
+    }
+
+    fn connection(&mut self, adapter: &Sealed, outline: Option<&Outline>) {
         self.put("connection", secret(adapter));
+        for (path, value) in outline.iter().flat_map(|outline| &outline.0) {
+            self.put(
+                format!("connection.{path}"),
+                value.parse().map_or_else(|_| text(value), flag),
+            );
+        }
     }
 
     fn rule(&mut self, state: &State, rule: &Rule) {

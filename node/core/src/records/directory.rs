@@ -2,9 +2,10 @@ use minicbor::{Decode, Encode};
 
 use crate::{
     ids::{DirectoryId, Sealed},
+    level::Level,
     limits, names,
     outcome::Field,
-    records::{Channel, Places, Record, Settings, User, UserName},
+    records::{Channel, Outline, Places, Record, Settings, User, UserName},
     state::State,
     violation::Violations,
 };
@@ -32,6 +33,9 @@ pub struct DirectorySettings {
     /// Whether its users' right passwords are remembered for an outage.
     #[n(4)]
     pub memory: PasswordMemory,
+    /// What the audit may say about `adapter`.
+    #[n(5)]
+    pub outline: Option<Outline>,
 }
 
 impl Settings for DirectorySettings {
@@ -45,9 +49,14 @@ impl Settings for DirectorySettings {
         &self.name
     }
 
+    fn required_level(&self) -> Level {
+        self.outline.as_ref().map_or(Level::FIRST, |_| Level::SECOND)
+    }
+
     fn check(&self, state: &State) -> Violations {
         let mut found = Violations::default();
         found.name::<DirectoryId>(&self.name);
+        self.outline.iter().for_each(|outline| outline.check(&mut found));
         found.require(
             (1..=limits::SETTINGS_BYTES).contains(&self.adapter.0.len()),
             Field::Settings,

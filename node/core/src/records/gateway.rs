@@ -5,7 +5,7 @@ use crate::{
     level::Level,
     limits,
     outcome::Field,
-    records::{Channel, Places, Record, Settings},
+    records::{Channel, Outline, Places, Record, Settings},
     state::State,
     violation::Violations,
 };
@@ -35,6 +35,9 @@ pub struct GatewaySettings {
     /// The level whose members can read `adapter`, if it is above the first.
     #[n(5)]
     pub adapter_level: Option<Level>,
+    /// What the audit may say about `adapter`.
+    #[n(6)]
+    pub outline: Option<Outline>,
 }
 
 impl Settings for GatewaySettings {
@@ -49,13 +52,14 @@ impl Settings for GatewaySettings {
     }
 
     fn required_level(&self) -> Level {
-        let of_limit = self.at_once.map(|_| Level::SECOND);
-        of_limit.max(self.adapter_level).unwrap_or_default()
+        let own = (self.at_once.is_some() || self.outline.is_some()).then_some(Level::SECOND);
+        own.max(self.adapter_level).unwrap_or_default()
     }
 
     fn check(&self, _: &State) -> Violations {
         let mut found = Violations::default();
         found.name::<GatewayId>(&self.name);
+        self.outline.iter().for_each(|outline| outline.check(&mut found));
         let is_repeated = |(place, channel): (usize, &Channel)| self.channels[..place].contains(channel);
         found.require(
             !self.channels.is_empty() && !self.channels.iter().enumerate().any(is_repeated),

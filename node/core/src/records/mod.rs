@@ -17,6 +17,7 @@ mod gateway;
 mod local;
 mod local_domains;
 mod network;
+mod outline;
 mod password_rules;
 mod pending;
 mod policy;
@@ -50,6 +51,7 @@ pub use self::{
     local::Local,
     local_domains::LocalDomains,
     network::{Cidr, MalformedCidr, site_of},
+    outline::Outline,
     password_rules::PasswordRules,
     pending::{Former, Pending},
     policy::{Pins, Policy},

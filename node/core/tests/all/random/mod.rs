@@ -429,6 +429,7 @@ impl<'a> Dice<'a> {
                             adapter,
                             at_once: Some(at_once),
                             adapter_level: None,
+                            outline: None,
                         },
                     })
                 }

@@ -62,6 +62,7 @@ impl Dice<'_> {
                         hours: self.roll(2) as u16,
                         forgotten_ms: 0,
                     },
+                    outline: None,
                 },
             }),
             1 => Change::ChangeDirectory(Configure {
@@ -76,6 +77,7 @@ impl Dice<'_> {
                         hours: self.roll(2) as u16,
                         forgotten_ms: 0,
                     },
+                    outline: None,
                 },
             }),
             2 => Change::DisableDirectory(Disable {

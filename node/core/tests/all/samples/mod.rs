@@ -582,6 +582,7 @@ pub fn changes() -> Vec<Change> {
                     hours: 24,
                     forgotten_ms: 0,
                 },
+                outline: None,
             },
         }),
         Change::ChangeDirectory(Configure {
@@ -596,6 +597,7 @@ pub fn changes() -> Vec<Change> {
                     hours: 24,
                     forgotten_ms: 0,
                 },
+                outline: None,
             },
         }),
         Change::DisableDirectory(Disable {
@@ -808,6 +810,7 @@ fn gateway_settings() -> GatewaySettings {
         adapter: Sealed::from(vec![6; 10]),
         at_once: None,
         adapter_level: None,
+        outline: None,
     }
 }
 

@@ -305,6 +305,7 @@ pub(super) fn change(world: &World, words: &Words) -> Change {
                     hours: words.number("remember", 0) as u16,
                     forgotten_ms: 0,
                 },
+                outline: None,
             },
         }),
         "change-directory" => Change::ChangeDirectory(Configure {
@@ -319,6 +320,7 @@ pub(super) fn change(world: &World, words: &Words) -> Change {
                     hours: words.number("remember", 0) as u16,
                     forgotten_ms: 0,
                 },
+                outline: None,
             },
         }),
         "disable-directory" => Change::DisableDirectory(Disable {

@@ -147,5 +147,6 @@ pub fn gateway(words: &Words, name: Box<str>) -> GatewaySettings {
         adapter: sealed(&words.or("settings", "settings")),
         at_once: words.key("at-once").map(|_| words.number("at-once", 0) as u16),
         adapter_level: words.key("level").map(|_| Level(words.number("level", 0) as u16)),
+        outline: None,
     }
 }

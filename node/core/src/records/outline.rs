@@ -1,0 +1,23 @@
+use minicbor::{Decode, Encode};
+
+use crate::{limits, outcome::Field, violation::Violations};
+
+/// What the audit may say about settings that are sealed as a whole: paths and values, without any secret. The node
+/// that seals the settings writes it. Nothing is decided by it.
+#[derive(Debug, Clone, PartialEq, Eq, Default, Encode, Decode)]
+#[cbor(transparent)]
+pub struct Outline(#[n(0)] pub Vec<(String, String)>);
+
+impl Outline {
+    pub(super) fn check(&self, found: &mut Violations) {
+        let fits = |(path, value): &(String, String)| {
+            path.len() <= limits::OUTLINE_PATH_BYTES && value.len() <= limits::OUTLINE_VALUE_BYTES
+        };
+        found.require(
+            self.0.len() <= limits::OUTLINE_VALUES && self.0.iter().all(fits),
+            Field::Settings,
+            "are too many",
+            format_args!("at most {}", limits::OUTLINE_VALUES),
+        );
+    }
+}
