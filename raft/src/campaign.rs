@@ -17,6 +17,7 @@ use quorate_storage::LogId;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep_until};
 
+use crate::rank;
 use crate::shared::Shared;
 use crate::standing::is_quorum;
 use crate::transport::wire::{Request, Response};
@@ -29,8 +30,8 @@ pub async fn run(shared: Arc<Shared>) {
     loop {
         let due = due(&shared, attempt).max(not_before);
         if Instant::now() < due {
-            // Only an estimate: a heartbeat or a vote may arrive meanwhile.
-            sleep_until(due).await;
+            // Only an estimate: a heartbeat or a vote may arrive meanwhile, or a better node may fall silent.
+            sleep_until(due.min(Instant::now() + pause)).await;
             continue;
         }
         attempt += 1;
@@ -53,7 +54,9 @@ fn due(shared: &Shared, attempt: u64) -> Instant {
     let apart = shared.config.election_max_ms - shared.config.election_min_ms;
     let apart = Duration::from_millis(scattered(shared.id, attempt) % apart);
     let heard = shared.gate.heard() + lease;
-    heard.max(shared.gate.voted() + for_candidate) + apart
+    // Better nodes have their turn first.
+    let last = lease * u32::from(rank::hears_a_better(shared));
+    heard.max(shared.gate.voted() + for_candidate) + apart + last
 }
 
 /// A number unrelated to that of any other node or attempt: the finalizer of splitmix64.

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use crate::errors::StartError;
-use crate::limits;
+use crate::{Rank, limits};
 
 /// Consensus settings. All nodes of a cluster should use the same heartbeat and election times.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -26,6 +26,8 @@ pub struct Config {
     /// Nodes compare digests of their states after each entry whose index is a multiple of this. All nodes should use
     /// the same value.
     pub digest_every: u64,
+    /// How much this node should lead.
+    pub rank: Rank,
     /// Most entries a leader has in flight at once.
     pub pipeline: usize,
     /// OS threads of the consensus runtime (the state machine has one more).
@@ -42,6 +44,7 @@ impl Default for Config {
             snapshot_log_bytes: limits::SNAPSHOT_LOG_BYTES,
             keep_entries: limits::KEEP_ENTRIES,
             digest_every: limits::DIGEST_EVERY,
+            rank: Rank::Ordinary,
             pipeline: limits::PIPELINE,
             threads: limits::THREADS,
         }

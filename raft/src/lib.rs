@@ -12,6 +12,7 @@
 //! | `transport` | QUIC with mutual TLS; one stream per RPC; snapshots on their own connection |
 //! | [`ports`] | network, log and threads, which a simulation replaces |
 //! | `campaign` | the election timer, and the pre-vote that openraft lacks |
+//! | `rank` | who should lead: preferred sites first, a witness last |
 //! | `digest` | nodes compare digests of their states; the one that differs stops |
 //! | `disk` | free space and write latency, and stepping aside when either is bad |
 //! | `fence` | whether this node's clock can be trusted, and the cluster's time |
@@ -44,6 +45,7 @@ pub mod pki;
 pub mod ports;
 mod proposer;
 mod raft;
+mod rank;
 pub mod recovery;
 pub mod replacement;
 mod shared;
@@ -64,6 +66,7 @@ pub use machine::{Frozen, Machine, PeerService, WallClock};
 pub use node::{Identity, NodeInfo};
 pub use quorate_storage::LogId;
 pub use raft::{Committed, Deps, Entering, Raft};
+pub use rank::{Rank, StandingBack};
 pub use start::Ground;
 pub use status::{Counters, RaftStatus, Role, Standing};
 pub use store::found_on;

@@ -139,6 +139,17 @@ pub const BARRIER_PATIENCE_MS: u64 = 500;
 pub const PROMOTE_LAG_ENTRIES: u64 = 100;
 /// How long a leader that is being removed tries to hand over first, in milliseconds.
 pub const HAND_OVER_MS: u64 = 3_000;
+/// Entries that a voter may lack to be chosen as the next leader: logins wait while it gets them.
+pub const SUCCESSOR_LAG_ENTRIES: u64 = 50;
+/// How long a node at a preferred site must have been fit before it is handed leadership, in milliseconds: a node or a
+/// line that comes and goes must not hold up logins each time.
+pub const PREFERRED_STEADY_MS: u64 = 10_000;
+/// Time limit for handing over to a better node, in leases: one to catch up, one to expire, two for elections.
+pub const GIVE_WAY_LEASES: u64 = 4;
+/// Pause after that has failed, in milliseconds, in which the logins that waited are answered. It doubles each time.
+pub const GIVE_WAY_PAUSE_MS: u64 = 2_000;
+/// The longest such pause, in milliseconds: attempts then take less than a hundredth of the time.
+pub const GIVE_WAY_PAUSE_MAX_MS: u64 = 300_000;
 
 /// Most bytes of a joining node's message: a signing request and a few names.
 pub const MAX_JOIN_BYTES: usize = 16 << 10;

@@ -17,7 +17,7 @@ use crate::errors::{BarrierError, ChangeError};
 use crate::ports::CallError;
 use crate::shared::Shared;
 use crate::transport::wire::{Change, ChangeDeclined, Request, Response};
-use crate::{NodeInfo, limits};
+use crate::{NodeInfo, Rank, limits, rank};
 
 type Changes = ChangeMembers<u64, NodeInfo>;
 
@@ -166,7 +166,7 @@ async fn promote(shared: &Shared, id: u64) -> Result<(), ChangeDeclined> {
 }
 
 /// Entries a peer has not acknowledged; all of them if it has acknowledged nothing.
-fn lag_of(shared: &Shared, id: u64) -> Option<u64> {
+pub fn lag_of(shared: &Shared, id: u64) -> Option<u64> {
     let metrics = shared.engine.metrics().borrow().clone();
     let last = metrics.last_log_index.unwrap_or(0);
     let matched = metrics
@@ -270,19 +270,34 @@ async fn barrier_index(shared: &Arc<Shared>, deadline: Instant) -> Option<u64> {
 /// # Errors
 /// When no voter is caught up, or none takes over before the deadline.
 pub async fn hand_over(shared: &Arc<Shared>, deadline: Instant) -> Result<Option<u64>, ChangeError> {
+    hand_over_above(shared, Rank::Witness, deadline).await
+}
+
+/// The same, to the best voter whose rank is better than `than`.
+///
+/// # Errors
+/// As for [`hand_over`].
+pub async fn hand_over_above(shared: &Arc<Shared>, than: Rank, deadline: Instant) -> Result<Option<u64>, ChangeError> {
+    let Ok(_alone) = tokio::time::timeout_at(deadline, shared.handing_over.lock()).await else {
+        return Err(ChangeError::Refused("another hand-over is in progress".into()));
+    };
     if !shared.leads() {
         return Ok(shared.leader());
     }
     shared.proposer.hold(true);
-    let result = hand_over_held(shared, deadline).await;
+    let result = hand_over_held(shared, than, deadline).await;
     shared.engine.runtime_config().heartbeat(true);
     shared.proposer.hold(false);
     result
 }
 
-async fn hand_over_held(shared: &Arc<Shared>, deadline: Instant) -> Result<Option<u64>, ChangeError> {
+async fn hand_over_held(shared: &Arc<Shared>, than: Rank, deadline: Instant) -> Result<Option<u64>, ChangeError> {
+    let best_until = Instant::now() + Duration::from_millis(shared.config.election_min_ms);
     let successor = loop {
-        if let Some(successor) = caught_up_voter(shared) {
+        if !shared.leads() {
+            return Ok(shared.leader());
+        }
+        if let Some(successor) = caught_up_voter(shared, than, Instant::now() < best_until) {
             break successor;
         }
         if Instant::now() >= deadline {
@@ -316,14 +331,17 @@ async fn hand_over_held(shared: &Arc<Shared>, deadline: Instant) -> Result<Optio
     Ok(led.ok().and_then(|led| led.ok()?.current_leader))
 }
 
-fn caught_up_voter(shared: &Shared) -> Option<u64> {
+/// With `best_only`, a distant voter of the best rank is waited for rather than passed over.
+fn caught_up_voter(shared: &Shared, than: Rank, best_only: bool) -> Option<u64> {
     if shared.proposer.in_flight() > 0 {
         return None;
     }
-    let seen = shared.peers.seen_within(shared.config.reach());
-    let membership = shared.membership();
-    let mut others = membership.voter_ids().filter(|voter| *voter != shared.id);
-    others.find(|voter| seen.get(voter).is_some_and(|seen| shared.is_well(seen)) && lag_of(shared, *voter) == Some(0))
+    let voters = rank::better(shared, than);
+    let (best, _) = *voters.first()?;
+    let (rank, voter) = voters
+        .into_iter()
+        .find(|(_, voter)| lag_of(shared, *voter) == Some(0))?;
+    (rank == best || !best_only).then_some(voter)
 }
 
 /// Whether a change is half complete.

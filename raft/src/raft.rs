@@ -18,6 +18,7 @@ use crate::fence::ClockStanding;
 use crate::membership;
 use crate::node::Identity;
 use crate::ports::{Log, Space};
+use crate::rank::StandingBack;
 use crate::shared::Shared;
 use crate::start::{self, Ground};
 use crate::status::{RaftStatus, Role};
@@ -266,19 +267,28 @@ impl Raft {
         deadline: Instant,
         progress: &mut (dyn FnMut(Entering) + Send),
     ) -> Result<(), ChangeError> {
+        progress(Entering::Asked);
+        let id = self.owner.shared.id;
+        self.follow(peers, deadline).await?;
+        self.catch_up(deadline, progress).await?;
+        progress(Entering::Promoting);
+        self.promote(id, deadline).await?;
+        progress(Entering::Voter);
+        Ok(())
+    }
+
+    /// Makes this node a learner: the first step of [`Raft::enter`].
+    ///
+    /// # Errors
+    /// See [`ChangeError`].
+    pub async fn follow(&self, peers: BTreeMap<u64, NodeInfo>, deadline: Instant) -> Result<(), ChangeError> {
         let (id, info) = (self.owner.shared.id, self.owner.shared.info.clone());
         let _ = self
             .on_own_threads(
                 |shared| async move { peers.iter().for_each(|(id, info)| shared.peers.introduce(*id, info)) },
             )
             .await;
-        progress(Entering::Asked);
-        self.add_learner(id, info, deadline).await?;
-        self.catch_up(deadline, progress).await?;
-        progress(Entering::Promoting);
-        self.promote(id, deadline).await?;
-        progress(Entering::Voter);
-        Ok(())
+        self.add_learner(id, info, deadline).await
     }
 
     async fn catch_up(
@@ -315,6 +325,11 @@ impl Raft {
             .unwrap_or(Err(ChangeError::NoLeader))
     }
 
+    /// Leaves leadership to any other full node that is fit for it, until the result is dropped.
+    pub fn stand_back(&self) -> StandingBack {
+        StandingBack::begin(&self.owner.shared)
+    }
+
     /// Sends a request to another node's application. None if it does not answer.
     pub async fn ask(&self, node: u64, request: Bytes, deadline: Instant) -> Option<Bytes> {
         let patience = deadline.saturating_duration_since(Instant::now());
@@ -330,7 +345,7 @@ impl Raft {
         }
     }
 
-    /// Other voters that answer and whose clocks are in time, the leader first.
+    /// Other voters that answer and whose clocks are in time, the leader first; no witnesses.
     #[must_use]
     pub fn peers_in_time(&self) -> Vec<u64> {
         let shared = &self.owner.shared;
@@ -340,6 +355,7 @@ impl Raft {
             .iter()
             .filter(|(id, seen)| voters.contains(id) && shared.fence.is_in_time(seen.wall_now_ms()));
         let mut peers: Vec<u64> = fit.map(|(id, _)| *id).collect();
+        peers.retain(|id| !shared.admission.is_witness(*id));
         let leader = shared.leader();
         peers.sort_by_key(|id| Some(*id) != leader);
         peers

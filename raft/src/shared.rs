@@ -2,12 +2,13 @@
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use std::sync::atomic::AtomicUsize;
 use std::time::Duration;
 
 use bytes::Bytes;
 use openraft::StoredMembership;
 use quorate_storage::SnapshotStore;
-use tokio::sync::Semaphore;
+use tokio::sync::{Mutex, Semaphore};
 
 use crate::digest::Digests;
 use crate::disk::Disk;
@@ -39,6 +40,10 @@ pub struct Shared {
     pub digests: Arc<Digests>,
     pub tally: Arc<Tally>,
     pub proposer: Arc<Proposer>,
+    /// How many [`crate::StandingBack`] exist.
+    pub standing_back: Arc<AtomicUsize>,
+    /// Held during a hand-over: the end of one would release the proposals and heartbeats that another holds.
+    pub handing_over: Mutex<()>,
     pub machine: MachineThread,
     pub log: Arc<dyn Log>,
     pub log_gauges: Arc<LogGauges>,

@@ -30,7 +30,7 @@ use crate::transport::quic::Quic;
 use crate::transport::wire::Change;
 use crate::transport::{serve, tls};
 use crate::types::Engine;
-use crate::{Config, NodeInfo, campaign, limits, membership};
+use crate::{Config, NodeInfo, campaign, limits, membership, rank};
 
 /// Starts on QUIC and threads: binds the socket, builds every part, then answers requests. Runs on the node's own
 /// runtime.
@@ -132,6 +132,8 @@ pub async fn start_on(
         digests,
         tally,
         proposer: Arc::new(proposer),
+        standing_back: Arc::default(),
+        handing_over: Default::default(),
         machine,
         log: deps.log,
         log_gauges,
@@ -201,6 +203,7 @@ fn spawn_tasks(shared: &Arc<Shared>) {
     tokio::spawn(snapshot_when_grown(shared.clone()));
     tokio::spawn(announce(shared.clone()));
     tokio::spawn(step_aside(shared.clone()));
+    tokio::spawn(rank::give_way(shared.clone()));
     tokio::spawn(campaign::run(shared.clone()));
     tokio::spawn(compare_states(shared.clone()));
     let (gate, engine, peers) = (&shared.gate, &shared.engine, &shared.peers);

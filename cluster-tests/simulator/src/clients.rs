@@ -189,11 +189,11 @@ impl Clients {
             }
             // Occasionally, ask all nodes at once.
             if self.dice.once_in(12) {
-                for host in &world.hosts {
-                    self.ask(world, host.id, number, &login);
+                for host in world.full_hosts() {
+                    self.ask(world, host, number, &login);
                 }
             } else {
-                let host = self.dice.pick(&world.hosts).id;
+                let host = *self.dice.pick(&world.full_hosts());
                 self.ask(world, host, number, &login);
             }
         }
@@ -269,7 +269,7 @@ impl Clients {
             Action::Unlock,
             Action::Unlock,
         ]);
-        let host = self.dice.pick(&world.hosts).id;
+        let host = *self.dice.pick(&world.full_hosts());
         self.act(world, host, user, act);
     }
 

@@ -26,6 +26,8 @@ pub enum Kind {
     /// All clocks are ahead for a while.
     AllAhead,
     HandOver,
+    /// The leader crashes while only a witness has its last entries, which then has to lead.
+    Witness,
     Snapshot,
     Membership,
     /// A node is upgraded, or gets its former release back.
@@ -36,7 +38,7 @@ pub enum Kind {
 
 impl Kind {
     /// All of them.
-    pub const ALL: [Kind; 20] = [
+    pub const ALL: [Kind; 21] = [
         Kind::Loss,
         Kind::Delay,
         Kind::Reorder,
@@ -53,6 +55,7 @@ impl Kind {
         Kind::ClockSkew,
         Kind::AllAhead,
         Kind::HandOver,
+        Kind::Witness,
         Kind::Snapshot,
         Kind::Membership,
         Kind::Release,
@@ -68,6 +71,7 @@ impl Kind {
 /// How to end a fault.
 enum Undo {
     Conditions(u64, u64),
+    Crash(u64),
     Start(u64),
     /// Restarts a node; if it is still stopping, it is killed.
     Restart(u64),
@@ -207,6 +211,18 @@ impl Faults {
                 self.undo.push((until_ms, Undo::AllClocks));
             }
             Kind::HandOver => world.hand_over(),
+            Kind::Witness => {
+                let full = world.full_hosts();
+                let Some(leader) = world.leader().filter(|_| full.len() < world.hosts.len()) else {
+                    return;
+                };
+                let crash_ms = now_ms + self.dice.of(100..300);
+                for other in full.into_iter().filter(|other| *other != leader) {
+                    self.block(world, leader, other, crash_ms);
+                }
+                self.undo.push((crash_ms, Undo::Crash(leader)));
+                self.undo.push((until_ms + 1_000, Undo::Start(leader)));
+            }
             Kind::Snapshot => world.snapshot(index),
             Kind::Membership => world.change_membership(),
             Kind::Release => {
@@ -256,6 +272,7 @@ impl Faults {
         for (_, undo) in over {
             match undo {
                 Undo::Conditions(from, to) => world.net.set_conditions(from, to, Conditions::default()),
+                Undo::Crash(id) => world.crash(id as usize - 1),
                 Undo::Start(id) => world.start_id(id),
                 Undo::Restart(id) => world.restart_id(id),
                 Undo::DiskFull(id) => world.host(id, |host| host.disk.set_full(false)),

@@ -12,7 +12,7 @@ use quorate_app::{Administrator, AuditReader, Authenticator, Deps, HashQueue, He
 use quorate_core::audit::{Head, HeadSignature};
 use quorate_core::{Level, NodeId, Release};
 use quorate_raft::ports::{Log, Network, Space, Waiting};
-use quorate_raft::{Admission, AdmissionError, Admitted, Config, Ground, Identity, NodeInfo, Raft, Successor};
+use quorate_raft::{Admission, AdmissionError, Admitted, Config, Ground, Identity, NodeInfo, Raft, Rank, Successor};
 use quorate_replica::{Archive, ClusterReplica, Halt, PeerAnswers, Published, StateMachine, View};
 use quorate_seal::{KeyId, KeyRing};
 use quorate_storage::{PostingStore, SegmentStore, SnapshotStore};
@@ -101,6 +101,7 @@ impl Parts {
             network: platform.network,
             waiting: platform.waiting,
         };
+        let is_witness = config.rank == Rank::Witness;
         let raft = Raft::start_on(ground, config, identity(id), info(id), deps).await?;
         let replica = ClusterReplica::new(raft.clone(), published.clone(), release, Arc::new(|_| {}));
         let deps = Deps {
@@ -114,7 +115,9 @@ impl Parts {
             node: NodeId(id),
         };
         let logins = Arc::new(Authenticator::new(deps.clone()));
-        answers.judge_with(logins.clone());
+        if !is_witness {
+            answers.judge_with(logins.clone());
+        }
         if platform.release >= Level::SECOND {
             let reader = AuditReader::new(replica.clone(), archive.clone(), Arc::new(NoKey), NodeId(id));
             let clock = Arc::new(platform.clock.clone());
@@ -145,7 +148,8 @@ pub struct Host {
     folder: PathBuf,
     dice: Dice,
     hashes: Arc<HashQueue>,
-    config: Config,
+    /// Takes effect at the next start.
+    pub config: Config,
     running: Option<(Runtime, Parts)>,
     /// Asleep until then, while time passes for the others.
     paused_until_ms: Option<u64>,
@@ -178,6 +182,10 @@ impl Host {
     /// The running parts, unless the node is down.
     pub fn parts(&self) -> Option<&Parts> {
         self.running.as_ref().map(|(_, parts)| parts)
+    }
+
+    pub fn is_witness(&self) -> bool {
+        self.config.rank == Rank::Witness
     }
 
     pub fn is_up(&self) -> bool {
@@ -361,6 +369,7 @@ impl Admission for NoAdmission {
         _csr_der: &[u8],
         _node: &NodeInfo,
         _introduction: &[u8],
+        _witness: bool,
     ) -> Result<Admitted, AdmissionError> {
         Err(AdmissionError::Spent)
     }
@@ -371,6 +380,10 @@ impl Admission for NoAdmission {
 
     fn takes_place_of(&self, _node_id: u64) -> Option<u64> {
         None
+    }
+
+    fn is_witness(&self, _node_id: u64) -> bool {
+        false
     }
 
     fn is_removed(&self, _node_id: u64) -> bool {

@@ -6,6 +6,7 @@ use std::path::Path;
 use anyhow::Result;
 use quorate_app::Decision;
 use quorate_core::UserId;
+use quorate_raft::Rank;
 use serde::{Deserialize, Serialize};
 
 use crate::clients::{Clients, USERS, timestep_at};
@@ -66,6 +67,12 @@ pub fn run(seed: u64, folder: &Path, traced: bool) -> Result<Report> {
         world: World::new(nodes, folder, dice.fork(1))?,
         watch: Watch::default(),
     };
+    if seed % 4 == 2 {
+        run.world.host(nodes, |host| host.config.rank = Rank::Witness);
+    }
+    if seed.is_multiple_of(3) {
+        run.world.host(2, |host| host.config.rank = Rank::Preferred(0));
+    }
     let population = run.world.found(&mut dice)?;
     let users = population.users.clone();
     let mut faults = Faults::new(dice.fork(2), traced);
@@ -110,7 +117,8 @@ impl Run {
     fn heal(&mut self, faults: &mut Faults, clients: &mut Clients, users: &[UserId]) -> Result<(), String> {
         faults.heal(&mut self.world);
         let end_ms = self.world.now_ms() + HEAL_MS;
-        let mut served = vec![false; self.world.hosts.len()];
+        let full = self.world.full_hosts();
+        let mut served = Vec::from_iter(self.world.hosts.iter().map(|host| host.is_witness()));
         let mut enabled = false;
         let mut user = 0;
         while self.world.now_ms() < end_ms && !self.has_recovered(&served) {
@@ -121,7 +129,7 @@ impl Run {
             if now_ms.is_multiple_of(1_000) {
                 // Users who were disabled or locked out during the faults may log in again.
                 for user in 0..USERS {
-                    let host = self.world.hosts[(now_ms / 1_000) as usize % self.world.hosts.len()].id;
+                    let host = full[(now_ms / 1_000) as usize % full.len()];
                     clients.act(&self.world, host, user, Action::Enable);
                     clients.act(&self.world, host, user, Action::Unlock);
                 }
@@ -146,6 +154,9 @@ impl Run {
                 self.describe()
             ));
         }
+        if self.witness_leads() {
+            return Err(format!("not recovered: the witness still leads; {}", self.describe()));
+        }
         let audit = self.watch.at_rest(&self.world)?;
         let history = self.world.shared.history.lock();
         invariants::check_all(&Evidence {
@@ -159,15 +170,22 @@ impl Run {
     fn has_recovered(&self, served: &[bool]) -> bool {
         served.iter().all(|served| *served)
             && self.has_converged()
+            && !self.witness_leads()
             && invariants::time_is_true::check(&self.world).is_ok()
+    }
+
+    fn witness_leads(&self) -> bool {
+        self.world
+            .leader()
+            .is_some_and(|leader| !self.world.full_hosts().contains(&leader))
     }
 
     /// Sends a login to each node, with a user and code that may still be unused.
     fn try_each(&mut self, clients: &mut Clients, user: &mut usize) {
-        for index in 0..self.world.hosts.len() {
+        for host in self.world.full_hosts() {
             let timestep = timestep_at(self.world.now_ms()) + u64::from((*user / USERS).is_multiple_of(2));
             let login = clients.login(&self.world, *user % USERS, timestep);
-            clients.send_to(&self.world, self.world.hosts[index].id, login);
+            clients.send_to(&self.world, host, login);
             *user += 1;
         }
     }

@@ -231,13 +231,21 @@ impl World {
             .context("cannot create the users")
     }
 
+    /// The nodes that are no witnesses: only they take logins and changes.
+    pub fn full_hosts(&self) -> Vec<u64> {
+        let full = self.hosts.iter().filter(|host| !host.is_witness());
+        full.map(|host| host.id).collect()
+    }
+
+    /// A node that considers itself the leader.
+    pub fn leader(&self) -> Option<u64> {
+        let mut seen = self.hosts.iter().filter_map(|host| Some(host.parts()?.raft.status()));
+        seen.find(|status| status.role == Role::Leader).map(|status| status.id)
+    }
+
     /// The leader, if there is one, hands over its role.
     pub fn hand_over(&mut self) {
-        let leader = self.hosts.iter().find(|host| {
-            host.parts()
-                .is_some_and(|parts| parts.raft.status().role == Role::Leader)
-        });
-        if let Some(id) = leader.map(|host| host.id) {
+        if let Some(id) = self.leader() {
             self.spawn(id, |parts| async move {
                 let _ = parts.raft.hand_over(Instant::now() + Duration::from_secs(2)).await;
             });

@@ -9,7 +9,7 @@ use std::time::Duration;
 use parking_lot::Mutex;
 use quorate_app::{Decision, Replica, TimeAhead, TimeRemedy};
 use quorate_core::{Level, UserId};
-use quorate_raft::{RaftStatus, Role};
+use quorate_raft::{RaftStatus, Rank, Role};
 use quorate_simulator::clients::{Clients, ROOT, timestep_at};
 use quorate_simulator::dice::Dice;
 use quorate_simulator::network::Conditions;
@@ -27,9 +27,16 @@ struct Scenario {
 
 impl Scenario {
     fn of(nodes: u64) -> Self {
+        Self::ranked(nodes, &[])
+    }
+
+    fn ranked(nodes: u64, ranks: &[(u64, Rank)]) -> Self {
         let folder = tempfile::tempdir().unwrap();
         let mut dice = Dice::new(1);
         let mut world = World::new(nodes, folder.path(), dice.fork(1)).unwrap();
+        for (id, rank) in ranks {
+            world.host(*id, |host| host.config.rank = *rank);
+        }
         let population = world.found(&mut dice).unwrap();
         let mut scenario = Scenario {
             world,
@@ -166,6 +173,53 @@ impl Scenario {
         let running = self.world.hosts.iter().filter_map(|host| host.parts());
         running.map(|parts| parts.raft.status().counters.elections).sum()
     }
+}
+
+#[test]
+fn a_witness_leads_only_until_a_full_node_is_up_to_date() {
+    let mut scenario = Scenario::ranked(3, &[(3, Rank::Witness)]);
+    let timestep = scenario.timestep(0);
+    scenario.cut_off(2, true);
+    assert_eq!(scenario.login(1, 0, timestep), Some(Decision::Accept));
+    scenario.world.crash(0);
+    scenario.cut_off(2, false);
+    let mut leaders = Vec::new();
+    for _ in 0..400 {
+        scenario.pass(10);
+        leaders.extend(scenario.world.leader());
+    }
+    leaders.dedup();
+    assert_eq!(leaders, [3, 2]);
+    assert!(matches!(scenario.login(2, 0, timestep), Some(Decision::Reject(_))));
+    assert_eq!(scenario.login(2, 1, timestep), Some(Decision::Accept));
+
+    let before = scenario.leader();
+    scenario.world.hand_over();
+    scenario.pass(3_000);
+    assert_eq!(scenario.leader(), before, "a witness is not handed leadership");
+}
+
+#[test]
+fn the_best_node_leads_once_it_is_steady_and_unless_it_stands_back() {
+    let mut scenario = Scenario::ranked(5, &[(4, Rank::Preferred(1)), (5, Rank::Preferred(0))]);
+    scenario.pass(25_000);
+    assert_eq!(scenario.leader().0, 5);
+
+    let standing_back = scenario.world.hosts[4].parts().unwrap().raft.stand_back();
+    scenario.pass(25_000);
+    let second = scenario.leader();
+    assert_eq!(second.0, 4);
+
+    drop(standing_back);
+    for _ in 0..3 {
+        scenario.pass(6_000);
+        scenario.cut_off(5, true);
+        scenario.pass(1_000);
+        scenario.cut_off(5, false);
+    }
+    assert_eq!(scenario.leader(), second, "a node that comes and goes does not lead");
+    scenario.pass(25_000);
+    assert_eq!(scenario.leader().0, 5);
 }
 
 #[test]

@@ -88,6 +88,9 @@ pub struct NodeStatus {
     pub id: u64,
     pub name: String,
     pub site: String,
+    /// Whether it is a witness: it has no application key, and answers no logins.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub witness: bool,
     pub role: NodeRole,
     /// Address for the other nodes (QUIC over UDP).
     pub cluster: String,

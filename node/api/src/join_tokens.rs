@@ -27,6 +27,9 @@ pub struct CreateJoinToken {
     /// The `HOST:PORT` that the new node should connect to. Default: this node's cluster address.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub address: Option<String>,
+    /// Whether it admits only a witness, which does not get the application key.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub witness: bool,
 }
 
 /// A new join token. Its secret is shown **only in this response**.

@@ -40,6 +40,7 @@ mod propose;
 mod received;
 mod secret_text;
 mod sessions;
+pub mod spares;
 mod statistics;
 #[cfg(test)]
 mod testing;

@@ -363,6 +363,13 @@ pub const REPORT_CATCH_UP: Duration = Duration::from_millis(150);
 /// How long a leader tries to hand over at an administrator's request: several elections.
 pub const HAND_OVER_DEADLINE: Duration = Duration::from_secs(5);
 
+/// How often the leader looks for dead voters and their spares: seldom enough to cost nothing.
+pub const SPARE_CHECK: Duration = Duration::from_millis(500);
+/// How long a learner must have kept up to count as a spare. Any other learner has become a voter by then.
+pub const SPARE_STEADY: Duration = Duration::from_secs(5);
+/// Entries that a spare may lack: as many as consensus allows a learner that becomes a voter.
+pub const SPARE_LAG_ENTRIES: u64 = 100;
+
 /// First pause before a message is given to the gateways again that all of them refused for now. It doubles each time.
 pub const RESEND_PAUSE_MIN: Duration = Duration::from_secs(1);
 /// Longest such pause: the user is waiting.

@@ -96,13 +96,7 @@ impl Replica for ClusterReplica {
     }
 
     fn status(&self) -> ClusterStatus {
-        let cluster = self
-            .published
-            .state()
-            .cluster()
-            .map(|cluster| cluster.id)
-            .unwrap_or_default();
-        seen_by_use_cases(self.raft.status(), cluster, &self.release)
+        seen_by_use_cases(self.raft.status(), &self.published.state(), &self.release)
     }
 
     fn clock(&self) -> ClockStanding {
@@ -163,11 +157,12 @@ fn proposal_failed(error: quorate_raft::ProposeError) -> ProposeError {
     }
 }
 
-fn seen_by_use_cases(status: RaftStatus, cluster: [u8; 16], own: &Release) -> ClusterStatus {
+fn seen_by_use_cases(status: RaftStatus, state: &State, own: &Release) -> ClusterStatus {
     let members = status.nodes.iter().map(|(id, info)| Member {
         id: NodeId(*id),
         name: info.name.clone(),
         site: info.site.clone(),
+        witness: state.node(NodeId(*id)).is_some_and(|node| node.witness),
         kind: if status.voters.contains(id) {
             MemberKind::Voter
         } else {
@@ -183,7 +178,7 @@ fn seen_by_use_cases(status: RaftStatus, cluster: [u8; 16], own: &Release) -> Cl
         },
     });
     ClusterStatus {
-        cluster,
+        cluster: state.cluster().map(|cluster| cluster.id).unwrap_or_default(),
         node: NodeId(status.id),
         role: match status.role {
             quorate_raft::Role::Leader => Role::Leader,

@@ -66,13 +66,14 @@ impl Admission for Admissions {
         csr_der: &[u8],
         node: &NodeInfo,
         introduction: &[u8],
+        witness: bool,
     ) -> Result<Admitted, AdmissionError> {
         let administrator = self.administrator()?;
         knows_level(&Release::from_bytes(introduction), administrator.state().level())?;
         let authority = self.authority(administrator)?;
         let key_digest = pki::key_digest_of(csr_der).map_err(unusable)?;
         let id = administrator
-            .admit_node(JoinTokenId(token_id), &node.name, &node.site, key_digest)
+            .admit_node(JoinTokenId(token_id), &node.name, &node.site, key_digest, witness)
             .await
             .map_err(turned_away)?;
         Ok(Admitted {
@@ -84,7 +85,10 @@ impl Admission for Admissions {
                 .cluster()
                 .map(|cluster| cluster.id)
                 .unwrap_or_default(),
-            secrets: Zeroizing::new(self.keys.to_text().as_bytes().to_vec()),
+            secrets: match witness {
+                true => Zeroizing::default(),
+                false => Zeroizing::new(self.keys.to_text().as_bytes().to_vec()),
+            },
         })
     }
 
@@ -106,6 +110,10 @@ impl Admission for Admissions {
         let state = self.published.state();
         let last = state.cluster()?.replacement?;
         (last.successor.0 == node_id && !last.completed).then_some(last.damaged.0)
+    }
+
+    fn is_witness(&self, node_id: u64) -> bool {
+        !self.published.state().is_full_node(NodeId(node_id))
     }
 
     fn is_removed(&self, node_id: u64) -> bool {

@@ -8,7 +8,7 @@ use hyper::body::Bytes;
 use quorate_console::{ImportPeers, Imports};
 use quorate_core::NodeId;
 use quorate_raft::{PeerService, Raft};
-use quorate_replica::Topic;
+use quorate_replica::{Published, Topic};
 use tokio::time::Instant;
 
 use super::stack::Stack;
@@ -17,16 +17,23 @@ use super::stack::Stack;
 const ANSWER: Duration = Duration::from_secs(4);
 
 pub fn connect(stack: &Stack) -> Arc<Imports> {
-    let imports = Arc::new(Imports::new(Box::new(Asking(stack.raft.clone()))));
+    let imports = Arc::new(Imports::new(Box::new(Asking(
+        stack.raft.clone(),
+        stack.published.clone(),
+    ))));
     stack.answers.serve(Topic::Import, Arc::new(Answering(imports.clone())));
     imports
 }
 
-struct Asking(Raft);
+struct Asking(Raft, Arc<Published>);
 
 #[async_trait]
 impl ImportPeers for Asking {
     async fn ask(&self, node: NodeId, question: &[u8]) -> Option<Vec<u8>> {
+        // A question may carry the passphrase of a file.
+        if !self.1.state().is_full_node(node) {
+            return None;
+        }
         self.0
             .ask(node.0, Topic::Import.question(question), Instant::now() + ANSWER)
             .await

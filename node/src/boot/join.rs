@@ -7,7 +7,7 @@ use quorate_storage::DataDir;
 
 use super::stack::{release, require_room};
 use super::system::SystemClock;
-use super::{BootError, identity, keys, node_info, setup};
+use super::{BootError, identity, keys, node_info, setup, witness};
 use crate::config::Config;
 
 /// The result of `join`.
@@ -21,7 +21,7 @@ pub struct Joined {
     pub peers: Vec<String>,
 }
 
-/// Joins the cluster through the node at `host_port`.
+/// Joins the cluster through the node at `host_port`; as a witness if asked to, or if the token is for one.
 ///
 /// # Errors
 /// See [`BootError`]. The token is spent once the cluster has admitted the node, even if writing its files then fails.
@@ -29,9 +29,11 @@ pub async fn join(
     config: &Config,
     host_port: &str,
     token: &str,
+    as_witness: bool,
     progress: &mut dyn FnMut(&str),
 ) -> Result<Joined, BootError> {
     let token = Token::parse(token)?;
+    let token = if as_witness { token.for_witness() } else { token };
     let info = node_info(config)?;
     refuse_used_directory(config)?;
     progress(&format!(
@@ -50,12 +52,7 @@ pub async fn join(
         joined.identity.node_id,
         config.node.data_dir.display()
     ));
-    let ring = std::str::from_utf8(&joined.secrets)
-        .map_err(|_| BootError::Key("the cluster sent an application key that is not text".to_owned()))
-        .and_then(|text| {
-            KeyRing::from_text(text)
-                .map_err(|error| BootError::Key(format!("the cluster sent an invalid application key: {error}")))
-        })?;
+    let ring = (!token.witness).then(|| key_ring(&joined.secrets)).transpose()?;
     let who = &joined.identity;
     let data_dir = DataDir::create(
         &config.node.data_dir,
@@ -65,13 +62,25 @@ pub async fn join(
         },
     )?;
     identity::store(&data_dir, who, &joined.peers)?;
-    keys::keep(&config.key, data_dir.root(), &ring)?;
+    match ring {
+        Some(ring) => drop(keys::keep(&config.key, data_dir.root(), &ring)?),
+        None => witness::mark(data_dir.root())?,
+    }
     Ok(Joined {
         cluster_id: data_encoding::HEXLOWER.encode(&who.cluster_id),
         node_id: who.node_id,
         ca_pem: identity::pem("CERTIFICATE", &who.ca_der),
         peers: joined.peers.values().map(|peer| peer.cluster.clone()).collect(),
     })
+}
+
+fn key_ring(secrets: &[u8]) -> Result<KeyRing, BootError> {
+    std::str::from_utf8(secrets)
+        .map_err(|_| BootError::Key("the cluster sent an application key that is not text".to_owned()))
+        .and_then(|text| {
+            KeyRing::from_text(text)
+                .map_err(|error| BootError::Key(format!("the cluster sent an invalid application key: {error}")))
+        })
 }
 
 /// The call spends the token, so an unusable data directory must be found before it.

@@ -31,11 +31,38 @@ const KEEP_PEERS_INTERVAL: Duration = Duration::from_secs(1);
 const REMOVE_WITHIN: Duration = Duration::from_secs(10);
 
 /// Makes this node a voter unless it is one already, however long that takes. Then deletes the files that damaged
-/// predecessors left here, except those of the last one.
-pub async fn take_part(raft: Raft, peers: BTreeMap<u64, NodeInfo>, data_dir: Arc<DataDir>) {
+/// predecessors left here, except those of the last one. A `spare` first waits until that state calls for it.
+pub async fn take_part(
+    raft: Raft,
+    peers: BTreeMap<u64, NodeInfo>,
+    data_dir: Arc<DataDir>,
+    spare: Option<Arc<Published>>,
+) {
+    if let Some(published) = spare {
+        stand_by(&raft, &peers, &published).await;
+    }
     become_voter(raft, peers).await;
     if let Err(error) = data_dir.forget_damaged() {
         tracing::warn!(%error, "cannot delete files of damaged predecessors from the data directory");
+    }
+}
+
+/// Follows the log as a learner until this node is chosen to replace a voter.
+async fn stand_by(raft: &Raft, peers: &BTreeMap<u64, NodeInfo>, published: &Published) {
+    loop {
+        let status = raft.status();
+        let last = published.state().cluster().and_then(|cluster| cluster.replacement);
+        let is_chosen =
+            last.is_some_and(|last| last.successor.0 == status.id && status.voters.contains(&last.damaged.0));
+        if is_chosen || status.voters.contains(&status.id) {
+            return;
+        }
+        if !status.learners.contains(&status.id)
+            && let Err(error) = raft.follow(peers.clone(), Instant::now() + ENTER_WITHIN).await
+        {
+            tracing::warn!(%error, "this spare is not a learner yet; retrying");
+        }
+        sleep(ENTER_AGAIN).await;
     }
 }
 
@@ -69,7 +96,9 @@ pub async fn complete_replacements(raft: Raft, administrator: Arc<Administrator>
         let status = raft.status();
         let replacement = administrator.state().cluster().and_then(|cluster| cluster.replacement);
         let votes = |node: NodeId| status.voters.contains(&node.0);
-        let is_due = |last: &Replacement| !last.completed && votes(last.successor) && !votes(last.damaged);
+        // The successor of a damaged spare is a spare again, and does not vote.
+        let is_member = |node: NodeId| status.nodes.contains_key(&node.0);
+        let is_due = |last: &Replacement| !last.completed && is_member(last.successor) && !votes(last.damaged);
         let Some(last) = replacement.filter(is_due).filter(|_| status.leader == Some(status.id)) else {
             continue;
         };

@@ -33,6 +33,7 @@ mod syslog;
 mod system;
 mod texts;
 mod turnstile;
+mod witness;
 
 use quorate_outbound::{authority, host_and_port};
 use quorate_raft::NodeInfo;
@@ -46,6 +47,7 @@ pub use keys::find as find_key;
 pub use recover::Survivor;
 pub use restore::{RestoreOrder, RestoredNode, restore};
 pub use run::{Ready, run};
+pub use witness::is_witness;
 
 use crate::config::Config;
 

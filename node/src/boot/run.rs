@@ -167,6 +167,7 @@ impl Node {
             stack.raft.clone(),
             stack.peers.clone(),
             stack.data_dir.clone(),
+            config.cluster.spare.then(|| stack.published.clone()),
         ));
         background.spawn(keep_peers(stack.raft.clone(), stack.data_dir.clone()));
         let administrator = parts.administrator.clone();
@@ -192,6 +193,10 @@ impl Node {
             limits::TIME_PATIENCE,
         );
         background.spawn(async move { time.run().await });
+        if config.cluster.replace_dead_after_s > 0 {
+            let patience = Duration::from_secs(config.cluster.replace_dead_after_s);
+            background.spawn(quorate_app::spares::replace_dead_nodes(parts.replica.clone(), patience));
+        }
         if config.cluster.finalize_after_hours > 0 {
             let patience = Duration::from_secs(u64::from(config.cluster.finalize_after_hours) * 3_600);
             let levels = LevelKeeper::new(parts.replica.clone(), node, patience);
@@ -490,13 +495,15 @@ fn console(parts: &UseCases, stack: &Stack, web: &Web, nodes: Arc<Nodes>, setup:
 }
 
 /// Writes a join token in the format that consensus reads.
-fn join_token_text(issued: &IssuedJoinToken) -> Zeroizing<String> {
+fn join_token_text(issued: &IssuedJoinToken, witness: bool) -> Zeroizing<String> {
     let token = Token {
         id: issued.id.0,
         secret: issued.secret.clone(),
         ca_fingerprint: issued.ca_fingerprint,
         expires_ms: issued.expires_ms,
+        witness: false,
     };
+    let token = if witness { token.for_witness() } else { token };
     token.to_text()
 }
 

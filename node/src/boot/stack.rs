@@ -18,6 +18,7 @@ use quorate_storage::{
 use super::admission::Admissions;
 use super::heads::NodeHeadSigner;
 use super::system::SystemClock;
+use super::witness::{self, Guarded};
 use super::{BootError, identity};
 use crate::config::Config;
 
@@ -103,7 +104,10 @@ impl Stack {
             clock: Arc::new(SystemClock),
             admission: admissions.clone(),
             introduction: release().to_bytes().into(),
-            service: Some(answers.clone()),
+            service: Some(Arc::new(Guarded {
+                answers: answers.clone(),
+                published: published.clone(),
+            })),
         };
         let raft = Raft::start(consensus(config), listen, who, info, deps).map_err(|error| match error {
             StartError::Gap { .. } => quarantine(error.to_string()),
@@ -172,6 +176,7 @@ fn consensus(config: &Config) -> quorate_raft::Config {
         election_max_ms: config.cluster.election_timeout_max_ms,
         clock_tolerance_ms: config.cluster.clock_tolerance_ms,
         snapshot_log_bytes: u64::from(config.limits.snapshot_after_log_mib) << 20,
+        rank: witness::rank(config),
         ..quorate_raft::Config::default()
     }
 }

@@ -100,6 +100,12 @@ pub struct Cluster {
     /// Whether this node, if its log or state is found damaged, asks the cluster to continue under a new number with an
     /// empty directory. Otherwise it exits and waits for an operator.
     pub replace_damaged: bool,
+    /// How long a voter must be silent before this node, if it leads, has a spare replace it, in seconds; 0 for never.
+    pub replace_dead_after_s: u64,
+    /// Whether this node stays a learner until it replaces a dead voter.
+    pub spare: bool,
+    /// The sites whose nodes should lead, the best first.
+    pub preferred_sites: Vec<String>,
     /// How long every member must have known a higher cluster level before it comes into force by itself, in hours; 0
     /// for never: then only `quorate upgrade finalize` raises it.
     pub finalize_after_hours: u32,

@@ -175,6 +175,18 @@ fn read_cluster(mut section: Section<'_, '_>, cluster: &mut Cluster) {
     set(&mut cluster.clock_tolerance_ms, tolerance);
     let replace = section.flag("replace_damaged", cluster.replace_damaged);
     set(&mut cluster.replace_damaged, replace);
+    let dead = section.number("replace_dead_after_s", 0..=604_800, 0, "seconds");
+    if let Some(1..5) = dead {
+        section.complain(
+            "replace_dead_after_s",
+            "is shorter than a restart",
+            "write at least 5, or 0 for never",
+        );
+    }
+    set(&mut cluster.replace_dead_after_s, dead);
+    set(&mut cluster.spare, section.flag("spare", false));
+    let site = |site: &str| (!site.trim().is_empty()).then(|| site.to_owned());
+    cluster.preferred_sites = section.list("preferred_sites", "the name of a site", "ankara", site);
     let finalize = section.number("finalize_after_hours", 0..=8_760, cluster.finalize_after_hours, "hours");
     set(
         &mut cluster.finalize_after_hours,
@@ -447,6 +459,9 @@ impl Config {
                 election_timeout_max_ms: 300,
                 clock_tolerance_ms: 5_000,
                 replace_damaged: true,
+                replace_dead_after_s: 0,
+                spare: false,
+                preferred_sites: Vec::new(),
                 finalize_after_hours: 24,
             },
             key: KeySource::File(PathBuf::from("/etc/quorate/application.key")),

@@ -36,6 +36,9 @@ impl Config {
         );
         plain(&mut out, "clock_tolerance_ms", self.cluster.clock_tolerance_ms);
         plain(&mut out, "replace_damaged", self.cluster.replace_damaged);
+        plain(&mut out, "replace_dead_after_s", self.cluster.replace_dead_after_s);
+        plain(&mut out, "spare", self.cluster.spare);
+        list(&mut out, "preferred_sites", &self.cluster.preferred_sites);
         plain(&mut out, "finalize_after_hours", self.cluster.finalize_after_hours);
         section(&mut out, "key");
         match &self.key {

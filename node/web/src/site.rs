@@ -57,7 +57,8 @@ pub type WriteBackup = Box<dyn Fn(&mut dyn Write) -> io::Result<()> + Send + Syn
 pub type BackupStanding = Box<dyn Fn() -> Option<BackupStatus> + Send + Sync>;
 
 /// Converts a join token to text; `quorate join` parses it.
-pub type WriteJoinToken = Box<dyn Fn(&IssuedJoinToken) -> Zeroizing<String> + Send + Sync>;
+/// With `true`, the text admits only a witness.
+pub type WriteJoinToken = Box<dyn Fn(&IssuedJoinToken, bool) -> Zeroizing<String> + Send + Sync>;
 
 /// A cheap handle to the shared state.
 #[derive(Clone)]

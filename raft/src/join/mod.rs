@@ -37,7 +37,7 @@ pub trait Admission: Send + Sync + 'static {
     async fn token_secret(&self, token_id: u64) -> Option<Zeroizing<[u8; 32]>>;
 
     /// Marks the token as used through the log, picks the node id and signs the CSR (PKCS #10, DER, its self-signature
-    /// already verified). Called only after the mutual proof.
+    /// already verified). Called only after the mutual proof. A `witness` must get no secrets.
     ///
     /// # Errors
     /// Why the joining node is turned away, in words that it is shown.
@@ -47,6 +47,7 @@ pub trait Admission: Send + Sync + 'static {
         csr_der: &[u8],
         node: &NodeInfo,
         introduction: &[u8],
+        witness: bool,
     ) -> Result<Admitted, AdmissionError>;
 
     /// Gives a damaged member, which has shown its certificate, a new id for the key in the CSR, and signs the CSR.
@@ -58,6 +59,9 @@ pub trait Admission: Send + Sync + 'static {
 
     /// The node whose place `node_id` takes, until it has taken it: see [`crate::replacement`]. Must not block.
     fn takes_place_of(&self, node_id: u64) -> Option<u64>;
+
+    /// Whether this node is a witness, or may be one as far as is known here. Must not block.
+    fn is_witness(&self, node_id: u64) -> bool;
 
     /// Whether this id was removed permanently. Checked on each connection and request; must not block.
     fn is_removed(&self, node_id: u64) -> bool;

@@ -9,6 +9,7 @@ use zeroize::Zeroizing;
 
 use super::Admitted;
 use super::proof::{Answer, Binding, Grant, Hello, Prover};
+use super::token::witness_secret;
 use crate::limits;
 use crate::shared::Shared;
 use crate::transport::wire;
@@ -17,7 +18,7 @@ use crate::transport::wire;
 /// ended at any time. Once the machine has proven that it holds a valid token, another task serves it to the end.
 pub async fn hear(connection: Connection, shared: Arc<Shared>) {
     let from = connection.remote_address();
-    let asked = match timeout(Duration::from_millis(limits::JOIN_TALK_MS), listen(&connection)).await {
+    let mut asked = match timeout(Duration::from_millis(limits::JOIN_TALK_MS), listen(&connection)).await {
         Ok(Ok(asked)) => asked,
         Ok(Err(problem)) => return tracing::warn!(%from, problem, "a node could not join"),
         Err(_) => return tracing::info!(%from, "a machine connected to join, but sent no request"),
@@ -38,6 +39,8 @@ pub async fn hear(connection: Connection, shared: Arc<Shared>) {
 struct Asked {
     hello: Hello,
     introduction: Vec<u8>,
+    /// Whether it has proven only the secret for a witness.
+    witness: bool,
     binding: Binding,
     send: SendStream,
 }
@@ -53,6 +56,7 @@ async fn listen(connection: &Connection) -> Result<Asked, String> {
     Ok(Asked {
         hello,
         introduction: introduction.to_vec(),
+        witness: false,
         binding: Binding::of(connection).ok_or("the session exports no key")?,
         send,
     })
@@ -74,9 +78,14 @@ async fn serve(connection: Connection, asked: Asked, secret: Zeroizing<[u8; 32]>
 
 impl Asked {
     /// The token's secret, if the token is valid and the request proves knowledge of it.
-    async fn proven_secret(&self, shared: &Shared) -> Option<Zeroizing<[u8; 32]>> {
+    async fn proven_secret(&mut self, shared: &Shared) -> Option<Zeroizing<[u8; 32]>> {
         let Hello { request, proof } = &self.hello;
         let secret = shared.admission.token_secret(request.token_id).await?;
+        if self.binding.verify(&secret, Prover::Joiner, request, proof) {
+            return Some(secret);
+        }
+        self.witness = true;
+        let secret = witness_secret(&secret);
         let is_proven = self.binding.verify(&secret, Prover::Joiner, request, proof);
         is_proven.then_some(secret)
     }
@@ -86,7 +95,13 @@ impl Asked {
         let request = &self.hello.request;
         let admitted = shared
             .admission
-            .admit(request.token_id, &request.csr_der, &request.node, &self.introduction)
+            .admit(
+                request.token_id,
+                &request.csr_der,
+                &request.node,
+                &self.introduction,
+                self.witness,
+            )
             .await;
         Ok(grant(&mut admitted.map_err(|e| e.to_string())?, shared))
     }

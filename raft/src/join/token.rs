@@ -6,11 +6,16 @@
 //!
 //! The check is the beginning of a SHA-256, so that a truncated or mistyped token is told apart from a wrong one before
 //! anything is sent.
+//!
+//! A token for a witness begins with `qw1-`, and its secret is derived from the real one. Which of the two a machine
+//! proves decides what it joins as, so the holder of such a token cannot get the application key.
 
 use ring::digest::{SHA256, digest};
+use ring::hmac;
 use zeroize::Zeroizing;
 
 const PREFIX: &str = "qj1-";
+const WITNESS_PREFIX: &str = "qw1-";
 const CHECK_BYTES: usize = 4;
 const BODY_BYTES: usize = 8 + 32 + 32 + 8;
 
@@ -25,6 +30,8 @@ pub struct Token {
     pub ca_fingerprint: [u8; 32],
     /// When it expires, in milliseconds since 1970.
     pub expires_ms: u64,
+    /// Whether it admits only a witness.
+    pub witness: bool,
 }
 
 /// Why a text is not a join token.
@@ -39,6 +46,19 @@ pub enum TokenError {
 }
 
 impl Token {
+    /// The same token, but only for a witness.
+    #[must_use]
+    pub fn for_witness(self) -> Self {
+        match self.witness {
+            true => self,
+            false => Self {
+                secret: witness_secret(&self.secret),
+                witness: true,
+                ..self
+            },
+        }
+    }
+
     /// The token as one line of text.
     #[must_use]
     pub fn to_text(&self) -> Zeroizing<String> {
@@ -49,7 +69,8 @@ impl Token {
         bytes.extend_from_slice(&self.expires_ms.to_be_bytes());
         let check = digest(&SHA256, &bytes);
         bytes.extend_from_slice(&check.as_ref()[..CHECK_BYTES]);
-        Zeroizing::new(format!("{PREFIX}{}", data_encoding::BASE64URL_NOPAD.encode(&bytes)))
+        let prefix = if self.witness { WITNESS_PREFIX } else { PREFIX };
+        Zeroizing::new(format!("{prefix}{}", data_encoding::BASE64URL_NOPAD.encode(&bytes)))
     }
 
     /// Parses a token's text; surrounding white space is ignored.
@@ -57,7 +78,12 @@ impl Token {
     /// # Errors
     /// What is wrong with the text, for the person who pasted it.
     pub fn parse(text: &str) -> Result<Self, TokenError> {
-        let encoded = text.trim().strip_prefix(PREFIX).ok_or(TokenError::Prefix)?;
+        let for_witness = text.trim().strip_prefix(WITNESS_PREFIX);
+        let encoded = text
+            .trim()
+            .strip_prefix(PREFIX)
+            .or(for_witness)
+            .ok_or(TokenError::Prefix)?;
         let bytes = data_encoding::BASE64URL_NOPAD.decode(encoded.as_bytes());
         let bytes = Zeroizing::new(bytes.map_err(|_| TokenError::Damaged)?);
         if bytes.len() != BODY_BYTES + CHECK_BYTES {
@@ -72,8 +98,14 @@ impl Token {
             secret: Zeroizing::new(array(&body[8..40])),
             ca_fingerprint: array(&body[40..72]),
             expires_ms: u64::from_be_bytes(array(&body[72..])),
+            witness: for_witness.is_some(),
         })
     }
+}
+
+pub(super) fn witness_secret(secret: &[u8; 32]) -> Zeroizing<[u8; 32]> {
+    let key = hmac::Key::new(hmac::HMAC_SHA256, secret);
+    Zeroizing::new(array(hmac::sign(&key, b"quorate-join/1 witness").as_ref()))
 }
 
 fn array<const N: usize>(bytes: &[u8]) -> [u8; N] {
@@ -90,6 +122,7 @@ mod tests {
             secret: Zeroizing::new([1; 32]),
             ca_fingerprint: [2; 32],
             expires_ms: 1_700_000_000_000,
+            witness: false,
         }
     }
 

@@ -18,7 +18,7 @@ use tokio::time::{Instant, timeout};
 use super::wire::{self, Request, Response};
 use crate::digest::StateDigest;
 use crate::ports::{CallError, Link, Network};
-use crate::{NodeInfo, limits};
+use crate::{NodeInfo, Rank, limits};
 
 /// The result of a peer's last probe.
 #[derive(Clone, Debug)]
@@ -31,6 +31,7 @@ pub struct ProbeResult {
     pub disk_in_order: bool,
     /// The newest digest of its state.
     pub digest: Option<StateDigest>,
+    pub rank: Rank,
     /// What it tells about its application.
     pub introduction: Bytes,
     /// Its wall clock at `at`, in ms since 1970, accurate to half a round trip.
@@ -250,6 +251,7 @@ async fn probe_until_closed(link: &dyn Link, seen: &Mutex<Option<ProbeResult>>) 
                 wall_ms,
                 disk_in_order,
                 digest,
+                rank,
             },
             introduction,
         ))) = answer
@@ -264,6 +266,7 @@ async fn probe_until_closed(link: &dyn Link, seen: &Mutex<Option<ProbeResult>>) 
                 committed,
                 disk_in_order,
                 digest,
+                rank,
                 introduction,
                 wall_ms: wall_ms.saturating_sub(half_ms),
             });

@@ -154,6 +154,7 @@ async fn answer(request: Request, tail: Bytes, peer: u64, shared: &Arc<Shared>) 
                 wall_ms: shared.fence.wall_ms(),
                 disk_in_order: shared.disk.standing().in_order(),
                 digest: shared.digests.own(),
+                rank: crate::rank::told(shared),
             };
             return (response, vec![shared.introduction.clone()]);
         }

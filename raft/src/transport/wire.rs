@@ -17,6 +17,7 @@ use crate::NodeInfo;
 use crate::digest::StateDigest;
 use crate::join::Successor;
 use crate::limits;
+use crate::rank::Rank;
 
 /// A request from one node to another.
 #[derive(Debug, Serialize, Deserialize)]
@@ -94,6 +95,9 @@ pub enum Response {
         disk_in_order: bool,
         /// The newest digest of its state.
         digest: Option<StateDigest>,
+        /// How much it should lead.
+        #[serde(deserialize_with = "Rank::if_told")]
+        rank: Rank,
     },
     /// The highest log position and vote that the sender is known to have acknowledged.
     Acknowledged {

@@ -16,7 +16,7 @@ use super::submit::unexpected;
 use super::{AdminError, Administrator};
 use crate::fields::FieldErrors;
 use crate::limits;
-use crate::ports::{Entropy, random};
+use crate::ports::{Entropy, MemberKind, random};
 
 /// Permission for one machine to join. The secret is shown only this once.
 pub struct IssuedJoinToken {
@@ -147,6 +147,7 @@ impl Administrator {
         name: &str,
         site: &str,
         key_digest: [u8; 32],
+        witness: bool,
     ) -> Result<NodeId, AdminError> {
         let mut errors = FieldErrors::default();
         errors.check_label("name", name, false);
@@ -158,6 +159,7 @@ impl Administrator {
             name: name.into(),
             site: site.into(),
             key_digest,
+            witness,
         });
         match self.submit(&command, limits::ADMINISTRATION_DEADLINE).await? {
             Outcome::Node(node) => Ok(node),
@@ -211,6 +213,7 @@ impl Administrator {
         });
         let fenced = self.is_removed(node);
         if !fenced {
+            self.keep_a_full_voter(node)?;
             self.submit(&command, limits::ADMINISTRATION_DEADLINE).await?;
         }
         if node == self.node {
@@ -244,6 +247,21 @@ impl Administrator {
             .find(|node| Some(node.id) == number || *node.name == *text)
             .cloned()
             .ok_or(AdminError::NotFound { what: "node" })
+    }
+
+    /// Witnesses alone could neither answer a login nor admit a node.
+    fn keep_a_full_voter(&self, without: NodeId) -> Result<(), AdminError> {
+        let mut left = self.replica.status().members;
+        left.retain(|member| member.id != without && member.kind == MemberKind::Voter);
+        let mut errors = FieldErrors::default();
+        errors.require(
+            left.is_empty() || left.iter().any(|member| !member.witness),
+            "node",
+            "is the last voter with the application key",
+            "add a full node first, or remove the witness",
+        );
+        errors.finish()?;
+        Ok(())
     }
 
     fn is_removed(&self, node: NodeId) -> bool {

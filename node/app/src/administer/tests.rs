@@ -300,17 +300,29 @@ async fn a_join_token_admits_one_key_until_it_expires() {
     let hour = Duration::from_secs(3600);
     let issued = world.admin.issue_join_token(ROOT, hour).await.unwrap();
     assert_eq!(world.admin.join_token_secret(issued.id), Some(issued.secret.clone()));
-    let node = world.admin.admit_node(issued.id, "two", "", [2; 32]).await.unwrap();
+    let node = world
+        .admin
+        .admit_node(issued.id, "two", "", [2; 32], false)
+        .await
+        .unwrap();
     assert_eq!(node, NodeId(2));
-    let again = world.admin.admit_node(issued.id, "two", "", [2; 32]).await.unwrap();
+    let again = world
+        .admin
+        .admit_node(issued.id, "two", "", [2; 32], false)
+        .await
+        .unwrap();
     assert_eq!(again, NodeId(2));
-    let other = world.admin.admit_node(issued.id, "three", "", [3; 32]).await.err();
+    let other = world
+        .admin
+        .admit_node(issued.id, "three", "", [3; 32], false)
+        .await
+        .err();
     assert!(matches!(other, Some(AdminError::Refused(_))), "{other:?}");
 
     let late = world.admin.issue_join_token(ROOT, hour).await.unwrap();
     world.clock.advance_ms(3_600_000);
     assert_eq!(world.admin.join_token_secret(late.id), None);
-    let refused = world.admin.admit_node(late.id, "three", "", [3; 32]).await.err();
+    let refused = world.admin.admit_node(late.id, "three", "", [3; 32], false).await.err();
     assert!(matches!(refused, Some(AdminError::Refused(_))), "{refused:?}");
 
     world.admin.remove_node(ROOT, node).await.unwrap();

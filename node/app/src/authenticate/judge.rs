@@ -408,6 +408,7 @@ const fn method_of(command: &Command) -> Option<Method> {
         | Command::PruneAudit(_)
         | Command::AdmitSuccessor(_)
         | Command::CompleteReplacement(_)
+        | Command::ReplaceDeadNode(_)
         | Command::ReportMessage(_)
         | Command::ChangeOwnPassword(_)
         | Command::TryChange(_)

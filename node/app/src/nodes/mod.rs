@@ -101,11 +101,11 @@ impl Survey {
 }
 
 impl ClusterStatus {
-    /// Whether the voters that answer now would still be a majority without those that fail.
+    /// Whether the voters that answer now would still be a majority without those that fail, and not only witnesses.
     pub fn survives(&self, fails: impl Fn(&Member) -> bool) -> bool {
         let voters = || self.members.iter().filter(|member| member.kind == MemberKind::Voter);
         let left = voters().filter(|member| member.release.is_some() && !fails(member));
-        left.count() * 2 > voters().count()
+        left.clone().any(|member| !member.witness) && left.count() * 2 > voters().count()
     }
 }
 

@@ -82,6 +82,8 @@ pub struct Member {
     pub id: NodeId,
     pub name: String,
     pub site: String,
+    /// Whether it has no application key, and answers no logins.
+    pub witness: bool,
     pub kind: MemberKind,
     /// `host:port` of its cluster port.
     pub cluster: String,

@@ -7,6 +7,7 @@ use crate::{
     decide::Decided,
     event::Event,
     ids::NodeId,
+    level::Level,
     limits,
     outcome::{Outcome, Refusal},
     records::{Cluster, Node, Replacement},
@@ -42,7 +43,8 @@ impl AdmitSuccessor {
                     events: Vec::new(),
                 });
             }
-            let pending = !last.completed && state.node(last.damaged).is_some();
+            let given_up = state.level() >= Level::SECOND && its_key.is_none();
+            let pending = !last.completed && !given_up && state.node(last.damaged).is_some();
             let recent = now_ms < last.admitted_ms.saturating_add(limits::REPLACEMENT_INTERVAL_MS);
             if recent || (pending && !same) {
                 return Err(Refusal::NotYet);

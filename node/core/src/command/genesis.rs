@@ -64,6 +64,7 @@ impl Genesis {
             site: self.site.clone(),
             admitted_ms: now_ms,
             key_digest: self.key_digest,
+            witness: false,
         };
         Ok(Decided::done(
             state.revision(),

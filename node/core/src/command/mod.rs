@@ -39,6 +39,7 @@ mod rehash_password;
 mod remember_password;
 mod remove_node;
 mod renew_password;
+mod replace_dead_node;
 mod report_message;
 mod session;
 mod sign_head;
@@ -80,6 +81,7 @@ pub use self::{
     remember_password::RememberPassword,
     remove_node::RemoveNode,
     renew_password::{RenewPassword, Renewed},
+    replace_dead_node::ReplaceDeadNode,
     report_message::ReportMessage,
     session::{BeginSession, EndSession, IssueSignInLink, SpendForm},
     sign_head::SignHead,
@@ -141,6 +143,9 @@ pub enum Command {
     /// Fences off a damaged node that has been replaced.
     #[n(12)]
     CompleteReplacement(#[n(0)] CompleteReplacement),
+    /// Chooses the spare that takes a dead node's place.
+    #[n(56)]
+    ReplaceDeadNode(#[n(0)] ReplaceDeadNode),
     /// Makes a code the only valid code of a token, to be sent.
     #[n(13)]
     QueueCode(#[n(0)] QueueCode),
@@ -223,6 +228,7 @@ impl Command {
                 let changes = administer.changes.iter().map(Change::required_level);
                 changes.max().unwrap_or_default()
             }
+Command::SpendJoinToken(SpendJoinToken { witness: true, .. }) | Command::ReplaceDeadNode(_) => Level::SECOND,
             Command::TryChange(attempt) => attempt.change.required_level(),
             Command::DeleteJoinToken(_) => Level::SECOND,
             Command::ConsumeCode(consume) => consume.judged.required_level(),

@@ -31,6 +31,9 @@ pub struct SpendJoinToken {
     /// SHA-256 of the joiner's public key.
     #[cbor(n(4), with = "minicbor::bytes")]
     pub key_digest: [u8; 32],
+    /// Whether it joins as a witness.
+    #[cbor(n(14), skip_if = "crate::codec::is_false")]
+    pub witness: bool,
 }
 
 impl SpendJoinToken {
@@ -38,7 +41,9 @@ impl SpendJoinToken {
         let cluster = state.cluster().ok_or(Refusal::NotFounded)?;
         let token = state.join_token(self.token).ok_or(Refusal::NotFound)?;
         if let Some(id) = token.spent_by {
-            let same_key = state.node(id).is_some_and(|node| node.key_digest == self.key_digest);
+            let same_key = state
+                .node(id)
+                .is_some_and(|node| node.key_digest == self.key_digest && node.witness == self.witness);
             let admitted = Decided {
                 outcome: Outcome::Node(id),
                 events: Vec::new(),
@@ -57,6 +62,7 @@ impl SpendJoinToken {
             site: self.site.clone(),
             admitted_ms: now_ms,
             key_digest: self.key_digest,
+            witness: self.witness,
         };
         let token = JoinToken {
             spent_by: Some(id),

@@ -39,7 +39,7 @@ impl Cluster {
     }
 }
 
-/// A damaged node, and the successor that takes its place: the same machine under a new number.
+/// A damaged node, and the successor that takes its place: the same machine under a new number, or a spare.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
 pub struct Replacement {
     /// The number of the damaged node.
@@ -74,4 +74,7 @@ pub struct Node {
     /// SHA-256 of the public key that it was admitted with: the same joiner asking again gets the same number.
     #[cbor(n(4), with = "minicbor::bytes")]
     pub key_digest: [u8; 32],
+    /// Whether it only votes and keeps the log. It has no application key, and must be sent no secret.
+    #[cbor(n(14), skip_if = "crate::codec::is_false")]
+    pub witness: bool,
 }

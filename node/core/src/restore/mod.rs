@@ -140,6 +140,7 @@ fn found_cluster(state: &mut State, former: &Cluster, founding: &Genesis) {
         site: founding.site.clone(),
         admitted_ms: state.stamp().ms,
         key_digest: founding.key_digest,
+        witness: false,
     });
 }
 

@@ -360,6 +360,11 @@ impl State {
         self.nodes.get(&id)
     }
 
+    /// Whether this node may hold secrets: it is known, and no witness.
+    pub fn is_full_node(&self, id: NodeId) -> bool {
+        self.node(id).is_some_and(|node| !node.witness)
+    }
+
     /// Admitted nodes in the order of their numbers; removed ones are not among them.
     pub fn nodes(&self) -> impl Iterator<Item = &Arc<Node>> + '_ {
         self.nodes.values()

@@ -381,6 +381,7 @@ mod tests {
             id,
             name: format!("n{id}"),
             site: "here".into(),
+            witness: false,
             role: if id == 1 { NodeRole::Leader } else { NodeRole::Voter },
             cluster: String::new(),
             radius: String::new(),

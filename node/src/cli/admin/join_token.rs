@@ -40,6 +40,9 @@ enum Action {
         /// Address that the new node connects to [default: this node's cluster address]
         #[arg(long, value_name = "HOST:PORT")]
         address: Option<String>,
+        /// Admit only a witness: whoever holds this token cannot get the application key
+        #[arg(long)]
+        witness: bool,
     },
     /// List join tokens, without the tokens themselves
     List(Listing),
@@ -68,8 +71,16 @@ impl JoinTokenCommand {
                     .show(&api, context, (endpoints::LIST_JOIN_TOKENS, &[]), table)
                     .await
             }
-            Action::Create { lifetime_s, address } => {
-                let create = CreateJoinToken { lifetime_s, address };
+            Action::Create {
+                lifetime_s,
+                address,
+                witness,
+            } => {
+                let create = CreateJoinToken {
+                    lifetime_s,
+                    address,
+                    witness,
+                };
                 let made = api.tell(endpoints::CREATE_JOIN_TOKEN, &[], &create).await?;
                 context.format.show(&made, created);
                 Ok(())

@@ -31,6 +31,9 @@ pub struct Join {
     /// The join token; - reads it from standard input, where other users of this machine cannot see it
     #[arg(long, env = "QUORATE_JOIN_TOKEN", hide_env_values = true)]
     token: String,
+    /// Join as a witness: vote and keep the log, but get no application key and answer no logins
+    #[arg(long)]
+    witness: bool,
     /// Also write the cluster's CA certificate to this file
     #[arg(long, value_name = "FILE")]
     ca_out: Option<std::path::PathBuf>,
@@ -44,6 +47,7 @@ pub struct Join {
 struct Joined {
     cluster_id: String,
     node_id: u64,
+    witness: bool,
     data_dir: String,
     ca_file: String,
     peers: Vec<String>,
@@ -67,9 +71,11 @@ impl Join {
             "-" => terminal::secret_from_stdin("join token")?,
             given => Zeroizing::new(given.to_owned()),
         };
-        let joined = boot::join(&config, &self.node, &token, &mut |sentence| eprintln!("{sentence}"))
-            .await
-            .map_err(|e| failure(&e))?;
+        let joined = boot::join(&config, &self.node, &token, self.witness, &mut |sentence| {
+            eprintln!("{sentence}")
+        })
+        .await
+        .map_err(|e| failure(&e))?;
         if let Some(copy) = &self.ca_out {
             std::fs::write(copy, &joined.ca_pem)
                 .map_err(|e| Failure::system(format!("joined, but cannot write {}", copy.display()), e))?;
@@ -77,6 +83,7 @@ impl Join {
         let joined = Joined {
             cluster_id: joined.cluster_id,
             node_id: joined.node_id,
+            witness: boot::is_witness(&config.node.data_dir),
             data_dir: config.node.data_dir.display().to_string(),
             ca_file: boot::ca_file(&config.node.data_dir).display().to_string(),
             peers: joined.peers,
@@ -88,8 +95,9 @@ impl Join {
 
 fn text(joined: &Joined) -> String {
     format!(
-        "This machine has joined the cluster.\n\n{}\n\nNext:\n  systemctl start quorate    (or: quorate run)\n  \
-         quorate status             wait until it is a voter and 0 entries behind",
+        "This machine has joined the cluster{}.\n\n{}\n\nNext:\n  systemctl start quorate    (or: quorate run)\n  \
+         quorate status             wait until it votes and is 0 entries behind",
+        if joined.witness { " as a witness" } else { "" },
         facts(&[
             ("cluster", joined.cluster_id.clone()),
             ("node", joined.node_id.to_string()),

@@ -88,6 +88,7 @@ fn shape(member: &Member, leader: Option<NodeId>) -> NodeStatus {
         id: member.id.0,
         name: member.name.clone(),
         site: member.site.clone(),
+        witness: member.witness,
         role: match member.kind {
             MemberKind::Voter if leader == Some(member.id) => NodeRole::Leader,
             MemberKind::Voter => NodeRole::Voter,

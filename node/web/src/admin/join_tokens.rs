@@ -43,14 +43,15 @@ pub(crate) async fn create(call: Call<CreateJoinToken>) -> Answer<CreatedJoinTok
         .issue_join_token(call.actor, lifetime)
         .await
         .map_err(lifetime_field)?;
-    let token = (call.site.write_join_token)(&issued);
+    let token = (call.site.write_join_token)(&issued, call.body.witness);
+    let option = if call.body.witness { " --witness" } else { "" };
     let created = CreatedJoinToken {
         join_token: JoinToken {
             id: issued.id.to_string(),
             expires_ms: issued.expires_ms,
             spent_by: None,
         },
-        command: Confidential::new(format!("quorate join {address} --token {}", token.as_str())),
+        command: Confidential::new(format!("quorate join {address} --token {}{option}", token.as_str())),
         token: secret::shown(&token),
     };
     Ok(Reply::plain(created))

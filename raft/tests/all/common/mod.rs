@@ -137,6 +137,7 @@ impl Book {
 
     pub fn token(&self, id: u64) -> Token {
         Token {
+            witness: false,
             id,
             secret: Zeroizing::new(self.token_secret),
             ca_fingerprint: self.ca.fingerprint(),
@@ -172,6 +173,7 @@ impl Admission for Book {
         csr_der: &[u8],
         _node: &NodeInfo,
         _introduction: &[u8],
+        _witness: bool,
     ) -> Result<Admitted, AdmissionError> {
         if !self.spent.lock().insert(token_id) {
             return Err(AdmissionError::Spent);
@@ -199,6 +201,10 @@ impl Admission for Book {
 
     fn takes_place_of(&self, node_id: u64) -> Option<u64> {
         self.places.lock().get(&node_id).copied()
+    }
+
+    fn is_witness(&self, _node_id: u64) -> bool {
+        false
     }
 
     fn is_removed(&self, node_id: u64) -> bool {

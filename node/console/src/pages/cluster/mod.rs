@@ -134,6 +134,7 @@ async fn join(visit: Visit) -> Outcome {
         Field::line("address", t("Address to connect to"))
             .example("node1.example.org:7443")
             .hint(t("If empty: the cluster address of this node.")),
+        Field::switch("witness", t("Witness")).hint(t("It votes, but gets no application key and answers no logins.")),
     ];
     let form = Form::new(&visit, JOIN, t("Create a join token"), fields);
     if !visit.is_post {

@@ -25,6 +25,7 @@ pub(super) fn place(survey: &Survey, member: &Member) -> Text {
 pub(super) fn role(survey: &Survey, member: &Member) -> Text {
     match member.kind {
         _ if survey.status.leader == Some(member.id) => t("Leader"),
+        MemberKind::Voter if member.witness => t("Witness"),
         MemberKind::Voter => t("Voter"),
         MemberKind::Learner => t("Learner"),
     }
@@ -33,6 +34,7 @@ pub(super) fn role(survey: &Survey, member: &Member) -> Text {
 pub(crate) fn standing(node: &Surveyed) -> Badge {
     match (&node.report, &node.member.release) {
         (None, None) => Badge(Tone::Bad, t("No answer")),
+        _ if node.member.witness && trouble(node).is_none() => Badge(Tone::Good, t("Witness")),
         (None, Some(_)) => Badge(Tone::Neutral, t("No report")),
         _ if trouble(node).is_some() => Badge(Tone::Warning, t("Needs attention")),
         _ => Badge(Tone::Good, t("Serving")),
@@ -58,7 +60,7 @@ pub(crate) fn trouble(node: &Surveyed) -> Option<(Text, Text)> {
             t("The clock of {node} is wrong"),
             t("Set its clock. Until then, other nodes judge its codes."),
         ),
-        Some(report) if !report.serves => (
+        Some(report) if !report.serves && !node.member.witness => (
             t("The node {node} answers no logins"),
             t("Run “quorate doctor” on its machine."),
         ),

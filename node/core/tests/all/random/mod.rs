@@ -870,6 +870,7 @@ impl<'a> Dice<'a> {
                     name: self.text(),
                     site: self.text(),
                     key_digest: [self.roll(3) as u8; 32],
+                    witness: false,
                 }),
                 _ => {
                     let actor = self.actor();

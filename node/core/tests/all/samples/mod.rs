@@ -156,6 +156,7 @@ pub fn commands() -> Vec<Command> {
             name: "two".into(),
             site: "south".into(),
             key_digest: [8; 32],
+            witness: false,
         }),
         Command::RemoveNode(RemoveNode {
             request,
@@ -167,6 +168,11 @@ pub fn commands() -> Vec<Command> {
             damaged: NodeId(2),
             by: node,
             key_digest: [12; 32],
+        }),
+        Command::ReplaceDeadNode(ReplaceDeadNode {
+            dead: NodeId(3),
+            spare: NodeId(4),
+            by: node,
         }),
         Command::CompleteReplacement(CompleteReplacement {
             successor: NodeId(4),

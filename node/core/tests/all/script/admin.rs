@@ -53,6 +53,7 @@ impl World {
                 name: words.or("node", "two").into(),
                 site: words.or("site", "").into(),
                 key_digest: [words.number("key", 2) as u8; 32],
+                witness: words.key("as") == Some("witness"),
             }),
             "remove-node" => Command::RemoveNode(RemoveNode {
                 request,
@@ -64,6 +65,11 @@ impl World {
                 damaged: NodeId(name.parse().unwrap()),
                 by: node,
                 key_digest: [words.number("key", 2) as u8; 32],
+            }),
+            "replace-dead" => Command::ReplaceDeadNode(ReplaceDeadNode {
+                dead: NodeId(name.parse().unwrap()),
+                spare: NodeId(words.number("spare", 0)),
+                by: node,
             }),
             "complete-replacement" => Command::CompleteReplacement(CompleteReplacement {
                 successor: NodeId(name.parse().unwrap()),

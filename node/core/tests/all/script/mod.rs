@@ -126,6 +126,7 @@ impl World {
             | "admit-successor"
             | "sync"
             | "leave"
+            | "replace-dead"
             | "complete-replacement" => self.administer(verb, rest),
             "fill" | "sign" | "prune" => self.audit(verb, &Words::parse(rest)),
             "consume" | "accept" | "fail" => self.verdict(verb, &Words::parse(rest)),

@@ -19,6 +19,7 @@ pub fn command_name(command: &Command) -> &'static str {
         Command::PruneAudit(_) => "PruneAudit",
         Command::AdmitSuccessor(_) => "AdmitSuccessor",
         Command::CompleteReplacement(_) => "CompleteReplacement",
+        Command::ReplaceDeadNode(_) => "ReplaceDeadNode",
         Command::QueueCode(_) => "QueueCode",
         Command::ReportMessage(_) => "ReportMessage",
         Command::RenewPassword(_) => "RenewPassword",

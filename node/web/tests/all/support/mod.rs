@@ -71,7 +71,7 @@ impl Node {
             extra_checks: Vec::new(),
             scrape_from: quorate_web::loopback(),
             join_address: "node1.example.org:7443".into(),
-            write_join_token: Box::new(|issued| Zeroizing::new(format!("qj1-{}", issued.id))),
+            write_join_token: Box::new(|issued, _| Zeroizing::new(format!("qj1-{}", issued.id))),
             write_backup: Box::new(|to| to.write_all(b"everything")),
             backup_status: Box::new(|| None),
         };
@@ -257,6 +257,7 @@ impl Replica for OneState {
             id: NODE,
             name: "node1".into(),
             site: String::new(),
+            witness: false,
             kind: MemberKind::Voter,
             cluster: "127.0.0.1:7443".into(),
             radius: "127.0.0.1:1812".into(),

@@ -1,0 +1,61 @@
+//! Witnesses: members that vote and keep the log, but have no application key.
+//!
+//! A witness knows what it is from a file in its data directory. The others know it from the replicated state, so
+//! deleting that file gains it nothing.
+
+use std::path::Path;
+use std::sync::Arc;
+
+use async_trait::async_trait;
+use hyper::body::Bytes;
+use quorate_core::NodeId;
+use quorate_raft::{PeerService, Rank};
+use quorate_replica::{Published, Topic};
+
+use super::{BootError, identity};
+use crate::config::Config;
+
+const MARK: &str = "witness";
+
+/// What a witness may ask the other members. No answer on these topics has a secret in it.
+const OPEN_TO_WITNESSES: &[Topic] = &[Topic::Segment];
+
+/// Whether this data directory is that of a witness.
+pub fn is_witness(data_dir: &Path) -> bool {
+    identity::folder(data_dir).join(MARK).exists()
+}
+
+/// Marks a new data directory as that of a witness.
+pub fn mark(data_dir: &Path) -> Result<(), BootError> {
+    let text = b"This node is a witness. It has no application key.\n";
+    identity::write(&identity::folder(data_dir).join(MARK), text, 0o644)
+}
+
+/// How much this node should lead.
+pub fn rank(config: &Config) -> Rank {
+    if is_witness(&config.node.data_dir) {
+        return Rank::Witness;
+    }
+    let mut sites = config.cluster.preferred_sites.iter();
+    let place = sites.position(|site| *site == config.node.site);
+    place.map_or(Rank::Ordinary, Rank::Preferred)
+}
+
+/// Answers full nodes on every topic, and all others only on those that are open to witnesses.
+pub struct Guarded {
+    pub answers: Arc<dyn PeerService>,
+    pub published: Arc<Published>,
+}
+
+#[async_trait]
+impl PeerService for Guarded {
+    async fn answer(&self, from: u64, request: Bytes) -> Bytes {
+        let is_open = OPEN_TO_WITNESSES
+            .iter()
+            .any(|topic| request.starts_with(&[*topic as u8]));
+        if is_open || self.published.state().is_full_node(NodeId(from)) {
+            return self.answers.answer(from, request).await;
+        }
+        Bytes::new()
+    }
+}

@@ -1,0 +1,139 @@
+//! Who should lead. Every node has a rank and tells it with each probe; a leader hands over to a better one.
+//!
+//! A node's rank is its own word, so all nodes see the same order, whatever their configurations say, and leadership
+//! cannot go round in a circle. Ranks never enter a vote: any voter may win an election, and they cannot affect safety.
+//!
+//! Caveat: a hand-over holds logins for about one lease.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::time::Duration;
+
+use serde::{Deserialize, Deserializer, Serialize};
+use tokio::time::{Instant, sleep};
+
+use crate::shared::Shared;
+use crate::status::Standing;
+use crate::{limits, membership};
+
+/// How much a node should lead; the best first.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub enum Rank {
+    /// At a preferred site, with that site's place in the list.
+    Preferred(usize),
+    /// Any other full node.
+    #[default]
+    Ordinary,
+    /// Able to lead, but about to stop or unable to serve.
+    Reluctant,
+    /// Is never handed leadership. It campaigns last, for the case that no other node left has all entries.
+    Witness,
+    /// Could not win an election now.
+    Unfit,
+}
+
+impl Rank {
+    /// Reads the last field of a probe's answer, which release 0.1 neither sends nor reads.
+    pub(crate) fn if_told<'de, D: Deserializer<'de>>(from: D) -> Result<Rank, D::Error> {
+        Ok(Rank::deserialize(from).unwrap_or_default())
+    }
+}
+
+/// While this exists, the node is [`Rank::Reluctant`] at best.
+#[must_use = "the node stands back only until this is dropped"]
+pub struct StandingBack(Arc<AtomicUsize>);
+
+impl StandingBack {
+    pub(crate) fn begin(shared: &Shared) -> Self {
+        shared.standing_back.fetch_add(1, Ordering::Relaxed);
+        Self(shared.standing_back.clone())
+    }
+}
+
+impl Drop for StandingBack {
+    fn drop(&mut self) {
+        self.0.fetch_sub(1, Ordering::Relaxed);
+    }
+}
+
+fn own(shared: &Shared) -> Rank {
+    match shared.standing_back.load(Ordering::Relaxed) {
+        0 => shared.config.rank,
+        _ => shared.config.rank.max(Rank::Reluctant),
+    }
+}
+
+/// The rank that this node tells the others.
+pub fn told(shared: &Shared) -> Rank {
+    match shared.gate.standing() {
+        Standing::Full => own(shared),
+        Standing::Asking | Standing::Behind { .. } | Standing::Alone => Rank::Unfit,
+    }
+}
+
+/// Whether a voter with a better rank has answered within the last lease, and is well.
+pub fn hears_a_better(shared: &Shared) -> bool {
+    let seen = shared
+        .peers
+        .seen_within(Duration::from_millis(shared.config.election_max_ms));
+    let members = shared.membership();
+    let mut voters = members.voter_ids().filter_map(|voter| seen.get(&voter));
+    voters.any(|seen| seen.rank < own(shared) && shared.is_well(seen))
+}
+
+/// On the leader: the voters better than `than` that are well and keep up, the best first.
+pub fn better(shared: &Shared, than: Rank) -> Vec<(Rank, u64)> {
+    let seen = shared.peers.seen_within(shared.config.reach());
+    let keeps_up = |voter| membership::lag_of(shared, voter).is_some_and(|lag| lag <= limits::SUCCESSOR_LAG_ENTRIES);
+    let members = shared.membership();
+    let ranked = members.voter_ids().filter_map(|voter| {
+        let seen = seen.get(&voter)?;
+        (seen.rank < than && shared.is_well(seen) && keeps_up(voter)).then_some((seen.rank, voter))
+    });
+    let mut ranked: Vec<_> = ranked.collect();
+    ranked.sort_unstable();
+    ranked
+}
+
+/// Hands leadership over whenever a better node is there. Never returns.
+pub async fn give_way(shared: Arc<Shared>) {
+    let mut pause_ms = limits::GIVE_WAY_PAUSE_MS;
+    loop {
+        let rank = outranked(&shared).await;
+        tracing::info!(?rank, "handing leadership over to a node that is better placed");
+        let lease_ms = shared.config.election_max_ms;
+        let deadline = Instant::now() + Duration::from_millis(limits::GIVE_WAY_LEASES * lease_ms);
+        match membership::hand_over_above(&shared, rank, deadline).await {
+            Ok(_) => pause_ms = limits::GIVE_WAY_PAUSE_MS,
+            Err(error) => {
+                tracing::warn!(%error, pause_ms, "could not hand leadership over; retrying");
+                sleep(Duration::from_millis(pause_ms)).await;
+                pause_ms = (2 * pause_ms).min(limits::GIVE_WAY_PAUSE_MAX_MS);
+            }
+        }
+    }
+}
+
+/// Waits until this node leads and should not. Returns its rank.
+async fn outranked(shared: &Shared) -> Rank {
+    let mut fit_since = BTreeMap::new();
+    loop {
+        sleep(Duration::from_millis(limits::PROBE_MS)).await;
+        // With a bad disk it steps aside anyway, and decides there whether proposals are held.
+        if !shared.leads() || !shared.disk.standing().in_order() {
+            fit_since.clear();
+            continue;
+        }
+        let (rank, now) = (own(shared), Instant::now());
+        let since = |(_, voter)| (voter, fit_since.get(&voter).copied().unwrap_or(now));
+        fit_since = better(shared, rank).into_iter().map(since).collect();
+        let is_steady = |since: &Instant| since.elapsed() >= Duration::from_millis(limits::PREFERRED_STEADY_MS);
+        if fit_since
+            .values()
+            .any(|since| rank > Rank::Ordinary || is_steady(since))
+        {
+            return rank;
+        }
+    }
+}
