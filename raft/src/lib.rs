@@ -28,6 +28,7 @@
 //! Caveats. A lost flush is noticed only while a node that received the acknowledgement is up. Leases are timed by the
 //! monotonic clock; the wall clock is only written into entries, and compared.
 
+mod absence;
 mod batch;
 mod campaign;
 pub mod config;

@@ -108,6 +108,20 @@ pub const PROBE_MS: u64 = 100;
 /// How long one probe may take, in milliseconds.
 pub const PROBE_TIMEOUT_MS: u64 = 500;
 
+/// How long a member must be silent to be called down, in milliseconds: longer than it takes to notice a broken
+/// connection and make a new one.
+pub const DOWN_AFTER_MS: u64 = 3_000;
+
+/// How long a node that was turned away waits before it connects again, in milliseconds. Peers of release 0.1 log
+/// every attempt.
+pub const REFUSED_PAUSE_MS: u64 = 5_000;
+
+/// How long the connections of a removed node stay open, in milliseconds: for the answer to `quorate leave`.
+pub const FAREWELL_MS: u64 = 3_000;
+
+/// The least time between two log lines about refused nodes, in milliseconds. The metric counts them all.
+pub const REFUSAL_LOG_MS: u64 = 60_000;
+
 /// How long a deposed leader waits for its successor to commit its entries before it reports their outcome as unknown,
 /// in milliseconds: the successor's first heartbeats settle most of them.
 pub const DEPOSED_GRACE_MS: u64 = 300;

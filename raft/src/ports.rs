@@ -56,6 +56,11 @@ pub trait Link: Send + Sync + 'static {
     /// Completes when the connection ends, with the reason.
     async fn closed(&self) -> String;
 
+    /// The largest UDP payload that is known to get through, in bytes; none on a network without datagrams.
+    fn datagram_bytes(&self) -> Option<u16> {
+        None
+    }
+
     /// Ends the connection.
     fn close(&self);
 }

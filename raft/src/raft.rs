@@ -13,6 +13,7 @@ use quorate_storage::SnapshotStore;
 use tokio::runtime::{Handle, Runtime};
 use tokio::time::{Instant, timeout_at};
 
+use crate::absence;
 use crate::errors::{BarrierError, ChangeError, ProposeError, StartError};
 use crate::fence::ClockStanding;
 use crate::membership;
@@ -361,6 +362,11 @@ impl Raft {
         peers
     }
 
+    /// Asks the peers since when those members are down that this node has not heard since its start, if there are any.
+    pub async fn recall_absences(&self) {
+        absence::recall(&self.owner.shared).await;
+    }
+
     /// Writes a snapshot now, in the background, and purges the log before it.
     pub async fn snapshot(&self) {
         let _ = self
@@ -395,6 +401,9 @@ impl Raft {
                 .collect(),
             quorum_ack_age_ms: metrics.millis_since_quorum_ack,
             peers_rtt_us: round_trips(shared),
+            down_since_ms: absence::down_since_ms(shared),
+            datagram_bytes: shared.peers.datagram_bytes(),
+            removed: shared.peers.say_removed(),
             introductions: introductions(shared),
             standing: shared.gate.standing(),
             clock: shared.fence.standing(),
@@ -409,6 +418,7 @@ impl Raft {
             others_diverged: shared.digests.others_diverged().into_keys().collect(),
             fatal: match shared.digests.diverged() {
                 Some(why) => Some(why.to_owned()),
+                None if shared.peers.say_removed() => Some(absence::FAREWELL.to_owned()),
                 None => metrics.running_state.err().map(|fatal| fatal.to_string()),
             },
         }

@@ -2,13 +2,16 @@
 
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicU64, Ordering};
+use std::time::Duration;
 
 use bytes::Bytes;
+use parking_lot::Mutex;
 use quorate_storage::LogId;
+use tokio::time::Instant;
 
-use crate::NodeInfo;
 use crate::disk::DiskStanding;
 use crate::fence::ClockStanding;
+use crate::{NodeInfo, limits};
 
 /// A node's current role in the cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -58,6 +61,12 @@ pub struct RaftStatus {
     pub quorum_ack_age_ms: Option<u64>,
     /// On any node: round trip of the last probe to each peer that answers, in microseconds.
     pub peers_rtt_us: BTreeMap<u64, u64>,
+    /// On any node: when each member that is down answered last, in ms since 1970.
+    pub down_since_ms: BTreeMap<u64, u64>,
+    /// The largest UDP payload that has got through to each peer, in bytes.
+    pub datagram_bytes: BTreeMap<u64, u16>,
+    /// Whether a member has told this node that it was removed: see [`RaftStatus::fatal`].
+    pub removed: bool,
     /// What the peers that answer tell about their applications; empty from one that tells nothing.
     pub introductions: BTreeMap<u64, Bytes>,
     /// Whether this node may vote and campaign, or why not.
@@ -141,11 +150,22 @@ pub(crate) struct Tally {
     pub snapshots_received: AtomicU64,
     pub refused_connections: AtomicU64,
     pub refused_votes: AtomicU64,
+    refusal_logged: Mutex<Option<Instant>>,
 }
 
 impl Tally {
     pub fn one(counter: &AtomicU64) {
         counter.fetch_add(1, Ordering::Relaxed);
+    }
+
+    /// True once in [`limits::REFUSAL_LOG_MS`].
+    pub fn may_log_refusal(&self) -> bool {
+        let mut logged = self.refusal_logged.lock();
+        let is_due = logged.is_none_or(|at| at.elapsed() >= Duration::from_millis(limits::REFUSAL_LOG_MS));
+        if is_due {
+            *logged = Some(Instant::now());
+        }
+        is_due
     }
 
     pub fn counters(&self, elections: u64) -> Counters {

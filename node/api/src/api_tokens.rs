@@ -20,10 +20,13 @@ pub struct ApiToken {
     /// administrative tokens.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub client: Option<String>,
+    /// Whether the token can read `/metrics` and nothing else.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub metrics: bool,
     pub revision: u64,
 }
 
-/// An API token to create. Set either `role` or `client`.
+/// An API token to create. Set one of `role`, `client` and `metrics`.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct CreateApiToken {
@@ -34,6 +37,9 @@ pub struct CreateApiToken {
     /// ID or name of an API client. The token can then only judge logins for that client.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub client: Option<String>,
+    /// Whether the token can read `/metrics` and nothing else.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub metrics: bool,
 }
 
 /// A new API token. The bearer token is shown **only in this response**.

@@ -98,6 +98,12 @@ pub struct NodeStatus {
     pub radius: String,
     /// Address of its API.
     pub https: String,
+    /// When it answered last, in milliseconds since 1970. Present once it has been silent for three seconds.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub down_since_ms: Option<u64>,
+    /// The largest UDP payload that has got through to it, in bytes. Sizes up to 1,452 are tried.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub datagram_bytes: Option<u16>,
     /// The version that it runs. Absent if it does not answer.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub version: Option<String>,

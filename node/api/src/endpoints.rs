@@ -288,6 +288,8 @@ endpoints! {
     JUDGE_LOGIN: JudgeLogin => JudgedLogin = Post "/logins"
         "judgeLogin" "Logins" "Judge a login for the client that the API token belongs to";
 
+    SHOW_VITALS: Nothing => Vitals = Get "/cluster/vitals"
+        "showVitals" "Cluster" "Show what every node reports, logins a second, and recent failures";
     SHOW_CLUSTER: Nothing => ClusterStatus = Get "/cluster"
         "showCluster" "Cluster" "Show the cluster as seen from this node";
     SHOW_UPGRADE: Nothing => UpgradeStatus = Get "/upgrade"

@@ -56,6 +56,7 @@ pub mod texts;
 pub mod tokens;
 pub mod upgrade;
 pub mod users;
+pub mod vitals;
 
 pub use api_tokens::{ApiToken, CreateApiToken, CreatedApiToken};
 pub use applications::{Application, ApplicationSettings, Enrolment, Factor, OwnRules, ReplyTexts, Way};
@@ -110,3 +111,4 @@ pub use tokens::{
 };
 pub use upgrade::{NodeRelease, UpgradeStatus};
 pub use users::{ChangeOwnPassword, ChangeUser, CreateUser, SetPassword, SetPin, User, UserQuery};
+pub use vitals::{CertificateExpiry, NodeVitals, RecentFailure, Vitals};

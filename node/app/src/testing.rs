@@ -109,6 +109,8 @@ impl TestReplica {
             cluster: String::new(),
             radius: String::new(),
             https: String::new(),
+            down_since_ms: None,
+            datagram_bytes: None,
             lag: None,
             release: level.map(|level| Release {
                 level,

@@ -171,6 +171,8 @@ fn seen_by_use_cases(status: RaftStatus, state: &State, own: &Release) -> Cluste
         cluster: info.cluster.clone(),
         radius: info.radius.clone(),
         https: info.https.clone(),
+        down_since_ms: status.down_since_ms.get(id).copied(),
+        datagram_bytes: status.datagram_bytes.get(id).copied(),
         lag: status.lag.get(id).copied(),
         release: match *id == status.id {
             true => Some(own.clone()),

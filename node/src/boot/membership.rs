@@ -111,7 +111,7 @@ pub async fn complete_replacements(raft: Raft, administrator: Arc<Administrator>
     }
 }
 
-/// Saves the list of members to disk, outside the log, whenever it changes.
+/// Saves the list of members to disk, outside the log, whenever it changes, and asks after those that are down.
 pub async fn keep_peers(raft: Raft, data_dir: Arc<DataDir>) {
     let mut kept = BTreeMap::new();
     loop {
@@ -122,6 +122,7 @@ pub async fn keep_peers(raft: Raft, data_dir: Arc<DataDir>) {
                 Err(error) => tracing::warn!(%error, "cannot save the list of members; retrying"),
             }
         }
+        raft.recall_absences().await;
         sleep(KEEP_PEERS_INTERVAL).await;
     }
 }

@@ -2,12 +2,11 @@
 //!
 //! Names follow the Prometheus conventions: a unit at the end, `_total` for counters. Gauges are updated just before
 //! each scrape.
-//! just before a scrape.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use prometheus::{Gauge, Histogram, HistogramOpts, IntCounter, IntGauge, IntGaugeVec, Opts, Registry};
+use prometheus::{Counter, Gauge, Histogram, HistogramOpts, IntCounter, IntGauge, IntGaugeVec, Opts, Registry};
 use quorate_app::{AuditArchive, HashFigures};
 use quorate_core::State;
 use quorate_raft::{Counters, RaftStatus, Role, Standing};
@@ -419,7 +418,7 @@ impl StateGauges {
 
 /// The process metrics that every Prometheus client library exports, under their usual names.
 struct ProcessGauges {
-    cpu: Gauge,
+    cpu: Counter,
     resident: IntGauge,
     open_files: IntGauge,
     started: Instant,
@@ -433,11 +432,13 @@ impl ProcessGauges {
             registry.register(Box::new(gauge.clone()))?;
             Ok(gauge)
         };
+        let cpu = Counter::new(
+            "process_cpu_seconds_total",
+            "Total user and system CPU time spent in seconds.",
+        )?;
+        registry.register(Box::new(cpu.clone()))?;
         Ok(ProcessGauges {
-            cpu: float(
-                "process_cpu_seconds_total",
-                "Total user and system CPU time spent in seconds.",
-            )?,
+            cpu,
             resident: gauge(
                 registry,
                 "process_resident_memory_bytes",
@@ -452,7 +453,7 @@ impl ProcessGauges {
     fn refresh(&self) {
         self.uptime.set(self.started.elapsed().as_secs_f64());
         if let Some(cpu) = cpu_seconds() {
-            self.cpu.set(cpu);
+            self.cpu.inc_by((cpu - self.cpu.get()).max(0.0));
         }
         if let Some(bytes) = resident_bytes() {
             self.resident.set(as_gauge(bytes));

@@ -17,6 +17,7 @@ mod init;
 mod invitations;
 mod join;
 mod keys;
+mod member_metrics;
 mod membership;
 mod metrics;
 mod outside;

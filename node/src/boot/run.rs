@@ -6,7 +6,7 @@ use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
 
-use quorate_app::nodes::{CertificateUse, Job, Nodes};
+use quorate_app::nodes::{Job, Nodes};
 use quorate_app::{
     AdminError, Administrator, AuditKeeper, AuditReader, Authenticator, ClientSecrets, Clock as _, HashQueue,
     IssuedJoinToken, LevelKeeper, PendingKeeper, Phones, Replica, Sessions, TimeKeeper, Turns, WatchedDirectories,
@@ -32,6 +32,7 @@ use super::directories::LdapDirectories;
 use super::gateways::Gateways;
 use super::host::{Process, Restart};
 use super::https::{self, Http};
+use super::member_metrics;
 use super::membership::{complete_removals, complete_replacements, keep_peers, take_part};
 use super::metrics::Metrics;
 use super::outside::{ExternalGauges, ExternalServices};
@@ -125,7 +126,10 @@ fn record_divergence(stack: &Stack, why: String) -> BootError {
     {
         return error.into();
     }
-    BootError::Stopped(why)
+    match stack.raft.status().removed {
+        true => BootError::Refused(why),
+        false => BootError::Stopped(why),
+    }
 }
 
 /// A running node.
@@ -218,7 +222,7 @@ impl Node {
         alert(config, &parts, &stack, &reporting, &mut background)?;
         let (http_stop, stopping) = watch::channel(false);
         let setup = setup::resume(config, &stack, keys, &mut background);
-        let web = web(&parts, &stack, &metrics, &reporting)?;
+        let web = web(config, &parts, &stack, &metrics, &reporting, nodes.clone())?;
         let pages = console(&parts, &stack, &web, nodes, setup).router();
         let http = Http::start(config, web.with_pages(pages), tls, &stopping).await?;
         let radius = serve_radius(config, &parts, &metrics).await?;
@@ -394,9 +398,6 @@ fn nodes(
     jobs: Vec<(Job, AbortHandle)>,
     restart: Restart,
 ) -> Arc<Nodes> {
-    let [(_, node), (_, authority)] = identity::certificate_files(stack.data_dir.root());
-    let mut certificates = vec![(CertificateUse::Node, node), (CertificateUse::Authority, authority)];
-    certificates.extend(https::certificate_file(config).map(|file| (CertificateUse::Https, file)));
     let process = Process {
         started_ms: SystemClock.now_ms(),
         restart,
@@ -404,7 +405,7 @@ fn nodes(
         logins: logins(parts),
         audit: reader(parts, stack),
         statistics: parts.statistics.clone(),
-        certificates,
+        certificates: member_metrics::certificates(config, stack),
         backups: parts.schedule.clone(),
         jobs,
         sync_failures: parts.sync_failures.clone(),
@@ -435,7 +436,15 @@ fn reader(parts: &UseCases, stack: &Stack) -> AuditReader {
     )
 }
 
-fn web(parts: &UseCases, stack: &Stack, metrics: &Arc<Metrics>, reporting: &Reporting) -> Result<Web, BootError> {
+fn web(
+    config: &Config,
+    parts: &UseCases,
+    stack: &Stack,
+    metrics: &Arc<Metrics>,
+    reporting: &Reporting,
+    nodes: Arc<Nodes>,
+) -> Result<Web, BootError> {
+    member_metrics::register(&metrics.registry, config, stack)?;
     let outside = ExternalServices::new(parts.administrator.clone());
     let outside =
         ExternalGauges::register(&metrics.registry, outside).map_err(|error| BootError::State(error.to_string()))?;
@@ -460,6 +469,7 @@ fn web(parts: &UseCases, stack: &Stack, metrics: &Arc<Metrics>, reporting: &Repo
         administrator: parts.administrator.clone(),
         authenticator: parts.authenticator.clone(),
         phones: parts.phones.clone(),
+        nodes,
         replica: parts.replica.clone(),
         archive: stack.archive.clone(),
         signer: stack.heads.clone(),
@@ -469,7 +479,7 @@ fn web(parts: &UseCases, stack: &Stack, metrics: &Arc<Metrics>, reporting: &Repo
         registry: metrics.registry.clone(),
         refresh: Box::new(refresh),
         extra_checks: Vec::new(),
-        scrape_from: quorate_web::loopback(),
+        scrape_from: config.metrics.networks.clone(),
         join_address: parts.join_address.clone(),
         write_join_token: Box::new(join_token_text),
         write_backup: Box::new(move |to| source.write(to)),

@@ -28,7 +28,7 @@ use std::{
 
 pub use mistake::ConfigError;
 use mistake::Mistake;
-pub use web::{AccountBinding, Acme, Console, Https, OwnCertificate, certificate_name};
+pub use web::{AccountBinding, Acme, Console, Https, Metrics, OwnCertificate, certificate_name};
 
 /// The configuration file, unless `--config` or `QUORATE_CONFIG` names another.
 pub const DEFAULT_FILE: &str = "/etc/quorate/quorate.toml";
@@ -45,6 +45,7 @@ pub struct Config {
     pub radius: Radius,
     pub https: Https,
     pub console: Console,
+    pub metrics: Metrics,
     pub acme: Option<Acme>,
     pub cluster: Cluster,
     pub key: KeySource,

@@ -12,11 +12,11 @@ use super::{
     Radius, check,
     mistake::Mistakes,
     section::{Lines, Section, check_sections},
-    web::{read_acme, read_console, read_https},
+    web::{Metrics, read_acme, read_console, read_https, read_metrics},
 };
 
-const SECTIONS: [&str; 11] = [
-    "node", "radius", "https", "console", "acme", "cluster", "key", "api", "log", "limits", "backup",
+const SECTIONS: [&str; 12] = [
+    "node", "radius", "https", "console", "metrics", "acme", "cluster", "key", "api", "log", "limits", "backup",
 ];
 
 /// Sections that may occur several times.
@@ -78,6 +78,10 @@ fn read_sections<'t>(document: &DeTable<'t>, config: &mut Config, mistakes: &mut
     read_console(
         Section::open(document, "console", &mut lines, mistakes),
         &mut config.console,
+    );
+    read_metrics(
+        Section::open(document, "metrics", &mut lines, mistakes),
+        &mut config.metrics,
     );
     config.acme = read_acme(Section::open(document, "acme", &mut lines, mistakes), &config.https);
     read_cluster(
@@ -450,6 +454,7 @@ impl Config {
                 ..Https::default()
             },
             console: Console::default(),
+            metrics: Metrics::default(),
             acme: None,
             cluster: Cluster {
                 listen: any(7443),

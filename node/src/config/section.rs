@@ -276,6 +276,12 @@ impl<'a, 't> Section<'a, 't> {
         list
     }
 
+    /// Whether the key is `[]`, for the lists in which that means something.
+    pub(super) fn is_empty_list(&mut self, key: &'static str) -> bool {
+        self.value(key)
+            .is_some_and(|value| matches!(value.get_ref(), DeValue::Array(items) if items.is_empty()))
+    }
+
     /// Whether the file has this section.
     pub(super) fn exists(&self) -> bool {
         self.table.is_some()

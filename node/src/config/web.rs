@@ -1,4 +1,4 @@
-//! `[https]`, `[console]` and `[acme]`: where the node serves, behind which proxies, and with which certificate.
+//! `[https]`, `[console]`, `[metrics]` and `[acme]`: where the node serves and whom, and with which certificate.
 
 use std::net::{IpAddr, SocketAddr};
 use std::path::PathBuf;
@@ -36,6 +36,21 @@ pub struct Console {
     pub listen: Vec<SocketAddr>,
     /// The networks of its users; empty for all.
     pub networks: Vec<Cidr>,
+}
+
+/// `[metrics]`: who can read `/metrics`.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Metrics {
+    /// The networks that need no token; empty if everybody needs one.
+    pub networks: Vec<Cidr>,
+}
+
+impl Default for Metrics {
+    fn default() -> Self {
+        Metrics {
+            networks: quorate_web::loopback(),
+        }
+    }
 }
 
 /// `[acme]`: the certificate authority that issues a certificate for `https.names`.
@@ -108,6 +123,15 @@ fn networks(section: &mut Section<'_, '_>, key: &'static str) -> Vec<Cidr> {
 pub(super) fn read_console(mut section: Section<'_, '_>, console: &mut Console) {
     console.listen = section.addresses("listen", "10.0.0.1:8443").unwrap_or_default();
     console.networks = networks(&mut section, "networks");
+    section.close();
+}
+
+pub(super) fn read_metrics(mut section: Section<'_, '_>, metrics: &mut Metrics) {
+    if section.is_empty_list("networks") {
+        metrics.networks.clear();
+    } else if section.has("networks") {
+        metrics.networks = networks(&mut section, "networks");
+    }
     section.close();
 }
 

@@ -4,7 +4,7 @@ use std::{fmt::Display, path::Path};
 
 use quorate_alerts::{Rule, syslog::ServerSettings};
 
-use super::{Acme, Config, Console, KeySource};
+use super::{Acme, Config, Console, KeySource, Metrics};
 
 impl Config {
     /// Every setting with its value; reading the text returns the same settings.
@@ -99,6 +99,13 @@ fn web(out: &mut String, config: &Config) {
         section(out, "console");
         list(out, "listen", &config.console.listen);
         list(out, "networks", &config.console.networks);
+    }
+    if config.metrics != Metrics::default() {
+        section(out, "metrics");
+        match config.metrics.networks.as_slice() {
+            [] => plain(out, "networks", "[]"),
+            networks => list(out, "networks", networks),
+        }
     }
     if let Some(settings) = &config.acme {
         acme(out, settings);

@@ -89,3 +89,12 @@ pub(crate) const USERS_SCANNED: usize = 50_000;
 
 /// Tokens examined for one page of unused ones: some hundred milliseconds.
 pub(crate) const TOKENS_SCANNED: usize = 50_000;
+
+/// The time over which logins a second are averaged, in ms: steady to read, and an outage shows at once.
+pub const RATE_WINDOW_MS: u64 = 10_000;
+
+/// How long a failure counts as recent, in ms: the time it takes a user to call.
+pub const RECENT_FAILURES_MS: u64 = 300_000;
+
+/// Kinds of recent failures in one list: what fits on a screen below the nodes.
+pub const RECENT_FAILURES: usize = 5;

@@ -30,7 +30,7 @@ use serde::de::DeserializeOwned;
 use crate::admin::{
     api_tokens, applications, audit, backups, clients, cluster, console, devices, directories, exports, gateways,
     helpdesk, imports, join_tokens, logins, pending, plans, policy, replies, roles, rules, statistics, texts, tokens,
-    upgrade, users,
+    upgrade, users, vitals,
 };
 use crate::call::{self, Answer, Call, OpenCall};
 use crate::failure::Failure;
@@ -205,6 +205,7 @@ fn administrators() -> Table {
         .at(ReadApiTokens, SHOW_API_TOKEN, api_tokens::show)
         .at(ManageApiTokens, DELETE_API_TOKEN, api_tokens::delete)
         .at(JudgeLogins, JUDGE_LOGIN, logins::judge)
+        .at(ReadCluster, SHOW_VITALS, vitals::show)
         .at(ReadCluster, SHOW_CLUSTER, cluster::show)
         .at(ReadCluster, SHOW_UPGRADE, upgrade::show)
         .at(ManageCluster, FINALIZE_UPGRADE, upgrade::finalize)

@@ -6,6 +6,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 use prometheus::Registry;
 use quorate_api::BackupStatus;
+use quorate_app::nodes::Nodes;
 use quorate_app::{
     Administrator, AuditArchive, AuditReader, Authenticator, Clock, HeadSigner, IssuedJoinToken, LoginStatistics,
     Phones, Replica,
@@ -25,6 +26,7 @@ pub struct Deps {
     pub administrator: Arc<Administrator>,
     pub authenticator: Arc<Authenticator>,
     pub phones: Arc<Phones>,
+    pub nodes: Arc<Nodes>,
     pub replica: Arc<dyn Replica>,
     pub archive: Arc<dyn AuditArchive>,
     pub signer: Arc<dyn HeadSigner>,
@@ -69,6 +71,7 @@ pub(crate) struct Parts {
     pub(crate) administrator: Arc<Administrator>,
     pub(crate) authenticator: Arc<Authenticator>,
     pub(crate) phones: Arc<Phones>,
+    pub(crate) nodes: Arc<Nodes>,
     pub(crate) replica: Arc<dyn Replica>,
     pub(crate) audit: AuditReader,
     pub(crate) statistics: Arc<dyn LoginStatistics>,
@@ -98,6 +101,7 @@ impl Site {
             administrator: deps.administrator,
             authenticator: deps.authenticator,
             phones: deps.phones,
+            nodes: deps.nodes,
             audit: AuditReader::new(Arc::clone(&deps.replica), deps.archive, deps.signer, deps.node),
             statistics: deps.statistics,
             replica: deps.replica,

@@ -6,6 +6,7 @@
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -18,13 +19,14 @@ use tokio::time::{Instant, timeout};
 use super::wire::{self, Request, Response};
 use crate::digest::StateDigest;
 use crate::ports::{CallError, Link, Network};
-use crate::{NodeInfo, Rank, limits};
+use crate::{NodeInfo, Rank, absence, limits};
 
 /// The result of a peer's last probe.
 #[derive(Clone, Debug)]
 pub struct ProbeResult {
     pub at: Instant,
     pub round_trip: Duration,
+    datagram_bytes: Option<u16>,
     pub leader: Option<u64>,
     pub committed: Option<LogId>,
     /// Whether its disk allows it to lead.
@@ -52,6 +54,9 @@ struct Peer {
     link: watch::Receiver<Option<Arc<dyn Link>>>,
     seen: Arc<Mutex<Option<ProbeResult>>>,
     keeper: JoinHandle<()>,
+    known_since: Instant,
+    /// How long other nodes had missed it by then.
+    missed_before: Duration,
 }
 
 impl Drop for Peer {
@@ -68,6 +73,7 @@ pub struct Peers {
     id: u64,
     network: Arc<dyn Network>,
     peers: RwLock<BTreeMap<u64, Peer>>,
+    removed: Arc<AtomicBool>,
 }
 
 impl Peers {
@@ -76,6 +82,7 @@ impl Peers {
             id,
             network,
             peers: RwLock::default(),
+            removed: Arc::default(),
         }
     }
 
@@ -106,6 +113,7 @@ impl Peers {
         let dialer = Dialer {
             network: self.network.clone(),
             peer: id,
+            removed: self.removed.clone(),
             address: info.cluster.clone(),
         };
         let keeper = tokio::spawn(keep_connected(dialer, sender, seen.clone()));
@@ -114,6 +122,8 @@ impl Peers {
             link,
             seen,
             keeper,
+            known_since: Instant::now(),
+            missed_before: Duration::ZERO,
         }
     }
 
@@ -135,6 +145,38 @@ impl Peers {
         let mut seen = self.seen();
         seen.retain(|_, seen| seen.at.elapsed() < time);
         seen
+    }
+
+    /// The peers that this node has not heard for `time`, and how long each has been silent.
+    pub fn silent_for(&self, time: Duration) -> BTreeMap<u64, Duration> {
+        let silence = |(id, peer): (&u64, &Peer)| {
+            let (own, before) = match &*peer.seen.lock() {
+                Some(seen) => (seen.at.elapsed(), Duration::ZERO),
+                None => (peer.known_since.elapsed(), peer.missed_before),
+            };
+            (own >= time).then_some((*id, own.saturating_add(before)))
+        };
+        self.peers.read().iter().filter_map(silence).collect()
+    }
+
+    /// Notes how long another node has missed these peers. It counts for those that this node has never heard.
+    pub fn backdate(&self, silences: &BTreeMap<u64, Duration>) {
+        for (id, peer) in self.peers.write().iter_mut() {
+            let silence = silences.get(id).copied().unwrap_or_default();
+            let before = silence.saturating_sub(peer.known_since.elapsed());
+            peer.missed_before = peer.missed_before.max(before);
+        }
+    }
+
+    /// See [`Link::datagram_bytes`].
+    pub fn datagram_bytes(&self) -> BTreeMap<u64, u16> {
+        let size = |(id, peer): (&u64, &Peer)| Some((*id, peer.seen.lock().as_ref()?.datagram_bytes?));
+        self.peers.read().iter().filter_map(size).collect()
+    }
+
+    /// Whether one of them has said that this node was removed.
+    pub fn say_removed(&self) -> bool {
+        self.removed.load(Ordering::Relaxed)
     }
 
     /// Sends one request and awaits its answer for at most `patience`.
@@ -201,6 +243,7 @@ async fn exchange(link: &dyn Link, request: &Request, tail: &mut [Bytes]) -> Res
 struct Dialer {
     network: Arc<dyn Network>,
     peer: u64,
+    removed: Arc<AtomicBool>,
     address: String,
 }
 
@@ -210,6 +253,7 @@ async fn keep_connected(
     sender: watch::Sender<Option<Arc<dyn Link>>>,
     seen: Arc<Mutex<Option<ProbeResult>>>,
 ) {
+    let mut was_refused = false;
     let mut problem = String::new();
     loop {
         match dialer.network.connect(dialer.peer, &dialer.address).await {
@@ -220,6 +264,16 @@ async fn keep_connected(
                 let reason = probe_until_closed(&*link, &seen).await;
                 sender.send_replace(None);
                 tracing::debug!(peer = dialer.peer, %reason, "disconnected");
+                // Believed only here, where the peer has shown its certificate.
+                if reason.contains(absence::REMOVED) {
+                    return dialer.removed.store(true, Ordering::Relaxed);
+                }
+                if reason.contains(absence::STRANGER) {
+                    if !std::mem::replace(&mut was_refused, true) {
+                        tracing::warn!(peer = dialer.peer, "a peer refuses this node, as it does a removed one");
+                    }
+                    tokio::time::sleep(Duration::from_millis(limits::REFUSED_PAUSE_MS)).await;
+                }
             }
             Err(error) => {
                 // Logged once per problem: a dead peer must not fill the log.
@@ -261,6 +315,7 @@ async fn probe_until_closed(link: &dyn Link, seen: &Mutex<Option<ProbeResult>>) 
             // As of the request, not the answer: only that is certain.
             *seen.lock() = Some(ProbeResult {
                 at: asked,
+                datagram_bytes: link.datagram_bytes(),
                 round_trip,
                 leader,
                 committed,

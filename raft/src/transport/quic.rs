@@ -136,6 +136,10 @@ impl Link for QuicLink {
         }
     }
 
+    fn datagram_bytes(&self) -> Option<u16> {
+        Some(self.0.stats().path.current_mtu)
+    }
+
     async fn closed(&self) -> String {
         self.0.closed().await.to_string()
     }

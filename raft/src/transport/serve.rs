@@ -18,6 +18,7 @@ use super::lobby::Lobby;
 use super::quic::{self, Quic};
 use super::wire::{self, Appended, BadFrame, Change, ChangeDeclined, Declined, Request, Response};
 use super::{snapshot, tls};
+use crate::absence;
 use crate::errors::ProposeError;
 use crate::shared::Shared;
 use crate::status::Tally;
@@ -53,7 +54,9 @@ async fn identify(incoming: Incoming, shared: Arc<Shared>) {
         Ok(Ok(connection)) => connection,
         Ok(Err(error)) => {
             Tally::one(&shared.tally.refused_connections);
-            tracing::info!(%from, %error, "could not establish an incoming connection");
+            if shared.tally.may_log_refusal() {
+                tracing::info!(%from, %error, "could not establish an incoming connection");
+            }
             return;
         }
         Err(_) => return,
@@ -70,8 +73,14 @@ async fn identify(incoming: Incoming, shared: Arc<Shared>) {
         }
         None => {
             Tally::one(&shared.tally.refused_connections);
-            tracing::warn!(%from, "refused a node that does not belong to this cluster or was removed from it");
-            connection.close(1u32.into(), b"not a node of this cluster");
+            let why = match peer.is_some_and(|id| absence::has_left(&shared, id)) {
+                true => absence::REMOVED,
+                false => absence::STRANGER,
+            };
+            if shared.tally.may_log_refusal() {
+                tracing::warn!(%from, peer, "refused a node: {why}");
+            }
+            connection.close(1u32.into(), why.as_bytes());
         }
     }
 }
@@ -81,10 +90,15 @@ fn protocol(connection: &Connection) -> Option<Vec<u8>> {
 }
 
 async fn answer_all(connection: Connection, peer: u64, shared: Arc<Shared>) {
+    let mut fenced_at = None;
     while let Ok((send, receive)) = connection.accept_bi().await {
         if shared.admission.is_removed(peer) {
             // Refused request by request instead of by closing the connection: the answer that tells the node of its
             // own removal may still be on its way.
+            let waited = fenced_at.get_or_insert_with(Instant::now).elapsed();
+            if waited > Duration::from_millis(limits::FAREWELL_MS) && absence::has_left(&shared, peer) {
+                return connection.close(1u32.into(), absence::REMOVED.as_bytes());
+            }
             continue;
         }
         let shared = shared.clone();
@@ -158,6 +172,7 @@ async fn answer(request: Request, tail: Bytes, peer: u64, shared: &Arc<Shared>) 
             };
             return (response, vec![shared.introduction.clone()]);
         }
+        Request::Absences => return absence::tell(shared),
         Request::Acknowledged => {
             let known = shared.ledger.of(peer);
             Response::Acknowledged {

@@ -51,6 +51,8 @@ pub enum Request {
     Ask,
     /// A snapshot file in the tail.
     Snapshot { vote: Vote },
+    /// How long the receiver has missed the members that are down. Release 0.1 does not answer.
+    Absences,
 }
 
 /// A change of the membership.

@@ -136,8 +136,9 @@ pub fn a_failed_backup_and_an_expired_certificate_need_a_person(
 pub fn a_dead_node_is_named_and_takes_the_green_mark(browser: &Browser, company: &mut Company) -> Result<()> {
     company.cluster.nodes[2].kill()?;
     company.cluster.leader()?;
-    comes_to_show(browser, "/", "The node mfa-3 does not answer")?;
+    comes_to_show(browser, "/", "The node mfa-3 has been down since")?;
     browser.open("/cluster?paused=1")?;
+    browser.see("Down since")?;
     browser.see("Not all audits could be compared")?;
     browser.see("No node is to spare")?;
     browser.inspect("cluster-degraded")?;

@@ -40,6 +40,11 @@ pub enum Fact {
         /// Whether there is a quorum.
         held: bool,
     },
+    /// These members are down, and no others.
+    Members {
+        /// The name of each, and when it answered last, in ms since 1970.
+        down: Vec<(String, u64)>,
+    },
     /// A backup finished.
     Backup {
         /// The error; `None` if it succeeded.

@@ -53,6 +53,8 @@ pub enum RuleKind {
     CertificateExpires,
     /// The node reaches no quorum.
     QuorumLost,
+    /// Another member does not answer this node.
+    MemberDown,
     /// A backup failed.
     BackupFailed,
     /// There has been no backup for too long.
@@ -65,13 +67,14 @@ pub enum RuleKind {
 
 impl RuleKind {
     /// All kinds.
-    pub const ALL: [RuleKind; 10] = [
+    pub const ALL: [RuleKind; 11] = [
         RuleKind::Lockouts,
         RuleKind::FailureRate,
         RuleKind::GatewayDown,
         RuleKind::DirectoryDown,
         RuleKind::CertificateExpires,
         RuleKind::QuorumLost,
+        RuleKind::MemberDown,
         RuleKind::BackupFailed,
         RuleKind::BackupOld,
         RuleKind::ClockFenced,
@@ -88,6 +91,7 @@ impl RuleKind {
             RuleKind::DirectoryDown => "directory_down",
             RuleKind::CertificateExpires => "certificate_expires",
             RuleKind::QuorumLost => "quorum_lost",
+            RuleKind::MemberDown => "member_down",
             RuleKind::BackupFailed => "backup_failed",
             RuleKind::BackupOld => "backup_old",
             RuleKind::ClockFenced => "clock_fenced",
@@ -110,6 +114,7 @@ impl RuleKind {
             | RuleKind::FailureRate
             | RuleKind::GatewayDown
             | RuleKind::DirectoryDown
+            | RuleKind::MemberDown
             | RuleKind::CertificateExpires
             | RuleKind::BackupFailed
             | RuleKind::BackupOld => Urgency::Warning,
@@ -125,6 +130,7 @@ impl RuleKind {
             RuleKind::BackupOld => &["hours"],
             RuleKind::GatewayDown
             | RuleKind::DirectoryDown
+            | RuleKind::MemberDown
             | RuleKind::QuorumLost
             | RuleKind::ClockFenced
             | RuleKind::AuditDamaged => &["after_s"],
@@ -227,7 +233,7 @@ impl Rule {
     pub(super) fn after_ms(&self) -> u64 {
         let default = match self.rule {
             RuleKind::GatewayDown | RuleKind::DirectoryDown => 30,
-            RuleKind::QuorumLost | RuleKind::ClockFenced => 5,
+            RuleKind::QuorumLost | RuleKind::MemberDown | RuleKind::ClockFenced => 5,
             RuleKind::AuditDamaged => 600,
             _ => 0,
         };

@@ -85,6 +85,7 @@ impl Watch {
                 let sentence = "this node reaches no quorum and accepts no one-time codes".to_owned();
                 self.state(now_ms, "", (!held).then_some(sentence));
             }
+            (RuleKind::MemberDown, Fact::Members { down }) => self.members(now_ms, down),
             (RuleKind::BackupFailed, Fact::Backup { failed }) => {
                 let sentence = failed.as_ref().map(|why| format!("the backup failed: {why}"));
                 self.state(now_ms, "", sentence);
@@ -163,6 +164,25 @@ impl Watch {
         let name: String = name.chars().take(limits::SUBJECT_BYTES / 4).collect();
         if let Some(subject) = self.subjects.get_mut(&name) {
             subject.condition.off(now_ms, timing);
+        }
+    }
+
+    /// An alert is over when its member answers, and also when it has been removed.
+    fn members(&mut self, now_ms: u64, down: &[(String, u64)]) {
+        let timing = self.timing();
+        for (subject, known) in &mut self.subjects {
+            let is_it = |name: &str| name.chars().take(limits::SUBJECT_BYTES / 4).eq(subject.chars());
+            if !down.iter().any(|(name, _)| is_it(name)) {
+                known.condition.off(now_ms, timing);
+            }
+        }
+        for (name, since_ms) in down {
+            let since = rfc3339(*since_ms).unwrap_or_default();
+            self.state(
+                now_ms,
+                name,
+                Some(format!("the node {name} has been down since {since}")),
+            );
         }
     }
 

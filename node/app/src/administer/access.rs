@@ -41,7 +41,7 @@ impl Administrator {
     /// # Errors
     /// [`AdminError`].
     pub async fn create_api_token(&self, actor: Actor, name: String, role: Role) -> Result<IssuedApiToken, AdminError> {
-        self.issue_api_token(actor, name, role, None).await
+        self.issue_api_token(actor, name, role, None, false).await
     }
 
     /// Issues a bearer token for an API client. It may only ask for logins to be judged.
@@ -54,7 +54,15 @@ impl Administrator {
         name: String,
         client: ClientId,
     ) -> Result<IssuedApiToken, AdminError> {
-        self.issue_api_token(actor, name, Role::User, Some(client)).await
+        self.issue_api_token(actor, name, Role::User, Some(client), false).await
+    }
+
+    /// Issues a bearer token that may only read the metrics.
+    ///
+    /// # Errors
+    /// [`AdminError`].
+    pub async fn create_metrics_token(&self, actor: Actor, name: String) -> Result<IssuedApiToken, AdminError> {
+        self.issue_api_token(actor, name, Role::User, None, true).await
     }
 
     async fn issue_api_token(
@@ -63,6 +71,7 @@ impl Administrator {
         name: String,
         role: Role,
         client: Option<ClientId>,
+        metrics: bool,
     ) -> Result<IssuedApiToken, AdminError> {
         let mut errors = FieldErrors::default();
         errors.check_label("name", &name, false);
@@ -85,6 +94,7 @@ impl Administrator {
             verifier,
             role,
             client,
+            metrics,
         });
         self.administer(actor, vec![change]).await?;
         let text = secret_text::text(PREFIX, id.0, &secret);

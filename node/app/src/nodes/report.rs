@@ -59,6 +59,18 @@ pub enum CertificateUse {
     Https,
 }
 
+impl CertificateUse {
+    /// A stable label for the API and the metrics.
+    #[must_use]
+    pub fn label(self) -> &'static str {
+        match self {
+            Self::Node => "node",
+            Self::Authority => "authority",
+            Self::Https => "https",
+        }
+    }
+}
+
 /// A node's scheduled backups.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Encode, Decode)]
 pub struct Backups {
@@ -208,4 +220,19 @@ pub enum DropCause {
     /// The request was in order, but the node could not answer.
     #[n(5)]
     NotServing,
+}
+
+impl DropCause {
+    /// A stable label for the API and the metrics.
+    #[must_use]
+    pub fn label(self) -> &'static str {
+        match self {
+            Self::UnknownClient => "unknown_client",
+            Self::WrongSecret => "wrong_secret",
+            Self::Unsigned => "unsigned",
+            Self::Invalid => "invalid",
+            Self::Unsupported => "unsupported",
+            Self::NotServing => "not_serving",
+        }
+    }
 }

@@ -91,6 +91,10 @@ pub struct Member {
     pub radius: String,
     /// `host:port` of its HTTPS port.
     pub https: String,
+    /// When it answered last, in ms since 1970, if it is down.
+    pub down_since_ms: Option<u64>,
+    /// The largest UDP payload that has got through to it from this node, in bytes.
+    pub datagram_bytes: Option<u16>,
     /// How many entries it is behind the leader; only known to a leader.
     pub lag: Option<u64>,
     /// What it runs; none if it does not answer.

@@ -71,7 +71,8 @@ impl Values {
             Object::Texts => self.texts(state),
             Object::ApiToken(id) => {
                 let token = state.api_token(id)?;
-                self.put("role", labels([token.role.label()]));
+                let role = if token.metrics { "metrics" } else { token.role.label() };
+                self.put("role", labels([role]));
                 self.put("client", list(token.client.map(|id| client_name(state, id))));
             }
             Object::Retention => {

@@ -7,6 +7,7 @@ use crate::{
     change::{Decide, Effect, Terms, expect, is_sealed, require, require_free},
     event::Event,
     ids::{ApiTokenId, ClientId, Revision, Sealed},
+    level::Level,
     limits, names,
     outcome::{Field, Refusal},
     permissions::Permission,
@@ -32,6 +33,9 @@ pub struct CreateApiToken {
     /// The API client whose logins it may have judged; its role is then [`Role::User`].
     #[n(4)]
     pub client: Option<ClientId>,
+    /// Whether its bearer may read the metrics. Its role is then [`Role::User`], which allows nothing else.
+    #[cbor(n(5), skip_if = "crate::codec::is_false")]
+    pub metrics: bool,
 }
 
 /// Deletes a bearer token.
@@ -50,6 +54,10 @@ impl Decide for CreateApiToken {
         Terms::new(ChangeKind::CreateApiToken, Permission::ManageApiTokens).with_role(Some(self.role))
     }
 
+    fn required_level(&self) -> Level {
+        if self.metrics { Level::SECOND } else { Level::FIRST }
+    }
+
     fn decide(&self, state: &State, revision: Revision) -> Result<Effect, Refusal> {
         require(names::is_name(&self.name), Field::Name)?;
         require(is_sealed(&self.verifier), Field::Verifier)?;
@@ -60,6 +68,9 @@ impl Decide for CreateApiToken {
                 is_of_api && client != ClientId::CONSOLE && self.role == Role::User,
                 Field::Client,
             )?;
+        }
+        if self.metrics {
+            require(self.role == Role::User && self.client.is_none(), Field::Client)?;
         }
         if state.api_token(self.id).is_some() {
             return Err(Refusal::IdTaken);
@@ -76,6 +87,7 @@ impl Decide for CreateApiToken {
             revision,
             role: self.role,
             client: self.client,
+            metrics: self.metrics,
         };
         Ok(effect(&token, Event::ApiTokenSaved(token.clone())))
     }

@@ -68,12 +68,19 @@ impl Actor {
     pub fn permit(&self, state: &State, permission: Permission) -> Result<(), Refusal> {
         let has = match self.client(state) {
             Some(_) => permission == Permission::JudgeLogins,
-            None => self.role(state).ok_or(Refusal::NotAllowed)?.has(permission),
+            None => {
+                let role = self.role(state).ok_or(Refusal::NotAllowed)?;
+                role.has(permission) || (permission == Permission::ReadMetrics && self.is_for_metrics(state))
+            }
         };
         match has {
             true => Ok(()),
             false => Err(Refusal::Missing(permission)),
         }
+    }
+
+    fn is_for_metrics(&self, state: &State) -> bool {
+        matches!(self, Actor::ApiToken { id, .. } if state.api_token(*id).is_some_and(|token| token.metrics))
     }
 
     /// Checks that the actor may change an account or API token with this role.

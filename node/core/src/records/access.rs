@@ -30,6 +30,9 @@ pub struct ApiToken {
     /// administrator's.
     #[n(6)]
     pub client: Option<ClientId>,
+    /// Whether its bearer may read the metrics. Its role is then [`Role::User`], which allows nothing else.
+    #[cbor(n(7), skip_if = "crate::codec::is_false")]
+    pub metrics: bool,
 }
 
 impl ApiToken {

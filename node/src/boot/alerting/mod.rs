@@ -27,7 +27,7 @@ use tokio::time::{Instant, sleep, timeout};
 pub use self::board::Board;
 use self::mail::Mail;
 pub use self::notice::{Certificates, expiry_ms};
-use self::notice::{audit, clock, of_record, quorum};
+use self::notice::{audit, clock, members, of_record, quorum};
 use super::BootError;
 use super::backups::Schedule;
 use super::gateways::Gateways;
@@ -198,7 +198,7 @@ impl Watch {
         let status = self.deps.raft.status();
         let certificates = self.deps.certificates.facts(now_ms);
         let outside = self.deps.outside.facts();
-        let own = [quorum(&status), clock(&status)];
+        let own = [quorum(&status), clock(&status), members(&status)];
         let archive = self.looks_at_audit.then(|| audit(self.deps.reader.archive_standing()));
         for fact in own.iter().chain(&archive).chain(&certificates).chain(&outside) {
             self.machine.observe(now_ms, fact);

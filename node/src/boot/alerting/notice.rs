@@ -25,6 +25,14 @@ pub fn quorum(status: &RaftStatus) -> Fact {
     }
 }
 
+/// The members that do not answer this node.
+pub fn members(status: &RaftStatus) -> Fact {
+    let named = |(id, since_ms): (&u64, &u64)| Some((status.nodes.get(id)?.name.clone(), *since_ms));
+    Fact::Members {
+        down: status.down_since_ms.iter().filter_map(named).collect(),
+    }
+}
+
 /// Whether this node has stepped aside because of its clock.
 pub fn clock(status: &RaftStatus) -> Fact {
     let ahead_ms = status.clock.ahead_ms.unwrap_or_default();

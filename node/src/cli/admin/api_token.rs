@@ -21,6 +21,7 @@ use crate::cli::{
 Examples:
   quorate api-token create backup-script --role auditor   # shows the token once
   quorate api-token create shop --client shop             # only for its logins
+  quorate api-token create prometheus --metrics           # only for /metrics
   export QUORATE_API_TOKEN=…
   quorate user list --server https://mfa-1.example.org --ca-file ca.pem")]
 pub struct ApiTokenCommand {
@@ -44,11 +45,14 @@ enum Action {
     Create {
         name: String,
         /// Role of the API token, at most your own
-        #[arg(long, value_enum, required_unless_present = "client")]
+        #[arg(long, value_enum, required_unless_present_any = ["client", "metrics"])]
         role: Option<RoleArg>,
         /// Only allow logins through this API client, and nothing else
         #[arg(long, conflicts_with = "role")]
         client: Option<String>,
+        /// Only allow reading /metrics, and nothing else
+        #[arg(long, conflicts_with_all = ["role", "client"])]
+        metrics: bool,
     },
     /// Delete an API token; it is rejected once this returns
     Delete {
@@ -73,11 +77,17 @@ impl ApiTokenCommand {
                 let token = api.ask(endpoints::SHOW_API_TOKEN, &[&which]).await?;
                 context.format.show(&token, text);
             }
-            Action::Create { name, role, client } => {
+            Action::Create {
+                name,
+                role,
+                client,
+                metrics,
+            } => {
                 let create = CreateApiToken {
                     name,
                     role: role.map(Into::into),
                     client,
+                    metrics,
                 };
                 let made = api.tell(endpoints::CREATE_API_TOKEN, &[], &create).await?;
                 context.format.show(&made, |made| {
@@ -118,6 +128,7 @@ fn table(tokens: &[ApiToken]) -> (Table, &'static str) {
 fn may(token: &ApiToken) -> String {
     match &token.client {
         Some(client) => format!("logins of {client}"),
+        None if token.metrics => "metrics".to_owned(),
         None => role::label(token.role),
     }
 }

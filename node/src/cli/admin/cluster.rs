@@ -386,6 +386,8 @@ mod tests {
             cluster: String::new(),
             radius: String::new(),
             https: String::new(),
+            down_since_ms: None,
+            datagram_bytes: None,
             version: Some("0.2.0".into()),
             lag: None,
         };

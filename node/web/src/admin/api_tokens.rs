@@ -26,9 +26,19 @@ pub(crate) async fn list(call: Call<Nothing>) -> Answer<Page<ApiToken>> {
 }
 
 pub(crate) async fn create(call: Call<CreateApiToken>) -> Answer<CreatedApiToken> {
-    let CreateApiToken { name, role, client } = call.body;
+    let CreateApiToken {
+        name,
+        role,
+        client,
+        metrics,
+    } = call.body;
     let administrator = &call.site.administrator;
     let issued = match (role, client) {
+        (None, None) if metrics => administrator.create_metrics_token(call.actor, name).await?,
+        _ if metrics => {
+            let wrong = "conflicts with `role` and `client`";
+            return Err(Failure::field("metrics", wrong, "set only one of the three"));
+        }
         (Some(role), None) => {
             administrator
                 .create_api_token(call.actor, name, roles::role(role))
@@ -82,6 +92,7 @@ fn shape(token: &Arc<quorate_core::ApiToken>) -> ApiToken {
         enabled: token.enabled,
         role: roles::shown(token.role),
         client: token.client.map(|client| client.to_string()),
+        metrics: token.metrics,
         revision: token.revision.0,
     }
 }

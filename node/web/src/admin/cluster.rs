@@ -97,6 +97,8 @@ fn shape(member: &Member, leader: Option<NodeId>) -> NodeStatus {
         cluster: member.cluster.clone(),
         radius: member.radius.clone(),
         https: member.https.clone(),
+        down_since_ms: member.down_since_ms,
+        datagram_bytes: member.datagram_bytes,
         version: member.release.as_ref().map(|release| release.version.to_string()),
         lag: member.lag,
     }

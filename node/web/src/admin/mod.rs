@@ -33,6 +33,7 @@ mod token_spec;
 pub(crate) mod tokens;
 pub(crate) mod upgrade;
 pub(crate) mod users;
+pub(crate) mod vitals;
 
 use quorate_api::{Examination, ExaminedStep, FieldProblem, ProblemKind};
 use quorate_app::{AdminError, FieldError, counted};

@@ -83,6 +83,7 @@ fn api_tokens(visit: &Visit, tokens: &[ApiToken]) -> Card {
     let rows = tokens.iter().map(|token| {
         let rights = match &token.client {
             Some(client) => of_client(names::of(visit, client)),
+            None if token.metrics => t("Only metrics"),
             None => words::role(known(token.role)),
         };
         let question = t("Revoke {name}? Whatever uses it stops working at once.").with("name", &token.name);
@@ -134,6 +135,9 @@ async fn create_token(visit: Visit) -> Outcome {
         let mut request = form.read()?;
         if visit.form.get("role").parse::<ClientId>().is_ok() {
             request["client"] = take(&mut request, "role");
+        } else if visit.form.get("role") == "metrics" {
+            take(&mut request, "role");
+            request["metrics"] = json!(true);
         }
         visit.api(CREATE_API_TOKEN).json(&request).await
     };
@@ -154,6 +158,7 @@ fn token_form(visit: &Visit) -> Form {
     let roles = Role::ALL.into_iter().filter(|role| *role != Role::User);
     let rights = clients.map(|client| (client.id.to_string(), of_client(&client.name)));
     let rights = rights.chain(roles.map(|role| (role.label().to_owned(), words::role(role))));
+    let rights = rights.chain([("metrics".to_owned(), t("Only metrics"))]);
     let fields = vec![
         Field::line("name", t("Name")).required(),
         Field::choice("role", t("Rights"), rights),

@@ -76,6 +76,7 @@ fn rule(label: &str) -> Text {
         "gateway_down" => t("A gateway is down"),
         "directory_down" => t("A directory is down"),
         "certificate_expires" => t("A certificate expires"),
+        "member_down" => t("A node is down"),
         "quorum_lost" => t("A node has no quorum"),
         "backup_failed" => t("A backup failed"),
         "backup_old" => t("The last backup is old"),

@@ -33,7 +33,10 @@ pub(super) fn role(survey: &Survey, member: &Member) -> Text {
 
 pub(crate) fn standing(node: &Surveyed) -> Badge {
     match (&node.report, &node.member.release) {
-        (None, None) => Badge(Tone::Bad, t("No answer")),
+        (None, None) => match node.member.down_since_ms {
+            Some(at_ms) => Badge(Tone::Bad, t("Down since {time}").with("time", Text::Time(at_ms))),
+            None => Badge(Tone::Bad, t("No answer")),
+        },
         _ if node.member.witness && trouble(node).is_none() => Badge(Tone::Good, t("Witness")),
         (None, Some(_)) => Badge(Tone::Neutral, t("No report")),
         _ if trouble(node).is_some() => Badge(Tone::Warning, t("Needs attention")),
@@ -45,7 +48,10 @@ pub(crate) fn standing(node: &Surveyed) -> Badge {
 pub(crate) fn trouble(node: &Surveyed) -> Option<(Text, Text)> {
     let (what, remedy) = match &node.report {
         None if node.member.release.is_none() => (
-            t("The node {node} does not answer"),
+            match node.member.down_since_ms {
+                Some(at_ms) => t("The node {node} has been down since {time}").with("time", Text::Time(at_ms)),
+                None => t("The node {node} does not answer"),
+            },
             t("Logins go on at the other nodes. Check its machine and its network."),
         ),
         None => (

@@ -415,6 +415,7 @@ impl<'a> Dice<'a> {
                         verifier,
                         role: Role::ALL[self.roll(5) as usize],
                         client: self.maybe(|dice| ClientId(dice.roll(3))),
+                        metrics: false,
                     })
                 }
                 4 => {

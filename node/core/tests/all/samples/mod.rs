@@ -518,6 +518,7 @@ pub fn changes() -> Vec<Change> {
             verifier: Sealed::from(vec![2; 8]),
             role: Role::Helpdesk,
             client: Some(ClientId(3)),
+            metrics: false,
         }),
         Change::DeleteApiToken(DeleteApiToken {
             token: ApiTokenId(5),

@@ -412,6 +412,7 @@ pub(super) fn change(world: &World, words: &Words) -> Change {
             verifier: sealed("digest"),
             role: roles::role(words).unwrap_or(Role::Admin),
             client: words.key("client").map(|name| ClientId(id(name))),
+            metrics: words.key("metrics").is_some(),
         }),
         "delete-api-token" => Change::DeleteApiToken(DeleteApiToken {
             token: ApiTokenId(id(name)),

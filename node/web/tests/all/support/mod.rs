@@ -11,6 +11,7 @@ use axum::http::{HeaderMap, Request, StatusCode};
 use parking_lot::Mutex;
 use prometheus::Registry;
 use quorate_api::{Confidential, Problem};
+use quorate_app::nodes::{Host, NodeReport, Nodes, Peers};
 use quorate_app::*;
 use quorate_core::audit::{AuditRecord, Chain, Head, HeadSignature, Segment};
 use quorate_core::{Actor, Command, Level, NodeId, Release, Stamp, State, apply};
@@ -60,6 +61,12 @@ impl Node {
             administrator: administrator.clone(),
             authenticator: Arc::new(Authenticator::new(house)),
             phones,
+            nodes: Arc::new(Nodes {
+                replica: replica.clone(),
+                audit: quorate_app::AuditReader::new(replica.clone(), Arc::new(EmptyArchive), Arc::new(AnyHand), NODE),
+                peers: Arc::new(Alone),
+                host: Arc::new(Alone),
+            }),
             replica: replica.clone(),
             archive: Arc::new(EmptyArchive),
             signer: Arc::new(AnyHand),
@@ -262,6 +269,8 @@ impl Replica for OneState {
             cluster: "127.0.0.1:7443".into(),
             radius: "127.0.0.1:1812".into(),
             https: "127.0.0.1:443".into(),
+            down_since_ms: None,
+            datagram_bytes: None,
             lag: Some(0),
             release: Some(Release {
                 level: Level::CURRENT,
@@ -416,5 +425,25 @@ impl HeadSigner for AnyHand {
 
     fn signer(&self, _records: u64, _head: &Head, _signature: &HeadSignature) -> Option<NodeId> {
         Some(NODE)
+    }
+}
+
+/// A process without peers, which has nothing to report.
+struct Alone;
+
+#[async_trait]
+impl Peers for Alone {
+    async fn ask(&self, _: NodeId, _: &[u8], _: Instant) -> Option<Vec<u8>> {
+        None
+    }
+}
+
+impl Host for Alone {
+    fn report(&self) -> NodeReport {
+        NodeReport::default()
+    }
+
+    fn restart(&self) -> Result<(), String> {
+        Ok(())
     }
 }

@@ -1,0 +1,57 @@
+//! What every node reports about itself, and the logins of the last moments.
+
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+/// How the whole cluster is doing. Needs no quorum, and names no user.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+pub struct Vitals {
+    /// The nodes that have reported; not those that are down, late, or of release 0.1.
+    pub nodes: Vec<NodeVitals>,
+    /// Logins that all nodes together have accepted, as an average of the last ten seconds.
+    pub accepted_per_second: f64,
+    /// The same for rejected logins, without those that the audit only summarises.
+    pub rejected_per_second: f64,
+    /// The most frequent causes among the newest 1,000 rejected logins of the last five minutes.
+    pub failures: Vec<RecentFailure>,
+}
+
+/// What one node reports.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+pub struct NodeVitals {
+    pub id: u64,
+    /// Whether it answers logins.
+    pub serves: bool,
+    /// How many committed log entries it has yet to apply.
+    pub lag: u64,
+    pub clock_in_time: bool,
+    /// How far its clock is ahead of the cluster's time, in milliseconds.
+    pub clock_ahead_ms: Option<i64>,
+    /// Whether its disk is full or stalled.
+    pub disk_failing: bool,
+    pub disk_free_bytes: Option<u64>,
+    pub certificates: Vec<CertificateExpiry>,
+    /// RADIUS requests that it left unanswered, by sender and cause, if the last one came within five minutes.
+    pub drops: Vec<RecentFailure>,
+}
+
+/// When a certificate expires.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+pub struct CertificateExpiry {
+    /// `node`, `authority` or `https`.
+    pub certificate: String,
+    /// In milliseconds since 1970.
+    pub expires_ms: u64,
+}
+
+/// Requests that failed in the same way.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+pub struct RecentFailure {
+    /// Such as `wrong_code` or `unknown_client`.
+    pub reason: String,
+    /// The client's name; for unanswered requests, the sender's address.
+    pub from: String,
+    pub count: u64,
+    /// When the last one came, in milliseconds since 1970.
+    pub last_ms: u64,
+}

@@ -1,0 +1,105 @@
+//! The reports of all nodes, and the newest logins in the audit, for `quorate status` and `quorate doctor`.
+
+use std::cmp::Reverse;
+use std::collections::HashMap;
+
+use quorate_api::{CertificateExpiry, NodeVitals, Nothing, ProblemKind, RecentFailure, Vitals};
+use quorate_app::limits::{AUDIT_LOOK, AUDIT_PAGE_MAX};
+use quorate_app::nodes::NodeReport;
+use quorate_app::{AuditError, AuditFilter, AuditQuery, LoginResult, Member, Order};
+use quorate_core::Verdict;
+use quorate_core::audit::Entry;
+use tokio::time::Instant;
+
+use crate::call::{Answer, Call, Reply};
+use crate::failure::Failure;
+use crate::limits;
+use crate::site::Site;
+
+pub(crate) async fn show(call: Call<Nothing>) -> Answer<Vitals> {
+    let site = &call.site;
+    let survey = site.nodes.survey(call.actor).await?;
+    let since_ms = site.clock.now_ms().saturating_sub(limits::RECENT_FAILURES_MS);
+    let nodes = survey.reports().map(|(member, report)| node(member, report, since_ms));
+    let nodes = nodes.collect();
+    Ok(Reply::plain(Vitals {
+        nodes,
+        accepted_per_second: rate(site, LoginResult::Accepted).await?,
+        rejected_per_second: rate(site, LoginResult::Rejected).await?,
+        failures: failures(site, since_ms).await?,
+    }))
+}
+
+fn node(member: &Member, report: &NodeReport, since_ms: u64) -> NodeVitals {
+    let certificates = report.certificates.iter().map(|(purpose, at_ms)| CertificateExpiry {
+        certificate: purpose.label().to_owned(),
+        expires_ms: *at_ms,
+    });
+    let drops = report.drops.iter().filter(|dropped| dropped.at_ms >= since_ms);
+    let drops = drops.take(limits::RECENT_FAILURES).map(|dropped| RecentFailure {
+        reason: dropped.cause.label().to_owned(),
+        from: dropped.source.to_string(),
+        count: dropped.count,
+        last_ms: dropped.at_ms,
+    });
+    NodeVitals {
+        id: member.id.0,
+        serves: report.serves,
+        lag: member.lag.unwrap_or(0),
+        clock_in_time: report.clock_in_time,
+        clock_ahead_ms: report.clock_ahead_ms,
+        disk_failing: report.disk_failing,
+        disk_free_bytes: report.disk_free_bytes,
+        certificates: certificates.collect(),
+        drops: drops.collect(),
+    }
+}
+
+async fn rate(site: &Site, result: LoginResult) -> Result<f64, Failure> {
+    let filter = logins(result, site.clock.now_ms().saturating_sub(limits::RATE_WINDOW_MS));
+    let end = site.replica.state().audit().next_seq();
+    let counted = site.audit.count(filter, end, Instant::now() + AUDIT_LOOK).await;
+    Ok(counted.map_err(unreadable)?.records as f64 * 1_000.0 / limits::RATE_WINDOW_MS as f64)
+}
+
+async fn failures(site: &Site, since_ms: u64) -> Result<Vec<RecentFailure>, Failure> {
+    let query = AuditQuery {
+        filter: logins(LoginResult::Rejected, since_ms),
+        range: 0..u64::MAX,
+        order: Order::NewestFirst,
+        limit: AUDIT_PAGE_MAX,
+        deadline: Instant::now() + AUDIT_LOOK,
+    };
+    let page = site.audit.list(query).await.map_err(unreadable)?;
+    let (state, mut groups) = (site.replica.state(), HashMap::new());
+    for record in &page.records {
+        if let Entry::Login(login) = &record.entry
+            && let Verdict::Reject(reason) = login.verdict
+        {
+            let client = state.client(login.client);
+            let first = || RecentFailure {
+                reason: reason.label().to_owned(),
+                from: client.map_or_else(|| login.client.to_string(), |client| client.name.to_string()),
+                count: 0,
+                last_ms: record.at_ms,
+            };
+            groups.entry((reason.label(), login.client)).or_insert_with(first).count += 1;
+        }
+    }
+    let mut failures = Vec::from_iter(groups.into_values());
+    failures.sort_by_key(|failure| Reverse((failure.count, failure.last_ms)));
+    failures.truncate(limits::RECENT_FAILURES);
+    Ok(failures)
+}
+
+fn logins(result: LoginResult, since_ms: u64) -> AuditFilter {
+    AuditFilter {
+        result: Some(result),
+        since_ms: Some(since_ms),
+        ..AuditFilter::default()
+    }
+}
+
+fn unreadable(error: AuditError) -> Failure {
+    Failure::new(ProblemKind::Internal).because(error)
+}
