@@ -28,6 +28,7 @@ pub mod faketime;
 pub mod figures;
 pub mod limits;
 pub mod load;
+pub mod minio;
 pub mod namespaces;
 pub mod node;
 pub mod otp;

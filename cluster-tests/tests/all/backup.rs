@@ -291,7 +291,7 @@ fn accepts(cluster: &Cluster, client: &mut Crowd<()>, user: &str, code: &str) ->
 }
 
 /// A new machine with the application key of `of`, and with the cluster address of `instead_of` if given.
-fn new_machine(cluster: &Cluster, of: &Node, instead_of: Option<&Node>) -> Result<Node> {
+pub fn new_machine(cluster: &Cluster, of: &Node, instead_of: Option<&Node>) -> Result<Node> {
     let mut node = cluster.prepare(of.radius.ip(), None)?;
     if let Some(lost) = instead_of {
         node.cluster = lost.cluster;
@@ -307,7 +307,7 @@ fn start(cluster: &mut Cluster, mut node: Node) -> Result<()> {
     cluster.nodes[0].ready()
 }
 
-fn refused(node: &Node, arguments: &[&str], said: &str) -> Result<()> {
+pub fn refused(node: &Node, arguments: &[&str], said: &str) -> Result<()> {
     let output = node.try_quorate(arguments)?;
     let words = String::from_utf8_lossy(&output.stderr).into_owned();
     ensure!(

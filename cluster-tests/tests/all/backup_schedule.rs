@@ -3,7 +3,7 @@
 use std::fs;
 
 use anyhow::{Context, Result, ensure};
-use cluster_tests::{Ground, cluster::audit_of, limits, wait, with_cluster_on};
+use cluster_tests::{Cluster, Ground, Node, cluster::audit_of, limits, wait, with_cluster, with_cluster_on};
 use tempfile::TempDir;
 
 #[test]
@@ -58,4 +58,54 @@ fn a_node_takes_scheduled_backups_and_reports_failures() {
         ensure!(status.contains("FAILED"), "{status}");
         Ok(())
     });
+}
+
+#[test]
+fn backups_are_on_by_default_and_only_a_verified_one_counts() {
+    with_cluster(1, |cluster| {
+        let node = &cluster.nodes[0];
+        wait::until("the warning", limits::READY, || {
+            node.has_logged("no backup of this node has been verified")
+                .then_some(())
+        })?;
+        let backups = &node.status()?["backups"];
+        let beside = node.home.join("data-backups");
+        ensure!(
+            backups["directory"].as_str() == beside.to_str() && backups["last_ms"].is_null(),
+            "{backups}"
+        );
+
+        // With any setting, the first one is taken at once.
+        let keep_one = "[backup]\nkeep = 1\n";
+        let taken = |cluster: &Cluster| audit_of(&cluster.nodes[0].api(), "kind=backup_taken").map(|all| all.len());
+        restart_with(cluster, keep_one)?;
+        restart_with(cluster, "")?;
+        ensure!(taken(cluster)? == 1, "the backup from before the restart did not count");
+
+        let file = listed(&cluster.nodes[0])?.concat();
+        let whole = fs::read(&file)?;
+        fs::write(&file, &whole[..whole.len() - 1])?;
+        restart_with(cluster, keep_one)?;
+        ensure!(taken(cluster)? == 2, "a cut backup counted");
+        let files = listed(&cluster.nodes[0])?;
+        ensure!(files.len() == 1, "{files:?}");
+        cluster.nodes[0].quorate(&["backup", "verify", &files[0]]).map(drop)
+    });
+}
+
+/// Restarts the first node with these sections, and waits until it knows of a verified backup.
+pub fn restart_with(cluster: &mut Cluster, sections: &str) -> Result<()> {
+    cluster.nodes[0].stop()?;
+    cluster.nodes[0].sections = sections.to_owned();
+    cluster.nodes[0].write_config()?;
+    cluster.restart(0)?;
+    wait::until_ok("a verified backup", limits::READY, || {
+        let backups = &cluster.nodes[0].status()?["backups"];
+        ensure!(backups["last_ms"].is_u64(), "{backups}");
+        Ok(())
+    })
+}
+
+pub fn listed(node: &Node) -> Result<Vec<String>> {
+    Ok(serde_json::from_value(node.json(&["backup", "list", "--json"])?)?)
 }

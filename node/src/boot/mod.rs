@@ -4,7 +4,7 @@
 
 mod admission;
 mod alerting;
-mod backups;
+pub mod backups;
 mod directories;
 mod error;
 mod gateways;

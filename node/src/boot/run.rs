@@ -321,7 +321,7 @@ impl UseCases {
         let backups = Source::new(stack.published.clone(), keys.clone());
         let schedule = config.backup.clone().map(|settings| {
             let (backups, administrator) = (backups.clone(), administrator.clone());
-            Schedule::new(settings, &config.node.name, backups, administrator, replica.clone())
+            Schedule::new(settings, config, backups, administrator, replica.clone())
         });
         Ok(UseCases {
             node,

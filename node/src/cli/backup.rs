@@ -2,6 +2,7 @@
 
 use std::{
     fs::File,
+    io::Read,
     path::{Path, PathBuf},
 };
 
@@ -22,6 +23,7 @@ use super::{
     output::{facts, utc},
 };
 use crate::boot;
+use crate::config::{BackupPlace, Config};
 
 /// Create and verify backups of the whole cluster
 ///
@@ -33,9 +35,9 @@ Examples:
   quorate backup verify /mnt/backups/quorate.backup
   quorate restore /mnt/backups/quorate.backup  # on a new machine: a new cluster
 
-A node creates backups on a schedule if its configuration has:
-  [backup]
-  directory = \"/var/backups/quorate\"")]
+Every node also takes a backup a day, unless [backup] in its configuration says
+otherwise. To see them:
+  quorate backup list")]
 pub struct BackupCommand {
     #[command(flatten)]
     at: Connection,
@@ -50,8 +52,11 @@ enum Action {
         /// The file to create
         file: PathBuf,
     },
+    /// List the scheduled backups in this node's directory or bucket, the oldest first
+    List,
     /// Read a whole backup with the application key, and show what it contains
     Verify {
+        /// A file, or an s3:// address from `quorate backup list`
         file: PathBuf,
         #[command(flatten)]
         key: KeyOption,
@@ -81,11 +86,11 @@ struct Contents {
 }
 
 impl BackupCommand {
-    pub async fn perform(self, context: &Context) -> Done {
+    pub fn perform(self, context: &Context) -> Done {
         match self.action {
             Action::Create { file } => {
                 let api = self.at.api(context)?.with_timeout(limits::BACKUP_TIMEOUT);
-                create(&api, &file).await?;
+                super::block_on(create(&api, &file))?;
                 let said = format!(
                     "Wrote the backup to {0}.\nVerify it: quorate backup verify {0}",
                     file.display()
@@ -93,8 +98,9 @@ impl BackupCommand {
                 context.format.show(&file, |_| said);
                 Ok(())
             }
+            Action::List => list(context),
             Action::Verify { file, key } => {
-                let (about, state) = read(&file, &key.find(context)?)?;
+                let (about, state) = read(&context.config()?, &file, &key.find(context)?)?;
                 context.format.show(&Contents::of(&about, &state), text);
                 Ok(())
             }
@@ -122,20 +128,44 @@ async fn create(api: &Api, path: &Path) -> Done {
     file.finish().map_err(cannot)
 }
 
+fn list(context: &Context) -> Done {
+    let off = || Failure::new(Exit::Refused, "backups are turned off on this node; see backup.enabled");
+    let place = context.config()?.backup.ok_or_else(off)?.place;
+    let cannot = |error| Failure::system(format_args!("cannot list {place}"), error);
+    let found = boot::backups::list(&place).map_err(cannot)?;
+    context.format.show(&found, |found| match found.is_empty() {
+        true => format!("There is no backup in {place}."),
+        false => found.join("\n"),
+    });
+    Ok(())
+}
+
 /// Reads a whole backup.
 ///
 /// # Errors
 /// The file cannot be read, or is not a valid backup for these keys.
-pub fn read(path: &Path, keys: &KeyRing) -> Done<(About, State)> {
-    let file =
-        File::open(path).map_err(|error| Failure::system(format_args!("cannot open {}", path.display()), error))?;
-    quorate_backup::read(keys, file).map_err(|error| {
+pub fn read(config: &Config, path: &Path, keys: &KeyRing) -> Done<(About, State)> {
+    quorate_backup::read(keys, open(config, path)?).map_err(|error| {
         let exit = match error {
             BackupError::Io(_) => Exit::Failed,
             _ => Exit::Refused,
         };
         Failure::new(exit, format!("{}: {error}", path.display()))
     })
+}
+
+fn open(config: &Config, path: &Path) -> Done<Box<dyn Read>> {
+    let cannot = |error| Failure::system(format_args!("cannot open {}", path.display()), error);
+    let Some(address) = path.to_str().filter(|path| path.starts_with("s3://")) else {
+        return Ok(Box::new(File::open(path).map_err(cannot)?));
+    };
+    if let Some(place @ BackupPlace::Bucket(_)) = config.backup.as_ref().map(|backup| &backup.place)
+        && let Some(name) = address.strip_prefix(&place.to_string())
+    {
+        return Ok(boot::backups::open(place, name).map_err(cannot)?.0);
+    }
+    let said = format!("{address} is not in a configured bucket; set backup.s3_bucket");
+    Err(Failure::new(Exit::Refused, said))
 }
 
 impl Contents {

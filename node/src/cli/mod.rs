@@ -190,7 +190,7 @@ fn perform(command: Command, context: &Context) -> Done {
         Command::Audit(it) => block_on(it.perform(context)),
         Command::Statistics(it) => block_on(it.perform(context)),
         Command::Phone(it) => block_on(it.perform(context)),
-        Command::Backup(it) => block_on(it.perform(context)),
+        Command::Backup(it) => it.perform(context),
         Command::Restore(it) => it.perform(context),
         Command::Recover(it) => it.perform(context),
         Command::Radius(it) => block_on(it.perform(context)),

@@ -12,6 +12,7 @@
 //! may be missing). `quorate doctor` checks the machine.
 
 mod advertise;
+mod backup;
 mod check;
 mod mistake;
 mod read;
@@ -26,12 +27,15 @@ use std::{
     path::{Path, PathBuf},
 };
 
+pub use backup::{Backup, BackupPlace, Bucket};
 pub use mistake::ConfigError;
 use mistake::Mistake;
 pub use web::{AccountBinding, Acme, Console, Https, Metrics, OwnCertificate, certificate_name};
 
 /// The configuration file, unless `--config` or `QUORATE_CONFIG` names another.
 pub const DEFAULT_FILE: &str = "/etc/quorate/quorate.toml";
+
+const DEFAULT_DATA_DIR: &str = "/var/lib/quorate";
 
 /// The root-only admin socket, unless `[api] socket` names another.
 pub const DEFAULT_SOCKET: &str = "/run/quorate/quorate.sock";
@@ -52,7 +56,7 @@ pub struct Config {
     pub api: Api,
     pub log: Log,
     pub limits: Limits,
-    /// `[backup]`: the scheduled backups of this node, if configured.
+    /// `[backup]`: the scheduled backups of this node, unless they are turned off.
     pub backup: Option<Backup>,
     /// `[[syslog]]`: servers that receive this node's audit records.
     pub syslog: Vec<quorate_alerts::syslog::ServerSettings>,
@@ -129,14 +133,6 @@ pub enum KeySource {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Api {
     pub socket: PathBuf,
-}
-
-/// `[backup]`: where this node stores scheduled backups of the whole state, how often, and how many it keeps.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Backup {
-    pub directory: PathBuf,
-    pub every_hours: u32,
-    pub keep: u32,
 }
 
 /// `[log]`: what is logged to standard error.

@@ -1,4 +1,4 @@
-//! Converts text to [`Config`]: with `web`, the only place that knows every section, key, range and default.
+//! Converts text to [`Config`]: with `web` and `backup`, the only place that knows every section, key, range and default.
 
 use std::path::{Path, PathBuf};
 
@@ -8,8 +8,9 @@ use quorate_delivery::MailAddress;
 use toml::de::DeTable;
 
 use super::{
-    Api, Backup, Cluster, Config, ConfigError, Console, DEFAULT_SOCKET, Https, KeySource, Limits, Log, LogLevel, Node,
-    Radius, check,
+    Api, Cluster, Config, ConfigError, Console, DEFAULT_SOCKET, Https, KeySource, Limits, Log, LogLevel, Node, Radius,
+    backup::read_backup,
+    check,
     mistake::Mistakes,
     section::{Lines, Section, check_sections},
     web::{Metrics, read_acme, read_console, read_https, read_metrics},
@@ -95,9 +96,9 @@ fn read_sections<'t>(document: &DeTable<'t>, config: &mut Config, mistakes: &mut
         Section::open(document, "limits", &mut lines, mistakes),
         &mut config.limits,
     );
-    read_backup(
+    config.backup = read_backup(
         Section::open(document, "backup", &mut lines, mistakes),
-        &mut config.backup,
+        &config.node.data_dir,
     );
     Section::each(document, "syslog", &mut lines, mistakes, |section| {
         read_syslog(section, &mut config.syslog);
@@ -274,30 +275,6 @@ fn read_limits(mut section: Section<'_, '_>, limits: &mut Limits) {
     section.close();
 }
 
-fn read_backup(mut section: Section<'_, '_>, backup: &mut Option<Backup>) {
-    let directory = section.path("directory", "/var/backups/quorate");
-    // Backups more than a year apart are hardly useful; more than a thousand make the directory hard to survey.
-    let every_hours = section.number("every_hours", 1..=8_760, 24, "hours").unwrap_or(24);
-    let keep = section.number("keep", 1..=1_000, 7, "backups").unwrap_or(7);
-    let stray = ["every_hours", "keep"].into_iter().find(|name| section.has(name));
-    match (directory, stray) {
-        (Some(directory), _) => {
-            *backup = Some(Backup {
-                directory,
-                every_hours: u32::try_from(every_hours).unwrap_or(24),
-                keep: u32::try_from(keep).unwrap_or(7),
-            });
-        }
-        (None, Some(stray)) if !section.has("directory") => section.complain(
-            stray,
-            "has no effect without backup.directory",
-            "add directory = \"/var/backups/quorate\"",
-        ),
-        (None, _) => {}
-    }
-    section.close();
-}
-
 fn read_syslog(mut section: Section<'_, '_>, servers: &mut Vec<ServerSettings>) {
     let address = section.text("address", "logs.example.org:6514");
     let transport = section.choice("transport", &Transport::ALL.map(|one| (one.label(), one)));
@@ -443,7 +420,7 @@ impl Config {
             node: Node {
                 name: host_name(),
                 site: "default".to_owned(),
-                data_dir: PathBuf::from("/var/lib/quorate"),
+                data_dir: PathBuf::from(super::DEFAULT_DATA_DIR),
             },
             radius: Radius {
                 listen: vec![any(1812)],

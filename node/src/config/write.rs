@@ -4,7 +4,7 @@ use std::{fmt::Display, path::Path};
 
 use quorate_alerts::{Rule, syslog::ServerSettings};
 
-use super::{Acme, Config, Console, KeySource, Metrics};
+use super::{Acme, Backup, BackupPlace, Config, Console, KeySource, Metrics};
 
 impl Config {
     /// Every setting with its value; reading the text returns the same settings.
@@ -56,12 +56,7 @@ impl Config {
         plain(&mut out, "hash_threads", self.limits.hash_threads);
         plain(&mut out, "snapshot_after_log_mib", self.limits.snapshot_after_log_mib);
         plain(&mut out, "disk_reserve_mib", self.limits.disk_reserve_mib);
-        if let Some(backup) = &self.backup {
-            section(&mut out, "backup");
-            path(&mut out, "directory", &backup.directory);
-            plain(&mut out, "every_hours", backup.every_hours);
-            plain(&mut out, "keep", backup.keep);
-        }
+        backup(&mut out, self.backup.as_ref());
         for server in &self.syslog {
             syslog(&mut out, server);
         }
@@ -128,6 +123,31 @@ fn acme(out: &mut String, acme: &Acme) {
         text(out, "eab_key_id", &binding.key_id);
         path(out, "eab_key_file", &binding.key_file);
     }
+}
+
+fn backup(out: &mut String, backup: Option<&Backup>) {
+    section(out, "backup");
+    let Some(backup) = backup else {
+        return plain(out, "enabled", false);
+    };
+    match &backup.place {
+        BackupPlace::Directory(directory) => path(out, "directory", directory),
+        BackupPlace::Bucket(bucket) => {
+            text(out, "s3_bucket", &backup.place.to_string());
+            text(out, "s3_endpoint", &bucket.endpoint.to_string());
+            text(out, "s3_region", &bucket.region);
+            text(out, "s3_key_id", &bucket.key_id);
+            path(out, "s3_secret_file", &bucket.secret_file);
+            if let Some(ca) = &bucket.ca {
+                path(out, "s3_ca", ca);
+            }
+            if let Some((host, port)) = &bucket.proxy {
+                text(out, "s3_proxy", &quorate_outbound::authority(host, *port));
+            }
+        }
+    }
+    plain(out, "every_hours", backup.every_hours);
+    plain(out, "keep", backup.keep);
 }
 
 fn syslog(out: &mut String, server: &ServerSettings) {

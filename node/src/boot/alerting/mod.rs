@@ -76,7 +76,7 @@ pub fn start(config: &Config, deps: Deps, dice: &Dice, background: &mut JoinSet<
         if deps.backups.is_none() {
             tracing::warn!(
                 rule = rule.rule.label(),
-                "this alert rule has no effect: it watches scheduled backups, and the configuration has no [backup]"
+                "this alert rule has no effect: it watches scheduled backups, and this node takes none"
             );
         }
     }

@@ -1,15 +1,14 @@
-//! The files of scheduled backups: `quorate-2026-01-31T02-00-00Z-NODE.backup`. Several nodes may share a directory;
-//! each handles only its own files.
+//! The files of scheduled backups: `quorate-2026-01-31T02-00-00Z-NODE.backup`. Several nodes may share a place; each
+//! handles only its own files.
 
-use std::fs::{self, File};
 use std::io;
-use std::path::{Path, PathBuf};
-use std::time::UNIX_EPOCH;
 
 use quorate_alerts::rfc3339;
-use quorate_storage::NewFile;
+use quorate_backup::{About, BackupError};
 
+use super::place::{self, Reserve};
 use super::{Source, TakenBackup};
+use crate::config::BackupPlace;
 
 const PREFIX: &str = "quorate-";
 const SUFFIX: &str = ".backup";
@@ -20,57 +19,61 @@ const TIME: usize = "2026-01-31T02-00-00Z".len();
 /// Writes a backup, reads it back to verify it, and returns its size in bytes.
 ///
 /// # Errors
-/// A message for operators. A backup that fails verification is deleted.
-pub fn write(directory: &Path, node: &str, at_ms: u64, source: &Source) -> Result<u64, String> {
-    let path = directory.join(name(node, at_ms));
-    let said = |action: &'static str| {
-        let path = path.display().to_string();
-        move |error: io::Error| format!("cannot {action} {path}: {error}")
-    };
-    let mut file = NewFile::create(&path).map_err(said("create"))?;
-    source.write(&mut file).map_err(said("write"))?;
-    file.finish().map_err(said("write"))?;
-    let checked = File::open(&path).map_err(said("read back"))?;
-    let length = checked.metadata().map_err(said("read back"))?.len();
-    if let Err(error) = quorate_backup::check(&source.keys, checked) {
-        let _ = fs::remove_file(&path);
-        return Err(format!(
-            "{} was written but failed verification: {error}",
-            path.display()
-        ));
-    }
-    Ok(length)
+/// A message for operators. A backup that fails verification is deleted, or it would push a good one out.
+pub fn write(place: &BackupPlace, node: &str, at_ms: u64, source: &Source, reserve: &Reserve) -> Result<u64, String> {
+    let name = name(node, at_ms);
+    let address = place::address(place, &name);
+    place::store(place, &name, source, reserve).map_err(|error| format!("cannot create {address}: {error}"))?;
+    verify(place, &name, source).map(|(_, bytes)| bytes).map_err(|error| {
+        let _ = place::remove(place, &name);
+        format!("{address} was written but failed verification: {error}")
+    })
+}
+
+fn verify(place: &BackupPlace, name: &str, source: &Source) -> Result<(About, u64), BackupError> {
+    let (content, bytes) = place::open(place, name).map_err(BackupError::Io)?;
+    Ok((quorate_backup::check(&source.keys, content)?, bytes))
 }
 
 /// Deletes all but the newest `keep` backups, and unfinished files left by a crash. The backup of `at_ms`, which was
 /// just written, always stays; those with a later time were made while the clock was ahead, and count as the oldest.
 ///
 /// # Errors
-/// Those of the file system.
-pub fn remove_old(directory: &Path, node: &str, at_ms: u64, keep: usize) -> io::Result<()> {
-    let mut paths = own(directory, node, SUFFIX)?;
-    let written = directory.join(name(node, at_ms));
-    paths.sort_by_key(|path| *path <= written);
-    let old = paths.len().saturating_sub(keep.max(1));
-    paths.truncate(old);
-    paths.extend(own(directory, node, ".backup.tmp")?);
-    paths.iter().try_for_each(fs::remove_file)
+/// Those of the place.
+pub fn remove_old(place: &BackupPlace, node: &str, at_ms: u64, keep: usize) -> io::Result<()> {
+    let mut names = own(place, node, SUFFIX)?;
+    let written = name(node, at_ms);
+    names.sort_by_key(|name| *name <= written);
+    names.truncate(names.len().saturating_sub(keep.max(1)));
+    names.extend(own(place, node, ".backup.tmp")?);
+    names.iter().try_for_each(|name| place::remove(place, name))
 }
 
-/// The newest backup of this node, if there is one.
+/// The newest backup of this node, unless there is none, or it is that of a former cluster.
 ///
 /// # Errors
-/// Those of the file system.
-pub fn newest(directory: &Path, node: &str) -> io::Result<Option<TakenBackup>> {
-    let Some(path) = own(directory, node, SUFFIX)?.pop() else {
+/// It cannot be read, or fails verification.
+pub fn newest(place: &BackupPlace, node: &str, source: &Source) -> Result<Option<TakenBackup>, BackupError> {
+    let Some(name) = own(place, node, SUFFIX).map_err(BackupError::Io)?.pop() else {
         return Ok(None);
     };
-    let of_file = fs::metadata(path)?;
-    let since = of_file.modified()?.duration_since(UNIX_EPOCH).unwrap_or_default();
-    Ok(Some(TakenBackup {
-        at_ms: u64::try_from(since.as_millis()).unwrap_or(u64::MAX),
-        bytes: of_file.len(),
-    }))
+    let (About { cluster, at_ms, .. }, bytes) = verify(place, &name, source)?;
+    let is_ours = source
+        .published
+        .state()
+        .cluster()
+        .is_some_and(|ours| ours.id == cluster);
+    Ok(is_ours.then_some(TakenBackup { at_ms, bytes }))
+}
+
+/// The addresses of the scheduled backups of all nodes, the oldest first.
+///
+/// # Errors
+/// Those of the place.
+pub fn list(place: &BackupPlace) -> io::Result<Vec<String>> {
+    let names = place::names(place, PREFIX)?;
+    let finished = names.iter().filter(|name| name.ends_with(SUFFIX));
+    Ok(finished.map(|name| place::address(place, name)).collect())
 }
 
 fn name(node: &str, at_ms: u64) -> String {
@@ -80,20 +83,14 @@ fn name(node: &str, at_ms: u64) -> String {
 }
 
 /// This node's files with this suffix, the oldest first.
-fn own(directory: &Path, node: &str, suffix: &str) -> io::Result<Vec<PathBuf>> {
+fn own(place: &BackupPlace, node: &str, suffix: &str) -> io::Result<Vec<String>> {
     let is_own = |name: &str| {
         let rest = name.strip_prefix(PREFIX).and_then(|rest| rest.get(TIME..));
         rest.and_then(|rest| rest.strip_prefix('-')?.strip_suffix(suffix)) == Some(node)
     };
-    let mut paths = Vec::new();
-    for entry in fs::read_dir(directory)? {
-        let entry = entry?;
-        if entry.file_name().to_str().is_some_and(is_own) {
-            paths.push(entry.path());
-        }
-    }
-    paths.sort();
-    Ok(paths)
+    let mut names = place::names(place, PREFIX)?;
+    names.retain(|name| is_own(name));
+    Ok(names)
 }
 
 #[cfg(test)]
@@ -108,13 +105,14 @@ mod tests {
         let now_ms = 1_800_000_000_000;
         let [old, now, ahead, far_ahead] = [now_ms - HOUR_MS, now_ms, now_ms + HOUR_MS, now_ms + 9_000 * HOUR_MS];
         for at_ms in [old, now, ahead, far_ahead] {
-            fs::write(directory.path().join(name("a", at_ms)), "").unwrap();
+            std::fs::write(directory.path().join(name("a", at_ms)), "").unwrap();
         }
+        let place = BackupPlace::Directory(directory.path().into());
         let left = |keep| {
-            remove_old(directory.path(), "a", now, keep).unwrap();
-            own(directory.path(), "a", SUFFIX).unwrap()
+            remove_old(&place, "a", now, keep).unwrap();
+            own(&place, "a", SUFFIX).unwrap()
         };
-        let path = |at_ms| directory.path().join(name("a", at_ms));
+        let path = |at_ms| name("a", at_ms);
         assert_eq!(left(3), [path(old), path(now), path(far_ahead)]);
         assert_eq!(left(2), [path(old), path(now)]);
         assert_eq!(left(1), [path(now)]);

@@ -1,13 +1,17 @@
 //! Backups of the running node: on request, and on the schedule in the `[backup]` section of its configuration.
 //!
-//! A backup is written from an immutable snapshot of the state, so logins never wait for it. Each node with a
-//! `[backup]` section takes backups of its own; one such node is enough, two are better. Old backups are deleted only
-//! after the new one has been read back and verified.
+//! A backup is written from an immutable snapshot of the state, so logins never wait for it. Each node takes backups of
+//! its own, unless they are turned off. Only one that was read back counts: old ones are deleted after that, and after
+//! a start the newest is read again.
 //!
 //! Caveat: without a quorum there is no backup, because it could be neither authorised nor audited.
 
 mod files;
+mod limits;
 mod metrics;
+mod place;
+mod s3;
+mod signature;
 
 use std::io::{self, Write};
 use std::sync::Arc;
@@ -22,18 +26,13 @@ use quorate_replica::Published;
 use quorate_seal::{BLOCK_SALT_LEN, KeyRing};
 use tokio::time::{Instant, sleep};
 
+pub use self::files::list;
+use self::limits::{FIRST_DELAY, QUORUM_POLL, RETRY_DELAY, SLEEP_MAX};
 pub use self::metrics::Gauges;
+use self::place::Reserve;
+pub use self::place::open;
 use super::system::{SystemClock, SystemEntropy};
 use crate::config;
-
-/// Pause after a failed backup: a full disk or a missing quorum is rarely fixed sooner.
-const RETRY_DELAY: Duration = Duration::from_secs(600);
-
-/// Pause between checks whether the node has reached a quorum after its start.
-const QUORUM_POLL: Duration = Duration::from_secs(1);
-
-/// The longest sleep before the schedule is checked again: clocks are set, and machines are suspended.
-const SLEEP_MAX: Duration = Duration::from_secs(60);
 
 /// What backups are made from.
 pub struct Source {
@@ -82,6 +81,7 @@ pub struct Schedule {
     settings: config::Backup,
     /// The node's name, which is part of the file names.
     node: String,
+    reserve: Reserve,
     source: Arc<Source>,
     administrator: Arc<Administrator>,
     replica: Arc<dyn Replica>,
@@ -91,25 +91,19 @@ pub struct Schedule {
 impl Schedule {
     pub fn new(
         settings: config::Backup,
-        node: &str,
+        config: &config::Config,
         source: Arc<Source>,
         administrator: Arc<Administrator>,
         replica: Arc<dyn Replica>,
     ) -> Arc<Schedule> {
-        // If the directory cannot be read, the first attempt reports it.
-        let last = files::newest(&settings.directory, node).ok().flatten();
-        let standing = Standing {
-            last,
-            ended_ms: last.map(|last| last.at_ms),
-            ..Standing::default()
-        };
         Arc::new(Schedule {
             settings,
-            node: node.to_owned(),
+            node: config.node.name.clone(),
+            reserve: Reserve::of(config),
             source,
             administrator,
             replica,
-            standing: Mutex::new(standing),
+            standing: Mutex::default(),
         })
     }
 
@@ -117,6 +111,12 @@ impl Schedule {
     pub async fn run(self: Arc<Self>) {
         while self.replica.barrier(Instant::now() + QUORUM_POLL).await.is_err() {
             sleep(QUORUM_POLL).await;
+        }
+        if !self.find_newest().await {
+            tracing::warn!(place = %self.settings.place, "no backup of this node has been verified yet");
+            if self.settings.is_default {
+                sleep(FIRST_DELAY).await;
+            }
         }
         loop {
             while let Some(left) = self.until_due() {
@@ -129,8 +129,21 @@ impl Schedule {
         }
     }
 
+    /// Whether a good backup from before the start is there.
+    async fn find_newest(self: &Arc<Self>) -> bool {
+        let this = self.clone();
+        let found = tokio::task::spawn_blocking(move || {
+            files::newest(&this.settings.place, &this.node, &this.source)
+                .inspect_err(|error| tracing::warn!(%error, "cannot verify the newest backup"))
+        });
+        let Ok(Ok(Some(last))) = found.await else { return false };
+        let mut standing = self.standing.lock();
+        (standing.last, standing.ended_ms) = (Some(last), Some(last.at_ms));
+        true
+    }
+
     fn note_failure(&self, why: String) {
-        tracing::error!(why, directory = %self.settings.directory.display(), "backup failed; retrying in 10 minutes");
+        tracing::error!(why, place = %self.settings.place, "backup failed; retrying in 10 minutes");
         let mut standing = self.standing.lock();
         standing.failed = Some(why);
         standing.failures += 1;
@@ -161,13 +174,13 @@ impl Schedule {
 
     fn write_and_check(&self) -> Result<TakenBackup, String> {
         let at_ms = SystemClock.now_ms();
-        let directory = &self.settings.directory;
-        let bytes = files::write(directory, &self.node, at_ms, &self.source)?;
+        let place = &self.settings.place;
+        let bytes = files::write(place, &self.node, at_ms, &self.source, &self.reserve)?;
         // The new backup is complete and valid, whether or not old ones can be deleted.
-        if let Err(error) = files::remove_old(directory, &self.node, at_ms, self.settings.keep as usize) {
-            tracing::warn!(%error, directory = %directory.display(), "cannot delete old backups");
+        if let Err(error) = files::remove_old(place, &self.node, at_ms, self.settings.keep as usize) {
+            tracing::warn!(%error, %place, "cannot delete old backups");
         }
-        tracing::info!(bytes, directory = %directory.display(), "backup written and verified");
+        tracing::info!(bytes, %place, "backup written and verified");
         Ok(TakenBackup { at_ms, bytes })
     }
 
@@ -187,7 +200,7 @@ impl Schedule {
     pub fn status(&self) -> BackupStatus {
         let standing = self.standing.lock().clone();
         BackupStatus {
-            directory: self.settings.directory.display().to_string(),
+            directory: self.settings.place.to_string(),
             last_ms: standing.last.map(|last| last.at_ms),
             last_bytes: standing.last.map(|last| last.bytes),
             failed: standing.failed,

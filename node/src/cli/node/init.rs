@@ -46,6 +46,7 @@ struct Made {
 impl Init {
     pub async fn perform(self, context: &Context) -> Done {
         let config = context.config()?;
+        super::owner::act_as_owner(&config)?;
         let address = config
             .advertised()
             .map_err(|why| Failure::new(Exit::Configuration, why))?;

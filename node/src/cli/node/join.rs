@@ -64,6 +64,7 @@ impl Join {
 
     async fn join(&self, context: &Context) -> Done {
         let config = context.config()?;
+        super::owner::act_as_owner(&config)?;
         config
             .advertised()
             .map_err(|why| Failure::new(Exit::Configuration, why))?;

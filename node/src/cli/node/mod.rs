@@ -2,6 +2,7 @@
 
 pub mod init;
 pub mod join;
+pub mod owner;
 pub mod recover;
 mod restart;
 pub mod restore;

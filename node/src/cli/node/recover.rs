@@ -71,6 +71,7 @@ struct Report {
 impl Recover {
     pub fn perform(self, context: &Context) -> Done {
         let config = context.config()?;
+        super::owner::act_as_owner(&config)?;
         block_on(self.recover(context, &config))
     }
 

@@ -39,6 +39,7 @@ Examples:
 Then join the other nodes, with empty data directories:
   quorate join-token create")]
 pub struct Restore {
+    /// A file, or an s3:// address from `quorate backup list`
     file: PathBuf,
     #[command(flatten)]
     key: KeyOption,
@@ -96,11 +97,12 @@ struct Change {
 impl Restore {
     pub fn perform(self, context: &Context) -> Done {
         let config = context.config()?;
+        super::owner::act_as_owner(&config)?;
         config
             .advertised()
             .map_err(|why| Failure::new(Exit::Configuration, why))?;
         let keys = self.key.find(context)?;
-        let (about, state) = backup::read(&self.file, &keys)?;
+        let (about, state) = backup::read(&config, &self.file, &keys)?;
         let since = match (&self.audit, state.cluster()) {
             (Some(dir), Some(cluster)) => offline::since(dir, &about, &cluster.ca_cert)?,
             _ => Since::default(),

@@ -7,7 +7,7 @@ use crate::pages::{audit::Events, cluster::words, home};
 use crate::prelude::*;
 use crate::{limits, protect};
 
-const EXAMPLE: &str = "[backup]\ndirectory = \"/var/backups/quorate\"\nevery_hours = 24\nkeep = 7";
+const EXAMPLE: &str = "[backup]\nenabled = true";
 
 pub(super) fn routes(routes: Routes) -> Routes {
     routes.page("/backups", Permission::ReadCluster, show).reveal(
@@ -100,7 +100,8 @@ fn standing(backups: &Backups, now_ms: u64) -> Badge {
     match backups.last {
         _ if backups.failed.is_some() => Badge(Tone::Bad, t("Failed")),
         Some((at_ms, _)) if is_recent(at_ms) => Badge(Tone::Good, t("Up to date")),
-        _ => Badge(Tone::Warning, t("Overdue")),
+        Some(_) => Badge(Tone::Warning, t("Overdue")),
+        None => Badge(Tone::Warning, t("None verified yet")),
     }
 }
 

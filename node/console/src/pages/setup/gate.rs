@@ -34,9 +34,7 @@ fn code(gate: &dyn Gate, browser: &Browser) -> Response {
         START,
         t("Continue"),
         vec![
-            field.hint(t(
-                "Root also finds it in the service's log, and in the file setup/code of the data directory.",
-            )),
+            field.hint(t("Root also finds it in the file setup/code of the data directory.")),
             // A browser that moves to the console's name brings its language along.
             Field::hidden("language", browser.query.get("language")),
             Field::hidden("back", format!("{START}?entered=1")),

@@ -1,0 +1,65 @@
+//! MinIO as an S3 server on loopback, with curl as a client that shares nothing with ours.
+
+use std::net::{Ipv4Addr, SocketAddr};
+use std::path::Path;
+use std::process::{Child, Command, Stdio};
+
+use anyhow::{Context, Result};
+use tempfile::TempDir;
+
+use crate::{limits, ports, process, wait};
+
+pub const KEY_ID: &str = "quorate";
+pub const SECRET: &str = "only/for+this-test";
+pub const REGION: &str = "eu-test-1";
+
+/// Its process is killed when this is dropped.
+pub struct Minio {
+    pub address: SocketAddr,
+    child: Child,
+    _folder: TempDir,
+}
+
+impl Minio {
+    /// Starts one, and creates a bucket.
+    pub fn with_bucket(name: &str) -> Result<Minio> {
+        let (folder, address) = (TempDir::new()?, ports::free_for(Ipv4Addr::LOCALHOST.into()));
+        let child = Command::new(Path::new(env!("CARGO_MANIFEST_DIR")).join("../target/minio/bin/minio"))
+            .args(["server", "--quiet", "--address", &address.to_string()])
+            .arg(folder.path().join("data"))
+            .env_clear()
+            .env("HOME", folder.path())
+            .envs(["MINIO_UPDATE", "MINIO_CALLHOME_ENABLE", "MINIO_BROWSER"].map(|name| (name, "off")))
+            .envs([("MINIO_ROOT_USER", KEY_ID), ("MINIO_ROOT_PASSWORD", SECRET)])
+            .env("MINIO_SITE_REGION", REGION)
+            .stdin(Stdio::null())
+            .spawn()
+            .context("cannot start MinIO; ops/minio installs it")?;
+        let minio = Minio {
+            address,
+            child,
+            _folder: folder,
+        };
+        wait::until_ok("MinIO", limits::COMMAND, || minio.curl(name, &["-X", "PUT", "-d", ""]))?;
+        Ok(minio)
+    }
+
+    /// A signed request for `BUCKET/KEY`, which must succeed.
+    pub fn curl(&self, path: &str, options: &[&str]) -> Result<String> {
+        let mut curl = Command::new("curl");
+        curl.args(["--silent", "--show-error", "--fail-with-body", "--noproxy", "*"])
+            .args(["--aws-sigv4", &format!("aws:amz:{REGION}:s3")])
+            .args(["--user", &format!("{KEY_ID}:{SECRET}")])
+            .args(["--header", "x-amz-content-sha256: UNSIGNED-PAYLOAD"])
+            .args(options)
+            .arg(format!("http://{}/{path}", self.address));
+        process::succeed(curl)
+    }
+}
+
+impl Drop for Minio {
+    fn drop(&mut self) {
+        let _ = self.child.kill();
+        let _ = self.child.wait();
+    }
+}

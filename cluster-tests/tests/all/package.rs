@@ -1,0 +1,41 @@
+//! What can be said about the Debian package without installing it. `ops/debian/test` installs it.
+
+use std::{fs, os::unix::fs::chown, path::Path, process::Command};
+
+use anyhow::{Result, ensure};
+use cluster_tests::{Cluster, cluster::Sources, process};
+
+#[test]
+fn the_package_has_a_hardened_unit_and_manuals() -> Result<()> {
+    let folder = tempfile::tempdir()?;
+    let script = r#"
+        dpkg-deb --extract "$("$0" --fast --program "$1" --out .)" .
+        systemd-analyze security --offline=true --threshold=20 "$PWD/lib/systemd/system/quorate.service"
+        usr/bin/quorate config check --config usr/share/doc/quorate/examples/quorate.toml
+        zgrep -q 'quorate backup verify' usr/share/man/man1/quorate-backup.1.gz
+        zgrep -q heartbeat_ms usr/share/man/man5/quorate.toml.5.gz
+    "#;
+    let package = Path::new(env!("CARGO_MANIFEST_DIR")).join("../ops/package");
+    let output = Command::new("sh")
+        .args(["-exc", script])
+        .args([package, process::quorate()?])
+        .current_dir(&folder)
+        .output()?;
+    ensure!(output.status.success(), "{}", process::text(&output));
+    Ok(())
+}
+
+#[test]
+fn what_root_creates_belongs_to_the_owner_of_the_data_directory() -> Result<()> {
+    let cluster = Cluster::empty(Sources::LOOPBACK)?;
+    let node = cluster.prepare([127, 0, 0, 1].into(), None)?;
+    fs::create_dir(node.data_dir())?;
+    chown(node.data_dir(), Some(65_534), Some(65_534))?;
+    node.quorate(&["init"])?;
+    let mut find = Command::new("find");
+    find.args([node.data_dir(), node.home.join("application.key")]);
+    find.args(["-uid", "0", "-o", "-gid", "0"]);
+    let of_root = process::succeed(find)?;
+    ensure!(of_root.is_empty(), "{of_root}");
+    Ok(())
+}

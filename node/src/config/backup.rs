@@ -1,0 +1,195 @@
+//! `[backup]`: where this node stores scheduled backups of the whole state, how often, and how many it keeps.
+
+use std::fmt;
+use std::path::{Path, PathBuf};
+
+use quorate_outbound::{authority, host_and_port};
+
+use super::{DEFAULT_DATA_DIR, section::Section};
+
+const DEFAULT_DIRECTORY: &str = "/var/backups/quorate";
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Backup {
+    pub place: BackupPlace,
+    pub every_hours: u32,
+    pub keep: u32,
+    /// Whether the operator has changed nothing.
+    pub is_default: bool,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum BackupPlace {
+    Directory(PathBuf),
+    Bucket(Box<Bucket>),
+}
+
+/// S3-compatible storage.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Bucket {
+    pub name: String,
+    /// Empty, or a folder with a slash at its end.
+    pub prefix: String,
+    pub endpoint: Endpoint,
+    pub region: String,
+    pub key_id: String,
+    pub secret_file: PathBuf,
+    /// Verifies the server, instead of the system's authorities.
+    pub ca: Option<PathBuf>,
+    /// Host and port of an HTTP proxy.
+    pub proxy: Option<(String, u16)>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Endpoint {
+    pub is_tls: bool,
+    pub host: String,
+    pub port: u16,
+}
+
+impl Backup {
+    /// Never inside the data directory, which is emptied just when a backup is needed.
+    pub fn by_default(data_dir: &Path) -> Backup {
+        let directory = match data_dir.file_name() {
+            Some(name) if data_dir != Path::new(DEFAULT_DATA_DIR) => {
+                data_dir.with_file_name(format!("{}-backups", name.display()))
+            }
+            _ => DEFAULT_DIRECTORY.into(),
+        };
+        Backup {
+            place: BackupPlace::Directory(directory),
+            every_hours: 24,
+            keep: 7,
+            is_default: true,
+        }
+    }
+}
+
+/// `None` if backups are turned off.
+pub(super) fn read_backup(mut section: Section<'_, '_>, data_dir: &Path) -> Option<Backup> {
+    let default = Backup::by_default(data_dir);
+    let enabled = section.flag("enabled", true).unwrap_or(true);
+    let directory = section.path("directory", DEFAULT_DIRECTORY).map(BackupPlace::Directory);
+    // Backups more than a year apart are hardly useful; more than a thousand make the directory hard to survey.
+    let every_hours = section.number("every_hours", 1..=8_760, default.every_hours, "hours");
+    let keep = section.number("keep", 1..=1_000, default.keep, "backups");
+    let bucket = read_bucket(&mut section).map(Box::new).map(BackupPlace::Bucket);
+    check_bucket(&mut section);
+    section.close();
+    let small = |number: u64| u32::try_from(number).ok();
+    let mut backup = Backup {
+        place: bucket.or(directory).unwrap_or_else(|| default.place.clone()),
+        every_hours: every_hours.and_then(small).unwrap_or(default.every_hours),
+        keep: keep.and_then(small).unwrap_or(default.keep),
+        is_default: true,
+    };
+    backup.is_default = backup == default;
+    enabled.then_some(backup)
+}
+
+fn read_bucket(section: &mut Section<'_, '_>) -> Option<Bucket> {
+    let word = |text: &str| is_word(text).then(|| text.to_owned());
+    let folder = parsed(section, "s3_bucket", "s3://backups/quorate", bucket_and_prefix);
+    let endpoint = parsed(section, "s3_endpoint", "https://s3.example.org", Endpoint::parse);
+    let region = parsed(section, "s3_region", "us-east-1", word);
+    let key_id = section.text("s3_key_id", "quorate");
+    let secret_file = section.path("s3_secret_file", "/etc/quorate/s3.secret");
+    let ca = section.path("s3_ca", "/etc/quorate/s3-ca.pem");
+    let proxy = parsed(section, "s3_proxy", "proxy.example.org:3128", |text| {
+        host_and_port(text).and_then(|(host, port)| Some((host.to_owned(), port?)))
+    });
+    let (name, prefix) = folder?;
+    Some(Bucket {
+        name,
+        prefix,
+        endpoint: endpoint?,
+        region: region.unwrap_or_else(|| "us-east-1".to_owned()),
+        key_id: key_id?,
+        secret_file: secret_file?,
+        ca,
+        proxy,
+    })
+}
+
+/// Half a bucket must not leave the backups in the default directory unnoticed.
+fn check_bucket(section: &mut Section<'_, '_>) {
+    let required = ["s3_bucket", "s3_endpoint", "s3_key_id", "s3_secret_file"];
+    let optional = ["s3_region", "s3_ca", "s3_proxy"];
+    if !required.into_iter().chain(optional).any(|key| section.has(key)) {
+        return;
+    }
+    for key in required {
+        if !section.has(key) {
+            section.complain(key, "is missing", &format!("S3 needs {}", required.join(", ")));
+        }
+    }
+    if section.has("directory") {
+        section.complain("directory", "has no effect with S3", "keep only one of them");
+    }
+}
+
+/// The mistake does not repeat the text, which may be a URL with a password.
+fn parsed<T>(
+    section: &mut Section<'_, '_>,
+    key: &'static str,
+    example: &str,
+    parse: impl Fn(&str) -> Option<T>,
+) -> Option<T> {
+    let value = parse(&section.text(key, example)?);
+    if value.is_none() {
+        section.complain(key, "is malformed", &format!("write it like {key} = \"{example}\""));
+    }
+    value
+}
+
+fn bucket_and_prefix(url: &str) -> Option<(String, String)> {
+    let path = url.strip_prefix("s3://")?.trim_end_matches('/');
+    let (name, prefix) = match path.split_once('/') {
+        Some((name, folder)) => (name, format!("{folder}/")),
+        None => (path, String::new()),
+    };
+    path.split('/').all(is_word).then(|| (name.to_owned(), prefix))
+}
+
+/// Whether it reads the same in a URL and in XML.
+fn is_word(text: &str) -> bool {
+    !text.trim_matches('.').is_empty() && text.chars().all(|c| c.is_ascii_alphanumeric() || "-_.".contains(c))
+}
+
+impl Endpoint {
+    fn parse(url: &str) -> Option<Endpoint> {
+        let (is_tls, usual_port, rest) = match url.trim_end_matches('/').split_once("://")? {
+            ("https", rest) => (true, 443, rest),
+            ("http", rest) => (false, 80, rest),
+            _ => return None,
+        };
+        let (host, port) = host_and_port(rest).filter(|_| !rest.contains(['/', '@', '?']))?;
+        Some(Endpoint {
+            is_tls,
+            host: host.to_owned(),
+            port: port.unwrap_or(usual_port),
+        })
+    }
+
+    /// The value of the header `Host`.
+    pub fn authority(&self) -> String {
+        let usual = if self.is_tls { ":443" } else { ":80" };
+        authority(&self.host, self.port).trim_end_matches(usual).to_owned()
+    }
+}
+
+impl fmt::Display for Endpoint {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let scheme = if self.is_tls { "https" } else { "http" };
+        write!(f, "{scheme}://{}", self.authority())
+    }
+}
+
+impl fmt::Display for BackupPlace {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            BackupPlace::Directory(directory) => write!(f, "{}", directory.display()),
+            BackupPlace::Bucket(bucket) => write!(f, "s3://{}/{}", bucket.name, bucket.prefix),
+        }
+    }
+}
