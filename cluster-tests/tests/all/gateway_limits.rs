@@ -133,7 +133,7 @@ fn the_audit_has_old_and_new_values_of_a_connection() {
         ] {
             node.json(&line.split(' ').collect::<Vec<_>>())?;
         }
-        let records = audit_of(&cluster.api()?, "kind=gateway_changed")?;
+        let records = audit_of(&cluster.api()?, "kind=change_gateway")?;
         let host = |side| &records[0]["details"][format!("{side}.connection.kind.smtp.servers.host")];
         ensure!(
             host("old") == "old.example.org" && host("new") == "new.example.org",
