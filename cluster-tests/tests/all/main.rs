@@ -36,6 +36,7 @@ mod methods;
 mod namespaces;
 mod oathtool;
 mod package;
+mod pam;
 mod paused_judge;
 mod pending;
 mod phones;

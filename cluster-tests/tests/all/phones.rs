@@ -19,7 +19,7 @@ use cluster_tests::{
 use serde_json::{Value, json};
 
 /// A user's phone, stored in a file.
-struct Phone {
+pub struct Phone {
     key_file: PathBuf,
     /// The ID of its token.
     id: String,
@@ -27,7 +27,7 @@ struct Phone {
 
 impl Phone {
     /// Creates a user, with a phone that is enrolled at this node.
-    fn of(cluster: &Cluster, user: &str, node: usize) -> Result<Self> {
+    pub fn of(cluster: &Cluster, user: &str, node: usize) -> Result<Self> {
         let api = cluster.api()?;
         api.post("/api/v1/users", &json!({"name": user, "password": PASSWORD}))?;
         let made = cluster.nodes[0].json(&["token", "create", user, "--kind", "push", "--json"])?;
@@ -41,7 +41,7 @@ impl Phone {
         Ok(phone)
     }
 
-    fn ask(&self, cluster: &Cluster, node: usize, words: &[&str]) -> Result<Value> {
+    pub fn ask(&self, cluster: &Cluster, node: usize, words: &[&str]) -> Result<Value> {
         let key_file = self.key_file.to_str().context("the path is not UTF-8")?;
         let words = [&["phone"], words, &["--key-file", key_file, "--json"]].concat();
         cluster.nodes[node].json(&words)
