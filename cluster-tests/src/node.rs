@@ -164,6 +164,8 @@ impl Node {
         let mut log = File::options().create(true).append(true).open(self.log_file())?;
         writeln!(log, "--- started by the test")?;
         let mut command = self.command_by(self.clock.as_ref(), &["run"])?;
+        // A test that creates this folder makes the node an appliance.
+        command.env("QUORATE_UPGRADES", self.home.join("upgrades"));
         command.stdin(Stdio::null()).stdout(log.try_clone()?).stderr(log);
         self.child = Some(command.spawn().context("cannot start quorate run")?);
         Ok(())

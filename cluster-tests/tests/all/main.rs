@@ -42,6 +42,7 @@ mod pending;
 mod phones;
 mod plans;
 mod replies;
+mod restart_turn;
 mod runbook;
 mod sent_codes;
 mod single_use;

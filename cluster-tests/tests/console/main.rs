@@ -4,6 +4,7 @@
 //! `QUORATE_SCENARIO=audit,people` runs only those whose name contains one of these words.
 
 mod appearance;
+mod appliance;
 mod audit;
 mod forms;
 mod harness;
@@ -36,6 +37,7 @@ fn scenarios() {
         settings::SCENARIOS,
         passkeys::SCENARIOS,
         appearance::SCENARIOS,
+        appliance::SCENARIOS,
         setup::SCENARIOS,
         https::SCENARIOS,
         imports::SCENARIOS,

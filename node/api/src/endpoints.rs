@@ -294,6 +294,12 @@ endpoints! {
         "showCluster" "Cluster" "Show the cluster as seen from this node";
     SHOW_UPGRADE: Nothing => UpgradeStatus = Get "/upgrade"
         "showUpgrade" "Cluster" "Show the release of every node and the cluster level";
+    SHOW_RESTART_TURN: Nothing => RestartTurn = Get "/cluster/restart-turn"
+        "showRestartTurn" "Cluster" "Show which node has the turn to restart";
+    TAKE_RESTART_TURN: Nothing => RestartTurn = Post "/cluster/restart-turn"
+        "takeRestartTurn" "Cluster" "Take the turn to restart for this node, if all others are healthy";
+    END_RESTART_TURN: EndRestartTurn => RestartTurn = Post "/cluster/restart-turn/end"
+        "endRestartTurn" "Cluster" "End the turn to restart";
     FINALIZE_UPGRADE: Nothing => UpgradeStatus = Post "/upgrade/finalize"
         "finalizeUpgrade" "Cluster" "Raise the cluster level; no node can go back to a former release after this";
     DELETE_JOIN_TOKEN: Nothing => Nothing = Delete "/join-tokens/{join_token}"

@@ -109,6 +109,6 @@ pub use tokens::{
     Algorithm, AssignToken, ChangeToken, CreateToken, CreatedToken, ResyncToken, Token, TokenKind, TokenState,
     VerifyToken,
 };
-pub use upgrade::{NodeRelease, UpgradeStatus};
+pub use upgrade::{EndRestartTurn, NodeRelease, RestartTurn, UpgradeStatus};
 pub use users::{ChangeOwnPassword, ChangeUser, CreateUser, SetPassword, SetPin, User, UserQuery};
 pub use vitals::{CertificateExpiry, NodeVitals, RecentFailure, Vitals};

@@ -29,3 +29,21 @@ pub struct NodeRelease {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub level: Option<u16>,
 }
+
+/// The node that may restart now. Both fields are absent while the turn is free.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct RestartTurn {
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub node: Option<u64>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub name: Option<String>,
+}
+
+/// Ends the turn of the node that is asked, if it is healthy.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct EndRestartTurn {
+    /// End the turn whichever node has it, healthy or not.
+    #[serde(default)]
+    pub force: bool,
+}

@@ -356,6 +356,15 @@ pub const RISE_SHOWN_HOURS: u64 = 24;
 /// Changes that are named with a rise: as many as are read at a glance.
 pub const RISE_CHANGES: usize = 5;
 
+/// How far a member may be behind while another one restarts: each login would then wait that long for it.
+pub const HEALTH_CATCH_UP: Duration = Duration::from_secs(1);
+/// Time for asking the members about their health, one after the other: six round trips between continents.
+pub const HEALTH_DEADLINE: Duration = Duration::from_secs(3);
+/// Size of an upgrade file, in bytes: several times today's. The node that gets it from the browser holds it in memory.
+pub const UPGRADE_BYTES: usize = 128 << 20;
+/// Bytes of it that go to another node at a time: as many as of a snapshot, so that no heartbeat is late.
+pub const UPGRADE_PIECE_BYTES: usize = 256 << 10;
+
 /// How long a member's report is waited for: a round trip between continents, and [`REPORT_CATCH_UP`].
 pub const REPORT_DEADLINE: Duration = Duration::from_millis(500);
 /// How long a member waits for the entries that the asking node has applied: about one heartbeat.

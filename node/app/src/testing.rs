@@ -318,6 +318,7 @@ fn name_of(command: &Command) -> &'static str {
         Command::BeginSession(_) => "begin_session",
         Command::EndSession(_) => "end_session",
         Command::SpendForm(_) => "spend_form",
+        Command::Maintain(_) => "maintain",
         Command::BackUp(_) => "back_up",
         Command::RaiseLevel(_) => "raise_level",
         Command::TurnBackTime(_) => "turn_back_time",

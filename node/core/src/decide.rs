@@ -113,6 +113,7 @@ fn dispatch(state: &State, stamp: Stamp, now_ms: u64, command: &Command) -> Resu
         Command::AnswerQuestion(answer) => answer.decide(state, now_ms),
         Command::EnrolPhone(enrol) => enrol.decide(state, now_ms),
         Command::ChangeOwnPasskey(change) => change.decide(state, now_ms),
+        Command::Maintain(maintain) => maintain.decide(state),
         Command::BackUp(back_up) => back_up.decide(state),
         Command::RaiseLevel(raise) => raise.decide(state),
         Command::TurnBackTime(turn) => Ok(turn.decide(state, stamp)),

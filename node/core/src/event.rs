@@ -10,7 +10,7 @@ use crate::{
     audit::{
         ChangeEntry, Checkpoint, Entry, HeadSignature, LoginEntry, PhoneEntry, RejectsEntry, ReportEntry, SendEntry,
     },
-    command::{Actor, Judged, Leap},
+    command::{Actor, Judged, Leap, Maintain},
     ids::{
         ApiTokenId, ApplicationId, ClientId, DeviceId, DirectoryId, Fingerprint, GatewayId, JoinTokenId, NodeId,
         PendingId, ReplyRuleId, Revision, RuleId, Sealed, SessionId, TokenId, UserId,
@@ -380,6 +380,8 @@ pub enum Event {
         /// Where the time had jumped ahead, if that is known.
         leap: Option<Leap>,
     },
+    /// A step of a machine's maintenance was taken.
+    Maintained(Maintain),
     /// A backup of everything is being taken.
     BackupTaken {
         /// Who takes it; none if the node does so itself.
@@ -675,6 +677,12 @@ pub fn evolve(state: &mut State, event: &Event) {
                 from_ms: *from_ms,
                 to_ms: *to_ms,
             });
+        }
+        Event::Maintained(maintain) => {
+            if let Some(turn) = maintain.turn() {
+                state.put_restart_turn(turn);
+            }
+            state.append_audit(Entry::Maintained(*maintain));
         }
         Event::BackupTaken { actor, node } => state.append_audit(Entry::BackupTaken {
             actor: *actor,

@@ -4,7 +4,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use quorate_alerts::syslog::Server;
-use quorate_app::nodes::{CertificateUse, Connection, Host, Job, JobState, NodeReport};
+use quorate_app::nodes::{CertificateUse, Connection, Host, Installer, Job, JobState, NodeReport};
 use quorate_app::{AuditReader, LoginStatistics, Replica};
 use quorate_core::limits::RECORDS_PER_SEGMENT;
 use quorate_net::{AppLogins, Logins as _, RecentDrops};
@@ -12,6 +12,7 @@ use tokio::task::AbortHandle;
 
 use super::alerting::{Board, expiry_ms};
 use super::backups::Schedule;
+use super::installer::Spool;
 use super::outside::ExternalServices;
 use super::synchronising::SyncFailures;
 
@@ -60,6 +61,10 @@ impl Host for Process {
             drops: self.drops.list(),
             alerts: self.alerts.lock().clone(),
         }
+    }
+
+    fn installer(&self) -> Option<Box<dyn Installer>> {
+        Some(Box::new(Spool::of_this_machine()?))
     }
 
     fn restart(&self) -> Result<(), String> {

@@ -14,6 +14,7 @@ mod https;
 mod identity;
 mod imports;
 mod init;
+mod installer;
 mod invitations;
 mod join;
 mod keys;

@@ -8,6 +8,7 @@ use std::sync::Arc;
 
 use async_trait::async_trait;
 use hyper::body::Bytes;
+use quorate_app::nodes::Nodes;
 use quorate_core::NodeId;
 use quorate_raft::{PeerService, Rank};
 use quorate_replica::{Published, Topic};
@@ -41,7 +42,7 @@ pub fn rank(config: &Config) -> Rank {
     place.map_or(Rank::Ordinary, Rank::Preferred)
 }
 
-/// Answers full nodes on every topic, and all others only on those that are open to witnesses.
+/// Answers full nodes on every topic, and all others only on those that are open to witnesses, or about its health.
 pub struct Guarded {
     pub answers: Arc<dyn PeerService>,
     pub published: Arc<Published>,
@@ -53,7 +54,10 @@ impl PeerService for Guarded {
         let is_open = OPEN_TO_WITNESSES
             .iter()
             .any(|topic| request.starts_with(&[*topic as u8]));
-        if is_open || self.published.state().is_full_node(NodeId(from)) {
+        let is_health = request
+            .strip_prefix(&[Topic::Node as u8])
+            .is_some_and(Nodes::asks_for_health);
+        if is_open || is_health || self.published.state().is_full_node(NodeId(from)) {
             return self.answers.answer(from, request).await;
         }
         Bytes::new()

@@ -29,8 +29,8 @@ use serde::de::DeserializeOwned;
 
 use crate::admin::{
     api_tokens, applications, audit, backups, clients, cluster, console, devices, directories, exports, gateways,
-    helpdesk, imports, join_tokens, logins, pending, plans, policy, replies, roles, rules, statistics, texts, tokens,
-    upgrade, users, vitals,
+    helpdesk, imports, join_tokens, logins, pending, plans, policy, replies, restart_turn, roles, rules, statistics,
+    texts, tokens, upgrade, users, vitals,
 };
 use crate::call::{self, Answer, Call, OpenCall};
 use crate::failure::Failure;
@@ -208,6 +208,9 @@ fn administrators() -> Table {
         .at(ReadCluster, SHOW_VITALS, vitals::show)
         .at(ReadCluster, SHOW_CLUSTER, cluster::show)
         .at(ReadCluster, SHOW_UPGRADE, upgrade::show)
+.at(ReadCluster, SHOW_RESTART_TURN, restart_turn::show)
+.at(ManageCluster, TAKE_RESTART_TURN, restart_turn::take)
+.at(ManageCluster, END_RESTART_TURN, restart_turn::end)
         .at(ManageCluster, FINALIZE_UPGRADE, upgrade::finalize)
         .at(ManageCluster, REMOVE_NODE, cluster::remove_node)
         .at(ManageCluster, HAND_OVER, cluster::hand_over)

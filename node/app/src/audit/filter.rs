@@ -1,6 +1,7 @@
 //! Filter for audit records.
 
 use quorate_core::audit::{AuditRecord, ChangeEntry, Entry, LoginEntry, Object};
+use quorate_core::command::Maintain;
 use quorate_core::{ClientId, NodeId, UserId, UserName, Verdict};
 
 use super::keys::Key;
@@ -137,6 +138,7 @@ const fn login_of(entry: &Entry) -> Option<&LoginEntry> {
         | Entry::CodeQueued(_)
         | Entry::PhoneAnswered(_)
         | Entry::MessageReported(_)
+        | Entry::Maintained(_)
         | Entry::BackupTaken { .. }
         | Entry::LevelRaised { .. }
         | Entry::TimeTurnedBack { .. }
@@ -160,6 +162,7 @@ const fn change_of(entry: &Entry) -> Option<&ChangeEntry> {
         | Entry::CodeQueued(_)
         | Entry::PhoneAnswered(_)
         | Entry::MessageReported(_)
+        | Entry::Maintained(_)
         | Entry::BackupTaken { .. }
         | Entry::LevelRaised { .. }
         | Entry::TimeTurnedBack { .. }
@@ -202,6 +205,7 @@ pub(super) const fn node_of(entry: &Entry) -> NodeId {
         | Entry::JoinTokenIssued { node, .. }
         | Entry::NodeRemoved { node, .. }
         | Entry::AuditPruned { node, .. }
+        | Entry::Maintained(Maintain { node, .. })
         | Entry::BackupTaken { node, .. }
         | Entry::LevelRaised { node, .. }
         | Entry::TimeTurnedBack { node, .. } => *node,
@@ -237,6 +241,7 @@ pub(super) fn client_of(entry: &Entry) -> Option<ClientId> {
         | Entry::ReplacementCompleted { .. }
         | Entry::AuditPruned { .. }
         | Entry::MessageReported(_)
+        | Entry::Maintained(_)
         | Entry::BackupTaken { .. }
         | Entry::LevelRaised { .. }
         | Entry::TimeTurnedBack { .. }

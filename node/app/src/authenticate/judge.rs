@@ -426,6 +426,7 @@ const fn method_of(command: &Command) -> Option<Method> {
         | Command::AnswerQuestion(_)
         | Command::EnrolPhone(_)
         | Command::ChangeOwnPasskey(_)
+        | Command::Maintain(_)
         | Command::BackUp(_)
         | Command::RaiseLevel(_)
         | Command::HoldTurn(_)

@@ -7,8 +7,10 @@
 //! out, not in the audit.
 
 mod report;
+mod restart_turn;
 #[cfg(test)]
 mod tests;
+mod upgrades;
 
 use std::sync::Arc;
 
@@ -20,6 +22,8 @@ use tokio::task::JoinSet;
 use tokio::time::Instant;
 
 pub use self::report::*;
+pub use self::restart_turn::TurnError;
+pub use self::upgrades::{Installer, NotSent, Piece};
 use crate::{AdminError, AuditReader, ClusterStatus, Member, MemberKind, Replica, limits};
 
 /// Port for the channel between the members.
@@ -32,6 +36,11 @@ pub trait Peers: Send + Sync + 'static {
 /// Port for the process that this node runs in. Both calls may read files.
 pub trait Host: Send + Sync + 'static {
     fn report(&self) -> NodeReport;
+
+    /// Only an appliance has one.
+    fn installer(&self) -> Option<Box<dyn Installer>> {
+        None
+    }
 
     /// Begins to stop cleanly, and then starts again.
     ///
@@ -129,11 +138,18 @@ pub enum OrderError {
     WouldNotStart(#[n(0)] String),
 }
 
-#[derive(Clone, Copy, Encode, Decode)]
+#[derive(Encode, Decode)]
 enum Question {
     /// After this log index, with the head over this many audit records.
     #[n(0)]
     Report(#[n(0)] u64, #[n(1)] u64),
+    /// After this log index.
+    #[n(20)]
+    Health(#[n(0)] u64),
+    #[n(18)]
+    UpgradeProgress,
+    #[n(19)]
+    Upgrade(#[n(0)] Actor, #[n(1)] Piece),
     #[n(1)]
     HandOver(#[n(0)] Actor),
     #[n(2)]
@@ -200,6 +216,9 @@ impl Nodes {
     pub async fn answer(&self, question: &[u8]) -> Vec<u8> {
         let answer = match minicbor::decode(question) {
             Ok(Question::Report(index, records)) => minicbor::to_vec(self.report(index, records).await),
+            Ok(Question::Health(index)) => minicbor::to_vec(self.health(index).await),
+            Ok(Question::UpgradeProgress) => minicbor::to_vec(self.upgrade_progress_here().await),
+            Ok(Question::Upgrade(actor, piece)) => minicbor::to_vec(self.receive_upgrade(actor, piece).await),
             Ok(Question::HandOver(actor)) => minicbor::to_vec(self.hand_over_here(actor).await),
             Ok(Question::Restart(actor)) => minicbor::to_vec(self.restart_here(actor).await),
             Err(_) => return Vec::new(),

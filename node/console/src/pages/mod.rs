@@ -4,6 +4,7 @@ pub(crate) mod access;
 pub(crate) mod account;
 pub(crate) mod alerts;
 pub(crate) mod appearance;
+mod appliance;
 pub(crate) mod applications;
 pub(crate) mod audit;
 pub(crate) mod backups;
@@ -59,6 +60,7 @@ pub(crate) fn routes() -> Routes {
     routes = texts::routes(routes);
     routes = imports::routes(routes);
     routes = alerts::routes(routes);
+    routes = appliance::routes(routes);
     routes = backups::routes(routes);
     routes = cluster::routes(routes);
     routes = home::routes(routes);

@@ -5,7 +5,7 @@ use minicbor::{Decode, Encode};
 use crate::{
     audit::{ChangeKind, Difference, Head},
     codec::{self, Undecodable},
-    command::{Actor, LoginFacts},
+    command::{Actor, LoginFacts, Maintain},
     ids::{
         ApiTokenId, ApplicationId, ClientId, CodeId, DeviceId, DirectoryId, Fingerprint, GatewayId, JoinTokenId,
         NodeId, ReplyRuleId, RuleId, TokenId, UserId,
@@ -167,6 +167,9 @@ pub enum Entry {
     /// A phone answered whether a login is its user's.
     #[n(22)]
     PhoneAnswered(#[n(0)] PhoneEntry),
+    /// A step of a machine's maintenance was taken.
+    #[n(39)]
+    Maintained(#[n(0)] Maintain),
     /// A backup of everything was taken.
     #[n(12)]
     BackupTaken {
@@ -236,6 +239,7 @@ impl Entry {
                 PhoneAnswer::Approved => "phone_approved",
                 PhoneAnswer::Denied | PhoneAnswer::WrongNumber => "phone_denied",
             },
+            Entry::Maintained(maintain) => maintain.label(),
             Entry::BackupTaken { .. } => "backup_taken",
             Entry::LevelRaised { .. } => "level_raised",
             Entry::TimeTurnedBack { .. } => "time_turned_back",

@@ -30,6 +30,7 @@ mod genesis;
 mod hold_turn;
 mod issue_join_token;
 mod judged;
+mod maintain;
 mod open_console;
 mod prune_audit;
 mod queue_code;
@@ -73,6 +74,7 @@ pub use self::{
     hold_turn::HoldTurn,
     issue_join_token::IssueJoinToken,
     judged::{Judged, LoginFacts, Method},
+    maintain::{Maintain, Maintenance, RestartTurn},
     prune_audit::PruneAudit,
     queue_code::{Asker, QueueCode},
     raise_level::RaiseLevel,
@@ -206,6 +208,9 @@ pub enum Command {
     /// Adds, renames or removes a user's own passkey.
     #[n(46)]
     ChangeOwnPasskey(#[n(0)] ChangeOwnPasskey),
+    /// Takes or ends a node's turn to restart, or records an upgrade of its machine.
+    #[n(62)]
+    Maintain(#[n(0)] Maintain),
     /// Authorises and records a backup.
     #[n(25)]
     BackUp(#[n(0)] BackUp),
@@ -242,6 +247,7 @@ Command::SpendJoinToken(SpendJoinToken { witness: true, .. }) | Command::Replace
             | Command::IssueSignInLink(_)
             | Command::BeginSession(_)
             | Command::EndSession(_)
+            | Command::Maintain(_)
             | Command::SpendForm(_) => Level::SECOND,
             Command::Genesis(_)
             | Command::SummarizeRejects(_)

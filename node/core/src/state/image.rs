@@ -12,6 +12,7 @@ use sha2::{Digest, Sha256};
 use crate::{
     audit::{Chain, Checkpoint, Head, HeadSignature, Seal},
     codec,
+    command::RestartTurn,
     ids::{
         ApiTokenId, ApplicationId, ClientId, ConversationId, DeviceId, DirectoryId, Fingerprint, GatewayId,
         JoinTokenId, LoginDigest, NodeId, PendingId, ReplyRuleId, Revision, RuleId, SessionId, Stamp, TokenId, UserId,
@@ -111,6 +112,9 @@ struct HeadRow {
     /// None if there were no turns, as in release 0.1.
     #[n(9)]
     audit_turns: Option<Box<[u64]>>,
+    /// None before the first one.
+    #[n(25)]
+    restart_turn: Option<RestartTurn>,
 }
 
 /// A row that expires.
@@ -205,6 +209,7 @@ impl State {
             retention: self.retention,
             default_language: self.default_language.clone(),
             audit_turns: (!turns.is_empty()).then_some(turns),
+            restart_turn: self.restart_turn,
         };
         (vec![table::HEAD], codec::to_bytes(&row))
     }
@@ -327,11 +332,13 @@ impl StateBuilder {
             retention,
             default_language,
             audit_turns,
+            restart_turn,
         } = row;
         let checkpoint = Checkpoint {
             segment: checkpoint_segment,
             head: checkpoint_head,
         };
+        self.state.restart_turn = restart_turn;
         self.state.put_policy(policy);
         self.state.put_retention(retention);
         self.state.put_default_language(default_language);

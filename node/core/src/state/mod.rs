@@ -26,6 +26,7 @@ use self::{devices::Devices, networks::Networks, replies::ReplyRules};
 use crate::{
     audit::Chain,
     command::Judged,
+    command::RestartTurn,
     ids::{
         ApiTokenId, ApplicationId, ClientId, CodeId, ConversationId, DirectoryId, Fingerprint, GatewayId, JoinTokenId,
         NodeId, PendingId, Revision, RuleId, Stamp, TokenId, UserId,
@@ -55,6 +56,7 @@ pub struct State {
     api_tokens: OrdMap<ApiTokenId, Arc<ApiToken>>,
     join_tokens: OrdMap<JoinTokenId, Arc<JoinToken>>,
     nodes: OrdMap<NodeId, Arc<Node>>,
+    restart_turn: Option<RestartTurn>,
     memory: Memory,
     audit: Chain,
     user_names: OrdMap<UserName, UserId>,
@@ -111,6 +113,13 @@ impl State {
     /// What applies to every login.
     pub fn policy(&self) -> &Policy {
         &self.policy
+    }
+
+    /// The latest turn to restart. That of a node that is no longer a member has ended.
+    pub fn restart_turn(&self) -> RestartTurn {
+        let turn = self.restart_turn.unwrap_or_default();
+        let holder = turn.holder.filter(|holder| self.nodes.contains_key(holder));
+        RestartTurn { holder, ..turn }
     }
 
     /// How much of the audit is kept.

@@ -8,6 +8,7 @@ use imbl::OrdMap;
 use crate::{
     audit::{Chain, Entry, Segment},
     command::Judged,
+    command::RestartTurn,
     ids::{
         ApiTokenId, ApplicationId, ClientId, DeviceId, DirectoryId, Fingerprint, GatewayId, JoinTokenId, NodeId,
         PendingId, Revision, RuleId, Stamp, TokenId, UserId,
@@ -88,6 +89,10 @@ impl State {
 
     pub(crate) fn put_policy(&mut self, policy: Policy) {
         self.policy = policy;
+    }
+
+    pub(crate) fn put_restart_turn(&mut self, turn: RestartTurn) {
+        self.restart_turn = Some(turn);
     }
 
     pub(crate) fn put_retention(&mut self, retention: Retention) {

@@ -100,6 +100,7 @@ fn kind(entry: &Entry) -> Kind {
             Verdict::Reject(reason) if is_suspicious(reason) => Kind::Suspicious,
             Verdict::Reject(_) => Kind::Rejected,
         },
+        Entry::Maintained(_) => Kind::Changed,
         Entry::RejectsSummarized(_) => Kind::Suspicious,
         Entry::Changed(_) | Entry::BackupTaken { .. } | Entry::LevelRaised { .. } | Entry::TimeTurnedBack { .. } => {
             Kind::Changed

@@ -20,6 +20,7 @@ pub mod pending;
 pub mod plan;
 pub mod policy;
 pub mod reply;
+pub mod restart_turn;
 pub mod role;
 pub mod rule;
 pub mod statistics;

@@ -25,6 +25,7 @@ pub(crate) mod plans;
 pub(crate) mod policy;
 mod read;
 pub(crate) mod replies;
+pub(crate) mod restart_turn;
 pub(crate) mod roles;
 pub(crate) mod rules;
 pub(crate) mod statistics;

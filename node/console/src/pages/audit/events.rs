@@ -126,6 +126,7 @@ fn origin(state: &State, entry: &Entry, actor_name: Option<String>) -> Option<Te
         Entry::RejectsSummarized(rejects) => Some(client(rejects.client)),
         Entry::CodeQueued(send) => send.actor.map(by).or(send.client.map(client)),
         Entry::PhoneAnswered(phone) => state.token(phone.token).map(|token| words::token(token)),
+        Entry::Maintained(it) => Some(by(it.actor)),
         Entry::Changed(ChangeEntry { actor, .. })
         | Entry::JoinTokenDeleted { actor, .. }
         | Entry::JoinTokenIssued { actor, .. }
@@ -160,6 +161,7 @@ fn note(state: &State, entry: &Entry) -> Option<Text> {
         },
         Entry::PhoneAnswered(phone) if phone.answer == PhoneAnswer::WrongNumber => t("The wrong number was chosen"),
         Entry::JoinTokenIssued { expires_ms, .. } => t("Valid until {time}").with("time", Text::Time(*expires_ms)),
+        Entry::Maintained(it) => state.node(it.node)?.name.text(),
         Entry::AuditPruned { first_seq, .. } => t("The audit now begins with record {n}").with("n", first_seq),
         Entry::LevelRaised { to, .. } => t("Level {level}").with("level", to.to_string()),
         Entry::TimeTurnedBack { from_ms, .. } => t("The clocks had shown {time}").with("time", Text::Time(*from_ms)),

@@ -154,6 +154,7 @@ async fn join(visit: Visit) -> Outcome {
 fn upgrade_card(visit: &Visit, upgrade: &UpgradeStatus) -> Card {
     let card = Card::new(t("Upgrade")).lead(t("Install a new version on one node at a time, and restart it."));
     let card = card.part(Facts::default().with(t("Cluster level"), upgrade.level));
+    let card = card.part(Html::all(super::appliance::turn(visit)));
     match (upgrade.next, &upgrade.held_back) {
         (Some(_), _) if visit.may(Permission::ManageCluster) => {
             let question = t("New features become available. No node can go back to a former version after this.");

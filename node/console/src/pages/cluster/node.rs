@@ -6,10 +6,11 @@ use quorate_app::nodes::{JobState, NodeReport, Survey, Surveyed};
 use quorate_core::{Node, NodeId};
 
 use super::{live, words};
+use crate::pages::appliance;
 use crate::prelude::*;
 
 /// The node whose number is in the path.
-pub(super) fn named(visit: &Visit) -> Result<Arc<Node>, Refused> {
+pub(crate) fn named(visit: &Visit) -> Result<Arc<Node>, Refused> {
     let id = visit.segment(0).parse().map_err(|_| ProblemKind::NotFound)?;
     Ok(visit.state().node(NodeId(id)).ok_or(ProblemKind::NotFound)?.clone())
 }
@@ -21,6 +22,7 @@ pub(super) async fn show(visit: Visit) -> Outcome {
         .iter()
         .find(|node| visit.segment(0).parse() == Ok(node.member.id.0));
     let node = node.ok_or(ProblemKind::NotFound)?;
+    let upgrade = appliance::link(&visit, node).await;
     let (member, report) = (&node.member, node.report.as_ref());
     let vitals = live::vital_names().into_iter().zip(live::vitals(node));
     let facts = vitals
@@ -35,6 +37,7 @@ pub(super) async fn show(visit: Visit) -> Outcome {
         .lead(words::place(&survey, member))
         .badge(words::standing(node))
         .action(Html::all(restart_button(&visit, &survey, node)))
+        .action(Html::all(upgrade))
         .action(Html::all(remove_button(&visit, &survey, node)))
         .part(Html::all(trouble))
         .part(Card::new(t("Service")).part(facts));

@@ -299,6 +299,11 @@ pub fn commands() -> Vec<Command> {
                 counter: 29,
             },
         }),
+        Command::Maintain(Maintain {
+            actor: Actor::Root { uid: 0 },
+            node,
+            step: Maintenance::TakeTurn(3),
+        }),
         Command::BackUp(BackUp {
             actor: Some(Actor::Root { uid: 1_000 }),
             node,

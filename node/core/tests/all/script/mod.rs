@@ -10,6 +10,7 @@ pub mod devices;
 pub mod enrolling;
 pub mod level;
 mod login;
+mod maintain;
 mod passkeys;
 mod passwords;
 mod pending;
@@ -135,6 +136,7 @@ impl World {
             "remember" => self.remember(&Words::parse(rest)),
             "rehash" => self.rehash(&Words::parse(rest)),
             "send-code" | "ask-caller" | "queue" | "report" => self.sending(verb, &Words::parse(rest)),
+            "maintain" => self.maintain(&Words::parse(rest)),
             "turn" => self.turn(&Words::parse(rest)),
             "phone" => self.phone(&Words::parse(rest)),
             "enrol-phone" => self.enrol_phone(&Words::parse(rest)),

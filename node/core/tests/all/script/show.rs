@@ -239,6 +239,7 @@ impl World {
                     format!("message {} after {} attempts", entry.report.label(), entry.attempts)
                 }
                 Entry::PhoneAnswered(entry) => format!("phone says {} at node {}", entry.answer.label(), entry.node),
+                Entry::Maintained(it) => format!("{:?} of node {}, by {:?}", it.step, it.node, it.actor),
                 Entry::BackupTaken { actor, node } => format!("backup taken at node {node}, by {actor:?}"),
                 Entry::LevelRaised { actor, node, to } => format!("level {to} at node {node}, by {actor:?}"),
                 Entry::TimeTurnedBack { node, from_ms, to_ms } => {

@@ -40,6 +40,7 @@ pub fn command_name(command: &Command) -> &'static str {
         Command::BeginSession(_) => "BeginSession",
         Command::EndSession(_) => "EndSession",
         Command::SpendForm(_) => "SpendForm",
+        Command::Maintain(_) => "Maintain",
         Command::BackUp(_) => "BackUp",
         Command::RaiseLevel(_) => "RaiseLevel",
         Command::TurnBackTime(_) => "TurnBackTime",

@@ -9,6 +9,7 @@ use quorate_api::AuditRecord;
 use quorate_core::audit::{
     AuditRecord as Stored, ChangeEntry, Entry, LoginEntry, Object, RejectsEntry, ReportEntry, RestoreEntry, SendEntry,
 };
+use quorate_core::command::Maintenance;
 use quorate_core::{Actor, ClientId, Report, State, UserId, Verdict};
 
 /// Converts a record to the API's format; objects get their current names in `state`.
@@ -63,6 +64,13 @@ pub fn record(state: &State, stored: &Stored) -> AuditRecord {
             node: Some(by.0),
             details: details([("removed", damaged.to_string()), ("successor", successor.to_string())]),
             ..blank
+        },
+        Entry::Maintained(it) => AuditRecord {
+            details: details([match it.step {
+                Maintenance::TakeTurn(turn) | Maintenance::EndTurn(turn) => ("turn", turn.to_string()),
+                Maintenance::Upgrade(digest) => ("sha256", data_encoding::HEXLOWER.encode(&digest)),
+            }]),
+            ..by_or_node(state, Some(&it.actor), it.node.0, blank)
         },
         Entry::BackupTaken { actor, node } => by_or_node(state, actor.as_ref(), node.0, blank),
         Entry::LevelRaised { actor, node, to } => AuditRecord {

@@ -1,0 +1,97 @@
+//! The upgrade of an appliance, and the turn to restart.
+
+use quorate_api::upgrade::EndRestartTurn;
+use quorate_app::limits::UPGRADE_BYTES;
+use quorate_app::nodes::{NotSent, Surveyed};
+use quorate_core::{Node, NodeId};
+
+use super::cluster::node::named;
+use crate::prelude::*;
+
+const UPGRADE: &str = "/cluster/nodes/{node}/upgrade";
+const END_TURN: &str = "/cluster/end-turn";
+
+pub(super) fn routes(routes: Routes) -> Routes {
+    routes
+        .page(UPGRADE, Permission::ManageCluster, show)
+        .upload(UPGRADE, Permission::ManageCluster, UPGRADE_BYTES, send)
+        .dangerous(END_TURN, Permission::ManageCluster, end_turn)
+}
+
+/// Leads to the upgrade, if the node is an appliance.
+pub(super) async fn link(visit: &Visit, node: &Surveyed) -> Option<Link> {
+    node.report.as_ref().filter(|_| visit.may(Permission::ManageCluster))?;
+    visit.console.nodes.upgrade_progress(node.member.id).await?;
+    Some(Link::new(t("Upgrade"), address(node.member.id)).class("button"))
+}
+
+async fn show(visit: Visit) -> Outcome {
+    let node = named(&visit)?;
+    page(&visit, &node, None).await
+}
+
+async fn send(visit: Visit) -> Outcome {
+    let node = named(&visit)?;
+    let mistake = match visit.upload("file").map(|file| &file.content) {
+        Some(Some(file)) if !file.is_empty() => {
+            match visit.console.nodes.send_upgrade(visit.actor(), node.id, file).await {
+                Ok(()) => {
+                    return visit.done(
+                        &address(node.id),
+                        t("The file was sent. Reload this page to follow it."),
+                    );
+                }
+                Err(NotSent::Admin(error)) => return Err(error.into()),
+                Err(NotSent::Machine(why)) => t("The file was not sent: {why}.").with("why", Text::Said(why)),
+            }
+        }
+        _ => t("Choose an upgrade file of at most {size} MiB.").with("size", UPGRADE_BYTES >> 20),
+    };
+    page(&visit, &node, Some(mistake)).await
+}
+
+async fn page(visit: &Visit, node: &Node, mistake: Option<Text>) -> Outcome {
+    let progress = visit.console.nodes.upgrade_progress(node.id).await;
+    let page = Page::new(t("Upgrade"))
+        .under(node.name.text(), format!("/cluster/nodes/{}", node.id.0))
+        .lead(t(
+            "The appliance checks the signature, takes a backup and restarts. If that fails, it goes back.",
+        ));
+    let Some(progress) = progress else {
+        return visit.show(page.part(Notice::warning(t("This node does not answer, or is not an appliance."))));
+    };
+    let last = (!progress.is_empty()).then(|| Facts::default().with(t("State"), Text::Said(progress)));
+    let mut form = Form::new(
+        visit,
+        address(node.id),
+        t("Install and restart"),
+        vec![Field::file("file", t("File"))],
+    );
+    if let Some(mistake) = mistake {
+        form = form.error("file", mistake);
+    }
+    visit.show(page.part(Card::new(&node.name).part(Html::all(last)).part(form)))
+}
+
+fn address(node: NodeId) -> String {
+    format!("/cluster/nodes/{}/upgrade", node.0)
+}
+
+/// Says which node has the turn to restart, if one has.
+pub(super) fn turn(visit: &Visit) -> Option<Notice> {
+    let state = visit.state();
+    let holder = state.node(state.restart_turn().holder?)?;
+    let sentence = t("{node} has the turn to restart. Updates of the other nodes wait for it.");
+    let end = visit.may(Permission::ManageCluster).then(|| {
+        Action::new(t("End the turn"), END_TURN).confirmed(t("Another node may then restart at the same time."))
+    });
+    Some(Notice::warning(sentence.with("node", &holder.name)).part(Html::all(end)))
+}
+
+async fn end_turn(visit: Visit) -> Outcome {
+    visit
+        .api(END_RESTART_TURN)
+        .send(&EndRestartTurn { force: true })
+        .await?;
+    visit.done("/cluster", t("Turn to restart ended"))
+}

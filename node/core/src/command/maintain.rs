@@ -1,0 +1,85 @@
+//! Maintenance of a machine: the turn to restart, which one node has at a time, and upgrades that are sent to it.
+//!
+//! The turn never expires. A node that does not come back from an update keeps it, so the update reaches no other node.
+
+use minicbor::{Decode, Encode};
+
+use crate::{
+    command::Actor, decide::Decided, event::Event, ids::NodeId, outcome::Refusal, permissions::Permission, state::State,
+};
+
+/// One step of a machine's maintenance, and its audit record.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
+pub struct Maintain {
+    /// On whose behalf.
+    #[n(0)]
+    pub actor: Actor,
+    /// The node whose machine it is.
+    #[n(1)]
+    pub node: NodeId,
+    /// What happens.
+    #[n(2)]
+    pub step: Maintenance,
+}
+
+/// What happens to a machine.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
+pub enum Maintenance {
+    /// It takes the turn with this number, which must be the next. The node has seen the others healthy while the turn
+    /// was free; if another one has had a turn since, that says nothing any more.
+    #[n(0)]
+    TakeTurn(#[n(0)] u64),
+    /// Its turn with this number ends. A late copy ends no later turn.
+    #[n(1)]
+    EndTurn(#[n(0)] u64),
+    /// It is sent the upgrade file with this SHA-256. Proposing it again adds a second audit record.
+    #[n(2)]
+    Upgrade(#[cbor(n(0), with = "minicbor::bytes")] [u8; 32]),
+}
+
+/// The latest turn to restart.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Encode, Decode)]
+pub struct RestartTurn {
+    /// How many there have been.
+    #[n(0)]
+    pub number: u64,
+    /// None once it has ended.
+    #[n(1)]
+    pub holder: Option<NodeId>,
+}
+
+impl Maintain {
+    pub(crate) fn decide(&self, state: &State) -> Result<Decided, Refusal> {
+        self.actor.permit(state, Permission::ManageCluster)?;
+        state.node(self.node).ok_or(Refusal::NotFound)?;
+        let turn = state.restart_turn();
+        let holds = |number| turn.number == number && turn.holder == Some(self.node);
+        let happens = match self.step {
+            Maintenance::TakeTurn(number) if holds(number) => false,
+            Maintenance::TakeTurn(number) if turn.holder.is_none() && number == turn.number + 1 => true,
+            Maintenance::TakeTurn(_) => return Err(Refusal::Conflict),
+            Maintenance::EndTurn(number) => holds(number),
+            Maintenance::Upgrade(_) => true,
+        };
+        let event = happens.then_some(Event::Maintained(*self));
+        Ok(Decided::done(state.revision(), event.into_iter().collect()))
+    }
+
+    /// The turn after this step, if it changes.
+    pub(crate) fn turn(&self) -> Option<RestartTurn> {
+        let (number, holder) = match self.step {
+            Maintenance::TakeTurn(number) => (number, Some(self.node)),
+            Maintenance::EndTurn(number) => (number, None),
+            Maintenance::Upgrade(_) => return None,
+        };
+        Some(RestartTurn { number, holder })
+    }
+
+    pub(crate) fn label(&self) -> &'static str {
+        match self.step {
+            Maintenance::TakeTurn(_) => "restart_turn_taken",
+            Maintenance::EndTurn(_) => "restart_turn_ended",
+            Maintenance::Upgrade(_) => "upgrade_sent",
+        }
+    }
+}

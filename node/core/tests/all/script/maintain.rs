@@ -1,0 +1,21 @@
+//! The turn to restart, and upgrades of machines.
+
+use quorate_core::{
+    Command, NodeId,
+    command::{Maintain, Maintenance},
+};
+
+use super::{World, words::Words};
+
+impl World {
+    /// `maintain take turn=1 node=2`, `maintain end turn=1`, `maintain upgrade`.
+    pub fn maintain(&mut self, words: &Words) {
+        let step = match &*words.plain[0] {
+            "take" => Maintenance::TakeTurn(words.number("turn", 1)),
+            "end" => Maintenance::EndTurn(words.number("turn", 1)),
+            _ => Maintenance::Upgrade([7; 32]),
+        };
+        let (actor, node) = (self.actor(words), NodeId(words.number("node", 1)));
+        self.apply_and_say(&Command::Maintain(Maintain { actor, node, step }));
+    }
+}
