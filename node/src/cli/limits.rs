@@ -30,3 +30,29 @@ pub const KEY_FILE_BYTES: usize = 4_096;
 
 /// Users of the demo in one import, with a token each: two fifths of the rows that a node holds for one import.
 pub const CROWD_PER_IMPORT: usize = 50_000;
+
+/// Pause between two pictures of `status --watch`. Each costs every node one report.
+pub const WATCH_PAUSE: Duration = Duration::from_secs(1);
+
+/// How long the live view and `doctor` wait for one answer. Even a node without a quorum needs less than half of it.
+pub const LOOK_TIMEOUT: Duration = Duration::from_secs(10);
+
+/// Flushes that `doctor` times: enough for a median, too few to delay logins.
+pub const FLUSHES: usize = 15;
+
+/// A lookup that takes longer has waited for a dead name server, as every new connection between nodes will.
+pub const SLOW_LOOKUP: Duration = Duration::from_secs(1);
+
+/// UDP payloads between nodes: from what QUIC needs (RFC 9000 section 14) to the largest that is tried.
+pub const DATAGRAM_BYTES: std::ops::RangeInclusive<u32> = 1_200..=1_452;
+
+/// The search for a path's MTU ends when its steps are under 20 bytes, so it may stay two steps short.
+pub const MTU_SLACK_BYTES: u32 = 40;
+
+pub const DAY_MS: u64 = 86_400_000;
+
+/// A certificate that renews itself never gets this close to its end, and there is still time to order another.
+pub const CERTIFICATE_WARNING_MS: u64 = 14 * DAY_MS;
+
+/// Log lines in a support bundle: about 1 MB, which passes as an attachment.
+pub const SUPPORT_LOG_LINES: usize = 10_000;

@@ -20,6 +20,8 @@ mod otpauth;
 mod output;
 mod phone;
 mod radius;
+mod status;
+mod support;
 mod table;
 mod terminal;
 #[cfg(test)]
@@ -78,7 +80,7 @@ enum Command {
     Run(node::run::Run),
     Join(node::join::Join),
     JoinToken(admin::join_token::JoinTokenCommand),
-    Status(admin::cluster::Status),
+    Status(status::Status),
     Drain(admin::cluster::Drain),
     Leave(admin::cluster::Leave),
     Remove(admin::cluster::Remove),
@@ -110,6 +112,7 @@ enum Command {
     Code(code::Code),
     Config(config::ConfigCommand),
     Doctor(doctor::Doctor),
+    SupportBundle(support::SupportBundle),
     Demo(demo::Demo),
     Completions(Completions),
     /// Explain the exit codes
@@ -199,6 +202,7 @@ fn perform(command: Command, context: &Context) -> Done {
         Command::Code(it) => it.perform(context),
         Command::Config(it) => it.perform(context),
         Command::Doctor(it) => block_on(it.perform(context)),
+        Command::SupportBundle(it) => block_on(it.perform(context)),
         Command::Demo(it) => block_on(it.perform(context)),
         Command::Completions(it) => {
             clap_complete::generate(it.shell, &mut Cli::command(), "quorate", &mut std::io::stdout());

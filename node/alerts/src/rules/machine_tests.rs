@@ -74,6 +74,18 @@ fn a_rate_needs_enough_logins() {
 }
 
 #[test]
+fn a_member_is_down_until_it_is_no_longer_listed() {
+    let mut machine = machine([Rule::of(RuleKind::MemberDown)]);
+    let down = vec![("izmir-1".to_owned(), 1_000)];
+    machine.observe(4_000, &Fact::Members { down });
+    assert_eq!(over(&mut machine, 4..9), []);
+    let wanted = "the node izmir-1 has been down since 1970-01-01T00:00:01.000Z";
+    assert_eq!(machine.due(9_000)[0].text, wanted);
+    machine.observe(10_000, &Fact::Members { down: Vec::new() });
+    assert_eq!(phases(&over(&mut machine, 10..100)), [(Phase::Over, 0)]);
+}
+
+#[test]
 fn each_gateway_by_itself() {
     let mut machine = machine([Rule::of(RuleKind::GatewayDown), Rule::of(RuleKind::DirectoryDown)]);
     let gateway = |name: &str, down: Option<&str>| Fact::Gateway {

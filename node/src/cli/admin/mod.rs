@@ -134,7 +134,7 @@ fn confirm(yes: bool, question: &str) -> Done {
 }
 
 /// The text, or `-` if it is empty, so that no column looks forgotten.
-fn or_dash(text: &str) -> String {
+pub fn or_dash(text: &str) -> String {
     match text {
         "" => "-".to_owned(),
         text => text.to_owned(),

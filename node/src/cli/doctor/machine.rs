@@ -1,0 +1,196 @@
+//! Checks of this machine: files and their permissions, flush speed, and the time service.
+
+use std::fs::{self, File};
+use std::io::{self, Write};
+use std::os::unix::fs::{MetadataExt, PermissionsExt};
+use std::path::{Path, PathBuf};
+use std::time::{Duration, Instant};
+
+use super::finding::{Finding, bad, good, warning};
+use crate::cli::limits;
+use crate::config::{Config, KeySource};
+
+/// As in /proc/PID/comm, which keeps 15 characters.
+const TIME_SERVICES: [&str; 5] = ["chronyd", "ntpd", "ntp-daemon", "systemd-timesyn", "phc2sys"];
+
+pub fn check(config: &Config) -> Vec<Finding> {
+    let mut findings = vec![data_directory(config), application_key(config)];
+    findings.extend(permissions(config));
+    if config.node.data_dir.is_dir() {
+        findings.push(flush(time_flushes(&config.node.data_dir), config.cluster.heartbeat_ms));
+    }
+    findings.push(time_service(Path::new("/proc")));
+    findings
+}
+
+fn data_directory(config: &Config) -> Finding {
+    let path = &config.node.data_dir;
+    match mode_of(path) {
+        Err(e) => bad(
+            "data directory",
+            format!("{}: {e}", path.display()),
+            "run quorate init (new cluster) or quorate join (existing cluster)",
+        ),
+        Ok(mode) if mode & 0o022 != 0 => bad(
+            "data directory",
+            format!("{} is writable by others ({mode:04o})", path.display()),
+            format!("chmod go-w {}", path.display()),
+        ),
+        Ok(_) => good("data directory", path.display().to_string()),
+    }
+}
+
+fn application_key(config: &Config) -> Finding {
+    let check = "application key";
+    let file = match &config.key {
+        KeySource::File(file) | KeySource::PassphraseFile(file) => file,
+        KeySource::SystemdCredential(name) => {
+            return good(check, format!("credential {name}, which only the service can read"));
+        }
+        KeySource::PassphraseEnv(name) => return good(check, format!("passphrase in ${name} of the service")),
+    };
+    match mode_of(file) {
+        Err(e) => bad(
+            check,
+            format!("{}: {e}", file.display()),
+            "quorate init or join creates it; no secret can be read without it",
+        ),
+        Ok(mode) if mode & 0o077 != 0 => bad(
+            check,
+            format!("{} is accessible to others ({mode:04o})", file.display()),
+            format!("chmod 600 {}", file.display()),
+        ),
+        Ok(_) => good(check, file.display().to_string()),
+    }
+}
+
+fn mode_of(path: &Path) -> std::io::Result<u32> {
+    Ok(std::fs::metadata(path)?.permissions().mode() & 0o7777)
+}
+
+fn permissions(config: &Config) -> Vec<Finding> {
+    let (check, root) = ("permissions", &config.node.data_dir);
+    let mut findings = Vec::new();
+    if let Ok(owner) = fs::metadata(root).map(|it| it.uid())
+        && let Some(file) = not_owned_by(owner, root)
+    {
+        let found = format!("{} has another owner than the data directory", file.display());
+        findings.push(warning(check, found, format!("chown -R {owner} {}", root.display())));
+    }
+    let has = |file: &Path, bits: u32| mode_of(file).is_ok_and(|mode| mode & bits != 0);
+    let secrets = config.https.certificate.iter().map(|own| &own.key_file);
+    let secrets = secrets.chain(config.webhooks.iter().map(|webhook| &webhook.secret_file));
+    let secrets = secrets.chain(config.syslog.iter().filter_map(|server| server.key.as_ref()));
+    for file in secrets.filter(|file| has(file, 0o007)).map(|file| file.display()) {
+        findings.push(warning(
+            check,
+            format!("{file} is accessible to everybody"),
+            format!("chmod o= {file}"),
+        ));
+    }
+    if let Some(file) = config
+        .file
+        .as_deref()
+        .filter(|file| has(file, 0o002))
+        .map(Path::display)
+    {
+        findings.push(warning(
+            check,
+            format!("{file} is writable by everybody"),
+            format!("chmod o-w {file}"),
+        ));
+    }
+    if findings.is_empty() {
+        findings.push(good(check, "no stray owner, no secret open to everybody"));
+    }
+    findings
+}
+
+/// A file such as root leaves behind by running the node once by hand.
+fn not_owned_by(owner: u32, directory: &Path) -> Option<PathBuf> {
+    let entries = fs::read_dir(directory).ok()?.flatten();
+    entries
+        .filter(|entry| entry.file_name() != "lost+found")
+        .find_map(|entry| match entry.metadata().ok()? {
+            found if found.uid() != owner => Some(entry.path()),
+            found if found.is_dir() => not_owned_by(owner, &entry.path()),
+            _ => None,
+        })
+}
+
+/// The median time to append a block and flush it, as the log does.
+fn time_flushes(directory: &Path) -> io::Result<Duration> {
+    let path = directory.join(format!("doctor-{}.tmp", std::process::id()));
+    let mut file = File::create_new(&path)?;
+    // Removed first, so that Ctrl-C on a disk that hangs leaves nothing behind.
+    fs::remove_file(&path)?;
+    let mut times = Vec::new();
+    while times.len() < limits::FLUSHES && times.iter().sum::<Duration>() < limits::LOOK_TIMEOUT {
+        let begun = Instant::now();
+        file.write_all(&[0x55; 4_096])?;
+        file.sync_data()?;
+        times.push(begun.elapsed());
+    }
+    times.sort_unstable();
+    Ok(times[times.len() / 2])
+}
+
+/// A round trip and a flush must fit into one heartbeat, so a flush gets half of it.
+fn flush(measured: io::Result<Duration>, heartbeat_ms: u64) -> Finding {
+    let check = "flush speed";
+    let took = match measured {
+        Ok(took) => took,
+        Err(e) => {
+            return warning(
+                check,
+                format!("not measured: {e}"),
+                "run as root, and check for a full disk",
+            );
+        }
+    };
+    let found = format!("{:.1} ms", took.as_secs_f64() * 1e3);
+    match took * 2 <= Duration::from_millis(heartbeat_ms) {
+        true => good(check, found),
+        false => warning(
+            check,
+            format!("{found}, and every login waits for a flush"),
+            "move the data directory to a local SSD; or raise cluster.heartbeat_ms and the election timeouts",
+        ),
+    }
+}
+
+/// The nodes compare their clocks with each other, which does not show that all of them drift from the tokens.
+fn time_service(processes: &Path) -> Finding {
+    let entries = fs::read_dir(processes).into_iter().flatten().flatten();
+    let mut names = entries.filter_map(|entry| fs::read_to_string(entry.path().join("comm")).ok());
+    match names.find(|name| TIME_SERVICES.contains(&name.trim())) {
+        Some(name) => good("clock", format!("a time service is running ({})", name.trim())),
+        None => warning(
+            "clock",
+            "no time service is running",
+            "apt install chrony (in a container: on its host)",
+        ),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_flush_may_take_half_a_heartbeat() {
+        assert!(!flush(Ok(Duration::from_millis(30)), 60).warning);
+        assert!(flush(Ok(Duration::from_millis(31)), 60).warning);
+    }
+
+    #[test]
+    fn a_time_service_is_found_among_the_processes() -> io::Result<()> {
+        let processes = tempfile::tempdir()?;
+        fs::create_dir(processes.path().join("7"))?;
+        for (name, is_missing) in [("sshd\n", true), ("chronyd\n", false)] {
+            fs::write(processes.path().join("7/comm"), name)?;
+            assert_eq!(time_service(processes.path()).warning, is_missing);
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,113 @@
+//! Checks of the cluster, from what the node knows: quorum, members, certificates, backups.
+
+use quorate_api::{BackupStatus, CertificateExpiry, ClusterStatus, NodeStatus, NodeVitals};
+use quorate_app::counted;
+
+use super::finding::{Finding, bad, good, warning};
+use crate::cli::limits;
+use crate::cli::output::utc;
+use crate::cli::status::{View, down_since, hindrance};
+
+pub fn check(view: &View, now_ms: u64) -> Vec<Finding> {
+    let mut findings = vec![cluster(&view.status)];
+    for (node, report) in view.nodes().filter(|(node, _)| node.id != view.status.node) {
+        findings.push(member(node, report, now_ms));
+    }
+    if let Some((node, Some(own))) = view.nodes().find(|(node, _)| node.id == view.status.node) {
+        findings.extend(own.certificates.iter().map(|one| certificate(one, now_ms)));
+        findings.extend((!node.witness).then(|| backups(view.status.backups.as_ref())));
+    }
+    findings
+}
+
+fn cluster(status: &ClusterStatus) -> Finding {
+    let nodes = counted(status.nodes.len(), "node");
+    if !status.quorum {
+        let remedy = "most voters must run and reach each other (cluster port, UDP); \
+                      if they are lost for good: quorate recover --help";
+        return bad("cluster", "no quorum", remedy);
+    }
+    if status.nodes.len() < 3 {
+        return bad(
+            "cluster",
+            nodes,
+            "three nodes survive the loss of one: quorate join-token create",
+        );
+    }
+    let leader = status.leader.map_or("unknown".into(), |id| id.to_string());
+    good("cluster", format!("{nodes}, leader {leader}"))
+}
+
+fn member(node: &NodeStatus, report: Option<&NodeVitals>, now_ms: u64) -> Finding {
+    let NodeStatus { id, name, cluster, .. } = node;
+    if let Some(down) = down_since(node, now_ms) {
+        let remedy =
+            format!("start {name}, or let UDP reach {cluster} (MTU 1280); if it is lost for good: quorate remove {id}");
+        return bad("member", format!("{name}: {down}"), remedy);
+    }
+    let silent = node.version.is_none().then_some("no answer just now");
+    match silent.or_else(|| hindrance(node, report?)) {
+        Some(trouble) => warning(
+            "member",
+            format!("{name}: {trouble}"),
+            format!("on {name}, run: quorate doctor"),
+        ),
+        None => good("member", format!("{name} answers at {cluster}")),
+    }
+}
+
+fn certificate(expiry: &CertificateExpiry, now_ms: u64) -> Finding {
+    let (check, name, at) = ("certificate", &expiry.certificate, utc(expiry.expires_ms));
+    let remedy = match name.as_str() {
+        "https" => "renew https.certificate; with ACME, see the node's log",
+        "authority" => "quorate authority rotate",
+        _ => "check the clock, then see: quorate certificate --help",
+    };
+    match expiry.expires_ms.checked_sub(now_ms) {
+        None => bad(check, format!("{name}: expired on {at} UTC"), remedy),
+        Some(..limits::CERTIFICATE_WARNING_MS) => warning(check, format!("{name}: expires on {at} UTC"), remedy),
+        Some(_) => good(check, format!("{name}: valid until {at} UTC")),
+    }
+}
+
+fn backups(status: Option<&BackupStatus>) -> Finding {
+    let check = "backups";
+    let Some(status) = status else {
+        return warning(
+            check,
+            "turned off on this node",
+            "turn them on in [backup], unless another node takes them",
+        );
+    };
+    match (&status.failed, status.last_ms) {
+        (Some(why), _) => warning(
+            check,
+            why,
+            format!("check space and permissions of {}", status.directory),
+        ),
+        (None, None) => warning(
+            check,
+            "none verified yet",
+            "the first is due ten minutes after the start",
+        ),
+        (None, Some(at_ms)) => good(check, format!("last verified on {} UTC", utc(at_ms))),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_certificate_is_a_warning_for_two_weeks_and_then_a_failure() {
+        let expiry = CertificateExpiry {
+            certificate: "node".into(),
+            expires_ms: 30 * limits::DAY_MS,
+        };
+        let found = [15, 17, 31].map(|day| certificate(&expiry, day * limits::DAY_MS));
+        assert_eq!(
+            found.map(|it| (it.ok, it.warning)),
+            [(true, false), (true, true), (false, false)]
+        );
+    }
+}

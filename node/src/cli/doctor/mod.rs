@@ -1,0 +1,132 @@
+//! `quorate doctor`: checks whether this machine can be a node, and whether its node is healthy.
+
+mod finding;
+mod machine;
+mod members;
+mod network;
+
+use clap::Args;
+use quorate_api::{Check, Method, Readiness};
+
+pub use self::finding::text;
+use self::finding::{Finding, bad, good};
+use super::api::Api;
+use super::exit::{Done, Exit, Failure};
+use super::output::now_ms;
+use super::status::View;
+use super::{Context, limits};
+use crate::config::Config;
+
+/// Check this machine and its node, and suggest fixes
+///
+/// Checks permissions, flush speed, clock, ports, UDP buffers, DNS, the MTU between nodes, balancers, the node and its
+/// cluster. Changes nothing.
+#[derive(Debug, Args)]
+#[command(after_help = "\
+Examples:
+  quorate doctor
+  quorate doctor --json | jq '.[] | select(.ok | not)'
+
+Exits with 0 if every check passes, with 1 if one fails. Warnings do not count.")]
+pub struct Doctor {}
+
+impl Doctor {
+    pub async fn perform(self, context: &Context) -> Done {
+        let findings = examine(&context.config()?).await;
+        context.format.show(&findings, |findings| text(findings));
+        match findings.iter().filter(|finding| !finding.ok).count() {
+            0 => Ok(()),
+            n => Err(Failure::new(
+                Exit::Failed,
+                format!("{n} of {} checks failed", findings.len()),
+            )),
+        }
+    }
+}
+
+/// Runs every check that is possible, whether the node runs or not.
+pub async fn examine(config: &Config) -> Vec<Finding> {
+    let api = Api::at_socket(config.api.socket.clone()).with_timeout(limits::LOOK_TIMEOUT);
+    let mut findings = machine::check(config);
+    let (mut view, mut buffer_bytes) = (None, None);
+    let answer = api.exchange(Method::Get, "/readyz?verbose", None::<&()>).await;
+    match &answer {
+        Err(failure) => findings.push(absent(config, failure)),
+        Ok((_, body)) => {
+            findings.push(good("node", "running"));
+            if let Ok(readiness) = serde_json::from_slice::<Readiness>(body) {
+                findings.extend(readiness.checks.iter().map(ready));
+            }
+            match View::of(&api).await {
+                Ok(seen) => findings.extend(members::check(view.insert(seen), now_ms())),
+                Err(e) => findings.push(bad("cluster", e.message, "quorate status")),
+            }
+            buffer_bytes = receive_buffer_bytes(&api).await;
+        }
+    }
+    let is_running = !answer.is_err_and(|failure| failure.exit == Exit::Unavailable);
+    findings.extend(network::ports(config, is_running));
+    findings.extend(network::udp_buffers(config, buffer_bytes));
+    findings.extend(network::peers(config, view.as_ref()).await);
+    findings.extend(network::balancers(config, view.as_ref()));
+    findings
+}
+
+/// The node's metrics, in the text format of Prometheus.
+pub async fn metrics(api: &Api) -> Done<String> {
+    let body = api.succeed(Method::Get, "/metrics", None::<&()>).await?;
+    Ok(String::from_utf8_lossy(&body).into_owned())
+}
+
+async fn receive_buffer_bytes(api: &Api) -> Option<usize> {
+    let value = |line: &str| line.strip_prefix("quorate_radius_receive_buffer_bytes ")?.parse().ok();
+    metrics(api).await.ok()?.lines().find_map(value)
+}
+
+fn absent(config: &Config, failure: &Failure) -> Finding {
+    match failure.exit {
+        Exit::Unavailable => bad(
+            "node",
+            format!("nothing listens on {}", config.api.socket.display()),
+            "systemctl start quorate (or: quorate run); if it stops again: journalctl -u quorate",
+        ),
+        Exit::NotAllowed => bad("node", &failure.message, "sudo quorate doctor"),
+        _ => bad("node", "running, but it does not answer", "systemctl restart quorate"),
+    }
+}
+
+/// The node says first what is wrong, then why and what to do.
+fn ready(check: &Check) -> Finding {
+    let Check { name, detail, .. } = check;
+    if check.ok {
+        return good("ready", format!("{name}: {detail}"));
+    }
+    let (wrong, advice) = detail
+        .split_once("; ")
+        .unwrap_or((detail, "see quorate status and the node's log"));
+    bad("ready", format!("{name}: {wrong}"), advice)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_failing_check_says_why_and_what_to_do_within_80_columns() {
+        let check = Check {
+            name: "time".into(),
+            ok: false,
+            detail:
+                "no login is answered until 2026-12-21 05:06:31 UTC; the log's time is 60 min ahead, as the clocks \
+                     were wrong before; to end this now, run: quorate upgrade finalize"
+                    .into(),
+            took_ms: 0,
+        };
+        let wanted = "      CHECK  FOUND
+FAIL  ready  time: no login is answered until 2026-12-21 05:06:31 UTC
+
+ready  the log's time is 60 min ahead, as the clocks were wrong before
+       to end this now, run: quorate upgrade finalize";
+        assert_eq!(text(&[ready(&check)]), wanted);
+    }
+}

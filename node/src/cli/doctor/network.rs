@@ -1,0 +1,195 @@
+//! Checks of the network: ports, UDP buffers, names, the MTU between peers, and balancers.
+//!
+//! Only name lookups leave the machine. What is said of a path, the node has measured on its own connections.
+
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, TcpListener, UdpSocket};
+use std::time::Instant;
+
+use quorate_api::NodeStatus;
+use quorate_core::Cidr;
+use rustix::net::sockopt;
+
+use super::finding::{Finding, bad, good, warning};
+use crate::cli::limits;
+use crate::cli::status::View;
+use crate::config::Config;
+
+/// A running node holds its ports; otherwise they must be free.
+pub fn ports(config: &Config, is_running: bool) -> Vec<Finding> {
+    let listeners = [
+        ("RADIUS port", &config.radius.listen[..], "udp"),
+        ("console port", &config.console.listen[..], "tcp"),
+        ("HTTPS port", &config.https.listen[..], "tcp"),
+        ("cluster port", std::slice::from_ref(&config.cluster.listen), "udp"),
+    ];
+    let mut findings = Vec::new();
+    for (check, addresses, protocol) in listeners {
+        for address in addresses {
+            let tried = match protocol {
+                "udp" => UdpSocket::bind(address).map(drop),
+                _ => TcpListener::bind(address).map(drop),
+            };
+            findings.push(match (is_running, tried) {
+                (false, tried) => port(check, address, tried),
+                (true, Ok(())) => warning(
+                    check,
+                    format!("nothing listens on {address}/{protocol}"),
+                    "apply the changed configuration: systemctl restart quorate",
+                ),
+                (true, Err(_)) => good(check, format!("{address}/{protocol}")),
+            });
+        }
+    }
+    findings
+}
+
+fn port(check: &'static str, address: &SocketAddr, tried: std::io::Result<()>) -> Finding {
+    match tried {
+        Ok(()) => good(check, format!("{address} is free")),
+        Err(e) if e.kind() == std::io::ErrorKind::PermissionDenied => bad(
+            check,
+            format!("{address}: permission denied"),
+            "it needs root or CAP_NET_BIND_SERVICE, which the systemd unit has",
+        ),
+        Err(e) => bad(
+            check,
+            format!("{address}: {e}"),
+            format!("find what uses it: ss -lnp 'sport = :{}'", address.port()),
+        ),
+    }
+}
+
+/// `granted` is what the running node got, in bytes. Without it, the kernel is asked for the same.
+pub fn udp_buffers(config: &Config, granted: Option<usize>) -> Option<Finding> {
+    let (check, wanted) = ("UDP buffers", config.radius.receive_buffer_bytes as usize);
+    let granted = granted.or_else(|| {
+        let socket = UdpSocket::bind((Ipv4Addr::LOCALHOST, 0)).ok()?;
+        sockopt::set_socket_recv_buffer_size(&socket, wanted).ok()?;
+        // The kernel reports twice what it grants (socket(7)).
+        Some(sockopt::socket_recv_buffer_size(&socket).ok()? / 2)
+    })?;
+    Some(match granted >= wanted {
+        true => good(check, format!("{} KiB", granted >> 10)),
+        false => warning(
+            check,
+            format!(
+                "{} of {} KiB, so a burst may lose requests",
+                granted >> 10,
+                wanted >> 10
+            ),
+            format!("sysctl -w net.core.rmem_max={wanted}; keep that in /etc/sysctl.d, and restart the node"),
+        ),
+    })
+}
+
+/// The names of all members, and the path to each of the others.
+pub async fn peers(config: &Config, view: Option<&View>) -> Vec<Finding> {
+    let (mut names, mut paths) = (Vec::new(), Vec::new());
+    if let Some(own) = &config.cluster.advertise {
+        resolve(own, &mut names).await;
+    }
+    if let Some(View { status, .. }) = view {
+        for node in status.nodes.iter().filter(|node| node.id != status.node) {
+            let address = resolve(&node.cluster, &mut names).await;
+            paths.extend(address.and_then(|address| mtu(node, address.ip(), route_mtu(address)?)));
+        }
+    }
+    if names.is_empty() {
+        names.push(good("DNS", "no member's name to look up"));
+    }
+    names.into_iter().chain(paths).collect()
+}
+
+async fn resolve(host_port: &str, findings: &mut Vec<Finding>) -> Option<SocketAddr> {
+    if let Ok(address) = host_port.parse() {
+        return Some(address);
+    }
+    let begun = Instant::now();
+    let answer = tokio::time::timeout(limits::LOOK_TIMEOUT, tokio::net::lookup_host(host_port)).await;
+    let address = answer.ok().and_then(|found| found.ok()?.next());
+    let remedy = "check /etc/resolv.conf, or list the members in /etc/hosts";
+    findings.push(match (address, begun.elapsed()) {
+        (None, _) => bad("DNS", format!("{host_port} does not resolve"), remedy),
+        (_, took) if took > limits::SLOW_LOOKUP => {
+            warning("DNS", format!("{host_port} took {} ms", took.as_millis()), remedy)
+        }
+        (Some(address), _) => good("DNS", format!("{host_port} is {}", address.ip())),
+    });
+    address
+}
+
+/// What the kernel knows of the path. Connecting a UDP socket sends nothing.
+fn route_mtu(to: SocketAddr) -> Option<u32> {
+    let any: IpAddr = if to.is_ipv4() {
+        Ipv4Addr::UNSPECIFIED.into()
+    } else {
+        Ipv6Addr::UNSPECIFIED.into()
+    };
+    let socket = UdpSocket::bind((any, 0)).ok()?;
+    socket.connect(to).ok()?;
+    match to.is_ipv4() {
+        true => sockopt::ip_mtu(&socket).ok(),
+        false => sockopt::ipv6_mtu(&socket).ok(),
+    }
+}
+
+fn mtu(node: &NodeStatus, ip: IpAddr, route: u32) -> Option<Finding> {
+    let (name, headers) = (&node.name, if ip.is_ipv4() { 28 } else { 48 });
+    let least = limits::DATAGRAM_BYTES.start() + headers;
+    if route < least {
+        let found = format!("{name}: the route carries {route} bytes, and nodes need {least}");
+        return Some(bad(
+            "MTU",
+            found,
+            format!("raise the MTU of the narrowest link: tracepath {ip}"),
+        ));
+    }
+    let passed = u32::from(node.datagram_bytes.filter(|_| node.down_since_ms.is_none())?) + headers;
+    let expected = route.min(limits::DATAGRAM_BYTES.end() + headers);
+    Some(match passed + limits::MTU_SLACK_BYTES >= expected {
+        true => good("MTU", format!("{name}: {passed} bytes get through")),
+        false => warning(
+            "MTU",
+            format!("{name}: only {passed} bytes get through, the route says {route}"),
+            format!("find the link that drops larger packets: tracepath {ip}; let ICMP pass, or lower the route's MTU"),
+        ),
+    })
+}
+
+/// Which balancers are declared, and the traces of one that is not.
+pub fn balancers(config: &Config, view: Option<&View>) -> Vec<Finding> {
+    let check = "balancers";
+    let declared: [(&str, &[Cidr]); _] = [
+        ("https.http_proxies", &config.https.proxies.http),
+        ("https.tcp_proxies", &config.https.proxies.tcp),
+    ];
+    let mut findings = Vec::new();
+    for (key, networks) in declared {
+        findings.extend(networks.iter().map(|network| good(check, format!("{key}: {network}"))));
+    }
+    let reports = view
+        .into_iter()
+        .flat_map(View::nodes)
+        .filter_map(|(node, report)| Some((&node.name, report?)));
+    for (name, report) in reports {
+        for dropped in &report.drops {
+            let (what, remedy) = match dropped.reason.as_str() {
+                "unknown_client" => ("unknown", "if it is a gateway: quorate client create"),
+                "invalid" => (
+                    "unreadable",
+                    "only senders listed there may send the header, and they must",
+                ),
+                _ => continue,
+            };
+            findings.push(warning(
+                check,
+                format!("{name} drops RADIUS from {}: {what}", dropped.from),
+                format!("a balancer must keep the client's address; or use PROXY protocol and be in radius.proxies; {remedy}"),
+            ));
+        }
+    }
+    if findings.is_empty() {
+        findings.push(good(check, "none declared, and no sign of one"));
+    }
+    findings
+}

@@ -1,0 +1,151 @@
+//! The part of the status that seldom changes, or concerns only the node that answered.
+
+use quorate_api::{AuditExtent, BackupStatus, ClusterStatus, GatewayHealth, GatewayState, NodeStatus, TimeAhead};
+use quorate_app::counted;
+
+use crate::cli::admin::{or_dash, pending};
+use crate::cli::output::{Table, duration, facts, utc};
+
+pub fn text(status: &ClusterStatus) -> String {
+    let mut table = Table::new(&["NAME", "RADIUS, HTTPS, CLUSTER"]);
+    for node in &status.nodes {
+        table.row(vec![node.name.clone(), addresses(node)]);
+    }
+    let found = [
+        ("cluster", status.cluster_id.clone()),
+        ("term", status.term.to_string()),
+        ("level", status.level.to_string()),
+        ("clock", clock(status)),
+        ("disk", disk(status)),
+        ("audit", audit(&status.audit)),
+        ("backups", backups(status.backups.as_ref())),
+        (
+            "log",
+            format!(
+                "last {}, committed {}, applied {}, snapshot {}",
+                status.last_log_index,
+                status.committed_index,
+                status.applied_index,
+                status
+                    .snapshot_index
+                    .map_or("none".to_owned(), |index| index.to_string())
+            ),
+        ),
+    ];
+    let head = facts(&found);
+    let waiting = match status.pending_changes.as_slice() {
+        [] => String::new(),
+        waiting => format!(
+            "\n\nPending changes, which are undone unless confirmed (quorate confirm):\n{}",
+            pending::table(waiting)
+        ),
+    };
+    let gateways = match status.gateways.as_slice() {
+        [] => String::new(),
+        gateways => format!("\n\nGateways, as seen from this node:\n{}", gateway_table(gateways)),
+    };
+    format!("{head}\n\n{}{gateways}{waiting}", table.render("no nodes"))
+}
+
+fn clock(status: &ClusterStatus) -> String {
+    match status.clock_ahead_ms {
+        None => "the cluster's time is not known yet".to_owned(),
+        Some(ahead_ms) if status.clock_in_time => format!("in sync ({ahead_ms:+} ms)"),
+        Some(ahead_ms) => format!("WRONG by {ahead_ms:+} ms: set it; this node accepts no time-based codes"),
+    }
+}
+
+/// What is wrong, and below it what to do.
+pub fn log_time(ahead: Option<&TimeAhead>) -> Vec<(&'static str, String)> {
+    let Some(TimeAhead {
+        by_ms,
+        until_ms,
+        remedy,
+    }) = ahead
+    else {
+        return Vec::new();
+    };
+    let (by, until) = (duration(*by_ms), utc(*until_ms));
+    let found = format!("AHEAD by {by}: no login is answered until {until} UTC");
+    let remedy = remedy.split("; ").map(|step| ("", step.to_owned()));
+    std::iter::once(("log's time", found)).chain(remedy).collect()
+}
+
+fn disk(status: &ClusterStatus) -> String {
+    let free = status
+        .disk_free_bytes
+        .map_or("?".to_owned(), |bytes| (bytes >> 20).to_string());
+    if status.disk_short {
+        format!("FULL ({free} MiB left): free some space; this node accepts no new work")
+    } else if status.disk_waiting_ms > 1_000 {
+        format!("STALLED: a write has been waiting for {} ms", status.disk_waiting_ms)
+    } else {
+        format!("{free} MiB free")
+    }
+}
+
+/// One host with three ports, as usual, or three addresses.
+fn addresses(node: &NodeStatus) -> String {
+    let all = [&node.radius, &node.https, &node.cluster];
+    let split = all.map(|address| address.rsplit_once(':').unwrap_or((address, "")));
+    let [(host, _), ..] = split;
+    match split.iter().all(|(other, _)| *other == host) {
+        true => format!("{host} {}", split.map(|(_, port)| port).join(" ")),
+        false => all.map(String::as_str).join(" "),
+    }
+}
+
+fn gateway_table(gateways: &[GatewayHealth]) -> String {
+    let mut table = Table::new(&["GATEWAY", "KIND", "CHANNELS", "STATE", "LAST ERROR"]);
+    for gateway in gateways {
+        let error = match gateway.last_error_ms {
+            Some(at_ms) => format!("{} UTC: {}", utc(at_ms), gateway.last_error),
+            None => or_dash(&gateway.last_error),
+        };
+        table.row(vec![
+            gateway.name.clone(),
+            or_dash(&gateway.kind),
+            gateway.channels.join(", "),
+            gateway_state(gateway),
+            error,
+        ]);
+    }
+    table.render("")
+}
+
+fn gateway_state(gateway: &GatewayHealth) -> String {
+    match (gateway.state, gateway.backing_off_ms) {
+        (GatewayState::Up, _) => "up".to_owned(),
+        (GatewayState::Unasked, _) => "not used yet".to_owned(),
+        (GatewayState::Down, _) => "DOWN".to_owned(),
+        (GatewayState::BackingOff, None) => "DOWN, backing off".to_owned(),
+        (GatewayState::BackingOff, Some(ms)) => format!("DOWN, backing off for {}", duration(ms)),
+        (GatewayState::Disabled, _) => "disabled".to_owned(),
+    }
+}
+
+fn backups(backups: Option<&BackupStatus>) -> String {
+    let Some(backups) = backups else {
+        return "none on this node (see [backup] in its configuration)".to_owned();
+    };
+    let last = match backups.last_ms {
+        Some(at_ms) => format!("last on {} UTC in {}", utc(at_ms), backups.directory),
+        None => format!("WARNING: none verified yet in {}", backups.directory),
+    };
+    match &backups.failed {
+        Some(why) => format!("FAILED: {why}; {last}"),
+        None => last,
+    }
+}
+
+fn audit(extent: &AuditExtent) -> String {
+    let records = counted(extent.records, "record");
+    let missing = match extent.missing_segments {
+        0 => String::new(),
+        missing => format!(", {} missing here, being fetched", counted(missing, "segment")),
+    };
+    let index = extent.index.map_or(String::new(), |index| {
+        format!(", index being built ({} of {} segments)", index.indexed, index.of)
+    });
+    format!("{records}{missing}{index}")
+}

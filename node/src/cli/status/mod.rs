@@ -1,0 +1,118 @@
+//! `quorate status`: the cluster as one node sees it, once or as a live view.
+
+mod details;
+mod overview;
+#[cfg(test)]
+pub(super) mod tests;
+
+use std::io::{IsTerminal, stdout};
+
+use clap::Args;
+use quorate_api::{ClusterStatus, NodeStatus, NodeVitals, Vitals, endpoints};
+use serde::Serialize;
+
+pub use self::overview::hindrance;
+use super::api::{Api, Connection};
+use super::exit::{Done, Exit, Failure};
+use super::output::{Format, duration, now_ms, say, utc};
+use super::wrap::{prose, width_of};
+use super::{Context, limits};
+
+/// Show the cluster as seen from one node
+///
+/// Exits with 0 if that node can reach a quorum, and with 4 if it cannot.
+#[derive(Debug, Args)]
+#[command(after_help = "\
+Examples:
+  quorate status
+  quorate status --watch
+  quorate status --json | jq '.nodes[] | {name, role, down_since_ms}'
+  quorate status >/dev/null || echo \"no quorum here\"")]
+pub struct Status {
+    /// Update the view every second until Ctrl-C; with --json, print one line each time
+    #[arg(long, short)]
+    watch: bool,
+    #[command(flatten)]
+    at: Connection,
+}
+
+/// What one node knows of its cluster.
+#[derive(Debug, Serialize)]
+pub struct View {
+    #[serde(flatten)]
+    pub status: ClusterStatus,
+    /// None if the node cannot tell, as one of release 0.1.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub vitals: Option<Vitals>,
+}
+
+impl Status {
+    pub async fn perform(self, context: &Context) -> Done {
+        let api = self.at.api(context)?;
+        if self.watch {
+            return watch(&api.with_timeout(limits::LOOK_TIMEOUT), context.format).await;
+        }
+        let view = View::of(&api).await?;
+        context.format.show(&view, |view| text(view, now_ms()));
+        match view.status.quorum {
+            true => Ok(()),
+            false => Err(Failure::new(
+                Exit::Unavailable,
+                "this node cannot reach a quorum, so it answers no logins",
+            )
+            .advise("more than half of the voters must run and reach each other (cluster port, UDP)")),
+        }
+    }
+}
+
+impl View {
+    pub async fn of(api: &Api) -> Done<Self> {
+        let status = api.ask(endpoints::SHOW_CLUSTER, &[]).await?;
+        let vitals = api.ask(endpoints::SHOW_VITALS, &[]).await.ok();
+        Ok(View { status, vitals })
+    }
+
+    /// Every member, with its report if it has sent one.
+    pub fn nodes(&self) -> impl Iterator<Item = (&NodeStatus, Option<&NodeVitals>)> {
+        let report = move |id: u64| self.vitals.as_ref()?.nodes.iter().find(|node| node.id == id);
+        self.status.nodes.iter().map(move |node| (node, report(node.id)))
+    }
+}
+
+/// `down since 2026-12-25 04:10:07 UTC (3 min)`, if it is.
+pub fn down_since(node: &NodeStatus, now_ms: u64) -> Option<String> {
+    let since_ms = node.down_since_ms?;
+    let ago = duration(now_ms.saturating_sub(since_ms));
+    Some(format!("down since {} UTC ({ago})", utc(since_ms)))
+}
+
+fn text(view: &View, now_ms: u64) -> String {
+    format!("{}\n\n{}", overview::text(view, now_ms), details::text(&view.status))
+}
+
+/// Goes on while the node is away: a restart is what people want to watch.
+async fn watch(api: &Api, format: Format) -> Done {
+    loop {
+        match (View::of(api).await, format) {
+            (Err(failure), _) if failure.exit == Exit::NotAllowed => return Err(failure),
+            (Ok(view), Format::Json) => say(serde_json::json!(view)),
+            (Err(failure), Format::Json) => say(serde_json::json!({"error": failure.message})),
+            (Ok(view), Format::Text) => draw(&overview::text(&view, now_ms())),
+            (Err(failure), Format::Text) => draw(&prose(&failure.message, width_of(stdout()), 2)),
+        }
+        tokio::time::sleep(limits::WATCH_PAUSE).await;
+    }
+}
+
+/// Writes over the last picture, so that nothing flickers. No mode of the terminal is changed, so Ctrl-C leaves
+/// nothing to restore.
+fn draw(text: &str) {
+    let picture = format!("{} UTC\n\n{text}", utc(now_ms()));
+    if !stdout().is_terminal() {
+        return say(format!("{picture}\n"));
+    }
+    let rows = terminal_size::terminal_size().map_or(24, |(_, height)| usize::from(height.0));
+    let lines = Vec::from_iter(picture.lines().take(rows.saturating_sub(1)));
+    // ECMA-48: cursor home, erase the rest of the line, erase the rest of the screen.
+    say(format!("\x1b[H\x1b[K{}\x1b[J", lines.join("\n\x1b[K")));
+}

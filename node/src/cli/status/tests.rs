@@ -1,0 +1,103 @@
+//! What the status looks like.
+
+use quorate_api::{AuditExtent, GatewayHealth, GatewayState, NodeRole, TimeAhead};
+
+use super::*;
+
+pub fn status(voters: u64) -> ClusterStatus {
+    let node = |id| NodeStatus {
+        id,
+        name: format!("n{id}"),
+        site: "here".into(),
+        witness: false,
+        role: if id == 1 { NodeRole::Leader } else { NodeRole::Voter },
+        cluster: String::new(),
+        radius: String::new(),
+        https: String::new(),
+        down_since_ms: None,
+        datagram_bytes: None,
+        version: Some("0.2.0".into()),
+        lag: None,
+    };
+    ClusterStatus {
+        cluster_id: "00".into(),
+        node: 1,
+        leader: Some(1),
+        term: 1,
+        quorum: true,
+        last_log_index: 1,
+        committed_index: 1,
+        applied_index: 1,
+        snapshot_index: None,
+        clock_in_time: true,
+        clock_ahead_ms: Some(0),
+        time_ahead: None,
+        disk_short: false,
+        disk_free_bytes: Some(1 << 30),
+        disk_waiting_ms: 0,
+        level: 2,
+        audit: AuditExtent {
+            records: 1,
+            missing_segments: 0,
+            index: None,
+        },
+        backups: None,
+        pending_changes: Vec::new(),
+        gateways: Vec::new(),
+        nodes: (1..=voters).map(node).collect(),
+    }
+}
+
+#[test]
+fn a_gateway_says_how_it_stands_and_what_went_wrong_last() {
+    let gateway = |name: &str, state, backing_off_ms, last_error: &str, last_error_ms| GatewayHealth {
+        name: name.into(),
+        kind: "http".into(),
+        channels: vec!["sms".into()],
+        state,
+        backing_off_ms,
+        last_error: last_error.into(),
+        last_error_ms,
+    };
+    let status = ClusterStatus {
+        gateways: vec![
+            gateway(
+                "first",
+                GatewayState::BackingOff,
+                Some(5_000),
+                "unreachable",
+                Some(1_760_000_000_000),
+            ),
+            gateway("second", GatewayState::Up, None, "", None),
+        ],
+        ..status(1)
+    };
+    let text = text(&View { status, vitals: None }, 0);
+    let lines: Vec<&str> = text.lines().skip_while(|line| !line.starts_with("GATEWAY")).collect();
+    let wanted = [
+        "GATEWAY  KIND  CHANNELS  STATE                      LAST ERROR",
+        "first    http  sms       DOWN, backing off for 5 s  2025-10-09 08:53:20 UTC: unreachable",
+        "second   http  sms       up                         -",
+    ];
+    assert_eq!(lines, wanted);
+}
+
+#[test]
+fn a_time_that_is_ahead_comes_first() {
+    let ahead = TimeAhead {
+        by_ms: 3_540_000,
+        until_ms: 1_760_000_000_000,
+        remedy: "to end this now, run: quorate upgrade finalize".into(),
+    };
+    let status = ClusterStatus {
+        time_ahead: Some(ahead),
+        ..status(1)
+    };
+    let text = text(&View { status, vitals: None }, 0);
+    let wanted = "\
+log's time  AHEAD by 59 min: no login is answered until 2025-10-09 08:53:20 UTC
+            to end this now, run: quorate upgrade finalize
+quorum      yes
+";
+    assert!(text.starts_with(wanted), "{text}");
+}

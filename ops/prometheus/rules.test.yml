@@ -1,0 +1,222 @@
+# Each alert fires for what is ill, not for what is well, and no other fires with it. One sample a minute.
+rule_files:
+  - rules.yml
+
+tests:
+  - interval: 1m
+    input_series:
+      - series: quorate_member_down_since_timestamp_seconds{instance="a", name="c"}
+        values: 0 0 100x2 0
+      - series: quorate_member_down_since_timestamp_seconds{instance="b", name="c"}
+        values: 0 0 101x2 0
+    alert_rule_test:
+      - {alertname: QuorateMemberDown, eval_time: 1m, exp_alerts: []}
+      - alertname: QuorateMemberDown
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {name: c, severity: warning}
+            exp_annotations:
+              summary: c has been down since 1970-01-01 00:01:40 +0000 UTC
+              description: See docs/guide/runbooks/dead-node.md.
+      - {alertname: QuorateMemberDown, eval_time: 5m, exp_alerts: []}
+
+  - interval: 1m
+    input_series:
+      - {series: 'up{instance="ill", job="quorate"}', values: '0+0x40'}
+      - {series: 'up{instance="well", job="quorate"}', values: '1x40'}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{alertname="QuorateNotScraped", instance="ill"}', value: 1}
+
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_raft_leader{instance="ill"}', values: '0+0x40'}
+      - {series: 'quorate_raft_leader{instance="well"}', values: '1x29 0 2x9'}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{alertname="QuorateNoLeader", instance="ill"}', value: 1}
+
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_raft_voters_up{job="ill"}', values: '3x40'}
+      - {series: 'quorate_raft_voters_up{job="well"}', values: '4x40'}
+      - {series: 'quorate_raft_voters{job="ill"}', values: '5x40'}
+      - {series: 'quorate_raft_voters{job="well"}', values: '5x40'}
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{alertname="QuorateTooFewMembers", job="ill"}', value: 1}
+
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_log_fsync_duration_seconds_bucket{instance="ill", le="0.025"}', values: '0+90x40'}
+      - {series: 'quorate_log_fsync_duration_seconds_bucket{instance="well", le="0.025"}', values: '0+100x40'}
+      - {series: 'quorate_log_fsync_duration_seconds_bucket{instance="ill", le="0.1"}', values: '0+100x40'}
+      - {series: 'quorate_log_fsync_duration_seconds_bucket{instance="well", le="0.1"}', values: '0+100x40'}
+      - {series: 'quorate_log_fsync_duration_seconds_bucket{instance="ill", le="+Inf"}', values: '0+100x40'}
+      - {series: 'quorate_log_fsync_duration_seconds_bucket{instance="well", le="+Inf"}', values: '0+100x40'}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{alertname="QuorateFlushSlow", instance="ill"}', value: 1}
+
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_commit_duration_seconds_bucket{instance="ill", le="0.1"}', values: '0+90x40'}
+      - {series: 'quorate_commit_duration_seconds_bucket{instance="well", le="0.1"}', values: '0+100x40'}
+      - {series: 'quorate_commit_duration_seconds_bucket{instance="ill", le="0.5"}', values: '0+100x40'}
+      - {series: 'quorate_commit_duration_seconds_bucket{instance="well", le="0.5"}', values: '0+100x40'}
+      - {series: 'quorate_commit_duration_seconds_bucket{instance="ill", le="+Inf"}', values: '0+100x40'}
+      - {series: 'quorate_commit_duration_seconds_bucket{instance="well", le="+Inf"}', values: '0+100x40'}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{alertname="QuorateCommitSlow", instance="ill"}', value: 1}
+
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_raft_peer_lag_entries{instance="ill", peer="2"}', values: '1001x40'}
+      - {series: 'quorate_raft_peer_lag_entries{instance="well", peer="2"}', values: '1000x40'}
+      - {series: 'quorate_member_up{instance="ill", peer="2"}', values: '1x40'}
+      - {series: 'quorate_member_up{instance="well", peer="2"}', values: '1x40'}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{alertname="QuorateMemberLags", instance="ill"}', value: 1}
+
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_disk_free_bytes{instance="ill"}', values: '1e9x40'}
+      - {series: 'quorate_disk_free_bytes{instance="well"}', values: '2e9x40'}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{alertname="QuorateDiskLow", instance="ill"}', value: 1}
+
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_disk_in_order{instance="ill"}', values: '0+0x40'}
+      - {series: 'quorate_disk_in_order{instance="well"}', values: '1x40'}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{alertname="QuorateDiskFailing", instance="ill"}', value: 1}
+
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_clock_ahead_seconds{instance="ill"}', values: '-2x40'}
+      - {series: 'quorate_clock_ahead_seconds{instance="well"}', values: '0.5x40'}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{alertname="QuorateClockDrifts", instance="ill"}', value: 1}
+
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_clock_in_time{instance="ill"}', values: '0+0x40'}
+      - {series: 'quorate_clock_in_time{instance="well"}', values: '1x40'}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{alertname="QuorateClockWrong", instance="ill"}', value: 1}
+
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_certificate_expiry_timestamp_seconds{instance="ill"}', values: '1200000x40'}
+      - {series: 'quorate_certificate_expiry_timestamp_seconds{instance="well"}', values: '1300000x40'}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{alertname="QuorateCertificateExpires", instance="ill"}', value: 1}
+
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_raft_diverged_nodes{instance="ill"}', values: '0+0x29 1x10'}
+      - {series: 'quorate_raft_diverged_nodes{instance="well"}', values: '0+0x40'}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{alertname="QuorateDigestsDiffer", instance="ill"}', value: 1}
+
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_build_info{job="ill"}', values: '1x40'}
+      - {series: 'quorate_build_info{job="well"}', values: '1x40'}
+      - {series: 'quorate_backup_last_success_timestamp_seconds{job="ill"}', values: '-97200x40'}
+      - {series: 'quorate_backup_last_success_timestamp_seconds{job="well"}', values: '-86400x40'}
+      - {series: 'quorate_build_info{job="without"}', values: '1x40'}
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{alertname="QuorateBackupOld", job="ill"}', value: 1}
+          - {labels: '{alertname="QuorateBackupOld", job="without"}', value: 1}
+
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_sealed{instance="ill"}', values: '1x40'}
+      - {series: 'quorate_sealed{instance="well"}', values: '0+0x40'}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{alertname="QuorateSealed", instance="ill"}', value: 1}
+
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_radius_drops_total{instance="ill", reason="crowded"}', values: '0+5x40'}
+      - {series: 'quorate_radius_drops_total{instance="well", reason="duplicate"}', values: '0+5x40'}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{alertname="QuorateOverloaded", instance="ill"}', value: 1}
+
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_logins_total{job="ill", result="accept", client="vpn"}', values: '0+10x40'}
+      - {series: 'quorate_logins_total{job="well", result="accept", client="vpn"}', values: '0+10x40'}
+      - {series: 'quorate_http_logins_total{job="ill", result="rejected"}', values: '0+11x40'}
+      - {series: 'quorate_http_logins_total{job="well", result="rejected"}', values: '0+9x40'}
+      - {series: 'quorate_logins_total{job="quiet", result="reject", client="vpn"}', values: '0+1x40'}
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{alertname="QuorateFailureRate", job="ill"}', value: 1}
+
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_gateway_up{instance="ill"}', values: '0+0x40'}
+      - {series: 'quorate_gateway_up{instance="well"}', values: '1x40'}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{alertname="QuorateGatewayDown", instance="ill"}', value: 1}
+
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_directory_controller_up{instance="ill", controller="a"}', values: '0+0x40'}
+      - {series: 'quorate_directory_controller_up{instance="well", controller="a"}', values: '0+0x40'}
+      - {series: 'quorate_directory_controller_up{instance="ill", controller="b"}', values: '0+0x40'}
+      - {series: 'quorate_directory_controller_up{instance="well", controller="b"}', values: '1x40'}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{alertname="QuorateDirectoryDown", instance="ill"}', value: 1}

@@ -1,0 +1,171 @@
+# Alerts for Quorate. A job is one cluster. To test them: promtool test rules rules.test.yml
+groups:
+  - name: quorate
+    rules:
+      # RADIUS counts "accept" and "reject", the API "accepted" and "rejected".
+      - record: job_result:quorate_logins:rate5m
+        expr: sum by (job, result) (rate(quorate_logins_total[5m]) or rate(quorate_http_logins_total[5m]))
+
+      - alert: QuorateNotScraped
+        expr: up{job=~"quorate.*"} == 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "Prometheus cannot read the metrics of {{ $labels.instance }}"
+          description: Check that the node runs, and the token and CA of the job.
+
+      - alert: QuorateNoLeader
+        expr: quorate_raft_leader == 0
+        for: 15s
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has no leader and answers no logins"
+          description: See docs/guide/runbooks/lost-majority.md.
+
+      - alert: QuorateMemberDown
+        expr: min by (job, name) (quorate_member_down_since_timestamp_seconds > 0)
+        for: 10s
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.name }} has been down since {{ $value | humanizeTimestamp }}"
+          description: See docs/guide/runbooks/dead-node.md.
+
+      - alert: QuorateTooFewMembers
+        expr: max by (job) (quorate_raft_voters_up - floor(quorate_raft_voters / 2)) < 2
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.job }} cannot afford to lose another voter"
+          description: Bring back the voters that are down, or add nodes until there are three.
+
+      - alert: QuorateFlushSlow
+        expr: |
+          histogram_quantile(0.99, sum by (job, instance, le) (rate(quorate_log_fsync_duration_seconds_bucket[5m])))
+          > 0.05
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Flushes on {{ $labels.instance }} take {{ $value | humanizeDuration }}"
+          description: Move the data directory to a local SSD, or take other load off its disk.
+
+      - alert: QuorateCommitSlow
+        expr: |
+          histogram_quantile(0.99, sum by (job, instance, le) (rate(quorate_commit_duration_seconds_bucket[5m])))
+          > 0.25
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Commits of {{ $labels.instance }} take {{ $value | humanizeDuration }}"
+          description: Compare flushes and round trips of the nodes on the dashboard.
+
+      - alert: QuorateMemberLags
+        expr: quorate_raft_peer_lag_entries > 1000 and on (job, instance, peer) quorate_member_up == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Node {{ $labels.peer }} is {{ $value }} entries behind the leader"
+          description: Run quorate doctor on that node.
+
+      - alert: QuorateDiskLow
+        expr: quorate_disk_free_bytes < 2 ^ 30
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has {{ $value | humanize1024 }}B of disk left"
+          description: See docs/guide/runbooks/full-disk.md.
+
+      - alert: QuorateDiskFailing
+        expr: quorate_disk_in_order == 0
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "The disk of {{ $labels.instance }} is full or stalled"
+          description: See docs/guide/runbooks/full-disk.md.
+
+      - alert: QuorateClockDrifts
+        expr: abs(quorate_clock_ahead_seconds) > 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The clock of {{ $labels.instance }} is {{ $value | humanizeDuration }} off"
+          description: Check its time service.
+
+      - alert: QuorateClockWrong
+        expr: quorate_clock_in_time == 0
+        for: 15s
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} judges no time-based codes, as its clock is wrong"
+          description: See docs/guide/runbooks/wrong-clock.md.
+
+      - alert: QuorateCertificateExpires
+        expr: quorate_certificate_expiry_timestamp_seconds - time() < 14 * 86400
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The {{ $labels.certificate }} certificate of {{ $labels.instance }} has less than 14 days left"
+          description: See docs/guide/runbooks/certificate.md.
+
+      - alert: QuorateDigestsDiffer
+        expr: quorate_raft_diverged_nodes > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has seen a node whose state differs from the majority's"
+          description: That node stops by itself. Keep its files, and check its memory and disk.
+
+      - alert: QuorateBackupOld
+        expr: |
+          max by (job) (quorate_build_info)
+          unless time() - max by (job) (quorate_backup_last_success_timestamp_seconds) < 26 * 3600
+        for: 20m
+        labels: {severity: warning}
+        annotations:
+          summary: "No node of {{ $labels.job }} has verified a backup for 26 hours"
+          description: Run quorate doctor, which says why.
+
+      - alert: QuorateSealed
+        expr: quorate_sealed == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} is sealed and lets nobody in"
+          description: Run quorate unseal.
+
+      - alert: QuorateOverloaded
+        expr: |
+          sum by (job, instance) (
+            rate(quorate_radius_drops_total{reason=~"queue_full|crowded"}[2m])
+            or rate(quorate_login_silences_total{cause="overloaded"}[2m])
+            or rate(quorate_proposals_overloaded_total[2m])
+          ) > 0
+        for: 3m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} drops logins that it cannot answer in time"
+          description: Look for a client that floods it, or add processors.
+
+      - alert: QuorateFailureRate
+        expr: |
+          sum by (job) (job_result:quorate_logins:rate5m{result=~"reject.*"})
+          / (sum by (job) (job_result:quorate_logins:rate5m{result=~"accept.*|reject.*"}) > 20 / 300) > 0.5
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value | humanizePercentage }} of the logins at {{ $labels.job }} are rejected"
+          description: Run quorate status, which lists the reasons.
+
+      - alert: QuorateGatewayDown
+        expr: quorate_gateway_up == 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The gateway {{ $labels.gateway }} is down for {{ $labels.instance }}"
+          description: Run quorate gateway test.
+
+      - alert: QuorateDirectoryDown
+        expr: max by (job, instance, directory) (quorate_directory_controller_up) == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "No controller of {{ $labels.directory }} answers {{ $labels.instance }}"
+          description: Run quorate directory test.
