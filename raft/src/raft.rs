@@ -331,6 +331,11 @@ impl Raft {
         StandingBack::begin(&self.owner.shared)
     }
 
+    /// Returns once the threads of consensus have run a task, which they do without a quorum or a disk.
+    pub async fn pulse(&self) {
+        self.on_own_threads(|_| async {}).await;
+    }
+
     /// Sends a request to another node's application. None if it does not answer.
     pub async fn ask(&self, node: u64, request: Bytes, deadline: Instant) -> Option<Bytes> {
         let patience = deadline.saturating_duration_since(Instant::now());

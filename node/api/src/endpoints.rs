@@ -311,6 +311,12 @@ endpoints! {
         "Create a join token; it is shown only in the response, with the command for the new node".success(201);
     REMOVE_NODE: Nothing => Nothing = Delete "/cluster/nodes/{node}"
         "removeNode" "Cluster" "Permanently remove a node from the cluster".success(204);
+    SHOW_DRAIN: Nothing => DrainStatus = Get "/cluster/drain"
+        "showDrain" "Cluster" "Show how far the drain of this node is";
+    BEGIN_DRAIN: Nothing => DrainStatus = Post "/cluster/drain"
+        "beginDrain" "Cluster" "Begin to take this node out of service";
+    UNDO_DRAIN: Nothing => DrainStatus = Delete "/cluster/drain"
+        "undoDrain" "Cluster" "Return this node to service";
     HAND_OVER: Nothing => ClusterStatus = Post "/cluster/hand-over"
         "handOver" "Cluster" "Hand over leadership to another voter, if this node leads";
     TAKE_BACKUP: Nothing => Binary = Post "/backups"

@@ -29,6 +29,7 @@ mod confidential;
 pub mod console;
 pub mod devices;
 pub mod directories;
+pub mod drain;
 pub mod endpoint;
 pub mod endpoints;
 pub mod exports;
@@ -76,6 +77,7 @@ pub use directories::{
     ControllerState, Directory, DirectoryAttributes, DirectoryConnection, DirectoryGroups, DirectoryKind,
     DirectorySettings, DirectorySync, Examination, ExamineDirectory, ExaminedStep, SyncDirectory,
 };
+pub use drain::{DrainStage, DrainStatus};
 pub use endpoint::{Endpoint, Method, Nothing};
 pub use exports::{ExportTokens, ExportUsers, ExportedToken, ExportedTokens, ExportedUser, ExportedUsers};
 pub use gateways::{Gateway, GatewayHealth, GatewaySettings, GatewayStanding, GatewayState, TestGateway};

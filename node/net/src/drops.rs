@@ -11,6 +11,8 @@ use crate::limits::DROP_LOG_INTERVAL;
 pub enum DropReason {
     /// Not a RADIUS packet: its lengths are inconsistent.
     Malformed,
+    /// From a declared balancer without a valid PROXY header, or with one from somebody else.
+    ProxyHeader,
     /// A type of RADIUS packet that is not served here, such as accounting.
     UnsupportedCode,
     /// No client is configured for the source address and NAS-Identifier.
@@ -41,8 +43,9 @@ pub enum DropReason {
 
 impl DropReason {
     /// Every reason, in the order of the counters.
-    pub const ALL: [Self; 14] = [
+    pub const ALL: [Self; 15] = [
         Self::Malformed,
+        Self::ProxyHeader,
         Self::UnsupportedCode,
         Self::UnknownClient,
         Self::WrongMessageAuthenticator,
@@ -62,6 +65,7 @@ impl DropReason {
     pub fn label(self) -> &'static str {
         match self {
             Self::Malformed => "malformed",
+            Self::ProxyHeader => "proxy_header",
             Self::UnsupportedCode => "unsupported_code",
             Self::UnknownClient => "unknown_client",
             Self::WrongMessageAuthenticator => "wrong_message_authenticator",
@@ -82,6 +86,7 @@ impl DropReason {
     fn sentence(self) -> &'static str {
         match self {
             Self::Malformed => "not a RADIUS packet",
+            Self::ProxyHeader => "the balancer and radius.proxies do not match",
             Self::UnsupportedCode => "this type of packet is not served on this port",
             Self::UnknownClient => "no client is configured for this address and NAS-Identifier",
             Self::WrongMessageAuthenticator => {

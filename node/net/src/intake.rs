@@ -8,8 +8,8 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 
 use parking_lot::Mutex;
-use quorate_app::{WaitingNas, fingerprint};
-use quorate_core::{Attribute, AttributeKind, Fingerprint, login};
+use quorate_app::{Drain, WaitingNas, fingerprint, proxy_header};
+use quorate_core::{Attribute, AttributeKind, Cidr, Fingerprint, login};
 use quorate_radius::limits::{DUPLICATE_LIFETIME, DUPLICATES_MAX};
 use quorate_radius::{
     AccessRequest, Admission, AttributeType, Code, DuplicateCache, Packet, Protocol, Reply, ReplyCode, ReplyTo,
@@ -27,6 +27,7 @@ use crate::judge::{self, Pending, ReturnPath};
 use crate::metrics::Metrics;
 use crate::port::Logins;
 use crate::recent::RecentDrops;
+use crate::server::Config;
 use crate::session::session;
 use crate::socket::{Peer, RadiusSocket};
 
@@ -43,12 +44,15 @@ pub(crate) struct Intake<L> {
     in_flight_max: usize,
     drop_log: DropLog,
     drops: Arc<RecentDrops>,
+    proxies: Vec<Cidr>,
+    pub(crate) drain: Arc<Drain>,
     pub(crate) advice_log: AdviceLog,
     pub(crate) left_out: LeftOutLog,
 }
 
 impl<L: Logins> Intake<L> {
-    pub(crate) fn new(logins: L, metrics: Metrics, in_flight_max: usize, drops: Arc<RecentDrops>) -> Self {
+    pub(crate) fn new(logins: L, metrics: Metrics, config: Config) -> Self {
+        let in_flight_max = config.in_flight_max.max(1);
         metrics
             .in_flight_max
             .set(i64::try_from(in_flight_max).unwrap_or(i64::MAX));
@@ -60,7 +64,9 @@ impl<L: Logins> Intake<L> {
             in_flight: Arc::new(Semaphore::new(in_flight_max)),
             in_flight_max,
             drop_log: DropLog::new(),
-            drops,
+            drops: config.drops,
+            proxies: config.proxies,
+            drain: config.drain,
             advice_log: AdviceLog::default(),
             left_out: LeftOutLog::new(),
         }
@@ -75,8 +81,31 @@ impl<L: Logins> Intake<L> {
 
     /// Handles one datagram: answers it at once, starts processing the login, or drops it.
     pub(crate) fn take(self: &Arc<Self>, datagram: &[u8], peer: Peer, socket: &Arc<RadiusSocket>) {
+        let from = peer.address();
+        if !self.proxies.iter().any(|network| network.contains(from.ip())) {
+            return self.take_packet(datagram, peer, socket);
+        }
+        // The header is required. A balancer that adds none would pass on headers that its clients wrote.
+        match proxy_header::split(datagram, from) {
+            Some((origin, packet)) => self.take_packet(packet, peer.on_behalf_of(origin), socket),
+            None => self.discard_with(
+                DropReason::ProxyHeader,
+                &peer,
+                &"it is listed, but sent no valid PROXY header",
+            ),
+        }
+    }
+
+    fn take_packet(self: &Arc<Self>, datagram: &[u8], peer: Peer, socket: &Arc<RadiusSocket>) {
         let packet = match Packet::decode(datagram) {
             Ok(packet) => packet,
+            Err(_) if datagram.starts_with(b"PROXY ") || datagram.starts_with(&proxy_header::SIGNATURE) => {
+                return self.discard_with(
+                    DropReason::ProxyHeader,
+                    &peer,
+                    &"it sent a PROXY header, but is not listed",
+                );
+            }
             Err(why) => return self.discard_with(DropReason::Malformed, &peer, &why),
         };
         self.metrics.request(packet.code());
@@ -100,6 +129,9 @@ impl<L: Logins> Intake<L> {
         }
         if let Some(why) = self.logins.hindrance() {
             return self.discard_with(DropReason::NotServing, peer, &why);
+        }
+        if !self.drain.promise() {
+            return self.discard_with(DropReason::NotServing, peer, &"this node is drained or stopping");
         }
         self.reply(&Reply::accept(), &ReplyTo::of(packet), sender, peer, socket);
     }

@@ -70,6 +70,7 @@ pub(crate) async fn judge<L: Logins>(
 ) {
     let intake = Arc::clone(&pending.intake);
     let _in_flight = InFlight::enter(&intake.metrics.in_flight, permit);
+    let _in_progress = intake.drain.note_login();
     let received = login.received;
     let mut answer = in_time(&intake.logins, login, &held).await;
     if let Some((second, sender)) = second

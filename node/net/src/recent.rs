@@ -44,7 +44,7 @@ fn cause(reason: DropReason) -> Option<DropCause> {
         DropReason::UnknownClient => DropCause::UnknownClient,
         DropReason::WrongMessageAuthenticator => DropCause::WrongSecret,
         DropReason::MissingMessageAuthenticator => DropCause::Unsigned,
-        DropReason::Malformed | DropReason::InvalidRequest => DropCause::Invalid,
+        DropReason::Malformed | DropReason::ProxyHeader | DropReason::InvalidRequest => DropCause::Invalid,
         DropReason::UnsupportedCode => DropCause::Unsupported,
         DropReason::QueueFull
         | DropReason::Crowded

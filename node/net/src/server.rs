@@ -5,6 +5,8 @@ use std::num::NonZeroUsize;
 use std::sync::Arc;
 use std::thread::available_parallelism;
 
+use quorate_app::Drain;
+use quorate_core::Cidr;
 use tokio::sync::watch;
 use tokio::task::JoinHandle;
 use tokio::time::{sleep, timeout};
@@ -29,6 +31,9 @@ pub struct Config {
     pub in_flight_max: usize,
     /// Where requests without a reply are noted.
     pub drops: Arc<RecentDrops>,
+    /// Balancers that begin every datagram with a header of the PROXY protocol.
+    pub proxies: Vec<Cidr>,
+    pub drain: Arc<Drain>,
 }
 
 impl Config {
@@ -40,6 +45,8 @@ impl Config {
             receive_buffer_bytes: RECEIVE_BUFFER_BYTES,
             in_flight_max: IN_FLIGHT_MAX,
             drops: Arc::default(),
+            proxies: Vec::new(),
+            drain: Arc::default(),
         }
     }
 }
@@ -70,7 +77,7 @@ impl RadiusServer {
             addresses.push(bound);
             sockets.extend(opened);
         }
-        let intake = Arc::new(Intake::new(logins, metrics, config.in_flight_max.max(1), config.drops));
+        let intake = Arc::new(Intake::new(logins, metrics, config));
         let (stop, stopped) = watch::channel(false);
         let serve = |socket| tokio::spawn(serve(socket, Arc::clone(&intake), stopped.clone()));
         let loops: Vec<_> = sockets.into_iter().map(serve).collect();

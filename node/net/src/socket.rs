@@ -62,6 +62,8 @@ pub(crate) struct RadiusSocket {
 pub(crate) struct Peer {
     /// As reported by the kernel: on a dual-stack socket, IPv4 addresses are mapped.
     raw: SocketAddr,
+    /// The same, or the NAS behind it if that is a declared balancer.
+    origin: SocketAddr,
     /// The local address that the request was sent to.
     local: Option<IpAddr>,
 }
@@ -69,7 +71,12 @@ pub(crate) struct Peer {
 impl Peer {
     /// The sender's address; IPv4 addresses are never mapped, whatever the socket.
     pub(crate) fn address(&self) -> SocketAddr {
-        SocketAddr::new(self.raw.ip().to_canonical(), self.raw.port())
+        SocketAddr::new(self.origin.ip().to_canonical(), self.origin.port())
+    }
+
+    /// The NAS behind this balancer. Replies still go to the balancer.
+    pub(crate) fn on_behalf_of(self, origin: SocketAddr) -> Self {
+        Self { origin, ..self }
     }
 }
 
@@ -214,6 +221,7 @@ impl Batch {
         self.metadata[..self.filled].iter().zip(slots).map(|(metadata, slot)| {
             let peer = Peer {
                 raw: metadata.addr,
+                origin: metadata.addr,
                 local: metadata.dst_ip,
             };
             (&slot[..metadata.len.min(slot.len())], peer)

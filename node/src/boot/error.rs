@@ -31,6 +31,8 @@ pub enum BootError {
     State(String),
     #[error("consensus has stopped, and this node with it: {0}")]
     Stopped(String),
+    #[error("the node did not stop in time; nothing that it acknowledged is lost. Check its disk")]
+    StopTimedOut,
     #[error("{0}")]
     Consensus(#[from] StartError),
     #[error("{0}")]
@@ -95,6 +97,7 @@ impl BootError {
             | BootError::Index(_)
             | BootError::State(_)
             | BootError::Stopped(_)
+            | BootError::StopTimedOut
             | BootError::Http(_)
             | BootError::Radius(_)
             | BootError::Consensus(_)

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use quorate_alerts::syslog::Server;
 use quorate_app::nodes::{CertificateUse, Connection, Host, Installer, Job, JobState, NodeReport};
-use quorate_app::{AuditReader, LoginStatistics, Replica};
+use quorate_app::{AuditReader, Drain, LoginStatistics, Replica};
 use quorate_core::limits::RECORDS_PER_SEGMENT;
 use quorate_net::{AppLogins, Logins as _, RecentDrops};
 use tokio::task::AbortHandle;
@@ -15,6 +15,7 @@ use super::backups::Schedule;
 use super::installer::Spool;
 use super::outside::ExternalServices;
 use super::synchronising::SyncFailures;
+use super::syslog::Servers;
 
 /// Has the program stop and start again, or says why it would not start.
 pub type Restart = Arc<dyn Fn() -> Result<(), String> + Send + Sync>;
@@ -32,7 +33,8 @@ pub struct Process {
     pub jobs: Vec<(Job, AbortHandle)>,
     pub sync_failures: SyncFailures,
     pub alerts: Board,
-    pub syslog: Vec<Arc<Server>>,
+    pub syslog: Servers,
+    pub drain: Arc<Drain>,
     pub outside: ExternalServices,
     pub drops: Arc<RecentDrops>,
 }
@@ -48,6 +50,7 @@ impl Host for Process {
         NodeReport {
             started_ms: self.started_ms,
             serves: self.logins.hindrance().is_none(),
+            draining: !self.drain.stage().is_in_service(),
             clock_in_time: status.clock.in_time,
             clock_ahead_ms: status.clock.ahead_ms,
             disk_failing: status.disk.short || status.disk.stalled,
@@ -55,7 +58,7 @@ impl Host for Process {
             certificates: self.certificates.iter().filter_map(expiry).collect(),
             backups: self.backups.as_ref().map(|schedule| schedule.report()),
             jobs: self.jobs.iter().map(job).collect(),
-            syslog: self.syslog.iter().map(|server| syslog(server)).collect(),
+            syslog: self.syslog.all().iter().map(|server| syslog(server)).collect(),
             directories: self.outside.controller_connections(),
             gateways: self.outside.gateway_connections(),
             drops: self.drops.list(),

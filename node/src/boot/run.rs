@@ -8,14 +8,13 @@ use std::time::Duration;
 
 use quorate_app::nodes::{Job, Nodes};
 use quorate_app::{
-    AdminError, Administrator, AuditKeeper, AuditReader, Authenticator, ClientSecrets, Clock as _, HashQueue,
+    AdminError, Administrator, AuditKeeper, AuditReader, Authenticator, ClientSecrets, Clock as _, Drain, HashQueue,
     IssuedJoinToken, LevelKeeper, PendingKeeper, Phones, Replica, Sessions, TimeKeeper, Turns, WatchedDirectories,
     limits,
 };
 use quorate_console::{Console, setup::Machine};
 use quorate_core::NodeId;
 use quorate_net::{AppLogins, RadiusServer, RecentDrops};
-use quorate_raft::Role;
 use quorate_raft::join::Token;
 use quorate_replica::ArchiveCare;
 use quorate_seal::KeyRing;
@@ -24,7 +23,7 @@ use quorate_storage::DataDir;
 use quorate_web::{Deps, Web};
 use tokio::sync::watch;
 use tokio::task::{AbortHandle, JoinSet};
-use tokio::time::{Instant, sleep};
+use tokio::time::{sleep, timeout};
 use zeroize::Zeroizing;
 
 use super::backups::{self, Schedule, Source};
@@ -32,6 +31,7 @@ use super::directories::LdapDirectories;
 use super::gateways::Gateways;
 use super::host::{Process, Restart};
 use super::https::{self, Http};
+use super::life::{self, Reloadable, Remote, drain};
 use super::member_metrics;
 use super::membership::{complete_removals, complete_replacements, keep_peers, take_part};
 use super::metrics::Metrics;
@@ -45,10 +45,6 @@ use super::system::{SystemClock, SystemEntropy};
 use super::turnstile::LogTurnstile;
 use super::{BootError, alerting, identity, keys, node_info, setup};
 use crate::config::Config;
-
-/// How long a stopping leader tries to hand over leadership before it stops anyway. An election takes less than a
-/// second.
-const HAND_OVER_TIMEOUT: Duration = Duration::from_millis(1_500);
 
 /// How often consensus is checked. It stops by itself when a disk fails, and the process must not continue without it.
 const HEALTH_INTERVAL: Duration = Duration::from_millis(500);
@@ -73,21 +69,26 @@ pub struct Ready {
 pub async fn run(
     config: Config,
     restart: Restart,
+    remote: &Remote,
     stop: impl Future<Output = ()> + Send,
     ready: impl FnOnce(Ready) + Send,
 ) -> Result<(), BootError> {
     let mut stop = pin!(stop);
-    let node = tokio::select! {
+    let mut node = tokio::select! {
         () = &mut stop => return Ok(()),
         started = start_or_replace(&config, &restart) => started?,
     };
     ready(node.ready());
+    let parts = Reloadable {
+        reporting: &mut node.reporting,
+        alerting: &node.alerting,
+    };
     let ended = tokio::select! {
+        never = remote.obey(&node.stack.raft, parts) => match never {},
         () = &mut stop => Ok(()),
         why = consensus_ended(&node.stack) => Err(record_divergence(&node.stack, why)),
     };
-    node.stop().await;
-    ended
+    ended.and(node.stop().await)
 }
 
 /// Starts the node. A damaged node is replaced first, as soon as the cluster permits it. Until then its files are read
@@ -140,6 +141,8 @@ struct Node {
     http_stop: watch::Sender<bool>,
     background: JoinSet<()>,
     reporting: Reporting,
+    alerting: alerting::Alerting,
+    drain: drain::Steps,
 }
 
 impl Node {
@@ -219,7 +222,9 @@ impl Node {
         let reporting = report(config, &parts, &stack, &metrics)?;
         let nodes = nodes(config, &parts, &stack, &reporting, jobs, restart.clone());
         stack.answers.report_with(nodes.clone());
-        alert(config, &parts, &stack, &reporting, &mut background)?;
+        let alerting = alert(config, &parts, &stack, &reporting, &mut background)?;
+        let drain = drain::Steps::new(config, parts.drain.clone(), &metrics.registry)?;
+        background.spawn(drain.clone().follow(stack.raft.clone()));
         let (http_stop, stopping) = watch::channel(false);
         let setup = setup::resume(config, &stack, keys, &mut background);
         let web = web(config, &parts, &stack, &metrics, &reporting, nodes.clone())?;
@@ -233,6 +238,8 @@ impl Node {
             http_stop,
             background,
             reporting,
+            alerting,
+            drain,
         })
     }
 
@@ -245,9 +252,17 @@ impl Node {
         }
     }
 
-    /// Order matters: accept no new logins, finish and report the current ones, hand over leadership, close the data
-    /// directory. If consensus has failed, there are no results to wait for.
-    async fn stop(mut self) {
+    /// Drains, then closes everything. What is left undone at the deadline is no worse than after a crash.
+    async fn stop(self) -> Result<(), BootError> {
+        let _standing_back = self.drain.before_stop(&self.stack.raft).await;
+        timeout(life::limits::STOP, self.close())
+            .await
+            .map_err(|_| BootError::StopTimedOut)
+    }
+
+    /// Order matters: accept no new logins, finish and report the current ones, close the data directory. If consensus
+    /// has failed, there are no results to wait for.
+    async fn close(mut self) {
         let status = self.stack.raft.status();
         if status.fatal.is_some() {
             drop(self.radius);
@@ -259,17 +274,7 @@ impl Node {
         }
         self.background.shutdown().await;
         self.reporting.stop().await;
-        let status = self.stack.raft.status();
-        if status.role == Role::Leader && status.voters.len() > 1 {
-            hand_over_leadership(&self.stack).await;
-        }
         self.stack.stop().await;
-    }
-}
-
-async fn hand_over_leadership(stack: &Stack) {
-    if let Err(error) = stack.raft.hand_over(Instant::now() + HAND_OVER_TIMEOUT).await {
-        tracing::info!(%error, "could not hand over leadership; the other nodes will elect a leader");
     }
 }
 
@@ -289,6 +294,7 @@ struct UseCases {
     backups: Arc<Source>,
     /// The scheduled backups of this node, if configured.
     schedule: Option<Arc<Schedule>>,
+    drain: Arc<Drain>,
     sync_failures: SyncFailures,
     alerts: alerting::Board,
     drops: Arc<RecentDrops>,
@@ -337,6 +343,7 @@ impl UseCases {
             statistics: Statistics::new(stack.replica.clone()),
             backups,
             schedule,
+            drain: Arc::default(),
             sync_failures: Arc::default(),
             alerts: Arc::default(),
             drops: Arc::default(),
@@ -362,7 +369,7 @@ fn report(config: &Config, parts: &UseCases, stack: &Stack, metrics: &Metrics) -
         node: parts.node,
         name: config.node.name.clone(),
     };
-    Reporting::start(&config.syslog, &deps, stack.data_dir.root(), &metrics.registry)
+    Reporting::start(&config.syslog, deps, stack.data_dir.root(), &metrics.registry)
 }
 
 /// Starts alerting by the configured rules.
@@ -372,7 +379,7 @@ fn alert(
     stack: &Stack,
     reporting: &Reporting,
     background: &mut JoinSet<()>,
-) -> Result<(), BootError> {
+) -> Result<alerting::Alerting, BootError> {
     let mut certificates = identity::certificate_files(stack.data_dir.root()).to_vec();
     certificates.extend(https::certificate_file(config).map(|file| ("HTTPS", file)));
     let deps = alerting::Deps {
@@ -383,7 +390,7 @@ fn alert(
         outside: ExternalServices::new(parts.administrator.clone()),
         gateways: parts.gateways.clone(),
         backups: parts.schedule.clone(),
-        syslog: reporting.servers().to_vec(),
+        syslog: reporting.servers(),
         board: parts.alerts.clone(),
     };
     alerting::start(config, deps, &syslog::dice(), background)
@@ -410,8 +417,9 @@ fn nodes(
         jobs,
         sync_failures: parts.sync_failures.clone(),
         alerts: parts.alerts.clone(),
-        syslog: reporting.servers().to_vec(),
+        syslog: reporting.servers(),
         outside: ExternalServices::new(parts.administrator.clone()),
+        drain: parts.drain.clone(),
         drops: parts.drops.clone(),
     };
     Arc::new(Nodes {
@@ -419,6 +427,7 @@ fn nodes(
         audit: reader(parts, stack),
         peers: stack.replica.clone(),
         host: Arc::new(process),
+        drain: parts.drain.clone(),
     })
 }
 
@@ -546,7 +555,9 @@ async fn serve_radius(config: &Config, parts: &UseCases, metrics: &Metrics) -> R
         quorate_net::Metrics::register(&metrics.registry).map_err(|error| BootError::State(error.to_string()))?;
     let radius = quorate_net::Config {
         receive_buffer_bytes: config.radius.receive_buffer_bytes as usize,
+        proxies: config.radius.proxies.clone(),
         in_flight_max: config.limits.pending_requests as usize,
+        drain: parts.drain.clone(),
         drops: parts.drops.clone(),
         ..quorate_net::Config::listening_on(config.radius.listen.clone())
     };

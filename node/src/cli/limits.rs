@@ -2,6 +2,15 @@
 
 use std::time::Duration;
 
+/// Between two questions about a drain: too short for a person to notice.
+pub const DRAIN_POLL: Duration = Duration::from_millis(100);
+
+/// For systemd to take a notification. The thread that waits also serves logins.
+pub const NOTIFY_TIMEOUT: Duration = Duration::from_secs(1);
+
+/// systemd suggests two. With four, a node may stall for three quarters of the period before it is killed.
+pub const PULSES_PER_WATCHDOG_PERIOD: u32 = 4;
+
 /// A node answers a change within 10 s or reports that the outcome is unknown; following the audit waits up to 30 s for
 /// the next record. No valid request takes longer.
 pub const REQUEST_TIMEOUT: Duration = Duration::from_secs(45);

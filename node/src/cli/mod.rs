@@ -81,7 +81,7 @@ enum Command {
     Join(node::join::Join),
     JoinToken(admin::join_token::JoinTokenCommand),
     Status(status::Status),
-    Drain(admin::cluster::Drain),
+    Drain(admin::drain::Drain),
     Leave(admin::cluster::Leave),
     Remove(admin::cluster::Remove),
     RestartTurn(admin::restart_turn::RestartTurnCommand),

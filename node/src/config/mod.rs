@@ -77,6 +77,8 @@ pub struct Node {
     pub site: String,
     /// Log, snapshots, audit segments and state image. Never shared between nodes.
     pub data_dir: PathBuf,
+    /// How long a balancer goes on sending after the last check that found this node ready, in seconds.
+    pub drain_wait_s: u64,
 }
 
 /// `[radius]`: the authentication listener.
@@ -86,6 +88,8 @@ pub struct Radius {
     pub listen: Vec<SocketAddr>,
     /// Size of the kernel's receive buffer (SO_RCVBUF), in bytes; it absorbs bursts.
     pub receive_buffer_bytes: u32,
+    /// Balancers that begin every datagram with a header of the PROXY protocol.
+    pub proxies: Vec<quorate_core::Cidr>,
 }
 
 /// `[cluster]`: consensus between the nodes, over QUIC (UDP).

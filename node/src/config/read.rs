@@ -13,7 +13,7 @@ use super::{
     check,
     mistake::Mistakes,
     section::{Lines, Section, check_sections},
-    web::{Metrics, read_acme, read_console, read_https, read_metrics},
+    web::{Metrics, proxies, read_acme, read_console, read_https, read_metrics},
 };
 
 const SECTIONS: [&str; 12] = [
@@ -129,11 +129,15 @@ fn read_node(mut section: Section<'_, '_>, node: &mut Node) {
         }
     }
     set(&mut node.data_dir, section.path("data_dir", "/var/lib/quorate"));
+    // With more, a stop could outlast the 90 s that systemd allows.
+    let wait = section.number("drain_wait_s", 0..=30, node.drain_wait_s, "seconds");
+    set(&mut node.drain_wait_s, wait);
     section.close();
 }
 
 fn read_radius(mut section: Section<'_, '_>, radius: &mut Radius) {
     set(&mut radius.listen, section.addresses("listen", "[::]:1812"));
+    radius.proxies = proxies(&mut section, "proxies");
     let default = u64::from(radius.receive_buffer_bytes);
     // Below 64 KiB a burst of a hundred requests is lost; above 256 MiB the kernel would refuse.
     let bytes = section.number("receive_buffer_bytes", 65_536..=268_435_456, default, "bytes");
@@ -421,9 +425,12 @@ impl Config {
                 name: host_name(),
                 site: "default".to_owned(),
                 data_dir: PathBuf::from(super::DEFAULT_DATA_DIR),
+                // HAProxy's defaults need 6 s.
+                drain_wait_s: 10,
             },
             radius: Radius {
                 listen: vec![any(1812)],
+                proxies: Vec::new(),
                 receive_buffer_bytes: quorate_net::limits::RECEIVE_BUFFER_BYTES as u32,
             },
             https: Https {

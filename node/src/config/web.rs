@@ -104,7 +104,7 @@ pub fn certificate_name(text: &str) -> Option<String> {
     }
 }
 
-fn proxies(section: &mut Section<'_, '_>, key: &'static str) -> Vec<Cidr> {
+pub(super) fn proxies(section: &mut Section<'_, '_>, key: &'static str) -> Vec<Cidr> {
     let proxies = networks(section, key);
     if proxies.iter().any(|network| network.prefix() == 0) {
         section.complain(

@@ -14,8 +14,10 @@ impl Config {
         text(&mut out, "name", &self.node.name);
         text(&mut out, "site", &self.node.site);
         path(&mut out, "data_dir", &self.node.data_dir);
+        plain(&mut out, "drain_wait_s", self.node.drain_wait_s);
         section(&mut out, "radius");
         list(&mut out, "listen", &self.radius.listen);
+        list(&mut out, "proxies", &self.radius.proxies);
         plain(&mut out, "receive_buffer_bytes", self.radius.receive_buffer_bytes);
         web(&mut out, self);
         section(&mut out, "cluster");

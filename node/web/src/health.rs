@@ -11,7 +11,7 @@ use axum::extract::{RawQuery, State};
 use axum::http::StatusCode;
 use axum::response::{IntoResponse, Response};
 use axum::routing::get;
-use axum::{Json, Router};
+use axum::{Extension, Json, Router};
 use quorate_api::{Check, ProblemKind, Readiness, health::ReadinessQuery};
 use quorate_app::{ClockStanding, DiskStanding, Role, TimeAhead};
 use tokio::time::Instant;
@@ -19,6 +19,7 @@ use tokio::time::Instant;
 use crate::call::parse_query;
 use crate::failure::Failure;
 use crate::limits;
+use crate::peer::Peer;
 use crate::site::Site;
 
 /// A check added by the composition root, such as "the RADIUS sockets are bound". Must not block.
@@ -32,12 +33,22 @@ pub(crate) async fn livez() -> Response {
     (StatusCode::OK, "alive\n").into_response()
 }
 
-pub(crate) async fn readyz(State(site): State<Site>, RawQuery(query): RawQuery) -> Response {
+pub(crate) async fn readyz(
+    State(site): State<Site>,
+    Extension(peer): Extension<Peer>,
+    RawQuery(query): RawQuery,
+) -> Response {
     let asked: ReadinessQuery = match parse_query(query.as_deref().unwrap_or_default()) {
         Ok(asked) => asked,
         Err(failure) => return failure.into_response(),
     };
     let mut checks = recent_or_new(&site).await;
+    // Never from the cache: the first check after a drain has begun must fail.
+    let in_service = match peer {
+        Peer::Tls(_) if checks.iter().all(|check| check.ok) => site.nodes.drain.promise(),
+        Peer::Tls(_) | Peer::Unix { .. } => site.nodes.drain.stage().is_in_service(),
+    };
+    checks.extend((!in_service).then(draining));
     let ready = checks.iter().all(|check| check.ok);
     if asked.verbose.is_none() {
         checks.clear();
@@ -107,6 +118,15 @@ fn member(role: Role) -> Check {
         name: "member".into(),
         ok,
         detail: detail.into(),
+        took_ms: 0,
+    }
+}
+
+fn draining() -> Check {
+    Check {
+        name: "drain".into(),
+        ok: false,
+        detail: "this node is drained or stopping; `quorate drain --undo` ends a drain".into(),
         took_ms: 0,
     }
 }

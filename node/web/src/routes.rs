@@ -28,9 +28,9 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use crate::admin::{
-    api_tokens, applications, audit, backups, clients, cluster, console, devices, directories, exports, gateways,
-    helpdesk, imports, join_tokens, logins, pending, plans, policy, replies, restart_turn, roles, rules, statistics,
-    texts, tokens, upgrade, users, vitals,
+    api_tokens, applications, audit, backups, clients, cluster, console, devices, directories, drain, exports,
+    gateways, helpdesk, imports, join_tokens, logins, pending, plans, policy, replies, restart_turn, roles, rules,
+    statistics, texts, tokens, upgrade, users, vitals,
 };
 use crate::call::{self, Answer, Call, OpenCall};
 use crate::failure::Failure;
@@ -213,6 +213,9 @@ fn administrators() -> Table {
 .at(ManageCluster, END_RESTART_TURN, restart_turn::end)
         .at(ManageCluster, FINALIZE_UPGRADE, upgrade::finalize)
         .at(ManageCluster, REMOVE_NODE, cluster::remove_node)
+        .at(ReadCluster, SHOW_DRAIN, drain::show)
+        .at(ManageCluster, BEGIN_DRAIN, drain::begin)
+        .at(ManageCluster, UNDO_DRAIN, drain::undo)
         .at(ManageCluster, HAND_OVER, cluster::hand_over)
         .at(ReadCluster, LIST_JOIN_TOKENS, join_tokens::list)
         .at(ManageCluster, CREATE_JOIN_TOKEN, join_tokens::create)

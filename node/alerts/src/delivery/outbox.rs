@@ -95,6 +95,13 @@ impl Outbox {
         true
     }
 
+    /// Takes over the alerts that `former` has not delivered. One that is under way may arrive twice.
+    pub fn succeed(&self, former: Outbox) {
+        let waiting = former.shared.waiting.lock().clone();
+        self.shared.waiting.lock().extend(waiting);
+        self.shared.wake.notify_one();
+    }
+
     /// The current status.
     #[must_use]
     pub fn status(&self) -> OutboxStatus {

@@ -23,6 +23,18 @@ impl Machine {
         }
     }
 
+    /// Replaces the rules. An unchanged rule keeps what it has seen and sent; the others begin anew.
+    pub fn set_rules(&mut self, rules: &[Rule], now_ms: u64) {
+        let mut former = std::mem::take(&mut self.watches);
+        for rule in rules {
+            self.watches
+                .push(match former.iter().position(|watch| watch.rule() == rule) {
+                    Some(place) => former.remove(place),
+                    None => Watch::new(rule.clone(), now_ms),
+                });
+        }
+    }
+
     /// Reports a fact to every rule. `now_ms` is the time in ms since 1970.
     pub fn observe(&mut self, now_ms: u64, fact: &Fact) {
         self.now_ms = self.now_ms.max(now_ms);

@@ -60,6 +60,10 @@ impl Watch {
         }
     }
 
+    pub fn rule(&self) -> &Rule {
+        &self.rule
+    }
+
     pub fn kind(&self) -> RuleKind {
         self.rule.rule
     }

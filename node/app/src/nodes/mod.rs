@@ -24,7 +24,7 @@ use tokio::time::Instant;
 pub use self::report::*;
 pub use self::restart_turn::TurnError;
 pub use self::upgrades::{Installer, NotSent, Piece};
-use crate::{AdminError, AuditReader, ClusterStatus, Member, MemberKind, Replica, limits};
+use crate::{AdminError, AuditReader, ClusterStatus, Drain, Member, MemberKind, Replica, limits};
 
 /// Port for the channel between the members.
 #[async_trait]
@@ -56,6 +56,7 @@ pub struct Nodes {
     pub audit: AuditReader,
     pub peers: Arc<dyn Peers>,
     pub host: Arc<dyn Host>,
+    pub drain: Arc<Drain>,
 }
 
 /// All members at one moment.
@@ -152,6 +153,9 @@ enum Question {
     Upgrade(#[n(0)] Actor, #[n(1)] Piece),
     #[n(1)]
     HandOver(#[n(0)] Actor),
+    /// Begins a drain, or undoes it.
+    #[n(30)]
+    Drain(#[n(0)] Actor, #[n(1)] bool),
     #[n(2)]
     Restart(#[n(0)] Actor),
 }
@@ -204,6 +208,14 @@ impl Nodes {
         self.order(actor, leader, Question::HandOver(actor)).await
     }
 
+    /// Has a member begin a drain, or return to service.
+    ///
+    /// # Errors
+    /// [`OrderError`].
+    pub async fn set_draining(&self, actor: Actor, node: NodeId, draining: bool) -> Result<(), OrderError> {
+        self.order(actor, node, Question::Drain(actor, draining)).await
+    }
+
     /// Has a member finish its logins, hand over leadership, and start again. Returns when it has begun.
     ///
     /// # Errors
@@ -219,6 +231,7 @@ impl Nodes {
             Ok(Question::Health(index)) => minicbor::to_vec(self.health(index).await),
             Ok(Question::UpgradeProgress) => minicbor::to_vec(self.upgrade_progress_here().await),
             Ok(Question::Upgrade(actor, piece)) => minicbor::to_vec(self.receive_upgrade(actor, piece).await),
+            Ok(Question::Drain(actor, draining)) => minicbor::to_vec(self.drain_here(actor, draining)),
             Ok(Question::HandOver(actor)) => minicbor::to_vec(self.hand_over_here(actor).await),
             Ok(Question::Restart(actor)) => minicbor::to_vec(self.restart_here(actor).await),
             Err(_) => return Vec::new(),
@@ -253,6 +266,15 @@ impl Nodes {
         let head = self.audit.head_over(records).await;
         let applied = self.replica.status().applied;
         Some(Reported { report, applied, head })
+    }
+
+    fn drain_here(&self, actor: Actor, draining: bool) -> Result<(), OrderError> {
+        self.permit(actor)?;
+        match draining {
+            true => self.drain.begin(actor),
+            false => self.drain.undo(actor),
+        }
+        Ok(())
     }
 
     async fn hand_over_here(&self, actor: Actor) -> Result<(), OrderError> {

@@ -14,6 +14,9 @@ pub struct NodeReport {
     /// Whether it answers logins.
     #[n(1)]
     pub serves: bool,
+    /// Whether it tells balancers to send logins elsewhere.
+    #[n(30)]
+    pub draining: bool,
     #[n(2)]
     pub clock_in_time: bool,
     /// None while the cluster's time is unknown.

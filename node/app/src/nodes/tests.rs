@@ -37,6 +37,7 @@ fn nodes(world: &World, other: Option<&World>) -> Nodes {
         audit: AuditReader::new(world.replica.clone(), archive, signer, NodeId(1)),
         peers: Arc::new(Other(other.map(|other| nodes(other, None)))),
         host: Arc::new(Idle),
+        drain: Arc::default(),
     }
 }
 

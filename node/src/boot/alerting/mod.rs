@@ -12,12 +12,13 @@
 mod board;
 mod mail;
 mod notice;
+mod settings;
 
 use std::sync::Arc;
 use std::time::Duration;
 
-use quorate_alerts::syslog::Server;
-use quorate_alerts::{Alert, Dice, Fact, Machine, Outbox, Phase, Rule, RuleKind, Webhook};
+use parking_lot::Mutex;
+use quorate_alerts::{Alert, Dice, Fact, Machine, Outbox, Phase, Rule, RuleKind};
 use quorate_app::{AuditFilter, AuditReader, Clock as _, Replica};
 use quorate_core::audit::AuditRecord;
 use quorate_raft::{Raft, Role};
@@ -25,13 +26,15 @@ use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, timeout};
 
 pub use self::board::Board;
-use self::mail::Mail;
 pub use self::notice::{Certificates, expiry_ms};
 use self::notice::{audit, clock, members, of_record, quorum};
+pub use self::settings::Alerting;
+use self::settings::Settings;
 use super::BootError;
 use super::backups::Schedule;
 use super::gateways::Gateways;
 use super::outside::ExternalServices;
+use super::syslog::Servers;
 use super::system::SystemClock;
 use crate::config::Config;
 
@@ -59,69 +62,42 @@ pub struct Deps {
     /// The scheduled backups of this node, if configured.
     pub backups: Option<Arc<Schedule>>,
     /// Alerts are sent as syslog records, too.
-    pub syslog: Vec<Arc<Server>>,
+    pub syslog: Servers,
     pub board: Board,
 }
 
-/// Starts evaluating the rules, as a task in `background`. Does nothing if there are no rules.
+/// Starts evaluating the rules, as a task in `background`.
 ///
 /// # Errors
-/// A webhook's secret cannot be read: better reported at startup than at the first alert.
-pub fn start(config: &Config, deps: Deps, dice: &Dice, background: &mut JoinSet<()>) -> Result<(), BootError> {
-    if config.alerts.is_empty() {
-        return Ok(());
-    }
-    let of_backups = |rule: &&Rule| matches!(rule.rule, RuleKind::BackupFailed | RuleKind::BackupOld);
-    for rule in config.alerts.iter().filter(of_backups) {
-        if deps.backups.is_none() {
-            tracing::warn!(
-                rule = rule.rule.label(),
-                "this alert rule has no effect: it watches scheduled backups, and this node takes none"
-            );
-        }
-    }
-    let outbox = |settings| {
-        let webhook = Webhook::new(settings).map_err(|error| BootError::Refused(error.to_string()))?;
-        Ok(Outbox::start(Box::new(webhook), dice.clone()))
-    };
-    let mut outboxes = config
-        .webhooks
-        .iter()
-        .map(outbox)
-        .collect::<Result<Vec<_>, BootError>>()?;
-    outboxes.extend(config.mails.iter().map(|to| {
-        let mail = Mail {
-            gateways: deps.gateways.clone(),
-            replica: deps.replica.clone(),
-            to: to.clone(),
-        };
-        Outbox::start(Box::new(mail), dice.clone())
-    }));
-    let (rules, name) = (config.alerts.clone(), config.node.name.clone());
-    let begin = move |now_ms| Machine::new(rules.clone(), &name, now_ms);
+/// See [`Alerting::prepare`].
+pub fn start(config: &Config, deps: Deps, dice: &Dice, background: &mut JoinSet<()>) -> Result<Alerting, BootError> {
+    let alerting = Alerting::new(&deps, dice);
+    alerting.apply(alerting.prepare(config)?);
     let now_ms = SystemClock.now_ms();
-    let follows = config.alerts.iter().any(|rule| rule.rule.is_of_the_cluster());
-    let next = deps.replica.state().audit().next_seq();
-    deps.board.lock().rules = config.alerts.iter().map(board::rule).collect();
-    let watch = Watch {
+    let mut watch = Watch {
         firing: Vec::new(),
-        looks_at_audit: config.alerts.iter().any(|rule| rule.rule == RuleKind::AuditDamaged),
-        machine: begin(now_ms),
-        begin: Box::new(begin),
+        looks_at_audit: false,
+        machine: Machine::new(Vec::new(), &config.node.name, now_ms),
+        name: config.node.name.clone(),
+        rules: Vec::new(),
+        new_settings: alerting.next.clone(),
         looked_ms: now_ms,
-        outboxes,
-        next,
+        outboxes: Vec::new(),
+        next: 0,
         backup_seen_ms: None,
         deps,
     };
-    background.spawn(watch.run(follows));
-    Ok(())
+    watch.adopt_settings();
+    background.spawn(watch.run());
+    Ok(alerting)
 }
 
 struct Watch {
     machine: Machine,
-    /// Makes a new machine.
-    begin: Box<dyn Fn(u64) -> Machine + Send>,
+    /// This node's name.
+    name: String,
+    rules: Vec<Rule>,
+    new_settings: Arc<Mutex<Option<Settings>>>,
     /// This node's clock at the last evaluation.
     looked_ms: u64,
     outboxes: Vec<Outbox>,
@@ -138,17 +114,58 @@ struct Watch {
 
 impl Watch {
     /// Never returns.
-    async fn run(mut self, follows: bool) {
+    async fn run(mut self) {
         loop {
             let deadline = Instant::now() + POLL_INTERVAL;
-            if follows {
+            if self.follows_audit() {
                 // Reading records may be slow; the checks of clock and quorum must not wait for it.
                 let _ = timeout(RETRY_DELAY, self.follow(deadline)).await;
             }
             sleep(deadline.saturating_duration_since(Instant::now())).await;
-            self.evaluate();
+            self.adopt_settings();
+            if !self.rules.is_empty() {
+                self.evaluate();
+            }
             self.send_due();
         }
+    }
+
+    fn follows_audit(&self) -> bool {
+        self.rules.iter().any(|rule| rule.rule.is_of_the_cluster())
+    }
+
+    /// A rule that stays does not fire anew, and a receiver that stays still gets the alerts that wait for it.
+    fn adopt_settings(&mut self) {
+        let Some(Settings {
+            rules,
+            outboxes,
+            from_record,
+        }) = self.new_settings.lock().take()
+        else {
+            return;
+        };
+        let mut former = std::mem::replace(&mut self.outboxes, outboxes);
+        for outbox in &self.outboxes {
+            if let Some(place) = former.iter().position(|it| it.status().name == outbox.status().name) {
+                outbox.succeed(former.remove(place));
+            }
+        }
+        if rules
+            .iter()
+            .any(|rule| rule.rule == RuleKind::BackupOld && !self.rules.contains(rule))
+        {
+            self.backup_seen_ms = None;
+        }
+        if !self.follows_audit() {
+            self.next = from_record;
+        }
+        self.rules.retain(|rule| rules.contains(rule));
+        self.firing
+            .retain(|alert| self.rules.iter().any(|kept| kept.rule == alert.rule));
+        self.machine.set_rules(&rules, SystemClock.now_ms());
+        self.looks_at_audit = rules.iter().any(|rule| rule.rule == RuleKind::AuditDamaged);
+        self.deps.board.lock().rules = rules.iter().map(board::rule).collect();
+        self.rules = rules;
     }
 
     async fn follow(&mut self, deadline: Instant) {
@@ -177,7 +194,7 @@ impl Watch {
     fn look_at_clock(&mut self) -> u64 {
         let now_ms = SystemClock.now_ms();
         if now_ms.saturating_add(SET_BACK_MS) < self.looked_ms {
-            self.machine = (self.begin)(now_ms);
+            self.machine = Machine::new(self.rules.clone(), &self.name, now_ms);
             self.backup_seen_ms = None;
             self.firing.clear();
         }
@@ -243,7 +260,7 @@ impl Watch {
             "alert"
         );
         let record = alert.to_record();
-        for server in &self.deps.syslog {
+        for server in self.deps.syslog.all() {
             server.offer(&record);
         }
         let alert = Arc::new(alert);

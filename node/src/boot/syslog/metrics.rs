@@ -1,15 +1,16 @@
 //! Metrics of syslog, one series per server.
 
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::atomic::Ordering;
 
 use prometheus::{IntCounterVec, IntGaugeVec, Opts, Registry};
-use quorate_alerts::syslog::Server;
 use quorate_app::Replica;
+
+use super::Servers;
 
 /// Updated just before each scrape.
 pub struct Gauges {
-    servers: Vec<(Arc<Server>, Arc<AtomicU64>)>,
+    servers: Servers,
     replica: Arc<dyn Replica>,
     connected: IntGaugeVec,
     queued: IntGaugeVec,
@@ -21,11 +22,7 @@ pub struct Gauges {
 
 impl Gauges {
     /// Metrics of these servers, each with the position that it has reached.
-    pub fn register(
-        registry: &Registry,
-        servers: Vec<(Arc<Server>, Arc<AtomicU64>)>,
-        replica: Arc<dyn Replica>,
-    ) -> prometheus::Result<Gauges> {
+    pub fn register(registry: &Registry, servers: Servers, replica: Arc<dyn Replica>) -> prometheus::Result<Gauges> {
         let gauge = |name: &str, help: &str| {
             let family = IntGaugeVec::new(Opts::new(name, help), &["server"])?;
             registry.register(Box::new(family.clone()))?;
@@ -63,10 +60,20 @@ impl Gauges {
         })
     }
 
+    /// Forgets the series of former servers.
+    pub fn reset(&self) {
+        [&self.connected, &self.queued, &self.behind]
+            .into_iter()
+            .for_each(IntGaugeVec::reset);
+        [&self.sent, &self.repeated, &self.lost]
+            .into_iter()
+            .for_each(IntCounterVec::reset);
+    }
+
     /// Updates the metrics from every server's status.
     pub fn refresh(&self) {
         let records = self.replica.state().audit().next_seq();
-        for (server, reached) in &self.servers {
+        for (server, reached) in self.servers.0.lock().iter() {
             let status = server.status();
             let label = format!("{}://{}", status.transport, status.address);
             let behind = records.saturating_sub(reached.load(Ordering::Relaxed));

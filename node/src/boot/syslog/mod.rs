@@ -20,10 +20,12 @@ mod metrics;
 mod position;
 mod shape;
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
+use std::sync::atomic::AtomicU64;
 use std::time::Duration;
 
+use parking_lot::Mutex;
 use quorate_alerts::Dice;
 use quorate_alerts::syslog::{Origin, Server, ServerSettings};
 use quorate_app::{AuditReader, Entropy as _, Replica};
@@ -51,11 +53,26 @@ pub struct Deps {
     pub name: String,
 }
 
+/// The servers that are configured now.
+#[derive(Clone, Default)]
+pub struct Servers(Arc<Mutex<Vec<Followed>>>);
+
+/// A server, and the position that it has reached.
+type Followed = (Arc<Server>, Arc<AtomicU64>);
+
+impl Servers {
+    pub fn all(&self) -> Vec<Arc<Server>> {
+        self.0.lock().iter().map(|(server, _)| server.clone()).collect()
+    }
+}
+
 /// A node's followers, one per server.
 pub struct Reporting {
+    deps: Deps,
+    folder: PathBuf,
     followers: JoinSet<()>,
     stop: watch::Sender<bool>,
-    servers: Vec<Arc<Server>>,
+    servers: Servers,
     gauges: Arc<Gauges>,
 }
 
@@ -66,39 +83,64 @@ impl Reporting {
     /// Settings that `Config::load` should have refused, or metrics that are already registered.
     pub fn start(
         settings: &[ServerSettings],
-        deps: &Deps,
+        deps: Deps,
         folder: &Path,
         registry: &prometheus::Registry,
     ) -> Result<Reporting, BootError> {
-        let state = |error: &dyn std::fmt::Display| BootError::State(error.to_string());
+        let servers = Servers::default();
+        let gauges = Gauges::register(registry, servers.clone(), deps.replica.clone());
+        let mut reporting = Reporting {
+            deps,
+            folder: folder.to_owned(),
+            followers: JoinSet::new(),
+            stop: watch::Sender::new(false),
+            servers,
+            gauges: Arc::new(gauges.map_err(|error| BootError::State(error.to_string()))?),
+        };
+        let connected = reporting.connect(settings)?;
+        reporting.follow(settings, connected);
+        Ok(reporting)
+    }
+
+    /// Connects anew, with the certificates that the files hold now. A server that stays goes on at its position.
+    ///
+    /// # Errors
+    /// A server's settings are unusable. Nothing has changed then.
+    pub async fn reload(&mut self, settings: &[ServerSettings]) -> Result<(), BootError> {
+        let connected = self.connect(settings)?;
+        self.stop().await;
+        self.follow(settings, connected);
+        self.gauges.reset();
+        Ok(())
+    }
+
+    fn connect(&self, settings: &[ServerSettings]) -> Result<Vec<Server>, BootError> {
         let origin = Origin {
-            host: deps.name.clone(),
+            host: self.deps.name.clone(),
             process: std::process::id(),
         };
-        let (stop, stopping) = watch::channel(false);
-        let mut followers = JoinSet::new();
+        let start = |settings: &ServerSettings| {
+            Server::start(settings.clone(), origin.clone(), dice())
+                .map_err(|error| BootError::Refused(error.to_string()))
+        };
+        settings.iter().map(start).collect()
+    }
+
+    fn follow(&mut self, settings: &[ServerSettings], connected: Vec<Server>) {
+        self.stop.send_replace(false);
         let mut servers = Vec::new();
-        for settings in settings {
-            let server = Server::start(settings.clone(), origin.clone(), dice()).map_err(|error| state(&error))?;
-            let server = Arc::new(server);
-            let position = Position::of(folder, settings);
-            let reached = position.reached.clone();
-            servers.push((server.clone(), reached));
-            followers.spawn(Follower::new(deps, server, position).run(stopping.clone()));
+        for (settings, server) in settings.iter().zip(connected) {
+            let (server, position) = (Arc::new(server), Position::of(&self.folder, settings));
+            servers.push((server.clone(), position.reached.clone()));
+            self.followers
+                .spawn(Follower::new(&self.deps, server, position).run(self.stop.subscribe()));
         }
-        let all = servers.iter().map(|(server, _)| server.clone()).collect();
-        let gauges = Gauges::register(registry, servers, deps.replica.clone()).map_err(|error| state(&error))?;
-        Ok(Reporting {
-            followers,
-            stop,
-            servers: all,
-            gauges: Arc::new(gauges),
-        })
+        *self.servers.0.lock() = servers;
     }
 
     /// The servers, so that alerts can be sent to them, too.
-    pub fn servers(&self) -> &[Arc<Server>] {
-        &self.servers
+    pub fn servers(&self) -> Servers {
+        self.servers.clone()
     }
 
     /// The metrics, for updating before a scrape.
@@ -107,7 +149,7 @@ impl Reporting {
     }
 
     /// Sends the remaining records, for a few seconds at most, and saves the positions.
-    pub async fn stop(mut self) {
+    pub async fn stop(&mut self) {
         self.stop.send_replace(true);
         while self.followers.join_next().await.is_some() {}
     }

@@ -1,4 +1,4 @@
-//! `quorate drain`, `leave` and `remove`: the cluster and its nodes.
+//! `quorate leave` and `remove`: the cluster and its nodes.
 
 use clap::Args;
 use quorate_api::{ClusterStatus, NodeRole, NodeStatus, endpoints};
@@ -9,47 +9,6 @@ use crate::cli::{
     api::Connection,
     exit::{Done, Exit, Failure},
 };
-
-/// Hand over leadership before maintenance
-///
-/// The node can then be stopped or restarted without an election. A node that does not lead has nothing to hand over,
-/// and says so.
-#[derive(Debug, Args)]
-#[command(after_help = "\
-Example, an upgrade without interruption:
-  quorate drain && systemctl restart quorate && quorate status")]
-pub struct Drain {
-    #[command(flatten)]
-    at: Connection,
-}
-
-impl Drain {
-    pub async fn perform(self, context: &Context) -> Done {
-        let api = self.at.api(context)?;
-        let before = api.ask(endpoints::SHOW_CLUSTER, &[]).await?;
-        if before.leader != Some(before.node) {
-            done(
-                context.format,
-                format!("Node {} is not the leader. You can stop it now.", before.node),
-            );
-            return Ok(());
-        }
-        let after = api.ask(endpoints::HAND_OVER, &[]).await?;
-        match after.leader {
-            Some(leader) if leader != after.node => {
-                done(
-                    context.format,
-                    format!("Node {leader} is the leader now. You can stop node {}.", after.node),
-                );
-                Ok(())
-            }
-            _ => Err(
-                Failure::new(Exit::Unavailable, "no other voter could take over leadership")
-                    .advise("check that another voter is running and caught up: quorate status"),
-            ),
-        }
-    }
-}
 
 /// Permanently remove this node from the cluster
 ///

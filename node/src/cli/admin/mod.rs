@@ -10,6 +10,7 @@ pub mod cluster;
 pub mod console;
 mod device;
 pub mod directory;
+pub mod drain;
 mod export;
 pub mod gateway;
 mod gateway_presets;

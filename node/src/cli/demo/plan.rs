@@ -190,6 +190,7 @@ impl Home {
         config.node.site = "demo".to_owned();
         config.node.data_dir = self.data_dir(index);
         config.backup = Some(crate::config::Backup::by_default(&config.node.data_dir));
+        config.node.drain_wait_s = 0;
         config.radius.listen = vec![node.radius];
         config.https.listen = vec![node.https];
         config.cluster.listen = node.cluster;

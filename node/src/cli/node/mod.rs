@@ -2,11 +2,14 @@
 
 pub mod init;
 pub mod join;
+mod log;
 pub mod owner;
 pub mod recover;
+mod reload;
 mod restart;
 pub mod restore;
 pub mod run;
+mod systemd;
 
 use crate::{
     boot::{BootError, BootErrorKind},

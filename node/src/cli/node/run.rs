@@ -3,31 +3,23 @@
 //! This file handles what surrounds a node: its log, the signals that stop it, and the notifications to systemd. The
 //! node itself is `boot::run`.
 
-use std::{
-    os::{
-        linux::net::SocketAddrExt,
-        unix::net::{SocketAddr, UnixDatagram},
-    },
-    sync::Arc,
-    time::Duration,
-};
+use std::{sync::Arc, time::Duration};
 
 use clap::Args;
 use rustix::process::{Pid, Signal, getppid, set_parent_process_death_signal};
 use tokio::signal::unix::{SignalKind, signal};
-use tracing_subscriber::filter::Targets;
-use tracing_subscriber::layer::SubscriberExt;
-use tracing_subscriber::util::SubscriberInitExt;
 
-use super::failure;
+use super::log::Log;
+use super::reload::Reloader;
 use super::restart::Restarter;
+use super::{failure, systemd};
 use crate::{
-    boot::{self, Ready},
+    boot::{self, Ready, Remote},
     cli::{
         Context,
         exit::{Done, Exit, Failure},
     },
-    config::{Config, LogLevel},
+    config::Config,
 };
 
 /// After a clean stop nothing of value is still running; a task that hangs must not delay a restart for longer than
@@ -36,9 +28,10 @@ const RUNTIME_SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Run this node in the foreground
 ///
-/// Logs to standard error, notifies systemd when it is ready, and stops cleanly on SIGTERM or Ctrl-C. If the data
-/// directory is empty, it serves the setup to browsers and prints its one-time code. The node starts as soon as the
-/// setup, `quorate init`, `quorate join` or `quorate restore` has created it.
+/// Logs to standard error, reloads its configuration on SIGHUP, and drains and stops on SIGTERM or Ctrl-C.
+///
+/// If the data directory is empty, it serves the setup to browsers and prints its one-time code. The node starts as
+/// soon as the setup, `quorate init`, `quorate join` or `quorate restore` has created it.
 #[derive(Debug, Default, Args)]
 #[command(after_help = "\
 Examples:
@@ -57,23 +50,27 @@ impl Run {
             die_with(parent)?;
         }
         let config = context.config()?;
-        write_log(config.log.level);
+        let log = Log::start(config.log.level);
         let runtime = tokio::runtime::Builder::new_multi_thread()
             .enable_all()
             .thread_name("node")
             .build()
             .map_err(|e| Failure::system("cannot start threads", e))?;
         let restarter = Restarter::new(context);
-        let result = runtime.block_on(serve(config, &restarter));
+        let result = runtime.block_on(serve(config, log, &restarter));
         runtime.shutdown_timeout(RUNTIME_SHUTDOWN_TIMEOUT);
         result.and_then(|()| restarter.finish())
     }
 }
 
-async fn serve(config: Config, restarter: &Arc<Restarter>) -> Done {
+async fn serve(config: Config, log: Log, restarter: &Arc<Restarter>) -> Done {
+    let remote = attend(&config, log)?;
     let mut stop = std::pin::pin!(restarter.or_signal(told_to_stop()?));
     // `systemctl start` must return while the setup waits for a person.
-    let waited = boot::setup::wait_for_node(&config, &mut stop, || notify_systemd("READY=1")).await;
+    let waited = boot::setup::wait_for_node(&config, &mut stop, || {
+        systemd::notify("READY=1\nSTATUS=Waiting for the setup")
+    })
+    .await;
     let Some(hand_over) = waited.map_err(|e| failure(&e))? else {
         return Ok(());
     };
@@ -81,9 +78,23 @@ async fn serve(config: Config, restarter: &Arc<Restarter>) -> Done {
         announce(ready);
         hand_over.complete();
     };
-    boot::run(config, restarter.trigger(), stop, ready)
+    boot::run(config, restarter.trigger(), &remote, stop, ready)
         .await
         .map_err(|e| failure(&e))
+}
+
+/// Attends to SIGHUP and the watchdog from now on, also while there is no node yet.
+fn attend(config: &Config, log: Log) -> Done<Arc<Remote>> {
+    let hangups = signal(SignalKind::hangup()).map_err(|e| Failure::system("cannot listen for signals", e))?;
+    let remote = Arc::new(Remote::default());
+    let reloader = Reloader {
+        started_with: config.clone(),
+        log,
+        node: remote.clone(),
+    };
+    tokio::spawn(reloader.follow(hangups));
+    tokio::spawn(systemd::feed_watchdog(remote.clone()));
+    Ok(remote)
 }
 
 /// Completes on SIGTERM or Ctrl-C.
@@ -97,7 +108,7 @@ fn told_to_stop() -> Done<impl Future<Output = ()> + Send> {
             _ = interrupt.recv() => "Ctrl-C",
         };
         tracing::info!("received {name}, stopping");
-        notify_systemd("STOPPING=1");
+        systemd::notify("STOPPING=1\nSTATUS=Draining");
     })
 }
 
@@ -109,22 +120,7 @@ fn announce(ready: Ready) {
         cluster = %ready.cluster,
         "ready to serve"
     );
-    notify_systemd("READY=1");
-}
-
-/// The protocol of `sd_notify(3)`: one datagram to the socket named in the environment, which may be an abstract one.
-/// Does nothing without systemd, or if it does not listen.
-fn notify_systemd(state: &str) {
-    let Some(path) = std::env::var_os("NOTIFY_SOCKET") else {
-        return;
-    };
-    let address = match path.to_string_lossy().strip_prefix('@') {
-        Some(name) => SocketAddr::from_abstract_name(name),
-        None => SocketAddr::from_pathname(&path),
-    };
-    if let (Ok(address), Ok(socket)) = (address, UnixDatagram::unbound()) {
-        let _ = socket.send_to_addr(state.as_bytes(), &address);
-    }
+    systemd::notify("READY=1\nSTATUS=Running");
 }
 
 /// Stops this node when the demo that started it ends, however it ends. Must be called on the main thread.
@@ -139,20 +135,4 @@ fn die_with(parent: i32) -> Done {
             "the process that started this node has ended",
         )),
     }
-}
-
-fn write_log(level: LogLevel) {
-    let asked_for = std::env::var("RUST_LOG")
-        .ok()
-        .and_then(|text| text.parse::<Targets>().ok());
-    // openraft and quinn log every heartbeat that a dead peer misses, openraft as an error. What matters is in our own
-    // log, in `status` and in the metrics.
-    let usual = || format!("{},openraft=off,quinn=warn,quinn_proto=warn", level.as_str()).parse();
-    let filter = asked_for.unwrap_or_else(|| usual().expect("invariant: our levels are levels of tracing"));
-    let colours = std::io::IsTerminal::is_terminal(&std::io::stderr());
-    // Only a test calls this twice in one process; the first call stays in effect.
-    let lines = tracing_subscriber::fmt::layer()
-        .with_writer(std::io::stderr)
-        .with_ansi(colours);
-    let _ = tracing_subscriber::registry().with(lines).with(filter).try_init();
 }

@@ -11,6 +11,7 @@ use crate::secret::{clear, shown};
 
 pub(crate) async fn judge(call: Call<JudgeLogin>) -> Answer<JudgedLogin> {
     let inquiry = inquiry(call.body)?;
+    let _in_progress = call.site.nodes.drain.note_login();
     let inquired = call.site.authenticator.inquire(call.actor, inquiry).await?;
     call.site.counts.judged(&inquired.decision);
     let (result, challenge) = match inquired.decision {

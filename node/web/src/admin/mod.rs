@@ -12,6 +12,7 @@ pub(crate) mod console;
 mod device_problems;
 pub(crate) mod devices;
 pub(crate) mod directories;
+pub(crate) mod drain;
 pub(crate) mod exports;
 pub(crate) mod gateways;
 pub(crate) mod helpdesk;

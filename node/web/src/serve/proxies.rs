@@ -4,22 +4,14 @@
 //! `X-Forwarded-For` that comes through it was written by the user.
 
 use std::io;
-use std::net::{IpAddr, Ipv4Addr, SocketAddr};
+use std::net::SocketAddr;
 
 use axum::http::HeaderMap;
+use quorate_app::proxy_header::{self, LINE_BYTES, SIGNATURE, UNKNOWN};
 use quorate_core::Cidr;
 use tokio::io::{AsyncRead, AsyncReadExt};
 
 use crate::limits;
-
-/// How a binary header begins (HAProxy's "The PROXY protocol", section 2.2).
-const SIGNATURE: [u8; 12] = *b"\r\n\r\n\0\r\nQUIT\n";
-
-/// The longest header in text, with its line end (section 2.1).
-const LINE_BYTES: usize = 107;
-
-/// Stands for an address that cannot be read. The proxy's own would pass for one of the internal network.
-const UNKNOWN: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::UNSPECIFIED), 0);
 
 /// The proxies in front of a listener.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -40,13 +32,8 @@ impl Proxies {
         if !is_in(&self.tcp, from) {
             return Ok(from);
         }
-        let mut start = [0; SIGNATURE.len()];
-        stream.read_exact(&mut start).await?;
-        let origin = match start {
-            SIGNATURE => read_binary(stream, from).await?,
-            _ if start.starts_with(b"PROXY ") => read_line(stream, start.to_vec(), from).await?,
-            _ => None,
-        };
+        let header = read_header(stream).await?;
+        let origin = proxy_header::split(&header, from).map(|(origin, _)| origin);
         origin.map(canonical).ok_or_else(|| io::ErrorKind::InvalidData.into())
     }
 
@@ -80,50 +67,20 @@ fn address_of(hop: &[u8]) -> Option<SocketAddr> {
         .ok()
 }
 
-async fn read_line(
-    stream: &mut (impl AsyncRead + Unpin),
-    mut line: Vec<u8>,
-    proxy: SocketAddr,
-) -> io::Result<Option<SocketAddr>> {
-    while !line.ends_with(b"\r\n") {
-        if line.len() == LINE_BYTES {
-            return Ok(None);
-        }
-        line.push(stream.read_u8().await?);
+/// Reads a header and nothing beyond it. One that is too long is cut short, which makes it invalid.
+async fn read_header(stream: &mut (impl AsyncRead + Unpin)) -> io::Result<Vec<u8>> {
+    let mut header = vec![0; SIGNATURE.len()];
+    stream.read_exact(&mut header).await?;
+    if header == SIGNATURE {
+        let (kind, length) = (stream.read_u16().await?, stream.read_u16().await?);
+        let mut rest = vec![0; usize::from(length).min(limits::PROXY_HEADER_BYTES)];
+        stream.read_exact(&mut rest).await?;
+        header.extend(kind.to_be_bytes().into_iter().chain(length.to_be_bytes()).chain(rest));
     }
-    let line = String::from_utf8_lossy(&line);
-    Ok(match line.trim_end().split(' ').collect::<Vec<_>>()[..] {
-        [_, "TCP4" | "TCP6", ip, _, port, _] => ip.parse::<IpAddr>().ok().zip(port.parse().ok()).map(Into::into),
-        [_, "UNKNOWN", ..] => Some(proxy),
-        _ => None,
-    })
-}
-
-async fn read_binary(stream: &mut (impl AsyncRead + Unpin), proxy: SocketAddr) -> io::Result<Option<SocketAddr>> {
-    let (command, family) = (stream.read_u8().await?, stream.read_u8().await?);
-    let length = usize::from(stream.read_u16().await?);
-    if length > limits::PROXY_HEADER_BYTES {
-        return Ok(None);
+    while header.starts_with(b"PROXY ") && !header.ends_with(b"\r\n") && header.len() < LINE_BYTES {
+        header.push(stream.read_u8().await?);
     }
-    let mut rest = vec![0; length];
-    stream.read_exact(&mut rest).await?;
-    Ok(match (command, family) {
-        // The proxy's own connection, for a health check.
-        (0x20, _) => Some(proxy),
-        (0x21, 0x11) => source::<4>(&rest),
-        (0x21, 0x21) => source::<16>(&rest),
-        (0x21, _) => Some(UNKNOWN),
-        _ => None,
-    })
-}
-
-/// The addresses of source and destination are followed by their ports.
-fn source<const BYTES: usize>(block: &[u8]) -> Option<SocketAddr>
-where
-    IpAddr: From<[u8; BYTES]>,
-{
-    let port = u16::from_be_bytes(*block.get(2 * BYTES..)?.first_chunk()?);
-    Some(SocketAddr::new(IpAddr::from(*block.first_chunk::<BYTES>()?), port))
+    Ok(header)
 }
 
 #[cfg(test)]

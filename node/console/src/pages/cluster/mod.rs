@@ -25,6 +25,12 @@ pub(super) fn routes(routes: Routes) -> Routes {
             Permission::ManageCluster,
             node::restart,
         )
+        .dangerous("/cluster/nodes/{node}/drain", Permission::ManageCluster, node::drain)
+        .change(
+            "/cluster/nodes/{node}/undo-drain",
+            Permission::ManageCluster,
+            node::undo_drain,
+        )
         .dangerous("/cluster/nodes/{node}/remove", Permission::ManageCluster, node::remove)
         .change(
             "/cluster/join-tokens/{token}/delete",

@@ -36,6 +36,7 @@ pub(super) async fn show(visit: Visit) -> Outcome {
         .under(t("Cluster"), "/cluster")
         .lead(words::place(&survey, member))
         .badge(words::standing(node))
+        .action(Html::all(drain_button(&visit, &survey, node)))
         .action(Html::all(restart_button(&visit, &survey, node)))
         .action(Html::all(upgrade))
         .action(Html::all(remove_button(&visit, &survey, node)))
@@ -64,6 +65,36 @@ pub(crate) fn restart_button(visit: &Visit, survey: &Survey, node: &Surveyed) ->
     let button = Action::new(t("Restart"), words::address(&node.member) + "/restart");
     let is_offered = visit.may(Permission::ManageCluster) && node.report.is_some();
     is_offered.then(|| button.confirmed(question.with("node", &node.member.name)))
+}
+
+/// Not for the last node in service: behind a balancer, nobody could reach the console to undo it.
+fn drain_button(visit: &Visit, survey: &Survey, node: &Surveyed) -> Option<Action> {
+    let report = node.report.as_ref().filter(|_| visit.may(Permission::ManageCluster))?;
+    let address = words::address(&node.member);
+    if report.draining {
+        return Some(Action::new(t("Return to service"), address + "/undo-drain"));
+    }
+    let in_service = survey.reports().filter(|(_, it)| it.serves && !it.draining).count();
+    (report.serves && in_service > 1).then(|| Action::new(t("Drain"), address + "/drain"))
+}
+
+pub(super) async fn drain(visit: Visit) -> Outcome {
+    set_draining(visit, true, t("{node} is draining. That takes a few seconds.")).await
+}
+
+pub(super) async fn undo_drain(visit: Visit) -> Outcome {
+    set_draining(visit, false, t("{node} is back in service.")).await
+}
+
+async fn set_draining(visit: Visit, draining: bool, sentence: Text) -> Outcome {
+    let node = named(&visit)?;
+    match visit.console.nodes.set_draining(visit.actor(), node.id, draining).await {
+        Ok(()) => visit.done(
+            &format!("/cluster/nodes/{}", node.id.0),
+            sentence.with("node", &node.name),
+        ),
+        Err(error) => super::not_carried_out(&visit, error),
+    }
 }
 
 /// A removed node is fenced off at once, so the others must be a majority without it.

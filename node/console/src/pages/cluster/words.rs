@@ -70,6 +70,10 @@ pub(crate) fn trouble(node: &Surveyed) -> Option<(Text, Text)> {
             t("The node {node} answers no logins"),
             t("Run “quorate doctor” on its machine."),
         ),
+        Some(report) if report.draining => (
+            t("The node {node} is out of service"),
+            t("Load balancers avoid it. After the maintenance, restart it or return it to service."),
+        ),
         _ => return None,
     };
     Some((what.with("node", &node.member.name), remedy))

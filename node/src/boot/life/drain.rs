@@ -1,0 +1,119 @@
+//! The steps of a drain, for an administrator and before a stop.
+//!
+//! A balancer believes a "ready" until enough later checks have failed. So the wait counts from the last "ready" that
+//! left this node over the network, and a node that nobody checks does not wait.
+
+use std::future::pending;
+use std::sync::Arc;
+use std::time::Duration;
+
+use prometheus::{PullingGauge, Registry};
+use quorate_app::limits::HAND_OVER_DEADLINE;
+use quorate_app::{Drain, DrainStage};
+use quorate_raft::{Raft, Role, StandingBack};
+use tokio::time::{Instant, sleep_until};
+
+use super::limits;
+use crate::boot::BootError;
+use crate::config::Config;
+
+/// Takes the steps of this node's [`Drain`].
+#[derive(Clone)]
+pub struct Steps {
+    drain: Arc<Drain>,
+    wait: Duration,
+}
+
+impl Steps {
+    /// # Errors
+    /// The metric is already registered.
+    pub fn new(config: &Config, drain: Arc<Drain>, registry: &Registry) -> Result<Self, BootError> {
+        let watched = drain.clone();
+        let value = Box::new(move || f64::from(!watched.stage().is_in_service()));
+        PullingGauge::new(
+            "quorate_draining",
+            "1 while this node is draining or drained, else 0.",
+            value,
+        )
+        .and_then(|gauge| registry.register(Box::new(gauge)))
+        .map_err(|error| BootError::State(error.to_string()))?;
+        let wait = Duration::from_secs(config.node.drain_wait_s);
+        Ok(Self { drain, wait })
+    }
+
+    /// Completes every drain that an administrator begins. Never returns.
+    pub async fn follow(self, raft: Raft) {
+        let mut stages = self.drain.stages();
+        let mut standing_back = None;
+        loop {
+            let stage = *stages.borrow_and_update();
+            // Or a node at a preferred site would be handed leadership again.
+            if stage == DrainStage::HandingOver {
+                standing_back = Some(raft.stand_back());
+            }
+            standing_back = standing_back.filter(|_| !stage.is_in_service());
+            tokio::select! {
+                biased;
+                _ = stages.changed() => {}
+                next = self.complete(stage, &raft) => self.drain.advance(|now| now == stage, next),
+            }
+        }
+    }
+
+    /// Drains up to the point where the listeners can close; they finish their logins themselves.
+    pub async fn before_stop(&self, raft: &Raft) -> Option<StandingBack> {
+        self.drain.advance(|_| true, DrainStage::Stopping);
+        if raft.status().fatal.is_some() {
+            return None;
+        }
+        self.wait_for_balancers(raft).await;
+        let standing_back = raft.stand_back();
+        hand_over(raft, limits::HAND_OVER_AT_STOP).await;
+        Some(standing_back)
+    }
+
+    async fn complete(&self, stage: DrainStage, raft: &Raft) -> DrainStage {
+        match stage {
+            DrainStage::Waiting => {
+                self.wait_for_balancers(raft).await;
+                DrainStage::HandingOver
+            }
+            DrainStage::HandingOver => match hand_over(raft, HAND_OVER_DEADLINE).await {
+                true => DrainStage::Finishing,
+                false => DrainStage::NoSuccessor,
+            },
+            DrainStage::Finishing => {
+                self.drain.logins_finished().await;
+                tracing::info!("drained");
+                DrainStage::Drained
+            }
+            DrainStage::Serving | DrainStage::Drained | DrainStage::NoSuccessor | DrainStage::Stopping => {
+                pending().await
+            }
+        }
+    }
+
+    /// The only voter does not wait: a balancer has no other node, and the outage would only be longer.
+    async fn wait_for_balancers(&self, raft: &Raft) {
+        let until = self.drain.last_promise().map(|promised| promised + self.wait);
+        if let Some(until) = until.filter(|until| *until > Instant::now() && raft.status().voters.len() > 1) {
+            tracing::info!(
+                at_most_s = self.wait.as_secs(),
+                "not ready any more; waiting for load balancers"
+            );
+            sleep_until(until).await;
+        }
+    }
+}
+
+/// Whether leadership is not with this node afterwards.
+async fn hand_over(raft: &Raft, within: Duration) -> bool {
+    let status = raft.status();
+    if status.role != Role::Leader || status.voters.len() < 2 {
+        return status.role != Role::Leader;
+    }
+    let handed = raft.hand_over(Instant::now() + within).await;
+    handed
+        .inspect_err(|error| tracing::info!(%error, "could not hand over leadership"))
+        .is_ok()
+}

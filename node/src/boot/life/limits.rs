@@ -1,0 +1,11 @@
+//! How long a drain and a stop may take.
+
+use std::time::Duration;
+
+/// How long a stopping leader tries to hand over leadership before it stops anyway. An election takes less than a
+/// second.
+pub const HAND_OVER_AT_STOP: Duration = Duration::from_millis(1_500);
+
+/// For all that follows the wait for balancers. The steps' own limits add up to 20 s, and the rest is for the disk.
+/// With the longest wait, this stays below the 90 s after which systemd kills a service.
+pub const STOP: Duration = Duration::from_secs(45);

@@ -1,0 +1,55 @@
+//! Applies a changed configuration to a running node, and names what it cannot apply.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::boot::BootError;
+use crate::boot::alerting::Alerting;
+use crate::boot::syslog::Reporting;
+use crate::config::Config;
+
+/// The sections that a reload applies. Every other setting needs a restart, and so does a new one until it is listed.
+const RELOADED: [&str; 5] = ["log", "syslog", "alert", "webhook", "mail"];
+
+/// The parts of a node that take new settings.
+pub struct Reloadable<'a> {
+    pub reporting: &'a mut Reporting,
+    pub alerting: &'a Alerting,
+}
+
+impl Reloadable<'_> {
+    /// Whatever can fail comes before the first change.
+    pub(super) async fn reload(&mut self, config: &Config) -> Result<(), BootError> {
+        let alerts = self.alerting.prepare(config)?;
+        self.reporting.reload(&config.syslog).await?;
+        self.alerting.apply(alerts);
+        Ok(())
+    }
+}
+
+/// The settings, as `section.key`, that differ from those at the start and that a reload does not apply.
+pub fn needs_restart(started_with: &Config, now: &Config) -> Vec<String> {
+    let (before, after) = (fixed_settings(started_with), fixed_settings(now));
+    let names: BTreeSet<&String> = before.keys().chain(after.keys()).collect();
+    names
+        .into_iter()
+        .filter(|name| before.get(*name) != after.get(*name))
+        .cloned()
+        .collect()
+}
+
+fn fixed_settings(config: &Config) -> BTreeMap<String, toml::Value> {
+    let sections: toml::Table = config.to_toml().parse().expect("invariant: we write valid TOML");
+    let mut settings = BTreeMap::new();
+    for (section, value) in sections
+        .into_iter()
+        .filter(|(name, _)| !RELOADED.contains(&name.as_str()))
+    {
+        match value {
+            toml::Value::Table(keys) => {
+                settings.extend(keys.into_iter().map(|(key, value)| (format!("{section}.{key}"), value)));
+            }
+            list => settings.extend([(section, list)]),
+        }
+    }
+    settings
+}

@@ -1,0 +1,99 @@
+//! `quorate drain`: takes a node out of service, and back.
+
+use clap::Args;
+use quorate_api::{DrainStage, DrainStatus, endpoints};
+
+use crate::cli::{
+    Context,
+    admin::done,
+    api::{Api, Connection},
+    exit::{Done, Exit, Failure},
+    limits,
+};
+
+/// Take this node out of service before maintenance
+///
+/// The node reports that it is not ready, waits for load balancers to notice, hands over leadership, and finishes the
+/// logins in progress. It still votes, and answers the logins that reach it. A restart returns it to service.
+///
+/// A node that is stopped or restarted drains by itself.
+#[derive(Debug, Args)]
+#[command(after_help = "\
+Examples:
+  quorate drain
+  quorate drain --undo")]
+pub struct Drain {
+    #[command(flatten)]
+    at: Connection,
+    /// Return the node to service
+    #[arg(long)]
+    undo: bool,
+    /// Only hand over leadership, and stay in service
+    #[arg(long, conflicts_with = "undo")]
+    leadership_only: bool,
+}
+
+impl Drain {
+    pub async fn perform(self, context: &Context) -> Done {
+        let api = self.at.api(context)?;
+        let sentence = match (self.undo, self.leadership_only) {
+            (true, _) => undo(&api).await?,
+            (_, true) => hand_over(&api).await?,
+            _ => drain(&api).await?,
+        };
+        done(context.format, sentence);
+        Ok(())
+    }
+}
+
+async fn drain(api: &Api) -> Done<String> {
+    let DrainStatus { node, mut stage } = match api.ask(endpoints::BEGIN_DRAIN, &[]).await {
+        // During an upgrade, the new program talks to a node of release 0.1.
+        Err(failure) if failure.exit == Exit::NotFound => return hand_over(api).await,
+        begun => begun?,
+    };
+    loop {
+        match stage {
+            DrainStage::Drained => return Ok(format!("Node {node} is drained. You can stop it now.")),
+            DrainStage::Stopping => return Ok(format!("Node {node} is stopping already.")),
+            DrainStage::NoSuccessor => return Err(no_successor().advise("this node stays in service")),
+            DrainStage::Serving => {
+                let sentence = format!("node {node} was restarted or returned to service meanwhile");
+                return Err(Failure::new(Exit::Failed, sentence));
+            }
+            DrainStage::Waiting | DrainStage::HandingOver | DrainStage::Finishing => {}
+        }
+        tokio::time::sleep(limits::DRAIN_POLL).await;
+        let status = api.ask(endpoints::SHOW_DRAIN, &[]).await?;
+        if status.node != node {
+            let sentence = format!("node {node} is draining, but now node {} answers", status.node);
+            return Err(Failure::new(Exit::OutcomeUnknown, sentence).advise("use a node's address, not a balancer's"));
+        }
+        stage = status.stage;
+    }
+}
+
+async fn undo(api: &Api) -> Done<String> {
+    let DrainStatus { node, stage } = api.ask(endpoints::UNDO_DRAIN, &[]).await?;
+    match stage {
+        DrainStage::Stopping => Err(Failure::new(Exit::Refused, format!("node {node} is stopping"))),
+        _ => Ok(format!("Node {node} is in service.")),
+    }
+}
+
+async fn hand_over(api: &Api) -> Done<String> {
+    let before = api.ask(endpoints::SHOW_CLUSTER, &[]).await?;
+    if before.leader != Some(before.node) {
+        return Ok(format!("Node {} is not the leader.", before.node));
+    }
+    let after = api.ask(endpoints::HAND_OVER, &[]).await?;
+    match after.leader {
+        Some(leader) if leader != after.node => Ok(format!("Node {leader} is the leader now.")),
+        _ => Err(no_successor()),
+    }
+}
+
+fn no_successor() -> Failure {
+    Failure::new(Exit::Unavailable, "no other voter could take over leadership")
+        .advise("check that another voter is running and caught up: quorate status")
+}
