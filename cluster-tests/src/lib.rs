@@ -40,6 +40,7 @@ pub mod radclient;
 pub mod registrar;
 pub mod relay;
 pub mod released;
+pub mod rolling;
 pub mod rsyslog;
 pub mod trial;
 pub mod wait;

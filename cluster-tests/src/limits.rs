@@ -12,6 +12,9 @@ pub const READY: Duration = Duration::from_secs(30);
 /// For a learner to catch up under load and become a voter.
 pub const VOTER: Duration = Duration::from_secs(60);
 
+/// For a balancer to start, which may be a machine in software emulation.
+pub const BOOT: Duration = Duration::from_secs(180);
+
 /// For a process to exit on request, before it is killed.
 pub const STOP: Duration = Duration::from_secs(15);
 

@@ -56,6 +56,25 @@ impl Network {
         passcode: IpAddr::V4(Ipv4Addr::new(10, 77, 0, 2)),
     };
 
+    /// Also puts all machines on one Ethernet segment, as floating addresses need. There, machine `at` has the card
+    /// `lan` with 192.0.2.`at + 1`, and the router has 192.0.2.254. It carries the clients' traffic.
+    pub fn add_segment(&self) -> Result<()> {
+        let run = |line: String| ip(&line.split(' ').collect::<Vec<_>>());
+        let router = &self.router;
+        run(format!("-n {router} link add name switch up type bridge"))?;
+        run(format!("-n {router} address add 192.0.2.254/24 dev switch"))?;
+        for (n, machine) in (1..).zip(&self.machines) {
+            run(format!(
+                "-n {router} link add port{n} type veth peer name lan netns {machine}"
+            ))?;
+            run(format!("-n {router} link set port{n} master switch up"))?;
+            run(format!("-n {machine} address add 192.0.2.{n}/24 dev lan"))?;
+            run(format!("-n {machine} link set lan up"))?;
+            run(format!("-n {machine} route add 10.77.0.0/24 via 192.0.2.254"))?;
+        }
+        Ok(())
+    }
+
     /// Blocks all traffic between machine `at` and the other machines.
     pub fn cut_off(&self, at: usize) -> Result<()> {
         let link = format!("to-m{at}");

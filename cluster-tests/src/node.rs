@@ -158,6 +158,11 @@ impl Node {
 
     /// Runs `quorate run`. Returns as soon as the process exists; [`Node::ready`] waits until it serves.
     pub fn start(&mut self) -> Result<()> {
+        self.start_with(&[])
+    }
+
+    /// The same with these variables in its environment.
+    pub fn start_with(&mut self, environment: &[(&str, &str)]) -> Result<()> {
         if self.child.is_some() {
             bail!("{} is running already", self.name);
         }
@@ -166,6 +171,7 @@ impl Node {
         let mut command = self.command_by(self.clock.as_ref(), &["run"])?;
         // A test that creates this folder makes the node an appliance.
         command.env("QUORATE_UPGRADES", self.home.join("upgrades"));
+        command.envs(environment.iter().copied());
         command.stdin(Stdio::null()).stdout(log.try_clone()?).stderr(log);
         self.child = Some(command.spawn().context("cannot start quorate run")?);
         Ok(())

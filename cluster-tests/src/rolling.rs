@@ -1,0 +1,92 @@
+//! Nodes on machines of their own, restarted in turn at 200 logins a second: the test of every layout in `ops/`.
+
+use std::net::SocketAddr;
+
+use anyhow::{Result, ensure};
+
+use crate::{
+    Cluster, Person, limits,
+    load::{Account, Load},
+    namespaces::Network,
+    people, wait,
+};
+
+pub const LOGINS_PER_SECOND: u32 = 200;
+
+/// Returns how many logins of a load have been accepted so far.
+pub type Accepted<'a> = &'a dyn Fn() -> u64;
+
+/// Runs `test` on the router, with voters on the first `nodes` machines.
+///
+/// # Panics
+/// If the test fails, with its error.
+pub fn with_machines(network: &Network, nodes: usize, test: impl FnOnce(&mut Cluster) -> Result<()> + Send) {
+    let mut cluster = Cluster::empty(Network::SOURCES).expect("a folder for the cluster");
+    let result = network.at_router(|| {
+        cluster.found(Network::address(0), Some(network.machine(0)))?;
+        for at in 1..nodes {
+            cluster.join(Network::address(at), Some(network.machine(at)))?;
+        }
+        test(&mut cluster)
+    });
+    if let Err(error) = result {
+        cluster.explain();
+        panic!("{error:?}");
+    }
+}
+
+/// Enough people that their codes never run out.
+pub fn people(cluster: &Cluster) -> Result<Vec<Person>> {
+    let people = people::import(&cluster.api()?, "rolling", 30 * LOGINS_PER_SECOND as usize)?;
+    cluster.converged()?;
+    Ok(people)
+}
+
+/// Does `work` while a NAS sends logins to `servers`. Fails if one of them does.
+pub fn under_radius_load(
+    cluster: &mut Cluster,
+    servers: Vec<SocketAddr>,
+    people: Vec<Person>,
+    work: impl FnOnce(&mut Cluster, Accepted<'_>) -> Result<()>,
+) -> Result<()> {
+    let load = Load::start(servers, cluster.sources.passcode, people, LOGINS_PER_SECOND);
+    let worked = work(cluster, &|| load.accepted());
+    worked.and(none_failed(&load.stop()?))
+}
+
+/// Prints the result of a load, and fails if a login did.
+pub fn none_failed(account: &Account) -> Result<()> {
+    let Account {
+        sent, latencies, lost, ..
+    } = account;
+    let slow = latencies.iter().filter(|took| **took >= limits::NAS_RETRY).count();
+    let slowest = latencies.iter().max().copied().unwrap_or_default();
+    println!(
+        "{sent} logins, {} failed, {slow} took a second or more, the slowest {slowest:.2?}",
+        lost.len()
+    );
+    ensure!(
+        lost.is_empty(),
+        "logins failed, such as {:?}",
+        &lost[..lost.len().min(3)]
+    );
+    Ok(())
+}
+
+/// Stops each node with SIGTERM and starts it again. Logins must go on while it is down, and after it is back.
+pub fn restart_in_turn(cluster: &mut Cluster, accepted: Accepted<'_>) -> Result<()> {
+    for at in 0..cluster.nodes.len() {
+        cluster.nodes[at].stop()?;
+        more_logins(accepted)?;
+        cluster.restart(at)?;
+        cluster.until_voter(at)?;
+        more_logins(accepted)?;
+    }
+    Ok(())
+}
+
+/// Waits for a quarter of a second's worth of accepts.
+pub fn more_logins(accepted: Accepted<'_>) -> Result<()> {
+    let enough = accepted() + u64::from(LOGINS_PER_SECOND / 4);
+    wait::until("more logins", limits::READY, || (accepted() >= enough).then_some(()))
+}
