@@ -97,6 +97,16 @@ impl Fence {
         self.anchor.lock().map(|anchor| anchor.now_ms())
     }
 
+    /// The time by which certificates expire, in ms since 1970. Without a majority that agrees it is the earlier of the
+    /// two that this node has: one wrong clock must not end the connections over which it is found out.
+    pub fn expiry_time_ms(&self) -> u64 {
+        match *self.anchor.lock() {
+            Some(anchor) if anchor.agreed => anchor.now_ms(),
+            Some(anchor) => anchor.now_ms().min(self.wall_ms()),
+            None => self.wall_ms(),
+        }
+    }
+
     fn is_agreed(&self) -> bool {
         self.anchor.lock().is_some_and(|anchor| anchor.agreed)
     }

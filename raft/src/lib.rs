@@ -20,6 +20,7 @@
 //! | `membership` | learner, voter, removal, leadership hand-over, linearizable reads |
 //! | [`join`](mod@join), [`pki`] | how a machine with a token becomes a node |
 //! | [`recovery`] | what a stopped node has, and who still answers, when the majority may be lost |
+//! | [`trust`] | which certificates are accepted, and until when |
 //! | [`replacement`] | how a damaged node is replaced by a successor with a new id |
 //!
 //! A node runs on its own threads (a small runtime, one thread for the machine, those of the log), so that neither
@@ -56,6 +57,7 @@ mod start;
 mod status;
 mod store;
 mod transport;
+pub mod trust;
 mod types;
 
 pub use config::Config;
@@ -71,3 +73,4 @@ pub use rank::{Rank, StandingBack};
 pub use start::Ground;
 pub use status::{Counters, RaftStatus, Role, Standing};
 pub use store::found_on;
+pub use trust::Trust;

@@ -177,6 +177,15 @@ pub const JOIN_TALK_MS: u64 = 5_000;
 pub const JOIN_PATIENCE_MS: u64 = 15_000;
 /// How long a joining node tries to connect, in milliseconds.
 pub const JOIN_CONNECT_MS: u64 = 5_000;
+
+/// How long a node's certificate is valid: longer than a repair takes, shorter than a discarded disk is remembered.
+pub const CERTIFICATE_LIFETIME_MS: u64 = 30 * 86_400_000;
+
+/// How long before its issue that time begins, for clients of HTTPS whose clock is behind.
+pub const CERTIFICATE_BACKDATING_MS: u64 = 2 * 3_600_000;
+
+/// How often an open connection is checked for expiry. Certificates count in seconds.
+pub const EXPIRY_CHECK_MS: u64 = 1_000;
 /// Entries that a new node may be behind the leader when it asks to become a voter.
 pub const ENTER_LAG_ENTRIES: u64 = 20;
 /// How often a new node checks its progress, in milliseconds.

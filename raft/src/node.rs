@@ -3,6 +3,8 @@
 use serde::{Deserialize, Serialize};
 use zeroize::Zeroizing;
 
+use crate::Trust;
+
 /// What every node knows of every other node: part of the replicated membership.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NodeInfo {
@@ -29,8 +31,10 @@ pub struct Identity {
     pub certificate_der: Vec<u8>,
     /// PKCS #8 private key (DER) of that certificate.
     pub private_key_der: Zeroizing<Vec<u8>>,
-    /// The cluster's CA certificate (DER).
+    /// The certificate (DER) of the CA that issued it.
     pub ca_der: Vec<u8>,
+    /// What else the node accepts from its peers.
+    pub trust: Trust,
 }
 
 impl std::fmt::Debug for Identity {

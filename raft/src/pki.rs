@@ -1,8 +1,8 @@
 //! The cluster's own certificate authority, and the node certificates that it signs.
 //!
 //! A certificate carries the node id as a DNS name under a suffix of the cluster, so that ordinary TLS name checking
-//! verifies the node's identity. Certificates do not expire: a node with a wrong clock must still reach its peers. What
-//! ends a node's rights is its removal, which every peer checks on each connection.
+//! verifies the node's identity. A node keeps its key for life, and gets a new certificate for it again and again.
+//! Its rights end when the last one expires ([`crate::trust`]), or at once with its removal.
 
 use std::net::IpAddr;
 use std::ops::Range;
@@ -10,10 +10,21 @@ use std::time::Duration;
 
 use rcgen::{
     BasicConstraints, CertificateParams, CertificateSigningRequestParams, DistinguishedName, DnType,
-    ExtendedKeyUsagePurpose, IsCa, Issuer, KeyPair, KeyUsagePurpose, PublicKeyData, SanType,
+    ExtendedKeyUsagePurpose, IsCa, Issuer, KeyPair, KeyUsagePurpose, PublicKeyData, SanType, SerialNumber,
 };
 use rustls_pki_types::{CertificateDer, CertificateSigningRequestDer};
 use zeroize::Zeroizing;
+
+use crate::limits;
+
+/// How long a node's certificate is valid.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Validity {
+    /// For [`limits::CERTIFICATE_LIFETIME_MS`]; it is issued at this time, in ms since 1970.
+    IssuedAt(u64),
+    /// As in release 0.1, which cannot renew a certificate.
+    Centuries,
+}
 
 /// Why a key, request or certificate is unusable.
 #[derive(Debug, thiserror::Error)]
@@ -47,7 +58,9 @@ impl ClusterCa {
     pub fn generate(cluster_id: [u8; 16]) -> Result<Self, PkiError> {
         let key = KeyPair::generate()?;
         let mut params = CertificateParams::new(Vec::new())?;
-        params.distinguished_name = named(&format!("Quorate cluster {}", hex(&cluster_id)));
+        // Clients look an authority up by its name, and hold two of one cluster during a rotation.
+        let which = hex(&fingerprint(&key.subject_public_key_info())[..4]);
+        params.distinguished_name = named(&format!("Quorate cluster {} {which}", hex(&cluster_id)));
         params.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
         params.key_usages = vec![KeyUsagePurpose::KeyCertSign, KeyUsagePurpose::CrlSign];
         let certificate_der = params.self_signed(&key)?.der().to_vec();
@@ -95,9 +108,21 @@ impl ClusterCa {
     ///
     /// # Errors
     /// When the request does not parse or its self-signature is wrong.
-    pub fn issue(&self, node_id: u64, csr_der: &[u8], names: &[String]) -> Result<Vec<u8>, PkiError> {
+    pub fn issue(
+        &self,
+        node_id: u64,
+        csr_der: &[u8],
+        names: &[String],
+        validity: Validity,
+    ) -> Result<Vec<u8>, PkiError> {
         let mut request = CertificateSigningRequestParams::from_der(&CertificateSigningRequestDer::from(csr_der))?;
         request.params = self.node_params(node_id, names)?;
+        if let Validity::IssuedAt(now_ms) = validity {
+            let from = Duration::from_millis(now_ms.saturating_sub(limits::CERTIFICATE_BACKDATING_MS));
+            let from = rcgen::date_time_ymd(1970, 1, 1) + from;
+            request.params.not_before = from;
+            request.params.not_after = from + Duration::from_millis(limits::CERTIFICATE_LIFETIME_MS);
+        }
         let certificate = CertificateDer::from(self.certificate_der.as_slice());
         let issuer = Issuer::from_ca_cert_der(&certificate, &self.key)?;
         Ok(request.signed_by(&issuer)?.der().to_vec())
@@ -132,6 +157,7 @@ impl ClusterCa {
         let id_name = node_name(&self.cluster_id, node_id);
         let mut params = CertificateParams::new(vec![id_name.clone()])?;
         params.distinguished_name = named(&id_name);
+        params.serial_number = Some(serial_number()?);
         for name in names {
             if impersonates(name) {
                 return Err(PkiError(format!("a node certificate must not contain the name {name}")));
@@ -190,6 +216,12 @@ impl NodeKey {
         fingerprint(&self.0.subject_public_key_info())
     }
 
+    /// Whether a certificate is for this key.
+    #[must_use]
+    pub fn fits(&self, certificate_der: &[u8]) -> bool {
+        crate::signing::parse(certificate_der).is_some_and(|it| fingerprint(it.public_key().raw) == self.digest())
+    }
+
     /// A signing request for this key (PKCS #10, DER).
     ///
     /// # Errors
@@ -234,6 +266,13 @@ pub(crate) fn node_id_of(cluster_id: &[u8; 16], certificate_der: &[u8]) -> Optio
     })
 }
 
+/// By default it would be derived from the key, and browsers refuse two certificates with one number.
+fn serial_number() -> Result<SerialNumber, PkiError> {
+    let drawn = ring::rand::generate::<[u8; 16]>(&ring::rand::SystemRandom::new());
+    let drawn = drawn.map_err(|_| PkiError("the system provides no randomness".to_owned()))?;
+    Ok(SerialNumber::from_slice(&drawn.expose()))
+}
+
 fn named(common_name: &str) -> DistinguishedName {
     let mut name = DistinguishedName::new();
     name.push(DnType::CommonName, common_name);
@@ -263,7 +302,7 @@ mod tests {
     fn nobody_gets_a_certificate_with_another_nodes_name() {
         let ca = ClusterCa::generate([7; 16]).unwrap();
         let csr = NodeKey::generate().unwrap().csr_der().unwrap();
-        let issue = |name: &str| ca.issue(2, &csr, &[name.to_owned()]);
+        let issue = |name: &str| ca.issue(2, &csr, &[name.to_owned()], Validity::IssuedAt(0));
         let another = node_name(&[7; 16], 1);
         for name in [
             another.clone(),

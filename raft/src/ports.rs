@@ -11,6 +11,8 @@ use std::sync::Arc;
 use bytes::Bytes;
 use quorate_storage::{Done, DurableLog, LogId, Reserve, Room, SnapshotFile, Vote};
 
+use crate::{Identity, StartError};
+
 /// Why a call got no answer, by whether the peer may have received the request.
 #[derive(Clone, Debug, thiserror::Error)]
 pub enum CallError {
@@ -30,6 +32,14 @@ pub trait Network: Send + Sync + 'static {
     /// # Errors
     /// A description for the log.
     async fn connect(&self, node: u64, address: &str) -> Result<Arc<dyn Link>, String>;
+
+    /// Takes another certificate and other authorities. A simulated network has none.
+    ///
+    /// # Errors
+    /// When the identity is unusable.
+    fn certify(&self, _identity: &Identity) -> Result<(), StartError> {
+        Ok(())
+    }
 
     /// The address at which others reach this node, with the port that the system chose.
     fn local_addr(&self) -> SocketAddr;

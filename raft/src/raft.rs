@@ -336,6 +336,15 @@ impl Raft {
         self.on_own_threads(|_| async {}).await;
     }
 
+    /// From now on, shows this certificate of the same node, and trusts what the identity trusts. Connections stay open
+    /// as long as the other side's certificate is still accepted.
+    ///
+    /// # Errors
+    /// When the identity is unusable; the previous one then stays.
+    pub fn certify(&self, identity: &Identity) -> Result<(), StartError> {
+        self.owner.shared.network.certify(identity)
+    }
+
     /// Sends a request to another node's application. None if it does not answer.
     pub async fn ask(&self, node: u64, request: Bytes, deadline: Instant) -> Option<Bytes> {
         let patience = deadline.saturating_duration_since(Instant::now());

@@ -55,13 +55,15 @@ pub fn signer_of(
     statement: &[u8],
     signature: &[u8],
 ) -> Option<u64> {
-    let ca = parse(ca_der)?;
-    let certificate = parse(certificate_der)?;
-    let issued = certificate.tbs_certificate.as_ref();
-    is_signed(&ca, issued, &certificate.signature_value.data)
-        .then(|| is_signed(&certificate, statement, signature))
-        .filter(|signed| *signed)
-        .and_then(|_| node_id_of(cluster_id, certificate_der))
+    let is_good = is_issued_by(certificate_der, ca_der) && is_signed(&parse(certificate_der)?, statement, signature);
+    node_id_of(cluster_id, certificate_der).filter(|_| is_good)
+}
+
+/// Whether this authority has signed a certificate, whatever its dates are.
+#[must_use]
+pub fn is_issued_by(certificate_der: &[u8], ca_der: &[u8]) -> bool {
+    let both = parse(certificate_der).zip(parse(ca_der));
+    both.is_some_and(|(issued, ca)| is_signed(&ca, issued.tbs_certificate.as_ref(), &issued.signature_value.data))
 }
 
 fn is_signed(by: &X509Certificate<'_>, message: &[u8], signature: &[u8]) -> bool {
@@ -71,7 +73,7 @@ fn is_signed(by: &X509Certificate<'_>, message: &[u8], signature: &[u8]) -> bool
         .is_ok()
 }
 
-fn parse(der: &[u8]) -> Option<X509Certificate<'_>> {
+pub(crate) fn parse(der: &[u8]) -> Option<X509Certificate<'_>> {
     let (rest, certificate) = x509_parser::parse_x509_certificate(der).ok()?;
     rest.is_empty().then_some(certificate)
 }
@@ -79,7 +81,7 @@ fn parse(der: &[u8]) -> Option<X509Certificate<'_>> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::pki::{ClusterCa, NodeKey};
+    use crate::pki::{ClusterCa, NodeKey, Validity};
 
     const CLUSTER: [u8; 16] = [7; 16];
 
@@ -88,9 +90,12 @@ mod tests {
         Identity {
             cluster_id: CLUSTER,
             node_id,
-            certificate_der: ca.issue(node_id, &key.csr_der().unwrap(), &[]).unwrap(),
+            certificate_der: ca
+                .issue(node_id, &key.csr_der().unwrap(), &[], Validity::IssuedAt(0))
+                .unwrap(),
             private_key_der: key.private_key_der(),
             ca_der: ca.certificate_der().to_vec(),
+            trust: crate::Trust::default(),
         }
     }
 

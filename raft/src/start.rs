@@ -24,6 +24,7 @@ use crate::shared::Shared;
 use crate::standing::{self, Gate};
 use crate::status::Tally;
 use crate::store::{LogStore, MachineThread, StateHook, StateStore, leave_snapshot};
+use crate::transport::credentials::Credentials;
 use crate::transport::network::ClientFactory;
 use crate::transport::peers::Peers;
 use crate::transport::quic::Quic;
@@ -44,13 +45,15 @@ pub async fn start(
     info: NodeInfo,
     deps: Deps,
 ) -> Result<Arc<Shared>, StartError> {
-    let endpoint = tls::endpoint(listen, &identity)?;
-    let network = Arc::new(Quic::new(endpoint.clone(), identity.clone())?);
+    let credentials = Credentials::new(&identity)?;
+    let endpoint = tls::endpoint(listen, &identity, &credentials)?;
+    let network = Arc::new(Quic::sharing(credentials, endpoint.clone(), identity.clone())?);
     let ground = Ground {
         network: network.clone(),
         waiting: Waiting::OnThreads,
     };
     let shared = start_on(ground, config, identity, info, deps).await?;
+    network.credentials.tell_time_by(shared.fence.clone());
     tokio::spawn(serve::accept(endpoint, network, shared.clone()));
     Ok(shared)
 }
@@ -314,7 +317,9 @@ async fn announce(shared: Arc<Shared>) {
             .nodes()
             .get(&shared.id)
             .is_some_and(|known| *known != shared.info);
-        if outdated && shared.leader().is_some() {
+        // A node that has moved hears no leader, which still calls its old address. Its own probes find one.
+        let is_named = || shared.peers.seen().values().any(|seen| seen.leader.is_some());
+        if outdated && (shared.leader().is_some() || is_named()) {
             let change = Change::AddLearner(shared.id, shared.info.clone());
             let deadline = Instant::now() + Duration::from_millis(limits::CHANGE_PATIENCE_MS);
             if let Err(error) = membership::change(&shared, change, deadline).await {

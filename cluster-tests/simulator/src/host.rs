@@ -329,6 +329,7 @@ fn identity(id: u64) -> Identity {
         certificate_der: Vec::new(),
         private_key_der: Zeroizing::default(),
         ca_der: Vec::new(),
+        trust: quorate_raft::Trust::default(),
     }
 }
 

@@ -32,6 +32,9 @@ fn segments_are_signed_healed_fetched_pruned_and_verified_offline() {
         the_index_answers(&cluster.nodes[1])?;
         damage_heals(cluster)?;
 
+        // What was signed under the old CA stays good, and a node that replays the rotation keeps to the new one.
+        cluster.nodes[0].quorate(&["authority", "rotate"])?;
+        cluster.nodes[0].quorate(&["authority", "finish"])?;
         let fourth = cluster.join(Ipv4Addr::LOCALHOST.into(), None)?;
         wait_for_segments(&cluster.nodes[fourth], 3)?;
         same_files(cluster)?;

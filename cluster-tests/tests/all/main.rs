@@ -8,6 +8,7 @@ mod backup;
 mod backup_s3;
 mod backup_schedule;
 mod bad_input;
+mod certificates;
 mod crash;
 mod cut_off;
 mod damaged;

@@ -186,6 +186,12 @@ fn what_release_0_1_has_stored_opens_works_and_restores() -> Result<()> {
     let tried = specimen.logins(&node)?;
     ensure!(tried > 20, "only {tried} logins were tried");
     node.quorate(&["audit", "verify"])?;
+    // Its certificate is replaced with the upgrade, and its CA by a rotation.
+    node.quorate(&["upgrade", "finalize"])?;
+    crate::certificates::is_renewed(&node, 0)?;
+    for command in [["authority", "rotate"], ["authority", "finish"], ["audit", "verify"]] {
+        node.quorate(&command)?;
+    }
     node.stop()?;
 
     let files = specimen.folder.path().join("restored");

@@ -19,6 +19,8 @@ use cluster_tests::{
 };
 use serde_json::json;
 
+use crate::certificates::{is_renewed, lasts};
+
 /// With this many new entries, a node writes a snapshot when it stops.
 const WORTH_A_SNAPSHOT: u64 = 300;
 /// With this many, the beginning of the log is purged behind a snapshot.
@@ -115,6 +117,10 @@ fn a_cluster_is_upgraded_taken_back_upgraded_again_and_finalized_without_losing_
             ensure!(why.contains("n2 still runs version 0.1.0"), "{why}");
             exchange_all(cluster, load, None)?;
             ensure!(level(cluster, 0)? == 1, "the level rose by itself");
+            ensure!(
+                lasts(&cluster.nodes[0], 3_650)?,
+                "the former release could not renew this certificate"
+            );
             exchange_all(cluster, load, Some(&former))?;
             exchange_all(cluster, load, None)?;
 
@@ -132,6 +138,7 @@ fn a_cluster_is_upgraded_taken_back_upgraded_again_and_finalized_without_losing_
             cluster.converged()?;
             for at in 0..3 {
                 ensure!(level(cluster, at)? == 2, "n{} is not at level 2", at + 1);
+                is_renewed(&cluster.nodes[at], 0)?;
             }
             wait_for_accepts(load, PER_SECOND)
         })?;

@@ -230,6 +230,9 @@ pub struct AuditHeads {
     pub cluster_id: String,
     /// The cluster's CA certificate, as DER in Base64. Compare it with a copy from another source.
     pub ca_certificate: String,
+    /// The cluster's other CAs, if it has rotated its CA. Heads that were signed earlier are verified with them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub other_ca_certificates: Vec<String>,
     /// The oldest retained record.
     pub first_seq: u64,
     /// The head before the oldest record, as 64 hexadecimal digits; all zeros if nothing was deleted.

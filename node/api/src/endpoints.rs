@@ -304,6 +304,14 @@ endpoints! {
         "finalizeUpgrade" "Cluster" "Raise the cluster level; no node can go back to a former release after this";
     DELETE_JOIN_TOKEN: Nothing => Nothing = Delete "/join-tokens/{join_token}"
         "deleteJoinToken" "Cluster" "Delete a join token; refused if a node has joined with it".success(204);
+    SHOW_AUTHORITY: Nothing => AuthorityStatus = Get "/authority"
+        "showAuthority" "Cluster" "Show the trusted CAs and the certificate of every node";
+    ROTATE_AUTHORITY: Nothing => AuthorityStatus = Post "/authority/rotate"
+        "rotateAuthority" "Cluster" "Create a new CA; the nodes trust it, but the old one still signs";
+    FINISH_AUTHORITY: FinishAuthority => AuthorityStatus = Post "/authority/finish"
+        "finishAuthority" "Cluster" "Give every node a certificate of the new CA, and retire the old one";
+    CERTIFY_NODE: CertifyNode => CertifiedNode = Post "/authority/certify"
+        "certifyNode" "Cluster" "Issue a certificate for a member that cannot renew its own";
     LIST_JOIN_TOKENS: Nothing => Page<JoinToken> = Get "/join-tokens"
         "listJoinTokens" "Cluster" "List join tokens".query::<PageQuery>();
     CREATE_JOIN_TOKEN: CreateJoinToken => CreatedJoinToken = Post "/join-tokens"

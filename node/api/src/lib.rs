@@ -22,6 +22,7 @@
 pub mod api_tokens;
 pub mod applications;
 pub mod audit;
+pub mod authority;
 pub mod backups;
 pub mod clients;
 pub mod cluster;
@@ -65,6 +66,7 @@ pub use audit::{
     AuditHeads, AuditPage, AuditQuery, AuditRecord, AuditSegment, AuditStatus, AuditVerification, HeadSignature,
     IndexProgress, LoginResult, Retention, SetRetention, SignedHead, VerifyQuery,
 };
+pub use authority::{AuthorityStatus, CertifiedNode, CertifyNode, FinishAuthority, NodeCertificate};
 pub use backups::{BackupStatus, Binary};
 pub use clients::{
     Client, ClientQuery, ClientSettings, DeviceProblem, Modes, RotateSecret, ShownClient, TrustedNetwork, Waives,

@@ -211,6 +211,18 @@ pub const JOIN_TOKEN_LIFETIME: Duration = Duration::from_secs(3600);
 /// Longest lifetime of a join token: the machine may still be in the post.
 pub const JOIN_TOKEN_LIFETIME_MAX: Duration = Duration::from_secs(7 * 24 * 3600);
 
+/// With less than this left, in ms, a node's certificate needs a person: its daily renewal has failed for two weeks.
+pub const NODE_CERTIFICATE_OVERDUE_MS: u64 = 14 * 86_400_000;
+
+/// How long a rotation of the CA waits for the nodes. They need less than a second; a request has ten.
+pub const AUTHORITY_PATIENCE: Duration = Duration::from_secs(7);
+
+/// Pause before the nodes are asked again: a few heartbeats.
+pub const AUTHORITY_PAUSE: Duration = Duration::from_millis(200);
+
+/// How long a certificate that is issued by hand waits for a quorum: several elections.
+pub const AUTHORITY_QUORUM: Duration = Duration::from_secs(4);
+
 /// Rows of an import, or people in a directory, in one atomic command: about 75 KB for users with a token each, well
 /// below the 256 KB of a log entry, which leaves room for logins.
 pub const ROWS_PER_COMMAND: usize = 256;

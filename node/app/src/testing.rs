@@ -294,6 +294,7 @@ fn name_of(command: &Command) -> &'static str {
         Command::SpendJoinToken(_) => "spend_join_token",
         Command::RemoveNode(_) => "remove_node",
         Command::SignHead(_) => "sign_head",
+        Command::AdministerAuthority(_) => "administer_authority",
         Command::PruneAudit(_) => "prune_audit",
         Command::AdmitSuccessor(_) => "admit_successor",
         Command::CompleteReplacement(_) => "complete_replacement",

@@ -89,6 +89,7 @@ fn dispatch(state: &State, stamp: Stamp, now_ms: u64, command: &Command) -> Resu
         Command::SpendJoinToken(spend) => spend.decide(state, now_ms),
         Command::RemoveNode(remove) => remove.decide(state),
         Command::SignHead(sign) => sign.decide(state),
+        Command::AdministerAuthority(step) => step.decide(state),
         Command::PruneAudit(prune) => prune.decide(state, now_ms),
         Command::AdmitSuccessor(admit) => admit.decide(state, now_ms),
         Command::CompleteReplacement(complete) => complete.decide(state),

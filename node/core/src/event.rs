@@ -10,7 +10,7 @@ use crate::{
     audit::{
         ChangeEntry, Checkpoint, Entry, HeadSignature, LoginEntry, PhoneEntry, RejectsEntry, ReportEntry, SendEntry,
     },
-    command::{Actor, Judged, Leap, Maintain},
+    command::{Actor, AuthorityAct, Judged, Leap, Maintain},
     ids::{
         ApiTokenId, ApplicationId, ClientId, DeviceId, DirectoryId, Fingerprint, GatewayId, JoinTokenId, NodeId,
         PendingId, ReplyRuleId, Revision, RuleId, Sealed, SessionId, TokenId, UserId,
@@ -186,6 +186,17 @@ pub enum Event {
         /// The node that was removed.
         removed: NodeId,
         /// The cluster record, which lists the removed node.
+        cluster: Cluster,
+    },
+    /// An administrator has done something with the certificate authority.
+    AuthorityAdministered {
+        /// Who did it.
+        actor: Actor,
+        /// The node that received the request.
+        node: NodeId,
+        /// What was done.
+        act: AuthorityAct,
+        /// The cluster record afterwards.
         cluster: Cluster,
     },
     /// A damaged node got a successor.
@@ -546,6 +557,19 @@ pub fn evolve(state: &mut State, event: &Event) {
                 actor: *actor,
                 node: *node,
                 removed: *removed,
+            });
+        }
+        Event::AuthorityAdministered {
+            actor,
+            node,
+            act,
+            cluster,
+        } => {
+            state.put_cluster(cluster.clone());
+            state.append_audit(Entry::Authority {
+                actor: *actor,
+                node: *node,
+                act: *act,
             });
         }
         Event::SuccessorAdmitted {

@@ -56,6 +56,7 @@ pub mod restore;
 mod state;
 mod violation;
 
+pub use self::records::{Authorities, AuthorityStage, FormerAuthority, NextAuthority};
 pub use self::{
     change::Change,
     codec::Undecodable,

@@ -121,6 +121,9 @@ pub const SEALED_BYTES: usize = 4_096;
 /// Bytes of a certificate.
 pub const CERTIFICATE_BYTES: usize = 16_384;
 
+/// Certificate authorities in the life of a cluster: one a month for forty years. Each keeps half a kilobyte.
+pub const AUTHORITIES: usize = 500;
+
 /// Bytes of a fact from a packet: one RADIUS attribute.
 pub const FACT_BYTES: usize = 253;
 

@@ -22,6 +22,8 @@ pub enum Topic {
     Login = 2,
     /// A node's report, and orders to it.
     Node = 3,
+    /// The certificates of the nodes.
+    NodeCertificate = 12,
     /// The certificate of the HTTPS listener.
     Certificate = 5,
     /// A file that the console of one node holds.

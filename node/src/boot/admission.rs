@@ -5,12 +5,14 @@ use std::sync::{Arc, OnceLock};
 
 use async_trait::async_trait;
 use quorate_app::{AdminError, Administrator};
-use quorate_core::{JoinTokenId, Level, NodeId, Release};
+use quorate_core::{JoinTokenId, Level, NodeId, Release, State};
 use quorate_raft::pki::{self, ClusterCa, PkiError};
 use quorate_raft::{Admission, AdmissionError, Admitted, NodeInfo, Successor};
 use quorate_replica::Published;
 use quorate_seal::KeyRing;
 use zeroize::Zeroizing;
+
+use super::certificates::validity;
 
 /// Admits nodes on behalf of the cluster.
 ///
@@ -43,7 +45,9 @@ impl Admissions {
             .ok_or_else(|| AdmissionError::Unavailable("this node is still starting".to_owned()))
     }
 
-    fn authority(&self, administrator: &Administrator) -> Result<ClusterCa, AdmissionError> {
+    /// The authority that signs, if this node can unseal its key.
+    pub fn authority(&self) -> Result<ClusterCa, AdmissionError> {
+        let administrator = self.administrator()?;
         let unavailable = |why: String| AdmissionError::Unavailable(why);
         let state = administrator.state();
         let cluster = state
@@ -70,7 +74,7 @@ impl Admission for Admissions {
     ) -> Result<Admitted, AdmissionError> {
         let administrator = self.administrator()?;
         knows_level(&Release::from_bytes(introduction), administrator.state().level())?;
-        let authority = self.authority(administrator)?;
+        let authority = self.authority()?;
         let key_digest = pki::key_digest_of(csr_der).map_err(unusable)?;
         let id = administrator
             .admit_node(JoinTokenId(token_id), &node.name, &node.site, key_digest, witness)
@@ -78,7 +82,7 @@ impl Admission for Admissions {
             .map_err(turned_away)?;
         Ok(Admitted {
             node_id: id.0,
-            certificate_der: certify(&authority, id, csr_der, node)?,
+            certificate_der: certify(&authority, &administrator.state(), id, csr_der, node)?,
             ca_der: authority.certificate_der().to_vec(),
             cluster_id: administrator
                 .state()
@@ -94,7 +98,7 @@ impl Admission for Admissions {
 
     async fn succeed(&self, damaged: u64, csr_der: &[u8], node: &NodeInfo) -> Result<Successor, AdmissionError> {
         let administrator = self.administrator()?;
-        let authority = self.authority(administrator)?;
+        let authority = self.authority()?;
         let key_digest = pki::key_digest_of(csr_der).map_err(unusable)?;
         let id = administrator
             .admit_successor(NodeId(damaged), key_digest)
@@ -102,7 +106,7 @@ impl Admission for Admissions {
             .map_err(turned_away)?;
         Ok(Successor {
             node_id: id.0,
-            certificate_der: certify(&authority, id, csr_der, node)?,
+            certificate_der: certify(&authority, &administrator.state(), id, csr_der, node)?,
         })
     }
 
@@ -136,9 +140,21 @@ fn knows_level(release: &Release, in_force: Level) -> Result<(), AdmissionError>
     }
 }
 
-fn certify(authority: &ClusterCa, id: NodeId, csr_der: &[u8], node: &NodeInfo) -> Result<Vec<u8>, AdmissionError> {
+/// The admission has just been committed, so the time of the state is that of the cluster.
+fn certify(
+    authority: &ClusterCa,
+    state: &State,
+    id: NodeId,
+    csr_der: &[u8],
+    node: &NodeInfo,
+) -> Result<Vec<u8>, AdmissionError> {
     authority
-        .issue(id.0, csr_der, &certificate_names(node))
+        .issue(
+            id.0,
+            csr_der,
+            &certificate_names(node),
+            validity(state.level(), state.stamp().ms),
+        )
         .map_err(unusable)
 }
 

@@ -7,12 +7,15 @@
 use std::collections::BTreeMap;
 use std::fs;
 use std::io::Write;
-use std::os::unix::fs::OpenOptionsExt;
+use std::os::unix::fs::{OpenOptionsExt, PermissionsExt};
 use std::path::{Path, PathBuf};
 
+pub use quorate_app::pem;
 use quorate_raft::pki::{NodeKey, PkiError};
-use quorate_raft::{Identity, NodeInfo};
+use quorate_raft::signing::is_issued_by;
+use quorate_raft::{Identity, NodeInfo, Trust};
 use quorate_storage::{DataDir, write_whole};
+use serde::{Deserialize, Serialize};
 use zeroize::Zeroizing;
 
 use super::BootError;
@@ -21,9 +24,21 @@ const CERTIFICATE: &str = "node.der";
 const PRIVATE_KEY: &str = "node.key.der";
 const CA: &str = "ca.der";
 const CA_PEM: &str = "ca.pem";
+/// Release 0.1 neither writes nor reads it.
+const TRUST: &str = "trust.json";
 const PEERS: &str = "peers.json";
 /// The key for this node's successor, should this node be damaged.
 const SUCCESSOR_KEY: &str = "successor.key.der";
+
+/// What alerts call the node's own certificate.
+pub const OWN_PURPOSE: &str = "this node in the cluster";
+
+#[derive(Default, Serialize, Deserialize)]
+struct StoredTrust {
+    /// DER.
+    authorities: Vec<Vec<u8>>,
+    centuries_until_ms: u64,
+}
 
 /// The directory that holds these files.
 pub fn folder(data_dir: &Path) -> PathBuf {
@@ -40,29 +55,74 @@ pub fn store(data_dir: &DataDir, identity: &Identity, peers: &BTreeMap<u64, Node
     let folder = folder(data_dir.root());
     fs::create_dir_all(&folder).map_err(BootError::file("create", &folder))?;
     write(&folder.join(PRIVATE_KEY), &identity.private_key_der, 0o600)?;
-    write(&folder.join(CERTIFICATE), &identity.certificate_der, 0o644)?;
-    write(&folder.join(CA), &identity.ca_der, 0o644)?;
-    write(
-        &folder.join(CA_PEM),
-        pem("CERTIFICATE", &identity.ca_der).as_bytes(),
-        0o644,
-    )?;
+    save_certificates(data_dir.root(), identity)?;
     write(&folder.join(PEERS), &json(peers), 0o644)?;
     // The folder itself is new: without this a power cut could lose it with everything in it, although the files were
     // synced.
     sync_folder(data_dir.root())
 }
 
+/// Writes what differs of the certificate and the authorities. In this order, [`load`] finds the certificate's issuer
+/// wherever a power cut interrupts it.
+pub fn save_certificates(data_dir: &Path, who: &Identity) -> Result<(), BootError> {
+    let trust = StoredTrust {
+        authorities: who.authorities().map(<[u8]>::to_vec).collect(),
+        centuries_until_ms: who.trust.centuries_until_ms,
+    };
+    let trust = serde_json::to_vec(&trust).expect("invariant: trust is plain data");
+    let for_clients: String = who.authorities().map(|ca| pem("CERTIFICATE", ca)).collect();
+    for (name, bytes) in [
+        (TRUST, &trust[..]),
+        (CERTIFICATE, &who.certificate_der[..]),
+        (CA, &who.ca_der[..]),
+        (CA_PEM, for_clients.as_bytes()),
+    ] {
+        let file = folder(data_dir).join(name);
+        if !fs::read(&file).is_ok_and(|there| there == bytes) {
+            write_whole(&file, &[bytes])
+                .and_then(|()| fs::set_permissions(&file, fs::Permissions::from_mode(0o644)))
+                .map_err(BootError::file("write", &file))?;
+        }
+    }
+    Ok(())
+}
+
+/// The issuer of the certificate, and what else is trusted.
+fn load_trust(folder: &Path, certificate_der: &[u8]) -> Result<(Vec<u8>, Trust), BootError> {
+    let file = folder.join(TRUST);
+    let damaged = |error| BootError::State(format!("{} is damaged ({error}); delete it", file.display()));
+    let mut stored: StoredTrust = match file.exists() {
+        true => serde_json::from_slice(&read(&file)?).map_err(damaged)?,
+        false => StoredTrust::default(),
+    };
+    let ca_der = match stored
+        .authorities
+        .iter()
+        .position(|ca| is_issued_by(certificate_der, ca))
+    {
+        Some(place) => stored.authorities.remove(place),
+        None => read(&folder.join(CA))?,
+    };
+    let trust = Trust {
+        other_ca_der: stored.authorities.into_iter().find(|other| *other != ca_der),
+        centuries_until_ms: stored.centuries_until_ms,
+    };
+    Ok((ca_der, trust))
+}
+
 /// Reads the identity and the last known members.
 pub fn load(data_dir: &DataDir) -> Result<(Identity, BTreeMap<u64, NodeInfo>), BootError> {
     let folder = folder(data_dir.root());
     let of = data_dir.identity();
+    let certificate_der = read(&folder.join(CERTIFICATE))?;
+    let (ca_der, trust) = load_trust(&folder, &certificate_der)?;
     let identity = Identity {
         cluster_id: of.cluster_id,
         node_id: of.node_id,
-        certificate_der: read(&folder.join(CERTIFICATE))?,
+        certificate_der,
         private_key_der: Zeroizing::new(read(&folder.join(PRIVATE_KEY))?),
-        ca_der: read(&folder.join(CA))?,
+        ca_der,
+        trust,
     };
     let peers = serde_json::from_slice(&read(&folder.join(PEERS))?)
         .map_err(|error| BootError::State(format!("{}: {error}", folder.join(PEERS).display())))?;
@@ -73,7 +133,7 @@ pub fn load(data_dir: &DataDir) -> Result<(Identity, BTreeMap<u64, NodeInfo>), B
 pub fn certificate_files(data_dir: &Path) -> [(&'static str, PathBuf); 2] {
     let folder = folder(data_dir);
     [
-        ("this node in the cluster", folder.join(CERTIFICATE)),
+        (OWN_PURPOSE, folder.join(CERTIFICATE)),
         ("the cluster's CA", folder.join(CA)),
     ]
 }
@@ -101,17 +161,6 @@ pub fn successor_key(data_dir: &DataDir) -> Result<NodeKey, BootError> {
 
 fn json(peers: &BTreeMap<u64, NodeInfo>) -> Vec<u8> {
     serde_json::to_vec_pretty(peers).expect("invariant: node descriptions are plain data")
-}
-
-/// DER as PEM (RFC 7468), 64 characters per line.
-pub fn pem(label: &str, der: &[u8]) -> String {
-    let text = data_encoding::BASE64.encode(der);
-    let lines: Vec<&str> = text
-        .as_bytes()
-        .chunks(64)
-        .map(|line| std::str::from_utf8(line).unwrap_or_default())
-        .collect();
-    format!("-----BEGIN {label}-----\n{}\n-----END {label}-----\n", lines.join("\n"))
 }
 
 fn read(path: &Path) -> Result<Vec<u8>, BootError> {

@@ -6,17 +6,18 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
-use quorate_app::{Entropy, FoundingNode, ProposeError, Replica, found_cluster};
+use quorate_app::{Clock, Entropy, FoundingNode, ProposeError, Replica, found_cluster};
 use quorate_core::command::RaiseLevel;
 use quorate_core::{Command, Level, NodeId, Outcome};
 use quorate_raft::pki::{self, ClusterCa, NodeKey};
-use quorate_raft::{Identity, NodeInfo};
+use quorate_raft::{Identity, NodeInfo, Trust};
 use quorate_storage::DataDir;
 use tokio::time::Instant;
 
 use super::admission::certificate_names;
+use super::certificates::validity;
 use super::stack::{Observers, Stack, require_room};
-use super::system::SystemEntropy;
+use super::system::{SystemClock, SystemEntropy};
 use super::{BootError, identity, keys, node_info, setup};
 use crate::config::Config;
 
@@ -53,7 +54,7 @@ impl Seed {
         SystemEntropy.fill(&mut cluster_id);
         let info = node_info(config)?;
         let authority = ClusterCa::generate(cluster_id).map_err(|error| BootError::Key(error.to_string()))?;
-        let (who, key_digest) = first_identity(&authority, cluster_id, FIRST, &info)?;
+        let (who, key_digest) = first_identity(&authority, cluster_id, FIRST, &info, Level::CURRENT)?;
         Ok(Seed {
             authority,
             who,
@@ -140,12 +141,18 @@ pub(super) fn first_identity(
     cluster_id: [u8; 16],
     node: u64,
     info: &NodeInfo,
+    level: Level,
 ) -> Result<(Identity, [u8; 32]), BootError> {
     let unusable = |error: pki::PkiError| BootError::Key(error.to_string());
     let key = NodeKey::generate().map_err(unusable)?;
     let csr_der = key.csr_der().map_err(unusable)?;
     let certificate_der = authority
-        .issue(node, &csr_der, &certificate_names(info))
+        .issue(
+            node,
+            &csr_der,
+            &certificate_names(info),
+            validity(level, SystemClock.now_ms()),
+        )
         .map_err(unusable)?;
     let identity = Identity {
         cluster_id,
@@ -153,6 +160,7 @@ pub(super) fn first_identity(
         certificate_der,
         private_key_der: key.private_key_der(),
         ca_der: authority.certificate_der().to_vec(),
+        trust: Trust::default(),
     };
     Ok((identity, key.digest()))
 }

@@ -5,10 +5,10 @@
 mod admission;
 mod alerting;
 pub mod backups;
+mod certificates;
 mod directories;
 mod error;
 mod gateways;
-mod heads;
 mod host;
 mod https;
 mod identity;
@@ -41,6 +41,7 @@ mod witness;
 use quorate_outbound::{authority, host_and_port};
 use quorate_raft::NodeInfo;
 
+pub use certificates::by_hand::{install_certificate, request_certificate};
 pub use error::{BootError, BootErrorKind};
 pub use host::Restart;
 pub use identity::ca_file;

@@ -88,7 +88,7 @@ pub(super) fn found(
     let quorate_storage::Identity { cluster_id, node_id } = data_dir.identity();
     let info = node_info(config)?;
     let authority = ClusterCa::generate(cluster_id).map_err(|error| BootError::Key(error.to_string()))?;
-    let (who, key_digest) = first_identity(&authority, cluster_id, node_id, &info)?;
+    let (who, key_digest) = first_identity(&authority, cluster_id, node_id, &info, order.state.level())?;
     identity::store(data_dir, &who, &BTreeMap::from([(node_id, info.clone())]))?;
     *key_file = keys::keep(&config.key, data_dir.root(), order.keys)?;
     let founding = FoundingNode {

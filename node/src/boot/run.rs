@@ -167,6 +167,7 @@ impl Node {
         stack.answers.judge_with(parts.authenticator.clone());
 
         let mut background = JoinSet::new();
+        stack.certificates.keep(&stack.answers, &mut background).await;
         let tls = https::tls(config, &stack, &parts.administrator, &mut background)?;
         let authenticator = parts.authenticator.clone();
         background.spawn(async move { authenticator.summarize_rejects().await });
@@ -188,7 +189,12 @@ impl Node {
             Arc::new(stack.raft.clone()),
         );
         jobs.push((Job::Archive, background.spawn(async move { care.run().await })));
-        let keeper = AuditKeeper::new(parts.replica.clone(), stack.heads.clone(), Arc::new(SystemClock), node);
+        let keeper = AuditKeeper::new(
+            parts.replica.clone(),
+            stack.certificates.clone(),
+            Arc::new(SystemClock),
+            node,
+        );
         jobs.push((Job::Signing, background.spawn(async move { keeper.run().await })));
         let pending = PendingKeeper::new(parts.replica.clone(), Arc::new(SystemClock), node);
         jobs.push((Job::Undo, background.spawn(async move { pending.run().await })));
@@ -440,7 +446,7 @@ fn reader(parts: &UseCases, stack: &Stack) -> AuditReader {
     AuditReader::new(
         parts.replica.clone(),
         stack.archive.clone(),
-        stack.heads.clone(),
+        stack.certificates.clone(),
         parts.node,
     )
 }
@@ -481,7 +487,7 @@ fn web(
         nodes,
         replica: parts.replica.clone(),
         archive: stack.archive.clone(),
-        signer: stack.heads.clone(),
+        signer: stack.certificates.clone(),
         statistics: parts.statistics.clone(),
         clock: Arc::new(SystemClock),
         node: parts.node,
@@ -491,6 +497,7 @@ fn web(
         scrape_from: config.metrics.networks.clone(),
         join_address: parts.join_address.clone(),
         write_join_token: Box::new(join_token_text),
+        certifier: stack.certificates.clone(),
         write_backup: Box::new(move |to| source.write(to)),
         backup_status: Box::new(move || schedule.as_ref().map(|schedule| schedule.status())),
     };

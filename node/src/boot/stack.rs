@@ -16,7 +16,7 @@ use quorate_storage::{
 };
 
 use super::admission::Admissions;
-use super::heads::NodeHeadSigner;
+use super::certificates::Certificates;
 use super::system::SystemClock;
 use super::witness::{self, Guarded};
 use super::{BootError, identity};
@@ -30,7 +30,7 @@ pub struct Stack {
     pub replica: Arc<ClusterReplica>,
     pub published: Arc<Published>,
     pub archive: Arc<Archive>,
-    pub heads: Arc<NodeHeadSigner>,
+    pub certificates: Arc<Certificates>,
     /// Tells joining nodes to retry until an administrator is set.
     pub admissions: Arc<Admissions>,
     /// Judges no login for other nodes until an authenticator is set.
@@ -85,7 +85,6 @@ impl Stack {
             false => BootError::Log(log),
         })?;
         let snapshots = SnapshotStore::open(&data_dir.snapshots_dir())?;
-        let heads = Arc::new(NodeHeadSigner::new(&who)?);
         let index = PostingStore::open(&data_dir.index_dir(), INDEX_VERSION)?;
         let archive = Archive::start(SegmentStore::open(&data_dir.segments_dir())?, index)?;
         let published = Arc::new(Published::new(View::empty()));
@@ -109,18 +108,25 @@ impl Stack {
                 published: published.clone(),
             })),
         };
-        let raft = Raft::start(consensus(config), listen, who, info, deps).map_err(|error| match error {
+        let raft = Raft::start(consensus(config), listen, who.clone(), info, deps).map_err(|error| match error {
             StartError::Gap { .. } => quarantine(error.to_string()),
             other => other.into(),
         })?;
         let replica = ClusterReplica::new(raft.clone(), published.clone(), release(), observers.on_commit);
+        let certificates = Certificates::new(
+            who,
+            data_dir.root(),
+            raft.clone(),
+            published.clone(),
+            admissions.clone(),
+        );
         Ok(Stack {
             data_dir: Arc::new(data_dir),
             raft,
             replica,
             published,
             archive,
-            heads,
+            certificates,
             admissions,
             answers,
             peers,

@@ -19,7 +19,7 @@ use crate::config::Config;
 const MARK: &str = "witness";
 
 /// What a witness may ask the other members. No answer on these topics has a secret in it.
-const OPEN_TO_WITNESSES: &[Topic] = &[Topic::Segment];
+const OPEN_TO_WITNESSES: &[Topic] = &[Topic::Segment, Topic::NodeCertificate];
 
 /// Whether this data directory is that of a witness.
 pub fn is_witness(data_dir: &Path) -> bool {

@@ -18,6 +18,9 @@ pub const REQUEST_TIMEOUT: Duration = Duration::from_secs(45);
 /// Time for a node to accept a connection. One that takes longer does not come, and another address may answer.
 pub const CONNECT_TIMEOUT: Duration = Duration::from_secs(10);
 
+/// Size of a signing request, or of a node's certificate with two CAs, in bytes. They have less than a kilobyte each.
+pub const CERTIFICATES_BYTES: usize = 16 << 10;
+
 /// Reading a whole audit takes a node 4 s per million records on one processor, so minutes for several years of them.
 pub const VERIFY_TIMEOUT: Duration = Duration::from_secs(840);
 

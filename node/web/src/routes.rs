@@ -28,9 +28,9 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use crate::admin::{
-    api_tokens, applications, audit, backups, clients, cluster, console, devices, directories, drain, exports,
-    gateways, helpdesk, imports, join_tokens, logins, pending, plans, policy, replies, restart_turn, roles, rules,
-    statistics, texts, tokens, upgrade, users, vitals,
+    api_tokens, applications, audit, authority, backups, clients, cluster, console, devices, directories, drain,
+    exports, gateways, helpdesk, imports, join_tokens, logins, pending, plans, policy, replies, restart_turn, roles,
+    rules, statistics, texts, tokens, upgrade, users, vitals,
 };
 use crate::call::{self, Answer, Call, OpenCall};
 use crate::failure::Failure;
@@ -212,6 +212,7 @@ fn administrators() -> Table {
 .at(ManageCluster, TAKE_RESTART_TURN, restart_turn::take)
 .at(ManageCluster, END_RESTART_TURN, restart_turn::end)
         .at(ManageCluster, FINALIZE_UPGRADE, upgrade::finalize)
+.at(ReadCluster, SHOW_AUTHORITY, authority::show).at(ManageCluster, ROTATE_AUTHORITY, authority::rotate).at(ManageCluster, FINISH_AUTHORITY, authority::finish).at(ManageCluster, CERTIFY_NODE, authority::certify)
         .at(ManageCluster, REMOVE_NODE, cluster::remove_node)
         .at(ReadCluster, SHOW_DRAIN, drain::show)
         .at(ManageCluster, BEGIN_DRAIN, drain::begin)

@@ -47,6 +47,7 @@ pub struct Deps {
     pub join_address: String,
     /// Converts a join token to text, `qj1-…`.
     pub write_join_token: WriteJoinToken,
+    pub certifier: Arc<dyn quorate_app::Certifier>,
     pub write_backup: WriteBackup,
     /// The state of this node's scheduled backups, if configured.
     pub backup_status: BackupStanding,
@@ -83,6 +84,7 @@ pub(crate) struct Parts {
     pub(crate) scrape_from: Vec<Cidr>,
     pub(crate) join_address: String,
     pub(crate) write_join_token: WriteJoinToken,
+    pub(crate) certifier: Arc<dyn quorate_app::Certifier>,
     pub(crate) write_backup: WriteBackup,
     pub(crate) backup_status: BackupStanding,
     pub(crate) backup_turns: Arc<Semaphore>,
@@ -113,6 +115,7 @@ impl Site {
             scrape_from: deps.scrape_from,
             join_address: deps.join_address,
             write_join_token: deps.write_join_token,
+            certifier: deps.certifier,
             write_backup: deps.write_backup,
             backup_status: deps.backup_status,
             backup_turns: Arc::new(Semaphore::new(limits::BACKUPS)),

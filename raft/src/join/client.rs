@@ -23,7 +23,7 @@ use super::proof::{Answer, Binding, Hello, JoinRequest, Prover};
 use super::{JoinError, Joined, Token};
 use crate::node::Identity;
 use crate::pki::{NodeKey, fingerprint};
-use crate::transport::{quic, tls, wire};
+use crate::transport::{credentials, quic, tls, wire};
 use crate::{NodeInfo, limits};
 
 /// Joins through the node at `host_port` and returns the new identity. The caller stores it,
@@ -73,6 +73,7 @@ pub async fn join(
             certificate_der: std::mem::take(&mut grant.certificate_der),
             private_key_der: key.private_key_der(),
             ca_der: std::mem::take(&mut grant.ca_der),
+            trust: crate::Trust::default(),
         },
     })
 }
@@ -183,7 +184,7 @@ impl ServerCertVerifier for PinnedAuthority {
             &ParsedCertificate::try_from(end_entity)?,
             &roots,
             intermediates,
-            now,
+            now.max(credentials::beginning(end_entity)),
             self.provider.signature_verification_algorithms.all,
         )?;
         Ok(ServerCertVerified::assertion())

@@ -130,7 +130,10 @@ pub enum JoinError {
         problem: String,
     },
     /// The node there does not belong to the cluster that issued the token.
-    #[error("the node at {address} is not in the cluster that issued this token; the connection may be intercepted")]
+    #[error(
+        "the node at {address} is not in the cluster that issued this token, or the CA was rotated since; \
+         otherwise the connection may be intercepted"
+    )]
     WrongCluster {
         /// The address tried.
         address: String,

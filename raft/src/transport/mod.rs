@@ -6,6 +6,7 @@
 //! is at the other end: the name that is checked is the node id ([`tls`]). Until it has, a connection gets little
 //! ([`lobby`]).
 
+pub mod credentials;
 pub mod lobby;
 pub mod network;
 pub mod peers;

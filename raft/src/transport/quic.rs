@@ -11,8 +11,10 @@ use parking_lot::Mutex;
 use quinn::{ClientConfig, Connection, Endpoint};
 use quorate_storage::SnapshotFile;
 use rustls_pki_types::CertificateDer;
+use tokio::task::JoinHandle;
 use tokio::time::timeout;
 
+use super::credentials::Credentials;
 use super::tls;
 use crate::errors::StartError;
 use crate::node::Identity;
@@ -27,19 +29,32 @@ pub struct Quic {
     endpoint: Endpoint,
     local_addr: SocketAddr,
     client: ClientConfig,
+    /// Only its ids are used.
     identity: Identity,
+    pub credentials: Arc<Credentials>,
     /// Where each member was last looked for. It connects to others from the same address.
     members: Mutex<BTreeMap<u64, SocketAddr>>,
 }
 
 impl Quic {
+    /// For a node that only asks.
+    ///
     /// # Errors
     /// When the identity is unusable, or the socket has no address.
     pub fn new(endpoint: Endpoint, identity: Identity) -> Result<Self, StartError> {
+        Self::sharing(Credentials::new(&identity)?, endpoint, identity)
+    }
+
+    /// For an endpoint that accepts connections with the same credentials.
+    ///
+    /// # Errors
+    /// As for [`Quic::new`].
+    pub fn sharing(credentials: Arc<Credentials>, endpoint: Endpoint, identity: Identity) -> Result<Self, StartError> {
         Ok(Self {
             local_addr: endpoint.local_addr()?,
             endpoint,
-            client: tls::client_config(&identity)?,
+            client: tls::client_config(&credentials)?,
+            credentials,
             identity,
             members: Mutex::default(),
         })
@@ -62,6 +77,9 @@ impl Network for Quic {
     async fn connect(&self, node: u64, address: &str) -> Result<Arc<dyn Link>, String> {
         let address = resolve(address, Some(self.local_addr)).await?;
         self.members.lock().insert(node, canonical(address));
+        if self.credentials.would_call_in_vain() {
+            return Err("this node's certificate has expired; see `quorate certificate --help`".into());
+        }
         let name = tls::server_name(&self.identity, node);
         let connecting = self
             .endpoint
@@ -77,7 +95,12 @@ impl Network for Quic {
             connection.close(1u32.into(), b"another node was expected");
             return Err("a different node answers at this address".into());
         }
-        Ok(Arc::new(QuicLink(connection)))
+        let guard = tokio::spawn(self.credentials.clone().guard(connection.clone()));
+        Ok(Arc::new(QuicLink(connection, guard)))
+    }
+
+    fn certify(&self, identity: &Identity) -> Result<(), StartError> {
+        self.credentials.replace(identity)
     }
 
     fn local_addr(&self) -> SocketAddr {
@@ -93,14 +116,27 @@ impl Network for Quic {
 
 /// The node id in the certificate that the other side has shown and TLS has verified.
 pub fn shown_id(connection: &Connection, cluster_id: &[u8; 16]) -> Option<u64> {
+    pki::node_id_of(cluster_id, &shown_certificate(connection)?)
+}
+
+/// The certificate that the other side has shown and TLS has verified.
+pub fn shown_certificate(connection: &Connection) -> Option<CertificateDer<'static>> {
     let chain = connection
         .peer_identity()?
         .downcast::<Vec<CertificateDer<'static>>>()
         .ok()?;
-    pki::node_id_of(cluster_id, chain.first()?)
+    chain.first().cloned()
 }
 
-struct QuicLink(Connection);
+/// A connection and its guard.
+struct QuicLink(Connection, JoinHandle<()>);
+
+impl Drop for QuicLink {
+    /// The guard would keep the connection open.
+    fn drop(&mut self) {
+        self.1.abort();
+    }
+}
 
 #[async_trait::async_trait]
 impl Link for QuicLink {

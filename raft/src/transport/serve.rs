@@ -37,7 +37,7 @@ pub async fn accept(endpoint: Endpoint, network: Arc<Quic>, shared: Arc<Shared>)
         if lobby.is_crowded() && !incoming.remote_address_validated() {
             // The other side has to come back with a token from this answer. Until then, nothing is kept of it here.
             let _ = incoming.retry();
-        } else if lobby.enter(tokio::spawn(identify(incoming, shared.clone())).abort_handle()) {
+        } else if lobby.enter(tokio::spawn(identify(incoming, network.clone(), shared.clone())).abort_handle()) {
             Tally::one(&shared.tally.refused_connections);
         }
         // However many strangers there are, heartbeats have their turn in between.
@@ -46,7 +46,7 @@ pub async fn accept(endpoint: Endpoint, network: Arc<Quic>, shared: Arc<Shared>)
 }
 
 /// Finds out who has connected. Serving is up to another task, because this one may be ended at any time.
-async fn identify(incoming: Incoming, shared: Arc<Shared>) {
+async fn identify(incoming: Incoming, network: Arc<Quic>, shared: Arc<Shared>) {
     let from = incoming.remote_address();
     let Ok(connecting) = incoming.accept() else { return };
     let patience = Duration::from_millis(limits::CONNECT_TIMEOUT_MS);
@@ -69,6 +69,7 @@ async fn identify(incoming: Incoming, shared: Arc<Shared>) {
     match peer.filter(|id| !shared.admission.is_removed(*id)) {
         Some(peer) => {
             tls::widen(&connection);
+            tokio::spawn(network.credentials.clone().guard(connection.clone()));
             tokio::spawn(answer_all(connection, peer, shared));
         }
         None => {

@@ -10,12 +10,10 @@ use std::time::Duration;
 
 use quinn::crypto::rustls::{QuicClientConfig, QuicServerConfig};
 use quinn::{ClientConfig, Connection, Endpoint, EndpointConfig, IdleTimeout, ServerConfig, TransportConfig, VarInt};
-use rustls::RootCertStore;
 use rustls::client::Resumption;
 use rustls::crypto::CryptoProvider;
-use rustls::server::WebPkiClientVerifier;
-use rustls_pki_types::{CertificateDer, PrivateKeyDer, PrivatePkcs8KeyDer};
 
+use super::credentials::Credentials;
 use crate::errors::StartError;
 use crate::node::Identity;
 use crate::{limits, pki};
@@ -34,7 +32,11 @@ pub fn provider() -> Arc<CryptoProvider> {
 ///
 /// # Errors
 /// When the identity is unusable or the address cannot be bound.
-pub fn endpoint(listen: SocketAddr, identity: &Identity) -> Result<Endpoint, StartError> {
+pub fn endpoint(
+    listen: SocketAddr,
+    identity: &Identity,
+    credentials: &Arc<Credentials>,
+) -> Result<Endpoint, StartError> {
     let socket = std::net::UdpSocket::bind(listen).map_err(|source| StartError::Listen {
         address: listen,
         source,
@@ -42,7 +44,7 @@ pub fn endpoint(listen: SocketAddr, identity: &Identity) -> Result<Endpoint, Sta
     let mut config = EndpointConfig::new(Arc::new(reset_key(identity)));
     config.grease_quic_bit(false);
     let runtime = quinn::default_runtime().ok_or_else(|| StartError::Config("no tokio runtime".into()))?;
-    let server = server_config(identity)?;
+    let server = server_config(credentials)?;
     Endpoint::new(config, Some(server), socket, runtime).map_err(|source| StartError::Listen {
         address: listen,
         source,
@@ -68,17 +70,12 @@ fn reset_key(identity: &Identity) -> ring::hmac::Key {
     ring::hmac::Key::new(ring::hmac::HMAC_SHA256, derived.as_ref())
 }
 
-fn server_config(identity: &Identity) -> Result<ServerConfig, StartError> {
-    let verifier = WebPkiClientVerifier::builder_with_provider(Arc::new(roots(identity)?), provider())
-        .allow_unauthenticated()
-        .build()
-        .map_err(unusable)?;
+fn server_config(credentials: &Arc<Credentials>) -> Result<ServerConfig, StartError> {
     let mut tls = rustls::ServerConfig::builder_with_provider(provider())
         .with_protocol_versions(&[&rustls::version::TLS13])
         .map_err(unusable)?
-        .with_client_cert_verifier(verifier)
-        .with_single_cert(chain(identity), key(identity))
-        .map_err(unusable)?;
+        .with_client_cert_verifier(credentials.clone())
+        .with_cert_resolver(credentials.clone());
     tls.alpn_protocols = vec![PEER_ALPN.to_vec(), JOIN_ALPN.to_vec()];
     tls.send_tls13_tickets = 0;
     let mut config = ServerConfig::with_crypto(Arc::new(QuicServerConfig::try_from(tls).map_err(unusable)?));
@@ -99,13 +96,13 @@ pub fn widen(connection: &Connection) {
 ///
 /// # Errors
 /// When the identity is unusable.
-pub fn client_config(identity: &Identity) -> Result<ClientConfig, StartError> {
+pub fn client_config(credentials: &Arc<Credentials>) -> Result<ClientConfig, StartError> {
     let mut tls = rustls::ClientConfig::builder_with_provider(provider())
         .with_protocol_versions(&[&rustls::version::TLS13])
         .map_err(unusable)?
-        .with_root_certificates(roots(identity)?)
-        .with_client_auth_cert(chain(identity), key(identity))
-        .map_err(unusable)?;
+        .dangerous()
+        .with_custom_certificate_verifier(credentials.clone())
+        .with_client_cert_resolver(credentials.clone());
     tls.alpn_protocols = vec![PEER_ALPN.to_vec()];
     tls.resumption = Resumption::disabled();
     quic_client(tls)
@@ -144,26 +141,7 @@ fn transport(window_bytes: u32) -> Arc<TransportConfig> {
     Arc::new(config)
 }
 
-fn roots(identity: &Identity) -> Result<RootCertStore, StartError> {
-    let mut roots = RootCertStore::empty();
-    roots
-        .add(CertificateDer::from(identity.ca_der.clone()))
-        .map_err(unusable)?;
-    Ok(roots)
-}
-
-/// The node's certificate and the authority's: a joining node finds the latter by its fingerprint.
-fn chain(identity: &Identity) -> Vec<CertificateDer<'static>> {
-    vec![
-        CertificateDer::from(identity.certificate_der.clone()),
-        CertificateDer::from(identity.ca_der.clone()),
-    ]
-}
-
-fn key(identity: &Identity) -> PrivateKeyDer<'static> {
-    PrivateKeyDer::Pkcs8(PrivatePkcs8KeyDer::from(identity.private_key_der.to_vec()))
-}
-
-fn unusable(error: impl std::fmt::Display) -> StartError {
+/// The error for an identity that TLS does not take.
+pub fn unusable(error: impl std::fmt::Display) -> StartError {
     StartError::Identity(error.to_string())
 }

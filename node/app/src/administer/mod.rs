@@ -15,6 +15,7 @@
 mod access;
 mod appearance;
 mod applications;
+mod authority;
 mod backups;
 mod bulk;
 mod care;
@@ -73,6 +74,7 @@ use quorate_seal::{Aad, Field, KeyRing, NONCE_LEN};
 use zeroize::Zeroizing;
 
 pub use self::access::{BearerRefused, IssuedApiToken};
+pub use self::authority::{Certifier, Holding, certificate_fingerprint, pem, trusted_pem};
 pub use self::bulk::{BulkAction, BulkJob, BulkRow, Fate, PeopleAction, TokenAction, takes_registration_codes};
 pub use self::care::Care;
 pub(crate) use self::clients::secret_aad;

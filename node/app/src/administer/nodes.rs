@@ -8,7 +8,6 @@ use quorate_core::command::{
 };
 use quorate_core::{Actor, Command, JoinTokenId, Node, NodeId, Outcome, Refusal, Sealed, State};
 use quorate_seal::{Aad, Field, KeyRing, NONCE_LEN};
-use sha2::{Digest, Sha256};
 use tokio::time::Instant;
 use zeroize::Zeroizing;
 
@@ -232,7 +231,8 @@ impl Administrator {
     pub fn ca_key(&self) -> Result<Zeroizing<Vec<u8>>, AdminError> {
         let state = self.state();
         let cluster = state.cluster().ok_or(AdminError::NotFound { what: "cluster" })?;
-        Ok(self.keys.open(ca_key_aad(&cluster.id), cluster.ca_key.as_bytes())?)
+        let [signing, _] = self.ca_keys(cluster)?;
+        Ok(signing)
     }
 
     /// Finds a node by number or name.
@@ -272,12 +272,12 @@ impl Administrator {
     fn ca_fingerprint(&self) -> Result<[u8; 32], AdminError> {
         let state = self.state();
         let cluster = state.cluster().ok_or(AdminError::NotFound { what: "cluster" })?;
-        Ok(Sha256::digest(&cluster.ca_cert).into())
+        Ok(super::certificate_fingerprint(&cluster.ca_cert))
     }
 }
 
 /// The CA key has no ID of its own, so the first half of the cluster's ID is used.
-fn ca_key_aad(cluster_id: &[u8; 16]) -> Aad {
+pub(crate) fn ca_key_aad(cluster_id: &[u8; 16]) -> Aad {
     let (half, _) = cluster_id
         .split_first_chunk()
         .expect("invariant: sixteen bytes have a first half");

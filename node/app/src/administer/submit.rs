@@ -83,6 +83,9 @@ pub enum AdminError {
     /// The directory could not be asked, or its answer was incomplete. Only what was acknowledged before has changed.
     #[error("the request to the directory failed: {0}")]
     Directory(String),
+    /// The certificate authority cannot do this now, for this reason.
+    #[error("{0}")]
+    Authority(String),
     /// The directory refused the change. Nothing was changed.
     #[error("the directory refused the change: {0}")]
     DirectoryRefuses(String),

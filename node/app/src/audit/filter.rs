@@ -133,6 +133,7 @@ const fn login_of(entry: &Entry) -> Option<&LoginEntry> {
         | Entry::NodeAdmitted { .. }
         | Entry::NodeRemoved { .. }
         | Entry::SuccessorAdmitted { .. }
+        | Entry::Authority { .. }
         | Entry::ReplacementCompleted { .. }
         | Entry::AuditPruned { .. }
         | Entry::CodeQueued(_)
@@ -157,6 +158,7 @@ const fn change_of(entry: &Entry) -> Option<&ChangeEntry> {
         | Entry::NodeAdmitted { .. }
         | Entry::NodeRemoved { .. }
         | Entry::SuccessorAdmitted { .. }
+        | Entry::Authority { .. }
         | Entry::ReplacementCompleted { .. }
         | Entry::AuditPruned { .. }
         | Entry::CodeQueued(_)
@@ -206,6 +208,7 @@ pub(super) const fn node_of(entry: &Entry) -> NodeId {
         | Entry::NodeRemoved { node, .. }
         | Entry::AuditPruned { node, .. }
         | Entry::Maintained(Maintain { node, .. })
+        | Entry::Authority { node, .. }
         | Entry::BackupTaken { node, .. }
         | Entry::LevelRaised { node, .. }
         | Entry::TimeTurnedBack { node, .. } => *node,
@@ -238,6 +241,7 @@ pub(super) fn client_of(entry: &Entry) -> Option<ClientId> {
         | Entry::NodeAdmitted { .. }
         | Entry::NodeRemoved { .. }
         | Entry::SuccessorAdmitted { .. }
+        | Entry::Authority { .. }
         | Entry::ReplacementCompleted { .. }
         | Entry::AuditPruned { .. }
         | Entry::MessageReported(_)

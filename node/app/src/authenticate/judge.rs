@@ -405,6 +405,7 @@ const fn method_of(command: &Command) -> Option<Method> {
         | Command::SpendJoinToken(_)
         | Command::RemoveNode(_)
         | Command::SignHead(_)
+        | Command::AdministerAuthority(_)
         | Command::PruneAudit(_)
         | Command::AdmitSuccessor(_)
         | Command::CompleteReplacement(_)

@@ -5,7 +5,7 @@ use minicbor::{Decode, Encode};
 use crate::{
     audit::{ChangeKind, Difference, Head},
     codec::{self, Undecodable},
-    command::{Actor, LoginFacts, Maintain},
+    command::{Actor, AuthorityAct, LoginFacts, Maintain},
     ids::{
         ApiTokenId, ApplicationId, ClientId, CodeId, DeviceId, DirectoryId, Fingerprint, GatewayId, JoinTokenId,
         NodeId, ReplyRuleId, RuleId, TokenId, UserId,
@@ -119,6 +119,19 @@ pub enum Entry {
         #[n(2)]
         removed: NodeId,
     },
+    /// An administrator has done something with the certificate authority.
+    #[n(29)]
+    Authority {
+        /// Who did it.
+        #[n(0)]
+        actor: Actor,
+        /// The node that received the request.
+        #[n(1)]
+        node: NodeId,
+        /// What was done.
+        #[n(2)]
+        act: AuthorityAct,
+    },
     /// The oldest records were dropped under the retention rule.
     #[n(7)]
     AuditPruned {
@@ -228,6 +241,12 @@ impl Entry {
             Entry::NodeAdmitted { .. } => "node_admitted",
             Entry::NodeRemoved { .. } => "node_removed",
             Entry::AuditPruned { .. } => "audit_pruned",
+            Entry::Authority { act, .. } => match act {
+                AuthorityAct::Prepared(_) => "authority_prepared",
+                AuthorityAct::Switched(_) => "authority_switched",
+                AuthorityAct::Retired(_) => "authority_retired",
+                AuthorityAct::Certified(_) => "node_certified",
+            },
             Entry::SuccessorAdmitted { .. } => "successor_admitted",
             Entry::ReplacementCompleted { .. } => "replacement_completed",
             Entry::CodeQueued(send) => match send.channel {

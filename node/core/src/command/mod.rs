@@ -14,6 +14,7 @@
 
 mod accept_single_factor;
 mod administer;
+mod administer_authority;
 mod admit_successor;
 mod answer_question;
 mod authority;
@@ -59,6 +60,7 @@ pub(crate) use self::record_failure::counted;
 pub use self::{
     accept_single_factor::AcceptSingleFactor,
     administer::{Actor, Administer},
+    administer_authority::{AdministerAuthority, AuthorityAct, AuthorityStep},
     admit_successor::AdmitSuccessor,
     answer_question::AnswerQuestion,
     back_up::BackUp,
@@ -136,6 +138,9 @@ pub enum Command {
     /// Records a node's signature over a head of the audit.
     #[n(9)]
     SignHead(#[n(0)] SignHead),
+    /// Rotates the certificate authority, or records a certificate that is issued by hand.
+    #[n(52)]
+    AdministerAuthority(#[n(0)] AdministerAuthority),
     /// Drops the oldest records of the audit.
     #[n(10)]
     PruneAudit(#[n(0)] PruneAudit),
@@ -234,6 +239,7 @@ impl Command {
                 changes.max().unwrap_or_default()
             }
 Command::SpendJoinToken(SpendJoinToken { witness: true, .. }) | Command::ReplaceDeadNode(_) => Level::SECOND,
+            Command::AdministerAuthority(_) => Level::SECOND,
             Command::TryChange(attempt) => attempt.change.required_level(),
             Command::DeleteJoinToken(_) => Level::SECOND,
             Command::ConsumeCode(consume) => consume.judged.required_level(),

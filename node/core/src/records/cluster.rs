@@ -1,5 +1,6 @@
 use minicbor::{Decode, Encode};
 
+use super::Authorities;
 use crate::ids::{NodeId, Sealed};
 
 /// The cluster's identity and certificate authority.
@@ -8,10 +9,10 @@ pub struct Cluster {
     /// Random, chosen by `init`.
     #[cbor(n(0), with = "minicbor::bytes")]
     pub id: [u8; 16],
-    /// The CA certificate, DER.
+    /// The certificate of the CA that signs, DER.
     #[cbor(n(1), with = "minicbor::bytes")]
     pub ca_cert: Box<[u8]>,
-    /// The sealed CA key, with which every full node can sign a joiner's certificate.
+    /// The sealed CA key, with which every full node can sign certificates; then that of the next CA, if any.
     #[n(2)]
     pub ca_key: Sealed,
     /// The number that the next joiner gets.
@@ -26,6 +27,9 @@ pub struct Cluster {
     /// When the cluster was founded again from a backup, in ms since 1970; none if it never was.
     #[n(6)]
     pub restored_ms: Option<u64>,
+    /// None until the CA is rotated for the first time.
+    #[n(12)]
+    pub authorities: Option<Authorities>,
 }
 
 impl Cluster {

@@ -6,6 +6,7 @@ mod access;
 mod appearance;
 mod application;
 mod attribute;
+mod authority;
 mod client;
 mod cluster;
 mod code_kind;
@@ -40,6 +41,7 @@ pub use self::{
     appearance::Appearance,
     application::{Application, ApplicationSettings, Enrolment, Factor, OwnRules, ReplyTexts},
     attribute::{Attribute, AttributeKind},
+    authority::{Authorities, AuthorityStage, FormerAuthority, NextAuthority},
     client::{Client, ClientSettings, Cut, Modes},
     cluster::{Cluster, Node, Replacement},
     code_kind::{CodeKind, CodeKinds},

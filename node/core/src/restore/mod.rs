@@ -131,6 +131,7 @@ fn found_cluster(state: &mut State, former: &Cluster, founding: &Genesis) {
         ca_key: founding.ca_key.clone(),
         next_node_id: NodeId(founding.node.0.max(former.next_node_id.0).saturating_add(1)),
         removed: removed.removed,
+        authorities: None,
         replacement: None,
         restored_ms: Some(state.stamp().ms),
     });

@@ -4,12 +4,15 @@ use std::path::PathBuf;
 
 use quorate_alerts::Fact;
 use quorate_app::ArchiveStanding;
+use quorate_app::limits::NODE_CERTIFICATE_OVERDUE_MS;
 use quorate_core::audit::{AuditRecord, Entry, LoginEntry};
 use quorate_core::{State, Verdict};
 use quorate_net::limits::QUORUM_FRESH_MS;
 use quorate_raft::{RaftStatus, Role, Standing};
 use rustls_pki_types::CertificateDer;
 use rustls_pki_types::pem::PemObject;
+
+use crate::boot::identity::OWN_PURPOSE;
 
 /// How often certificate files are read again, in ms. Once an hour is enough: warnings come days ahead.
 const REREAD_INTERVAL_MS: u64 = 3_600_000;
@@ -100,7 +103,11 @@ impl Certificates {
         let fact = |(name, file): &(&str, PathBuf)| match expiry_ms(file) {
             Some(expires_ms) => Some(Fact::Certificate {
                 name: (*name).to_owned(),
-                expires_ms,
+                // The node's own always ends within a month. That is no news as long as it is renewed.
+                expires_ms: match *name == OWN_PURPOSE && expires_ms >= now_ms + NODE_CERTIFICATE_OVERDUE_MS {
+                    true => u64::MAX,
+                    false => expires_ms,
+                },
             }),
             None => {
                 tracing::warn!(

@@ -22,9 +22,9 @@ use tokio::task::JoinSet;
 
 use self::pair::Pair;
 use self::shelf::Shelf;
+use super::BootError;
 use super::stack::Stack;
 use super::system::SystemClock;
-use super::{BootError, identity};
 use crate::config::Config;
 
 /// The listeners for console, API, health and metrics.
@@ -104,9 +104,14 @@ pub(super) fn tls(
             shelf
         }
         None => {
-            let (who, _) = identity::load(&stack.data_dir)?;
+            let who = stack.certificates.identity();
             let shelf = Shelf::new(Pair::of_node(&who).map_err(unusable)?);
-            background.spawn(named::keep(config, administrator.clone(), shelf.clone()));
+            background.spawn(named::keep(
+                config,
+                administrator.clone(),
+                stack.certificates.clone(),
+                shelf.clone(),
+            ));
             shelf
         }
     };

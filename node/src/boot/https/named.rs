@@ -1,4 +1,5 @@
-//! A certificate from the cluster's CA with the names that are set, when the node's own lacks one of them.
+//! A certificate from the cluster's CA with the names that are set, when the node's own lacks one of them or was
+//! renewed: browsers should not see another one every day.
 //!
 //! It is no identity in the cluster: it has a key of its own, no node's name, and is not for clients. It is kept in a
 //! file, so that a restart does not void the exceptions that people have made in their browsers.
@@ -18,6 +19,7 @@ use zeroize::Zeroizing;
 use super::pair::{Pair, PairError};
 use super::shelf::Shelf;
 use super::{limits, now_s};
+use crate::boot::certificates::Certificates;
 use crate::boot::identity::{self, pem};
 use crate::config::{Config, certificate_name};
 
@@ -26,6 +28,7 @@ struct Named {
     of_node: Pair,
     issued: Option<Pair>,
     file: PathBuf,
+    certificates: Arc<Certificates>,
     administrator: Arc<Administrator>,
 }
 
@@ -41,7 +44,12 @@ enum IssueError {
 
 /// Takes a shelf with the node's own certificate. What was issued earlier is on it when this returns; the future
 /// follows the names and renews.
-pub fn keep(config: &Config, administrator: Arc<Administrator>, shelf: Arc<Shelf>) -> impl Future<Output = ()> + use<> {
+pub fn keep(
+    config: &Config,
+    administrator: Arc<Administrator>,
+    certificates: Arc<Certificates>,
+    shelf: Arc<Shelf>,
+) -> impl Future<Output = ()> + use<> {
     let file = identity::folder(&config.node.data_dir).join("https.pem");
     let console = config.console.listen.iter().map(|address| address.ip());
     let console = console.filter(|ip| !ip.is_unspecified()).map(|ip| ip.to_string());
@@ -50,6 +58,7 @@ pub fn keep(config: &Config, administrator: Arc<Administrator>, shelf: Arc<Shelf
         of_node: shelf.usual.read().clone(),
         issued: Pair::read(&file, &file).ok(),
         file,
+        certificates,
         administrator,
     };
     named.issued.iter().cloned().for_each(|issued| shelf.put(issued));
@@ -74,6 +83,20 @@ impl Named {
     fn update(&mut self, shelf: &Shelf) -> Result<(), IssueError> {
         let state = self.administrator.state();
         let Some(cluster) = state.cluster() else { return Ok(()) };
+        let (who, now_s) = (self.certificates.identity(), now_s());
+        let was_renewed = self
+            .of_node
+            .signer
+            .cert
+            .first()
+            .is_none_or(|leaf| **leaf != *who.certificate_der);
+        if was_renewed {
+            self.of_node = Pair::of_node(&who)?;
+        }
+        self.issued
+            .take_if(|issued| !issued.is_valid(now_s) || !issued.is_issued_by(&who.ca_der));
+        let current = self.issued.as_ref().unwrap_or(&self.of_node);
+        shelf.put(current.clone());
         let names = self
             .of_node
             .leaf
@@ -83,8 +106,11 @@ impl Named {
             .map(String::as_str);
         let names = names.chain(state.console().hosts());
         let names: BTreeSet<String> = names.filter_map(certificate_name).collect();
-        let (current, now_s) = (self.issued.as_ref().unwrap_or(&self.of_node), now_s());
-        if names.iter().all(|name| current.has_name(name)) && current.is_valid(now_s) && !current.is_due(now_s) {
+        let will_do =
+            names.iter().all(|name| current.has_name(name)) && current.is_valid(now_s) && !current.is_due(now_s);
+        // A node without the application key goes on with its own certificate.
+        let should_last = was_renewed && self.issued.is_none() && self.administrator.ca_key().is_ok();
+        if (will_do && !should_last) || *cluster.ca_cert != *who.ca_der {
             return Ok(());
         }
         let authority = ClusterCa::load(cluster.id, &cluster.ca_cert, &self.administrator.ca_key()?)?;

@@ -48,7 +48,7 @@ impl Pair {
         )
     }
 
-    /// The certificate that the node got when it joined.
+    /// The node's certificate in the cluster.
     pub fn of_node(who: &Identity) -> Result<Pair, PairError> {
         let chain = vec![who.certificate_der.clone().into(), who.ca_der.clone().into()];
         Pair::new(chain, PrivatePkcs8KeyDer::from(who.private_key_der.to_vec()).into())
@@ -72,6 +72,13 @@ impl Pair {
 
     pub fn has_name(&self, name: &str) -> bool {
         self.leaf.names.iter().any(|own| own.eq_ignore_ascii_case(name))
+    }
+
+    pub fn is_issued_by(&self, ca_der: &[u8]) -> bool {
+        self.signer
+            .cert
+            .first()
+            .is_some_and(|leaf| quorate_raft::signing::is_issued_by(leaf, ca_der))
     }
 
     pub fn is_valid(&self, now_s: i64) -> bool {

@@ -112,6 +112,7 @@ fn kind(entry: &Entry) -> Kind {
         | Entry::NodeAdmitted { .. }
         | Entry::NodeRemoved { .. }
         | Entry::SuccessorAdmitted { .. }
+        | Entry::Authority { .. }
         | Entry::ReplacementCompleted { .. } => Kind::Membership,
         Entry::CodeQueued(_) | Entry::MessageReported(_) => Kind::Message,
         Entry::PhoneAnswered(phone) if phone.answer == PhoneAnswer::Approved => Kind::Message,

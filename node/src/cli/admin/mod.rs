@@ -4,6 +4,7 @@
 pub mod api_token;
 pub mod application;
 pub mod audit;
+pub mod authority;
 pub mod care;
 pub mod client;
 pub mod cluster;

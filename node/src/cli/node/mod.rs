@@ -1,5 +1,6 @@
 //! Commands that create or run a node. They call `boot` and turn its errors into exit codes.
 
+pub mod certificate;
 pub mod init;
 pub mod join;
 mod log;

@@ -104,7 +104,7 @@ impl Restore {
         let keys = self.key.find(context)?;
         let (about, state) = backup::read(&config, &self.file, &keys)?;
         let since = match (&self.audit, state.cluster()) {
-            (Some(dir), Some(cluster)) => offline::since(dir, &about, &cluster.ca_cert)?,
+            (Some(dir), Some(cluster)) => offline::since(dir, &about, cluster)?,
             _ => Since::default(),
         };
         let order = RestoreOrder {

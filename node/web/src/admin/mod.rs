@@ -4,6 +4,7 @@
 pub(crate) mod api_tokens;
 pub(crate) mod applications;
 pub(crate) mod audit;
+pub(crate) mod authority;
 pub(crate) mod backups;
 mod care;
 pub(crate) mod clients;
@@ -94,7 +95,9 @@ impl From<AdminError> for Failure {
             AdminError::Directory(why) => {
                 Failure::new(ProblemKind::Conflict).detail(format!("The request to the directory failed: {why}."))
             }
-            AdminError::RowsWrong(_) => Failure::new(ProblemKind::Conflict).detail(format!("Refused: {said}.")),
+            AdminError::RowsWrong(_) | AdminError::Authority(_) => {
+                Failure::new(ProblemKind::Conflict).detail(format!("Refused: {said}."))
+            }
             AdminError::DirectoryRefuses(why) => {
                 Failure::new(ProblemKind::Conflict).detail(format!("The directory refused the change: {why}."))
             }

@@ -8,7 +8,7 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use bytes::Bytes;
 use parking_lot::Mutex;
-use quorate_raft::pki::{ClusterCa, NodeKey};
+use quorate_raft::pki::{ClusterCa, NodeKey, Validity};
 use quorate_raft::{
     Admission, AdmissionError, Admitted, Config, Deps, Frozen, Identity, LogId, Machine, NodeInfo, PeerService,
     ProposeError, Raft, RaftStatus, Role, Successor, Token, WallClock,
@@ -155,9 +155,17 @@ pub fn identity(ca: &ClusterCa, node_id: u64) -> Identity {
     Identity {
         cluster_id: CLUSTER,
         node_id,
-        certificate_der: ca.issue(node_id, &key.csr_der().unwrap(), &[]).unwrap(),
+        certificate_der: ca
+            .issue(
+                node_id,
+                &key.csr_der().unwrap(),
+                &[],
+                Validity::IssuedAt(SystemClock.now_ms()),
+            )
+            .unwrap(),
         private_key_der: key.private_key_der(),
         ca_der: ca.certificate_der().to_vec(),
+        trust: quorate_raft::Trust::default(),
     }
 }
 
@@ -182,7 +190,10 @@ impl Admission for Book {
         *next_id += 1;
         Ok(Admitted {
             node_id: *next_id,
-            certificate_der: self.ca.issue(*next_id, csr_der, &[]).unwrap(),
+            certificate_der: self
+                .ca
+                .issue(*next_id, csr_der, &[], Validity::IssuedAt(SystemClock.now_ms()))
+                .unwrap(),
             ca_der: self.ca.certificate_der().to_vec(),
             cluster_id: CLUSTER,
             secrets: Zeroizing::new(b"the key ring".to_vec()),
@@ -195,7 +206,10 @@ impl Admission for Book {
         self.places.lock().insert(*next_id, damaged);
         Ok(Successor {
             node_id: *next_id,
-            certificate_der: self.ca.issue(*next_id, csr_der, &[]).unwrap(),
+            certificate_der: self
+                .ca
+                .issue(*next_id, csr_der, &[], Validity::IssuedAt(SystemClock.now_ms()))
+                .unwrap(),
         })
     }
 

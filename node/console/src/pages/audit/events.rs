@@ -2,6 +2,7 @@
 
 use askama::filters::HtmlSafe;
 use quorate_core::audit::{AuditRecord, ChangeEntry, Entry, Object};
+use quorate_core::command::AuthorityAct;
 use quorate_core::{Actor, ClientId, NodeId, PhoneAnswer, Report, State, UserId, Verdict};
 
 use super::{kinds, settings};
@@ -99,6 +100,10 @@ fn subject(state: &State, entry: &Entry) -> Option<Text> {
         Entry::NodeAdmitted { name, .. } => Some(name.text()),
         Entry::NodeRemoved { removed: id, .. }
         | Entry::SuccessorAdmitted { node: id, .. }
+        | Entry::Authority {
+            act: AuthorityAct::Certified(id),
+            ..
+        }
         | Entry::ReplacementCompleted { successor: id, .. } => Some(node(state, *id)),
         _ => None,
     }
@@ -130,6 +135,7 @@ fn origin(state: &State, entry: &Entry, actor_name: Option<String>) -> Option<Te
         Entry::Changed(ChangeEntry { actor, .. })
         | Entry::JoinTokenDeleted { actor, .. }
         | Entry::JoinTokenIssued { actor, .. }
+        | Entry::Authority { actor, .. }
         | Entry::NodeRemoved { actor, .. } => Some(by(*actor)),
         Entry::BackupTaken { actor, .. } | Entry::LevelRaised { actor, .. } => actor.map(by),
         _ => None,
@@ -175,6 +181,7 @@ fn note(state: &State, entry: &Entry) -> Option<Text> {
         | Entry::NodeAdmitted { .. }
         | Entry::NodeRemoved { .. }
         | Entry::SuccessorAdmitted { .. }
+        | Entry::Authority { .. }
         | Entry::ReplacementCompleted { .. }
         | Entry::BackupTaken { .. } => return None,
     })

@@ -1,5 +1,6 @@
 //! The cluster: its nodes as they are now, leadership, new nodes, and upgrades.
 
+mod authority;
 pub(crate) mod certificates;
 mod live;
 pub(crate) mod node;
@@ -14,7 +15,7 @@ use crate::prelude::*;
 const JOIN: &str = "/cluster/join";
 
 pub(super) fn routes(routes: Routes) -> Routes {
-    routes
+    authority::routes(routes)
         .page("/cluster", Permission::ReadCluster, show)
         .page("/cluster/live", Permission::ReadCluster, live::update)
         .page("/cluster/certificates", Permission::ReadCluster, certificates::show)

@@ -174,6 +174,19 @@ pub fn commands() -> Vec<Command> {
             spare: NodeId(4),
             by: node,
         }),
+        Command::AdministerAuthority(AdministerAuthority {
+            request,
+            actor: actor(),
+            node,
+            known: 1,
+            step: AuthorityStep::Prepare(
+                quorate_core::NextAuthority {
+                    certificate: vec![2; 3].into(),
+                    key_at: 2,
+                },
+                Sealed::from(vec![3; 4]),
+            ),
+        }),
         Command::CompleteReplacement(CompleteReplacement {
             successor: NodeId(4),
             by: node,

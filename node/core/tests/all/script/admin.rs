@@ -71,6 +71,24 @@ impl World {
                 spare: NodeId(words.number("spare", 0)),
                 by: node,
             }),
+            "authority" => Command::AdministerAuthority(AdministerAuthority {
+                request,
+                actor,
+                node,
+                known: words.number("known", 1),
+                step: match &name[..] {
+                    "prepare" => {
+                        let certificate = words.or("certificate", "next").as_bytes().into();
+                        AuthorityStep::Prepare(
+                            quorate_core::NextAuthority { certificate, key_at: 4 },
+                            sealed("both keys"),
+                        )
+                    }
+                    "switch" => AuthorityStep::Switch(sealed("next key")),
+                    "retire" => AuthorityStep::Retire,
+                    _ => AuthorityStep::Certify(NodeId(words.number("node", 1))),
+                },
+            }),
             "complete-replacement" => Command::CompleteReplacement(CompleteReplacement {
                 successor: NodeId(name.parse().unwrap()),
                 by: node,

@@ -126,6 +126,7 @@ impl World {
             | "summarize"
             | "admit-successor"
             | "sync"
+            | "authority"
             | "leave"
             | "replace-dead"
             | "complete-replacement" => self.administer(verb, rest),

@@ -221,6 +221,7 @@ impl World {
                 Entry::NodeAdmitted { node, name, .. } => format!("node {node} {name} admitted"),
                 Entry::NodeRemoved { removed, .. } => format!("node {removed} removed"),
                 Entry::SuccessorAdmitted { node, damaged, .. } => format!("node {node} admitted for damaged {damaged}"),
+                Entry::Authority { actor, .. } => format!("{} by {actor:?}", record.entry.label()),
                 Entry::ReplacementCompleted { damaged, successor, .. } => {
                     format!("node {damaged} replaced by {successor}")
                 }

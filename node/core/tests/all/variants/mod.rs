@@ -16,6 +16,7 @@ pub fn command_name(command: &Command) -> &'static str {
         Command::SpendJoinToken(_) => "SpendJoinToken",
         Command::RemoveNode(_) => "RemoveNode",
         Command::SignHead(_) => "SignHead",
+        Command::AdministerAuthority(_) => "AdministerAuthority",
         Command::PruneAudit(_) => "PruneAudit",
         Command::AdmitSuccessor(_) => "AdmitSuccessor",
         Command::CompleteReplacement(_) => "CompleteReplacement",

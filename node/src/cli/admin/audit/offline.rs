@@ -34,8 +34,8 @@ pub fn verify(
     expected_head: Option<String>,
 ) -> Done<AuditVerification> {
     let heads = read_heads(&dir.join(HEADS))?;
-    let ca_der = match ca {
-        Some(file) => read_certificate(file)?,
+    let trusted = match ca {
+        Some(file) => read_certificates(file)?,
         None => {
             let der = decode(&heads.ca_certificate)?;
             remark(format!(
@@ -43,7 +43,7 @@ pub fn verify(
                  Use --ca, or compare its SHA-256 with that of your cluster's certificate:\n{}",
                 HEXLOWER.encode(&pki::fingerprint(&der))
             ));
-            der
+            vec![der]
         }
     };
     let mut waypoints = Waypoints::default();
@@ -55,9 +55,14 @@ pub fn verify(
         waypoints.must(heads.now.records, parse_head(&head)?, "the expected head".to_owned());
     }
     let cluster = parse_array(&heads.cluster_id)?;
-    let signed = heads.signed.iter().chain([&heads.now]);
+    let all = with_other_authorities(&heads, &trusted)?;
+    let signed = heads
+        .signed
+        .iter()
+        .map(|head| (head, &all))
+        .chain([(&heads.now, &trusted)]);
     let signed: Vec<SignedHead> = signed
-        .map(|head| checked(head, &cluster, &ca_der))
+        .map(|(head, authorities)| checked(head, &cluster, authorities))
         .collect::<Done<_>>()?;
     let bad = signed.iter().find(|head| !head.good);
     let bad = bad.map(|bad| {
@@ -81,7 +86,7 @@ pub fn verify(
 ///
 /// # Errors
 /// The files are not an export, or it is not valid, or it does not continue from the backup.
-pub fn since(dir: &Path, about: &About, ca_der: &[u8]) -> Done<Since> {
+pub fn since(dir: &Path, about: &About, cluster: &quorate_core::Cluster) -> Done<Since> {
     let heads = read_heads(&dir.join(HEADS))?;
     let refused = |why: String| {
         let dir = dir.display();
@@ -103,9 +108,10 @@ pub fn since(dir: &Path, about: &About, ca_der: &[u8]) -> Done<Since> {
         about.audit_head,
         "the head of the backup".to_owned(),
     );
-    if !checked(&heads.now, &about.cluster, ca_der)?.good {
+    let authorities = Vec::from_iter(cluster.authorities_of_head(heads.now.records).map(<[u8]>::to_vec));
+    if !checked(&heads.now, &about.cluster, &authorities)?.good {
         return Err(refused(
-            "its head was not signed by a node of the backup's cluster".to_owned(),
+            "its head was not signed by a node of the backup's cluster, or the CA was rotated since".to_owned(),
         ));
     }
     match follow(dir, &heads, &waypoints)? {
@@ -208,14 +214,33 @@ fn follow_segment(verifier: &mut Verifier, segment: &Segment, upto: u64, waypoin
     Ok(())
 }
 
-fn checked(head: &HeadSignature, cluster: &[u8; 16], ca_der: &[u8]) -> Done<SignedHead> {
+/// The newest head covers all records, and needs a CA that the auditor trusts. Earlier heads may be from before a
+/// rotation.
+fn with_other_authorities(heads: &AuditHeads, trusted: &[Vec<u8>]) -> Done<Vec<Vec<u8>>> {
+    let mut all = trusted.to_vec();
+    for other in &heads.other_ca_certificates {
+        let other = decode(other)?;
+        if !heads.signed.is_empty() && !all.contains(&other) {
+            remark(format!(
+                "note: earlier heads are also checked with this CA from the export itself:\n{}",
+                HEXLOWER.encode(&pki::fingerprint(&other))
+            ));
+            all.push(other);
+        }
+    }
+    Ok(all)
+}
+
+fn checked(head: &HeadSignature, cluster: &[u8; 16], authorities: &[Vec<u8>]) -> Done<SignedHead> {
     let statement = head_statement(cluster, head.records, &parse_head(&head.head)?);
     let (certificate, signature) = (decode(&head.certificate)?, decode(&head.signature)?);
     Ok(SignedHead {
         node: head.node,
         records: head.records,
         head: head.head.clone(),
-        good: signer_of(cluster, ca_der, &certificate, &statement, &signature) == Some(head.node),
+        good: authorities
+            .iter()
+            .any(|ca| signer_of(cluster, ca, &certificate, &statement, &signature) == Some(head.node)),
     })
 }
 
@@ -233,12 +258,14 @@ fn read_segment(dir: &Path, number: u64) -> Done<Option<Segment>> {
     }
 }
 
-fn read_certificate(file: &Path) -> Done<Vec<u8>> {
+fn read_certificates(file: &Path) -> Done<Vec<Vec<u8>>> {
     let bytes = fs::read(file).map_err(|error| Failure::system(file.display(), error))?;
-    match CertificateDer::from_pem_slice(&bytes) {
-        Ok(certificate) => Ok(certificate.to_vec()),
-        Err(_) => Ok(bytes),
-    }
+    let all = Vec::from_iter(
+        CertificateDer::pem_slice_iter(&bytes)
+            .map_while(Result::ok)
+            .map(|der| der.to_vec()),
+    );
+    Ok(if all.is_empty() { vec![bytes] } else { all })
 }
 
 fn decode(text: &str) -> Done<Vec<u8>> {

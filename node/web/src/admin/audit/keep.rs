@@ -52,9 +52,11 @@ pub(crate) async fn heads(call: Call<Nothing>) -> Answer<AuditHeads> {
         let head = state.audit().boundary(records)?;
         Some(head_signature(node, records, &head, signature))
     });
+    let others = cluster.all_authorities().filter(|(ca, _)| **ca != *cluster.ca_cert);
     Ok(Reply::plain(AuditHeads {
         cluster_id: HEXLOWER.encode(&cluster.id),
         ca_certificate: BASE64.encode(&cluster.ca_cert),
+        other_ca_certificates: others.map(|(ca, _)| BASE64.encode(ca)).collect(),
         first_seq: checkpoint.first_seq(),
         base: HEXLOWER.encode(&checkpoint.head),
         now: head_signature(now.node, now.records, &now.head, &signature),

@@ -9,6 +9,7 @@ use quorate_api::AuditRecord;
 use quorate_core::audit::{
     AuditRecord as Stored, ChangeEntry, Entry, LoginEntry, Object, RejectsEntry, ReportEntry, RestoreEntry, SendEntry,
 };
+use quorate_core::command::AuthorityAct;
 use quorate_core::command::Maintenance;
 use quorate_core::{Actor, ClientId, Report, State, UserId, Verdict};
 
@@ -53,6 +54,16 @@ pub fn record(state: &State, stored: &Stored) -> AuditRecord {
         Entry::NodeRemoved { actor, node, removed } => AuditRecord {
             node: Some(node.0),
             details: details([("removed", removed.to_string())]),
+            ..by(state, actor, blank)
+        },
+        Entry::Authority { actor, node, act } => AuditRecord {
+            node: Some(node.0),
+            details: details([match act {
+                AuthorityAct::Prepared(ca) | AuthorityAct::Switched(ca) | AuthorityAct::Retired(ca) => {
+                    ("ca_sha256", data_encoding::HEXLOWER.encode(&ca[..]))
+                }
+                AuthorityAct::Certified(node) => ("certified", node.to_string()),
+            }]),
             ..by(state, actor, blank)
         },
         Entry::SuccessorAdmitted { node, damaged, by } => AuditRecord {

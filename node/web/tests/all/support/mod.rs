@@ -26,6 +26,28 @@ use zeroize::Zeroizing;
 pub const NODE: NodeId = NodeId(1);
 pub const NOW_MS: u64 = 1_700_000_000_000;
 
+/// Has one new authority to give, whose certificate the node holds at once.
+struct PaperAuthority;
+
+#[async_trait]
+impl Certifier for PaperAuthority {
+    fn new_authority(&self) -> Result<(Vec<u8>, Zeroizing<Vec<u8>>), String> {
+        Ok((b"next".to_vec(), Zeroizing::new(b"next key".to_vec())))
+    }
+
+    fn certify(&self, request: &str) -> Result<(NodeId, String), String> {
+        Ok((NODE, request.to_owned()))
+    }
+
+    async fn holdings(&self) -> std::collections::BTreeMap<NodeId, Holding> {
+        let held = Holding {
+            authorities: vec![certificate_fingerprint(b"next")],
+            expires_ms: NOW_MS,
+        };
+        [(NODE, held)].into()
+    }
+}
+
 /// Everything that a test can configure.
 pub struct Node {
     pub web: Web,
@@ -81,6 +103,7 @@ impl Node {
             scrape_from: quorate_web::loopback(),
             join_address: "node1.example.org:7443".into(),
             write_join_token: Box::new(|issued, _| Zeroizing::new(format!("qj1-{}", issued.id))),
+            certifier: Arc::new(PaperAuthority),
             write_backup: Box::new(|to| to.write_all(b"everything")),
             backup_status: Box::new(|| None),
         };

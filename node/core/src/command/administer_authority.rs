@@ -1,0 +1,151 @@
+//! Rotates the cluster's certificate authority step by step, or records a certificate that is issued by hand. Issued
+//! for an administrator.
+//!
+//! Caveat: the log keeps the steps in order. Whether the nodes are ready for one, the proposing node finds out.
+
+use minicbor::{Decode, Encode};
+use sha2::{Digest, Sha256};
+
+use crate::{
+    command::{
+        Actor,
+        administer::{Request, answer_again_or_next},
+    },
+    decide::Decided,
+    event::Event,
+    ids::{Fingerprint, NodeId, Sealed},
+    limits,
+    outcome::{Field, Refusal},
+    permissions::Permission,
+    records::{Cluster, FormerAuthority, NextAuthority},
+    state::State,
+};
+
+/// One step.
+#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
+pub struct AdministerAuthority {
+    /// Random: a repeated proposal is one step.
+    #[n(0)]
+    pub request: Fingerprint,
+    /// On whose behalf.
+    #[n(1)]
+    pub actor: Actor,
+    /// The node that received the request.
+    #[n(2)]
+    pub node: NodeId,
+    /// How many authorities that node knew of: a late step must not take effect in a later rotation.
+    #[n(3)]
+    pub known: u64,
+    /// What to do.
+    #[n(4)]
+    pub step: AuthorityStep,
+}
+
+/// What can be done with the authority.
+#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
+pub enum AuthorityStep {
+    /// Trusts a new authority too; with the keys of both.
+    #[n(0)]
+    Prepare(#[n(0)] NextAuthority, #[n(1)] Sealed),
+    /// Lets the new one sign; with its key alone.
+    #[n(1)]
+    Switch(#[n(0)] Sealed),
+    /// Ends the trust in the old one.
+    #[n(2)]
+    Retire,
+    /// Records that this member is given a certificate.
+    #[n(3)]
+    Certify(#[n(0)] NodeId),
+}
+
+/// An [`AuthorityStep`] in the audit. An authority is named by the SHA-256 of its certificate.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
+pub enum AuthorityAct {
+    /// This one is trusted from now on.
+    #[n(0)]
+    Prepared(#[cbor(n(0), with = "minicbor::bytes")] [u8; 32]),
+    /// This one signs from now on.
+    #[n(1)]
+    Switched(#[cbor(n(0), with = "minicbor::bytes")] [u8; 32]),
+    /// This one is no longer trusted.
+    #[n(2)]
+    Retired(#[cbor(n(0), with = "minicbor::bytes")] [u8; 32]),
+    /// This member was given a certificate.
+    #[n(3)]
+    Certified(#[n(0)] NodeId),
+}
+
+impl AdministerAuthority {
+    pub(crate) fn decide(&self, state: &State) -> Result<Decided, Refusal> {
+        let revision = match answer_again_or_next(state, self.request, &self.actor)? {
+            Request::Answered(decided) => return Ok(decided),
+            Request::New(revision) => revision,
+        };
+        self.actor.permit(state, Permission::ManageCluster)?;
+        let mut cluster = Cluster::clone(state.cluster().ok_or(Refusal::NotFounded)?);
+        if cluster.all_authorities().count() as u64 != self.known {
+            return Err(Refusal::Conflict);
+        }
+        let mut events = Vec::new();
+        let act = match &self.step {
+            AuthorityStep::Prepare(next, keys) => prepare(&mut cluster, next, keys)?,
+            AuthorityStep::Switch(key) => {
+                // They pin the old authority.
+                let unused = state.join_tokens().filter(|token| token.spent_by.is_none());
+                events.extend(unused.map(|token| Event::JoinTokenForgotten(token.id)));
+                switch(&mut cluster, key)?
+            }
+            AuthorityStep::Retire => retire(&mut cluster, state.audit().next_seq())?,
+            AuthorityStep::Certify(node) => AuthorityAct::Certified(state.node(*node).ok_or(Refusal::NotFound)?.id),
+        };
+        let (request, actor, node) = (self.request, self.actor, self.node);
+        events.push(Event::AuthorityAdministered {
+            actor,
+            node,
+            act,
+            cluster,
+        });
+        events.push(Event::RequestAnswered { request, revision });
+        Ok(Decided::done(revision, events))
+    }
+}
+
+fn prepare(cluster: &mut Cluster, next: &NextAuthority, keys: &Sealed) -> Result<AuthorityAct, Refusal> {
+    if cluster.other_authority().is_some() {
+        return Err(Refusal::Conflict);
+    }
+    if cluster.all_authorities().count() >= limits::AUTHORITIES {
+        return Err(Refusal::LimitReached);
+    }
+    if !(1..=limits::CERTIFICATE_BYTES).contains(&next.certificate.len()) {
+        return Err(Refusal::Invalid(Field::Certificate));
+    }
+    cluster.ca_key = checked(keys)?;
+    cluster.authorities.get_or_insert_default().next = Some(next.clone());
+    Ok(AuthorityAct::Prepared(Sha256::digest(&next.certificate).into()))
+}
+
+fn switch(cluster: &mut Cluster, key: &Sealed) -> Result<AuthorityAct, Refusal> {
+    let authorities = cluster.authorities.get_or_insert_default();
+    let next = authorities.next.take().ok_or(Refusal::Conflict)?;
+    authorities.former.push(FormerAuthority {
+        certificate: std::mem::replace(&mut cluster.ca_cert, next.certificate),
+        retired_at: None,
+    });
+    cluster.ca_key = checked(key)?;
+    Ok(AuthorityAct::Switched(Sha256::digest(&cluster.ca_cert).into()))
+}
+
+fn retire(cluster: &mut Cluster, records: u64) -> Result<AuthorityAct, Refusal> {
+    let last = cluster.authorities.as_mut().and_then(|all| all.former.last_mut());
+    let previous = last.filter(|last| last.retired_at.is_none()).ok_or(Refusal::Conflict)?;
+    previous.retired_at = Some(records);
+    Ok(AuthorityAct::Retired(Sha256::digest(&previous.certificate).into()))
+}
+
+fn checked(key: &Sealed) -> Result<Sealed, Refusal> {
+    match (1..=limits::SEALED_BYTES).contains(&key.0.len()) {
+        true => Ok(key.clone()),
+        false => Err(Refusal::Invalid(Field::CaKey)),
+    }
+}

@@ -1,0 +1,86 @@
+//! The cluster's certificate authorities before and after the one that signs.
+
+use minicbor::{Decode, Encode};
+
+use super::Cluster;
+
+/// What rotations of the authority have added to a cluster.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Encode, Decode)]
+pub struct Authorities {
+    /// Those that no longer sign, the oldest first. They are kept for the signatures in the audit.
+    #[n(0)]
+    pub former: Vec<FormerAuthority>,
+    /// The one that is trusted already, and does not sign yet.
+    #[n(1)]
+    pub next: Option<NextAuthority>,
+}
+
+/// An authority that no longer signs.
+#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
+pub struct FormerAuthority {
+    /// DER.
+    #[cbor(n(0), with = "minicbor::bytes")]
+    pub certificate: Box<[u8]>,
+    /// The number of audit records when it was retired; none while it is still trusted.
+    #[n(1)]
+    pub retired_at: Option<u64>,
+}
+
+/// An authority that will sign.
+#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
+pub struct NextAuthority {
+    /// DER.
+    #[cbor(n(0), with = "minicbor::bytes")]
+    pub certificate: Box<[u8]>,
+    /// Where its key begins in the unsealed [`Cluster::ca_key`], after the key that signs.
+    #[n(1)]
+    pub key_at: u16,
+}
+
+/// The life of an authority, in this order.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum AuthorityStage {
+    /// Trusted, and does not sign yet.
+    Next,
+    /// Trusted, and signs.
+    Signing,
+    /// Trusted, and no longer signs.
+    Previous,
+    /// Vouches only for audit heads over at most this many records.
+    Retired(u64),
+}
+
+impl Cluster {
+    /// The certificates (DER) of all authorities that the cluster has had or prepared, the oldest first.
+    pub fn all_authorities(&self) -> impl Iterator<Item = (&[u8], AuthorityStage)> {
+        let former = self.authorities.iter().flat_map(|all| &all.former).map(|former| {
+            let stage = former
+                .retired_at
+                .map_or(AuthorityStage::Previous, AuthorityStage::Retired);
+            (&*former.certificate, stage)
+        });
+        let next = self
+            .next_authority()
+            .map(|next| (&*next.certificate, AuthorityStage::Next));
+        former.chain([(&*self.ca_cert, AuthorityStage::Signing)]).chain(next)
+    }
+
+    /// The authority that will sign, if one is prepared.
+    pub fn next_authority(&self) -> Option<&NextAuthority> {
+        self.authorities.as_ref()?.next.as_ref()
+    }
+
+    /// The authority that is trusted besides the one that signs; there is one exactly during a rotation.
+    pub fn other_authority(&self) -> Option<&[u8]> {
+        self.all_authorities()
+            .find(|(_, stage)| matches!(stage, AuthorityStage::Next | AuthorityStage::Previous))
+            .map(|(certificate, _)| certificate)
+    }
+
+    /// The authorities that vouch for an audit head over this many records.
+    pub fn authorities_of_head(&self, records: u64) -> impl Iterator<Item = &[u8]> {
+        self.all_authorities()
+            .filter(move |(_, stage)| !matches!(stage, AuthorityStage::Retired(at) if *at < records))
+            .map(|(certificate, _)| certificate)
+    }
+}

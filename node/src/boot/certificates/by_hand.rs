@@ -1,0 +1,61 @@
+//! The way back for a stopped node that no peer accepts: an administrator carries its request to the cluster, and the
+//! certificate back. The node keeps its number and its data.
+
+use quorate_app::{Clock, pem};
+use quorate_raft::pki::{NodeKey, PkiError, fingerprint};
+use quorate_raft::signing::is_issued_by;
+use quorate_storage::DataDir;
+use rustls_pki_types::CertificateDer;
+use rustls_pki_types::pem::PemObject;
+
+use crate::boot::init::hex;
+use crate::boot::system::SystemClock;
+use crate::boot::{BootError, identity};
+use crate::config::Config;
+
+pub(super) const NO_REQUEST: &str = "this is not the output of `quorate certificate request`";
+
+/// A signing request for this node's key, in PEM.
+///
+/// # Errors
+/// There is no node here, or it runs.
+pub fn request_certificate(config: &Config) -> Result<String, BootError> {
+    let (who, _) = identity::load(&DataDir::open(&config.node.data_dir)?)?;
+    let request = NodeKey::load(&who.private_key_der).and_then(|key| key.csr_der());
+    Ok(pem("CERTIFICATE REQUEST", &request.map_err(unusable)?))
+}
+
+/// Replaces this node's certificate and the authorities that it trusts. Returns their SHA-256, in hexadecimal.
+///
+/// # Errors
+/// [`BootError::Refused`] unless it is a valid certificate for this node, followed by its authorities.
+pub fn install_certificate(config: &Config, issued: &[u8]) -> Result<Vec<String>, BootError> {
+    let refused = |why: &str| Err(BootError::Refused(format!("{why}; nothing was changed")));
+    let data_dir = DataDir::open(&config.node.data_dir)?;
+    let (mut who, _) = identity::load(&data_dir)?;
+    let all: Result<Vec<_>, _> = CertificateDer::pem_slice_iter(issued).collect();
+    match &all.unwrap_or_default()[..] {
+        [own, ca, other @ ..]
+            if is_issued_by(own, ca) && other.len() <= 1 && other.iter().chain([ca]).all(|ca| is_issued_by(ca, ca)) =>
+        {
+            (who.certificate_der, who.ca_der) = (own.to_vec(), ca.to_vec());
+            who.trust.other_ca_der = other.first().map(|other| other.to_vec());
+        }
+        _ => return refused("this is not the complete output of `quorate certificate issue`"),
+    }
+    if !NodeKey::load(&who.private_key_der)
+        .map_err(unusable)?
+        .fits(&who.certificate_der)
+    {
+        return refused("this certificate is for another node");
+    }
+    if super::left_ms(&who, SystemClock.now_ms()) == 0 {
+        return refused("this certificate has expired, or this machine's clock is wrong");
+    }
+    identity::save_certificates(data_dir.root(), &who)?;
+    Ok(who.authorities().map(|ca| hex(&fingerprint(ca))).collect())
+}
+
+fn unusable(error: PkiError) -> BootError {
+    BootError::Key(error.to_string())
+}
