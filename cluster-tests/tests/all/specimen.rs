@@ -188,7 +188,9 @@ fn what_release_0_1_has_stored_opens_works_and_restores() -> Result<()> {
     node.quorate(&["audit", "verify"])?;
     // Its certificate is replaced with the upgrade, and its CA by a rotation.
     node.quorate(&["upgrade", "finalize"])?;
-    crate::certificates::is_renewed(&node, 0)?;
+    let shown = node.json(&["authority", "show", "--json"])?;
+    let expires_s = shown["nodes"][0]["expires_ms"].as_u64().context("no certificate")? / 1_000;
+    ensure!(expires_s < otp::now_s() + 30 * 86_400, "{shown}");
     for command in [["authority", "rotate"], ["authority", "finish"], ["audit", "verify"]] {
         node.quorate(&command)?;
     }

@@ -3,6 +3,7 @@
 //! They have a cluster of their own, because they need its history, its sites, and to know all its logins. Each part
 //! leaves it a little worse off, so their order matters.
 
+mod authority;
 mod company;
 mod dashboard;
 mod nodes;
@@ -15,6 +16,7 @@ use crate::harness::{Browser, Scenario, Stage};
 
 pub const SCENARIOS: &[Scenario] = &[
     ("operations: the helpdesk's home", dashboard::of_the_helpdesk),
+    ("operations: the CA is rotated", authority::is_rotated),
     ("operations: a company at three sites", company),
 ];
 

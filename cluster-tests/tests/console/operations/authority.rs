@@ -1,0 +1,26 @@
+//! The cluster's CA.
+
+use anyhow::{Result, ensure};
+
+use crate::harness::Stage;
+
+pub fn is_rotated(stage: &mut Stage) -> Result<()> {
+    stage.sign_in("super_admin")?;
+    stage.open("/cluster/certificates")?;
+    stage.lacks("Expires soon")?;
+    let file = stage.href("Download the CA certificate")?;
+    let old = stage.get(&file)?.body;
+    stage.click("Rotate the CA")?;
+    stage.see("A rotation is in progress")?;
+    stage.inspect("rotation")?;
+    let both = stage.get(&file)?.body;
+    stage.click("Finish the rotation")?;
+    stage.click("Yes, go ahead")?;
+    stage.see("Old CA retired")?;
+    ensure!(both == old + &stage.get(&file)?.body, "{both}");
+
+    stage.click("Issue a node certificate")?;
+    stage.fill("Output of quorate certificate request on that node", "hello")?;
+    stage.click("Issue a node certificate")?;
+    stage.see("this is not the output of")
+}
