@@ -17,6 +17,8 @@ pub const SNAPSHOT_LOG_BYTES: u64 = 256 << 20;
 pub const CLOCK_TOLERANCE_MS: u64 = 5_000;
 /// Time limit for one attempt to hand leadership over because of a wrong clock or disk, in milliseconds.
 pub const STEP_ASIDE_MS: u64 = 3_000;
+/// Pause between the steps that erase the log, in milliseconds: healthy followers get the last entries meanwhile.
+pub const ERASE_STEP_MS: u64 = 250;
 /// Entries kept behind a snapshot, so that a peer that was briefly away needs no snapshot.
 pub const KEEP_ENTRIES: u64 = 2_000;
 /// An orderly stop writes a snapshot if there are more new entries than [`KEEP_ENTRIES`] divided by this; fewer are

@@ -100,6 +100,11 @@ pub trait Log: Send + Sync + 'static {
     /// # Errors
     /// As there.
     fn purge_upto(&self, upto: LogId) -> io::Result<()>;
+    /// See [`DurableLog::close_chunk`].
+    ///
+    /// # Errors
+    /// As there.
+    fn close_chunk(&self) -> io::Result<()>;
     /// See [`DurableLog::read`].
     ///
     /// # Errors
@@ -172,6 +177,10 @@ impl Log for DurableLog {
 
     fn purged(&self) -> Option<LogId> {
         self.purged()
+    }
+
+    fn close_chunk(&self) -> io::Result<()> {
+        self.close_chunk()
     }
 
     fn bytes(&self) -> u64 {

@@ -388,6 +388,13 @@ impl Raft {
             .await;
     }
 
+    /// Deletes all entries and snapshots so far from this node's files; a new snapshot takes their place. Returns
+    /// whether that is done.
+    pub async fn erase_history(&self) -> bool {
+        let erased = self.on_own_threads(|shared| async move { crate::erase::erase_history(&shared).await });
+        erased.await.flatten().is_some()
+    }
+
     /// This node's current view.
     #[must_use]
     pub fn status(&self) -> RaftStatus {

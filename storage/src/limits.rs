@@ -7,6 +7,9 @@ use std::time::Duration;
 /// negligible among thousands.
 pub const LOG_CHUNK_BYTES: usize = 16 << 20;
 
+/// Records written at a time to fill a chunk: 40 KB, for which an append waits less than for its own flush.
+pub const LOG_FILLERS: usize = 1_024;
+
 /// Bytes of entries kept in memory besides the open chunk. Followers that keep up read only the open chunk; one that
 /// lags is served from the page cache.
 pub const LOG_CACHE_BYTES: usize = 4 << 20;

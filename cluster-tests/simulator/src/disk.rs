@@ -299,6 +299,10 @@ impl Log for Disk {
         self.0.lock().seen.purged
     }
 
+    fn close_chunk(&self) -> io::Result<()> {
+        Ok(())
+    }
+
     fn bytes(&self) -> u64 {
         let inner = self.0.lock();
         inner.seen.entries.values().map(|(_, bytes)| bytes.len() as u64).sum()

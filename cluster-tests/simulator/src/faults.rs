@@ -30,6 +30,8 @@ pub enum Kind {
     Witness,
     Snapshot,
     Membership,
+    /// Someone tries to rotate the application key.
+    Rotate,
     /// A node is upgraded, or gets its former release back.
     Release,
     /// The cluster level is raised.
@@ -38,7 +40,7 @@ pub enum Kind {
 
 impl Kind {
     /// All of them.
-    pub const ALL: [Kind; 21] = [
+    pub const ALL: [Kind; 22] = [
         Kind::Loss,
         Kind::Delay,
         Kind::Reorder,
@@ -58,6 +60,7 @@ impl Kind {
         Kind::Witness,
         Kind::Snapshot,
         Kind::Membership,
+        Kind::Rotate,
         Kind::Release,
         Kind::Finalize,
     ];
@@ -225,6 +228,11 @@ impl Faults {
             }
             Kind::Snapshot => world.snapshot(index),
             Kind::Membership => world.change_membership(),
+            Kind::Rotate => {
+                if !crate::keys::rotate(world, id, until_ms - now_ms) {
+                    return;
+                }
+            }
             Kind::Release => {
                 if !world.exchange_release(index) {
                     return;

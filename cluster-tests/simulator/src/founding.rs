@@ -11,13 +11,14 @@ use quorate_core::{
     ApplicationSettings, Change, ClientSettings, Command, Factor, Fingerprint, Modes, NodeId, TokenKind, UserId,
 };
 use quorate_seal::limits::{PASSWORD_HASH_LEN, SALT_LEN};
-use quorate_seal::{Aad, Field, KeyId, KeyRing, NONCE_LEN};
+use quorate_seal::{Aad, Field, NONCE_LEN};
 use tokio::time::Instant;
 use zeroize::Zeroizing;
 
 use crate::clients::{FIRST_COUNTER, PASSWORD, Population, ROOT, kind_of, seed_of};
 use crate::clock::NodeEntropy;
 use crate::host::{CLUSTER, Parts, info};
+use crate::keys::KeyFile;
 
 /// Founds the cluster on the first node.
 ///
@@ -25,7 +26,7 @@ use crate::host::{CLUSTER, Parts, info};
 /// If it cannot be founded.
 pub async fn found(parts: &Parts, entropy: &NodeEntropy) -> Result<()> {
     parts.raft.bootstrap().await?;
-    let keys = KeyRing::new(KeyId(1), Zeroizing::new([42; 32]));
+    let keys = KeyFile::default().read();
     let mut key_digest = [0; 32];
     entropy.fill(&mut key_digest);
     let genesis = found_cluster(
@@ -42,6 +43,20 @@ pub async fn found(parts: &Parts, entropy: &NodeEntropy) -> Result<()> {
         },
     );
     parts.replica.propose(&genesis, deadline()).await?;
+    Ok(())
+}
+
+/// Enters the next full node into the state, which decides who gets a new application key.
+///
+/// # Errors
+/// If it is not admitted.
+pub async fn admit(parts: &Parts, id: u64) -> Result<()> {
+    let token = parts.admin.issue_join_token(ROOT, Duration::from_secs(60)).await?;
+    let admitted = parts
+        .admin
+        .admit_node(token.id, &info(id).name, "", [id as u8; 32], false)
+        .await?;
+    anyhow::ensure!(admitted == NodeId(id), "node {id} was admitted as {admitted}");
     Ok(())
 }
 
@@ -133,7 +148,7 @@ async fn set_password(parts: &Parts, user: UserId) -> Result<()> {
         field: Field::UserPassword,
         record: user.0,
     };
-    let keys = KeyRing::new(KeyId(1), Zeroizing::new([42; 32]));
+    let keys = KeyFile::default().read();
     let mut nonce = [0; NONCE_LEN];
     nonce[..8].copy_from_slice(&user.0.to_be_bytes());
     let mut request = [0; 16];

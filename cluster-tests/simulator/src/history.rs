@@ -94,6 +94,8 @@ pub struct History {
     pub acts: Vec<AdminRequest>,
     /// When the clocks of all nodes jumped ahead.
     pub jumps: Vec<u64>,
+    /// For each rotation, the earliest time at which it may retire a key.
+    pub retirements: Vec<u64>,
 }
 
 impl History {

@@ -8,13 +8,14 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use bytes::Bytes;
+use quorate_app::keys::Keys;
 use quorate_app::{Administrator, AuditReader, Authenticator, Deps, HashQueue, HeadSigner, INDEX_VERSION, TimeKeeper};
 use quorate_core::audit::{Head, HeadSignature};
 use quorate_core::{Level, NodeId, Release};
 use quorate_raft::ports::{Log, Network, Space, Waiting};
 use quorate_raft::{Admission, AdmissionError, Admitted, Config, Ground, Identity, NodeInfo, Raft, Rank, Successor};
 use quorate_replica::{Archive, ClusterReplica, Halt, PeerAnswers, Published, StateMachine, View};
-use quorate_seal::{KeyId, KeyRing};
+use quorate_seal::KeyRing;
 use quorate_storage::{PostingStore, SegmentStore, SnapshotStore};
 use tokio::runtime::Runtime;
 use tokio::task::JoinHandle;
@@ -23,6 +24,7 @@ use zeroize::Zeroizing;
 use crate::clock::{NodeClock, NodeEntropy};
 use crate::dice::Dice;
 use crate::disk::{Disk, Lost};
+use crate::keys::KeyFile;
 use crate::network::Net;
 
 /// The cluster that all hosts belong to.
@@ -39,6 +41,7 @@ pub struct Parts {
     pub replica: Arc<ClusterReplica>,
     pub logins: Arc<Authenticator>,
     pub admin: Arc<Administrator>,
+    pub keys: Arc<Keys>,
     pub clock: NodeClock,
     pub archive: Arc<Archive>,
 }
@@ -53,6 +56,7 @@ pub struct Platform {
     /// Where snapshots and segments are stored.
     pub folder: PathBuf,
     pub halt: Halt,
+    pub keys: Arc<KeyFile>,
     /// The release of the program, by the highest level that it knows.
     pub release: Level,
 }
@@ -106,7 +110,11 @@ impl Parts {
         let replica = ClusterReplica::new(raft.clone(), published.clone(), release, Arc::new(|_| {}));
         let deps = Deps {
             replica: replica.clone(),
-            keys: Arc::new(KeyRing::new(KeyId(1), Zeroizing::new([42; 32]))),
+            keys: Arc::new(if is_witness {
+                KeyRing::empty()
+            } else {
+                platform.keys.read()
+            }),
             hashes,
             clock: Arc::new(platform.clock.clone()),
             entropy: Arc::new(entropy),
@@ -118,7 +126,10 @@ impl Parts {
         if !is_witness {
             answers.judge_with(logins.clone());
         }
+        let keys = quorate_replica::connect_keys(&deps, platform.keys, &raft, &answers);
         if platform.release >= Level::SECOND {
+            let keeper = keys.clone();
+            tokio::spawn(async move { keeper.run().await });
             let reader = AuditReader::new(replica.clone(), archive.clone(), Arc::new(NoKey), NodeId(id));
             let clock = Arc::new(platform.clock.clone());
             let time = TimeKeeper::new(replica.clone(), reader, clock, NodeId(id), TIME_PATIENCE);
@@ -129,6 +140,7 @@ impl Parts {
             published,
             replica,
             logins,
+            keys,
             admin: Arc::new(Administrator::new(deps)),
             clock: platform.clock,
             archive,
@@ -144,6 +156,7 @@ pub struct Host {
     /// The highest level that its program knows; another program takes effect at the next start.
     pub release: Level,
     pub lives: u64,
+    pub keys: Arc<KeyFile>,
     net: Net,
     folder: PathBuf,
     dice: Dice,
@@ -166,6 +179,7 @@ impl Host {
             clock: NodeClock::default(),
             release: Level::CURRENT,
             lives: 0,
+            keys: Arc::default(),
             net,
             folder,
             dice,
@@ -241,6 +255,7 @@ impl Host {
             clock: self.clock.clone(),
             folder: self.folder.clone(),
             halt,
+            keys: self.keys.clone(),
             release: self.release,
         };
         let entropy = NodeEntropy::new(self.dice.fork(self.lives));

@@ -19,6 +19,7 @@ pub mod founding;
 pub mod history;
 pub mod host;
 pub mod invariants;
+pub mod keys;
 pub mod network;
 pub mod run;
 pub mod sites;

@@ -50,6 +50,8 @@ pub struct Report {
     pub frames_overtaken: u64,
     pub lost_writes: u64,
     pub torn_writes: u64,
+    /// Whether a rotation of the key has taken place, and was not just tried.
+    pub rotated: bool,
     pub ended_by_itself: u64,
     /// Derived from everything committed and answered: equal for equal seeds.
     pub trace: u64,
@@ -157,6 +159,7 @@ impl Run {
         if self.witness_leads() {
             return Err(format!("not recovered: the witness still leads; {}", self.describe()));
         }
+        invariants::rotation_ends::check(&self.world)?;
         let audit = self.watch.at_rest(&self.world)?;
         let history = self.world.shared.history.lock();
         invariants::check_all(&Evidence {
@@ -170,6 +173,7 @@ impl Run {
     fn has_recovered(&self, served: &[bool]) -> bool {
         served.iter().all(|served| *served)
             && self.has_converged()
+            && invariants::rotation_ends::check(&self.world).is_ok()
             && !self.witness_leads()
             && invariants::time_is_true::check(&self.world).is_ok()
     }
@@ -264,6 +268,7 @@ impl Run {
             frames_doubled: doubled,
             frames_overtaken: overtaken,
             lost_writes: self.world.lost_writes,
+            rotated: self.world.applied().any(|(_, view, _)| view.state.keys().is_some()),
             torn_writes: self.world.torn_writes,
             ended_by_itself: self.world.ended_by_itself,
             trace,

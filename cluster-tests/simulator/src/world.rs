@@ -221,6 +221,9 @@ impl World {
         let entropy = NodeEntropy::new(dice.fork(3));
         self.finish(1, |parts| async move { founding::found(&parts, &entropy).await })
             .context("cannot found the cluster")?;
+        for id in self.full_hosts().into_iter().skip(1) {
+            self.finish(1, |parts| async move { founding::admit(&parts, id).await })?;
+        }
         for index in 1..self.hosts.len() {
             self.start(index);
             let id = self.hosts[index].id;

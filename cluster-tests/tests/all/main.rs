@@ -30,6 +30,7 @@ mod guide;
 mod guide_told;
 mod import;
 mod import_hashes;
+mod keys;
 mod leader_killed;
 mod lockout;
 mod logins;

@@ -21,13 +21,13 @@ use serde_json::Value;
 use tempfile::TempDir;
 
 /// The files of a specimen, and what a reader has to find in them.
-struct Specimen {
-    folder: TempDir,
-    expected: Value,
+pub struct Specimen {
+    pub folder: TempDir,
+    pub expected: Value,
 }
 
 impl Specimen {
-    fn unpack() -> Result<Self> {
+    pub fn unpack() -> Result<Self> {
         let folder = tempfile::Builder::new().prefix("quorate-").tempdir()?;
         let packed = format!("{}/released/{}.tar.gz", env!("CARGO_MANIFEST_DIR"), released::COMMIT);
         let mut tar = Command::new("tar");
@@ -41,7 +41,7 @@ impl Specimen {
     }
 
     /// A node with the specimen's configuration, whose files are in `files` and whose socket is in a folder of its own.
-    fn node(&self, name: &str, files: &Path) -> Result<Node> {
+    pub fn node(&self, name: &str, files: &Path) -> Result<Node> {
         let home = self.folder.path().join(name);
         let node = Node::prepare(&home, name, Ipv4Addr::LOCALHOST.into(), None)?;
         let mut config = fs::read_to_string(self.folder.path().join("quorate.toml"))?;
@@ -80,7 +80,7 @@ impl Specimen {
     }
 
     /// Tries the logins that need nothing but a password and codes of this half minute.
-    fn logins(&self, node: &Node) -> Result<usize> {
+    pub fn logins(&self, node: &Node) -> Result<usize> {
         let mut tried = 0;
         for login in self.expected["logins"].as_array().context("no logins")? {
             let client = &self.expected["clients"][login["client"].as_str().unwrap_or_default()];

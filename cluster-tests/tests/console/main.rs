@@ -13,6 +13,7 @@ mod helpdesk;
 mod https;
 mod imports;
 mod invitations;
+mod key;
 mod lists;
 mod operations;
 mod passkeys;
@@ -42,6 +43,7 @@ fn scenarios() {
         https::SCENARIOS,
         imports::SCENARIOS,
         operations::SCENARIOS,
+        key::SCENARIOS,
         invitations::SCENARIOS,
         lists::SCENARIOS,
     ]);

@@ -327,6 +327,12 @@ endpoints! {
         "undoDrain" "Cluster" "Return this node to service";
     HAND_OVER: Nothing => ClusterStatus = Post "/cluster/hand-over"
         "handOver" "Cluster" "Hand over leadership to another voter, if this node leads";
+    SHOW_KEY: Nothing => KeyStatus = Get "/key"
+        "showKey" "Cluster" "Show which application key is in use, and which nodes are sealed";
+    ROTATE_KEY: RotateKey => KeyStatus = Post "/key/rotate"
+        "rotateKey" "Cluster" "Switch to a new application key; everything is sealed anew in the background";
+    UNSEAL: Unseal => KeyStatus = Post "/key/unseal"
+        "unseal" "Cluster" "Give a sealed node its passphrase";
     TAKE_BACKUP: Nothing => Binary = Post "/backups"
         "takeBackup" "Cluster" "Back up the whole cluster in one file, which only the application key can decrypt"
         .binary();

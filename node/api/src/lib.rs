@@ -39,6 +39,7 @@ pub mod health;
 pub mod helpdesk;
 pub mod imports;
 pub mod join_tokens;
+pub mod keys;
 pub mod limits;
 pub mod lockouts;
 pub mod logins;
@@ -90,6 +91,7 @@ pub use imports::{
     ImportedUser, LeftOut, WrongRow,
 };
 pub use join_tokens::{CreateJoinToken, CreatedJoinToken, JoinToken};
+pub use keys::{KeyPhase, KeyStatus, NodeKey, NodeKeyState, RotateKey, Unseal};
 pub use lockouts::{CareQuery, Lockout, Lockouts, Previewed};
 pub use logins::{JudgeLogin, JudgedLogin, LoginBrowser, LoginVerdict, RememberedBrowser};
 pub use page::{Page, PageQuery};

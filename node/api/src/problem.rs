@@ -104,6 +104,9 @@ pub enum ProblemKind {
     /// 503: this node cannot judge the login now. Send the same request, with its idempotency key, to another node.
     #[serde(rename = "urn:quorate:problem:no-verdict")]
     NoVerdict,
+    /// The node has no application key; another node can answer.
+    #[serde(rename = "urn:quorate:problem:sealed")]
+    Sealed,
     /// 504: no response from the quorum in time. The change **may or may not** have been made: check before you retry.
     #[serde(rename = "urn:quorate:problem:outcome-unknown")]
     OutcomeUnknown,
@@ -126,7 +129,7 @@ impl ProblemKind {
             Self::Invalid => 422,
             Self::TooManyRequests => 429,
             Self::Internal => 500,
-            Self::NoQuorum | Self::Overloaded | Self::NoVerdict => 503,
+            Self::NoQuorum | Self::Overloaded | Self::NoVerdict | Self::Sealed => 503,
             Self::OutcomeUnknown => 504,
         }
     }
@@ -151,6 +154,7 @@ impl ProblemKind {
             Self::NoQuorum => "This node cannot reach a quorum; nothing was changed.",
             Self::Overloaded => "The node is overloaded; nothing was changed.",
             Self::NoVerdict => "This node cannot judge the login now; use another node.",
+            Self::Sealed => "This node has no application key; use another node.",
             Self::OutcomeUnknown => "No response in time; the change may or may not have been made.",
         }
     }

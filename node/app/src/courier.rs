@@ -222,7 +222,12 @@ impl Courier {
         let region: String = address.chars().take(limits::PREFIX_CHARS).collect();
         match channel {
             Channel::Email => None,
-            Channel::Sms | Channel::Voice => Some(self.keys.digest_proof(b"telephone prefix", 0, region.as_bytes())),
+            Channel::Sms | Channel::Voice => {
+                Some(
+                    self.keys
+                        .digest_proof(self.keys.current_id(), b"telephone prefix", 0, region.as_bytes()),
+                )
+            }
         }
     }
 

@@ -27,6 +27,7 @@ mod courier;
 mod drain;
 mod fields;
 mod hash_queue;
+pub mod keys;
 pub mod limits;
 pub mod lists;
 mod log_time;

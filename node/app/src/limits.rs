@@ -285,6 +285,25 @@ pub const SYNC_COMMAND_DEADLINE: Duration = Duration::from_secs(60);
 /// Clients whose opened secrets are cached per node: enough for every client of a large site, at 200 bytes each.
 pub const CACHED_CLIENTS: usize = 65_536;
 
+/// How often a node looks which application key is in use, and whether a rotation needs it.
+pub const KEY_INTERVAL: Duration = Duration::from_millis(200);
+
+/// Former keys are accepted at least this long: every healthy node has noticed the switch by then.
+pub const KEY_GRACE_MIN: Duration = Duration::from_secs(1);
+
+/// Nothing that is in progress needs a former key for longer.
+pub const KEY_GRACE_MS_MAX: u64 = 3_600_000;
+
+/// How long a node may take to say which keys it has. An operator waits for this, once for each dead node.
+pub const KEY_REPORT_PATIENCE: Duration = Duration::from_secs(2);
+
+/// Pause of a rotation that needs a person, so that it floods neither the log nor a processor.
+pub const KEY_STUCK_PAUSE: Duration = Duration::from_secs(60);
+
+/// Sealed bytes after which a command of a rotation is full: some 400 values, which delay a login by about a
+/// millisecond. The largest value still fits behind them.
+pub const RESEAL_BYTES: usize = 32 << 10;
+
 /// Most audit records in one page of a listing: a few megabytes.
 pub const AUDIT_PAGE_MAX: usize = 10_000;
 

@@ -61,6 +61,9 @@ pub fn decide(state: &State, stamp: Stamp, command: &Command) -> Result<Decided,
         return Err(Refusal::LevelTooLow);
     }
     let mut decided = dispatch(state, stamp, now_ms, command)?;
+    if decided.events.iter().any(|event| state.would_revive_key(event)) {
+        return Err(Refusal::Stale);
+    }
     if state.level() >= Level::SECOND {
         name_actors(state, &mut decided.events);
     }
@@ -111,6 +114,7 @@ fn dispatch(state: &State, stamp: Stamp, now_ms: u64, command: &Command) -> Resu
         Command::EndSession(end) => end.decide(state),
         Command::SpendForm(spend) => spend.decide(state),
         Command::RehashPassword(rehash) => rehash.decide(state),
+        Command::KeepKey(keep) => keep.decide(state),
         Command::AnswerQuestion(answer) => answer.decide(state, now_ms),
         Command::EnrolPhone(enrol) => enrol.decide(state, now_ms),
         Command::ChangeOwnPasskey(change) => change.decide(state, now_ms),

@@ -10,7 +10,7 @@ use crate::{
     audit::{
         ChangeEntry, Checkpoint, Entry, HeadSignature, LoginEntry, PhoneEntry, RejectsEntry, ReportEntry, SendEntry,
     },
-    command::{Actor, AuthorityAct, Judged, Leap, Maintain},
+    command::{Actor, AuthorityAct, Judged, Leap, Maintain, Resealed},
     ids::{
         ApiTokenId, ApplicationId, ClientId, DeviceId, DirectoryId, Fingerprint, GatewayId, JoinTokenId, NodeId,
         PendingId, ReplyRuleId, Revision, RuleId, Sealed, SessionId, TokenId, UserId,
@@ -24,6 +24,7 @@ use crate::{
         Directory, Dispatch, Gateway, JoinToken, MessageText, Node, Pending, Policy, RememberedPassword, ReplyRule,
         Retention, Rule, SentCode, SessionOffer, SessionRecord, Standing, Token, Used, User,
     },
+    records::{KeyAct, KeysInUse},
     state::{Delay, SendCount, SourceDigest, State},
 };
 
@@ -351,6 +352,21 @@ pub enum Event {
     SessionSaved(SessionRecord),
     /// A session was ended.
     SessionEnded(UserId, SessionId),
+    /// Every session has ended, and every sign-in link is void.
+    AllSessionsEnded,
+    /// A rotation of the application key has advanced.
+    KeysSet(KeysInUse),
+    /// A value was sealed anew.
+    Resealed(Resealed),
+    /// Something was done with the application key.
+    KeyActRecorded {
+        /// On whose behalf; none for a node that acts by itself.
+        actor: Option<Actor>,
+        /// The node that did it.
+        node: NodeId,
+        /// What was done.
+        act: KeyAct,
+    },
     /// A trusted device replaced the codes of a login.
     DeviceUsed(DeviceId),
     /// A device was removed to make room for another one.
@@ -670,6 +686,10 @@ pub fn evolve(state: &mut State, event: &Event) {
         Event::LinkIssued(digest, offer) => state.offer_session(*digest, offer.clone()),
         Event::SessionSaved(session) => state.put_session(session.clone()),
         Event::SessionEnded(user, session) => state.memory_mut().sessions.remove(&(*user, *session)),
+        Event::AllSessionsEnded => state.end_all_sessions(),
+        Event::KeysSet(keys) => state.put_keys(keys.clone()),
+        Event::Resealed(value) => state.reseal(value),
+        &Event::KeyActRecorded { actor, node, act } => state.append_audit(Entry::Key { actor, node, act }),
         Event::DeviceUsed(device) => state.note_use(*device),
         Event::DeviceForgotten(device) => state.devices_mut().remove(*device),
         Event::DeviceRevoked { device, user } => {

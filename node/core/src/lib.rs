@@ -84,6 +84,7 @@ pub use self::{
         User, UserName, When, is_multi_factor, site_of,
     },
     records::{ConsoleSettings, Outline, SessionOffer, SessionRecord, SpentForm},
-    state::{DamagedImage, State, StateBuilder},
+    records::{KeyAct, KeysInUse},
+    state::{DamagedImage, SealedPlace, State, StateBuilder},
     violation::{Violation, Violations},
 };

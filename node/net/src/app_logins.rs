@@ -53,7 +53,14 @@ impl Logins for AppLogins {
         self.authenticator.authenticate(request).await
     }
 
+    fn is_sealed(&self) -> bool {
+        self.authenticator.is_sealed()
+    }
+
     fn hindrance(&self) -> Option<String> {
+        if self.is_sealed() {
+            return Some(quorate_app::keys::SEALED.to_owned());
+        }
         let status = self.replica.status();
         let takes_part = !matches!(status.role, Role::Aside | Role::Candidate);
         // A follower knows whether it has a leader; a leader knows when a quorum last confirmed it.

@@ -29,7 +29,7 @@ pub enum DropReason {
     QueueFull,
     /// Overload: another login would only delay all of them.
     Crowded,
-    /// A Status-Server while this node cannot process logins.
+    /// A Status-Server while this node cannot process logins, or any packet while it is sealed.
     NotServing,
     /// There was no verdict: no quorum, sealed, overloaded, or the log's time is ahead.
     NoVerdict,
@@ -99,7 +99,7 @@ impl DropReason {
             Self::InvalidRequest => "the Access-Request violates the protocol",
             Self::QueueFull => "too many logins at once",
             Self::Crowded => "overloaded: more logins arrive than can be processed",
-            Self::NotServing => "Status-Server not answered",
+            Self::NotServing => "not answered",
             Self::NoVerdict => "no verdict",
             Self::Late => "no verdict within ten seconds",
             Self::ReplyTooLong => "the reply does not fit into a packet",

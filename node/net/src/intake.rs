@@ -112,6 +112,13 @@ impl<L: Logins> Intake<L> {
         if !matches!(packet.code(), Code::AccessRequest | Code::StatusServer) {
             return self.discard(DropReason::UnsupportedCode, &peer);
         }
+        if self.logins.is_sealed() {
+            return self.discard_with(
+                DropReason::NotServing,
+                &peer,
+                &self.logins.hindrance().unwrap_or_default(),
+            );
+        }
         let source = peer.address().ip();
         match clients::identify(self.logins.candidates(source), &packet, source) {
             Err(reason) => self.discard(reason, &peer),

@@ -21,6 +21,11 @@ pub trait Logins: Send + Sync + 'static {
     /// that gets an answer, whatever it says, keeps sending.
     fn hindrance(&self) -> Option<String>;
 
+    /// Whether this node lacks the application key, without which it cannot even tell who sent a packet.
+    fn is_sealed(&self) -> bool {
+        false
+    }
+
     /// The wall clock, in ms since 1970, for the audit and for time steps.
     fn now_ms(&self) -> u64;
 }

@@ -24,6 +24,8 @@ pub enum Topic {
     Node = 3,
     /// The certificates of the nodes.
     NodeCertificate = 12,
+    /// The application key.
+    Keys = 7,
     /// The certificate of the HTTPS listener.
     Certificate = 5,
     /// A file that the console of one node holds.

@@ -17,6 +17,7 @@
 mod answers;
 mod archive;
 mod care;
+mod keys;
 pub mod limits;
 mod machine;
 mod peer;
@@ -28,6 +29,7 @@ mod rows;
 pub use answers::{PeerAnswers, Topic};
 pub use archive::Archive;
 pub use care::{ArchiveCare, SegmentPeers};
+pub use keys::connect_keys;
 pub use machine::{Halt, StateMachine, write_state};
 pub use port::{ClusterReplica, CommitObserver};
 pub use published::{Published, View};

@@ -22,7 +22,7 @@ pub enum Field {
     JoinTokenSecret = 5,
     /// The private key of the cluster's certificate authority.
     ClusterCaKey = 6,
-    /// The key ring itself, under a passphrase.
+    /// The key ring itself, under a passphrase; or a new key on its way to a node.
     KeyRing = 7,
     /// Connection settings of a directory, with the password of its service account.
     DirectorySettings = 8,
@@ -44,6 +44,31 @@ pub enum Field {
     SentCode = 40,
     /// The settings of a gateway.
     GatewaySettings = 41,
+}
+
+impl Field {
+    /// Whether such a value is presented by a caller, rather than read from the replicated state.
+    fn travels(self) -> bool {
+        match self {
+            Field::KeyRing
+            | Field::PasskeyCeremony
+            | Field::SessionCookie
+            | Field::FormToken
+            | Field::BulkJob
+            | Field::SignIn => true,
+            Field::UserPassword
+            | Field::TokenSecret
+            | Field::ClientSecret
+            | Field::ApiTokenVerifier
+            | Field::JoinTokenSecret
+            | Field::ClusterCaKey
+            | Field::DirectorySettings
+            | Field::UserPin
+            | Field::RememberedPassword
+            | Field::SentCode
+            | Field::GatewaySettings => false,
+        }
+    }
 }
 
 /// What a sealed field is bound to: it opens only as this field of this record.
@@ -72,6 +97,9 @@ pub enum SealError {
     /// Sealed with a key that this ring does not have.
     #[error("sealed with application key {}, which this node does not have", .0.0)]
     UnknownKey(KeyId),
+    /// Presented by a caller, and sealed with a key that is no longer trusted.
+    #[error("sealed with application key {}, which is retired", .0.0)]
+    Retired(KeyId),
     /// Modified, moved to another record, or sealed with another cluster's key of the same ID.
     #[error("the sealed value does not open: it was modified or belongs to another record")]
     NotAuthentic,
@@ -84,8 +112,8 @@ impl KeyRing {
     /// Seals a field with the current key. `nonce` must be fresh randomness.
     #[must_use]
     pub fn seal(&self, nonce: [u8; NONCE_LEN], aad: Aad, plain: &[u8]) -> Vec<u8> {
-        let current = self.current();
-        seal_with(current, &current.field, nonce, &aad.bytes(), plain)
+        let seal = |key: &DerivedKey| seal_with(key, &key.field, nonce, &aad.bytes(), plain);
+        self.current().map(seal).unwrap_or_default()
     }
 
     /// Opens a field.
@@ -93,10 +121,20 @@ impl KeyRing {
     /// # Errors
     /// [`SealError`] if the value was not sealed for this field of this record.
     pub fn open(&self, aad: Aad, sealed: &[u8]) -> Result<Zeroizing<Vec<u8>>, SealError> {
+        if aad.field.travels() {
+            self.refuse_retired(sealed)?;
+        }
         open_with(self, |key| &key.field, &aad.bytes(), sealed)
     }
 
-    /// The ID of the key that sealed a value, read without opening it: re-encryption looks for old ones.
+    pub(crate) fn refuse_retired(&self, sealed: &[u8]) -> Result<(), SealError> {
+        match Self::key_of(sealed) {
+            Some(id) if self.is_retired(id) => Err(SealError::Retired(id)),
+            _ => Ok(()),
+        }
+    }
+
+    /// The ID of the key that sealed a value, read without opening it.
     #[must_use]
     pub fn key_of(sealed: &[u8]) -> Option<KeyId> {
         let id = sealed.first_chunk::<KEY_ID_LEN>()?;

@@ -1,10 +1,12 @@
 //! The key ring as text: the content of a key file, and what a joining node receives.
 //!
 //! ```text
-//! # Quorate application keys. The first line is the current one.
-//! qk1-00000002-<64 hex digits>-<8 hex digits of checksum>
-//! qk1-00000001-…
+//! # Quorate application keys. Each rotation adds a line.
+//! qk1-00000001-<64 hex digits>-<8 hex digits of checksum>
+//! qk1-00000002-…
 //! ```
+//!
+//! The first key is current until the cluster names another.
 //!
 //! The checksum detects a truncated or mistyped line; it does not prove where the key came from.
 
@@ -28,11 +30,11 @@ pub enum KeyTextError {
 }
 
 impl KeyRing {
-    /// All keys as text, the current one first. Secret: write it only to a file that nobody but the service can read.
+    /// All keys as text. Secret: write it only to a file that nobody but the service can read.
     #[must_use]
     pub fn to_text(&self) -> Zeroizing<String> {
         let mut text = Zeroizing::new(String::with_capacity(MAX_KEYS * 96));
-        text.push_str("# Quorate application keys. The first line is the current one.\n");
+        text.push_str("# Quorate application keys. Each rotation adds a line.\n");
         for key in self.keys() {
             push_line(&mut text, key);
         }

@@ -43,7 +43,7 @@ mod state_attribute;
 pub use blocks::BlockCipher;
 pub use field::{Aad, Field, SealError};
 pub use foreign::{ForeignHash, ForeignScheme};
-pub use key_ring::{Key, KeyId, KeyRing};
+pub use key_ring::{AddKeyError, Key, KeyId, KeyRing};
 pub use key_text::KeyTextError;
 pub use limits::{BLOCK_SALT_LEN, NONCE_LEN, SEAL_OVERHEAD, TAG_LEN};
 pub use passphrase::{PassphraseError, PassphraseKey};

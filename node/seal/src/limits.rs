@@ -19,9 +19,9 @@ pub const SEAL_OVERHEAD: usize = KEY_ID_LEN + NONCE_LEN + TAG_LEN;
 /// Length of an application key in bytes.
 pub const KEY_LEN: usize = 32;
 
-/// Most keys in one ring. A rotation needs two; eight leave room for rotations whose re-encryption never finished, and
-/// limit what a hand-edited key file can cost.
-pub const MAX_KEYS: usize = 8;
+/// Most keys in one ring. Former keys stay for the backups that they sealed: this is sixteen years of quarterly
+/// rotations, and still fits into the answer to a joining node.
+pub const MAX_KEYS: usize = 64;
 
 /// Longest State attribute: RFC 2865 section 5.24 allows one, and the value of an attribute holds at most 253 bytes.
 pub const MAX_STATE_ATTRIBUTE_LEN: usize = 253;

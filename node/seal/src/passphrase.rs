@@ -59,11 +59,15 @@ impl PassphraseKey {
         wrapped
     }
 
-    /// Opens a ring that [`wrap`](Self::wrap) wrapped.
+    /// Opens a ring that [`wrap`](Self::wrap) wrapped. Also returns the key, to wrap the ring again when it grows.
     ///
     /// # Errors
     /// [`PassphraseError`]
-    pub fn unwrap(passphrase: &[u8], wrapped: &[u8], memory: &mut HashMemory) -> Result<KeyRing, PassphraseError> {
+    pub fn unwrap(
+        passphrase: &[u8],
+        wrapped: &[u8],
+        memory: &mut HashMemory,
+    ) -> Result<(KeyRing, Self), PassphraseError> {
         let (salt, sealed) = wrapped
             .split_first_chunk::<SALT_LEN>()
             .ok_or(PassphraseError::TooShort)?;
@@ -77,7 +81,7 @@ impl PassphraseKey {
                 .map_err(|_| PassphraseError::Wrong)?
                 .to_owned(),
         );
-        KeyRing::from_text(&text).map_err(|_| PassphraseError::Wrong)
+        Ok((KeyRing::from_text(&text).map_err(|_| PassphraseError::Wrong)?, key))
     }
 }
 
@@ -90,7 +94,7 @@ mod tests {
         let mut memory = HashMemory::new();
         let ring = KeyRing::new(KeyId(7), Zeroizing::new([9; 32]));
         let wrapped = PassphraseKey::derive(b"correct horse battery", [1; SALT_LEN], &mut memory).wrap([2; 24], &ring);
-        let opened =
+        let (opened, _) =
             PassphraseKey::unwrap(b"correct horse battery", &wrapped, &mut memory).expect("the phrase is right");
         assert_eq!(*opened.to_text(), *ring.to_text());
         let wrong = PassphraseKey::unwrap(b"correct horse batterz", &wrapped, &mut memory);

@@ -47,7 +47,7 @@ impl KeyRing {
         if len > max {
             return Err(SealError::TooLong { len, max });
         }
-        let current = self.current();
+        let current = self.current().ok_or(SealError::UnknownKey(self.current_id()))?;
         Ok(seal_with(current, &current.state, nonce, &binding.bytes(), plain))
     }
 
@@ -56,6 +56,7 @@ impl KeyRing {
     /// # Errors
     /// [`SealError`] if this cluster did not seal it for this client, and this User-Name if there is one.
     pub fn open_state(&self, binding: &StateBinding<'_>, sealed: &[u8]) -> Result<Zeroizing<Vec<u8>>, SealError> {
+        self.refuse_retired(sealed)?;
         open_with(self, |key| &key.state, &binding.bytes(), sealed)
     }
 }

@@ -107,7 +107,8 @@ impl Gateways {
     fn routes(&self, gateways: &[Arc<Gateway>]) -> Arc<Routes> {
         let of: Vec<_> = gateways.iter().map(|one| (one.id, one.revision)).collect();
         let mut at_work = self.routes.lock();
-        if at_work.of == of {
+        // Without the key, routes without any gateway would be made, and kept after the node is unsealed.
+        if at_work.of == of || self.keys.is_empty() {
             return at_work.routes.clone();
         }
         let opened: Vec<_> = gateways.iter().filter_map(|one| self.opened(one)).collect();

@@ -35,6 +35,7 @@ pub async fn join(
     let token = Token::parse(token)?;
     let token = if as_witness { token.for_witness() } else { token };
     let info = node_info(config)?;
+    keys::check_passphrase(&config.key)?;
     refuse_used_directory(config)?;
     progress(&format!(
         "Connecting to {host_port} and verifying the join token on both sides"

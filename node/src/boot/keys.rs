@@ -8,6 +8,7 @@ use std::path::{Path, PathBuf};
 
 use quorate_app::Entropy;
 use quorate_seal::{HashMemory, KeyId, KeyRing, PassphraseKey};
+use quorate_storage::{DataDir, write_whole};
 use zeroize::Zeroizing;
 
 use super::{BootError, identity, system::SystemEntropy};
@@ -23,9 +24,7 @@ pub fn create(source: &KeySource, data_dir: &Path) -> Result<(KeyRing, Option<Pa
     if is_supplied(source) {
         return Ok((load(source, data_dir)?, None));
     }
-    let mut bytes = Zeroizing::new([0; 32]);
-    SystemEntropy.fill(&mut *bytes);
-    let ring = KeyRing::new(KeyId(1), bytes);
+    let ring = generate(KeyId(1));
     let made = keep(source, data_dir, &ring)?;
     Ok((ring, made))
 }
@@ -35,53 +34,102 @@ pub fn is_supplied(source: &KeySource) -> bool {
     match source {
         KeySource::File(path) => path.exists(),
         KeySource::SystemdCredential(_) => true,
-        KeySource::PassphraseEnv(_) | KeySource::PassphraseFile(_) => false,
+        KeySource::PassphraseEnv(_) | KeySource::PassphraseFile(_) | KeySource::Unseal(_) => false,
     }
 }
 
-/// Stores a key ring as configured. A key that is already there must be the same one.
+/// Stores a key ring as configured. A key that is already there must be of the same cluster; it may be from before a
+/// rotation.
 pub fn keep(source: &KeySource, data_dir: &Path, ring: &KeyRing) -> Result<Option<PathBuf>, BootError> {
-    let text = ring.to_text();
     match source {
         KeySource::File(path) if path.exists() => {
             let there = load(source, data_dir)?;
-            match there.to_text() == text {
-                true => Ok(None),
-                false => Err(BootError::Key(format!(
-                    "key.file = \"{}\" contains the key of another cluster; \
-                     move that file away, or set another key.file",
+            let is_related = there.ids().any(|id| ring.ids().any(|other| other == id));
+            let both = ring.with(&there).ok().filter(|_| is_related).ok_or_else(|| {
+                BootError::Key(format!(
+                    "key.file = \"{}\" contains the key of another cluster; move that file away, or set another key.file",
                     path.display()
-                ))),
+                ))
+            })?;
+            if !holds_all(&there, ring) {
+                write_whole(path, &[both.to_text().as_bytes()]).map_err(BootError::file("write", path))?;
             }
+            Ok(None)
         }
         KeySource::File(path) => {
             if let Some(folder) = path.parent() {
                 fs::create_dir_all(folder).map_err(BootError::file("create", folder))?;
             }
-            identity::write(path, text.as_bytes(), 0o600)?;
+            identity::write(path, ring.to_text().as_bytes(), 0o600)?;
             Ok(Some(path.clone()))
         }
-        KeySource::SystemdCredential(_) => {
-            let there = load(source, data_dir)?;
-            match there.to_text() == text {
-                true => Ok(None),
-                false => Err(BootError::Key(
-                    "key.credential holds another key than this cluster's; supply the key of one of its nodes"
-                        .to_owned(),
-                )),
-            }
-        }
-        KeySource::PassphraseEnv(_) | KeySource::PassphraseFile(_) => {
+        KeySource::SystemdCredential(_) => match holds_all(&load(source, data_dir)?, ring) {
+            true => Ok(None),
+            false => Err(BootError::Key(
+                "key.credential holds another key than this cluster's; supply the key of one of its nodes".to_owned(),
+            )),
+        },
+        KeySource::PassphraseEnv(_) | KeySource::PassphraseFile(_) | KeySource::Unseal(_) => {
             let path = wrapped_file(data_dir);
-            let mut salt = [0; 16];
-            let mut nonce = [0; 24];
-            SystemEntropy.fill(&mut salt);
-            SystemEntropy.fill(&mut nonce);
-            let key = PassphraseKey::derive(passphrase(source)?.as_bytes(), salt, &mut HashMemory::new());
-            identity::write(&path, &key.wrap(nonce, ring), 0o600)?;
+            let key = PassphraseKey::derive(passphrase(source)?.as_bytes(), random(), &mut HashMemory::new());
+            write_whole(&path, &[&key.wrap(random(), ring)]).map_err(BootError::file("write", &path))?;
             Ok(Some(path))
         }
     }
+}
+
+/// Stores a key ring for a stopped node, as configured. Keys under a passphrase are kept beside the new file until the
+/// node has started with that: nothing here can tell whether the ring is the right one.
+///
+/// # Errors
+/// See [`BootError`].
+pub fn import(source: &KeySource, data_dir: &Path, ring: &KeyRing) -> Result<(), BootError> {
+    let _locked = DataDir::open(data_dir)?;
+    check_passphrase(source)?;
+    let former = former_file(data_dir);
+    if let (Ok(wrapped), false) = (fs::read(wrapped_file(data_dir)), former.exists()) {
+        write_whole(&former, &[&wrapped]).map_err(BootError::file("write", &former))?;
+    }
+    keep(source, data_dir, ring).map(drop)
+}
+
+/// Gives a successor's directory the keys under a passphrase, which need not be known for that.
+pub fn pass_on(data_dir: &Path, successor: &Path) -> Result<(), BootError> {
+    let path = wrapped_file(data_dir);
+    match fs::read(&path) {
+        Ok(wrapped) => identity::write(&wrapped_file(successor), &wrapped, 0o600),
+        Err(error) if error.kind() == std::io::ErrorKind::NotFound => Ok(()),
+        Err(error) => Err(BootError::file("read", &path)(error)),
+    }
+}
+
+/// Fails if a passphrase is needed, and missing or too short.
+pub fn check_passphrase(source: &KeySource) -> Result<(), BootError> {
+    match source {
+        KeySource::File(_) | KeySource::SystemdCredential(_) => Ok(()),
+        KeySource::PassphraseEnv(_) | KeySource::PassphraseFile(_) | KeySource::Unseal(_) => {
+            passphrase(source).map(drop)
+        }
+    }
+}
+
+/// A ring with one new key.
+pub fn generate(id: KeyId) -> KeyRing {
+    let mut bytes = Zeroizing::new([0; 32]);
+    SystemEntropy.fill(&mut *bytes);
+    KeyRing::new(id, bytes)
+}
+
+fn holds_all(there: &KeyRing, ring: &KeyRing) -> bool {
+    there
+        .with(ring)
+        .is_ok_and(|both| both.ids().count() == there.ids().count())
+}
+
+pub(super) fn random<const N: usize>() -> [u8; N] {
+    let mut bytes = [0; N];
+    SystemEntropy.fill(&mut bytes);
+    bytes
 }
 
 /// The key ring of a founded or joined node.
@@ -97,10 +145,8 @@ pub fn load(source: &KeySource, data_dir: &Path) -> Result<KeyRing, BootError> {
             })?;
             from_file(&Path::new(&folder).join(name))
         }
-        KeySource::PassphraseEnv(_) | KeySource::PassphraseFile(_) => {
-            let path = wrapped_file(data_dir);
-            let wrapped = fs::read(&path).map_err(BootError::file("read", &path))?;
-            open_wrapped(source, &path, &wrapped)
+        KeySource::PassphraseEnv(_) | KeySource::PassphraseFile(_) | KeySource::Unseal(_) => {
+            Ok(open_wrapped(source, &wrapped_file(data_dir))?.0)
         }
     }
 }
@@ -117,7 +163,9 @@ pub fn find(source: &KeySource, data_dir: &Path, file: Option<&Path>) -> Result<
             .map_err(|error| BootError::Key(format!("{} is not a key file: {error}", file.display())));
     }
     match source {
-        KeySource::PassphraseEnv(_) | KeySource::PassphraseFile(_) => open_wrapped(source, file, &bytes),
+        KeySource::PassphraseEnv(_) | KeySource::PassphraseFile(_) | KeySource::Unseal(_) => {
+            Ok(open_wrapped(source, file)?.0)
+        }
         KeySource::File(_) | KeySource::SystemdCredential(_) => Err(BootError::Key(format!(
             "{} is encrypted with a passphrase; set key.passphrase_env or key.passphrase_file in the configuration",
             file.display()
@@ -125,10 +173,11 @@ pub fn find(source: &KeySource, data_dir: &Path, file: Option<&Path>) -> Result<
     }
 }
 
-fn open_wrapped(source: &KeySource, path: &Path, wrapped: &[u8]) -> Result<KeyRing, BootError> {
-    PassphraseKey::unwrap(passphrase(source)?.as_bytes(), wrapped, &mut HashMemory::new()).map_err(|error| {
+pub(super) fn open_wrapped(source: &KeySource, path: &Path) -> Result<(KeyRing, PassphraseKey), BootError> {
+    let wrapped = fs::read(path).map_err(BootError::file("read", path))?;
+    PassphraseKey::unwrap(passphrase(source)?.as_bytes(), &wrapped, &mut HashMemory::new()).map_err(|error| {
         BootError::Key(format!(
-            "cannot decrypt {} with the configured passphrase: {error}",
+            "cannot decrypt {} with this passphrase: {error}",
             path.display()
         ))
     })
@@ -156,6 +205,11 @@ fn passphrase(source: &KeySource) -> Result<Zeroizing<String>, BootError> {
                 path.display().to_string(),
             )
         }
+        KeySource::Unseal(Some(typed)) => (Zeroizing::new(typed.expose().to_owned()), "the input".to_owned()),
+        KeySource::Unseal(None) => {
+            let why = "key.unseal needs a passphrase; use `quorate init`, `join` or `restore`, which ask for it";
+            return Err(BootError::Key(why.to_owned()));
+        }
         KeySource::File(_) | KeySource::SystemdCredential(_) => {
             unreachable!("invariant: only passphrase sources are asked for one")
         }
@@ -168,6 +222,10 @@ fn passphrase(source: &KeySource) -> Result<Zeroizing<String>, BootError> {
     }
 }
 
-fn wrapped_file(data_dir: &Path) -> PathBuf {
+pub(super) fn former_file(data_dir: &Path) -> PathBuf {
+    wrapped_file(data_dir).with_extension("former")
+}
+
+pub(super) fn wrapped_file(data_dir: &Path) -> PathBuf {
     identity::folder(data_dir).join(WRAPPED)
 }

@@ -42,19 +42,17 @@ pub async fn replace(config: &Config) -> Result<ReplacementResult, BootError> {
         successor = successor.node_id,
         "this damaged node continues under a new number; the damaged files are kept in the data directory"
     );
-    become_successor(config, data_dir, damaged, &peers, &key, successor)?;
+    become_successor(data_dir, damaged, &peers, &key, successor)?;
     Ok(ReplacementResult::Replaced)
 }
 
 fn become_successor(
-    config: &Config,
     data_dir: DataDir,
     damaged: Identity,
     peers: &BTreeMap<u64, NodeInfo>,
     key: &NodeKey,
     successor: Successor,
 ) -> Result<(), BootError> {
-    let ring = keys::load(&config.key, data_dir.root())?;
     let identity = Identity {
         node_id: successor.node_id,
         certificate_der: successor.certificate_der,
@@ -66,6 +64,6 @@ fn become_successor(
         node_id: identity.node_id,
     })?;
     identity::store(&directory, &identity, peers)?;
-    keys::keep(&config.key, directory.root(), &ring)?;
+    keys::pass_on(data_dir.root(), directory.root())?;
     Ok(data_dir.give_way_to(directory)?)
 }

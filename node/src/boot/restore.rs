@@ -91,6 +91,7 @@ pub(super) fn found(
     let (who, key_digest) = first_identity(&authority, cluster_id, node_id, &info, order.state.level())?;
     identity::store(data_dir, &who, &BTreeMap::from([(node_id, info.clone())]))?;
     *key_file = keys::keep(&config.key, data_dir.root(), order.keys)?;
+    quorate_app::keys::select_for_restore(order.keys);
     let founding = FoundingNode {
         cluster_id,
         ca_certificate_der: authority.certificate_der(),

@@ -6,6 +6,7 @@ use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
 
+use quorate_app::keys::Keys;
 use quorate_app::nodes::{Job, Nodes};
 use quorate_app::{
     AdminError, Administrator, AuditKeeper, AuditReader, Authenticator, ClientSecrets, Clock as _, Drain, HashQueue,
@@ -43,7 +44,7 @@ use super::synchronising::{SyncFailures, synchronise};
 use super::syslog::{self, Reporting};
 use super::system::{SystemClock, SystemEntropy};
 use super::turnstile::LogTurnstile;
-use super::{BootError, alerting, identity, keys, node_info, setup};
+use super::{BootError, alerting, identity, key_store, node_info, setup};
 use crate::config::Config;
 
 /// How often consensus is checked. It stops by itself when a disk fails, and the process must not continue without it.
@@ -149,7 +150,8 @@ impl Node {
     async fn start(config: &Config, restart: &Restart) -> Result<Node, BootError> {
         let data_dir = DataDir::open(&config.node.data_dir)?;
         let node = NodeId(data_dir.identity().node_id);
-        let keys = Arc::new(keys::load(&config.key, data_dir.root())?);
+        let (keys, store) = key_store::Store::open(&config.key, data_dir.root())?;
+        let keys = Arc::new(keys);
         let metrics = Arc::new(Metrics::new().map_err(|error| BootError::State(error.to_string()))?);
         let info = node_info(config)?;
         let join_address = info.cluster.clone();
@@ -161,7 +163,7 @@ impl Node {
             &keys,
             metrics.observers(),
         )?;
-        let parts = UseCases::new(config, &stack, keys.clone(), node, join_address)?;
+        let parts = UseCases::new(config, &stack, keys.clone(), store, node, join_address)?;
         check_same_cluster(&stack, &parts)?;
         stack.admissions.serve_with(parts.administrator.clone());
         stack.answers.judge_with(parts.authenticator.clone());
@@ -210,13 +212,25 @@ impl Node {
             let patience = Duration::from_secs(config.cluster.replace_dead_after_s);
             background.spawn(quorate_app::spares::replace_dead_nodes(parts.replica.clone(), patience));
         }
+        key_store::register(&metrics.registry, &parts.keys).map_err(|error| BootError::State(error.to_string()))?;
+        background.spawn(key_store::keep(
+            config,
+            &stack.raft,
+            parts.keys.clone(),
+            parts.administrator.clone(),
+        ));
         if config.cluster.finalize_after_hours > 0 {
             let patience = Duration::from_secs(u64::from(config.cluster.finalize_after_hours) * 3_600);
             let levels = LevelKeeper::new(parts.replica.clone(), node, patience);
             background.spawn(async move { levels.run().await });
         }
         if let Some(schedule) = &parts.schedule {
-            jobs.push((Job::Backups, background.spawn(schedule.clone().run())));
+            let (schedule, administrator) = (schedule.clone(), parts.administrator.clone());
+            let backups = async move {
+                key_store::unsealed(&administrator).await;
+                schedule.run().await;
+            };
+            jobs.push((Job::Backups, background.spawn(backups)));
         }
         let follower = statistics::follower(
             &parts.statistics,
@@ -291,6 +305,7 @@ struct UseCases {
     hashes: Arc<HashQueue>,
     administrator: Arc<Administrator>,
     phones: Arc<Phones>,
+    keys: Arc<Keys>,
     authenticator: Arc<Authenticator>,
     sessions: Arc<Sessions>,
     secrets: Arc<ClientSecrets>,
@@ -311,6 +326,7 @@ impl UseCases {
         config: &Config,
         stack: &Stack,
         keys: Arc<KeyRing>,
+        store: key_store::Store,
         node: NodeId,
         join_address: String,
     ) -> Result<UseCases, BootError> {
@@ -339,6 +355,7 @@ impl UseCases {
             node,
             replica,
             hashes,
+            keys: quorate_replica::connect_keys(&deps, Arc::new(store), &stack.raft, &stack.answers),
             phones: Arc::new(Phones::new(&deps)),
             administrator,
             sessions: Arc::new(Sessions::new(&deps, authenticator.clone())),
@@ -483,6 +500,7 @@ fn web(
     let deps = Deps {
         administrator: parts.administrator.clone(),
         authenticator: parts.authenticator.clone(),
+        keys: parts.keys.clone(),
         phones: parts.phones.clone(),
         nodes,
         replica: parts.replica.clone(),
@@ -547,6 +565,9 @@ fn check_same_cluster(stack: &Stack, parts: &UseCases) -> Result<(), BootError> 
             "the state in {root} belongs to another cluster than the node's identity there. \
              Restore this node's own files, or join again with an empty data directory"
         )));
+    }
+    if let Some(why) = parts.keys.hindrance() {
+        return parts.keys.is_keyless().then_some(()).ok_or(BootError::Refused(why));
     }
     match parts.administrator.ca_key() {
         Err(AdminError::Seal(_)) => Err(BootError::Refused(format!(

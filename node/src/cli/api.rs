@@ -421,9 +421,11 @@ fn from_problem(problem: &Problem) -> Failure {
         ProblemKind::Unauthorized | ProblemKind::Forbidden => Exit::NotAllowed,
         ProblemKind::NotFound => Exit::NotFound,
         ProblemKind::Conflict | ProblemKind::WouldLockOut | ProblemKind::Stale | ProblemKind::Invalid => Exit::Refused,
-        ProblemKind::NoQuorum | ProblemKind::Overloaded | ProblemKind::NoVerdict | ProblemKind::TooManyRequests => {
-            Exit::Unavailable
-        }
+        ProblemKind::NoQuorum
+        | ProblemKind::Overloaded
+        | ProblemKind::NoVerdict
+        | ProblemKind::Sealed
+        | ProblemKind::TooManyRequests => Exit::Unavailable,
         ProblemKind::OutcomeUnknown => Exit::OutcomeUnknown,
         ProblemKind::Malformed
         | ProblemKind::MethodNotAllowed

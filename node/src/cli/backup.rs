@@ -110,7 +110,10 @@ impl BackupCommand {
 
 impl KeyOption {
     pub fn find(&self, context: &Context) -> Done<KeyRing> {
-        let config = context.config()?;
+        let config = match &self.key {
+            Some(file) if super::key::is_plain(file).unwrap_or(true) => context.config()?,
+            _ => super::key::with_passphrase(context.config()?)?,
+        };
         boot::find_key(&config.key, &config.node.data_dir, self.key.as_deref()).map_err(|error| {
             node::failure(&error).advise("pass the application key of the cluster that was backed up: --key FILE")
         })

@@ -11,6 +11,12 @@ pub const NOTIFY_TIMEOUT: Duration = Duration::from_secs(1);
 /// systemd suggests two. With four, a node may stall for three quarters of the period before it is killed.
 pub const PULSES_PER_WATCHDOG_PERIOD: u32 = 4;
 
+/// How often `key rotate` asks how far the rotation is; the node counts all secrets for each answer.
+pub const KEY_POLL: Duration = Duration::from_secs(1);
+
+/// Ten times the largest key file, which leaves room for comments.
+pub const KEY_RING_BYTES: usize = 64 << 10;
+
 /// A node answers a change within 10 s or reports that the outcome is unknown; following the audit waits up to 30 s for
 /// the next record. No valid request takes longer.
 pub const REQUEST_TIMEOUT: Duration = Duration::from_secs(45);

@@ -14,6 +14,7 @@ mod config;
 mod demo;
 mod doctor;
 mod exit;
+mod key;
 mod limits;
 mod node;
 mod otpauth;
@@ -107,6 +108,8 @@ enum Command {
     Audit(admin::audit::AuditCommand),
     Statistics(admin::statistics::StatisticsCommand),
     Phone(phone::PhoneCommand),
+    Key(key::KeyCommand),
+    Unseal(key::Unseal),
     Backup(backup::BackupCommand),
     Restore(node::restore::Restore),
     Recover(node::recover::Recover),
@@ -200,6 +203,8 @@ fn perform(command: Command, context: &Context) -> Done {
         Command::Statistics(it) => block_on(it.perform(context)),
         Command::Phone(it) => block_on(it.perform(context)),
         Command::Backup(it) => it.perform(context),
+        Command::Key(it) => block_on(it.perform(context)),
+        Command::Unseal(it) => block_on(it.perform(context)),
         Command::Restore(it) => it.perform(context),
         Command::Recover(it) => it.perform(context),
         Command::Radius(it) => block_on(it.perform(context)),

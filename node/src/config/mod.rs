@@ -131,6 +131,8 @@ pub enum KeySource {
     PassphraseEnv(String),
     /// A file whose first line is a passphrase.
     PassphraseFile(PathBuf),
+    /// A passphrase that is typed after each start. A command that needs the key asks for it, and puts it here.
+    Unseal(Option<quorate_api::Confidential>),
 }
 
 /// `[api]`: the admin socket.

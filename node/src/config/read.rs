@@ -205,6 +205,7 @@ fn read_cluster(mut section: Section<'_, '_>, cluster: &mut Cluster) {
 }
 
 fn read_key(mut section: Section<'_, '_>, key: &mut KeySource) {
+    let unseal = section.flag("unseal", false) == Some(true);
     let sources = [
         section
             .path("file", "/etc/quorate/application.key")
@@ -218,9 +219,11 @@ fn read_key(mut section: Section<'_, '_>, key: &mut KeySource) {
         section
             .path("passphrase_file", "/etc/quorate/passphrase")
             .map(KeySource::PassphraseFile),
+        unseal.then_some(KeySource::Unseal(None)),
     ];
     let names = ["file", "credential", "passphrase_env", "passphrase_file"];
-    let present: Vec<&'static str> = names.into_iter().filter(|name| section.has(name)).collect();
+    let mut present: Vec<&'static str> = names.into_iter().filter(|name| section.has(name)).collect();
+    present.extend(unseal.then_some("unseal"));
     if present.len() > 1 {
         section.complain(
             present[1],

@@ -48,6 +48,7 @@ impl Config {
             KeySource::SystemdCredential(name) => text(&mut out, "credential", name),
             KeySource::PassphraseEnv(name) => text(&mut out, "passphrase_env", name),
             KeySource::PassphraseFile(file) => path(&mut out, "passphrase_file", file),
+            KeySource::Unseal(_) => plain(&mut out, "unseal", true),
         }
         section(&mut out, "api");
         path(&mut out, "socket", &self.api.socket);

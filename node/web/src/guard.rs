@@ -6,10 +6,11 @@
 use std::sync::Arc;
 
 use axum::extract::{Request, State};
-use axum::http::{HeaderMap, header};
+use axum::http::{HeaderMap, Method, header};
 use axum::middleware::Next;
 use axum::response::{IntoResponse, Response};
 use quorate_api::ProblemKind;
+use quorate_api::endpoint::ROOT;
 use quorate_core::{Actor, Permission};
 use tokio::time::sleep;
 
@@ -30,6 +31,26 @@ pub(crate) async fn administrators(State(site): State<Site>, mut request: Reques
         }
         Err(failure) => refuse(&site, peer, failure).await,
     }
+}
+
+/// A node without the application key can authenticate nobody. Root may still look at it, and manage the cluster.
+pub(crate) async fn unsealed(State(site): State<Site>, request: Request, next: Next) -> Response {
+    match site.keys.hindrance().filter(|_| !needs_no_key(&request)) {
+        Some(why) => Failure::new(ProblemKind::Sealed)
+            .detail(format!("Refused: {why}."))
+            .into_response(),
+        None => next.run(request).await,
+    }
+}
+
+fn needs_no_key(request: &Request) -> bool {
+    let section = request
+        .uri()
+        .path()
+        .strip_prefix(ROOT)
+        .and_then(|path| path.split('/').nth(1));
+    matches!(request.extensions().get::<Peer>(), Some(Peer::Unix { .. }))
+        && (request.method() == Method::GET || matches!(section, Some("cluster" | "key" | "upgrade")))
 }
 
 /// Checks whether an administrator has the permission for a route. A refusal names the missing permission and nothing

@@ -102,6 +102,7 @@ async fn check(site: &Site) -> Vec<Check> {
         disk(status.disk),
         time(ahead.as_ref()),
     ];
+    checks.extend(site.keys.hindrance().map(no_key));
     checks.extend(site.extra_checks.iter().map(|extra| extra()));
     checks
 }
@@ -145,6 +146,15 @@ async fn quorum(site: &Site) -> Check {
         ok,
         detail,
         took_ms: milliseconds(since.elapsed()),
+    }
+}
+
+fn no_key(detail: String) -> Check {
+    Check {
+        name: "key".into(),
+        ok: false,
+        detail,
+        took_ms: 0,
     }
 }
 

@@ -83,6 +83,7 @@ impl Web {
     /// need a fallback of their own.
     #[must_use]
     pub fn with_pages(mut self, pages: Router) -> Self {
+        let pages = pages.layer(from_fn_with_state(self.site.clone(), guard::unsealed));
         self.pages = Some(pages.layer(from_fn_with_state(self.site.clone(), observe::observe)));
         self
     }

@@ -27,6 +27,7 @@ use quorate_core::Permission::{self, *};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
+use crate::admin::keys;
 use crate::admin::{
     api_tokens, applications, audit, authority, backups, clients, cluster, console, devices, directories, drain,
     exports, gateways, helpdesk, imports, join_tokens, logins, pending, plans, policy, replies, restart_turn, roles,
@@ -41,12 +42,17 @@ use crate::{guard, health, metrics, observe, openapi, phones};
 pub(crate) fn router(site: Site) -> Router {
     Router::new()
         .merge(everybody())
-        .merge(phones().router)
+        .merge(
+            phones()
+                .router
+                .route_layer(from_fn_with_state(site.clone(), guard::unsealed)),
+        )
         .merge(scrapers().route_layer(from_fn_with_state(site.clone(), guard::scrapers)))
         .merge(
             administrators()
                 .router
-                .route_layer(from_fn_with_state(site.clone(), guard::administrators)),
+                .route_layer(from_fn_with_state(site.clone(), guard::administrators))
+                .route_layer(from_fn_with_state(site.clone(), guard::unsealed)),
         )
         .fallback(no_such_path)
         .method_not_allowed_fallback(no_such_method)
@@ -222,6 +228,9 @@ fn administrators() -> Table {
         .at(ManageCluster, CREATE_JOIN_TOKEN, join_tokens::create)
         .at(ManageCluster, DELETE_JOIN_TOKEN, join_tokens::delete)
         .at(TakeBackups, TAKE_BACKUP, backups::take)
+        .at(ReadCluster, SHOW_KEY, keys::show)
+        .at(ManageCluster, ROTATE_KEY, keys::rotate)
+        .at(ManageCluster, UNSEAL, keys::unseal)
         .at(ReadAudit, LIST_AUDIT, audit::list)
         .at(ReadAudit, VERIFY_AUDIT, audit::verify)
         .at(ReadAudit, AUDIT_STATUS, audit::status)

@@ -6,6 +6,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 use prometheus::Registry;
 use quorate_api::BackupStatus;
+use quorate_app::keys::Keys;
 use quorate_app::nodes::Nodes;
 use quorate_app::{
     Administrator, AuditArchive, AuditReader, Authenticator, Clock, HeadSigner, IssuedJoinToken, LoginStatistics,
@@ -24,6 +25,7 @@ use crate::strangers::UnauthorizedLimiter;
 /// What the composition root provides.
 pub struct Deps {
     pub administrator: Arc<Administrator>,
+    pub keys: Arc<Keys>,
     pub authenticator: Arc<Authenticator>,
     pub phones: Arc<Phones>,
     pub nodes: Arc<Nodes>,
@@ -70,6 +72,7 @@ pub(crate) struct Site(Arc<Parts>);
 /// The shared state itself.
 pub(crate) struct Parts {
     pub(crate) administrator: Arc<Administrator>,
+    pub(crate) keys: Arc<Keys>,
     pub(crate) authenticator: Arc<Authenticator>,
     pub(crate) phones: Arc<Phones>,
     pub(crate) nodes: Arc<Nodes>,
@@ -101,6 +104,7 @@ impl Site {
         let started_ms = deps.clock.now_ms();
         Ok(Self(Arc::new(Parts {
             administrator: deps.administrator,
+            keys: deps.keys,
             authenticator: deps.authenticator,
             phones: deps.phones,
             nodes: deps.nodes,

@@ -216,6 +216,33 @@ impl DurableLog {
         })
     }
 
+    /// Closes the open chunk, so that a purge can delete everything that has been written so far. Blocks.
+    ///
+    /// The engine only closes a full chunk. So it is filled with copies of the vote, which change nothing, a few at a
+    /// time between the appends.
+    ///
+    /// # Errors
+    /// The log has failed or is closed, or has no vote yet.
+    pub fn close_chunk(&self) -> io::Result<()> {
+        let open_chunk = || self.look(|engine| Some(engine.records.stat().open_chunk.global_start));
+        let first = open_chunk().ok_or_else(closed)?;
+        while open_chunk().ok_or_else(closed)? == first {
+            let (sender, receiver) = mpsc::sync_channel(1);
+            self.flush_after(Box::new(move |result| drop(sender.send(result))), |engine| {
+                let vote = engine
+                    .vote()
+                    .ok_or_else(|| invalid("there is no vote yet".to_owned()))?;
+                let synced = self.shared.keeper.progress().synced();
+                (0..limits::LOG_FILLERS).try_fold(0, |_, _| {
+                    let written = engine.records.save_vote(SavedVote { vote, synced });
+                    written.map(|segment| segment.end().0)
+                })
+            });
+            receiver.recv().map_err(|_| closed())??;
+        }
+        Ok(())
+    }
+
     /// The existing entries of `range`, in order: at least one, then as many as fit into `max_bytes` of payload.
     ///
     /// # Errors

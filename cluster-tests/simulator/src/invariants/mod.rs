@@ -11,6 +11,7 @@ mod disabled_is_refused;
 mod equal_state;
 mod leader_has_all;
 mod lockout;
+pub mod rotation_ends;
 mod same_packet_same_verdict;
 mod single_use;
 mod terms_never_fall;

@@ -18,6 +18,11 @@ pub fn check(evidence: &Evidence<'_>) -> Result<(), String> {
         if let Decision::Reject(Reason::Voided | Reason::OverBudget | Reason::QueueFull) = answer.decision {
             continue;
         }
+        // A challenge is void once its key is retired.
+        let may_be_retired = history.retirements.iter().any(|at_ms| *at_ms <= answer.at_ms);
+        if may_be_retired && answer.decision == Decision::Reject(Reason::UnreadableState) {
+            continue;
+        }
         let question = history.question(answer.login);
         match &history.logins[answer.login].payload {
             Payload::Code(_) => {}

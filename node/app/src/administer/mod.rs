@@ -85,6 +85,7 @@ pub use self::export::{TakenToken, TakenTokens, TakenUser};
 pub use self::helpdesk::{
     AskedCaller, EarlierUse, FactorOutcome, Findings, FoundBy, Identification, LoginStory, RecentLogins, StoryError,
 };
+pub(crate) use self::nodes::ca_key_aad;
 pub use self::nodes::{FoundingNode, IssuedJoinToken, found_cluster, is_key_of};
 pub use self::outage::Outage;
 pub use self::own_password::OwnPasswordChange;
@@ -144,6 +145,12 @@ impl Administrator {
     #[must_use]
     pub fn state(&self) -> Arc<State> {
         self.replica.state()
+    }
+
+    /// Whether this node lacks the application key.
+    #[must_use]
+    pub fn is_sealed(&self) -> bool {
+        self.keys.is_empty()
     }
 
     fn random<const N: usize>(&self) -> [u8; N] {

@@ -58,6 +58,10 @@ pub fn found_cluster(keys: &KeyRing, entropy: &dyn Entropy, founding: &FoundingN
 /// Whether these keys open the secrets of this state.
 #[must_use]
 pub fn is_key_of(keys: &KeyRing, state: &State) -> bool {
+    let lacks = |key| keys.ids().all(|id| id.0 != key);
+    if state.keys().is_some_and(|in_use| lacks(in_use.current)) {
+        return false;
+    }
     state
         .cluster()
         .is_some_and(|cluster| keys.open(ca_key_aad(&cluster.id), cluster.ca_key.as_bytes()).is_ok())

@@ -95,6 +95,9 @@ pub enum AdminError {
          intended, set allow_leavers to {leaving}"
     )]
     TooManyLeave { leaving: u64, of: u64, allowed: u64 },
+    /// A node cannot be unsealed, or cannot take a new application key.
+    #[error("{0}")]
+    Key(String),
     /// Some rows of an import are wrong or can no longer be created. Nothing was changed.
     #[error("the import has {}; nothing was changed", counted(*.0, "invalid row"))]
     RowsWrong(u64),
@@ -248,7 +251,7 @@ impl Administrator {
     }
 
     /// Proposes a command until its outcome is known, then waits until the local state includes it.
-    pub(super) async fn submit(&self, command: &Command, patience: Duration) -> Result<Outcome, AdminError> {
+    pub(crate) async fn submit(&self, command: &Command, patience: Duration) -> Result<Outcome, AdminError> {
         let deadline = Instant::now() + patience;
         let Proposed { index, outcome } = propose_until_known(&*self.replica, command, deadline).await?;
         match outcome {

@@ -140,6 +140,7 @@ const fn login_of(entry: &Entry) -> Option<&LoginEntry> {
         | Entry::PhoneAnswered(_)
         | Entry::MessageReported(_)
         | Entry::Maintained(_)
+        | Entry::Key { .. }
         | Entry::BackupTaken { .. }
         | Entry::LevelRaised { .. }
         | Entry::TimeTurnedBack { .. }
@@ -165,6 +166,7 @@ const fn change_of(entry: &Entry) -> Option<&ChangeEntry> {
         | Entry::PhoneAnswered(_)
         | Entry::MessageReported(_)
         | Entry::Maintained(_)
+        | Entry::Key { .. }
         | Entry::BackupTaken { .. }
         | Entry::LevelRaised { .. }
         | Entry::TimeTurnedBack { .. }
@@ -209,6 +211,7 @@ pub(super) const fn node_of(entry: &Entry) -> NodeId {
         | Entry::AuditPruned { node, .. }
         | Entry::Maintained(Maintain { node, .. })
         | Entry::Authority { node, .. }
+        | Entry::Key { node, .. }
         | Entry::BackupTaken { node, .. }
         | Entry::LevelRaised { node, .. }
         | Entry::TimeTurnedBack { node, .. } => *node,
@@ -246,6 +249,7 @@ pub(super) fn client_of(entry: &Entry) -> Option<ClientId> {
         | Entry::AuditPruned { .. }
         | Entry::MessageReported(_)
         | Entry::Maintained(_)
+        | Entry::Key { .. }
         | Entry::BackupTaken { .. }
         | Entry::LevelRaised { .. }
         | Entry::TimeTurnedBack { .. }

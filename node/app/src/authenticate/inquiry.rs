@@ -136,7 +136,8 @@ impl Authenticator {
         let content = (name, user, typed, state, inquiry.address, attributes, browser);
         let mut bytes = Zeroizing::new(Vec::with_capacity(limits::INQUIRY_BYTES));
         minicbor::encode(content, &mut *bytes).expect("invariant: writing to memory does not fail");
-        Fingerprint(self.keys.digest_login(client.id.0, &bytes))
+        let is_known = |digest| self.replica.state().remembers_request(Fingerprint(digest));
+        Fingerprint(self.keys.digest_login(client.id.0, &bytes, is_known))
     }
 }
 

@@ -145,7 +145,10 @@ async fn the_fingerprint_needs_the_application_key() {
         "all tests use the same key"
     );
     let rekeyed = quorate_seal::KeyRing::new(quorate_seal::KeyId(1), Zeroizing::new([43; 32]));
-    assert_ne!(rekeyed.digest_login(1, b"x"), other.keys.digest_login(1, b"x"));
+    assert_ne!(
+        rekeyed.digest_login(1, b"x", |_| false),
+        other.keys.digest_login(1, b"x", |_| false)
+    );
 }
 
 #[tokio::test]

@@ -82,7 +82,7 @@ impl Authenticator {
                 };
                 self.keys.open(aad, sealed.as_bytes())
             }
-            (_, _) => self.stand_in.verifier(&self.keys),
+            (_, _) => self.stand_in.verifier(),
         };
         let Some(verifier) = opened.ok().and_then(|bytes| PasswordVerifier::decode(&bytes).ok()) else {
             tracing::error!(
@@ -164,7 +164,7 @@ impl Authenticator {
 
     fn open(&self, opening: Opening<'_>) -> Option<Zeroizing<Vec<u8>>> {
         match opening {
-            Opening::StandIn => self.stand_in.seed(&self.keys).ok(),
+            Opening::StandIn => self.stand_in.seed().ok(),
             Opening::Sent(sent) => self.courier.open_verifier(sent).ok(),
             Opening::Pin(user, pin) => {
                 let aad = Aad {
@@ -424,6 +424,7 @@ const fn method_of(command: &Command) -> Option<Method> {
         | Command::EndSession(_)
         | Command::SpendForm(_)
         | Command::RehashPassword(_)
+        | Command::KeepKey(_)
         | Command::AnswerQuestion(_)
         | Command::EnrolPhone(_)
         | Command::ChangeOwnPasskey(_)

@@ -106,7 +106,7 @@ impl Authenticator {
     pub fn new(deps: Deps) -> Self {
         Self {
             courier: Courier::new(&deps),
-            stand_in: StandIn::new(&deps.keys, &*deps.entropy),
+            stand_in: StandIn::new(&*deps.entropy),
             replica: deps.replica,
             keys: deps.keys,
             hashes: deps.hashes,
@@ -140,6 +140,12 @@ impl Authenticator {
         self.with_reply(answer, &asked)
     }
 
+    /// Whether this node lacks the application key, and so judges nothing.
+    #[must_use]
+    pub fn is_sealed(&self) -> bool {
+        self.keys.is_empty()
+    }
+
     /// Judges a login by a passkey whose answer has been checked.
     pub(crate) async fn judge_passkey(&self, access: AccessRequest, answer: PasskeyAnswer) -> Decision {
         let login = Login {
@@ -150,6 +156,9 @@ impl Authenticator {
     }
 
     async fn judge_until_settled(&self, access: AccessRequest) -> Answer {
+        if self.is_sealed() {
+            return Answer::silent(Silence::Sealed);
+        }
         self.settle(self.prepare(access)).await
     }
 
@@ -193,8 +202,10 @@ impl Authenticator {
         let proof = match &opened {
             Some(OpenedState::Conversation(conversation)) => {
                 let answer = conversation.answer(&access.password);
+                let key = access.state.as_deref().and_then(KeyRing::key_of);
+                let key = key.unwrap_or(self.keys.current_id());
                 self.keys
-                    .digest_proof(&conversation.id().0, access.client.id.0, &answer)
+                    .digest_proof(key, &conversation.id().0, access.client.id.0, &answer)
             }
             // Proofs are only stored together with a conversation.
             Some(OpenedState::Unreadable) | None => [0; 16],
@@ -206,7 +217,8 @@ impl Authenticator {
             .filter(|_| access.state.is_none())
             .map(|session| {
                 let parts: [&[u8]; 3] = [&access.user_name[..], &access.password, session];
-                LoginDigest(self.keys.digest_attempt(access.client.id.0, &parts))
+                let is_known = |digest| state.remembers_login(LoginDigest(digest));
+                LoginDigest(self.keys.digest_attempt(access.client.id.0, &parts, is_known))
             });
         let typed = Typed::read(access.password);
         Login {

@@ -3,7 +3,7 @@
 //! Both are sealed like real ones, so opening them takes the same time. Nothing that can be typed matches them.
 
 use quorate_core::Sealed;
-use quorate_seal::{Aad, Field, KeyRing, NONCE_LEN, PasswordVerifier, SealError};
+use quorate_seal::{Aad, Field, KeyId, KeyRing, NONCE_LEN, PasswordVerifier, SealError};
 use zeroize::Zeroizing;
 
 use crate::ports::{Entropy, random};
@@ -22,24 +22,28 @@ const SEED: Aad = Aad {
 const SEED_LEN: usize = 20;
 
 pub(super) struct StandIn {
+    /// A key of their own, because the node may get its key only later.
+    keys: KeyRing,
     verifier: Sealed,
     seed: Sealed,
 }
 
 impl StandIn {
-    pub(super) fn new(keys: &KeyRing, entropy: &dyn Entropy) -> Self {
+    pub(super) fn new(entropy: &dyn Entropy) -> Self {
+        let keys = KeyRing::new(KeyId(1), Zeroizing::new(random(entropy)));
         let seal = |aad, plain: &[u8]| keys.seal(random::<NONCE_LEN>(entropy), aad, plain).into();
         Self {
             verifier: seal(VERIFIER, &PasswordVerifier::dummy().encode()),
             seed: seal(SEED, &random::<SEED_LEN>(entropy)),
+            keys,
         }
     }
 
-    pub(super) fn verifier(&self, keys: &KeyRing) -> Result<Zeroizing<Vec<u8>>, SealError> {
-        keys.open(VERIFIER, self.verifier.as_bytes())
+    pub(super) fn verifier(&self) -> Result<Zeroizing<Vec<u8>>, SealError> {
+        self.keys.open(VERIFIER, self.verifier.as_bytes())
     }
 
-    pub(super) fn seed(&self, keys: &KeyRing) -> Result<Zeroizing<Vec<u8>>, SealError> {
-        keys.open(SEED, self.seed.as_bytes())
+    pub(super) fn seed(&self) -> Result<Zeroizing<Vec<u8>>, SealError> {
+        self.keys.open(SEED, self.seed.as_bytes())
     }
 }

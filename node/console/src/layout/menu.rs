@@ -43,6 +43,7 @@ pub(super) fn of(visit: &Visit) -> Vec<(Option<Text>, Vec<Item>)> {
             item(t("Cluster"),         "/cluster",      "cluster",  ReadCluster),
             item(t("Import"),          "/imports",      "upload",   ManageUsers),
             item(t("Backups"),         "/backups",      "archive",  ReadCluster),
+            item(t("Application key"), "/key",          "key",      ReadCluster),
             item(t("Alerts"),          "/alerts",       "bell",     ReadCluster),
             item(t("Access"),          "/access",       "shield",   ReadApiTokens),
             item(t("Appearance"),      "/appearance",   "contrast", ManagePolicy),

@@ -19,6 +19,7 @@ mod exports;
 pub(crate) mod gateways;
 pub(crate) mod home;
 pub(crate) mod imports;
+mod key;
 pub(crate) mod language;
 mod lists;
 pub(crate) mod login;
@@ -64,6 +65,7 @@ pub(crate) fn routes() -> Routes {
     routes = backups::routes(routes);
     routes = cluster::routes(routes);
     routes = home::routes(routes);
+    routes = key::routes(routes);
     routes = outages::routes(routes);
     routes = language::routes(routes);
     routes = setup::routes(routes);

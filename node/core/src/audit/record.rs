@@ -13,7 +13,7 @@ use crate::{
     level::Level,
     outcome::Verdict,
     plan::Waiver,
-    records::{Channel, PhoneAnswer, Report, User},
+    records::{Channel, KeyAct, PhoneAnswer, Report, User},
     state::State,
 };
 
@@ -183,6 +183,19 @@ pub enum Entry {
     /// A step of a machine's maintenance was taken.
     #[n(39)]
     Maintained(#[n(0)] Maintain),
+    /// Something was done with the application key.
+    #[n(24)]
+    Key {
+        /// On whose behalf; none for a node that acts by itself.
+        #[n(0)]
+        actor: Option<Actor>,
+        /// The node that did it.
+        #[n(1)]
+        node: NodeId,
+        /// What was done.
+        #[n(2)]
+        act: KeyAct,
+    },
     /// A backup of everything was taken.
     #[n(12)]
     BackupTaken {
@@ -259,6 +272,11 @@ impl Entry {
                 PhoneAnswer::Denied | PhoneAnswer::WrongNumber => "phone_denied",
             },
             Entry::Maintained(maintain) => maintain.label(),
+            Entry::Key { act, .. } => match act {
+                KeyAct::Rotated(_) => "key_rotated",
+                KeyAct::Retired(_) => "key_retired",
+                KeyAct::Unsealed(_) => "node_unsealed",
+            },
             Entry::BackupTaken { .. } => "backup_taken",
             Entry::LevelRaised { .. } => "level_raised",
             Entry::TimeTurnedBack { .. } => "time_turned_back",

@@ -56,6 +56,7 @@ impl Genesis {
             next_node_id: NodeId(self.node.0.saturating_add(1)),
             removed: Box::default(),
             authorities: None,
+            keys: None,
             replacement: None,
             restored_ms: None,
         };

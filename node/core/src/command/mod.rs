@@ -31,6 +31,7 @@ mod genesis;
 mod hold_turn;
 mod issue_join_token;
 mod judged;
+mod keep_key;
 mod maintain;
 mod open_console;
 mod prune_audit;
@@ -76,6 +77,7 @@ pub use self::{
     hold_turn::HoldTurn,
     issue_join_token::IssueJoinToken,
     judged::{Judged, LoginFacts, Method},
+    keep_key::{KeepKey, KeyStep, Resealed},
     maintain::{Maintain, Maintenance, RestartTurn},
     prune_audit::PruneAudit,
     queue_code::{Asker, QueueCode},
@@ -204,6 +206,9 @@ pub enum Command {
     /// Replaces another product's password hash by a verifier of our own.
     #[n(24)]
     RehashPassword(#[n(0)] RehashPassword),
+    /// Takes a step in the life of the application key.
+    #[n(47)]
+    KeepKey(#[n(0)] KeepKey),
     /// Records a phone's answer about a login.
     #[n(35)]
     AnswerQuestion(#[n(0)] AnswerQuestion),
@@ -245,6 +250,7 @@ Command::SpendJoinToken(SpendJoinToken { witness: true, .. }) | Command::Replace
             Command::ConsumeCode(consume) => consume.judged.required_level(),
             Command::AcceptSingleFactor(accept) => accept.judged.required_level(),
             Command::RecordFailure(record) => record.required_level(),
+            Command::KeepKey(_) => Level::SECOND,
             Command::EnrolToken(enrol) => enrol.proven.judged.required_level(),
             Command::RenewPassword(renew) => renew.judged.required_level(),
             Command::QueueCode(queue) => queue.asker.required_level(),

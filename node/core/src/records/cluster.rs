@@ -24,6 +24,9 @@ pub struct Cluster {
     /// The last damaged node that got a successor.
     #[n(5)]
     pub replacement: Option<Replacement>,
+    /// The application keys in use; none until the first rotation.
+    #[n(7)]
+    pub keys: Option<super::KeysInUse>,
     /// When the cluster was founded again from a backup, in ms since 1970; none if it never was.
     #[n(6)]
     pub restored_ms: Option<u64>,

@@ -15,6 +15,7 @@ mod device;
 mod directory;
 mod entrance;
 mod gateway;
+mod keys;
 mod local;
 mod local_domains;
 mod network;
@@ -50,6 +51,7 @@ pub use self::{
     directory::{Directory, DirectorySettings, Naming, Origin, PasswordMemory, RememberedPassword},
     entrance::{Entrance, FactorKind, Trusted},
     gateway::{Gateway, GatewaySettings},
+    keys::{KeyAct, KeysInUse},
     local::Local,
     local_domains::LocalDomains,
     network::{Cidr, MalformedCidr, site_of},

@@ -39,7 +39,7 @@ use crate::{
     level::Level,
     limits,
     outcome::Refusal,
-    records::{Application, ApplicationSettings, Cluster, Enrolment, Node},
+    records::{Application, ApplicationSettings, Cluster, Enrolment, KeysInUse, Node},
     state::State,
 };
 
@@ -132,6 +132,7 @@ fn found_cluster(state: &mut State, former: &Cluster, founding: &Genesis) {
         next_node_id: NodeId(founding.node.0.max(former.next_node_id.0).saturating_add(1)),
         removed: removed.removed,
         authorities: None,
+        keys: keys_after(former, founding),
         replacement: None,
         restored_ms: Some(state.stamp().ms),
     });
@@ -143,6 +144,16 @@ fn found_cluster(state: &mut State, former: &Cluster, founding: &Genesis) {
         key_digest: founding.key_digest,
         witness: false,
     });
+}
+
+/// A backup from before a rotation must not bring its key back into use: if the founder has a later one, the rotation
+/// is repeated.
+fn keys_after(former: &Cluster, founding: &Genesis) -> Option<KeysInUse> {
+    let (keys, founders) = (former.keys.as_ref(), founding.ca_key.key());
+    match founders > keys.map_or(former.ca_key.key(), |keys| keys.current) {
+        true => Some(KeysInUse::switched(keys, founders, 0)),
+        false => keys.cloned(),
+    }
 }
 
 /// No one can confirm in time what was pending in the backup.

@@ -97,4 +97,9 @@ impl<K: Ord + Copy, V: Clone> Expiring<K, V> {
     pub fn rows(&self) -> &OrdMap<K, ExpiringValue<V>> {
         &self.rows
     }
+
+    /// A row's value, to be changed in place.
+    pub fn find_mut(&mut self, key: &K) -> Option<&mut V> {
+        self.rows.get_mut(key).map(|row| &mut row.value)
+    }
 }

@@ -12,6 +12,7 @@ mod image;
 mod memory;
 mod networks;
 mod replies;
+mod sealed;
 mod sessions;
 mod turn_back;
 mod write;
@@ -22,6 +23,7 @@ use imbl::{OrdMap, OrdSet};
 
 pub use self::image::{DamagedImage, StateBuilder};
 pub(crate) use self::memory::{Delay, Memory, RememberedVerdict, SendCount, SourceDigest, TrustOffer};
+pub use self::sealed::SealedPlace;
 use self::{devices::Devices, networks::Networks, replies::ReplyRules};
 use crate::{
     audit::Chain,
@@ -451,6 +453,16 @@ impl State {
     /// The accept of this login, if its device sends it again as another request.
     pub(crate) fn accepted_login(&self, judged: &Judged, now_ms: u64) -> Option<&RememberedVerdict> {
         self.memory.logins.find_at(&judged.login?, now_ms)
+    }
+
+    /// Whether anything is remembered about this request.
+    pub fn remembers_request(&self, request: Fingerprint) -> bool {
+        self.memory.verdicts.find(&request).is_some() || self.dispatch(request).is_some()
+    }
+
+    /// Whether an accept of this login is remembered.
+    pub fn remembers_login(&self, login: crate::ids::LoginDigest) -> bool {
+        self.memory.logins.find(&login).is_some()
     }
 
     /// A pending change.

@@ -123,11 +123,11 @@ fn a_state_that_would_not_fit_one_attribute_is_refused() {
 #[test]
 fn proofs_differ_by_conversation_client_and_answer() {
     let ring = ring();
-    let proof = ring.digest_proof(&[1; 16], 2, b"123456");
-    assert_eq!(proof, ring.digest_proof(&[1; 16], 2, b"123456"));
-    assert_ne!(proof, ring.digest_proof(&[2; 16], 2, b"123456"));
-    assert_ne!(proof, ring.digest_proof(&[1; 16], 3, b"123456"));
-    assert_ne!(proof, ring.digest_proof(&[1; 16], 2, b"123457"));
+    let proof = ring.digest_proof(ring.current_id(), &[1; 16], 2, b"123456");
+    assert_eq!(proof, ring.digest_proof(ring.current_id(), &[1; 16], 2, b"123456"));
+    assert_ne!(proof, ring.digest_proof(ring.current_id(), &[2; 16], 2, b"123456"));
+    assert_ne!(proof, ring.digest_proof(ring.current_id(), &[1; 16], 3, b"123456"));
+    assert_ne!(proof, ring.digest_proof(ring.current_id(), &[1; 16], 2, b"123457"));
 }
 
 #[test]
@@ -204,4 +204,25 @@ fn a_verifier_round_trips_through_its_parts_within_limits() {
     ] {
         assert!(PasswordVerifier::from_parts(beyond).is_err());
     }
+}
+
+#[test]
+fn a_retired_key_opens_what_is_stored_but_nothing_that_a_caller_presents() {
+    let ring = KeyRing::new(KeyId(1), Zeroizing::new([1; 32]));
+    let [seed, cookie] = [Field::TokenSecret, Field::SessionCookie].map(|field| Aad { field, record: 1 });
+    let (stored, presented) = (ring.seal([1; 24], seed, b"x"), ring.seal([2; 24], cookie, b"x"));
+    let digest = ring.digest_login(1, b"x", |_| false);
+    ring.add(&KeyRing::new(KeyId(2), Zeroizing::new([2; 32]))).unwrap();
+    assert!(ring.add(&KeyRing::new(KeyId(2), Zeroizing::new([3; 32]))).is_err());
+    ring.select(KeyId(2));
+    assert!(ring.open(cookie, &presented).is_ok());
+    assert_ne!(ring.digest_login(1, b"x", |_| false), digest);
+    assert_eq!(ring.digest_login(1, b"x", |known| known == digest), digest);
+
+    ring.retire_before(KeyId(2));
+    assert_eq!(ring.open(cookie, &presented).err(), Some(SealError::Retired(KeyId(1))));
+    assert!(ring.open(seed, &stored).is_ok());
+
+    ring.select(KeyId(3));
+    assert!(ring.is_empty() && ring.open(seed, &stored).is_err());
 }

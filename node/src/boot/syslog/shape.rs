@@ -101,6 +101,7 @@ fn kind(entry: &Entry) -> Kind {
             Verdict::Reject(_) => Kind::Rejected,
         },
         Entry::Maintained(_) => Kind::Changed,
+        Entry::Key { .. } => Kind::Changed,
         Entry::RejectsSummarized(_) => Kind::Suspicious,
         Entry::Changed(_) | Entry::BackupTaken { .. } | Entry::LevelRaised { .. } | Entry::TimeTurnedBack { .. } => {
             Kind::Changed

@@ -26,7 +26,7 @@ pub mod restart_turn;
 pub mod role;
 pub mod rule;
 pub mod statistics;
-mod sure;
+pub mod sure;
 pub mod text;
 pub mod token;
 pub mod upgrade;

@@ -47,6 +47,7 @@ fn application_key(config: &Config) -> Finding {
         KeySource::SystemdCredential(name) => {
             return good(check, format!("credential {name}, which only the service can read"));
         }
+        KeySource::Unseal(_) => return good(check, "passphrase, typed after each start".to_owned()),
         KeySource::PassphraseEnv(name) => return good(check, format!("passphrase in ${name} of the service")),
     };
     match mode_of(file) {

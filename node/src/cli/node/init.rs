@@ -45,7 +45,7 @@ struct Made {
 
 impl Init {
     pub async fn perform(self, context: &Context) -> Done {
-        let config = context.config()?;
+        let config = crate::cli::key::with_new_passphrase(context.config()?)?;
         super::owner::act_as_owner(&config)?;
         let address = config
             .advertised()

@@ -63,7 +63,7 @@ impl Join {
     }
 
     async fn join(&self, context: &Context) -> Done {
-        let config = context.config()?;
+        let config = crate::cli::key::with_new_passphrase(context.config()?)?;
         super::owner::act_as_owner(&config)?;
         config
             .advertised()

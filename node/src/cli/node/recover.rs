@@ -70,7 +70,7 @@ struct Report {
 
 impl Recover {
     pub fn perform(self, context: &Context) -> Done {
-        let config = context.config()?;
+        let config = crate::cli::key::with_passphrase(context.config()?)?;
         super::owner::act_as_owner(&config)?;
         block_on(self.recover(context, &config))
     }

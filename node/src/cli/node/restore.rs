@@ -96,7 +96,7 @@ struct Change {
 
 impl Restore {
     pub fn perform(self, context: &Context) -> Done {
-        let config = context.config()?;
+        let config = crate::cli::key::with_new_passphrase(context.config()?)?;
         super::owner::act_as_owner(&config)?;
         config
             .advertised()

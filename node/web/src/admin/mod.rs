@@ -19,6 +19,7 @@ pub(crate) mod gateways;
 pub(crate) mod helpdesk;
 pub(crate) mod imports;
 pub(crate) mod join_tokens;
+pub(crate) mod keys;
 pub(crate) mod logins;
 mod paging;
 mod password_rules;
@@ -91,6 +92,7 @@ impl From<AdminError> for Failure {
             AdminError::Refused(refusal) => Failure::new(ProblemKind::Conflict).detail(format!("Refused: {refusal}.")),
             AdminError::NoQuorum => Failure::new(ProblemKind::NoQuorum).because(said),
             AdminError::Overloaded => Failure::new(ProblemKind::Overloaded).because(said),
+            AdminError::Key(_) => Failure::new(ProblemKind::Conflict).detail(format!("{said}.")),
             AdminError::Unknown => Failure::new(ProblemKind::OutcomeUnknown).because(said),
             AdminError::Directory(why) => {
                 Failure::new(ProblemKind::Conflict).detail(format!("The request to the directory failed: {why}."))

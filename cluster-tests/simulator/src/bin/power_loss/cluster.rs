@@ -72,6 +72,7 @@ impl Cluster {
             };
             let log = DurableLog::open(&home.join("log"), options).with_context(|| format!("node {id}'s log"))?;
             let platform = Platform {
+                keys: Arc::default(),
                 log: Arc::new(Witnessed {
                     id,
                     log,
@@ -260,6 +261,10 @@ impl Log for Witnessed {
 
     fn purged(&self) -> Option<LogId> {
         self.log.purged()
+    }
+
+    fn close_chunk(&self) -> io::Result<()> {
+        self.log.close_chunk()
     }
 
     fn bytes(&self) -> u64 {

@@ -3,7 +3,7 @@
 use askama::filters::HtmlSafe;
 use quorate_core::audit::{AuditRecord, ChangeEntry, Entry, Object};
 use quorate_core::command::AuthorityAct;
-use quorate_core::{Actor, ClientId, NodeId, PhoneAnswer, Report, State, UserId, Verdict};
+use quorate_core::{Actor, ClientId, KeyAct, NodeId, PhoneAnswer, Report, State, UserId, Verdict};
 
 use super::{kinds, settings};
 use crate::prelude::*;
@@ -130,6 +130,7 @@ fn origin(state: &State, entry: &Entry, actor_name: Option<String>) -> Option<Te
         Entry::Login(login) => Some(client(login.client)),
         Entry::RejectsSummarized(rejects) => Some(client(rejects.client)),
         Entry::CodeQueued(send) => send.actor.map(by).or(send.client.map(client)),
+        Entry::Key { actor, .. } => actor.map(by),
         Entry::PhoneAnswered(phone) => state.token(phone.token).map(|token| words::token(token)),
         Entry::Maintained(it) => Some(by(it.actor)),
         Entry::Changed(ChangeEntry { actor, .. })
@@ -155,6 +156,10 @@ fn note(state: &State, entry: &Entry) -> Option<Text> {
                 .filter(|all| all.len() <= limits::AUDIT_SETTINGS_NAMED)?;
             Text::list(differences.iter().map(|difference| settings::name(&difference.setting)))
         }
+        Entry::Key { act, .. } => match *act {
+            KeyAct::Rotated(key) | KeyAct::Retired(key) => t("Key {number} is in use").with("number", key),
+            KeyAct::Unsealed(node) => Text::Said(state.node(node)?.name.to_string()),
+        },
         Entry::RejectsSummarized(rejects) => t("{n} login|{n} logins").with("n", rejects.rejects),
         Entry::CodeQueued(send) => words::token(state.token(send.token)?),
         Entry::MessageReported(sent) => match sent.report {

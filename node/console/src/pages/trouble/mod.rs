@@ -75,7 +75,7 @@ pub(crate) fn sentence(refused: &Refused) -> Text {
         Overloaded => t("This node is overloaded, so nothing was changed. Try again in a moment."),
         OutcomeUnknown => t("The cluster did not answer in time. Check whether the change was made before you retry."),
         Internal => t("This node has a fault; its log says which. Try another node."),
-        Conflict | WouldLockOut | Invalid | TooManyRequests => {
+        Conflict | WouldLockOut | Invalid | TooManyRequests | Sealed => {
             Text::Said(refused.detail.as_ref().unwrap_or(&refused.title).clone())
         }
     }

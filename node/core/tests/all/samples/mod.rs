@@ -267,6 +267,18 @@ pub fn commands() -> Vec<Command> {
             directory_revision: Revision(12),
             verifier: Sealed::from(vec![20; 6]),
         }),
+        Command::KeepKey(quorate_core::command::KeepKey {
+            node: NodeId(1),
+            key: 2,
+            step: quorate_core::command::KeyStep::Reseal(
+                [quorate_core::command::Resealed {
+                    place: quorate_core::SealedPlace::Token(TokenId(3)),
+                    former: [4; 16],
+                    sealed: Sealed::from(vec![5; 4]),
+                }]
+                .into(),
+            ),
+        }),
         Command::RehashPassword(RehashPassword {
             user: UserId(9),
             password_revision: Revision(11),

@@ -8,6 +8,7 @@ mod admin;
 mod audit;
 pub mod devices;
 pub mod enrolling;
+mod keys;
 pub mod level;
 mod login;
 mod maintain;
@@ -135,6 +136,7 @@ impl World {
             "login" => self.login(rest),
             "own" => self.own_password(&Words::parse(rest)),
             "remember" => self.remember(&Words::parse(rest)),
+            "key" => self.key(&Words::parse(rest)),
             "rehash" => self.rehash(&Words::parse(rest)),
             "send-code" | "ask-caller" | "queue" | "report" => self.sending(verb, &Words::parse(rest)),
             "maintain" => self.maintain(&Words::parse(rest)),

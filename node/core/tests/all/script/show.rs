@@ -241,6 +241,7 @@ impl World {
                 }
                 Entry::PhoneAnswered(entry) => format!("phone says {} at node {}", entry.answer.label(), entry.node),
                 Entry::Maintained(it) => format!("{:?} of node {}, by {:?}", it.step, it.node, it.actor),
+                Entry::Key { node, act, .. } => format!("key {act:?} at node {node}"),
                 Entry::BackupTaken { actor, node } => format!("backup taken at node {node}, by {actor:?}"),
                 Entry::LevelRaised { actor, node, to } => format!("level {to} at node {node}, by {actor:?}"),
                 Entry::TimeTurnedBack { node, from_ms, to_ms } => {

@@ -25,6 +25,7 @@ pub fn command_name(command: &Command) -> &'static str {
         Command::ReportMessage(_) => "ReportMessage",
         Command::RenewPassword(_) => "RenewPassword",
         Command::RememberPassword(_) => "RememberPassword",
+        Command::KeepKey(_) => "KeepKey",
         Command::RehashPassword(_) => "RehashPassword",
         Command::AnswerQuestion(_) => "AnswerQuestion",
         Command::EnrolPhone(_) => "EnrolPhone",

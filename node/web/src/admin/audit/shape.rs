@@ -11,7 +11,7 @@ use quorate_core::audit::{
 };
 use quorate_core::command::AuthorityAct;
 use quorate_core::command::Maintenance;
-use quorate_core::{Actor, ClientId, Report, State, UserId, Verdict};
+use quorate_core::{Actor, ClientId, KeyAct, Report, State, UserId, Verdict};
 
 /// Converts a record to the API's format; objects get their current names in `state`.
 pub fn record(state: &State, stored: &Stored) -> AuditRecord {
@@ -86,6 +86,13 @@ pub fn record(state: &State, stored: &Stored) -> AuditRecord {
         Entry::BackupTaken { actor, node } => by_or_node(state, actor.as_ref(), node.0, blank),
         Entry::LevelRaised { actor, node, to } => AuditRecord {
             details: details([("level", to.to_string())]),
+            ..by_or_node(state, actor.as_ref(), node.0, blank)
+        },
+        Entry::Key { actor, node, act } => AuditRecord {
+            details: details([match act {
+                KeyAct::Rotated(key) | KeyAct::Retired(key) => ("current_key", key.to_string()),
+                KeyAct::Unsealed(node) => ("unsealed", node.to_string()),
+            }]),
             ..by_or_node(state, actor.as_ref(), node.0, blank)
         },
         Entry::TimeTurnedBack { node, from_ms, to_ms } => AuditRecord {

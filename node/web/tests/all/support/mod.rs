@@ -48,6 +48,35 @@ impl Certifier for PaperAuthority {
     }
 }
 
+/// Stores no key, and reaches no other node.
+struct NoFiles;
+
+#[async_trait]
+impl keys::KeyStore for NoFiles {
+    fn is_writable(&self) -> bool {
+        true
+    }
+
+    async fn replace(&self, _: KeyRing) -> Result<(), String> {
+        Ok(())
+    }
+
+    async fn unlock(&self, _: &str) -> Result<Option<KeyRing>, String> {
+        Ok(None)
+    }
+}
+
+#[async_trait]
+impl keys::KeyPort for NoFiles {
+    async fn ask(&self, _: NodeId, _: &[u8], _: Instant) -> Option<Vec<u8>> {
+        None
+    }
+
+    async fn erase_history(&self) -> bool {
+        true
+    }
+}
+
 /// Everything that a test can configure.
 pub struct Node {
     pub web: Web,
@@ -81,6 +110,7 @@ impl Node {
         let registry = Registry::new();
         let mut deps = Deps {
             administrator: administrator.clone(),
+            keys: Arc::new(keys::Keys::new(&house, Arc::new(NoFiles), Arc::new(NoFiles))),
             authenticator: Arc::new(Authenticator::new(house)),
             phones,
             nodes: Arc::new(Nodes {

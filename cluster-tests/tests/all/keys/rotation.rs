@@ -1,0 +1,93 @@
+//! Rotations while logins go on and nodes die.
+
+use std::{fs, net::Ipv4Addr};
+
+use anyhow::{Context, Result, ensure};
+use cluster_tests::people::{self, PASSWORD};
+use cluster_tests::{Cluster, Person, application::Application, cluster::with_cluster_on, limits, load::Load, wait};
+use serde_json::{Value, json};
+
+use super::scan::Needles;
+use super::{ROTATE, ground, logs_in, reaches, says};
+
+#[test]
+fn a_rotation_under_load_survives_its_leader_and_loses_no_login() {
+    with_cluster_on(ground(), 3, |cluster| {
+        let mut people = people::import(&cluster.api()?, "u", 1_800)?;
+        let mut few = people.split_off(1_790);
+        cluster.converged()?;
+        let former = Needles::sealed_by_first_key(&cluster.nodes[0].data_dir())?;
+        let stolen = fs::read(cluster.nodes[0].home.join("application.key"))?;
+        let load = Load::start(cluster.servers(), cluster.sources.passcode, people, 50);
+        let more_logins = || {
+            let enough = load.accepted() + 20;
+            wait::until("more logins", limits::READY, || {
+                (load.accepted() >= enough).then_some(())
+            })
+        };
+        more_logins()?;
+        let late = logins_span_a_switch(cluster, &mut few[..3])?;
+
+        let (leader, other) = (cluster.leader()?, cluster.follower()?);
+        cluster.nodes[other]
+            .api()
+            .post("/api/v1/key/rotate", &json!({"grace_ms": 0}))?;
+        cluster.nodes[leader].kill()?;
+        reaches(&cluster.nodes[other], "cleaning", 2)?;
+        let name = &cluster.nodes[leader].name;
+        says(
+            &cluster.nodes[other].try_quorate(&ROTATE)?,
+            3,
+            &format!("{name} does not answer"),
+        )?;
+        cluster.restart(leader)?;
+        reaches(&cluster.nodes[other], "settled", 3)?;
+        more_logins()?;
+        let account = load.stop()?;
+        ensure!(account.lost.is_empty(), "lost: {:?}", account.lost);
+        println!("{} logins during two rotations, none lost", account.sent);
+
+        // Whoever has the former key could have made this challenge.
+        let (shop, mut answer) = late;
+        answer["typed"] = json!(few[2].code());
+        let verdict = shop.judge(&cluster.nodes[other], &answer)?;
+        ensure!(verdict["result"] == "reject", "{verdict}");
+
+        cluster.join(Ipv4Addr::LOCALHOST.into(), None)?;
+        for (node, person) in few[3..7].iter_mut().enumerate() {
+            logs_in(cluster, node, person)?;
+        }
+        for node in &mut cluster.nodes {
+            ensure!(node.metric("quorate_key_id")? == 3.0);
+            node.kill()?;
+        }
+        cluster
+            .nodes
+            .iter()
+            .try_for_each(|node| former.are_not_in(&node.home))?;
+        fs::write(cluster.nodes[0].home.join("application.key"), stolen)?;
+        says(&cluster.nodes[0].try_quorate(&["run"])?, 3, "lacks application key 3")
+    });
+}
+
+/// A challenge can be answered, and a request repeated, under the next key. Returns a challenge that is still open.
+fn logins_span_a_switch(cluster: &Cluster, people: &mut [Person]) -> Result<(Application, Value)> {
+    let shop = Application::create(cluster, "shop")?;
+    let (here, there) = (&cluster.nodes[0], &cluster.nodes[1]);
+    let challenged = |person: &mut Person| -> Result<Value> {
+        let challenge = shop.judge(here, &json!({"user": person.name, "typed": PASSWORD}))?;
+        let state = challenge["state"].as_str().context("no challenge")?;
+        let name = format!("a-long-login-of-{}", person.name);
+        Ok(json!({"user": person.name, "typed": person.code(), "state": state, "idempotency_key": name}))
+    };
+    let (repeated, open) = (challenged(&mut people[0])?, challenged(&mut people[1])?);
+    let late = challenged(&mut people[2])?;
+    ensure!(shop.judge(here, &repeated)?["result"] == "accept");
+    here.quorate(&["key", "rotate", "--no-wait"])?;
+    reaches(there, "grace", 3)?;
+    for login in [repeated, open] {
+        let verdict = shop.judge(there, &login)?;
+        ensure!(verdict["result"] == "accept", "{login}: {verdict}");
+    }
+    Ok((shop, late))
+}

@@ -1,0 +1,144 @@
+//! Keys that are typed after the start, and keys that systemd hands over.
+
+use std::os::unix::fs::PermissionsExt;
+use std::{fs, net::Ipv4Addr};
+
+use anyhow::{Result, ensure};
+use cluster_tests::cluster::{audit_of, with_cluster_on};
+use cluster_tests::{Node, application::Application, limits, people, process, wait};
+use serde_json::json;
+
+use super::scan::Needles;
+use super::{ROTATE, ground, logs_in, reaches, says, typing};
+
+const PASSPHRASE: &str = "seven seals on a scroll";
+const NEXT: &str = "an eighth that nobody knew";
+
+fn configure(node: &Node, source: &str) -> Result<()> {
+    let file = format!("file = \"{}/application.key\"", node.home.display());
+    Ok(fs::write(node.config_file(), node.config().replace(&file, source))?)
+}
+
+#[test]
+fn a_sealed_node_votes_and_lets_nobody_in_until_it_has_its_passphrase() {
+    with_cluster_on(ground(), 1, |cluster| {
+        let mut node = cluster.prepare(Ipv4Addr::LOCALHOST.into(), None)?;
+        configure(&node, "unseal = true")?;
+        let (host, token) = (cluster.nodes[0].cluster.to_string(), cluster.join_token(0)?);
+        let join = ["join", &host, "--token", &token];
+        says(&typing(&node, "short", &join)?, 1, "too short")?;
+        says(&typing(&node, PASSPHRASE, &join)?, 0, "")?;
+        node.start()?;
+        cluster.nodes.push(node);
+        let (open, sealed) = (&cluster.nodes[0], &cluster.nodes[1]);
+        wait::until_ok("the sealed node to vote", limits::VOTER, || {
+            ensure!(cluster_tests::cluster::role_of(&sealed.status()?, 2) == Some("follower"));
+            Ok(())
+        })?;
+
+        // Of two voters, both are needed for every entry.
+        let mut people = people::import(&open.api(), "u", 4)?;
+        let shop = Application::create(cluster, "shop")?;
+        logs_in(cluster, 0, &mut people[0])?;
+        let mut client = cluster.passcode_client();
+        let request = people[1].login(client.secret());
+        ensure!(
+            cluster.ask(&mut client, 1, request)?.is_none(),
+            "a sealed node has answered"
+        );
+        let login = shop.ask(sealed, &json!({"user": people[1].name, "typed": people::PASSWORD}))?;
+        for answer in [
+            login,
+            shop.try_path(sealed, "GET", "users")?,
+            sealed.api().ask("GET", "/readyz?verbose", None)?,
+        ] {
+            ensure!(
+                answer.status == 503 && answer.body.to_string().contains("is sealed"),
+                "{}",
+                answer.body
+            );
+        }
+        says(&sealed.try_quorate(&["join-token", "create"])?, 4, "is sealed")?;
+        says(&open.try_quorate(&ROTATE)?, 3, "n2 is sealed")?;
+        says(&typing(sealed, NEXT, &["unseal"])?, 3, "passphrase is wrong")?;
+        ensure!(sealed.metric("quorate_sealed")? == 1.0 && open.metric("quorate_sealed")? == 0.0);
+
+        says(&typing(open, PASSPHRASE, &["unseal", "n2"])?, 0, "is unsealed")?;
+        says(&typing(sealed, NEXT, &["unseal"])?, 3, "not sealed")?;
+        sealed.ready()?;
+        logs_in(cluster, 1, &mut people[2])?;
+        ensure!(audit_of(&open.api(), "kind=node_unsealed")?.len() == 1);
+        sealed.quorate(&["key", "rotate", "--no-wait"])?;
+
+        // The new key is on disk under the passphrase, which can be changed. Unsealing needs no quorum.
+        cluster.nodes.iter_mut().try_for_each(Node::kill)?;
+        let node = &mut cluster.nodes[1];
+        let file = node.data_dir().join("certificates/keys.sealed");
+        let import = ["key", "import", &file.to_string_lossy()];
+        says(
+            &typing(node, &format!("{NEXT}\n{NEXT}"), &import)?,
+            1,
+            "wrong passphrase",
+        )?;
+        says(&typing(node, &format!("{PASSPHRASE}\n{NEXT}"), &import)?, 0, "stored")?;
+        node.start()?;
+        wait::until_ok("the node to listen", limits::READY, || node.status())?;
+        says(&typing(node, PASSPHRASE, &["unseal"])?, 3, "passphrase is wrong")?;
+        says(&typing(node, NEXT, &["unseal"])?, 0, "is unsealed")?;
+        cluster.restart(0)?;
+        reaches(&cluster.nodes[1], "grace", 2)?;
+        logs_in(cluster, 1, &mut people[3])?;
+
+        cluster.nodes[1].kill()?;
+        ensure!(
+            !file.with_extension("former").exists(),
+            "the former passphrase still opens a file"
+        );
+        let mut secrets = Needles::default();
+        secrets.add_keys(&cluster.nodes[0].home.join("application.key"))?;
+        secrets.add(PASSPHRASE.as_bytes());
+        secrets.add(NEXT.as_bytes());
+        secrets.are_not_in(&cluster.nodes[1].home)
+    });
+}
+
+#[test]
+fn a_credential_is_rotated_to_the_key_that_the_operator_has_added() {
+    with_cluster_on(ground(), 1, |cluster| {
+        let mut people = people::import(&cluster.api()?, "u", 1)?;
+        let node = &mut cluster.nodes[0];
+        node.stop()?;
+        configure(node, "credential = \"application.key\"")?;
+        says(&node.try_quorate(&["run"])?, 1, "LoadCredential=application.key")?;
+        // What systemd does for `LoadCredential=`.
+        let (service, credential) = (node.home.join("service"), node.home.join("application.key"));
+        let (folder, program) = (node.home.display(), process::quorate()?);
+        fs::write(
+            &service,
+            format!(
+                "#!/bin/sh\nCREDENTIALS_DIRECTORY={folder} exec {} \"$@\"\n",
+                program.display()
+            ),
+        )?;
+        fs::set_permissions(&service, fs::Permissions::from_mode(0o700))?;
+        node.program = Some(service);
+        node.start()?;
+        node.ready()?;
+        says(&node.try_quorate(&ROTATE)?, 3, "quorate key generate")?;
+
+        let new = node.quorate(&["key", "generate"])?;
+        fs::write(&credential, fs::read_to_string(&credential)? + &new)?;
+        node.stop()?;
+        node.start()?;
+        node.ready()?;
+        ensure!(node.metric("quorate_key_id")? == 1.0);
+        node.quorate(&ROTATE)?;
+        says(&node.try_quorate(&ROTATE)?, 3, "quorate key generate")?;
+
+        // The former key is no longer needed.
+        node.kill()?;
+        fs::write(&credential, new)?;
+        cluster.restart(0)?;
+        logs_in(cluster, 0, &mut people[0])
+    });
+}

@@ -1,0 +1,76 @@
+//! The application key. No request or response contains it.
+
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+use crate::Confidential;
+
+/// Which application key is in use, and how far its rotation has come.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct KeyStatus {
+    /// The number of the key that seals.
+    pub key: u32,
+    pub phase: KeyPhase,
+    /// Secrets that are still sealed with a former key.
+    pub remaining: u64,
+    pub nodes: Vec<NodeKey>,
+}
+
+/// A rotation goes through these in their order.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum KeyPhase {
+    /// Secrets are being sealed anew.
+    Resealing,
+    /// Logins that began under a former key can still end.
+    Grace,
+    /// Former keys are retired; some node has yet to delete its old log and snapshots.
+    Cleaning,
+    /// No rotation is in progress.
+    Settled,
+}
+
+/// One node, as far as the key is concerned.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct NodeKey {
+    pub id: u64,
+    pub name: String,
+    pub state: NodeKeyState,
+    /// The highest number among its keys; 0 if that is not known.
+    pub newest: u32,
+    /// Whether its log and snapshots are free of what former keys have sealed.
+    pub clean: bool,
+}
+
+/// Whether a node has the key.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum NodeKeyState {
+    Unsealed,
+    /// Unsealed, but it cannot store a new key by itself.
+    ReadOnly,
+    Sealed,
+    NoAnswer,
+    /// It never has the key.
+    Witness,
+}
+
+/// Rotates the application key.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct RotateKey {
+    /// How long logins in progress may still use the former key; at most an hour. Default: as long as a challenge can
+    /// be answered.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub grace_ms: Option<u64>,
+}
+
+/// Gives a sealed node its passphrase.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct Unseal {
+    /// Name or number. Default: the node that receives the request.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub node: Option<String>,
+    pub passphrase: Confidential,
+}

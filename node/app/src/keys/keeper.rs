@@ -1,0 +1,144 @@
+//! Carries a rotation from its switch to its end.
+
+use std::time::Duration;
+
+use quorate_core::command::{KeyStep, Resealed};
+use quorate_core::{Sealed, SealedPlace, State};
+use quorate_seal::{Aad, Field};
+use tokio::time::{Instant, sleep};
+
+use super::{Keys, follow};
+use crate::administer::ca_key_aad;
+use crate::ports::random;
+use crate::{AdminError, limits};
+
+impl Keys {
+    /// Does this node's part in every rotation. Runs on every node, also without a key. Never returns.
+    pub async fn run(&self) {
+        tokio::join!(self.keep_ring(), self.keep_state(), self.keep_files());
+    }
+
+    async fn keep_ring(&self) {
+        loop {
+            follow(&self.deps.keys, &self.deps.replica.state());
+            sleep(limits::KEY_INTERVAL).await;
+        }
+    }
+
+    /// The grace is measured by each node's monotonic clock, from when it saw the switch.
+    async fn keep_state(&self) {
+        let (mut key, mut since, mut is_resealed) = (0, Instant::now(), false);
+        loop {
+            sleep(limits::KEY_INTERVAL).await;
+            let Some(keys) = self
+                .deps
+                .replica
+                .state()
+                .keys()
+                .filter(|keys| keys.is_rotating())
+                .cloned()
+            else {
+                continue;
+            };
+            if key != keys.current {
+                (key, since, is_resealed) = (keys.current, Instant::now(), false);
+            }
+            if self.deps.replica.status().leader != Some(self.deps.node) || self.deps.keys.current_id().0 != key {
+                continue;
+            }
+            if !is_resealed {
+                is_resealed = self.reseal_all(key).await.is_ok();
+            } else if since.elapsed() >= Duration::from_millis(keys.grace_ms).max(limits::KEY_GRACE_MIN) {
+                // Refused if a command that was under way has brought in another old value.
+                is_resealed = self.step(key, KeyStep::Retire).await.is_ok();
+            }
+        }
+    }
+
+    async fn keep_files(&self) {
+        let mut erased = None;
+        loop {
+            sleep(limits::KEY_INTERVAL).await;
+            let keys = self.deps.replica.state().keys().cloned();
+            let Some(keys) = keys.filter(|keys| !keys.is_rotating() && !keys.clean.contains(&self.deps.node)) else {
+                continue;
+            };
+            if erased == Some(keys.current) {
+                let _ = self.step(keys.current, KeyStep::Cleaned).await;
+            } else if !self.deps.replica.status().disk.short && self.port.erase_history().await {
+                erased = Some(keys.current);
+            }
+        }
+    }
+
+    /// One command at a time, so that logins get their turn in between.
+    async fn reseal_all(&self, key: u32) -> Result<(), AdminError> {
+        let state = self.deps.replica.state();
+        let mut old: Box<dyn Iterator<Item = _> + Send> = Box::new(state.not_sealed_by(key));
+        let mut unreadable = None;
+        loop {
+            let (mut batch, mut bytes) = (Vec::new(), 0);
+            while bytes < limits::RESEAL_BYTES
+                && let Some((place, sealed)) = old.next()
+            {
+                match self.reseal(&state, place, sealed) {
+                    Some(value) => {
+                        bytes += sealed.as_bytes().len();
+                        batch.push(value);
+                    }
+                    None => unreadable = Some(place),
+                }
+            }
+            if batch.is_empty() {
+                break;
+            }
+            self.step(key, KeyStep::Reseal(batch.into())).await?;
+        }
+        if let Some(place) = unreadable {
+            tracing::error!(
+                ?place,
+                "the key rotation waits for a secret that cannot be decrypted; replace or delete it"
+            );
+            sleep(limits::KEY_STUCK_PAUSE).await;
+        }
+        Ok(())
+    }
+
+    fn reseal(&self, state: &State, place: SealedPlace, former: &Sealed) -> Option<Resealed> {
+        let aad = aad_of(state, place)?;
+        let plain = self.deps.keys.open(aad, former.as_bytes()).ok()?;
+        Some(Resealed {
+            place,
+            former: former.digest(),
+            sealed: self.deps.keys.seal(random(&*self.deps.entropy), aad, &plain).into(),
+        })
+    }
+
+    async fn step(&self, key: u32, step: KeyStep) -> Result<(), AdminError> {
+        let command = self.command(key, step);
+        let taken = self
+            .administrator
+            .submit(&command, limits::ADMINISTRATION_DEADLINE)
+            .await;
+        taken
+            .map(drop)
+            .inspect_err(|error| tracing::debug!(%error, "a step of the key rotation failed; retrying"))
+    }
+}
+
+fn aad_of(state: &State, place: SealedPlace) -> Option<Aad> {
+    let (field, record) = match place {
+        SealedPlace::Authority => return Some(ca_key_aad(&state.cluster()?.id)),
+        SealedPlace::Password(id) => (Field::UserPassword, id.0),
+        SealedPlace::Pin(id) => (Field::UserPin, id.0),
+        SealedPlace::Remembered(id) => (Field::RememberedPassword, id.0),
+        SealedPlace::Token(id) => (Field::TokenSecret, id.0),
+        SealedPlace::SentCode(_, id) => (Field::SentCode, id.0),
+        SealedPlace::Client(id) => (Field::ClientSecret, id.0),
+        SealedPlace::Directory(id) => (Field::DirectorySettings, id.0),
+        SealedPlace::Gateway(id) => (Field::GatewaySettings, id.0),
+        SealedPlace::ApiToken(id) => (Field::ApiTokenVerifier, id.0),
+        SealedPlace::JoinToken(id) => (Field::JoinTokenSecret, id.0),
+    };
+    Some(Aad { field, record })
+}

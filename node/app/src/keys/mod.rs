@@ -1,0 +1,171 @@
+//! The application key of a running node: unsealing it, and rotating it.
+//!
+//! ```text
+//! hand out ──► Switch ──► Reseal … ──► Retire ──► Cleaned
+//! rotate.rs               keeper.rs: the leader   keeper.rs: every node
+//! ```
+//!
+//! A key never enters the log: whoever has the former key and a later disk could read it there. It is sent to the
+//! address of each member, and is never part of an answer. After `Switch`, all progress is in the replicated state, so
+//! a rotation goes on after any crash.
+//!
+//! Caveat: a rotation that fails while the key is handed out leaves an unused key in some key files.
+
+mod keeper;
+mod rotate;
+mod talk;
+
+use std::sync::Arc;
+
+use async_trait::async_trait;
+use quorate_core::command::{KeepKey, KeyStep};
+use quorate_core::{Actor, Command, NodeId, Permission, State};
+use quorate_seal::{KeyId, KeyRing};
+use tokio::time::Instant;
+
+use self::talk::Question;
+pub use self::talk::{Holder, Holding};
+use crate::administer::is_key_of;
+use crate::ports::Deps;
+use crate::{AdminError, Administrator, limits};
+
+/// Where a node keeps its keys between starts. Errors are sentences for the operator.
+#[async_trait]
+pub trait KeyStore: Send + Sync + 'static {
+    /// Whether [`KeyStore::replace`] can be expected to work.
+    fn is_writable(&self) -> bool;
+
+    /// Stores these keys, all or nothing. When it returns, they survive a power cut.
+    async fn replace(&self, ring: KeyRing) -> Result<(), String>;
+
+    /// The keys under this passphrase; none if it is wrong.
+    async fn unlock(&self, passphrase: &str) -> Result<Option<KeyRing>, String>;
+}
+
+/// The other nodes, and this node's log.
+#[async_trait]
+pub trait KeyPort: Send + Sync + 'static {
+    /// Has a member's [`Keys::answer`] called; none if it does not answer.
+    async fn ask(&self, node: NodeId, question: &[u8], deadline: Instant) -> Option<Vec<u8>>;
+
+    /// Deletes all entries and snapshots so far from this node's files. Returns whether that is done.
+    async fn erase_history(&self) -> bool;
+}
+
+/// Why a node that waits for its passphrase serves nobody.
+pub const SEALED: &str = "this node is sealed and lets nobody in; run `quorate unseal` on it";
+
+/// The use cases of the application key.
+pub struct Keys {
+    deps: Deps,
+    administrator: Administrator,
+    store: Arc<dyn KeyStore>,
+    port: Arc<dyn KeyPort>,
+    /// Held while the store is in use: one change, and one guess of the passphrase, at a time.
+    storing: tokio::sync::Mutex<()>,
+}
+
+impl Keys {
+    #[must_use]
+    pub fn new(deps: &Deps, store: Arc<dyn KeyStore>, port: Arc<dyn KeyPort>) -> Self {
+        follow(&deps.keys, &deps.replica.state());
+        Self {
+            deps: deps.clone(),
+            administrator: Administrator::new(deps.clone()),
+            store,
+            port,
+            storing: tokio::sync::Mutex::default(),
+        }
+    }
+
+    /// The number of the key that seals, as far as this node has applied the log.
+    #[must_use]
+    pub fn current(&self) -> u32 {
+        let state = self.deps.replica.state();
+        let founded_with = state.cluster().map_or(0, |cluster| cluster.ca_key.key());
+        state.keys().map_or(founded_with, |keys| keys.current)
+    }
+
+    /// Whether a former key is still accepted.
+    #[must_use]
+    pub fn is_rotating(&self) -> bool {
+        self.deps.replica.state().keys().is_some_and(|keys| keys.is_rotating())
+    }
+
+    /// Whether this node has no key at all.
+    #[must_use]
+    pub fn is_keyless(&self) -> bool {
+        self.deps.keys.ids().next().is_none()
+    }
+
+    /// Why this node serves nobody, and the remedy; none if it has the current key.
+    #[must_use]
+    pub fn hindrance(&self) -> Option<String> {
+        self.deps.keys.is_empty().then(|| match self.is_keyless() {
+            true => SEALED.to_owned(),
+            false => format!(
+                "this node lacks application key {}; give it the key file of another node, and restart it",
+                self.current()
+            ),
+        })
+    }
+
+    /// Gives a node its passphrase. This needs no quorum; without one, only the node's log records it.
+    ///
+    /// # Errors
+    /// [`AdminError::Key`] if the passphrase is wrong, or the node is not sealed or does not answer.
+    pub async fn unseal(&self, actor: Actor, node: NodeId, passphrase: &str) -> Result<(), AdminError> {
+        self.administrator.permit(actor, Permission::ManageCluster)?;
+        let holding = self.ask(node, &Question::Unseal(passphrase)).await;
+        let holding = holding.map_err(|why| AdminError::Key(format!("The node was not unsealed: {why}")))?;
+        if holding.is_sealed {
+            return Err(AdminError::Key(
+                "The passphrase is wrong; the node stays sealed".to_owned(),
+            ));
+        }
+        let record = self.command(self.current(), KeyStep::Unsealed(actor, node));
+        if let Err(error) = self.administrator.submit(&record, limits::KEY_REPORT_PATIENCE).await {
+            tracing::warn!(%error, ?actor, %node, "a node was unsealed, but the audit may not say so");
+        }
+        Ok(())
+    }
+
+    /// A wrong passphrase is no error here: the node just stays sealed.
+    async fn unseal_here(&self, passphrase: &str) -> Result<(), String> {
+        let _storing = self.storing.lock().await;
+        if !self.is_keyless() {
+            return Err(self.hindrance().unwrap_or_else(|| "it is not sealed".to_owned()));
+        }
+        let Some(ring) = self.store.unlock(passphrase).await? else {
+            tracing::warn!("a wrong passphrase was given; this node stays sealed");
+            return Ok(());
+        };
+        let state = self.deps.replica.state();
+        follow(&ring, &state);
+        if state.cluster().is_some() && !is_key_of(&ring, &state) {
+            return Err("its keys are outdated or of another cluster; see `quorate key import --help`".to_owned());
+        }
+        self.deps.keys.add(&ring).map_err(|error| error.to_string())?;
+        self.deps.keys.select(ring.current_id());
+        tracing::info!("this node is unsealed");
+        Ok(())
+    }
+
+    fn command(&self, key: u32, step: KeyStep) -> Command {
+        let node = self.deps.node;
+        Command::KeepKey(KeepKey { node, key, step })
+    }
+}
+
+/// A cluster that is founded again uses the newest key: a former one may have been retired because it was stolen.
+pub fn select_for_restore(ring: &KeyRing) {
+    ring.select(ring.ids().max().unwrap_or(ring.current_id()));
+}
+
+/// Makes the ring use the keys that the state names.
+fn follow(ring: &KeyRing, state: &State) {
+    if let Some(keys) = state.keys() {
+        ring.select(KeyId(keys.current));
+        ring.retire_before(KeyId(keys.oldest));
+    }
+}

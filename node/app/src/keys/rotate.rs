@@ -1,0 +1,126 @@
+//! Begins a rotation: every node stores the new key, and only then does the cluster switch to it.
+//!
+//! A node refuses a second key under the same number. So of two rotations at once, at most one gets its key to all.
+
+use quorate_core::command::KeyStep;
+use quorate_core::{Actor, Level, NodeId, Permission, State};
+use quorate_seal::{Aad, Field, KeyId, KeyRing};
+use tokio::time::Instant;
+use zeroize::Zeroizing;
+
+use super::Keys;
+use super::talk::{Holder, Question};
+use crate::ports::random;
+use crate::{AdminError, limits};
+
+impl Keys {
+    /// Switches to a new key, and returns its number. The rest follows in the background; former keys are accepted for
+    /// `grace_ms` more, by default as long as a challenge can be answered.
+    ///
+    /// # Errors
+    /// [`AdminError::Key`] names the node that cannot take the key. The current key stays in use then.
+    pub async fn rotate(&self, actor: Actor, grace_ms: Option<u64>) -> Result<u32, AdminError> {
+        let replica = &self.deps.replica;
+        replica
+            .barrier(Instant::now() + limits::ADMINISTRATION_DEADLINE)
+            .await?;
+        self.administrator.permit(actor, Permission::ManageCluster)?;
+        if replica.state().level() < Level::SECOND {
+            return Err(AdminError::LevelTooLow);
+        }
+        let grace_ms = grace_ms.unwrap_or_else(|| longest_challenge_ms(&replica.state()));
+        if grace_ms > limits::KEY_GRACE_MS_MAX {
+            return Err(AdminError::field("grace_ms", "is too long", "at most one hour"));
+        }
+        let holders = self.holders().await;
+        let key = self.hand_out(&holders).await;
+        let key = key.map_err(|why| AdminError::Key(format!("The key was not rotated: {why}")))?;
+        let holders = holders.iter().map(|holder| holder.id).collect();
+        let switch = self.command(
+            key,
+            KeyStep::Switch {
+                actor,
+                holders,
+                grace_ms,
+            },
+        );
+        self.administrator
+            .submit(&switch, limits::ADMINISTRATION_DEADLINE)
+            .await?;
+        Ok(key)
+    }
+
+    async fn hand_out(&self, holders: &[Holder]) -> Result<u32, String> {
+        let new = self.next_key(holders)?;
+        for Holder { id, name, .. } in holders {
+            let nonce = random(&*self.deps.entropy);
+            let sealed = self.deps.keys.seal(nonce, addressed_to(*id), new.to_text().as_bytes());
+            let taken = self.ask(*id, &Question::Take(&sealed)).await;
+            taken.map_err(|why| format!("{name} did not store the new key: {why}"))?;
+        }
+        Ok(new.current_id().0)
+    }
+
+    /// A random key; or, if a node cannot store one, the key that the operator has put in place.
+    fn next_key(&self, holders: &[Holder]) -> Result<KeyRing, String> {
+        let (mut newest, mut read_only) = (0, None);
+        for Holder { name, holding, .. } in holders {
+            let holding = holding.ok_or_else(|| format!("{name} does not answer; start it, or remove it"))?;
+            if holding.is_sealed {
+                return Err(format!("{name} is sealed; unseal it, or remove it"));
+            }
+            newest = newest.max(holding.newest);
+            if !holding.is_writable {
+                read_only = Some((name, holding.newest));
+            }
+        }
+        if let Some((name, supplied)) = read_only {
+            let unused = self
+                .deps
+                .keys
+                .only(KeyId(supplied))
+                .filter(|_| supplied > self.current());
+            return unused.ok_or_else(|| {
+                format!(
+                    "the key of {name} is read-only; add a new one on every node, see `quorate key generate --help`"
+                )
+            });
+        }
+        let id = newest
+            .checked_add(1)
+            .ok_or("the key file has the highest possible number")?;
+        let mut bytes = Zeroizing::new([0; 32]);
+        self.deps.entropy.fill(&mut *bytes);
+        Ok(KeyRing::new(KeyId(id), bytes))
+    }
+
+    /// Stores a new key: on disk first, so that this node never uses a key that a crash would take from it.
+    pub(super) async fn take(&self, sealed: &[u8]) -> Result<(), String> {
+        let _storing = self.storing.lock().await;
+        let ring = &self.deps.keys;
+        let text = ring
+            .open(addressed_to(self.deps.node), sealed)
+            .map_err(|error| error.to_string())?;
+        let new = KeyRing::from_text(str::from_utf8(&text).unwrap_or_default()).map_err(|error| error.to_string())?;
+        let both = ring.with(&new).map_err(|error| error.to_string())?;
+        if both.ids().count() > ring.ids().count() {
+            self.store.replace(both).await?;
+        }
+        ring.add(&new).map_err(|error| error.to_string())
+    }
+}
+
+fn longest_challenge_ms(state: &State) -> u64 {
+    let own = state
+        .applications()
+        .filter_map(|application| application.own.challenge_ms);
+    own.fold(state.policy().challenge_ms, u64::max)
+}
+
+/// A node's certificate alone is not enough to receive a key: it lies unprotected on the disk of a sealed node.
+fn addressed_to(node: NodeId) -> Aad {
+    Aad {
+        field: Field::KeyRing,
+        record: node.0,
+    }
+}

@@ -1,0 +1,98 @@
+//! The application key: its rotation, and nodes that wait for their passphrase.
+
+use quorate_api::{KeyPhase, KeyStatus, NodeKey, NodeKeyState};
+
+use crate::prelude::*;
+
+pub(super) fn routes(routes: Routes) -> Routes {
+    routes
+        .page("/key", Permission::ReadCluster, show)
+        .dangerous("/key/rotate", Permission::ManageCluster, rotate)
+        .change("/key/unseal", Permission::ManageCluster, unseal)
+}
+
+async fn show(visit: Visit) -> Outcome {
+    let status = visit.api(SHOW_KEY).call().await?;
+    let may = visit.may(Permission::ManageCluster);
+    // A sealed node prevents a rotation, so one form is enough.
+    let card = match sealed(&status).next() {
+        Some(_) => unseal_card(unseal_form(&visit, &status)),
+        None => rotate_card(rotate_form(&visit)),
+    };
+    visit.show(page(&status).part(Html::all(may.then_some(card))))
+}
+
+async fn rotate(visit: Visit) -> Outcome {
+    let form = rotate_form(&visit);
+    let Err(refused) = visit.api(ROTATE_KEY).form(&form).await else {
+        return visit.done(
+            "/key",
+            t("A new key is in use. Copy it from a node to your safe place: new backups need it."),
+        );
+    };
+    let status = visit.api(SHOW_KEY).call().await?;
+    visit.show(page(&status).part(rotate_card(form.refused(&refused))))
+}
+
+async fn unseal(visit: Visit) -> Outcome {
+    let status = visit.api(SHOW_KEY).call().await?;
+    let form = unseal_form(&visit, &status);
+    match visit.api(UNSEAL).form(&form).await {
+        Ok(_) => visit.done("/key", t("The node is unsealed.")),
+        Err(refused) => visit.show(page(&status).part(unseal_card(form.refused(&refused)))),
+    }
+}
+
+fn page(status: &KeyStatus) -> Page {
+    let phase = match status.phase {
+        KeyPhase::Resealing => Some(t("Secrets left to seal anew: {count}").with("count", status.remaining)),
+        KeyPhase::Grace => Some(t("Logins that began under the former key can still end.")),
+        KeyPhase::Cleaning => Some(t("The nodes are deleting their old files.")),
+        KeyPhase::Settled => None,
+    };
+    Page::new(t("Application key"))
+        .lead(t("Key {number} is in use").with("number", status.key))
+        .part(Html::all(phase.map(Notice::warning)))
+        .part(Table::new([t("Node"), t("State")], status.nodes.iter().map(row)))
+}
+
+fn row(node: &NodeKey) -> [Html; 2] {
+    let badge = match node.state {
+        NodeKeyState::Unsealed => Badge(Tone::Good, t("Unsealed")),
+        NodeKeyState::ReadOnly => Badge(Tone::Good, t("Unsealed, key is read-only")),
+        NodeKeyState::Sealed => Badge(Tone::Bad, t("Sealed, needs its passphrase")),
+        NodeKeyState::NoAnswer => Badge(Tone::Bad, t("No answer")),
+        NodeKeyState::Witness => Badge(Tone::Good, t("Witness")),
+    };
+    [(&node.name).html(), badge.html()]
+}
+
+fn sealed(status: &KeyStatus) -> impl Iterator<Item = &NodeKey> {
+    status.nodes.iter().filter(|node| node.state == NodeKeyState::Sealed)
+}
+
+fn rotate_form(visit: &Visit) -> Form {
+    let grace = Field::duration("grace_ms", t("Accept the former key for")).hint(t(
+        "If empty, logins in progress can end. Enter 0 if the key was stolen.",
+    ));
+    Form::new(visit, "/key/rotate", t("Rotate the key"), vec![grace])
+}
+
+fn rotate_card(form: Form) -> Card {
+    Card::new(t("Key rotation"))
+        .lead(t(
+            "All secrets are sealed anew while logins go on. Then all sessions of the console end.",
+        ))
+        .part(form)
+}
+
+fn unseal_form(visit: &Visit, status: &KeyStatus) -> Form {
+    let nodes = sealed(status).map(|node| (node.id, Text::Said(node.name.clone())));
+    let passphrase = Field::password("passphrase", t("Passphrase")).autocomplete("off");
+    let fields = vec![Field::choice("node", t("Node"), nodes), passphrase.required()];
+    Form::new(visit, "/key/unseal", t("Unseal"), fields)
+}
+
+fn unseal_card(form: Form) -> Card {
+    Card::new(t("Unseal")).part(form)
+}

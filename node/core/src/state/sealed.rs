@@ -1,0 +1,176 @@
+//! Every sealed value in the state, for rotations of the application key. A new sealed field is added three times:
+//! where it is found, where it is replaced, and where an event brings it in.
+
+use std::sync::Arc;
+
+use minicbor::{Decode, Encode};
+
+use crate::{
+    command::Resealed,
+    event::Event,
+    ids::{ApiTokenId, ClientId, CodeId, DirectoryId, GatewayId, JoinTokenId, Sealed, TokenId, UserId},
+    records::{Cluster, Former, KeysInUse, User},
+    state::{State, expiring::Expiring},
+};
+
+/// Where a sealed value is.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
+pub enum SealedPlace {
+    /// The key of the cluster's CA.
+    #[n(0)]
+    Authority,
+    /// A user's password, or a former one.
+    #[n(1)]
+    Password(#[n(0)] UserId),
+    /// A user's PIN.
+    #[n(2)]
+    Pin(#[n(0)] UserId),
+    /// A password that a user's directory has accepted.
+    #[n(3)]
+    Remembered(#[n(0)] UserId),
+    /// A token's secret.
+    #[n(4)]
+    Token(#[n(0)] TokenId),
+    /// The code that was sent to a token.
+    #[n(5)]
+    SentCode(#[n(0)] TokenId, #[n(1)] CodeId),
+    /// A client's secrets, also as a pending change would restore them.
+    #[n(6)]
+    Client(#[n(0)] ClientId),
+    /// A directory's settings, also as a pending change would restore them.
+    #[n(7)]
+    Directory(#[n(0)] DirectoryId),
+    /// A gateway's settings.
+    #[n(8)]
+    Gateway(#[n(0)] GatewayId),
+    /// An API token's verifier.
+    #[n(9)]
+    ApiToken(#[n(0)] ApiTokenId),
+    /// A join token's secret.
+    #[n(10)]
+    JoinToken(#[n(0)] JoinTokenId),
+}
+
+impl State {
+    /// The application keys in use; none until the first rotation.
+    pub fn keys(&self) -> Option<&KeysInUse> {
+        self.cluster()?.keys.as_ref()
+    }
+
+    /// Every value that another key than this one has sealed.
+    pub fn not_sealed_by(&self, key: u32) -> impl Iterator<Item = (SealedPlace, &Sealed)> {
+        use SealedPlace::*;
+        let former_clients = self.pending().filter_map(|pending| match &pending.former {
+            Former::Client(client) => Some(&**client),
+            Former::Directory(_) | Former::Rule { .. } | Former::Policy(_) | Former::Application(_) => None,
+        });
+        let former_directories = self.pending().filter_map(|pending| match &pending.former {
+            Former::Directory(directory) => Some(&**directory),
+            Former::Client(_) | Former::Rule { .. } | Former::Policy(_) | Former::Application(_) => None,
+        });
+        let clients = self.clients.values().map(|it| &**it).chain(former_clients);
+        let directories = self.directories.values().map(|it| &**it).chain(former_directories);
+        let codes = self.memory.sent_codes.rows().iter();
+        (self.cluster.iter().map(|it| (Authority, &it.ca_key)))
+            .chain(clients.flat_map(|it| it.secrets.iter().map(move |secret| (Client(it.id), secret))))
+            .chain(directories.map(|it| (Directory(it.id), &it.adapter)))
+            .chain(self.gateways.values().map(|it| (Gateway(it.id), &it.adapter)))
+            .chain(self.api_tokens.values().map(|it| (ApiToken(it.id), &it.verifier)))
+            .chain(self.join_tokens.values().map(|it| (JoinToken(it.id), &it.secret)))
+            .chain(self.users.values().flat_map(|it| of_user(it)))
+            .chain(self.tokens.values().map(|it| (Token(it.id), &it.secret)))
+            .chain(codes.map(|(token, row)| (SentCode(*token, row.value.id), &row.value.verifier)))
+            .filter(move |(_, sealed)| !sealed.0.is_empty() && sealed.key() != key)
+    }
+
+    /// Replaces a value if it is still there. No revision changes, because its content stays the same.
+    pub(crate) fn reseal(&mut self, new: &Resealed) {
+        let swap = |held: &mut Sealed| {
+            if held.digest() == new.former {
+                held.clone_from(&new.sealed);
+            }
+        };
+        match new.place {
+            SealedPlace::Authority => edit(self.cluster.as_mut(), |it| swap(&mut it.ca_key)),
+            SealedPlace::Password(id) => self.with_user(id, |it| {
+                it.password.iter_mut().chain(&mut it.former_passwords).for_each(swap);
+            }),
+            SealedPlace::Pin(id) => self.with_user(id, |it| it.pin.iter_mut().for_each(|it| swap(&mut it.verifier))),
+            SealedPlace::Remembered(id) => self.with_user(id, |it| {
+                it.remembered.iter_mut().for_each(|it| swap(&mut it.verifier));
+            }),
+            SealedPlace::Token(id) => self.with_token(id, |it| swap(&mut it.secret)),
+            SealedPlace::SentCode(id, _) => edit(self.memory.sent_codes.find_mut(&id), |it| swap(&mut it.verifier)),
+            SealedPlace::Client(id) => {
+                edit(self.clients.get_mut(&id), |it| {
+                    it.settings.secrets.iter_mut().for_each(swap)
+                });
+                self.reseal_pending(swap);
+            }
+            SealedPlace::Directory(id) => {
+                edit(self.directories.get_mut(&id), |it| swap(&mut it.settings.adapter));
+                self.reseal_pending(swap);
+            }
+            SealedPlace::Gateway(id) => edit(self.gateways.get_mut(&id), |it| swap(&mut it.settings.adapter)),
+            SealedPlace::ApiToken(id) => edit(self.api_tokens.get_mut(&id), |it| swap(&mut it.verifier)),
+            SealedPlace::JoinToken(id) => edit(self.join_tokens.get_mut(&id), |it| swap(&mut it.secret)),
+        }
+    }
+
+    /// A copy gets the same bytes as its original, or the audit would take an undo for a new secret.
+    fn reseal_pending(&mut self, swap: impl Fn(&mut Sealed)) {
+        for id in Vec::from_iter(self.pending.keys().copied()) {
+            edit(self.pending.get_mut(&id), |pending| match &mut pending.former {
+                Former::Client(client) => client.settings.secrets.iter_mut().for_each(&swap),
+                Former::Directory(directory) => swap(&mut directory.settings.adapter),
+                Former::Rule { .. } | Former::Policy(_) | Former::Application(_) => {}
+            });
+        }
+    }
+
+    pub(crate) fn put_keys(&mut self, keys: KeysInUse) {
+        edit(self.cluster.as_mut(), |cluster: &mut Cluster| cluster.keys = Some(keys));
+    }
+
+    pub(crate) fn end_all_sessions(&mut self) {
+        self.memory.sessions = Expiring::default();
+        self.memory.session_offers = Expiring::default();
+    }
+
+    /// Whether the event would store what a retired key has sealed: its command was made before a rotation ended.
+    pub(crate) fn would_revive_key(&self, event: &Event) -> bool {
+        let Some(keys) = self.keys() else { return false };
+        let is_retired = |sealed: &Sealed| !sealed.0.is_empty() && sealed.key() < keys.oldest;
+        match event {
+            Event::UserSaved(user) => of_user(user).any(|(_, sealed)| is_retired(sealed)),
+            Event::PasswordRemembered { remembered, .. } => is_retired(&remembered.verifier),
+            Event::PasswordRehashed { verifier, .. } => is_retired(verifier),
+            Event::TokenSaved(token) => is_retired(&token.secret),
+            Event::CodeQueued { code, .. } => is_retired(&code.verifier),
+            Event::ClientSaved(client) => client.secrets.iter().any(is_retired),
+            Event::DirectorySaved(directory) => is_retired(&directory.adapter),
+            Event::GatewaySaved(gateway) => is_retired(&gateway.adapter),
+            Event::ApiTokenSaved(token) => is_retired(&token.verifier),
+            Event::JoinTokenIssued { token, .. } => is_retired(&token.secret),
+            Event::AuthorityAdministered { cluster, .. } => is_retired(&cluster.ca_key),
+            _ => false,
+        }
+    }
+}
+
+fn of_user(user: &User) -> impl Iterator<Item = (SealedPlace, &Sealed)> {
+    let passwords = user.password.iter().chain(&user.former_passwords);
+    (passwords.map(|sealed| (SealedPlace::Password(user.id), sealed)))
+        .chain(user.pin.iter().map(|it| (SealedPlace::Pin(user.id), &it.verifier)))
+        .chain(
+            user.remembered
+                .iter()
+                .map(|it| (SealedPlace::Remembered(user.id), &it.verifier)),
+        )
+}
+
+fn edit<T: Clone>(record: Option<&mut Arc<T>>, change: impl FnOnce(&mut T)) {
+    if let Some(record) = record {
+        change(Arc::make_mut(record));
+    }
+}

@@ -1,0 +1,217 @@
+//! `quorate key` and `quorate unseal`: the application key.
+
+use std::path::{Path, PathBuf};
+
+use clap::{Args, Subcommand};
+use quorate_api::{Confidential, KeyPhase, KeyStatus, NodeKeyState, RotateKey, endpoints};
+use quorate_seal::KeyId;
+
+use crate::boot;
+use crate::cli::{
+    Context,
+    admin::{self, sure::Sure},
+    api::{Api, Connection},
+    exit::{Done, Exit, Failure},
+    limits, node,
+    output::{self, Table, facts},
+    terminal,
+};
+use crate::config::{Config, KeySource};
+
+/// Show, rotate and store the application key
+#[derive(Debug, Args)]
+#[command(after_help = "\
+Examples:
+  quorate key status
+  quorate key rotate
+  quorate key rotate --grace 0     # the key was stolen")]
+pub struct KeyCommand {
+    #[command(flatten)]
+    at: Connection,
+    #[command(subcommand)]
+    action: Action,
+}
+
+#[derive(Debug, Subcommand)]
+enum Action {
+    /// Show which key is in use, and which nodes are sealed
+    Status,
+    /// Switch to a new key and seal everything anew, while logins go on
+    ///
+    /// Every node that has the key must be up and unsealed. Once begun, the rotation goes on without this command. At
+    /// its end, all sessions of the console end.
+    Rotate {
+        /// How long logins in progress may still use the former key [default: as long as a challenge can be answered]
+        #[arg(long, value_name = "SECONDS", value_parser = clap::value_parser!(u64).range(..=3_600))]
+        grace: Option<u64>,
+        /// Return as soon as the new key is in use
+        #[arg(long)]
+        no_wait: bool,
+        #[command(flatten)]
+        sure: Sure,
+    },
+    /// Print a new key, for nodes whose key is read-only
+    ///
+    /// Append it to the key file or credential of every node, restart the nodes one at a time, then run `quorate key
+    /// rotate`.
+    Generate,
+    /// Store the key of a stopped node as its configuration says, or change its passphrase
+    ///
+    /// Passphrases are asked for, or read from standard input, one per line: that of FILE, then the new one.
+    Import {
+        /// A key file, or certificates/keys.sealed of this or another node
+        file: PathBuf,
+    },
+}
+
+/// Give a sealed node its passphrase
+///
+/// A node with `unseal = true` in [key] starts sealed: it votes and replicates, but lets nobody in. The passphrase is
+/// asked for, or read from standard input.
+#[derive(Debug, Args)]
+#[command(after_help = "\
+Examples:
+  quorate unseal
+  systemd-ask-password | quorate unseal node2")]
+pub struct Unseal {
+    /// Name or number of the node [default: the one that is asked]
+    node: Option<String>,
+    #[command(flatten)]
+    at: Connection,
+}
+
+impl Unseal {
+    pub async fn perform(self, context: &Context) -> Done {
+        let api = self.at.api(context)?;
+        let order = quorate_api::Unseal {
+            node: self.node,
+            passphrase: passphrase("Passphrase")?,
+        };
+        let status = api.tell(endpoints::UNSEAL, &[], &order).await?;
+        context
+            .format
+            .show(&status, |status| format!("The node is unsealed.\n\n{}", text(status)));
+        Ok(())
+    }
+}
+
+impl KeyCommand {
+    pub async fn perform(self, context: &Context) -> Done {
+        let status = async || self.at.api(context)?.ask(endpoints::SHOW_KEY, &[]).await;
+        match &self.action {
+            Action::Status => context.format.show(&status().await?, text),
+            Action::Rotate { grace, no_wait, sure } => {
+                sure.ask("The application key is replaced, and all sessions of the console end.")?;
+                let status = rotate(&self.at.api(context)?, *grace, *no_wait).await?;
+                context.format.show(&status, text);
+            }
+            Action::Generate => {
+                let status = status().await?;
+                let newest = status.nodes.iter().map(|node| node.newest).fold(status.key, u32::max);
+                let text = boot::generate_key(KeyId(newest.saturating_add(1))).to_text();
+                context
+                    .format
+                    .show(&text.lines().last().unwrap_or_default(), ToString::to_string);
+            }
+            Action::Import { file } => import(context, file)?,
+        }
+        Ok(())
+    }
+}
+
+async fn rotate(api: &Api, grace_s: Option<u64>, no_wait: bool) -> Done<KeyStatus> {
+    let grace_ms = grace_s.map(|seconds| seconds * 1_000);
+    let mut status = api.tell(endpoints::ROTATE_KEY, &[], &RotateKey { grace_ms }).await?;
+    output::remark(format_args!(
+        "Key {} is in use. Copy the key to your safe place again:\nthe former copy does not open new backups.",
+        status.key
+    ));
+    let mut told = None;
+    while !no_wait && status.phase != KeyPhase::Settled {
+        if told.replace(status.phase) != Some(status.phase) {
+            output::remark(phase(&status));
+        }
+        tokio::time::sleep(limits::KEY_POLL).await;
+        let asked = api.ask(endpoints::SHOW_KEY, &[]).await;
+        status = asked.map_err(|failure| failure.advise("the rotation goes on: see `quorate key status`"))?;
+    }
+    Ok(status)
+}
+
+fn import(context: &Context, file: &Path) -> Done {
+    let config = context.config()?;
+    let of_file = (!is_plain(file)?)
+        .then(|| passphrase("Passphrase of the file"))
+        .transpose()?;
+    let ring = boot::find_key(&KeySource::Unseal(of_file), &config.node.data_dir, Some(file));
+    let ring = ring.map_err(|error| node::failure(&error))?;
+    let config = with_new_passphrase(config)?;
+    node::owner::act_as_owner(&config)?;
+    boot::import_key(&config.key, &config.node.data_dir, &ring).map_err(|error| node::failure(&error))?;
+    admin::done(context.format, "The key is stored. Start the node.");
+    Ok(())
+}
+
+/// Whether a file with keys needs no passphrase. A pipe can be read only once, and is taken to need none.
+pub fn is_plain(file: &Path) -> Done<bool> {
+    Ok(!file.is_file() || str::from_utf8(&terminal::bytes_from(file, limits::KEY_RING_BYTES)?).is_ok())
+}
+
+/// Asks for the passphrase of a node with `key.unseal`, for a command that reads its key.
+pub fn with_passphrase(mut config: Config) -> Done<Config> {
+    if let KeySource::Unseal(typed) = &mut config.key {
+        *typed = Some(passphrase("Passphrase")?);
+    }
+    Ok(config)
+}
+
+/// The same for a command that stores the key. A person is asked twice.
+pub fn with_new_passphrase(mut config: Config) -> Done<Config> {
+    if let KeySource::Unseal(typed) = &mut config.key {
+        let first = passphrase("New passphrase of this node")?;
+        if terminal::is_interactive() && passphrase("Repeat the passphrase")? != first {
+            return Err(Failure::new(Exit::Refused, "the passphrases do not match"));
+        }
+        *typed = Some(first);
+    }
+    Ok(config)
+}
+
+fn passphrase(prompt: &str) -> Done<Confidential> {
+    let typed = match terminal::is_interactive() {
+        true => terminal::ask_secret(prompt, "pass it on standard input")?,
+        false => terminal::secret_from(Path::new("-"), "passphrase")?,
+    };
+    Ok(typed.as_str().into())
+}
+
+fn phase(status: &KeyStatus) -> String {
+    match status.phase {
+        KeyPhase::Resealing => format!("sealing secrets anew, {} to go", status.remaining),
+        KeyPhase::Grace => "waiting for logins that began under the former key".to_owned(),
+        KeyPhase::Cleaning => "waiting for every node to delete its old log and snapshots".to_owned(),
+        KeyPhase::Settled => "none in progress".to_owned(),
+    }
+}
+
+fn text(status: &KeyStatus) -> String {
+    let mut table = Table::new(&["ID", "NODE", "STATE", "OLD FILES"]);
+    for node in &status.nodes {
+        let state = match node.state {
+            NodeKeyState::Unsealed => "unsealed",
+            NodeKeyState::ReadOnly => "unsealed, key is read-only",
+            NodeKeyState::Sealed => "SEALED",
+            NodeKeyState::NoAnswer => "no answer",
+            NodeKeyState::Witness => "witness, has no key",
+        };
+        let files = if node.clean { "none" } else { "not deleted yet" };
+        table.row(vec![
+            node.id.to_string(),
+            node.name.clone(),
+            state.to_owned(),
+            files.to_owned(),
+        ]);
+    }
+    let facts = facts(&[("key", status.key.to_string()), ("rotation", phase(status))]);
+    format!("{facts}\n\n{}", table.render("no nodes"))
+}
