@@ -32,7 +32,7 @@ fn a_sealed_node_votes_and_lets_nobody_in_until_it_has_its_passphrase() {
         cluster.nodes.push(node);
         let (open, sealed) = (&cluster.nodes[0], &cluster.nodes[1]);
         wait::until_ok("the sealed node to vote", limits::VOTER, || {
-            ensure!(cluster_tests::cluster::role_of(&sealed.status()?, 2) == Some("follower"));
+            ensure!(cluster_tests::cluster::role_of(&sealed.status()?, 2) == Some("voter"));
             Ok(())
         })?;
 
