@@ -32,6 +32,11 @@ fn one_node_restarts_at_a_time_and_none_while_another_is_down() {
         cluster.nodes[holder].ready()?;
         is_refused(&cluster.nodes[other], &format!("{name} has the turn"))?;
         once_healthy(&cluster.nodes[holder], END)?;
+
+        // A drained node is about to stop.
+        once_healthy(&cluster.nodes[holder], &["drain"])?;
+        is_refused(&cluster.nodes[other], &format!("{name} is drained"))?;
+        cluster.nodes[holder].quorate(&["drain", "--undo"])?;
         once_healthy(&cluster.nodes[other], TAKE)?;
 
         // With a node down there is no restart, whether the turn was taken before or is free.

@@ -103,6 +103,10 @@ impl Nodes {
         let troubles = [
             (report.disk_failing, "has a full or stalled disk"),
             (!report.clock_in_time, "has a wrong clock"),
+            (
+                report.draining,
+                "is drained; restart it, or run `quorate drain --undo` there",
+            ),
             (caught_up.is_err(), "is still catching up"),
             (
                 should_serve && !report.serves,
