@@ -28,6 +28,10 @@ pub const PAGE: Duration = Duration::from_secs(20);
 pub const NAS_RETRY: Duration = Duration::from_secs(1);
 pub const NAS_TRIES: u32 = 4;
 
+/// The settings that the guide recommends for a NAS.
+pub const GUIDE_RETRY: Duration = Duration::from_secs(3);
+pub const GUIDE_TRIES: u32 = 3;
+
 /// How long no answer must come before it counts as silence: longer than an election, and longer than the second after
 /// which a waiting proposal would have been answered.
 pub const SILENCE: Duration = Duration::from_secs(3);

@@ -22,7 +22,7 @@ use crate::{
     cluster::SECRET,
     codes::{History, Outcome, Use},
     crowd::{Crowd, Ended, Login},
-    otp,
+    limits, otp,
     people::Person,
     wire::Request,
 };
@@ -56,6 +56,13 @@ pub struct Load {
     thread: JoinHandle<Result<History>>,
 }
 
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Manner {
+    Plain,
+    Contested,
+    Patient,
+}
+
 /// One request: the user, the timestep of the code, and its role in the load.
 struct Tag {
     person: usize,
@@ -85,7 +92,7 @@ struct Again {
 struct Sender {
     crowd: Crowd<Tag>,
     people: Vec<Person>,
-    contested: bool,
+    manner: Manner,
     again: VecDeque<Again>,
     history: History,
     servers: Arc<Mutex<Vec<SocketAddr>>>,
@@ -98,21 +105,26 @@ impl Load {
     /// Starts to send `per_second` logins, spread evenly over `people` and `servers`. There must be at least 30 people
     /// for each login per second, or their codes run out.
     pub fn start(servers: Vec<SocketAddr>, source: IpAddr, people: Vec<Person>, per_second: u32) -> Self {
-        Self::begin(servers, source, people, per_second, false)
+        Self::begin(servers, source, people, per_second, Manner::Plain)
     }
 
     /// The same, but codes are also tried more than once.
     pub fn contested(servers: Vec<SocketAddr>, source: IpAddr, people: Vec<Person>, per_second: u32) -> Self {
-        Self::begin(servers, source, people, per_second, true)
+        Self::begin(servers, source, people, per_second, Manner::Contested)
     }
 
-    fn begin(servers: Vec<SocketAddr>, source: IpAddr, people: Vec<Person>, per_second: u32, contested: bool) -> Self {
+    /// Like [`Load::start`], from a NAS with the timeout and tries that the guide recommends.
+    pub fn patient(servers: Vec<SocketAddr>, source: IpAddr, people: Vec<Person>, per_second: u32) -> Self {
+        Self::begin(servers, source, people, per_second, Manner::Patient)
+    }
+
+    fn begin(servers: Vec<SocketAddr>, source: IpAddr, people: Vec<Person>, per_second: u32, manner: Manner) -> Self {
         let (servers, stop) = (Arc::new(Mutex::new(servers)), Arc::new(AtomicBool::new(false)));
         let (accepted, account) = (Arc::new(AtomicU64::new(0)), Arc::default());
         let sender = Sender {
             crowd: Crowd::new(SECRET, source),
             people,
-            contested,
+            manner,
             again: VecDeque::new(),
             history: History::default(),
             servers: Arc::clone(&servers),
@@ -193,8 +205,8 @@ impl Sender {
             .with_context(|| format!("{} has no unused code left", someone.name))?;
         self.account.lock().expect("invariant: no holder panics").sent += 1;
         let role = match turn % 4 {
-            1 if self.contested => Role::Rival,
-            3 if self.contested => Role::First,
+            1 if self.manner == Manner::Contested => Role::Rival,
+            3 if self.manner == Manner::Contested => Role::First,
             _ => Role::Sole,
         };
         self.begin(&code, turn, Tag { person, timestep, role })?;
@@ -223,12 +235,16 @@ impl Sender {
         let mut servers = self.servers.lock().expect("invariant: no holder panics").clone();
         let first = first_server % servers.len();
         servers.rotate_left(first);
-        self.crowd.send(tag, Login::with_retries(request, servers))
+        let mut login = Login::with_retries(request, servers);
+        if self.manner == Manner::Patient {
+            (login.retry, login.tries) = (limits::GUIDE_RETRY, limits::GUIDE_TRIES);
+        }
+        self.crowd.send(tag, login)
     }
 
     fn note(&mut self, ended: Vec<Ended<Tag>>) {
         for login in ended {
-            if self.contested {
+            if self.manner == Manner::Contested {
                 self.remember(&login);
             }
             self.count(login);

@@ -3,6 +3,7 @@
 use std::net::SocketAddr;
 
 use anyhow::{Result, ensure};
+use serde_json::json;
 
 use crate::{
     Cluster, Person, limits,
@@ -49,7 +50,10 @@ pub fn under_radius_load(
     people: Vec<Person>,
     work: impl FnOnce(&mut Cluster, Accepted<'_>) -> Result<()>,
 ) -> Result<()> {
-    let load = Load::start(servers, cluster.sources.passcode, people, LOGINS_PER_SECOND);
+    let retries =
+        json!({"retry_timeout_ms": limits::GUIDE_RETRY.as_secs() * 1_000, "retry_tries": limits::GUIDE_TRIES});
+    cluster.api()?.patch("/api/v1/clients/passcode-only", &retries)?;
+    let load = Load::patient(servers, cluster.sources.passcode, people, LOGINS_PER_SECOND);
     let worked = work(cluster, &|| load.accepted());
     worked.and(none_failed(&load.stop()?))
 }
@@ -76,7 +80,7 @@ pub fn none_failed(account: &Account) -> Result<()> {
 /// Stops each node with SIGTERM and starts it again. Logins must go on while it is down, and after it is back.
 pub fn restart_in_turn(cluster: &mut Cluster, accepted: Accepted<'_>) -> Result<()> {
     for at in 0..cluster.nodes.len() {
-        cluster.nodes[at].stop()?;
+        cluster.nodes[at].stop_within(limits::COMMAND)?;
         more_logins(accepted)?;
         cluster.restart(at)?;
         cluster.until_voter(at)?;

@@ -32,6 +32,7 @@ mod import;
 mod import_hashes;
 mod keys;
 mod leader_killed;
+mod life;
 mod lockout;
 mod logins;
 mod membership;

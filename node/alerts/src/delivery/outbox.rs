@@ -253,6 +253,17 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
+    async fn a_successor_delivers_what_was_waiting() {
+        let busy = DeliveryError::Later("busy".to_owned());
+        let ((former, _), (successor, taken)) = (outbox(u32::MAX, busy.clone()), outbox(0, busy));
+        assert!(alerts(2).into_iter().all(|alert| former.offer(alert)));
+        until(|| former.status().failing).await;
+        successor.succeed(former);
+        until(|| successor.status().queued == 0).await;
+        assert_eq!(taken.lock().len(), 2);
+    }
+
+    #[tokio::test(start_paused = true)]
     async fn retries_back_off_and_keep_the_order() {
         let (outbox, taken) = outbox(4, DeliveryError::Later("busy".to_owned()));
         let begun = Instant::now();

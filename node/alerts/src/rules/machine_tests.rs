@@ -20,6 +20,21 @@ fn phases(alerts: &[Alert]) -> Vec<(Phase, u64)> {
 }
 
 #[test]
+fn a_rule_that_stays_remembers_and_a_new_one_does_not() {
+    let rule = |within_s| Rule {
+        count: Some(2),
+        within_s: Some(within_s),
+        ..Rule::of(RuleKind::Lockouts)
+    };
+    let mut machine = machine([rule(30), rule(60)]);
+    machine.observe(0, &Fact::Locked { user: "a".into() });
+    machine.set_rules(&[rule(60), rule(90)], 0);
+    machine.observe(0, &Fact::Locked { user: "b".into() });
+    let texts: Vec<String> = machine.due(0).into_iter().map(|alert| alert.text).collect();
+    assert_eq!(texts, ["2 or more lockouts within 60 s; last user: b"]);
+}
+
+#[test]
 fn lockouts_within_a_time() {
     let rule = Rule {
         count: Some(3),
