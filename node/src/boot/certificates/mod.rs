@@ -11,6 +11,8 @@ mod heads;
 mod limits;
 mod peers;
 mod plan;
+#[cfg(test)]
+mod plan_tests;
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
