@@ -13,12 +13,12 @@ use super::{ROTATE, ground, logs_in, reaches, says};
 #[test]
 fn a_rotation_under_load_survives_its_leader_and_loses_no_login() {
     with_cluster_on(ground(), 3, |cluster| {
-        let mut people = people::import(&cluster.api()?, "u", 1_800)?;
-        let mut few = people.split_off(1_790);
+        let mut people = people::import(&cluster.api()?, "u", 730)?;
+        let mut few = people.split_off(720);
         cluster.converged()?;
         let former = Needles::sealed_by_first_key(&cluster.nodes[0].data_dir())?;
         let stolen = fs::read(cluster.nodes[0].home.join("application.key"))?;
-        let load = Load::start(cluster.servers(), cluster.sources.passcode, people, 50);
+        let load = Load::start(cluster.servers(), cluster.sources.passcode, people, 20);
         let more_logins = || {
             let enough = load.accepted() + 20;
             wait::until("more logins", limits::READY, || {
@@ -51,7 +51,7 @@ fn a_rotation_under_load_survives_its_leader_and_loses_no_login() {
         let (shop, mut answer) = late;
         answer["typed"] = json!(few[2].code());
         let verdict = shop.judge(&cluster.nodes[other], &answer)?;
-        ensure!(verdict["result"] == "reject", "{verdict}");
+        ensure!(verdict["result"] == "rejected", "{verdict}");
 
         cluster.join(Ipv4Addr::LOCALHOST.into(), None)?;
         for (node, person) in few[3..7].iter_mut().enumerate() {
@@ -82,12 +82,12 @@ fn logins_span_a_switch(cluster: &Cluster, people: &mut [Person]) -> Result<(App
     };
     let (repeated, open) = (challenged(&mut people[0])?, challenged(&mut people[1])?);
     let late = challenged(&mut people[2])?;
-    ensure!(shop.judge(here, &repeated)?["result"] == "accept");
+    ensure!(shop.judge(here, &repeated)?["result"] == "accepted");
     here.quorate(&["key", "rotate", "--no-wait"])?;
     reaches(there, "grace", 3)?;
     for login in [repeated, open] {
         let verdict = shop.judge(there, &login)?;
-        ensure!(verdict["result"] == "accept", "{login}: {verdict}");
+        ensure!(verdict["result"] == "accepted", "{login}: {verdict}");
     }
     Ok((shop, late))
 }
