@@ -71,6 +71,11 @@ impl Kind {
     }
 }
 
+/// Faults that take a good part of a run. Each occurs in every fourth one.
+pub const PROCEDURES: [&str; 2] = [RECOVER, UPGRADE];
+pub const RECOVER: &str = "Recover";
+pub const UPGRADE: &str = "Upgrade";
+
 /// How to end a fault.
 enum Undo {
     Conditions(u64, u64),
@@ -104,6 +109,11 @@ impl Faults {
 
     pub fn counts(&self) -> &BTreeMap<String, u64> {
         &self.counts
+    }
+
+    /// Counts one of the [`PROCEDURES`].
+    pub fn count(&mut self, procedure: &str) {
+        *self.counts.entry(procedure.to_owned()).or_default() += 1;
     }
 
     /// Advances one millisecond: ends the faults that are due, and sometimes starts one.
@@ -280,7 +290,7 @@ impl Faults {
         for (_, undo) in over {
             match undo {
                 Undo::Conditions(from, to) => world.net.set_conditions(from, to, Conditions::default()),
-                Undo::Crash(id) => world.crash(id as usize - 1),
+                Undo::Crash(id) => world.crash((id - world.first_id()) as usize),
                 Undo::Start(id) => world.start_id(id),
                 Undo::Restart(id) => world.restart_id(id),
                 Undo::DiskFull(id) => world.host(id, |host| host.disk.set_full(false)),

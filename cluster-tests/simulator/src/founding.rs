@@ -11,7 +11,7 @@ use quorate_core::{
     ApplicationSettings, Change, ClientSettings, Command, Factor, Fingerprint, Modes, NodeId, TokenKind, UserId,
 };
 use quorate_seal::limits::{PASSWORD_HASH_LEN, SALT_LEN};
-use quorate_seal::{Aad, Field, NONCE_LEN};
+use quorate_seal::{Aad, Field, KeyRing, NONCE_LEN};
 use tokio::time::Instant;
 use zeroize::Zeroizing;
 
@@ -26,24 +26,28 @@ use crate::keys::KeyFile;
 /// If it cannot be founded.
 pub async fn found(parts: &Parts, entropy: &NodeEntropy) -> Result<()> {
     parts.raft.bootstrap().await?;
-    let keys = KeyFile::default().read();
+    let genesis = genesis(CLUSTER, 1, &KeyFile::default().read(), entropy);
+    parts.replica.propose(&genesis, deadline()).await?;
+    Ok(())
+}
+
+/// The command that founds a cluster with this ID on this node.
+pub fn genesis(cluster_id: [u8; 16], node: u64, keys: &KeyRing, entropy: &NodeEntropy) -> Command {
     let mut key_digest = [0; 32];
     entropy.fill(&mut key_digest);
-    let genesis = found_cluster(
-        &keys,
+    found_cluster(
+        keys,
         entropy,
         &FoundingNode {
-            cluster_id: CLUSTER,
+            cluster_id,
             ca_certificate_der: b"certificate",
             ca_key_der: b"private key",
-            node: NodeId(1),
-            name: "node-1",
+            node: NodeId(node),
+            name: &info(node).name,
             site: "",
             key_digest,
         },
-    );
-    parts.replica.propose(&genesis, deadline()).await?;
-    Ok(())
+    )
 }
 
 /// Enters the next full node into the state, which decides who gets a new application key.
@@ -60,12 +64,12 @@ pub async fn admit(parts: &Parts, id: u64) -> Result<()> {
     Ok(())
 }
 
-/// Adds another node to the cluster.
+/// Adds another node to the cluster of `member`.
 ///
 /// # Errors
 /// If it cannot join.
-pub async fn join(parts: &Parts) -> Result<()> {
-    let known = [(1, info(1))].into();
+pub async fn join(parts: &Parts, member: u64) -> Result<()> {
+    let known = [(member, info(member))].into();
     parts.raft.enter(known, deadline(), &mut |_| {}).await?;
     Ok(())
 }

@@ -287,6 +287,18 @@ impl Host {
         });
     }
 
+    /// The snapshots of a node that is down.
+    pub fn snapshots(&self) -> anyhow::Result<SnapshotStore> {
+        Ok(SnapshotStore::open(&self.folder.join("snapshots"))?)
+    }
+
+    /// Gives a node that is down an empty disk.
+    pub fn wipe(&mut self) -> std::io::Result<()> {
+        self.disk = Disk::new(self.dice.fork(1));
+        std::fs::remove_dir_all(&self.folder)?;
+        std::fs::create_dir(&self.folder)
+    }
+
     /// Suspends the process until then, like SIGSTOP.
     pub fn pause_until(&mut self, until_ms: u64) {
         if self.is_up() {

@@ -24,6 +24,12 @@ impl Default for KeyFile {
     }
 }
 
+impl From<KeyRing> for KeyFile {
+    fn from(ring: KeyRing) -> Self {
+        KeyFile(Mutex::new(ring.to_text()))
+    }
+}
+
 impl KeyFile {
     pub fn read(&self) -> KeyRing {
         KeyRing::from_text(&self.0.lock()).expect("invariant: a ring has written it")

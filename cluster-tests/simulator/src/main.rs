@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, bail};
 use clap::Parser;
-use quorate_simulator::faults::Kind;
+use quorate_simulator::faults::{Kind, PROCEDURES};
 use quorate_simulator::run::{self, Report};
 use quorate_simulator::sites::{self, Cost};
 
@@ -277,6 +277,9 @@ fn check_coverage(reports: &[Report]) -> Result<()> {
         if count * 4 < runs {
             bail!("only {count} faults of the kind {kind:?} in {runs} runs");
         }
+    }
+    if let Some(missing) = PROCEDURES.iter().find(|name| !faults.contains_key(**name)) {
+        bail!("no fault of the kind {missing} in {runs} runs");
     }
     let sum = |of: fn(&Report) -> u64| reports.iter().map(of).sum::<u64>();
     for (what, count) in [

@@ -11,15 +11,19 @@ use serde::{Deserialize, Serialize};
 
 use crate::clients::{Clients, USERS, timestep_at};
 use crate::dice::Dice;
-use crate::faults::Faults;
+use crate::faults::{Faults, RECOVER, UPGRADE};
 use crate::history::{Action, Payload};
 use crate::invariants::{self, Evidence, Watch};
 use crate::network::Counts;
+use crate::recovery;
 use crate::trace::{self, Trace};
+use crate::upgrade::Upgrade;
 use crate::world::World;
 
 /// How long faults occur, in simulated ms.
 const STORM_MS: u64 = 12_000;
+/// The same for a cluster that was founded on a survivor.
+const SECOND_STORM_MS: u64 = 3_000;
 /// How long the cluster may take to recover, in simulated ms.
 const HEAL_MS: u64 = 15_000;
 /// Mean time between two faults, in ms.
@@ -68,12 +72,16 @@ pub fn run(seed: u64, folder: &Path, traced: bool) -> Result<Report> {
         trace: Trace::new(traced),
         world: World::new(nodes, folder, dice.fork(1))?,
         watch: Watch::default(),
+        upgrade: None,
     };
     if seed % 4 == 2 {
         run.world.host(nodes, |host| host.config.rank = Rank::Witness);
     }
     if seed.is_multiple_of(3) {
         run.world.host(2, |host| host.config.rank = Rank::Preferred(0));
+    }
+    if seed % 4 == 1 {
+        run.upgrade = Some(Upgrade::prepare(&mut run.world));
     }
     let population = run.world.found(&mut dice)?;
     let users = population.users.clone();
@@ -83,8 +91,15 @@ pub fn run(seed: u64, folder: &Path, traced: bool) -> Result<Report> {
     if seed.is_multiple_of(2) {
         run.world.finalize(0);
     }
-    let found = run.storm(&mut faults, &mut clients);
-    let found = found.and_then(|()| run.heal(&mut faults, &mut clients, &users));
+    let found = run.storm(&mut faults, &mut clients, STORM_MS);
+    let mut found = found.and_then(|()| run.heal(&mut faults, &mut clients, &users));
+    if run.upgrade.take().is_some() {
+        faults.count(UPGRADE);
+    }
+    // One of each half.
+    if matches!(seed % 8, 3 | 6) {
+        found = found.and_then(|()| run.recover(&mut faults, &mut clients, &users, dice.fork(4)));
+    }
     Ok(run.report(seed, nodes, &faults, found.err()))
 }
 
@@ -92,10 +107,14 @@ struct Run {
     trace: Trace,
     world: World,
     watch: Watch,
+    upgrade: Option<Upgrade>,
 }
 
 impl Run {
     fn tick(&mut self) -> Result<(), String> {
+        if let Some(upgrade) = &mut self.upgrade {
+            upgrade.tick(&mut self.world);
+        }
         self.world.tick();
         if let Some(failure) = self.world.failure.take() {
             return Err(failure);
@@ -104,14 +123,30 @@ impl Run {
         self.watch.check(&self.world)
     }
 
-    fn storm(&mut self, faults: &mut Faults, clients: &mut Clients) -> Result<(), String> {
-        let end_ms = self.world.now_ms() + STORM_MS;
+    fn storm(&mut self, faults: &mut Faults, clients: &mut Clients, duration_ms: u64) -> Result<(), String> {
+        let end_ms = self.world.now_ms() + duration_ms;
         while self.world.now_ms() < end_ms {
             faults.tick(&mut self.world, FAULT_PAUSE_MS);
             clients.tick(&self.world);
             self.tick()?;
         }
         Ok(())
+    }
+
+    /// The majority is lost, and the cluster that follows has to stand faults like any other.
+    fn recover(
+        &mut self,
+        faults: &mut Faults,
+        clients: &mut Clients,
+        users: &[UserId],
+        dice: Dice,
+    ) -> Result<(), String> {
+        faults.count(RECOVER);
+        recovery::lose_majority(&mut self.world, clients, users, dice)
+            .map_err(|found| format!("recover: {found:#}"))?;
+        self.watch = Watch::beginning_now(&self.world);
+        self.storm(faults, clients, SECOND_STORM_MS)?;
+        self.heal(faults, clients, users)
     }
 
     /// Without faults, everything must recover by itself: all nodes catch up with each other, and each of them serves
@@ -160,6 +195,9 @@ impl Run {
             return Err(format!("not recovered: the witness still leads; {}", self.describe()));
         }
         invariants::rotation_ends::check(&self.world)?;
+        if !self.is_upgraded() {
+            return Err(format!("the upgrade is not complete; {}", self.describe()));
+        }
         let audit = self.watch.at_rest(&self.world)?;
         let history = self.world.shared.history.lock();
         invariants::check_all(&Evidence {
@@ -172,6 +210,7 @@ impl Run {
     /// Remembered verdicts are served even while the log's time is ahead, so that has to be waited for, too.
     fn has_recovered(&self, served: &[bool]) -> bool {
         served.iter().all(|served| *served)
+            && self.is_upgraded()
             && self.has_converged()
             && invariants::rotation_ends::check(&self.world).is_ok()
             && !self.witness_leads()
@@ -182,6 +221,12 @@ impl Run {
         self.world
             .leader()
             .is_some_and(|leader| !self.world.full_hosts().contains(&leader))
+    }
+
+    fn is_upgraded(&self) -> bool {
+        self.upgrade
+            .as_ref()
+            .is_none_or(|upgrade| upgrade.is_complete(&self.world))
     }
 
     /// Sends a login to each node, with a user and code that may still be unused.
@@ -246,7 +291,7 @@ impl Run {
             seed,
             violation,
             nodes,
-            simulated_ms: self.world.now_ms(),
+            simulated_ms: self.world.now_ms() - self.world.skipped_ms,
             logins: history.logins.len() as u64,
             answers: history.answers.len() as u64,
             accepts: accepts.clone().count() as u64,

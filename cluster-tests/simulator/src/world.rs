@@ -37,6 +37,8 @@ pub struct World {
     pub lost_writes: u64,
     /// Crashes that left a write incomplete.
     pub torn_writes: u64,
+    /// Time that has passed without being simulated, in ms.
+    pub skipped_ms: u64,
     restart: Vec<(u64, u64)>,
     /// Whether the clocks of all nodes have been wrong.
     pub time_was_wrong: bool,
@@ -82,10 +84,20 @@ impl World {
             ended_by_itself: 0,
             lost_writes: 0,
             torn_writes: 0,
+            skipped_ms: 0,
             restart: Vec::new(),
             time_was_wrong: false,
             finalized: false,
         })
+    }
+
+    /// The node that founded the cluster. The others have the numbers that follow.
+    pub fn first_id(&self) -> u64 {
+        self.hosts[0].id
+    }
+
+    fn last_id(&self) -> u64 {
+        self.first_id() + self.hosts.len() as u64 - 1
     }
 
     /// The true time, in ms since the start.
@@ -190,7 +202,7 @@ impl World {
     }
 
     /// Runs a task on a node and advances time until it is done.
-    fn finish<T, F>(&mut self, host: u64, task: impl FnOnce(Parts) -> F) -> Result<T>
+    pub(crate) fn finish<T, F>(&mut self, host: u64, task: impl FnOnce(Parts) -> F) -> Result<T>
     where
         T: Send + 'static,
         F: Future<Output = Result<T>> + Send + 'static,
@@ -221,17 +233,37 @@ impl World {
         let entropy = NodeEntropy::new(dice.fork(3));
         self.finish(1, |parts| async move { founding::found(&parts, &entropy).await })
             .context("cannot found the cluster")?;
+        self.join_all()?;
+        self.finish(1, move |parts| async move { founding::populate(&parts, users).await })
+            .context("cannot create the users")
+    }
+
+    /// Starts all nodes but the first, and lets them join it.
+    pub fn join_all(&mut self) -> Result<()> {
+        let first = self.first_id();
         for id in self.full_hosts().into_iter().skip(1) {
-            self.finish(1, |parts| async move { founding::admit(&parts, id).await })?;
+            self.finish(first, |parts| async move { founding::admit(&parts, id).await })?;
         }
         for index in 1..self.hosts.len() {
             self.start(index);
             let id = self.hosts[index].id;
-            self.finish(id, |parts| async move { founding::join(&parts).await })
+            self.finish(id, |parts| async move { founding::join(&parts, first).await })
                 .with_context(|| format!("node {id} cannot join"))?;
         }
-        self.finish(1, move |parts| async move { founding::populate(&parts, users).await })
-            .context("cannot create the users")
+        Ok(())
+    }
+
+    /// Empties and renumbers all nodes, which are down, for a cluster that begins at the newest level.
+    pub fn wipe(&mut self) -> Result<()> {
+        self.restart.clear();
+        self.finalized = true;
+        let next = self.last_id() + 1;
+        for (host, id) in self.hosts.iter_mut().zip(next..) {
+            host.wipe()?;
+            host.id = id;
+            host.release = Level::CURRENT;
+        }
+        Ok(())
     }
 
     /// The nodes that are no witnesses: only they take logins and changes.
@@ -302,9 +334,9 @@ impl World {
 
     /// Removes the last node, or adds it again.
     pub fn change_membership(&mut self) {
-        let last = self.hosts.len() as u64;
+        let (first, last) = (self.first_id(), self.last_id());
         if self.voters().contains(&last) {
-            self.spawn(1, move |parts| async move {
+            self.spawn(first, move |parts| async move {
                 let _ = parts.raft.remove(last, Instant::now() + Duration::from_secs(3)).await;
             });
         } else {
@@ -314,10 +346,10 @@ impl World {
 
     /// Adds the last node again, if it was removed.
     pub fn readmit_last(&mut self) {
-        let last = self.hosts.len() as u64;
+        let (first, last) = (self.first_id(), self.last_id());
         if !self.voters().contains(&last) {
             self.spawn(last, |parts| async move {
-                let known = [(1, info(1))].into();
+                let known = [(first, info(first))].into();
                 let _ = parts
                     .raft
                     .enter(known, Instant::now() + Duration::from_secs(3), &mut |_| {})

@@ -7,7 +7,8 @@ use crate::world::World;
 
 #[derive(Default)]
 pub struct Watch {
-    seen: usize,
+    /// How many answers have been checked.
+    pub seen: usize,
 }
 
 impl Watch {

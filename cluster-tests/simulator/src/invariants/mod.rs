@@ -68,6 +68,15 @@ pub struct Watch {
 }
 
 impl Watch {
+    /// For a new cluster, whose log and terms have nothing to do with those before.
+    pub fn beginning_now(world: &World) -> Self {
+        let seen = world.shared.history.lock().answers.len();
+        Self {
+            accept_is_durable: accept_is_durable::Watch { seen },
+            ..Self::default()
+        }
+    }
+
     /// Runs after each millisecond.
     ///
     /// # Errors

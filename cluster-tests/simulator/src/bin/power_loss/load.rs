@@ -97,7 +97,7 @@ pub fn record(seed: u64) -> Result<Recording> {
         let first = &cluster.nodes[0];
         founding::found(first, &NodeEntropy::new(dice.fork(9))).await?;
         for other in &cluster.nodes[1..] {
-            founding::join(other).await?;
+            founding::join(other, 1).await?;
         }
         let population = founding::populate(first, USERS + LATE_USERS).await?;
         // Everything before this acknowledgement is present in every cut.
