@@ -27,7 +27,7 @@ const FOB: &[u8; 20] = b"twenty bytes of seed";
 type KnownCodes = Vec<(String, Vec<String>)>;
 
 /// A code that was accepted.
-struct Used {
+pub struct Used {
     user: String,
     code: String,
     /// For an authenticator app: after its time window, a used code would count as a wrong one.
@@ -160,7 +160,7 @@ fn a_newer_audit_shows_which_users_to_disable_again() {
 
 /// Creates users with an authenticator app, an HOTP device, recovery codes and a temporary code. The device and one
 /// recovery code are used once.
-fn create_users(cluster: &Cluster) -> Result<(Person, KnownCodes)> {
+pub fn create_users(cluster: &Cluster) -> Result<(Person, KnownCodes)> {
     let api = cluster.api()?;
     let alice = people::import(&api, "alice", 1)?.remove(0);
     let give = |user: &str, token: Value| -> Result<Vec<String>> {
@@ -196,7 +196,7 @@ fn create_users(cluster: &Cluster) -> Result<(Person, KnownCodes)> {
 }
 
 /// Uses every remaining code once, at the cluster that was backed up.
-fn use_codes(cluster: &Cluster, alice: &mut Person, written: &KnownCodes) -> Result<Vec<Used>> {
+pub fn use_codes(cluster: &Cluster, alice: &mut Person, written: &KnownCodes) -> Result<Vec<Used>> {
     let mut client = cluster.passcode_client();
     let mut used = Vec::new();
     while let Some((timestep, code)) = alice.fresh_code() {
@@ -227,7 +227,7 @@ fn use_codes(cluster: &Cluster, alice: &mut Person, written: &KnownCodes) -> Res
     Ok(used)
 }
 
-fn refuse(cluster: &Cluster, client: &mut Crowd<()>, used: &[Used]) -> Result<()> {
+pub fn refuse(cluster: &Cluster, client: &mut Crowd<()>, used: &[Used]) -> Result<()> {
     let may_be_right = |used: &&Used| used.timestep.is_none_or(|timestep| otp::timestep() <= timestep + 1);
     for Used { user, code, .. } in used.iter().filter(may_be_right) {
         // An assertion, because `wait` would retry after an error, and this must never happen.
@@ -241,7 +241,7 @@ fn refuse(cluster: &Cluster, client: &mut Crowd<()>, used: &[Used]) -> Result<()
 
 /// The device has counted on meanwhile. Its present code puts the token into use again, but that makes no earlier code
 /// valid.
-fn verify_the_device(cluster: &Cluster, client: &mut Crowd<()>, used: &[Used]) -> Result<()> {
+pub fn verify_the_device(cluster: &Cluster, client: &mut Crowd<()>, used: &[Used]) -> Result<()> {
     let tokens = cluster.api()?.get("/api/v1/users/holder/tokens")?;
     let token = &tokens["items"][0];
     ensure!(token["state"] == "suspended", "{token}");

@@ -154,6 +154,11 @@ pub fn a_node_is_removed_and_another_joins(browser: &Browser, company: &mut Comp
     browser.click("Remove from the cluster")?;
     browser.click("Yes, go ahead")?;
     browser.see("mfa-3 is removed.")?;
+    company.cluster.join_token(0)?;
+    browser.open("/cluster")?;
+    browser.click("Delete")?;
+    browser.see("The join token is deleted.")?;
+    browser.lacks("Waits for a node")?;
     browser.click("Add a node")?;
     browser.fill("Address to connect to", "no port")?;
     browser.click("Create a join token")?;

@@ -72,7 +72,8 @@ impl Remove {
     pub async fn perform(self, context: &Context) -> Done {
         let api = self.at.api(context)?;
         let status = api.ask(endpoints::SHOW_CLUSTER, &[]).await?;
-        let id = find(&status, &self.node)?;
+        // A node that has joined but never started is no member yet, and only has a number.
+        let id = find(&status, &self.node).or_else(|unknown| self.node.parse::<u64>().map_err(|_| unknown))?;
         confirm(
             self.yes,
             &format!("Node {id} will be removed permanently.{}", what_is_left(&status, id)),

@@ -1,0 +1,141 @@
+//! Two nodes of three are lost after they have gone on without the third, which is then recovered by the runbook.
+
+use std::fs;
+
+use anyhow::{Result, ensure};
+use cluster_tests::{
+    Cluster, Node,
+    cluster::{audit_of, user_names},
+    limits, people, wait, with_cluster,
+};
+use serde_json::json;
+
+use crate::{
+    backup::{create_users, refuse, use_codes, verify_the_device},
+    mending::{invite_and_join, refuses, serves},
+    runbook::Runbook,
+};
+
+const RECOVER: [&str; 3] = ["recover", "--gone", "n2,n3"];
+
+/// With their tokens, they fill one segment of the audit.
+const SEGMENT_OF_USERS: usize = 4_100;
+/// After so many, a node writes a snapshot when it stops.
+const ENTRIES_FOR_A_SNAPSHOT: usize = 250;
+
+#[test]
+fn a_survivor_founds_a_new_cluster_in_which_used_codes_stay_used() {
+    with_cluster(3, |cluster| {
+        let (mut alice, written) = create_users(cluster)?;
+        fill_the_audit(cluster)?;
+        let users = user_names(&cluster.api()?)?;
+        let former = identity(&cluster.nodes[0])?;
+        refuses(&cluster.nodes[0], &RECOVER, "this node is running")?;
+        cluster.nodes[0].kill()?;
+        refuses(&cluster.nodes[0], &RECOVER, "nothing to recover")?;
+
+        cluster.leader()?;
+        serves(cluster, 1, "lost")?;
+        let used = use_codes(cluster, &mut alice, &written)?;
+        cluster.nodes[1].kill()?;
+        cluster.nodes[2].kill()?;
+        bad_input_is_refused(cluster)?;
+
+        let mut book = Runbook::open("lost-majority")?;
+        book.fill_in("mfa-2,mfa-3", "n2,n3");
+        let shown = book.step(&mut cluster.nodes[0])?;
+        ensure!(
+            shown.contains("What may be lost") && shown.contains("--gone n2,n3"),
+            "{shown}"
+        );
+        ensure!(identity(&cluster.nodes[0])? == former, "the node was changed");
+        let shown = book.step(&mut cluster.nodes[0])?;
+        ensure!(shown.contains("1 suspended") && shown.contains("2 used up"), "{shown}");
+        cluster.nodes[0].ready()?;
+        is_on_record(&cluster.nodes[0], &former)?;
+        let mut client = cluster.passcode_client();
+        refuse(cluster, &mut client, &used)?;
+        verify_the_device(cluster, &mut client, &used)?;
+
+        former_nodes_stay_outside(cluster)?;
+        invite_and_join(&mut book, cluster, 0, 1)?;
+        ensure!(user_names(&cluster.nodes[1].api())? == users, "the users differ");
+        serves(cluster, 1, "recovered")?;
+        book.finish()
+    });
+}
+
+/// Leaves the first node with a closed segment in a file, a snapshot, and a log that goes beyond it.
+fn fill_the_audit(cluster: &mut Cluster) -> Result<()> {
+    let api = cluster.api()?;
+    people::import(&api, "many", SEGMENT_OF_USERS)?;
+    for number in 0..ENTRIES_FOR_A_SNAPSHOT {
+        api.post("/api/v1/users", &json!({"name": format!("single{number}")}))?;
+    }
+    cluster.nodes[0].stop()?;
+    let mut snapshots = fs::read_dir(cluster.nodes[0].data_dir().join("snapshots"))?;
+    ensure!(snapshots.next().is_some(), "the node has left no snapshot");
+    cluster.restart(0)?;
+    serves(cluster, 0, "last")
+}
+
+fn bad_input_is_refused(cluster: &Cluster) -> Result<()> {
+    let survivor = &cluster.nodes[0];
+    refuses(survivor, &["recover", "--gone", "n2"], "a majority may still exist")?;
+    refuses(
+        survivor,
+        &["recover", "--gone", "n2,n3,n9"],
+        "n9 is not one of the other members",
+    )?;
+
+    let other = cluster.prepare(survivor.radius.ip(), None)?;
+    other.quorate(&["init"])?;
+    refuses(&other, &["recover"], "nothing to recover")?;
+    let key = survivor.home.join("application.key");
+    let right = fs::read(&key)?;
+    fs::copy(other.home.join("application.key"), &key)?;
+    refuses(survivor, &RECOVER, "not the one of this cluster")?;
+    Ok(fs::write(key, right)?)
+}
+
+/// The audit is intact from the founding of the former cluster to the record that names it.
+fn is_on_record(node: &Node, former: &str) -> Result<()> {
+    let records = audit_of(&node.api(), "kind=cluster_recovered")?;
+    ensure!(
+        records.len() == 1 && records[0]["details"]["gone"] == "n2,n3",
+        "{records:?}"
+    );
+    let named = records[0]["details"]["former_cluster"].as_str().unwrap_or("none");
+    ensure!(
+        former.contains(named) && !identity(node)?.contains(named),
+        "the cluster has no new ID"
+    );
+    let status = node.api().get("/api/v1/audit/status")?;
+    ensure!(status["segments"] == 1 && status["missing"] == 0, "{status}");
+    node.quorate(&["audit", "verify"]).map(drop)
+}
+
+/// The worst case: both come back, elect a leader, and call the survivor at its old address.
+fn former_nodes_stay_outside(cluster: &mut Cluster) -> Result<()> {
+    refuses(
+        &cluster.nodes[1],
+        &["recover", "--gone", "n1,n3"],
+        "if the cluster was recovered there",
+    )?;
+    let refused = |cluster: &Cluster| cluster.nodes[0].metric("quorate_raft_connections_refused_total");
+    cluster.nodes[1].start()?;
+    cluster.restart(2)?;
+    serves(cluster, 1, "outside")?;
+    let before = refused(cluster)?;
+    wait::until_ok("a former node to be refused", limits::READY, || {
+        ensure!(refused(cluster)? > before, "none has called");
+        Ok(())
+    })?;
+    let status = cluster.nodes[0].status()?;
+    ensure!(status["nodes"].as_array().map(Vec::len) == Some(1), "{status}");
+    cluster.nodes[2].kill()
+}
+
+fn identity(node: &Node) -> Result<String> {
+    Ok(fs::read_to_string(node.data_dir().join("identity"))?)
+}
