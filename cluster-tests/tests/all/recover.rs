@@ -61,6 +61,7 @@ fn a_survivor_founds_a_new_cluster_in_which_used_codes_stay_used() {
         invite_and_join(&mut book, cluster, 0, 1)?;
         ensure!(user_names(&cluster.nodes[1].api())? == users, "the users differ");
         serves(cluster, 1, "recovered")?;
+        a_witness_cannot_be_recovered(cluster)?;
         book.finish()
     });
 }
@@ -134,6 +135,19 @@ fn former_nodes_stay_outside(cluster: &mut Cluster) -> Result<()> {
     let status = cluster.nodes[0].status()?;
     ensure!(status["nodes"].as_array().map(Vec::len) == Some(1), "{status}");
     cluster.nodes[2].kill()
+}
+
+fn a_witness_cannot_be_recovered(cluster: &Cluster) -> Result<()> {
+    let member = &cluster.nodes[0];
+    let witness = Node::prepare(&cluster.folder().join("witness"), "witness", member.radius.ip(), None)?;
+    let made = member.json(&["join-token", "create", "--witness", "--json"])?;
+    let command = made["command"].as_str().unwrap_or_default();
+    witness.quorate(&Vec::from_iter(command.split(' ').skip(1)))?;
+    refuses(
+        &witness,
+        &["recover", "--gone", "n1,n2"],
+        "a witness has no application key",
+    )
 }
 
 fn identity(node: &Node) -> Result<String> {

@@ -15,7 +15,7 @@ use quorate_replica::Remains;
 use quorate_storage::{DataDir, DurableLog, LogOptions, SegmentStore, SnapshotStore};
 
 use super::restore::{self, RestoreOrder, RestoredNode};
-use super::{BootError, identity, keys};
+use super::{BootError, identity, is_witness, keys};
 use crate::config::Config;
 
 /// A stopped node that does not reach a majority of its cluster.
@@ -145,6 +145,9 @@ impl Survivor {
 }
 
 fn read(data_dir: &DataDir) -> Result<Remains, Box<dyn std::error::Error>> {
+    if is_witness(data_dir.root()) {
+        return Err("a witness has no application key".into());
+    }
     if let Some(why) = data_dir.diverged()? {
         return Err(format!("its state had diverged from the cluster's ({why})").into());
     }
