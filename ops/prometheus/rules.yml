@@ -104,7 +104,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The {{ $labels.certificate }} certificate of {{ $labels.instance }} has less than 14 days left"
-          description: See docs/guide/runbooks/certificate.md.
+          description: See docs/guide/runbooks/certificates.md.
 
       - alert: QuorateDigestsDiffer
         expr: quorate_raft_diverged_nodes > 0

@@ -8,7 +8,6 @@ use cluster_tests::{
     cluster::{audit_of, user_names},
     limits, people, wait, with_cluster,
 };
-use serde_json::json;
 
 use crate::{
     backup::{create_users, refuse, use_codes, verify_the_device},
@@ -18,10 +17,10 @@ use crate::{
 
 const RECOVER: [&str; 3] = ["recover", "--gone", "n2,n3"];
 
-/// With their tokens, they fill one segment of the audit.
-const SEGMENT_OF_USERS: usize = 4_100;
 /// After so many, a node writes a snapshot when it stops.
 const ENTRIES_FOR_A_SNAPSHOT: usize = 250;
+/// In all, these users and their tokens fill one segment of the audit.
+const USERS_PER_ENTRY: usize = 17;
 
 #[test]
 fn a_survivor_founds_a_new_cluster_in_which_used_codes_stay_used() {
@@ -69,9 +68,8 @@ fn a_survivor_founds_a_new_cluster_in_which_used_codes_stay_used() {
 /// Leaves the first node with a closed segment in a file, a snapshot, and a log that goes beyond it.
 fn fill_the_audit(cluster: &mut Cluster) -> Result<()> {
     let api = cluster.api()?;
-    people::import(&api, "many", SEGMENT_OF_USERS)?;
     for number in 0..ENTRIES_FOR_A_SNAPSHOT {
-        api.post("/api/v1/users", &json!({"name": format!("single{number}")}))?;
+        people::import(&api, &format!("batch{number}-"), USERS_PER_ENTRY)?;
     }
     cluster.nodes[0].stop()?;
     let mut snapshots = fs::read_dir(cluster.nodes[0].data_dir().join("snapshots"))?;
