@@ -47,6 +47,7 @@ mod pending;
 mod phones;
 mod plans;
 mod recover;
+mod prometheus;
 mod replies;
 mod restart_turn;
 mod runbook;

@@ -22,6 +22,10 @@ pub struct NodeVitals {
     pub id: u64,
     /// Whether it answers logins.
     pub serves: bool,
+    /// Whether it waits for `quorate unseal`.
+    pub sealed: bool,
+    /// Whether it tells balancers to send logins elsewhere.
+    pub draining: bool,
     /// How many committed log entries it has yet to apply.
     pub lag: u64,
     pub clock_in_time: bool,

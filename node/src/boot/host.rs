@@ -50,6 +50,7 @@ impl Host for Process {
         NodeReport {
             started_ms: self.started_ms,
             serves: self.logins.hindrance().is_none(),
+            sealed: self.logins.is_sealed(),
             draining: !self.drain.stage().is_in_service(),
             clock_in_time: status.clock.in_time,
             clock_ahead_ms: status.clock.ahead_ms,

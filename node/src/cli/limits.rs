@@ -70,7 +70,7 @@ pub const MTU_SLACK_BYTES: u32 = 40;
 pub const DAY_MS: u64 = 86_400_000;
 
 /// A certificate that renews itself never gets this close to its end, and there is still time to order another.
-pub const CERTIFICATE_WARNING_MS: u64 = 14 * DAY_MS;
+pub const CERTIFICATE_WARNING_MS: u64 = quorate_app::limits::NODE_CERTIFICATE_OVERDUE_MS;
 
 /// Log lines in a support bundle: about 1 MB, which passes as an attachment.
 pub const SUPPORT_LOG_LINES: usize = 10_000;

@@ -17,6 +17,9 @@ pub struct NodeReport {
     /// Whether it tells balancers to send logins elsewhere.
     #[n(30)]
     pub draining: bool,
+    /// Whether it has no application key.
+    #[n(34)]
+    pub sealed: bool,
     #[n(2)]
     pub clock_in_time: bool,
     /// None while the cluster's time is unknown.

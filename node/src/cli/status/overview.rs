@@ -34,6 +34,8 @@ pub fn hindrance(node: &NodeStatus, report: &NodeVitals) -> Option<&'static str>
     let causes = [
         (report.disk_failing, "its disk is full or stalled"),
         (!report.clock_in_time, "its clock is wrong"),
+        (report.sealed, "sealed, so it lets nobody in: quorate unseal"),
+        (report.draining, "drained until its restart, or: quorate drain --undo"),
         (!report.serves && !node.witness, "answers no logins"),
     ];
     causes.into_iter().find_map(|(holds, cause)| holds.then_some(cause))

@@ -101,3 +101,26 @@ quorum      yes
 ";
     assert!(text.starts_with(wanted), "{text}");
 }
+
+#[test]
+fn a_sealed_or_drained_node_is_a_warning_and_a_witness_is_none() {
+    let report = |id, sealed, draining| NodeVitals {
+        id,
+        sealed,
+        draining,
+        clock_in_time: true,
+        ..NodeVitals::default()
+    };
+    let nodes = vec![report(1, true, false), report(2, false, true), report(3, false, false)];
+    let (mut status, vitals) = (
+        status(3),
+        Some(Vitals {
+            nodes,
+            ..Vitals::default()
+        }),
+    );
+    status.nodes[2].witness = true;
+    let text = text(&View { status, vitals }, 0);
+    assert!(text.contains("n1: sealed") && text.contains("n2: drained"), "{text}");
+    assert!(text.contains("witness") && !text.contains("n3:"), "{text}");
+}

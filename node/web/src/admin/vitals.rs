@@ -45,6 +45,8 @@ fn node(member: &Member, report: &NodeReport, since_ms: u64) -> NodeVitals {
     NodeVitals {
         id: member.id.0,
         serves: report.serves,
+        sealed: report.sealed && !member.witness,
+        draining: report.draining,
         lag: member.lag.unwrap_or(0),
         clock_in_time: report.clock_in_time,
         clock_ahead_ms: report.clock_ahead_ms,
