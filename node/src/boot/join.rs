@@ -53,6 +53,10 @@ pub async fn join(
         joined.identity.node_id,
         config.node.data_dir.display()
     ));
+    if token.witness && !joined.secrets.is_empty() {
+        let why = "the cluster sent its key to a witness; it was not stored, but run `quorate key rotate`";
+        return Err(BootError::Key(why.to_owned()));
+    }
     let ring = (!token.witness).then(|| key_ring(&joined.secrets)).transpose()?;
     let who = &joined.identity;
     let data_dir = DataDir::create(

@@ -63,3 +63,76 @@ impl PeerService for Guarded {
         Bytes::new()
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use quorate_core::command::{Genesis, IssueJoinToken, RaiseLevel, SpendJoinToken};
+    use quorate_core::{Actor, Command, Fingerprint, JoinTokenId, Level, Stamp, apply};
+    use quorate_replica::View;
+
+    use super::*;
+
+    struct Echo;
+
+    #[async_trait]
+    impl PeerService for Echo {
+        async fn answer(&self, _from: u64, request: Bytes) -> Bytes {
+            request
+        }
+    }
+
+    /// Node 1 is a full node, and node 2 a witness.
+    fn two_members() -> View {
+        let (node, token, mut view) = (NodeId(1), JoinTokenId(1), View::empty());
+        for command in [
+            Command::Genesis(Genesis {
+                cluster_id: [1; 16],
+                ca_cert: [1].into(),
+                ca_key: vec![1].into(),
+                node,
+                node_name: "one".into(),
+                site: "".into(),
+                key_digest: [1; 32],
+            }),
+            Command::RaiseLevel(RaiseLevel {
+                actor: None,
+                node,
+                to: Level::SECOND,
+            }),
+            Command::IssueJoinToken(IssueJoinToken {
+                request: Fingerprint([1; 16]),
+                actor: Actor::Root { uid: 0 },
+                node,
+                id: token,
+                secret: vec![1].into(),
+                expires_ms: 2,
+            }),
+            Command::SpendJoinToken(SpendJoinToken {
+                token,
+                by: node,
+                name: "two".into(),
+                site: "".into(),
+                key_digest: [2; 32],
+                witness: true,
+            }),
+        ] {
+            apply(Arc::make_mut(&mut view.state), Stamp { ms: 1 }, &command.to_bytes()).unwrap();
+        }
+        assert_eq!(view.state.nodes().count(), 2);
+        view
+    }
+
+    #[tokio::test]
+    async fn only_a_known_full_node_is_answered_about_secrets() {
+        let guarded = Guarded {
+            answers: Arc::new(Echo),
+            published: Arc::new(Published::new(two_members())),
+        };
+        for from in 1..=3 {
+            for topic in [Topic::Segment, Topic::Login, Topic::Certificate, Topic::Import] {
+                let is_answered = !guarded.answer(from, topic.question(b"")).await.is_empty();
+                assert_eq!(is_answered, from == 1 || topic == Topic::Segment, "{from}, {topic:?}");
+            }
+        }
+    }
+}

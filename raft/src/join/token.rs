@@ -134,6 +134,15 @@ mod tests {
     }
 
     #[test]
+    fn a_token_for_a_witness_does_not_hold_the_secret_for_a_full_node() {
+        let text = token().for_witness().to_text();
+        let parsed = Token::parse(&text).unwrap().for_witness();
+        assert!(parsed.witness && parsed.secret == witness_secret(&token().secret));
+        let renamed = Token::parse(&text.replacen(WITNESS_PREFIX, PREFIX, 1)).unwrap();
+        assert_ne!(renamed.secret, token().secret);
+    }
+
+    #[test]
     fn every_cut_and_every_changed_character_is_noticed() {
         let text = token().to_text();
         for length in PREFIX.len()..text.len() {
