@@ -177,7 +177,7 @@ impl Node {
         Ok(())
     }
 
-    /// Waits until the node reports that it can judge logins.
+    /// Waits until the node reports that it can judge logins; a witness, that nothing else keeps it from that.
     pub fn ready(&self) -> Result<()> {
         self.ready_within(limits::READY)
     }
@@ -185,8 +185,10 @@ impl Node {
     /// The same with another time limit.
     pub fn ready_within(&self, limit: Duration) -> Result<()> {
         wait::until_ok(&format!("{} to be ready", self.name), limit, || {
-            let answer = self.api().ask("GET", "/readyz", None)?;
-            if answer.status == 200 {
+            let answer = self.api().ask("GET", "/readyz?verbose", None)?;
+            let is_fine = |check: &Value| check["ok"] == true || check["name"] == "witness";
+            let checks = answer.body["checks"].as_array().filter(|_| self.is_witness());
+            if answer.status == 200 || checks.is_some_and(|checks| checks.iter().all(is_fine)) {
                 Ok(())
             } else {
                 bail!("/readyz returned {}: {}", answer.status, answer.body)
@@ -220,6 +222,10 @@ impl Node {
         self.status()?["applied_index"]
             .as_u64()
             .context("the status has no applied_index")
+    }
+
+    pub fn is_witness(&self) -> bool {
+        self.data_dir().join("certificates/witness").exists()
     }
 
     pub fn is_running(&self) -> bool {

@@ -5,6 +5,7 @@ use std::net::IpAddr;
 use std::sync::Arc;
 
 use parking_lot::RwLock;
+use quorate_app::keys::{SEALED, WITNESS};
 use quorate_app::{AccessRequest, Answer, Authenticator, ClientSecrets, Clock, Replica, Role, TimeAhead};
 use quorate_core::{ClientId, Revision};
 use quorate_radius::SharedSecret;
@@ -59,7 +60,9 @@ impl Logins for AppLogins {
 
     fn hindrance(&self) -> Option<String> {
         if self.is_sealed() {
-            return Some(quorate_app::keys::SEALED.to_owned());
+            let node = self.replica.status().node;
+            let is_witness = self.replica.state().node(node).is_some_and(|node| node.witness);
+            return Some(if is_witness { WITNESS } else { SEALED }.to_owned());
         }
         let status = self.replica.status();
         let takes_part = !matches!(status.role, Role::Aside | Role::Candidate);

@@ -16,7 +16,7 @@ use rustix::fs::{Access, access};
 use tokio::task::spawn_blocking;
 use zeroize::Zeroizing;
 
-use super::{BootError, keys};
+use super::{BootError, is_witness, keys};
 use crate::config::{Config, KeySource};
 
 /// The configured place of the keys.
@@ -25,6 +25,8 @@ pub enum Store {
     /// The file, and what it is encrypted with, once that is known.
     Wrapped(PathBuf, Mutex<Option<PassphraseKey>>),
     ReadOnly,
+    /// No place at all, whatever the configuration says.
+    Witness,
 }
 
 impl Store {
@@ -32,6 +34,7 @@ impl Store {
     pub fn open(source: &KeySource, data_dir: &Path) -> Result<(KeyRing, Store), BootError> {
         let wrapped = keys::wrapped_file(data_dir);
         Ok(match source {
+            _ if is_witness(data_dir) => (KeyRing::empty(), Store::Witness),
             // A link may lead to the volume that is meant for secrets, so it is followed and not replaced.
             KeySource::File(path) => (
                 keys::load(source, data_dir)?,
@@ -65,6 +68,10 @@ impl KeyStore for Store {
                 .all(|path| access(path, Access::WRITE_OK).is_ok())
     }
 
+    fn is_of_witness(&self) -> bool {
+        matches!(self, Store::Witness)
+    }
+
     async fn replace(&self, ring: KeyRing) -> Result<(), String> {
         let (path, bytes) = match self {
             Store::File(path) if self.is_writable() => (path, ring.to_text().as_bytes().to_vec()),
@@ -72,7 +79,7 @@ impl KeyStore for Store {
                 path,
                 key.lock().as_ref().ok_or("it is sealed")?.wrap(keys::random(), &ring),
             ),
-            Store::File(_) | Store::ReadOnly => {
+            Store::File(_) | Store::ReadOnly | Store::Witness => {
                 return Err("its key is read-only; add the new key there too, and restart it".to_owned());
             }
         };
@@ -119,7 +126,7 @@ pub fn keep(
     keys: Arc<Keys>,
     administrator: Arc<Administrator>,
 ) -> impl Future<Output = ()> + use<> {
-    if let Some(why) = keys.hindrance() {
+    if let Some(why) = keys.hindrance().filter(|_| !keys.is_witness()) {
         tracing::warn!("{why}");
     }
     // A leader has work that needs the key, such as synchronising directories.
@@ -144,8 +151,8 @@ pub fn register(registry: &Registry, keys: &Arc<Keys>) -> prometheus::Result<()>
     };
     gauge(
         "quorate_sealed",
-        "1 while this node lacks the application key and lets nobody in.",
-        |keys| keys.hindrance().is_some().into(),
+        "1 while this node lacks the application key and lets nobody in; 0 on a witness.",
+        |keys| (keys.hindrance().is_some() && !keys.is_witness()).into(),
     )?;
     gauge(
         "quorate_key_rotating",

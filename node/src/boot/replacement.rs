@@ -9,7 +9,7 @@ use quorate_raft::replacement::{ReplacementError, ask};
 use quorate_raft::{Identity, NodeInfo, Successor};
 use quorate_storage::DataDir;
 
-use super::{BootError, identity, keys, node_info};
+use super::{BootError, identity, keys, node_info, witness};
 use crate::config::Config;
 
 /// The result of asking for a successor.
@@ -65,5 +65,8 @@ fn become_successor(
     })?;
     identity::store(&directory, &identity, peers)?;
     keys::pass_on(data_dir.root(), directory.root())?;
+    if witness::is_witness(data_dir.root()) {
+        witness::mark(directory.root())?;
+    }
     Ok(data_dir.give_way_to(directory)?)
 }

@@ -347,7 +347,11 @@ impl UseCases {
         let administrator = Arc::new(Administrator::new(deps.clone()));
         let authenticator = Arc::new(Authenticator::new(deps.clone()));
         let backups = Source::new(stack.published.clone(), keys.clone());
-        let schedule = config.backup.clone().map(|settings| {
+        let settings = config
+            .backup
+            .clone()
+            .filter(|_| !super::is_witness(stack.data_dir.root()));
+        let schedule = settings.map(|settings| {
             let (backups, administrator) = (backups.clone(), administrator.clone());
             Schedule::new(settings, config, backups, administrator, replica.clone())
         });

@@ -129,7 +129,13 @@ mod tests {
             published: Arc::new(Published::new(two_members())),
         };
         for from in 1..=3 {
-            for topic in [Topic::Segment, Topic::Login, Topic::Certificate, Topic::Import] {
+            for topic in [
+                Topic::Segment,
+                Topic::Login,
+                Topic::Certificate,
+                Topic::Import,
+                Topic::Keys,
+            ] {
                 let is_answered = !guarded.answer(from, topic.question(b"")).await.is_empty();
                 assert_eq!(is_answered, from == 1 || topic == Topic::Segment, "{from}, {topic:?}");
             }

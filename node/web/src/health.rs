@@ -102,7 +102,7 @@ async fn check(site: &Site) -> Vec<Check> {
         disk(status.disk),
         time(ahead.as_ref()),
     ];
-    checks.extend(site.keys.hindrance().map(no_key));
+    checks.extend(site.keys.hindrance().map(|why| no_key(why, site.keys.is_witness())));
     checks.extend(site.extra_checks.iter().map(|extra| extra()));
     checks
 }
@@ -149,9 +149,9 @@ async fn quorum(site: &Site) -> Check {
     }
 }
 
-fn no_key(detail: String) -> Check {
+fn no_key(detail: String, is_witness: bool) -> Check {
     Check {
-        name: "key".into(),
+        name: if is_witness { "witness" } else { "key" }.into(),
         ok: false,
         detail,
         took_ms: 0,

@@ -35,6 +35,11 @@ pub trait KeyStore: Send + Sync + 'static {
     /// Whether [`KeyStore::replace`] can be expected to work.
     fn is_writable(&self) -> bool;
 
+    /// Whether this node is a witness, and so never has a key.
+    fn is_of_witness(&self) -> bool {
+        false
+    }
+
     /// Stores these keys, all or nothing. When it returns, they survive a power cut.
     async fn replace(&self, ring: KeyRing) -> Result<(), String>;
 
@@ -54,6 +59,9 @@ pub trait KeyPort: Send + Sync + 'static {
 
 /// Why a node that waits for its passphrase serves nobody.
 pub const SEALED: &str = "this node is sealed and lets nobody in; run `quorate unseal` on it";
+
+/// Why a witness serves nobody.
+pub const WITNESS: &str = "this node is a witness and serves nobody; use a full node";
 
 /// The use cases of the application key.
 pub struct Keys {
@@ -98,10 +106,17 @@ impl Keys {
         self.deps.keys.ids().next().is_none()
     }
 
+    /// Whether this node is meant to have no key.
+    #[must_use]
+    pub fn is_witness(&self) -> bool {
+        self.store.is_of_witness()
+    }
+
     /// Why this node serves nobody, and the remedy; none if it has the current key.
     #[must_use]
     pub fn hindrance(&self) -> Option<String> {
         self.deps.keys.is_empty().then(|| match self.is_keyless() {
+            true if self.is_witness() => WITNESS.to_owned(),
             true => SEALED.to_owned(),
             false => format!(
                 "this node lacks application key {}; give it the key file of another node, and restart it",
@@ -133,7 +148,7 @@ impl Keys {
     /// A wrong passphrase is no error here: the node just stays sealed.
     async fn unseal_here(&self, passphrase: &str) -> Result<(), String> {
         let _storing = self.storing.lock().await;
-        if !self.is_keyless() {
+        if !self.is_keyless() || self.is_witness() {
             return Err(self.hindrance().unwrap_or_else(|| "it is not sealed".to_owned()));
         }
         let Some(ring) = self.store.unlock(passphrase).await? else {

@@ -115,7 +115,10 @@ pub(super) fn tls(
             shelf
         }
     };
-    acme::start(config, stack, &shelf, background);
+    // A witness must not hold a key for the name under which people log in.
+    if !super::is_witness(stack.data_dir.root()) {
+        acme::start(config, stack, &shelf, background);
+    }
     Ok(changing_tls_config(shelf)?)
 }
 

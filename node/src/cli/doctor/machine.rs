@@ -43,6 +43,7 @@ fn data_directory(config: &Config) -> Finding {
 fn application_key(config: &Config) -> Finding {
     let check = "application key";
     let file = match &config.key {
+        _ if crate::boot::is_witness(&config.node.data_dir) => return good(check, "none, as this is a witness"),
         KeySource::File(file) | KeySource::PassphraseFile(file) => file,
         KeySource::SystemdCredential(name) => {
             return good(check, format!("credential {name}, which only the service can read"));
