@@ -9,6 +9,7 @@ mod backup_s3;
 mod backup_schedule;
 mod bad_input;
 mod certificates;
+mod certificates_expired;
 mod crash;
 mod cut_off;
 mod damaged;
