@@ -47,7 +47,7 @@ fn a_witness_gets_no_key_and_serves_nobody() {
                 .is_some_and(|reply| reply.is_accept())
         );
 
-        full.quorate(&["key", "rotate", "--grace", "0s"])?;
+        full.quorate(&["key", "rotate", "--grace", "0"])?;
         wait::until("the rotation to end", limits::VOTER, || {
             (witness.metric("quorate_key_id").ok()? == 2.0 && full.metric("quorate_key_rotating").ok()? == 0.0)
                 .then_some(())
