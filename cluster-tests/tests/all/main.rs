@@ -8,6 +8,7 @@ mod backup;
 mod backup_s3;
 mod backup_schedule;
 mod bad_input;
+mod balancers;
 mod certificates;
 mod certificates_expired;
 mod crash;
