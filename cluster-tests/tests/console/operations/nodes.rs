@@ -81,6 +81,22 @@ pub fn a_downloaded_backup_is_whole(browser: &Browser, company: &mut Company) ->
         .map(drop)
 }
 
+pub fn a_node_is_drained_from_another_and_returns(browser: &Browser, company: &mut Company) -> Result<()> {
+    company.sign_in(browser)?;
+    let node = &company.cluster.nodes[1];
+    comes_to_show(
+        browser,
+        &company.url(0, &format!("/cluster/nodes/{}", node.id()?)),
+        "Drain",
+    )?;
+    browser.click("Drain")?;
+    browser.see("The node mfa-2 is out of service")?;
+    ensure!(node.api().ask("GET", "/readyz", None)?.status == 503);
+    browser.click("Return to service")?;
+    browser.see("mfa-2 is back in service.")?;
+    node.ready()
+}
+
 fn restart(browser: &Browser, node: &str) -> Result<()> {
     browser.open("/cluster?paused=1")?;
     browser.click(node)?;
