@@ -114,7 +114,6 @@ impl Node {
             authenticator: Arc::new(Authenticator::new(house)),
             phones,
             nodes: Arc::new(Nodes {
-                drain: Arc::default(),
                 replica: replica.clone(),
                 audit: quorate_app::AuditReader::new(replica.clone(), Arc::new(EmptyArchive), Arc::new(AnyHand), NODE),
                 peers: Arc::new(Alone),
