@@ -12,7 +12,7 @@
 mod queue;
 
 use std::sync::Arc;
-use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -55,6 +55,8 @@ pub struct Proposer {
     queue: Queue,
     route: watch::Sender<Route>,
     in_flight: AtomicUsize,
+    /// The last term whose leader has sent a batch back, as it does while it hands over.
+    declined_term: AtomicU64,
 }
 
 impl Proposer {
@@ -83,6 +85,7 @@ impl Proposer {
             queue: Queue::default(),
             route,
             in_flight: AtomicUsize::new(0),
+            declined_term: AtomicU64::new(0),
         }
     }
 
@@ -262,10 +265,12 @@ impl Proposer {
             patience_ms: u64::try_from(patience.as_millis()).unwrap_or(u64::MAX),
             lengths: wire::lengths(tail.iter()),
         };
+        // A dead leader never answers, so there is no need to wait once it has a successor. One that hands over does.
+        let hands_over = self.declined_term.load(Ordering::Relaxed) == flight.term;
+        let grace_ms = if hands_over { limits::DEPOSED_GRACE_MS } else { 0 };
         let answer = tokio::select! {
             answer = self.peers.call(leader, &request, &mut tail, patience) => answer,
-            // A dead leader never answers; once it has a successor, there is no need to wait.
-            () = self.until_deposed(leader, flight.term, 0) => Err(CallError::Lost("the leader changed".into())),
+            () = self.until_deposed(leader, flight.term, grace_ms) => Err(CallError::Lost("the leader changed".into())),
         };
         match answer {
             Ok((Response::Proposed { index, lengths }, tail)) => match wire::split(&tail, lengths.into_iter()) {
@@ -273,7 +278,9 @@ impl Proposer {
                 Err(_) => flight.fail(ProposeError::Unknown),
             },
             Ok((Response::NotProposed(Declined::Overloaded), _)) => flight.fail(ProposeError::Overloaded),
-            Ok((Response::NotProposed(Declined::NotLeader), _)) | Err(CallError::NotSent(_)) => {
+            Err(CallError::NotSent(_)) => self.requeue(flight).await,
+            Ok((Response::NotProposed(Declined::NotLeader), _)) => {
+                self.declined_term.store(flight.term, Ordering::Relaxed);
                 self.requeue(flight).await;
             }
             Ok(_) | Err(CallError::Lost(_)) => flight.fail(ProposeError::Unknown),
