@@ -131,6 +131,11 @@ fn grant(admitted: &mut Admitted, shared: &Shared) -> Grant {
         certificate_der: std::mem::take(&mut admitted.certificate_der),
         ca_der: std::mem::take(&mut admitted.ca_der),
         secrets: std::mem::take(&mut admitted.secrets).to_vec(),
-        peers: shared.nodes(),
+        // Just after a move, the membership still has the former address of this node.
+        peers: shared
+            .nodes()
+            .into_iter()
+            .chain([(shared.id, shared.info.clone())])
+            .collect(),
     }
 }
