@@ -241,7 +241,8 @@ async fn without_a_quorum_nothing_is_committed_and_nobody_campaigns() {
 async fn a_node_whose_state_is_another_is_found_and_stops() {
     let book = Book::new();
     let often = Config {
-        digest_every: 16,
+        // One digest in this test. Probes carry only the newest, so of several in a row each node may see others.
+        digest_every: 64,
         ..config()
     };
     let mut nodes = cluster(&book, 2, often.clone()).await;

@@ -152,9 +152,9 @@ fn a_key_file_round_trips_and_errors_name_the_line() {
 }
 
 #[test]
-fn a_ring_rejects_duplicate_ids_and_a_ninth_key() {
+fn a_ring_rejects_duplicate_ids_and_too_many_keys() {
     assert!(KeyRing::from_keys(vec![key(1, 1), key(1, 2)]).is_none());
-    assert!(KeyRing::from_keys((0..9).map(|id| key(id, 1)).collect()).is_none());
+    assert!(KeyRing::from_keys((0..=limits::MAX_KEYS as u32).map(|id| key(id, 1)).collect()).is_none());
     assert!(KeyRing::from_keys(Vec::new()).is_none());
 }
 
