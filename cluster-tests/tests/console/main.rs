@@ -18,6 +18,7 @@ mod lists;
 mod operations;
 mod passkeys;
 mod person;
+mod portal;
 mod sessions;
 mod settings;
 mod setup;

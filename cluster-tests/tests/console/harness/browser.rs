@@ -15,6 +15,8 @@ pub struct Browser {
     pub(super) without_scripts: Cell<bool>,
     /// Where paths lead: the origin of the URL that was opened last.
     pub(super) origin: RefCell<String>,
+    /// What was found wrong with pages on the way.
+    pub(super) flaws: RefCell<Vec<String>>,
     tolerated: RefCell<Vec<String>>,
 }
 
@@ -35,7 +37,8 @@ impl Browser {
             steps: Cell::default(),
             keyboard_only: Cell::default(),
             without_scripts: Cell::default(),
-            origin: RefCell::default(),
+            origin: RefCell::new("https://localhost".to_owned()),
+            flaws: RefCell::default(),
             tolerated: RefCell::default(),
         };
         browser.desktop()?;
@@ -139,7 +142,7 @@ impl Browser {
     }
 
     pub fn set_cookie(&self, name: &str, value: &str) -> Result<()> {
-        let cookie = json!({"name": name, "value": value, "url": "https://localhost/", "path": "/", "secure": true});
+        let cookie = json!({"name": name, "value": value, "url": self.url_of("/"), "path": "/", "secure": true});
         self.devtools("Network.setCookie", cookie).map(drop)
     }
 
@@ -177,10 +180,12 @@ impl Browser {
         self.tolerated.borrow_mut().push(words.to_owned());
     }
 
-    /// Fails if the browser has logged a violation of the Content-Security-Policy, an error or a failed request.
+    /// Fails if the browser has logged a violation of the Content-Security-Policy, an error or a failed request, or if
+    /// [`Browser::look`] has found a flaw.
     pub fn finish(&self) -> Result<()> {
         let mut errors = self.errors()?;
         errors.retain(|error| !self.tolerated.borrow().iter().any(|words| error.contains(words)));
+        errors.extend(self.flaws.take());
         ensure!(errors.is_empty(), "the browser logged errors:\n{}", errors.join("\n"));
         Ok(())
     }
@@ -209,6 +214,7 @@ impl Browser {
         self.keyboard_only.take();
         self.without_scripts.take();
         self.tolerated.take();
+        self.flaws.take();
         self.errors().map(drop)
     }
 }

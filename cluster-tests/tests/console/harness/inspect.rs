@@ -15,6 +15,7 @@ const COLOURS: &[&str] = &["color-contrast", "link-in-text-block"];
 
 const DESKTOP_PX: u64 = 1280;
 const PHONE_PX: u64 = 320;
+const TARGET_PX: u64 = 44;
 const WINDOW_HEIGHT_PX: u64 = 800;
 /// The rest of a longer page is more rows of the same list.
 const PICTURE_HEIGHT_PX: u64 = 2400;
@@ -22,6 +23,32 @@ const PICTURE_HEIGHT_PX: u64 = 2400;
 impl Browser {
     /// Checks WCAG 2.2 AA in light and dark, and the layout. Scripts must be on.
     pub fn inspect(&self, name: &str) -> Result<()> {
+        let mut findings = self.violations(name)?;
+        findings.extend(self.inspect_layout(name).err().map(|error| error.to_string()));
+        ensure!(findings.is_empty(), "{name}: {}", findings.join("\n"));
+        Ok(())
+    }
+
+    /// The same for a page of a portal, on a phone, where targets must be large too. Flaws fail the scenario at its end.
+    pub fn look(&self, name: &str) -> Result<()> {
+        self.resize(PHONE_PX, WINDOW_HEIGHT_PX)?;
+        let mut findings = self.violations(name)?;
+        findings.extend(self.findings("overflow", json!([]))?);
+        findings.extend(self.findings("overflowInOtherLanguages", json!([]))?);
+        findings.extend(self.findings("smallTargets", json!([TARGET_PX]))?);
+        self.flaws
+            .borrow_mut()
+            .extend(findings.iter().map(|finding| format!("{name}: {finding}")));
+        self.screenshot(name)
+    }
+
+    /// Gives this tab a phone's screen, and has paths lead to this origin.
+    pub fn as_phone_at(&self, origin: &str) -> Result<()> {
+        self.origin.replace(origin.to_owned());
+        self.resize(PHONE_PX, WINDOW_HEIGHT_PX)
+    }
+
+    fn violations(&self, name: &str) -> Result<Vec<String>> {
         let axe = fs::read_to_string(folder("QUORATE_TOOLS", "tools").join("node_modules/axe-core/axe.min.js"))
             .context("axe-core is missing: run ops/tools")?;
         self.devtools("Runtime.evaluate", json!({"expression": axe}))?;
@@ -31,9 +58,7 @@ impl Browser {
         findings.extend(in_the_dark.iter().map(|finding| format!("dark: {finding}")));
         self.screenshot(&format!("{name}-dark"))?;
         self.scheme("light")?;
-        findings.extend(self.inspect_layout(name).err().map(|error| error.to_string()));
-        ensure!(findings.is_empty(), "{name}: {}", findings.join("\n"));
-        Ok(())
+        Ok(findings)
     }
 
     /// Checks that the page does not scroll sideways on a phone or a desktop.

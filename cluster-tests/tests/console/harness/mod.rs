@@ -1,12 +1,14 @@
 //! Drives Chromium as a person would: by the labels that a page shows.
 //!
-//! Caveats: the browser accepts any certificate, and resolves no name but `localhost`. Cookies do not depend on the
-//! port, so all nodes share them, as they do behind a balancer.
+//! Caveats: the browser accepts any certificate, and resolves only `localhost` and the names below it. Cookies do not
+//! depend on the port, so all nodes share them, as they do behind a balancer.
 
 mod actions;
 mod browser;
 mod http;
 mod inspect;
+mod play;
+pub mod servers;
 mod stage;
 mod webdriver;
 
@@ -15,7 +17,8 @@ use std::{env, path::PathBuf};
 pub use self::{
     actions::{ENTER, TAB},
     browser::Browser,
-    stage::{Scenario, Stage, play},
+    play::{Scenario, Venue, play},
+    stage::Stage,
 };
 
 /// The root of the repository.

@@ -96,3 +96,27 @@ function overflow() {
   const widest = [...document.body.querySelectorAll("*")].find((one) => isAtEdge(one.getBoundingClientRect()));
   return [`scrolls sideways at ${clientWidth} px, to ${scrollWidth} px: ${widest?.outerHTML.slice(0, 200)}`];
 }
+
+// The same from right to left, with every text 40 % longer. The page is left as it was.
+function overflowInOtherLanguages() {
+  const walker = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
+  const [texts, direction] = [[], document.dir];
+  while (walker.nextNode()) texts.push([walker.currentNode, walker.currentNode.data]);
+  const longer = (word) => word + word.slice(0, Math.round(word.length * 0.4));
+  for (const [node, text] of texts) node.data = text.replace(/\p{Ll}+/gu, longer);
+  document.dir = "rtl";
+  const found = overflow().map((finding) => `with longer texts: ${finding}`);
+  document.dir = direction;
+  for (const [node, text] of texts) node.data = text;
+  return found;
+}
+
+// Controls that are hard to hit with a thumb. Links within a sentence are exempt (WCAG 2.2, criterion 2.5.5).
+function smallTargets(least) {
+  const isInSentence = (one) => one.matches("a") && [...one.parentNode.childNodes].some((node) => tidy(node.data));
+  const isLarge = (one) => Math.min(one.offsetWidth, one.offsetHeight) >= least;
+  return [...document.querySelectorAll("a[href], button, summary, input, select, textarea")]
+    .filter((one) => one.checkVisibility() && !one.closest(".unseen") && !isInSentence(one))
+    .filter((one) => ![one, ...(one.labels ?? [])].some(isLarge))
+    .map((one) => `${one.offsetWidth} x ${one.offsetHeight} px is too small: ${tidy(one.outerHTML).slice(0, 120)}`);
+}

@@ -3,57 +3,35 @@
 //! A scenario starts signed out, at the first node, with all nodes running. What it stores stays: it uses names of its
 //! own, and restores the settings that it changes.
 
-use std::{
-    env,
-    ops::Deref,
-    panic::{self, AssertUnwindSafe},
-    time::Instant,
-};
+use std::ops::Deref;
 
-use anyhow::{Context, Result, anyhow, bail, ensure};
+use anyhow::{Context, Result, bail, ensure};
 use cluster_tests::{Cluster, Person, api::Api, crowd::Login, limits, people, wait, wire::Request};
 use serde_json::json;
 
-use super::{Browser, browser::origin, webdriver::string};
-
-pub type Scenario = (&'static str, fn(&mut Stage) -> Result<()>);
+use super::{Browser, Venue, browser::origin, webdriver::string};
 
 pub struct Stage {
     pub browser: Browser,
     pub cluster: Cluster,
 }
 
-/// Plays the selected scenarios, and goes on after one that fails.
-///
-/// # Panics
-/// At the end, if any has failed.
-pub fn play(subjects: &[&[Scenario]]) {
-    let wanted = env::var("QUORATE_SCENARIO").unwrap_or_default();
-    let mut scenarios = subjects.concat();
-    scenarios.retain(|(name, _)| wanted.split(',').any(|part| name.contains(part)));
-    assert!(!scenarios.is_empty(), "no scenario is named like {wanted:?}");
-    let mut stage = Stage {
-        cluster: Cluster::on_loopback(3).expect("a cluster"),
-        browser: Browser::start().expect("a browser"),
-    };
-    let mut failed = Vec::new();
-    for (name, scenario) in scenarios {
-        let begun = Instant::now();
-        stage.clear().expect("the cluster and the browser still work");
-        let result = panic::catch_unwind(AssertUnwindSafe(|| scenario(&mut stage)))
-            .unwrap_or_else(|_| Err(anyhow!("it panicked")))
-            .and_then(|()| stage.finish());
-        let verdict = if result.is_ok() { "ok" } else { "FAILED" };
-        eprintln!("{verdict:6} {:5.1} s  {name}", begun.elapsed().as_secs_f64());
-        if let Err(error) = result {
-            eprintln!("{error:#}");
-            stage.explain(name).unwrap_or_else(|more| eprintln!("{more:#}"));
-            failed.push(name);
-        }
+impl Venue for Stage {
+    fn set_up() -> Result<Self> {
+        Ok(Self {
+            cluster: Cluster::on_loopback(3)?,
+            browser: Browser::start()?,
+        })
     }
-    if !failed.is_empty() {
-        stage.cluster.explain();
-        panic!("these scenarios failed: {failed:#?}");
+
+    fn clear(&mut self) -> Result<()> {
+        self.reset()?;
+        self.origin.replace(self.origin_of(0));
+        self.revive()
+    }
+
+    fn stage(&mut self) -> &mut Stage {
+        self
     }
 }
 
@@ -145,16 +123,15 @@ impl Stage {
         })
     }
 
-    fn clear(&mut self) -> Result<()> {
-        self.reset()?;
-        self.origin.replace(self.origin_of(0));
+    /// Starts the nodes that were stopped.
+    pub fn revive(&mut self) -> Result<()> {
         for node in self.cluster.nodes.iter_mut().filter(|node| !node.is_running()) {
             node.start()?;
         }
         self.cluster.nodes.iter().try_for_each(|node| node.ready())
     }
 
-    fn explain(&self, name: &str) -> Result<()> {
+    pub(super) fn explain(&self, name: &str) -> Result<()> {
         eprintln!("{} shows: {:.2000}", self.path()?, self.text()?);
         self.screenshot(&format!("failed-{}", name.replace(|c: char| !c.is_alphanumeric(), "-")))?;
         self.finish()

@@ -26,7 +26,7 @@ const SWITCHES: &[&str] = &[
     "--disable-component-update",
     "--disable-extensions",
     "--no-proxy-server",
-    "--host-resolver-rules=MAP localhost 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1",
+    "--host-resolver-rules=MAP localhost 127.0.0.1, MAP *.localhost 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1",
     // Processes and frames that are made ahead of time only compete with the nodes.
     "--disable-features=SpareRendererForSitePerProcess,RenderDocument,BackForwardCache,MediaRouter,\
      PreloadTopChromeWebUI,WebUIOmniboxPopup,WebUIOmniboxAimPopup,InitialWebUI,WebUIReloadButton",

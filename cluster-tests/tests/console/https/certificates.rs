@@ -6,7 +6,7 @@ use anyhow::{Result, ensure};
 use cluster_tests::{Cluster, limits::READY, wait, with_cluster};
 use serde_json::json;
 
-use super::servers::{BALANCER, Server, certificate, configure, curl, free, self_signed};
+use crate::harness::servers::{BALANCER, Server, certificate, configure, curl, free, self_signed};
 
 const CLUSTER_CA: &str = "n1/data/certificates/ca.pem";
 

@@ -1,14 +1,13 @@
 //! Who reaches the console, directly and through HAProxy.
 
 mod certificates;
-mod servers;
 
 use std::{collections::BTreeSet, fs, mem, net::SocketAddr};
 
 use anyhow::{Context, Result, ensure};
 use cluster_tests::{Cluster, cluster::audit_of, with_cluster};
 
-use self::servers::{BALANCER, Server, configure, curl, free};
+use crate::harness::servers::{BALANCER, Server, configure, curl, free};
 use crate::harness::{Scenario, Stage};
 
 pub const SCENARIOS: &[Scenario] = &[("https: through a balancer without stickiness", balanced)];

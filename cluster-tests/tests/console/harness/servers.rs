@@ -36,21 +36,22 @@ impl Server {
     /// HAProxy that ends TLS and sends each request to the next node.
     pub fn http_balancer(cluster: &Cluster) -> Result<Self> {
         self_signed(cluster.folder(), "balancer")?;
-        let front = "ssl crt balancer.pem\n mode http\n option forwardfor";
-        Self::haproxy(
-            cluster,
-            front,
-            "ssl verify required ca-file n1/data/certificates/ca.pem",
-        )
+        Self::http_balancer_for(cluster, free(), "%[src]")
+    }
+
+    /// The same at this address. It tells the nodes that every request comes from `visitor`.
+    pub fn http_balancer_for(cluster: &Cluster, address: SocketAddr, visitor: &str) -> Result<Self> {
+        let front = format!("ssl crt balancer.pem\n mode http\n http-request add-header x-forwarded-for {visitor}");
+        let back = "ssl verify required ca-file n1/data/certificates/ca.pem";
+        Self::haproxy(cluster, address, &front, back)
     }
 
     /// HAProxy that passes each connection on to the next node.
     pub fn tcp_balancer(cluster: &Cluster, proxy_protocol: &str) -> Result<Self> {
-        Self::haproxy(cluster, "\n mode tcp", proxy_protocol)
+        Self::haproxy(cluster, free(), "\n mode tcp", proxy_protocol)
     }
 
-    fn haproxy(cluster: &Cluster, front: &str, back: &str) -> Result<Self> {
-        let address = free();
+    fn haproxy(cluster: &Cluster, address: SocketAddr, front: &str, back: &str) -> Result<Self> {
         let mut config = format!(
             "global\n maxconn 100\nlisten mfa\n bind {address} {front}\n balance roundrobin\n source {BALANCER}\n\
              timeout connect 5s\n timeout client 60s\n timeout server 60s\n retries 3\n option redispatch 1\n"

@@ -1,0 +1,139 @@
+//! Three nodes behind HAProxy, which sends each request to the next one, with a portal and gateways for mail and SMS.
+//!
+//! Each scenario comes from an address of its own, so that limits per address do not reach from one into the next.
+
+use std::{
+    net::SocketAddr,
+    ops::{Deref, DerefMut},
+};
+
+use anyhow::Result;
+use cluster_tests::{Person, people};
+use serde_json::json;
+
+use super::inbox::Inbox;
+use crate::harness::servers::{BALANCER, Server, configure, free, self_signed};
+use crate::harness::{Browser, Stage, Venue};
+
+pub struct Portal {
+    stage: Stage,
+    /// The origin of the portal `register`.
+    pub url: String,
+    pub inbox: Inbox,
+    front: SocketAddr,
+    balancer: Option<Server>,
+    played: u8,
+}
+
+impl Venue for Portal {
+    fn set_up() -> Result<Self> {
+        let mut stage = Stage::set_up()?;
+        configure(&mut stage.cluster.nodes, &format!("http_proxies = '{BALANCER}'"))?;
+        self_signed(stage.cluster.folder(), "balancer")?;
+        let front = free();
+        let portal = Self {
+            url: format!("https://register.localhost:{}", front.port()),
+            inbox: Inbox::behind(&stage.api()?)?,
+            stage,
+            front,
+            balancer: None,
+            played: 0,
+        };
+        portal.quorate(&["portal", "create", "register", "--url", &portal.url])?;
+        Ok(portal)
+    }
+
+    fn clear(&mut self) -> Result<()> {
+        self.stage.clear()?;
+        self.played += 1;
+        self.come_from(&format!("198.18.{}.1", self.played))?;
+        self.as_phone_at(&self.url)
+    }
+
+    fn stage(&mut self) -> &mut Stage {
+        &mut self.stage
+    }
+}
+
+impl Portal {
+    /// Has the balancer report this address for all visitors. It breaks open connections.
+    pub fn come_from(&mut self, address: &str) -> Result<()> {
+        self.disconnect();
+        self.balancer = Some(Server::http_balancer_for(&self.cluster, self.front, address)?);
+        Ok(())
+    }
+
+    /// Stops the balancer, until [`Portal::come_from`].
+    pub fn disconnect(&mut self) {
+        self.balancer = None;
+    }
+
+    /// The origin of a further portal behind the same balancer.
+    pub fn url_for(&self, name: &str) -> String {
+        format!("https://{name}.localhost:{}", self.front.port())
+    }
+
+    /// Runs a command, and waits until all nodes know its effect.
+    pub fn quorate(&self, arguments: &[&str]) -> Result<String> {
+        let said = self.cluster.nodes[self.cluster.leader()?].quorate(arguments)?;
+        self.cluster.converged()?;
+        Ok(said)
+    }
+
+    /// Creates someone who has a password and no factor.
+    pub fn newcomer(&self, name: &str) -> Result<()> {
+        self.api()?
+            .post("/api/v1/users", &json!({"name": name, "password": people::PASSWORD}))?;
+        self.cluster.converged()
+    }
+
+    /// Creates someone who has a password and an authenticator app.
+    pub fn person(&self, name: &str) -> Result<Person> {
+        let person = Person::new(name);
+        people::import_all(&self.api()?, std::slice::from_ref(&person))?;
+        self.cluster.converged()?;
+        Ok(person)
+    }
+
+    /// Gives a user a verified mail address or phone number.
+    pub fn reach_at(&self, user: &str, address: &str) -> Result<()> {
+        let kind = if address.contains('@') { "email" } else { "sms" };
+        let token = json!({"kind": kind, "address": address, "verified": true});
+        self.api()?.post(&format!("/api/v1/users/{user}/tokens"), &token)?;
+        self.cluster.converged()
+    }
+
+    /// Another browser, without cookies.
+    pub fn other_browser(&self) -> Result<Browser> {
+        let browser = Browser::start()?;
+        browser.as_phone_at(&self.url)?;
+        Ok(browser)
+    }
+
+    /// Kills the leader, and waits for the next one. A node that was killed before is started first.
+    pub fn kill_a_node(&mut self) -> Result<()> {
+        self.revive()?;
+        let leader = self.cluster.leader()?;
+        self.cluster.nodes[leader].kill()?;
+        // What the balancer answers to a request that was at that node.
+        self.tolerate("status of 502");
+        self.cluster
+            .running()
+            .try_for_each(|node| self.cluster.nodes[node].ready())?;
+        self.cluster.leader().map(drop)
+    }
+}
+
+impl Deref for Portal {
+    type Target = Stage;
+
+    fn deref(&self) -> &Stage {
+        &self.stage
+    }
+}
+
+impl DerefMut for Portal {
+    fn deref_mut(&mut self) -> &mut Stage {
+        &mut self.stage
+    }
+}
