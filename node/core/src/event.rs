@@ -6,6 +6,7 @@
 
 use std::sync::Arc;
 
+use crate::{GeoProfile, GeoProfileId, Portal, PortalId, SyslogProfile, SyslogProfileId};
 use crate::{
     audit::{
         ChangeEntry, Checkpoint, Entry, HeadSignature, LoginEntry, PhoneEntry, RejectsEntry, ReportEntry, SendEntry,
@@ -297,6 +298,18 @@ pub enum Event {
     ReplyRuleSaved(Arc<ReplyRule>),
     /// A reply rule was deleted.
     ReplyRuleDeleted(ReplyRuleId),
+    /// A portal was created or changed.
+    PortalSaved(Arc<Portal>),
+    /// A portal was deleted.
+    PortalDeleted(PortalId),
+    /// A geographic profile was created or changed.
+    GeoProfileSaved(Arc<GeoProfile>),
+    /// A geographic profile was deleted.
+    GeoProfileDeleted(GeoProfileId),
+    /// A syslog profile was created or changed.
+    SyslogProfileSaved(Arc<SyslogProfile>),
+    /// A syslog profile was deleted.
+    SyslogProfileDeleted(SyslogProfileId),
     /// A change is pending until it is confirmed.
     PendingSaved(Arc<Pending>),
     /// A pending change was confirmed or taken back.
@@ -664,6 +677,12 @@ pub fn evolve(state: &mut State, event: &Event) {
         Event::TurnEnded { gateway, turn } => state.memory_mut().turns.remove(&(*gateway, *turn)),
         Event::RuleSaved(rule) => state.put_rule(rule.clone()),
         Event::RuleDeleted(rule) => state.drop_rule(*rule),
+        Event::PortalSaved(saved) => state.portals_mut().portals.put(saved.clone()),
+        Event::PortalDeleted(id) => state.portals_mut().portals.remove(*id),
+        Event::GeoProfileSaved(saved) => state.portals_mut().geo_profiles.put(saved.clone()),
+        Event::GeoProfileDeleted(id) => state.portals_mut().geo_profiles.remove(*id),
+        Event::SyslogProfileSaved(saved) => state.portals_mut().syslog_profiles.put(saved.clone()),
+        Event::SyslogProfileDeleted(id) => state.portals_mut().syslog_profiles.remove(*id),
         Event::ReplyRuleSaved(rule) => state.reply_rules_mut().put(rule.clone()),
         Event::ReplyRuleDeleted(rule) => state.reply_rules_mut().remove(*rule),
         Event::PendingSaved(pending) => state.put_pending(pending.clone()),

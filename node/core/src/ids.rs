@@ -81,6 +81,18 @@ identifier!(
     RuleId, "r-"
 );
 identifier!(
+    /// A portal.
+    PortalId, "o-"
+);
+identifier!(
+    /// A geographic profile.
+    GeoProfileId, "z-"
+);
+identifier!(
+    /// A syslog profile.
+    SyslogProfileId, "l-"
+);
+identifier!(
     /// A reply rule.
     ReplyRuleId, "y-"
 );

@@ -56,7 +56,10 @@ pub mod restore;
 mod state;
 mod violation;
 
+pub use self::ids::{GeoProfileId, PortalId, SyslogProfileId};
+pub use self::records::{Area, GeoProfile, GeoProfileSettings, MalformedArea, Place, Portal, PortalSettings};
 pub use self::records::{Authorities, AuthorityStage, FormerAuthority, NextAuthority};
+pub use self::records::{SyslogProfile, SyslogProfileSettings, SyslogTransport};
 pub use self::{
     change::Change,
     codec::Undecodable,

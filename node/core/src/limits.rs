@@ -330,6 +330,16 @@ pub const FORMS_PER_SESSION: usize = 64;
 /// The limits that can be set for sessions, in ms. No one should be signed in for more than a week.
 pub const SESSION_MS: std::ops::RangeInclusive<u64> = 1_000..=7 * DAY_MS;
 
+/// Portals, and their profiles of each kind. Every request is compared with all portals, and their names share one
+/// certificate, for which public CAs allow 100 names.
+pub const PORTALS: usize = 64;
+
+/// Areas that a geographic profile allows, or denies: all countries, and as many networks.
+pub const AREAS: usize = 512;
+
+/// The CAs of a syslog profile: a few certificates as PEM.
+pub const SYSLOG_CA_BYTES: usize = 16 * 1024;
+
 /// Public addresses of the console: one for each node, and those of balancers.
 pub const CONSOLE_URLS: usize = 16;
 

@@ -743,6 +743,12 @@ pub enum Field {
     /// The public addresses of the console.
     #[n(101)]
     Urls,
+    /// What a geographic profile allows.
+    #[n(102)]
+    Allow,
+    /// What it denies.
+    #[n(103)]
+    Deny,
 }
 
 impl Field {
@@ -751,6 +757,8 @@ impl Field {
         match self {
             Field::Name => "name",
             Field::Urls => "urls",
+            Field::Allow => "allow",
+            Field::Deny => "deny",
             Field::DisplayName => "display_name",
             Field::Password => "password",
             Field::Seed => "seed",

@@ -33,7 +33,7 @@ impl Administrator {
     ) -> Result<ConsoleSettings, AdminError> {
         settings.urls = settings.urls.iter().map(|url| origin(url)).collect();
         let mut errors = FieldErrors::default();
-        errors.judge(settings.check());
+        errors.judge(settings.check(&self.state()));
         errors.finish()?;
         let change = Change::SetConsole(SetConsole { expected, settings });
         self.administer(actor, vec![change]).await?;
@@ -75,7 +75,7 @@ impl Administrator {
 }
 
 /// An address as browsers write it.
-fn origin(typed: &str) -> Box<str> {
+pub(super) fn origin(typed: &str) -> Box<str> {
     let url = typed.trim().trim_end_matches('/');
     url.strip_suffix(":443").unwrap_or(url).to_ascii_lowercase().into()
 }

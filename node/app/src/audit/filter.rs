@@ -116,6 +116,9 @@ pub(super) fn class_of(entry: &Entry) -> Option<&'static str> {
             | Object::Directory(_)
             | Object::Gateway(_)
             | Object::Rule(_)
+            | Object::Portal(_)
+            | Object::GeoProfile(_)
+            | Object::SyslogProfile(_)
             | Object::ReplyRule(_)
             | Object::Texts
     );
@@ -186,6 +189,9 @@ fn user_changed(change: &ChangeEntry) -> Option<UserId> {
         | Object::Directory(_)
         | Object::Gateway(_)
         | Object::Rule(_)
+        | Object::Portal(_)
+        | Object::GeoProfile(_)
+        | Object::SyslogProfile(_)
         | Object::ReplyRule(_)
         | Object::Appearance
         | Object::Texts => None,
@@ -233,6 +239,9 @@ pub(super) fn client_of(entry: &Entry) -> Option<ClientId> {
             | Object::Directory(_)
             | Object::Gateway(_)
             | Object::Rule(_)
+            | Object::Portal(_)
+            | Object::GeoProfile(_)
+            | Object::SyslogProfile(_)
             | Object::ReplyRule(_)
             | Object::Appearance
             | Object::Texts

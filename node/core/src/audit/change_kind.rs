@@ -205,6 +205,36 @@ pub enum ChangeKind {
     /// By the user, who had the phone's enrolment secret.
     #[n(88)]
     EnrolPhone,
+    #[n(110)]
+    CreatePortal,
+    #[n(111)]
+    ChangePortal,
+    #[n(112)]
+    DisablePortal,
+    #[n(113)]
+    EnablePortal,
+    #[n(114)]
+    DeletePortal,
+    #[n(210)]
+    CreateGeoProfile,
+    #[n(211)]
+    ChangeGeoProfile,
+    #[n(212)]
+    DisableGeoProfile,
+    #[n(213)]
+    EnableGeoProfile,
+    #[n(214)]
+    DeleteGeoProfile,
+    #[n(215)]
+    CreateSyslogProfile,
+    #[n(216)]
+    ChangeSyslogProfile,
+    #[n(217)]
+    DisableSyslogProfile,
+    #[n(218)]
+    EnableSyslogProfile,
+    #[n(219)]
+    DeleteSyslogProfile,
     #[n(89)]
     CreateReplyRule,
     #[n(90)]
@@ -326,6 +356,21 @@ impl ChangeKind {
             Kind::RedeemSignInLink         => ("redeem_sign_in_link",        Nothing),
             Kind::EndSession               => ("end_session",                Nothing),
             Kind::EnrolPhone               => ("enrol_phone",                Nothing),
+            Kind::CreatePortal             => ("create_portal",              Nothing),
+            Kind::ChangePortal             => ("change_portal",              Changes),
+            Kind::DisablePortal            => ("disable_portal",             Withdraws),
+            Kind::EnablePortal             => ("enable_portal",              GivesBack),
+            Kind::DeletePortal             => ("delete_portal",              Withdraws),
+            Kind::CreateGeoProfile         => ("create_geo_profile",         Nothing),
+            Kind::ChangeGeoProfile         => ("change_geo_profile",         Changes),
+            Kind::DisableGeoProfile        => ("disable_geo_profile",        Withdraws),
+            Kind::EnableGeoProfile         => ("enable_geo_profile",         GivesBack),
+            Kind::DeleteGeoProfile         => ("delete_geo_profile",         Withdraws),
+            Kind::CreateSyslogProfile      => ("create_syslog_profile",      Nothing),
+            Kind::ChangeSyslogProfile      => ("change_syslog_profile",      Changes),
+            Kind::DisableSyslogProfile     => ("disable_syslog_profile",     Withdraws),
+            Kind::EnableSyslogProfile      => ("enable_syslog_profile",      GivesBack),
+            Kind::DeleteSyslogProfile      => ("delete_syslog_profile",      Withdraws),
             Kind::CreateReplyRule          => ("create_reply_rule",          Nothing),
             Kind::ChangeReplyRule          => ("change_reply_rule",          Changes),
             Kind::DisableReplyRule         => ("disable_reply_rule",         Withdraws),

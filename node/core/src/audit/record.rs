@@ -2,6 +2,7 @@ use std::{fmt, net::IpAddr};
 
 use minicbor::{Decode, Encode};
 
+use crate::{GeoProfileId, PortalId, SyslogProfileId};
 use crate::{
     audit::{ChangeKind, Difference, Head},
     codec::{self, Undecodable},
@@ -531,6 +532,15 @@ pub enum Object {
     /// A device, and the user who trusted it.
     #[n(11)]
     Device(#[n(0)] DeviceId, #[n(1)] UserId),
+    /// A portal.
+    #[n(20)]
+    Portal(#[n(0)] PortalId),
+    /// A geographic profile.
+    #[n(21)]
+    GeoProfile(#[n(0)] GeoProfileId),
+    /// A syslog profile.
+    #[n(22)]
+    SyslogProfile(#[n(0)] SyslogProfileId),
     /// A reply rule.
     #[n(12)]
     ReplyRule(#[n(0)] ReplyRuleId),
@@ -552,6 +562,9 @@ impl fmt::Display for Object {
             Object::Texts => f.write_str("texts"),
             Object::Appearance => f.write_str("appearance"),
             Object::Device(id, _) => id.fmt(f),
+            Object::Portal(id) => id.fmt(f),
+            Object::GeoProfile(id) => id.fmt(f),
+            Object::SyslogProfile(id) => id.fmt(f),
             Object::ReplyRule(id) => id.fmt(f),
         }
     }

@@ -62,6 +62,9 @@ impl Values {
             Object::Directory(id) => self.directory(state.directory(id)?),
             Object::Gateway(id) => self.gateway(state.gateway(id)?),
             Object::Rule(id) => self.rule(state, state.rule(id)?),
+            Object::Portal(id) => self.portal(state, state.portal(id)?),
+            Object::GeoProfile(id) => self.geo_profile(state.geo_profile(id)?),
+            Object::SyslogProfile(id) => self.syslog_profile(state.syslog_profile(id)?),
             Object::ReplyRule(id) => self.reply_rule(state, state.reply_rule(id)?),
             Object::Policy => {
                 self.policy(state.policy());
@@ -289,6 +292,63 @@ impl Values {
             Then::Application(id) => self.put("application", text(application_name(state, id))),
             Then::Refuse => self.put("refuse", flag(true)),
         }
+    }
+
+    fn portal(&mut self, state: &State, portal: &Portal) {
+        let PortalSettings {
+            name,
+            url,
+            client,
+            methods,
+            own_addresses,
+            geo_profile,
+            syslog_profile,
+            help,
+        } = &portal.settings;
+        self.put("name", text(name));
+        self.put("enabled", flag(portal.enabled));
+        self.put("url", text(url));
+        self.put("client", text(client_name(state, *client)));
+        self.put("methods", labels(methods.iter().map(CodeKind::label)));
+        self.put("own_addresses", labels(own_addresses.iter().map(CodeKind::label)));
+        self.put(
+            "geo_profile",
+            geo_profile.and_then(|id| text(&state.geo_profile(id)?.name)),
+        );
+        self.put(
+            "syslog_profile",
+            syslog_profile.and_then(|id| text(&state.syslog_profile(id)?.name)),
+        );
+        self.put("help", text(help));
+    }
+
+    fn geo_profile(&mut self, profile: &GeoProfile) {
+        let GeoProfileSettings {
+            name,
+            allow,
+            deny,
+            allow_others,
+        } = &profile.settings;
+        self.put("name", text(name));
+        self.put("enabled", flag(profile.enabled));
+        self.put("allow", list(allow));
+        self.put("deny", list(deny));
+        self.put("allow_others", flag(*allow_others));
+    }
+
+    fn syslog_profile(&mut self, profile: &SyslogProfile) {
+        let SyslogProfileSettings {
+            name,
+            address,
+            transport,
+            ca,
+        } = &profile.settings;
+        self.put("name", text(name));
+        self.put("enabled", flag(profile.enabled));
+        self.put("address", text(address));
+        self.put("transport", text(transport.label()));
+        // Too long to show, so the record only says that it has changed.
+        self.put("ca", text(ca).and(secret(&ca.as_bytes().to_vec().into())));
     }
 
     fn reply_rule(&mut self, state: &State, rule: &ReplyRule) {

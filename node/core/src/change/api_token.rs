@@ -65,7 +65,10 @@ impl Decide for CreateApiToken {
         if let Some(client) = self.client {
             let is_of_api = state.client(client).is_some_and(|client| client.is_of_api());
             require(
-                is_of_api && client != ClientId::CONSOLE && self.role == Role::User,
+                is_of_api
+                    && client != ClientId::CONSOLE
+                    && state.portal_of(client).is_none()
+                    && self.role == Role::User,
                 Field::Client,
             )?;
         }

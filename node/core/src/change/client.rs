@@ -61,7 +61,14 @@ impl Configured for ClientId {
             .reply_rules()
             .filter(move |rule| rule.when.clients.contains(&self));
         let replies = replies.map(|rule| Object::ReplyRule(rule.id));
-        Box::new(rules.map(|rule| Object::Rule(rule.id)).chain(replies).chain(tokens))
+        let portal = state.portal_of(self).map(|portal| Object::Portal(portal.id));
+        Box::new(
+            rules
+                .map(|rule| Object::Rule(rule.id))
+                .chain(replies)
+                .chain(tokens)
+                .chain(portal),
+        )
     }
 
     /// A RADIUS client never becomes an API client, or the other way round.
@@ -70,8 +77,9 @@ impl Configured for ClientId {
     }
 
     fn fits(self, settings: &ClientSettings, state: &State) -> Result<(), Refusal> {
-        // The console asks for one factor at a time, and checks no password itself.
-        require(self != ClientId::CONSOLE || settings.modes.two_step, Field::Modes)?;
+        // Pages ask for one factor at a time, and check no password themselves.
+        let has_pages = self == ClientId::CONSOLE || state.portal_of(self).is_some();
+        require(!has_pages || settings.modes.two_step, Field::Modes)?;
         let mut networks = settings.radius_networks().iter();
         match networks.all(|network| state.networks().has_room(network, self)) {
             true => Ok(()),

@@ -32,7 +32,7 @@ impl Decide for SetConsole {
 
     fn decide(&self, state: &State, revision: Revision) -> Result<Effect, Refusal> {
         expect(state.console().revision, self.expected)?;
-        self.settings.check().refuse()?;
+        self.settings.check(state).refuse()?;
         let settings = ConsoleSettings {
             revision,
             ..self.settings.clone()

@@ -21,6 +21,7 @@ mod helpdesk;
 mod local;
 mod person;
 mod policy;
+mod portal;
 mod reply;
 mod retention;
 mod rule;
@@ -58,6 +59,7 @@ pub use self::{
     },
     view::SetView,
 };
+use crate::{GeoProfileId, GeoProfileSettings, PortalId, PortalSettings, SyslogProfileId, SyslogProfileSettings};
 use crate::{
     audit::{ChangeKind, Object},
     event::Event,
@@ -290,6 +292,51 @@ pub enum Change {
     /// Revokes all trusted devices of a user.
     #[n(61)]
     RevokeDevices(#[n(0)] RevokeDevices),
+    /// Creates a portal.
+    #[n(83)]
+    CreatePortal(#[n(0)] Create<PortalId, PortalSettings>),
+    /// Changes a portal.
+    #[n(84)]
+    ChangePortal(#[n(0)] Configure<PortalId, PortalSettings>),
+    /// Disables a portal.
+    #[n(85)]
+    DisablePortal(#[n(0)] Disable<PortalId>),
+    /// Enables a portal.
+    #[n(86)]
+    EnablePortal(#[n(0)] Enable<PortalId>),
+    /// Deletes a portal.
+    #[n(87)]
+    DeletePortal(#[n(0)] Delete<PortalId>),
+    /// Creates a geographic profile.
+    #[n(183)]
+    CreateGeoProfile(#[n(0)] Create<GeoProfileId, GeoProfileSettings>),
+    /// Changes a geographic profile.
+    #[n(184)]
+    ChangeGeoProfile(#[n(0)] Configure<GeoProfileId, GeoProfileSettings>),
+    /// Disables a geographic profile.
+    #[n(185)]
+    DisableGeoProfile(#[n(0)] Disable<GeoProfileId>),
+    /// Enables a geographic profile.
+    #[n(186)]
+    EnableGeoProfile(#[n(0)] Enable<GeoProfileId>),
+    /// Deletes a geographic profile.
+    #[n(187)]
+    DeleteGeoProfile(#[n(0)] Delete<GeoProfileId>),
+    /// Creates a syslog profile.
+    #[n(188)]
+    CreateSyslogProfile(#[n(0)] Create<SyslogProfileId, SyslogProfileSettings>),
+    /// Changes a syslog profile.
+    #[n(189)]
+    ChangeSyslogProfile(#[n(0)] Configure<SyslogProfileId, SyslogProfileSettings>),
+    /// Disables a syslog profile.
+    #[n(190)]
+    DisableSyslogProfile(#[n(0)] Disable<SyslogProfileId>),
+    /// Enables a syslog profile.
+    #[n(191)]
+    EnableSyslogProfile(#[n(0)] Enable<SyslogProfileId>),
+    /// Deletes a syslog profile.
+    #[n(192)]
+    DeleteSyslogProfile(#[n(0)] Delete<SyslogProfileId>),
     /// Creates a reply rule.
     #[n(62)]
     CreateReplyRule(#[n(0)] Create<ReplyRuleId, ReplyRuleSettings>),
@@ -444,6 +491,21 @@ impl Change {
             Change::SetAppearance(change) => change,
             Change::RevokeDevice(change) => change,
             Change::RevokeDevices(change) => change,
+            Change::CreatePortal(change) => change,
+            Change::ChangePortal(change) => change,
+            Change::DisablePortal(change) => change,
+            Change::EnablePortal(change) => change,
+            Change::DeletePortal(change) => change,
+            Change::CreateGeoProfile(change) => change,
+            Change::ChangeGeoProfile(change) => change,
+            Change::DisableGeoProfile(change) => change,
+            Change::EnableGeoProfile(change) => change,
+            Change::DeleteGeoProfile(change) => change,
+            Change::CreateSyslogProfile(change) => change,
+            Change::ChangeSyslogProfile(change) => change,
+            Change::DisableSyslogProfile(change) => change,
+            Change::EnableSyslogProfile(change) => change,
+            Change::DeleteSyslogProfile(change) => change,
             Change::CreateReplyRule(change) => change,
             Change::ChangeReplyRule(change) => change,
             Change::DisableReplyRule(change) => change,

@@ -7,7 +7,7 @@ use crate::{
     decide::Decided,
     event::Event,
     ids::{ApplicationId, ClientId, Revision},
-    records::{ApplicationSettings, ClientSettings, CodeKinds, Factor, Modes, Record},
+    records::{ApplicationSettings, ClientSettings, CodeKinds, Factor, Record},
     state::State,
 };
 
@@ -31,17 +31,8 @@ pub(crate) fn open_console(state: &State) -> Decided {
             revision,
         )));
     }
-    let settings = ClientSettings {
-        name: free_name(|name| state.client_by_name(name).is_none()),
-        device_type: NAME.into(),
-        modes: Modes {
-            one_step: false,
-            two_step: true,
-            passcode_only: false,
-        },
-        application: ApplicationId::CONSOLE,
-        ..ClientSettings::default()
-    };
+    let name = free_name(|name| state.client_by_name(name).is_none());
+    let settings = ClientSettings::of_pages(&name, NAME, ApplicationId::CONSOLE);
     events.push(Event::ClientSaved(Arc::new(record(
         ClientId::CONSOLE,
         settings,

@@ -200,6 +200,21 @@ impl Settings for ClientSettings {
 }
 
 impl ClientSettings {
+    /// A client whose users sign in on our own pages, which ask for one factor at a time.
+    pub fn of_pages(name: &str, device_type: &str, application: ApplicationId) -> Self {
+        ClientSettings {
+            name: name.into(),
+            device_type: device_type.into(),
+            modes: Modes {
+                one_step: false,
+                two_step: true,
+                passcode_only: false,
+            },
+            application,
+            ..ClientSettings::default()
+        }
+    }
+
     /// Modes and application must fit each other: a mode without its factor could reject every login, or accept every
     /// one.
     fn check_modes(&self, is_asked_for_code: bool, found: &mut Violations) {

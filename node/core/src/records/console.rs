@@ -2,7 +2,7 @@ use std::net::Ipv6Addr;
 
 use minicbor::{Decode, Encode};
 
-use crate::{ids::Revision, limits, outcome::Field, violation::Violations};
+use crate::{ids::Revision, limits, outcome::Field, state::State, violation::Violations};
 
 /// Where the console is, and how long its sessions last.
 #[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
@@ -44,7 +44,7 @@ impl ConsoleSettings {
     }
 
     /// Every rule that the settings break.
-    pub fn check(&self) -> Violations {
+    pub fn check(&self, state: &State) -> Violations {
         let mut found = Violations::default();
         found.count(Field::Urls, self.urls.len(), limits::CONSOLE_URLS);
         for (place, url) in self.urls.iter().enumerate() {
@@ -53,6 +53,12 @@ impl ConsoleSettings {
                 Field::Urls.part(format_args!("[{place}]")),
                 "is not valid",
                 "use https://HOST or https://HOST:PORT, without a path",
+            );
+            found.require(
+                host_of(url).is_none_or(|host| state.portal_at(host).is_none()),
+                Field::Urls.part(format_args!("[{place}]")),
+                "has a host name that is in use",
+                "the console and each portal need a host name of their own",
             );
         }
         for (name, ms) in [
@@ -66,7 +72,7 @@ impl ConsoleSettings {
     }
 }
 
-fn host_of(url: &str) -> Option<&str> {
+pub(crate) fn host_of(url: &str) -> Option<&str> {
     let authority = url.strip_prefix("https://")?;
     let is_port = |text: &str| !text.starts_with(['0', '+']) && text.parse::<u16>().is_ok();
     let host = match authority.rsplit_once(':') {

@@ -15,6 +15,7 @@ mod device;
 mod directory;
 mod entrance;
 mod gateway;
+mod geo_profile;
 mod keys;
 mod local;
 mod local_domains;
@@ -23,6 +24,7 @@ mod outline;
 mod password_rules;
 mod pending;
 mod policy;
+mod portal;
 mod question;
 mod record;
 mod reply;
@@ -32,6 +34,7 @@ mod rule;
 mod sent;
 mod session;
 mod station;
+mod syslog_profile;
 mod text;
 mod token;
 mod user;
@@ -51,6 +54,7 @@ pub use self::{
     directory::{Directory, DirectorySettings, Naming, Origin, PasswordMemory, RememberedPassword},
     entrance::{Entrance, FactorKind, Trusted},
     gateway::{Gateway, GatewaySettings},
+    geo_profile::{Area, GeoProfile, GeoProfileSettings, MalformedArea, Place},
     keys::{KeyAct, KeysInUse},
     local::Local,
     local_domains::LocalDomains,
@@ -59,6 +63,7 @@ pub use self::{
     password_rules::PasswordRules,
     pending::{Former, Pending},
     policy::{Pins, Policy},
+    portal::{Portal, PortalSettings},
     question::{PhoneAnswer, PhoneQuestion, PhoneSays},
     record::{Places, Record, Settings},
     reply::{ReplyAttribute, ReplyRule, ReplyRuleSettings, ReplyWhen},
@@ -68,6 +73,7 @@ pub use self::{
     sent::{BegunLogin, Channel, Dispatch, Report, SentCode},
     session::{SessionOffer, SessionRecord, SpentForm},
     station::Station,
+    syslog_profile::{SyslogProfile, SyslogProfileSettings, SyslogTransport},
     text::{DefaultLanguage, MessageText},
     token::{OtpAlgorithm, Standing, Token, TokenKind, Used, UsedAhead},
     user::{Pin, SavedView, User, UserName},

@@ -51,6 +51,15 @@ pub struct Places {
     pub epoch: Option<usize>,
 }
 
+impl Places {
+    /// Before all settings, for kinds that had settings from the start.
+    pub const FIRST: Places = Places {
+        enabled: 1,
+        revision: 2,
+        epoch: None,
+    };
+}
+
 impl<Id, S> Deref for Record<Id, S> {
     type Target = S;
 

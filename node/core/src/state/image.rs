@@ -9,6 +9,7 @@ use imbl::OrdMap;
 use minicbor::{Decode, Encode};
 use sha2::{Digest, Sha256};
 
+use crate::{GeoProfile, GeoProfileId, Portal, PortalId, SyslogProfile, SyslogProfileId};
 use crate::{
     audit::{Chain, Checkpoint, Head, HeadSignature, Seal},
     codec,
@@ -86,6 +87,9 @@ mod table {
     pub const SESSION_OFFERS: u8 = 31;
     /// Has a row once the settings were changed.
     pub const CONSOLE: u8 = 32;
+    pub const PORTALS: u8 = 37;
+    pub const GEO_PROFILES: u8 = 38;
+    pub const SYSLOG_PROFILES: u8 = 39;
 }
 
 /// The one row that changes with every command.
@@ -166,6 +170,9 @@ impl State {
             .chain(table_rows(table::SESSIONS, self.memory.sessions.rows()))
             .chain(table_rows(table::SESSION_OFFERS, self.memory.session_offers.rows()))
             .chain(console_row(&self.console))
+            .chain(table_rows(table::PORTALS, self.portals.portals.rows()))
+            .chain(table_rows(table::GEO_PROFILES, self.portals.geo_profiles.rows()))
+            .chain(table_rows(table::SYSLOG_PROFILES, self.portals.syslog_profiles.rows()))
     }
 
     /// Builds the state from these rows, in any order.
@@ -289,6 +296,9 @@ impl StateBuilder {
             table::SESSION_OFFERS => take_expiring_row(&mut state.memory.session_offers, key, value)?,
             table::CONSOLE => state.console = codec::from_bytes(value)?,
             table::LOGINS => take_expiring_row(&mut state.memory.logins, key, value)?,
+            table::PORTALS => state.portals.portals.put(Arc::new(codec::from_bytes(value)?)),
+            table::GEO_PROFILES => state.portals.geo_profiles.put(Arc::new(codec::from_bytes(value)?)),
+            table::SYSLOG_PROFILES => state.portals.syslog_profiles.put(Arc::new(codec::from_bytes(value)?)),
             table::REPLY_RULES => state.reply_rules_mut().put(Arc::new(codec::from_bytes(value)?)),
             table::TURNS => take_expiring_row(&mut state.memory.turns, key, value)?,
             table::AUDIT => {
@@ -403,6 +413,7 @@ wrapped_key!(
     SessionId,
     ReplyRuleId
 );
+wrapped_key!(PortalId, GeoProfileId, SyslogProfileId);
 wrapped_key!(Fingerprint, ConversationId, LoginDigest, SourceDigest, SendCount);
 
 impl Key for [u8; 16] {
@@ -470,6 +481,9 @@ shared_value!(
     Rule,
     Pending,
     MessageText,
+    Portal,
+    GeoProfile,
+    SyslogProfile,
     Device,
     ReplyRule
 );

@@ -11,6 +11,7 @@ mod expiring;
 mod image;
 mod memory;
 mod networks;
+mod portals;
 mod replies;
 mod sealed;
 mod sessions;
@@ -83,6 +84,7 @@ pub struct State {
     default_language: DefaultLanguage,
     appearance: Arc<Appearance>,
     devices: Devices,
+    portals: portals::Portals,
     reply_rules: ReplyRules,
 }
 

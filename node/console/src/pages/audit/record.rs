@@ -67,6 +67,9 @@ fn page_of(state: &State, object: Object) -> Option<String> {
         Object::Directory(id) => state.directory(id).map(|_| format!("/directories/{id}")),
         Object::Gateway(id) => state.gateway(id).map(|_| format!("/gateways/{id}")),
         Object::Rule(id) => state.rule(id).map(|_| format!("/rules/{id}")),
+        Object::Portal(id) => state.portal(id).map(|_| format!("/portals/{id}")),
+        Object::GeoProfile(id) => state.geo_profile(id).map(|_| format!("/geo-profiles/{id}")),
+        Object::SyslogProfile(id) => state.syslog_profile(id).map(|_| format!("/syslog-profiles/{id}")),
         Object::ReplyRule(id) => state.reply_rule(id).map(|_| format!("/reply-rules/{id}")),
         _ => None,
     }

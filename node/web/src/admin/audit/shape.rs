@@ -266,6 +266,9 @@ fn of_change(state: &State, blank: AuditRecord, change: &ChangeEntry) -> AuditRe
         | Object::Directory(_)
         | Object::Gateway(_)
         | Object::Rule(_)
+        | Object::Portal(_)
+        | Object::GeoProfile(_)
+        | Object::SyslogProfile(_)
         | Object::ReplyRule(_)
         | Object::Appearance
         | Object::Texts => (None, None),

@@ -1,0 +1,88 @@
+use minicbor::{Decode, Encode};
+
+use crate::{
+    ids::SyslogProfileId,
+    limits,
+    outcome::Field,
+    records::{Places, Record, Settings, console::host_of},
+    state::State,
+    violation::Violations,
+};
+
+/// A syslog server for the events of portals. Nothing is sent to a disabled one.
+pub type SyslogProfile = Record<SyslogProfileId, SyslogProfileSettings>;
+
+/// What administrators choose about a syslog profile.
+#[derive(Debug, Clone, PartialEq, Eq, Default, Encode, Decode)]
+pub struct SyslogProfileSettings {
+    /// Unique among syslog profiles.
+    #[n(0)]
+    pub name: Box<str>,
+    /// `HOST:PORT`.
+    #[n(1)]
+    pub address: Box<str>,
+    /// How messages get there.
+    #[n(2)]
+    pub transport: SyslogTransport,
+    /// With TLS, the CA that must have signed the server's certificate, as PEM; otherwise empty.
+    #[n(3)]
+    pub ca: Box<str>,
+}
+
+/// How messages get to a syslog server.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Encode, Decode)]
+#[cbor(index_only)]
+pub enum SyslogTransport {
+    /// RFC 5425.
+    #[default]
+    #[n(0)]
+    Tls,
+    /// RFC 6587.
+    #[n(1)]
+    Tcp,
+    /// RFC 5426.
+    #[n(2)]
+    Udp,
+}
+
+impl SyslogTransport {
+    /// Every transport.
+    pub const ALL: [Self; 3] = [Self::Tls, Self::Tcp, Self::Udp];
+
+    /// A stable label for the API and the command line.
+    pub fn label(self) -> &'static str {
+        match self {
+            Self::Tls => "tls",
+            Self::Tcp => "tcp",
+            Self::Udp => "udp",
+        }
+    }
+}
+
+impl Settings for SyslogProfileSettings {
+    const PLACES: Places = Places::FIRST;
+
+    fn name(&self) -> &str {
+        &self.name
+    }
+
+    fn check(&self, _: &State) -> Violations {
+        let mut found = Violations::default();
+        found.name::<SyslogProfileId>(&self.name);
+        let has_port = self.address.contains(':') && !self.address.ends_with(']');
+        found.require(
+            has_port && host_of(&format!("https://{}", self.address)).is_some(),
+            Field::Settings.named("address"),
+            "is not valid",
+            "use HOST:PORT, such as logs.example.org:6514",
+        );
+        let ca = Field::Certificate.named("ca");
+        let hint = "give the CA that signed the server's certificate";
+        match self.transport {
+            SyslogTransport::Tls => found.require(!self.ca.is_empty(), ca.clone(), "is empty", hint),
+            _ => found.require(self.ca.is_empty(), ca.clone(), "applies only to TLS", "leave it out"),
+        }
+        found.require(self.ca.len() <= limits::SYSLOG_CA_BYTES, ca, "is too long", hint);
+        found
+    }
+}
