@@ -179,6 +179,51 @@ endpoints! {
     WHAT_IF: WhatIf => WhatIfAnswer = Post "/what-if"
         "whatIf" "Rules" "Test a draft of the rules against past logins";
 
+    LIST_PORTALS: Nothing => Page<Portal> = Get "/portals"
+        "listPortals" "Portals" "List portals by name".query::<PageQuery>();
+    CREATE_PORTAL: PortalSettings => Portal = Post "/portals"
+        "createPortal" "Portals" "Create a portal".success(201);
+    SHOW_PORTAL: Nothing => Portal = Get "/portals/{portal}"
+        "showPortal" "Portals" "Show a portal";
+    CHANGE_PORTAL: PortalSettings => Portal = Patch "/portals/{portal}"
+        "changePortal" "Portals" "Change a portal".conditional();
+    DELETE_PORTAL: Nothing => Nothing = Delete "/portals/{portal}"
+        "deletePortal" "Portals" "Delete a portal".success(204).conditional();
+    DISABLE_PORTAL: Nothing => Portal = Post "/portals/{portal}/disable"
+        "disablePortal" "Portals" "Disable a portal; it says that it is closed".conditional();
+    ENABLE_PORTAL: Nothing => Portal = Post "/portals/{portal}/enable"
+        "enablePortal" "Portals" "Enable a disabled portal".conditional();
+
+    LIST_GEO_PROFILES: Nothing => Page<GeoProfile> = Get "/geo-profiles"
+        "listGeoProfiles" "Portals" "List geographic profiles by name".query::<PageQuery>();
+    CREATE_GEO_PROFILE: GeoProfileSettings => GeoProfile = Post "/geo-profiles"
+        "createGeoProfile" "Portals" "Create a geographic profile".success(201);
+    SHOW_GEO_PROFILE: Nothing => GeoProfile = Get "/geo-profiles/{geo_profile}"
+        "showGeoProfile" "Portals" "Show a geographic profile";
+    CHANGE_GEO_PROFILE: GeoProfileSettings => GeoProfile = Patch "/geo-profiles/{geo_profile}"
+        "changeGeoProfile" "Portals" "Change a geographic profile".conditional();
+    DELETE_GEO_PROFILE: Nothing => Nothing = Delete "/geo-profiles/{geo_profile}"
+        "deleteGeoProfile" "Portals" "Delete a geographic profile".success(204).conditional();
+    DISABLE_GEO_PROFILE: Nothing => GeoProfile = Post "/geo-profiles/{geo_profile}/disable"
+        "disableGeoProfile" "Portals" "Disable a geographic profile; it lets no one in".conditional();
+    ENABLE_GEO_PROFILE: Nothing => GeoProfile = Post "/geo-profiles/{geo_profile}/enable"
+        "enableGeoProfile" "Portals" "Enable a disabled geographic profile".conditional();
+
+    LIST_SYSLOG_PROFILES: Nothing => Page<SyslogProfile> = Get "/syslog-profiles"
+        "listSyslogProfiles" "Portals" "List syslog profiles by name".query::<PageQuery>();
+    CREATE_SYSLOG_PROFILE: SyslogProfileSettings => SyslogProfile = Post "/syslog-profiles"
+        "createSyslogProfile" "Portals" "Create a syslog profile".success(201);
+    SHOW_SYSLOG_PROFILE: Nothing => SyslogProfile = Get "/syslog-profiles/{syslog_profile}"
+        "showSyslogProfile" "Portals" "Show a syslog profile";
+    CHANGE_SYSLOG_PROFILE: SyslogProfileSettings => SyslogProfile = Patch "/syslog-profiles/{syslog_profile}"
+        "changeSyslogProfile" "Portals" "Change a syslog profile".conditional();
+    DELETE_SYSLOG_PROFILE: Nothing => Nothing = Delete "/syslog-profiles/{syslog_profile}"
+        "deleteSyslogProfile" "Portals" "Delete a syslog profile".success(204).conditional();
+    DISABLE_SYSLOG_PROFILE: Nothing => SyslogProfile = Post "/syslog-profiles/{syslog_profile}/disable"
+        "disableSyslogProfile" "Portals" "Disable a syslog profile".conditional();
+    ENABLE_SYSLOG_PROFILE: Nothing => SyslogProfile = Post "/syslog-profiles/{syslog_profile}/enable"
+        "enableSyslogProfile" "Portals" "Enable a disabled syslog profile".conditional();
+
     LIST_REPLY_RULES: Nothing => Page<ReplyRule> = Get "/reply-rules"
         "listReplyRules" "Reply rules" "List reply rules by position, those for single users last".query::<PageQuery>();
     CREATE_REPLY_RULE: ReplyRuleSettings => ReplyRule = Post "/reply-rules"

@@ -50,6 +50,7 @@ pub mod pending;
 pub mod phones;
 pub mod plans;
 pub mod policy;
+mod portals;
 pub mod problem;
 pub mod replies;
 pub mod roles;
@@ -102,6 +103,7 @@ pub use phones::{
 };
 pub use plans::{AskedRule, Explain, Explanation, PlannedFactor, WhatIf, WhatIfAnswer, WhatIfChange};
 pub use policy::{ChangePolicy, LocalDomain, Pins, Policy};
+pub use portals::{GeoProfile, GeoProfileSettings, Portal, PortalSettings, SyslogProfile, SyslogProfileSettings};
 pub use problem::{FieldProblem, Problem, ProblemKind};
 pub use replies::{
     ExplainedAttribute, ExplainedReply, KnownAttribute, OmittedAttribute, ReplyAttribute, ReplyConditions, ReplyRule,

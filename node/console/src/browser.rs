@@ -7,7 +7,7 @@ use axum::body::Body;
 use axum::extract::{FromRequestParts, RawPathParams};
 use axum::http::{HeaderMap, header, request::Parts};
 use quorate_api::ProblemKind;
-use quorate_core::Appearance;
+use quorate_core::{Appearance, Portal};
 use quorate_web::Peer;
 use tokio::time::timeout;
 use zeroize::Zeroizing;
@@ -22,6 +22,8 @@ use crate::{
 pub(crate) struct Browser {
     pub(crate) reader: Reader,
     pub(crate) appearance: Arc<Appearance>,
+    /// The portal that it asks; none at the console.
+    pub(crate) portal: Option<Arc<Portal>>,
     /// The user's own address.
     pub(crate) source: IpAddr,
     /// Path and query.
@@ -48,6 +50,7 @@ impl Browser {
         Self {
             reader: Reader::of(&parts.headers, now_ms),
             appearance: Arc::default(),
+            portal: parts.extensions.get().cloned(),
             source: match parts.extensions.get() {
                 Some(Peer::Tls(address)) => address.ip(),
                 _ => Ipv6Addr::UNSPECIFIED.into(),

@@ -27,6 +27,7 @@ mod limits;
 mod objects;
 mod pages;
 mod parts;
+mod portal;
 mod prelude;
 mod protect;
 mod routes;
@@ -64,8 +65,13 @@ pub struct Console {
 }
 
 impl Console {
-    /// All pages. Each request needs its [`quorate_web::Peer`] in the extensions.
-    pub fn router(self) -> Router {
-        protect::around(pages::routes().finish(Arc::new(self)))
+    /// The console's pages. Each request needs its [`quorate_web::Peer`] in the extensions.
+    pub fn router(self: &Arc<Self>) -> Router {
+        protect::around(pages::routes().finish(self.clone()))
+    }
+
+    /// The pages of portals, for [`quorate_web::Web::with_portals`].
+    pub fn portal_router(self: &Arc<Self>) -> Router {
+        protect::around(portal::router(self))
     }
 }

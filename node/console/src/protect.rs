@@ -14,12 +14,11 @@ use crate::{assets, pages::trouble, text::Language};
 /// The cookie with the sealed session.
 pub(crate) const SESSION: &str = "session";
 
-const HEADERS: [(&str, &str); 6] = [
-    (
-        "content-security-policy",
-        "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; \
-         form-action 'self'; base-uri 'none'; frame-ancestors 'none'",
-    ),
+/// The Content-Security-Policy, unless a response asks for more with [`allow`].
+const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; \
+                      form-action 'self'; base-uri 'none'; frame-ancestors 'none'";
+
+const HEADERS: [(&str, &str); 5] = [
     ("x-frame-options", "DENY"),
     ("x-content-type-options", "nosniff"),
     ("referrer-policy", "same-origin"),
@@ -44,9 +43,34 @@ async fn protect(request: Request, next: Next) -> Response {
         headers.insert(name, HeaderValue::from_static(value));
     }
     headers
+        .entry(header::CONTENT_SECURITY_POLICY)
+        .or_insert(HeaderValue::from_static(POLICY));
+    headers
         .entry(header::CACHE_CONTROL)
         .or_insert(HeaderValue::from_static("no-store"));
     response
+}
+
+/// Adds one source to a directive of this response's Content-Security-Policy. A text that is more than that adds none.
+pub(crate) fn allow(response: &mut Response, directive: &'static str, source: impl AsRef<str>) {
+    let (headers, source) = (response.headers_mut(), source.as_ref());
+    if !source
+        .bytes()
+        .all(|byte| byte.is_ascii_graphic() && !b";,".contains(&byte))
+    {
+        return;
+    }
+    let former = headers
+        .get(header::CONTENT_SECURITY_POLICY)
+        .and_then(|policy| policy.to_str().ok());
+    let mut parts = Vec::from_iter(former.unwrap_or(POLICY).split("; ").map(str::to_owned));
+    match parts.iter_mut().find(|part| part.split(' ').next() == Some(directive)) {
+        Some(part) => *part = format!("{part} {source}"),
+        None => parts.push(format!("{directive} {source}")),
+    }
+    if let Ok(policy) = parts.join("; ").parse() {
+        headers.insert(header::CONTENT_SECURITY_POLICY, policy);
+    }
 }
 
 /// Whether one of our own pages made the request. No script can set these headers.
@@ -144,6 +168,20 @@ mod tests {
         ] {
             assert!(!is_from_here(&headers(&[host, other])), "{other:?}");
         }
+    }
+
+    #[test]
+    fn a_page_widens_its_policy_by_single_sources() {
+        let mut response = redirect("/");
+        allow(&mut response, "form-action", "https://wiki.test");
+        allow(&mut response, "manifest-src", "'self'");
+        allow(&mut response, "img-src", "https://a.test;sandbox");
+        allow(&mut response, "script-src", "https://a.test *");
+        let wider = POLICY.replace("form-action 'self'", "form-action 'self' https://wiki.test");
+        assert_eq!(
+            response.headers()[header::CONTENT_SECURITY_POLICY],
+            wider + "; manifest-src 'self'"
+        );
     }
 
     #[test]

@@ -129,6 +129,13 @@ impl Routes {
         Self(self.0.route(path, gate.route()))
     }
 
+    /// These routes without the console's answer to unknown addresses.
+    pub(crate) fn alone(self, console: &Arc<Console>) -> Router {
+        self.0
+            .method_not_allowed_fallback(trouble::up)
+            .with_state(console.clone())
+    }
+
     pub(crate) fn finish(self, console: Arc<Console>) -> Router {
         let unknown = Gate::new(Effect::Shows, Permission::ReadUsers, Box::new(trouble::unknown));
         let router = self.0.method_not_allowed_fallback(trouble::up);

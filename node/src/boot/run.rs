@@ -248,8 +248,9 @@ impl Node {
         let (http_stop, stopping) = watch::channel(false);
         let setup = setup::resume(config, &stack, keys, &mut background);
         let web = web(config, &parts, &stack, &metrics, &reporting, nodes.clone())?;
-        let pages = console(&parts, &stack, &web, nodes, setup).router();
-        let http = Http::start(config, web.with_pages(pages), tls, &stopping).await?;
+        let console = Arc::new(console(&parts, &stack, &web, nodes, setup));
+        let web = web.with_pages(console.router()).with_portals(console.portal_router());
+        let http = Http::start(config, web, tls, &stopping).await?;
         let radius = serve_radius(config, &parts, &metrics).await?;
         Ok(Node {
             stack,

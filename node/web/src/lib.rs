@@ -29,6 +29,7 @@ mod observe;
 mod openapi;
 mod peer;
 mod phones;
+mod portals;
 mod routes;
 mod secret;
 mod serve;
@@ -57,6 +58,7 @@ pub struct Web {
     site: site::Site,
     router: Router,
     pages: Option<Router>,
+    portals: Option<portals::Portals>,
 }
 
 impl Web {
@@ -71,6 +73,7 @@ impl Web {
             site,
             router,
             pages: None,
+            portals: None,
         })
     }
 
@@ -83,9 +86,24 @@ impl Web {
     /// need a fallback of their own.
     #[must_use]
     pub fn with_pages(mut self, pages: Router) -> Self {
-        let pages = pages.layer(from_fn_with_state(self.site.clone(), guard::unsealed));
-        self.pages = Some(pages.layer(from_fn_with_state(self.site.clone(), observe::observe)));
+        self.pages = Some(self.guarded(pages));
         self
+    }
+
+    /// Serves these pages at the hosts of portals, in place of the others and of the administrative API.
+    #[must_use]
+    pub fn with_portals(mut self, pages: Router) -> Self {
+        self.portals = Some(portals::Portals {
+            site: self.site.clone(),
+            pages: self.guarded(pages),
+            programs: routes::portal_router(self.site.clone()),
+        });
+        self
+    }
+
+    fn guarded(&self, pages: Router) -> Router {
+        let pages = pages.layer(from_fn_with_state(self.site.clone(), guard::unsealed));
+        pages.layer(from_fn_with_state(self.site.clone(), observe::observe))
     }
 
     /// Everything that is served over TLS.
@@ -101,6 +119,7 @@ impl Web {
     fn entrance_with(&self, router: Router) -> Entrance {
         let mut entrance = Entrance::new(router);
         entrance.pages.clone_from(&self.pages);
+        entrance.portals.clone_from(&self.portals);
         entrance.refused_connections = Some(self.site.counts.refused_connections.clone());
         entrance
     }

@@ -24,6 +24,7 @@ use quorate_api::endpoint::ROOT;
 use quorate_api::endpoints::*;
 use quorate_api::{Endpoint, Method, ProblemKind};
 use quorate_core::Permission::{self, *};
+use quorate_core::{GeoProfileId, PortalId, SyslogProfileId};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
@@ -33,6 +34,7 @@ use crate::admin::{
     exports, gateways, helpdesk, imports, join_tokens, logins, pending, plans, policy, replies, restart_turn, roles,
     rules, statistics, texts, tokens, upgrade, users, vitals,
 };
+use crate::admin::{portals, records};
 use crate::call::{self, Answer, Call, OpenCall};
 use crate::failure::Failure;
 use crate::site::Site;
@@ -70,6 +72,19 @@ pub(crate) fn inside(site: Site) -> Router {
 pub(crate) fn health_router(site: Site) -> Router {
     probes()
         .fallback(no_such_path)
+        .layer(from_fn_with_state(site.clone(), observe::observe))
+        .with_state(site)
+}
+
+/// What programs find at the host of a portal.
+pub(crate) fn portal_router(site: Site) -> Router {
+    let phones = phones()
+        .router
+        .route_layer(from_fn_with_state(site.clone(), guard::unsealed));
+    probes()
+        .merge(phones)
+        .fallback(no_such_path)
+        .method_not_allowed_fallback(no_such_method)
         .layer(from_fn_with_state(site.clone(), observe::observe))
         .with_state(site)
 }
@@ -169,6 +184,27 @@ fn administrators() -> Table {
         .at(ManageApplications, DISABLE_RULE, rules::disable)
         .at(ManageApplications, ENABLE_RULE, rules::enable)
         .at(ReadLogins, EXPLAIN, plans::explain)
+        .at(ReadConfiguration, LIST_PORTALS, records::list::<PortalId>)
+        .at(ManageApplications, CREATE_PORTAL, portals::create)
+        .at(ReadConfiguration, SHOW_PORTAL, records::show::<PortalId>)
+        .at(ManageApplications, CHANGE_PORTAL, portals::change)
+        .at(ManageApplications, DELETE_PORTAL, portals::delete)
+        .at(ManageApplications, DISABLE_PORTAL, records::disable::<PortalId>)
+        .at(ManageApplications, ENABLE_PORTAL, records::enable::<PortalId>)
+        .at(ReadConfiguration, LIST_GEO_PROFILES, records::list::<GeoProfileId>)
+        .at(ManageApplications, CREATE_GEO_PROFILE, records::create::<GeoProfileId>)
+        .at(ReadConfiguration, SHOW_GEO_PROFILE, records::show::<GeoProfileId>)
+        .at(ManageApplications, CHANGE_GEO_PROFILE, records::change::<GeoProfileId>)
+        .at(ManageApplications, DELETE_GEO_PROFILE, records::delete::<GeoProfileId>)
+        .at(ManageApplications, DISABLE_GEO_PROFILE, records::disable::<GeoProfileId>)
+        .at(ManageApplications, ENABLE_GEO_PROFILE, records::enable::<GeoProfileId>)
+        .at(ReadConfiguration, LIST_SYSLOG_PROFILES, records::list::<SyslogProfileId>)
+        .at(ManageApplications, CREATE_SYSLOG_PROFILE, records::create::<SyslogProfileId>)
+        .at(ReadConfiguration, SHOW_SYSLOG_PROFILE, records::show::<SyslogProfileId>)
+        .at(ManageApplications, CHANGE_SYSLOG_PROFILE, records::change::<SyslogProfileId>)
+        .at(ManageApplications, DELETE_SYSLOG_PROFILE, records::delete::<SyslogProfileId>)
+        .at(ManageApplications, DISABLE_SYSLOG_PROFILE, records::disable::<SyslogProfileId>)
+        .at(ManageApplications, ENABLE_SYSLOG_PROFILE, records::enable::<SyslogProfileId>)
         .at(ReadConfiguration, LIST_REPLY_RULES, replies::list)
         .at(ManageApplications, CREATE_REPLY_RULE, replies::create)
         .at(ReadConfiguration, SHOW_REPLY_RULE, replies::show)

@@ -46,6 +46,8 @@ mod pending_tests;
 mod pins;
 mod planning;
 mod policy;
+mod portals;
+mod records;
 mod referrers;
 mod replies;
 mod retention;
@@ -102,6 +104,7 @@ pub use self::users::{NewUser, UserChange};
 use crate::courier::Courier;
 use crate::hash_queue::HashQueue;
 use crate::ports::{Clock, Deps, Directories, Entropy, Notifier, Replica, random, random_id};
+pub use records::Administered;
 
 /// The use cases of administrators.
 #[derive(Clone)]

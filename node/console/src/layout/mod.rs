@@ -31,6 +31,9 @@ pub(crate) struct Page {
     actions: Vec<Html>,
     parts: Vec<Html>,
     scripts: Vec<&'static str>,
+    head: Vec<Html>,
+    allowed: Vec<(&'static str, String)>,
+    symbol: Option<&'static str>,
     status: StatusCode,
 }
 
@@ -44,6 +47,9 @@ impl Page {
             actions: Vec::new(),
             parts: Vec::new(),
             scripts: Vec::new(),
+            head: Vec::new(),
+            allowed: Vec::new(),
+            symbol: None,
             status: StatusCode::OK,
         }
     }
@@ -82,6 +88,24 @@ impl Page {
         self
     }
 
+    /// An element for the head of the document.
+    pub(crate) fn head(mut self, element: impl IntoHtml) -> Self {
+        self.head.push(element.html());
+        self
+    }
+
+    /// Widens the Content-Security-Policy of this page alone; see [`protect::allow`].
+    pub(crate) fn allow(mut self, directive: &'static str, source: impl Into<String>) -> Self {
+        self.allowed.push((directive, source.into()));
+        self
+    }
+
+    /// An icon that a portal shows above the title.
+    pub(crate) fn symbol(mut self, name: &'static str) -> Self {
+        self.symbol = Some(name);
+        self
+    }
+
     pub(crate) fn status(mut self, status: StatusCode) -> Self {
         self.status = status;
         self
@@ -98,9 +122,10 @@ struct Layout<'a> {
 }
 
 impl Layout<'_> {
-    fn respond(page: Page, browser: &Browser, visit: Option<&Visit>) -> Response {
+    fn respond(mut page: Page, browser: &Browser, visit: Option<&Visit>) -> Response {
         let carried = browser.cookie(NOTICE).filter(|_| !browser.is_live());
         let sentence = carried.and_then(|text| String::from_utf8(BASE64URL_NOPAD.decode(text.as_bytes()).ok()?).ok());
+        let allowed = std::mem::take(&mut page.allowed);
         let (status, notice) = (page.status, sentence.map(Notice::good));
         let mut response = Context::new(browser, visit).respond(
             status,
@@ -111,6 +136,9 @@ impl Layout<'_> {
                 notice,
             },
         );
+        for (directive, source) in allowed {
+            protect::allow(&mut response, directive, source);
+        }
         if carried.is_some() {
             protect::set_cookie(&mut response, NOTICE, "", Some(0));
         }
@@ -122,6 +150,19 @@ impl Browser {
     /// A page without the menu.
     pub(crate) fn show(&self, page: Page) -> Response {
         Layout::respond(page, self, None)
+    }
+
+    /// A part of such a page, for htmx to put in.
+    pub(crate) fn fragment(&self, part: impl IntoHtml) -> Response {
+        Context::new(self, None).respond(StatusCode::OK, &part.html())
+    }
+
+    /// Goes to a page, which says what was done.
+    pub(crate) fn done(&self, to: &str, sentence: Text) -> Response {
+        let mut response = protect::redirect(to);
+        let carried = BASE64URL_NOPAD.encode(sentence.read_by(&self.reader).as_bytes());
+        protect::set_cookie(&mut response, NOTICE, &carried, Some(limits::NOTICE_S));
+        response
     }
 }
 
@@ -141,10 +182,7 @@ impl Visit {
 
     /// After a change: goes to a page, which says what was done.
     pub(crate) fn done(&self, to: &str, sentence: Text) -> Outcome {
-        let mut response = protect::redirect(to);
-        let carried = BASE64URL_NOPAD.encode(sentence.read_by(&self.reader).as_bytes());
-        protect::set_cookie(&mut response, NOTICE, &carried, Some(limits::NOTICE_S));
-        Ok(response)
+        Ok(Browser::done(self, to, sentence))
     }
 }
 

@@ -59,13 +59,7 @@ impl Default for PortalSettings {
 
 impl PortalSettings {
     /// What users can enrol without an address.
-    pub const METHODS: &[CodeKind] = &[
-        CodeKind::Totp,
-        CodeKind::Push,
-        CodeKind::Passkey,
-        CodeKind::Yubikey,
-        CodeKind::Recovery,
-    ];
+    pub const METHODS: &[CodeKind] = &[CodeKind::Totp, CodeKind::Push, CodeKind::Passkey, CodeKind::Recovery];
 
     /// The kinds of code that are sent to an address.
     pub const ADDRESSES: &[CodeKind] = &[CodeKind::Sms, CodeKind::Email, CodeKind::Voice];

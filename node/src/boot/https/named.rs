@@ -104,7 +104,9 @@ impl Named {
             .iter()
             .chain(&self.configured)
             .map(String::as_str);
-        let names = names.chain(state.console().hosts());
+        let names = names
+            .chain(state.console().hosts())
+            .chain(state.portals().map(|portal| portal.host()));
         let names: BTreeSet<String> = names.filter_map(certificate_name).collect();
         let will_do =
             names.iter().all(|name| current.has_name(name)) && current.is_valid(now_s) && !current.is_due(now_s);

@@ -15,18 +15,21 @@ pub mod drain;
 mod export;
 pub mod gateway;
 mod gateway_presets;
+pub mod geo_profile;
 pub mod import;
 pub mod join_token;
 mod password_rules;
 pub mod pending;
 pub mod plan;
 pub mod policy;
+pub mod portal;
 pub mod reply;
 pub mod restart_turn;
 pub mod role;
 pub mod rule;
 pub mod statistics;
 pub mod sure;
+pub mod syslog_profile;
 pub mod text;
 pub mod token;
 pub mod upgrade;
@@ -141,6 +144,12 @@ pub fn or_dash(text: &str) -> String {
         "" => "-".to_owned(),
         text => text.to_owned(),
     }
+}
+
+/// A list without empty entries, so that an empty option gives an empty list.
+fn filled(mut list: Vec<String>) -> Vec<String> {
+    list.retain(|entry| !entry.is_empty());
+    list
 }
 
 /// How long a lockout still lasts, for people.

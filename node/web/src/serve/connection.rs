@@ -74,7 +74,7 @@ impl Service<Request<Incoming>> for PeerService {
             caller.begins_request();
             request.extensions_mut().insert(caller.clone());
         }
-        let router = self.entrance.router_for(request.uri().path(), peer);
+        let router = self.entrance.router_for(&mut request, peer);
         TowerToHyperService::new(router.clone()).call(request)
     }
 }

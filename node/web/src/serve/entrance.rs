@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use axum::Router;
+use axum::http::Request;
 use prometheus::IntCounterVec;
 use quorate_core::Cidr;
 use rustls::ServerConfig;
@@ -11,6 +12,7 @@ use tokio::net::TcpListener;
 use super::proxies::is_in;
 use super::{Proxies, Stop, tls};
 use crate::Peer;
+use crate::portals::Portals;
 
 /// The first segments of the paths for programs. All other paths are pages.
 const FOR_PROGRAMS: [&str; 4] = ["api", "livez", "readyz", "metrics"];
@@ -21,6 +23,7 @@ pub struct Entrance {
     /// Gets every request that is not for `pages`.
     router: Router,
     pub(crate) pages: Option<Router>,
+    pub(crate) portals: Option<Portals>,
     /// Empty for all.
     page_networks: Vec<Cidr>,
     pub(super) proxies: Proxies,
@@ -33,6 +36,7 @@ impl Entrance {
         Self {
             router,
             pages: None,
+            portals: None,
             page_networks: Vec::new(),
             proxies: Proxies::default(),
             refused_connections: None,
@@ -59,7 +63,7 @@ impl Entrance {
         Self { page_networks, ..self }
     }
 
-    /// Leaves the pages to another listener.
+    /// Leaves the console's pages to another listener.
     #[must_use]
     pub fn without_pages(self) -> Self {
         Self { pages: None, ..self }
@@ -70,10 +74,15 @@ impl Entrance {
         tls::serve(Arc::new(self), listener, config, stop).await;
     }
 
-    pub(super) fn router_for(&self, path: &str, peer: Peer) -> &Router {
+    pub(super) fn router_for<B>(&self, request: &mut Request<B>, peer: Peer) -> &Router {
+        let is_page = !FOR_PROGRAMS.contains(&request.uri().path().split('/').nth(1).unwrap_or_default());
+        if let Some(portals) = &self.portals
+            && portals.claim(request)
+        {
+            return if is_page { &portals.pages } else { &portals.programs };
+        }
         let networks = &self.page_networks;
         let is_welcome = matches!(peer, Peer::Tls(user) if networks.is_empty() || is_in(networks, user));
-        let is_page = !FOR_PROGRAMS.contains(&path.split('/').nth(1).unwrap_or_default());
         self.pages
             .as_ref()
             .filter(|_| is_page && is_welcome)

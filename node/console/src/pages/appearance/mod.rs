@@ -20,9 +20,17 @@ const LOGO: &str = "/appearance/logo";
 const PRODUCT: &str = "Quorate";
 
 pub(super) fn routes(routes: Routes) -> Routes {
+    open_routes(routes).page(PAGE, Permission::ManagePolicy, show).upload(
+        PAGE,
+        Permission::ManagePolicy,
+        LOGO_BYTES,
+        save,
+    )
+}
+
+/// What the frame of every page needs.
+pub(crate) fn open_routes(routes: Routes) -> Routes {
     routes
-        .page(PAGE, Permission::ManagePolicy, show)
-        .upload(PAGE, Permission::ManagePolicy, LOGO_BYTES, save)
         .open(STYLE, |_, browser| async move { style(&browser.appearance) })
         .open(LOGO, |_, browser| async move { logo(&browser) })
 }

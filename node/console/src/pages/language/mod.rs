@@ -3,7 +3,7 @@
 use crate::prelude::*;
 use crate::{limits, protect, text::Language};
 
-pub(super) fn routes(routes: Routes) -> Routes {
+pub(crate) fn routes(routes: Routes) -> Routes {
     routes.open("/language", |_, browser| async move { choose(&browser) })
 }
 

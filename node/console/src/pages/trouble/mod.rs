@@ -7,7 +7,7 @@ use quorate_api::FieldProblem;
 use crate::layout::FORM_TOKEN;
 use crate::prelude::*;
 use crate::text::{Language, Reader};
-use crate::{form, protect};
+use crate::{form, portal, protect};
 
 /// A form that was not carried out, and can be sent again.
 #[derive(Template)]
@@ -41,7 +41,8 @@ pub(crate) fn page(refused: &Refused, browser: &Browser) -> Page {
     }
     let status = StatusCode::from_u16(refused.status).unwrap_or(StatusCode::INTERNAL_SERVER_ERROR);
     let errors = refused.errors.iter().map(|error| about(&error.field, error));
-    let notice = errors.fold(Notice::bad(sentence(refused)), Notice::part);
+    let plain = browser.portal.as_ref().and(portal::trouble::sentence(refused));
+    let notice = errors.fold(Notice::bad(plain.unwrap_or_else(|| sentence(refused))), Notice::part);
     if browser.is_post && status.is_server_error() {
         return Held::of(browser).page(notice).status(status);
     }

@@ -1,0 +1,127 @@
+//! Portals and their profiles.
+
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+/// A public address at which users help themselves.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+pub struct Portal {
+    /// `o-` and 16 hexadecimal digits.
+    pub id: String,
+    pub name: String,
+    /// Such as `https://register.example.org`. The host name serves nothing else, on any port.
+    pub url: String,
+    /// The ID of the client through which users sign in, for rules and searches of the audit.
+    pub client: String,
+    /// The registration application: ID or name in requests, ID in responses.
+    pub application: String,
+    /// What users may enrol: `totp`, `push`, `passkey`, `recovery`.
+    pub methods: Vec<String>,
+    /// Which addresses users may add or change: `sms`, `email`, `voice`.
+    pub own_addresses: Vec<String>,
+    /// From where it may be entered: ID or name in requests, or empty for everywhere; ID in responses.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub geo_profile: Option<String>,
+    /// Where its events are sent: ID or name in requests, or empty for none; ID in responses.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub syslog_profile: Option<String>,
+    /// How to reach the helpdesk, shown on every page.
+    pub help: String,
+    pub enabled: bool,
+    pub revision: u64,
+}
+
+/// What can be set about a portal. Absent fields keep their value; a new one needs `name` and `url`.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct PortalSettings {
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub name: Option<String>,
+    /// Such as `https://register.example.org`. The host name serves nothing else, on any port.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub url: Option<String>,
+    /// The registration application: ID or name in requests, ID in responses. Default: a new one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub application: Option<String>,
+    /// What users may enrol: `totp`, `push`, `passkey`, `recovery`. Default: all.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub methods: Option<Vec<String>>,
+    /// Which addresses users may add or change: `sms`, `email`, `voice`. Default: none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub own_addresses: Option<Vec<String>>,
+    /// From where it may be entered: ID or name in requests, or empty for everywhere; ID in responses.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub geo_profile: Option<String>,
+    /// Where its events are sent: ID or name in requests, or empty for none; ID in responses.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub syslog_profile: Option<String>,
+    /// How to reach the helpdesk, shown on every page.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub help: Option<String>,
+}
+
+/// From where a portal may be entered. The narrowest area that contains an address decides.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+pub struct GeoProfile {
+    /// `z-` and 16 hexadecimal digits.
+    pub id: String,
+    pub name: String,
+    /// Countries (`DE`), regions (`US-CA`) and networks (`192.0.2.0/24`) that may enter.
+    pub allow: Vec<String>,
+    /// Those that may not.
+    pub deny: Vec<String>,
+    /// Whether all others may enter.
+    pub allow_others: bool,
+    pub enabled: bool,
+    pub revision: u64,
+}
+
+/// What can be set about a geographic profile. Absent fields keep their value; a new one needs `name`.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct GeoProfileSettings {
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub name: Option<String>,
+    /// Countries (`DE`), regions (`US-CA`) and networks (`192.0.2.0/24`) that may enter.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub allow: Option<Vec<String>>,
+    /// Those that may not.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub deny: Option<Vec<String>>,
+    /// Whether all others may enter. Default: only if `allow` is empty when the profile is created.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub allow_others: Option<bool>,
+}
+
+/// A syslog server for the events of portals.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+pub struct SyslogProfile {
+    /// `l-` and 16 hexadecimal digits.
+    pub id: String,
+    pub name: String,
+    /// `HOST:PORT`.
+    pub address: String,
+    /// `tls` (the default), `tcp` or `udp`.
+    pub transport: String,
+    /// With TLS: the CA that has signed the server's certificate, as PEM.
+    pub ca: String,
+    pub enabled: bool,
+    pub revision: u64,
+}
+
+/// What can be set about a syslog profile. Absent fields keep their value; a new one needs `name` and `address`.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct SyslogProfileSettings {
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub name: Option<String>,
+    /// `HOST:PORT`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub address: Option<String>,
+    /// `tls` (the default), `tcp` or `udp`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub transport: Option<String>,
+    /// With TLS: the CA that has signed the server's certificate, as PEM.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub ca: Option<String>,
+}

@@ -1,0 +1,157 @@
+//! Portals. Each is created and deleted together with its client.
+
+use std::sync::Arc;
+
+use quorate_core::audit::Object;
+use quorate_core::change::{Configure, Create, Delete};
+use quorate_core::{
+    Actor, ApplicationId, ApplicationSettings, Change, ClientId, ClientSettings, Factor, Portal, PortalId,
+    PortalSettings, Revision,
+};
+
+use super::console::origin;
+use super::{AdminError, Administrator};
+use crate::fields::Draft;
+
+impl Administrator {
+    /// Creates a portal. Without a registration application it gets one that asks for the password; whoever has a
+    /// factor is asked for that in any case.
+    ///
+    /// # Errors
+    /// [`AdminError`].
+    pub async fn create_portal(
+        &self,
+        actor: Actor,
+        mut draft: Draft<PortalSettings>,
+        application: Option<ApplicationId>,
+    ) -> Result<Arc<Portal>, AdminError> {
+        let (state, id) = (self.state(), PortalId(self.random_id()));
+        draft.settings.client = ClientId(id.0);
+        let settings = self.check_portal(draft, application)?;
+        let mut changes = Vec::new();
+        if application.is_none() {
+            changes.push(Change::CreateApplication(Create {
+                id: ApplicationId(id.0),
+                settings: ApplicationSettings {
+                    name: free_name(&settings.name, |name| state.application_by_name(name).is_none()).into(),
+                    factors: [Factor::Password].into(),
+                    ..ApplicationSettings::default()
+                },
+            }));
+        }
+        let name = free_name(&settings.name, |name| state.client_by_name(name).is_none());
+        changes.push(Change::CreateClient(Create {
+            id: settings.client,
+            settings: ClientSettings::of_pages(&name, "portal", application.unwrap_or(ApplicationId(id.0))),
+        }));
+        changes.push(Change::CreatePortal(Create { id, settings }));
+        self.administer(actor, changes).await?;
+        self.read_record(id)
+    }
+
+    /// Changes all settings of a portal, and its registration application if one is given.
+    ///
+    /// # Errors
+    /// [`AdminError`].
+    pub async fn change_portal(
+        &self,
+        actor: Actor,
+        id: PortalId,
+        expected: Option<Revision>,
+        draft: Draft<PortalSettings>,
+        application: Option<ApplicationId>,
+    ) -> Result<Arc<Portal>, AdminError> {
+        let settings = self.check_portal(draft, application)?;
+        let client = self.state().client(settings.client).cloned();
+        let mut changes = vec![Change::ChangePortal(Configure { id, expected, settings })];
+        if let Some((client, application)) = client.zip(application)
+            && client.application != application
+        {
+            changes.push(Change::ChangeClient(Configure {
+                id: client.id,
+                expected: Some(client.revision),
+                settings: ClientSettings {
+                    application,
+                    ..client.settings.clone()
+                },
+            }));
+        }
+        self.administer(actor, changes).await?;
+        self.read_record(id)
+    }
+
+    /// Deletes a portal, and what was created with it unless something else uses that.
+    ///
+    /// # Errors
+    /// [`AdminError`].
+    pub async fn delete_portal(
+        &self,
+        actor: Actor,
+        id: PortalId,
+        expected: Option<Revision>,
+    ) -> Result<(), AdminError> {
+        let (state, client, own) = (self.state(), self.read_record(id)?.client, ApplicationId(id.0));
+        let mut changes = vec![Change::DeletePortal(Delete { id, expected })];
+        let with_it = [
+            Some(Change::DeleteClient(Delete {
+                id: client,
+                expected: None,
+            })),
+            state.application(own).map(|_| {
+                Change::DeleteApplication(Delete {
+                    id: own,
+                    expected: None,
+                })
+            }),
+        ];
+        let going = [Object::Portal(id), Object::Client(client)];
+        let is_unused = |change: &Change| change.referrers(&state).all(|object| going.contains(&object));
+        changes.extend(with_it.into_iter().flatten().take_while(is_unused));
+        self.administer(actor, changes).await.map(drop)
+    }
+
+    /// Finds a portal by ID (`o-…`) or name.
+    ///
+    /// # Errors
+    /// [`AdminError::NotFound`].
+    pub fn find_portal(&self, text: &str) -> Result<Arc<Portal>, AdminError> {
+        self.find_record::<PortalId>(text)
+    }
+
+    fn check_portal(
+        &self,
+        mut draft: Draft<PortalSettings>,
+        application: Option<ApplicationId>,
+    ) -> Result<PortalSettings, AdminError> {
+        let state = self.state();
+        draft.settings.url = origin(&draft.settings.url);
+        draft.errors.require(
+            application.is_none_or(|id| state.application(id).is_some()),
+            "application",
+            "does not exist",
+            "use the ID or name of an application",
+        );
+        // The console and the API would be gone from that name.
+        let members = self.replica.status().members;
+        let of_nodes = members
+            .iter()
+            .filter_map(|member| Some(member.https.rsplit_once(':')?.0));
+        let is_free = of_nodes
+            .chain(["localhost"])
+            .all(|host| !host.eq_ignore_ascii_case(draft.settings.host()));
+        draft.errors.require(
+            is_free,
+            "url",
+            "has a host name that is in use",
+            "the console and each portal need a host name of their own",
+        );
+        Ok(draft.check(&state)?)
+    }
+}
+
+/// The name, with a number if something else has it.
+fn free_name(name: &str, is_free: impl Fn(&str) -> bool) -> String {
+    let numbered = (2..u32::MAX).map(|number| format!("{name}-{number}"));
+    let mut names = std::iter::once(name.to_owned()).chain(numbered);
+    names.find(|name| is_free(name)).unwrap_or_default()
+}

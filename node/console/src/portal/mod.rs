@@ -1,0 +1,30 @@
+//! The pages of portals, for everyone who is no administrator: one folder each, which adds its own routes.
+//!
+//! This table shares no route with the console's unless it names it. The listener chooses between the two by the host
+//! of a request, and says in the request's extensions which portal is meant.
+
+mod admission;
+pub(crate) mod trouble;
+
+use std::sync::Arc;
+
+use axum::Router;
+use axum::middleware::from_fn_with_state;
+
+use crate::pages::{appearance, language};
+use crate::prelude::*;
+
+fn routes() -> Routes {
+    let mut routes = Routes::default();
+    routes = trouble::routes(routes);
+    routes
+}
+
+pub(crate) fn router(console: &Arc<Console>) -> Router {
+    let admitted = routes()
+        .alone(console)
+        .layer(from_fn_with_state(console.clone(), admission::admit));
+    // The page that turns someone away has a logo and languages too.
+    let frame = language::routes(appearance::open_routes(Routes::default()));
+    admitted.merge(frame.alone(console))
+}

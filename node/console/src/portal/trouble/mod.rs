@@ -1,0 +1,43 @@
+//! What went wrong, for people who know nothing of nodes and roles.
+
+use axum::http::StatusCode;
+
+use crate::pages::trouble::page;
+use crate::prelude::*;
+
+pub(super) fn routes(routes: Routes) -> Routes {
+    routes.open("/{*unknown}", |_, browser| async move {
+        browser.show(page(&ProblemKind::NotFound.into(), &browser))
+    })
+}
+
+/// What a portal says in place of the console's sentence, if that would not do.
+pub(crate) fn sentence(refused: &Refused) -> Option<Text> {
+    use ProblemKind::*;
+    Some(match refused.kind {
+        NotFound | MethodNotAllowed => {
+            t("There is nothing at this address. If you copied a link, check that it is complete.")
+        }
+        Forbidden | Unauthorized => t("You cannot do this yourself. Your helpdesk can help."),
+        NoQuorum | NoVerdict | Overloaded | Internal | Sealed => {
+            t("Something is not working on our side. Try again in a minute.")
+        }
+        OutcomeUnknown => t("We cannot tell whether this was saved. Go back and look before you try again."),
+        TooManyRequests => t("There were too many attempts. Wait a few minutes, then try again."),
+        _ => return None,
+    })
+}
+
+pub(super) fn closed(browser: &Browser) -> Page {
+    Page::new(t("Closed for now"))
+        .symbol("clock")
+        .status(StatusCode::SERVICE_UNAVAILABLE)
+        .lead(t(
+            "Your organisation has switched these pages off. Try again later, or ask your helpdesk.",
+        ))
+        .part(try_again(browser))
+}
+
+fn try_again(browser: &Browser) -> Link {
+    Link::new(t("Try again"), browser.page_address()).class("button primary")
+}
