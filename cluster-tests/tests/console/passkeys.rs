@@ -82,10 +82,10 @@ fn ceremonies(stage: &mut Stage) -> Result<()> {
     let signed = held_back(stage, "Use a passkey")?;
     stage.cluster.nodes[1].kill()?;
     stage.cluster.leader()?;
-    send(stage, 2, "/sign-in/passkey", &signed)?;
+    send(stage, 2, "/sign-in", &signed)?;
     stage.see("Your passkeys")?;
     stage.click("Sign out")?;
-    send(stage, 0, "/sign-in/passkey", &signed)?;
+    send(stage, 0, "/sign-in", &signed)?;
     stage.see("The passkey was not accepted.")?;
     wait::until_ok("both verdicts in the audit", limits::PAGE, || {
         let records = audit_of(&stage.api()?, "user=pavel.novak")?;

@@ -13,11 +13,13 @@ function say(form, problem) {
 }
 
 /**
- * @param {string} address where the ceremony begins
+ * @param {HTMLFormElement} form
  * @returns {Promise<Credential | null>}
  */
-async function askAuthenticator(address) {
-  const response = await fetch(address, { method: "POST" });
+async function askAuthenticator(form) {
+  const body = new URLSearchParams({ options: "1" });
+  for (const [name, value] of new FormData(form)) body.append(name, String(value));
+  const response = await fetch(form.dataset.passkey ?? "", { method: "POST", body });
   const options = await response.json();
   return "user" in options
     ? navigator.credentials.create({ publicKey: PublicKeyCredential.parseCreationOptionsFromJSON(options) })
@@ -38,7 +40,7 @@ async function send(form) {
   form.ariaBusy = "true";
   say(form, "");
   try {
-    answer.value = JSON.stringify(await askAuthenticator(form.dataset.passkey ?? ""));
+    answer.value = JSON.stringify(await askAuthenticator(form));
     form.submit();
   } catch (error) {
     say(form, problemOf(error));
@@ -49,6 +51,10 @@ async function send(form) {
 
 for (const form of document.forms) {
   if (!form.dataset.passkey) continue;
+  // The box is in the form for the code, and holds for a passkey too.
+  form.addEventListener("formdata", ({ formData }) => {
+    if (document.querySelector("#trust:checked")) formData.set("trust", "1");
+  });
   form.addEventListener("submit", (event) => {
     event.preventDefault();
     send(form);

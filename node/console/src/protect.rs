@@ -8,6 +8,8 @@ use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
 use axum::middleware::{Next, from_fn};
 use axum::response::{IntoResponse, Response};
 use axum::routing::get;
+use quorate_app::Session;
+use quorate_core::ClientId;
 
 use crate::{assets, pages::trouble, text::Language};
 
@@ -111,6 +113,18 @@ pub(crate) fn set_cookie(response: &mut Response, name: &str, value: &str, lifet
     if let Ok(line) = format!("{start}{value}; Path=/; Secure; HttpOnly; SameSite=Lax{lifetime}").parse() {
         response.headers_mut().append(header::SET_COOKIE, line);
     }
+}
+
+/// The name of the cookie with the sealed session at a client.
+pub(crate) fn session_cookie(client: ClientId) -> String {
+    match client {
+        ClientId::CONSOLE => SESSION.to_owned(),
+        _ => format!("{SESSION}-{client}"),
+    }
+}
+
+pub(crate) fn set_session(response: &mut Response, session: &Session) {
+    set_cookie(response, &session_cookie(session.client), &session.cookie, None);
 }
 
 /// The address if it is one of this console, otherwise that of the home page.

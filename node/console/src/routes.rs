@@ -9,6 +9,8 @@
 //! | `dangerous` | POST | yes | used up | yes |
 //! | `reveal` | POST | yes | valid | yes |
 //!
+//! The `own_` routes of a portal are the same for any user who is signed in there, without a permission.
+//!
 //! A form that does not get through is not lost: it is shown again, ready to be sent.
 
 use std::{pin::Pin, sync::Arc};
@@ -19,6 +21,7 @@ use axum::http::StatusCode;
 use axum::response::IntoResponse;
 use axum::routing::{MethodFilter, MethodRouter, on};
 use quorate_app::{FormRefused, Session, SessionRefused};
+use quorate_core::ClientId;
 use quorate_web::Caller;
 
 use crate::layout::FORM_TOKEN;
@@ -57,7 +60,8 @@ enum Effect {
 
 struct Gate {
     effect: Effect,
-    permission: Permission,
+    /// None at a portal.
+    permission: Option<Permission>,
     upload_bytes: usize,
     handler: Box<dyn Handler>,
 }
@@ -108,6 +112,22 @@ impl Routes {
         self.gated(path, Gate { upload_bytes, ..gate })
     }
 
+    pub(crate) fn own_page(self, path: &str, handler: impl Handler) -> Self {
+        self.gated(path, Gate::new(Effect::Shows, None, Box::new(handler)))
+    }
+
+    pub(crate) fn own_ask(self, path: &str, handler: impl Handler) -> Self {
+        self.gated(path, Gate::new(Effect::Asks, None, Box::new(handler)))
+    }
+
+    pub(crate) fn own_change(self, path: &str, handler: impl Handler) -> Self {
+        self.gated(path, Gate::new(Effect::Changes, None, Box::new(handler)))
+    }
+
+    pub(crate) fn own_dangerous(self, path: &str, handler: impl Handler) -> Self {
+        self.gated(path, Gate::new(Effect::IsDangerous, None, Box::new(handler)))
+    }
+
     /// A page and its form, for everyone.
     pub(crate) fn open<Fut>(self, path: &str, handler: fn(Arc<Console>, Browser) -> Fut) -> Self
     where
@@ -144,10 +164,10 @@ impl Routes {
 }
 
 impl Gate {
-    fn new(effect: Effect, permission: Permission, handler: Box<dyn Handler>) -> Self {
+    fn new(effect: Effect, permission: impl Into<Option<Permission>>, handler: Box<dyn Handler>) -> Self {
         Self {
             effect,
-            permission,
+            permission: permission.into(),
             upload_bytes: 0,
             handler,
         }
@@ -171,7 +191,7 @@ impl Gate {
         browser.apply(console.administrator.state().appearance());
         let is_permitted = session
             .as_ref()
-            .is_ok_and(|session| session.user.role.has(self.permission));
+            .is_ok_and(|session| self.permission.is_none_or(|permission| session.has(permission)));
         if is_permitted && let Some(caller) = parts.extensions.get::<Arc<Caller>>() {
             caller.has_authenticated();
         }
@@ -192,7 +212,7 @@ impl Gate {
         let mut response = outcome.unwrap_or_else(|refused| frame.render(trouble::page(&refused, &frame)));
         // A page that updates itself must not keep a session alive that no one attends.
         if !frame.is_live() {
-            protect::set_cookie(&mut response, protect::SESSION, &frame.session.cookie, None);
+            protect::set_session(&mut response, &frame.session);
         }
         response.extensions_mut().insert(actor);
         response
@@ -220,8 +240,19 @@ impl Gate {
 
 /// The session that the browser's cookie stands for.
 pub(crate) async fn resume(console: &Console, browser: &Browser) -> Result<Session, SessionRefused> {
-    let cookie = browser.cookie(protect::SESSION).ok_or(SessionRefused::Ended)?;
-    console.sessions.resume(cookie, browser.source).await
+    resume_at(console, browser, browser.client()).await
+}
+
+/// The same at another client than that of the console or portal that is asked.
+pub(crate) async fn resume_at(
+    console: &Console,
+    browser: &Browser,
+    client: ClientId,
+) -> Result<Session, SessionRefused> {
+    let cookie = browser
+        .cookie(&protect::session_cookie(client))
+        .ok_or(SessionRefused::Ended)?;
+    console.sessions.resume(client, cookie, browser.source).await
 }
 
 fn without_session(console: &Console, browser: &Browser, refused: SessionRefused) -> Response {

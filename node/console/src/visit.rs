@@ -33,7 +33,7 @@ impl Visit {
 
     /// Whether to offer something. The use case checks again.
     pub(crate) fn may(&self, permission: Permission) -> bool {
-        self.session.user.role.has(permission)
+        self.session.has(permission)
     }
 
     /// The state, with everything that any node had acknowledged when the request came.

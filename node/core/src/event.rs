@@ -465,13 +465,8 @@ pub fn evolve(state: &mut State, event: &Event) {
             grounds,
         } => {
             state.remember_verdict(judged, *verdict);
-            if let (Verdict::Accept, ClientId::CONSOLE, Some((user, _))) = (*verdict, judged.client, judged.user) {
-                let offer = SessionOffer {
-                    user,
-                    tokens: tokens.clone(),
-                    is_link: false,
-                };
-                state.offer_session(judged.fingerprint, offer);
+            if *verdict == Verdict::Accept {
+                state.offer_session_after(judged, tokens, grounds.device);
             }
             // A password alone uses nothing up, so it can be judged again.
             if *verdict == Verdict::Accept && !tokens.is_empty() {

@@ -318,10 +318,19 @@ pub const SESSION_OFFER_MS: u64 = 60_000;
 /// How long a sign-in link works, in ms: long enough to carry it from a terminal to a browser.
 pub const SIGN_IN_LINK_MS: u64 = 900_000;
 
-/// Sessions of the console, and offers of one. Only administrators have any.
-pub const SESSIONS: usize = 20_000;
+/// Sessions at once, about 250 bytes each: five for each of 100,000 users.
+pub const SESSIONS: usize = 500_000;
 
-/// Sessions of one user; one more ends the oldest. More browsers than anyone uses in a day.
+/// Offers of a session at once. All but links are taken within moments.
+pub const SESSION_OFFERS: usize = 20_000;
+
+/// Sessions, and offers of one, that only the console can take: users must not be able to keep administrators out.
+pub const RESERVED_FOR_CONSOLE: usize = 10_000;
+
+/// How long a session at a portal lasts at most, in ms: people come for one job, often from a shared computer.
+pub const PORTAL_SESSION_MS: u64 = HOUR_MS;
+
+/// Sessions of one user at the console, and as many elsewhere; one more ends the oldest. No one uses more in a day.
 pub const SESSIONS_PER_USER: usize = 32;
 
 /// Sent forms that a session remembers. A form that has stayed open while so many newer ones were sent has expired.

@@ -39,13 +39,13 @@ struct ClientProfile {
     modes: [bool; 3],
     enabled: bool,
     required_groups: Box<[Box<str>]>,
-    /// The client itself, if a rule refers to it or it is the console's.
+    /// The client itself, if a rule refers to it or people sign in to it on our own pages.
     named: Option<ClientId>,
 }
 
 impl ClientProfile {
     fn of(state: &State, client: &Client) -> Self {
-        let is_named = client.id == ClientId::CONSOLE || state.rules().any(|rule| rule.when.client == Some(client.id));
+        let is_named = state.has_sessions(client.id) || state.rules().any(|rule| rule.when.client == Some(client.id));
         let modes = client.modes;
         ClientProfile {
             application: client.application,
@@ -162,7 +162,7 @@ fn reachable_application(state: &State, client_id: ClientId, user: &User, works:
     let plan = plan(state, &question)?;
     let open = plan.application.enabled && user.enabled && user.is_active();
     let is_way_in = |plan: &Plan| plan.refused.is_none() && can_prove(state, client, plan, user, works);
-    let by_passkey = || client.id == ClientId::CONSOLE && is_way_in(&plan.clone().by_passkey());
+    let by_passkey = || state.has_sessions(client.id) && is_way_in(&plan.clone().by_passkey());
     (open && (is_way_in(&plan) || by_passkey())).then_some(plan.application.id)
 }
 
@@ -170,7 +170,7 @@ fn can_prove(state: &State, client: &Client, plan: &Plan, user: &User, works: Wo
     let is_code = |factor: &Factor| factor.code_kinds().is_some();
     let codes: Vec<Factor> = plan.factors.iter().copied().filter(is_code).collect();
     let mut tokens = method::usable(state.tokens_of(user.id), state.stamp().ms);
-    tokens.retain(|token| token.kind != TokenKind::Passkey || client.id == ClientId::CONSOLE);
+    tokens.retain(|token| token.kind != TokenKind::Passkey || state.has_sessions(client.id));
     tokens.retain(|token| works(Proof::Token(token)));
     let tokens: Vec<&Token> = tokens.into_iter().map(|token| &**token).collect();
     let password = !plan.asks_for_password() || (has_password(state, user) && works(Proof::Password(user)));

@@ -95,6 +95,18 @@ impl Portal {
         Ok(person)
     }
 
+    /// Signs in to the portal with password and code.
+    pub fn enter(&self, person: &mut Person) -> Result<()> {
+        self.enter_as_newcomer(&person.name)?;
+        crate::sign_in::answer(self, "Code", &person.code())
+    }
+
+    /// Signs in to the portal with the password alone.
+    pub fn enter_as_newcomer(&self, name: &str) -> Result<()> {
+        self.open(&format!("{}/sign-in", self.url))?;
+        crate::sign_in::enter(self, name, people::PASSWORD)
+    }
+
     /// Gives a user a verified mail address or phone number.
     pub fn reach_at(&self, user: &str, address: &str) -> Result<()> {
         let kind = if address.contains('@') { "email" } else { "sms" };

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use quorate_core::plan::{Plan, Question, Waiver};
-use quorate_core::{ClientId, Factor, FactorKind, Reason, State, Token, TokenKind, method};
+use quorate_core::{Factor, FactorKind, Reason, State, Token, TokenKind, method};
 
 /// What a user could prove at this time.
 pub(super) struct Means<'a> {
@@ -22,7 +22,7 @@ impl<'a> Means<'a> {
         let mut tokens = method::ready(state.tokens_of(user.id), question.now_ms);
         let may_ask_phone = plan.may_ask_phone(question.client, user, state.policy());
         tokens.retain(|token| token.kind != TokenKind::Push || may_ask_phone);
-        tokens.retain(|token| token.kind != TokenKind::Passkey || question.client.id == ClientId::CONSOLE);
+        tokens.retain(|token| token.kind != TokenKind::Passkey || question.client.is_of_api());
         Means {
             has_password: user.password.is_some() || user.origin.is_some(),
             tokens,

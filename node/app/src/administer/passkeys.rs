@@ -25,7 +25,13 @@ impl Administrator {
         require_fresh(session)?;
         let name = checked(name)?;
         let too_late = || AdminError::field("passkey", "was confirmed too late", "try again");
-        let ceremony = Ceremony::open(&self.state(), &self.keys, sealed, Purpose::Register(session.user.id));
+        let ceremony = Ceremony::open(
+            &self.state(),
+            &self.keys,
+            session.client,
+            sealed,
+            Purpose::adding(session),
+        );
         let ceremony = ceremony.ok_or_else(too_late)?;
         let (credential, counter) = answer.verify(&ceremony).map_err(|flaw| {
             tracing::info!(?flaw, user = %session.user.name, "a new passkey was refused");

@@ -112,7 +112,7 @@ impl Authenticator {
     }
 
     /// If the browser cannot be remembered, the user is logged in all the same.
-    async fn remember_browser(&self, wish: DeviceWish) -> Option<TrustedDevice> {
+    pub(crate) async fn remember_browser(&self, wish: DeviceWish) -> Option<TrustedDevice> {
         let trusted = self.trust_device(wish).await;
         trusted
             .inspect_err(|why| tracing::info!(%why, "a browser could not be remembered"))

@@ -43,7 +43,8 @@ impl Authenticator {
         let state = self.replica.state();
         let request = login.request.clone();
         let mut step = match (login.passkey, &login.opened) {
-            (Some(answer), _) => login::by_passkey(&state, answer, request),
+            (Some(answer), Some(opened)) => login::resume_by_passkey(&state, opened.clone(), answer, request),
+            (Some(answer), None) => login::by_passkey(&state, answer, request),
             (None, None) => login::start(&state, request),
             (None, Some(opened)) => login::resume(&state, opened.clone(), request),
         };

@@ -38,6 +38,7 @@ mod judge;
 mod local_reject;
 mod memory;
 mod passing;
+mod passkeys;
 mod patience;
 mod phone;
 mod renewal;
@@ -69,6 +70,7 @@ pub use self::inquiry::{Inquired, InquiringBrowser, Inquiry, InquiryError};
 use self::judge::Judgement;
 use self::local_reject::LocalRejects;
 use self::memory::Remembered;
+pub use self::passkeys::PasskeyProof;
 pub use self::patience::WaitingNas;
 use self::reply::Asked;
 pub use self::request::{AccessRequest, PresentedBrowser, fingerprint};
@@ -144,15 +146,6 @@ impl Authenticator {
     #[must_use]
     pub fn is_sealed(&self) -> bool {
         self.keys.is_empty()
-    }
-
-    /// Judges a login by a passkey whose answer has been checked.
-    pub(crate) async fn judge_passkey(&self, access: AccessRequest, answer: PasskeyAnswer) -> Decision {
-        let login = Login {
-            passkey: Some(answer),
-            ..self.prepare(access)
-        };
-        self.settle(login).await.decision
     }
 
     async fn judge_until_settled(&self, access: AccessRequest) -> Answer {

@@ -1,4 +1,4 @@
-//! Sessions of the console: begun after a login or with a link, resumed at any node, ended at all of them at once.
+//! Sessions of browsers: begun after a login or with a link, resumed at any node, ended at all of them at once.
 //!
 //! The browser has a sealed cookie, the replicated state has a row. A request needs both, and a quorum confirms first
 //! that this node's state is up to date. When the session was last used, and when its factors were last proven, is in
@@ -21,7 +21,8 @@ use data_encoding::BASE64URL_NOPAD;
 use minicbor::{Decode, Encode};
 use quorate_core::command::{BeginSession, EndSession};
 use quorate_core::{
-    Actor, Command, Fingerprint, Outcome, SessionId, SessionRecord, State, User, UserId, limits as core_limits,
+    Actor, ClientId, Command, Fingerprint, Outcome, Permission, SessionId, SessionRecord, State, User, UserId,
+    limits as core_limits, plan,
 };
 use quorate_seal::{Aad, Field};
 use sha2::{Digest, Sha256};
@@ -29,7 +30,7 @@ use tokio::time::{Instant, sleep};
 use zeroize::Zeroizing;
 
 pub use self::forms::FormRefused;
-pub use self::sign_in::{Challenge, FirstKey, SignIn, SignInStep};
+pub use self::sign_in::{Challenge, FirstKey, SignIn, SignInStep, SignedIn};
 use crate::ports::{Deps, random, random_id};
 use crate::propose::propose_until_known;
 use crate::{Authenticator, limits, secret_text};
@@ -51,12 +52,21 @@ pub struct Sessions {
 #[derive(Clone)]
 pub struct Session {
     pub id: SessionId,
+    pub client: ClientId,
     pub actor: Actor,
     pub user: Arc<User>,
     /// Whether the factors were proven recently enough for a dangerous change.
     pub is_fresh: bool,
     /// What the browser has to present from now on: its idle time begins anew.
     pub cookie: Zeroizing<String>,
+}
+
+impl Session {
+    /// Only a session of the console has the permissions of its user's role.
+    #[must_use]
+    pub fn has(&self, permission: Permission) -> bool {
+        self.client == ClientId::CONSOLE && self.user.role.has(permission)
+    }
 }
 
 /// Why there is no session.
@@ -93,17 +103,20 @@ impl Sessions {
         }
     }
 
-    /// The session that a cookie stands for.
+    /// The session that a cookie stands for, if it is one of this client.
     ///
     /// # Errors
     /// [`SessionRefused`].
-    pub async fn resume(&self, cookie: &str, source: IpAddr) -> Result<Session, SessionRefused> {
+    pub async fn resume(&self, client: ClientId, cookie: &str, source: IpAddr) -> Result<Session, SessionRefused> {
         let cookie: Cookie = self.open(COOKIE, cookie).ok_or(SessionRefused::Ended)?;
         let state = self.confirmed_state().await?;
         if self.now_ms().saturating_sub(cookie.used_ms) >= cookie.idle_ms.min(state.console().idle_ms) {
             return Err(SessionRefused::Ended);
         }
-        self.session(&state, (cookie.user, cookie.session), cookie.proven_ms, source)
+        let session = self.session(&state, (cookie.user, cookie.session), cookie.proven_ms, source)?;
+        (session.client == client)
+            .then_some(session)
+            .ok_or(SessionRefused::Ended)
     }
 
     /// Begins a session with the code of a sign-in link, and uses the link up.
@@ -154,7 +167,9 @@ impl Sessions {
     #[must_use]
     pub fn list(&self, own: &Session) -> Vec<SessionRecord> {
         let (state, now_ms) = (self.deps.replica.state(), self.now_ms());
-        let lasts = |session: &&SessionRecord| now_ms < session.ends_ms(state.console());
+        let lasts = |session: &&SessionRecord| {
+            now_ms < session.ends_ms(state.console()) && state.session(session.user, session.id).is_some()
+        };
         let mut sessions: Vec<_> = state.sessions_of(own.user.id).filter(lasts).cloned().collect();
         sessions.sort_by_key(|session| std::cmp::Reverse(session.begun_ms));
         sessions
@@ -194,7 +209,11 @@ impl Sessions {
         let lasting = state
             .session(user, session)
             .filter(|record| now_ms < record.ends_ms(settings));
-        let is_fresh = now_ms.saturating_sub(proven_ms) < settings.step_up_ms;
+        let (record, owner) = lasting.zip(state.user(user)).ok_or(SessionRefused::Ended)?;
+        // Installing an app takes a while, and the invitation that a newcomer came with cannot be proven twice.
+        let is_enrolling = proven_ms > 0 && state.portal_of(record.client).is_some() && plan::is_newcomer(state, owner);
+        let proven_ms = if is_enrolling { now_ms } else { proven_ms };
+        let is_fresh = record.is_proven && now_ms.saturating_sub(proven_ms) < settings.step_up_ms;
         // A proof that has grown too old stays so, whatever is set later.
         let proven_ms = if is_fresh { proven_ms } else { 0 };
         let cookie = Cookie {
@@ -207,7 +226,8 @@ impl Sessions {
         Ok(Session {
             id: session,
             actor: Actor::Session { user, session, source },
-            user: lasting.and(state.user(user)).ok_or(SessionRefused::Ended)?.clone(),
+            client: record.client,
+            user: owner.clone(),
             is_fresh,
             cookie: Zeroizing::new(self.seal(COOKIE, &cookie)),
         })

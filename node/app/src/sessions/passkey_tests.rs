@@ -5,7 +5,7 @@ use quorate_core::{ConsoleSettings, NodeId, Role, TokenId};
 use super::*;
 use crate::testing::{ROOT, World};
 use crate::webauthn::testing::{Device, ORIGIN};
-use crate::{AccessChange, AdminError, NewUser, user_handle};
+use crate::{AccessChange, AdminError, NewUser, PasskeyProof, user_handle};
 
 const SOURCE: IpAddr = IpAddr::V4(Ipv4Addr::new(192, 0, 2, 1));
 
@@ -55,7 +55,10 @@ impl Nodes {
         let session = self.1.redeem_link(&link.code, SOURCE, "").await.unwrap();
         let mut device = Device::ed25519(seed);
         self.add(&session, &mut device).await.unwrap();
-        (self.1.resume(&session.cookie, SOURCE).await.unwrap(), device)
+        (
+            self.1.resume(ClientId::CONSOLE, &session.cookie, SOURCE).await.unwrap(),
+            device,
+        )
     }
 
     async fn add(&self, session: &Session, device: &mut Device) -> Result<TokenId, AdminError> {
@@ -68,15 +71,28 @@ impl Nodes {
     }
 
     fn ask(&self, device: &mut Device, current: Option<&Session>) -> Vec<u8> {
-        let begun = self.1.ask_for_passkey(current, ORIGIN).unwrap();
+        let begun = self
+            .1
+            .ask_for_passkey(ClientId::CONSOLE, None, current, ORIGIN)
+            .unwrap();
         device.challenge = begun.challenge;
         begun.sealed
     }
 
     async fn answer(&self, sealed: &[u8], device: &Device, current: Option<&Session>) -> Option<SessionId> {
-        let assertion = device.get();
-        let session = self.2.sign_in_by_passkey(sealed, &assertion, SOURCE, "", current);
-        session.await.ok().map(|session| session.id)
+        let proof = PasskeyProof {
+            sealed: sealed.into(),
+            assertion: device.get(),
+        };
+        let entry = SignIn {
+            passkey: Some(&proof),
+            current,
+            ..SignIn::at(ClientId::CONSOLE, SOURCE)
+        };
+        match self.2.sign_in(entry).await {
+            SignInStep::Done(done) => Some(done.session.id),
+            _ => None,
+        }
     }
 }
 

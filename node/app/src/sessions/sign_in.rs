@@ -1,18 +1,18 @@
-//! Signing in: a login like any other, through the console's own client.
+//! Signing in: a login like any other, through the client of the console, a portal or a web application.
 
 use std::net::IpAddr;
 use std::sync::Arc;
 
 use minicbor::{Decode, Encode};
 use quorate_core::login::{Asks, Conversation, Protocol};
-use quorate_core::{Client, ClientId, Command, Fingerprint, Level, Reason, limits as core_limits, otp};
-use quorate_seal::{Aad, Field, StateBinding};
-use tokio::time::Instant;
+use quorate_core::{Client, ClientId, Command, Fingerprint, Level, Reason, Used, limits as core_limits, otp};
+use quorate_seal::{Aad, Field};
+use tokio::time::{Instant, timeout};
 use zeroize::Zeroizing;
 
 use super::{Session, SessionRefused, Sessions};
 use crate::ports::random;
-use crate::{AccessRequest, Decision, Silence, limits};
+use crate::{AccessRequest, Decision, DeviceWish, PasskeyProof, PresentedBrowser, Silence, TrustedDevice, limits};
 
 const CHALLENGE: Aad = Aad {
     field: Field::SignIn,
@@ -21,8 +21,11 @@ const CHALLENGE: Aad = Aad {
 
 /// What someone has entered to sign in.
 pub struct SignIn<'a> {
+    pub client: ClientId,
     pub user_name: &'a str,
     pub typed: &'a str,
+    /// Takes the place of what is typed; without a challenge, of the name too.
+    pub passkey: Option<&'a PasskeyProof>,
     /// The challenge that this answers.
     pub challenge: Option<&'a Challenge>,
     pub source: IpAddr,
@@ -30,11 +33,41 @@ pub struct SignIn<'a> {
     pub browser: &'a str,
     /// The session that the browser has; see [`Sessions::begin`].
     pub current: Option<&'a Session>,
+    /// What the browser stored when it was trusted, by whichever user.
+    pub device: Option<&'a str>,
+    /// Whether the user wants the browser to be trusted from now on.
+    pub trusts: bool,
+}
+
+impl SignIn<'_> {
+    /// Nothing entered yet.
+    #[must_use]
+    pub fn at(client: ClientId, source: IpAddr) -> Self {
+        Self {
+            client,
+            user_name: "",
+            typed: "",
+            passkey: None,
+            challenge: None,
+            source,
+            browser: "",
+            current: None,
+            device: None,
+            trusts: false,
+        }
+    }
+}
+
+/// The end of a sign-in.
+pub struct SignedIn {
+    pub session: Session,
+    /// The browser, if it has become a trusted one.
+    pub trusted: Option<TrustedDevice>,
 }
 
 /// How a sign-in goes on.
 pub enum SignInStep {
-    Done(Session),
+    Done(SignedIn),
     Asks(Challenge),
     /// The reason is for the audit. Strangers must not learn from it who exists, or what was right.
     Rejected(Reason),
@@ -51,7 +84,9 @@ pub struct Challenge {
     #[n(1)]
     pub is_secret: bool,
     #[cbor(n(2), with = "minicbor::bytes")]
-    state: Vec<u8>,
+    pub(super) state: Vec<u8>,
+    #[n(3)]
+    client: ClientId,
 }
 
 /// The key of a first token, as authenticator apps take it.
@@ -63,7 +98,10 @@ pub struct FirstKey {
 impl Sessions {
     /// Has one entry judged, and begins the session if the login is accepted.
     pub async fn sign_in(&self, entry: SignIn<'_>) -> SignInStep {
-        if !(1..=core_limits::FACT_BYTES).contains(&entry.user_name.len()) || entry.typed.len() > limits::TYPED_BYTES {
+        let shortest = usize::from(entry.passkey.is_none());
+        if !(shortest..=core_limits::FACT_BYTES).contains(&entry.user_name.len())
+            || entry.typed.len() > limits::TYPED_BYTES
+        {
             return SignInStep::Rejected(Reason::WrongPassword);
         }
         self.judge(entry).await.unwrap_or_else(|refused| match refused {
@@ -74,8 +112,18 @@ impl Sessions {
 
     async fn judge(&self, entry: SignIn<'_>) -> Result<SignInStep, SessionRefused> {
         let fingerprint = Fingerprint(random(&*self.deps.entropy));
+        let client = match entry.client {
+            ClientId::CONSOLE => self.client().await?,
+            other => self
+                .confirmed_state()
+                .await?
+                .client(other)
+                .cloned()
+                .ok_or(SessionRefused::Ended)?,
+        };
+        let device = entry.device.map(|text| Zeroizing::new(text.to_owned()));
         let access = AccessRequest {
-            client: self.client().await?,
+            client,
             user_name: entry.user_name.into(),
             protocol: Protocol::Pap,
             password: Zeroizing::new(entry.typed.into()),
@@ -89,17 +137,37 @@ impl Sessions {
             nas: None,
             received: Instant::now(),
             received_ms: self.now_ms(),
-            // No trusted device stands in for a factor of an administrator.
-            browser: None,
+            browser: counts_trust(entry.client, entry.current).then(|| PresentedBrowser { device: device.clone() }),
         };
-        Ok(match self.authenticator.authenticate(access).await.decision {
-            Decision::Accept => SignInStep::Done(
-                self.begin(fingerprint, entry.source, entry.browser, entry.current)
-                    .await?,
-            ),
+        let expected = entry.current.map(|session| session.user.id);
+        let answer = match entry.passkey {
+            Some(proof) => self.authenticator.judge_passkey(access, proof, expected).await.0,
+            None => self.authenticator.authenticate(access).await,
+        };
+        Ok(match answer.decision {
+            Decision::Accept => {
+                let session = self
+                    .begin(fingerprint, entry.source, entry.browser, entry.current)
+                    .await?;
+                let wish = DeviceWish {
+                    login: fingerprint,
+                    name: entry.browser.to_owned(),
+                    presented: device,
+                };
+                let trusted = match entry.trusts {
+                    true => self.authenticator.remember_browser(wish).await,
+                    false => None,
+                };
+                SignInStep::Done(SignedIn { session, trusted })
+            }
             Decision::Challenge {
                 state, is_secret, asks, ..
-            } => SignInStep::Asks(Challenge { asks, is_secret, state }),
+            } => SignInStep::Asks(Challenge {
+                asks,
+                is_secret,
+                state,
+                client: entry.client,
+            }),
             Decision::Reject(reason) => SignInStep::Rejected(reason),
             Decision::Silent(silence) => SignInStep::Unanswered(silence),
         })
@@ -117,17 +185,54 @@ impl Sessions {
         self.open(CHALLENGE, text)
     }
 
+    fn conversation(&self, challenge: &Challenge) -> Option<Conversation> {
+        self.authenticator.conversation(challenge.client, &challenge.state)
+    }
+
+    /// Waits a while for what is answered elsewhere, such as on a phone, and says whether the wait is over. It decides
+    /// nothing, so a reply that is lost on the way loses nothing.
+    pub async fn has_answer(&self, challenge: &Challenge) -> bool {
+        let Some(conversation) = self.conversation(challenge) else {
+            return true;
+        };
+        // This node may not have heard of the question yet.
+        if self.confirmed_state().await.is_err() {
+            return false;
+        }
+        let mut applied = self.deps.replica.applied();
+        let waits = || conversation.is_waiting(&self.deps.replica.state(), self.now_ms());
+        let changes = async { while waits() && applied.changed().await.is_ok() {} };
+        let _elapsed = timeout(limits::LOGIN_DEADLINE, changes).await;
+        !waits()
+    }
+
+    /// For how long the browser can be trusted once this challenge is answered, if at all.
+    #[must_use]
+    pub fn trust_ms(&self, challenge: &Challenge, current: Option<&Session>) -> Option<u64> {
+        let state = self.deps.replica.state();
+        let (user, policy) = (state.user(self.conversation(challenge)?.user()?)?, state.policy());
+        let may = matches!(challenge.asks, Asks::Code(_))
+            && state.has_sessions(challenge.client)
+            && counts_trust(challenge.client, current);
+        (may && user.may_trust(policy)).then_some(policy.role(user.role).trust_ms)
+    }
+
+    /// How many seconds the clock is ahead in the token that was last proven for this session.
+    #[must_use]
+    pub fn clock_ahead_s(&self, session: &Session) -> Option<i32> {
+        let state = self.deps.replica.state();
+        let token = state.token(*state.session(session.user.id, session.id)?.tokens.last()?)?;
+        let Used::Time { drift, .. } = token.used else {
+            return None;
+        };
+        token.kind.seconds(drift)
+    }
+
     /// The key to show with [`Asks::FirstCode`].
     #[must_use]
     pub fn first_key(&self, challenge: &Challenge, user_name: &str) -> Option<FirstKey> {
         let state = self.deps.replica.state();
-        let binding = StateBinding {
-            cluster: state.cluster()?.id,
-            client: ClientId::CONSOLE.0,
-            user_name: b"",
-        };
-        let plain = self.deps.keys.open_state(&binding, &challenge.state).ok()?;
-        let conversation = Conversation::from_bytes(&plain).ok()?;
+        let conversation = self.conversation(challenge)?;
         let (kind, key) = conversation.first_token()?;
         Some(FirstKey {
             base32: otp::base32(key),
@@ -146,4 +251,9 @@ impl Sessions {
         }
         state.client(ClientId::CONSOLE).cloned().ok_or(SessionRefused::Ended)
     }
+}
+
+/// No trusted browser stands in for a factor at the console, or when a session has to prove its factors again.
+fn counts_trust(client: ClientId, current: Option<&Session>) -> bool {
+    client != ClientId::CONSOLE && current.is_none()
 }

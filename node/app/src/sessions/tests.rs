@@ -45,9 +45,9 @@ impl Desk {
             user_name: "alice",
             typed,
             challenge,
-            source: HOME,
             browser: "Firefox",
             current,
+            ..SignIn::at(ClientId::CONSOLE, HOME)
         };
         let SignInStep::Asks(challenge) = self.sessions.sign_in(entry(PASSWORD, None)).await else {
             panic!("no challenge");
@@ -56,7 +56,7 @@ impl Desk {
         let step = otp::timestep(self.world.clock.now_ms(), 30);
         let code = otp::code_text(otp::hotp(OtpAlgorithm::Sha1, SEED, step, 6), 6);
         let other = self.world.sessions_at(NodeId(2));
-        let SignInStep::Done(session) = other.sign_in(entry(&code, Some(&challenge))).await else {
+        let SignInStep::Done(SignedIn { session, .. }) = other.sign_in(entry(&code, Some(&challenge))).await else {
             panic!("no session");
         };
         session
@@ -64,7 +64,10 @@ impl Desk {
 
     async fn after(&self, minutes: u64, session: &Session) -> Option<Session> {
         self.world.clock.advance_ms(minutes * MINUTE_MS);
-        self.sessions.resume(&session.cookie, HOME).await.ok()
+        self.sessions
+            .resume(ClientId::CONSOLE, &session.cookie, HOME)
+            .await
+            .ok()
     }
 }
 
@@ -125,7 +128,7 @@ async fn a_form_works_once_in_its_own_session_and_in_time() {
     let (own, other, sessions) = (desk.sign_in(None).await, desk.sign_in(None).await, &desk.sessions);
     let form = sessions.form_token(&own);
     assert_eq!(sessions.spend_form(&other, &form).await, Err(FormRefused::Expired));
-    assert!(sessions.resume(&form, HOME).await.is_err());
+    assert!(sessions.resume(ClientId::CONSOLE, &form, HOME).await.is_err());
     desk.world.replica.fail_next([Fault::LostAfter]);
     assert_eq!(sessions.spend_form(&own, &form).await, Ok(()));
     assert_eq!(sessions.spend_form(&own, &form).await, Err(FormRefused::Doubled));

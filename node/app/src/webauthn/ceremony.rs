@@ -3,11 +3,11 @@
 use std::net::Ipv4Addr;
 
 use minicbor::{Decode, Encode};
-use quorate_core::{State, UserId, limits as core_limits};
+use quorate_core::{ClientId, ConversationId, State, UserId, limits as core_limits};
 use quorate_seal::{Aad, Field, KeyRing};
 
-use crate::limits;
 use crate::ports::{Entropy, random};
+use crate::{Session, limits};
 
 const AAD: Aad = Aad {
     field: Field::PasskeyCeremony,
@@ -23,6 +23,8 @@ pub struct PasskeyChallenge {
     pub relying_party: String,
     /// The user's passkeys, if the user is known: those to choose from, or not to make again.
     pub credential_ids: Vec<Vec<u8>>,
+    /// Whether the device has to ask for a PIN or a fingerprint.
+    pub verifies_user: bool,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
@@ -32,6 +34,34 @@ pub(crate) enum Purpose {
     /// By this user, or by whoever has a passkey.
     #[n(1)]
     LogIn(#[n(0)] Option<UserId>),
+    /// Registers a passkey, or a security key that has no PIN.
+    #[n(2)]
+    RegisterAny(#[n(0)] UserId),
+    /// Answers a challenge of this conversation, after the password.
+    #[n(3)]
+    Answer(#[n(0)] UserId, #[n(1)] ConversationId),
+}
+
+impl Purpose {
+    /// An administrator may have no password, so every passkey of the console has to work alone.
+    pub fn adding(session: &Session) -> Self {
+        let user = &session.user;
+        match session.client != ClientId::CONSOLE && (user.password.is_some() || user.origin.is_some()) {
+            true => Self::RegisterAny(user.id),
+            false => Self::Register(user.id),
+        }
+    }
+
+    pub fn user(self) -> Option<UserId> {
+        match self {
+            Self::Register(user) | Self::RegisterAny(user) | Self::Answer(user, _) => Some(user),
+            Self::LogIn(user) => user,
+        }
+    }
+
+    pub fn verifies_user(self) -> bool {
+        matches!(self, Self::Register(_) | Self::LogIn(_))
+    }
 }
 
 #[derive(Debug, Clone, Encode, Decode)]
@@ -58,6 +88,7 @@ impl Ceremony {
         state: &State,
         keys: &KeyRing,
         entropy: &dyn Entropy,
+        client: ClientId,
         origin: &str,
         purpose: Purpose,
         now_ms: u64,
@@ -65,19 +96,16 @@ impl Ceremony {
         let ceremony = Self {
             challenge: random(entropy),
             origin: origin.to_owned(),
-            relying_party: relying_party(&state.console().urls, origin)?.to_owned(),
+            relying_party: relying_party_of(state, client, origin)?.to_owned(),
             purpose,
             expires_ms: now_ms.saturating_add(limits::CEREMONY_MS),
             cluster: state.cluster()?.id,
         };
-        let user = match purpose {
-            Purpose::Register(user) => Some(user),
-            Purpose::LogIn(user) => user,
-        };
-        let tokens = user.into_iter().flat_map(|user| state.tokens_of(user));
+        let tokens = purpose.user().into_iter().flat_map(|user| state.tokens_of(user));
         Some(PasskeyChallenge {
             sealed: keys.seal(random(entropy), AAD, &minicbor::to_vec(&ceremony).ok()?),
             challenge: ceremony.challenge,
+            verifies_user: purpose.verifies_user(),
             relying_party: ceremony.relying_party,
             credential_ids: tokens
                 .filter_map(|token| Some(super::Credential::of(keys, token)?.id))
@@ -85,10 +113,10 @@ impl Ceremony {
         })
     }
 
-    /// None unless this cluster began it, for this purpose, at an origin of the console.
-    pub fn open(state: &State, keys: &KeyRing, sealed: &[u8], purpose: Purpose) -> Option<Self> {
+    /// None unless this cluster began it, for this purpose, at an origin of this client.
+    pub fn open(state: &State, keys: &KeyRing, client: ClientId, sealed: &[u8], purpose: Purpose) -> Option<Self> {
         let ceremony: Self = minicbor::decode(&keys.open(AAD, sealed).ok()?).ok()?;
-        let is_here = relying_party(&state.console().urls, &ceremony.origin) == Some(&*ceremony.relying_party);
+        let is_here = relying_party_of(state, client, &ceremony.origin) == Some(&*ceremony.relying_party);
         (is_here && ceremony.purpose == purpose && ceremony.cluster == state.cluster()?.id).then_some(ceremony)
     }
 
@@ -98,10 +126,30 @@ impl Ceremony {
     }
 }
 
+/// The RP ID for logins to a client at this origin, if passkeys can be used there. Outside the console it is the host
+/// name of a portal. An application that shows its own pages may be on a name below that.
+#[must_use]
+pub fn relying_party_of<'a>(state: &'a State, client: ClientId, origin: &str) -> Option<&'a str> {
+    if client == ClientId::CONSOLE {
+        return relying_party(&state.console().urls, origin);
+    }
+    let (own, is_our_page) = (host_name(origin)?, state.has_sessions(client));
+    let portals = state
+        .portals()
+        .filter(|portal| portal.enabled && (!is_our_page || *portal.url == *origin));
+    let covers = |name: &&str| {
+        own.strip_suffix(*name)
+            .is_some_and(|front| front.is_empty() || front.ends_with('.'))
+    };
+    portals
+        .filter_map(|portal| host_name(&portal.url))
+        .filter(covers)
+        .max_by_key(|name| name.len())
+}
+
 /// The RP ID at one of the console's origins: the shortest of the console's host names that is its own or above it.
 /// With `mfa.example.org` and `a.mfa.example.org`, one passkey works at both. None for an IP address.
-#[must_use]
-pub fn relying_party<'a>(urls: &'a [impl AsRef<str>], origin: &str) -> Option<&'a str> {
+pub(super) fn relying_party<'a>(urls: &'a [impl AsRef<str>], origin: &str) -> Option<&'a str> {
     let urls = || urls.iter().map(|url| url.as_ref());
     let own = host_name(urls().find(|url| *url == origin)?)?;
     let covers = |name: &&str| {

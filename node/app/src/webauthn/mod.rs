@@ -1,7 +1,8 @@
 //! The checks of a relying party: WebAuthn Level 3, sections 7.1 (registration) and 7.2 (assertion). Pure.
 //!
-//! Every passkey is discoverable and verifies its user. No attestation is asked for. That a challenge is answered only
-//! once, that a credential belongs to one user, and that its signature counter rises is decided in the log.
+//! A passkey that logs in alone verifies its user, and did so when it was made. No attestation is asked for. That a
+//! challenge is answered only once, that a credential belongs to one user, and that its signature counter rises is
+//! decided in the log.
 //!
 //! Caveat: without attestation, the make of an authenticator is unknown, and its flags are its own word.
 
@@ -20,7 +21,7 @@ use quorate_seal::{Aad, Field, KeyRing};
 use sha2::{Digest, Sha256};
 
 pub(crate) use self::ceremony::{Ceremony, Purpose};
-pub use self::ceremony::{PasskeyChallenge, relying_party};
+pub use self::ceremony::{PasskeyChallenge, relying_party_of};
 pub use self::key::PASSKEY_ALGORITHMS;
 use self::key::PublicKey;
 use crate::limits;
@@ -93,6 +94,9 @@ pub(crate) struct Credential {
     key: PublicKey,
     #[n(2)]
     may_back_up: bool,
+    /// Made without a PIN or a fingerprint. Whoever finds such a key can give it a PIN, so it never logs in alone.
+    #[n(3)]
+    needs_password: bool,
 }
 
 impl Credential {
@@ -134,7 +138,16 @@ impl Attestation {
         let is_attested = object.is_attested(&key, &self.client.signed(object.data));
         require(is_attested == Some(true), Flaw::Attestation)?;
         let (id, may_back_up) = (id.to_vec(), data.has(flag::MAY_BACK_UP));
-        Ok((Credential { id, key, may_back_up }, data.counter))
+        let needs_password = !data.has(flag::VERIFIED);
+        Ok((
+            Credential {
+                id,
+                key,
+                may_back_up,
+                needs_password,
+            },
+            data.counter,
+        ))
     }
 }
 
@@ -143,13 +156,17 @@ impl Assertion {
     pub(crate) fn verify(&self, ceremony: &Ceremony, credential: &Credential, handle: &[u8]) -> Result<u32, Flaw> {
         require(self.credential_id == credential.id, Flaw::CredentialId)?;
         // An authenticator that was told which passkeys to choose from need not name the user.
-        let is_known = self.user_handle.is_empty() && matches!(ceremony.purpose, Purpose::LogIn(Some(_)));
+        let is_known = self.user_handle.is_empty() && ceremony.purpose.user().is_some();
         require(is_known || self.user_handle == handle, Flaw::UserHandle)?;
         self.client.verify("webauthn.get", ceremony)?;
         let data = AuthenticatorData::verify(&self.authenticator_data, ceremony)?;
         require(!data.has(flag::CREDENTIAL), Flaw::Malformed)?;
         data.verify_end(Decoder::new(data.rest))?;
         require(data.has(flag::MAY_BACK_UP) == credential.may_back_up, Flaw::Backup)?;
+        require(
+            !credential.needs_password || !ceremony.purpose.verifies_user(),
+            Flaw::NotVerified,
+        )?;
         let signed = self.client.signed(&self.authenticator_data);
         require(credential.key.has_signed(&signed, &self.signature), Flaw::Signature)?;
         Ok(data.counter)
@@ -191,7 +208,10 @@ impl<'a> AuthenticatorData<'a> {
             Flaw::RelyingParty,
         )?;
         require(data.has(flag::PRESENT), Flaw::NotPresent)?;
-        require(data.has(flag::VERIFIED), Flaw::NotVerified)?;
+        require(
+            data.has(flag::VERIFIED) || !ceremony.purpose.verifies_user(),
+            Flaw::NotVerified,
+        )?;
         require(data.has(flag::MAY_BACK_UP) || !data.has(flag::BACKED_UP), Flaw::Backup)?;
         Ok(data)
     }

@@ -1,5 +1,6 @@
 use data_encoding::BASE64;
 
+use super::ceremony::relying_party;
 use super::testing::{Device, ORIGIN, PARTY};
 use super::*;
 

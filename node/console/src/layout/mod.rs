@@ -160,8 +160,7 @@ impl Browser {
     /// Goes to a page, which says what was done.
     pub(crate) fn done(&self, to: &str, sentence: Text) -> Response {
         let mut response = protect::redirect(to);
-        let carried = BASE64URL_NOPAD.encode(sentence.read_by(&self.reader).as_bytes());
-        protect::set_cookie(&mut response, NOTICE, &carried, Some(limits::NOTICE_S));
+        carry(&mut response, &sentence.read_by(&self.reader));
         response
     }
 }
@@ -184,6 +183,16 @@ impl Visit {
     pub(crate) fn done(&self, to: &str, sentence: Text) -> Outcome {
         Ok(Browser::done(self, to, sentence))
     }
+}
+
+/// Has the next page say a sentence.
+pub(crate) fn carry(response: &mut Response, sentence: &str) {
+    protect::set_cookie(
+        response,
+        NOTICE,
+        &BASE64URL_NOPAD.encode(sentence.as_bytes()),
+        Some(limits::NOTICE_S),
+    );
 }
 
 /// What every template can know while it is written.

@@ -11,12 +11,13 @@ use std::sync::Arc;
 use axum::Router;
 use axum::middleware::from_fn_with_state;
 
-use crate::pages::{appearance, language};
+use crate::pages::{appearance, language, sign_in};
 use crate::prelude::*;
 
 fn routes() -> Routes {
     let mut routes = Routes::default();
     routes = trouble::routes(routes);
+    routes = sign_in::portal_routes(routes);
     routes
 }
 

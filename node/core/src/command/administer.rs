@@ -71,7 +71,7 @@ pub enum Actor {
         #[n(0)]
         user: UserId,
     },
-    /// A user who has signed in to the console, with the user's own role.
+    /// A user who has signed in. Only a session of the console has the user's role.
     #[n(4)]
     Session {
         /// The user.
@@ -181,7 +181,9 @@ pub(super) fn answer_again_or_next(state: &State, request: Fingerprint, actor: &
         return Ok(Request::Answered(Decided::done(*revision, Vec::new())));
     }
     actor.authorize(state)?;
-    if state.memory().answers.len() >= limits::ANSWERS {
+    // Users must not be able to block the work of administrators.
+    let is_user = matches!(actor, Actor::Session { .. }) && actor.role(state).is_none();
+    if state.memory().answers.len() >= limits::ANSWERS / if is_user { 2 } else { 1 } {
         return Err(Refusal::LimitReached);
     }
     Ok(Request::New(state.next_revision()))

@@ -7,10 +7,10 @@ use crate::{
     change::Change,
     command::Actor,
     event::Event,
-    ids::UserId,
+    ids::{ClientId, UserId},
     outcome::Refusal,
     permissions::Permission,
-    records::{Client, Mfa, Role, Trust},
+    records::{Client, Mfa, Role, SessionRecord, Trust, User},
     state::State,
 };
 
@@ -21,14 +21,41 @@ impl Actor {
     /// [`Refusal::NotAllowed`]: the actor's session has ended, or its token is gone, disabled or changed.
     pub(crate) fn authorize(&self, state: &State) -> Result<(), Refusal> {
         match self {
-            Actor::Root { .. } | Actor::ApiToken { .. } | Actor::Session { .. } => {
-                self.role(state).map(|_| ()).ok_or(Refusal::NotAllowed)
-            }
+            Actor::Session { .. } => self.session(state).map(|_| ()),
+            Actor::Root { .. } | Actor::ApiToken { .. } => self.role(state).map(|_| ()).ok_or(Refusal::NotAllowed),
             Actor::Directory { id } => {
                 let directory = state.directory(*id).filter(|directory| directory.enabled);
                 directory.map(|_| ()).ok_or(Refusal::NotAllowed)
             }
             Actor::Owner { .. } => Err(Refusal::NotAllowed),
+        }
+    }
+
+    fn session<'a>(&self, state: &'a State) -> Result<&'a SessionRecord, Refusal> {
+        let Actor::Session { user, session, .. } = *self else {
+            return Err(Refusal::NotAllowed);
+        };
+        state.session(user, session).ok_or(Refusal::NotAllowed)
+    }
+
+    /// The user who may change what is their own: one with a session at the console or a portal.
+    ///
+    /// # Errors
+    /// [`Refusal::NotAllowed`].
+    pub fn owner<'a>(&self, state: &'a State) -> Result<&'a Arc<User>, Refusal> {
+        let session = self.session(state)?;
+        let is_ours = session.client == ClientId::CONSOLE || state.portal_of(session.client).is_some();
+        state.user(session.user).filter(|_| is_ours).ok_or(Refusal::NotAllowed)
+    }
+
+    /// The same, if the session's login is enough to change factors.
+    ///
+    /// # Errors
+    /// [`Refusal::NotAllowed`].
+    pub fn proven_owner<'a>(&self, state: &'a State) -> Result<&'a Arc<User>, Refusal> {
+        match self.session(state)?.is_proven {
+            true => self.owner(state),
+            false => Err(Refusal::NotAllowed),
         }
     }
 
@@ -42,6 +69,7 @@ impl Actor {
                 .map(|token| token.role),
             Actor::Session { user, session, .. } => state
                 .session(*user, *session)
+                .filter(|session| session.client == ClientId::CONSOLE)
                 .and(state.user(*user))
                 .filter(|user| user.may_use_console())
                 .map(|user| user.role),

@@ -12,6 +12,7 @@ use crate::{
     decide::Decided,
     event::Event,
     ids::{Revision, TokenId},
+    level::Level,
     limits,
     login::Conversation,
     method::{self, Moment, Use},
@@ -46,6 +47,13 @@ pub struct CodeProof {
 }
 
 impl ConsumeCode {
+    pub(crate) fn required_level(&self) -> Level {
+        match self.codes.iter().any(|code| matches!(code.used, Use::InStep(_))) {
+            true => Level::SECOND,
+            false => self.judged.required_level(),
+        }
+    }
+
     pub(crate) fn decide(&self, state: &State, now_ms: u64) -> Result<Decided, Refusal> {
         let mut decided = decide_verdict(state, &self.judged, now_ms, |subject| self.judge(subject))?;
         if let Some(grounds) = decided.grounds_of_reject(&[Reason::CodeUsed]) {
@@ -110,9 +118,14 @@ impl ConsumeCode {
         let factors = &subject.plan.factors;
         let asked: Vec<_> = factors.iter().filter_map(|factor| factor.code_kinds()).collect();
         let proves = |(kinds, token): (&crate::CodeKinds, &&Arc<Token>)| kinds.contains(token.kind.code_kind());
-        // Only its ceremony makes the answer of a passkey single-use.
-        let is_ceremony = self.judged.facts.method == Method::Passkey && self.judged.conversation.is_some();
-        let fits = |token: &&Arc<Token>| (token.kind.code_kind() == CodeKind::Passkey) == is_ceremony;
+        let is_alone = self.judged.facts.method == Method::Passkey;
+        let fits = |token: &&Arc<Token>| match token.kind.code_kind() {
+            // Only its ceremony, or the challenge that it answers, makes the answer of a passkey single-use.
+            CodeKind::Passkey => {
+                self.judged.conversation.is_some() && (is_alone || subject.plan.may_ask_passkey(subject.client))
+            }
+            _ => !is_alone,
+        };
         subject.password_settled()
             && tokens.iter().all(fits)
             && asked.len() == tokens.len()
@@ -155,7 +168,7 @@ impl ConsumeCode {
         let lasts = |token: &&Arc<Token>| {
             !matches!(
                 token.kind.code_kind(),
-                CodeKind::Temporary | CodeKind::Static | CodeKind::Recovery
+                CodeKind::Temporary | CodeKind::Static | CodeKind::Recovery | CodeKind::Registration
             )
         };
         let may =

@@ -247,7 +247,7 @@ Command::SpendJoinToken(SpendJoinToken { witness: true, .. }) | Command::Replace
             Command::AdministerAuthority(_) => Level::SECOND,
             Command::TryChange(attempt) => attempt.change.required_level(),
             Command::DeleteJoinToken(_) => Level::SECOND,
-            Command::ConsumeCode(consume) => consume.judged.required_level(),
+            Command::ConsumeCode(consume) => consume.required_level(),
             Command::AcceptSingleFactor(accept) => accept.judged.required_level(),
             Command::RecordFailure(record) => record.required_level(),
             Command::KeepKey(_) => Level::SECOND,

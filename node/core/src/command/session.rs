@@ -1,6 +1,6 @@
-//! The life of a session of the console. Issued by the node that the browser asks; a link only for root on a node.
+//! The life of a session. Issued by the node that the browser asks; a link only for root on a node.
 //!
-//! A session does not rest on that node's word: an accepted login of the console, or a link, leaves an *offer* in the
+//! A session does not rest on that node's word: an accepted login on our pages, or a link, leaves an *offer* in the
 //! state, which begins one session. Whatever ends a user's sessions also voids the user's offers.
 
 use std::net::IpAddr;
@@ -15,7 +15,7 @@ use crate::{
     },
     decide::Decided,
     event::Event,
-    ids::{Fingerprint, NodeId, SessionId, UserId},
+    ids::{ClientId, Fingerprint, NodeId, SessionId, TokenId, UserId},
     limits, names,
     outcome::{Field, Refusal},
     records::{SessionOffer, SessionRecord, SpentForm, User},
@@ -103,13 +103,16 @@ impl IssueSignInLink {
         if !matches!(self.actor, Actor::Root { .. }) || !user.may_use_console() {
             return Err(Refusal::NotAllowed);
         }
-        if state.memory().session_offers.len() >= limits::SESSIONS {
+        if state.memory().session_offers.len() >= limits::SESSION_OFFERS {
             return Err(Refusal::LimitReached);
         }
         let offer = SessionOffer {
             user: user.id,
             tokens: Box::default(),
             is_link: true,
+            client: ClientId::CONSOLE,
+            device: None,
+            is_proven: true,
         };
         let events = vec![
             Event::LinkIssued(self.digest, offer),
@@ -132,12 +135,18 @@ impl BeginSession {
         let offer = state.session_offer(self.offer, now_ms).ok_or(Refusal::NotFound)?;
         let user = state
             .user(offer.user)
-            .filter(|user| user.id == self.user && user.may_use_console());
+            .filter(|user| user.id == self.user && user.may_have_session(offer.client));
         let user = user.ok_or(Refusal::NotAllowed)?;
         let mut events = match (former, self.goes_on) {
             (None, false) => self.begun(state, offer, now_ms)?,
+            (Some(former), true) if former.client != offer.client || !offer.is_proven => {
+                return Err(Refusal::NotAllowed);
+            }
             (Some(former), true) => vec![Event::SessionSaved(SessionRecord {
                 offer: self.offer,
+                tokens: both(former, offer),
+                device: None,
+                is_proven: true,
                 ..former.clone()
             })],
             (None, true) => return Err(Refusal::NotFound),
@@ -160,10 +169,19 @@ impl BeginSession {
             return Err(Refusal::Invalid(Field::Name));
         }
         let mut events = Vec::new();
-        if state.sessions_of(self.user).count() >= limits::SESSIONS_PER_USER {
-            let oldest = state.sessions_of(self.user).min_by_key(|session| session.begun_ms);
+        let is_console = |client| client == ClientId::CONSOLE;
+        let alike = || {
+            state
+                .sessions_of(self.user)
+                .filter(|other| is_console(other.client) == is_console(offer.client))
+        };
+        let most_ms = state
+            .portal_of(offer.client)
+            .map_or(u64::MAX, |_| limits::PORTAL_SESSION_MS);
+        if alike().count() >= limits::SESSIONS_PER_USER {
+            let oldest = alike().min_by_key(|session| session.begun_ms);
             events.extend(oldest.map(|session| Event::SessionEnded(self.user, session.id)));
-        } else if state.memory().sessions.len() >= limits::SESSIONS {
+        } else if !state.has_room_for_session(offer.client) {
             return Err(Refusal::LimitReached);
         }
         events.push(Event::SessionSaved(SessionRecord {
@@ -172,10 +190,14 @@ impl BeginSession {
             offer: self.offer,
             tokens: offer.tokens.clone(),
             begun_ms: now_ms,
-            expires_ms: now_ms.saturating_add(state.console().absolute_ms),
+            expires_ms: now_ms.saturating_add(state.console().absolute_ms.min(most_ms)),
             source: self.source,
             browser: self.browser.clone(),
             forms: Box::default(),
+            client: offer.client,
+            epoch: state.client(offer.client).map_or(0, |client| client.epoch),
+            device: offer.device,
+            is_proven: offer.is_proven,
         }));
         Ok(events)
     }
@@ -216,6 +238,17 @@ impl SpendForm {
         };
         Ok(done(state, vec![Event::SessionSaved(session)]))
     }
+}
+
+/// What a session rests on after a step-up. At a portal, that includes what has made it fit to change factors.
+fn both(former: &SessionRecord, offer: &SessionOffer) -> Box<[TokenId]> {
+    let is_added = |token: &&TokenId| former.client != ClientId::CONSOLE && !former.tokens.contains(token);
+    former
+        .tokens
+        .iter()
+        .chain(offer.tokens.iter().filter(is_added))
+        .copied()
+        .collect()
 }
 
 /// Sessions have no revisions.

@@ -47,6 +47,15 @@ pub struct CodeAsked {
     /// What the answers 1, 2, … choose: a channel with a hint at the address, or a phone.
     #[n(3)]
     pub choices: Box<[(Option<Channel>, Box<str>)]>,
+    /// Whether one of the user's passkeys can answer.
+    #[n(10)]
+    pub takes_passkey: bool,
+    /// Whether the user has nothing to type until a code is sent, except for recovery codes.
+    #[n(11)]
+    pub lacks_code: bool,
+    /// Whether two consecutive codes, joined by a comma, can answer and correct the clock of their token.
+    #[n(12)]
+    pub takes_two_codes: bool,
 }
 
 impl Default for Asks {

@@ -65,6 +65,7 @@ pub(super) struct Attempt {
 pub(super) struct Account {
     pub user: Arc<User>,
     pub tokens: Vec<Arc<Token>>,
+    pub has_passkey: bool,
     /// The PIN that is required in front of each code.
     pub pin: Option<Pin>,
     /// The unused codes that were sent to these tokens last.
@@ -73,15 +74,15 @@ pub(super) struct Account {
 
 impl Account {
     fn of(state: &State, user: &Arc<User>, now_ms: u64) -> Self {
-        let tokens: Vec<Arc<Token>> = method::usable(state.tokens_of(user.id), now_ms)
-            .into_iter()
-            // Nothing that is typed proves a passkey.
-            .filter(|token| token.kind != TokenKind::Passkey)
-            .cloned()
-            .collect();
+        let usable = method::usable(state.tokens_of(user.id), now_ms);
+        let has_passkey = usable.iter().any(|token| token.kind == TokenKind::Passkey);
+        // Nothing that is typed proves a passkey.
+        let typed = usable.into_iter().filter(|token| token.kind != TokenKind::Passkey);
+        let tokens: Vec<Arc<Token>> = typed.cloned().collect();
         let sent = |token: &Arc<Token>| Some((token.id, state.sent_code(token.id)?.clone()));
         Account {
             user: user.clone(),
+            has_passkey,
             pin: user.pin_by(state.policy()).cloned(),
             sent: tokens.iter().filter_map(sent).collect(),
             tokens,

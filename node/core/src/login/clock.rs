@@ -3,6 +3,9 @@
 //! Whoever logs in must not. The answer is the same, and so is its time: each refused code is compared with as many
 //! clocks, whichever tokens the user has, and whether or not there is such a user. A code that is accepted is not
 //! compared with any, as the answer says anyway that it was right.
+//!
+//! Being told would be worth a lot to someone who guesses: a code of the next hour. So users mend a clock without being
+//! told first. They enter two consecutive codes, which cannot be guessed, and are told afterwards.
 
 use std::{iter, sync::Arc};
 
@@ -12,10 +15,39 @@ use crate::{
     ids::{Sealed, TokenId, UserId},
     level::Level,
     limits,
-    login::{MatchCode, Opening, factor},
+    login::{MatchCode, Opening, attempt::Attempt, factor, machine::Machine},
     method::{self, ClockOff, Code, Use},
-    records::{CodeKind, Token},
+    records::{CodeKind, Role, Token},
 };
+
+impl Attempt {
+    /// Two codes that were spied out would work for an hour, so this needs the password, and is not for administrators.
+    pub(super) fn may_mend_clock(&self) -> bool {
+        let is_ordinary = self
+            .account
+            .as_ref()
+            .is_some_and(|account| account.user.role == Role::User);
+        self.client.is_of_api() && self.level >= Level::SECOND && self.plan.asks_for_password() && is_ordinary
+    }
+
+    /// What two consecutive codes of a token with a clock use up.
+    pub(super) fn in_step(&self, token: &Token, secret: &[u8], codes: [&[u8]; 2]) -> Option<Use> {
+        let token = Some(token).filter(|token| token.kind.code_kind() == CodeKind::Totp)?;
+        let used = method::in_step_by(token, secret, codes, self.request.received_ms, self.level)?;
+        used.last().map(Use::InStep)
+    }
+}
+
+impl Machine {
+    /// The code that is being checked, and the one after it if two were entered.
+    pub(super) fn codes(&self) -> (&[u8], Option<&[u8]>) {
+        let typed = self.typed();
+        match typed.iter().position(|byte| *byte == b',') {
+            Some(at) if self.attempt.may_mend_clock() => (&typed[..at], Some(&typed[at + 1..])),
+            _ => (typed, None),
+        }
+    }
+}
 
 impl MatchCode {
     /// Looks for a phone that shows this code at another time, unless the match will be accepted. `matched` is the

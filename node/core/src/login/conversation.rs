@@ -8,6 +8,7 @@ use crate::{
     ids::{ApplicationId, ClientId, ConversationId, Fingerprint, Revision, UserId},
     limits,
     login::{Proof, enrolling::Enrolling, renewal::Renewal},
+    state::State,
 };
 
 /// Input that is kept, sealed, until a later packet. Wiped when dropped.
@@ -115,6 +116,23 @@ impl Conversation {
     /// The conversation's ID.
     pub fn id(&self) -> ConversationId {
         self.id
+    }
+
+    /// Whose it is; none as long as nothing is proven.
+    pub fn user(&self) -> Option<UserId> {
+        (!self.proven.is_empty()).then_some(self.user)
+    }
+
+    /// Whether it has asked a question that may still be answered elsewhere, and none has been.
+    pub fn is_waiting(&self, state: &State, now_ms: u64) -> bool {
+        let sent = state
+            .tokens_of(self.user)
+            .filter_map(|token| Some((token.id, state.sent_code(token.id)?)));
+        let asked = sent.filter(|(_, sent)| sent.question.is_some() && sent.conversation == Some(self.id));
+        let mut answers = asked
+            .map(|(token, sent)| state.phone_says(token, sent.id, now_ms))
+            .peekable();
+        answers.peek().is_some() && answers.all(|says| says.is_none())
     }
 
     /// Whether it can still be answered. If it could be for longer than any other, the clock that began it was ahead.

@@ -136,6 +136,7 @@ pub(super) fn ask(factor: Factor, machine: Machine) -> Step {
             machine.attempt.fail(Failure::DisabledInDirectory)
         }
         Factor::Password => Step::CheckPassword(CheckPassword::new(machine)),
+        Factor::Code(_) if machine.codes().1.is_some() => Step::MatchCode(MatchCode::new(machine)),
         Factor::Code(_) => match sending::chosen(&machine) {
             Some(token) => machine.send(factor, token),
             None => match sending::awaited(&machine) {

@@ -144,7 +144,7 @@ impl Machine {
         let Some(part) = self.part() else {
             return self.attempt.fail(Failure::NothingToProve);
         };
-        let failure = factor::failure(part.factor, self.attempt.account.as_ref(), self.typed());
+        let failure = factor::failure(part.factor, self.attempt.account.as_ref(), self.codes().0);
         self.attempt.fail(failure)
     }
 }
@@ -163,7 +163,8 @@ fn challenge(attempt: Attempt, proven: &[Proof], next: Factor) -> Step {
     let Some(account) = &attempt.account else {
         return attempt.fail(Failure::UnknownUser);
     };
-    let futile = attempt.barred(&account.user).or_else(|| factor::missing(next, account));
+    let missing = || factor::missing(next, account).filter(|_| !attempt.takes_passkey(next));
+    let futile = attempt.barred(&account.user).or_else(missing);
     if let Some(failure) = futile {
         return attempt.fail(failure);
     }

@@ -58,7 +58,7 @@ pub use self::{
     conversation::{Conversation, OpenedState},
     enrolling::{EnrolToken, MakeKey},
     factor::Proof,
-    passkey::{PasskeyAnswer, by_passkey},
+    passkey::{PasskeyAnswer, by_passkey, resume_by_passkey},
     phone::{HearPhone, ShowNumber},
     renewal::{JudgeNewPassword, SetNewPassword},
     request::{Protocol, Request},
@@ -80,6 +80,11 @@ pub fn start(state: &State, request: Request) -> Step {
 
 /// Judges a packet that returns a State attribute.
 pub fn resume(state: &State, opened: OpenedState, request: Request) -> Step {
+    resume_with(state, opened, request, Machine::begin)
+}
+
+/// The same, where `judge` takes the answer to a challenge for a factor.
+fn resume_with(state: &State, opened: OpenedState, request: Request, judge: impl FnOnce(Attempt) -> Step) -> Step {
     let Some(mut attempt) = Attempt::new(state, request) else {
         return Step::Finish(Decision::Silent);
     };
@@ -107,6 +112,6 @@ pub fn resume(state: &State, opened: OpenedState, request: Request) -> Step {
         (Some(failure), ..) => attempt.fail(failure),
         (None, Some(enrolling), _) => enrolling::resume(attempt, enrolling),
         (None, None, Some(renewal)) => renewal::resume(attempt, renewal, state),
-        (None, None, None) => Machine::begin(attempt),
+        (None, None, None) => judge(attempt),
     }
 }

@@ -1,13 +1,15 @@
-//! A login by a passkey alone. The shell has checked the signature; all else is judged as for any other login.
+//! A login by a passkey. The shell has checked the signature; all else is judged as for any other login.
 //!
-//! The ceremony is the login's conversation, so its first verdict spends it. A signature cannot be guessed, so a wrong
+//! If the passkey is all there is, the ceremony is the login's conversation. After a password, the ceremony is bound to
+//! the conversation. Either way the first verdict spends it. A signature cannot be guessed, so a wrong
 //! one does not count towards a lock.
 
 use crate::{
     command::{CodeProof, Command, ConsumeCode, Failure, Judged, Method, RecordFailure},
     ids::{ConversationId, ProofDigest, TokenId},
-    login::{Decision, Propose, Request, Step, attempt::Attempt},
+    login::{Decision, OpenedState, Proof, Propose, Request, Step, attempt::Attempt, resume_with},
     method::Use,
+    records::{CodeKind, Factor},
     state::State,
 };
 
@@ -20,7 +22,7 @@ pub struct PasskeyAnswer {
     pub signed: Result<(TokenId, u32), Failure>,
 }
 
-/// Judges the answer of a passkey. The request's fingerprint must be random: no answer is ever a repetition.
+/// Judges the answer of a passkey. Only the same fingerprint makes it a repetition.
 pub fn by_passkey(state: &State, answer: PasskeyAnswer, request: Request) -> Step {
     let Some(mut attempt) = Attempt::new(state, request) else {
         return Step::Finish(Decision::Silent);
@@ -44,6 +46,28 @@ pub fn by_passkey(state: &State, answer: PasskeyAnswer, request: Request) -> Ste
     }))
 }
 
+/// Judges a passkey that answers the challenge for a code.
+pub fn resume_by_passkey(state: &State, opened: OpenedState, answer: PasskeyAnswer, mut request: Request) -> Step {
+    // Whatever else the challenge may ask for, this is not it.
+    request.field.clear();
+    resume_with(state, opened, request, |attempt| {
+        let is_asked = matches!(attempt.due()[..], [only] if attempt.takes_passkey(only));
+        match proof(state, &attempt, answer) {
+            Ok(code) if is_asked => attempt.succeed(&[Proof::Code(code)]),
+            Ok(_) => attempt.fail(Failure::PasskeyNotAccepted),
+            Err(failure) => attempt.fail(failure),
+        }
+    })
+}
+
+impl Attempt {
+    /// Whether one of the user's passkeys can answer the challenge for this factor.
+    pub(super) fn takes_passkey(&self, factor: Factor) -> bool {
+        let has_one = self.account.as_ref().is_some_and(|account| account.has_passkey);
+        has_one && factor.takes(CodeKind::Passkey) && self.plan.may_ask_passkey(&self.client)
+    }
+}
+
 fn proof(state: &State, attempt: &Attempt, answer: PasskeyAnswer) -> Result<CodeProof, Failure> {
     if attempt.is_blocked() {
         return Err(Failure::NetworkBlocked);
@@ -54,7 +78,7 @@ fn proof(state: &State, attempt: &Attempt, answer: PasskeyAnswer) -> Result<Code
         .token(id)
         .filter(|token| token.user == user.id)
         .ok_or(Failure::NoToken)?;
-    if !attempt.plan.application.takes_passkey() {
+    if !attempt.plan.takes_passkey {
         return Err(Failure::PasskeyNotAccepted);
     }
     Ok(CodeProof {

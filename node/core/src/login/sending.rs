@@ -54,7 +54,7 @@ pub(super) fn obvious(attempt: &Attempt, factor: Factor, proofs: &[Proof]) -> Op
         return Some(token.clone());
     }
     match &addresses[..] {
-        [only] if !others(attempt, factor, proofs) => Some(only.clone()),
+        [only] if !others(attempt, factor, proofs) && !attempt.takes_passkey(factor) => Some(only.clone()),
         _ => None,
     }
 }
@@ -120,6 +120,12 @@ fn asks(attempt: &Attempt, asked: Factor, proofs: &[Proof], sent: Sent<'_>) -> A
         Factor::Code(CodeKinds::REGISTRATION) => Asks::RegistrationCode,
         Factor::Code(_) => Asks::Code(CodeAsked {
             has_pin: attempt.account.as_ref().is_some_and(|account| account.pin.is_some()),
+            takes_passkey: attempt.takes_passkey(asked),
+            lacks_code: !others(attempt, asked, proofs),
+            takes_two_codes: attempt.may_mend_clock()
+                && unproven(attempt, asked, proofs)
+                    .iter()
+                    .any(|token| token.kind.code_kind() == CodeKind::Totp),
             sent_to,
             number,
             choices: addresses(attempt, asked, proofs).iter().map(choice).collect(),

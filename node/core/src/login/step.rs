@@ -189,7 +189,8 @@ impl MatchCode {
     pub fn matching(&self, mut open: impl FnMut(Opening<'_>) -> Option<Zeroizing<Vec<u8>>>) -> Option<(TokenId, Use)> {
         let (candidates, attempt) = (self.candidates(), &self.machine.attempt);
         let account = attempt.account.as_ref();
-        let typed = Code::read(self.code());
+        let (first, next) = self.machine.codes();
+        let typed = Code::read(first);
         let (pin, typed) = typed.behind_pin(account.map_or(0, factor::pin_digits))?;
         if candidates.is_empty() {
             let (secret, at) = (open(Opening::StandIn).unwrap_or_default(), attempt.moment(TokenId(0)));
@@ -208,7 +209,11 @@ impl MatchCode {
             };
             let Some(secret) = open(opening) else { continue };
             let (method, at) = (method::of_token(token), attempt.moment(token.id));
-            if let Some(used) = method.find(token, &secret, &typed, at) {
+            let used = match next {
+                None => method.find(token, &secret, &typed, at),
+                Some(next) => attempt.in_step(token, &secret, [&typed, next]),
+            };
+            if let Some(used) = used {
                 let found = match method.refuse(token, used, at) {
                     None => &mut fresh,
                     Some(_) => &mut spent,
@@ -353,7 +358,8 @@ impl SendCode {
 
     /// A user who did not ask for the message can still use another code.
     fn over_limit(self) -> Step {
-        let another = sending::others(&self.attempt, self.factor, &self.proofs);
+        let another =
+            sending::others(&self.attempt, self.factor, &self.proofs) || self.attempt.takes_passkey(self.factor);
         let may_go_on = another && !self.chosen && self.attempt.client.modes.two_step;
         let account = self.attempt.account.as_ref().filter(|_| may_go_on);
         let Some(account) = account else {

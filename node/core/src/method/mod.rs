@@ -2,7 +2,7 @@
 //!
 //! A method knows two sides of its codes. The judging node, which alone sees secrets, asks what an entered code *uses*
 //! ([`Method::find`]). The log, which sees no secrets, decides whether that may still be used, and what is used up by
-//! it ([`Method::refuse`], [`Method::after`]). There are only four kinds of [`Use`], so codes are made single-use in
+//! it ([`Method::refuse`], [`Method::after`]). There are only five kinds of [`Use`], so codes are made single-use in
 //! the same way by all methods of a kind.
 //!
 //! ┌─────────────────────────────────────────────────────────────────────────────────────────────────────┐
@@ -63,6 +63,9 @@ pub enum Use {
     /// The code that was sent last, or the question that was asked last.
     #[n(3)]
     Pending(#[n(0)] CodeId),
+    /// A timestep and the one before it, whose two codes show what time the token has.
+    #[n(9)]
+    InStep(#[n(0)] u64),
 }
 
 /// The time and the policy by which a code is judged, and what was sent before.
@@ -164,7 +167,7 @@ pub fn ready<'a>(tokens: impl Iterator<Item = &'a Arc<Token>>, now_ms: u64) -> V
 }
 
 /// Whether its owner counts as having a factor. A registration code only leads to a first one.
-/// A passkey opens only the console.
+/// A passkey opens nothing that asks by RADIUS.
 pub fn is_factor(token: &Token, now_ms: u64) -> bool {
     token.active_at(now_ms) && !is_used_up(token) && !matches!(token.kind, TokenKind::Registration | TokenKind::Passkey)
 }

@@ -35,7 +35,7 @@ impl Method for Sent {
             }
             (Use::Pending(_), Some(_)) => Some(Reason::CodeReplaced),
             (Use::Pending(_), None) => Some(Reason::CodeUsed),
-            (Use::Counter(_) | Use::Slot(_) | Use::Once, _) => Some(Reason::WrongCode),
+            (Use::Counter(_) | Use::Slot(_) | Use::Once | Use::InStep(_), _) => Some(Reason::WrongCode),
         }
     }
 

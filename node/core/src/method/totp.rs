@@ -43,6 +43,14 @@ impl Method for Totp {
     }
 
     fn refuse(&self, token: &Token, used: Use, at: Moment) -> Option<Reason> {
+        if let (Use::InStep(second), TokenKind::Totp { period_s, .. }) = (used, token.kind) {
+            let first = second.saturating_sub(1);
+            return match in_step(second, at.now_ms, period_s) {
+                None => Some(Reason::CodeExpired),
+                Some(_) if token.was_used_ahead(first) || token.was_used_ahead(second) => Some(Reason::CodeUsed),
+                Some(_) => super::hotp::used_before(token, first),
+            };
+        }
         let (Use::Counter(timestep), TokenKind::Totp { period_s, .. }) = (used, token.kind) else {
             return Some(Reason::WrongCode);
         };
@@ -56,6 +64,9 @@ impl Method for Totp {
     }
 
     fn after(&self, token: &Token, used: Use, at: Moment) -> Used {
+        if let (Use::InStep(second), TokenKind::Totp { period_s, .. }) = (used, token.kind) {
+            return in_step(second, at.now_ms, period_s).unwrap_or(token.used);
+        }
         let (Use::Counter(timestep), TokenKind::Totp { period_s, .. }, Used::Time { drift, lean, .. }) =
             (used, token.kind, token.used)
         else {

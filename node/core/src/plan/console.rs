@@ -1,25 +1,35 @@
-//! What holds for logins to the console, whatever application a rule chooses.
+//! What holds for logins on our own pages, and to the console above all, whatever application a rule chooses.
+
+use std::sync::Arc;
 
 use crate::{
     ids::ClientId,
-    level::Level,
-    plan::{Plan, Question, Refused},
-    records::{CodeKind, Factor, Role},
+    plan::{Plan, Question, Refused, plan},
+    records::{Application, CodeKind, Factor, Role},
+    state::State,
 };
+
+/// The application that the same login would get at the console.
+pub(super) fn application(state: &State, question: &Question<'_>) -> Option<Arc<Application>> {
+    let client = state
+        .client(ClientId::CONSOLE)
+        .filter(|client| client.id != question.client.id)?;
+    Some(plan(state, &Question { client, ..*question })?.application)
+}
 
 impl Plan {
     /// Runs after everything that waives or replaces factors.
-    pub(super) fn guard_console(&mut self, question: &Question<'_>, level: Level) {
-        if question.client.id != ClientId::CONSOLE {
+    pub(super) fn guard_pages(&mut self, state: &State, question: &Question<'_>) {
+        if !state.has_sessions(question.client.id) {
             return;
         }
         if question
-            .address(level)
+            .address(state.level())
             .is_some_and(|address| !question.client.asks_from(address))
         {
             self.refused = Some(Refused::NetworkBlocked);
         }
-        if question.user.is_some_and(|user| user.role == Role::User) {
+        if question.client.id == ClientId::CONSOLE && question.user.is_some_and(|user| user.role == Role::User) {
             self.refused.get_or_insert(Refused::NoConsoleRole);
         }
         // Reading someone's messages is never enough. Without a password, the first code is not one that is sent.

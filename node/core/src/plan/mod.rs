@@ -13,13 +13,14 @@
 mod console;
 mod glob;
 mod matching;
+mod portal;
 mod question;
 
 use std::sync::Arc;
 
 use minicbor::{Decode, Encode};
 
-pub use self::{matching::Mismatch, question::Question};
+pub use self::{matching::Mismatch, portal::is_newcomer, question::Question};
 use crate::{
     command::Failure,
     ids::{ClientId, DeviceId, RuleId},
@@ -52,6 +53,8 @@ pub struct Plan {
     /// Whether the user enrols a first token in this login. Its code then takes the place of the one that the
     /// application asks for.
     pub enrols: bool,
+    /// Whether a passkey alone is a way in.
+    pub takes_passkey: bool,
     /// The trusted device that replaces the codes.
     pub device: Option<DeviceId>,
     /// Why this login is refused, whatever is proven.
@@ -166,6 +169,12 @@ impl Plan {
         (self.asks_for_password() || client.modes.passcode_only) && user.pin_by(policy).is_none()
     }
 
+    /// Whether a passkey may answer the challenge for the code. It need not verify its user then, so this is allowed
+    /// only after a password.
+    pub fn may_ask_passkey(&self, client: &Client) -> bool {
+        self.takes_passkey && self.asks_for_password() && client.is_of_api()
+    }
+
     /// How many codes the login must prove.
     pub(crate) fn code_count(&self) -> usize {
         let is_code = |factor: &&Factor| factor.code_kinds().is_some();
@@ -187,7 +196,7 @@ impl Plan {
     /// The plan for the same login by a passkey, which is two factors in one and has a PIN of its own. Unchanged if the
     /// application does not accept passkeys.
     pub fn by_passkey(self) -> Plan {
-        if !self.application.takes_passkey() {
+        if !self.takes_passkey {
             return self;
         }
         let password = self
@@ -253,12 +262,22 @@ pub fn plan_by<'a>(
         passed,
         factors: Factor::in_order_of_judging(&application.factors),
         typed_before: 0,
+        takes_passkey: application.takes_passkey(),
         application,
         waived: Vec::new(),
         enrols: false,
         device: None,
         refused: refused(rule, question, state.level()),
     };
+    if state.portal_of(question.client.id).is_some() {
+        plan.guard_portal(state, question, console::application(state, question).as_deref());
+        // A newcomer is here to get a second factor.
+        let is_enough = plan.factors.len() > 1 || question.user.is_some_and(|user| is_newcomer(state, user));
+        plan.recognise(state, question);
+        plan.guard_pages(state, question);
+        plan.require_mfa_and_pin(state, question, is_enough);
+        return Some(plan);
+    }
     plan.settle_password(question);
     let trusted = question.trusted(state.level());
     plan.typed_before = plan.codes_before_password(trusted);
@@ -267,7 +286,7 @@ pub fn plan_by<'a>(
     let is_enough = is_multi_factor(&plan.factors, question.client.modes.passcode_only);
     plan.recognise(state, question);
     plan.enrol(state, question);
-    plan.guard_console(question, state.level());
+    plan.guard_pages(state, question);
     plan.require_mfa_and_pin(state, question, is_enough);
     Some(plan)
 }
@@ -304,8 +323,9 @@ impl Plan {
             .passthru_until_ms
             .map(|until| until.min(own.unwrap_or(until)));
         let lasts = until.is_some_and(|until_ms| question.now_ms < until_ms);
-        // Only the console can ask for a passkey.
-        let lasts = lasts && !(question.client.id == ClientId::CONSOLE && has_passkey(state, question));
+        // RADIUS cannot ask for a passkey.
+        let can_ask = question.client.id == ClientId::CONSOLE || self.may_ask_passkey(question.client);
+        let lasts = lasts && !(can_ask && has_passkey(state, question));
         if lasts && self.asks_for_password() && question.user.is_some_and(|user| has_never_enrolled(state, user)) {
             self.waive(FactorKind::Code, Waiver::Migration);
         }
@@ -346,6 +366,9 @@ impl Plan {
         let way = self.application.enrolment;
         let lacks_token = question.user.is_some_and(|user| has_never_enrolled(state, user));
         if !self.asks_for_code() || !way.fits(&self.factors) || !lacks_token || !question.client.modes.two_step {
+            return;
+        }
+        if self.may_ask_passkey(question.client) && has_passkey(state, question) && !is_invited(state, question) {
             return;
         }
         match way {
@@ -391,6 +414,12 @@ pub fn has_never_enrolled(state: &State, user: &User) -> bool {
 fn has_passkey(state: &State, question: &Question<'_>) -> bool {
     let mut tokens = question.user.into_iter().flat_map(|user| state.tokens_of(user.id));
     tokens.any(|token| token.kind == TokenKind::Passkey)
+}
+
+fn is_invited(state: &State, question: &Question<'_>) -> bool {
+    let tokens = question.user.into_iter().flat_map(|user| state.tokens_of(user.id));
+    let ready = crate::method::ready(tokens, question.now_ms);
+    ready.iter().any(|token| token.kind == TokenKind::Registration)
 }
 
 fn has_mailed_code(state: &State, question: &Question<'_>) -> bool {

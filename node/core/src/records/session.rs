@@ -3,11 +3,11 @@ use std::net::IpAddr;
 use minicbor::{Decode, Encode};
 
 use crate::{
-    ids::{Fingerprint, SessionId, TokenId, UserId},
+    ids::{ClientId, DeviceId, Fingerprint, SessionId, TokenId, UserId},
     records::{ConsoleSettings, Role, User},
 };
 
-/// A session of the console. When it was last used is known only to its cookie, so that using it writes nothing.
+/// A session at one client. When it was last used is known only to its cookie, so that using it writes nothing.
 #[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
 pub struct SessionRecord {
     /// Opaque; not a secret.
@@ -37,6 +37,18 @@ pub struct SessionRecord {
     /// The newest forms that were sent, in the order in which they were shown.
     #[n(8)]
     pub forms: Box<[SpentForm]>,
+    /// The console's client, a portal's or a web application's. The session is worth nothing at any other.
+    #[n(9)]
+    pub client: ClientId,
+    /// The client's epoch when it began: a disable ends it for good.
+    #[n(10)]
+    pub epoch: u32,
+    /// The trusted browser that stood in for the codes. The session ends if it is revoked.
+    #[n(11)]
+    pub device: Option<DeviceId>,
+    /// See [`SessionOffer::is_proven`].
+    #[n(12)]
+    pub is_proven: bool,
 }
 
 impl SessionRecord {
@@ -72,6 +84,15 @@ pub struct SessionOffer {
     /// Whether it is a sign-in link.
     #[n(2)]
     pub is_link: bool,
+    /// The client of the login.
+    #[n(3)]
+    pub client: ClientId,
+    /// The trusted browser that stood in for the codes.
+    #[n(4)]
+    pub device: Option<DeviceId>,
+    /// Whether the login is enough to change factors. A trusted browser is not, nor is a remembered password alone.
+    #[n(5)]
+    pub is_proven: bool,
 }
 
 impl User {
@@ -80,9 +101,14 @@ impl User {
         self.role != Role::User && self.enabled && self.is_active()
     }
 
+    /// Whether the user may have a session at this client.
+    pub(crate) fn may_have_session(&self, client: ClientId) -> bool {
+        self.enabled && self.is_active() && (client != ClientId::CONSOLE || self.may_use_console())
+    }
+
     /// Whether a change to this user ends the user's sessions. A lock does not, because others can cause it.
     pub(crate) fn ends_sessions(&self, former: &User) -> bool {
-        let granted = |user: &User| (user.role, user.password_revision);
-        former.may_use_console() && (!self.may_use_console() || granted(self) != granted(former))
+        let granted = |user: &User| (user.role, user.password_revision, user.enabled, user.is_active());
+        granted(self) != granted(former)
     }
 }

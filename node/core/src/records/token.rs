@@ -88,7 +88,7 @@ pub enum TokenKind {
     /// the enrolment secret.
     #[n(18)]
     Push,
-    /// A WebAuthn credential that verifies its user. The secret is its ID and public key.
+    /// A WebAuthn credential. The secret is its ID and public key.
     #[n(25)]
     Passkey,
 }

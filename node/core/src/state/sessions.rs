@@ -1,9 +1,10 @@
-//! Sessions of the console, and offers of one. A session that has ended has no row.
+//! Sessions, and offers of one. A session that has ended has no row.
 
 use crate::{
-    ids::{Fingerprint, SessionId, TokenId, UserId},
+    command::Judged,
+    ids::{ClientId, DeviceId, Fingerprint, SessionId, TokenId, UserId},
     limits,
-    records::{ConsoleSettings, SessionOffer, SessionRecord},
+    records::{ConsoleSettings, SessionOffer, SessionRecord, TokenKind},
     state::{State, expiring::ExpiringValue},
 };
 
@@ -13,10 +14,21 @@ impl State {
         &self.console
     }
 
+    /// Whether people sign in to this client on our own pages.
+    pub fn has_sessions(&self, client: ClientId) -> bool {
+        client == ClientId::CONSOLE || self.portal_of(client).is_some()
+    }
+
     /// A session that has not ended by replicated time.
     pub fn session(&self, user: UserId, id: SessionId) -> Option<&SessionRecord> {
         let session = self.memory.sessions.find(&(user, id))?;
-        (self.stamp.ms < session.ends_ms(&self.console)).then_some(session)
+        let client = self.client(session.client);
+        // A link opens the console whatever has become of its client, so that the client can be repaired.
+        let is_open = session.client == ClientId::CONSOLE
+            || client
+                .is_some_and(|client| client.enabled && client.epoch == session.epoch && self.has_sessions(client.id));
+        let is_trusted = session.device.is_none_or(|device| self.device(device).is_some());
+        (is_open && is_trusted && self.stamp.ms < session.ends_ms(&self.console)).then_some(session)
     }
 
     /// The sessions of a user; some may have expired.
@@ -42,16 +54,37 @@ impl State {
         });
     }
 
+    /// After an accepted login.
+    pub(crate) fn offer_session_after(&mut self, judged: &Judged, tokens: &[TokenId], device: Option<DeviceId>) {
+        let Some((user, _)) = judged.user.filter(|_| self.has_sessions(judged.client)) else {
+            return;
+        };
+        let is_recalled_alone = judged.recalled_ms.is_some() && tokens.is_empty();
+        let offer = SessionOffer {
+            user,
+            tokens: tokens.into(),
+            is_link: false,
+            client: judged.client,
+            device,
+            is_proven: device.is_none() && (judged.client == ClientId::CONSOLE || !is_recalled_alone),
+        };
+        self.offer_session(judged.fingerprint, offer);
+    }
+
     pub(crate) fn offer_session(&mut self, key: Fingerprint, value: SessionOffer) {
         let expires_ms = self.stamp.ms.saturating_add(match value.is_link {
             true => limits::SIGN_IN_LINK_MS,
             false => limits::SESSION_OFFER_MS,
         });
-        if self.memory.session_offers.len() < limits::SESSIONS {
+        if self.memory.session_offers.len() < room(value.client, limits::SESSION_OFFERS) {
             self.memory
                 .session_offers
                 .insert(key, ExpiringValue { value, expires_ms });
         }
+    }
+
+    pub(crate) fn has_room_for_session(&self, client: ClientId) -> bool {
+        self.memory.sessions.len() < room(client, limits::SESSIONS)
     }
 
     pub(crate) fn put_session(&mut self, value: SessionRecord) {
@@ -78,10 +111,20 @@ impl State {
     pub(crate) fn withdraw_from_sessions(&mut self, token: TokenId, in_use_for: Option<UserId>) {
         if let Some(owner) = self
             .token(token)
+            // An invitation is deleted when it has led to a factor, and its session goes on.
+            .filter(|token| token.kind != TokenKind::Registration)
             .map(|token| token.user)
             .filter(|owner| Some(*owner) != in_use_for)
         {
             self.end_sessions(owner, Some(token));
         }
+    }
+}
+
+/// How many of so many rows may be taken when this client wants another.
+fn room(client: ClientId, rows: usize) -> usize {
+    match client {
+        ClientId::CONSOLE => rows,
+        _ => rows - limits::RESERVED_FOR_CONSOLE,
     }
 }

@@ -163,7 +163,7 @@ proptest! {
                             Use::Pending(code) if !codes.insert(*code) => {
                                 faults.push(format!("{token} accepted {code} again"));
                             }
-                            Use::Counter(_) | Use::Slot(_) | Use::Once | Use::Pending(_) => (),
+                            Use::Counter(_) | Use::Slot(_) | Use::Once | Use::Pending(_) | Use::InStep(_) => (),
                         }
                     }
                 }

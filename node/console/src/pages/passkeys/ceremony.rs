@@ -5,15 +5,13 @@ use std::sync::Arc;
 use axum::http::{StatusCode, header};
 use axum::response::IntoResponse;
 use data_encoding::BASE64URL_NOPAD;
-use quorate_app::{PasskeyChallenge, SessionRefused, relying_party};
+use quorate_app::{Challenge, PasskeyChallenge, PasskeyProof, relying_party_of};
 use serde_json::Value;
 
 use super::{PAGE, json};
-use crate::pages::{sign_in, trouble};
+use crate::pages::sign_in::Door;
 use crate::prelude::*;
 use crate::{assets, protect, routes};
-
-const SIGN_IN: &str = "/sign-in/passkey";
 
 /// Two cookies, because a step-up may come between making a passkey and storing it.
 const ADDING: &str = "passkey-new";
@@ -23,15 +21,20 @@ pub(super) fn routes(routes: Routes) -> Routes {
     routes
         .open(&format!("{PAGE}/begin"), begin_adding)
         .dangerous(PAGE, Permission::ReadUsers, add)
-        .open(&format!("{SIGN_IN}/begin"), begin_signing_in)
-        .open(SIGN_IN, end_signing_in)
+}
+
+pub(crate) fn portal_routes(routes: Routes) -> Routes {
+    routes
+        .open(&format!("{PAGE}/begin"), begin_adding)
+        .own_dangerous(PAGE, add)
 }
 
 #[derive(Template)]
 #[template(path = "pages/passkeys/button.html")]
 struct Button {
     label: Text,
-    action: &'static str,
+    action: String,
+    adds: bool,
     values: Values,
 }
 
@@ -64,9 +67,13 @@ pub(crate) fn registration(visit: &Visit, next: &str) -> Html {
     if is_possible(&visit.console, visit) {
         return Html::of(Button {
             label: t("Add a passkey"),
-            action: PAGE,
+            action: PAGE.to_owned(),
+            adds: true,
             values: Values::default().with("next", next),
         });
+    }
+    if let Some(portal) = &visit.portal {
+        return Notice::warning(t("Passkeys work only at {address}.").with("address", &portal.url)).html();
     }
     let why = t("Passkeys need a host name that is among the console’s addresses. {address} is not.");
     let settings = visit
@@ -78,21 +85,25 @@ pub(crate) fn registration(visit: &Visit, next: &str) -> Html {
 }
 
 /// The button for a sign-in or a step-up, which passes these values on.
-pub(crate) fn sign_in_button(console: &Console, browser: &Browser, values: &Values) -> Option<Html> {
+pub(crate) fn sign_in_button(console: &Console, browser: &Browser, door: &Door, values: &Values) -> Option<Html> {
     is_possible(console, browser).then(|| {
         Html::of(Button {
-            label: t("Use a passkey"),
-            action: SIGN_IN,
+            label: match values.has("challenge") {
+                true => t("Use a passkey or security key"),
+                false => t("Use a passkey"),
+            },
+            action: door.path.clone(),
+            adds: false,
             values: values.clone(),
         })
     })
 }
 
 fn is_possible(console: &Console, browser: &Browser) -> bool {
-    relying_party(&console.administrator.state().console().urls, &origin(browser)).is_some()
+    relying_party_of(&console.administrator.state(), browser.client(), &origin(browser)).is_some()
 }
 
-/// It only chooses among the console's addresses, so a browser gains nothing by naming another.
+/// It only chooses among our own addresses, so a browser gains nothing by naming another.
 fn origin(browser: &Browser) -> String {
     match browser.header("origin") {
         "" => format!("https://{}", browser.header("host")),
@@ -112,12 +123,14 @@ async fn begin_adding(console: Arc<Console>, browser: Browser) -> Response {
 
 async fn add(visit: Visit) -> Outcome {
     // After a sign-in link, the console may have no client yet, and no guard would see the passkey as a way in.
-    visit
-        .console
-        .sessions
-        .client()
-        .await
-        .map_err(|_| ProblemKind::NoQuorum)?;
+    if visit.portal.is_none() {
+        visit
+            .console
+            .sessions
+            .client()
+            .await
+            .map_err(|_| ProblemKind::NoQuorum)?;
+    }
     let answer = json::attestation(visit.form.get("passkey")).ok_or(ProblemKind::Malformed)?;
     let (name, sealed) = (first_name(&visit), sealed(&visit, ADDING));
     visit
@@ -145,28 +158,24 @@ fn first_name(visit: &Visit) -> String {
         .unwrap_or(word)
 }
 
-async fn begin_signing_in(console: Arc<Console>, browser: Browser) -> Response {
-    let current = routes::resume(&console, &browser).await.ok();
-    let begun = console.sessions.ask_for_passkey(current.as_ref(), &origin(&browser));
-    challenge(&browser, USING, begun, json::request_options)
+pub(crate) fn begin_signing_in(
+    console: &Console,
+    browser: &Browser,
+    door: &Door,
+    asked: Option<&Challenge>,
+) -> Response {
+    let begun = console
+        .sessions
+        .ask_for_passkey(door.client, asked, door.current.as_ref(), &origin(browser));
+    challenge(browser, USING, begun, json::request_options)
 }
 
-async fn end_signing_in(console: Arc<Console>, browser: Browser) -> Response {
-    let Some(answer) = json::assertion(browser.form.get("passkey")).filter(|_| browser.is_post) else {
-        return protect::redirect("/sign-in");
-    };
-    let (sealed, name) = (sealed(&browser, USING), sign_in::browser_name(&browser));
-    let current = routes::resume(&console, &browser).await.ok();
-    let signed_in = console
-        .sessions
-        .sign_in_by_passkey(&sealed, &answer, browser.source, &name, current.as_ref());
-    let why = match signed_in.await {
-        Ok(session) => return sign_in::finish(console, browser, session),
-        Err(SessionRefused::NoQuorum) => trouble::sentence(&ProblemKind::NoQuorum.into()),
-        Err(SessionRefused::Ended) if sealed.is_empty() => t("Allow cookies for this site, then try again."),
-        Err(SessionRefused::Ended) => t("The passkey was not accepted. Try again, or sign in another way."),
-    };
-    sign_in::again(&console, &browser, Notice::bad(why))
+/// The passkey's answer in a form of a sign-in.
+pub(crate) fn proof(browser: &Browser) -> Option<PasskeyProof> {
+    Some(PasskeyProof {
+        assertion: json::assertion(browser.form.get("passkey"))?,
+        sealed: sealed(browser, USING),
+    })
 }
 
 fn challenge(

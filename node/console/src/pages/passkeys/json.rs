@@ -7,6 +7,7 @@ use quorate_core::User;
 use serde_json::{Value, json};
 
 pub(super) fn creation_options(begun: &PasskeyChallenge, brand: &str, user: &User) -> Value {
+    let wanted = if begun.verifies_user { "required" } else { "preferred" };
     json!({
         "challenge": BASE64URL_NOPAD.encode(&begun.challenge),
         "rp": { "id": begun.relying_party, "name": brand },
@@ -16,7 +17,7 @@ pub(super) fn creation_options(begun: &PasskeyChallenge, brand: &str, user: &Use
             "displayName": user.display_name,
         },
         "pubKeyCredParams": PASSKEY_ALGORITHMS.map(|alg| json!({ "type": "public-key", "alg": alg })),
-        "authenticatorSelection": { "residentKey": "required", "userVerification": "required" },
+        "authenticatorSelection": { "residentKey": wanted, "userVerification": wanted },
         "excludeCredentials": descriptors(begun),
         "attestation": "none",
         "timeout": CEREMONY_MS,
@@ -28,7 +29,7 @@ pub(super) fn request_options(begun: &PasskeyChallenge) -> Value {
         "challenge": BASE64URL_NOPAD.encode(&begun.challenge),
         "rpId": begun.relying_party,
         "allowCredentials": descriptors(begun),
-        "userVerification": "required",
+        "userVerification": if begun.verifies_user { "required" } else { "discouraged" },
         "timeout": CEREMONY_MS,
     })
 }

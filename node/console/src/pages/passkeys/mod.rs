@@ -8,7 +8,7 @@ use std::sync::Arc;
 use quorate_app::AdminError;
 use quorate_core::{Token, TokenId, TokenKind, Used, method};
 
-pub(crate) use self::ceremony::{registration, sign_in_button};
+pub(crate) use self::ceremony::{begin_signing_in, portal_routes, proof, registration, sign_in_button};
 use crate::limits;
 use crate::prelude::*;
 

@@ -4,18 +4,20 @@
 //! something is entered. Forms without a session have no token; `protect` keeps other sites from sending them.
 
 mod agent;
+pub(crate) mod conversation;
 mod onward;
-mod view;
+pub(crate) mod view;
+pub(crate) mod words;
 
-use std::sync::Arc;
+use std::{ops::ControlFlow, sync::Arc};
 
-use quorate_app::{Session, SessionRefused, SignIn, SignInStep, Silence};
-use quorate_core::Reason;
-use quorate_core::login::Asks;
+use quorate_app::{Session, SessionRefused};
+use quorate_core::ClientId;
 
 pub(crate) use self::agent::browser_name;
+pub(crate) use self::conversation::{Door, SignedIn, converse, enter, first};
 use self::onward::Onward;
-use crate::pages::{setup, trouble};
+use crate::pages::{passkeys, setup, trouble};
 use crate::prelude::*;
 use crate::{protect, routes::resume};
 
@@ -29,6 +31,19 @@ pub(super) fn routes(routes: Routes) -> Routes {
         .open("/sign-out", sign_out)
 }
 
+pub(crate) fn portal_routes(routes: Routes) -> Routes {
+    passkeys::portal_routes(routes)
+        .open("/sign-in", sign_in)
+        .open("/sign-out", sign_out)
+}
+
+impl Browser {
+    /// The client of the console or the portal that is asked.
+    pub(crate) fn client(&self) -> ClientId {
+        self.portal.as_ref().map_or(ClientId::CONSOLE, |portal| portal.client)
+    }
+}
+
 /// The answer to a request without a session.
 pub(crate) fn ask(console: &Console, browser: &Browser) -> Response {
     let onward = Onward::interrupted(browser);
@@ -36,44 +51,47 @@ pub(crate) fn ask(console: &Console, browser: &Browser) -> Response {
         return protect::redirect(&onward.values.at("/sign-in"));
     }
     let notice = Notice::warning(t("Your session has ended. Sign in again; your entries are kept."));
-    show(browser, view::first(console, browser, &onward, Some(notice)))
+    first(console, browser, &onward.door(browser), Some(notice))
 }
 
 /// The answer to a dangerous change, if the factor was proven too long ago.
 pub(crate) fn step_up(visit: &Visit) -> Outcome {
-    Ok(show(
+    Ok(first(
+        &visit.console,
         visit,
-        view::first(&visit.console, visit, &Onward::stepping_up(visit), None),
+        &Onward::stepping_up(visit).door(visit),
+        None,
     ))
 }
 
 /// Begins a sign-in anew, and says why.
 pub(crate) fn again(console: &Console, browser: &Browser, why: Notice) -> Response {
-    show(browser, view::first(console, browser, &Onward::of(browser), Some(why)))
+    first(console, browser, &Onward::of(browser).door(browser), Some(why))
 }
 
 /// Gives the browser its session, and goes on with what was interrupted.
-pub(crate) fn finish(console: Arc<Console>, browser: Browser, session: Session) -> Response {
-    let visit = Visit::new(console, session, browser);
+fn finish(console: Arc<Console>, browser: Browser, signed_in: &SignedIn) -> Response {
+    let visit = Visit::new(console, signed_in.session.clone(), browser);
     let mut response = Onward::of(&visit).follow(&visit);
-    protect::set_cookie(&mut response, protect::SESSION, &visit.session.cookie, None);
+    signed_in.remember(&mut response);
     response
 }
 
 async fn sign_in(console: Arc<Console>, browser: Browser) -> Response {
-    if let Some(to_setup) = setup::instead_of_sign_in(&console) {
+    if let Some(to_setup) = setup::instead_of_sign_in(&console).filter(|_| browser.portal.is_none()) {
         return to_setup;
     }
     let current = match resume(&console, &browser).await {
-        Ok(session) if is_enough(&console, &browser, &session) => return finish(console, browser, session),
+        Ok(session) if is_enough(&console, &browser, &session) => return finish(console, browser, &session.into()),
         other => other.ok(),
     };
-    if !browser.is_post || browser.form.has("anew") {
-        return show(&browser, view::first(&console, &browser, &Onward::of(&browser), None));
-    }
-    match without_cookies(&browser) {
-        Some(notice) => again(&console, &browser, notice),
-        None => judge(console, browser, current).await,
+    let door = Door {
+        current,
+        ..Onward::of(&browser).door(&browser)
+    };
+    match converse(&console, &browser, &door).await {
+        ControlFlow::Break(page) => page,
+        ControlFlow::Continue(signed_in) => finish(console, browser, &signed_in),
     }
 }
 
@@ -81,64 +99,8 @@ async fn sign_in(console: Arc<Console>, browser: Browser) -> Response {
 fn is_enough(console: &Console, browser: &Browser, session: &Session) -> bool {
     let named = console.administrator.find_user(browser.form.get("user").trim());
     let is_same = !browser.form.has("user") || named.is_ok_and(|user| user.id == session.user.id);
-    is_same && (session.is_fresh || Onward::of(browser).step_up_of().is_none())
-}
-
-async fn judge(console: Arc<Console>, browser: Browser, current: Option<Session>) -> Response {
-    let form = &browser.form;
-    let asked = console.sessions.open_challenge(form.get("challenge"));
-    let ask = |challenge, notice| browser.show(view::challenge(&console, &browser, challenge, notice));
-    if let Some(asked) = asked.as_ref().filter(|_| form.has("by_code")) {
-        return ask(asked, None);
-    }
-    let entry = SignIn {
-        user_name: form.get("user").trim(),
-        typed: form.get(if form.has("choice") { "choice" } else { "typed" }),
-        challenge: asked.as_ref(),
-        source: browser.source,
-        browser: &browser_name(&browser),
-        current: current.as_ref(),
-    };
-    let step = console.sessions.sign_in(entry).await;
-    match (&step, &asked) {
-        (SignInStep::Done(session), _) => finish(console, browser, session.clone()),
-        (SignInStep::Asks(asked), _) | (SignInStep::Unanswered(Silence::Phone), Some(asked)) => ask(asked, None),
-        (SignInStep::Unanswered(silence), Some(asked)) => ask(asked, Some(unanswered(*silence))),
-        (SignInStep::Unanswered(silence), None) => again(&console, &browser, unanswered(*silence)),
-        (SignInStep::Rejected(reason), _) => again(
-            &console,
-            &browser,
-            rejected(*reason, asked.as_ref().map(|asked| &asked.asks)),
-        ),
-    }
-}
-
-/// Says only what the person knows anyway. The exact reason is in the audit.
-fn rejected(reason: Reason, asked: Option<&Asks>) -> Notice {
-    match (reason, asked) {
-        (Reason::ConversationExpired | Reason::ConversationSpent, _) => {
-            Notice::warning(t("This sign-in has expired. Begin again."))
-        }
-        (Reason::PhoneDenied | Reason::PhoneSilent, _) => Notice::bad(t("The sign-in was not approved on your phone.")),
-        (_, Some(Asks::Code(_) | Asks::FirstCode { .. })) => Notice::bad(t("The code was not accepted.")).part(t(
-            "Each code works once. Use the next one, and check the clock of your phone.",
-        )),
-        _ => Notice::bad(t("The sign-in failed.")).part(t(
-            "Check what you entered. If it is right, an administrator can look up the reason.",
-        )),
-    }
-}
-
-fn unanswered(silence: Silence) -> Notice {
-    Notice::bad(match silence {
-        Silence::Directory => t("Your directory does not answer. Try again later, or use a local account."),
-        Silence::Clock => t("The clock of this node is wrong. Use another node."),
-        Silence::NoQuorum | Silence::Unknown => trouble::sentence(&ProblemKind::NoQuorum.into()),
-        Silence::Overloaded | Silence::Late | Silence::Restless | Silence::Phone => {
-            trouble::sentence(&ProblemKind::Overloaded.into())
-        }
-        Silence::Sealed | Silence::Refused => trouble::sentence(&ProblemKind::Internal.into()),
-    })
+    // A script that begins a ceremony cannot follow a redirect.
+    is_same && !browser.form.has("options") && (session.is_fresh || Onward::of(browser).step_up_of().is_none())
 }
 
 /// A one-time link. Only its form uses it up, so that a preview of the link does not.
@@ -163,7 +125,7 @@ async fn link(console: Arc<Console>, browser: Browser) -> Response {
         .redeem_link(code, browser.source, &browser_name(&browser))
         .await
     {
-        Ok(session) => finish(console, browser, session),
+        Ok(session) => finish(console, browser, &session.into()),
         Err(SessionRefused::Ended) => again(
             &console,
             &browser,
@@ -189,7 +151,7 @@ async fn sign_out(console: Arc<Console>, browser: Browser) -> Response {
         }
     };
     let mut response = again(&console, &browser, notice);
-    protect::set_cookie(&mut response, protect::SESSION, "", Some(0));
+    protect::set_cookie(&mut response, &protect::session_cookie(browser.client()), "", Some(0));
     response
 }
 
@@ -201,6 +163,9 @@ fn show(browser: &Browser, page: Page) -> Response {
 
 /// Found out before a code or a link is used up for a session that the browser would not keep.
 fn without_cookies(browser: &Browser) -> Option<Notice> {
-    let sentence = t("The console needs cookies. Allow them for this site, then try again.");
+    let sentence = match browser.portal {
+        Some(_) => t("Allow cookies for this site, then try again."),
+        None => t("The console needs cookies. Allow them for this site, then try again."),
+    };
     (browser.form.has(PROBE) && browser.cookie(PROBE).is_none()).then(|| Notice::bad(sentence))
 }

@@ -1,5 +1,6 @@
 //! What a sign-in has interrupted: a page, or a form with all that was typed in it.
 
+use super::Door;
 use crate::layout::FORM_TOKEN;
 use crate::pages::trouble::Held;
 use crate::prelude::*;
@@ -51,6 +52,14 @@ impl Onward {
     /// The name of the user who is asked to prove the factors again.
     pub(super) fn step_up_of(&self) -> Option<&str> {
         self.values.all("step_up").next()
+    }
+
+    pub(super) fn door(&self, browser: &Browser) -> Door {
+        Door {
+            carried: self.values.clone(),
+            user: self.step_up_of().map(str::to_owned),
+            ..Door::new(browser.client(), "/sign-in")
+        }
     }
 
     pub(super) fn page(&self) -> &str {

@@ -2,9 +2,9 @@
 
 use quorate_app::{Challenge, FirstKey};
 use quorate_core::login::{Asks, CodeAsked};
-use quorate_core::{Channel, ClientId, Factor, Level, State};
+use quorate_core::{Channel, Factor, Level, Then};
 
-use super::{Onward, PROBE};
+use super::{Door, Onward, PROBE};
 use crate::pages::passkeys;
 use crate::parts::QrCode;
 use crate::prelude::*;
@@ -15,21 +15,41 @@ const NEW_PASSWORD: &str = "new-password";
 const CODE: &str = "one-time-code";
 
 /// One question. It never shows what was typed before, except for the name.
-#[derive(Template)]
+#[derive(Template, Default)]
 #[template(path = "pages/sign_in/question.html")]
 struct Question {
+    action: String,
     hidden: Values,
     user: String,
     asks_name: bool,
-    label: Text,
-    autocomplete: &'static str,
+    /// Its label, and what browsers may fill in.
+    field: Option<(Text, &'static str)>,
     is_secret: bool,
-    /// What to enter on the phone; the form then waits instead of asking.
-    number: Option<Box<str>>,
+    takes_two_codes: bool,
+    /// Whether the answer is given elsewhere.
+    waits: bool,
     choices: Vec<Text>,
+    /// The offer to trust the browser, and whether it is taken.
+    trust: Option<Text>,
+    trusts: bool,
 }
 
-pub(super) fn first(console: &Console, browser: &Browser, onward: &Onward, notice: Option<Notice>) -> Page {
+#[derive(Template)]
+#[template(
+    ext = "html",
+    source = r#"<p class="signing-in">{{ icon("person") }}<bdi>{{ self.0 }}</bdi></p>"#
+)]
+struct Who(String);
+
+#[derive(Template)]
+#[template(path = "pages/sign_in/help.html")]
+enum Help {
+    Console,
+    Message,
+    Device,
+}
+
+pub(super) fn first(console: &Console, browser: &Browser, door: &Door, notice: Option<Notice>) -> Page {
     let state = console.administrator.state();
     if state.level() < Level::SECOND {
         return Page::new(t("Sign in"))
@@ -38,63 +58,89 @@ pub(super) fn first(console: &Console, browser: &Browser, onward: &Onward, notic
             )))
             .part(Shown::new(t("Run this on a node"), "quorate upgrade finalize"));
     }
-    let (label, autocomplete) = match first_factor(&state) {
-        Some(Factor::Code(_)) => (t("Code"), CODE),
-        Some(Factor::Password) | None => (t("Password"), PASSWORD),
-    };
     // The form that was interrupted may have a field of the same name.
-    let typed = if browser.form.has(PROBE) {
-        browser.form.get("user")
-    } else {
-        ""
-    };
+    let is_named = door.user.is_some() || browser.form.has(PROBE);
     let question = Question {
-        hidden: onward.values.with(PROBE, 1),
-        user: onward.step_up_of().unwrap_or(typed).to_owned(),
-        asks_name: onward.step_up_of().is_none(),
-        label,
-        autocomplete,
+        action: door.path.clone(),
+        hidden: door.carried.with(PROBE, 1),
+        user: if is_named { door.user_name(browser) } else { "" }.to_owned(),
+        asks_name: door.user.is_none(),
+        field: Some(match begins_with_password(console, door) {
+            true => (t("Password"), PASSWORD),
+            false => (t("Code"), CODE),
+        }),
         is_secret: true,
-        number: None,
-        choices: Vec::new(),
+        ..Question::default()
     };
-    let page = match onward.step_up_of() {
-        None => Page::new(t("Sign in")),
-        Some(_) => Page::new(t("Confirm that it is you"))
+    let onward = Onward {
+        values: door.carried.clone(),
+    };
+    let page = match (onward.step_up_of(), &door.lead) {
+        (None, None) => Page::new(t("Sign in")),
+        (None, Some(lead)) => Page::new(t("Sign in")).lead(lead.clone()),
+        (Some(_), _) => Page::new(t("Confirm that it is you"))
             .under(t("Cancel"), onward.page())
             .lead(t("This change needs your factors once more. Your entries are kept.")),
     };
+    let passkey = passkeys::sign_in_button(console, browser, door, &question.hidden);
+    let ways = Html::all(passkey.filter(|_| may_take_passkey(console, browser, door)));
+    let links = Html::all(browser.portal.is_none().then(|| Html::of(Help::Console)));
     page.part(Html::all(notice))
-        .part(Html::all(passkeys::sign_in_button(console, browser, &onward.values)))
+        .part(Html::all(door.user.clone().map(Who).map(Html::of)))
+        .part(ways)
         .part(Html::of(question))
-        .part(Html::of(Help))
+        .part(links)
 }
 
-#[derive(Template)]
-#[template(path = "pages/sign_in/help.html")]
-struct Help;
-
-fn first_factor(state: &State) -> Option<Factor> {
-    let application = state.application(state.client(ClientId::CONSOLE)?.application)?;
-    application.factors.first().copied()
+/// By the client's own application, because the user is not known yet. A portal asks for the password first, if at all.
+pub(super) fn begins_with_password(console: &Console, door: &Door) -> bool {
+    let state = console.administrator.state();
+    let application = state
+        .client(door.client)
+        .and_then(|client| state.application(client.application));
+    application.is_none_or(|application| match state.portal_of(door.client) {
+        Some(_) => application.asks_for_password(),
+        None => application.factors.first() == Some(&Factor::Password),
+    })
 }
 
-pub(super) fn challenge(console: &Console, browser: &Browser, challenge: &Challenge, fault: Option<Notice>) -> Page {
-    let user = browser.form.get("user").trim();
-    let mut code = CodeAsked::default();
+/// Whether anybody could sign in here with a passkey alone.
+fn may_take_passkey(console: &Console, browser: &Browser, door: &Door) -> bool {
+    let state = console.administrator.state();
+    let rules = state
+        .rules()
+        .filter(|rule| rule.when.client.is_none_or(|client| client == door.client));
+    let chosen = rules.filter_map(|rule| match rule.then {
+        Then::Application(application) => Some(application),
+        Then::Refuse => None,
+    });
+    let own = state.client(door.client).map(|client| client.application);
+    let mut applications = chosen.chain(own).filter_map(|id| state.application(id));
+    door.invitation.is_none() && (door.client == browser.client() || applications.any(|one| one.takes_passkey()))
+}
+
+pub(crate) fn challenge(
+    console: &Console,
+    browser: &Browser,
+    door: &Door,
+    challenge: &Challenge,
+    fault: Option<Notice>,
+) -> Page {
+    let (user, sealed) = (door.user_name(browser), console.sessions.seal_challenge(challenge));
+    let trust_ms = console.sessions.trust_ms(challenge, door.current.as_ref());
+    let mut question = Question {
+        action: door.path.clone(),
+        hidden: door.carried.with(PROBE, 1).with("challenge", sealed),
+        user: user.to_owned(),
+        is_secret: challenge.is_secret,
+        trust: trust_ms.map(|ms| t("Trust this browser for {duration}").with("duration", Text::duration(ms))),
+        trusts: browser.form.has("trust"),
+        ..Question::default()
+    };
     let (page, label, autocomplete) = match &challenge.asks {
         Asks::Password => (Page::new(t("Sign in")), t("Password"), PASSWORD),
         Asks::RegistrationCode => (Page::new(t("Enter your code")), t("Registration code"), CODE),
-        Asks::Code(asked) => {
-            code = asked.clone();
-            code.number.take_if(|_| browser.form.has("by_code"));
-            let label = if code.has_pin {
-                t("PIN, followed by the code")
-            } else {
-                t("Code")
-            };
-            (for_code(&code), label, CODE)
-        }
+        Asks::Code(asked) => return for_code(console, browser, door, asked, question, fault),
         Asks::NewPassword(why) => {
             let sentences = why.split_inclusive(". ").map(|one| Text::Said(one.trim().to_owned()));
             let why = Notice::warning(Text::Joined(sentences.collect(), " "));
@@ -115,30 +161,65 @@ pub(super) fn challenge(console: &Console, browser: &Browser, challenge: &Challe
             CODE,
         ),
     };
-    let sealed = console.sessions.seal_challenge(challenge);
-    let question = Question {
-        hidden: Onward::of(browser).values.with(PROBE, 1).with("challenge", sealed),
-        user: user.to_owned(),
-        asks_name: false,
-        label,
-        autocomplete,
-        is_secret: challenge.is_secret,
-        number: code.number,
-        choices: code.choices.iter().map(choice).collect(),
-    };
-    let waits = question.number.is_some() && fault.is_none();
-    let page = if waits { page.script("phone.js") } else { page };
-    page.part(Html::all(fault)).part(Html::of(question))
+    question.field = Some((label, autocomplete));
+    page.part(Html::all(fault))
+        .part(Html::of(Who(user.to_owned())))
+        .part(Html::of(question))
 }
 
-fn for_code(asked: &CodeAsked) -> Page {
-    if asked.number.is_some() {
-        return Page::new(t("Approve on your phone")).lead(t("Enter this number there."));
+fn for_code(
+    console: &Console,
+    browser: &Browser,
+    door: &Door,
+    asked: &CodeAsked,
+    mut question: Question,
+    fault: Option<Notice>,
+) -> Page {
+    let by_code = browser.form.has("by_code");
+    if let Some(page) = waiting(asked).filter(|_| !by_code) {
+        question.waits = true;
+        return page.script("phone.js").part(Html::all(fault)).part(Html::of(question));
     }
-    Page::new(t("Enter your code")).lead(match &asked.sent_to {
-        Some(address) => t("It was sent to {address}.").with("address", address),
-        None => t("From your authenticator app, your token or your recovery sheet."),
-    })
+    let only_chooses = asked.lacks_code && (asked.takes_passkey || !asked.choices.is_empty());
+    let has_field = by_code || asked.sent_to.is_some() || !only_chooses;
+    let label = if asked.has_pin {
+        t("PIN, followed by the code")
+    } else {
+        t("Code")
+    };
+    question.field = has_field.then_some((label, CODE));
+    question.takes_two_codes = asked.takes_two_codes && asked.sent_to.is_none();
+    question.choices = asked.choices.iter().map(choice).collect();
+    let page = Page::new(if has_field {
+        t("Enter your code")
+    } else {
+        t("Confirm that it is you")
+    });
+    let (lead, help) = match &asked.sent_to {
+        Some(address) => (t("It was sent to {address}.").with("address", address), Help::Message),
+        None if has_field => (
+            t("From your authenticator app, your token or your recovery sheet."),
+            Help::Device,
+        ),
+        None => (t("Choose how."), Help::Device),
+    };
+    let passkey = passkeys::sign_in_button(console, browser, door, &question.hidden.with("user", &question.user));
+    page.lead(lead)
+        .part(Html::all(fault))
+        .part(Html::of(Who(question.user.clone())))
+        .part(Html::all(passkey.filter(|_| asked.takes_passkey)))
+        .part(Html::of(question))
+        .part(Html::of(help))
+}
+
+/// The page above the spinner, if the answer is given elsewhere.
+fn waiting(asked: &CodeAsked) -> Option<Page> {
+    let number = asked.number.as_ref()?.text().html().within("phone-number");
+    Some(
+        Page::new(t("Approve on your phone"))
+            .lead(t("Enter this number there."))
+            .part(number),
+    )
 }
 
 fn choice((channel, address): &(Option<Channel>, Box<str>)) -> Text {

@@ -1,0 +1,89 @@
+//! Logins with a passkey: alone, or as the answer to a challenge. The signature is checked here, all else in the core.
+
+use quorate_core::login::{Conversation, PasskeyAnswer};
+use quorate_core::{ClientId, ConversationId, Failure, Token, TokenId, UserId};
+use quorate_seal::StateBinding;
+use zeroize::Zeroizing;
+
+use super::reply::Asked;
+use super::{AccessRequest, Answer, Authenticator, Login, Silence};
+use crate::webauthn::{Assertion, Ceremony, Credential, Purpose, token_id, user_handle};
+
+/// The end of a ceremony, as it comes back from a browser.
+pub struct PasskeyProof {
+    /// [`crate::PasskeyChallenge::sealed`].
+    pub sealed: Vec<u8>,
+    pub assertion: Assertion,
+}
+
+impl Authenticator {
+    /// The conversation in the state of a challenge.
+    pub(crate) fn conversation(&self, client: ClientId, sealed: &[u8]) -> Option<Conversation> {
+        let binding = StateBinding {
+            cluster: self.replica.state().cluster()?.id,
+            client: client.0,
+            user_name: b"",
+        };
+        Conversation::from_bytes(&self.keys.open_state(&binding, sealed).ok()?).ok()
+    }
+
+    /// What a passkey is asked for: to answer the challenge with this state, or else to log in alone.
+    pub(crate) fn purpose(&self, client: ClientId, state: Option<&[u8]>, expected: Option<UserId>) -> Option<Purpose> {
+        let Some(sealed) = state else {
+            return Some(Purpose::LogIn(expected));
+        };
+        let conversation = self.conversation(client, sealed)?;
+        Some(Purpose::Answer(conversation.user()?, conversation.id()))
+    }
+
+    /// Judges a login by a passkey, and says whose it is. This node's state must be up to date: the passkey may have
+    /// been added a moment ago.
+    pub(crate) async fn judge_passkey(
+        &self,
+        mut access: AccessRequest,
+        proof: &PasskeyProof,
+        expected: Option<UserId>,
+    ) -> (Answer, Option<String>) {
+        if self.is_sealed() {
+            return (Answer::silent(Silence::Sealed), None);
+        }
+        let (state, client) = (self.replica.state(), access.client.id);
+        let purpose = self.purpose(client, access.state.as_deref(), expected);
+        let ceremony = purpose.and_then(|purpose| Ceremony::open(&state, &self.keys, client, &proof.sealed, purpose));
+        let token = state.token(token_id(&proof.assertion.credential_id));
+        let answer = PasskeyAnswer {
+            ceremony: ceremony.as_ref().map(|ceremony| ConversationId(ceremony.challenge)),
+            signed: match (&ceremony, token) {
+                (None, _) => Err(Failure::UnreadableState),
+                (Some(ceremony), _) if !ceremony.is_open_at(access.received_ms) => Err(Failure::ConversationExpired),
+                (Some(_), None) => Err(Failure::PasskeyInvalid),
+                (Some(ceremony), Some(token)) => self.signed(ceremony, &proof.assertion, token),
+            },
+        };
+        let user = purpose.and_then(Purpose::user).or(token.map(|token| token.user));
+        let name = user.and_then(|user| Some(state.user(user)?.name.to_string()));
+        if access.user_name.is_empty() {
+            access.user_name = name.clone().unwrap_or_default().into_bytes();
+        }
+        // Nothing was typed, so this is what tells one answer to a challenge from another.
+        access.password = Zeroizing::new(proof.assertion.signature.clone());
+        access.browser.take_if(|_| access.state.is_none());
+        let asked = Asked::of(&access);
+        let login = Login {
+            passkey: Some(answer),
+            ..self.prepare(access)
+        };
+        (self.with_reply(self.settle(login).await, &asked), name)
+    }
+
+    fn signed(&self, ceremony: &Ceremony, assertion: &Assertion, token: &Token) -> Result<(TokenId, u32), Failure> {
+        let is_expected = ceremony.purpose.user().is_none_or(|user| user == token.user);
+        let credential = Credential::of(&self.keys, token).filter(|_| is_expected);
+        let credential = credential.ok_or(Failure::PasskeyInvalid)?;
+        let verified = assertion.verify(ceremony, &credential, &user_handle(token.user));
+        verified.map(|counter| (token.id, counter)).map_err(|flaw| {
+            tracing::debug!(?flaw, token = %token.id, "the answer of a passkey was refused");
+            Failure::PasskeyInvalid
+        })
+    }
+}

@@ -1,0 +1,214 @@
+//! The conversation of a sign-in, whichever page has begun it. All its forms go to one address.
+
+use std::ops::ControlFlow::{self, Break, Continue};
+
+use axum::http::StatusCode;
+use axum::response::IntoResponse;
+use quorate_app::{Challenge, Session, SignIn, SignInStep, Silence, TrustedDevice};
+use quorate_core::ClientId;
+use quorate_core::login::Asks;
+use zeroize::Zeroizing;
+
+use super::{browser_name, show, view, without_cookies, words};
+use crate::pages::passkeys;
+use crate::prelude::*;
+use crate::protect;
+
+/// The cookie of a trusted browser. There is one, so a browser is trusted by one user.
+const TRUST: &str = "trust";
+
+/// Where a conversation is held.
+#[derive(Clone)]
+pub(crate) struct Door {
+    pub(crate) client: ClientId,
+    /// The address of all its forms.
+    pub(crate) path: String,
+    /// A sentence above the first form.
+    pub(crate) lead: Option<Text>,
+    /// Hidden in every form.
+    pub(crate) carried: Values,
+    /// The user, if the name is not asked for.
+    pub(crate) user: Option<String>,
+    /// The session whose factors are proven again.
+    pub(crate) current: Option<Session>,
+    /// Answers the question for a registration code.
+    pub(crate) invitation: Option<Zeroizing<String>>,
+}
+
+impl Door {
+    pub(crate) fn new(client: ClientId, path: impl Into<String>) -> Self {
+        Self {
+            client,
+            path: path.into(),
+            lead: None,
+            carried: Values::default(),
+            user: None,
+            current: None,
+            invitation: None,
+        }
+    }
+
+    pub(crate) fn user_name<'a>(&'a self, browser: &'a Browser) -> &'a str {
+        self.user.as_deref().unwrap_or(browser.form.get("user").trim())
+    }
+}
+
+/// The end of a conversation.
+pub(crate) struct SignedIn {
+    pub(crate) session: Session,
+    trusted: Option<TrustedDevice>,
+    /// For the next page, in the reader's language.
+    news: Option<String>,
+}
+
+impl From<Session> for SignedIn {
+    fn from(session: Session) -> Self {
+        Self {
+            session,
+            trusted: None,
+            news: None,
+        }
+    }
+}
+
+impl SignedIn {
+    /// Gives the browser its cookies. That of another user's trust stays, unless this user's replaces it.
+    pub(crate) fn remember(&self, response: &mut Response) {
+        protect::set_session(response, &self.session);
+        if let Some(TrustedDevice { device, text }) = &self.trusted {
+            let lifetime_s = device.expires_ms.saturating_sub(device.trusted_ms) / 1_000;
+            protect::set_cookie(response, TRUST, text, lifetime_s.try_into().ok());
+        }
+        if let Some(news) = &self.news {
+            crate::layout::carry(response, news);
+        }
+    }
+}
+
+/// Sends the browser on with its session.
+pub(crate) fn enter(signed_in: &SignedIn, to: &str) -> Response {
+    let mut response = protect::redirect(to);
+    signed_in.remember(&mut response);
+    response
+}
+
+/// The first form.
+pub(crate) fn first(console: &Console, browser: &Browser, door: &Door, notice: Option<Notice>) -> Response {
+    show(browser, view::first(console, browser, door, notice))
+}
+
+/// Takes one request of a conversation: answers it with the next page, or ends with a session.
+pub(crate) async fn converse(console: &Console, browser: &Browser, door: &Door) -> ControlFlow<Response, SignedIn> {
+    let form = &browser.form;
+    if !browser.is_post || form.has("anew") {
+        return Break(first(console, browser, door, None));
+    }
+    let asked = console.sessions.open_challenge(form.get("challenge"));
+    if let Some(response) = aside(console, browser, door, asked.as_ref()).await {
+        return Break(response);
+    }
+    match asked {
+        None => begin(console, browser, door).await,
+        Some(_) => judge(console, browser, door, asked).await,
+    }
+}
+
+/// Answers the requests that enter nothing: for a passkey's challenge, for news of a phone, for the other ways.
+pub(crate) async fn aside(
+    console: &Console,
+    browser: &Browser,
+    door: &Door,
+    asked: Option<&Challenge>,
+) -> Option<Response> {
+    let form = &browser.form;
+    if form.has("options") {
+        return Some(passkeys::begin_signing_in(console, browser, door, asked));
+    }
+    let asked = asked?;
+    if form.has("peek") {
+        return Some(match console.sessions.has_answer(asked).await {
+            true => StatusCode::OK.into_response(),
+            false => StatusCode::NO_CONTENT.into_response(),
+        });
+    }
+    form.has("by_code")
+        .then(|| browser.show(view::challenge(console, browser, door, asked, None)))
+}
+
+/// Takes the first form.
+async fn begin(console: &Console, browser: &Browser, door: &Door) -> ControlFlow<Response, SignedIn> {
+    let is_unreadable = browser.form.has("challenge");
+    if let Some(notice) = without_cookies(browser).or(is_unreadable.then(words::expired)) {
+        return Break(first(console, browser, door, Some(notice)));
+    }
+    judge(console, browser, door, None).await
+}
+
+async fn judge(
+    console: &Console,
+    browser: &Browser,
+    door: &Door,
+    asked: Option<Challenge>,
+) -> ControlFlow<Response, SignedIn> {
+    let (name, typed, passkey) = (browser_name(browser), typed(&browser.form), passkeys::proof(browser));
+    let entry = || SignIn {
+        user_name: door.user_name(browser),
+        browser: &name,
+        current: door.current.as_ref(),
+        device: browser.cookie(TRUST),
+        trusts: browser.form.has("trust"),
+        ..SignIn::at(door.client, browser.source)
+    };
+    let entered = SignIn {
+        typed: &typed,
+        passkey: passkey.as_ref(),
+        challenge: asked.as_ref(),
+        ..entry()
+    };
+    let step = match (console.sessions.sign_in(entered).await, &door.invitation) {
+        (SignInStep::Asks(asked), Some(code)) if asked.asks == Asks::RegistrationCode => {
+            console
+                .sessions
+                .sign_in(SignIn {
+                    typed: code,
+                    challenge: Some(&asked),
+                    ..entry()
+                })
+                .await
+        }
+        (step, _) => step,
+    };
+    let ask = |asked: &Challenge, notice| browser.show(view::challenge(console, browser, door, asked, notice));
+    let again = |notice| first(console, browser, door, Some(notice));
+    Break(match (step, asked) {
+        (SignInStep::Done(done), _) => {
+            let news = words::news(console, browser, &done).map(|news| news.read_by(&browser.reader));
+            return Continue(SignedIn {
+                session: done.session,
+                trusted: done.trusted,
+                news,
+            });
+        }
+        (SignInStep::Asks(asked), _) | (SignInStep::Unanswered(Silence::Phone), Some(asked)) => ask(&asked, None),
+        (SignInStep::Unanswered(silence), Some(asked)) => ask(&asked, Some(words::unanswered(browser, silence))),
+        (SignInStep::Unanswered(silence), None) => again(words::unanswered(browser, silence)),
+        (SignInStep::Rejected(reason), asked) => {
+            let is_known = asked.is_some() || view::begins_with_password(console, door);
+            again(words::rejected(
+                browser,
+                reason,
+                asked.as_ref().map(|asked| &asked.asks),
+                is_known,
+            ))
+        }
+    })
+}
+
+/// What the form answers: a choice, two consecutive codes, or what is in its field.
+pub(crate) fn typed(form: &Values) -> Zeroizing<String> {
+    Zeroizing::new(match (form.has("choice"), form.has("next_code")) {
+        (true, _) => form.get("choice").to_owned(),
+        (false, true) => [form.get("typed"), form.get("next_code")].join(","),
+        (false, false) => form.get("typed").to_owned(),
+    })
+}

@@ -1,0 +1,72 @@
+//! What a sign-in says when it does not go on. The exact reason is in the audit: strangers must not learn from a page
+//! who exists, or what was right.
+
+use quorate_app::{SignedIn, Silence};
+use quorate_core::Reason;
+use quorate_core::login::Asks;
+
+use crate::pages::trouble;
+use crate::prelude::*;
+
+pub(super) fn expired() -> Notice {
+    Notice::warning(t("This sign-in has expired. Begin again."))
+}
+
+/// `is_known` says that no code is sent for a name alone, so a word about sending gives no name away.
+pub(crate) fn rejected(browser: &Browser, reason: Reason, asked: Option<&Asks>, is_known: bool) -> Notice {
+    match (reason, asked) {
+        _ if browser.form.has("passkey") => {
+            Notice::bad(t("The passkey was not accepted. Try again, or sign in another way."))
+        }
+        (Reason::ConversationExpired | Reason::ConversationSpent, _) => expired(),
+        (Reason::PhoneDenied | Reason::PhoneSilent, _) => Notice::bad(t("The sign-in was not approved on your phone.")),
+        (Reason::SendLimit, _) if is_known => Notice::bad(t("No more messages can be sent to you for now."))
+            .part(t("Try again later, or ask your helpdesk for a temporary code.")),
+        (_, Some(Asks::Code(code))) if code.sent_to.is_some() => Notice::bad(t("The code was not accepted.")).part(t(
+            "Only the newest code works, and only for a few minutes. Sign in again to get another.",
+        )),
+        (_, Some(Asks::Code(code))) if code.takes_two_codes => Notice::bad(t("The code was not accepted.")).part(
+            t("It is {time} now. If your phone shows another time, sign in again and open “My codes do not work”.")
+                .with("time", Text::Clock(browser.reader.now_ms)),
+        ),
+        (_, Some(Asks::Code(_) | Asks::FirstCode { .. })) => Notice::bad(t("The code was not accepted.")).part(t(
+            "Each code works once. Use the next one, and check the clock of your phone.",
+        )),
+        _ => Notice::bad(t("The sign-in failed.")).part(match browser.portal {
+            Some(_) => t("Check your name and password. If they are right, your helpdesk can look up the reason."),
+            None => t("Check what you entered. If it is right, an administrator can look up the reason."),
+        }),
+    }
+}
+
+pub(crate) fn unanswered(browser: &Browser, silence: Silence) -> Notice {
+    Notice::bad(match silence {
+        _ if browser.portal.is_some() => t("We cannot check this right now. It is not your fault. Try again shortly."),
+        Silence::Directory => t("Your directory does not answer. Try again later, or use a local account."),
+        Silence::Clock => t("The clock of this node is wrong. Use another node."),
+        Silence::NoQuorum | Silence::Unknown => trouble::sentence(&ProblemKind::NoQuorum.into()),
+        Silence::Overloaded | Silence::Late | Silence::Restless | Silence::Phone => {
+            trouble::sentence(&ProblemKind::Overloaded.into())
+        }
+        Silence::Sealed | Silence::Refused => trouble::sentence(&ProblemKind::Internal.into()),
+    })
+}
+
+/// What else a sign-in has done, or could not do.
+pub(super) fn news(console: &Console, browser: &Browser, done: &SignedIn) -> Option<Text> {
+    let ahead_s = console.sessions.clock_ahead_s(&done.session);
+    let clock = ahead_s
+        .filter(|ahead_s| browser.form.has("next_code") && ahead_s.abs() >= 60)
+        .map(|ahead_s| {
+            let sentence = match ahead_s > 0 {
+                true => t("The clock of your phone is about {duration} fast. Your codes work again all the same."),
+                false => t("The clock of your phone is about {duration} slow. Your codes work again all the same."),
+            };
+            sentence.with(
+                "duration",
+                Text::duration(u64::from(ahead_s.unsigned_abs() / 60) * 60_000),
+            )
+        });
+    let is_refused = browser.form.has("trust") && done.trusted.is_none();
+    clock.or(is_refused.then(|| t("You are signed in. This browser could not be trusted, so it will ask again.")))
+}
