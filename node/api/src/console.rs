@@ -16,6 +16,9 @@ pub struct ConsoleSettings {
     pub absolute_ms: u64,
     /// Dangerous changes ask for the factors again if they were proven longer ago than this.
     pub step_up_ms: u64,
+    /// The name of the CAPTCHA profile that guards the sign-in.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub captcha: Option<String>,
     pub revision: u64,
 }
 
@@ -31,6 +34,9 @@ pub struct ChangeConsole {
     pub absolute_ms: Option<u64>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub step_up_ms: Option<u64>,
+    /// Name or ID of a CAPTCHA profile; empty for none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub captcha: Option<String>,
 }
 
 /// A link that signs a user in to the console, once and without factors.

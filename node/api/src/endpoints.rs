@@ -224,6 +224,21 @@ endpoints! {
     ENABLE_SYSLOG_PROFILE: Nothing => SyslogProfile = Post "/syslog-profiles/{syslog_profile}/enable"
         "enableSyslogProfile" "Portals" "Enable a disabled syslog profile".conditional();
 
+    LIST_CAPTCHAS: Nothing => Page<Captcha> = Get "/captchas"
+        "listCaptchas" "CAPTCHA profiles" "List CAPTCHA profiles".query::<PageQuery>();
+    CREATE_CAPTCHA: CaptchaSettings => Captcha = Post "/captchas"
+        "createCaptcha" "CAPTCHA profiles" "Create a CAPTCHA profile".success(201);
+    SHOW_CAPTCHA: Nothing => Captcha = Get "/captchas/{captcha}"
+        "showCaptcha" "CAPTCHA profiles" "Show a CAPTCHA profile";
+    CHANGE_CAPTCHA: CaptchaSettings => Captcha = Patch "/captchas/{captcha}"
+        "changeCaptcha" "CAPTCHA profiles" "Change a CAPTCHA profile".conditional();
+    DELETE_CAPTCHA: Nothing => Nothing = Delete "/captchas/{captcha}"
+        "deleteCaptcha" "CAPTCHA profiles" "Delete a CAPTCHA profile".success(204).conditional();
+    DISABLE_CAPTCHA: Nothing => Captcha = Post "/captchas/{captcha}/disable"
+        "disableCaptcha" "CAPTCHA profiles" "Disable a CAPTCHA profile; it asks for nothing".conditional();
+    ENABLE_CAPTCHA: Nothing => Captcha = Post "/captchas/{captcha}/enable"
+        "enableCaptcha" "CAPTCHA profiles" "Enable a disabled CAPTCHA profile".conditional();
+
     LIST_REPLY_RULES: Nothing => Page<ReplyRule> = Get "/reply-rules"
         "listReplyRules" "Reply rules" "List reply rules by position, those for single users last".query::<PageQuery>();
     CREATE_REPLY_RULE: ReplyRuleSettings => ReplyRule = Post "/reply-rules"

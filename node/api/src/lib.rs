@@ -24,6 +24,7 @@ pub mod applications;
 pub mod audit;
 pub mod authority;
 pub mod backups;
+pub mod captchas;
 pub mod clients;
 pub mod cluster;
 mod confidential;
@@ -70,6 +71,7 @@ pub use audit::{
 };
 pub use authority::{AuthorityStatus, CertifiedNode, CertifyNode, FinishAuthority, NodeCertificate};
 pub use backups::{BackupStatus, Binary};
+pub use captchas::{Captcha, CaptchaSettings};
 pub use clients::{
     Client, ClientQuery, ClientSettings, DeviceProblem, Modes, RotateSecret, ShownClient, TrustedNetwork, Waives,
 };

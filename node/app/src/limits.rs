@@ -279,6 +279,25 @@ pub const INVITATIONS_AT_ONCE: usize = 4;
 /// How long the gateways may take for an invitation. The administrator waits, and is shown the code after that.
 pub const INVITATION_DEADLINE: Duration = Duration::from_secs(10);
 
+/// How long the puzzle of a proof of work is valid. A page that is open for half of that gets another.
+pub const PUZZLE_MS: u64 = 600_000;
+
+/// Rounds of PBKDF2 in one try of a proof of work: enough that a browser spends its time in native code, as a bot
+/// does, and few enough that checking one takes less than a millisecond.
+pub const PUZZLE_ROUNDS: std::num::NonZeroU32 = std::num::NonZeroU32::new(1_000).expect("invariant: not zero");
+
+/// Bytes of an answer to a CAPTCHA. Those of reCAPTCHA have a few thousand.
+pub const CAPTCHA_ANSWER_BYTES: usize = 16_384;
+
+/// How long reCAPTCHA may take to judge an answer: a person is waiting.
+pub const RECAPTCHA_DEADLINE: Duration = Duration::from_secs(10);
+
+/// Answers that a node has reCAPTCHA judge at once. Strangers cause them, and each takes a socket.
+pub const RECAPTCHAS_AT_ONCE: usize = 64;
+
+/// Bytes of reCAPTCHA's verdict, which has five short fields.
+pub const RECAPTCHA_VERDICT_BYTES: usize = 8_192;
+
 /// How long a synchronisation retries one command: it has to survive a change of leader.
 pub const SYNC_COMMAND_DEADLINE: Duration = Duration::from_secs(60);
 

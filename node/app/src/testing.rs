@@ -320,6 +320,7 @@ fn name_of(command: &Command) -> &'static str {
         Command::BeginSession(_) => "begin_session",
         Command::EndSession(_) => "end_session",
         Command::SpendForm(_) => "spend_form",
+        Command::SpendTicket(_) => "spend_ticket",
         Command::Maintain(_) => "maintain",
         Command::BackUp(_) => "back_up",
         Command::RaiseLevel(_) => "raise_level",

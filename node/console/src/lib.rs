@@ -20,6 +20,7 @@
 mod api;
 mod assets;
 mod browser;
+mod captcha;
 mod csv;
 mod form;
 mod layout;
@@ -59,6 +60,7 @@ pub struct Console {
     pub audit: AuditReader,
     pub statistics: Arc<dyn LoginStatistics>,
     pub presets: Vec<Preset>,
+    pub recaptcha: Box<dyn quorate_app::Recaptcha>,
     pub clock: Arc<dyn Clock>,
     /// This node.
     pub node: NodeId,

@@ -113,6 +113,7 @@ fn dispatch(state: &State, stamp: Stamp, now_ms: u64, command: &Command) -> Resu
         Command::BeginSession(begin) => begin.decide(state, now_ms),
         Command::EndSession(end) => end.decide(state),
         Command::SpendForm(spend) => spend.decide(state),
+        Command::SpendTicket(spend) => spend.decide(state, now_ms),
         Command::RehashPassword(rehash) => rehash.decide(state),
         Command::KeepKey(keep) => keep.decide(state),
         Command::AnswerQuestion(answer) => answer.decide(state, now_ms),

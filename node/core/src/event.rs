@@ -272,6 +272,12 @@ pub enum Event {
     GatewaySaved(Gateway),
     /// A gateway was deleted.
     GatewayDeleted(GatewayId),
+    /// A CAPTCHA profile was created or changed.
+    CaptchaSaved(crate::Captcha),
+    /// A CAPTCHA profile was deleted.
+    CaptchaDeleted(crate::CaptchaId),
+    /// A ticket was used up.
+    TicketSpent(crate::command::SpendTicket),
     /// A node sends a message through a gateway that takes only so many at a time.
     TurnTaken {
         /// The gateway.
@@ -663,6 +669,9 @@ pub fn evolve(state: &mut State, event: &Event) {
         }
         Event::GatewaySaved(gateway) => state.put_gateway(gateway.clone()),
         Event::GatewayDeleted(gateway) => state.drop_gateway(*gateway),
+        Event::CaptchaSaved(captcha) => state.put_captcha(captcha.clone()),
+        Event::CaptchaDeleted(captcha) => state.drop_captcha(*captcha),
+        Event::TicketSpent(spent) => state.spend_ticket(spent),
         Event::TurnTaken {
             gateway,
             turn,

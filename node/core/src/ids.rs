@@ -93,6 +93,10 @@ identifier!(
     SyslogProfileId, "l-"
 );
 identifier!(
+    /// A CAPTCHA profile.
+    CaptchaId, "h-"
+);
+identifier!(
     /// A reply rule.
     ReplyRuleId, "y-"
 );

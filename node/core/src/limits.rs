@@ -9,6 +9,19 @@ pub const FINGERPRINTS: usize = 4_000_000;
 /// core, so 64 cores need 11 minutes to fill it.
 pub const CONVERSATIONS: usize = 1_000_000;
 
+/// Spent tickets remembered at once: 1,600 proofs of work a second. Beyond that, tickets expire sooner.
+pub const TICKETS: usize = 1_000_000;
+
+/// CAPTCHA profiles: more than there are forms to guard.
+pub const CAPTCHAS: usize = 100;
+
+/// Tries of a proof of work. With fewer, finding one costs hardly more than checking it; with more, a phone takes
+/// minutes.
+pub const CAPTCHA_EFFORT: std::ops::RangeInclusive<u32> = 100..=20_000;
+
+/// Bytes of a CAPTCHA profile's CAs: a chain of several certificates.
+pub const CAPTCHA_CA_BYTES: usize = 16_384;
+
 /// Pairs of user and source with wrong passwords, remembered at once.
 pub const PASSWORD_DELAYS: usize = 1_000_000;
 

@@ -36,6 +36,10 @@ pub enum Field {
     FormToken = 44,
     /// A bulk action between two of its steps; the record is its administrator.
     BulkJob = 58,
+    /// The secret key of a CAPTCHA profile.
+    CaptchaSecret = 74,
+    /// The puzzle of a proof of work; the record is its CAPTCHA profile.
+    CaptchaPuzzle = 75,
     /// A sign-in to the console that waits for an answer.
     SignIn = 45,
     /// The verifier of a password that the user's directory accepted, for outages of the directory.
@@ -55,6 +59,7 @@ impl Field {
             | Field::SessionCookie
             | Field::FormToken
             | Field::BulkJob
+            | Field::CaptchaPuzzle
             | Field::SignIn => true,
             Field::UserPassword
             | Field::TokenSecret
@@ -64,6 +69,7 @@ impl Field {
             | Field::ClusterCaKey
             | Field::DirectorySettings
             | Field::UserPin
+            | Field::CaptchaSecret
             | Field::RememberedPassword
             | Field::SentCode
             | Field::GatewaySettings => false,

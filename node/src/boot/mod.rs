@@ -25,6 +25,7 @@ mod membership;
 mod metrics;
 mod outside;
 mod presets;
+mod recaptcha;
 mod recover;
 mod replacement;
 mod restore;

@@ -532,6 +532,7 @@ fn console(parts: &UseCases, stack: &Stack, web: &Web, nodes: Arc<Nodes>, setup:
         api: web.inside(),
         nodes,
         presets: super::presets::all(),
+        recaptcha: Box::new(super::recaptcha::SiteVerify::new()),
         setup,
         imports: super::imports::connect(stack),
         administrator: parts.administrator.clone(),

@@ -30,9 +30,9 @@ use serde::de::DeserializeOwned;
 
 use crate::admin::keys;
 use crate::admin::{
-    api_tokens, applications, audit, authority, backups, clients, cluster, console, devices, directories, drain,
-    exports, gateways, helpdesk, imports, join_tokens, logins, pending, plans, policy, replies, restart_turn, roles,
-    rules, statistics, texts, tokens, upgrade, users, vitals,
+    api_tokens, applications, audit, authority, backups, captchas, clients, cluster, console, devices, directories,
+    drain, exports, gateways, helpdesk, imports, join_tokens, logins, pending, plans, policy, replies, restart_turn,
+    roles, rules, statistics, texts, tokens, upgrade, users, vitals,
 };
 use crate::admin::{portals, records};
 use crate::call::{self, Answer, Call, OpenCall};
@@ -205,6 +205,13 @@ fn administrators() -> Table {
         .at(ManageApplications, DELETE_SYSLOG_PROFILE, records::delete::<SyslogProfileId>)
         .at(ManageApplications, DISABLE_SYSLOG_PROFILE, records::disable::<SyslogProfileId>)
         .at(ManageApplications, ENABLE_SYSLOG_PROFILE, records::enable::<SyslogProfileId>)
+        .at(ReadConfiguration, LIST_CAPTCHAS, captchas::list)
+        .at(ManagePolicy, CREATE_CAPTCHA, captchas::create)
+        .at(ReadConfiguration, SHOW_CAPTCHA, captchas::show)
+        .at(ManagePolicy, CHANGE_CAPTCHA, captchas::change)
+        .at(ManagePolicy, DELETE_CAPTCHA, captchas::delete)
+        .at(ManagePolicy, DISABLE_CAPTCHA, captchas::disable)
+        .at(ManagePolicy, ENABLE_CAPTCHA, captchas::enable)
         .at(ReadConfiguration, LIST_REPLY_RULES, replies::list)
         .at(ManageApplications, CREATE_REPLY_RULE, replies::create)
         .at(ReadConfiguration, SHOW_REPLY_RULE, replies::show)

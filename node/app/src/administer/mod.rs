@@ -18,6 +18,7 @@ mod applications;
 mod authority;
 mod backups;
 mod bulk;
+mod captchas;
 mod care;
 mod clients;
 mod console;

@@ -69,6 +69,10 @@ fn described(state: &State, object: Object) -> String {
         ),
         Object::Directory(id) => ("directory", state.directory(id).map(|found| found.name.to_string())),
         Object::Gateway(id) => ("gateway", state.gateway(id).map(|gateway| gateway.name.to_string())),
+        Object::Captcha(id) => (
+            "CAPTCHA profile",
+            state.captcha(id).map(|captcha| captcha.name.to_string()),
+        ),
         Object::Token(_) | Object::Device(..) => ("token", None),
         Object::Policy | Object::Retention | Object::Appearance | Object::Texts => ("setting", None),
     };

@@ -115,6 +115,7 @@ pub(super) fn class_of(entry: &Entry) -> Option<&'static str> {
             | Object::Policy
             | Object::Directory(_)
             | Object::Gateway(_)
+            | Object::Captcha(_)
             | Object::Rule(_)
             | Object::Portal(_)
             | Object::GeoProfile(_)
@@ -188,6 +189,7 @@ fn user_changed(change: &ChangeEntry) -> Option<UserId> {
         | Object::Retention
         | Object::Directory(_)
         | Object::Gateway(_)
+        | Object::Captcha(_)
         | Object::Rule(_)
         | Object::Portal(_)
         | Object::GeoProfile(_)
@@ -238,6 +240,7 @@ pub(super) fn client_of(entry: &Entry) -> Option<ClientId> {
             | Object::Retention
             | Object::Directory(_)
             | Object::Gateway(_)
+            | Object::Captcha(_)
             | Object::Rule(_)
             | Object::Portal(_)
             | Object::GeoProfile(_)

@@ -424,6 +424,7 @@ const fn method_of(command: &Command) -> Option<Method> {
         | Command::BeginSession(_)
         | Command::EndSession(_)
         | Command::SpendForm(_)
+        | Command::SpendTicket(_)
         | Command::RehashPassword(_)
         | Command::KeepKey(_)
         | Command::AnswerQuestion(_)

@@ -6,6 +6,7 @@
 //!
 //! Caveat: the cluster cannot tell an idle session from a busy one, so it lists both until their absolute limit.
 
+mod captcha;
 mod forms;
 #[cfg(test)]
 mod passkey_tests;
@@ -29,6 +30,7 @@ use sha2::{Digest, Sha256};
 use tokio::time::{Instant, sleep};
 use zeroize::Zeroizing;
 
+pub use self::captcha::{CaptchaAnswer, CaptchaRefused, Puzzle, Recaptcha, RecaptchaVerdict};
 pub use self::forms::FormRefused;
 pub use self::sign_in::{Challenge, FirstKey, SignIn, SignInStep, SignedIn};
 use crate::ports::{Deps, random, random_id};

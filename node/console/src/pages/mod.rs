@@ -9,6 +9,7 @@ pub(crate) mod applications;
 pub(crate) mod audit;
 pub(crate) mod backups;
 mod bulk;
+pub(crate) mod captchas;
 pub(crate) mod clients;
 pub(crate) mod cluster;
 pub(crate) mod console_settings;
@@ -57,6 +58,8 @@ pub(crate) fn routes() -> Routes {
     routes = pending::routes(routes);
     routes = policy::routes(routes);
     routes = reply_rules::routes(routes);
+    routes = captchas::routes(routes);
+    routes = crate::captcha::routes(routes);
     routes = rules::routes(routes);
     routes = texts::routes(routes);
     routes = imports::routes(routes);

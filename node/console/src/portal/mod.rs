@@ -18,6 +18,7 @@ fn routes() -> Routes {
     let mut routes = Routes::default();
     routes = trouble::routes(routes);
     routes = sign_in::portal_routes(routes);
+    routes = crate::captcha::routes(routes);
     routes
 }
 

@@ -101,6 +101,16 @@ pub enum ChangeKind {
     EnableGateway,
     #[n(41)]
     DeleteGateway,
+    #[n(125)]
+    CreateCaptcha,
+    #[n(126)]
+    ChangeCaptcha,
+    #[n(127)]
+    DisableCaptcha,
+    #[n(128)]
+    EnableCaptcha,
+    #[n(129)]
+    DeleteCaptcha,
     #[n(45)]
     SetUserAccess,
     #[n(46)]
@@ -313,6 +323,11 @@ impl ChangeKind {
             Kind::DisableGateway           => ("disable_gateway",            Withdraws),
             Kind::EnableGateway            => ("enable_gateway",             GivesBack),
             Kind::DeleteGateway            => ("delete_gateway",             Withdraws),
+            Kind::CreateCaptcha            => ("create_captcha",             Nothing),
+            Kind::ChangeCaptcha            => ("change_captcha",             Changes),
+            Kind::DisableCaptcha           => ("disable_captcha",            Changes),
+            Kind::EnableCaptcha            => ("enable_captcha",             Changes),
+            Kind::DeleteCaptcha            => ("delete_captcha",             Changes),
             Kind::SetUserAccess            => ("set_user_access",            Changes),
             Kind::SetRoleRule              => ("set_role_rule",              Changes),
             Kind::RequirePasswordChange    => ("require_password_change",    Changes),

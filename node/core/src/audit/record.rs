@@ -520,6 +520,9 @@ pub enum Object {
     /// A gateway.
     #[n(8)]
     Gateway(#[n(0)] GatewayId),
+    /// A CAPTCHA profile.
+    #[n(35)]
+    Captcha(#[n(0)] crate::CaptchaId),
     /// A rule.
     #[n(9)]
     Rule(#[n(0)] RuleId),
@@ -558,6 +561,7 @@ impl fmt::Display for Object {
             Object::ApiToken(id) => id.fmt(f),
             Object::Directory(id) => id.fmt(f),
             Object::Gateway(id) => id.fmt(f),
+            Object::Captcha(id) => id.fmt(f),
             Object::Rule(id) => id.fmt(f),
             Object::Texts => f.write_str("texts"),
             Object::Appearance => f.write_str("appearance"),

@@ -61,6 +61,7 @@ impl Values {
             Object::Application(id) => self.application(state.application(id)?),
             Object::Directory(id) => self.directory(state.directory(id)?),
             Object::Gateway(id) => self.gateway(state.gateway(id)?),
+            Object::Captcha(id) => self.captcha(state.captcha(id)?),
             Object::Rule(id) => self.rule(state, state.rule(id)?),
             Object::Portal(id) => self.portal(state, state.portal(id)?),
             Object::GeoProfile(id) => self.geo_profile(state.geo_profile(id)?),
@@ -68,7 +69,7 @@ impl Values {
             Object::ReplyRule(id) => self.reply_rule(state, state.reply_rule(id)?),
             Object::Policy => {
                 self.policy(state.policy());
-                self.console(state.console());
+                self.console(state, state.console());
             }
             Object::Appearance => self.appearance(state.appearance()),
             Object::Texts => self.texts(state),
@@ -253,6 +254,43 @@ impl Values {
         self.connection(adapter, outline.as_ref());
     }
 
+    fn captcha(&mut self, captcha: &Captcha) {
+        let CaptchaSettings {
+            name,
+            kind,
+            effort,
+            site_key,
+            secret_key,
+            min_score_percent,
+            service_url,
+            proxy,
+            ca_pem,
+        } = &captcha.settings;
+        self.put("name", text(name));
+        self.put("enabled", flag(captcha.enabled));
+        self.put("kind", text(kind.label()));
+        if *kind == CaptchaKind::BuiltIn {
+            return self.put("effort", number(*effort));
+        }
+        self.put("site_key", text(site_key));
+        self.put("secret_key", secret(secret_key));
+        self.put("min_score_percent", number(*min_score_percent));
+        self.put("service_url", text(service_url));
+        self.put("proxy", list(proxy));
+        // Too long for a record, which only says that it has changed.
+        self.put(
+            "ca_pem",
+            ca_pem.as_ref().and_then(|pem| secret(&pem.as_bytes().to_vec().into())),
+        );
+    }
+
+    fn captcha_in_use(&mut self, state: &State, id: Option<crate::CaptchaId>) {
+        self.put(
+            "captcha",
+            list(id.and_then(|id| state.captcha(id)).map(|captcha| &captcha.name)),
+        );
+    }
+
     fn connection(&mut self, adapter: &Sealed, outline: Option<&Outline>) {
         self.put("connection", secret(adapter));
         for (path, value) in outline.iter().flat_map(|outline| &outline.0) {
@@ -429,14 +467,16 @@ impl Values {
         self.put("password.max_age_days", passwords.max_age_days.and_then(number));
     }
 
-    fn console(&mut self, console: &ConsoleSettings) {
+    fn console(&mut self, state: &State, console: &ConsoleSettings) {
         let ConsoleSettings {
             urls,
             idle_ms,
             absolute_ms,
             step_up_ms,
             revision: _,
+            captcha,
         } = console;
+        self.captcha_in_use(state, *captcha);
         self.put("urls", list(urls));
         self.put("idle_ms", duration(*idle_ms));
         self.put("absolute_ms", duration(*absolute_ms));

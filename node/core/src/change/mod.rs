@@ -10,6 +10,7 @@ mod api_token;
 mod appearance;
 mod application;
 mod ask_directory;
+mod captcha;
 mod client;
 mod configured;
 mod console;
@@ -63,13 +64,14 @@ use crate::{GeoProfileId, GeoProfileSettings, PortalId, PortalSettings, SyslogPr
 use crate::{
     audit::{ChangeKind, Object},
     event::Event,
-    ids::{ApplicationId, ClientId, DirectoryId, GatewayId, ReplyRuleId, Revision, RuleId, Sealed, UserId},
+    ids::{ApplicationId, CaptchaId, ClientId, DirectoryId, GatewayId, ReplyRuleId, Revision, RuleId, Sealed, UserId},
     level::Level,
     limits,
     outcome::{Field, Refusal},
     permissions::Permission,
     records::{
-        ApplicationSettings, ClientSettings, DirectorySettings, GatewaySettings, ReplyRuleSettings, Role, RuleSettings,
+        ApplicationSettings, CaptchaSettings, ClientSettings, DirectorySettings, GatewaySettings, ReplyRuleSettings,
+        Role, RuleSettings,
     },
     state::State,
 };
@@ -226,6 +228,21 @@ pub enum Change {
     /// Deletes a gateway.
     #[n(42)]
     DeleteGateway(#[n(0)] Delete<GatewayId>),
+    /// Creates a CAPTCHA profile.
+    #[n(98)]
+    CreateCaptcha(#[n(0)] Create<CaptchaId, CaptchaSettings>),
+    /// Changes a CAPTCHA profile.
+    #[n(99)]
+    ChangeCaptcha(#[n(0)] Configure<CaptchaId, CaptchaSettings>),
+    /// Disables a CAPTCHA profile.
+    #[n(100)]
+    DisableCaptcha(#[n(0)] Disable<CaptchaId>),
+    /// Enables a CAPTCHA profile.
+    #[n(101)]
+    EnableCaptcha(#[n(0)] Enable<CaptchaId>),
+    /// Deletes a CAPTCHA profile.
+    #[n(102)]
+    DeleteCaptcha(#[n(0)] Delete<CaptchaId>),
     /// Changes a user's role or the user's exceptions from the policy.
     #[n(44)]
     SetUserAccess(#[n(0)] SetUserAccess),
@@ -470,6 +487,11 @@ impl Change {
             Change::DisableGateway(change) => change,
             Change::EnableGateway(change) => change,
             Change::DeleteGateway(change) => change,
+            Change::CreateCaptcha(change) => change,
+            Change::ChangeCaptcha(change) => change,
+            Change::DisableCaptcha(change) => change,
+            Change::EnableCaptcha(change) => change,
+            Change::DeleteCaptcha(change) => change,
             Change::SetUserAccess(change) => change,
             Change::SetRoleRule(change) => change,
             Change::RequirePasswordChange(change) => change,

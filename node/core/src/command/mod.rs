@@ -47,6 +47,7 @@ mod report_message;
 mod session;
 mod sign_head;
 mod spend_join_token;
+mod spend_ticket;
 mod summarize_rejects;
 mod take_back;
 mod trust_device;
@@ -92,6 +93,7 @@ pub use self::{
     session::{BeginSession, EndSession, IssueSignInLink, SpendForm},
     sign_head::SignHead,
     spend_join_token::SpendJoinToken,
+    spend_ticket::SpendTicket,
     summarize_rejects::SummarizeRejects,
     take_back::{TakeBack, TakeBackOverdue},
     trust_device::TrustDevice,
@@ -203,6 +205,9 @@ pub enum Command {
     /// Uses up a form of a session.
     #[n(44)]
     SpendForm(#[n(0)] SpendForm),
+    /// Uses up a proof of work or a link to a portal.
+    #[n(78)]
+    SpendTicket(#[n(0)] SpendTicket),
     /// Replaces another product's password hash by a verifier of our own.
     #[n(24)]
     RehashPassword(#[n(0)] RehashPassword),
@@ -260,6 +265,7 @@ Command::SpendJoinToken(SpendJoinToken { witness: true, .. }) | Command::Replace
             | Command::BeginSession(_)
             | Command::EndSession(_)
             | Command::Maintain(_)
+| Command::SpendTicket(_)
             | Command::SpendForm(_) => Level::SECOND,
             Command::Genesis(_)
             | Command::SummarizeRejects(_)

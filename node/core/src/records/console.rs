@@ -2,7 +2,13 @@ use std::net::Ipv6Addr;
 
 use minicbor::{Decode, Encode};
 
-use crate::{ids::Revision, limits, outcome::Field, state::State, violation::Violations};
+use crate::{
+    ids::{CaptchaId, Revision},
+    limits,
+    outcome::Field,
+    state::State,
+    violation::Violations,
+};
 
 /// Where the console is, and how long its sessions last.
 #[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
@@ -22,6 +28,9 @@ pub struct ConsoleSettings {
     /// Set by every change.
     #[n(4)]
     pub revision: Revision,
+    /// What a browser has to pass before it signs in.
+    #[n(5)]
+    pub captcha: Option<CaptchaId>,
 }
 
 impl Default for ConsoleSettings {
@@ -33,6 +42,7 @@ impl Default for ConsoleSettings {
             absolute_ms: 12 * limits::HOUR_MS,
             step_up_ms: 300_000,
             revision: Revision::default(),
+            captcha: None,
         }
     }
 }
@@ -47,6 +57,7 @@ impl ConsoleSettings {
     pub fn check(&self, state: &State) -> Violations {
         let mut found = Violations::default();
         found.count(Field::Urls, self.urls.len(), limits::CONSOLE_URLS);
+        found.captcha(self.captcha, state);
         for (place, url) in self.urls.iter().enumerate() {
             found.require(
                 host_of(url).is_some(),

@@ -7,6 +7,7 @@ mod appearance;
 mod application;
 mod attribute;
 mod authority;
+mod captcha;
 mod client;
 mod cluster;
 mod code_kind;
@@ -46,6 +47,7 @@ pub use self::{
     application::{Application, ApplicationSettings, Enrolment, Factor, OwnRules, ReplyTexts},
     attribute::{Attribute, AttributeKind},
     authority::{Authorities, AuthorityStage, FormerAuthority, NextAuthority},
+    captcha::{Captcha, CaptchaKind, CaptchaSettings},
     client::{Client, ClientSettings, Cut, Modes},
     cluster::{Cluster, Node, Replacement},
     code_kind::{CodeKind, CodeKinds},

@@ -156,6 +156,8 @@ fn withdrawal(state: &State, change: &ChangeEntry) -> Option<Change> {
         Object::ApiToken(token) => Change::DeleteApiToken(DeleteApiToken { token, expected }),
         Object::Directory(id) => Change::DisableDirectory(Disable { id, expected }),
         Object::Gateway(id) => Change::DisableGateway(Disable { id, expected }),
+        // Disabling it would let more in, not less.
+        Object::Captcha(_) => return None,
         Object::Rule(id) => Change::DisableRule(Disable { id, expected }),
         Object::Portal(id) => Change::DisablePortal(Disable { id, expected }),
         Object::GeoProfile(id) => Change::DisableGeoProfile(Disable { id, expected }),
@@ -178,6 +180,7 @@ fn is_there(state: &State, object: Object) -> bool {
         Object::ApiToken(id) => state.api_token(id).is_some(),
         Object::Directory(id) => state.directory(id).is_some(),
         Object::Gateway(id) => state.gateway(id).is_some(),
+        Object::Captcha(id) => state.captcha(id).is_some(),
         Object::Rule(id) => state.rule(id).is_some(),
         Object::Portal(id) => state.portal(id).is_some(),
         Object::GeoProfile(id) => state.geo_profile(id).is_some(),

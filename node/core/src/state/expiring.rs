@@ -66,6 +66,10 @@ impl<K: Ord + Copy, V: Clone> Expiring<K, V> {
         }
     }
 
+    pub fn first_expiry_ms(&self) -> Option<u64> {
+        self.queue.get_min().map(|(expires_ms, _)| *expires_ms)
+    }
+
     /// Lets no row expire later than this.
     pub fn expire_by(&mut self, latest_ms: u64) {
         while let Some(&(expires_ms, key)) = self.queue.get_max()

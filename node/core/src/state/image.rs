@@ -9,8 +9,8 @@ use imbl::OrdMap;
 use minicbor::{Decode, Encode};
 use sha2::{Digest, Sha256};
 
-use crate::{GeoProfile, GeoProfileId, Portal, PortalId, SyslogProfile, SyslogProfileId};
 use crate::{
+    Captcha, CaptchaId,
     audit::{Chain, Checkpoint, Head, HeadSignature, Seal},
     codec,
     command::RestartTurn,
@@ -30,6 +30,7 @@ use crate::{
         memory::Spent,
     },
 };
+use crate::{GeoProfile, GeoProfileId, Portal, PortalId, SyslogProfile, SyslogProfileId};
 
 /// Why rows are not those of a state.
 #[derive(Debug, thiserror::Error)]
@@ -74,6 +75,8 @@ mod table {
     pub const DISPATCHES: u8 = 19;
     pub const SEND_COUNTS: u8 = 20;
     pub const GATEWAYS: u8 = 21;
+    pub const CAPTCHAS: u8 = 52;
+    pub const TICKETS: u8 = 53;
     pub const RULES: u8 = 22;
     pub const PENDING: u8 = 23;
     pub const TEXTS: u8 = 24;
@@ -173,6 +176,8 @@ impl State {
             .chain(table_rows(table::PORTALS, self.portals.portals.rows()))
             .chain(table_rows(table::GEO_PROFILES, self.portals.geo_profiles.rows()))
             .chain(table_rows(table::SYSLOG_PROFILES, self.portals.syslog_profiles.rows()))
+            .chain(table_rows(table::CAPTCHAS, &self.captchas))
+            .chain(table_rows(table::TICKETS, self.memory.tickets.rows()))
     }
 
     /// Builds the state from these rows, in any order.
@@ -286,6 +291,8 @@ impl StateBuilder {
             table::DISPATCHES => take_expiring_row(&mut state.memory.dispatches, key, value)?,
             table::SEND_COUNTS => take_expiring_row(&mut state.memory.send_counts, key, value)?,
             table::GATEWAYS => state.put_gateway(codec::from_bytes(value)?),
+            table::CAPTCHAS => state.put_captcha(codec::from_bytes(value)?),
+            table::TICKETS => take_expiring_row(&mut state.memory.tickets, key, value)?,
             table::RULES => state.put_rule(Arc::new(codec::from_bytes(value)?)),
             table::PENDING => state.put_pending(Arc::new(codec::from_bytes(value)?)),
             table::TEXTS => state.put_text(Arc::new(codec::from_bytes(value)?)),
@@ -407,6 +414,7 @@ wrapped_key!(
     DirectoryId,
     NodeId,
     GatewayId,
+    CaptchaId,
     RuleId,
     PendingId,
     DeviceId,
@@ -478,6 +486,7 @@ shared_value!(
     Directory,
     HeadSignature,
     Gateway,
+    Captcha,
     Rule,
     Pending,
     MessageText,
@@ -505,6 +514,7 @@ macro_rules! expiring_value {
 }
 
 expiring_value!(
+    u64,
     RememberedVerdict,
     Spent,
     Delay,

@@ -169,6 +169,7 @@ pub(crate) struct Memory {
     /// Keyed by the request that asked for the code.
     pub dispatches: Expiring<Fingerprint, Dispatch>,
     pub send_counts: Expiring<SendCount, u32>,
+    pub tickets: super::tickets::Tickets,
     /// Keyed by the login after which a device may be trusted.
     pub offers: Expiring<Fingerprint, TrustOffer>,
     pub sessions: Expiring<(UserId, SessionId), SessionRecord>,
@@ -190,6 +191,7 @@ impl Memory {
         self.sent_codes.prune(now_ms, limits::PRUNED_PER_COMMAND);
         self.dispatches.prune(now_ms, limits::PRUNED_PER_COMMAND);
         self.send_counts.prune(now_ms, limits::PRUNED_PER_COMMAND);
+        self.tickets.prune(now_ms, limits::PRUNED_PER_COMMAND);
         self.sessions.prune(now_ms, limits::PRUNED_PER_COMMAND);
         self.session_offers.prune(now_ms, limits::PRUNED_PER_COMMAND);
         self.offers.prune(now_ms, limits::PRUNED_PER_COMMAND);

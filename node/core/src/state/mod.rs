@@ -6,6 +6,7 @@
 //! Tables of objects hold `Arc`s, so a write copies pointers along its path and not users. Indexes (names, networks)
 //! are derived, not stored in the image, and maintained by the few functions that put and drop objects.
 
+mod captchas;
 mod devices;
 mod expiring;
 mod image;
@@ -15,6 +16,7 @@ mod portals;
 mod replies;
 mod sealed;
 mod sessions;
+mod tickets;
 mod turn_back;
 mod write;
 
@@ -72,6 +74,7 @@ pub struct State {
     /// Keyed by directory and the person's ID there.
     people: OrdMap<(DirectoryId, Box<str>), UserId>,
     gateways: OrdMap<GatewayId, Arc<Gateway>>,
+    captchas: OrdMap<crate::CaptchaId, Arc<crate::Captcha>>,
     /// Users who are super admins and can log in.
     super_admins: OrdSet<UserId>,
     /// The users who may use the console.

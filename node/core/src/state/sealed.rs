@@ -43,6 +43,9 @@ pub enum SealedPlace {
     /// A gateway's settings.
     #[n(8)]
     Gateway(#[n(0)] GatewayId),
+    /// A CAPTCHA profile's secret key.
+    #[n(26)]
+    Captcha(#[n(0)] crate::CaptchaId),
     /// An API token's verifier.
     #[n(9)]
     ApiToken(#[n(0)] ApiTokenId),
@@ -75,6 +78,7 @@ impl State {
             .chain(clients.flat_map(|it| it.secrets.iter().map(move |secret| (Client(it.id), secret))))
             .chain(directories.map(|it| (Directory(it.id), &it.adapter)))
             .chain(self.gateways.values().map(|it| (Gateway(it.id), &it.adapter)))
+            .chain(self.captchas.values().map(|it| (Captcha(it.id), &it.secret_key)))
             .chain(self.api_tokens.values().map(|it| (ApiToken(it.id), &it.verifier)))
             .chain(self.join_tokens.values().map(|it| (JoinToken(it.id), &it.secret)))
             .chain(self.users.values().flat_map(|it| of_user(it)))
@@ -112,6 +116,7 @@ impl State {
                 self.reseal_pending(swap);
             }
             SealedPlace::Gateway(id) => edit(self.gateways.get_mut(&id), |it| swap(&mut it.settings.adapter)),
+            SealedPlace::Captcha(id) => edit(self.captchas.get_mut(&id), |it| swap(&mut it.settings.secret_key)),
             SealedPlace::ApiToken(id) => edit(self.api_tokens.get_mut(&id), |it| swap(&mut it.verifier)),
             SealedPlace::JoinToken(id) => edit(self.join_tokens.get_mut(&id), |it| swap(&mut it.secret)),
         }
@@ -150,6 +155,7 @@ impl State {
             Event::ClientSaved(client) => client.secrets.iter().any(is_retired),
             Event::DirectorySaved(directory) => is_retired(&directory.adapter),
             Event::GatewaySaved(gateway) => is_retired(&gateway.adapter),
+            Event::CaptchaSaved(captcha) => is_retired(&captcha.secret_key),
             Event::ApiTokenSaved(token) => is_retired(&token.verifier),
             Event::JoinTokenIssued { token, .. } => is_retired(&token.secret),
             Event::AuthorityAdministered { cluster, .. } => is_retired(&cluster.ca_key),

@@ -47,6 +47,9 @@ enum Action {
         /// After this long, ask for the factors again before a dangerous change
         #[arg(long, value_name = "SECONDS")]
         step_up_s: Option<u32>,
+        /// Guard the sign-in with this CAPTCHA profile; "" for none
+        #[arg(long, value_name = "PROFILE")]
+        captcha: Option<String>,
     },
 }
 
@@ -66,6 +69,7 @@ impl ConsoleCommand {
                 idle_s,
                 absolute_s,
                 step_up_s,
+                captcha,
             } => {
                 let ms = |seconds: Option<u32>| seconds.map(|s| u64::from(s) * 1000);
                 let change = ChangeConsole {
@@ -73,6 +77,7 @@ impl ConsoleCommand {
                     idle_ms: ms(idle_s),
                     absolute_ms: ms(absolute_s),
                     step_up_ms: ms(step_up_s),
+                    captcha,
                 };
                 api.tell(endpoints::CHANGE_CONSOLE, &[], &change).await?
             }
@@ -88,5 +93,9 @@ fn text(settings: &ConsoleSettings) -> String {
         ("idle sessions end after", duration(settings.idle_ms)),
         ("all sessions end after", duration(settings.absolute_ms)),
         ("dangerous changes ask again after", duration(settings.step_up_ms)),
+        (
+            "CAPTCHA",
+            admin::or_dash(settings.captcha.as_deref().unwrap_or_default()),
+        ),
     ])
 }

@@ -5,6 +5,7 @@ pub mod api_token;
 pub mod application;
 pub mod audit;
 pub mod authority;
+pub mod captcha;
 pub mod care;
 pub mod client;
 pub mod cluster;

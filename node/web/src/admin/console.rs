@@ -2,10 +2,12 @@
 
 use quorate_api::{ChangeConsole, ConsoleSettings, Nothing, SignInLink};
 
+use super::captchas;
 use crate::call::{Answer, Call, Reply};
+use crate::site::Site;
 
 pub(crate) async fn show(call: Call<Nothing>) -> Answer<ConsoleSettings> {
-    Ok(reply(call.site.replica.state().console()))
+    Ok(reply(&call.site, call.site.replica.state().console()))
 }
 
 pub(crate) async fn change(call: Call<ChangeConsole>) -> Answer<ConsoleSettings> {
@@ -17,12 +19,18 @@ pub(crate) async fn change(call: Call<ChangeConsole>) -> Answer<ConsoleSettings>
         idle_ms: asked.idle_ms.unwrap_or(former.idle_ms),
         absolute_ms: asked.absolute_ms.unwrap_or(former.absolute_ms),
         step_up_ms: asked.step_up_ms.unwrap_or(former.step_up_ms),
+        captcha: asked
+            .captcha
+            .map_or(former.captcha, |text| captchas::chosen(&call.site, &text)),
         revision: former.revision,
     };
     // What is kept was read from this revision.
     let expected = call.expected.or(Some(former.revision));
     let administrator = &call.site.administrator;
-    Ok(reply(&administrator.set_console(call.actor, expected, settings).await?))
+    Ok(reply(
+        &call.site,
+        &administrator.set_console(call.actor, expected, settings).await?,
+    ))
 }
 
 pub(crate) async fn link(call: Call<Nothing>) -> Answer<SignInLink> {
@@ -34,12 +42,13 @@ pub(crate) async fn link(call: Call<Nothing>) -> Answer<SignInLink> {
     }))
 }
 
-fn reply(settings: &quorate_core::ConsoleSettings) -> Reply<ConsoleSettings> {
+fn reply(site: &Site, settings: &quorate_core::ConsoleSettings) -> Reply<ConsoleSettings> {
     let shown = ConsoleSettings {
         urls: settings.urls.iter().map(ToString::to_string).collect(),
         idle_ms: settings.idle_ms,
         absolute_ms: settings.absolute_ms,
         step_up_ms: settings.step_up_ms,
+        captcha: captchas::name(site, settings.captcha),
         revision: settings.revision.0,
     };
     Reply::revised(shown, settings.revision.0)

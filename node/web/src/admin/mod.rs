@@ -6,6 +6,7 @@ pub(crate) mod applications;
 pub(crate) mod audit;
 pub(crate) mod authority;
 pub(crate) mod backups;
+pub(crate) mod captchas;
 mod care;
 pub(crate) mod clients;
 pub(crate) mod cluster;

@@ -66,6 +66,7 @@ fn page_of(state: &State, object: Object) -> Option<String> {
         Object::Application(id) => state.application(id).map(|_| format!("/applications/{id}")),
         Object::Directory(id) => state.directory(id).map(|_| format!("/directories/{id}")),
         Object::Gateway(id) => state.gateway(id).map(|_| format!("/gateways/{id}")),
+        Object::Captcha(id) => state.captcha(id).map(|_| format!("/captchas/{id}")),
         Object::Rule(id) => state.rule(id).map(|_| format!("/rules/{id}")),
         Object::Portal(id) => state.portal(id).map(|_| format!("/portals/{id}")),
         Object::GeoProfile(id) => state.geo_profile(id).map(|_| format!("/geo-profiles/{id}")),

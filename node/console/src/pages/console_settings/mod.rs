@@ -51,7 +51,7 @@ fn form(visit: &Visit) -> Form {
         .hint(t(
             "One per line; links use the first. Passkeys stop working if their host name is removed.",
         ));
-    let fields = vec![urls, Field::group(t("Sessions"), limits)];
+    let fields = vec![urls, super::captchas::field(visit), Field::group(t("Sessions"), limits)];
     Form::new(visit, PATH, t("Save"), fields).editable(visit.may(Permission::ManagePolicy))
 }
 

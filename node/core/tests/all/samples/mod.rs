@@ -371,6 +371,11 @@ pub fn commands() -> Vec<Command> {
             node,
             session: SessionId(27),
         }),
+        Command::SpendTicket(SpendTicket {
+            ticket: Fingerprint([7; 16]),
+            request: 29,
+            expires_ms: 1_760_011_200_000,
+        }),
         Command::SpendForm(SpendForm {
             user: UserId(9),
             session: SessionId(26),
@@ -552,6 +557,27 @@ pub fn changes() -> Vec<Change> {
         }),
         Change::DeleteApiToken(DeleteApiToken {
             token: ApiTokenId(5),
+            expected,
+        }),
+        Change::CreateCaptcha(Create {
+            id: CaptchaId(9),
+            settings: CaptchaSettings::default(),
+        }),
+        Change::ChangeCaptcha(Configure {
+            id: CaptchaId(9),
+            expected,
+            settings: CaptchaSettings::default(),
+        }),
+        Change::DisableCaptcha(Disable {
+            id: CaptchaId(9),
+            expected,
+        }),
+        Change::EnableCaptcha(Enable {
+            id: CaptchaId(9),
+            expected,
+        }),
+        Change::DeleteCaptcha(Delete {
+            id: CaptchaId(9),
             expected,
         }),
         Change::SetConsole(SetConsole {

@@ -510,6 +510,7 @@ pub(super) fn change(world: &World, words: &Words) -> Change {
             language: name.into(),
         }),
         "set-console" => super::sessions::set_console(words, expected),
+        verb if verb.ends_with("-captcha") => super::captchas::change(words, expected),
         "set-retention" => Change::SetRetention(SetRetention {
             expected,
             max_age_ms: words.key("age").map(duration_ms),

@@ -6,6 +6,7 @@
 
 mod admin;
 mod audit;
+mod captchas;
 pub mod devices;
 pub mod enrolling;
 mod keys;
@@ -150,6 +151,7 @@ impl World {
             "restore" => self.restore(&Words::parse(rest)),
             "plan" => self.plan(&Words::parse(rest)),
             "reply" => self.reply(&Words::parse(rest)),
+            "ticket" => self.ticket(&Words::parse(rest)),
             "try" | "confirm" | "take-back" | "overdue" => self.pending(verb, rest),
             "raise" => self.raise(&Words::parse(rest)),
             "turn-back" => self.turn_back(&Words::parse(rest)),

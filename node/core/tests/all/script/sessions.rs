@@ -32,6 +32,7 @@ pub fn set_console(words: &Words, expected: Option<Revision>) -> Change {
     let settings = ConsoleSettings {
         urls: words.key("url").into_iter().map(Into::into).collect(),
         absolute_ms: duration_ms(&words.or("absolute", "43200s")),
+        captcha: words.key("captcha").map(|name| quorate_core::CaptchaId(id(name))),
         ..ConsoleSettings::default()
     };
     Change::SetConsole(SetConsole { expected, settings })

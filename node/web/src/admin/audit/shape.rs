@@ -265,6 +265,7 @@ fn of_change(state: &State, blank: AuditRecord, change: &ChangeEntry) -> AuditRe
         | Object::Retention
         | Object::Directory(_)
         | Object::Gateway(_)
+        | Object::Captcha(_)
         | Object::Rule(_)
         | Object::Portal(_)
         | Object::GeoProfile(_)

@@ -1,0 +1,56 @@
+//! CAPTCHA profiles, which guard sign-ins and password resets.
+
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+use crate::Confidential;
+
+/// A CAPTCHA profile, without its secret key. `CaptchaSettings` explains the fields.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+pub struct Captcha {
+    /// `h-` and 16 hexadecimal digits.
+    pub id: String,
+    pub name: String,
+    pub kind: String,
+    pub effort: u32,
+    pub site_key: String,
+    pub min_score_percent: u8,
+    pub service_url: String,
+    pub proxy: String,
+    pub ca_pem: String,
+    /// A disabled profile asks for nothing.
+    pub enabled: bool,
+    pub revision: u64,
+}
+
+/// What can be set about a CAPTCHA profile. Absent fields keep their value; a new profile needs `name`.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct CaptchaSettings {
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub name: Option<String>,
+    /// `built_in` (a proof of work; the default), `recaptcha_v2` or `recaptcha_v3`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub kind: Option<String>,
+    /// Built in: how many tries a proof takes on average. Default: 1,000.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub effort: Option<u32>,
+    /// reCAPTCHA: the public key.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub site_key: Option<String>,
+    /// reCAPTCHA v3: the lowest score that passes. Default: 50.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub min_score_percent: Option<u8>,
+    /// reCAPTCHA: who serves the script and verifies answers. Default: `https://www.google.com`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub service_url: Option<String>,
+    /// reCAPTCHA: `HOST:PORT` of an HTTP proxy for the nodes; empty for none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub proxy: Option<String>,
+    /// reCAPTCHA: the CAs that the nodes trust for the service; empty for the system's.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub ca_pem: Option<String>,
+    /// reCAPTCHA: never shown. It must be sent again when `service_url` or `ca_pem` changes.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub secret_key: Option<Confidential>,
+}

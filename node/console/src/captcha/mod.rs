@@ -1,0 +1,89 @@
+//! The CAPTCHA of a public form: [`Page::captcha`] puts it there, and [`verify`] comes before all else that the form
+//! causes. `captcha.js` gets the answer while the person types.
+
+use std::sync::Arc;
+
+use axum::http::{StatusCode, header, uri::Authority};
+use axum::response::IntoResponse;
+use quorate_app::{CaptchaAnswer, CaptchaRefused, RecaptchaVerdict, limits};
+use quorate_core::{Captcha, CaptchaId, CaptchaKind};
+use serde_json::json;
+
+use crate::prelude::*;
+
+#[derive(Template)]
+#[template(path = "captcha/widget.html")]
+struct Widget {
+    captcha: Arc<Captcha>,
+    action: &'static str,
+}
+
+pub(crate) fn routes(routes: Routes) -> Routes {
+    routes.open("/puzzle/{captcha}", puzzle)
+}
+
+impl Page {
+    /// Guards the page's first `form.form`.
+    pub(crate) fn captcha(mut self, console: &Console, id: Option<CaptchaId>) -> Self {
+        let Some(captcha) = in_force(console, id) else {
+            return self;
+        };
+        if captcha.kind != CaptchaKind::BuiltIn {
+            let service = format!("{}/recaptcha/", captcha.service_url);
+            self = self
+                .allow("script-src", &service)
+                .allow("script-src", "https://www.gstatic.com/recaptcha/")
+                .allow("frame-src", &service)
+                .allow("frame-src", "https://recaptcha.google.com/recaptcha/")
+                .allow("connect-src", &service);
+        }
+        let action = RecaptchaVerdict::ACTION;
+        self.script("captcha.js").part(Html::of(Widget { captcha, action }))
+    }
+}
+
+/// Uses up the answer that came with the form. If it does not pass, show the form again with the notice.
+pub(crate) async fn verify(console: &Console, browser: &Browser, id: Option<CaptchaId>) -> Result<(), Notice> {
+    let Some(captcha) = in_force(console, id) else {
+        return Ok(());
+    };
+    let authority = browser.header("host").parse::<Authority>();
+    let answer = CaptchaAnswer {
+        text: browser.form.get("captcha"),
+        source: browser.source,
+        host: authority.as_ref().map_or("", Authority::host),
+    };
+    let passed = console.sessions.pass_captcha(&captcha, answer, &*console.recaptcha);
+    passed.await.map_err(|refused| match refused {
+        CaptchaRefused::Failed => Notice::warning(t("The check against robots did not succeed.")).part(t(
+            "Try again. If this keeps happening, use another browser or ask your helpdesk.",
+        )),
+        CaptchaRefused::Unavailable => {
+            Notice::bad(t("The check against robots is not available. Try again in a minute."))
+        }
+    })
+}
+
+/// Not part of the page, so that a tab of any age can get a new one.
+async fn puzzle(console: Arc<Console>, browser: Browser) -> Response {
+    let Some(captcha) = in_force(&console, browser.segment(0).parse().ok()) else {
+        return StatusCode::NOT_FOUND.into_response();
+    };
+    let puzzle = console.sessions.puzzle(&captcha);
+    let body = json!({
+        "text": puzzle.text,
+        "effort": puzzle.effort,
+        "rounds": limits::PUZZLE_ROUNDS,
+        "lifetime_ms": limits::PUZZLE_MS,
+    });
+    ([(header::CONTENT_TYPE, "application/json")], body.to_string()).into_response()
+}
+
+fn in_force(console: &Console, id: Option<CaptchaId>) -> Option<Arc<Captcha>> {
+    console
+        .administrator
+        .state()
+        .captcha(id?)
+        .filter(|captcha| captcha.enabled)
+        .cloned()
+}

@@ -1,0 +1,90 @@
+//! CAPTCHA profiles.
+
+use quorate_core::{CaptchaKind, CaptchaSettings};
+use serde_json::Value;
+
+use crate::api::Target;
+use crate::objects::{Care, Endpoints, Kind};
+use crate::prelude::*;
+
+static CAPTCHAS: Kind = Kind {
+    path: "/captchas",
+    title: t("CAPTCHA"),
+    lead: t("Slows down programs that try names and passwords. Choose a profile for a portal, a reset or the console."),
+    add: t("Add a CAPTCHA profile"),
+    permission: Permission::ManagePolicy,
+    endpoints: Endpoints {
+        list: Target::of(LIST_CAPTCHAS),
+        show: Target::of(SHOW_CAPTCHA),
+        create: Target::of(CREATE_CAPTCHA),
+        change: Target::of(CHANGE_CAPTCHA),
+        disable: Target::of(DISABLE_CAPTCHA),
+        enable: Target::of(ENABLE_CAPTCHA),
+        delete: Target::of(DELETE_CAPTCHA),
+    },
+    care: Care::None,
+    columns: &[(t("Kind"), |_, captcha| {
+        Text::list(
+            kinds()
+                .filter(|(label, _)| captcha["kind"] == *label)
+                .map(|(_, name)| name),
+        )
+    })],
+    fields,
+    request: |_, _| (),
+    overview: |_, _| Box::pin(async { Ok(Html::default()) }),
+};
+
+pub(super) fn routes(routes: Routes) -> Routes {
+    CAPTCHAS.routes(routes)
+}
+
+/// The choice of a profile by its name, for other settings.
+pub(crate) fn field(visit: &Visit) -> Field {
+    let state = visit.state();
+    let profiles = state.captchas().map(|one| (&*one.name, one.name.to_string().text()));
+    Field::choice(
+        "captcha",
+        t("CAPTCHA"),
+        [("", t("No CAPTCHA"))].into_iter().chain(profiles),
+    )
+    .if_empty("")
+}
+
+fn kinds() -> impl Iterator<Item = (&'static str, Text)> {
+    CaptchaKind::ALL.into_iter().map(|kind| {
+        let name = match kind {
+            CaptchaKind::BuiltIn => t("Built in: a proof of work, nothing to solve"),
+            CaptchaKind::RecaptchaV2 => "reCAPTCHA v2".text(),
+            CaptchaKind::RecaptchaV3 => "reCAPTCHA v3".text(),
+        };
+        (kind.label(), name)
+    })
+}
+
+fn fields(_: &Visit, _: Option<&Value>) -> Vec<Field> {
+    let default = CaptchaSettings::default();
+    let recaptcha = vec![
+        Field::part(Notice::warning(t(
+            "Google's script then runs on the page on which people type their password.",
+        ))),
+        Field::line("site_key", t("Site key")),
+        Field::secret("secret_key", t("Secret key")).hint(t("A secret that you leave empty stays as it is.")),
+        Field::number("min_score_percent", t("Lowest score, in percent")).initially(default.min_score_percent),
+        Field::line("service_url", t("Address of the service")).initially(&*default.service_url),
+        Field::line("proxy", t("Proxy"))
+            .example("proxy.example.org:3128")
+            .if_empty(""),
+        Field::area("ca_pem", t("Trusted CAs"))
+            .example("-----BEGIN CERTIFICATE-----")
+            .if_empty(""),
+    ];
+    vec![
+        Field::line("name", t("Name")).required(),
+        Field::choice("kind", t("Kind"), kinds()).initially(default.kind.label()),
+        Field::number("effort", t("Effort")).initially(default.effort).hint(t(
+            "How many tries a proof of work takes. The browser works while the person types.",
+        )),
+        Field::folded("reCAPTCHA".text(), recaptcha),
+    ]
+}

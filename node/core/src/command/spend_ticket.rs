@@ -1,0 +1,30 @@
+//! Uses up something that a node has handed out without storing it: the puzzle of a CAPTCHA, or a link to a portal.
+//! Issued by the node that got it back and found it genuine.
+
+use minicbor::{Decode, Encode};
+
+use crate::{decide::Decided, event::Event, ids::Fingerprint, outcome::Refusal, state::State};
+
+/// Uses up a ticket, in the whole cluster.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
+pub struct SpendTicket {
+    /// What tells it from all others.
+    #[n(0)]
+    pub ticket: Fingerprint,
+    /// Random, so that a repeated proposal is told from a second use.
+    #[n(1)]
+    pub request: u64,
+    /// The end that the ticket itself names, in ms since 1970.
+    #[n(2)]
+    pub expires_ms: u64,
+}
+
+impl SpendTicket {
+    pub(crate) fn decide(&self, state: &State, now_ms: u64) -> Result<Decided, Refusal> {
+        if self.expires_ms <= now_ms {
+            return Err(Refusal::Expired);
+        }
+        state.admit_ticket(self)?;
+        Ok(Decided::done(state.revision(), vec![Event::TicketSpent(*self)]))
+    }
+}
