@@ -52,6 +52,12 @@ pub struct Client {
     /// Networks that require fewer factors. The first one that contains the user's own address applies.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub trusted_networks: Vec<TrustedNetwork>,
+    /// Where the login page may send a browser with its answer. Empty: the client has no login page.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub return_urls: Vec<String>,
+    /// The ID of the portal at which its login page is.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub portal: Option<String>,
     /// For people, such as where the device is.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub note: Option<String>,
@@ -178,6 +184,13 @@ pub struct ClientSettings {
     /// Networks that require fewer factors. Replaces the whole list.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub trusted_networks: Option<Vec<TrustedNetwork>>,
+    /// Where the login page may send a browser with its answer, as `https://HOST/PATH`. Replaces the whole list. A new
+    /// client that has any is an API client.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub return_urls: Option<Vec<String>>,
+    /// With return addresses: ID or name of the portal at which the login page is. Default: the first by name.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub portal: Option<String>,
     /// For people, such as where the device is. An empty value removes it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub note: Option<String>,

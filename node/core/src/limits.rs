@@ -368,6 +368,12 @@ pub const CONSOLE_URLS: usize = 16;
 /// The length of a host name (RFC 1035, section 2.3.4).
 pub const HOST_BYTES: usize = 253;
 
+/// Return addresses of a client: one for each site that shares its sign-in.
+pub const RETURN_URLS: usize = 32;
+
+/// The length of a return address. It travels inside other addresses, which servers cut off at 8 KiB.
+pub const RETURN_URL_BYTES: usize = 512;
+
 /// The minimum password length that a policy may set, in characters: less than four is no password, and no one types
 /// more than 64.
 pub const PASSWORD_CHARS_MIN: std::ops::RangeInclusive<u8> = 4..=64;

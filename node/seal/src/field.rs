@@ -34,6 +34,10 @@ pub enum Field {
     SessionCookie = 43,
     /// The token in a form of a session.
     FormToken = 44,
+    /// What a web application or its proxy holds of a session; the record is its client.
+    ApplicationPass = 106,
+    /// The right to end such a session, and nothing else.
+    SignOutTicket = 107,
     /// A bulk action between two of its steps; the record is its administrator.
     BulkJob = 58,
     /// The secret key of a CAPTCHA profile.
@@ -58,6 +62,8 @@ impl Field {
             | Field::PasskeyCeremony
             | Field::SessionCookie
             | Field::FormToken
+            | Field::ApplicationPass
+            | Field::SignOutTicket
             | Field::BulkJob
             | Field::CaptchaPuzzle
             | Field::SignIn => true,

@@ -139,6 +139,13 @@ impl KeyRing {
         self.keys().map(|key| key.id)
     }
 
+    /// The seed of the key that signs the answers of the login page, unless this key is unknown or retired.
+    #[must_use]
+    pub fn answer_seed(&self, id: KeyId) -> Option<Zeroizing<[u8; KEY_LEN]>> {
+        let derived = self.by_id(id).filter(|_| !self.is_retired(id))?;
+        Some(sub_key(&derived.key, "answer"))
+    }
+
     pub(crate) fn keys(&self) -> impl Iterator<Item = &Key> {
         self.derived().map(|derived| &derived.key)
     }

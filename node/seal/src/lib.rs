@@ -8,6 +8,7 @@
 //! KeyRing ── key 1 ── HMAC ─┬─ "field"  ─ XChaCha20-Poly1305 of one field of one record     (seal, open)
 //!    │                      ├─ "state"  ─ XChaCha20-Poly1305 of the RADIUS State attribute  (seal_state, open_state)
 //!    │                      ├─ "backup" ─ XChaCha20-Poly1305 of the blocks of a backup       (backup_blocks)
+//!    │                      ├─ "answer" ─ Ed25519 of an answer of the login page            (answer_seed)
 //!    │                      ├─ "proof"  ─ HMAC-SHA-256 of a completed challenge's answer    (digest_proof)
 //!    │                      ├─ "login"  ─ HMAC-SHA-256 of a login over the API               (digest_login)
 //!    │                      └─ "attempt" ─ HMAC-SHA-256 of a login that may be sent anew      (digest_attempt)

@@ -140,6 +140,8 @@ impl Values {
             entrance,
             cut,
             note,
+            return_urls,
+            portal,
         } = &client.settings;
         self.put("name", text(name));
         self.put("enabled", flag(client.enabled));
@@ -170,6 +172,8 @@ impl Values {
             Cut::Length(length) => self.put("code_length", number(length)),
         }
         self.put("note", list(note));
+        self.put("portal", portal.and_then(|id| text(&state.portal(id)?.name)));
+        self.put("return_urls", list(return_urls.iter().flatten()));
     }
 
     fn application(&mut self, application: &Application) {

@@ -80,6 +80,8 @@ impl Configured for ClientId {
         // Pages ask for one factor at a time, and check no password themselves.
         let has_pages = self == ClientId::CONSOLE || state.portal_of(self).is_some();
         require(!has_pages || settings.modes.two_step, Field::Modes)?;
+        // Whoever may change clients must not hand sessions of the console or of a portal to another site.
+        require(!has_pages || !settings.has_login_page(), Field::Urls)?;
         let mut networks = settings.radius_networks().iter();
         match networks.all(|network| state.networks().has_room(network, self)) {
             true => Ok(()),

@@ -57,6 +57,11 @@ impl Configured for PortalId {
         Event::PortalDeleted(self)
     }
 
+    fn referrers(self, state: &State) -> Referrers<'_> {
+        let clients = state.clients().filter(move |client| client.portal == Some(self));
+        Box::new(clients.map(|client| Object::Client(client.id)))
+    }
+
     fn stays(former: &PortalSettings, settings: &PortalSettings) -> Result<(), Refusal> {
         require(former.client == settings.client, Field::Client)
     }
@@ -66,7 +71,7 @@ impl Configured for PortalId {
         let id = settings.client;
         let is_for_pages = state
             .client(id)
-            .is_some_and(|client| client.is_of_api() && client.modes.two_step);
+            .is_some_and(|client| client.is_of_api() && client.modes.two_step && !client.has_login_page());
         let is_shared = id == ClientId::CONSOLE
             || state.portal_of(id).is_some_and(|other| other.id != self)
             || state.api_tokens().any(|token| token.client == Some(id));

@@ -4,7 +4,7 @@ use minicbor::{Decode, Encode};
 
 use crate::{
     change::is_sealed,
-    ids::{ApplicationId, ClientId, Sealed},
+    ids::{ApplicationId, ClientId, PortalId, Sealed},
     level::Level,
     limits,
     outcome::Field,
@@ -108,6 +108,12 @@ pub struct ClientSettings {
     /// For people, such as where the device is.
     #[n(12)]
     pub note: Option<Box<str>>,
+    /// Where the login page may send its answers; none instead of an empty list.
+    #[n(13)]
+    pub return_urls: Option<Box<[Box<str>]>>,
+    /// Where its login page is; only with return addresses.
+    #[n(14)]
+    pub portal: Option<PortalId>,
 }
 
 impl Default for ClientSettings {
@@ -130,6 +136,8 @@ impl Default for ClientSettings {
             entrance: Entrance::default(),
             cut: Cut::ByToken,
             note: None,
+            return_urls: None,
+            portal: None,
         }
     }
 }
@@ -146,9 +154,9 @@ impl Settings for ClientSettings {
     }
 
     fn required_level(&self) -> Level {
-        match self.note {
-            None => Level::FIRST,
-            Some(_) => Level::SECOND,
+        match self.note.is_some() || self.has_login_page() || self.portal.is_some() {
+            false => Level::FIRST,
+            true => Level::SECOND,
         }
     }
 
@@ -195,6 +203,7 @@ impl Settings for ClientSettings {
         found.networks(Field::BlockedNetworks, self.entrance.blocked.iter());
         self.check_trusted(application.map(|application| &**application), &mut found);
         self.check_networks(&mut found);
+        self.check_return_urls(state, &mut found);
         found
     }
 }

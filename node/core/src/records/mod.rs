@@ -30,6 +30,7 @@ mod question;
 mod record;
 mod reply;
 mod retention;
+mod return_url;
 mod role;
 mod rule;
 mod sent;

@@ -7,7 +7,8 @@ use imbl::OrdMap;
 use crate::{
     ids::{ClientId, GeoProfileId, PortalId, SyslogProfileId},
     records::{
-        GeoProfile, GeoProfileSettings, Portal, PortalSettings, Record, Settings, SyslogProfile, SyslogProfileSettings,
+        ClientSettings, GeoProfile, GeoProfileSettings, Portal, PortalSettings, Record, Settings, SyslogProfile,
+        SyslogProfileSettings,
     },
     state::State,
 };
@@ -26,6 +27,11 @@ impl State {
             .rows
             .values()
             .find(|portal| portal.client == client)
+    }
+
+    /// The portal at which a web application has its login page.
+    pub fn login_portal(&self, client: &ClientSettings) -> Option<&Arc<Portal>> {
+        self.portal(client.portal?)
     }
 
     /// The portal to which messages link: the first enabled one by name.

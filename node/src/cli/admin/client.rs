@@ -31,6 +31,8 @@ Examples:
   quorate client create shop --api --application web
   quorate api-token create shop \\
       --client shop                                    # then its API token
+  quorate client create wiki --application web \\
+      --return-url https://wiki.example.org/.quorate/return
   quorate client change gate-1 --required-group vpn \\
       --trusted-network 10.0.0.0/8=code
   quorate client change gate-1 --separator ,           # password,492039
@@ -59,7 +61,7 @@ enum Action {
     Show { client: String },
     /// Create a client; its secret is shown only this once
     #[command(mut_arg("application", |application| application.required(true)))]
-    #[command(mut_arg("network", |network| network.required_unless_present("api")))]
+    #[command(mut_arg("network", |network| network.required_unless_present_any(["api", "return_url"])))]
     Create {
         name: String,
         /// Create a client that uses the API, with its own API tokens, instead of RADIUS
@@ -147,6 +149,12 @@ struct Settings {
     /// Network from which one kind of factor is not required, such as 10.0.0.0/8=code; repeat for more, "" for none
     #[arg(long, value_name = "CIDR=password|code", value_parser = trusted)]
     trusted_network: Vec<Trusted>,
+    /// Address of a web application to which the login page sends people back; repeat for more, "" for none
+    #[arg(long, value_name = "URL")]
+    return_url: Vec<String>,
+    /// Name or ID of the portal at which that login page is [default: the first by name]
+    #[arg(long)]
+    portal: Option<String>,
     /// Text for people, such as where the device is; "" removes it
     #[arg(long, value_name = "TEXT")]
     note: Option<String>,
@@ -168,6 +176,8 @@ impl Settings {
             required_groups: new_list(self.required_group, filled),
             blocked_networks: new_list(self.blocked_network, filled),
             trusted_networks: new_list(self.trusted_network, |typed| typed.0),
+            return_urls: new_list(self.return_url, filled),
+            portal: self.portal,
             note: self.note,
             ..ClientSettings::default()
         }
@@ -402,6 +412,8 @@ fn facts_of(client: &Client) -> String {
             "trusted networks",
             admin::or_dash(&trusted_text(&client.trusted_networks)),
         ),
+        ("return addresses", admin::or_dash(&client.return_urls.join(", "))),
+        ("portal", admin::or_dash(client.portal.as_deref().unwrap_or_default())),
         ("note", admin::or_dash(client.note.as_deref().unwrap_or_default())),
         ("revision", client.revision.to_string()),
     ])

@@ -5,7 +5,7 @@ use quorate_api::{
     TrustedNetwork, Waives,
 };
 use quorate_app::{Credentials, Draft, FieldErrors, SecretChange};
-use quorate_core::{Cut, FactorKind, Trusted};
+use quorate_core::{Cut, FactorKind, PortalId, Trusted};
 use zeroize::Zeroizing;
 
 use super::applications::application;
@@ -43,8 +43,9 @@ fn has(client: &quorate_core::Client, sought: &str) -> bool {
 }
 
 pub(crate) async fn create(call: Call<ClientSettings>) -> Answer<ShownClient> {
+    let has_login_page = call.body.return_urls.as_ref().is_some_and(|urls| !urls.is_empty());
     let credentials = Credentials {
-        is_of_api: call.body.api.unwrap_or_default(),
+        is_of_api: call.body.api.unwrap_or_default() || has_login_page,
         secret: call.body.secret.as_ref().map(clear),
     };
     let draft = read(&call.site, call.body, quorate_core::ClientSettings::default());
@@ -109,6 +110,10 @@ fn read(
         cut(errors, asked.separator.as_deref(), asked.code_length),
     );
     set_or_remove(&mut settings.note, asked.note);
+    if let Some(urls) = asked.return_urls {
+        settings.return_urls = (!urls.is_empty()).then(|| texts(urls));
+    }
+    settings.portal = portal(site, asked.portal.as_deref(), settings.portal).filter(|_| settings.has_login_page());
     let entrance = &mut settings.entrance;
     set(&mut entrance.required_groups, asked.required_groups.map(texts));
     let blocked = asked.blocked_networks;
@@ -121,6 +126,15 @@ fn read(
         asked.trusted_networks.map(|networks| trusted(errors, &networks)),
     );
     draft
+}
+
+/// The portal that is named, else the former one, else the first. The check of the settings reports a missing one.
+fn portal(site: &Site, named: Option<&str>, former: Option<PortalId>) -> Option<PortalId> {
+    let state = site.replica.state();
+    match named {
+        Some(text) => text.parse().ok().or_else(|| Some(state.portal_by_name(text)?.id)),
+        None => former.or_else(|| Some(state.first_portal()?.id)),
+    }
 }
 
 /// Where to split password and code in one field; `None` if the request does not say.
@@ -261,6 +275,8 @@ fn shape(client: &quorate_core::Client) -> Client {
             .collect(),
         blocked_networks: client.entrance.blocked.iter().map(ToString::to_string).collect(),
         trusted_networks: client.entrance.trusted.iter().map(shown_trusted).collect(),
+        return_urls: client.returns().map(str::to_owned).collect(),
+        portal: client.portal.map(|id| id.to_string()),
         note: client.note.as_deref().map(str::to_owned),
         enabled: client.enabled,
         revision: client.revision.0,

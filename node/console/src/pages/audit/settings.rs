@@ -123,6 +123,8 @@ fn word(label: &str) -> Text {
         "remember_passwords_h" => t("Hours that passwords are remembered"),
         "require_message_authenticator" => t("Require Message-Authenticator"),
         "required" => t("Required"),
+        "portal" => t("Portal"),
+        "return_urls" => t("Return addresses"),
         "required_groups" => t("Required groups"),
         "retry_timeout_ms" => t("The device repeats a request after"),
         "retry_tries" => t("Tries in total"),

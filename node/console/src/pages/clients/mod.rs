@@ -1,6 +1,7 @@
 //! Clients: their settings, their secret, and what they send.
 
 mod live;
+mod login_page;
 
 use quorate_api::{Client, ShownClient};
 use quorate_core::{ApplicationId, ClientId, ClientSettings};
@@ -77,7 +78,7 @@ fn fields(visit: &Visit, client: Option<&Value>) -> Vec<Field> {
             Field::switch("api", t("It uses the API instead of RADIUS")),
         ]);
     }
-    fields.extend([modes(&usual), entrance(), radius(&usual)]);
+    fields.extend([login_page::fields(visit), modes(&usual), entrance(), radius(&usual)]);
     fields
 }
 
@@ -154,7 +155,7 @@ async fn overview(visit: &Visit, object: &Value) -> Result<Html, Refused> {
     });
     let replies = reply_rules::of_client(visit, &client).await?;
     let beside = replies.html().and(Html::all(secret)).within("columns");
-    let problems = Html::all(problems);
+    let problems = Html::all(problems).and(Html::all(login_page::card(visit, &client)));
     Ok(problems.and(live::card(visit, &client, 0).await?).and(beside))
 }
 
@@ -190,6 +191,9 @@ async fn rotate(visit: Visit) -> Outcome {
 
 /// What to enter in the device, and its first request as it comes.
 pub(crate) async fn connect(visit: &Visit, ShownClient { client, secret }: ShownClient) -> Outcome {
+    if !client.return_urls.is_empty() {
+        return visit.done(&format!("/clients/{}", client.id), t("Saved."));
+    }
     if client.api {
         return visit.done(
             "/access",

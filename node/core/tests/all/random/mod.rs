@@ -238,6 +238,8 @@ impl<'a> Dice<'a> {
                 self.entrance()
             },
             note: Some("rack 4".into()),
+            return_urls: None,
+            portal: None,
         }
     }
 

@@ -904,6 +904,8 @@ fn settings() -> ClientSettings {
             .into(),
         },
         note: None,
+        return_urls: None,
+        portal: None,
     }
 }
 

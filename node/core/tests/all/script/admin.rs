@@ -596,5 +596,9 @@ fn settings(words: &Words, name: Box<str>) -> ClientSettings {
             (None, None) => Cut::ByToken,
         },
         note: words.key("note").map(Into::into),
+        portal: words.key("portal").map(|name| quorate_core::PortalId(id(name))),
+        return_urls: words
+            .key("return")
+            .map(|urls| urls.split(',').map(Into::into).collect()),
     }
 }
