@@ -204,6 +204,8 @@ endpoints! {
         "changeGeoProfile" "Portals" "Change a geographic profile".conditional();
     DELETE_GEO_PROFILE: Nothing => Nothing = Delete "/geo-profiles/{geo_profile}"
         "deleteGeoProfile" "Portals" "Delete a geographic profile".success(204).conditional();
+    TEST_GEO_PROFILE: TestGeoProfile => Admission = Post "/geo-profiles/{geo_profile}/test"
+        "testGeoProfile" "Portals" "Say whether an address may enter, and why";
     DISABLE_GEO_PROFILE: Nothing => GeoProfile = Post "/geo-profiles/{geo_profile}/disable"
         "disableGeoProfile" "Portals" "Disable a geographic profile; it lets no one in".conditional();
     ENABLE_GEO_PROFILE: Nothing => GeoProfile = Post "/geo-profiles/{geo_profile}/enable"

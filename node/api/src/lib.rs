@@ -105,7 +105,10 @@ pub use phones::{
 };
 pub use plans::{AskedRule, Explain, Explanation, PlannedFactor, WhatIf, WhatIfAnswer, WhatIfChange};
 pub use policy::{ChangePolicy, LocalDomain, Pins, Policy};
-pub use portals::{GeoProfile, GeoProfileSettings, Portal, PortalSettings, SyslogProfile, SyslogProfileSettings};
+pub use portals::{
+    Admission, GeoProfile, GeoProfileSettings, Portal, PortalSettings, SyslogProfile, SyslogProfileSettings,
+    TestGeoProfile,
+};
 pub use problem::{FieldProblem, Problem, ProblemKind};
 pub use replies::{
     ExplainedAttribute, ExplainedReply, KnownAttribute, OmittedAttribute, ReplyAttribute, ReplyConditions, ReplyRule,

@@ -125,3 +125,23 @@ pub struct SyslogProfileSettings {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ca: Option<String>,
 }
+
+/// An address to try a geographic profile on.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct TestGeoProfile {
+    #[schema(example = "192.0.2.1")]
+    pub address: String,
+}
+
+/// What a geographic profile makes of an address, with the data of the node that answers.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+pub struct Admission {
+    pub allowed: bool,
+    /// Its region or country, if that is known.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub place: Option<String>,
+    /// The entry of `allow` or `deny` that decides, if one does.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub area: Option<String>,
+}

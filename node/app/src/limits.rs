@@ -9,6 +9,18 @@ pub const LOGIN_DEADLINE: Duration = Duration::from_secs(10);
 /// Objects that are named when they keep another one from being deleted: what fits into a sentence.
 pub const REFERRERS_NAMED: usize = 5;
 
+/// Sites whose refusal at a portal a node audits within [`REFUSALS_MS`]: under 40,000 records a day in a flood.
+pub const REFUSALS: usize = 256;
+
+/// For so long, further refusals of the same site are not audited: one visit is many requests.
+pub const REFUSALS_MS: u64 = 600_000;
+
+/// Levels of regions below a country. ISO 3166-2 has no more.
+pub const REGION_LEVELS: usize = 3;
+
+/// Ranges of the built-in countries that one search reads at most: a few microseconds, for an index of 90 kB.
+pub const RANGES_PER_MARK: usize = 256;
+
 /// How long an administrative request may take. As for a login: after that the outcome is *unknown*, and the caller may
 /// retry.
 pub const ADMINISTRATION_DEADLINE: Duration = Duration::from_secs(10);

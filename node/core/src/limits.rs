@@ -352,8 +352,8 @@ pub const FORMS_PER_SESSION: usize = 64;
 /// The limits that can be set for sessions, in ms. No one should be signed in for more than a week.
 pub const SESSION_MS: std::ops::RangeInclusive<u64> = 1_000..=7 * DAY_MS;
 
-/// Portals, and their profiles of each kind. Every request is compared with all portals, and their names share one
-/// certificate, for which public CAs allow 100 names.
+/// Portals, and their profiles of each kind. Every request is compared with all portals, and each syslog profile
+/// follows the whole audit.
 pub const PORTALS: usize = 64;
 
 /// Areas that a geographic profile allows, or denies: all countries, and as many networks.

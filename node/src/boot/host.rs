@@ -59,7 +59,12 @@ impl Host for Process {
             certificates: self.certificates.iter().filter_map(expiry).collect(),
             backups: self.backups.as_ref().map(|schedule| schedule.report()),
             jobs: self.jobs.iter().map(job).collect(),
-            syslog: self.syslog.all().iter().map(|server| syslog(server)).collect(),
+            syslog: self
+                .syslog
+                .all()
+                .into_iter()
+                .map(|(name, server)| syslog(name, &server))
+                .collect(),
             directories: self.outside.controller_connections(),
             gateways: self.outside.gateway_connections(),
             drops: self.drops.list(),
@@ -94,8 +99,7 @@ impl Process {
     }
 }
 
-fn syslog(server: &Server) -> Connection {
+fn syslog(name: String, server: &Server) -> Connection {
     let status = server.status();
-    let name = format!("{}://{}", status.transport, status.address);
     Connection::new(name, status.connected, status.last_error.filter(|_| !status.connected))
 }

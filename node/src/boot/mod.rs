@@ -9,6 +9,7 @@ mod certificates;
 mod directories;
 mod error;
 mod gateways;
+mod geo_file;
 mod host;
 mod https;
 mod identity;

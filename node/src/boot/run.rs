@@ -239,6 +239,9 @@ impl Node {
             &stack.data_dir,
         );
         jobs.push((Job::Statistics, background.spawn(follower.run())));
+        if let Some(file) = &config.portals.geo_file {
+            background.spawn(super::geo_file::follow(file.clone(), parts.administrator.clone()));
+        }
         let reporting = report(config, &parts, &stack, &metrics)?;
         let nodes = nodes(config, &parts, &stack, &reporting, jobs, restart.clone());
         stack.answers.report_with(nodes.clone());

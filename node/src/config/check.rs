@@ -64,6 +64,7 @@ fn ports_are_distinct(config: &Config, lines: &Lines, mistakes: &mut Mistakes<'_
     udp.push(("cluster.listen", config.cluster.listen));
     let mut tcp: Vec<(&str, SocketAddr)> = config.https.listen.iter().map(|a| ("https.listen", *a)).collect();
     tcp.extend(config.console.listen.iter().map(|a| ("console.listen", *a)));
+    tcp.extend(config.portals.listen.iter().map(|a| ("portals.listen", *a)));
     for (transport, sockets) in [("UDP", udp), ("TCP", tcp)] {
         for (i, (setting, address)) in sockets.iter().enumerate() {
             for (other, earlier) in &sockets[..i] {

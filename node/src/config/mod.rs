@@ -30,7 +30,7 @@ use std::{
 pub use backup::{Backup, BackupPlace, Bucket};
 pub use mistake::ConfigError;
 use mistake::Mistake;
-pub use web::{AccountBinding, Acme, Console, Https, Metrics, OwnCertificate, certificate_name};
+pub use web::{AccountBinding, Acme, Console, Https, Metrics, OwnCertificate, Portals, certificate_name};
 
 /// The configuration file, unless `--config` or `QUORATE_CONFIG` names another.
 pub const DEFAULT_FILE: &str = "/etc/quorate/quorate.toml";
@@ -49,6 +49,7 @@ pub struct Config {
     pub radius: Radius,
     pub https: Https,
     pub console: Console,
+    pub portals: Portals,
     pub metrics: Metrics,
     pub acme: Option<Acme>,
     pub cluster: Cluster,

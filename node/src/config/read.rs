@@ -13,11 +13,12 @@ use super::{
     check,
     mistake::Mistakes,
     section::{Lines, Section, check_sections},
-    web::{Metrics, proxies, read_acme, read_console, read_https, read_metrics},
+    web::{Metrics, Portals, proxies, read_acme, read_console, read_https, read_metrics, read_portals},
 };
 
-const SECTIONS: [&str; 12] = [
-    "node", "radius", "https", "console", "metrics", "acme", "cluster", "key", "api", "log", "limits", "backup",
+const SECTIONS: [&str; 13] = [
+    "node", "radius", "https", "console", "portals", "metrics", "acme", "cluster", "key", "api", "log", "limits",
+    "backup",
 ];
 
 /// Sections that may occur several times.
@@ -75,6 +76,10 @@ fn read_sections<'t>(document: &DeTable<'t>, config: &mut Config, mistakes: &mut
     read_https(
         Section::open(document, "https", &mut lines, mistakes),
         &mut config.https,
+    );
+    read_portals(
+        Section::open(document, "portals", &mut lines, mistakes),
+        &mut config.portals,
     );
     read_console(
         Section::open(document, "console", &mut lines, mistakes),
@@ -441,6 +446,7 @@ impl Config {
                 ..Https::default()
             },
             console: Console::default(),
+            portals: Portals::default(),
             metrics: Metrics::default(),
             acme: None,
             cluster: Cluster {

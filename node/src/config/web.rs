@@ -1,4 +1,4 @@
-//! `[https]`, `[console]`, `[metrics]` and `[acme]`: where the node serves and whom, and with which certificate.
+//! `[https]`, `[console]`, `[portals]`, `[metrics]`, `[acme]`: where the node serves whom, with which certificate.
 
 use std::net::{IpAddr, SocketAddr};
 use std::path::PathBuf;
@@ -36,6 +36,15 @@ pub struct Console {
     pub listen: Vec<SocketAddr>,
     /// The networks of its users; empty for all.
     pub networks: Vec<Cidr>,
+}
+
+/// `[portals]`: what portals need on this machine.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct Portals {
+    /// Further addresses, at which there is neither console nor administrative API, whatever host a request names.
+    pub listen: Vec<SocketAddr>,
+    /// The places of addresses in the MaxMind DB format, instead of the built-in countries.
+    pub geo_file: Option<PathBuf>,
 }
 
 /// `[metrics]`: who can read `/metrics`.
@@ -123,6 +132,12 @@ fn networks(section: &mut Section<'_, '_>, key: &'static str) -> Vec<Cidr> {
 pub(super) fn read_console(mut section: Section<'_, '_>, console: &mut Console) {
     console.listen = section.addresses("listen", "10.0.0.1:8443").unwrap_or_default();
     console.networks = networks(&mut section, "networks");
+    section.close();
+}
+
+pub(super) fn read_portals(mut section: Section<'_, '_>, portals: &mut Portals) {
+    portals.listen = section.addresses("listen", "192.0.2.1:443").unwrap_or_default();
+    portals.geo_file = section.path("geo_file", "/var/lib/GeoIP/GeoLite2-City.mmdb");
     section.close();
 }
 

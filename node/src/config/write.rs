@@ -4,7 +4,7 @@ use std::{fmt::Display, path::Path};
 
 use quorate_alerts::{Rule, syslog::ServerSettings};
 
-use super::{Acme, Backup, BackupPlace, Config, Console, KeySource, Metrics};
+use super::{Acme, Backup, BackupPlace, Config, Console, KeySource, Metrics, Portals};
 
 impl Config {
     /// Every setting with its value; reading the text returns the same settings.
@@ -97,6 +97,13 @@ fn web(out: &mut String, config: &Config) {
         section(out, "console");
         list(out, "listen", &config.console.listen);
         list(out, "networks", &config.console.networks);
+    }
+    if config.portals != Portals::default() {
+        section(out, "portals");
+        list(out, "listen", &config.portals.listen);
+        if let Some(file) = &config.portals.geo_file {
+            path(out, "geo_file", file);
+        }
     }
     if config.metrics != Metrics::default() {
         section(out, "metrics");

@@ -68,7 +68,7 @@ impl Tally {
     fn add(&mut self, record: &AuditRecord) {
         match &record.entry {
             Entry::Login(login) => self.add_login(record.at_ms, login),
-            Entry::RejectsSummarized(summary) => {
+            Entry::RejectsSummarized(summary) if summary.refused_place.is_none() => {
                 self.count(record.at_ms, summary.client, Ending::Summarized, summary.rejects);
             }
             _ => {}

@@ -34,7 +34,7 @@ use crate::admin::{
     drain, exports, gateways, helpdesk, imports, join_tokens, logins, pending, plans, policy, replies, restart_turn,
     roles, rules, statistics, texts, tokens, upgrade, users, vitals,
 };
-use crate::admin::{portals, records};
+use crate::admin::{portal_profiles, portals, records};
 use crate::call::{self, Answer, Call, OpenCall};
 use crate::failure::Failure;
 use crate::site::Site;
@@ -196,6 +196,7 @@ fn administrators() -> Table {
         .at(ReadConfiguration, SHOW_GEO_PROFILE, records::show::<GeoProfileId>)
         .at(ManageApplications, CHANGE_GEO_PROFILE, records::change::<GeoProfileId>)
         .at(ManageApplications, DELETE_GEO_PROFILE, records::delete::<GeoProfileId>)
+        .at(ReadConfiguration, TEST_GEO_PROFILE, portal_profiles::test)
         .at(ManageApplications, DISABLE_GEO_PROFILE, records::disable::<GeoProfileId>)
         .at(ManageApplications, ENABLE_GEO_PROFILE, records::enable::<GeoProfileId>)
         .at(ReadConfiguration, LIST_SYSLOG_PROFILES, records::list::<SyslogProfileId>)

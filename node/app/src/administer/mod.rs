@@ -13,6 +13,7 @@
 //! ([`Administrator::authenticate_bearer`]).
 
 mod access;
+mod admission;
 mod appearance;
 mod applications;
 mod authority;
@@ -105,6 +106,7 @@ pub use self::users::{NewUser, UserChange};
 use crate::courier::Courier;
 use crate::hash_queue::HashQueue;
 use crate::ports::{Clock, Deps, Directories, Entropy, Notifier, Replica, random, random_id};
+pub use admission::Admission;
 pub use records::Administered;
 
 /// The use cases of administrators.
@@ -119,6 +121,8 @@ pub struct Administrator {
     notifier: Arc<dyn Notifier>,
     node: NodeId,
     courier: Courier,
+    geography: Arc<crate::Geography>,
+    refusals: Arc<admission::Refusals>,
     /// How long changes wait for confirmation before they are undone; `None` if they are permanent at once.
     within_ms: Option<u64>,
     /// What to do with changes that would lock out users.
@@ -140,6 +144,8 @@ impl Administrator {
             directories: deps.directories,
             notifier: deps.notifier,
             node: deps.node,
+            geography: Arc::default(),
+            refusals: Arc::default(),
             within_ms: None,
             care: Care::default(),
         }

@@ -70,7 +70,8 @@ impl AuditFilter {
             .is_none_or(|id| encoded.windows(id.len()).any(|bytes| bytes[0] == id[0] && *bytes == id))
     }
 
-    pub(super) fn matches(&self, record: &AuditRecord) -> bool {
+    #[must_use]
+    pub fn matches(&self, record: &AuditRecord) -> bool {
         let wanted = |wish: Option<bool>| wish.unwrap_or(true);
         let entry = &record.entry;
         wanted(self.since_ms.map(|since_ms| record.at_ms >= since_ms))

@@ -34,6 +34,7 @@ pub(super) fn summary(n: u64) -> Command {
         from_ms: 0,
         to_ms: 0,
         rejects: 1 + n,
+        refused_place: None,
     })
 }
 

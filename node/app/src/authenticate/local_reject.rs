@@ -117,6 +117,7 @@ impl Authenticator {
             from_ms: rejects.from_ms,
             to_ms: rejects.to_ms,
             rejects: rejects.rejects,
+            refused_place: None,
         })
     }
 }

@@ -35,6 +35,11 @@ pub(super) fn of(visit: &Visit) -> Vec<(Option<Text>, Vec<Item>)> {
             item(t("CAPTCHA"),         "/captchas",     "lock",     ReadConfiguration),
             item(t("Pending changes"), "/pending",      "clock",    ReadConfiguration),
         ]),
+        (Some(t("Self-service")), vec![
+            item(t("Portals"),         "/portals",      "phone",    ReadConfiguration),
+            item(t("Geographic profiles"), "/geo-profiles", "globe", ReadConfiguration),
+            item(t("Syslog profiles"), "/syslog-profiles", "list",  ReadConfiguration),
+        ]),
         (Some(t("Connections")), vec![
             item(t("Directories"),     "/directories",  "book",     ReadConfiguration),
             item(t("Gateways"),        "/gateways",     "mail",     ReadConfiguration),

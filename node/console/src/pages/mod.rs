@@ -29,6 +29,7 @@ pub(crate) mod passkeys;
 pub(crate) mod pending;
 pub(crate) mod person;
 pub(crate) mod policy;
+pub(crate) mod portals;
 pub(crate) mod reply_rules;
 mod reports;
 pub(crate) mod rules;
@@ -57,6 +58,7 @@ pub(crate) fn routes() -> Routes {
     routes = gateways::routes(routes);
     routes = pending::routes(routes);
     routes = policy::routes(routes);
+    routes = portals::routes(routes);
     routes = reply_rules::routes(routes);
     routes = captchas::routes(routes);
     routes = crate::captcha::routes(routes);

@@ -247,6 +247,7 @@ impl Entry {
                 Verdict::Accept => "login_accepted",
                 Verdict::Reject(_) => "login_rejected",
             },
+            Entry::RejectsSummarized(rejects) if rejects.refused_place.is_some() => "visitor_refused",
             Entry::RejectsSummarized(_) => "rejects_summarized",
             Entry::Changed(change) => change.kind.label(),
             Entry::Founded { .. } => "cluster_founded",
@@ -355,6 +356,10 @@ pub struct RejectsEntry {
     /// How many there were.
     #[n(5)]
     pub rejects: u64,
+    /// Set if this is no login, but a visitor whom a portal's geographic profile has refused: the country or region,
+    /// or empty if that is unknown.
+    #[n(6)]
+    pub refused_place: Option<Box<str>>,
 }
 
 /// One administrative change.

@@ -251,6 +251,7 @@ impl Command {
 Command::SpendJoinToken(SpendJoinToken { witness: true, .. }) | Command::ReplaceDeadNode(_) => Level::SECOND,
             Command::AdministerAuthority(_) => Level::SECOND,
             Command::TryChange(attempt) => attempt.change.required_level(),
+            Command::SummarizeRejects(summary) if summary.refused_place.is_some() => Level::SECOND,
             Command::DeleteJoinToken(_) => Level::SECOND,
             Command::ConsumeCode(consume) => consume.required_level(),
             Command::AcceptSingleFactor(accept) => accept.judged.required_level(),

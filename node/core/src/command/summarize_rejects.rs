@@ -39,6 +39,10 @@ pub struct SummarizeRejects {
     /// How many there were.
     #[n(6)]
     pub rejects: u64,
+    /// Set if this is no login, but a visitor whom a portal's geographic profile has refused: the country or region,
+    /// or empty if that is unknown.
+    #[n(7)]
+    pub refused_place: Option<Box<str>>,
 }
 
 impl SummarizeRejects {
@@ -59,6 +63,7 @@ impl SummarizeRejects {
             from_ms: self.from_ms,
             to_ms: self.to_ms,
             rejects: self.rejects,
+            refused_place: self.refused_place.clone(),
         };
         let answered = Event::RequestAnswered {
             request: self.request,

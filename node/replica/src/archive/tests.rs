@@ -50,6 +50,7 @@ impl History {
                 from_ms: 0,
                 to_ms: 0,
                 rejects: n,
+                refused_place: None,
             }));
         }
         history
@@ -264,6 +265,7 @@ async fn damage_and_forgery_that_nobody_reads_are_found_after_a_start() {
             from_ms: 0,
             to_ms: 0,
             rejects: 1,
+            refused_place: None,
         }));
         while another.segments.is_empty() {
             let n = another.state.audit().next_seq();
@@ -275,6 +277,7 @@ async fn damage_and_forgery_that_nobody_reads_are_found_after_a_start() {
                 from_ms: 0,
                 to_ms: 0,
                 rejects: n,
+                refused_place: None,
             }));
         }
         another

@@ -260,7 +260,7 @@ impl Watch {
             "alert"
         );
         let record = alert.to_record();
-        for server in self.deps.syslog.all() {
+        for server in self.deps.syslog.for_alerts() {
             server.offer(&record);
         }
         let alert = Arc::new(alert);

@@ -36,7 +36,14 @@ pub(super) struct Http {
 
 impl Http {
     pub(super) async fn start(config: &Config, web: Web, tls: ServerConfig, stop: &Stop) -> Result<Http, BootError> {
-        let mut tasks = listen(config, web.entrance(), web.entrance_without_api(), tls, stop).await?;
+        let mut tasks = listen(config, web.entrance(), web.entrance_without_api(), tls.clone(), stop).await?;
+        for address in &config.portals.listen {
+            let entrance = web
+                .entrance_without_api()
+                .without_pages()
+                .behind(config.https.proxies.clone());
+            tasks.spawn(entrance.serve_tls(bind_tls(*address).await?, Arc::new(tls.clone()), stop.clone()));
+        }
         if let Some(folder) = config.api.socket.parent() {
             std::fs::create_dir_all(folder).map_err(BootError::file("create", folder))?;
         }
@@ -117,7 +124,7 @@ pub(super) fn tls(
     };
     // A witness must not hold a key for the name under which people log in.
     if !super::is_witness(stack.data_dir.root()) {
-        acme::start(config, stack, &shelf, background);
+        acme::start(config, stack, administrator, &shelf, background);
     }
     Ok(changing_tls_config(shelf)?)
 }

@@ -17,8 +17,8 @@ pub struct Shelf {
     /// From files or from the cluster's CA.
     pub usual: RwLock<Pair>,
     /// From ACME, for clients that ask for one of its names. The others address this node directly, and know only the
-    /// cluster's CA.
-    pub ordered: RwLock<Option<Pair>>,
+    /// cluster's CA. The key is the host of a portal, or none for the configured names.
+    pub ordered: RwLock<BTreeMap<Option<String>, Pair>>,
     /// What an ACME server must see for each name, and until when.
     pub proofs: RwLock<BTreeMap<String, (Arc<CertifiedKey>, Instant)>>,
 }
@@ -48,9 +48,10 @@ impl ResolvesServerCert for Shelf {
             let (proof, until) = self.proofs.read().get(name)?.clone();
             return (Instant::now() < until).then_some(proof);
         }
-        match &*self.ordered.read() {
-            Some(ordered) if ordered.has_name(name) => Some(ordered.signer.clone()),
-            _ => Some(self.usual.read().signer.clone()),
+        // A portal's own comes first: the other may still have the name, but is no longer renewed for it.
+        match self.ordered.read().values().rfind(|ordered| ordered.has_name(name)) {
+            Some(ordered) => Some(ordered.signer.clone()),
+            None => Some(self.usual.read().signer.clone()),
         }
     }
 }

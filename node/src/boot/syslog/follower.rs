@@ -5,13 +5,13 @@ use std::time::Duration;
 
 use quorate_alerts::syslog::{Kind, Record, Server};
 use quorate_app::{AuditError, AuditFilter, AuditPage, AuditQuery, AuditReader, Order, Replica};
-use quorate_core::NodeId;
 use quorate_core::audit::{AuditRecord, Entry};
+use quorate_core::{NodeId, SyslogProfileId};
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep, timeout};
 
 use super::position::{Position, Start};
-use super::{Deps, PAUSE, TAKEN_OVER, shape};
+use super::{Deps, PAUSE, TAKEN_OVER, profiles, shape};
 
 /// How long to wait for new records. This is also about how often the position is saved.
 const FOLLOW_TIMEOUT: Duration = Duration::from_secs(2);
@@ -32,16 +32,24 @@ pub struct Follower {
     node: NodeId,
     server: Arc<Server>,
     position: Position,
+    /// Only the records of portals with this profile are sent; none for all.
+    profile: Option<SyslogProfileId>,
     /// The first record that has not been processed.
     next: u64,
 }
 
 impl Follower {
-    pub fn new(deps: &Deps, server: Arc<Server>, mut position: Position) -> Self {
-        let now = deps.replica.state().audit().next_seq();
+    /// Without a stored position, it begins with the record `since`.
+    pub fn new(
+        deps: &Deps,
+        server: Arc<Server>,
+        mut position: Position,
+        since: u64,
+        profile: Option<SyslogProfileId>,
+    ) -> Self {
         let next = match position.read() {
             Start::From(next) => next,
-            Start::New => now,
+            Start::New => since,
         };
         Follower {
             reader: deps.reader.clone(),
@@ -49,6 +57,7 @@ impl Follower {
             node: deps.node,
             server,
             position,
+            profile,
             next,
         }
     }
@@ -121,10 +130,17 @@ impl Follower {
                     "cannot read the last records of a removed node; they are not sent to syslog"
                 );
             }
-            self.offer(&self.shape(&record)).await;
+            if self.wants(&record) {
+                self.offer(&self.shape(&record)).await;
+            }
             self.next = record.seq + 1;
         }
         self.next = self.next.max(page.left.start);
+    }
+
+    fn wants(&self, record: &AuditRecord) -> bool {
+        self.profile
+            .is_none_or(|profile| profiles::concerns(&self.replica.state(), profile, record))
     }
 
     async fn offer(&self, record: &Record) {
@@ -151,7 +167,9 @@ impl Follower {
         let page = self.reader.list(query).await?;
         tracing::info!(%gone, records = page.records.len(), "sending the last records of a removed node to syslog");
         for record in page.records.iter().rev() {
-            self.offer(&shape::on_behalf_of(self.shape(record), gone)).await;
+            if self.wants(record) {
+                self.offer(&shape::on_behalf_of(self.shape(record), gone)).await;
+            }
         }
         Ok(())
     }

@@ -6,7 +6,7 @@ use std::sync::atomic::Ordering;
 use prometheus::{IntCounterVec, IntGaugeVec, Opts, Registry};
 use quorate_app::Replica;
 
-use super::Servers;
+use super::{Followed, Servers};
 
 /// Updated just before each scrape.
 pub struct Gauges {
@@ -73,20 +73,22 @@ impl Gauges {
     /// Updates the metrics from every server's status.
     pub fn refresh(&self) {
         let records = self.replica.state().audit().next_seq();
-        for (server, reached) in self.servers.0.lock().iter() {
+        for Followed {
+            name, server, reached, ..
+        } in self.servers.0.lock().iter()
+        {
             let status = server.status();
-            let label = format!("{}://{}", status.transport, status.address);
             let behind = records.saturating_sub(reached.load(Ordering::Relaxed));
             let set = |family: &IntGaugeVec, value: u64| {
                 family
-                    .with_label_values(&[&label])
+                    .with_label_values(&[name])
                     .set(i64::try_from(value).unwrap_or(i64::MAX));
             };
             set(&self.connected, u64::from(status.connected));
             set(&self.queued, status.queued);
             set(&self.behind, behind);
             let grow = |family: &IntCounterVec, value: u64| {
-                let counter = family.with_label_values(&[&label]);
+                let counter = family.with_label_values(&[name]);
                 counter.inc_by(value.saturating_sub(counter.get()));
             };
             grow(&self.sent, status.sent);

@@ -18,6 +18,7 @@
 mod follower;
 mod metrics;
 mod position;
+mod profiles;
 mod shape;
 
 use std::path::{Path, PathBuf};
@@ -29,13 +30,14 @@ use parking_lot::Mutex;
 use quorate_alerts::Dice;
 use quorate_alerts::syslog::{Origin, Server, ServerSettings};
 use quorate_app::{AuditReader, Entropy as _, Replica};
-use quorate_core::NodeId;
+use quorate_core::{NodeId, SyslogProfileId};
 use tokio::sync::watch;
 use tokio::task::JoinSet;
 
 use self::follower::Follower;
 use self::metrics::Gauges;
 use self::position::Position;
+use self::profiles::Profiles;
 use super::BootError;
 use super::system::SystemEntropy;
 
@@ -44,6 +46,7 @@ use super::system::SystemEntropy;
 const TAKEN_OVER: usize = 1_000;
 
 /// What the followers need.
+#[derive(Clone)]
 pub struct Deps {
     pub reader: AuditReader,
     pub replica: Arc<dyn Replica>,
@@ -53,16 +56,44 @@ pub struct Deps {
     pub name: String,
 }
 
+impl Deps {
+    fn origin(&self) -> Origin {
+        Origin {
+            host: self.name.clone(),
+            process: std::process::id(),
+        }
+    }
+}
+
 /// The servers that are configured now.
 #[derive(Clone, Default)]
 pub struct Servers(Arc<Mutex<Vec<Followed>>>);
 
 /// A server, and the position that it has reached.
-type Followed = (Arc<Server>, Arc<AtomicU64>);
+struct Followed {
+    name: String,
+    server: Arc<Server>,
+    reached: Arc<AtomicU64>,
+    profile: Option<SyslogProfileId>,
+}
 
 impl Servers {
-    pub fn all(&self) -> Vec<Arc<Server>> {
-        self.0.lock().iter().map(|(server, _)| server.clone()).collect()
+    /// Each with its name.
+    pub fn all(&self) -> Vec<(String, Arc<Server>)> {
+        self.0
+            .lock()
+            .iter()
+            .map(|one| (one.name.clone(), one.server.clone()))
+            .collect()
+    }
+
+    /// Those of the configuration file, without those of profiles.
+    pub fn for_alerts(&self) -> Vec<Arc<Server>> {
+        let all = self.0.lock();
+        all.iter()
+            .filter(|one| one.profile.is_none())
+            .map(|one| one.server.clone())
+            .collect()
     }
 }
 
@@ -115,12 +146,8 @@ impl Reporting {
     }
 
     fn connect(&self, settings: &[ServerSettings]) -> Result<Vec<Server>, BootError> {
-        let origin = Origin {
-            host: self.deps.name.clone(),
-            process: std::process::id(),
-        };
         let start = |settings: &ServerSettings| {
-            Server::start(settings.clone(), origin.clone(), dice())
+            Server::start(settings.clone(), self.deps.origin(), dice())
                 .map_err(|error| BootError::Refused(error.to_string()))
         };
         settings.iter().map(start).collect()
@@ -129,13 +156,26 @@ impl Reporting {
     fn follow(&mut self, settings: &[ServerSettings], connected: Vec<Server>) {
         self.stop.send_replace(false);
         let mut servers = Vec::new();
+        let since = self.deps.replica.state().audit().next_seq();
         for (settings, server) in settings.iter().zip(connected) {
             let (server, position) = (Arc::new(server), Position::of(&self.folder, settings));
-            servers.push((server.clone(), position.reached.clone()));
+            servers.push(Followed {
+                name: format!("{}://{}", settings.transport.label(), settings.address),
+                server: server.clone(),
+                reached: position.reached.clone(),
+                profile: None,
+            });
             self.followers
-                .spawn(Follower::new(&self.deps, server, position).run(self.stop.subscribe()));
+                .spawn(Follower::new(&self.deps, server, position, since, None).run(self.stop.subscribe()));
         }
         *self.servers.0.lock() = servers;
+        let profiles = Profiles {
+            deps: self.deps.clone(),
+            folder: self.folder.clone(),
+            servers: self.servers(),
+            gauges: self.gauges(),
+        };
+        self.followers.spawn(profiles.run(self.stop.subscribe()));
     }
 
     /// The servers, so that alerts can be sent to them, too.

@@ -31,7 +31,11 @@ pub enum Start {
 impl Position {
     /// The position of this server, stored in the data directory `folder`.
     pub fn of(folder: &Path, settings: &ServerSettings) -> Position {
-        let server = format!("{} {}", settings.transport.label(), settings.address);
+        Self::named(folder, format!("{} {}", settings.transport.label(), settings.address))
+    }
+
+    /// The position that is stored under this name.
+    pub fn named(folder: &Path, server: String) -> Position {
         // An address consists of letters, digits, and the punctuation of IPv6 and ports.
         let name: String = server
             .chars()

@@ -5,7 +5,7 @@ use quorate_core::audit::{AuditRecord, Entry};
 use quorate_core::{NodeId, PhoneAnswer, Reason, State, Verdict};
 
 /// Further fields of the API, the most important first.
-const DETAILS: [&str; 33] = [
+const DETAILS: &[&str] = &[
     "method",
     "rule",
     "application",
@@ -26,6 +26,7 @@ const DETAILS: [&str; 33] = [
     "gone",
     "successor",
     "rejects",
+    "place",
     "from_ms",
     "to_ms",
     "calling_station_id",
@@ -54,7 +55,7 @@ pub fn record(state: &State, stored: &AuditRecord) -> Record {
     fact("node", told.node.map(|node| node.to_string()));
     fact("actor", told.actor.clone());
     fact("actor_name", told.actor_name.clone());
-    for name in DETAILS {
+    for &name in DETAILS {
         fact(name, told.details.get(name).cloned());
     }
     Record {

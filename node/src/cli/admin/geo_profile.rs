@@ -1,14 +1,14 @@
 //! `quorate geo-profile`: from where portals may be entered.
 
 use clap::{Args, Subcommand};
-use quorate_api::{GeoProfile, GeoProfileSettings, endpoints};
+use quorate_api::{Admission, GeoProfile, GeoProfileSettings, TestGeoProfile, endpoints};
 
 use crate::cli::{
     Context,
     admin::{self, Listing},
     api::Connection,
     exit::Done,
-    output::{Table, enabled, facts},
+    output::{Table, enabled, facts, yes_no},
 };
 
 /// Manage geographic profiles: from where portals may be entered
@@ -16,10 +16,13 @@ use crate::cli::{
 #[command(after_help = "\
 The narrowest area that contains an address decides: a network, then a region,
 then a country. Private addresses are in no country, so allow them by network.
+Countries are built in (IP Geolocation by DB-IP, https://db-ip.com); regions
+need geo_file in [portals].
 
 Examples:
   quorate geo-profile create alps --allow DE,AT,CH,10.0.0.0/8
   quorate geo-profile change alps --deny 10.66.0.0/16
+  quorate geo-profile test alps 192.0.2.1
   quorate portal change staff --geo-profile alps")]
 pub struct GeoProfileCommand {
     #[command(flatten)]
@@ -48,6 +51,8 @@ enum Action {
         #[command(flatten)]
         settings: Settings,
     },
+    /// Say whether an address may enter, and why
+    Test { profile: String, address: String },
     /// Delete a geographic profile
     Delete { profile: String },
     /// Disable a geographic profile; it lets no one in
@@ -77,6 +82,12 @@ impl GeoProfileCommand {
             Action::List(listing) => {
                 let endpoint = (endpoints::LIST_GEO_PROFILES, &[][..]);
                 return listing.show(&api, context, endpoint, table).await;
+            }
+            Action::Test { profile, address } => {
+                let test = TestGeoProfile { address };
+                let found = api.tell(endpoints::TEST_GEO_PROFILE, &[&profile], &test).await?;
+                context.format.show(&found, admission);
+                return Ok(());
             }
             Action::Delete { profile } => {
                 api.order(endpoints::DELETE_GEO_PROFILE, &[&profile]).await?;
@@ -113,6 +124,14 @@ impl Settings {
             allow_others: self.allow_others,
         }
     }
+}
+
+fn admission(found: &Admission) -> String {
+    facts(&[
+        ("may enter", yes_no(found.allowed)),
+        ("place", found.place.as_deref().unwrap_or("unknown").to_owned()),
+        ("decided by", found.area.as_deref().unwrap_or("no entry").to_owned()),
+    ])
 }
 
 fn table(profiles: &[GeoProfile]) -> (Table, &'static str) {

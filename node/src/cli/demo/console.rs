@@ -1,9 +1,9 @@
-//! The way into the demo's console: an administrator, a link, and two logins to look at.
+//! The way into the demo's console: an administrator, a link, and two logins to look at. Its portal, too.
 
 use std::{net::SocketAddr, time::Duration};
 
 use data_encoding::BASE32_NOPAD;
-use quorate_api::{ChangeConsole, Role, endpoints};
+use quorate_api::{ChangeConsole, PortalSettings, Role, endpoints};
 use quorate_core::{OtpAlgorithm, otp};
 use quorate_nas::Request;
 use tokio::{net::UdpSocket, time::timeout};
@@ -20,6 +20,9 @@ use crate::cli::{
 
 /// Has the password and the seed of the demo's user.
 pub const ADMINISTRATOR: &str = "demo-admin";
+
+/// Has the password of the demo's user, and no factor yet.
+pub const NEWCOMER: &str = "demo-new";
 
 /// Logs in by itself, so that the codes of the demo's user stay unused.
 const GUEST: &str = "demo-guest";
@@ -46,6 +49,21 @@ pub async fn link(api: &Api, plan: &Plan) -> Done<String> {
     }
     let link = api.ask(endpoints::CREATE_SIGN_IN_LINK, &[ADMINISTRATOR]).await?;
     Ok(link.url.expose().to_owned())
+}
+
+/// The address of the portal, which is created unless there is one. Browsers find names below `localhost` without DNS.
+pub async fn portal(api: &Api, plan: &Plan) -> Done<String> {
+    if let Some(portal) = api.list(endpoints::LIST_PORTALS, &[], 1).await?.0.pop() {
+        return Ok(portal.url);
+    }
+    let settings = PortalSettings {
+        name: Some("demo-portal".to_owned()),
+        url: Some(format!("https://portal.localhost:{}", plan.nodes[0].https.port())),
+        own_addresses: Some(vec!["sms".to_owned(), "email".to_owned()]),
+        ..PortalSettings::default()
+    };
+    content::newcomer(api, plan, NEWCOMER, "Demo Newcomer", None).await?;
+    Ok(api.tell(endpoints::CREATE_PORTAL, &[], &settings).await?.url)
 }
 
 /// One node accepts it, and the next one rejects it.

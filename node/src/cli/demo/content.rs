@@ -71,6 +71,12 @@ fn client(plan: &Plan, name: &str, network: &str, modes: Modes) -> ClientSetting
 
 /// Creates a user with the demo's password and seed.
 pub async fn person(api: &Api, plan: &Plan, name: &str, display_name: &str, role: Option<Role>) -> Done {
+    newcomer(api, plan, name, display_name, role).await?;
+    token(api, plan, name).await
+}
+
+/// Creates a user with the demo's password alone.
+pub async fn newcomer(api: &Api, plan: &Plan, name: &str, display_name: &str, role: Option<Role>) -> Done {
     let user = CreateUser {
         name: name.to_owned(),
         display_name: display_name.to_owned(),
@@ -78,8 +84,7 @@ pub async fn person(api: &Api, plan: &Plan, name: &str, display_name: &str, role
         role,
         must_change_password: false,
     };
-    make(api, endpoints::CREATE_USER, &[], &user).await?;
-    token(api, plan, name).await
+    make(api, endpoints::CREATE_USER, &[], &user).await
 }
 
 /// Token names need not be unique, so a repeated start checks whether the user has a token.

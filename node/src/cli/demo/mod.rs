@@ -85,8 +85,8 @@ impl Demo {
             }
         };
         let result = match raised {
-            Ok((status, link)) => {
-                present(context.format, &home, &plan, &children, &status, link.as_deref());
+            Ok((status, links)) => {
+                present(context.format, &home, &plan, &children, &status, &links);
                 supervise(&plan, &home, &mut children, &mut stop).await
             }
             Err(failure) => Err(failure),
@@ -102,7 +102,7 @@ async fn bring_up(
     plan: &mut Plan,
     children: &mut Children,
     users: u32,
-) -> Done<(ClusterStatus, Option<String>)> {
+) -> Done<(ClusterStatus, report::Links)> {
     plan.ports_are_free().await?;
     for index in 0..plan.nodes.len() {
         home.write_settings(plan, index)?;
@@ -127,8 +127,14 @@ async fn bring_up(
     content::create(&api, home, plan).await?;
     crowd::create(&api, home, plan, users).await?;
     // The nodes are of use without it, and whoever tries the demo may have removed its administrator.
-    let link = console::link(&api, plan).await.map_err(|failure| failure.report()).ok();
-    Ok((status, link))
+    let links = report::Links {
+        portal: console::portal(&api, plan)
+            .await
+            .map_err(|failure| failure.report())
+            .ok(),
+        console: console::link(&api, plan).await.map_err(|failure| failure.report()).ok(),
+    };
+    Ok((status, links))
 }
 
 async fn create_cluster(home: &Home, plan: &mut Plan, children: &mut Children) -> Done {
@@ -220,10 +226,17 @@ async fn all_vote(home: &Home, plan: &Plan, children: &mut Children) -> Done<Clu
     }
 }
 
-fn present(format: Format, home: &Home, plan: &Plan, children: &Children, status: &ClusterStatus, link: Option<&str>) {
+fn present(
+    format: Format,
+    home: &Home,
+    plan: &Plan,
+    children: &Children,
+    status: &ClusterStatus,
+    links: &report::Links,
+) {
     match format {
-        Format::Json => say(report::json_line(home, plan, children, status, link)),
-        Format::Text => say(report::text(home, plan, children, status, link)),
+        Format::Json => say(report::json_line(home, plan, children, status, links)),
+        Format::Text => say(report::text(home, plan, children, status, links)),
     }
 }
 

@@ -8,7 +8,7 @@ use serde::Serialize;
 
 use super::{
     children::Children,
-    console::ADMINISTRATOR,
+    console::{ADMINISTRATOR, NEWCOMER},
     content::{BOTH_STEPS_FROM, PASSCODE_FROM},
     leader_index,
     plan::{Home, Plan},
@@ -16,12 +16,21 @@ use super::{
 };
 use crate::cli::{otpauth, output::Table, terminal};
 
+/// What to open in a browser, as far as it could be prepared.
+pub struct Links {
+    pub console: Option<String>,
+    pub portal: Option<String>,
+}
+
 /// The output of `--json`. Scripts rely on these names.
 #[derive(Serialize)]
 struct Line<'a> {
     nodes: Vec<Node>,
     /// A one-time sign-in link.
     console: Option<&'a str>,
+    portal: Option<&'a str>,
+    /// A user who has `password` and no factor.
+    newcomer: &'static str,
     secret: &'a str,
     user: &'a str,
     password: &'a str,
@@ -49,10 +58,12 @@ struct Node {
     config: String,
 }
 
-pub fn json_line(home: &Home, plan: &Plan, children: &Children, status: &ClusterStatus, link: Option<&str>) -> String {
+pub fn json_line(home: &Home, plan: &Plan, children: &Children, status: &ClusterStatus, links: &Links) -> String {
     let line = Line {
         nodes: nodes(home, plan, children, status),
-        console: link,
+        console: links.console.as_deref(),
+        portal: links.portal.as_deref(),
+        newcomer: NEWCOMER,
         secret: &plan.secret,
         user: &plan.user,
         password: &plan.password,
@@ -88,7 +99,7 @@ fn nodes(home: &Home, plan: &Plan, children: &Children, status: &ClusterStatus) 
     plan.nodes.iter().enumerate().map(node).collect()
 }
 
-pub fn text(home: &Home, plan: &Plan, children: &Children, status: &ClusterStatus, link: Option<&str>) -> String {
+pub fn text(home: &Home, plan: &Plan, children: &Children, status: &ClusterStatus, links: &Links) -> String {
     let nodes = nodes(home, plan, children, status);
     let quorate = program(children.exe());
     let uri = otpauth::uri(&plan.user, &plan.seed_base32);
@@ -114,7 +125,16 @@ pub fn text(home: &Home, plan: &Plan, children: &Children, status: &ClusterStatu
             home.users_file().display()
         );
     }
-    if let Some(link) = link {
+    if let Some(portal) = &links.portal {
+        out += &format!(
+            "
+See what users see. Sign in as {}, or as {NEWCOMER} to enrol a first factor:
+  {portal}
+",
+            plan.user
+        );
+    }
+    if let Some(link) = &links.console {
         out += &format!(
             "
 Open the console. Your browser will warn about the demo's own certificate:

@@ -47,6 +47,7 @@ pub fn summary(client: u64, rejects: u64) -> Entry {
         from_ms: 0,
         to_ms: 0,
         rejects,
+        refused_place: None,
     })
 }
 

@@ -27,7 +27,7 @@ mod password_rules;
 pub(crate) mod pending;
 pub(crate) mod plans;
 pub(crate) mod policy;
-mod portal_profiles;
+pub(crate) mod portal_profiles;
 pub(crate) mod portals;
 mod read;
 pub(crate) mod records;

@@ -1,14 +1,28 @@
 //! The geographic and syslog profiles of portals.
 
-use quorate_api::{GeoProfile, GeoProfileSettings, SyslogProfile, SyslogProfileSettings};
-use quorate_app::Draft;
+use quorate_api::{Admission, GeoProfile, GeoProfileSettings, SyslogProfile, SyslogProfileSettings, TestGeoProfile};
+use quorate_app::{Draft, Geography};
 use quorate_core::{Area, GeoProfileId, State, SyslogProfileId, SyslogTransport};
 use rustls::RootCertStore;
 use rustls::pki_types::{CertificateDer, pem::PemObject};
 
 use super::read::set;
 use super::records::Shaped;
+use crate::call::{Answer, Call, Reply};
+use crate::failure::Failure;
 use crate::site::Site;
+
+pub(crate) async fn test(call: Call<TestGeoProfile>) -> Answer<Admission> {
+    let administrator = &call.site.administrator;
+    let profile = administrator.find_record::<GeoProfileId>(call.name())?;
+    let unreadable = |_| Failure::field("address", "is not valid", "use an IPv4 or IPv6 address");
+    let found = administrator.admission(&profile, call.body.address.parse().map_err(unreadable)?);
+    Ok(Reply::plain(Admission {
+        allowed: found.is_allowed,
+        place: found.place.map(|place| place.to_string()),
+        area: found.area.map(|area| area.to_string()),
+    }))
+}
 
 impl Shaped for GeoProfileId {
     type Asked = GeoProfileSettings;
@@ -20,8 +34,8 @@ impl Shaped for GeoProfileId {
             let mut areas = Vec::new();
             for (place, text) in texts.iter().enumerate() {
                 match text.parse::<Area>() {
-                    Ok(area) => areas.push(area),
-                    Err(_) => errors.add(
+                    Ok(area) if Geography::knows(&area) => areas.push(area),
+                    _ => errors.add(
                         format!("{field}[{place}]"),
                         "is not a country, region or network",
                         "write it like DE, GB, US-CA or 192.0.2.0/24",

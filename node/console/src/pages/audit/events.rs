@@ -160,6 +160,9 @@ fn note(state: &State, entry: &Entry) -> Option<Text> {
             KeyAct::Rotated(key) | KeyAct::Retired(key) => t("Key {number} is in use").with("number", key),
             KeyAct::Unsealed(node) => Text::Said(state.node(node)?.name.to_string()),
         },
+        Entry::RejectsSummarized(rejects) if rejects.refused_place.is_some() => {
+            rejects.refused_place.as_deref().unwrap_or_default().text()
+        }
         Entry::RejectsSummarized(rejects) => t("{n} login|{n} logins").with("n", rejects.rejects),
         Entry::CodeQueued(send) => words::token(state.token(send.token)?),
         Entry::MessageReported(sent) => match sent.report {

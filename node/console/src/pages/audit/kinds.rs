@@ -9,6 +9,7 @@ static OTHERS: &[(&str, Text)] = &[
     ("login_accepted", t("Login accepted")),
     ("login_rejected", t("Login rejected")),
     ("rejects_summarized", t("Flood of logins rejected")),
+    ("visitor_refused", t("Visitor refused by location")),
     ("cluster_founded", t("Cluster created")),
     ("cluster_restored", t("Cluster restored")),
     ("cluster_recovered", t("Cluster recovered from one node")),

@@ -2,7 +2,7 @@
 
 use axum::http::StatusCode;
 
-use crate::pages::trouble::page;
+use crate::pages::{portals, trouble::page};
 use crate::prelude::*;
 
 pub(super) fn routes(routes: Routes) -> Routes {
@@ -36,6 +36,21 @@ pub(super) fn closed(browser: &Browser) -> Page {
             "Your organisation has switched these pages off. Try again later, or ask your helpdesk.",
         ))
         .part(try_again(browser))
+}
+
+pub(super) fn not_from_here(console: &Console, browser: &Browser) -> Page {
+    Page::new(t("Not available from here"))
+        .symbol("globe")
+        .status(StatusCode::FORBIDDEN)
+        .lead(t(
+            "Your organisation does not allow these pages from your network or country.",
+        ))
+        .part(t(
+            "Try another network, or switch your VPN on or off. If that does not help, tell your helpdesk.",
+        ))
+        .part(Facts::default().with(t("Your network address"), browser.source.to_canonical().text()))
+        .part(try_again(browser))
+        .part(portals::credit(console))
 }
 
 fn try_again(browser: &Browser) -> Link {

@@ -831,6 +831,7 @@ impl<'a> Dice<'a> {
                 from_ms: self.number(),
                 to_ms: self.number(),
                 rejects: self.number(),
+                refused_place: None,
             }),
             10 => Command::IssueJoinToken(IssueJoinToken {
                 request,

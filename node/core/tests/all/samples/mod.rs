@@ -129,6 +129,7 @@ pub fn commands() -> Vec<Command> {
             from_ms: 10,
             to_ms: 20,
             rejects: 30,
+            refused_place: None,
         }),
         Command::Administer(Administer {
             request,

@@ -101,6 +101,7 @@ impl World {
                 from_ms: self.now_ms - 1_000,
                 to_ms: self.now_ms,
                 rejects: words.number("rejects", 1),
+                refused_place: None,
             }),
             other => unreachable!("{other}"),
         };

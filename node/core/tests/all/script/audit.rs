@@ -56,6 +56,7 @@ impl World {
             from_ms: self.now_ms - 1_000,
             to_ms: self.now_ms,
             rejects: self.state.audit().next_seq(),
+            refused_place: None,
         }));
     }
 

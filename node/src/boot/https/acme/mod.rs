@@ -11,15 +11,17 @@ mod client;
 mod order;
 mod peers;
 
+use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::sync::Arc;
 
 use data_encoding::HEXLOWER;
+use quorate_app::Administrator;
 use quorate_outbound::read_pem;
 use quorate_replica::Topic;
 use quorate_storage::write_whole;
 use ring::digest::{SHA256, digest};
-use tokio::task::{JoinSet, block_in_place};
+use tokio::task::{AbortHandle, JoinSet, block_in_place};
 use tokio::time::{Instant, sleep, timeout};
 use zeroize::Zeroizing;
 
@@ -45,29 +47,70 @@ pub fn file(config: &Config, acme: &Acme, ending: &str) -> PathBuf {
 }
 
 /// Shows the proofs of other nodes' orders, and keeps a certificate on the shelf if `[acme]` is configured.
-pub fn start(config: &Config, stack: &Stack, shelf: &Arc<Shelf>, background: &mut JoinSet<()>) {
+pub fn start(
+    config: &Config,
+    stack: &Stack,
+    administrator: &Arc<Administrator>,
+    shelf: &Arc<Shelf>,
+    background: &mut JoinSet<()>,
+) {
     let peers = Arc::new(Peers::new(stack.raft.clone(), shelf.clone()));
     stack.answers.serve(Topic::Certificate, peers.clone());
     let Some(acme) = &config.acme else { return };
-    let renewal = Renewal {
-        order: Order {
-            acme: acme.clone(),
-            names: config.https.host_names(),
-            account_file: file(config, acme, ACCOUNT),
-        },
-        file: file(config, acme, CERTIFICATE),
-        shelf: shelf.clone(),
-        peers,
+    let configured = config.https.host_names();
+    let (config, acme, shelf) = (config.clone(), acme.clone(), shelf.clone());
+    let renewal = move |portal: Option<String>| {
+        let ending = portal
+            .as_ref()
+            .map_or(CERTIFICATE.to_owned(), |host| format!("{host}.{CERTIFICATE}"));
+        let renewal = Renewal {
+            order: Order {
+                acme: acme.clone(),
+                names: portal.clone().map_or(config.https.host_names(), |host| vec![host]),
+                account_file: file(&config, &acme, ACCOUNT),
+            },
+            file: file(&config, &acme, &ending),
+            portal,
+            shelf: shelf.clone(),
+            peers: peers.clone(),
+        };
+        if let Ok(bundle) = read_pem(&renewal.file)
+            && let Ok(pair) = Pair::from_pem(&bundle, &bundle)
+        {
+            renewal.serve(pair, bundle);
+        }
+        renewal
     };
-    if let Ok(bundle) = read_pem(&renewal.file)
-        && let Ok(pair) = Pair::from_pem(&bundle, &bundle)
-    {
-        renewal.serve(pair, bundle);
+    background.spawn(renewal(None).run());
+    background.spawn(follow_portals(administrator.clone(), configured, renewal));
+}
+
+/// Each portal has a certificate of its own, so that a name that cannot be validated holds up no other.
+async fn follow_portals(
+    administrator: Arc<Administrator>,
+    configured: Vec<String>,
+    renewal: impl Fn(Option<String>) -> Renewal,
+) {
+    let (mut tasks, mut running) = (JoinSet::new(), BTreeMap::<String, AbortHandle>::new());
+    loop {
+        let mut hosts = Vec::from_iter(administrator.state().portals().map(|portal| portal.host().to_owned()));
+        hosts.retain(|host| !configured.contains(host));
+        running
+            .extract_if(.., |host, _| !hosts.contains(host))
+            .for_each(|(_, task)| task.abort());
+        while tasks.try_join_next().is_some() {}
+        for host in hosts {
+            running
+                .entry(host.clone())
+                .or_insert_with(|| tasks.spawn(renewal(Some(host)).run()));
+        }
+        sleep(limits::CHECK).await;
     }
-    background.spawn(renewal.run());
 }
 
 struct Renewal {
+    /// The host of the portal that it is for; none for the configured names.
+    portal: Option<String>,
     order: Order,
     file: PathBuf,
     shelf: Arc<Shelf>,
@@ -85,7 +128,7 @@ impl Renewal {
                 .shelf
                 .ordered
                 .read()
-                .as_ref()
+                .get(&self.portal)
                 .is_some_and(|pair| self.suffices(pair))
             {
                 pause = limits::PAUSE_FIRST;
@@ -101,11 +144,19 @@ impl Renewal {
             }
             if let Err(error) = self.renew().await {
                 let (directory, retry_s) = (&self.order.acme.directory, pause.as_secs());
-                tracing::warn!(directory, %error, retry_s, "cannot get a certificate by ACME");
+                let portal = self.portal.as_deref();
+                tracing::warn!(directory, portal, %error, retry_s, "cannot get a certificate by ACME");
             }
             next_order = Instant::now() + pause;
             pause = (pause * 2).min(limits::PAUSE_MAX);
         }
+    }
+
+    fn offered_as(&self) -> String {
+        let directory = &self.order.acme.directory;
+        self.portal
+            .as_ref()
+            .map_or(directory.clone(), |host| format!("{directory}#{host}"))
     }
 
     fn suffices(&self, pair: &Pair) -> bool {
@@ -114,7 +165,7 @@ impl Renewal {
 
     /// Takes another node's certificate, if one will do.
     async fn adopt(&self) -> bool {
-        for bundle in self.peers.certificates(&self.order.acme.directory).await {
+        for bundle in self.peers.certificates(&self.offered_as()).await {
             if let Some(pair) = Pair::from_pem(&bundle, &bundle).ok().filter(|pair| self.suffices(pair)) {
                 self.keep(pair, bundle);
                 return true;
@@ -138,7 +189,7 @@ impl Renewal {
 
     fn serve(&self, pair: Pair, bundle: Bundle) {
         tracing::info!(certificate = %pair.leaf, "HTTPS uses a certificate from ACME");
-        *self.shelf.ordered.write() = Some(pair);
-        self.peers.offer(&self.order.acme.directory, bundle);
+        self.shelf.ordered.write().insert(self.portal.clone(), pair);
+        self.peers.offer(&self.offered_as(), bundle);
     }
 }

@@ -2,6 +2,7 @@
 //!
 //! An empty answer means no. That is also what a node says that does not know the question.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use async_trait::async_trait;
@@ -40,8 +41,8 @@ pub struct Peers {
     shelf: Arc<Shelf>,
     started: Instant,
     turn: Semaphore,
-    /// This node's certificate, with the directory that it is from.
-    offered: Mutex<Option<(String, Bundle)>>,
+    /// This node's certificates, by the directory that they are from. That of a portal has its host as a fragment.
+    offered: Mutex<BTreeMap<String, Bundle>>,
 }
 
 impl Peers {
@@ -65,7 +66,7 @@ impl Peers {
     }
 
     pub fn offer(&self, directory: &str, bundle: Bundle) {
-        *self.offered.lock() = Some((directory.to_owned(), bundle));
+        self.offered.lock().insert(directory.to_owned(), bundle);
     }
 
     /// What the others have from this authority.
@@ -113,9 +114,9 @@ impl PeerService for Peers {
     async fn answer(&self, _from: u64, request: Bytes) -> Bytes {
         match serde_json::from_slice(&request) {
             Ok(Question::IsOrdering) if self.turn.available_permits() == 0 => Bytes::from_static(b"yes"),
-            Ok(Question::Certificate { directory }) => match &*self.offered.lock() {
-                Some((from, bundle)) if *from == directory => Bytes::from_owner(bundle.clone()),
-                _ => Bytes::new(),
+            Ok(Question::Certificate { directory }) => match self.offered.lock().get(&directory) {
+                Some(bundle) => Bytes::from_owner(bundle.clone()),
+                None => Bytes::new(),
             },
             Ok(Question::Prove { name, digest }) => {
                 self.show(name, digest);

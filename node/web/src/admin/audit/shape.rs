@@ -244,11 +244,15 @@ fn of_rejects(state: &State, blank: AuditRecord, rejects: &RejectsEntry) -> Audi
         client: Some(client(state, rejects.client)),
         source: Some(rejects.source.to_string()),
         node: Some(rejects.node.0),
-        details: details([
-            ("rejects", rejects.rejects.to_string()),
-            ("from_ms", rejects.from_ms.to_string()),
-            ("to_ms", rejects.to_ms.to_string()),
-        ]),
+        details: match rejects.refused_place.as_deref() {
+            None => details([
+                ("rejects", rejects.rejects.to_string()),
+                ("from_ms", rejects.from_ms.to_string()),
+                ("to_ms", rejects.to_ms.to_string()),
+            ]),
+            Some("") => details([("place", "unknown".to_owned())]),
+            Some(place) => details([("place", place.to_owned())]),
+        },
         ..blank
     }
 }

@@ -1,0 +1,104 @@
+//! Who may enter a portal, by its geographic profile. Each node judges that alone, and tells the audit whom it refused.
+
+use std::collections::HashMap;
+use std::net::IpAddr;
+
+use parking_lot::Mutex;
+use quorate_core::command::SummarizeRejects;
+use quorate_core::{Area, ClientId, Command, GeoProfile, Place, Portal, site_of};
+
+use super::Administrator;
+use crate::{Geography, limits};
+
+/// What a geographic profile makes of an address.
+pub struct Admission {
+    pub is_allowed: bool,
+    pub place: Option<Place>,
+    /// The area that decides; none if the profile names none that fits, or is disabled.
+    pub area: Option<Area>,
+}
+
+/// When the audit was told of each site that a portal has refused, so that strangers cannot fill it.
+#[derive(Default)]
+pub(super) struct Refusals(Mutex<HashMap<(ClientId, IpAddr), u64>>);
+
+impl Refusals {
+    fn is_news(&self, client: ClientId, source: IpAddr, now_ms: u64) -> bool {
+        let (mut told, key) = (self.0.lock(), (client, site_of(source)));
+        told.retain(|_, at_ms| at_ms.abs_diff(now_ms) < limits::REFUSALS_MS);
+        let is_news = told.len() < limits::REFUSALS && !told.contains_key(&key);
+        told.extend(is_news.then_some((key, now_ms)));
+        is_news
+    }
+}
+
+impl Administrator {
+    /// Where addresses are.
+    #[must_use]
+    pub fn geography(&self) -> &Geography {
+        &self.geography
+    }
+
+    /// What a profile makes of an address, with this node's data.
+    #[must_use]
+    pub fn admission(&self, profile: &GeoProfile, address: IpAddr) -> Admission {
+        let place = self.geography.locate(address);
+        let (is_allowed, area) = match profile.enabled {
+            true => profile.judge(address, place.as_ref()),
+            false => (false, None),
+        };
+        Admission {
+            is_allowed,
+            place,
+            area: area.cloned(),
+        }
+    }
+
+    /// Whether a visitor from this address may enter. A refusal is audited in the background.
+    #[must_use]
+    pub fn admit(&self, portal: &Portal, source: IpAddr) -> bool {
+        let Some(id) = portal.geo_profile else { return true };
+        let Ok(profile) = self.read_record(id) else {
+            return false;
+        };
+        let (source, now_ms) = (source.to_canonical(), self.clock.now_ms());
+        let Admission { is_allowed, place, .. } = self.admission(&profile, source);
+        if !is_allowed && self.refusals.is_news(portal.client, source, now_ms) {
+            let command = Command::SummarizeRejects(SummarizeRejects {
+                request: self.request(),
+                node: self.node,
+                client: portal.client,
+                source,
+                from_ms: now_ms,
+                to_ms: now_ms,
+                rejects: 1,
+                refused_place: Some(place.map(|place| place.to_string().into()).unwrap_or_default()),
+            });
+            let administrator = self.clone();
+            tokio::spawn(async move {
+                if let Err(error) = administrator.submit(&command, limits::ADMINISTRATION_DEADLINE).await {
+                    tracing::warn!(%source, %error, "a portal has refused a visitor, which the audit may lack");
+                }
+            });
+        }
+        is_allowed
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn strangers_cannot_fill_the_audit() {
+        let refusals = Refusals::default();
+        let is_news = |host: u32, now_ms| refusals.is_news(ClientId(1), host.to_le_bytes().into(), now_ms);
+        assert!(is_news(0, 0));
+        assert!(!is_news(0, 1));
+        assert_eq!(
+            (1..5_000).filter(|host| is_news(*host, 1)).count(),
+            limits::REFUSALS - 1
+        );
+        assert!(is_news(0, limits::REFUSALS_MS));
+    }
+}

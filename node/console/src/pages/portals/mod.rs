@@ -1,0 +1,121 @@
+//! Portals and their profiles, as administrators see them. What users see is in `crate::portal`.
+
+mod geo;
+mod syslog;
+
+use quorate_app::AuditFilter;
+use quorate_core::{CodeKind, Portal, PortalSettings};
+use serde_json::{Value, json};
+
+pub(crate) use self::geo::credit;
+use crate::api::Target;
+use crate::objects::{Care, Endpoints, Kind, names, text};
+use crate::pages::{audit::Events, home};
+use crate::prelude::*;
+use crate::{limits, words};
+
+static KIND: Kind = Kind {
+    path: "/portals",
+    title: t("Portals"),
+    lead: t("A portal is the public address at which people enrol factors and help themselves."),
+    add: t("Add a portal"),
+    permission: Permission::ManageApplications,
+    endpoints: Endpoints {
+        list: Target::of(LIST_PORTALS),
+        create: Target::of(CREATE_PORTAL),
+        show: Target::of(SHOW_PORTAL),
+        change: Target::of(CHANGE_PORTAL),
+        enable: Target::of(ENABLE_PORTAL),
+        disable: Target::of(DISABLE_PORTAL),
+        delete: Target::of(DELETE_PORTAL),
+    },
+    care: Care::None,
+    columns: &[(t("Address"), |_, portal| text(&portal["url"]).text())],
+    fields,
+    request: |_, _| {},
+    overview: |visit, object| Box::pin(overview(visit, object)),
+};
+
+pub(super) fn routes(routes: Routes) -> Routes {
+    syslog::KIND.routes(geo::KIND.routes(KIND.routes(routes)))
+}
+
+fn fields(visit: &Visit, portal: Option<&Value>) -> Vec<Field> {
+    let state = visit.state();
+    let kinds = |name, label, all: &[CodeKind]| {
+        Field::choices(name, label, all.iter().map(|kind| (kind.label(), words::kind(*kind)))).if_empty(json!([]))
+    };
+    let profile = |name, label, all: Vec<(String, Text)>| {
+        Field::choice(name, label, [(String::new(), "–".text())].into_iter().chain(all)).if_empty("")
+    };
+    let geo = state.geo_profiles().map(|one| (one.id.to_string(), one.name.text()));
+    let syslog = state.syslog_profiles().map(|one| (one.id.to_string(), one.name.text()));
+    let new = portal
+        .is_none()
+        .then(|| (String::new(), t("A new one that asks for the password")));
+    let entry = vec![
+        Field::choice(
+            "application",
+            t("Registration application"),
+            new.into_iter().chain(names::applications(visit)),
+        )
+        .hint(t("Whoever already has a factor must prove that as well.")),
+        profile("geo_profile", t("Geographic profile"), geo.collect()),
+        profile("syslog_profile", t("Syslog profile"), syslog.collect()),
+    ];
+    let own = vec![
+        kinds("methods", t("Methods to enrol"), PortalSettings::METHODS)
+            .initially(Vec::from_iter(PortalSettings::METHODS.iter().map(|kind| kind.label()))),
+        kinds("own_addresses", t("Own addresses to change"), PortalSettings::ADDRESSES),
+    ];
+    vec![
+        Field::line("name", t("Name")).example("staff").required(),
+        Field::line("url", t("Address"))
+            .example("https://register.example.org")
+            .required()
+            .hint(t(
+                "It needs a host name of its own. Passkeys stop working if that changes.",
+            )),
+        Field::line("help", t("How to reach the helpdesk")).if_empty(""),
+        Field::group(t("Who may enter"), entry),
+        Field::group(t("What people may do themselves"), own),
+    ]
+}
+
+async fn overview(visit: &Visit, portal: &Value) -> Result<Html, Refused> {
+    let (url, client) = (text(&portal["url"]), text(&portal["client"]));
+    let name = |id| names::of(visit, id).unwrap_or_default();
+    let link = |path, id| Link::new(name(id), format!("/{path}/{id}"));
+    let facts = Facts::default()
+        .with(t("Address"), Link::new(url, url))
+        .with(
+            t("Registration application"),
+            link("applications", text(&portal["application"])),
+        )
+        .with(t("Client"), link("clients", client));
+    let filter = AuditFilter {
+        client: client.parse().ok(),
+        ..AuditFilter::default()
+    };
+    let records = home::newest(visit, filter, limits::LAST_EVENTS).await?;
+    let events = visit.may(Permission::ReadAudit).then(|| {
+        let all = Values::default().with("client", name(client)).at("/audit");
+        Card::new(t("Last events"))
+            .action(Link::new(t("Show all"), all).class("button small"))
+            .part(Html::of(Events::new(visit, &records)))
+    });
+    Ok(Card::new(t("Portal")).part(facts).html().and(Html::all(events)))
+}
+
+/// The portals that have a profile.
+fn users_of(visit: &Visit, has_it: impl Fn(&Portal) -> bool) -> Card {
+    let state = visit.state();
+    let rows = state.portals().filter(|portal| has_it(portal)).map(|portal| {
+        [
+            Link::new(&portal.name, format!("/portals/{}", portal.id)).html(),
+            portal.url.text().html(),
+        ]
+    });
+    let table = Table::new([t("Portal"), t("Address")], rows);
+    Card::new(t("Where it applies")).part(table.or(t("Nowhere yet. Choose it in the settings of a portal.")))
+}
