@@ -84,6 +84,7 @@ impl Demo {
             "otpauth_uri",
             "ca_file",
             "console",
+            "portal",
         ] {
             ensure!(!said[key].is_null(), "no {key} in {said}");
         }

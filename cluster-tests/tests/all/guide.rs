@@ -67,6 +67,17 @@ fn the_chapter_on_signing_in_works_as_it_is_written() {
 }
 
 #[test]
+fn the_chapter_on_portals_works_as_it_is_written() {
+    let nobody = cluster_tests::ports::free_for([127, 0, 0, 1].into());
+    let stage = Stage {
+        before: Vec::new(),
+        files: vec![("logs-ca.pem", Certificates::new().ca_pem.clone())],
+        here: vec![("logs.example.org:6514", nobody.to_string())],
+    };
+    with_cluster(1, |cluster| perform(cluster, "portals", &stage));
+}
+
+#[test]
 fn the_chapter_on_gateways_works_as_it_is_written() {
     let certificates = Certificates::new();
     let (mailbox, provider) = (

@@ -35,6 +35,8 @@ fn the_clusters_own_certificate_has_the_names_that_are_set() {
         ensure!(certificate(folder, server, "localhost", CLUSTER_CA)?.contains("quorate.internal"));
         configure(&mut cluster.nodes, "names = 'MFA.test'")?;
         awaited(folder, server, "mfa.test", CLUSTER_CA)?;
+        cluster.nodes[0].quorate(&["portal", "create", "staff", "--url", "https://staff.test"])?;
+        awaited(folder, server, "staff.test", CLUSTER_CA)?;
         ensure!(certificate(folder, server, "console.test", CLUSTER_CA).is_err());
         cluster.nodes[0].quorate(&[
             "console",
@@ -73,6 +75,11 @@ fn one_acme_order_serves_all_nodes_behind_a_balancer() {
         for node in &cluster.nodes {
             ensure!(awaited(folder, node.https, "mfa.test", "root.pem")? == issued);
             certificate(folder, node.https, "127.0.0.1", CLUSTER_CA)?;
+        }
+        cluster.nodes[0].quorate(&["portal", "create", "staff", "--url", "https://staff.test"])?;
+        let of_portal = awaited(folder, balancer.address, "staff.test", "root.pem")?;
+        for node in &cluster.nodes {
+            ensure!(awaited(folder, node.https, "staff.test", "root.pem")? == of_portal);
         }
         drop(authority);
         configure(&mut cluster.nodes, &settings)?;

@@ -1,6 +1,7 @@
 //! Who reaches the console, directly and through HAProxy.
 
 mod certificates;
+mod portals;
 
 use std::{collections::BTreeSet, fs, mem, net::SocketAddr};
 

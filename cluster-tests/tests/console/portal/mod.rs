@@ -1,5 +1,6 @@
 //! The portals, as people meet them: at a public address, on a small screen, while nodes die.
 
+mod entrance;
 mod inbox;
 mod stage;
 
@@ -11,6 +12,7 @@ type Scenario = crate::harness::Scenario<Portal>;
 fn portals() {
     let subjects: &[&[Scenario]] = &[
         // They share the stage, and none depends on another.
+        entrance::SCENARIOS,
     ];
     crate::harness::play(subjects);
 }

@@ -96,7 +96,7 @@ impl Demo {
     }
 }
 
-/// Creates, starts and fills the cluster, from wherever an earlier demo stopped. Returns the sign-in link too.
+/// Creates, starts and fills the cluster, from wherever an earlier demo stopped. Returns the links too.
 async fn bring_up(
     home: &Home,
     plan: &mut Plan,

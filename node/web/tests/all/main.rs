@@ -13,6 +13,7 @@ mod operations;
 mod passwords;
 mod pending;
 mod permissions;
+mod portals;
 mod replies;
 mod rules;
 mod statistics;

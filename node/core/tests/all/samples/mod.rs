@@ -820,6 +820,9 @@ pub fn changes() -> Vec<Change> {
             expected,
         }),
     ]
+    .into_iter()
+    .chain(crate::script::portals::samples())
+    .collect()
 }
 
 fn rule_settings() -> RuleSettings {
@@ -975,6 +978,8 @@ pub fn state_of_second_level() -> State {
         "session begin ada/desk used",
         "session form ada/desk form request",
         "session link ada unused",
+        "admin create-application door ; create-client web application=door secrets=none networks=none",
+        "admin create-geo-profile home allow=CH ; create-syslog-profile soc ; create-portal web geo=home syslog=soc",
     ] {
         world.run_line(line);
     }

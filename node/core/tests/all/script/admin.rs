@@ -101,7 +101,7 @@ impl World {
                 from_ms: self.now_ms - 1_000,
                 to_ms: self.now_ms,
                 rejects: words.number("rejects", 1),
-                refused_place: None,
+                refused_place: words.key("place").map(Into::into),
             }),
             other => unreachable!("{other}"),
         };
@@ -517,6 +517,12 @@ pub(super) fn change(world: &World, words: &Words) -> Change {
             max_age_ms: words.key("age").map(duration_ms),
             max_bytes: words.key("bytes").map(|bytes| bytes.parse().unwrap()),
         }),
+        verb if ["-portal", "-geo-profile", "-syslog-profile"]
+            .iter()
+            .any(|kind| verb.ends_with(kind)) =>
+        {
+            super::portals::change(words, expected)
+        }
         _ => replies::change(words, expected),
     }
 }

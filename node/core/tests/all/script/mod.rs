@@ -17,6 +17,7 @@ mod passkeys;
 mod passwords;
 mod pending;
 mod phones;
+pub mod portals;
 pub mod replies;
 mod restore;
 mod roles;

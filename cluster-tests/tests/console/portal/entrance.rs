@@ -1,0 +1,83 @@
+//! A portal from its creation in the console to the pages that turn people away.
+
+use anyhow::{Result, ensure};
+use cluster_tests::{limits::READY, rsyslog::Rsyslog, wait};
+
+use super::{Portal, Scenario};
+
+pub const SCENARIOS: &[Scenario] = &[("entrance: made in the console, open to one network", restricted)];
+
+fn restricted(portal: &mut Portal) -> Result<()> {
+    // Its name keeps it from becoming the portal to which the messages of other scenarios link.
+    let (url, console) = (portal.url_for("visitors"), portal.second("admin")?);
+    console.open("/geo-profiles/new")?;
+    console.fill("Name", "campus")?;
+    console.fill("May enter", "UK")?;
+    console.click("Add")?;
+    console.see("is not a country, region or network")?;
+    console.fill("May enter", "192.0.2.0/24")?;
+    console.click("Add")?;
+    console.fill("Address", "192.0.2.9")?;
+    console.click("Test")?;
+    ensure!(console.texts(".notice.good dd")? == ["Unknown", "192.0.2.0/24"]);
+    console.inspect("geo-profile")?;
+    let logs = Rsyslog::started()?;
+    console.open("/syslog-profiles/new")?;
+    console.fill("Name", "soc")?;
+    console.fill("Address", &logs.address.to_string())?;
+    console.choose("Protocol", "TCP")?;
+    console.click("Add")?;
+    let syslog = console.path()?;
+    console.open("/portals/new")?;
+    console.choose("Syslog profile", "soc")?;
+    console.fill("Name", "visitors")?;
+    console.fill("Address", &url)?;
+    console.fill("How to reach the helpdesk", "+41 44 555 01 00")?;
+    console.choose("Geographic profile", "campus")?;
+    console.click("Add")?;
+    console.see("Saved.")?;
+    portal.cluster.converged()?;
+
+    for status in ["403", "404", "503"] {
+        portal.tolerate(status);
+    }
+    portal.keyboard_only();
+    portal.open(&format!("{url}/people"))?;
+    portal.see("Not available from here")?;
+    portal.see("+41 44 555 01 00")?;
+    portal.look("portal-refused")?;
+    portal.click("Deutsch")?;
+    portal.see("Von hier nicht erreichbar")?;
+    portal.click("English")?;
+    wait::until_ok("the record", READY, || {
+        console.reload()?;
+        ensure!(console.text()?.contains("Visitor refused by location"));
+        Ok(())
+    })?;
+    console.inspect("portal-settings")?;
+    console.open(&syslog)?;
+    console.inspect("syslog-profile")?;
+    console.finish()?;
+
+    portal.come_from("192.0.2.9")?;
+    portal.kill_a_node()?;
+    portal.click("Try again")?;
+    portal.see("There is nothing at this address.")?;
+    portal.look("portal-not-found")?;
+    portal.click("Go to the home page")?;
+    ensure!(portal.path()?.starts_with("/sign-in"));
+    portal.newcomer("vera.visitor")?;
+    crate::sign_in::enter(portal, "vera.visitor", cluster_tests::people::PASSWORD)?;
+    wait::until("the sign-in at the syslog server", READY, || {
+        logs.arrived()
+            .ok()?
+            .into_iter()
+            .find(|one| one["id"] == "login_accepted")
+    })?;
+    portal.quorate(&["portal", "disable", "visitors"])?;
+    portal.reload()?;
+    portal.see("Closed for now")?;
+    portal.look("portal-closed")?;
+    portal.quorate(&["portal", "delete", "visitors"])?;
+    portal.quorate(&["syslog-profile", "delete", "soc"]).map(drop)
+}

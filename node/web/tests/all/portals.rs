@@ -1,0 +1,132 @@
+//! Portals and their profiles, through the router, the use cases and the core.
+
+use serde_json::{Value, json};
+
+use crate::support::Node;
+
+async fn node() -> Node {
+    let node = Node::start().await;
+    node.must("POST", "/api/v1/upgrade/finalize", None).await;
+    node
+}
+
+async fn names(node: &Node, kind: &str) -> Vec<Value> {
+    let list = node.must("GET", &format!("/api/v1/{kind}"), None).await;
+    list["items"]
+        .as_array()
+        .unwrap()
+        .iter()
+        .map(|one| one["name"].clone())
+        .collect()
+}
+
+#[tokio::test]
+async fn portals_and_profiles_live_through_every_endpoint() {
+    let node = node().await;
+    let kinds = [
+        ("geo-profiles", json!({"name": "a", "allow": ["ch"]})),
+        (
+            "syslog-profiles",
+            json!({"name": "a", "address": "[::1]:514", "transport": "udp"}),
+        ),
+        (
+            "portals",
+            json!({"name": "a", "url": "https://A.test:443/", "geo_profile": "b", "syslog_profile": "b"}),
+        ),
+    ];
+    for (kind, body) in kinds.clone() {
+        let path = format!("/api/v1/{kind}");
+        node.must("POST", &path, Some(body)).await;
+        assert_eq!(
+            node.must("POST", &format!("{path}/a/disable"), None).await["enabled"],
+            false
+        );
+        assert_eq!(
+            node.must("POST", &format!("{path}/a/enable"), None).await["enabled"],
+            true
+        );
+        node.must("PATCH", &format!("{path}/a"), Some(json!({"name": "b"})))
+            .await;
+        assert_eq!(names(&node, kind).await, ["b"]);
+    }
+    assert_eq!(
+        node.must("GET", "/api/v1/portals/b", None).await["url"],
+        "https://a.test"
+    );
+    let tested = node.must(
+        "POST",
+        "/api/v1/geo-profiles/b/test",
+        Some(json!({"address": "129.132.0.1"})),
+    );
+    assert_eq!(tested.await, json!({"allowed": true, "place": "CH", "area": "CH"}));
+    for used in ["geo-profiles/b", "syslog-profiles/b", "clients/a", "applications/a"] {
+        assert_eq!(node.root("DELETE", &format!("/api/v1/{used}"), None).await.status, 409);
+    }
+    for (kind, _) in kinds.iter().rev() {
+        node.must("DELETE", &format!("/api/v1/{kind}/b"), None).await;
+    }
+    assert!(names(&node, "clients").await.is_empty() && names(&node, "applications").await.is_empty());
+}
+
+#[tokio::test]
+async fn an_application_of_the_same_name_is_neither_taken_nor_deleted() {
+    let node = node().await;
+    let own = json!({"name": "staff", "factors": [["password"], ["sms"]]});
+    let own = node.must("POST", "/api/v1/applications", Some(own)).await;
+    node.must(
+        "POST",
+        "/api/v1/portals",
+        Some(json!({"name": "staff", "url": "https://a.test"})),
+    )
+    .await;
+    assert_eq!(names(&node, "applications").await, ["staff", "staff-2"]);
+    let changed = node.must("PATCH", "/api/v1/portals/staff", Some(json!({"application": "staff"})));
+    assert_eq!(changed.await["application"], own["id"]);
+    node.must("DELETE", "/api/v1/portals/staff", None).await;
+    assert_eq!(names(&node, "applications").await, ["staff"]);
+}
+
+#[tokio::test]
+async fn every_wrong_field_is_named() {
+    let node = node().await;
+    for (kind, mut body, fields) in [
+        (
+            "portals",
+            json!({"url": "https://localhost:1", "application": "x"}),
+            "application url",
+        ),
+        (
+            "portals",
+            json!({"url": "https://192.0.2.1", "geo_profile": "x"}),
+            "url geo_profile",
+        ),
+        (
+            "portals",
+            json!({"methods": ["x"], "own_addresses": ["totp"]}),
+            "url methods own_addresses",
+        ),
+        (
+            "geo-profiles",
+            json!({"allow": ["DE", "UK"], "deny": ["Bayern"]}),
+            "allow[1] deny[0]",
+        ),
+        ("geo-profiles", json!({"allow_others": false}), "allow"),
+        ("syslog-profiles", json!({"address": "logs"}), "address ca"),
+        (
+            "syslog-profiles",
+            json!({"address": "logs:1", "ca": "/etc/ca.pem"}),
+            "ca",
+        ),
+    ] {
+        body["name"] = "a".into();
+        let refused = node
+            .root("POST", &format!("/api/v1/{kind}"), Some(body))
+            .await
+            .problem();
+        assert_eq!(
+            Vec::from_iter(refused.errors.iter().map(|error| &*error.field)).join(" "),
+            fields
+        );
+    }
+    assert!(names(&node, "clients").await.is_empty());
+}
