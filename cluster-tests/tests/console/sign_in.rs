@@ -161,12 +161,9 @@ fn phone_and_message(stage: &mut Stage) -> Result<()> {
     phone(&["enrol", made["phone_uri"].as_str().context("no URI")?])?;
     stage.open("/account")?;
     enter(stage, &name, PASSWORD)?;
-    // With scripts the page waits by itself, and the browser takes no orders meanwhile.
-    std::thread::scope(|scope| {
-        scope.spawn(|| wait::until_ok("the question", limits::PAGE, || phone(&["deny"])));
-        stage.click("Ask my phone")?;
-        stage.see("not approved on your phone")
-    })?;
+    stage.click("Ask my phone")?;
+    wait::until_ok("the question", limits::PAGE, || phone(&["deny"]))?;
+    stage.see("not approved on your phone")?;
     stage.scripts_off()?;
     stage.open("/account")?;
     enter(stage, &name, PASSWORD)?;

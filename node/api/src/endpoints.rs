@@ -349,6 +349,8 @@ endpoints! {
 
     JUDGE_LOGIN: JudgeLogin => JudgedLogin = Post "/logins"
         "judgeLogin" "Logins" "Judge a login for the client that the API token belongs to";
+    ASK_FOR_PASSKEY: AskForPasskey => PasskeyOptions = Post "/logins/passkey-options"
+        "askForPasskey" "Logins" "Begin a login with a passkey, or its answer to a challenge";
 
     SHOW_VITALS: Nothing => Vitals = Get "/cluster/vitals"
         "showVitals" "Cluster" "Show what every node reports, logins a second, and recent failures";

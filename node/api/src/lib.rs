@@ -96,7 +96,9 @@ pub use imports::{
 pub use join_tokens::{CreateJoinToken, CreatedJoinToken, JoinToken};
 pub use keys::{KeyPhase, KeyStatus, NodeKey, NodeKeyState, RotateKey, Unseal};
 pub use lockouts::{CareQuery, Lockout, Lockouts, Previewed};
-pub use logins::{JudgeLogin, JudgedLogin, LoginBrowser, LoginVerdict, RememberedBrowser};
+pub use logins::{
+    AskForPasskey, JudgeLogin, JudgedLogin, LoginBrowser, LoginPasskey, LoginVerdict, PasskeyOptions, RememberedBrowser,
+};
 pub use page::{Page, PageQuery};
 pub use password_rules::{ChangePasswordRules, PasswordRules};
 pub use pending::{ConfirmQuery, PendingChange};

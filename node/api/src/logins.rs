@@ -12,12 +12,15 @@ use crate::Confidential;
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct JudgeLogin {
-    /// The user name, as typed.
+    /// The user name, as typed. It may be empty with a `passkey`.
     #[schema(example = "alice")]
     pub user: String,
     /// What the user typed: the password, the code, or both in one field; after a challenge, the answer to it. At most
     /// 128 bytes.
     pub typed: Confidential,
+    /// The answer of a passkey, in place of `typed`, which is left empty.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub passkey: Option<LoginPasskey>,
     /// The `state` of the challenge that is being answered.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub state: Option<String>,
@@ -39,6 +42,38 @@ pub struct JudgeLogin {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(example = "5bd7b0f6-1d4b-4c36-9d2c-0f7d3a2f6c11")]
     pub idempotency_key: Option<String>,
+}
+
+/// Asks what a browser needs to use a passkey.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct AskForPasskey {
+    /// The origin of the page. Its host name is that of the portal where the passkey was made, or below it.
+    #[schema(example = "https://shop.login.example.org")]
+    pub origin: String,
+    /// The `state` of the challenge that the passkey answers. Without it, the passkey logs in alone.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub state: Option<String>,
+}
+
+/// The beginning of a passkey's ceremony. It can end once, at any node.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+pub struct PasskeyOptions {
+    /// Keep it for this browser alone, and send it with the answer.
+    pub ceremony: String,
+    /// For `PublicKeyCredential.parseRequestOptionsFromJSON`.
+    #[schema(value_type = Object)]
+    pub options: serde_json::Value,
+}
+
+/// The end of a passkey's ceremony.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct LoginPasskey {
+    /// As it came with the options.
+    pub ceremony: String,
+    /// `JSON.stringify` of what `navigator.credentials.get` has returned.
+    pub credential: String,
 }
 
 /// The browser that a login comes from.
@@ -66,6 +101,12 @@ pub struct JudgedLogin {
     /// any.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub message: Option<String>,
+    /// Only for a challenge: one of the user's passkeys can answer it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub takes_passkey: bool,
+    /// Only after a passkey that was right: the name of its user.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub user: Option<String>,
     /// Present if the browser is now remembered.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub device: Option<RememberedBrowser>,

@@ -78,5 +78,5 @@ pub use sessions::*;
 pub use statistics::{Dimension, LoginGroup, LoginQuestion, StatisticsError, count_logins};
 pub use turns::{NoTurn, Turn, Turns};
 pub use webauthn::{
-    Assertion, Attestation, ClientData, PASSKEY_ALGORITHMS, PasskeyChallenge, relying_party_of, user_handle,
+    Assertion, Attestation, ClientData, PasskeyChallenge, json as passkey_json, relying_party_of, user_handle,
 };

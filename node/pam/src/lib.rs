@@ -75,6 +75,7 @@ fn authenticate(handle: &mut PamHandle, arguments: &[&CStr], flags: PamFlag) -> 
     let (service, host) = (handle.get_item::<Service>()?, handle.get_item::<RHost>()?);
     let service = service.map(|name| ("Called-Station-Id".to_owned(), name.to_string_lossy().into_owned()));
     let mut login = JudgeLogin {
+        passkey: None,
         user,
         typed: ask(&conversation, &options.prompt)?,
         state: None,

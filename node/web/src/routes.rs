@@ -255,6 +255,7 @@ fn administrators() -> Table {
         .at(ReadApiTokens, SHOW_API_TOKEN, api_tokens::show)
         .at(ManageApiTokens, DELETE_API_TOKEN, api_tokens::delete)
         .at(JudgeLogins, JUDGE_LOGIN, logins::judge)
+        .at(JudgeLogins, ASK_FOR_PASSKEY, logins::ask_for_passkey)
         .at(ReadCluster, SHOW_VITALS, vitals::show)
         .at(ReadCluster, SHOW_CLUSTER, cluster::show)
         .at(ReadCluster, SHOW_UPGRADE, upgrade::show)

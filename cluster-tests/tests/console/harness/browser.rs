@@ -175,6 +175,12 @@ impl Browser {
         string(&self.driver.post("/webauthn/authenticator", key)?)
     }
 
+    /// Gives this tab an older security key, which has no PIN and stores nothing.
+    pub fn key_without_pin(&self) -> Result<()> {
+        let key = json!({"protocol": "ctap1/u2f", "transport": "usb"});
+        self.driver.post("/webauthn/authenticator", key).map(drop)
+    }
+
     /// Accepts errors in the browser's log that contain `words`, such as the status of a refused form.
     pub fn tolerate(&self, words: &str) {
         self.tolerated.borrow_mut().push(words.to_owned());

@@ -2,6 +2,8 @@
 
 mod entrance;
 mod inbox;
+mod passkeys;
+mod sign_in;
 mod stage;
 
 use self::stage::Portal;
@@ -13,6 +15,8 @@ fn portals() {
     let subjects: &[&[Scenario]] = &[
         // They share the stage, and none depends on another.
         entrance::SCENARIOS,
+        sign_in::SCENARIOS,
+        passkeys::SCENARIOS,
     ];
     crate::harness::play(subjects);
 }

@@ -16,16 +16,19 @@ use tokio::time::Instant;
 use zeroize::Zeroizing;
 
 use super::devices::{self, DeviceWish, TrustedDevice};
-use super::{AccessRequest, Answer, Authenticator, Decision, PresentedBrowser, Silence};
+use super::{AccessRequest, Answer, Authenticator, Decision, PasskeyProof, PresentedBrowser, Silence};
 use crate::fields::{FieldError, FieldErrors};
 use crate::limits;
 use crate::ports::random;
+use crate::webauthn::{Ceremony, PasskeyChallenge};
 
 /// A login as an application submits it.
 pub struct Inquiry {
     pub user_name: String,
     /// What the user typed: password, code or both, depending on the client's modes; or the answer to a challenge.
     pub typed: Zeroizing<String>,
+    /// Takes the place of what is typed. The name may be empty then.
+    pub passkey: Option<PasskeyProof>,
     /// The state of the challenge that this answers.
     pub state: Option<Vec<u8>>,
     /// The user's IP address.
@@ -51,6 +54,8 @@ pub struct Inquired {
     pub decision: Decision,
     /// The text for an accept or a reject.
     pub text: Option<Box<str>>,
+    /// Whose passkey was accepted.
+    pub user: Option<String>,
     /// The newly trusted device, if the browser is remembered.
     pub device: Option<TrustedDevice>,
 }
@@ -102,13 +107,52 @@ impl Authenticator {
                 .browser
                 .map(|browser| PresentedBrowser { device: browser.device }),
         };
-        let Answer { decision, reply, .. } = self.authenticate(access).await;
+        let (Answer { decision, reply, .. }, user) = match &inquiry.passkey {
+            Some(proof) => self.judge_passkey(access, proof, None).await,
+            None => (self.authenticate(access).await, None),
+        };
+        let user = user.filter(|_| matches!(decision, Decision::Accept | Decision::Challenge { .. }));
         let device = match (&decision, wish) {
             (Decision::Accept, Some(wish)) => self.remember_browser(wish).await,
             _ => None,
         };
         let text = reply.message;
-        Ok(Inquired { decision, text, device })
+        Ok(Inquired {
+            decision,
+            text,
+            user,
+            device,
+        })
+    }
+
+    /// Begins the ceremony of a passkey: to answer the challenge with this state, or else to log in alone.
+    ///
+    /// # Errors
+    /// [`InquiryError`].
+    pub fn ask_for_passkey(
+        &self,
+        actor: Actor,
+        origin: &str,
+        challenge: Option<&[u8]>,
+    ) -> Result<PasskeyChallenge, InquiryError> {
+        let (state, now_ms) = (self.replica.state(), self.clock.now_ms());
+        let client = actor.client(&state).ok_or(InquiryError::NoClient)?.id;
+        let invalid = |field: &str, problem: &str, hint: &str| {
+            let mut errors = FieldErrors::default();
+            errors.add(field, problem, hint);
+            InquiryError::Invalid(errors.finish().err().unwrap_or_default())
+        };
+        let purpose = self.purpose(client, challenge, None);
+        let purpose =
+            purpose.ok_or_else(|| invalid("state", "does not belong to a challenge", "send it exactly as received"))?;
+        let begun = Ceremony::begin(&state, &self.keys, &*self.entropy, client, origin, purpose, now_ms);
+        begun.ok_or_else(|| {
+            invalid(
+                "origin",
+                "has no passkeys",
+                "use https://HOST with a portal's host name, or one below it",
+            )
+        })
     }
 
     /// If the browser cannot be remembered, the user is logged in all the same.
@@ -136,6 +180,10 @@ impl Authenticator {
         let content = (name, user, typed, state, inquiry.address, attributes, browser);
         let mut bytes = Zeroizing::new(Vec::with_capacity(limits::INQUIRY_BYTES));
         minicbor::encode(content, &mut *bytes).expect("invariant: writing to memory does not fail");
+        if let Some(PasskeyProof { sealed, assertion }) = &inquiry.passkey {
+            let answer = (sealed, &assertion.credential_id, &assertion.signature);
+            minicbor::encode(answer, &mut *bytes).expect("invariant: writing to memory does not fail");
+        }
         let is_known = |digest| self.replica.state().remembers_request(Fingerprint(digest));
         Fingerprint(self.keys.digest_login(client.id.0, &bytes, is_known))
     }
@@ -146,6 +194,7 @@ impl Inquired {
         Self {
             decision,
             text: None,
+            user: None,
             device: None,
         }
     }
@@ -173,7 +222,7 @@ fn check(inquiry: &Inquiry) -> Result<Vec<Attribute>, Vec<FieldError>> {
         &mut errors,
         "user",
         inquiry.user_name.len(),
-        1..=core_limits::FACT_BYTES,
+        usize::from(inquiry.passkey.is_none())..=core_limits::FACT_BYTES,
     );
     check_length(&mut errors, "typed", inquiry.typed.len(), 0..=limits::TYPED_BYTES);
     if let Some(state) = &inquiry.state {

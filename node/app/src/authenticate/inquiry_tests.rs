@@ -76,6 +76,7 @@ fn inquiry(typed: &str, key: Option<&str>) -> Inquiry {
     Inquiry {
         user_name: "alice".to_owned(),
         typed: secret(typed),
+        passkey: None,
         state: None,
         address: Some(HOME),
         attributes: Vec::new(),

@@ -5,7 +5,9 @@ use std::sync::Arc;
 
 use minicbor::{Decode, Encode};
 use quorate_core::login::{Asks, Conversation, Protocol};
-use quorate_core::{Client, ClientId, Command, Fingerprint, Level, Reason, Used, limits as core_limits, otp};
+use quorate_core::{
+    Client, ClientId, Command, Fingerprint, Level, Reason, Report, State, Used, limits as core_limits, otp,
+};
 use quorate_seal::{Aad, Field};
 use tokio::time::{Instant, timeout};
 use zeroize::Zeroizing;
@@ -199,11 +201,23 @@ impl Sessions {
         if self.confirmed_state().await.is_err() {
             return false;
         }
+        self.watch(|state| (!conversation.is_waiting(state, self.now_ms())).then_some(()))
+            .await
+            .is_some()
+    }
+
+    /// Waits a while for the gateways' report on the code that was sent with this challenge.
+    pub async fn report(&self, challenge: &Challenge) -> Option<Report> {
+        let conversation = self.conversation(challenge)?;
+        self.watch(|state| conversation.report(state)).await
+    }
+
+    async fn watch<T>(&self, find: impl Fn(&State) -> Option<T>) -> Option<T> {
         let mut applied = self.deps.replica.applied();
-        let waits = || conversation.is_waiting(&self.deps.replica.state(), self.now_ms());
-        let changes = async { while waits() && applied.changed().await.is_ok() {} };
+        let look = || find(&self.deps.replica.state());
+        let changes = async { while look().is_none() && applied.changed().await.is_ok() {} };
         let _elapsed = timeout(limits::LOGIN_DEADLINE, changes).await;
-        !waits()
+        look()
     }
 
     /// For how long the browser can be trusted once this challenge is answered, if at all.

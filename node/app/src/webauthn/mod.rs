@@ -7,6 +7,7 @@
 //! Caveat: without attestation, the make of an authenticator is unknown, and its flags are its own word.
 
 mod ceremony;
+pub mod json;
 mod key;
 #[cfg(test)]
 pub(crate) mod testing;

@@ -153,3 +153,20 @@ fn the_relying_party_is_the_widest_name_of_the_console() {
     assert_eq!(found, [Some(PARTY), Some(PARTY), Some("xmfa.example.org"), None, None]);
     assert_eq!(relying_party(&urls, "https://b.mfa.example.org"), None);
 }
+
+#[test]
+fn a_key_that_was_made_without_a_pin_never_logs_in_alone() {
+    let with = |purpose| Ceremony { purpose, ..ceremony() };
+    let mut key = Device {
+        flags: flag::PRESENT,
+        ..Device::p256()
+    };
+    let (credential, _) = key.create().verify(&with(Purpose::RegisterAny(UserId(1)))).unwrap();
+    let after_password = with(Purpose::Answer(UserId(1), quorate_core::ConversationId([2; 16])));
+    assert_eq!(key.get().verify(&after_password, &credential, b"alice"), Ok(0));
+    key.flags |= flag::VERIFIED;
+    assert_eq!(
+        key.get().verify(&ceremony(), &credential, b"alice"),
+        Err(Flaw::NotVerified)
+    );
+}

@@ -8,6 +8,7 @@ use crate::{
     ids::{ApplicationId, ClientId, ConversationId, Fingerprint, Revision, UserId},
     limits,
     login::{Proof, enrolling::Enrolling, renewal::Renewal},
+    records::Report,
     state::State,
 };
 
@@ -133,6 +134,13 @@ impl Conversation {
             .map(|(token, sent)| state.phone_says(token, sent.id, now_ms))
             .peekable();
         answers.peek().is_some() && answers.all(|says| says.is_none())
+    }
+
+    /// What has become of the message that it has had sent last; none while that is unknown.
+    pub fn report(&self, state: &State) -> Option<Report> {
+        state
+            .dispatch(Self::send_request(self.id, self.sends.checked_sub(1)?))?
+            .report
     }
 
     /// Whether it can still be answered. If it could be for longer than any other, the clock that began it was ahead.

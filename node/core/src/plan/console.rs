@@ -17,6 +17,14 @@ pub(super) fn application(state: &State, question: &Question<'_>) -> Option<Arc<
     Some(plan(state, &Question { client, ..*question })?.application)
 }
 
+/// Whether a user of the console logs in on another of our pages.
+pub(super) fn is_staff_elsewhere(state: &State, question: &Question<'_>) -> bool {
+    let client = question.client.id;
+    client != ClientId::CONSOLE
+        && state.has_sessions(client)
+        && question.user.is_some_and(|user| user.role != Role::User)
+}
+
 impl Plan {
     /// Runs after everything that waives or replaces factors.
     pub(super) fn guard_pages(&mut self, state: &State, question: &Question<'_>) {

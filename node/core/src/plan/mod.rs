@@ -375,6 +375,8 @@ impl Plan {
             Enrolment::Off => return,
             // The password alone would lead to a token, and that token around the passkey.
             Enrolment::ByPassword if has_passkey(state, question) => return,
+            // Nor may a login page give anyone the console's second factor.
+            Enrolment::ByPassword if console::is_staff_elsewhere(state, question) => return,
             Enrolment::ByPassword => self.factors.retain(|factor| *factor == Factor::Password),
             // Whoever only reads the mailbox must get no token.
             Enrolment::ByRegistrationCode if !self.asks_for_password() && has_mailed_code(state, question) => return,

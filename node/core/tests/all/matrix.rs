@@ -123,6 +123,19 @@ fn every_kind_of_code_in_every_way_and_situation_is_answered_as_the_table_says()
             }
         }
     }
+    for (is_alone, way_name) in [(true, "alone"), (false, "after the password")] {
+        writeln!(table, "\n## passkey, {way_name}").unwrap();
+        // A passkey is in use from the moment that it is made.
+        for situation in SITUATIONS.iter().filter(|situation| situation.before != ["unverified"]) {
+            writeln!(
+                table,
+                "{:<26}{}",
+                situation.name,
+                answer_to_passkey(is_alone, situation)
+            )
+            .unwrap();
+        }
+    }
     let path = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/matrix/logins.txt");
     if std::env::var("QUORATE_GOLDEN").is_ok_and(|mode| mode == "write") {
         std::fs::write(path, &table).unwrap();
@@ -350,6 +363,49 @@ fn log_in_by_phone(world: &mut World, way: Way, packet: &Packet<'_>) -> Vec<Stri
         world.run_line(&format!("login gate {user} ok state=number {phone}"));
     }
     fields
+}
+
+/// A wrong code corresponds to a wrong signature. A passkey alone is not asked for a password.
+fn answer_to_passkey(is_alone: bool, situation: &Situation) -> String {
+    let mut world = World::new();
+    world.run_line("genesis");
+    world.run_line("raise to=2");
+    world.run_line("admin create-application app factors=password,passkey ; create-client gate modes=two secrets=none");
+    for (user, token) in [("alice", "key"), ("bob", "other")] {
+        world.run_line(&format!(
+            "admin create-user {user} password=pw ; set-access {user} role=auditor"
+        ));
+        world.run_line(&format!("passkey add {token} by={user}"));
+    }
+    world.run_line("admin change-token key lasts=86400s");
+    for line in situation.before {
+        match *line {
+            "lock" => (0..10).for_each(|_| world.run_line("fail gate alice WrongCode")),
+            line => world.run_line(line),
+        }
+    }
+    let (user, password, passkey) = match situation.login {
+        Login::Plain | Login::Twice | Login::Repeated => ("alice", "pw", "key"),
+        Login::WrongCode => ("alice", "pw", "key forged=yes"),
+        Login::WrongPassword => ("alice", "no", "key"),
+        Login::OfAnother => ("alice", "pw", "other"),
+        Login::Stranger => ("nobody", "pw", "key"),
+    };
+    if !is_alone {
+        world.run_line(&format!("login gate {user} {password} save=asked"));
+        if !world.last_words().starts_with("=> Access-Challenge") {
+            return short(world.last_words());
+        }
+    }
+    let state = if is_alone { "" } else { "state=asked" };
+    let login = format!("login gate {user} passkey={passkey} ceremony=one {state}");
+    world.run_line(&format!("{login} request=first"));
+    match situation.login {
+        Login::Twice => world.run_line(&format!("{login} request=another")),
+        Login::Repeated => world.run_line(&format!("{login} request=first node=2")),
+        _ => {}
+    }
+    short(world.last_words())
 }
 
 /// Shortens `=> Access-Reject "Login failed." (wrong_code)` to `reject wrong_code`.

@@ -1,8 +1,11 @@
 //! Logins of applications, which use the API token of a client.
 
 use data_encoding::BASE64URL_NOPAD;
-use quorate_api::{JudgeLogin, JudgedLogin, LoginVerdict, ProblemKind, RememberedBrowser};
-use quorate_app::{Decision, InquiringBrowser, Inquiry, InquiryError, TrustedDevice};
+use quorate_api::{
+    AskForPasskey, JudgeLogin, JudgedLogin, LoginPasskey, LoginVerdict, PasskeyOptions, ProblemKind, RememberedBrowser,
+};
+use quorate_app::{Decision, InquiringBrowser, Inquiry, InquiryError, PasskeyProof, TrustedDevice, passkey_json};
+use quorate_core::login::Asks;
 
 use super::field_problem;
 use crate::call::{Answer, Call, Reply};
@@ -14,6 +17,8 @@ pub(crate) async fn judge(call: Call<JudgeLogin>) -> Answer<JudgedLogin> {
     let _in_progress = call.site.nodes.drain.note_login();
     let inquired = call.site.authenticator.inquire(call.actor, inquiry).await?;
     call.site.counts.judged(&inquired.decision);
+    let takes_passkey =
+        matches!(&inquired.decision, Decision::Challenge { asks: Asks::Code(code), .. } if code.takes_passkey);
     let (result, challenge) = match inquired.decision {
         Decision::Accept => (LoginVerdict::Accepted, None),
         Decision::Reject(_) => (LoginVerdict::Rejected, None),
@@ -23,21 +28,47 @@ pub(crate) async fn judge(call: Call<JudgeLogin>) -> Answer<JudgedLogin> {
     let (state, message) = challenge.unzip();
     Ok(Reply::plain(JudgedLogin {
         result,
+        takes_passkey,
+        user: inquired.user,
         state: state.map(|state| BASE64URL_NOPAD.encode(&state)),
         message: message.map(String::from).or(inquired.text.map(String::from)),
         device: inquired.device.as_ref().map(remembered),
     }))
 }
 
+pub(crate) async fn ask_for_passkey(call: Call<AskForPasskey>) -> Answer<PasskeyOptions> {
+    let state = state(call.body.state)?;
+    let begun = call
+        .site
+        .authenticator
+        .ask_for_passkey(call.actor, &call.body.origin, state.as_deref())?;
+    Ok(Reply::plain(PasskeyOptions {
+        ceremony: BASE64URL_NOPAD.encode(&begun.sealed),
+        options: passkey_json::request_options(&begun),
+    }))
+}
+
+fn state(text: Option<String>) -> Result<Option<Vec<u8>>, Failure> {
+    let state = text.map(|text| BASE64URL_NOPAD.decode(text.as_bytes())).transpose();
+    state.map_err(|_| Failure::field("state", "does not belong to a challenge", "send it exactly as received"))
+}
+
+fn proof(passkey: &LoginPasskey) -> Result<PasskeyProof, Failure> {
+    let invalid = |field| Failure::field(field, "is not valid", "send it exactly as received");
+    Ok(PasskeyProof {
+        sealed: BASE64URL_NOPAD
+            .decode(passkey.ceremony.as_bytes())
+            .map_err(|_| invalid("passkey.ceremony"))?,
+        assertion: passkey_json::assertion(&passkey.credential).ok_or_else(|| invalid("passkey.credential"))?,
+    })
+}
+
 fn inquiry(asked: JudgeLogin) -> Result<Inquiry, Failure> {
-    let state = asked.state.map(|text| BASE64URL_NOPAD.decode(text.as_bytes()));
-    let state = state
-        .transpose()
-        .map_err(|_| Failure::field("state", "does not belong to a challenge", "send it exactly as received"))?;
     Ok(Inquiry {
         user_name: asked.user,
         typed: clear(&asked.typed),
-        state,
+        passkey: asked.passkey.as_ref().map(proof).transpose()?,
+        state: state(asked.state)?,
         address: asked.address,
         attributes: asked.attributes.into_iter().collect(),
         browser: asked.browser.map(|browser| InquiringBrowser {

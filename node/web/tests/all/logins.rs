@@ -180,3 +180,13 @@ async fn strangers_are_answered_alike_and_after_a_while_slowly_and_nobody_else_i
         assert!(metrics.contains(&line), "{line} is not in\n{metrics}");
     }
 }
+
+#[tokio::test]
+async fn a_passkey_needs_the_origin_of_a_portal_and_an_answer_that_can_be_read() {
+    let (node, shop) = shop().await;
+    let origin = json!({"origin": "https://shop.example.org"});
+    let refused = ask(&node, &shop, "POST", "/api/v1/logins/passkey-options", Some(origin)).await;
+    assert_eq!(refused.wrong_fields(), ["origin"]);
+    let login = json!({"user": "", "typed": "", "passkey": {"ceremony": "", "credential": "{}"}});
+    assert_eq!(judge(&node, &shop, login).await.wrong_fields(), ["passkey.credential"]);
+}

@@ -5,10 +5,10 @@ use std::sync::Arc;
 use axum::http::{StatusCode, header};
 use axum::response::IntoResponse;
 use data_encoding::BASE64URL_NOPAD;
-use quorate_app::{Challenge, PasskeyChallenge, PasskeyProof, relying_party_of};
+use quorate_app::{Challenge, PasskeyChallenge, PasskeyProof, passkey_json as json, relying_party_of};
 use serde_json::Value;
 
-use super::{PAGE, json};
+use super::PAGE;
 use crate::pages::sign_in::Door;
 use crate::prelude::*;
 use crate::{assets, protect, routes};

@@ -1,7 +1,6 @@
 //! The visitor's own passkeys, and a second way in for the day when one is lost.
 
 mod ceremony;
-mod json;
 
 use std::sync::Arc;
 

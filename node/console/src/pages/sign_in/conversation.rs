@@ -113,7 +113,8 @@ pub(crate) async fn converse(console: &Console, browser: &Browser, door: &Door) 
     }
 }
 
-/// Answers the requests that enter nothing: for a passkey's challenge, for news of a phone, for the other ways.
+/// Answers the requests that enter nothing: for a passkey's challenge, for news of a phone or a message, for
+/// the other ways.
 pub(crate) async fn aside(
     console: &Console,
     browser: &Browser,
@@ -125,6 +126,12 @@ pub(crate) async fn aside(
         return Some(passkeys::begin_signing_in(console, browser, door, asked));
     }
     let asked = asked?;
+    if form.has("delivery") {
+        return Some(match console.sessions.report(asked).await {
+            Some(report) => report.label().into_response(),
+            None => StatusCode::NO_CONTENT.into_response(),
+        });
+    }
     if form.has("peek") {
         return Some(match console.sessions.has_answer(asked).await {
             true => StatusCode::OK.into_response(),

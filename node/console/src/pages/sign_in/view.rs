@@ -4,7 +4,7 @@ use quorate_app::{Challenge, FirstKey};
 use quorate_core::login::{Asks, CodeAsked};
 use quorate_core::{Channel, Factor, Level, Then};
 
-use super::{Door, Onward, PROBE};
+use super::{Door, Onward, PROBE, words};
 use crate::pages::passkeys;
 use crate::parts::QrCode;
 use crate::prelude::*;
@@ -40,6 +40,10 @@ struct Question {
     source = r#"<p class="signing-in">{{ icon("person") }}<bdi>{{ self.0 }}</bdi></p>"#
 )]
 struct Who(String);
+
+#[derive(Template)]
+#[template(ext = "html", source = r#"<div id="unsent" hidden>{{ self.0 }}</div>"#)]
+struct Unsent(Notice);
 
 #[derive(Template)]
 #[template(path = "pages/sign_in/help.html")]
@@ -204,6 +208,10 @@ fn for_code(
         None => (t("Choose how."), Help::Device),
     };
     let passkey = passkeys::sign_in_button(console, browser, door, &question.hidden.with("user", &question.user));
+    let page = match asked.sent_to {
+        Some(_) => page.script("sent.js").part(Html::of(Unsent(words::unsent()))),
+        None => page,
+    };
     page.lead(lead)
         .part(Html::all(fault))
         .part(Html::of(Who(question.user.clone())))

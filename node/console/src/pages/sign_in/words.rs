@@ -12,6 +12,11 @@ pub(super) fn expired() -> Notice {
     Notice::warning(t("This sign-in has expired. Begin again."))
 }
 
+pub(super) fn unsent() -> Notice {
+    Notice::bad(t("The message could not be sent after all."))
+        .part(t("Choose another way, or ask your helpdesk for a temporary code."))
+}
+
 /// `is_known` says that no code is sent for a name alone, so a word about sending gives no name away.
 pub(crate) fn rejected(browser: &Browser, reason: Reason, asked: Option<&Asks>, is_known: bool) -> Notice {
     match (reason, asked) {

@@ -26,6 +26,9 @@ impl World {
                 login::by_passkey(&self.state, super::passkeys::answer(&words), request.clone())
             }
             None => login::start(&self.state, request.clone()),
+            Some(opened) if words.key("passkey").is_some() => {
+                login::resume_by_passkey(&self.state, opened, super::passkeys::answer(&words), request.clone())
+            }
             Some(opened) => login::resume(&self.state, opened, request.clone()),
         };
         loop {

@@ -40,7 +40,7 @@ pub fn set_console(words: &Words, expected: Option<Revision>) -> Change {
 
 impl World {
     /// `session open`, `session link alice NAME`, `session begin|step-up alice/desk OFFER`, `session end alice/desk
-    /// by=…`, `session form alice/desk FORM REQUEST`, `session role alice/desk`.
+    /// by=…`, `session form alice/desk FORM REQUEST`, `session role|rights alice/desk`.
     pub fn session(&mut self, words: &Words) {
         let word = |place: usize| words.plain.get(place).map_or("", String::as_str);
         let ((user, session), node) = (ids(word(1)), NodeId(1));
@@ -75,6 +75,14 @@ impl World {
                     request: id(word(3)),
                 },
             }),
+            "rights" => {
+                let (actor, state) = (actor(word(1)), &self.state);
+                return self.say(match (actor.owner(state).is_ok(), actor.proven_owner(state).is_ok()) {
+                    (_, true) => "may change factors",
+                    (true, false) => "may not change factors",
+                    (false, false) => "none",
+                });
+            }
             "role" => return self.say(actor(word(1)).role(&self.state).map_or("ended", |role| role.label())),
             other => panic!("no such thing to do with a session: {other}"),
         };

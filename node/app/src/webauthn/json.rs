@@ -1,12 +1,15 @@
 //! Options and answers in the JSON that browsers read and write themselves (WebAuthn Level 3, section 5.1).
 
 use data_encoding::BASE64URL_NOPAD;
-use quorate_app::limits::CEREMONY_MS;
-use quorate_app::{Assertion, Attestation, ClientData, PASSKEY_ALGORITHMS, PasskeyChallenge, user_handle};
 use quorate_core::User;
 use serde_json::{Value, json};
 
-pub(super) fn creation_options(begun: &PasskeyChallenge, brand: &str, user: &User) -> Value {
+use super::{Assertion, Attestation, ClientData, PASSKEY_ALGORITHMS, PasskeyChallenge, user_handle};
+use crate::limits::CEREMONY_MS;
+
+/// For `navigator.credentials.create`.
+#[must_use]
+pub fn creation_options(begun: &PasskeyChallenge, brand: &str, user: &User) -> Value {
     let wanted = if begun.verifies_user { "required" } else { "preferred" };
     json!({
         "challenge": BASE64URL_NOPAD.encode(&begun.challenge),
@@ -24,7 +27,9 @@ pub(super) fn creation_options(begun: &PasskeyChallenge, brand: &str, user: &Use
     })
 }
 
-pub(super) fn request_options(begun: &PasskeyChallenge) -> Value {
+/// For `navigator.credentials.get`.
+#[must_use]
+pub fn request_options(begun: &PasskeyChallenge) -> Value {
     json!({
         "challenge": BASE64URL_NOPAD.encode(&begun.challenge),
         "rpId": begun.relying_party,
@@ -39,7 +44,9 @@ fn descriptors(begun: &PasskeyChallenge) -> Value {
     ids.map(|id| json!({ "type": "public-key", "id": id })).collect()
 }
 
-pub(super) fn attestation(answer: &str) -> Option<Attestation> {
+/// Reads a new credential, without checking it.
+#[must_use]
+pub fn attestation(answer: &str) -> Option<Attestation> {
     let answer: Value = serde_json::from_str(answer).ok()?;
     let response = &answer["response"];
     Some(Attestation {
@@ -48,7 +55,9 @@ pub(super) fn attestation(answer: &str) -> Option<Attestation> {
     })
 }
 
-pub(super) fn assertion(answer: &str) -> Option<Assertion> {
+/// Reads the answer of a credential, without checking it.
+#[must_use]
+pub fn assertion(answer: &str) -> Option<Assertion> {
     let answer: Value = serde_json::from_str(answer).ok()?;
     let response = &answer["response"];
     Some(Assertion {

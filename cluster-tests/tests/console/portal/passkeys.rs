@@ -1,0 +1,95 @@
+//! Passkeys and security keys that were made at a portal: on its pages, and over the API.
+
+use anyhow::{Context, Result, ensure};
+use cluster_tests::people::PASSWORD;
+use serde_json::{Value, json};
+
+use super::sign_in::is_signed_in;
+use super::{Portal, Scenario};
+
+pub const SCENARIOS: &[Scenario] = &[
+    ("sign-in: a passkey alone, also over the API", alone),
+    ("sign-in: a key without a PIN, after the password", without_pin),
+];
+
+fn register(portal: &Portal, name: &str) -> Result<()> {
+    portal.newcomer(name)?;
+    portal.enter_as_newcomer(name)?;
+    portal.click("Add a passkey")?;
+    portal.see("The passkey is stored")?;
+    portal.click("Sign out")
+}
+
+fn alone(portal: &mut Portal) -> Result<()> {
+    portal.authenticator()?;
+    register(portal, "pia.keller")?;
+    portal.keyboard_only();
+    portal.steps();
+    portal.click("Use a passkey")?;
+    portal.see("pia.keller")?;
+    // Unlocking the device is the second step.
+    ensure!(portal.steps() == 1 && is_signed_in(portal)?);
+    over_the_api(portal, "pia.keller")
+}
+
+/// Each request goes to another node than the one before.
+fn over_the_api(portal: &Portal, name: &str) -> Result<()> {
+    let api = portal.api()?;
+    api.post(
+        "/api/v1/applications",
+        &json!({"name": "till", "factors": [["password"], ["passkey"]]}),
+    )?;
+    api.post(
+        "/api/v1/clients",
+        &json!({"name": "till", "api": true, "application": "till"}),
+    )?;
+    let token = api.post("/api/v1/api-tokens", &json!({"name": "till", "client": "till"}))?;
+    portal.cluster.converged()?;
+    let bearer = format!(
+        "authorization: Bearer {}",
+        token["bearer"].as_str().context("no token")?
+    );
+    let ask = |node, path: &str, body: &Value| -> Result<Value> {
+        let url = format!("{}/api/v1/logins{path}", portal.origin_of(node));
+        let answer = portal.http(&url, &["--header", &bearer, "--json", &body.to_string()])?;
+        Ok(serde_json::from_str(&answer.body)?)
+    };
+    let signed = |state: &Value| -> Result<Value> {
+        let begun = ask(0, "/passkey-options", &json!({"origin": portal.url, "state": state}))?;
+        let get = "const publicKey = PublicKeyCredential.parseRequestOptionsFromJSON(arguments[0]);
+            return navigator.credentials.get({publicKey}).then(JSON.stringify)";
+        let credential = portal.script(get, json!([begun["options"]]))?;
+        let passkey = json!({"ceremony": begun["ceremony"], "credential": credential});
+        Ok(json!({"user": "", "typed": "", "state": state, "passkey": passkey}))
+    };
+    let challenge = || ask(2, "", &json!({"user": name, "typed": PASSWORD}));
+    let asked = challenge()?;
+    ensure!(asked["takes_passkey"] == true, "{asked}");
+    let rejected = json!({"result": "rejected"});
+    for state in [&Value::Null, &asked["state"]] {
+        let login = signed(state)?;
+        let mut misplaced = login.clone();
+        misplaced["state"] = challenge()?["state"].take();
+        ensure!(
+            ask(0, "", &misplaced)? == rejected,
+            "an answer was moved to another login"
+        );
+        ensure!(ask(1, "", &login)? == json!({"result": "accepted", "user": name}));
+        ensure!(ask(2, "", &login)? == rejected, "an answer worked twice");
+    }
+    Ok(())
+}
+
+fn without_pin(portal: &mut Portal) -> Result<()> {
+    portal.key_without_pin()?;
+    register(portal, "per.dahl")?;
+    portal.enter_as_newcomer("per.dahl")?;
+    ensure!(!is_signed_in(portal)?);
+    portal.look("portal-sign-in-key")?;
+    portal.kill_a_node()?;
+    portal.click("Trust this browser")?;
+    portal.click("Use a passkey or security key")?;
+    portal.gone("Confirm that it is you")?;
+    ensure!(is_signed_in(portal)? && portal.cookie("__Host-trust")?["httpOnly"] == true);
+    Ok(())
+}
