@@ -214,6 +214,7 @@ async fn every_invalid_field_is_reported_and_nothing_is_judged() {
     shop.world.replica.take_commands();
     let attribute = |name: &str, value: &str| (name.to_owned(), value.to_owned());
     let wrong = Inquiry {
+        passkey: None,
         user_name: String::new(),
         typed: secret(&"x".repeat(129)),
         state: Some(Vec::new()),

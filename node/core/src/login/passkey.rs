@@ -47,9 +47,14 @@ pub fn by_passkey(state: &State, answer: PasskeyAnswer, request: Request) -> Ste
 }
 
 /// Judges a passkey that answers the challenge for a code.
-pub fn resume_by_passkey(state: &State, opened: OpenedState, answer: PasskeyAnswer, mut request: Request) -> Step {
-    // Whatever else the challenge may ask for, this is not it.
-    request.field.clear();
+pub fn resume_by_passkey(state: &State, opened: OpenedState, answer: PasskeyAnswer, request: Request) -> Step {
+    let opened = match opened {
+        // A signature is neither a new password nor a first code.
+        OpenedState::Conversation(asked) if asked.renewal.is_some() || asked.enrolling.is_some() => {
+            OpenedState::Unreadable
+        }
+        opened => opened,
+    };
     resume_with(state, opened, request, |attempt| {
         let is_asked = matches!(attempt.due()[..], [only] if attempt.takes_passkey(only));
         match proof(state, &attempt, answer) {

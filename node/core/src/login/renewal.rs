@@ -57,7 +57,10 @@ pub(super) fn begin(attempt: Attempt, proofs: &[Proof], next: Option<Factor>) ->
     let Some(account) = &attempt.account else {
         return attempt.fail(Failure::UnknownUser);
     };
-    let lacking = || next.and_then(|next| factor::missing(next, account));
+    let lacking = || {
+        next.filter(|next| !attempt.takes_passkey(*next))
+            .and_then(|next| factor::missing(next, account))
+    };
     if let Some(failure) = attempt.barred(&account.user).or_else(lacking) {
         return attempt.fail(failure);
     }
