@@ -28,6 +28,12 @@ pub const ADMINISTRATION_DEADLINE: Duration = Duration::from_secs(10);
 /// How long a page waits for a quorum to confirm its session: longer than an election, shorter than people's patience.
 pub const SESSION_DEADLINE: Duration = Duration::from_secs(5);
 
+/// How long an answer of the login page can be redeemed, in seconds: one redirect, over a bad link and an election.
+pub const LOGIN_ANSWER_S: u64 = 120;
+
+/// The length of its verifier (RFC 7636, section 4.1). An application that finds none must not get by with "".
+pub const VERIFIER_CHARS: std::ops::RangeInclusive<usize> = 43..=128;
+
 /// How long a form can be sent, in ms: it may stay open over lunch.
 pub const FORM_MS: u64 = 4 * 3_600_000;
 

@@ -68,3 +68,10 @@ for (const name of ["interrupted", "htmx:sendError", "htmx:responseError"]) {
 
 const atOnce = document.querySelector("button.at-once");
 if (atOnce instanceof HTMLButtonElement) atOnce.click();
+
+// Once one tab has signed in to an application, the others that show its login page go on by themselves.
+if (/^\/login\/[^/]+$/.test(location.pathname)) {
+  const signedIn = `signed-in:${location.pathname}`;
+  if (document.querySelector("a.answered")) localStorage.setItem(signedIn, crypto.randomUUID());
+  else addEventListener("storage", ({ key }) => key === signedIn && location.replace(location.href.split("#")[0]));
+}

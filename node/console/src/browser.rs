@@ -155,6 +155,11 @@ impl Browser {
             .unwrap_or_default()
     }
 
+    /// In lower case.
+    pub(crate) fn header_names(&self) -> impl Iterator<Item = &str> {
+        self.headers.keys().map(header::HeaderName::as_str)
+    }
+
     pub(crate) fn cookie(&self, name: &str) -> Option<&str> {
         protect::cookie(&self.headers, name)
     }

@@ -74,6 +74,6 @@ impl Console {
 
     /// The pages of portals, for [`quorate_web::Web::with_portals`].
     pub fn portal_router(self: &Arc<Self>) -> Router {
-        protect::around(portal::router(self))
+        protect::around_servers(portal::for_servers(self)).merge(protect::around(portal::router(self)))
     }
 }

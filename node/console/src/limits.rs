@@ -8,6 +8,12 @@ pub(crate) const FORM_BYTES: usize = 256 * 1024;
 /// Fields in a form or a query. A page of a list has one for each row.
 pub(crate) const FIELDS: usize = 2_000;
 
+/// The `state` of a request to the login page. Encoded, it must fit with the answer into the 8 KiB that proxies take.
+pub(crate) const LOGIN_STATE_BYTES: usize = 1_024;
+
+/// Its `nonce`: several times any random ID.
+pub(crate) const LOGIN_NONCE_BYTES: usize = 256;
+
 /// Rows on a page of people, tokens or a bulk action: two screens.
 pub(crate) const LIST_ROWS: usize = 50;
 

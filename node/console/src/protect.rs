@@ -5,7 +5,7 @@ use axum::Router;
 use axum::body::Body;
 use axum::extract::Request;
 use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
-use axum::middleware::{Next, from_fn};
+use axum::middleware::{Next, from_fn, map_response};
 use axum::response::{IntoResponse, Response};
 use axum::routing::get;
 use quorate_app::Session;
@@ -35,11 +35,19 @@ pub(crate) fn around(pages: Router) -> Router {
         .layer(from_fn(protect))
 }
 
+/// Routes that servers ask. They use no cookie of this host, so it does not matter which site made a request.
+pub(crate) fn around_servers(routes: Router) -> Router {
+    routes.route_layer(map_response(|response: Response| async { with_headers(response) }))
+}
+
 async fn protect(request: Request, next: Next) -> Response {
-    let mut response = match request.method().is_safe() || is_from_here(request.headers()) {
+    with_headers(match request.method().is_safe() || is_from_here(request.headers()) {
         true => next.run(request).await,
         false => trouble::from_elsewhere(Language::asked_by(request.headers())),
-    };
+    })
+}
+
+fn with_headers(mut response: Response) -> Response {
     let headers = response.headers_mut();
     for (name, value) in HEADERS {
         headers.insert(name, HeaderValue::from_static(value));
@@ -140,6 +148,16 @@ pub(crate) fn local(address: &str) -> &str {
 /// Sends the browser to a page of this console.
 pub(crate) fn redirect(to: &str) -> Response {
     (StatusCode::SEE_OTHER, [(header::LOCATION, local(to))]).into_response()
+}
+
+/// Sends the browser to another site. The caller has checked that its origin is one that administrators listed.
+pub(crate) fn away(url: &str) -> Response {
+    (StatusCode::SEE_OTHER, [(header::LOCATION, url)]).into_response()
+}
+
+/// The same after a form: browsers would hold every redirect that follows it to this page's `form-action`.
+pub(crate) fn leaving_for(page: Response, url: &str) -> Response {
+    ([(header::REFRESH, format!("0; url={url}"))], page).into_response()
 }
 
 /// A file to save.

@@ -6,8 +6,12 @@
 //!
 //! Caveat: the cluster cannot tell an idle session from a busy one, so it lists both until their absolute limit.
 
+#[cfg(test)]
+mod answer_tests;
+mod answers;
 mod captcha;
 mod forms;
+mod jwt;
 #[cfg(test)]
 mod passkey_tests;
 mod passkeys;
@@ -30,6 +34,7 @@ use sha2::{Digest, Sha256};
 use tokio::time::{Instant, sleep};
 use zeroize::Zeroizing;
 
+pub use self::answers::{Admitted, AnswerWanted, Recipient, code_challenge};
 pub use self::captcha::{CaptchaAnswer, CaptchaRefused, Puzzle, Recaptcha, RecaptchaVerdict};
 pub use self::forms::FormRefused;
 pub use self::sign_in::{Challenge, FirstKey, SignIn, SignInStep, SignedIn};

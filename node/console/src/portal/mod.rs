@@ -4,6 +4,7 @@
 //! of a request, and says in the request's extensions which portal is meant.
 
 mod admission;
+mod login;
 pub(crate) mod trouble;
 
 use std::sync::Arc;
@@ -18,8 +19,14 @@ fn routes() -> Routes {
     let mut routes = Routes::default();
     routes = trouble::routes(routes);
     routes = sign_in::portal_routes(routes);
+    routes = login::routes(routes);
     routes = crate::captcha::routes(routes);
     routes
+}
+
+/// What web applications and their proxies ask. A geographic profile is about people, so it does not apply.
+pub(crate) fn for_servers(console: &Arc<Console>) -> Router {
+    login::server_routes(Routes::default()).alone(console)
 }
 
 pub(crate) fn router(console: &Arc<Console>) -> Router {

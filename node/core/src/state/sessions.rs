@@ -16,7 +16,8 @@ impl State {
 
     /// Whether people sign in to this client on our own pages.
     pub fn has_sessions(&self, client: ClientId) -> bool {
-        client == ClientId::CONSOLE || self.portal_of(client).is_some()
+        let is_web_application = || self.client(client).is_some_and(|client| client.has_login_page());
+        client == ClientId::CONSOLE || self.portal_of(client).is_some() || is_web_application()
     }
 
     /// A session that has not ended by replicated time.

@@ -58,7 +58,7 @@ pub(crate) struct SignedIn {
     pub(crate) session: Session,
     trusted: Option<TrustedDevice>,
     /// For the next page, in the reader's language.
-    news: Option<String>,
+    pub(crate) news: Option<String>,
 }
 
 impl From<Session> for SignedIn {

@@ -97,10 +97,15 @@ async fn sign_in(console: Arc<Console>, browser: Browser) -> Response {
 
 /// Whether another tab has done what this one asks for.
 fn is_enough(console: &Console, browser: &Browser, session: &Session) -> bool {
+    is_done_by(console, browser, session) && (session.is_fresh || Onward::of(browser).step_up_of().is_none())
+}
+
+/// Whether this request is part of a sign-in that the session makes needless.
+pub(crate) fn is_done_by(console: &Console, browser: &Browser, session: &Session) -> bool {
     let named = console.administrator.find_user(browser.form.get("user").trim());
     let is_same = !browser.form.has("user") || named.is_ok_and(|user| user.id == session.user.id);
     // A script that begins a ceremony cannot follow a redirect.
-    is_same && !browser.form.has("options") && (session.is_fresh || Onward::of(browser).step_up_of().is_none())
+    is_same && !browser.form.has("options")
 }
 
 /// A one-time link. Only its form uses it up, so that a preview of the link does not.

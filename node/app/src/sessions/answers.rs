@@ -1,0 +1,243 @@
+//! What a web application gets of a session that began at its login page.
+//!
+//! ```text
+//! session ─► answer ─────────────────► pass ────────────────► sign-out ticket
+//!            signed; in an address;    sealed; says who it    sealed; in an address;
+//!            redeemed once             is, until the end      only ends the session
+//! ```
+//!
+//! Addresses end up in logs, so an answer is worth nothing without the verifier that the application keeps for the
+//! browser that began (RFC 7636). It is spent in its session, as a form is. Neither a pass nor a ticket opens a page.
+//!
+//! Caveat: a pass has no idle limit, since proxies do not renew a cookie while they let a request through.
+
+use std::net::IpAddr;
+use std::sync::Arc;
+
+use data_encoding::BASE64URL_NOPAD;
+use quorate_core::command::{EndSession, SpendForm};
+use quorate_core::plan::{Question, Refused, plan};
+use quorate_core::{Actor, Client, ClientId, Command, SessionId, SpentForm, State, User, UserId};
+use quorate_seal::{Aad, Field, constant_time_eq};
+use serde_json::{Value, json};
+use sha2::{Digest, Sha256};
+use zeroize::Zeroizing;
+
+use super::{Session, SessionRefused, Sessions, jwt};
+use crate::limits;
+use crate::ports::{random, random_id};
+
+/// A client at one of its return addresses. Answers and passes are good for one such pair.
+#[derive(Clone, Copy)]
+pub struct Recipient<'a> {
+    pub client: ClientId,
+    pub return_url: &'a str,
+}
+
+/// What a web application asks of the login page.
+#[derive(Clone, Copy)]
+pub struct AnswerWanted<'a> {
+    pub recipient: Recipient<'a>,
+    /// The origin of the portal.
+    pub issuer: &'a str,
+    /// [`code_challenge`] of the verifier.
+    pub code_challenge: &'a str,
+    /// Repeated in the answer; may be empty.
+    pub nonce: &'a str,
+}
+
+/// Someone whom an application may let in, as of one request. Times are in ms since 1970.
+pub struct Admitted {
+    pub user: Arc<User>,
+    pub begun_ms: u64,
+    pub ends_ms: u64,
+}
+
+/// The method `S256` of RFC 7636, section 4.2.
+#[must_use]
+pub fn code_challenge(verifier: &str) -> String {
+    BASE64URL_NOPAD.encode(&Sha256::digest(verifier))
+}
+
+impl Sessions {
+    /// The client with this name or ID, if it has a login page. It may be disabled.
+    ///
+    /// # Errors
+    /// [`SessionRefused::NoQuorum`] if this node cannot tell, or is sealed.
+    pub async fn web_application(&self, name: &str) -> Result<Option<Arc<Client>>, SessionRefused> {
+        let find = |state: &State| {
+            let by_id = name.parse().ok().and_then(|id| state.client(id));
+            let client = by_id.or_else(|| state.client_by_name(name));
+            client.filter(|client| client.has_login_page()).cloned()
+        };
+        // To a sealed node, every cookie would look like one that has ended.
+        if self.deps.keys.is_empty() {
+            return Err(SessionRefused::NoQuorum);
+        }
+        match find(&self.deps.replica.state()) {
+            Some(client) => Ok(Some(client)),
+            None => Ok(find(&*self.confirmed_state().await?)),
+        }
+    }
+
+    /// A verifier for a proxy, which cannot make its own.
+    #[must_use]
+    pub fn draw_verifier(&self) -> Zeroizing<String> {
+        let bytes: [u8; 32] = random(&*self.deps.entropy);
+        BASE64URL_NOPAD.encode(&bytes).into()
+    }
+
+    /// A new answer; `None` if the client does not admit the user, or not from there.
+    #[must_use]
+    pub fn answer(&self, session: &Session, wanted: AnswerWanted<'_>, source: IpAddr) -> Option<String> {
+        let (state, to, now_s) = (self.deps.replica.state(), wanted.recipient, self.now_ms() / 1000);
+        let admitted = self.admitted(&state, to, (session.user.id, session.id))?;
+        if self.is_barred(&state, state.client(to.client)?, &admitted.user, source) {
+            return None;
+        }
+        let claims = json!({
+            "iss": wanted.issuer,
+            "aud": to.client.to_string(),
+            "sub": session.user.id.to_string(),
+            "sid": session.id.0.to_string(),
+            "jti": random_id(&*self.deps.entropy).to_string(),
+            "iat": now_s,
+            "exp": now_s + limits::LOGIN_ANSWER_S,
+            "auth_time": admitted.begun_ms / 1000,
+            "nonce": wanted.nonce,
+            "redirect_uri": to.return_url,
+            "code_challenge": wanted.code_challenge,
+        });
+        jwt::sign(&self.deps.keys, &claims)
+    }
+
+    /// The keys that answers are signed with, as a JWK Set.
+    #[must_use]
+    pub fn answer_keys(&self) -> Value {
+        jwt::published(&self.deps.keys)
+    }
+
+    /// Uses an answer up, in the whole cluster, for a pass. An attempt without the verifier uses nothing up.
+    ///
+    /// # Errors
+    /// [`SessionRefused`].
+    pub async fn redeem_answer(
+        &self,
+        to: Recipient<'_>,
+        answer: &str,
+        verifier: &str,
+    ) -> Result<(Admitted, Zeroizing<String>), SessionRefused> {
+        let spend = self.spending(to, answer, verifier).ok_or(SessionRefused::Ended)?;
+        let (user, session) = (spend.user, spend.session);
+        // Looking first keeps replays out of the log.
+        let state = self.confirmed_state().await?;
+        let record = state.session(user, session).ok_or(SessionRefused::Ended)?;
+        if record.forms.iter().any(|spent| spent.id == spend.form.id) {
+            return Err(SessionRefused::Ended);
+        }
+        let state = self.commit(&Command::SpendForm(spend)).await?;
+        let admitted = self.admitted(&state, to, (user, session));
+        let pass = self.seal(of(to.client, Field::ApplicationPass), &(user, session, to.return_url));
+        Ok((admitted.ok_or(SessionRefused::Ended)?, pass.into()))
+    }
+
+    /// Whom a pass stands for, by everything that was acknowledged anywhere. Writes nothing.
+    ///
+    /// # Errors
+    /// [`SessionRefused`].
+    pub async fn check_pass(&self, to: Recipient<'_>, pass: &str) -> Result<Admitted, SessionRefused> {
+        let session = self.open_pass(to, pass).ok_or(SessionRefused::Ended)?;
+        let state = self.confirmed_state().await?;
+        self.admitted(&state, to, session).ok_or(SessionRefused::Ended)
+    }
+
+    /// What ends the session of a pass. The login page's own cookie may have been idle for too long by then.
+    #[must_use]
+    pub fn sign_out_ticket(&self, to: Recipient<'_>, pass: &str) -> Option<String> {
+        Some(self.seal(of(to.client, Field::SignOutTicket), &self.open_pass(to, pass)?))
+    }
+
+    /// Ends the session of a ticket. Once this returns, every node refuses its answers and passes.
+    ///
+    /// # Errors
+    /// [`SessionRefused`].
+    pub async fn end_by_ticket(&self, client: ClientId, ticket: &str, source: IpAddr) -> Result<(), SessionRefused> {
+        let opened = self.open(of(client, Field::SignOutTicket), ticket);
+        let (user, session) = opened.ok_or(SessionRefused::Ended)?;
+        let state = self.confirmed_state().await?;
+        state.session(user, session).ok_or(SessionRefused::Ended)?;
+        let end = EndSession {
+            actor: Actor::Session { user, session, source },
+            node: self.deps.node,
+            session,
+        };
+        self.commit(&Command::EndSession(end)).await.map(drop)
+    }
+
+    /// The command that spends an answer, if that is ours, in time, and for this recipient and verifier.
+    fn spending(&self, to: Recipient<'_>, answer: &str, verifier: &str) -> Option<SpendForm> {
+        let claims = jwt::verify(&self.deps.keys, answer)?;
+        let text = |name: &str| claims[name].as_str();
+        let holds = text("aud")? == to.client.to_string()
+            && text("redirect_uri")? == to.return_url
+            && self.now_ms() / 1000 < claims["exp"].as_u64()?
+            && limits::VERIFIER_CHARS.contains(&verifier.len())
+            && constant_time_eq(text("code_challenge")?.as_bytes(), code_challenge(verifier).as_bytes());
+        holds.then_some(SpendForm {
+            user: text("sub")?.parse().ok()?,
+            session: SessionId(text("sid")?.parse().ok()?),
+            form: SpentForm {
+                shown_ms: claims["iat"].as_u64()?.saturating_mul(1000),
+                id: text("jti")?.parse().ok()?,
+                request: random_id(&*self.deps.entropy),
+            },
+        })
+    }
+
+    fn open_pass(&self, to: Recipient<'_>, pass: &str) -> Option<(UserId, SessionId)> {
+        let (user, session, return_url): (_, _, String) = self.open(of(to.client, Field::ApplicationPass), pass)?;
+        (return_url == to.return_url).then_some((user, session))
+    }
+
+    fn admitted(&self, state: &State, to: Recipient<'_>, (user, session): (UserId, SessionId)) -> Option<Admitted> {
+        let (client, record, user) = (
+            state.client(to.client)?,
+            state.session(user, session)?,
+            state.user(user)?,
+        );
+        let ends_ms = record.ends_ms(state.console());
+        let holds = record.client == client.id
+            && self.now_ms() < ends_ms
+            && client.returns().any(|url| url == to.return_url)
+            && !self.is_barred(state, client, user, record.source);
+        holds.then(|| Admitted {
+            user: user.clone(),
+            begun_ms: record.begun_ms,
+            ends_ms,
+        })
+    }
+
+    /// Whether a login from there would now be refused, whatever it proved. A session is no way around that.
+    fn is_barred(&self, state: &State, client: &Client, user: &User, source: IpAddr) -> bool {
+        let station = source.to_canonical().to_string();
+        let question = Question {
+            client,
+            user: Some(user),
+            name: Some(&user.name),
+            calling_station_id: Some(station.as_bytes()),
+            nas_identifier: None,
+            attributes: &[],
+            device: None,
+            now_ms: self.now_ms(),
+        };
+        let bars = |why| matches!(why, Refused::NetworkBlocked | Refused::ByRule | Refused::NotInGroups);
+        plan(state, &question).is_none_or(|plan| plan.refused.is_some_and(bars))
+    }
+}
+
+fn of(client: ClientId, field: Field) -> Aad {
+    Aad {
+        field,
+        record: client.0,
+    }
+}

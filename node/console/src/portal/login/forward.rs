@@ -1,0 +1,216 @@
+//! Forward authentication: a reverse proxy asks about each request, and passes on any response but 200 to the browser.
+//!
+//! Through those responses this module acts as the application would: it keeps a verifier and a pass in cookies of
+//! the application's own host, sends the browser to the login page, and redeems the answer. So the application may be
+//! in any domain. The proxy is not trusted: the host that it names must be that of a return address.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use axum::http::StatusCode;
+use axum::response::IntoResponse;
+use quorate_app::{SessionRefused, code_challenge, limits::VERIFIER_CHARS};
+use quorate_core::{User, plan::groups_of};
+use zeroize::Zeroizing;
+
+use super::{NoSite, Site};
+use crate::prelude::*;
+use crate::{limits, protect, protect::away};
+
+// Paths of the application's host that never reach the application.
+const RETURN_PATH: &str = "/.quorate/return";
+const SIGN_OUT_PATH: &str = "/.quorate/sign-out";
+
+const HEADERS: [&str; 3] = ["remote-user", "remote-name", "remote-groups"];
+
+/// The cookie with the verifier. All tabs share it.
+const VERIFIER: &str = "quorate-verifier";
+
+/// Stands in `state` before the page, once an answer has failed.
+const AGAIN: &str = "again:";
+
+/// A request to an application, as its proxy reports it.
+struct Proxied<'a> {
+    console: &'a Console,
+    browser: &'a Browser,
+    site: Site,
+    /// Path and query.
+    address: &'a str,
+}
+
+/// For nginx, which takes only a status from it. After 401, it asks [`forward`].
+pub(super) async fn check(console: Arc<Console>, browser: Browser) -> Response {
+    let through = match Proxied::of(&console, &browser).await {
+        Ok(request) if ![RETURN_PATH, SIGN_OUT_PATH].contains(&request.parts().0) => request.through().await,
+        Ok(_) | Err(NoSite::Unknown) => None,
+        Err(NoSite::NoQuorum) => Some(unavailable(&browser)),
+    };
+    through.unwrap_or_else(|| StatusCode::UNAUTHORIZED.into_response())
+}
+
+pub(super) async fn forward(console: Arc<Console>, browser: Browser) -> Response {
+    let request = match Proxied::of(&console, &browser).await {
+        Ok(request) => request,
+        Err(NoSite::NoQuorum) => return unavailable(&browser),
+        Err(NoSite::Unknown) => {
+            let why = t("The application or its return address is not registered.");
+            return plain(&browser, StatusCode::FORBIDDEN, &why);
+        }
+    };
+    match request.parts() {
+        (RETURN_PATH, query) => request.take_answer(&Values::parse(query.as_bytes())).await,
+        (SIGN_OUT_PATH, _) => {
+            let ticket = console
+                .sessions
+                .sign_out_ticket(request.site.recipient(), request.pass());
+            away(&request.site.sign_out_url(ticket))
+        }
+        _ => {
+            let through = request.through().await;
+            through.unwrap_or_else(|| request.begin("", request.address))
+        }
+    }
+}
+
+impl<'a> Proxied<'a> {
+    async fn of(console: &'a Console, browser: &'a Browser) -> Result<Self, NoSite> {
+        let host = browser.header("x-forwarded-host").to_ascii_lowercase();
+        let return_url = format!("https://{}{RETURN_PATH}", host.trim_end_matches(":443"));
+        Ok(Self {
+            console,
+            browser,
+            site: Site::of(console, browser, &return_url).await?,
+            address: browser.header("x-forwarded-uri"),
+        })
+    }
+
+    fn parts(&self) -> (&str, &str) {
+        self.address.split_once('?').unwrap_or((self.address, ""))
+    }
+
+    /// Named by the client, since ports of one host share their cookies.
+    fn cookie(&self) -> String {
+        format!("quorate-{}", self.site.client.id)
+    }
+
+    fn pass(&self) -> &str {
+        self.browser.cookie(&self.cookie()).unwrap_or_default()
+    }
+
+    /// The response, unless the visitor has to sign in.
+    async fn through(&self) -> Option<Response> {
+        if self.browser.header_names().any(is_lookalike) {
+            return Some(StatusCode::FORBIDDEN.into_response());
+        }
+        match self
+            .console
+            .sessions
+            .check_pass(self.site.recipient(), self.pass())
+            .await
+        {
+            Ok(admitted) => Some(headers_of(&admitted.user).into_response()),
+            Err(SessionRefused::NoQuorum) => Some(unavailable(self.browser)),
+            Err(SessionRefused::Ended) => None,
+        }
+    }
+
+    /// Sends the browser to the login page, to come back to this page.
+    fn begin(&self, mark: &str, page: &str) -> Response {
+        // A script or a picture can do nothing with a login page.
+        if !matches!(self.browser.header("sec-fetch-mode"), "navigate" | "") {
+            return plain(
+                self.browser,
+                StatusCode::UNAUTHORIZED,
+                &t("Reload the page to sign in."),
+            );
+        }
+        let kept = self
+            .browser
+            .cookie(VERIFIER)
+            .filter(|kept| VERIFIER_CHARS.contains(&kept.len()));
+        let verifier = kept.map_or_else(
+            || self.console.sessions.draw_verifier(),
+            |kept| Zeroizing::new(kept.into()),
+        );
+        let fits = mark.len() + page.len() <= limits::LOGIN_STATE_BYTES;
+        let query = Values::default()
+            .with("code_challenge", code_challenge(&verifier))
+            .with("state", format_args!("{mark}{}", if fits { page } else { "/" }));
+        let mut response = away(&self.site.login_url("", &query));
+        if kept.is_none() {
+            protect::set_cookie(&mut response, VERIFIER, &verifier, None);
+        }
+        response
+    }
+
+    /// An answer fails if its tab was slow, or if another tab has replaced the verifier. The login page then gives a
+    /// new one without asking.
+    async fn take_answer(&self, query: &Values) -> Response {
+        let (sessions, to, state) = (&self.console.sessions, self.site.recipient(), query.get("state"));
+        let page = state.strip_prefix(AGAIN).unwrap_or(state);
+        let verifier = self.browser.cookie(VERIFIER).unwrap_or_default();
+        let mut onward = away(&self.site.url(page));
+        match sessions.redeem_answer(to, query.get("answer"), verifier).await {
+            Ok((_, pass)) => {
+                protect::set_cookie(&mut onward, &self.cookie(), &pass, None);
+                onward
+            }
+            Err(SessionRefused::NoQuorum) => unavailable(self.browser),
+            Err(SessionRefused::Ended) if sessions.check_pass(to, self.pass()).await.is_ok() => onward,
+            Err(SessionRefused::Ended) if page == state => self.begin(AGAIN, page),
+            Err(SessionRefused::Ended) => away(&self.site.login_url("/failed", &Values::default())),
+        }
+    }
+}
+
+/// All of them, also if empty, so that each replaces the visitor's own.
+fn headers_of(user: &User) -> [(&'static str, String); 3] {
+    let groups = BTreeSet::from_iter(groups_of(user).map(escaped));
+    [
+        (HEADERS[0], escaped(&user.name.to_string())),
+        (HEADERS[1], escaped(&user.display_name)),
+        (HEADERS[2], Vec::from_iter(groups).join(",")),
+    ]
+}
+
+/// Percent-encodes what is not printable ASCII, and what would make one group look like two.
+fn escaped(text: &str) -> String {
+    let one = |byte: u8| match byte {
+        b' '..=b'~' if !b"%,".contains(&byte) => char::from(byte).to_string(),
+        _ => format!("%{byte:02X}"),
+    };
+    text.bytes().map(one).collect()
+}
+
+/// Such as `Remote_User`: proxies leave it alone, and CGI and PHP take it for `Remote-User`.
+fn is_lookalike(name: &str) -> bool {
+    let as_read = || name.replace(|c: char| !c.is_ascii_alphanumeric(), "-");
+    name.starts_with("remote") && !HEADERS.contains(&name) && HEADERS.contains(&as_read().as_str())
+}
+
+fn unavailable(browser: &Browser) -> Response {
+    let why = t("Your sign-in cannot be checked right now. Reload the page in a minute.");
+    plain(browser, StatusCode::SERVICE_UNAVAILABLE, &why)
+}
+
+/// No page, since its styles would be looked for at the application.
+fn plain(browser: &Browser, status: StatusCode, sentence: &Text) -> Response {
+    (status, sentence.read_by(&browser.reader)).into_response()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_name_stays_one_value() {
+        assert_eq!(escaped("Domain Users"), "Domain Users");
+        assert_eq!(escaped("x,admins%2C\r\nü"), "x%2Cadmins%252C%0D%0A%C3%BC");
+    }
+
+    #[test]
+    fn only_other_spellings_of_our_headers_are_lookalikes() {
+        let names = ["remote_user", "remote.groups", "remote-user", "remote_addr"];
+        assert_eq!(names.map(is_lookalike), [true, true, false, false]);
+    }
+}

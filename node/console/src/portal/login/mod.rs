@@ -1,0 +1,212 @@
+//! The login page of web applications: how a sign-in there begins and ends. The conversation is that of `sign_in`.
+//!
+//! All that an application has asked for stays in the address of its tab. So tabs do not disturb each other, and none
+//! grows stale. What applications ask is in `redeem`, what reverse proxies ask in `forward`.
+
+mod forward;
+mod redeem;
+mod sign_out;
+
+use std::ops::ControlFlow;
+use std::sync::Arc;
+
+use axum::http::StatusCode;
+use data_encoding::BASE64URL_NOPAD;
+use quorate_app::{AnswerWanted, Recipient, Session, SessionRefused};
+use quorate_core::Client;
+
+use crate::pages::sign_in::{self, Door, SignedIn};
+use crate::pages::trouble;
+use crate::prelude::*;
+use crate::{limits, protect, routes::resume_at};
+
+/// The field with the return address, named as in OAuth 2.0.
+const RETURN: &str = "redirect_uri";
+
+pub(super) fn routes(routes: Routes) -> Routes {
+    routes
+        .open("/login/{client}", login)
+        .open("/login/{client}/failed", failed)
+        .open("/login/{client}/sign-out", sign_out::page)
+}
+
+/// What servers ask. None of it looks at a cookie of the portal.
+pub(super) fn server_routes(routes: Routes) -> Routes {
+    routes
+        .open("/login/{client}/keys", redeem::keys)
+        .open("/login/{client}/redeem", redeem::redeem)
+        .open("/login/{client}/session", redeem::session)
+        .open("/login/{client}/check", forward::check)
+        .open("/login/{client}/forward", forward::forward)
+}
+
+/// The application that a request is about, at a return address that is listed for it.
+struct Site {
+    client: Arc<Client>,
+    return_url: String,
+    /// The origin of the portal.
+    portal: String,
+}
+
+/// Why a request is about no application.
+enum NoSite {
+    Unknown,
+    NoQuorum,
+}
+
+impl Site {
+    async fn of(console: &Console, browser: &Browser, return_url: &str) -> Result<Self, NoSite> {
+        let found = console.sessions.web_application(browser.segment(0)).await;
+        let client = found.map_err(|_| NoSite::NoQuorum)?.ok_or(NoSite::Unknown)?;
+        match browser
+            .portal
+            .as_ref()
+            .filter(|portal| portal.enabled && client.portal == Some(portal.id))
+        {
+            Some(portal) if client.returns().any(|url| url == return_url) => Ok(Self {
+                client,
+                return_url: return_url.to_owned(),
+                portal: portal.url.to_string(),
+            }),
+            _ => Err(NoSite::Unknown),
+        }
+    }
+
+    fn recipient(&self) -> Recipient<'_> {
+        Recipient {
+            client: self.client.id,
+            return_url: &self.return_url,
+        }
+    }
+
+    fn host(&self) -> &str {
+        self.return_url.split('/').nth(2).unwrap_or_default()
+    }
+
+    /// The URL of a path of the application.
+    fn url(&self, path: &str) -> String {
+        format!("https://{}{}", self.host(), protect::local(path))
+    }
+
+    /// The URL of its login page, or of a page below that.
+    fn login_url(&self, below: &str, query: &Values) -> String {
+        let page = format!("{}/login/{}{below}", self.portal, self.client.id);
+        query.with(RETURN, &self.return_url).at(&page)
+    }
+
+    fn sign_out_url(&self, ticket: Option<String>) -> String {
+        self.login_url(
+            "/sign-out",
+            &Values::default().with("ticket", ticket.unwrap_or_default()),
+        )
+    }
+
+    fn back(&self) -> Link {
+        Link::new(t("Back to the application"), self.url("/")).class("button")
+    }
+}
+
+impl NoSite {
+    /// Links nowhere: the address in the request may be anybody's.
+    fn show(self, browser: &Browser) -> Response {
+        browser.show(match self {
+            NoSite::Unknown => faulty(t("The application or its return address is not registered.")),
+            NoSite::NoQuorum => trouble::page(&ProblemKind::NoQuorum.into(), browser),
+        })
+    }
+}
+
+fn faulty(why: Text) -> Page {
+    Page::new(t("You cannot sign in with this link"))
+        .lead(t(
+            "Open the application again. If you end up here once more, tell your helpdesk this:",
+        ))
+        .part(Notice::warning(why))
+        .status(StatusCode::BAD_REQUEST)
+}
+
+async fn login(console: Arc<Console>, browser: Browser) -> Response {
+    let site = match Site::of(&console, &browser, browser.query.get(RETURN)).await {
+        Ok(site) => site,
+        Err(why) => return why.show(&browser),
+    };
+    if let Some(why) = fault(&site, &browser.query) {
+        return browser.show(faulty(why).part(site.back()));
+    }
+    let mut signed_in = match resume_at(&console, &browser, site.client.id).await {
+        Ok(session) if sign_in::is_done_by(&console, &browser, &session) => SignedIn::from(session),
+        Err(SessionRefused::NoQuorum) => return NoSite::NoQuorum.show(&browser),
+        Ok(_) | Err(SessionRefused::Ended) => {
+            let door = Door {
+                lead: Some(t("Afterwards you return to {site}.").with("site", site.host())),
+                ..Door::new(site.client.id, browser.address.clone())
+            };
+            match sign_in::converse(&console, &browser, &door).await {
+                ControlFlow::Continue(signed_in) => signed_in,
+                ControlFlow::Break(page) => return page,
+            }
+        }
+    };
+    let mut response = answer(&console, &browser, &site, &signed_in.session, signed_in.news.take());
+    signed_in.remember(&mut response);
+    response
+}
+
+/// What is wrong with a request, found before anyone types a password for it.
+fn fault(site: &Site, query: &Values) -> Option<Text> {
+    if !site.client.enabled {
+        return Some(t("Signing in to this application is disabled."));
+    }
+    let digest = BASE64URL_NOPAD.decode(query.get("code_challenge").as_bytes());
+    let fields = [
+        ("code_challenge", digest.is_ok_and(|digest| digest.len() == 32)),
+        ("state", query.get("state").len() <= limits::LOGIN_STATE_BYTES),
+        ("nonce", query.get("nonce").len() <= limits::LOGIN_NONCE_BYTES),
+    ];
+    let (field, _) = fields.into_iter().find(|(_, is_valid)| !is_valid)?;
+    Some(t("The application sent no valid {field}.").with("field", field))
+}
+
+fn answer(console: &Console, browser: &Browser, site: &Site, session: &Session, news: Option<String>) -> Response {
+    let wanted = AnswerWanted {
+        recipient: site.recipient(),
+        issuer: &site.portal,
+        code_challenge: browser.query.get("code_challenge"),
+        nonce: browser.query.get("nonce"),
+    };
+    let Some(answer) = console.sessions.answer(session, wanted, browser.source) else {
+        let why = t("{name} may not use {site}, or not from this network. Ask your helpdesk for access.");
+        let why = why
+            .with("name", session.user.name.to_string())
+            .with("site", site.host());
+        let page = Page::new(t("No access to this application"))
+            .part(Notice::warning(why))
+            .part(Action::new(t("Sign out"), site.sign_out_url(None)));
+        return browser.show(page.status(StatusCode::FORBIDDEN));
+    };
+    // News, such as that the clock of a phone is off, needs time to be read. The link then fetches a new answer.
+    if let Some(news) = news {
+        let onward = Link::new(t("Continue"), browser.address.as_str()).class("button primary");
+        return browser.show(
+            Page::new(t("Back to the application"))
+                .part(Notice::warning(news))
+                .part(onward),
+        );
+    }
+    let query = Values::default().with("answer", answer);
+    let url = query.with("state", browser.query.get("state")).at(&site.return_url);
+    let onward = Link::new(t("Continue"), url.as_str()).class("button primary answered");
+    protect::leaving_for(browser.show(Page::new(t("Back to the application")).part(onward)), &url)
+}
+
+/// Where a proxy sends a browser that would otherwise go round in circles.
+async fn failed(console: Arc<Console>, browser: Browser) -> Response {
+    match Site::of(&console, &browser, browser.query.get(RETURN)).await {
+        Ok(site) => {
+            let why = t("Allow cookies for {site}, then open it again.").with("site", site.host());
+            let page = Page::new(t("The application did not recognise your browser")).lead(why);
+            browser.show(page.part(site.back()))
+        }
+        Err(why) => why.show(&browser),
+    }
+}
