@@ -34,7 +34,7 @@ impl Minio {
             .env("MINIO_SITE_REGION", REGION)
             .stdin(Stdio::null())
             .spawn()
-            .context("cannot start MinIO; ops/minio installs it")?;
+            .context("cannot start MinIO; ops/servers installs it")?;
         let minio = Minio {
             address,
             child,

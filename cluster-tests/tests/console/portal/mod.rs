@@ -4,6 +4,7 @@ mod entrance;
 mod inbox;
 mod passkeys;
 mod sign_in;
+mod login;
 mod stage;
 
 use self::stage::Portal;
@@ -17,6 +18,7 @@ fn portals() {
         entrance::SCENARIOS,
         sign_in::SCENARIOS,
         passkeys::SCENARIOS,
+        login::SCENARIOS,
     ];
     crate::harness::play(subjects);
 }

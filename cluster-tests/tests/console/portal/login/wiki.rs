@@ -1,0 +1,151 @@
+//! A web application that shows whom it takes its visitor for, behind a real proxy with the configuration in `ops`.
+
+use std::{
+    fs,
+    io::{self, BufRead, BufReader, Write},
+    net::{SocketAddr, TcpListener, TcpStream},
+    path::Path,
+    thread,
+};
+
+use anyhow::{Result, ensure};
+use cluster_tests::{limits, wait};
+use serde_json::{Value, json};
+
+use crate::harness::repository;
+use crate::harness::servers::{Server, free, self_signed};
+use crate::portal::Portal;
+
+#[derive(Clone, Copy)]
+pub enum Proxy {
+    Nginx,
+    Traefik,
+    Caddy,
+    Haproxy,
+}
+
+pub struct Wiki {
+    /// Its origin, in another domain than the portal.
+    pub url: String,
+    _proxy: Server,
+}
+
+/// One process, which writes only to its folder.
+const NGINX_MAIN: &str = "daemon off; master_process off; pid nginx.pid; error_log stderr; events {}
+    http { access_log off; client_body_temp_path t; proxy_temp_path t; fastcgi_temp_path t; uwsgi_temp_path t;
+    scgi_temp_path t; include nginx.conf; }";
+
+/// Only on loopback, and with nobody to ask for certificates.
+const CADDY_MAIN: &str =
+    "{\nadmin off\nauto_https off\nocsp_stapling off\ndefault_bind 127.0.0.1\n}\nimport Caddyfile\n";
+
+impl Wiki {
+    /// Creates an application with these settings and a client, both of this name, and starts the proxy.
+    pub fn behind(proxy: Proxy, portal: &Portal, name: &str, application: Value) -> Result<Self> {
+        let (front, folder) = (free(), portal.cluster.folder().join(name));
+        let url = format!("https://{name}.localhost:{}", front.port());
+        register(portal, name, application, &[&format!("{url}/.quorate/return")])?;
+        configure(portal, &folder, name, front)?;
+        let line = match proxy {
+            Proxy::Nginx => "nginx -e stderr -p . -c main.conf".to_owned(),
+            Proxy::Traefik => {
+                let program = repository().join("target/traefik/bin/traefik");
+                ensure!(program.exists(), "Traefik is missing: run ops/servers");
+                format!("{} --configFile=traefik.yml", program.display())
+            }
+            Proxy::Caddy => "XDG_DATA_HOME=. XDG_CONFIG_HOME=. caddy run --config Caddyfile.main".to_owned(),
+            Proxy::Haproxy => "haproxy -db -f haproxy.cfg".to_owned(),
+        };
+        let server = Server::start(&folder, &format!("NO_PROXY=* {line}"), "log", front)?;
+        // Traefik listens before it has read its routes.
+        wait::until_ok("the proxy", limits::READY, || {
+            let (response, log) = (portal.get(&url)?, fs::read_to_string(folder.join("log"))?);
+            ensure!(response.status == 303, "{response:?}\n{log}");
+            Ok(())
+        })?;
+        Ok(Self { url, _proxy: server })
+    }
+
+    pub fn at(&self, path: &str) -> String {
+        format!("{}{path}", self.url)
+    }
+}
+
+pub fn register(portal: &Portal, name: &str, mut application: Value, return_urls: &[&str]) -> Result<()> {
+    application["name"] = json!(name);
+    portal.api()?.post("/api/v1/applications", &application)?;
+    portal.cluster.converged()?;
+    let mut create = vec!["client", "create", name, "--application", name, "--portal", "register"];
+    create.extend(return_urls.iter().flat_map(|url| ["--return-url", url]));
+    portal.quorate(&create).map(drop)
+}
+
+/// Copies the shipped files. Only names, addresses, folders and HAProxy's account change.
+fn configure(portal: &Portal, folder: &Path, name: &str, front: SocketAddr) -> Result<()> {
+    fs::create_dir(folder)?;
+    self_signed(folder, "wiki")?;
+    let ca = portal.cluster.folder().join("n1/data/certificates/ca.pem");
+    fs::copy(ca, folder.join("quorate-ca.pem"))?;
+    let node = |place: usize| portal.cluster.nodes[place].https.to_string();
+    let mut changes = vec![
+        ("127.0.0.1:8080", application()?.to_string()),
+        ("127.0.0.1:9091", free().to_string()),
+        ("192.0.2.1:443", node(0)),
+        ("192.0.2.2:443", node(1)),
+        ("192.0.2.3:443", node(2)),
+        ("listen 443", format!("listen {front}")),
+        ("bind :443", format!("bind {front}")),
+        ("\":443\"", format!("\"{front}\"")),
+        ("/login/wiki/", format!("/login/{name}/")),
+        (" wiki wiki.", format!(" {name} wiki.")),
+        ("`wiki.example.org`", format!("`{name}.localhost`")),
+        ("wiki.example.org", format!("{name}.localhost:{}", front.port())),
+        ("login.example.org", "register.localhost".to_owned()),
+        ("user haproxy\n    group haproxy", String::new()),
+    ];
+    let folders = ["/etc/nginx", "/etc/traefik", "/etc/caddy", "/etc/haproxy"];
+    changes.extend(folders.map(|usual| (usual, folder.display().to_string())));
+    for file in fs::read_dir(repository().join("ops/proxies"))? {
+        let file = file?;
+        let shipped = fs::read_to_string(file.path())?;
+        let text = changes.iter().fold(shipped, |text, (old, new)| text.replace(old, new));
+        ensure!(!text.contains("192.0.2.") && !text.contains("example.org"), "{text}");
+        fs::write(folder.join(file.file_name()), text)?;
+    }
+    fs::write(folder.join("main.conf"), NGINX_MAIN)?;
+    Ok(fs::write(folder.join("Caddyfile.main"), CADDY_MAIN)?)
+}
+
+/// Serves until the test ends.
+fn application() -> Result<SocketAddr> {
+    let listener = TcpListener::bind(free())?;
+    let address = listener.local_addr()?;
+    thread::spawn(move || {
+        for stream in listener.incoming().flatten() {
+            thread::spawn(move || respond(&stream));
+        }
+    });
+    Ok(address)
+}
+
+/// Repeats the request line, the headers about the user, and the body, in lower case and each in brackets.
+fn respond(mut stream: &TcpStream) -> io::Result<()> {
+    let mut reader = BufReader::new(stream);
+    let lines = (&mut reader).lines().map_while(Result::ok);
+    let head = Vec::from_iter(
+        lines
+            .take_while(|line| !line.is_empty())
+            .map(|line| line.to_lowercase()),
+    );
+    let length = head
+        .iter()
+        .find_map(|line| line.strip_prefix("content-length: ")?.parse().ok());
+    let mut body = vec![0; length.unwrap_or(0)];
+    io::Read::read_exact(&mut reader, &mut body)?;
+    let mut shown = Vec::from_iter(head.first().cloned());
+    shown.extend(head.into_iter().filter(|line| line.starts_with("remote")));
+    shown.push(String::from_utf8_lossy(&body).to_lowercase());
+    let page = format!("<!doctype html><link rel=icon href=data:,><p>[{}]", shown.join("] ["));
+    let head = "HTTP/1.1 200 OK\r\ncontent-type: text/html\r\ncache-control: no-store\r\nconnection: close";
+    stream.write_all(format!("{head}\r\ncontent-length: {}\r\n\r\n{page}", page.len()).as_bytes())
+}
