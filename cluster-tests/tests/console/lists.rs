@@ -193,9 +193,14 @@ fn reports(stage: &mut Stage) -> Result<()> {
     stage.open("/reports")?;
     stage.picture("reports")?;
     let counts = stage.texts(".report-share a")?;
-    for (place, title) in ["People without a factor", "Unused tokens", "Privileged users"]
-        .iter()
-        .enumerate()
+    for (place, title) in [
+        "People without a factor",
+        "Invited, not enrolled",
+        "Unused tokens",
+        "Privileged users",
+    ]
+    .iter()
+    .enumerate()
     {
         stage.click_in(title, &counts[place])?;
         ensure!(stage.texts("#count")? == counts[place..=place]);

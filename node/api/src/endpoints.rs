@@ -226,6 +226,11 @@ endpoints! {
     ENABLE_SYSLOG_PROFILE: Nothing => SyslogProfile = Post "/syslog-profiles/{syslog_profile}/enable"
         "enableSyslogProfile" "Portals" "Enable a disabled syslog profile".conditional();
 
+    LIST_INVITATIONS: Nothing => Page<Invitation> = Get "/invitations"
+        "listInvitations" "Users" "List who was invited and has no factor yet".query::<PageQuery>();
+    INVITE: Invite => Page<Invited> = Post "/invitations"
+        "invite" "Users" "Invite people without a factor, or remind them";
+
     LIST_CAPTCHAS: Nothing => Page<Captcha> = Get "/captchas"
         "listCaptchas" "CAPTCHA profiles" "List CAPTCHA profiles".query::<PageQuery>();
     CREATE_CAPTCHA: CaptchaSettings => Captcha = Post "/captchas"

@@ -39,6 +39,7 @@ pub mod gateways;
 pub mod health;
 pub mod helpdesk;
 pub mod imports;
+pub mod invitations;
 pub mod join_tokens;
 pub mod keys;
 pub mod limits;
@@ -93,6 +94,7 @@ pub use imports::{
     Argon2idHash, CommitImport, ForeignHash, ForeignScheme, GatherRows, GatheredRows, Import, ImportRow, ImportedToken,
     ImportedUser, LeftOut, WrongRow,
 };
+pub use invitations::{Invitation, Invite, Invited};
 pub use join_tokens::{CreateJoinToken, CreatedJoinToken, JoinToken};
 pub use keys::{KeyPhase, KeyStatus, NodeKey, NodeKeyState, RotateKey, Unseal};
 pub use lockouts::{CareQuery, Lockout, Lockouts, Previewed};

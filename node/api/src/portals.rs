@@ -27,6 +27,9 @@ pub struct Portal {
     pub syslog_profile: Option<String>,
     /// How to reach the helpdesk, shown on every page.
     pub help: String,
+    /// The name of the CAPTCHA profile that guards its sign-ins.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub captcha: Option<String>,
     pub enabled: bool,
     pub revision: u64,
 }
@@ -58,6 +61,9 @@ pub struct PortalSettings {
     /// How to reach the helpdesk, shown on every page.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub help: Option<String>,
+    /// Name or ID of a CAPTCHA profile; empty for none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub captcha: Option<String>,
 }
 
 /// From where a portal may be entered. The narrowest area that contains an address decides.

@@ -287,6 +287,9 @@ pub const KEPT_BYTES: usize = 112;
 /// Bytes of a challenge's text: one Reply-Message (RFC 2865, section 5.18).
 pub const PROMPT_BYTES: usize = 253;
 
+/// Bytes of a portal's address that leave room in a challenge for its sentence and the rest of a link.
+pub const PROMPT_URL_BYTES: usize = 130;
+
 /// Bytes of a gateway's sealed settings: templates, headers, certificates of a private CA.
 pub const GATEWAY_BYTES: usize = 65_536;
 

@@ -163,7 +163,9 @@ impl Gateways {
         let texts = match message.occasion {
             Occasion::Login => texts::under(&self.texts, wording, channel),
             Occasion::Requested => texts::under(&self.requested_texts, wording, channel),
-            Occasion::Invitation => texts::invitations(&wording.default_language),
+            Occasion::Invitation { is_link, is_reminder } => {
+                texts::invitations(&wording.default_language, is_link, is_reminder)
+            }
         };
         let text = texts
             .render(channel, &message.language, &values)

@@ -1,7 +1,25 @@
-//! The mail that invites somebody to enrol a first token. It has no link, so people do not learn to follow one.
+//! The mail that invites somebody to enrol a first token.
 
 /// Language, subject and text.
-pub const INVITATIONS: [(&str, &str, &str); 6] = [
+pub fn mails(is_link: bool, is_reminder: bool) -> impl Iterator<Item = (&'static str, String, String)> {
+    let all = INVITATIONS.into_iter().zip(WITH_LINK).zip(REMINDERS);
+    all.map(
+        move |(((language, subject, with_code), with_link), (reminder, replaces))| {
+            let text = if is_link { with_link } else { with_code };
+            match is_reminder {
+                true => (
+                    language,
+                    format!("{reminder} {subject}"),
+                    format!("{text}\n{replaces}\n"),
+                ),
+                false => (language, subject.to_owned(), text.to_owned()),
+            }
+        },
+    )
+}
+
+/// Language, subject and text where there is no portal. The other tables have the same order.
+const INVITATIONS: [(&str, &str, &str); 6] = [
     (
         "en",
         "Set up your second factor",
@@ -59,4 +77,42 @@ pub const INVITATIONS: [(&str, &str, &str); 6] = [
          Il codice di registrazione vale una settimana, una volta sola e solo con la sua password. \
          Non lo comunichi a nessuno.\n",
     ),
+];
+
+/// The text where `{code}` is a link to a portal.
+const WITH_LINK: [&str; 6] = [
+    "Hello,\n\nyour account {user} needs a second factor. Have your phone at hand, and set it up here:\n\n\
+     {code}\n\n\
+     The link is valid for one week, once, and only with your password. Give it to nobody.\n\
+     If you are asked for a registration code, enter the link's last eight digits.\n",
+    "Guten Tag,\n\nIhr Konto {user} braucht einen zweiten Faktor. Richten Sie ihn mit Ihrem Telefon hier ein:\n\n\
+     {code}\n\n\
+     Der Link gilt eine Woche, einmal und nur mit Ihrem Passwort. Geben Sie ihn nicht weiter.\n\
+     Wird ein Registrierungscode verlangt, geben Sie die letzten acht Ziffern des Links ein.\n",
+    "Merhaba,\n\n{user} hesabınız için ikinci bir faktör gerekiyor. Telefonunuzu hazırlayıp buradan ayarlayın:\n\n\
+     {code}\n\n\
+     Bağlantı bir hafta boyunca, bir kez ve yalnızca parolanızla geçerlidir. Kimseyle paylaşmayın.\n\
+     Kayıt kodu istenirse bağlantının son sekiz rakamını girin.\n",
+    "Bonjour,\n\nvotre compte {user} nécessite un second facteur. Prenez votre téléphone et configurez-le ici :\n\n\
+     {code}\n\n\
+     Le lien est valable une semaine, une seule fois et uniquement avec votre mot de passe. Ne le partagez pas.\n\
+     Si un code d'inscription est demandé, saisissez les huit derniers chiffres du lien.\n",
+    "Hola:\n\nsu cuenta {user} necesita un segundo factor. Tenga su teléfono a mano y configúrelo aquí:\n\n\
+     {code}\n\n\
+     El enlace es válido una semana, una sola vez y solo con su contraseña. No lo comparta.\n\
+     Si se le pide un código de registro, introduzca los ocho últimos dígitos del enlace.\n",
+    "Buongiorno,\n\nil suo account {user} richiede un secondo fattore. Prenda il telefono e lo configuri qui:\n\n\
+     {code}\n\n\
+     Il link vale una settimana, una volta sola e solo con la sua password. Non lo comunichi a nessuno.\n\
+     Se viene richiesto un codice di registrazione, inserisca le ultime otto cifre del link.\n",
+];
+
+/// What a reminder puts before the subject, and after the text.
+const REMINDERS: [(&str, &str); 6] = [
+    ("Reminder:", "This invitation replaces the earlier one."),
+    ("Erinnerung:", "Diese Einladung ersetzt die frühere."),
+    ("Hatırlatma:", "Bu davet öncekinin yerine geçer."),
+    ("Rappel :", "Cette invitation remplace la précédente."),
+    ("Recordatorio:", "Esta invitación sustituye a la anterior."),
+    ("Promemoria:", "Questo invito sostituisce il precedente."),
 ];

@@ -5,7 +5,6 @@ use quorate_delivery::{Channel, MessageTemplate, PLACEHOLDERS, Problem, Rendered
 use zeroize::Zeroizing;
 
 use super::gateways::{core_channel, delivery_channel, listed};
-use super::invitations::INVITATIONS;
 
 /// Language; text for SMS; text for calls; subject and text for mail. An SMS has to fit into a single message: 160
 /// characters of the GSM alphabet, or 70 characters otherwise.
@@ -131,8 +130,9 @@ pub fn requested() -> Texts {
 ///
 /// # Panics
 /// Never: a test compiles them.
-pub fn invitations(default_language: &str) -> Texts {
-    let mails = INVITATIONS.map(|(language, subject, text)| template(language, Channel::Email, subject, text));
+pub fn invitations(default_language: &str, is_link: bool, is_reminder: bool) -> Texts {
+    let mails = super::invitations::mails(is_link, is_reminder)
+        .map(|(language, subject, text)| template(language, Channel::Email, &subject, &text));
     let mut texts = with_built_in(Texts::new("en"), mails);
     texts.prefer(default_language);
     texts
@@ -303,11 +303,14 @@ mod tests {
 
     #[test]
     fn there_is_an_invitation_in_every_language() {
-        let used = |language| preview(&invitations("it"), Channel::Email, language).unwrap().language;
-        for (language, ..) in SHIPPED {
-            assert_eq!(used(language), language);
+        for (is_link, is_reminder) in [(false, false), (true, true)] {
+            let texts = invitations("it", is_link, is_reminder);
+            let used = |language| preview(&texts, Channel::Email, language).unwrap().language;
+            for (language, ..) in SHIPPED {
+                assert_eq!(used(language), language);
+            }
+            assert_eq!(used("fi"), "it");
         }
-        assert_eq!(used("fi"), "it");
     }
 
     #[test]

@@ -24,15 +24,15 @@ use quorate_api::endpoint::ROOT;
 use quorate_api::endpoints::*;
 use quorate_api::{Endpoint, Method, ProblemKind};
 use quorate_core::Permission::{self, *};
-use quorate_core::{GeoProfileId, PortalId, SyslogProfileId};
+use quorate_core::{CaptchaId, GeoProfileId, PortalId, SyslogProfileId};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use crate::admin::keys;
 use crate::admin::{
     api_tokens, applications, audit, authority, backups, captchas, clients, cluster, console, devices, directories,
-    drain, exports, gateways, helpdesk, imports, join_tokens, logins, pending, plans, policy, replies, restart_turn,
-    roles, rules, statistics, texts, tokens, upgrade, users, vitals,
+    drain, exports, gateways, helpdesk, imports, invitations, join_tokens, logins, pending, plans, policy, replies,
+    restart_turn, roles, rules, statistics, texts, tokens, upgrade, users, vitals,
 };
 use crate::admin::{portal_profiles, portals, records};
 use crate::call::{self, Answer, Call, OpenCall};
@@ -206,13 +206,15 @@ fn administrators() -> Table {
         .at(ManageApplications, DELETE_SYSLOG_PROFILE, records::delete::<SyslogProfileId>)
         .at(ManageApplications, DISABLE_SYSLOG_PROFILE, records::disable::<SyslogProfileId>)
         .at(ManageApplications, ENABLE_SYSLOG_PROFILE, records::enable::<SyslogProfileId>)
-        .at(ReadConfiguration, LIST_CAPTCHAS, captchas::list)
+        .at(ReadConfiguration, LIST_CAPTCHAS, records::list::<CaptchaId>)
         .at(ManagePolicy, CREATE_CAPTCHA, captchas::create)
-        .at(ReadConfiguration, SHOW_CAPTCHA, captchas::show)
+        .at(ReadConfiguration, SHOW_CAPTCHA, records::show::<CaptchaId>)
         .at(ManagePolicy, CHANGE_CAPTCHA, captchas::change)
-        .at(ManagePolicy, DELETE_CAPTCHA, captchas::delete)
-        .at(ManagePolicy, DISABLE_CAPTCHA, captchas::disable)
-        .at(ManagePolicy, ENABLE_CAPTCHA, captchas::enable)
+        .at(ManagePolicy, DELETE_CAPTCHA, records::delete::<CaptchaId>)
+        .at(ManagePolicy, DISABLE_CAPTCHA, records::disable::<CaptchaId>)
+        .at(ManagePolicy, ENABLE_CAPTCHA, records::enable::<CaptchaId>)
+.at(ReadUsers, LIST_INVITATIONS, invitations::list)
+.at(ManageUsers, INVITE, invitations::invite)
         .at(ReadConfiguration, LIST_REPLY_RULES, replies::list)
         .at(ManageApplications, CREATE_REPLY_RULE, replies::create)
         .at(ReadConfiguration, SHOW_REPLY_RULE, replies::show)

@@ -3,11 +3,11 @@
 use std::sync::Arc;
 
 use quorate_core::change::{Configure, Create, Delete, Disable, Enable};
-use quorate_core::{Actor, Captcha, CaptchaId, CaptchaSettings, Change, Revision, Sealed};
+use quorate_core::{Actor, Captcha, CaptchaId, CaptchaSettings, Change, Revision, Sealed, State};
 use quorate_seal::Field;
 
 use super::{AdminError, Administrator};
-use crate::fields::Draft;
+use crate::{Administered, Draft};
 
 impl Administrator {
     /// Creates a CAPTCHA profile, or changes the `former` one. An empty `secret_key` keeps the stored one.
@@ -35,40 +35,7 @@ impl Administrator {
             expected => Change::ChangeCaptcha(Configure { id, expected, settings }),
         };
         self.administer(actor, vec![change]).await?;
-        self.find_captcha(&id.to_string())
-    }
-
-    /// Enables or disables a CAPTCHA profile.
-    ///
-    /// # Errors
-    /// [`AdminError`].
-    pub async fn switch_captcha(
-        &self,
-        actor: Actor,
-        id: CaptchaId,
-        expected: Option<Revision>,
-        enabled: bool,
-    ) -> Result<Arc<Captcha>, AdminError> {
-        let change = match enabled {
-            true => Change::EnableCaptcha(Enable { id, expected }),
-            false => Change::DisableCaptcha(Disable { id, expected }),
-        };
-        self.administer(actor, vec![change]).await?;
-        self.find_captcha(&id.to_string())
-    }
-
-    /// Deletes a CAPTCHA profile that is not in use.
-    ///
-    /// # Errors
-    /// [`AdminError`].
-    pub async fn delete_captcha(
-        &self,
-        actor: Actor,
-        id: CaptchaId,
-        expected: Option<Revision>,
-    ) -> Result<(), AdminError> {
-        let change = Change::DeleteCaptcha(Delete { id, expected });
-        self.administer(actor, vec![change]).await.map(drop)
+        self.read_record(id)
     }
 
     /// Finds a CAPTCHA profile by ID (`h-…`) or name.
@@ -76,10 +43,24 @@ impl Administrator {
     /// # Errors
     /// [`AdminError`].
     pub fn find_captcha(&self, text: &str) -> Result<Arc<Captcha>, AdminError> {
-        let (state, id) = (self.state(), text.parse().ok());
-        let found = state.captchas().find(|one| Some(one.id) == id || &*one.name == text);
-        found.cloned().ok_or(AdminError::NotFound {
-            what: "CAPTCHA profile",
-        })
+        self.find_record(text)
+    }
+}
+
+impl Administered for CaptchaId {
+    type Settings = CaptchaSettings;
+
+    const WHAT: &'static str = "CAPTCHA profile";
+    const ID: fn(u64) -> Self = Self;
+    const CREATE: fn(Create<Self, Self::Settings>) -> Change = Change::CreateCaptcha;
+    const CONFIGURE: fn(Configure<Self, Self::Settings>) -> Change = Change::ChangeCaptcha;
+    const DISABLE: fn(Disable<Self>) -> Change = Change::DisableCaptcha;
+    const ENABLE: fn(Enable<Self>) -> Change = Change::EnableCaptcha;
+    const DELETE: fn(Delete<Self>) -> Change = Change::DeleteCaptcha;
+
+    fn all(state: &State) -> impl Iterator<Item = &Arc<Captcha>> {
+        let mut all = Vec::from_iter(state.captchas());
+        all.sort_by_key(|captcha| &captcha.name);
+        all.into_iter()
     }
 }

@@ -79,7 +79,9 @@ use zeroize::Zeroizing;
 
 pub use self::access::{BearerRefused, IssuedApiToken};
 pub use self::authority::{Certifier, Holding, certificate_fingerprint, pem, trusted_pem};
-pub use self::bulk::{BulkAction, BulkJob, BulkRow, Fate, PeopleAction, TokenAction, takes_registration_codes};
+pub use self::bulk::{
+    BulkAction, BulkJob, BulkRow, Fate, InvitationRound, PeopleAction, TokenAction, takes_registration_codes,
+};
 pub use self::care::Care;
 pub(crate) use self::clients::secret_aad;
 pub use self::clients::{Credentials, SecretChange};

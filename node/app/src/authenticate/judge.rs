@@ -275,6 +275,8 @@ impl Authenticator {
         };
         let nonce: [u8; NONCE_LEN] = random(&*self.entropy);
         let bytes = seal.conversation().to_bytes();
+        let seal = seal
+            .with_link(|url, user| crate::WelcomeLink::of_login(user, login.request.received_ms).at(url, &self.keys));
         match self.keys.seal_state(nonce, &binding, &bytes) {
             Ok(sealed) => ControlFlow::Continue(seal.answer(sealed)),
             Err(error) => {

@@ -16,7 +16,7 @@ use std::sync::Arc;
 
 use quorate_core::State;
 
-pub use self::people::{FactorState, PeopleFilter, PeopleOrder, PersonState, Roles, factors_of};
+pub use self::people::{FactorState, PeopleFilter, PeopleOrder, PersonState, Roles, factors_of, open_invitation};
 pub use self::tokens::{ListedToken, TokenFilter, TokenOrder, TokenState};
 use crate::names::fold_text;
 

@@ -37,6 +37,8 @@ pub enum FactorState {
     Missing,
     /// Only a valid registration code.
     Invited,
+    /// Invited, and has not come. As a filter it includes valid invitations; otherwise only those that are over.
+    Awaited,
     Present,
 }
 
@@ -103,7 +105,8 @@ impl PeopleFilter {
         }
     }
 
-    fn matches<'a>(&'a self, state: &'a State, now_ms: u64) -> impl Iterator<Item = &'a Arc<User>> {
+    /// The people, by ID.
+    pub(crate) fn matches<'a>(&'a self, state: &'a State, now_ms: u64) -> impl Iterator<Item = &'a Arc<User>> {
         let needle = Needle::new(&self.text);
         state.users_by_id().filter(move |user| {
             self.fits_account(user, now_ms) && needle.is_in_user(user) && self.fits_tokens(state, user, now_ms)
@@ -126,7 +129,11 @@ impl PeopleFilter {
     fn fits_tokens(&self, state: &State, user: &User, now_ms: u64) -> bool {
         let stands = |wanted| {
             let found = FactorState::of(state, user, now_ms);
-            found == wanted || (found, wanted) == (FactorState::Invited, FactorState::Missing)
+            match wanted {
+                FactorState::Missing => found != FactorState::Present,
+                FactorState::Awaited => matches!(found, FactorState::Invited | FactorState::Awaited),
+                FactorState::Invited | FactorState::Present => found == wanted,
+            }
         };
         let has_kind = |kind| factors_of(state, user, now_ms).any(|token| token.kind.code_kind() == kind);
         self.factor.is_none_or(stands) && self.kind.is_none_or(has_kind)
@@ -155,6 +162,7 @@ impl FactorState {
         let ready = method::ready(state.tokens_of(user.id), now_ms);
         match ready.iter().any(|token| token.kind == TokenKind::Registration) {
             true => FactorState::Invited,
+            false if open_invitation(state, user, now_ms).is_some() => FactorState::Awaited,
             false => FactorState::Missing,
         }
     }
@@ -164,4 +172,15 @@ impl FactorState {
 pub fn factors_of<'a>(state: &'a State, user: &'a User, now_ms: u64) -> impl Iterator<Item = &'a Arc<Token>> {
     let tokens = user.tokens.iter().filter_map(|id| state.token(*id));
     tokens.filter(move |token| method::is_factor(token, now_ms))
+}
+
+/// The last registration code, valid or not, of somebody who has no factor.
+#[must_use]
+pub fn open_invitation<'a>(state: &'a State, user: &User, now_ms: u64) -> Option<&'a Arc<Token>> {
+    let codes = state
+        .tokens_of(user.id)
+        .filter(|token| token.kind == TokenKind::Registration);
+    codes
+        .max_by_key(|token| token.expires_ms)
+        .filter(|_| factors_of(state, user, now_ms).next().is_none())
 }

@@ -174,7 +174,12 @@ pub enum Occasion {
     /// An administrator asked for it.
     Requested,
     /// It is a registration code.
-    Invitation,
+    Invitation {
+        /// The code is at the end of a link to a portal.
+        is_link: bool,
+        /// It replaces one that was not used.
+        is_reminder: bool,
+    },
 }
 
 /// The result of sending a message.

@@ -18,6 +18,7 @@ mod passkeys;
 mod sign_in;
 #[cfg(test)]
 mod tests;
+mod welcome;
 
 use std::net::IpAddr;
 use std::sync::Arc;
@@ -38,6 +39,8 @@ pub use self::answers::{Admitted, AnswerWanted, Recipient, code_challenge};
 pub use self::captcha::{CaptchaAnswer, CaptchaRefused, Puzzle, Recaptcha, RecaptchaVerdict};
 pub use self::forms::FormRefused;
 pub use self::sign_in::{Challenge, FirstKey, SignIn, SignInStep, SignedIn};
+pub(crate) use self::welcome::WelcomeLink;
+pub use self::welcome::{Welcome, WelcomeRefused};
 use crate::ports::{Deps, random, random_id};
 use crate::propose::propose_until_known;
 use crate::{Authenticator, limits, secret_text};

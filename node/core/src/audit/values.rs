@@ -346,7 +346,9 @@ impl Values {
             geo_profile,
             syslog_profile,
             help,
+            captcha,
         } = &portal.settings;
+        self.captcha_in_use(state, *captcha);
         self.put("name", text(name));
         self.put("enabled", flag(portal.enabled));
         self.put("url", text(url));

@@ -56,6 +56,11 @@ impl Configured for CaptchaId {
 
     fn referrers(self, state: &State) -> Referrers<'_> {
         let console = (state.console().captcha == Some(self)).then_some(Object::Policy);
-        Box::new(console.into_iter())
+        let portals = state.portals().filter(move |portal| portal.captcha == Some(self));
+        Box::new(
+            console
+                .into_iter()
+                .chain(portals.map(|portal| Object::Portal(portal.id))),
+        )
     }
 }

@@ -17,6 +17,9 @@ pub enum Asks {
     /// A registration code.
     #[n(2)]
     RegistrationCode,
+    /// A code of a token that the user first has to enrol, behind this link.
+    #[n(21)]
+    Portal(#[n(0)] Box<str>),
     /// A new password, for the reason in these sentences.
     #[n(3)]
     NewPassword(#[n(0)] Box<str>),

@@ -13,7 +13,7 @@ use crate::{
         reading::{Part, Reading, readings},
         renewal,
         sending::{self, Sent},
-        untyped,
+        untyped, welcome,
     },
     records::{Factor, Token, TokenKind},
 };
@@ -154,7 +154,7 @@ pub(super) fn continue_login(attempt: Attempt, proofs: &[Proof], next: Option<Fa
     match next {
         None if attempt.plan.enrols => enrolling::begin(attempt, proofs),
         None => attempt.succeed(proofs),
-        Some(next) => challenge(attempt, proofs, next),
+        Some(next) => welcome::lead(&attempt, proofs, next).unwrap_or_else(|| challenge(attempt, proofs, next)),
     }
 }
 

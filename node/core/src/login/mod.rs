@@ -11,6 +11,7 @@
 //!
 //! A password that is due is changed on the way (`renewal`): it is entered twice, before the other factors. A user who
 //! needs a token but has never had one gets it at the end (`enrolling`), if the application allows that.
+//! Otherwise such a user is led to a portal (`welcome`).
 //!
 //! A device may also send nothing that was typed (`untyped`): then a login can begin with a phone or a sent code.
 //!
@@ -52,6 +53,7 @@ mod request;
 mod sending;
 mod step;
 mod untyped;
+mod welcome;
 
 pub use self::{
     asks::{Asks, CodeAsked},

@@ -452,6 +452,15 @@ impl SealState {
         &self.conversation
     }
 
+    /// If the challenge names a portal, replaces its address by a link for this user.
+    #[must_use]
+    pub fn with_link(mut self, link: impl FnOnce(&str, UserId) -> String) -> Self {
+        if let Asks::Portal(url) = &self.prompt.asks {
+            self.prompt = super::welcome::prompt(&link(url, self.conversation.user));
+        }
+        self
+    }
+
     /// Continues with the sealed State attribute.
     pub fn answer(self, sealed: Vec<u8>) -> Step {
         Step::Finish(Decision::Challenge {

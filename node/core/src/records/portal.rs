@@ -3,7 +3,7 @@ use std::net::IpAddr;
 use minicbor::{Decode, Encode};
 
 use crate::{
-    ids::{ClientId, GeoProfileId, PortalId, SyslogProfileId},
+    ids::{CaptchaId, ClientId, GeoProfileId, PortalId, SyslogProfileId},
     outcome::Field,
     records::{CodeKind, CodeKinds, Places, Record, Settings, console::host_of},
     state::State,
@@ -40,6 +40,9 @@ pub struct PortalSettings {
     /// How to reach the helpdesk, shown on every page; may be empty.
     #[n(7)]
     pub help: Box<str>,
+    /// What a browser has to pass before it signs in here, also for an application.
+    #[n(8)]
+    pub captcha: Option<CaptchaId>,
 }
 
 impl Default for PortalSettings {
@@ -53,6 +56,7 @@ impl Default for PortalSettings {
             geo_profile: None,
             syslog_profile: None,
             help: Box::default(),
+            captcha: None,
         }
     }
 }
@@ -103,6 +107,7 @@ impl Settings for PortalSettings {
         let mut found = Violations::default();
         found.name::<PortalId>(&self.name);
         self.check_url(state, &mut found);
+        found.captcha(self.captcha, state);
         for (name, chosen, known) in [
             ("methods", self.methods, Self::METHODS),
             ("own_addresses", self.own_addresses, Self::ADDRESSES),

@@ -18,6 +18,7 @@ pub mod gateway;
 mod gateway_presets;
 pub mod geo_profile;
 pub mod import;
+pub mod invitation;
 pub mod join_token;
 mod password_rules;
 pub mod pending;

@@ -77,6 +77,9 @@ struct Settings {
     /// Where its events are sent; empty to remove it
     #[arg(long, value_name = "PROFILE")]
     syslog_profile: Option<String>,
+    /// Guard its sign-ins with this CAPTCHA profile; "" for none
+    #[arg(long, value_name = "PROFILE")]
+    captcha: Option<String>,
     /// How to reach the helpdesk, shown on every page
     #[arg(long, value_name = "TEXT")]
     help_text: Option<String>,
@@ -122,6 +125,7 @@ impl Settings {
             own_addresses: self.own_addresses.map(admin::filled),
             geo_profile: self.geo_profile,
             syslog_profile: self.syslog_profile,
+            captcha: self.captcha,
             help: self.help_text,
         }
     }
@@ -152,6 +156,7 @@ fn text(portal: &Portal) -> String {
             "syslog profile",
             portal.syslog_profile.as_deref().unwrap_or("-").to_owned(),
         ),
+        ("CAPTCHA", portal.captcha.as_deref().unwrap_or("-").to_owned()),
         ("help text", admin::or_dash(&portal.help)),
         ("state", enabled(portal.enabled)),
     ])

@@ -48,7 +48,7 @@ fn reply(site: &Site, settings: &quorate_core::ConsoleSettings) -> Reply<Console
         idle_ms: settings.idle_ms,
         absolute_ms: settings.absolute_ms,
         step_up_ms: settings.step_up_ms,
-        captcha: captchas::name(site, settings.captcha),
+        captcha: captchas::name(&site.replica.state(), settings.captcha),
         revision: settings.revision.0,
     };
     Reply::revised(shown, settings.revision.0)

@@ -49,6 +49,7 @@ impl Shaped for PortalId {
         set(&mut settings.own_addresses, asked.own_addresses.as_deref().map(kinds));
         set_profile(site, &mut settings.geo_profile, asked.geo_profile);
         set_profile(site, &mut settings.syslog_profile, asked.syslog_profile);
+        set_profile(site, &mut settings.captcha, asked.captcha);
         set(&mut settings.help, asked.help);
     }
 
@@ -66,6 +67,7 @@ impl Shaped for PortalId {
             geo_profile: portal.geo_profile.map(|id| id.to_string()),
             syslog_profile: portal.syslog_profile.map(|id| id.to_string()),
             help: portal.help.to_string(),
+            captcha: super::captchas::name(state, portal.captcha),
             enabled: portal.enabled,
             revision: portal.revision.0,
         }

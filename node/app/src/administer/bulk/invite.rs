@@ -2,7 +2,8 @@
 //!
 //! The code and its token's ID follow from the job's secret seed. So a step that is repeated, at whichever node, finds
 //! its own token, sends no second mail, and can still show the code. A mailed code carries the masked address, and
-//! [`quorate_core::plan`] takes such a code only together with the password.
+//! [`quorate_core::plan`] takes such a code only together with the password. If there is a portal, the code is the end
+//! of a link to it. Only a verifier is stored, so a reminder is a new invitation in place of the former.
 
 use quorate_core::change::{CreateToken, DeleteToken};
 use quorate_core::method::{self, TEMPORARY_DIGITS};
@@ -13,10 +14,10 @@ use quorate_seal::Field;
 use ring::hmac;
 use zeroize::Zeroizing;
 
-use super::{BulkJob, BulkRow, Fate};
+use super::{BulkAction, BulkJob, BulkRow, Fate, PeopleAction};
 use crate::administer::token_spec::REGISTRATION_MS;
-use crate::lists::{FactorState, PersonState};
-use crate::{AdminError, Administrator, Message, Occasion, address};
+use crate::lists::{FactorState, PersonState, open_invitation};
+use crate::{AdminError, Administrator, Message, Occasion, WelcomeLink, address};
 
 /// Whether people can enrol with a registration code in this application.
 #[must_use]
@@ -25,14 +26,30 @@ pub fn takes_registration_codes(application: &Application) -> bool {
 }
 
 pub(super) fn judge(state: &State, user: &User, now_ms: u64) -> Fate {
+    match way(state, user, now_ms) {
+        Fate::Disabled => Fate::Disabled,
+        _ if FactorState::of(state, user, now_ms) == FactorState::Invited => Fate::AlreadyInvited,
+        fate => fate,
+    }
+}
+
+pub(super) fn judge_reminder(state: &State, user: &User, now_ms: u64) -> Fate {
+    match way(state, user, now_ms) {
+        fate if !fate.takes_effect() => fate,
+        _ if open_invitation(state, user, now_ms).is_none() => Fate::NotInvited,
+        Fate::Mailed => Fate::Mailed,
+        _ => Fate::NotMailable,
+    }
+}
+
+/// How an invitation would reach the user.
+fn way(state: &State, user: &User, now_ms: u64) -> Fate {
     let has_address = user.origin.as_ref().is_some_and(|origin| !origin.mail.is_empty())
         || state
             .tokens_of(user.id)
             .any(|token| token.kind.channel() == Some(Channel::Email));
     if PersonState::of(user, now_ms) == PersonState::Disabled {
         Fate::Disabled
-    } else if FactorState::of(state, user, now_ms) == FactorState::Invited {
-        Fate::AlreadyInvited
     } else if !plan::has_never_enrolled(state, user) {
         Fate::HasEnrolled
     } else if !has_address {
@@ -56,7 +73,7 @@ fn would_prove_password(state: &State, user: &User) -> bool {
         .filter(|one| takes_registration_codes(one))
         .peekable();
     let is_asked = taking.peek().is_none() || taking.any(|one| one.factors.contains(&Factor::Password));
-    is_asked && (user.password.is_some() || user.origin.is_some())
+    (is_asked || state.portal_for(user).is_some()) && (user.password.is_some() || user.origin.is_some())
 }
 
 impl BulkJob {
@@ -89,21 +106,30 @@ impl Administrator {
         let Some(user) = state.user(UserId(row.id)).filter(|_| row.fate == Fate::Mailed) else {
             return Ok(None);
         };
+        let (code, expires_ms) = (job.code_of(row.id), self.clock.now_ms().saturating_add(REGISTRATION_MS));
+        let link = state.portal_for(user).map(|portal| {
+            let link = WelcomeLink::new(user.id, expires_ms, job.token_of(row.id)).at(&portal.url, &self.keys);
+            Zeroizing::new(format!("{link}?code={}", *code))
+        });
+        let occasion = Occasion::Invitation {
+            is_link: link.is_some(),
+            is_reminder: job.action == BulkAction::People(PeopleAction::Remind),
+        };
         Ok(Some(Message {
             id: CodeId(job.token_of(row.id).0),
             channel: Channel::Email,
             address: self.taken_user(state, user.clone(), false)?.mail.unwrap_or_default(),
-            code: job.code_of(row.id),
+            code: link.unwrap_or(code),
             lifetime_ms: REGISTRATION_MS,
             user: user.name.to_string(),
-            occasion: Occasion::Invitation,
+            occasion,
             application: String::new(),
             client: String::new(),
             language: user.language().to_owned(),
         }))
     }
 
-    /// A new registration code, in place of those that are no longer valid.
+    /// A new registration code, in place of any former one.
     pub(super) fn invitation(
         &self,
         state: &State,

@@ -33,6 +33,8 @@ pub enum PeopleAction {
     Disable,
     #[n(5)]
     Delete,
+    #[n(6)]
+    Remind,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
@@ -102,6 +104,12 @@ pub enum Fate {
     /// The token was reported lost.
     #[n(17)]
     Lost,
+    /// Not reminded, because there was no invitation.
+    #[n(18)]
+    NotInvited,
+    /// Not reminded, because no mail can be sent. A code that was handed over stays valid.
+    #[n(19)]
+    NotMailable,
 }
 
 impl Fate {
@@ -189,7 +197,9 @@ impl BulkJob {
     pub(super) fn overtaken(&self, state: &State, actor: Actor, row: BulkRow, now_ms: u64) -> Option<Fate> {
         let is_unchanged = self.action.revision_of(state, row.id) <= Some(self.revision);
         match self.judge(state, actor, row.id, now_ms) {
-            Fate::AlreadyInvited if state.token(self.token_of(row.id)).is_some() => Some(row.fate.repeated()),
+            Fate::AlreadyInvited | Fate::Mailed if state.token(self.token_of(row.id)).is_some() => {
+                Some(row.fate.repeated())
+            }
             fate if !fate.takes_effect() => Some(fate),
             fate => (fate != row.fate || !is_unchanged).then_some(Fate::Changed),
         }
@@ -200,6 +210,7 @@ impl PeopleAction {
     fn judge(self, state: &State, user: &User, now_ms: u64) -> Fate {
         applied_if(match self {
             PeopleAction::Invite => return invite::judge(state, user, now_ms),
+            PeopleAction::Remind => return invite::judge_reminder(state, user, now_ms),
             PeopleAction::Unlock => user.locked_at(now_ms),
             PeopleAction::RevokeDevices => state.devices_of(user.id).next().is_some(),
             PeopleAction::Enable => !user.enabled,
@@ -236,7 +247,7 @@ impl Administrator {
         use BulkAction::{People, Tokens};
         let (user, token, expected) = (UserId(id), TokenId(id), job.action.revision_of(state, id));
         vec![match job.action {
-            People(PeopleAction::Invite) => return self.invitation(state, job, user, letter),
+            People(PeopleAction::Invite | PeopleAction::Remind) => return self.invitation(state, job, user, letter),
             People(PeopleAction::Unlock) => Change::UnlockUser(UnlockUser { user, expected }),
             People(PeopleAction::RevokeDevices) => Change::RevokeDevices(RevokeDevices { user, expected }),
             People(PeopleAction::Enable) => Change::EnableUser(EnableUser { user, expected }),

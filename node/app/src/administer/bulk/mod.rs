@@ -8,6 +8,7 @@
 
 mod invite;
 mod judge;
+mod rounds;
 #[cfg(test)]
 mod tests;
 
@@ -20,6 +21,7 @@ use zeroize::{Zeroize, Zeroizing};
 
 pub use self::invite::takes_registration_codes;
 pub use self::judge::{BulkAction, Fate, PeopleAction, TokenAction};
+pub use self::rounds::InvitationRound;
 use super::{AdminError, Administrator};
 use crate::limits;
 

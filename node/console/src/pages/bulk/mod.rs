@@ -20,7 +20,12 @@ const INVITE: BulkAction = BulkAction::People(PeopleAction::Invite);
 
 pub(super) fn routes(routes: Routes) -> Routes {
     routes
-        .page("/people/invite", Permission::ManageUsers, invite)
+        .page("/people/invite", Permission::ManageUsers, |visit| {
+            invite(visit, PeopleAction::Invite, "none")
+        })
+        .page("/people/remind", Permission::ManageUsers, |visit| {
+            invite(visit, PeopleAction::Remind, "awaited")
+        })
         .ask("/people/bulk", Permission::ManageUsers, |visit| {
             choose(visit, List::People)
         })
@@ -35,12 +40,12 @@ pub(super) fn routes(routes: Routes) -> Routes {
         })
 }
 
-/// Everybody who has no factor, within the other filters of the query.
-async fn invite(visit: Visit) -> Outcome {
+/// Everybody who has no factor, or has not come, within the other filters of the query.
+async fn invite(visit: Visit, action: PeopleAction, factor: &str) -> Outcome {
     let sheet = List::People
-        .sheet(&visit, &visit.query.with("factor", "none"), Extent::Whole)
+        .sheet(&visit, &visit.query.with("factor", factor), Extent::Whole)
         .await?;
-    preview(&visit, INVITE, sheet.ids().await?).await
+    preview(&visit, BulkAction::People(action), sheet.ids().await?).await
 }
 
 async fn choose(visit: Visit, list: List) -> Outcome {

@@ -17,6 +17,7 @@ pub(crate) struct Offer {
 pub(crate) fn offered(list: List) -> impl Iterator<Item = Offer> {
     let all = [
         People(PeopleAction::Invite),
+        People(PeopleAction::Remind),
         People(PeopleAction::Unlock),
         People(PeopleAction::RevokeDevices),
         People(PeopleAction::Enable),
@@ -37,9 +38,14 @@ pub(super) fn offer(action: BulkAction) -> Offer {
         People(PeopleAction::Invite) => (
             "invite",
             t("Invite"),
-            t("Each person gets a registration code, valid for a week, to set up a first factor at the next login."),
+            t("Each person gets a registration code for a first factor, valid for a week. Mails link to the portal."),
         ),
         People(PeopleAction::Unlock) => ("unlock", t("Unlock"), t("They can enter codes again at once.")),
+        People(PeopleAction::Remind) => (
+            "remind",
+            t("Remind"),
+            t("Each person gets a new invitation by mail, valid for a week. It replaces the former one."),
+        ),
         People(PeopleAction::RevokeDevices) => (
             "revoke",
             t("Revoke trusted devices"),
@@ -100,6 +106,8 @@ pub(super) fn fate(action: BulkAction, fate: Fate, is_result: bool) -> Badge {
         Fate::NoPassword => by_hand(t("no password would be checked")),
         Fate::AlreadySo => skipped(t("nothing to change")),
         Fate::AlreadyInvited => skipped(t("already invited")),
+        Fate::NotInvited => skipped(t("not invited")),
+        Fate::NotMailable => skipped(t("cannot be invited by mail")),
         Fate::HasEnrolled => skipped(t("has or had a factor")),
         Fate::Disabled => skipped(t("the account is disabled")),
         Fate::Own => skipped(t("your own account")),

@@ -95,7 +95,10 @@ pub(super) fn page(visit: &Visit, job: &BulkJob, failure: Option<Notice>) -> Pag
 
 fn warnings(state: &State, job: &BulkJob) -> Vec<Notice> {
     let mut warnings = Vec::new();
-    if job.action == INVITE && !state.applications().any(|one| takes_registration_codes(one)) {
+    if job.action == INVITE
+        && state.first_portal().is_none()
+        && !state.applications().any(|one| takes_registration_codes(one))
+    {
         let sentence = t("No application accepts registration codes yet. Turn that on, or the codes cannot be used.");
         warnings.push(Notice::warning(sentence).part(Link::new(t("Applications"), "/applications")));
     }

@@ -158,10 +158,9 @@ pub(super) async fn show_with(visit: &Visit, list: List, notice: Option<Notice>)
     };
     let mut page = Page::new(list.title());
     if visit.may(permission) {
-        let lacks_factor = sheet.query.understood.get("factor") == "none" && sheet.total > 0;
-        let invite = Link::new(t("Invite them"), sheet.query.understood.at("/people/invite"));
+        let invite = people::invitation(&sheet.query.understood).filter(|_| list == List::People && sheet.total > 0);
         page = page
-            .action(Html::all(lacks_factor.then(|| invite.class("button"))))
+            .action(Html::all(invite))
             .action(Link::new(t("Import"), "/imports").class("button"))
             .action(Link::new(add, list.below("new")).class("button primary"));
     }

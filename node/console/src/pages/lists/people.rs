@@ -27,6 +27,17 @@ pub(super) async fn sheet(visit: &Visit, mut query: Query) -> Result<Sheet, Refu
     Ok(Sheet::new(query, listed, row))
 }
 
+/// The button that invites or reminds the people of a list.
+pub(super) fn invitation(query: &Values) -> Option<Link> {
+    let (label, path) = match query.get("factor") {
+        "none" => (t("Invite them"), "/people/invite"),
+        "" if query.has("group") => (t("Invite those without a factor"), "/people/invite"),
+        "awaited" => (t("Remind them"), "/people/remind"),
+        _ => return None,
+    };
+    Some(Link::new(label, query.at(path)).class("button"))
+}
+
 fn filter(state: &State, query: &mut Query) -> PeopleFilter {
     let states = [
         ("active", t("Active"), PersonState::Active),
@@ -36,6 +47,7 @@ fn filter(state: &State, query: &mut Query) -> PeopleFilter {
     let factors = [
         ("none", t("No factor"), FactorState::Missing),
         ("invited", t("Invited"), FactorState::Invited),
+        ("awaited", t("Invited, not enrolled"), FactorState::Awaited),
         ("some", t("At least one"), FactorState::Present),
     ];
     let kinds = CodeKind::ALL
@@ -101,6 +113,7 @@ fn factors(state: &State, user: &User, now_ms: u64) -> Cell {
         FactorState::Missing if has_passkey => Cell::Badge(Badge(Tone::Warning, t("Passkey only"))),
         FactorState::Missing => Cell::Badge(Badge(Tone::Warning, t("No factor"))),
         FactorState::Invited => Cell::Badge(Badge(Tone::Neutral, t("Invited"))),
+        FactorState::Awaited => Cell::Badge(Badge(Tone::Warning, t("Invitation expired"))),
         FactorState::Present => Cell::Plain(Text::list(all)),
     }
 }

@@ -21,18 +21,22 @@ async fn show(visit: Visit) -> Outcome {
     let without = Card::new(t("People without a factor"))
         .lead(t("They have no token that they could log in with."))
         .action(Html::all(visit.may(Permission::ManageUsers).then_some(invite)));
+    let remind = Link::new(t("Remind them"), "/people/remind").class("button small");
+    let awaited =
+        Card::new(t("Invited, not enrolled")).action(Html::all(visit.may(Permission::ManageUsers).then_some(remind)));
     let unused = Card::new(t("Unused tokens")).lead(t(
         "No login for 90 days, or none yet. Stock and recovery codes do not count.",
     ));
     let privileged = Card::new(t("Privileged users")).lead(t("Their role lets them sign in to this console."));
-    let (without, unused, privileged) = tokio::try_join!(
+    let (without, awaited, unused, privileged) = tokio::try_join!(
         report(&visit, without, List::People, "factor=none"),
+        report(&visit, awaited, List::People, "factor=awaited"),
         report(&visit, unused, List::Tokens, "unused=90"),
         report(&visit, privileged, List::People, "role=privileged&sort=-role"),
     )?;
     let exports = Link::new(t("Export for another system"), "/reports/exports").class("button");
     let page = Page::new(t("Reports")).action(Html::all(visit.may(Permission::ExportUsers).then_some(exports)));
-    visit.show(page.part(without).part(unused).part(privileged))
+    visit.show(page.part(without).part(awaited).part(unused).part(privileged))
 }
 
 async fn report(visit: &Visit, card: Card, list: List, query: &str) -> Result<Card, Refused> {

@@ -1,0 +1,58 @@
+//! Invitations to enrol a first factor, and reminders.
+
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+use crate::Confidential;
+
+/// Somebody who was invited and has no factor yet.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+pub struct Invitation {
+    pub user: String,
+    pub user_id: String,
+    pub groups: Vec<String>,
+    /// A hint at the address; empty if the code was handed over.
+    pub mailed_to: String,
+    /// Whether it can still be used.
+    pub valid: bool,
+    /// In ms since 1970.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub expires_ms: Option<u64>,
+}
+
+/// Whom to invite: exactly one of `users`, `group` and `everybody`. Each request does a part; repeat it with the
+/// response's `next` as `after` until there is none.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct Invite {
+    /// Names or IDs.
+    #[serde(default)]
+    pub users: Vec<String>,
+    /// Its members without a factor.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub group: Option<String>,
+    /// All without a factor.
+    #[serde(default)]
+    pub everybody: bool,
+    /// Mail those who were invited before. The reminder replaces their invitation.
+    #[serde(default)]
+    pub remind: bool,
+    /// Only say what would happen.
+    #[serde(default)]
+    pub dry_run: bool,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub after: Option<String>,
+}
+
+/// What became of one person.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+pub struct Invited {
+    pub user: String,
+    /// `mailed`. With a code to hand over: `mail_unconfirmed`, `no_address`, `no_gateway`, `no_password`. Skipped:
+    /// `already_invited`, `not_invited`, `not_mailable`, `has_enrolled`, `disabled`, `above_role`, `too_many_tokens`,
+    /// `changed`.
+    pub result: String,
+    /// The registration code, shown only this once.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub code: Option<Confidential>,
+}

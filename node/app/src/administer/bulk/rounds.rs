@@ -1,0 +1,73 @@
+//! Invitations for scripts: a bulk action in short rounds, each of which goes on where the last one ended.
+
+use quorate_core::{Actor, UserId};
+
+use super::{BulkAction, BulkJob, PeopleAction};
+use crate::lists::{FactorState, PeopleFilter};
+use crate::{AdminError, Administrator, limits};
+
+/// Who is invited or reminded, among those without a factor.
+pub struct InvitationRound {
+    pub group: Option<String>,
+    /// Only these, whatever their group; empty for all.
+    pub users: Vec<UserId>,
+    pub is_reminder: bool,
+    /// Only say what would happen.
+    pub is_preview: bool,
+    /// Where the last round ended.
+    pub after: Option<UserId>,
+}
+
+impl Administrator {
+    /// Returns the rows of this round, and where the next one begins unless it was the last.
+    ///
+    /// # Errors
+    /// [`AdminError`].
+    pub async fn invite(&self, actor: Actor, round: InvitationRound) -> Result<(BulkJob, Option<UserId>), AdminError> {
+        let InvitationRound {
+            group,
+            mut users,
+            is_reminder,
+            is_preview,
+            after,
+        } = round;
+        let (action, factor) = match is_reminder {
+            true => (PeopleAction::Remind, FactorState::Awaited),
+            false => (PeopleAction::Invite, FactorState::Missing),
+        };
+        if users.is_empty() {
+            let filter = PeopleFilter {
+                factor: Some(factor),
+                group,
+                ..PeopleFilter::default()
+            };
+            users = self
+                .scan(actor, move |state, now_ms| {
+                    Vec::from_iter(filter.matches(state, now_ms).map(|user| user.id))
+                })
+                .await?;
+        }
+        users.retain(|user| Some(*user) > after);
+        users.sort_unstable();
+        users.dedup();
+        let ids = users.iter().take(limits::BULK_BATCH).map(|user| user.0).collect();
+        // The job never leaves this node, so it needs no owner.
+        let mut job = self
+            .preview_bulk(actor, UserId(0), BulkAction::People(action), ids)
+            .await?;
+        job.rows.sort_by_key(|row| row.id);
+        if !is_preview {
+            match self.continue_bulk(actor, &mut job).await {
+                Err(error) if job.finished == 0 => return Err(error),
+                // Codes that were made must reach the caller. The next round meets the error again.
+                Ok(()) | Err(_) => job.rows.truncate(job.finished),
+            }
+        }
+        let next = job
+            .rows
+            .last()
+            .filter(|_| job.rows.len() < users.len())
+            .map(|row| UserId(row.id));
+        Ok((job, next))
+    }
+}

@@ -1,0 +1,63 @@
+//! Leads a user who needs a code, and has never had a token, to a portal.
+//!
+//! The link is in a challenge, after the right password. The conversation goes on as after any challenge for a code:
+//! a code of the new token completes it, and any other answer is the reject that would have come at once.
+//!
+//! Caveat: like every challenge, it leaves no record until it is answered.
+
+use std::sync::Arc;
+
+use crate::{
+    limits,
+    login::{
+        Asks, Proof, SealState, Step,
+        attempt::{Account, Attempt},
+        step::Prompt,
+    },
+    plan,
+    records::{Client, CodeKind, Factor, Portal, TokenKind, User},
+    state::State,
+};
+
+impl State {
+    /// The portal at which a user is asked to enrol: the first by name that admits the user's groups.
+    pub fn portal_for(&self, user: &User) -> Option<&Arc<Portal>> {
+        let admits = |client: &Arc<Client>| {
+            let groups = &client.entrance.required_groups;
+            client.enabled && (groups.is_empty() || plan::is_in_any(user, groups))
+        };
+        self.portals()
+            .find(|portal| portal.enabled && self.client(portal.client).is_some_and(admits))
+    }
+}
+
+/// The portal that this login may lead to.
+pub(super) fn portal(state: &State, client: &Client, account: &Account) -> Option<Arc<Portal>> {
+    let is_needed = account.tokens.iter().all(|token| token.kind == TokenKind::Registration)
+        && plan::has_never_enrolled(state, &account.user)
+        && client.modes.two_step
+        && state.portal_of(client.id).is_none();
+    let portal = is_needed.then(|| state.portal_for(&account.user))??;
+    (portal.url.len() <= limits::PROMPT_URL_BYTES).then(|| portal.clone())
+}
+
+/// The challenge with the link, if the portal has a token for this factor.
+pub(super) fn lead(attempt: &Attempt, proofs: &[Proof], next: Factor) -> Option<Step> {
+    let (portal, user) = (attempt.portal.as_ref()?, &attempt.account.as_ref()?.user);
+    let is_offered = next
+        .code_kinds()?
+        .iter()
+        .any(|kind| kind != CodeKind::Passkey && portal.offers(kind));
+    let mut conversation = attempt.conversation_after(user, proofs);
+    if !is_offered || attempt.barred(user).is_some() || !conversation.proven.iter().any(Proof::is_password) {
+        return None;
+    }
+    // The user may first have to install an app.
+    conversation.expires_ms = attempt.request.received_ms.saturating_add(limits::CHALLENGE_MS_MAX);
+    Some(Step::SealState(SealState::new(conversation, prompt(&portal.url))))
+}
+
+pub(super) fn prompt(link: &str) -> Prompt {
+    let text = format!("You need a second factor. Set it up at {link} and then enter its next code here.");
+    Prompt::plain(Asks::Portal(link.into()), text)
+}

@@ -1,0 +1,108 @@
+//! Invitations and reminders.
+
+use quorate_api::{Invitation, Invite, Invited, Nothing, Page, PageQuery};
+use quorate_app::lists::{FactorState, PeopleFilter, PeopleOrder, Window, open_invitation};
+use quorate_app::{Fate, InvitationRound};
+use quorate_core::{State, User, UserId, plan};
+
+use super::paging;
+use crate::call::{Answer, Call, Reply};
+use crate::failure::Failure;
+
+pub(crate) async fn list(call: Call<Nothing>) -> Answer<Page<Invitation>> {
+    let query: PageQuery = call.query()?;
+    let after = cursor(query.after.as_deref())?;
+    let filter = PeopleFilter {
+        factor: Some(FactorState::Awaited),
+        ..PeopleFilter::default()
+    };
+    let window = Window {
+        order: PeopleOrder::Name,
+        descending: false,
+        page: 0,
+        rows_per_page: usize::MAX,
+    };
+    let mut listed = call.site.administrator.list_people(call.actor, filter, window).await?;
+    listed.rows.retain(|user| Some(user.id) > after);
+    listed.rows.sort_unstable_by_key(|user| user.id);
+    let page = paging::cut(
+        listed.rows.iter(),
+        &query,
+        |user| shape(&listed.state, user, listed.now_ms),
+        |user| user.id.to_string(),
+    )?;
+    Ok(Reply::plain(page))
+}
+
+pub(crate) async fn invite(call: Call<Invite>) -> Answer<Page<Invited>> {
+    let (administrator, asked) = (&call.site.administrator, call.body);
+    let ways = [!asked.users.is_empty(), asked.group.is_some(), asked.everybody];
+    if ways.into_iter().filter(|is_given| *is_given).count() != 1 {
+        return Err(Failure::field(
+            "users",
+            "is not valid",
+            "give exactly one of users, group and everybody",
+        ));
+    }
+    let users = asked
+        .users
+        .iter()
+        .map(|name| administrator.find_user(name).map(|user| user.id));
+    let round = InvitationRound {
+        users: users.collect::<Result<_, _>>()?,
+        group: asked.group,
+        is_reminder: asked.remind,
+        is_preview: asked.dry_run,
+        after: cursor(asked.after.as_deref())?,
+    };
+    let (job, next) = administrator.invite(call.actor, round).await?;
+    let state = administrator.state();
+    let items = job.rows.iter().enumerate().filter_map(|(place, row)| {
+        Some(Invited {
+            user: state.user(UserId(row.id))?.name.to_string(),
+            result: label(row.fate).to_owned(),
+            code: job.code_at(place).map(|code| code.as_str().into()),
+        })
+    });
+    Ok(Reply::plain(Page {
+        items: items.collect(),
+        next: next.map(|user| user.to_string()),
+    }))
+}
+
+fn cursor(after: Option<&str>) -> Result<Option<UserId>, Failure> {
+    let read = after.map(str::parse).transpose();
+    read.map_err(|_| Failure::field("after", "is not valid", "use the `next` of the previous page"))
+}
+
+fn shape(state: &State, user: &User, now_ms: u64) -> Invitation {
+    let code = open_invitation(state, user, now_ms);
+    Invitation {
+        user: user.name.to_string(),
+        user_id: user.id.to_string(),
+        groups: plan::groups_of(user).map(str::to_owned).collect(),
+        mailed_to: code.map(|code| code.hint.to_string()).unwrap_or_default(),
+        valid: FactorState::of(state, user, now_ms) == FactorState::Invited,
+        expires_ms: code.and_then(|code| code.expires_ms),
+    }
+}
+
+fn label(fate: Fate) -> &'static str {
+    match fate {
+        Fate::Mailed => "mailed",
+        Fate::MailUnconfirmed => "mail_unconfirmed",
+        Fate::NoAddress => "no_address",
+        Fate::NoGateway => "no_gateway",
+        Fate::NoPassword => "no_password",
+        Fate::AlreadyInvited => "already_invited",
+        Fate::NotInvited => "not_invited",
+        Fate::NotMailable => "not_mailable",
+        Fate::HasEnrolled => "has_enrolled",
+        Fate::Disabled => "disabled",
+        Fate::AboveRole => "above_role",
+        Fate::NoRoom => "too_many_tokens",
+        Fate::Changed | Fate::Gone => "changed",
+        // These belong to other bulk actions.
+        Fate::Applied | Fate::AlreadySo | Fate::Own | Fate::Unverified | Fate::NoDevice | Fate::Lost => "skipped",
+    }
+}
