@@ -3,9 +3,9 @@
 //! `login` drives RADIUS logins against one and three nodes; `gap` kills leaders under load; `overload` asks for three
 //! times what there is; `size` counts memory, disk and the time from start to ready as users grow; `audit` asks ten
 //! million records questions; `compare` does the same work with etcd, Galera and privacyIDEA in turn; `ldap` logs the
-//! people of a slapd in, and `sync` takes a hundred thousand of them over; `pages` times the console; `ceilings`
-//! measures the machine alone. `login`, `gap` and `compare` print the ceilings of the same run beside their figures:
-//! absolute figures move from machine to machine.
+//! people of a slapd in, and `sync` takes a hundred thousand of them over; `pages` times the console; `enrolments`
+//! goes through a portal's pages; `ceilings` measures the machine alone. `login`, `gap` and `compare` print the
+//! ceilings of the same run beside their figures: absolute figures move from machine to machine.
 //!
 //! The clusters are the ones of `cluster-tests`: real processes with real fsync, made with the real commands. Caveat:
 //! nodes, load generator and kernel share this machine's processors; the processor time of each is printed.
@@ -16,6 +16,7 @@ mod audit;
 mod ceilings;
 mod compare;
 mod directory;
+mod enrolments;
 mod flood;
 mod gap;
 mod generator;
@@ -62,6 +63,8 @@ enum Work {
     Audit(audit::Options),
     /// The console's pages with 50,000 users and 150,000 tokens, also while a directory is down
     Pages(pages::Options),
+    /// Whole enrolments a minute, through a portal's pages
+    Enrolments(enrolments::Options),
     /// UDP echo, batched fdatasync and Argon2id: what this machine can do at all
     Ceilings,
 }
@@ -70,7 +73,7 @@ impl Work {
     fn needs_quorate(&self) -> bool {
         match self {
             Work::Login(_) | Work::Gap(_) | Work::Overload(_) | Work::Size(_) => true,
-            Work::Ldap(_) | Work::Sync(_) | Work::Pages(_) => true,
+            Work::Ldap(_) | Work::Sync(_) | Work::Pages(_) | Work::Enrolments(_) => true,
             Work::Compare(options) => options.needs_quorate(),
             Work::Audit(_) | Work::Ceilings => false,
         }
@@ -92,6 +95,7 @@ fn main() -> Result<()> {
         Work::Sync(options) => directory::sync::run(&options),
         Work::Audit(options) => audit::run(&options),
         Work::Pages(options) => pages::run(&options),
+        Work::Enrolments(options) => enrolments::run(&options),
         Work::Ceilings => ceilings::run().map(drop),
     }
 }

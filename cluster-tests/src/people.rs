@@ -106,7 +106,7 @@ pub fn import(api: &Api, stem: &str, count: usize) -> Result<Vec<Person>> {
 }
 
 pub fn import_all(api: &Api, people: &[Person]) -> Result<()> {
-    let hash = json!({"memory_kib": 19_456, "passes": 2, "lanes": 1, "salt": HEXLOWER.encode(SALT), "hash": HASH});
+    let hash = password_hash();
     let rows = people.iter().flat_map(|person| {
         let token = json!({"secret_base32": otp::seed_to_base32(&person.seed)});
         [
@@ -115,6 +115,11 @@ pub fn import_all(api: &Api, people: &[Person]) -> Result<()> {
         ]
     });
     import_rows(api, rows)
+}
+
+/// [`PASSWORD`] as an import takes it.
+pub fn password_hash() -> Value {
+    json!({"memory_kib": 19_456, "passes": 2, "lanes": 1, "salt": HEXLOWER.encode(SALT), "hash": HASH})
 }
 
 /// Imports users and tokens, given as the API's rows.

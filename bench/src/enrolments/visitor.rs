@@ -1,0 +1,117 @@
+//! As much of a browser as an enrolment needs: cookies, redirects, and forms with their hidden fields.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::io::{BufRead, BufReader, Read, Write};
+use std::net::{SocketAddr, TcpStream};
+use std::sync::Arc;
+
+use anyhow::{Context, Result, bail};
+use cluster_tests::{Cluster, limits};
+use rustls::pki_types::{CertificateDer, pem::PemObject};
+use rustls::{ClientConfig, ClientConnection, RootCertStore, StreamOwned, client::Resumption};
+
+pub const HOST: &str = "register.localhost";
+
+pub struct Site {
+    nodes: Vec<SocketAddr>,
+    tls: Arc<ClientConfig>,
+}
+
+pub struct Visitor<'a> {
+    site: &'a Site,
+    turn: usize,
+    cookies: BTreeMap<String, String>,
+}
+
+impl Site {
+    pub fn of(cluster: &Cluster) -> Result<Self> {
+        let mut roots = RootCertStore::empty();
+        roots.add(CertificateDer::from_pem_file(
+            cluster.nodes[0].data_dir().join("certificates/ca.pem"),
+        )?)?;
+        let mut tls = ClientConfig::builder()
+            .with_root_certificates(roots)
+            .with_no_client_auth();
+        // Different people share no TLS session.
+        tls.resumption = Resumption::disabled();
+        Ok(Self {
+            nodes: cluster.nodes.iter().map(|node| node.https).collect(),
+            tls: Arc::new(tls),
+        })
+    }
+}
+
+impl<'a> Visitor<'a> {
+    pub fn new(site: &'a Site, turn: usize) -> Self {
+        Self {
+            site,
+            turn,
+            cookies: BTreeMap::new(),
+        }
+    }
+
+    pub fn open(&mut self, path: &str) -> Result<String> {
+        self.ask("GET", path, "")
+    }
+
+    pub fn load_assets(&mut self, page: &str) -> Result<()> {
+        let paths = BTreeSet::from_iter(page.split(['"', '#']).filter(|piece| piece.starts_with("/assets/")));
+        paths.into_iter().try_for_each(|path| self.open(path).map(drop))
+    }
+
+    /// Sends the page's form that has the first of these fields.
+    pub fn send(&mut self, page: &str, fields: &[(&str, &str)]) -> Result<String> {
+        let mark = format!("name=\"{}\"", fields[0].0);
+        let form = page
+            .split("<form")
+            .find(|form| form.contains(&mark))
+            .with_context(|| format!("no {mark} in {page}"))?;
+        let hidden = form
+            .split("<input type=\"hidden\"")
+            .skip(1)
+            .filter_map(|input| between(input, "name=\"", '"').zip(between(input, "value=\"", '"')));
+        let body = form_urlencoded::Serializer::new(String::new())
+            .extend_pairs(fields)
+            .extend_pairs(hidden)
+            .finish();
+        self.ask("POST", between(form, "action=\"", '"').context("no action")?, &body)
+    }
+
+    fn ask(&mut self, method: &str, path: &str, form: &str) -> Result<String> {
+        let cookies = Vec::from_iter(self.cookies.iter().map(|(name, value)| format!("{name}={value}"))).join("; ");
+        let (head, body) = self.exchange(&format!(
+            "{method} {path} HTTP/1.1\r\nhost: {HOST}\r\norigin: https://{HOST}\r\ncookie: {cookies}\r\n\
+             content-type: application/x-www-form-urlencoded\r\ncontent-length: {}\r\n\r\n{form}",
+            form.len()
+        ))?;
+        let set = head
+            .lines()
+            .filter_map(|line| between(line, "set-cookie: ", ';')?.split_once('='));
+        self.cookies
+            .extend(set.map(|(name, value)| (name.to_owned(), value.to_owned())));
+        match (head.split(' ').nth(1), between(&head, "\nlocation: ", '\r')) {
+            (Some("200"), _) => Ok(body),
+            (Some("303"), Some(location)) => self.open(location),
+            _ => bail!("{method} {path}: {head}{body}"),
+        }
+    }
+
+    fn exchange(&mut self, request: &str) -> Result<(String, String)> {
+        self.turn += 1;
+        let node = self.site.nodes[self.turn % self.site.nodes.len()];
+        let socket = TcpStream::connect(node)?;
+        socket.set_nodelay(true)?;
+        socket.set_read_timeout(Some(limits::PAGE))?;
+        let mut stream = StreamOwned::new(ClientConnection::new(self.site.tls.clone(), node.ip().into())?, socket);
+        stream.write_all(request.as_bytes())?;
+        let (mut stream, mut head) = (BufReader::new(stream), String::new());
+        while stream.read_line(&mut head)? > "\r\n".len() {}
+        let mut body = vec![0; between(&head, "content-length: ", '\r').context("no length")?.parse()?];
+        stream.read_exact(&mut body)?;
+        Ok((head, String::from_utf8(body)?))
+    }
+}
+
+pub fn between<'a>(text: &'a str, before: &str, after: char) -> Option<&'a str> {
+    text.split_once(before)?.1.split(after).next()
+}
