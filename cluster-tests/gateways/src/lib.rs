@@ -145,6 +145,11 @@ pub fn smpp_server(options: &[&str]) -> Server {
     )
 }
 
+/// A stand-in for reCAPTCHA, without TLS.
+pub fn recaptcha_server() -> Server {
+    Server::start(PYTHON, include_str!("../servers/recaptcha.py"), &[])
+}
+
 /// Adds TLS, on the port `tls`, to the server at `port`.
 pub fn tls_in_front_of(port: u16, certificates: &Certificates) -> Server {
     Server::start(

@@ -56,7 +56,7 @@ fn newcomer(stage: &Stage, name: &str, address: Option<&str>) -> Result<()> {
 }
 
 /// The last reply of a RADIUS login in which these inputs follow each other.
-fn log_in(stage: &Stage, user: &str, inputs: &[&str]) -> Result<Reply> {
+pub fn log_in(stage: &Stage, user: &str, inputs: &[&str]) -> Result<Reply> {
     let (mut gateway, mut reply) = (stage.cluster.gateway(), None);
     for input in inputs {
         let request = Request::access(

@@ -1,11 +1,13 @@
 //! The portals, as people meet them: at a public address, on a small screen, while nodes die.
 
 mod entrance;
+mod captcha;
 mod inbox;
 mod passkeys;
 mod sign_in;
 mod login;
 mod stage;
+mod welcome;
 
 use self::stage::Portal;
 
@@ -19,6 +21,8 @@ fn portals() {
         sign_in::SCENARIOS,
         passkeys::SCENARIOS,
         login::SCENARIOS,
+        captcha::SCENARIOS,
+        welcome::SCENARIOS,
     ];
     crate::harness::play(subjects);
 }

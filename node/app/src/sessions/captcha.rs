@@ -158,3 +158,44 @@ impl Sessions {
 fn aad(field: Field, CaptchaId(record): CaptchaId) -> Aad {
     Aad { field, record }
 }
+
+#[cfg(test)]
+mod tests {
+    use quorate_core::NodeId;
+
+    use super::*;
+    use crate::testing::{ROOT, World};
+
+    #[tokio::test]
+    async fn a_proof_takes_work_and_counts_for_one_profile_and_a_while() {
+        let world = World::founded();
+        world.raise_level();
+        let settings = CaptchaSettings {
+            name: "work".into(),
+            effort: 100,
+            ..CaptchaSettings::default()
+        };
+        let captcha = world.admin.save_captcha(ROOT, None, settings.into(), "").await.unwrap();
+        let sessions = world.sessions_at(NodeId(1));
+        let puzzle = sessions.puzzle(&captcha).text;
+        let mut tries = (0..).map(|number| format!("{puzzle}.{number}"));
+        assert!(
+            tries
+                .clone()
+                .take(9)
+                .any(|one| sessions.solved(&captcha, &one).is_none())
+        );
+        let proof = tries.find(|one| sessions.solved(&captcha, one).is_some()).unwrap();
+        let other = Captcha {
+            id: CaptchaId(1),
+            ..Captcha::clone(&captcha)
+        };
+        assert_eq!(sessions.solved(&other, &proof), None);
+        let (ticket, expires_ms) = sessions.solved(&captcha, &proof).unwrap();
+        world.clock.advance_ms(limits::PUZZLE_MS);
+        assert_eq!(
+            sessions.spend_ticket(ticket, expires_ms).await,
+            Err(SessionRefused::Ended)
+        );
+    }
+}

@@ -64,6 +64,14 @@ pub(crate) async fn verify(console: &Console, browser: &Browser, id: Option<Capt
     })
 }
 
+/// The profile of the portal that is asked, or of the console.
+pub(crate) fn of_sign_in(console: &Console, browser: &Browser) -> Option<CaptchaId> {
+    match &browser.portal {
+        Some(portal) => portal.captcha,
+        None => console.administrator.state().console().captcha,
+    }
+}
+
 /// Not part of the page, so that a tab of any age can get a new one.
 async fn puzzle(console: Arc<Console>, browser: Browser) -> Response {
     let Some(captcha) = in_force(&console, browser.segment(0).parse().ok()) else {

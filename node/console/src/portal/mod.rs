@@ -6,6 +6,7 @@
 mod admission;
 mod login;
 pub(crate) mod trouble;
+pub(crate) mod welcome;
 
 use std::sync::Arc;
 
@@ -21,6 +22,7 @@ fn routes() -> Routes {
     routes = sign_in::portal_routes(routes);
     routes = login::routes(routes);
     routes = crate::captcha::routes(routes);
+    routes = welcome::routes(routes);
     routes
 }
 

@@ -35,7 +35,8 @@ impl State {
 pub(super) fn portal(state: &State, client: &Client, account: &Account) -> Option<Arc<Portal>> {
     let is_needed = account.tokens.iter().all(|token| token.kind == TokenKind::Registration)
         && plan::has_never_enrolled(state, &account.user)
-        && client.modes.two_step
+// A page can ask for a passkey.
+&& (plan::is_newcomer(state, &account.user) || !state.has_sessions(client.id)) && client.modes.two_step
         && state.portal_of(client.id).is_none();
     let portal = is_needed.then(|| state.portal_for(&account.user))??;
     (portal.url.len() <= limits::PROMPT_URL_BYTES).then(|| portal.clone())

@@ -3,8 +3,10 @@
 #![allow(clippy::unwrap_used, reason = "a panic is a failing test")]
 
 mod access;
+mod captchas;
 mod devices;
 mod imports;
+mod invitations;
 mod listeners;
 mod logins;
 mod names;

@@ -1,8 +1,8 @@
-use quorate_core::{Channel, GatewaySettings, TokenKind};
+use quorate_core::{Channel, GatewaySettings, NodeId, PortalSettings, TokenKind};
 
 use super::*;
 use crate::testing::{ROOT, World, secret};
-use crate::{Material, NewUser, TokenSpec};
+use crate::{Draft, Material, NewUser, TokenSpec, WelcomeRefused};
 
 const INVITE: BulkAction = BulkAction::People(PeopleAction::Invite);
 const ME: UserId = UserId(1);
@@ -136,4 +136,78 @@ async fn a_job_opens_only_for_its_administrator_and_expires() {
     assert!(world.admin.open_bulk(ME, &sealed).is_some());
     world.clock.advance_ms(limits::BULK_IDLE_MS);
     assert!(world.admin.open_bulk(ME, &sealed).is_none());
+}
+
+fn everybody(is_reminder: bool, after: Option<UserId>) -> InvitationRound {
+    InvitationRound {
+        group: None,
+        users: Vec::new(),
+        is_reminder,
+        is_preview: false,
+        after,
+    }
+}
+
+#[tokio::test]
+async fn rounds_reach_everybody_once() {
+    let world = with_gateway().await;
+    for number in 0..=limits::BULK_BATCH {
+        person(&world, &format!("user{number}"), false, None).await;
+    }
+    let (first, next) = world.admin.invite(ROOT, everybody(false, None)).await.unwrap();
+    let (second, end) = world.admin.invite(ROOT, everybody(false, next)).await.unwrap();
+    assert_eq!(
+        (first.rows.len(), second.rows.len(), end),
+        (limits::BULK_BATCH, 1, None)
+    );
+    assert_eq!(world.admin.state().token_count(), limits::BULK_BATCH + 1);
+    let (reminded, _) = world.admin.invite(ROOT, everybody(true, next)).await.unwrap();
+    assert_eq!(reminded.rows[0].fate, Fate::NotMailable);
+}
+
+#[tokio::test]
+async fn a_link_lasts_a_week_and_until_its_reminder() {
+    let world = with_gateway().await;
+    let portal = PortalSettings {
+        name: "door".into(),
+        url: "https://door.test".into(),
+        ..PortalSettings::default()
+    };
+    world
+        .admin
+        .create_portal(ROOT, Draft::from(portal), None)
+        .await
+        .unwrap();
+    let (id, sessions) = (
+        person(&world, "alice", true, address(false)).await,
+        world.sessions_at(NodeId(2)),
+    );
+    let mailed = async || {
+        let letters = world.letters.take().await;
+        assert_eq!(letters.len(), 1);
+        letters[0].code.split(['/', '?']).nth(4).unwrap().to_owned()
+    };
+    world.admin.invite(ROOT, everybody(false, None)).await.unwrap();
+    let first = mailed().await;
+    assert_eq!(sessions.welcome(&first.to_uppercase()).await.unwrap().user.id.0, id);
+    for place in 0..first.len() {
+        let mut mistyped = first.clone();
+        mistyped.replace_range(place..=place, if &first[place..=place] == "0" { "1" } else { "0" });
+        assert!(sessions.welcome(&mistyped).await.is_err());
+    }
+
+    // A step that is sent twice reminds once.
+    let remind = BulkAction::People(PeopleAction::Remind);
+    let mut job = world.admin.preview_bulk(ROOT, ME, remind, vec![id]).await.unwrap();
+    let mut again = world.admin.open_bulk(ME, &world.admin.seal_bulk(&job)).unwrap();
+    finish(&world, &mut job).await;
+    finish(&world, &mut again).await;
+    let second = mailed().await;
+    assert_eq!(sessions.welcome(&first).await.err(), Some(WelcomeRefused::Invalid));
+    world.clock.advance_ms(6 * 86_400_000);
+    assert!(sessions.welcome(&second).await.is_ok());
+    world.clock.advance_ms(86_400_000);
+    assert_eq!(sessions.welcome(&second).await.err(), Some(WelcomeRefused::Expired));
+    world.admin.invite(ROOT, everybody(true, None)).await.unwrap();
+    assert!(sessions.welcome(&mailed().await).await.is_ok());
 }

@@ -62,6 +62,7 @@ fn fields(visit: &Visit, portal: Option<&Value>) -> Vec<Field> {
         .hint(t("Whoever already has a factor must prove that as well.")),
         profile("geo_profile", t("Geographic profile"), geo.collect()),
         profile("syslog_profile", t("Syslog profile"), syslog.collect()),
+        super::captchas::field(visit),
     ];
     let own = vec![
         kinds("methods", t("Methods to enrol"), PortalSettings::METHODS)

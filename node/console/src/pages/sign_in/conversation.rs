@@ -12,7 +12,7 @@ use zeroize::Zeroizing;
 use super::{browser_name, show, view, without_cookies, words};
 use crate::pages::passkeys;
 use crate::prelude::*;
-use crate::protect;
+use crate::{captcha, protect};
 
 /// The cookie of a trusted browser. There is one, so a browser is trusted by one user.
 const TRUST: &str = "trust";
@@ -94,7 +94,8 @@ pub(crate) fn enter(signed_in: &SignedIn, to: &str) -> Response {
 
 /// The first form.
 pub(crate) fn first(console: &Console, browser: &Browser, door: &Door, notice: Option<Notice>) -> Response {
-    show(browser, view::first(console, browser, door, notice))
+    let page = view::first(console, browser, door, notice);
+    show(browser, page.captcha(console, captcha::of_sign_in(console, browser)))
 }
 
 /// Takes one request of a conversation: answers it with the next page, or ends with a session.
@@ -146,6 +147,12 @@ pub(crate) async fn aside(
 async fn begin(console: &Console, browser: &Browser, door: &Door) -> ControlFlow<Response, SignedIn> {
     let is_unreadable = browser.form.has("challenge");
     if let Some(notice) = without_cookies(browser).or(is_unreadable.then(words::expired)) {
+        return Break(first(console, browser, door, Some(notice)));
+    }
+    // Nobody guesses a passkey.
+    if passkeys::proof(browser).is_none()
+        && let Err(notice) = captcha::verify(console, browser, captcha::of_sign_in(console, browser)).await
+    {
         return Break(first(console, browser, door, Some(notice)));
     }
     judge(console, browser, door, None).await

@@ -144,6 +144,7 @@ pub(crate) fn challenge(
     let (page, label, autocomplete) = match &challenge.asks {
         Asks::Password => (Page::new(t("Sign in")), t("Password"), PASSWORD),
         Asks::RegistrationCode => (Page::new(t("Enter your code")), t("Registration code"), CODE),
+        Asks::Portal(link) => (crate::portal::welcome::signpost(link), t("Code"), CODE),
         Asks::Code(asked) => return for_code(console, browser, door, asked, question, fault),
         Asks::NewPassword(why) => {
             let sentences = why.split_inclusive(". ").map(|one| Text::Said(one.trim().to_owned()));

@@ -1,0 +1,145 @@
+//! CAPTCHAs in front of the sign-ins. reCAPTCHA is a stand-in on this machine.
+
+use anyhow::{Context, Result, ensure};
+use cluster_tests::people::PASSWORD;
+use quorate_gateways::{Certificates, http_server, recaptcha_server, tls_in_front_of};
+use serde_json::json;
+
+use super::{Portal, Scenario};
+
+pub const SCENARIOS: &[Scenario] = &[
+    ("captcha: work costs no step and counts once", work),
+    ("captcha: at the console", |portal| {
+        let played = console(portal);
+        portal.quorate(&["console", "change", "--captcha", ""]).and(played)
+    }),
+    ("captcha: reCAPTCHA", recaptcha),
+];
+
+const FAILED: &str = "The check against robots did not succeed.";
+const PASSED: &str = "Enter your code";
+
+/// Opens the sign-in of a new portal with the profile of this name, which is also that of a new user.
+fn open_guarded(portal: &Portal, name: &str) -> Result<()> {
+    // Invitations lead to the first portal by name, which this must not become.
+    let (url, own) = (portal.url_for(name), format!("with-{name}"));
+    portal.quorate(&["portal", "create", &own, "--url", &url, "--captcha", name])?;
+    portal.person(name)?;
+    portal.as_phone_at(&url)?;
+    portal.open("/sign-in")
+}
+
+fn send(portal: &Portal, user: &str, expected: &str) -> Result<()> {
+    portal.fill("User name", user)?;
+    portal.fill("Password", PASSWORD)?;
+    portal.click("Sign in")?;
+    portal.see(expected)
+}
+
+fn work(portal: &mut Portal) -> Result<()> {
+    portal.quorate(&["captcha", "create", "work", "--effort", "100"])?;
+    open_guarded(portal, "work")?;
+    let keep = "addEventListener('formdata', ({formData}) => sessionStorage.proof = formData.get('captcha'), true)";
+    portal.script(keep, json!([]))?;
+    portal.kill_a_node()?;
+    portal.keyboard_only();
+    send(portal, "work", PASSED)?;
+    ensure!(portal.steps() == 3);
+
+    let proof = portal.script("return sessionStorage.proof", json!([]))?;
+    let proof = proof.as_str().filter(|proof| proof.contains('.')).context("no proof")?;
+    // The balancer takes turns, so both nodes see the used one.
+    for answer in [proof, proof, "", "a.1"] {
+        let page = portal.post(
+            "/sign-in",
+            &[("user", "work"), ("typed", PASSWORD), ("captcha", answer)],
+        )?;
+        ensure!(page.body.contains(FAILED), "{answer}: {}", page.body);
+    }
+    portal.scripts_off()?;
+    portal.open("/sign-in")?;
+    portal.see("needs JavaScript")?;
+    send(portal, "work", FAILED)?;
+    portal.quorate(&["captcha", "disable", "work"])?;
+    send(portal, "work", PASSED)
+}
+
+fn console(portal: &Portal) -> Result<()> {
+    portal.as_phone_at(&portal.origin_of(0))?;
+    let user = portal.sign_in("super_admin")?;
+    portal.open("/captchas/new")?;
+    portal.fill("Name", "desk")?;
+    portal.click("reCAPTCHA")?;
+    portal.inspect("captcha-profile")?;
+    portal.click("Add")?;
+    portal.see("Saved.")?;
+    portal.open("/access/console")?;
+    portal.click("desk")?;
+    portal.click("Save")?;
+    portal.see("The settings were saved.")?;
+    portal.forget_cookies()?;
+    ensure!(
+        portal
+            .post("/sign-in", &[("user", &user), ("typed", PASSWORD)])?
+            .body
+            .contains(FAILED)
+    );
+    portal.open("/sign-in")?;
+    send(portal, &user, PASSED)
+}
+
+fn recaptcha(portal: &mut Portal) -> Result<()> {
+    let (service, certificates, proxy) = (recaptcha_server(), Certificates::new(), http_server(&[], None));
+    let tls = tls_in_front_of(service.port("port"), &certificates);
+    let url = format!("https://127.0.0.1:{}", tls.port("tls"));
+    let profile = json!({
+        "name": "score", "kind": "recaptcha_v3", "site_key": "public", "secret_key": "private",
+        "service_url": url, "ca_pem": certificates.ca_pem,
+    });
+    portal.api()?.post("/api/v1/captchas", &profile)?;
+    open_guarded(portal, "score")?;
+    for (verdict, expected) in [
+        (json!({"score": 0.5}), PASSED),
+        (json!({"score": 0.4}), FAILED),
+        (json!({"success": false}), FAILED),
+        (json!({"action": "comment"}), FAILED),
+        (json!({"hostname": "shop.example.org"}), FAILED),
+    ] {
+        portal.open("/sign-in")?;
+        portal.script("window.verdict = arguments[0]", json!([verdict]))?;
+        send(portal, "score", expected)?;
+    }
+    ensure!(service.recorded().len() == 5);
+    let elsewhere = portal.get(&format!("{}/sign-in", portal.url))?;
+    ensure!(
+        !elsewhere
+            .header("content-security-policy")
+            .context("no policy")?
+            .contains("https:")
+    );
+
+    let through = format!("127.0.0.1:{}", proxy.port("proxy"));
+    portal.quorate(&[
+        "captcha",
+        "change",
+        "score",
+        "--kind",
+        "recaptcha_v2",
+        "--proxy",
+        &through,
+    ])?;
+    portal.open("/sign-in")?;
+    send(portal, "score", FAILED)?;
+    portal.click("I am not a robot")?;
+    portal.look("captcha-failed")?;
+    send(portal, "score", PASSED)?;
+    ensure!(proxy.recorded().len() == 1);
+
+    portal
+        .api()?
+        .patch("/api/v1/captchas/score", &json!({"secret_key": "mistyped"}))?;
+    portal.cluster.converged()?;
+    portal.open("/sign-in")?;
+    portal.click("I am not a robot")?;
+    send(portal, "score", "is not available")
+}

@@ -1,0 +1,36 @@
+//! Invitations, through the router, the use cases and the core.
+
+use serde_json::json;
+
+use crate::support::Node;
+
+#[tokio::test]
+async fn only_those_who_are_meant_are_invited() {
+    let node = Node::start().await;
+    node.must("POST", "/api/v1/upgrade/finalize", None).await;
+    let path = "/api/v1/invitations";
+    for name in ["alice", "bob"] {
+        node.must("POST", "/api/v1/users", Some(json!({"name": name}))).await;
+    }
+    node.must("PATCH", "/api/v1/users/alice", Some(json!({"groups": ["sales"]})))
+        .await;
+    for unclear in [
+        json!({}),
+        json!({"users": []}),
+        json!({"group": "sales", "everybody": true}),
+    ] {
+        assert_eq!(
+            node.root("POST", path, Some(unclear)).await.problem().errors[0].field,
+            "users"
+        );
+    }
+    let tried = node
+        .must("POST", path, Some(json!({"users": ["bob"], "dry_run": true})))
+        .await;
+    assert_eq!(tried, json!({"items": [{"user": "bob", "result": "no_address"}]}));
+    let invited = node.must("POST", path, Some(json!({"group": "Sales"}))).await;
+    assert_eq!(invited["items"][0]["code"].as_str().unwrap().len(), 8);
+    let awaited = node.must("GET", path, None).await;
+    assert_eq!(awaited["items"].as_array().unwrap().len(), 1);
+    assert_eq!(awaited["items"][0]["user"], "alice");
+}
