@@ -83,6 +83,20 @@ fn the_chapter_on_portals_works_as_it_is_written() {
 }
 
 #[test]
+fn the_chapters_on_invitations_and_captchas_work_as_they_are_written() {
+    with_cluster(1, |cluster| {
+        let stage = Stage {
+            before: vec!["quorate portal create register --url https://register.example.org"],
+            files: vec![("secret-key", "private\n".to_owned())],
+            here: Vec::new(),
+        };
+        perform(cluster, "captcha", &stage)?;
+        cluster.api()?.post("/api/v1/users", &json!({"name": "bob"}))?;
+        perform(cluster, "invitations", &Stage::default())
+    });
+}
+
+#[test]
 fn the_chapter_on_gateways_works_as_it_is_written() {
     let certificates = Certificates::new();
     let (mailbox, provider) = (
