@@ -4,7 +4,7 @@ use crate::{
     command::Judged,
     ids::{ClientId, DeviceId, Fingerprint, SessionId, TokenId, UserId},
     limits,
-    records::{ConsoleSettings, SessionOffer, SessionRecord, TokenKind},
+    records::{ConsoleSettings, SessionOffer, SessionRecord},
     state::{State, expiring::ExpiringValue},
 };
 
@@ -112,8 +112,6 @@ impl State {
     pub(crate) fn withdraw_from_sessions(&mut self, token: TokenId, in_use_for: Option<UserId>) {
         if let Some(owner) = self
             .token(token)
-            // An invitation is deleted when it has led to a factor, and its session goes on.
-            .filter(|token| token.kind != TokenKind::Registration)
             .map(|token| token.user)
             .filter(|owner| Some(*owner) != in_use_for)
         {
