@@ -86,7 +86,7 @@ fn the_chapter_on_portals_works_as_it_is_written() {
 fn the_chapters_on_invitations_and_captchas_work_as_they_are_written() {
     with_cluster(1, |cluster| {
         let stage = Stage {
-            before: vec!["quorate portal create register --url https://register.example.org"],
+            before: vec!["portal create register --url https://register.example.org"],
             files: vec![("secret-key", "private\n".to_owned())],
             here: Vec::new(),
         };
