@@ -413,11 +413,13 @@ fn alert(
 ) -> Result<alerting::Alerting, BootError> {
     let mut certificates = identity::certificate_files(stack.data_dir.root()).to_vec();
     certificates.extend(https::certificate_file(config).map(|file| ("HTTPS", file)));
+    let (settings, administrator) = (config.clone(), parts.administrator.clone());
+    let of_portals = move || https::portal_files(&settings, &administrator);
     let deps = alerting::Deps {
         reader: reader(parts, stack),
         replica: parts.replica.clone(),
         raft: stack.raft.clone(),
-        certificates: alerting::Certificates::new(certificates),
+        certificates: alerting::Certificates::new(certificates).with_portals(of_portals),
         outside: ExternalServices::new(parts.administrator.clone()),
         gateways: parts.gateways.clone(),
         backups: parts.schedule.clone(),

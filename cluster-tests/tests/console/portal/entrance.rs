@@ -8,6 +8,7 @@ use super::{Portal, Scenario};
 pub const SCENARIOS: &[Scenario] = &[("entrance: made in the console, open to one network", restricted)];
 
 fn restricted(portal: &mut Portal) -> Result<()> {
+    portal.open_at(0, "/sign-in")?;
     // Its name keeps it from becoming the portal to which the messages of other scenarios link.
     let (url, console) = (portal.url_for("visitors"), portal.second("admin")?);
     console.open("/geo-profiles/new")?;

@@ -76,7 +76,9 @@ impl Administrator {
         let mut errors = FieldErrors::default();
         errors.check_label("name", &name, false);
         let is_of_api = |client| {
-            client != ClientId::CONSOLE && self.state().client(client).is_some_and(|client| client.is_of_api())
+            client != ClientId::CONSOLE
+                && self.state().portal_of(client).is_none()
+                && self.state().client(client).is_some_and(|client| client.is_of_api())
         };
         errors.require(
             client.is_none_or(is_of_api),

@@ -144,7 +144,7 @@ fn the_tables_of_the_second_level_keep_their_bytes() {
     let state = samples::state_of_second_level();
     let rows = state.rows().filter(|(key, _)| key[0] > 26);
     let now: Vec<_> = rows.map(|(key, value)| (hex(&key), value)).collect();
-    assert_eq!(thaw("image_2.txt", &now).len(), 4, "a table has no row in the sample");
+    assert_eq!(thaw("image_2.txt", &now).len(), 7, "a table has no row in the sample");
     assert!(State::from_rows(state.rows()).unwrap() == state);
 }
 

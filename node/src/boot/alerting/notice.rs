@@ -83,12 +83,26 @@ fn locks(state: &State, record: &AuditRecord, login: &LoginEntry) -> bool {
 pub struct Certificates {
     /// What each is for, and its file (PEM or DER).
     files: Vec<(&'static str, PathBuf)>,
+    /// Lists the files of portals, which come and go.
+    of_portals: Option<Box<dyn Fn() -> Vec<PathBuf> + Send + Sync>>,
     read_ms: Option<u64>,
 }
 
 impl Certificates {
     pub fn new(files: Vec<(&'static str, PathBuf)>) -> Self {
-        Certificates { files, read_ms: None }
+        Certificates {
+            files,
+            of_portals: None,
+            read_ms: None,
+        }
+    }
+
+    /// Also watches whichever of these files expires first.
+    pub fn with_portals(self, files: impl Fn() -> Vec<PathBuf> + Send + Sync + 'static) -> Self {
+        Certificates {
+            of_portals: Some(Box::new(files)),
+            ..self
+        }
     }
 
     /// When each of them expires; empty if they were read less than an hour ago.
@@ -117,7 +131,15 @@ impl Certificates {
                 None
             }
         };
-        self.files.iter().filter_map(fact).collect()
+        let of_portals = self.of_portals.as_ref().map(|files| Fact::Certificate {
+            name: "a portal".to_owned(),
+            expires_ms: files()
+                .iter()
+                .filter_map(|file| expiry_ms(file))
+                .min()
+                .unwrap_or(u64::MAX),
+        });
+        self.files.iter().filter_map(fact).chain(of_portals).collect()
     }
 }
 

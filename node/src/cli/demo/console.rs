@@ -24,6 +24,9 @@ pub const ADMINISTRATOR: &str = "demo-admin";
 /// Has the password of the demo's user, and no factor yet.
 pub const NEWCOMER: &str = "demo-new";
 
+/// Browsers find names below `localhost` without DNS, and make passkeys for them.
+pub const PORTAL_HOST: &str = "portal.localhost";
+
 /// Logs in by itself, so that the codes of the demo's user stay unused.
 const GUEST: &str = "demo-guest";
 
@@ -51,14 +54,14 @@ pub async fn link(api: &Api, plan: &Plan) -> Done<String> {
     Ok(link.url.expose().to_owned())
 }
 
-/// The address of the portal, which is created unless there is one. Browsers find names below `localhost` without DNS.
+/// The address of the portal, which is created unless there is one.
 pub async fn portal(api: &Api, plan: &Plan) -> Done<String> {
     if let Some(portal) = api.list(endpoints::LIST_PORTALS, &[], 1).await?.0.pop() {
         return Ok(portal.url);
     }
     let settings = PortalSettings {
         name: Some("demo-portal".to_owned()),
-        url: Some(format!("https://portal.localhost:{}", plan.nodes[0].https.port())),
+        url: Some(format!("https://{PORTAL_HOST}:{}", plan.nodes[0].https.port())),
         own_addresses: Some(vec!["sms".to_owned(), "email".to_owned()]),
         ..PortalSettings::default()
     };

@@ -193,6 +193,8 @@ impl Home {
         config.node.drain_wait_s = 0;
         config.radius.listen = vec![node.radius];
         config.https.listen = vec![node.https];
+        // Otherwise the certificate would get the name a moment after the demo has printed it.
+        config.https.names = vec![super::console::PORTAL_HOST.to_owned()];
         config.cluster.listen = node.cluster;
         config.key = crate::config::KeySource::File(self.node_dir(index).join("application.key"));
         config.api.socket = self.socket(index);

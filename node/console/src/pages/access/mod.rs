@@ -152,9 +152,9 @@ async fn create_token(visit: Visit) -> Outcome {
 
 fn token_form(visit: &Visit) -> Form {
     let state = visit.state();
-    let clients = state
-        .clients()
-        .filter(|client| client.is_of_api() && client.id != ClientId::CONSOLE);
+    let clients = state.clients().filter(|client| {
+        client.is_of_api() && client.id != ClientId::CONSOLE && visit.state().portal_of(client.id).is_none()
+    });
     let roles = Role::ALL.into_iter().filter(|role| *role != Role::User);
     let rights = clients.map(|client| (client.id.to_string(), of_client(&client.name)));
     let rights = rights.chain(roles.map(|role| (role.label().to_owned(), words::role(role))));

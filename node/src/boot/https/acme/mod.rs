@@ -46,6 +46,26 @@ pub fn file(config: &Config, acme: &Acme, ending: &str) -> PathBuf {
     identity::folder(&config.node.data_dir).join(format!("acme-{authority}.{ending}"))
 }
 
+/// The files with the certificates that are ordered for portals.
+pub fn portal_files(config: &Config, administrator: &Administrator) -> Vec<PathBuf> {
+    let hosts = portal_hosts(administrator, &config.https.host_names());
+    hosts
+        .iter()
+        .filter_map(|host| Some(file(config, config.acme.as_ref()?, &portal_ending(host))))
+        .collect()
+}
+
+fn portal_ending(host: &str) -> String {
+    format!("{host}.{CERTIFICATE}")
+}
+
+/// The hosts of portals that the certificate for the configured names lacks.
+fn portal_hosts(administrator: &Administrator, configured: &[String]) -> Vec<String> {
+    let state = administrator.state();
+    let hosts = state.portals().map(|portal| portal.host().to_owned());
+    hosts.filter(|host| !configured.contains(host)).collect()
+}
+
 /// Shows the proofs of other nodes' orders, and keeps a certificate on the shelf if `[acme]` is configured.
 pub fn start(
     config: &Config,
@@ -62,7 +82,7 @@ pub fn start(
     let renewal = move |portal: Option<String>| {
         let ending = portal
             .as_ref()
-            .map_or(CERTIFICATE.to_owned(), |host| format!("{host}.{CERTIFICATE}"));
+            .map_or(CERTIFICATE.to_owned(), |host| portal_ending(host));
         let renewal = Renewal {
             order: Order {
                 acme: acme.clone(),
@@ -93,8 +113,7 @@ async fn follow_portals(
 ) {
     let (mut tasks, mut running) = (JoinSet::new(), BTreeMap::<String, AbortHandle>::new());
     loop {
-        let mut hosts = Vec::from_iter(administrator.state().portals().map(|portal| portal.host().to_owned()));
-        hosts.retain(|host| !configured.contains(host));
+        let hosts = portal_hosts(&administrator, &configured);
         running
             .extract_if(.., |host, _| !hosts.contains(host))
             .for_each(|(_, task)| task.abort());

@@ -151,7 +151,9 @@ fn cells(record: &AuditRecord) -> [String; 8] {
     let why = match (&record.reason, record.details.get("not_valid_yet")) {
         (_, Some(when)) => Some(format!("not valid yet {when}")),
         (Some(reason), None) => Some(format!("{reason}{}", clock(record))),
-        (None, None) => actor.cloned(),
+        (None, None) => actor
+            .cloned()
+            .or_else(|| Some(format!("place {}", record.details.get("place")?))),
     };
     [
         record.seq.to_string(),
