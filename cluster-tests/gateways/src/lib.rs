@@ -127,6 +127,15 @@ pub fn mail_server(options: &[&str], certificates: Option<&Certificates>) -> Ser
     )
 }
 
+/// A push service that checks VAPID: `servers/push.py`.
+pub fn push_server(certificates: &Certificates) -> Server {
+    Server::start(
+        PYTHON,
+        include_str!("../servers/push.py"),
+        &with_certificates(&[], Some(certificates)),
+    )
+}
+
 /// An HTTP gateway with its token server and proxy; `options` are those of `servers/gateway.py`.
 pub fn http_server(options: &[&str], certificates: Option<&Certificates>) -> Server {
     Server::start(

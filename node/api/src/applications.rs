@@ -124,6 +124,8 @@ pub enum Way {
     Voice,
     /// Approval on the user's phone.
     Push,
+    /// Approval on a phone that scans the login's QR code; in browsers and over the API only.
+    Qr,
     /// A passkey, in the console only. It replaces the password too.
     Passkey,
     /// A static code; a weak second factor.

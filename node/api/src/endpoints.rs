@@ -123,6 +123,10 @@ endpoints! {
         "listenPhone" "Phones" "Wait for a login that the phone should approve".open();
     ANSWER_PHONE: AnswerPhone => AnsweredPhone = Post "/phones/{phone}/answer"
         "answerPhone" "Phones" "Approve or deny a login".open();
+    SCAN_LOGIN: ScanLogin => HeardPhone = Post "/phones/{phone}/scan"
+        "scanLogin" "Phones" "Be asked about the login whose QR code the phone has scanned".open();
+    SUBSCRIBE_PHONE: SubscribePhone => Nothing = Post "/phones/{phone}/subscribe"
+        "subscribePhone" "Phones" "Have the phone woken by Web Push, or no longer".success(204).open();
 
     LIST_CLIENTS: Nothing => Page<Client> = Get "/clients"
         "listClients" "RADIUS clients" "List RADIUS clients by name".query::<ClientQuery>();

@@ -106,6 +106,7 @@ pub use password_rules::{ChangePasswordRules, PasswordRules};
 pub use pending::{ConfirmQuery, PendingChange};
 pub use phones::{
     AnswerPhone, AnsweredPhone, EnrolPhone, HeardPhone, ListenPhone, PhoneOutcome, PhoneQuestion, PhoneWord,
+    PushSubscription, ScanLogin, SubscribePhone,
 };
 pub use plans::{AskedRule, Explain, Explanation, PlannedFactor, WhatIf, WhatIfAnswer, WhatIfChange};
 pub use policy::{ChangePolicy, LocalDomain, Pins, Policy};

@@ -12,7 +12,7 @@ use crate::Confidential;
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct JudgeLogin {
-    /// The user name, as typed. It may be empty with a `passkey`.
+    /// The user name, as typed. It may be empty with a `passkey`, or if `typed` is `qr`.
     #[schema(example = "alice")]
     pub user: String,
     /// What the user typed: the password, the code, or both in one field; after a challenge, the answer to it. At most
@@ -107,6 +107,14 @@ pub struct JudgedLogin {
     /// Only after a passkey that was right: the name of its user.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub user: Option<String>,
+    /// Only for a challenge: a link to show as a QR code. Answer with `qr` every two seconds; the challenge is repeated
+    /// until a phone has scanned the code and answered.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub qr: Option<String>,
+    /// Only for a challenge without a user name: whose phone has approved. Let the user confirm that name, then answer
+    /// with it and `qr`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub scanned_by: Option<String>,
     /// Present if the browser is now remembered.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub device: Option<RememberedBrowser>,

@@ -7,12 +7,16 @@
 //! - to enrol: `quorate phone enrols`, phone, `key`
 //! - to listen: `quorate phone listens`, phone, `at_ms`
 //! - to answer: `quorate phone answers`, phone, `id`, `user`, `client`, `application`, `from`, `asked_ms`, `numbered`
-//!   or `plain`, `approve` or `deny`, `number` or nothing
+//!   or `plain`, `approve` or `deny`, `number` or nothing; a report is signed as `deny`, `report`
+//! - to scan: `quorate phone scans`, phone, `at_ms`, `code`
+//! - to be woken: `quorate phone subscribes`, phone, `at_ms`, `endpoint` or nothing, `public_key` or nothing
 //!
 //! Keys, proofs and signatures are in lower-case hexadecimal.
 
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
+
+use crate::Confidential;
 
 /// A phone to enrol, with the link `quorate-phone:ID?secret=…` that its user received.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
@@ -31,6 +35,9 @@ pub struct EnrolPhone {
 pub struct ListenPhone {
     /// The phone's time, in milliseconds since 1970; at most one minute off.
     pub at_ms: u64,
+    /// Answer at once, and say how things stand with the phone.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub at_once: bool,
     pub signature: String,
 }
 
@@ -40,6 +47,53 @@ pub struct ListenPhone {
 pub struct HeardPhone {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub question: Option<PhoneQuestion>,
+    /// Whether the login comes from the phone's own address; absent if it has none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub is_near: Option<bool>,
+    /// The country of the login's address, such as `CH`, if it is known.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub country: Option<String>,
+    /// With `at_once`: whose phone it is.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub owner: Option<String>,
+    /// With `at_once`: whether the phone has a subscription to Web Push; absent if the node wakes no phones.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub is_woken: Option<bool>,
+}
+
+/// The QR code of a login, which a phone has scanned. The response has the question about that login.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct ScanLogin {
+    /// What follows `quorate-login:` in it.
+    pub code: String,
+    /// The phone's time, in milliseconds since 1970; at most one minute off.
+    pub at_ms: u64,
+    pub signature: String,
+}
+
+/// How a phone is woken when it has a question.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct SubscribePhone {
+    /// Without one, it is no longer woken.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub subscription: Option<PushSubscription>,
+    /// The phone's time, in milliseconds since 1970; at most one minute off.
+    pub at_ms: u64,
+    pub signature: String,
+}
+
+/// A subscription to Web Push, restricted to a P-256 key pair that the phone has made for nothing else (RFC 8292).
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct PushSubscription {
+    /// A URL at one of the push services that the operator allows.
+    pub endpoint: String,
+    /// 65 bytes, the first of which is 04.
+    pub public_key: String,
+    /// 32 bytes.
+    pub private_key: Confidential,
 }
 
 /// The question whether this login is the user's own. Show all fields to the user.
@@ -67,6 +121,8 @@ pub enum PhoneWord {
     Approve,
     /// The login is someone else's.
     Deny,
+    /// The same, and the helpdesk should know. The user's sessions end, and the phones are quiet for a while.
+    Report,
 }
 
 /// An answer, signed together with everything that was shown.

@@ -20,6 +20,7 @@ use tokio::time::{Instant, sleep_until};
 use zeroize::Zeroizing;
 
 use crate::limits;
+use crate::phones::Waker;
 use crate::ports::{Clock, Delivery, Deps, Entropy, Message, Notifier, Occasion, Replica, Wording, random};
 use crate::propose::propose_until_known;
 
@@ -32,6 +33,7 @@ pub(crate) struct Courier {
     entropy: Arc<dyn Entropy>,
     notifier: Arc<dyn Notifier>,
     node: NodeId,
+    pub(crate) waker: Waker,
 }
 
 /// A generated code that only this node knows, and its message.
@@ -49,6 +51,7 @@ impl Courier {
             entropy: deps.entropy.clone(),
             notifier: deps.notifier.clone(),
             node: deps.node,
+            waker: Waker::new(deps),
         }
     }
 
@@ -103,6 +106,11 @@ impl Courier {
             verifier: self.keys.seal(nonce, code_aad(id), number.as_bytes()).into(),
             prefix: None,
         }
+    }
+
+    /// Wakes a phone. Only the node whose question was queued does that.
+    pub(crate) fn wake(&self, phone: &Token) {
+        self.waker.wake(phone);
     }
 
     /// Sends a code in the background if the cluster has confirmed it. The login asks the user for the code without

@@ -64,6 +64,15 @@ pub const REQUESTS_PER_QUESTION: usize = 16;
 /// How far a phone's clock may be off when it waits for questions. Phones get the time from their network.
 pub const PHONE_CLOCK: Duration = Duration::from_secs(60);
 
+/// Bytes of the endpoint of a subscription to Web Push. Those of Windows, the longest, have about 500.
+pub const PUSH_ENDPOINT_BYTES: usize = 2_048;
+
+/// Changes of one phone's subscription. Each is a log entry, and a phone needs one in months.
+pub const SUBSCRIBING: crate::Rate = crate::Rate {
+    burst: 5,
+    per_second: 1,
+};
+
 /// Delay for callers that are not known phones, once they have used up a budget like the one for rejects.
 pub const STRANGER_DELAY: Duration = Duration::from_secs(1);
 

@@ -308,6 +308,7 @@ fn name_of(command: &Command) -> &'static str {
         Command::RehashPassword(_) => "rehash_password",
         Command::AnswerQuestion(_) => "answer_question",
         Command::EnrolPhone(_) => "enrol_phone",
+        Command::SetWakeUp(_) => "set_wake_up",
         Command::ChangeOwnPasskey(_) => "change_own_passkey",
         Command::ChangeOwnPassword(_) => "change_own_password",
         Command::TryChange(_) => "try_change",

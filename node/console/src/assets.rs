@@ -47,11 +47,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn htmx_is_as_it_was_published() {
-        let digest = HEXLOWER.encode(&Sha256::digest(include_bytes!("../assets/vendor/htmx.min.js")));
-        assert_eq!(
-            include_str!("../assets/vendor/SHA256SUMS"),
-            format!("{digest}  htmx.min.js\n")
-        );
+    fn the_scripts_of_others_are_as_they_were_published() {
+        for line in include_str!("../assets/vendor/SHA256SUMS").lines() {
+            let (digest, name) = line.split_once("  ").unwrap();
+            let (_, content) = FILES.iter().find(|(known, _)| *known == name).unwrap();
+            assert_eq!(HEXLOWER.encode(&Sha256::digest(content)), digest, "{name}");
+        }
     }
 }

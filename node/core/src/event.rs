@@ -406,6 +406,8 @@ pub enum Event {
     },
     /// A phone answered whether a login is its user's.
     PhoneAnswered(PhoneEntry),
+    /// A phone has another subscription to Web Push, or none, in this secret.
+    WakeUpSet(TokenId, Sealed),
     /// The feature level was raised.
     LevelRaised {
         /// Who did it; none if a leader did so by itself.
@@ -507,7 +509,10 @@ pub fn evolve(state: &mut State, event: &Event) {
         Event::PasswordDelayForgotten { user, source } => {
             state.memory_mut().delays.remove(&(*user, source.0));
         }
-        Event::PasswordDelaysForgotten { user } => state.memory_mut().forget_delays(*user),
+        Event::PasswordDelaysForgotten { user } => {
+            state.memory_mut().forget_delays(*user);
+            state.forget_strain(*user);
+        }
         Event::RejectsSummarized(entry) => state.append_audit(Entry::RejectsSummarized(entry.clone())),
         // Any change to a user can revoke the devices that were trusted before it.
         Event::UserSaved(user) => {
@@ -652,6 +657,7 @@ pub fn evolve(state: &mut State, event: &Event) {
             entry,
         } => {
             state.queue_code(code.clone(), *dispatch, &counts.0);
+            state.note_strain(dispatch.user, dispatch.token);
             state.append_audit(Entry::CodeQueued(entry.clone()));
         }
         Event::PreferenceNoted { user, preferred } => state.with_user(*user, |user| user.preferred = *preferred),
@@ -663,8 +669,10 @@ pub fn evolve(state: &mut State, event: &Event) {
             state.report(*request, *dispatch);
             state.append_audit(Entry::MessageReported(entry.clone()));
         }
+        Event::WakeUpSet(phone, secret) => state.with_token(*phone, |phone| phone.secret = secret.clone()),
         Event::PhoneAnswered(entry) => {
             state.answer_question(entry.token, entry.answer);
+            state.note_strain(entry.user, entry.token);
             state.append_audit(Entry::PhoneAnswered(entry.clone()));
         }
         Event::GatewaySaved(gateway) => state.put_gateway(gateway.clone()),

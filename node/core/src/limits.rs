@@ -246,6 +246,16 @@ pub const SENT_CODE_DIGITS: usize = 6;
 /// the phone. After that, a question on a lock screen means nothing any more.
 pub const QUESTION_MS: u64 = 120_000;
 
+/// The strain at which a user's phones become quiet. A question adds 1: somebody who looks for the phone tries a few
+/// times, somebody who wants to wear its owner down goes on.
+pub const STRAIN_MAX: u32 = 6;
+
+/// What a denial adds to the strain of its question: one may be a slip of the finger, two are not.
+pub const STRAIN_OF_DENIAL: u32 = 2;
+
+/// How long strain lasts, in ms: long enough to change the password, short enough to wait for.
+pub const QUIET_MS: u64 = 900_000;
+
 /// Characters of the user's location, as the client reports it, that a phone shows: enough for an IPv6 address, or for
 /// a hardware address and a network name.
 pub const STATION_CHARS: usize = 64;

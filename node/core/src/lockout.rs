@@ -174,7 +174,7 @@ fn can_prove(state: &State, client: &Client, plan: &Plan, user: &User, works: Wo
     tokens.retain(|token| works(Proof::Token(token)));
     let tokens: Vec<&Token> = tokens.into_iter().map(|token| &**token).collect();
     let password = !plan.asks_for_password() || (has_password(state, user) && works(Proof::Password(user)));
-    !plan.factors.is_empty() && password && has_tokens(&codes, &tokens)
+    !plan.factors.is_empty() && password && has_tokens(client, &codes, &tokens)
 }
 
 /// Only the directory knows whether a directory user has a password, so this assumes it if the directory can be asked.
@@ -189,13 +189,13 @@ fn has_password(state: &State, user: &User) -> bool {
 
 /// Whether there is a different token for each factor. There are at most three factors, so trying all combinations
 /// costs nothing.
-fn has_tokens(factors: &[Factor], tokens: &[&Token]) -> bool {
+fn has_tokens(client: &Client, factors: &[Factor], tokens: &[&Token]) -> bool {
     let Some((factor, rest)) = factors.split_first() else {
         return true;
     };
     (0..tokens.len()).any(|place| {
         let mut others = tokens.to_vec();
         let token = others.remove(place);
-        factor.takes(token.kind.code_kind()) && has_tokens(rest, &others)
+        factor.is_met(token.kind.code_kind(), client.shows_pictures()) && has_tokens(client, rest, &others)
     })
 }

@@ -201,6 +201,9 @@ pub enum Reason {
     /// The phone did not answer in time, or was asked about another login.
     #[n(47)]
     PhoneSilent,
+    /// The user's phones are not asked for a while, after denials or many questions.
+    #[n(154)]
+    PhoneQuiet,
     /// The device sent the password by CHAP, from which it cannot be told.
     #[n(110)]
     ChapUsed,
@@ -233,7 +236,7 @@ pub enum Reason {
 
 impl Reason {
     /// Every reason, for metrics that list all their labels from the start.
-    pub const ALL: [Reason; 48] = [
+    pub const ALL: [Reason; 49] = [
         Reason::UnknownUser,
         Reason::WrongPassword,
         Reason::WrongCode,
@@ -273,6 +276,7 @@ impl Reason {
         Reason::NotValidYet,
         Reason::PhoneDenied,
         Reason::PhoneSilent,
+        Reason::PhoneQuiet,
         Reason::ChapUsed,
         Reason::MsChapUsed,
         Reason::EapUsed,
@@ -294,6 +298,7 @@ impl Reason {
     pub fn reply_text(self) -> &'static str {
         match self {
             Reason::PhoneSilent => "The login was not approved on your phone in time. Please log in again.",
+            Reason::PhoneQuiet => "Your phone was asked too often. Use a code, or try again in 15 minutes.",
             _ => "Login failed.",
         }
     }
@@ -353,6 +358,7 @@ impl Reason {
             Reason::NotValidYet => "not_valid_yet",
             Reason::PhoneDenied => "phone_denied",
             Reason::PhoneSilent => "phone_silent",
+            Reason::PhoneQuiet => "phone_quiet",
             Reason::PasskeyInvalid => "passkey_invalid",
             Reason::PasskeyCopied => "passkey_copied",
             Reason::PasskeyNotAccepted => "passkey_not_accepted",
@@ -407,6 +413,7 @@ impl fmt::Display for Reason {
             Reason::NoConsoleRole => "the user has no role that may use the console",
             Reason::NotValidYet => "the user's token is not valid yet",
             Reason::PhoneDenied => "denied on the user's phone",
+            Reason::PhoneQuiet => "the user's phones are not asked for a while, after denials or many questions",
             Reason::PasskeyInvalid => "the passkey is unknown, or its answer is not valid",
             Reason::PasskeyCopied => "the passkey's signature counter did not rise: it may have been copied",
             Reason::PasskeyNotAccepted => "the application does not accept passkeys",

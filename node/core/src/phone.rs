@@ -12,6 +12,9 @@ use crate::{
     state::State,
 };
 
+/// Signed in place of the number, with a denial that the user reports.
+pub const REPORT: &str = "report";
+
 /// A question, as a phone shows it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Shown {
@@ -81,6 +84,22 @@ pub fn enrols(phone: TokenId, key: &str) -> String {
 /// The text to sign to fetch the phone's question; `at_ms` is the current time, in ms since 1970.
 pub fn listens(phone: TokenId, at_ms: u64) -> String {
     text(&["quorate phone listens", &phone.to_string(), &at_ms.to_string()])
+}
+
+/// The text to sign for the QR code of a login; `code` is what follows `quorate-login:` in it.
+pub fn scans(phone: TokenId, at_ms: u64, code: &str) -> String {
+    text(&["quorate phone scans", &phone.to_string(), &at_ms.to_string(), code])
+}
+
+/// The text to sign for a subscription to Web Push. Without one, `endpoint` and `key` are empty.
+pub fn subscribes(phone: TokenId, at_ms: u64, endpoint: &str, key: &str) -> String {
+    text(&[
+        "quorate phone subscribes",
+        &phone.to_string(),
+        &at_ms.to_string(),
+        endpoint,
+        key,
+    ])
 }
 
 fn text(parts: &[&str]) -> String {

@@ -50,6 +50,8 @@ pub enum Field {
     RememberedPassword = 42,
     /// The verifier of a code that was sent, or the number of a question to a phone.
     SentCode = 40,
+    /// The QR code of a login.
+    QrOffer = 90,
     /// The settings of a gateway.
     GatewaySettings = 41,
 }
@@ -64,6 +66,7 @@ impl Field {
             | Field::FormToken
             | Field::ApplicationPass
             | Field::SignOutTicket
+            | Field::QrOffer
             | Field::BulkJob
             | Field::CaptchaPuzzle
             | Field::SignIn => true,

@@ -29,6 +29,7 @@ use tokio::time::Instant;
 use zeroize::Zeroizing;
 
 use super::texts;
+use super::web_push::PushServices;
 
 /// The cluster's gateways, as used by this node.
 pub struct Gateways {
@@ -37,6 +38,7 @@ pub struct Gateways {
     /// For codes that an administrator requested.
     requested_texts: Texts,
     routes: Mutex<ActiveRoutes>,
+    push: Option<PushServices>,
 }
 
 /// Routes, and the gateway revisions that they were built from.
@@ -64,12 +66,13 @@ struct StoredSettings {
 impl Gateways {
     /// # Panics
     /// Never: the texts are part of the program, and a test compiles them.
-    pub fn new(keys: Arc<KeyRing>, turnstile: Arc<dyn Turnstile>) -> Self {
+    pub fn new(keys: Arc<KeyRing>, turnstile: Arc<dyn Turnstile>, push: Option<PushServices>) -> Self {
         let console: ConsoleWriter = Arc::new(Mutex::new(io::stdout()));
         let none = Routes::new(&[], console, Some(turnstile))
             .unwrap_or_else(|_| unreachable!("invariant: without gateways, no setting is wrong"));
         Self {
             keys,
+            push,
             texts: texts::shipped(),
             requested_texts: texts::requested(),
             routes: Mutex::new(ActiveRoutes {
@@ -179,6 +182,10 @@ impl Gateways {
 
 #[async_trait]
 impl Notifier for Gateways {
+    fn web_push(&self) -> Option<&dyn quorate_app::WebPush> {
+        Some(self.push.as_ref()?)
+    }
+
     fn read(&self, asked: &AskedGateway<'_>, former: Option<&[u8]>) -> Result<ReadGateway, Vec<FieldError>> {
         let mut gateway = adapter_settings(asked)?;
         let former = former.and_then(|kept| serde_json::from_slice::<StoredSettings>(kept).ok());

@@ -39,6 +39,7 @@ mod syslog;
 mod system;
 mod texts;
 mod turnstile;
+mod web_push;
 mod witness;
 
 use quorate_outbound::{authority, host_and_port};

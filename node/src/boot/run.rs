@@ -337,7 +337,8 @@ impl UseCases {
         let replica: Arc<dyn Replica> = stack.replica.clone();
         let hashes = Arc::new(HashQueue::with_threads(config.limits.hash_threads as usize)?);
         let turns = Turns::new(replica.clone(), Arc::new(SystemEntropy), node);
-        let gateways = Arc::new(Gateways::new(keys.clone(), Arc::new(LogTurnstile(turns))));
+        let push = super::web_push::PushServices::new(&config.web_push, Arc::new(SystemClock));
+        let gateways = Arc::new(Gateways::new(keys.clone(), Arc::new(LogTurnstile(turns)), push));
         let deps = quorate_app::Deps {
             replica: replica.clone(),
             keys: keys.clone(),

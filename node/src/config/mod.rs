@@ -20,6 +20,7 @@ mod section;
 #[cfg(test)]
 mod tests;
 mod web;
+mod web_push;
 mod write;
 
 use std::{
@@ -31,6 +32,7 @@ pub use backup::{Backup, BackupPlace, Bucket};
 pub use mistake::ConfigError;
 use mistake::Mistake;
 pub use web::{AccountBinding, Acme, Console, Https, Metrics, OwnCertificate, Portals, certificate_name};
+pub use web_push::WebPush;
 
 /// The configuration file, unless `--config` or `QUORATE_CONFIG` names another.
 pub const DEFAULT_FILE: &str = "/etc/quorate/quorate.toml";
@@ -52,6 +54,7 @@ pub struct Config {
     pub portals: Portals,
     pub metrics: Metrics,
     pub acme: Option<Acme>,
+    pub web_push: WebPush,
     pub cluster: Cluster,
     pub key: KeySource,
     pub api: Api,

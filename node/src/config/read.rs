@@ -14,11 +14,12 @@ use super::{
     mistake::Mistakes,
     section::{Lines, Section, check_sections},
     web::{Metrics, Portals, proxies, read_acme, read_console, read_https, read_metrics, read_portals},
+    web_push::{WebPush, read_web_push},
 };
 
-const SECTIONS: [&str; 13] = [
+const SECTIONS: [&str; 14] = [
     "node", "radius", "https", "console", "portals", "metrics", "acme", "cluster", "key", "api", "log", "limits",
-    "backup",
+    "backup", "web_push",
 ];
 
 /// Sections that may occur several times.
@@ -90,6 +91,10 @@ fn read_sections<'t>(document: &DeTable<'t>, config: &mut Config, mistakes: &mut
         &mut config.metrics,
     );
     config.acme = read_acme(Section::open(document, "acme", &mut lines, mistakes), &config.https);
+    read_web_push(
+        Section::open(document, "web_push", &mut lines, mistakes),
+        &mut config.web_push,
+    );
     read_cluster(
         Section::open(document, "cluster", &mut lines, mistakes),
         &mut config.cluster,
@@ -449,6 +454,7 @@ impl Config {
             portals: Portals::default(),
             metrics: Metrics::default(),
             acme: None,
+            web_push: WebPush::default(),
             cluster: Cluster {
                 listen: any(7443),
                 advertise: None,

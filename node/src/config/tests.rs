@@ -122,6 +122,10 @@ fn the_settings_of_https_survive_being_written() {
         https = { names = "MFA.example.org.", http_proxies = "192.0.2.1", tcp_proxies = ["2001:db8::/64"] }
         portals = { listen = "192.0.2.1:8444", geo_file = "/var/lib/GeoIP/City.mmdb" }
         console = { listen = "10.0.0.1:8443", networks = ["10.0.0.0/8"] }
+        [web_push]
+        services = ["*.push.example.org"]
+        contact = "mfa@example.org"
+        proxy = "proxy.example.org:3128"
         [acme]
         directory = "https://ca.example.org/directory"
         agree_to_terms = true

@@ -183,18 +183,19 @@ pub(super) fn read_acme(mut section: Section<'_, '_>, https: &Https) -> Option<A
         directory,
         contact: section.text("contact", "pki@example.org"),
         ca: section.path("ca", "/etc/quorate/acme-ca.pem"),
-        proxy: section.text("proxy", "proxy.example.org:3128"),
+        proxy: read_proxy(&mut section),
         binding: read_binding(&mut section),
     };
-    if acme
-        .proxy
-        .as_deref()
-        .is_some_and(|proxy| !matches!(host_and_port(proxy), Some((_, Some(_)))))
-    {
-        section.complain("proxy", "is not HOST:PORT", "write proxy = \"proxy.example.org:3128\"");
-    }
     section.close();
     Some(acme)
+}
+
+pub(super) fn read_proxy(section: &mut Section<'_, '_>) -> Option<String> {
+    let proxy = section.text("proxy", "proxy.example.org:3128")?;
+    if !matches!(host_and_port(&proxy), Some((_, Some(_)))) {
+        section.complain("proxy", "is not HOST:PORT", "write proxy = \"proxy.example.org:3128\"");
+    }
+    Some(proxy)
 }
 
 fn read_binding(section: &mut Section<'_, '_>) -> Option<AccountBinding> {

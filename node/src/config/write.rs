@@ -4,7 +4,7 @@ use std::{fmt::Display, path::Path};
 
 use quorate_alerts::{Rule, syslog::ServerSettings};
 
-use super::{Acme, Backup, BackupPlace, Config, Console, KeySource, Metrics, Portals};
+use super::{Acme, Backup, BackupPlace, Config, Console, KeySource, Metrics, Portals, WebPush};
 
 impl Config {
     /// Every setting with its value; reading the text returns the same settings.
@@ -114,6 +114,25 @@ fn web(out: &mut String, config: &Config) {
     }
     if let Some(settings) = &config.acme {
         acme(out, settings);
+    }
+    if config.web_push != WebPush::default() {
+        web_push(out, &config.web_push);
+    }
+}
+
+fn web_push(out: &mut String, push: &WebPush) {
+    section(out, "web_push");
+    match push.services.as_slice() {
+        [] => plain(out, "services", "[]"),
+        services => list(out, "services", services),
+    }
+    for (key, value) in [("contact", &push.contact), ("proxy", &push.proxy)] {
+        if let Some(value) = value {
+            text(out, key, value);
+        }
+    }
+    if let Some(ca) = &push.ca {
+        path(out, "ca", ca);
     }
 }
 

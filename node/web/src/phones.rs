@@ -6,15 +6,17 @@ use std::time::Duration;
 use data_encoding::HEXLOWER;
 use quorate_api::{
     AnswerPhone, AnsweredPhone, EnrolPhone, HeardPhone, ListenPhone, Nothing, PhoneOutcome, PhoneQuestion, PhoneWord,
-    ProblemKind,
+    ProblemKind, PushSubscription, ScanLogin, SubscribePhone,
 };
-use quorate_app::{PhoneRefused, PhoneToEnrol, SignedAnswer};
-use quorate_core::phone::Shown;
-use quorate_core::{PhoneAnswer, TokenId};
+use quorate_app::{PhoneRefused, PhoneToEnrol, SignedAnswer, Subscription};
+use quorate_core::phone::{self, Shown};
+use quorate_core::{PhoneAnswer, TokenId, site_of};
+use tokio::time::Instant;
 use zeroize::Zeroizing;
 
 use crate::call::{Answer, OpenCall, Reply};
 use crate::failure::Failure;
+use crate::secret::clear;
 
 /// Time reserved for sending the response if no question came.
 const RESPONSE_MARGIN: Duration = Duration::from_secs(1);
@@ -28,6 +30,7 @@ pub(crate) async fn enrol(call: OpenCall<EnrolPhone>) -> Answer<Nothing> {
         proof: bytes("proof", proof)?,
         signature: bytes("signature", signature)?,
     };
+    call.site.phones.catch_up().await;
     call.site.phones.enrol(asked, source).await.map_err(refused)?;
     Ok(Reply::plain(Nothing))
 }
@@ -35,13 +38,63 @@ pub(crate) async fn enrol(call: OpenCall<EnrolPhone>) -> Answer<Nothing> {
 pub(crate) async fn listen(call: OpenCall<ListenPhone>) -> Answer<HeardPhone> {
     let (phone, source) = caller(&call)?;
     let signature = bytes("signature", &call.body.signature)?;
-    let patience = call.deadline - RESPONSE_MARGIN;
+    let mut patience = call.deadline - RESPONSE_MARGIN;
+    if call.body.at_once {
+        call.site.phones.catch_up().await;
+        patience = Instant::now();
+    }
     let asked = (phone, call.body.at_ms);
     let recognised = call.site.phones.recognise(asked, &signature, source).await;
     let token = recognised.map_err(refused)?;
     // It waits for seconds, and must not seem idle meanwhile.
     call.has_authenticated();
     let heard = call.site.phones.next_question(&token, patience).await;
+    let mut heard = told(&call, heard);
+    if call.body.at_once {
+        heard.owner = Some(call.site.phones.owner(&token));
+        heard.is_woken = call.site.phones.is_woken(&token);
+    }
+    Ok(Reply::plain(heard))
+}
+
+pub(crate) async fn scan(call: OpenCall<ScanLogin>) -> Answer<HeardPhone> {
+    let ((id, source), phones) = (caller(&call)?, &call.site.phones);
+    let ScanLogin { code, at_ms, signature } = &call.body;
+    let (text, signature) = (phone::scans(id, *at_ms, code), bytes("signature", signature)?);
+    let token = phones.recognise_by((id, *at_ms), &text, &signature, source).await;
+    let token = token.map_err(refused)?;
+    let shown = phones.scan(&token, code).await.map_err(refused)?;
+    Ok(Reply::plain(told(&call, Some(shown))))
+}
+
+pub(crate) async fn subscribe(call: OpenCall<SubscribePhone>) -> Answer<Nothing> {
+    let ((id, source), phones) = (caller(&call)?, &call.site.phones);
+    let (asked, at_ms) = (call.body.subscription.as_ref(), call.body.at_ms);
+    let (endpoint, key) = asked.map_or(("", ""), |it| (it.endpoint.as_str(), it.public_key.as_str()));
+    let text = phone::subscribes(id, at_ms, endpoint, key);
+    let signature = bytes("signature", &call.body.signature)?;
+    let subscription = asked.map(subscription).transpose()?;
+    phones.catch_up().await;
+    let token = phones.recognise_by((id, at_ms), &text, &signature, source).await;
+    let token = token.map_err(refused)?;
+    phones.subscribe(&token, subscription.as_ref()).await.map_err(refused)?;
+    Ok(Reply::plain(Nothing))
+}
+
+fn subscription(asked: &PushSubscription) -> Result<Subscription, Failure> {
+    let private_key = Zeroizing::new(bytes("private_key", &clear(&asked.private_key))?);
+    let public_key = bytes("public_key", &asked.public_key)?;
+    let unusable = |_| refused(PhoneRefused::NotServed);
+    Ok(Subscription {
+        endpoint: asked.endpoint.clone(),
+        private_key: Zeroizing::new(private_key[..].try_into().map_err(unusable)?),
+        public_key: public_key[..].try_into().map_err(unusable)?,
+    })
+}
+
+fn told<T>(call: &OpenCall<T>, heard: Option<Shown>) -> HeardPhone {
+    let from: Option<IpAddr> = heard.as_ref().and_then(|shown| shown.station.parse().ok());
+    let place = from.and_then(|from| call.site.administrator.geography().locate(from));
     let question = heard.map(|shown| PhoneQuestion {
         id: shown.question.to_string(),
         user: shown.user,
@@ -51,7 +104,13 @@ pub(crate) async fn listen(call: OpenCall<ListenPhone>) -> Answer<HeardPhone> {
         asked_ms: shown.asked_ms,
         is_numbered: shown.is_numbered,
     });
-    Ok(Reply::plain(HeardPhone { question }))
+    HeardPhone {
+        question,
+        is_near: from.map(|from| site_of(from) == site_of(call.source)),
+        country: place.map(|place| place.country.into()),
+        owner: None,
+        is_woken: None,
+    }
 }
 
 pub(crate) async fn answer(call: OpenCall<AnswerPhone>) -> Answer<AnsweredPhone> {
@@ -74,12 +133,16 @@ pub(crate) async fn answer(call: OpenCall<AnswerPhone>) -> Answer<AnsweredPhone>
             is_numbered: question.is_numbered,
         },
         is_approved: answer == PhoneWord::Approve,
-        number: Zeroizing::new(number),
+        number: Zeroizing::new(match answer {
+            PhoneWord::Approve | PhoneWord::Deny => number,
+            PhoneWord::Report => phone::REPORT.into(),
+        }),
         signature: bytes("signature", &signature)?,
     };
+    call.site.phones.catch_up().await;
     let outcome = match call.site.phones.answer(said, source).await.map_err(refused)? {
         PhoneAnswer::Approved => PhoneOutcome::Approved,
-        PhoneAnswer::Denied => PhoneOutcome::Denied,
+        PhoneAnswer::Denied | PhoneAnswer::Reported => PhoneOutcome::Denied,
         PhoneAnswer::WrongNumber => PhoneOutcome::WrongNumber,
     };
     Ok(Reply::plain(AnsweredPhone { outcome }))
@@ -101,6 +164,13 @@ fn refused(refused: PhoneRefused) -> Failure {
             Failure::new(ProblemKind::Unauthorized).detail("The signature does not belong to an active phone.")
         }
         PhoneRefused::Over => Failure::new(ProblemKind::NotFound).detail("This question is no longer open."),
+        PhoneRefused::OfAnother => Failure::new(ProblemKind::Conflict).detail("This QR code is not for this phone."),
+        PhoneRefused::NotServed => Failure::field(
+            "subscription",
+            "cannot be used",
+            "a P-256 key pair, and an endpoint at one of the node's web_push.services",
+        ),
+        PhoneRefused::TooOften => Failure::new(ProblemKind::TooManyRequests),
         PhoneRefused::Cluster(error) => quorate_app::AdminError::from(error).into(),
     }
 }

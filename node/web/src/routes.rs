@@ -105,6 +105,8 @@ fn phones() -> Table {
         .open(ENROL_PHONE, phones::enrol)
         .open(LISTEN_PHONE, phones::listen)
         .open(ANSWER_PHONE, phones::answer)
+        .open(SCAN_LOGIN, phones::scan)
+        .open(SUBSCRIBE_PHONE, phones::subscribe)
 }
 
 fn scrapers() -> Router<Site> {

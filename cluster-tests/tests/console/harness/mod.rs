@@ -7,6 +7,7 @@ mod actions;
 mod browser;
 mod http;
 mod inspect;
+mod phone;
 mod play;
 pub mod servers;
 mod stage;
@@ -17,6 +18,7 @@ use std::{env, path::PathBuf};
 pub use self::{
     actions::{ENTER, TAB},
     browser::Browser,
+    phone::Phone,
     play::{Scenario, Venue, play},
     stage::Stage,
 };

@@ -1,9 +1,12 @@
 //! The portals, as people meet them: at a public address, on a small screen, while nodes die.
 
+mod authenticator;
 mod entrance;
 mod captcha;
 mod inbox;
 mod passkeys;
+mod push_service;
+mod qr_login;
 mod sign_in;
 mod login;
 mod stage;
@@ -23,6 +26,8 @@ fn portals() {
         login::SCENARIOS,
         captcha::SCENARIOS,
         welcome::SCENARIOS,
+        authenticator::SCENARIOS,
+        qr_login::SCENARIOS,
     ];
     crate::harness::play(subjects);
 }

@@ -12,6 +12,7 @@ use cluster_tests::{Person, people};
 use serde_json::json;
 
 use super::inbox::Inbox;
+use super::push_service::PushService;
 use crate::harness::servers::{BALANCER, Server, configure, free, self_signed};
 use crate::harness::{Browser, Stage, Venue};
 
@@ -20,6 +21,7 @@ pub struct Portal {
     /// The origin of the portal `register`.
     pub url: String,
     pub inbox: Inbox,
+    pub push: PushService,
     front: SocketAddr,
     balancer: Option<Server>,
     played: u8,
@@ -28,12 +30,17 @@ pub struct Portal {
 impl Venue for Portal {
     fn set_up() -> Result<Self> {
         let mut stage = Stage::set_up()?;
-        configure(&mut stage.cluster.nodes, &format!("http_proxies = '{BALANCER}'"))?;
+        let push = PushService::start();
+        configure(
+            &mut stage.cluster.nodes,
+            &format!("http_proxies = '{BALANCER}'\n{}", push.section()),
+        )?;
         self_signed(stage.cluster.folder(), "balancer")?;
         let front = free();
         let portal = Self {
             url: format!("https://register.localhost:{}", front.port()),
             inbox: Inbox::behind(&stage.api()?)?,
+            push,
             stage,
             front,
             balancer: None,

@@ -8,6 +8,7 @@ use quorate_core::{Factor, FactorKind, Reason, State, Token, TokenKind, method};
 /// What a user could prove at this time.
 pub(super) struct Means<'a> {
     has_password: bool,
+    may_scan: bool,
     tokens: Vec<&'a Arc<Token>>,
 }
 
@@ -16,15 +17,19 @@ impl<'a> Means<'a> {
         let Some(user) = question.user else {
             return Means {
                 has_password: false,
+                may_scan: false,
                 tokens: Vec::new(),
             };
         };
         let mut tokens = method::ready(state.tokens_of(user.id), question.now_ms);
         let may_ask_phone = plan.may_ask_phone(question.client, user, state.policy());
-        tokens.retain(|token| token.kind != TokenKind::Push || may_ask_phone);
+        let may_scan =
+            plan.application.takes_qr() && question.client.shows_pictures() && user.pin_by(state.policy()).is_none();
+        tokens.retain(|token| token.kind != TokenKind::Push || may_ask_phone || may_scan);
         tokens.retain(|token| token.kind != TokenKind::Passkey || question.client.is_of_api());
         Means {
             has_password: user.password.is_some() || user.origin.is_some(),
+            may_scan,
             tokens,
         }
     }
@@ -33,7 +38,7 @@ impl<'a> Means<'a> {
     fn prove_last(&self, factors: &[Factor]) -> bool {
         match factors.last() {
             Some(Factor::Password) => self.has_password,
-            _ => have_own_tokens(factors, &self.tokens),
+            _ => have_own_tokens(factors, &self.tokens, self.may_scan),
         }
     }
 
@@ -42,16 +47,16 @@ impl<'a> Means<'a> {
     }
 }
 
-fn have_own_tokens(factors: &[Factor], tokens: &[&Arc<Token>]) -> bool {
+fn have_own_tokens(factors: &[Factor], tokens: &[&Arc<Token>], may_scan: bool) -> bool {
     let Some((first, rest)) = factors.split_first() else {
         return true;
     };
     if *first == Factor::Password {
-        return have_own_tokens(rest, tokens);
+        return have_own_tokens(rest, tokens, may_scan);
     }
     (0..tokens.len()).any(|place| {
         let mut others = tokens.to_vec();
-        first.takes(others.remove(place).kind.code_kind()) && have_own_tokens(rest, &others)
+        first.is_met(others.remove(place).kind.code_kind(), may_scan) && have_own_tokens(rest, &others, may_scan)
     })
 }
 

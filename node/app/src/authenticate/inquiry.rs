@@ -10,7 +10,7 @@
 use std::net::IpAddr;
 use std::ops::RangeInclusive;
 
-use quorate_core::login::Protocol;
+use quorate_core::login::{Protocol, QR_WORD};
 use quorate_core::{Actor, Attribute, AttributeKind, Client, Fingerprint, limits as core_limits};
 use tokio::time::Instant;
 use zeroize::Zeroizing;
@@ -222,7 +222,7 @@ fn check(inquiry: &Inquiry) -> Result<Vec<Attribute>, Vec<FieldError>> {
         &mut errors,
         "user",
         inquiry.user_name.len(),
-        usize::from(inquiry.passkey.is_none())..=core_limits::FACT_BYTES,
+        usize::from(inquiry.passkey.is_none() && *inquiry.typed != QR_WORD)..=core_limits::FACT_BYTES,
     );
     check_length(&mut errors, "typed", inquiry.typed.len(), 0..=limits::TYPED_BYTES);
     if let Some(state) = &inquiry.state {

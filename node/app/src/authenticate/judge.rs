@@ -15,6 +15,7 @@ use zeroize::Zeroizing;
 use super::{Answer, Authenticator, Decision, Login, Silence};
 use crate::hash_queue::HashRefused;
 use crate::passwords::in_normal_form;
+use crate::phones::qr_link;
 use crate::ports::{ProposeError, Proposed, random, random_id};
 use crate::propose::propose_until_known;
 use crate::received::as_received;
@@ -208,6 +209,7 @@ impl Authenticator {
         let new = draft
             .as_ref()
             .map_or_else(|| self.courier.question(), |draft| draft.new.clone());
+        let own = Outcome::Queued { code: new.id };
         let command = send.command(new);
         let stamp = Stamp {
             ms: self.courier.now_ms(),
@@ -220,6 +222,9 @@ impl Authenticator {
             Ok(proposed) => proposed,
             Err(error) => return ControlFlow::Break(Judgement::silent(silence_of(error))),
         };
+        if send.token().kind == TokenKind::Push && outcome == own {
+            self.courier.wake(send.token());
+        }
         match draft {
             Some(draft) => self.courier.send_if_confirmed(draft, &command, &outcome),
             // The next step looks for the question in this node's state.
@@ -246,7 +251,7 @@ impl Authenticator {
     /// A challenge reveals that the password was right, but it needs no log entry. A quorum therefore has to confirm
     /// that this node's state is up to date: an isolated node must neither serve as an oracle for passwords nor
     /// challenge disabled users.
-    async fn seal_state(&self, state: &State, login: &Login, seal: SealState) -> Performed {
+    async fn seal_state(&self, state: &State, login: &Login, mut seal: SealState) -> Performed {
         if self.replica.barrier(login.deadline).await.is_err() {
             return ControlFlow::Break(Judgement::silent(Silence::NoQuorum));
         }
@@ -273,6 +278,7 @@ impl Authenticator {
                 _ => b"",
             },
         };
+        seal.draw(|offer| qr_link(state, &self.keys, &*self.entropy, offer));
         let nonce: [u8; NONCE_LEN] = random(&*self.entropy);
         let bytes = seal.conversation().to_bytes();
         let seal = seal
@@ -431,6 +437,7 @@ const fn method_of(command: &Command) -> Option<Method> {
         | Command::KeepKey(_)
         | Command::AnswerQuestion(_)
         | Command::EnrolPhone(_)
+        | Command::SetWakeUp(_)
         | Command::ChangeOwnPasskey(_)
         | Command::Maintain(_)
         | Command::BackUp(_)
@@ -441,7 +448,7 @@ const fn method_of(command: &Command) -> Option<Method> {
         Command::RenewPassword(renew) => Some(renew.judged.facts.method),
         Command::QueueCode(queue) => match &queue.asker {
             Asker::Login { judged, .. } => Some(judged.facts.method),
-            Asker::Administrator(_) | Asker::Helpdesk(_) => None,
+            Asker::Administrator(_) | Asker::Helpdesk(_) | Asker::Scan(_) => None,
         },
     }
 }

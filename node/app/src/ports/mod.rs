@@ -8,6 +8,7 @@ mod directory;
 mod notifier;
 mod statistics;
 mod status;
+mod web_push;
 
 use std::sync::Arc;
 
@@ -31,6 +32,7 @@ pub use notifier::{
 };
 pub use statistics::{LoginCount, LoginStatistics, StatisticsStanding};
 pub use status::{ClockStanding, ClusterStatus, DiskStanding, Member, MemberKind, ProposalCounts, Role};
+pub use web_push::{Subscription, WebPush, Woken};
 
 /// The replicated state machine as the use cases see it. Cheap to share; every method may be called from any thread.
 #[async_trait]

@@ -8,7 +8,7 @@ use quorate_core::{Channel, CodeId, Gateway, GatewayId, Level, MessageText, Repo
 use tokio::time::Instant;
 use zeroize::Zeroizing;
 
-use super::ExaminedStep;
+use super::{ExaminedStep, WebPush};
 use crate::fields::FieldError;
 
 /// Sends messages through gateways. Only the adapter understands their settings.
@@ -60,6 +60,11 @@ pub trait Notifier: Send + Sync + 'static {
 
     /// The status of a gateway, as seen by this node.
     fn standing(&self, gateway: &Gateway) -> GatewayStanding;
+
+    /// What wakes phones, if this node does.
+    fn web_push(&self) -> Option<&dyn WebPush> {
+        None
+    }
 
     /// Whom these gateways serve. Unless the adapter has filters, that is everybody on their channels.
     fn reach(&self, gateways: &[Arc<Gateway>]) -> Reach {

@@ -4,7 +4,7 @@ use std::net::IpAddr;
 use std::sync::Arc;
 
 use minicbor::{Decode, Encode};
-use quorate_core::login::{Asks, Conversation, Protocol};
+use quorate_core::login::{Asks, Conversation, Protocol, QR_WORD};
 use quorate_core::{
     Client, ClientId, Command, Fingerprint, Level, Reason, Report, State, Used, limits as core_limits, otp,
 };
@@ -100,7 +100,7 @@ pub struct FirstKey {
 impl Sessions {
     /// Has one entry judged, and begins the session if the login is accepted.
     pub async fn sign_in(&self, entry: SignIn<'_>) -> SignInStep {
-        let shortest = usize::from(entry.passkey.is_none());
+        let shortest = usize::from(entry.passkey.is_none() && entry.typed != QR_WORD);
         if !(shortest..=core_limits::FACT_BYTES).contains(&entry.user_name.len())
             || entry.typed.len() > limits::TYPED_BYTES
         {
@@ -229,6 +229,14 @@ impl Sessions {
             && state.has_sessions(challenge.client)
             && counts_trust(challenge.client, current);
         (may && user.may_trust(policy)).then_some(policy.role(user.role).trust_ms)
+    }
+
+    /// Whether the QR code of a challenge has yet to be scanned and answered. Anybody can have such a challenge, so no
+    /// request is held for it.
+    #[must_use]
+    pub fn awaits_scan(&self, challenge: &Challenge) -> bool {
+        let conversation = self.conversation(challenge);
+        conversation.is_some_and(|it| it.awaits_scan(&self.deps.replica.state(), self.now_ms()))
     }
 
     /// How many seconds the clock is ahead in the token that was last proven for this session.

@@ -5,6 +5,7 @@
 
 mod admission;
 mod login;
+mod app;
 pub(crate) mod trouble;
 pub(crate) mod welcome;
 
@@ -18,6 +19,7 @@ use crate::prelude::*;
 
 fn routes() -> Routes {
     let mut routes = Routes::default();
+    routes = app::routes(routes);
     routes = trouble::routes(routes);
     routes = sign_in::portal_routes(routes);
     routes = login::routes(routes);

@@ -47,6 +47,7 @@ pub(crate) fn method(method: Method) -> Text {
         Method::OneStep => t("Password and code together"),
         Method::TwoStep => t("Password, then code"),
         Method::Passkey => t("Passkey"),
+        Method::QrCode => t("QR code"),
         Method::PasswordOnly => t("Password only"),
     }
 }
@@ -75,6 +76,7 @@ pub(crate) fn kind(kind: CodeKind) -> Text {
         CodeKind::Registration => t("Registration code"),
         CodeKind::Passkey => t("Passkey"),
         CodeKind::Push => t("Approval on the phone"),
+        CodeKind::Qr => t("QR code"),
     }
 }
 

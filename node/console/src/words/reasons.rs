@@ -116,6 +116,10 @@ pub(super) fn of(reason: Reason) -> (Text, Text) {
             t("Denied on the phone"),
             t("The login was denied on the phone, or a wrong number was entered."),
         ),
+        Reason::PhoneQuiet => (
+            t("Phone is quiet"),
+            t("After denials or many unanswered logins, the phone is not asked for 15 minutes."),
+        ),
         Reason::PhoneSilent => (
             t("Phone did not answer"),
             t("The login was not approved on the phone in time."),

@@ -39,6 +39,10 @@ pub(super) fn of(reason: Reason) -> (Who, Text) {
             t("Log in again and approve it. If it was someone else’s login, change the password."),
         ),
         PhoneSilent => (Who::Person, t("Check that the phone is online, then log in again.")),
+        PhoneQuiet => (
+            Who::Person,
+            t("Use a code, or wait. If the logins were somebody else's, change the password."),
+        ),
         ClockOff => (
             Who::Person,
             t("Set the phone to automatic time, or have the token resynchronised."),

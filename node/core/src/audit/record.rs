@@ -271,7 +271,7 @@ impl Entry {
             Entry::MessageReported(_) => "message_reported",
             Entry::PhoneAnswered(phone) => match phone.answer {
                 PhoneAnswer::Approved => "phone_approved",
-                PhoneAnswer::Denied | PhoneAnswer::WrongNumber => "phone_denied",
+                PhoneAnswer::Denied | PhoneAnswer::WrongNumber | PhoneAnswer::Reported => "phone_denied",
             },
             Entry::Maintained(maintain) => maintain.label(),
             Entry::Key { act, .. } => match act {

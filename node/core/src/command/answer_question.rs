@@ -12,6 +12,7 @@ use crate::{
     decide::Decided,
     event::Event,
     ids::{CodeId, NodeId, Revision, TokenId},
+    level::Level,
     outcome::Refusal,
     records::PhoneAnswer,
     state::State,
@@ -38,6 +39,13 @@ pub struct AnswerQuestion {
 }
 
 impl AnswerQuestion {
+    pub(super) fn required_level(&self) -> Level {
+        match self.answer {
+            PhoneAnswer::Approved | PhoneAnswer::Denied | PhoneAnswer::WrongNumber => Level::FIRST,
+            PhoneAnswer::Reported => Level::SECOND,
+        }
+    }
+
     pub(crate) fn decide(&self, state: &State, now_ms: u64) -> Result<Decided, Refusal> {
         let token = state.token(self.token).ok_or(Refusal::NotFound)?;
         if token.revision != self.token_revision {
@@ -63,7 +71,8 @@ impl AnswerQuestion {
             node: self.node,
             answer: self.answer,
         })];
-        if self.answer != PhoneAnswer::Approved {
+        // Whoever scans a code and thinks better of it has guessed nothing.
+        if self.answer != PhoneAnswer::Approved && !question.is_scanned {
             events.push(counted(user, &state.policy_in(question.application), now_ms));
         }
         Ok(Decided::done(state.revision(), events))

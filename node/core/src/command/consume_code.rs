@@ -117,7 +117,7 @@ impl ConsumeCode {
     pub(super) fn proves_all(&self, subject: &Subject<'_>, tokens: &[&Arc<Token>]) -> bool {
         let factors = &subject.plan.factors;
         let asked: Vec<_> = factors.iter().filter_map(|factor| factor.code_kinds()).collect();
-        let proves = |(kinds, token): (&crate::CodeKinds, &&Arc<Token>)| kinds.contains(token.kind.code_kind());
+        let proves = |(kinds, token): (&crate::CodeKinds, &&Arc<Token>)| kinds.suit(token.kind.code_kind());
         let is_alone = self.judged.facts.method == Method::Passkey;
         let fits = |token: &&Arc<Token>| match token.kind.code_kind() {
             // Only its ceremony, or the challenge that it answers, makes the answer of a passkey single-use.
@@ -200,7 +200,19 @@ fn moment(subject: &Subject<'_>, token: &Token) -> Moment {
     // The approval is for this login, and not for another one with the same password.
     let is_its_own = |sent: &&SentCode| sent.conversation == Some(Conversation::id_in(judged));
     Moment {
-        is_approved: sent.filter(is_its_own).and_then(says) == Some(PhoneSays::Yes),
+        is_approved: sent.filter(is_its_own).and_then(says) == Some(PhoneSays::Yes)
+            && is_asked_so(subject, token, sent),
         ..Moment::new(subject.now_ms, &subject.policy).after(sent)
+    }
+}
+
+/// Whether the plan accepts the way in which a phone came by its question: asked, or by a scan.
+fn is_asked_so(subject: &Subject<'_>, token: &Token, sent: Option<&SentCode>) -> bool {
+    let takes = |kind| subject.plan.factors.iter().any(|factor| factor.takes(kind));
+    match sent.and_then(|sent| sent.question.as_ref()) {
+        Some(question) if question.is_scanned => {
+            takes(CodeKind::Qr) && subject.user.is_some_and(|user| user.pin_by(&subject.policy).is_none())
+        }
+        _ => token.kind.code_kind() != CodeKind::Push || takes(CodeKind::Push),
     }
 }

@@ -71,7 +71,7 @@ pub struct Judged {
 impl Judged {
     /// See [`crate::Command::required_level`].
     pub(crate) fn required_level(&self) -> Level {
-        match self.login.is_some() || self.facts.method == Method::Passkey {
+        match self.login.is_some() || matches!(self.facts.method, Method::Passkey | Method::QrCode) {
             false => Level::FIRST,
             true => Level::SECOND,
         }
@@ -123,16 +123,20 @@ pub enum Method {
     /// Only a passkey, which has verified its user.
     #[n(10)]
     Passkey,
+    /// A phone has scanned the login's QR code, perhaps after the password.
+    #[n(42)]
+    QrCode,
 }
 
 impl Method {
     /// Every method, for metrics that list all their labels from the start.
-    pub const ALL: [Method; 5] = [
+    pub const ALL: [Method; 6] = [
         Method::PasscodeOnly,
         Method::OneStep,
         Method::TwoStep,
         Method::PasswordOnly,
         Method::Passkey,
+        Method::QrCode,
     ];
 
     /// A stable label for metrics, JSON and searches.
@@ -143,6 +147,7 @@ impl Method {
             Method::TwoStep => "two_step",
             Method::PasswordOnly => "password_only",
             Method::Passkey => "passkey",
+            Method::QrCode => "qr_code",
         }
     }
 }

@@ -45,6 +45,7 @@ mod renew_password;
 mod replace_dead_node;
 mod report_message;
 mod session;
+mod set_wake_up;
 mod sign_head;
 mod spend_join_token;
 mod spend_ticket;
@@ -91,6 +92,7 @@ pub use self::{
     replace_dead_node::ReplaceDeadNode,
     report_message::ReportMessage,
     session::{BeginSession, EndSession, IssueSignInLink, SpendForm},
+    set_wake_up::SetWakeUp,
     sign_head::SignHead,
     spend_join_token::SpendJoinToken,
     spend_ticket::SpendTicket,
@@ -220,6 +222,9 @@ pub enum Command {
     /// Puts a phone into use.
     #[n(36)]
     EnrolPhone(#[n(0)] EnrolPhone),
+    /// Stores or forgets how a phone is woken.
+    #[n(94)]
+    SetWakeUp(#[n(0)] SetWakeUp),
     /// Adds, renames or removes a user's own passkey.
     #[n(46)]
     ChangeOwnPasskey(#[n(0)] ChangeOwnPasskey),
@@ -259,6 +264,8 @@ Command::SpendJoinToken(SpendJoinToken { witness: true, .. }) | Command::Replace
             Command::KeepKey(_) => Level::SECOND,
             Command::EnrolToken(enrol) => enrol.proven.judged.required_level(),
             Command::RenewPassword(renew) => renew.judged.required_level(),
+            Command::AnswerQuestion(answer) => answer.required_level(),
+            Command::SetWakeUp(_) => Level::SECOND,
             Command::QueueCode(queue) => queue.asker.required_level(),
             Command::ChangeOwnPasskey(_) | Command::HoldTurn(_) | Command::TurnBackTime(_) => Level::SECOND,
             Command::OpenConsole
@@ -285,7 +292,6 @@ Command::SpendJoinToken(SpendJoinToken { witness: true, .. }) | Command::Replace
             | Command::RememberPassword(_)
             | Command::TrustDevice(_)
             | Command::RehashPassword(_)
-            | Command::AnswerQuestion(_)
             | Command::EnrolPhone(_)
             | Command::BackUp(_)
             // A member that does not know levels stops at it, as it should: it is issued when there is none.

@@ -19,7 +19,9 @@ use crate::{
     event::{Event, SendCounts},
     ids::{CodeId, ConversationId, Fingerprint, NodeId, Revision, Sealed, TokenId, UserId},
     level::Level,
-    limits, method,
+    limits,
+    login::QrOffer,
+    method,
     outcome::{Field, Outcome, Reason, Refusal},
     permissions::Permission,
     records::{BegunLogin, Dispatch, PhoneQuestion, Role, SentCode, Standing, Token, TokenKind, User},
@@ -83,6 +85,9 @@ pub enum Asker {
     /// An agent who wants to know who is calling.
     #[n(13)]
     Helpdesk(#[n(0)] Actor),
+    /// The phone itself, which has scanned the QR code of this login.
+    #[n(45)]
+    Scan(#[n(0)] QrOffer),
 }
 
 impl Asker {
@@ -91,7 +96,7 @@ impl Asker {
         match self {
             Asker::Login { judged, .. } => judged.required_level(),
             Asker::Administrator(_) => Level::FIRST,
-            Asker::Helpdesk(_) => Level::SECOND,
+            Asker::Helpdesk(_) | Asker::Scan(_) => Level::SECOND,
         }
     }
 }
@@ -109,6 +114,7 @@ impl QueueCode {
                 decide_verdict(state, judged, now_ms, |subject| self.for_login(subject, judged))
             }
             Asker::Helpdesk(actor) => self.for_helpdesk(state, actor, now_ms),
+            Asker::Scan(offer) => self.for_scan(state, offer, now_ms),
             Asker::Administrator(actor) => {
                 actor.permit(state, Permission::SendCodes)?;
                 actor.reach(state, self.owner_role(state))?;
@@ -139,6 +145,9 @@ impl QueueCode {
             };
             return Ok(reject(judged, reason, Vec::new()));
         }
+        if token.kind == TokenKind::Push && subject.state.are_phones_quiet(user.id, subject.now_ms) {
+            return Err(Refusal::SendLimit);
+        }
         let mut events = vec![self.queue(subject.state, token, question, subject.now_ms)?];
         if self.chosen && user.preferred != Some(token.id) {
             events.push(Event::PreferenceNoted {
@@ -168,6 +177,27 @@ impl QueueCode {
         let user = user.ok_or(Refusal::NotAllowed)?;
         let question = (token.kind == TokenKind::Push).then(|| PhoneQuestion::about_call(user, now_ms));
         Ok(queued(self.code, vec![self.queue(state, token, question, now_ms)?]))
+    }
+
+    /// Whether the user may log in is left to the verdict. A login has one request, so only its first scan counts.
+    fn for_scan(&self, state: &State, offer: &QrOffer, now_ms: u64) -> Result<Decided, Refusal> {
+        let token = self.token(state)?;
+        if self.request != QrOffer::request(offer.conversation) || offer.station.len() > limits::FACT_BYTES {
+            return Err(Refusal::Invalid(Field::Judgement));
+        }
+        let is_phone = token.kind == TokenKind::Push && token.active_at(now_ms);
+        if !is_phone || !state.user(token.user).is_some_and(|user| offer.is_for(user)) {
+            return Err(Refusal::NotAllowed);
+        }
+        // A code that would outlive the memory of its scan comes from a clock that was ahead.
+        let is_open = (now_ms..now_ms.saturating_add(limits::DISPATCH_MEMORY_MS)).contains(&offer.expires_ms);
+        let epochs = state.epochs(offer.client, token.user);
+        let epochs = epochs.filter(|_| is_open && !state.is_spent(offer.conversation));
+        let question = PhoneQuestion::about_scan(offer, epochs.ok_or(Refusal::NotFound)?, now_ms);
+        Ok(queued(
+            self.code,
+            vec![self.queue(state, token, Some(question), now_ms)?],
+        ))
     }
 
     fn owner_role(&self, state: &State) -> Option<Role> {
@@ -240,6 +270,7 @@ impl QueueCode {
     fn conversation(&self) -> Option<ConversationId> {
         match &self.asker {
             Asker::Login { conversation, .. } => Some(*conversation),
+            Asker::Scan(offer) => Some(offer.conversation),
             Asker::Administrator(_) | Asker::Helpdesk(_) => None,
         }
     }
@@ -255,9 +286,10 @@ impl QueueCode {
     }
 
     fn entry(&self, token: &Token) -> SendEntry {
-        let (actor, judged) = match &self.asker {
-            Asker::Login { judged, .. } => (None, Some(judged)),
-            Asker::Administrator(actor) | Asker::Helpdesk(actor) => (Some(*actor), None),
+        let (actor, client, facts) = match &self.asker {
+            Asker::Login { judged, .. } => (None, Some(judged.client), Some(judged.facts.clone())),
+            Asker::Scan(offer) => (None, Some(offer.client), None),
+            Asker::Administrator(actor) | Asker::Helpdesk(actor) => (Some(*actor), None, None),
         };
         SendEntry {
             code: self.code,
@@ -266,8 +298,8 @@ impl QueueCode {
             channel: token.kind.channel(),
             node: self.node,
             actor,
-            client: judged.map(|judged| judged.client),
-            facts: judged.map(|judged| judged.facts.clone()),
+            client,
+            facts,
         }
     }
 }

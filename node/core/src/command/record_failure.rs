@@ -136,6 +136,9 @@ pub enum Failure {
     /// The phone did not answer in time, or was asked about another login.
     #[n(41)]
     PhoneSilent,
+    /// The user's phones are not asked for a while, after denials or many questions.
+    #[n(154)]
+    PhoneQuiet,
     /// The passkey is unknown, or its answer is not valid.
     #[n(120)]
     PasskeyInvalid,
@@ -193,6 +196,7 @@ impl Failure {
             Failure::NoConsoleRole => Reason::NoConsoleRole,
             Failure::PhoneDenied => Reason::PhoneDenied,
             Failure::PhoneSilent => Reason::PhoneSilent,
+            Failure::PhoneQuiet => Reason::PhoneQuiet,
             Failure::PasskeyInvalid => Reason::PasskeyInvalid,
             Failure::PasskeyNotAccepted => Reason::PasskeyNotAccepted,
             Failure::ChapUsed => Reason::ChapUsed,
@@ -212,6 +216,7 @@ impl Failure {
         match self.is_of_device()
             || matches!(self, Failure::PasskeyInvalid | Failure::PasskeyNotAccepted)
             || self == Failure::NoConsoleRole
+            || self == Failure::PhoneQuiet
         {
             true => Level::SECOND,
             false => Level::FIRST,

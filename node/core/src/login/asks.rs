@@ -3,7 +3,7 @@
 
 use minicbor::{Decode, Encode};
 
-use crate::records::Channel;
+use crate::{login::Qr, records::Channel};
 
 /// What a challenge asks for.
 #[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
@@ -59,6 +59,9 @@ pub struct CodeAsked {
     /// Whether two consecutive codes, joined by a comma, can answer and correct the clock of their token.
     #[n(12)]
     pub takes_two_codes: bool,
+    /// The QR code that the user's phone can scan instead.
+    #[n(4)]
+    pub qr: Option<Qr>,
 }
 
 impl Default for Asks {

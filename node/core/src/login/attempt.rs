@@ -10,7 +10,7 @@ use crate::{
     level::Level,
     limits,
     login::{
-        Conversation, Decision, Proof, Propose, Request, Step,
+        Conversation, Decision, Proof, Propose, Request, Scan, Step,
         conversation::TypedInput,
         enrolling::Enrolling,
         machine,
@@ -61,6 +61,8 @@ pub(super) struct Attempt {
     begun: ConversationId,
     /// Whether the reply waits for a phone.
     pub awaits_phone: bool,
+    /// The scan of the conversation's QR code, once it has its answer.
+    pub scan: Option<Scan>,
 }
 
 /// A user and those of the user's tokens that are currently usable.
@@ -70,6 +72,8 @@ pub(super) struct Account {
     pub has_passkey: bool,
     /// The PIN that is required in front of each code.
     pub pin: Option<Pin>,
+    /// Whether the user has phones, and they may not be asked for now.
+    pub is_quiet: bool,
     /// The unused codes that were sent to these tokens last.
     sent: Vec<(TokenId, Arc<SentCode>)>,
 }
@@ -86,6 +90,7 @@ impl Account {
             user: user.clone(),
             has_passkey,
             pin: user.pin_by(state.policy()).cloned(),
+            is_quiet: tokens.iter().any(|it| it.kind == TokenKind::Push) && state.are_phones_quiet(user.id, now_ms),
             sent: tokens.iter().filter_map(sent).collect(),
             tokens,
         }
@@ -154,6 +159,7 @@ impl Attempt {
             now_ms,
             begun: begun.unwrap_or(Conversation::id_of(request.fingerprint)),
             awaits_phone: false,
+            scan: None,
             level,
             request,
             client,
@@ -287,7 +293,7 @@ impl Attempt {
                 .account
                 .iter()
                 .flat_map(|account| account.tokens.iter())
-                .any(|token| token.id == code.token && factor.takes(token.kind.code_kind())),
+                .any(|token| token.id == code.token && factor.is_met(token.kind.code_kind(), self.scan.is_some())),
         }
     }
 

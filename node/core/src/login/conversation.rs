@@ -154,6 +154,11 @@ impl Conversation {
         !self.kept.is_empty()
     }
 
+    /// Whether all that has happened in it is that a QR code was shown.
+    pub(super) fn begins_by_scan(&self) -> bool {
+        self.user == UserId(0) && !self.is_unjudged()
+    }
+
     /// When the remembered password was stored, if the password was checked against that.
     pub(super) fn recalled_ms(&self) -> Option<u64> {
         self.proven.iter().find_map(Proof::recalled_ms)

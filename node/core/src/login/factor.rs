@@ -11,7 +11,7 @@ use minicbor::{Decode, Encode};
 use crate::{
     command::{CodeProof, Failure},
     limits,
-    login::{CheckPassword, MatchCode, Step, attempt::Account, machine::Machine, sending},
+    login::{CheckPassword, MatchCode, Step, attempt::Account, machine::Machine, qr, sending},
     method::{self, Code, Method, typed},
     otp,
     records::{CodeKinds, Factor, Token, TokenKind},
@@ -137,6 +137,9 @@ pub(super) fn ask(factor: Factor, machine: Machine) -> Step {
         }
         Factor::Password => Step::CheckPassword(CheckPassword::new(machine)),
         Factor::Code(_) if machine.codes().1.is_some() => Step::MatchCode(MatchCode::new(machine)),
+        Factor::Code(_) if qr::is_awaited(&machine.attempt, factor) => {
+            qr::hear(machine.attempt, &machine.proofs, factor)
+        }
         Factor::Code(_) => match sending::chosen(&machine) {
             Some(token) => machine.send(factor, token),
             None => match sending::awaited(&machine) {

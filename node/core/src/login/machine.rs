@@ -10,6 +10,7 @@ use crate::{
         attempt::Attempt,
         early, enrolling,
         factor::{self, Proof},
+        qr,
         reading::{Part, Reading, readings},
         renewal,
         sending::{self, Sent},
@@ -163,10 +164,14 @@ fn challenge(attempt: Attempt, proven: &[Proof], next: Factor) -> Step {
     let Some(account) = &attempt.account else {
         return attempt.fail(Failure::UnknownUser);
     };
-    let missing = || factor::missing(next, account).filter(|_| !attempt.takes_passkey(next));
+    let may_scan = qr::is_offered(&attempt, next, proven);
+    let missing = || factor::missing(next, account).filter(|_| !may_scan && !attempt.takes_passkey(next));
     let futile = attempt.barred(&account.user).or_else(missing);
     if let Some(failure) = futile {
         return attempt.fail(failure);
+    }
+    if may_scan && attempt.scan.is_some() {
+        return qr::hear(attempt, proven, next);
     }
     let obvious = sending::obvious(&attempt, next, proven);
     // A phone can also be asked without a challenge: then the reply waits for its answer.

@@ -19,7 +19,7 @@
 //!
 //! A code is sent when a challenge asks for it, or when the user enters a keyword in its place (`sms`, `mail`, `call`,
 //! or a number from the list that a challenge shows). A phone is asked in the same way (`push`), and answers whether
-//! the login is its user's (`phone`).
+//! the login is its user's (`phone`). Or it scans the login's QR code (`qr`).
 //!
 //! The input is one field. How it is read depends on the client's modes and on which factors are due: either it
 //! contains all of them, with the code last, or only the first, and the others follow. The possible readings are tried
@@ -47,6 +47,7 @@ mod factor;
 mod machine;
 mod passkey;
 mod phone;
+mod qr;
 mod reading;
 mod renewal;
 mod request;
@@ -62,11 +63,12 @@ pub use self::{
     factor::Proof,
     passkey::{PasskeyAnswer, by_passkey, resume_by_passkey},
     phone::{HearPhone, ShowNumber},
+    qr::{QR_WORD, Qr, QrOffer},
     renewal::{JudgeNewPassword, SetNewPassword},
     request::{Protocol, Request},
     step::{CheckPassword, Decision, DirectorySays, MatchCode, NewCode, Opening, Propose, SealState, SendCode, Step},
 };
-use self::{attempt::Attempt, machine::Machine};
+use self::{attempt::Attempt, machine::Machine, qr::Scan};
 use crate::{command::Failure, state::State};
 
 /// Judges a first packet.
@@ -74,6 +76,7 @@ pub fn start(state: &State, request: Request) -> Step {
     match Attempt::new(state, request) {
         Some(attempt) => match attempt.request.protocol.failure() {
             Some(failure) => attempt.fail(failure),
+            None if qr::is_wanted(&attempt) => qr::begin(&attempt),
             None => Machine::begin(attempt),
         },
         None => Step::Finish(Decision::Silent),
@@ -97,6 +100,9 @@ fn resume_with(state: &State, opened: OpenedState, request: Request, judge: impl
         OpenedState::Conversation(conversation) => *conversation,
         OpenedState::Unreadable => return attempt.fail(Failure::UnreadableState),
     };
+    if conversation.begins_by_scan() {
+        return qr::resume(state, attempt, conversation);
+    }
     if let Err(failure) = attempt.recognise(state, &conversation) {
         return attempt.fail(failure);
     }
@@ -109,6 +115,9 @@ fn resume_with(state: &State, opened: OpenedState, request: Request, judge: impl
         spent.is_some_and(|spent| spent.proof != attempt.request.proof) && !attempt.has_renewed(state, &conversation);
     let outdated = outdated.or(is_over.then_some(Failure::Voided));
     let (renewal, enrolling) = (conversation.renewal.clone(), conversation.enrolling.clone());
+    if attempt.client.shows_pictures() {
+        attempt.scan = Scan::of(state, conversation.id, attempt.now_ms);
+    }
     attempt.conversation = Some(conversation);
     match (outdated, enrolling, renewal) {
         (Some(failure), ..) => attempt.fail(failure),

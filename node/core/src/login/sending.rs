@@ -10,7 +10,7 @@ use std::{fmt::Write, sync::Arc};
 use crate::{
     ids::CodeId,
     limits,
-    login::{Asks, CodeAsked, Proof, attempt::Attempt, factor, machine::Machine, step::Prompt},
+    login::{Asks, CodeAsked, Proof, attempt::Attempt, factor, machine::Machine, qr, step::Prompt},
     method::Code,
     records::{Channel, CodeKind, CodeKinds, Factor, Token, TokenKind},
 };
@@ -102,10 +102,11 @@ pub(super) enum Sent<'a> {
 pub(super) fn prompt(attempt: &Attempt, asked: Factor, proofs: &[Proof], sent: Sent<'_>) -> Prompt {
     let text = text(attempt, asked, proofs, sent);
     let asks = asks(attempt, asked, proofs, sent);
-    match !matches!(sent, Sent::Question(_)) && is_secret(attempt, asked) {
+    let prompt = match !matches!(sent, Sent::Question(_)) && is_secret(attempt, asked) {
         true => Prompt::secret(asks, text),
         false => Prompt::plain(asks, text),
-    }
+    };
+    qr::add(prompt, attempt, asked, proofs)
 }
 
 fn asks(attempt: &Attempt, asked: Factor, proofs: &[Proof], sent: Sent<'_>) -> Asks {
@@ -129,6 +130,7 @@ fn asks(attempt: &Attempt, asked: Factor, proofs: &[Proof], sent: Sent<'_>) -> A
             sent_to,
             number,
             choices: addresses(attempt, asked, proofs).iter().map(choice).collect(),
+            qr: None,
         }),
     }
 }

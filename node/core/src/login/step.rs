@@ -13,6 +13,7 @@ use crate::{
         conversation::TypedInput,
         factor,
         machine::Machine,
+        qr::{self, QrOffer},
         sending::{self, Sent},
     },
     method::{self, Code, Use, verifier},
@@ -358,12 +359,17 @@ impl SendCode {
 
     /// A user who did not ask for the message can still use another code.
     fn over_limit(self) -> Step {
-        let another =
-            sending::others(&self.attempt, self.factor, &self.proofs) || self.attempt.takes_passkey(self.factor);
+        let another = sending::others(&self.attempt, self.factor, &self.proofs)
+            || self.attempt.takes_passkey(self.factor)
+            || qr::is_offered(&self.attempt, self.factor, &self.proofs);
         let may_go_on = another && !self.chosen && self.attempt.client.modes.two_step;
         let account = self.attempt.account.as_ref().filter(|_| may_go_on);
         let Some(account) = account else {
-            return self.attempt.fail(Failure::SendLimit);
+            let is_quiet = self.attempt.account.as_ref().is_some_and(|account| account.is_quiet);
+            return self.attempt.fail(match is_quiet && self.token.kind == TokenKind::Push {
+                true => Failure::PhoneQuiet,
+                false => Failure::SendLimit,
+            });
         };
         let prompt = sending::prompt(&self.attempt, self.factor, &self.proofs, Sent::Nothing);
         let conversation = self.attempt.conversation_after(&account.user, &self.proofs);
@@ -417,29 +423,41 @@ pub(super) fn after_outcome(outcome: &Outcome) -> Step {
 
 /// What a challenge asks for.
 pub(super) struct Prompt {
-    text: Box<str>,
+    pub text: Box<str>,
     is_secret: bool,
-    asks: Asks,
+    pub asks: Asks,
+    /// What its QR code says.
+    pub offer: Option<Box<QrOffer>>,
 }
 
 impl Prompt {
     /// Something that nobody else may see: a password, a PIN, or a code that works more than once.
     pub fn secret(asks: Asks, text: impl Into<Box<str>>) -> Self {
         let (text, is_secret) = (text.into(), true);
-        Prompt { text, is_secret, asks }
+        Prompt {
+            text,
+            is_secret,
+            asks,
+            offer: None,
+        }
     }
 
     /// Something that is worth nothing once it is typed.
     pub fn plain(asks: Asks, text: impl Into<Box<str>>) -> Self {
         let (text, is_secret) = (text.into(), false);
-        Prompt { text, is_secret, asks }
+        Prompt {
+            text,
+            is_secret,
+            asks,
+            offer: None,
+        }
     }
 }
 
 /// Seal the State attribute that the next packet must return.
 pub struct SealState {
     conversation: Conversation,
-    prompt: Prompt,
+    pub(super) prompt: Prompt,
 }
 
 impl SealState {

@@ -139,7 +139,7 @@ pub fn of(kind: CodeKind) -> &'static dyn Method {
         CodeKind::Recovery => &recovery::Recovery,
         CodeKind::Static | CodeKind::Temporary | CodeKind::Registration => &reusable::Reusable,
         CodeKind::Sms | CodeKind::Email | CodeKind::Voice => &sent::Sent,
-        CodeKind::Push => &push::Push,
+        CodeKind::Push | CodeKind::Qr => &push::Push,
         CodeKind::Passkey => &passkey::Passkey,
     }
 }

@@ -69,7 +69,7 @@ fn own_codes(state: &State, user: &User, asked: Vec<CodeKinds>) -> Vec<CodeKinds
     let had = state.tokens_of(user.id);
     let had = had.filter(|token| token.standing != Standing::Unverified && token.kind != TokenKind::Registration);
     let had: CodeKinds = had.map(|token| token.kind.code_kind()).collect();
-    let is_held = |kinds: &CodeKinds| HELD.iter().any(|kind| kinds.contains(*kind));
+    let is_held = |kinds: &CodeKinds| HELD.iter().any(|kind| kinds.suit(*kind));
     let only: CodeKinds = match asked[..] {
         _ if is_held(&had) && !asked.iter().any(is_held) => HELD.into_iter().collect(),
         [] => had,

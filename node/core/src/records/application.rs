@@ -54,6 +54,11 @@ impl Factor {
         (1..=limits::FACTORS_PER_APPLICATION).contains(&factors.len()) && codes.iter().all(is_code)
     }
 
+    /// Whether a token of this kind can prove it, through a client that shows QR codes or not.
+    pub fn is_met(self, token: CodeKind, shows_pictures: bool) -> bool {
+        self.takes(token) || (shows_pictures && self.code_kinds().is_some_and(|kinds| kinds.suit(token)))
+    }
+
     /// Whether a code of this kind proves it.
     pub fn takes(self, kind: CodeKind) -> bool {
         self.code_kinds().is_some_and(|kinds| kinds.contains(kind))
@@ -129,7 +134,7 @@ impl Settings for ApplicationSettings {
     }
 
     fn required_level(&self) -> Level {
-        match self.takes_passkey() {
+        match self.takes_passkey() || self.takes_qr() {
             true => Level::SECOND,
             false => Level::FIRST,
         }
@@ -150,6 +155,12 @@ impl Settings for ApplicationSettings {
             Field::Factors,
             "are not a valid combination",
             "a passkey signs in alone, so it cannot be one of several codes",
+        );
+        found.require(
+            !self.takes_qr() || self.factors.last() != Some(&Factor::Password),
+            Field::Factors,
+            "are not a valid combination",
+            "a QR code is shown after the password, or without one",
         );
         // Users who are let through without a token still have to prove a password.
         let has_both = self.asks_for_password() && self.factors.len() > 1;
@@ -188,6 +199,11 @@ impl ApplicationSettings {
     /// Whether a passkey is a way in.
     pub fn takes_passkey(&self) -> bool {
         self.factors.iter().any(|factor| factor.takes(CodeKind::Passkey))
+    }
+
+    /// Whether a phone can scan a QR code for one of its factors.
+    pub fn takes_qr(&self) -> bool {
+        self.factors.iter().any(|factor| factor.takes(CodeKind::Qr))
     }
 
     /// Whether it asks for a code.

@@ -302,6 +302,11 @@ impl ClientSettings {
         self.secrets.is_empty()
     }
 
+    /// Whether its challenges can have a QR code. Those of RADIUS are a line of text.
+    pub fn shows_pictures(&self) -> bool {
+        self.is_of_api() && self.modes.two_step
+    }
+
     /// Whether an API client may send requests from this address.
     pub(crate) fn asks_from(&self, source: IpAddr) -> bool {
         self.networks.is_empty() || self.networks.iter().any(|network| network.contains(source))

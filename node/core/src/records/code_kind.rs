@@ -29,13 +29,15 @@ pub enum CodeKind {
     Registration,
     /// Approved on a phone, without entering a code.
     Push = 20,
+    /// Approved on a phone that has scanned the login's QR code. No token has this kind of its own.
+    Qr = 21,
     /// Signed by a passkey, in a browser.
     Passkey = 27,
 }
 
 impl CodeKind {
     /// Every kind; the number of a kind is its bit in [`CodeKinds`].
-    pub const ALL: [CodeKind; 12] = [
+    pub const ALL: [CodeKind; 13] = [
         CodeKind::Totp,
         CodeKind::Hotp,
         CodeKind::Yubikey,
@@ -47,6 +49,7 @@ impl CodeKind {
         CodeKind::Voice,
         CodeKind::Registration,
         CodeKind::Push,
+        CodeKind::Qr,
         CodeKind::Passkey,
     ];
 
@@ -64,6 +67,7 @@ impl CodeKind {
             CodeKind::Voice => "voice",
             CodeKind::Registration => "registration",
             CodeKind::Push => "push",
+            CodeKind::Qr => "qr",
             CodeKind::Passkey => "passkey",
         }
     }
@@ -81,6 +85,7 @@ impl CodeKind {
             | CodeKind::Yubikey
             | CodeKind::Recovery
             | CodeKind::Static
+            | CodeKind::Qr
             | CodeKind::Temporary
             | CodeKind::Passkey
             | CodeKind::Registration => None,
@@ -117,6 +122,11 @@ impl CodeKinds {
     /// Whether the set contains the kind.
     pub fn contains(self, kind: CodeKind) -> bool {
         self.0 & (1 << kind as u32) != 0
+    }
+
+    /// Whether a token of this kind can prove one of them. A phone also scans QR codes.
+    pub fn suit(self, token: CodeKind) -> bool {
+        self.contains(token) || (token == CodeKind::Push && self.contains(CodeKind::Qr))
     }
 
     /// Whether the set is empty.

@@ -5,6 +5,7 @@ use crate::{
     ids::{ApplicationId, ClientId, UserId},
     level::Level,
     limits,
+    login::QrOffer,
     records::{Station, User},
     state::State,
 };
@@ -34,6 +35,9 @@ pub struct PhoneQuestion {
     /// The phone's answer. It can be given only once.
     #[n(6)]
     pub answer: Option<PhoneAnswer>,
+    /// Whether the phone has asked for it, by scanning the login's QR code.
+    #[cbor(n(7), skip_if = "crate::codec::is_false")]
+    pub is_scanned: bool,
 }
 
 /// A phone's answer to a question.
@@ -49,6 +53,9 @@ pub enum PhoneAnswer {
     /// The login was approved by someone who did not see the number that it shows.
     #[n(2)]
     WrongNumber,
+    /// The login is not the user's, and the user wants the helpdesk to know.
+    #[n(34)]
+    Reported,
 }
 
 /// What a phone's answer, or its silence, means for the login.
@@ -70,6 +77,7 @@ impl PhoneAnswer {
             PhoneAnswer::Approved => "approved",
             PhoneAnswer::Denied => "denied",
             PhoneAnswer::WrongNumber => "wrong_number",
+            PhoneAnswer::Reported => "reported",
         }
     }
 }
@@ -85,7 +93,31 @@ impl PhoneQuestion {
             is_numbered: true,
             epochs: user.epoch,
             answer: None,
+            is_scanned: false,
         }
+    }
+
+    /// Not numbered: whoever has scanned the code has seen the page.
+    pub(crate) fn about_scan(offer: &QrOffer, epochs: u32, now_ms: u64) -> Self {
+        PhoneQuestion {
+            client: offer.client,
+            application: offer.application,
+            station: offer.station.clone(),
+            asked_ms: now_ms,
+            is_numbered: false,
+            epochs,
+            answer: None,
+            is_scanned: true,
+        }
+    }
+
+    /// Whether anybody who knows the password could have caused it.
+    pub(crate) fn is_unbidden(&self) -> bool {
+        !self.is_scanned && !self.is_about_call()
+    }
+
+    pub(crate) fn station(calling_station_id: Option<&[u8]>, level: Level) -> Box<str> {
+        shown(calling_station_id.unwrap_or_default(), level)
     }
 
     pub(crate) fn is_about_call(&self) -> bool {
@@ -105,11 +137,12 @@ impl PhoneQuestion {
         PhoneQuestion {
             client: judged.client,
             application: judged.application,
-            station: shown(judged.facts.calling_station_id.as_deref().unwrap_or_default(), level),
+            station: Self::station(judged.facts.calling_station_id.as_deref(), level),
             asked_ms: now_ms,
             is_numbered,
             epochs,
             answer: None,
+            is_scanned: false,
         }
     }
 }

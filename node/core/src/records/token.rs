@@ -265,6 +265,7 @@ impl Used {
             | CodeKind::Email
             | CodeKind::Voice
             | CodeKind::Push
+            | CodeKind::Qr
             | CodeKind::Registration => Used::Times { uses: 0 },
         }
     }

@@ -9,6 +9,7 @@
 mod captchas;
 mod devices;
 mod expiring;
+mod fatigue;
 mod image;
 mod memory;
 mod networks;
@@ -400,7 +401,7 @@ impl State {
         let asked = sent.question.as_ref()?;
         let is_over = sent.expires_ms <= now_ms || asked.is_void(self, token.user);
         match asked.answer {
-            Some(PhoneAnswer::Denied | PhoneAnswer::WrongNumber) => Some(PhoneSays::No),
+            Some(PhoneAnswer::Denied | PhoneAnswer::WrongNumber | PhoneAnswer::Reported) => Some(PhoneSays::No),
             _ if is_over => Some(PhoneSays::Nothing),
             Some(PhoneAnswer::Approved) => Some(PhoneSays::Yes),
             None => None,

@@ -151,6 +151,7 @@ impl State {
             Event::PasswordRemembered { remembered, .. } => is_retired(&remembered.verifier),
             Event::PasswordRehashed { verifier, .. } => is_retired(verifier),
             Event::TokenSaved(token) => is_retired(&token.secret),
+            Event::WakeUpSet(_, secret) => is_retired(secret),
             Event::CodeQueued { code, .. } => is_retired(&code.verifier),
             Event::ClientSaved(client) => client.secrets.iter().any(is_retired),
             Event::DirectorySaved(directory) => is_retired(&directory.adapter),

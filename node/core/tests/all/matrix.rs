@@ -8,7 +8,7 @@ use std::fmt::Write;
 
 use script::World;
 
-const KINDS: [&str; 10] = [
+const KINDS: [&str; 11] = [
     "totp",
     "hotp",
     "yubikey",
@@ -19,6 +19,7 @@ const KINDS: [&str; 10] = [
     "email",
     "voice",
     "push",
+    "qr",
 ];
 
 /// How the code reaches the node.
@@ -60,6 +61,13 @@ const WAYS: [(Way, &str); 5] = [
     (Way::CodeFirst, "one-step, the password last"),
     (Way::PasswordLast, "two-step, the password last"),
 ];
+
+/// A QR code needs a challenge, and never comes before the password.
+fn ways(kind: &str) -> impl Iterator<Item = (Way, &'static str)> {
+    let is_scanned = kind == "qr";
+    WAYS.into_iter()
+        .filter(move |(way, _)| !is_scanned || matches!(way, Way::TwoStep))
+}
 
 /// What is done before the login, how the login differs, and its name in the table.
 struct Situation {
@@ -115,7 +123,7 @@ const fn of(name: &'static str, before: &'static [&'static str], login: Login) -
 fn every_kind_of_code_in_every_way_and_situation_is_answered_as_the_table_says() {
     let mut table = String::from("# Kind, way and situation of a login, and the answer to its last packet.\n");
     for kind in KINDS {
-        for (way, way_name) in WAYS {
+        for (way, way_name) in ways(kind) {
             writeln!(table, "\n## {kind}, {way_name}").unwrap();
             for situation in &SITUATIONS {
                 let answer = answer(kind, way, situation);
@@ -149,7 +157,7 @@ fn every_kind_of_code_in_every_way_and_situation_is_answered_as_the_table_says()
 #[test]
 fn nothing_but_what_is_right_is_accepted() {
     for kind in KINDS {
-        for (way, _) in WAYS {
+        for (way, _) in ways(kind) {
             for situation in &SITUATIONS {
                 let accepted = answer(kind, way, situation) == "accept";
                 let reusable = matches!(kind, "static" | "temporary");
@@ -184,8 +192,13 @@ fn answer(kind: &str, way: Way, situation: &Situation) -> String {
         false => "verified=yes",
     };
     world.run_line("genesis");
+    let is_scanned = kind == "qr";
+    if is_scanned {
+        world.run_line("raise to=2");
+    }
+    let (token_kind, secrets) = if is_scanned { ("push", "none") } else { (kind, "secret") };
     world.run_line(&format!(
-        "admin create-application app factors={factors} ; create-client gate modes={modes}"
+        "admin create-application app factors={factors} ; create-client gate modes={modes} secrets={secrets}"
     ));
     // In scripts, written codes are the same for every user unless a code is given.
     let (others, others_typed) = match kind {
@@ -196,9 +209,9 @@ fn answer(kind: &str, way: Way, situation: &Situation) -> String {
     for (user, token, more) in [("alice", "key", ""), ("bob", "other", others)] {
         let created = format!(
             "admin create-user {user} password=pw ; \
-             create-token {token} kind={kind} user={user} lasts=86400s {verified} {more}"
+             create-token {token} kind={token_kind} user={user} lasts=86400s {verified} {more}"
         );
-        if kind == "push" {
+        if token_kind == "push" {
             // A phone puts itself into use, and then has no end.
             world.run_line(&created.replace("verified=yes", ""));
             if verified == "verified=yes" {
@@ -303,6 +316,9 @@ fn log_in(world: &mut World, kind: &str, way: Way, packet: &Packet<'_>) -> Vec<S
     if kind == "push" {
         return log_in_by_phone(world, way, packet);
     }
+    if kind == "qr" {
+        return log_in_by_scan(world, packet);
+    }
     let is_sent = matches!(kind, "sms" | "email" | "voice");
     let challenged = |world: &World| world.last_words().starts_with("=> Access-Challenge");
     // Requested before the code, because the code may be sent then.
@@ -406,6 +422,19 @@ fn answer_to_passkey(is_alone: bool, situation: &Situation) -> String {
         _ => {}
     }
     short(world.last_words())
+}
+
+/// The same with a QR code, which the phone of the packet's token scans.
+fn log_in_by_scan(world: &mut World, packet: &Packet<'_>) -> Vec<String> {
+    let (user, password, token) = (packet.user, packet.password, packet.token);
+    world.run_line(&format!("login gate {user} {password} save=asked"));
+    if world.qr.is_some() {
+        let answer = if packet.code == "{!key}" { "denies" } else { "approves" };
+        world.run_line(&format!("scan {token}"));
+        world.run_line(&format!("phone {token} {answer}"));
+        world.run_line(&format!("login gate {user} qr state=asked request=last"));
+    }
+    Way::TwoStep.fields(password, "qr")
 }
 
 /// Shortens `=> Access-Reject "Login failed." (wrong_code)` to `reject wrong_code`.

@@ -21,6 +21,7 @@ use rustls::ServerConfig;
 use tokio::task::JoinSet;
 
 pub(super) use self::acme::portal_files;
+pub use self::acme::client::Client;
 use self::pair::Pair;
 use self::shelf::Shelf;
 use super::BootError;

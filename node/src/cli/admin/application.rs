@@ -208,7 +208,7 @@ impl ApplicationCommand {
     }
 }
 
-const WAYS: [(&str, Way); 14] = [
+const WAYS: [(&str, Way); 15] = [
     ("password", Way::Password),
     ("code", Way::Code),
     ("totp", Way::Totp),
@@ -220,6 +220,7 @@ const WAYS: [(&str, Way); 14] = [
     ("email", Way::Email),
     ("voice", Way::Voice),
     ("push", Way::Push),
+    ("qr", Way::Qr),
     ("passkey", Way::Passkey),
     ("static", Way::Static),
     ("registration", Way::Registration),

@@ -152,6 +152,7 @@ async fn enrol(api: &Api, key: &PhoneKey, secret: &[u8]) -> Done {
 async fn listen(api: &Api, key: &PhoneKey) -> Done<Option<PhoneQuestion>> {
     let at_ms = now_ms();
     let body = ListenPhone {
+        at_once: false,
         at_ms,
         signature: key.sign(&phone::listens(key.phone, at_ms))?,
     };

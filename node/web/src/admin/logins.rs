@@ -5,7 +5,7 @@ use quorate_api::{
     AskForPasskey, JudgeLogin, JudgedLogin, LoginPasskey, LoginVerdict, PasskeyOptions, ProblemKind, RememberedBrowser,
 };
 use quorate_app::{Decision, InquiringBrowser, Inquiry, InquiryError, PasskeyProof, TrustedDevice, passkey_json};
-use quorate_core::login::Asks;
+use quorate_core::login::{Asks, CodeAsked, Qr};
 
 use super::field_problem;
 use crate::call::{Answer, Call, Reply};
@@ -19,6 +19,16 @@ pub(crate) async fn judge(call: Call<JudgeLogin>) -> Answer<JudgedLogin> {
     call.site.counts.judged(&inquired.decision);
     let takes_passkey =
         matches!(&inquired.decision, Decision::Challenge { asks: Asks::Code(code), .. } if code.takes_passkey);
+    let (qr, scanned_by) = match &inquired.decision {
+        Decision::Challenge {
+            asks: Asks::Code(CodeAsked { qr: Some(qr), .. }),
+            ..
+        } => match qr {
+            Qr::Shown { link, .. } => (Some(link.to_string()), None),
+            Qr::ScannedBy(user) => (None, Some(user.to_string())),
+        },
+        _ => (None, None),
+    };
     let (result, challenge) = match inquired.decision {
         Decision::Accept => (LoginVerdict::Accepted, None),
         Decision::Reject(_) => (LoginVerdict::Rejected, None),
@@ -32,6 +42,8 @@ pub(crate) async fn judge(call: Call<JudgeLogin>) -> Answer<JudgedLogin> {
         user: inquired.user,
         state: state.map(|state| BASE64URL_NOPAD.encode(&state)),
         message: message.map(String::from).or(inquired.text.map(String::from)),
+        qr,
+        scanned_by,
         device: inquired.device.as_ref().map(remembered),
     }))
 }

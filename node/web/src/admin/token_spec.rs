@@ -211,7 +211,7 @@ pub(super) const fn api_kind(kind: CodeKind) -> TokenKind {
         CodeKind::Sms => TokenKind::Sms,
         CodeKind::Email => TokenKind::Email,
         CodeKind::Voice => TokenKind::Voice,
-        CodeKind::Push => TokenKind::Push,
+        CodeKind::Push | CodeKind::Qr => TokenKind::Push,
         CodeKind::Passkey => TokenKind::Passkey,
     }
 }

@@ -78,8 +78,9 @@ impl Administrator {
             node: self.node,
         });
         let outcome = self.submit(&command, limits::ADMINISTRATION_DEADLINE).await?;
-        if let Some(draft) = draft {
-            self.courier.send_if_confirmed(draft, &command, &outcome);
+        match draft {
+            Some(draft) => self.courier.send_if_confirmed(draft, &command, &outcome),
+            None => self.courier.wake(token),
         }
         Ok(asked)
     }

@@ -138,8 +138,9 @@ impl LoginStory {
     pub fn password(&self, state: &State) -> FactorOutcome {
         // Several codes without a password are recorded with the same method as a password and a code.
         let application = state.application(self.login.application);
-        let asks_codes_only =
-            application.is_some_and(|it| it.factors.len() > 1 && !it.factors.contains(&Factor::Password));
+        let is_scanned = self.login.facts.method == Method::QrCode;
+        let asks_codes_only = application
+            .is_some_and(|it| (it.factors.len() > 1 || is_scanned) && !it.factors.contains(&Factor::Password));
         if matches!(self.login.facts.method, Method::PasscodeOnly | Method::Passkey) || asks_codes_only {
             return self.left_out();
         }
@@ -191,6 +192,7 @@ fn is_about_code(reason: Reason) -> bool {
             | Reason::NotValidYet
             | Reason::PhoneDenied
             | Reason::PhoneSilent
+            | Reason::PhoneQuiet
             | Reason::PasskeyInvalid
             | Reason::PasskeyCopied
             | Reason::PasskeyNotAccepted

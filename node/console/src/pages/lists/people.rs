@@ -52,7 +52,7 @@ fn filter(state: &State, query: &mut Query) -> PeopleFilter {
     ];
     let kinds = CodeKind::ALL
         .into_iter()
-        .filter(|kind| !matches!(kind, CodeKind::Registration | CodeKind::Passkey));
+        .filter(|kind| !matches!(kind, CodeKind::Registration | CodeKind::Passkey | CodeKind::Qr));
     let roles = Role::ALL.map(|role| (role.label(), words::role(role), Roles::Only(role)));
     let roles = roles
         .into_iter()

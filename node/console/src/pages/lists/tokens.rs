@@ -47,7 +47,10 @@ fn filter(query: &mut Query) -> TokenFilter {
     let spans = spans.map(|(key, days)| (key, Text::duration(days * DAY_MS), days * DAY_MS));
     TokenFilter {
         text: query.line("q", t("Serial or owner contains")).unwrap_or_default(),
-        kind: query.kind(t("Kind"), CodeKind::ALL),
+        kind: query.kind(
+            t("Kind"),
+            CodeKind::ALL.into_iter().filter(|kind| *kind != CodeKind::Qr),
+        ),
         state: query.choice("state", t("State"), states),
         in_stock: query.choice("owner", t("Owner"), owners),
         unused_ms: query.choice("unused", t("Unused for"), spans),

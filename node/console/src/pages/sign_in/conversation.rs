@@ -134,7 +134,11 @@ pub(crate) async fn aside(
         });
     }
     if form.has("peek") {
-        return Some(match console.sessions.has_answer(asked).await {
+        let is_over = match form.has("scan") {
+            true => !console.sessions.awaits_scan(asked),
+            false => console.sessions.has_answer(asked).await,
+        };
+        return Some(match is_over {
             true => StatusCode::OK.into_response(),
             false => StatusCode::NO_CONTENT.into_response(),
         });

@@ -6,6 +6,7 @@
 mod agent;
 pub(crate) mod conversation;
 mod onward;
+mod qr;
 pub(crate) mod view;
 pub(crate) mod words;
 

@@ -1,10 +1,10 @@
 //! The forms of a sign-in: the first one, and one for each kind of challenge.
 
 use quorate_app::{Challenge, FirstKey};
-use quorate_core::login::{Asks, CodeAsked};
+use quorate_core::login::{Asks, CodeAsked, QR_WORD, Qr};
 use quorate_core::{Channel, Factor, Level, Then};
 
-use super::{Door, Onward, PROBE, words};
+use super::{Door, Onward, PROBE, qr, words};
 use crate::pages::passkeys;
 use crate::parts::QrCode;
 use crate::prelude::*;
@@ -28,6 +28,9 @@ struct Question {
     takes_two_codes: bool,
     /// Whether the answer is given elsewhere.
     waits: bool,
+    /// Whether there is no other way than to wait.
+    must_wait: bool,
+    offers_qr: bool,
     choices: Vec<Text>,
     /// The offer to trust the browser, and whether it is taken.
     trust: Option<Text>,
@@ -88,6 +91,7 @@ pub(super) fn first(console: &Console, browser: &Browser, door: &Door, notice: O
     };
     let passkey = passkeys::sign_in_button(console, browser, door, &question.hidden);
     let ways = Html::all(passkey.filter(|_| may_take_passkey(console, browser, door)));
+    let ways = Html::all(qr::button(&state, door, &question.hidden)).and(ways);
     let links = Html::all(browser.portal.is_none().then(|| Html::of(Help::Console)));
     page.part(Html::all(notice))
         .part(Html::all(door.user.clone().map(Who).map(Html::of)))
@@ -181,7 +185,16 @@ fn for_code(
     fault: Option<Notice>,
 ) -> Page {
     let by_code = browser.form.has("by_code");
-    if let Some(page) = waiting(asked).filter(|_| !by_code) {
+    if let Some(page) = qr::scanned(door, &question.hidden, asked) {
+        return page.part(Html::all(fault));
+    }
+    let code = qr::code(browser, asked).filter(|_| !by_code);
+    if code.is_some() {
+        question.hidden.add("scan", 1);
+    }
+    question.offers_qr = asked.qr.is_some();
+    question.must_wait = matches!(asked.qr, Some(Qr::Shown { is_only: true, .. }));
+    if let Some(page) = code.or_else(|| waiting(asked)).filter(|_| !by_code) {
         question.waits = true;
         return page.script("phone.js").part(Html::all(fault)).part(Html::of(question));
     }

@@ -25,6 +25,9 @@ pub(crate) fn rejected(browser: &Browser, reason: Reason, asked: Option<&Asks>, 
         }
         (Reason::ConversationExpired | Reason::ConversationSpent, _) => expired(),
         (Reason::PhoneDenied | Reason::PhoneSilent, _) => Notice::bad(t("The sign-in was not approved on your phone.")),
+        (Reason::PhoneQuiet, _) => Notice::bad(t(
+            "Your phone was asked too often. Use a code, or try again in 15 minutes.",
+        )),
         (Reason::SendLimit, _) if is_known => Notice::bad(t("No more messages can be sent to you for now."))
             .part(t("Try again later, or ask your helpdesk for a temporary code.")),
         (_, Some(Asks::Code(code))) if code.sent_to.is_some() => Notice::bad(t("The code was not accepted.")).part(t(

@@ -232,6 +232,11 @@ pub fn commands() -> Vec<Command> {
             answer: PhoneAnswer::WrongNumber,
             node,
         }),
+        Command::SetWakeUp(SetWakeUp {
+            token: TokenId(12),
+            former: Sealed::from(vec![21; 6]),
+            secret: Sealed::from(vec![22; 6]),
+        }),
         Command::EnrolPhone(EnrolPhone {
             request,
             token: TokenId(12),

@@ -147,7 +147,8 @@ impl World {
                     self.say(format_args!("propose {proposed}: {}", show::outcome(&outcome)));
                     propose.answer(&outcome)
                 }
-                Step::SealState(seal) => {
+                Step::SealState(mut seal) => {
+                    seal.draw(|offer| self.draw(offer));
                     let bytes = seal.conversation().to_bytes();
                     assert!(
                         bytes.len() <= limits::CONVERSATION_BYTES,

@@ -49,6 +49,8 @@ pub struct World {
     pub sent: std::collections::BTreeMap<quorate_core::TokenId, Vec<String>>,
     /// How many codes were generated, sent or not.
     pub codes_made: u64,
+    /// The QR code that was shown last.
+    pub qr: Option<quorate_core::login::QrOffer>,
     /// The state at the time of the last backup.
     pub backup: Option<State>,
     requests: u64,
@@ -69,6 +71,7 @@ impl World {
             conversations: Default::default(),
             sent: Default::default(),
             codes_made: 0,
+            qr: None,
             backup: None,
             requests: 0,
             out: String::new(),
@@ -145,6 +148,8 @@ impl World {
             "turn" => self.turn(&Words::parse(rest)),
             "phone" => self.phone(&Words::parse(rest)),
             "enrol-phone" => self.enrol_phone(&Words::parse(rest)),
+            "scan" => self.scan(&Words::parse(rest)),
+            "wake-up" => self.set_wake_up(&Words::parse(rest)),
             "passkey" => self.passkey(&Words::parse(rest)),
             "trust" => self.trust(&Words::parse(rest)),
             "session" => self.session(&Words::parse(rest)),

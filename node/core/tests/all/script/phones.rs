@@ -1,9 +1,9 @@
 //! Phones in scripts: enrolling them, their answers, and logins that wait for them.
 
 use quorate_core::{
-    CodeId, Command, NodeId, PhoneAnswer, PhoneSays, Revision, Sealed, TokenId,
-    command::{AnswerQuestion, EnrolPhone},
-    login::{HearPhone, ShowNumber, Step},
+    Asker, CodeId, Command, NodeId, PhoneAnswer, PhoneSays, Revision, Sealed, TokenId,
+    command::{AnswerQuestion, EnrolPhone, QueueCode, SetWakeUp},
+    login::{HearPhone, QrOffer, ShowNumber, Step},
 };
 
 use super::{
@@ -25,7 +25,7 @@ impl World {
         self.apply_and_say(&command);
     }
 
-    /// `phone key approves`, `denies` or `misreads` [question=code3] [node=2] [stale=yes].
+    /// `phone key approves`, `denies`, `reports` or `misreads` [question=code3] [node=2] [stale=yes].
     pub fn phone(&mut self, words: &Words) {
         let token = TokenId(id(&words.plain[0]));
         let asked = self.state.sent_code(token).map_or(CodeId(0), |sent| sent.id);
@@ -39,12 +39,51 @@ impl World {
             answer: match words.plain[1].as_str() {
                 "approves" => PhoneAnswer::Approved,
                 "misreads" => PhoneAnswer::WrongNumber,
+                "reports" => PhoneAnswer::Reported,
                 _ => PhoneAnswer::Denied,
             },
             node: NodeId(words.number("node", 1)),
         });
         let outcome = self.apply(&command);
         self.say(format_args!("phone {}: {}", words.plain[1], show::outcome(&outcome)));
+    }
+
+    pub fn draw(&mut self, offer: &QrOffer) -> String {
+        self.say("draw QR code");
+        self.qr = Some(offer.clone());
+        String::new()
+    }
+
+    /// `scan key`: the QR code that was shown last.
+    pub fn scan(&mut self, words: &Words) {
+        let (token, offer) = (TokenId(id(&words.plain[0])), self.qr.clone().unwrap());
+        let request = QrOffer::request(offer.conversation);
+        self.codes_made += 1;
+        let outcome = self.apply(&Command::QueueCode(QueueCode {
+            request,
+            asker: Asker::Scan(offer),
+            token,
+            token_revision: self.revision_of(token, words),
+            code: CodeId(self.codes_made),
+            verifier: number(self.codes_made).into(),
+            prefix: None,
+            chosen: false,
+            node: NodeId(1),
+        }));
+        match self.state.dispatch(request).map(|first| first.token == token) {
+            Some(true) => self.say("the phone is asked"),
+            Some(false) => self.say("another phone was first"),
+            None => self.say(show::outcome(&outcome)),
+        }
+    }
+
+    /// `wake-up key SECRET [former=SECRET]`.
+    pub fn set_wake_up(&mut self, words: &Words) {
+        self.apply_and_say(&Command::SetWakeUp(SetWakeUp {
+            token: TokenId(id(&words.plain[0])),
+            former: words.or("former", "a point of the curve").as_bytes().to_vec().into(),
+            secret: words.plain[1].as_bytes().to_vec().into(),
+        }));
     }
 
     fn revision_of(&self, token: TokenId, words: &Words) -> Revision {

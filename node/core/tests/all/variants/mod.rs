@@ -29,6 +29,7 @@ pub fn command_name(command: &Command) -> &'static str {
         Command::RehashPassword(_) => "RehashPassword",
         Command::AnswerQuestion(_) => "AnswerQuestion",
         Command::EnrolPhone(_) => "EnrolPhone",
+        Command::SetWakeUp(_) => "SetWakeUp",
         Command::ChangeOwnPasskey(_) => "ChangeOwnPasskey",
         Command::ChangeOwnPassword(_) => "ChangeOwnPassword",
         Command::EnrolToken(_) => "EnrolToken",

@@ -1,4 +1,4 @@
-//! Requests to the authority, made like all other outbound connections.
+//! Requests to the authority and to push services, made like all other outbound connections.
 
 use std::error::Error;
 use std::future::poll_fn;
@@ -29,19 +29,11 @@ impl Client {
     }
 
     async fn exchange(self, request: Request<BodyWrapper<Bytes>>) -> Result<BytesResponse, Failure> {
-        let (mut head, mut body) = request.into_parts();
+        let (head, mut body) = request.into_parts();
         // The body is a single piece.
         let body = poll_fn(|context| Pin::new(&mut body).poll_frame(context)).await;
         let body = body.and_then(|frame| frame.ok()?.into_data().ok()).unwrap_or_default();
-        let url = head.uri;
-        let authority = url.authority().filter(|_| url.scheme_str() == Some("https"));
-        let authority = authority.ok_or_else(|| format!("{url} is not an https URL"))?.as_str();
-        head.uri = url.path_and_query().map_or("/", |path| path.as_str()).parse()?;
-        head.headers.insert(header::HOST, authority.parse()?);
-        let (host, port) = place(authority)?;
-        let stream = self.reach(host, port).await?;
-        let stream = self.tls.connect(stream, host).await?;
-        let response = http::exchange(stream, Request::from_parts(head, body)).await?;
+        let response = self.send(Request::from_parts(head, body)).await?;
         let parts = response.head().clone();
         let body = response.read(limits::RESPONSE_BYTES).await;
         match body.cut {
@@ -51,6 +43,20 @@ impl Client {
                 body: Box::new(Bytes::from(body.bytes)),
             }),
         }
+    }
+
+    /// Sends a request to its https URL, on a connection of its own.
+    pub async fn send(&self, request: Request<Bytes>) -> Result<http::Response, Failure> {
+        let (mut head, body) = request.into_parts();
+        let url = head.uri;
+        let authority = url.authority().filter(|_| url.scheme_str() == Some("https"));
+        let authority = authority.ok_or_else(|| format!("{url} is not an https URL"))?.as_str();
+        head.uri = url.path_and_query().map_or("/", |path| path.as_str()).parse()?;
+        head.headers.insert(header::HOST, authority.parse()?);
+        let (host, port) = place(authority)?;
+        let stream = self.reach(host, port).await?;
+        let stream = self.tls.connect(stream, host).await?;
+        Ok(http::exchange(stream, Request::from_parts(head, body)).await?)
     }
 
     async fn reach(&self, host: &str, port: u16) -> Result<TcpStream, Failure> {

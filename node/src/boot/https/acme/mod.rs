@@ -7,7 +7,7 @@
 //! Caveat: nodes that cannot reach each other may order at the same time and spoil each other's validation. They try
 //! again later. None of this needs a quorum.
 
-mod client;
+pub mod client;
 mod order;
 mod peers;
 

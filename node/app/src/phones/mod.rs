@@ -7,6 +7,9 @@
 //! Caveat: someone who can read inside TLS can repeat a request to wait for questions for up to a minute, and sees the
 //! question that is open at that time. This uses nothing up, and no answer can be forged from it.
 
+mod scan;
+mod wake;
+
 use std::net::IpAddr;
 use std::sync::Arc;
 
@@ -15,15 +18,17 @@ use quorate_core::command::{AnswerQuestion, EnrolPhone};
 use quorate_core::method::Code;
 use quorate_core::phone::{self, Shown};
 use quorate_core::{
-    ClientId, Command, Fingerprint, NodeId, Outcome, PhoneAnswer, Refusal, Stamp, Standing, Token, TokenId, TokenKind,
-    decide, site_of,
+    ClientId, Command, Fingerprint, Level, NodeId, Outcome, PhoneAnswer, Refusal, Stamp, Standing, Token, TokenId,
+    TokenKind, decide, site_of,
 };
 use quorate_seal::{Aad, Field, KeyRing, constant_time_eq, enrolment_proof};
 use tokio::sync::Semaphore;
 use tokio::time::{Instant, sleep, timeout_at};
 use zeroize::Zeroizing;
 
+pub(crate) use self::{scan::qr_link, wake::Waker};
 use crate::authenticate::Budgets;
+use crate::buckets::Buckets;
 use crate::courier::Courier;
 use crate::limits;
 use crate::phone_signature::{PHONE_KEY_BYTES, has_phone_signed};
@@ -42,6 +47,7 @@ pub struct Phones {
     listening: Semaphore,
     /// Budgets for unknown callers, before their answers are delayed.
     strangers: Mutex<Budgets>,
+    subscribing: Mutex<Buckets<TokenId>>,
 }
 
 /// A request to enrol a phone.
@@ -60,7 +66,7 @@ pub struct SignedAnswer {
     pub phone: TokenId,
     pub shown: Shown,
     pub is_approved: bool,
-    /// The number that the user entered; empty if none.
+    /// The number that the user entered, or [`phone::REPORT`] with a denial; empty if none.
     pub number: Zeroizing<String>,
     pub signature: Vec<u8>,
 }
@@ -74,6 +80,15 @@ pub enum PhoneRefused {
     /// The question no longer exists, has been replaced, or already has another answer.
     #[error("this question is no longer open")]
     Over,
+    /// The QR code belongs to another user's login, or another phone was first.
+    #[error("this QR code is not for this phone")]
+    OfAnother,
+    /// The subscription's push service is not allowed, or its keys do not belong together.
+    #[error("this subscription cannot be used")]
+    NotServed,
+    /// The phone or its user has reached a limit.
+    #[error("this was asked too often")]
+    TooOften,
     /// The cluster did not accept the command.
     #[error(transparent)]
     Cluster(#[from] ProposeError),
@@ -91,6 +106,7 @@ impl Phones {
             node: deps.node,
             listening: Semaphore::new(limits::PHONES_LISTENING),
             strangers: Mutex::default(),
+            subscribing: Mutex::new(Buckets::new(limits::SUBSCRIBING, limits::BUDGETS)),
         }
     }
 
@@ -111,7 +127,7 @@ impl Phones {
         };
         match token.standing {
             Standing::Unverified if has_secret => self.put_in_use(&token, &asked.key).await,
-            Standing::Enabled if *secret == asked.key => Ok(()),
+            Standing::Enabled if secret.starts_with(&asked.key) => Ok(()),
             _ => Err(self.stranger(source).await),
         }
     }
@@ -138,12 +154,40 @@ impl Phones {
         signature: &[u8],
         source: IpAddr,
     ) -> Result<Arc<Token>, PhoneRefused> {
+        self.recognise_by((id, at_ms), &phone::listens(id, at_ms), signature, source)
+            .await
+    }
+
+    /// The same for a phone that has signed another text with this time in it.
+    ///
+    /// # Errors
+    /// [`PhoneRefused::Stranger`].
+    pub async fn recognise_by(
+        &self,
+        (id, at_ms): (TokenId, u64),
+        text: &str,
+        signature: &[u8],
+        source: IpAddr,
+    ) -> Result<Arc<Token>, PhoneRefused> {
         let is_young = self.clock.now_ms().abs_diff(at_ms) <= limits::PHONE_CLOCK.as_millis() as u64;
-        let signed = self.signer(id, &phone::listens(id, at_ms), signature);
+        let signed = self.signer(id, text, signature);
         match signed.filter(|_| is_young) {
             Some(token) => Ok(token),
             None => Err(self.stranger(source).await),
         }
+    }
+
+    /// Waits until this node knows all that was decided. A phone that has just enrolled, or was woken, may ask
+    /// another node than the one that knew first. Without a quorum it goes on with what it has.
+    pub async fn catch_up(&self) {
+        let _ = self.replica.barrier(Instant::now() + limits::PHONE_RESERVE).await;
+    }
+
+    /// The name of a phone's user.
+    #[must_use]
+    pub fn owner(&self, phone: &Token) -> String {
+        let state = self.replica.state();
+        state.user(phone.user).map(|it| it.name.to_string()).unwrap_or_default()
     }
 
     /// Waits for a question to the phone and returns it, or `None` once `patience` has passed.
@@ -191,6 +235,7 @@ impl Phones {
         let number = self.courier.open_verifier(sent).map_err(|_| PhoneRefused::Over)?;
         let is_right = !said.shown.is_numbered || constant_time_eq(&number, &Code::read(said.number.as_bytes()));
         let answer = match (said.is_approved, is_right) {
+            (false, _) if *said.number == phone::REPORT && state.level() >= Level::SECOND => PhoneAnswer::Reported,
             (false, _) => PhoneAnswer::Denied,
             (true, true) => PhoneAnswer::Approved,
             (true, false) => PhoneAnswer::WrongNumber,
@@ -209,7 +254,7 @@ impl Phones {
     fn signer(&self, id: TokenId, text: &str, signature: &[u8]) -> Option<Arc<Token>> {
         let token = self.phone(id).filter(|token| token.active_at(self.clock.now_ms()));
         let key = token.as_ref().and_then(|token| self.secret(token));
-        let key = key.as_ref().map(|key| key.as_slice());
+        let key = key.as_ref().and_then(|key| key.get(..PHONE_KEY_BYTES));
         let signed = has_phone_signed(key, text.as_bytes(), signature);
         token.filter(|_| signed)
     }
@@ -234,12 +279,13 @@ impl Phones {
         match decide(&state, now, command) {
             Ok(decided) if decided.events.is_empty() => return Ok(()),
             Ok(_) => (),
+            Err(Refusal::SendLimit) => return Err(PhoneRefused::TooOften),
             Err(_) => return Err(PhoneRefused::Over),
         }
         let deadline = Instant::now() + limits::ADMINISTRATION_DEADLINE;
         let proposed = propose_until_known(&*self.replica, command, deadline).await?;
         match proposed.outcome {
-            Outcome::Done { .. } => {
+            Outcome::Done { .. } | Outcome::Queued { .. } => {
                 // Later requests to this node should see the change. It is committed even if this wait times out.
                 let _ = self.replica.wait_applied(proposed.index, deadline).await;
                 Ok(())

@@ -1,0 +1,36 @@
+// The hardware of a phone, and its link to a push service. It runs before each page, and is set through localStorage.
+
+(() => {
+  const now = Date.now;
+  Date.now = () => now() + Number(localStorage.clock_ms ?? 0);
+
+  if (localStorage.safari) {
+    Object.defineProperties(navigator, { standalone: { value: false }, maxTouchPoints: { value: 5 } });
+  }
+
+  // The camera sees the PNG file in `window.inSight`.
+  navigator.mediaDevices.getUserMedia = async () => {
+    if (!window.inSight) throw new DOMException("no camera", "NotFoundError");
+    const picture = await createImageBitmap(new Blob([Uint8Array.from(atob(inSight), (byte) => byte.charCodeAt(0))]));
+    window.inSight = undefined;
+    const canvas = Object.assign(document.createElement("canvas"), { width: picture.width, height: picture.height });
+    const stream = canvas.captureStream();
+    const film = () => {
+      canvas.getContext("2d").drawImage(picture, 0, 0);
+      if (stream.active) setTimeout(film, 100);
+    };
+    film();
+    return stream;
+  };
+
+  // Chromium itself would subscribe at Google's service.
+  const unsubscribe = async () => delete localStorage.endpoint;
+  const subscription = async () => (localStorage.endpoint ? { endpoint: localStorage.endpoint, unsubscribe } : null);
+  PushManager.prototype.getSubscription = subscription;
+  PushManager.prototype.subscribe = async ({ applicationServerKey }) => {
+    if (!localStorage.service) throw new DOMException("no push service", "AbortError");
+    const key = btoa(String.fromCharCode(...new Uint8Array(applicationServerKey)));
+    localStorage.endpoint = `${localStorage.service}/${key.replaceAll("+", "-").replaceAll("/", "_").replace("=", "")}`;
+    return subscription();
+  };
+})();

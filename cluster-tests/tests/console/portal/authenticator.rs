@@ -1,0 +1,305 @@
+//! The authenticator, in a second browser: approvals, push fatigue, Web Push, and codes without a network.
+
+use anyhow::{Context, Result, ensure};
+use cluster_tests::{Person, cluster::audit_of, limits, otp, people::PASSWORD, wait, wire::Request};
+use serde_json::json;
+
+use super::{Portal, Scenario};
+use crate::harness::Phone;
+
+pub const SCENARIOS: &[Scenario] = &[
+    (
+        "phone: is registered by its camera, and approves with a number",
+        approves,
+    ),
+    ("phone: falls quiet after denials and reports", falls_quiet),
+    ("phone: is woken once for each question", is_woken),
+    ("phone: has codes without a network, and with a wrong clock", has_codes),
+];
+
+const READY: &str = "Ready to approve";
+
+impl Portal {
+    /// Gives a user a phone, whose app is open.
+    pub fn phone_of(&self, user: &str) -> Result<Phone> {
+        let phone = Phone::of(self.other_browser()?)?;
+        phone.paste(&self.phone_link(user)?)?;
+        phone.see(READY)?;
+        self.cluster.converged()?;
+        Ok(phone)
+    }
+
+    pub fn phone_link(&self, user: &str) -> Result<String> {
+        let made = self
+            .api()?
+            .post(&format!("/api/v1/users/{user}/tokens"), &json!({"kind": "push"}))?;
+        let uri = made["phone_uri"].as_str().context("no link")?;
+        Ok(format!("{}/app#{uri}", self.url))
+    }
+}
+
+/// Signs in with the password, and returns the number that the page then shows.
+fn number(portal: &Portal, user: &str) -> Result<String> {
+    portal.enter_as_newcomer(user)?;
+    portal.see("Approve on your phone")?;
+    Ok(portal.texts(".phone-number")?.concat())
+}
+
+fn approves(portal: &mut Portal) -> Result<()> {
+    portal.newcomer("pia")?;
+    portal.come_from("129.132.0.1")?;
+    let phone = Phone::of(portal.other_browser()?)?;
+    phone.keyboard_only();
+    phone.see("Opens without a network")?;
+    phone.look("app-empty")?;
+    let hindrances = phone.devtools("Page.getInstallabilityErrors", json!({}))?;
+    ensure!(hindrances["installabilityErrors"] == json!([]), "{hindrances}");
+
+    portal.enter_as_newcomer("pia")?;
+    portal.steps();
+    portal.click("Approve on your phone")?;
+    phone.scan(portal)?;
+    phone.see(READY)?;
+    portal.see("Registered")?;
+    ensure!(portal.steps() + phone.steps() == 2);
+    keys_cannot_be_read(&phone)?;
+
+    portal.forget_cookies()?;
+    let shown = number(portal, "pia")?;
+    for fact in [
+        "Are you signing in?",
+        "pia",
+        "register",
+        "Switzerland",
+        "129.132.0.1",
+        "This device's network",
+    ] {
+        phone.see(fact)?;
+    }
+    phone.look("app-question")?;
+    phone.picture("authenticator-question")?;
+    phone.click("Approve")?;
+    phone.see("Enter the two digits")?;
+    portal.kill_a_node()?;
+    phone.steps();
+    phone.approve(Some(&shown))?;
+    ensure!(phone.steps() == 2);
+    portal.see("Sign out")?;
+
+    let scan = [
+        ("de", "QR-Code scannen"),
+        ("fr", "Scanner un"),
+        ("it", "Scansiona"),
+        ("es", "Escanear"),
+        ("tr", "tara"),
+    ];
+    for (language, words) in scan {
+        phone.language(language)?;
+        phone.reload()?;
+        phone.see(words)?;
+    }
+    phone.finish()
+}
+
+fn keys_cannot_be_read(phone: &Phone) -> Result<()> {
+    let script = "return import('/assets/app-store.js').then(async (store) =>
+        (await store.entries()).map((entry) => entry.key.extractable))";
+    ensure!(phone.script(script, json!([]))? == json!([false]));
+    Ok(())
+}
+
+fn falls_quiet(portal: &mut Portal) -> Result<()> {
+    portal.newcomer("quinn")?;
+    let phone = portal.phone_of("quinn")?;
+    let is_quiet = |questions: usize| {
+        portal.see("not approved on your phone")?;
+        portal.enter_as_newcomer("quinn")?;
+        portal.see("Your phone was asked too often")?;
+        portal.cluster.converged()?;
+        ensure!(audit_of(&portal.api()?, "kind=phone_asked&user=quinn")?.len() == questions);
+        Ok(())
+    };
+    let wrong = if number(portal, "quinn")? == "42" { "43" } else { "42" };
+    phone.fill("Number", wrong)?;
+    phone.click("Approve")?;
+    phone.see("That was not the number")?;
+    portal.see("not approved on your phone")?;
+    number(portal, "quinn")?;
+    phone.deny()?;
+    is_quiet(2)?;
+
+    portal.quorate(&["user", "unlock", "quinn"])?;
+    number(portal, "quinn")?;
+    phone.click("This is not me")?;
+    phone.see("Stopped and reported")?;
+    phone.look("app-reported")?;
+    is_quiet(3)?;
+    ensure!(audit_of(&portal.api()?, "kind=disown_login&user=quinn")?.len() == 1);
+
+    portal.api()?.ask("DELETE", "/api/v1/users/quinn", None)?;
+    phone.see("Not registered any more")?;
+    phone.click("Remove")?;
+    phone.look("app-removal")?;
+    phone.tolerate("status of 401");
+    phone.click("Remove")?;
+    phone.see("To begin, scan")?;
+    phone.finish()
+}
+
+fn is_woken(portal: &mut Portal) -> Result<()> {
+    portal.newcomer("wanda")?;
+    let (phone, push) = (portal.phone_of("wanda")?, &portal.push);
+    phone.see("Turn on notifications")?;
+    let allowed = json!({"origin": portal.url, "permissions": ["notifications"]});
+    phone.devtools("Browser.grantPermissions", allowed)?;
+
+    // The same server, under a name that the operator has not listed.
+    phone.set("service", &format!("https://localhost:{}", push.server.port("port")))?;
+    phone.tolerate("status of 422");
+    phone.click("Turn on notifications")?;
+    phone.see("Notifications could not be set up")?;
+    phone.set("service", &format!("https://{}", push.address()))?;
+    phone.click("Turn on notifications")?;
+    phone.see("Notifications are on")?;
+    phone.open("/sign-in")?;
+
+    ask_at_all_nodes(portal, "wanda")?;
+    let first = push.server.wait_for(1).remove(0);
+    ensure!(first["status"] == 201, "{first}");
+    shows_notification(&phone, &portal.url)?;
+
+    // The service does check: it refuses the same header with another signature.
+    let endpoint = format!(
+        "https://{}{}",
+        push.address(),
+        first["path"].as_str().context("no path")?
+    );
+    let mut header = format!("authorization: {}", first["vapid"].as_str().context("no header")?);
+    let signature = header.rfind('.').context("no JWT")? + 1;
+    header.replace_range(signature..signature + 8, "AAAAAAAA");
+    phone.http(&endpoint, &["--header", &header, "--header", "ttl: 1", "--data", ""])?;
+    ensure!(push.server.wait_for(2)[1]["flaws"] == json!(["signature"]));
+
+    // A subscription that has ended is forgotten, and the app makes another when it is next opened.
+    phone.http(&endpoint, &["--request", "DELETE"])?;
+    ask_at_all_nodes(portal, "wanda")?;
+    let script = "return Promise.all([import('/assets/app-store.js'), import('/assets/app-api.js')])
+        .then(async ([store, api]) => (await api.listen((await store.phones())[0], true)).is_woken)";
+    wait::until_ok("the end of the subscription", limits::PAGE, || {
+        ensure!(phone.script(script, json!([]))? == false);
+        Ok(())
+    })?;
+    phone.open("/app")?;
+    phone.deny()?;
+    phone.see("Notifications are on")?;
+    ask_at_all_nodes(portal, "wanda")?;
+    let statuses = Vec::from_iter(push.server.wait_for(4).iter().map(|one| one["status"].clone()));
+    ensure!(statuses == [201, 403, 410, 201], "{statuses:?}");
+    ensure!(push.proxy.recorded().len() == 3, "{:?}", push.proxy.recorded());
+    phone.finish()
+}
+
+/// Sends one RADIUS request to every node, as a gateway does that fails over.
+fn ask_at_all_nodes(portal: &Portal, user: &str) -> Result<()> {
+    portal.cluster.converged()?;
+    let mut gateway = portal.cluster.gateway();
+    let request = Request::access(gateway.secret(), user, PASSWORD.as_bytes(), None);
+    for node in portal.cluster.running() {
+        let reply = portal
+            .cluster
+            .ask(&mut gateway, node, request.clone())?
+            .context("no answer")?;
+        ensure!(reply.message.contains("on your phone"), "{reply:?}");
+    }
+    Ok(())
+}
+
+/// Hands the service worker an empty message, as the browser's push service would.
+fn shows_notification(phone: &Phone, origin: &str) -> Result<()> {
+    phone.devtools("ServiceWorker.enable", json!({}))?;
+    let message = json!({"origin": origin, "registrationId": "0", "data": ""});
+    phone.devtools("ServiceWorker.deliverPushMessage", message)?;
+    let script = "return navigator.serviceWorker.getRegistration('/app')
+        .then(async (worker) => (await worker.getNotifications()).map((one) => one.body))";
+    wait::until_ok("the notification", limits::PAGE, || {
+        let shown = phone.script(script, json!([]))?;
+        ensure!(shown == json!(["A sign-in is waiting for your answer."]), "{shown}");
+        Ok(())
+    })
+}
+
+fn has_codes(portal: &mut Portal) -> Result<()> {
+    let Person { name, seed, .. } = portal.person("otto")?;
+    let phone = Phone::of(portal.other_browser()?)?;
+    let link = portal.phone_link(&name)?;
+
+    // Safari leaves the link unused, for the installed app.
+    phone.set("safari", "yes")?;
+    phone.reload()?;
+    phone.open(&link)?;
+    phone.see("Add to Home Screen")?;
+    phone.see(&link)?;
+    phone.look("app-safari")?;
+    phone.set("safari", "")?;
+    phone.set("clock_ms", "-420000")?;
+    phone.reload()?;
+    phone.see("The clock of this device is off")?;
+
+    phone.click("Scan a QR code")?;
+    phone.see("The camera is not available")?;
+    phone.look("app-scanner")?;
+    phone.click("Cancel")?;
+    phone.paste("otpauth://totp/x?secret=1")?;
+    phone.see("cannot use that code")?;
+    phone.tolerate("status of 401");
+    phone.paste(&format!("{}00000000", &link[..link.len() - 8]))?;
+    phone.see("This link is used up")?;
+    phone.paste(&format!(
+        "otpauth://totp/Example:otto?secret={}",
+        otp::seed_to_base32(&seed)
+    ))?;
+    phone.see("Example · otto")?;
+    keys_cannot_be_read(&phone)?;
+    phone.open(&link)?;
+    phone.click("Add it here")?;
+    phone.see(READY)?;
+    phone.see("Opens without a network")?;
+    phone.look("app-clock")?;
+    knows_the_vectors_of_rfc_6238(&phone)?;
+    phone.finish()?;
+
+    portal.disconnect();
+    phone.devtools("Network.clearBrowserCache", json!({}))?;
+    phone.reload()?;
+    phone.see("No connection. Your codes still work.")?;
+    phone.tolerate("ERR_CONNECTION");
+    phone.look("app-offline")?;
+    let code = phone.texts("#entries code")?.concat().replace(' ', "");
+    ensure!(
+        portal.radius(&name, &format!("{PASSWORD}{code}"))?,
+        "{code} was refused"
+    );
+    portal.come_from("198.18.0.1")?;
+    phone.see(READY)?;
+    phone.set("clock_ms", "0")?;
+    phone.reload()?;
+    phone.see(READY)?;
+    phone.lacks("The clock")?;
+    phone.picture("authenticator")?;
+    phone.finish()
+}
+
+fn knows_the_vectors_of_rfc_6238(phone: &Phone) -> Result<()> {
+    let script = "return import('/assets/app-codes.js')
+        .then(async (codes) => codes.codeAt(await codes.generatorOf(arguments[0]), 1111111109000))";
+    for (hash, bytes, code) in [
+        ("SHA1", 20, "07081804"),
+        ("SHA256", 32, "68084774"),
+        ("SHA512", 64, "25091201"),
+    ] {
+        let secret = otp::seed_to_base32(&b"1234567890".repeat(7)[..bytes]);
+        let link = format!("otpauth://totp/rfc?secret={secret}&digits=8&algorithm={hash}");
+        ensure!(phone.script(script, json!([link]))? == code, "{hash}");
+    }
+    Ok(())
+}

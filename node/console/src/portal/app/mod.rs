@@ -1,0 +1,142 @@
+//! The authenticator: one page that installs as an app. It has no session, and is the same for everybody.
+//!
+//! Its scripts (`assets/app`) keep the keys and speak the phones' API. All that it can say is in the page, so it is
+//! translated like any other, and needs no network.
+
+use std::sync::Arc;
+
+use axum::http::header::CONTENT_TYPE;
+use axum::response::IntoResponse;
+use serde_json::json;
+
+use crate::assets;
+use crate::pages::portals::credit;
+use crate::prelude::*;
+
+pub(super) fn routes(routes: Routes) -> Routes {
+    routes
+        .open("/app", page)
+        .open("/app/manifest.json", manifest)
+        .open("/app/worker.js", worker)
+        .open("/app/192.png", icon)
+        .open("/app/512.png", icon)
+        .open("/app/time", time)
+}
+
+#[derive(Template)]
+#[template(path = "portal/app/app.html")]
+struct App {
+    notices: Vec<(&'static str, Notice)>,
+    /// For the country of a login.
+    credit: Html,
+}
+
+#[derive(Template)]
+#[template(path = "portal/app/head.html")]
+struct Head;
+
+async fn page(console: Arc<Console>, browser: Browser) -> Response {
+    let page = Page::new(t("Authenticator"))
+        .head(Html::of(Head))
+        .allow("manifest-src", "'self'")
+        .script("app.js");
+    browser.show(page.part(Html::of(App {
+        notices: notices(),
+        credit: credit(&console),
+    })))
+}
+
+/// What the app says when a job has ended, by the names that its scripts use.
+fn notices() -> Vec<(&'static str, Notice)> {
+    let good = [
+        ("added", t("Added. Go on where you began.")),
+        ("approved", t("You have approved the sign-in.")),
+        ("denied", t("You have denied the sign-in.")),
+    ];
+    let warnings = [
+        (
+            "reported",
+            t("Stopped and reported. Change your password now: somebody else knows it."),
+        ),
+        ("over", t("That sign-in is no longer waiting.")),
+        ("no-number", t("Enter the two digits that the sign-in shows.")),
+        (
+            "expired",
+            t("This QR code is no longer valid. Begin the sign-in again."),
+        ),
+        (
+            "no-account",
+            t("No account is registered here. If you have installed the app, scan the code from there."),
+        ),
+        (
+            "too-often",
+            t("This phone was used too often today. Sign in another way."),
+        ),
+        (
+            "blocked",
+            t("Notifications are blocked. Allow them in the settings of this device."),
+        ),
+        (
+            "not-woken",
+            t("Notifications could not be set up. Open this app whenever you sign in."),
+        ),
+    ];
+    let bad = [
+        (
+            "wrong_number",
+            t("That was not the number, so the sign-in was stopped. Begin it again."),
+        ),
+        (
+            "not-yours",
+            t("This QR code is for somebody else, or another phone has scanned it. Begin a sign-in of your own."),
+        ),
+        (
+            "spent",
+            t("This link is used up or has expired. Get a new one on your page."),
+        ),
+        ("unknown", t("This app cannot use that code or link.")),
+        (
+            "unanswered",
+            t("The server did not answer. Check your connection and try again."),
+        ),
+        (
+            "unable",
+            t("This browser cannot keep keys. Leave private browsing, or use another browser."),
+        ),
+    ];
+    let mut all = Vec::from(good.map(|(name, text)| (name, Notice::good(text))));
+    all.extend(warnings.map(|(name, text)| (name, Notice::warning(text))));
+    all.extend(bad.map(|(name, text)| (name, Notice::bad(text))));
+    all
+}
+
+async fn manifest(_: Arc<Console>, browser: Browser) -> Response {
+    let icons = [(192, "any"), (512, "any"), (512, "maskable")].map(|(px, purpose)| {
+        json!({"src": format!("/app/{px}.png"), "sizes": format!("{px}x{px}"), "type": "image/png", "purpose": purpose})
+    });
+    let manifest = json!({
+        "id": "/app", "start_url": "/app", "scope": "/app", "display": "standalone",
+        "name": browser.brand(), "icons": icons, "background_color": "#f6f7f9",
+    });
+    ([(CONTENT_TYPE, "application/manifest+json")], manifest.to_string()).into_response()
+}
+
+/// A worker's address must not change with the release, as those of assets do.
+async fn worker(_: Arc<Console>, _: Browser) -> Response {
+    let headers = [("content-type", "text/javascript"), ("service-worker-allowed", "/app")];
+    (headers, include_str!("worker.js")).into_response()
+}
+
+/// iOS takes no drawings as icons.
+async fn icon(_: Arc<Console>, browser: Browser) -> Response {
+    let picture: &'static [u8] = match browser.path() {
+        "/app/192.png" => include_bytes!("192.png"),
+        _ => include_bytes!("512.png"),
+    };
+    ([(CONTENT_TYPE, "image/png")], picture).into_response()
+}
+
+/// In ms since 1970. The app signs and makes codes by this, so the phone's own clock may be off.
+async fn time(console: Arc<Console>, _: Browser) -> Response {
+    console.clock.now_ms().to_string().into_response()
+}
