@@ -62,6 +62,11 @@ fn the_chapter_on_the_login_page_works_as_it_is_written() {
 }
 
 #[test]
+fn the_chapter_on_the_authenticator_works_as_it_is_written() {
+    with_cluster(1, |cluster| perform(cluster, "authenticator", &Stage::default()));
+}
+
+#[test]
 fn the_chapter_on_certificates_works_as_it_is_written() {
     with_cluster(1, |cluster| perform(cluster, "certificates", &Stage::default()));
 }
