@@ -1,14 +1,14 @@
 //! The portals, as people meet them: at a public address, on a small screen, while nodes die.
 
 mod authenticator;
-mod entrance;
 mod captcha;
+mod entrance;
 mod inbox;
+mod login;
 mod passkeys;
 mod push_service;
 mod qr_login;
 mod sign_in;
-mod login;
 mod stage;
 mod welcome;
 

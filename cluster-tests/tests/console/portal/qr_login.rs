@@ -36,7 +36,7 @@ fn phone_of_both(portal: &Portal, first: &str, second: &str) -> Result<Phone> {
 
 fn without_a_name(portal: &mut Portal) -> Result<()> {
     let phone = phone_of_both(portal, "kira", "passer")?;
-    open(portal, "kiosk", &["--factor", "qr"])?;
+    open(portal, "terminal", &["--factor", "qr"])?;
     portal.keyboard_only();
     portal.look("qr-first")?;
     portal.click("Use a QR code")?;
@@ -79,7 +79,7 @@ fn without_a_name(portal: &mut Portal) -> Result<()> {
 /// One approval, presented at three nodes at once, is one accept.
 fn over_the_api(portal: &Portal, phone: &Phone) -> Result<()> {
     let (till, nodes) = (Application::create(&portal.cluster, "qr-till")?, &portal.cluster.nodes);
-    portal.quorate(&["client", "change", "qr-till", "--application", "kiosk"])?;
+    portal.quorate(&["client", "change", "qr-till", "--application", "terminal"])?;
     let shown = till.judge(&nodes[0], &json!({"user": "", "typed": "qr", "address": "192.0.2.7"}))?;
     let mut login = json!({"user": "", "typed": "qr", "state": shown["state"]});
     ensure!(till.judge(&nodes[1], &login)?["qr"].is_string());

@@ -4,8 +4,8 @@
 //! of a request, and says in the request's extensions which portal is meant.
 
 mod admission;
-mod login;
 mod app;
+mod login;
 pub(crate) mod trouble;
 pub(crate) mod welcome;
 

@@ -20,8 +20,8 @@ use quorate_web::{Entrance, Stop, UnixSocket, Web, bind_tls, changing_tls_config
 use rustls::ServerConfig;
 use tokio::task::JoinSet;
 
-pub(super) use self::acme::portal_files;
 pub use self::acme::client::Client;
+pub(super) use self::acme::portal_files;
 use self::pair::Pair;
 use self::shelf::Shelf;
 use super::BootError;
