@@ -128,6 +128,7 @@ pub fn refusals(portal: &mut Portal) -> Result<()> {
             "{wrong}: {page:?}"
         );
     }
+    portal.quorate(&["portal", "delete", "visitors", "--yes"])?;
     portal.tolerate("status of 40");
     portal.open(&login.replace("%2Freturn", ""))?;
     portal.see("is not registered")?;

@@ -118,6 +118,7 @@ pub fn passkey(portal: &mut Portal) -> Result<()> {
     let application = json!({"factors": [["password"], ["totp", "passkey"]]});
     let wiki = Wiki::behind(Proxy::Nginx, portal, "payroll", application)?;
     portal.authenticator()?;
+    portal.newcomer("willa.berg")?;
     portal.enter_as_newcomer("willa.berg")?;
     portal.click("Add a passkey")?;
     portal.see("Registered")?;

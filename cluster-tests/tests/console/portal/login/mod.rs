@@ -9,30 +9,52 @@ use anyhow::{Context, Result};
 use serde_json::{Value, json};
 
 use self::wiki::Proxy;
-use super::Scenario;
+use super::{Portal, Scenario};
 use crate::harness::Browser;
 
 pub const SCENARIOS: &[Scenario] = &[
-    ("login: password and code, in ten tabs", conversations::ten_tabs),
-    ("login: a due password and a first token", conversations::newcomer),
-    ("login: a choice, a sent code and the phone", conversations::choice),
-    ("login: a passkey", conversations::passkey),
-    ("login: an answer is signed, bound and redeemed once", answers::once),
-    ("login: bad links and lost access", answers::refusals),
-    ("login: set up in the console", answers::console),
+    ("login: password and code, in ten tabs", |portal| {
+        alone(portal, conversations::ten_tabs)
+    }),
+    ("login: a due password and a first token", |portal| {
+        alone(portal, conversations::newcomer)
+    }),
+    ("login: a choice, a sent code and the phone", |portal| {
+        alone(portal, conversations::choice)
+    }),
+    ("login: a passkey", |portal| alone(portal, conversations::passkey)),
+    ("login: an answer is signed, bound and redeemed once", |portal| {
+        alone(portal, answers::once)
+    }),
+    ("login: bad links and lost access", |portal| {
+        alone(portal, answers::refusals)
+    }),
+    ("login: set up in the console", |portal| alone(portal, answers::console)),
     ("login: behind nginx", |portal| {
-        proxies::guards(portal, Proxy::Nginx, "nginx")
+        alone(portal, |portal| proxies::guards(portal, Proxy::Nginx, "nginx"))
     }),
     ("login: behind Traefik", |portal| {
-        proxies::guards(portal, Proxy::Traefik, "traefik")
+        alone(portal, |portal| proxies::guards(portal, Proxy::Traefik, "traefik"))
     }),
     ("login: behind Caddy", |portal| {
-        proxies::guards(portal, Proxy::Caddy, "caddy")
+        alone(portal, |portal| proxies::guards(portal, Proxy::Caddy, "caddy"))
     }),
     ("login: behind HAProxy", |portal| {
-        proxies::guards(portal, Proxy::Haproxy, "haproxy")
+        alone(portal, |portal| proxies::guards(portal, Proxy::Haproxy, "haproxy"))
     }),
 ];
+
+/// Deletes the web applications afterwards: the changes of other scenarios would lock users out of them.
+fn alone(portal: &mut Portal, scenario: fn(&mut Portal) -> Result<()>) -> Result<()> {
+    let played = scenario(portal);
+    let api = portal.api()?;
+    for client in api.get("/api/v1/clients")?["items"].as_array().context("no clients")? {
+        if let Some(id) = client["id"].as_str().filter(|_| client["return_urls"].is_array()) {
+            portal.quorate(&["client", "delete", id, "--yes"])?;
+        }
+    }
+    played
+}
 
 fn only_a_password() -> Value {
     json!({"factors": [["password"]]})

@@ -46,13 +46,12 @@ pub fn guards(portal: &mut Portal, proxy: Proxy, name: &str) -> Result<()> {
     portal.open(&wiki.url)?;
     enter(portal, &user, PASSWORD)?;
     arrives(portal, &user)?;
-    portal
-        .api()?
-        .post(&format!("/api/v1/users/{user}/disable"), &json!({}))?;
+    // The other nodes get no time to learn of it.
+    portal.cluster.nodes[portal.cluster.leader()?].quorate(&["user", "disable", &user])?;
     for _ in &portal.cluster.nodes {
         ensure!(portal.get(&wiki.url)?.status == 303);
     }
-    portal.quorate(&["client", "change", name, "--return-url", ""])?;
+    portal.quorate(&["client", "change", name, "--return-url", "https://moved.localhost/"])?;
     ensure!(portal.get(&wiki.url)?.status == 403);
     Ok(())
 }

@@ -255,7 +255,7 @@ fn choice((channel, address): &(Option<Channel>, Box<str>)) -> Text {
 
 fn enrolment(key: Option<FirstKey>, is_again: bool) -> Page {
     let shown = key.map(|key| {
-        let app = Link::new(t("Open in the app"), key.uri.as_str());
+        let app = Link::new(t("Open in the app"), key.uri.as_str()).class("button");
         let picture = Html::all(QrCode::of(&key.uri)).and(app).within("first-key");
         let fours = Vec::from_iter(key.base32.as_bytes().chunks(4).map(String::from_utf8_lossy));
         picture.and(Shown::new(t("Or type this key"), &fours.join(" ")))

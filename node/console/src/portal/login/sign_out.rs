@@ -24,7 +24,8 @@ pub(super) async fn page(console: Arc<Console>, browser: Browser) -> Response {
         ));
         return browser.show(page.part(notice).part(button));
     }
-    let mut response = browser.show(page.part(Notice::good(t("You are signed out."))).part(site.back()));
+    let done = Page::new(t("You are signed out.")).symbol("good").lead(site.host());
+    let mut response = browser.show(done.part(site.back()));
     protect::set_cookie(&mut response, &protect::session_cookie(site.client.id), "", Some(0));
     response
 }
