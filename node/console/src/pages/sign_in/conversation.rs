@@ -6,7 +6,7 @@ use axum::http::StatusCode;
 use axum::response::IntoResponse;
 use quorate_app::{Challenge, Session, SignIn, SignInStep, Silence, TrustedDevice};
 use quorate_core::ClientId;
-use quorate_core::login::Asks;
+use quorate_core::login::{Asks, QR_WORD};
 use zeroize::Zeroizing;
 
 use super::{browser_name, show, view, without_cookies, words};
@@ -153,8 +153,10 @@ async fn begin(console: &Console, browser: &Browser, door: &Door) -> ControlFlow
     if let Some(notice) = without_cookies(browser).or(is_unreadable.then(words::expired)) {
         return Break(first(console, browser, door, Some(notice)));
     }
-    // Nobody guesses a passkey.
+    // Nobody guesses a passkey, and a QR code without a name is no guess either.
+    let wants_qr = browser.form.get("choice") == QR_WORD && !browser.form.has("user");
     if passkeys::proof(browser).is_none()
+        && !wants_qr
         && let Err(notice) = captcha::verify(console, browser, captcha::of_sign_in(console, browser)).await
     {
         return Break(first(console, browser, door, Some(notice)));
