@@ -216,6 +216,18 @@ pub const FINDINGS: usize = 8;
 /// of a code, which is rarely more than a few attempts back.
 pub const STORY_LOOK_BACK: usize = 64;
 
+/// Accepted logins on a user's own page: about a week's.
+pub const OWN_ACCEPTS: usize = 10;
+
+/// Rejected ones. A few show that somebody is trying.
+pub const OWN_REJECTS: usize = 5;
+
+/// How long the console shows that a user has reported a login, in ms: a week, which outlasts any holiday weekend.
+pub const DISOWNED_MS: u64 = 7 * 86_400_000;
+
+/// Such reports on one page. The audit has all.
+pub const DISOWNED: usize = 20;
+
 /// Default lifetime of a temporary code: a working day and the following night.
 pub const TEMPORARY_LIFETIME: Duration = Duration::from_secs(24 * 3600);
 

@@ -309,7 +309,7 @@ fn name_of(command: &Command) -> &'static str {
         Command::AnswerQuestion(_) => "answer_question",
         Command::EnrolPhone(_) => "enrol_phone",
         Command::SetWakeUp(_) => "set_wake_up",
-        Command::ChangeOwnPasskey(_) => "change_own_passkey",
+        Command::ChangeOwn(_) => "change_own",
         Command::ChangeOwnPassword(_) => "change_own_password",
         Command::TryChange(_) => "try_change",
         Command::ConfirmChange(_) => "confirm_change",

@@ -105,6 +105,9 @@ pub(crate) const LIVE_TRIAL: Duration = Duration::from_secs(2);
 /// How long a browser keeps the sentence for the page after a redirect, in seconds.
 pub(crate) const NOTICE_S: u32 = 30;
 
+/// Logins that a user's own page shows before it folds the rest away: about one screen of a phone.
+pub(crate) const MY_LOGINS_UNFOLDED: usize = 3;
+
 /// With so few recovery codes left, their owner is warned: there are still some to sign in with.
 pub(crate) const FEW_RECOVERY_CODES: u32 = 3;
 

@@ -119,7 +119,7 @@ fn dispatch(state: &State, stamp: Stamp, now_ms: u64, command: &Command) -> Resu
         Command::AnswerQuestion(answer) => answer.decide(state, now_ms),
         Command::EnrolPhone(enrol) => enrol.decide(state, now_ms),
         Command::SetWakeUp(set) => set.decide(state),
-        Command::ChangeOwnPasskey(change) => change.decide(state, now_ms),
+        Command::ChangeOwn(change) => change.decide(state, now_ms),
         Command::Maintain(maintain) => maintain.decide(state),
         Command::BackUp(back_up) => back_up.decide(state),
         Command::RaiseLevel(raise) => raise.decide(state),

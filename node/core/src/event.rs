@@ -252,6 +252,10 @@ pub enum Event {
         /// The audit record.
         entry: SendEntry,
     },
+    /// Something that a user did counts towards these limits of the day.
+    OwnActCounted(SendCounts),
+    /// A user reported a login as somebody else's. The user's sessions have ended.
+    LoginDisowned(UserId),
     /// A user chose where codes are sent first, or used another kind of code.
     PreferenceNoted {
         /// The user.
@@ -660,6 +664,11 @@ pub fn evolve(state: &mut State, event: &Event) {
             state.note_strain(dispatch.user, dispatch.token);
             state.append_audit(Entry::CodeQueued(entry.clone()));
         }
+        Event::OwnActCounted(counts) => {
+            let now_ms = state.stamp().ms;
+            state.memory_mut().count(&counts.0, now_ms);
+        }
+        Event::LoginDisowned(user) => state.end_sessions(*user, None),
         Event::PreferenceNoted { user, preferred } => state.with_user(*user, |user| user.preferred = *preferred),
         Event::MessageReported {
             request,

@@ -58,7 +58,7 @@ mod violation;
 
 pub use self::ids::{GeoProfileId, PortalId, SyslogProfileId};
 pub use self::records::{Area, GeoProfile, GeoProfileSettings, MalformedArea, Place, Portal, PortalSettings};
-pub use self::records::{Authorities, AuthorityStage, FormerAuthority, NextAuthority};
+pub use self::records::{Authorities, AuthorityStage, Awaited, FormerAuthority, NextAuthority};
 pub use self::records::{SyslogProfile, SyslogProfileSettings, SyslogTransport};
 pub use self::{
     change::Change,

@@ -87,6 +87,23 @@ pub const VIEW_QUERY_BYTES: usize = 1_024;
 /// Tokens of one user: a phone, a spare, a tablet and some old ones.
 pub const TOKENS_PER_USER: usize = 16;
 
+/// How long a user has to finish registering a factor, in ms: enough to install an app first.
+pub const AWAITED_MS: u64 = 1_800_000;
+
+/// Changes that a user makes to the own account in a day (UTC). Several times what setting up every token takes, and
+/// too few to flood the audit.
+pub const OWN_CHANGES_PER_DAY: u32 = 200;
+
+/// Messages of one user in a day (UTC) to addresses that the user has typed and not confirmed. Enough for a typing
+/// error and a slow provider; too few to earn from premium numbers or to pester a stranger.
+pub const UNCONFIRMED_SENDS_PER_DAY: u32 = 5;
+
+/// Such messages get one in so many of a region's daily messages. The rest is kept for logins.
+pub const UNCONFIRMED_SHARE: u32 = 10;
+
+/// Wrong guesses after which the code that confirms an address is void: as many as lock a user by default.
+pub const GUESSES_PER_FIRST_CODE: u32 = 5;
+
 /// Networks of one client.
 pub const NETWORKS_PER_CLIENT: usize = 256;
 

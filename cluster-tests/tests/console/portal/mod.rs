@@ -2,9 +2,11 @@
 
 mod authenticator;
 mod captcha;
+mod enrol;
 mod entrance;
 mod inbox;
 mod login;
+mod my_account;
 mod passkeys;
 mod push_service;
 mod qr_login;
@@ -28,6 +30,8 @@ fn portals() {
         welcome::SCENARIOS,
         authenticator::SCENARIOS,
         qr_login::SCENARIOS,
+        enrol::SCENARIOS,
+        my_account::SCENARIOS,
     ];
     crate::harness::play(subjects);
 }

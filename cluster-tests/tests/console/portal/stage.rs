@@ -30,6 +30,9 @@ pub struct Portal {
 impl Venue for Portal {
     fn set_up() -> Result<Self> {
         let mut stage = Stage::set_up()?;
+        for node in &mut stage.cluster.nodes {
+            node.sections += "\n[[alert]]\nrule = 'login_disowned'\n";
+        }
         let push = PushService::start();
         configure(
             &mut stage.cluster.nodes,

@@ -14,6 +14,11 @@ pub enum Fact {
         /// The user name.
         user: String,
     },
+    /// A user reported a login as somebody else's.
+    Disowned {
+        /// The user name.
+        user: String,
+    },
     /// A gateway (SMS, voice, push, email) works or does not.
     Gateway {
         /// Name of the gateway.

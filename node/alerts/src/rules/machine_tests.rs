@@ -146,6 +146,21 @@ fn certificates_grow_old_without_a_fact_and_a_renewal_ends_it() {
 }
 
 #[test]
+fn each_user_who_disowns_a_login_is_reported_at_once_and_not_for_ever() {
+    let mut machine = machine([Rule::of(RuleKind::LoginDisowned)]);
+    for (now_ms, user) in [(0, "alice"), (1, "bob")] {
+        machine.observe(now_ms, &Fact::Disowned { user: user.into() });
+        let alerts = machine.due(now_ms);
+        assert_eq!(
+            (alerts.len(), &*alerts[0].subject, alerts[0].phase),
+            (1, user, Phase::Begun)
+        );
+    }
+    let later = (1..50).flat_map(|hour| machine.due(hour * 3_600_000));
+    assert_eq!(Vec::from_iter(later.map(|alert| alert.phase)), [Phase::Over; 2]);
+}
+
+#[test]
 fn quorum_clock_audit_and_backup() {
     // By default, missing parts of the audit are waited for, longer than this test runs.
     let rule = |kind| Rule {

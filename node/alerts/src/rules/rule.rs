@@ -63,11 +63,13 @@ pub enum RuleKind {
     ClockFenced,
     /// The audit is damaged or incomplete.
     AuditDamaged,
+    /// A user says that a login was somebody else's.
+    LoginDisowned,
 }
 
 impl RuleKind {
     /// All kinds.
-    pub const ALL: [RuleKind; 11] = [
+    pub const ALL: [RuleKind; 12] = [
         RuleKind::Lockouts,
         RuleKind::FailureRate,
         RuleKind::GatewayDown,
@@ -79,6 +81,7 @@ impl RuleKind {
         RuleKind::BackupOld,
         RuleKind::ClockFenced,
         RuleKind::AuditDamaged,
+        RuleKind::LoginDisowned,
     ];
 
     /// The name used in the configuration and in alerts.
@@ -96,13 +99,17 @@ impl RuleKind {
             RuleKind::BackupOld => "backup_old",
             RuleKind::ClockFenced => "clock_fenced",
             RuleKind::AuditDamaged => "audit_damaged",
+            RuleKind::LoginDisowned => "login_disowned",
         }
     }
 
     /// Whether all nodes see the same facts, so that only one of them should raise the alert.
     #[must_use]
     pub fn is_of_the_cluster(self) -> bool {
-        matches!(self, RuleKind::Lockouts | RuleKind::FailureRate)
+        matches!(
+            self,
+            RuleKind::Lockouts | RuleKind::FailureRate | RuleKind::LoginDisowned
+        )
     }
 
     /// How soon someone should react.
@@ -117,7 +124,8 @@ impl RuleKind {
             | RuleKind::MemberDown
             | RuleKind::CertificateExpires
             | RuleKind::BackupFailed
-            | RuleKind::BackupOld => Urgency::Warning,
+            | RuleKind::BackupOld
+            | RuleKind::LoginDisowned => Urgency::Warning,
         }
     }
 
@@ -134,7 +142,7 @@ impl RuleKind {
             | RuleKind::QuorumLost
             | RuleKind::ClockFenced
             | RuleKind::AuditDamaged => &["after_s"],
-            RuleKind::BackupFailed => &[],
+            RuleKind::BackupFailed | RuleKind::LoginDisowned => &[],
         }
     }
 }

@@ -71,6 +71,10 @@ impl Watch {
     pub fn observe(&mut self, now_ms: u64, fact: &Fact) {
         match (self.rule.rule, fact) {
             (RuleKind::Lockouts, Fact::Locked { user }) => self.locked(now_ms, user),
+            (RuleKind::LoginDisowned, Fact::Disowned { user }) => {
+                let sentence = format!("{user} reports that a login was somebody else's; have the password changed");
+                self.on(now_ms, user, sentence, 1);
+            }
             (RuleKind::FailureRate, Fact::Login { accepted }) => self.login(now_ms, *accepted),
             (RuleKind::GatewayDown, Fact::Gateway { name, down }) => {
                 let sentence = down.as_ref().map(|why| format!("the gateway {name} is down: {why}"));
@@ -126,6 +130,10 @@ impl Watch {
                     sentence: subject.sentence.clone(),
                     event,
                 });
+            }
+            // A report is no state that anything would end.
+            if self.rule.rule == RuleKind::LoginDisowned {
+                subject.condition.off(now_ms, timing);
             }
         }
         self.subjects

@@ -38,6 +38,8 @@ mod means;
 mod nodes;
 mod outage;
 mod outline;
+mod own_account;
+mod own_factors;
 mod own_password;
 mod passkeys;
 #[cfg(test)]
@@ -94,6 +96,8 @@ pub use self::helpdesk::{
 pub(crate) use self::nodes::ca_key_aad;
 pub use self::nodes::{FoundingNode, IssuedJoinToken, found_cluster, is_key_of};
 pub use self::outage::Outage;
+pub use self::own_account::Disowned;
+pub use self::own_factors::FirstCode;
 pub use self::own_password::OwnPasswordChange;
 pub use self::pending::PendingKeeper;
 pub use self::planning::{ExplainSpec, Explained, Rerouted, WhatIf, WhatIfError, WhatIfSpec};

@@ -1,14 +1,14 @@
 //! A user's own passkeys. Every role may have them; adding and removing one needs a fresh session.
 
 use quorate_core::change::DeleteToken;
-use quorate_core::command::{ChangeOwnPasskey, OwnPasskey};
-use quorate_core::{Actor, Change, Command, Fingerprint, Refusal, TokenId};
+use quorate_core::command::{NewPasskey, Own};
+use quorate_core::{Actor, Change, Fingerprint, Refusal, TokenId};
 use quorate_seal::Field;
 
+use super::own_factors::{checked, require_fresh};
 use super::{AdminError, Administrator, Care};
-use crate::fields::FieldErrors;
+use crate::Session;
 use crate::webauthn::{Attestation, Ceremony, Purpose, token_id};
-use crate::{Session, limits};
 
 impl Administrator {
     /// Ends the ceremony of [`crate::Sessions::begin_passkey`], and stores the passkey.
@@ -43,27 +43,21 @@ impl Administrator {
         })?;
         let token = token_id(&credential.id);
         let plain = minicbor::to_vec(&credential).expect("invariant: writing to memory does not fail");
-        let add = OwnPasskey::Add {
+        let add = NewPasskey {
+            token,
             ceremony: Fingerprint(ceremony.challenge),
             expires_ms: ceremony.expires_ms,
             name,
             secret: self.seal(Field::TokenSecret, token.0, &plain),
             counter,
         };
-        match self.change_passkey(session, token, add).await {
+        match self.change_own(session, Own::AddPasskey(add)).await {
             Err(AdminError::Refused(Refusal::TooOld)) => Err(too_late()),
             Err(AdminError::Conflict | AdminError::Refused(Refusal::IdTaken)) => {
                 Err(AdminError::field("passkey", "was added before", ""))
             }
             done => done.map(|()| token),
         }
-    }
-
-    /// # Errors
-    /// [`AdminError`].
-    pub async fn rename_passkey(&self, session: &Session, token: TokenId, name: &str) -> Result<(), AdminError> {
-        self.change_passkey(session, token, OwnPasskey::Rename(checked(name)?))
-            .await
     }
 
     /// Also ends the sessions that were begun with it.
@@ -79,28 +73,6 @@ impl Administrator {
         let delete = Change::DeleteToken(DeleteToken { token, expected: None });
         let careful = self.clone().with_care(Care::Careful);
         careful.check_lockouts(Actor::Root { uid: 0 }, &[delete]).await?;
-        self.change_passkey(session, token, OwnPasskey::Remove).await
+        self.remove_own_factor(session, token).await
     }
-
-    async fn change_passkey(&self, session: &Session, token: TokenId, change: OwnPasskey) -> Result<(), AdminError> {
-        let command = Command::ChangeOwnPasskey(ChangeOwnPasskey {
-            request: self.request(),
-            actor: session.actor,
-            node: self.node,
-            token,
-            change,
-        });
-        self.submit(&command, limits::ADMINISTRATION_DEADLINE).await.map(drop)
-    }
-}
-
-fn require_fresh(session: &Session) -> Result<(), AdminError> {
-    session.is_fresh.then_some(()).ok_or(AdminError::NotAllowed)
-}
-
-fn checked(name: &str) -> Result<Box<str>, AdminError> {
-    let mut errors = FieldErrors::default();
-    errors.check_label("name", name, false);
-    errors.finish()?;
-    Ok(name.into())
 }

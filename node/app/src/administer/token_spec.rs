@@ -371,8 +371,7 @@ impl Administrator {
             TokenKind::Passkey => Zeroizing::default(),
             TokenKind::Push => {
                 let secret = self.draw(limits::PHONE_SECRET_BYTES);
-                let uri = format!("quorate-phone:{id}?secret={}", *hexadecimal(&secret));
-                enrolment.phone_uri = Some(Zeroizing::new(uri));
+                enrolment.phone_uri = Some(phone_uri(id, &secret));
                 secret
             }
             TokenKind::Sent { channel } => {
@@ -440,6 +439,10 @@ const fn code_digits(kind: TokenKind) -> usize {
         TokenKind::Temporary { .. } | TokenKind::Registration => TEMPORARY_DIGITS,
         _ => STATIC_DIGITS,
     }
+}
+
+pub(super) fn phone_uri(id: TokenId, secret: &[u8]) -> Zeroizing<String> {
+    Zeroizing::new(format!("quorate-phone:{id}?secret={}", *hexadecimal(secret)))
 }
 
 fn hexadecimal(bytes: &[u8]) -> Zeroizing<String> {

@@ -7,7 +7,7 @@ use quorate_core::change::{
 };
 use quorate_core::command::QueueCode;
 use quorate_core::method::{self, Code, Moment};
-use quorate_core::{Actor, Asker, Change, Command, Revision, Standing, Token, TokenId, UserId};
+use quorate_core::{Actor, Asker, Change, Command, Revision, Standing, Token, TokenId, Used, UserId};
 use quorate_seal::Field;
 use zeroize::Zeroizing;
 
@@ -108,6 +108,10 @@ impl Administrator {
     /// # Errors
     /// [`AdminError`]; [`SendLimit`](quorate_core::Refusal::SendLimit) if the day's limit for messages is reached.
     pub async fn send_code(&self, actor: Actor, token: TokenId) -> Result<Arc<Token>, AdminError> {
+        self.send_code_for(Asker::Administrator(actor), token).await
+    }
+
+    pub(super) async fn send_code_for(&self, asker: Asker, token: TokenId) -> Result<Arc<Token>, AdminError> {
         let found = self.read_token(token)?;
         let Some(channel) = found.kind.channel() else {
             let hint = "codes are sent only to tokens of the kinds sms, email and voice";
@@ -116,7 +120,7 @@ impl Administrator {
         let draft = self.courier.draft(&found, channel)?;
         let command = Command::QueueCode(QueueCode {
             request: self.request(),
-            asker: Asker::Administrator(actor),
+            asker,
             token,
             token_revision: found.revision,
             code: draft.new.id,
@@ -143,21 +147,27 @@ impl Administrator {
     ) -> Result<Arc<Token>, AdminError> {
         let found = self.read_token(token)?;
         self.check_owner(actor, &found)?;
-        let secret = self.open_secret(&found)?;
+        let used = self.in_step_by(&found, codes)?;
+        let change = Change::ResyncToken(ResyncToken { token, expected, used });
+        self.change_one_token(actor, token, change).await
+    }
+
+    /// What a token has used up that has shown these two codes in a row.
+    pub(super) fn in_step_by(&self, token: &Token, codes: [&str; 2]) -> Result<Used, AdminError> {
+        let secret = self.open_secret(token)?;
         let codes = codes.map(str::as_bytes);
         let level = self.state().level();
-        let used = method::in_step_by(&found, &secret, codes, self.clock.now_ms(), level).ok_or_else(|| {
+        let used = method::in_step_by(token, &secret, codes, self.clock.now_ms(), level).ok_or_else(|| {
             no_code(
                 "codes",
                 "enter two consecutive unused codes of a TOTP or HOTP token, the older one first",
             )
         })?;
-        if used.last() <= found.used.last() {
+        if used.last() <= token.used.last() {
             let hint = "wait until the token shows later ones";
             return Err(AdminError::field("codes", "were used before, or count as used", hint));
         }
-        let change = Change::ResyncToken(ResyncToken { token, expected, used });
-        self.change_one_token(actor, token, change).await
+        Ok(used)
     }
 
     /// Marks a token as lost; its codes are rejected, because someone else may have it.
@@ -289,7 +299,7 @@ impl Administrator {
 }
 
 /// How many seconds the clock of the token is ahead, if it shows this code at another time.
-fn off_by_s(token: &Token, secret: &[u8], code: &Code, at: Moment) -> Option<i32> {
+pub(super) fn off_by_s(token: &Token, secret: &[u8], code: &Code, at: Moment) -> Option<i32> {
     let steps = method::steps_ahead(token, secret, code, at)?;
     token.kind.seconds(steps)
 }

@@ -438,7 +438,7 @@ const fn method_of(command: &Command) -> Option<Method> {
         | Command::AnswerQuestion(_)
         | Command::EnrolPhone(_)
         | Command::SetWakeUp(_)
-        | Command::ChangeOwnPasskey(_)
+        | Command::ChangeOwn(_)
         | Command::Maintain(_)
         | Command::BackUp(_)
         | Command::RaiseLevel(_)
@@ -448,7 +448,7 @@ const fn method_of(command: &Command) -> Option<Method> {
         Command::RenewPassword(renew) => Some(renew.judged.facts.method),
         Command::QueueCode(queue) => match &queue.asker {
             Asker::Login { judged, .. } => Some(judged.facts.method),
-            Asker::Administrator(_) | Asker::Helpdesk(_) | Asker::Scan(_) => None,
+            Asker::Administrator(_) | Asker::Helpdesk(_) | Asker::Owner(_) | Asker::Scan(_) => None,
         },
     }
 }

@@ -19,6 +19,7 @@ pub(crate) struct Field {
     pub(super) if_empty: Value,
     pub(super) is_required: bool,
     pub(super) has_focus: bool,
+    pub(super) is_of_digits: bool,
     pub(super) autocomplete: &'static str,
     pub(super) suggestions: Vec<String>,
 }
@@ -74,6 +75,7 @@ impl Field {
             if_empty: Value::Null,
             is_required: false,
             has_focus: false,
+            is_of_digits: false,
             autocomplete: "off",
             suggestions: Vec::new(),
         }
@@ -196,6 +198,14 @@ impl Field {
     pub(crate) fn required(self) -> Self {
         Self {
             is_required: true,
+            ..self
+        }
+    }
+
+    /// Has phones show their keypad.
+    pub(crate) fn of_digits(self) -> Self {
+        Self {
+            is_of_digits: true,
             ..self
         }
     }

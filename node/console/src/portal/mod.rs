@@ -5,7 +5,9 @@
 
 mod admission;
 mod app;
+mod enrol;
 mod login;
+mod me;
 pub(crate) mod trouble;
 pub(crate) mod welcome;
 
@@ -20,6 +22,8 @@ use crate::prelude::*;
 fn routes() -> Routes {
     let mut routes = Routes::default();
     routes = app::routes(routes);
+    routes = enrol::routes(routes);
+    routes = me::routes(routes);
     routes = trouble::routes(routes);
     routes = sign_in::portal_routes(routes);
     routes = login::routes(routes);

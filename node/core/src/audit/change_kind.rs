@@ -140,6 +140,12 @@ pub enum ChangeKind {
     /// By the user, in the login that ended with this token's first code.
     #[n(53)]
     EnrolToken,
+    /// By the user: a login was somebody else's.
+    #[n(119)]
+    DisownLogin,
+    /// By the user.
+    #[n(120)]
+    ChooseLanguage,
     #[n(54)]
     SetPin,
     /// The change in the record before this one is taken back unless it is confirmed.
@@ -341,6 +347,8 @@ impl ChangeKind {
             Kind::SetView                  => ("set_view",                   Nothing),
             Kind::SetLocal                 => ("set_local",                  Changes),
             Kind::EnrolToken               => ("enrol_token",                Nothing),
+            Kind::DisownLogin              => ("disown_login",               Nothing),
+            Kind::ChooseLanguage           => ("choose_language",            Nothing),
             Kind::SetPin                   => ("set_pin",                    Changes),
             Kind::AwaitConfirmation        => ("await_confirmation",         Nothing),
             Kind::ConfirmChange            => ("confirm_change",             Nothing),

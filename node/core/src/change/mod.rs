@@ -33,7 +33,7 @@ mod view;
 
 use minicbor::{Decode, Encode};
 
-pub(crate) use self::token::assign;
+pub(crate) use self::token::{check_kind, check_resync};
 pub use self::{
     access::{SetRoleRule, SetUserAccess},
     api_token::{CreateApiToken, DeleteApiToken},

@@ -234,6 +234,7 @@ impl SyncedAddress {
             of_directory: true,
             valid_from_ms: None,
             used_ahead: None,
+            awaited: None,
         })))
     }
 }

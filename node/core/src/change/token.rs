@@ -212,6 +212,7 @@ impl Decide for CreateToken {
             of_directory: false,
             valid_from_ms: self.valid_from_ms,
             used_ahead: None,
+            awaited: None,
         };
         assign(state, token, self.user, revision)
     }
@@ -313,6 +314,7 @@ impl Decide for VerifyToken {
 
     fn decide(&self, state: &State, revision: Revision) -> Result<Effect, Refusal> {
         let token = expected_token(state, self.token, self.expected)?;
+        require(token.awaited.is_none(), Field::Owner)?;
         let sent = state.sent_code(token.id).map(|sent| &**sent);
         let at = Moment::new(state.stamp().ms, state.policy()).after(sent);
         let method = method::of_token(token);
@@ -335,23 +337,8 @@ impl Decide for ResyncToken {
 
     fn decide(&self, state: &State, revision: Revision) -> Result<Effect, Refusal> {
         let token = expected_token(state, self.token, self.expected)?;
-        let most = method::most_steps(state.level()).unsigned_abs();
-        let bounded = match (self.used, token.used) {
-            (
-                Used::Time {
-                    drift,
-                    off: None,
-                    by_restore: false,
-                    ..
-                },
-                Used::Time { .. },
-            ) => drift.unsigned_abs() <= most,
-            (Used::Counter { .. }, Used::Counter { .. }) => token.kind != TokenKind::Passkey,
-            _ => false,
-        };
-        let last = self.used.last();
-        let is_unused = last > token.used.last() && !last.is_some_and(|last| token.was_used_ahead(last));
-        require(bounded && is_unused, Field::Counter)?;
+        require(token.awaited.is_none(), Field::Owner)?;
+        check_resync(state, token, self.used)?;
         let synced = Token {
             used: self.used,
             // Two consecutive codes prove more than the single code that would otherwise be required.
@@ -365,6 +352,27 @@ impl Decide for ResyncToken {
         };
         saved(state, synced, RememberedAccepts::Kept)
     }
+}
+
+/// A resynchronisation moves a token only forward, and its clock only so far.
+pub(crate) fn check_resync(state: &State, token: &Token, used: Used) -> Result<(), Refusal> {
+    let most = method::most_steps(state.level()).unsigned_abs();
+    let bounded = match (used, token.used) {
+        (
+            Used::Time {
+                drift,
+                off: None,
+                by_restore: false,
+                ..
+            },
+            Used::Time { .. },
+        ) => drift.unsigned_abs() <= most,
+        (Used::Counter { .. }, Used::Counter { .. }) => token.kind != TokenKind::Passkey,
+        _ => false,
+    };
+    let last = used.last();
+    let is_unused = last > token.used.last() && !last.is_some_and(|last| token.was_used_ahead(last));
+    require(bounded && is_unused, Field::Counter)
 }
 
 impl Decide for DisableToken {
@@ -419,7 +427,10 @@ impl Decide for AssignToken {
 
     fn decide(&self, state: &State, revision: Revision) -> Result<Effect, Refusal> {
         let token = expected_token(state, self.token, self.expected)?;
-        require(token.kind != TokenKind::Passkey, Field::Owner)?;
+        require(
+            token.kind != TokenKind::Passkey && token.awaited.is_none(),
+            Field::Owner,
+        )?;
         let former = former_owner(state, token, revision);
         let free = Token {
             user: UserId(0),
@@ -478,7 +489,7 @@ fn expected_token(state: &State, id: TokenId, expected: Option<Revision>) -> Res
     Ok(token)
 }
 
-fn check_kind(kind: TokenKind) -> Result<(), Refusal> {
+pub(crate) fn check_kind(kind: TokenKind) -> Result<(), Refusal> {
     let check_digits = |digits| require(limits::CODE_DIGITS.contains(&digits), Field::Digits);
     match kind {
         TokenKind::Totp {
@@ -554,7 +565,7 @@ fn former_owner(state: &State, token: &Token, revision: Revision) -> Option<User
 }
 
 /// Gives the token to this user or returns it to stock.
-pub(crate) fn assign(state: &State, token: Token, user: UserId, revision: Revision) -> Result<Effect, Refusal> {
+fn assign(state: &State, token: Token, user: UserId, revision: Revision) -> Result<Effect, Refusal> {
     if user == UserId(0) {
         require(token.kind.is_device(), Field::Owner)?;
         let room = state.stock_count() < limits::STOCK;

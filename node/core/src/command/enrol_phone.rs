@@ -6,7 +6,7 @@ use minicbor::{Decode, Encode};
 use crate::{
     audit::{ChangeEntry, ChangeKind, Object},
     change::is_sealed,
-    command::Actor,
+    command::{Actor, Owner},
     decide::Decided,
     event::Event,
     ids::{Fingerprint, NodeId, Revision, Sealed, TokenId},
@@ -57,6 +57,18 @@ impl EnrolPhone {
         }
         let user = state.user(token.user).ok_or(Refusal::NotFound)?;
         let revision = state.next_revision();
+        if let Some(awaited) = &token.awaited {
+            let begun = state.session(user.id, awaited.session).ok_or(Refusal::NotAllowed)?;
+            let (user, session, source) = (user.id, begun.id, begun.source);
+            let owner = Owner::of(state, Actor::Session { user, session, source }, self.node, now_ms)?;
+            let (secret, request) = (self.key.clone(), self.request);
+            let mut events = owner.put_into_use(Token {
+                secret,
+                ..owner.awaited(token.id)?.clone()
+            })?;
+            events.push(Event::RequestAnswered { request, revision });
+            return Ok(Decided::done(revision, events));
+        }
         Ok(Decided::done(revision, self.enrolled(state, token, user, revision)))
     }
 

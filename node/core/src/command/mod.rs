@@ -19,7 +19,6 @@ mod admit_successor;
 mod answer_question;
 mod authority;
 mod back_up;
-mod change_own_passkey;
 mod change_own_password;
 mod complete_replacement;
 mod confirm_change;
@@ -34,6 +33,7 @@ mod judged;
 mod keep_key;
 mod maintain;
 mod open_console;
+mod own;
 mod prune_audit;
 mod queue_code;
 mod raise_level;
@@ -67,7 +67,6 @@ pub use self::{
     admit_successor::AdmitSuccessor,
     answer_question::AnswerQuestion,
     back_up::BackUp,
-    change_own_passkey::{ChangeOwnPasskey, OwnPasskey},
     change_own_password::{ChangeOwnPassword, OwnPassword},
     complete_replacement::CompleteReplacement,
     confirm_change::ConfirmChange,
@@ -81,6 +80,7 @@ pub use self::{
     judged::{Judged, LoginFacts, Method},
     keep_key::{KeepKey, KeyStep, Resealed},
     maintain::{Maintain, Maintenance, RestartTurn},
+    own::{ChangeOwn, NewFactor, NewPasskey, Own, Owner},
     prune_audit::PruneAudit,
     queue_code::{Asker, QueueCode},
     raise_level::RaiseLevel,
@@ -225,9 +225,9 @@ pub enum Command {
     /// Stores or forgets how a phone is woken.
     #[n(94)]
     SetWakeUp(#[n(0)] SetWakeUp),
-    /// Adds, renames or removes a user's own passkey.
+    /// Changes a user's own factors, trusted browsers or language.
     #[n(46)]
-    ChangeOwnPasskey(#[n(0)] ChangeOwnPasskey),
+    ChangeOwn(#[n(0)] ChangeOwn),
     /// Takes or ends a node's turn to restart, or records an upgrade of its machine.
     #[n(62)]
     Maintain(#[n(0)] Maintain),
@@ -267,7 +267,7 @@ Command::SpendJoinToken(SpendJoinToken { witness: true, .. }) | Command::Replace
             Command::AnswerQuestion(answer) => answer.required_level(),
             Command::SetWakeUp(_) => Level::SECOND,
             Command::QueueCode(queue) => queue.asker.required_level(),
-            Command::ChangeOwnPasskey(_) | Command::HoldTurn(_) | Command::TurnBackTime(_) => Level::SECOND,
+            Command::ChangeOwn(_) | Command::HoldTurn(_) | Command::TurnBackTime(_) => Level::SECOND,
             Command::OpenConsole
             | Command::IssueSignInLink(_)
             | Command::BeginSession(_)

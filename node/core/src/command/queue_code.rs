@@ -12,7 +12,7 @@ use crate::{
     audit::SendEntry,
     change::is_sealed,
     command::{
-        Actor, Judged,
+        Actor, Judged, Owner,
         verdict::{Subject, decide_verdict, reject},
     },
     decide::Decided,
@@ -88,6 +88,9 @@ pub enum Asker {
     /// The phone itself, which has scanned the QR code of this login.
     #[n(45)]
     Scan(#[n(0)] QrOffer),
+    /// The session of a user who is registering the address.
+    #[n(23)]
+    Owner(#[n(0)] Actor),
 }
 
 impl Asker {
@@ -96,7 +99,7 @@ impl Asker {
         match self {
             Asker::Login { judged, .. } => judged.required_level(),
             Asker::Administrator(_) => Level::FIRST,
-            Asker::Helpdesk(_) | Asker::Scan(_) => Level::SECOND,
+            Asker::Helpdesk(_) | Asker::Owner(_) | Asker::Scan(_) => Level::SECOND,
         }
     }
 }
@@ -115,6 +118,7 @@ impl QueueCode {
             }
             Asker::Helpdesk(actor) => self.for_helpdesk(state, actor, now_ms),
             Asker::Scan(offer) => self.for_scan(state, offer, now_ms),
+            Asker::Owner(actor) => self.for_owner(state, *actor, now_ms),
             Asker::Administrator(actor) => {
                 actor.permit(state, Permission::SendCodes)?;
                 actor.reach(state, self.owner_role(state))?;
@@ -200,6 +204,24 @@ impl QueueCode {
         ))
     }
 
+    /// The user has typed the address, and it may be anybody's. So there are tighter limits besides the usual ones.
+    fn for_owner(&self, state: &State, actor: Actor, now_ms: u64) -> Result<Decided, Refusal> {
+        let user = Owner::of(state, actor, self.node, now_ms)?.awaited(self.token)?.user;
+        let share = state.policy().sends_per_prefix.div_ceil(limits::UNCONFIRMED_SHARE);
+        let mut bounds = vec![(SendCount::of_user(user, now_ms), limits::UNCONFIRMED_SENDS_PER_DAY)];
+        bounds.extend(self.prefix.map(|prefix| (SendCount::of_prefix(&prefix, now_ms), share)));
+        if bounds
+            .iter()
+            .any(|(count, most)| state.memory().sends(count.unconfirmed()) >= *most)
+        {
+            return Err(Refusal::SendLimit);
+        }
+        let mut decided = self.for_administrator(state, now_ms)?;
+        let counts = bounds.iter().map(|(count, _)| count.unconfirmed()).collect();
+        decided.events.push(Event::OwnActCounted(SendCounts(counts)));
+        Ok(decided)
+    }
+
     fn owner_role(&self, state: &State) -> Option<Role> {
         let token = state.token(self.token)?;
         state.user(token.user).map(|user| user.role)
@@ -271,7 +293,7 @@ impl QueueCode {
         match &self.asker {
             Asker::Login { conversation, .. } => Some(*conversation),
             Asker::Scan(offer) => Some(offer.conversation),
-            Asker::Administrator(_) | Asker::Helpdesk(_) => None,
+            Asker::Administrator(_) | Asker::Helpdesk(_) | Asker::Owner(_) => None,
         }
     }
 
@@ -289,7 +311,7 @@ impl QueueCode {
         let (actor, client, facts) = match &self.asker {
             Asker::Login { judged, .. } => (None, Some(judged.client), Some(judged.facts.clone())),
             Asker::Scan(offer) => (None, Some(offer.client), None),
-            Asker::Administrator(actor) | Asker::Helpdesk(actor) => (Some(*actor), None, None),
+            Asker::Administrator(actor) | Asker::Helpdesk(actor) | Asker::Owner(actor) => (Some(*actor), None, None),
         };
         SendEntry {
             code: self.code,

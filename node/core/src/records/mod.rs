@@ -78,6 +78,6 @@ pub use self::{
     station::Station,
     syslog_profile::{SyslogProfile, SyslogProfileSettings, SyslogTransport},
     text::{DefaultLanguage, MessageText},
-    token::{OtpAlgorithm, Standing, Token, TokenKind, Used, UsedAhead},
+    token::{Awaited, OtpAlgorithm, Standing, Token, TokenKind, Used, UsedAhead},
     user::{Pin, SavedView, User, UserName},
 };

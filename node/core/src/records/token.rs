@@ -1,7 +1,7 @@
 use minicbor::{Decode, Encode};
 
 use crate::{
-    ids::{Revision, Sealed, TokenId, UserId},
+    ids::{Revision, Sealed, SessionId, TokenId, UserId},
     level::Level,
     records::{Channel, CodeKind},
 };
@@ -337,6 +337,20 @@ pub struct Token {
     /// What else it has used up, beyond `used`.
     #[n(12)]
     pub used_ahead: Option<UsedAhead>,
+    /// Set while its user is registering it at a portal.
+    #[n(13)]
+    pub awaited: Option<Box<Awaited>>,
+}
+
+/// A registration that a user has begun.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
+pub struct Awaited {
+    /// The only session that sees the key. The registration ends with it.
+    #[n(0)]
+    pub session: SessionId,
+    /// The token that is deleted when this one comes into use.
+    #[n(1)]
+    pub replaces: Option<TokenId>,
 }
 
 impl Token {
@@ -356,6 +370,7 @@ impl Token {
             of_directory: false,
             valid_from_ms: None,
             used_ahead: None,
+            awaited: None,
         }
     }
 
@@ -391,6 +406,11 @@ impl Token {
     /// Whether it is a registration code that was sent to an address.
     pub fn is_mailed_registration(&self) -> bool {
         self.kind == TokenKind::Registration && !self.hint.is_empty()
+    }
+
+    /// Whether its user has begun to register it and has not finished.
+    pub fn is_awaited(&self) -> bool {
+        self.awaited.is_some() && self.standing == Standing::Unverified
     }
 
     /// Whether its validity has ended.

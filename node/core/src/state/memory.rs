@@ -132,6 +132,21 @@ impl SendCount {
         SendCount(digest_16(b"sends to user", &[&user.0.to_be_bytes(), &day(now_ms)]))
     }
 
+    /// The part of this counter's messages that went to unconfirmed addresses.
+    pub fn unconfirmed(self) -> Self {
+        SendCount(digest_16(b"unconfirmed", &[&self.0]))
+    }
+
+    /// The counter for what a user changes of their own, on the day of this time.
+    pub fn of_own_changes(user: UserId, now_ms: u64) -> Self {
+        SendCount(digest_16(b"own changes", &[&user.0.to_be_bytes(), &day(now_ms)]))
+    }
+
+    /// The counter for wrong guesses at the code that confirms an address.
+    pub fn of_guesses(code: crate::ids::CodeId) -> Self {
+        SendCount(digest_16(b"guesses", &[&code.0.to_be_bytes()]))
+    }
+
     /// The counter for a region, on the day of this time.
     pub fn of_prefix(prefix: &[u8; 16], now_ms: u64) -> Self {
         SendCount(digest_16(b"sends to prefix", &[prefix, &day(now_ms)]))
@@ -233,6 +248,11 @@ impl Memory {
                 expires_ms,
             },
         );
+        self.count(counts, now_ms);
+    }
+
+    /// Adds one to each of these counters, which last until midnight.
+    pub fn count(&mut self, counts: &[SendCount], now_ms: u64) {
         let midnight_ms = (now_ms / limits::DAY_MS + 1).saturating_mul(limits::DAY_MS);
         for count in counts {
             let value = self.sends(*count).saturating_add(1);

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use quorate_alerts::Fact;
 use quorate_app::ArchiveStanding;
 use quorate_app::limits::NODE_CERTIFICATE_OVERDUE_MS;
-use quorate_core::audit::{AuditRecord, Entry, LoginEntry};
+use quorate_core::audit::{AuditRecord, ChangeKind, Entry, LoginEntry};
 use quorate_core::{State, Verdict};
 use quorate_net::limits::QUORUM_FRESH_MS;
 use quorate_raft::{RaftStatus, Role, Standing};
@@ -59,8 +59,13 @@ pub fn audit(standing: ArchiveStanding) -> Fact {
 
 /// The facts in an audit record.
 pub fn of_record(state: &State, record: &AuditRecord) -> Vec<Fact> {
-    let Entry::Login(login) = &record.entry else {
-        return Vec::new();
+    let login = match &record.entry {
+        Entry::Login(login) => login,
+        Entry::Changed(change) if change.kind == ChangeKind::DisownLogin => {
+            let user = change.name.to_string();
+            return vec![Fact::Disowned { user }];
+        }
+        _ => return Vec::new(),
     };
     let mut facts = vec![Fact::Login {
         accepted: login.verdict == Verdict::Accept,

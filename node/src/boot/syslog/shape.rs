@@ -1,7 +1,7 @@
 //! Converts an audit record to a syslog record, with the field names of the HTTP API.
 
 use quorate_alerts::syslog::{Kind, Record};
-use quorate_core::audit::{AuditRecord, Entry};
+use quorate_core::audit::{AuditRecord, ChangeKind, Entry};
 use quorate_core::{NodeId, PhoneAnswer, Reason, State, Verdict};
 
 /// Further fields of the API, the most important first.
@@ -103,6 +103,7 @@ fn kind(entry: &Entry) -> Kind {
         },
         Entry::Maintained(_) => Kind::Changed,
         Entry::Key { .. } => Kind::Changed,
+        Entry::Changed(change) if change.kind == ChangeKind::DisownLogin => Kind::Suspicious,
         Entry::RejectsSummarized(_) => Kind::Suspicious,
         Entry::Changed(_) | Entry::BackupTaken { .. } | Entry::LevelRaised { .. } | Entry::TimeTurnedBack { .. } => {
             Kind::Changed

@@ -12,3 +12,4 @@ mod tests;
 pub use self::callers::{AskedCaller, Identification};
 pub use self::search::{Findings, FoundBy};
 pub use self::story::{EarlierUse, FactorOutcome, LoginStory, RecentLogins, StoryError};
+pub(super) use self::story::{newest, of_user, tell};

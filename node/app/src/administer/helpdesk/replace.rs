@@ -14,7 +14,7 @@ impl Administrator {
     pub fn tokens_on_phone(&self, user: UserId) -> Vec<Arc<Token>> {
         let is_on_phone = |token: &&Arc<Token>| match token.kind.code_kind() {
             CodeKind::Totp | CodeKind::Sms | CodeKind::Voice => {
-                !matches!(token.standing, Standing::Lost | Standing::Disabled)
+                !matches!(token.standing, Standing::Lost | Standing::Disabled) && !token.is_awaited()
             }
             CodeKind::Push => token.standing == Standing::Enabled,
             _ => false,

@@ -201,7 +201,7 @@ fn is_about_code(reason: Reason) -> bool {
 }
 
 /// `older` are records of the same user, the newest first.
-fn tell(record: &AuditRecord, older: &[AuditRecord]) -> Option<LoginStory> {
+pub(crate) fn tell(record: &AuditRecord, older: &[AuditRecord]) -> Option<LoginStory> {
     let Entry::Login(login) = &record.entry else {
         return None;
     };
@@ -220,6 +220,7 @@ fn is_replay(login: &LoginEntry) -> bool {
 fn earlier_use(login: &LoginEntry, older: &[AuditRecord]) -> Option<EarlierUse> {
     let using = [
         ChangeKind::VerifyToken,
+        ChangeKind::EnrolToken,
         ChangeKind::ResyncToken,
         ChangeKind::CallerIdentified,
     ];
@@ -242,14 +243,14 @@ fn earlier_use(login: &LoginEntry, older: &[AuditRecord]) -> Option<EarlierUse> 
     })
 }
 
-fn of_user(user: UserId) -> AuditFilter {
+pub(crate) fn of_user(user: UserId) -> AuditFilter {
     AuditFilter {
         user: Some(user),
         ..AuditFilter::default()
     }
 }
 
-pub(super) fn newest(filter: AuditFilter, range: Range<u64>, limit: usize) -> AuditQuery {
+pub(crate) fn newest(filter: AuditFilter, range: Range<u64>, limit: usize) -> AuditQuery {
     AuditQuery {
         filter,
         range,

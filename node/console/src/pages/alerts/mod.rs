@@ -78,6 +78,7 @@ fn rule(label: &str) -> Text {
         "certificate_expires" => t("A certificate expires"),
         "member_down" => t("A node is down"),
         "quorum_lost" => t("A node has no quorum"),
+        "login_disowned" => t("Login reported as somebody else’s"),
         "backup_failed" => t("A backup failed"),
         "backup_old" => t("The last backup is old"),
         "clock_fenced" => t("A node’s clock is wrong"),

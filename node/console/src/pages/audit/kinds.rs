@@ -90,6 +90,8 @@ pub(crate) fn change_words(kind: ChangeKind) -> Text {
         ChangeKind::LoseToken => t("Token reported lost"),
         ChangeKind::ReplaceToken => t("Token replaced"),
         ChangeKind::CallerIdentified => t("Caller identified"),
+        ChangeKind::DisownLogin => t("Login reported as somebody else’s"),
+        ChangeKind::ChooseLanguage => t("Language chosen"),
         ChangeKind::CallerNotIdentified => t("Caller not identified"),
         ChangeKind::AssignToken => t("Token assigned"),
         ChangeKind::CreateDirectory => t("Directory created"),

@@ -96,6 +96,7 @@ fn word(label: &str) -> Text {
         "locked_until_ms" => t("Locked until"),
         "logo" => t("Logo"),
         "lost" => t("Lost"),
+        "login" => t("Login"),
         "lower" => t("Needs a lower-case letter"),
         "mail" => t("Mail address"),
         "max_age_days" => t("Days until a password expires"),

@@ -52,7 +52,7 @@ fn tile(symbol: &'static str, label: Text, count: usize, address: &'static str) 
 }
 
 async fn show(visit: Visit) -> Outcome {
-    let page = Page::new(t("Home"));
+    let page = Page::new(t("Home")).part(super::login::disowned(&visit, None).await);
     if !visit.may(Permission::ReadCluster) || !visit.may(Permission::ReadAudit) {
         let hint = t("Type a name, mail address, number or serial above. The last login is explained at once.");
         let first = Finding::new(Tone::Neutral, t("Who needs help?"), hint, "");

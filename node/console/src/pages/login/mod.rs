@@ -1,11 +1,13 @@
 //! The story of one login, and the logins of one person.
 
+mod disowned;
 mod steps;
 mod told;
 
 use quorate_app::{LoginStory, RecentLogins, StoryError, received_text};
 use quorate_core::UserId;
 
+pub(crate) use self::disowned::disowned;
 pub(crate) use self::told::Told;
 use crate::pages::person;
 use crate::prelude::*;

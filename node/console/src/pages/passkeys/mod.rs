@@ -104,7 +104,7 @@ async fn rename(visit: Visit) -> Outcome {
     visit
         .console
         .administrator
-        .rename_passkey(&visit.session, token, name)
+        .rename_own_factor(&visit.session, token, name)
         .await?;
     visit.done(PAGE, t("The passkey is renamed."))
 }
@@ -143,21 +143,33 @@ fn second_way(visit: &Visit) -> Option<Notice> {
 
 /// A warning on the home page and the account's pages, if few recovery codes are left.
 pub(crate) fn recovery_warning(visit: &Visit) -> Option<Notice> {
-    let state = (visit.path() == "/" || visit.path().starts_with("/account")).then(|| visit.state())?;
+    let is_shown = visit.path() == "/" || visit.path().starts_with("/account");
+    let left = recovery_codes_left(visit).filter(|left| is_shown && *left <= limits::FEW_RECOVERY_CODES)?;
+    Some(Notice::warning(codes_left(left)).part(way_to_codes(visit)))
+}
+
+/// On all of the visitor's sheets together; none without a sheet.
+pub(crate) fn recovery_codes_left(visit: &Visit) -> Option<u32> {
+    let state = visit.state();
     let active = state
         .tokens_of(visit.session.user.id)
         .filter(|token| token.active_at(visit.reader.now_ms));
-    let sheets = active.filter_map(|token| match (token.kind, token.used) {
+    active
+        .filter_map(|token| unused_codes(token))
+        .reduce(u32::saturating_add)
+}
+
+pub(crate) fn unused_codes(sheet: &Token) -> Option<u32> {
+    match (sheet.kind, sheet.used) {
         (TokenKind::Recovery { codes }, Used::Slots { spent }) => {
             Some(u32::from(codes).saturating_sub(spent.count_ones()))
         }
         _ => None,
-    });
-    let left = sheets
-        .reduce(u32::saturating_add)
-        .filter(|left| *left <= limits::FEW_RECOVERY_CODES)?;
-    let sentence = t("You have {n} recovery code left.|You have {n} recovery codes left.").with("n", left);
-    Some(Notice::warning(sentence).part(way_to_codes(visit)))
+    }
+}
+
+pub(crate) fn codes_left(left: u32) -> Text {
+    t("You have {n} recovery code left.|You have {n} recovery codes left.").with("n", left)
 }
 
 fn way_to_codes(visit: &Visit) -> Html {

@@ -25,12 +25,14 @@ async fn show(visit: Visit) -> Outcome {
     let user = of_path(&visit)?;
     let desk = Desk::of(&visit, &user).with_last_login(&visit, &user).await?;
     let logins = cards::logins(&visit, &user).await?;
+    let disowned = super::login::disowned(&visit, Some(user.id)).await;
     let devices = cards::devices(&visit, &user).await?;
     let tokens = cards::tokens(&visit, &user).await?;
     let page = Page::new(words::person(&user))
         .under(t("People"), "/people")
         .lead(details(&visit, &user))
         .action(actions(&visit, &user))
+        .part(disowned)
         .part(desk)
         .part(tokens)
         .part(Html::all(logins).and(cards::account(&visit, &user)).within("columns"))

@@ -317,18 +317,18 @@ pub fn commands() -> Vec<Command> {
             node,
             pending: PendingId(20),
         }),
-        Command::ChangeOwnPasskey(ChangeOwnPasskey {
+        Command::ChangeOwn(ChangeOwn {
             request,
             actor: actor(),
             node,
-            token: TokenId(26),
-            change: OwnPasskey::Add {
+            change: Own::AddPasskey(NewPasskey {
+                token: TokenId(26),
                 ceremony: Fingerprint([27; 16]),
                 expires_ms: 1_760_011_500_000,
                 name: "laptop".into(),
                 secret: vec![28; 4].into(),
                 counter: 29,
-            },
+            }),
         }),
         Command::Maintain(Maintain {
             actor: Actor::Root { uid: 0 },

@@ -13,6 +13,7 @@ mod keys;
 pub mod level;
 mod login;
 mod maintain;
+mod own;
 mod passkeys;
 mod passwords;
 mod pending;
@@ -150,6 +151,7 @@ impl World {
             "enrol-phone" => self.enrol_phone(&Words::parse(rest)),
             "scan" => self.scan(&Words::parse(rest)),
             "wake-up" => self.set_wake_up(&Words::parse(rest)),
+            "my" => self.change_own(&Words::parse(rest)),
             "passkey" => self.passkey(&Words::parse(rest)),
             "trust" => self.trust(&Words::parse(rest)),
             "session" => self.session(&Words::parse(rest)),

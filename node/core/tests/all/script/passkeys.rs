@@ -3,7 +3,7 @@
 
 use quorate_core::{
     Actor, Command, ConversationId, Failure, NodeId, SessionId, TokenId, UserId,
-    command::{BeginSession, ChangeOwnPasskey, IssueSignInLink, OwnPasskey},
+    command::{BeginSession, ChangeOwn, IssueSignInLink, NewPasskey, Own},
     login::PasskeyAnswer,
 };
 
@@ -15,24 +15,28 @@ use super::{
 impl World {
     pub fn passkey(&mut self, words: &Words) {
         let (next, name) = (self.next_request(), &words.plain[1]);
-        let actor = self.signed_in(UserId(id(&words.or("by", "alice"))));
+        let actor = match words.or("by", "alice") {
+            session if session.contains('/') => super::sessions::actor(&session),
+            user => self.signed_in(UserId(id(&user))),
+        };
+        let token = TokenId(id(name));
         let change = match &*words.plain[0] {
-            "add" => OwnPasskey::Add {
+            "add" => Own::AddPasskey(NewPasskey {
+                token,
                 ceremony: fingerprint(&words.or("ceremony", name)),
                 expires_ms: self.now_ms - words.number("late", 0),
                 name: name.as_str().into(),
                 secret: sealed("a public key"),
                 counter: words.number("counter", 0) as u32,
-            },
-            "rename" => OwnPasskey::Rename(words.or("to", "").into()),
-            _ => OwnPasskey::Remove,
+            }),
+            "rename" => Own::Rename(token, words.or("to", "").into()),
+            _ => Own::Remove(token),
         };
         let request = fingerprint(&words.or("request", &next));
-        self.apply_and_say(&Command::ChangeOwnPasskey(ChangeOwnPasskey {
+        self.apply_and_say(&Command::ChangeOwn(ChangeOwn {
             request,
             actor,
             node: NodeId(1),
-            token: TokenId(id(name)),
             change,
         }));
     }

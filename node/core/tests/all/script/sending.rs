@@ -53,6 +53,7 @@ impl World {
                 conversation: ConversationId(digest(&words.or("conversation", "conversation"))),
             },
             "ask-caller" => Asker::Helpdesk(self.actor(words)),
+            _ if words.key("owner").is_some() => Asker::Owner(super::sessions::actor(&words.or("owner", ""))),
             _ => Asker::Administrator(Actor::Root { uid: 0 }),
         };
         let command = Command::QueueCode(QueueCode {

@@ -30,7 +30,7 @@ pub fn command_name(command: &Command) -> &'static str {
         Command::AnswerQuestion(_) => "AnswerQuestion",
         Command::EnrolPhone(_) => "EnrolPhone",
         Command::SetWakeUp(_) => "SetWakeUp",
-        Command::ChangeOwnPasskey(_) => "ChangeOwnPasskey",
+        Command::ChangeOwn(_) => "ChangeOwn",
         Command::ChangeOwnPassword(_) => "ChangeOwnPassword",
         Command::EnrolToken(_) => "EnrolToken",
         Command::TryChange(_) => "TryChange",

@@ -1,0 +1,81 @@
+//! A user's own page: devices, trusted browsers, last logins.
+
+use anyhow::{Result, ensure};
+use cluster_tests::{limits, people::PASSWORD, wait};
+
+use super::enrol::{accepts, code, confirm, key};
+use super::{Portal, Scenario};
+use crate::sign_in::{answer, enter};
+
+pub const SCENARIOS: &[Scenario] = &[
+    ("my account: devices and trusted browsers", devices),
+    ("my account: this was not me", not_me),
+];
+
+fn devices(portal: &mut Portal) -> Result<()> {
+    let mut person = portal.person("nadia")?;
+    portal.enter_as_newcomer("nadia")?;
+    portal.click("Trust this browser")?;
+    answer(portal, "Code", &person.code())?;
+    portal.click("Authenticator app")?;
+    portal.see("You need this to sign in")?;
+    portal.open("/enrol")?;
+    portal.click("Authenticator app")?;
+    let seed = key(portal)?;
+    confirm(portal, &code(&seed, 0))?;
+    portal.keyboard_only();
+    portal.click("Go to my account")?;
+    portal.click("Authenticator app 2")?;
+    portal.look("my-factor")?;
+    portal.fill("Name", " ")?;
+    portal.click("Rename")?;
+    portal.see("Use a short name")?;
+    portal.fill("Name", "Tablet <home>")?;
+    portal.click("Rename")?;
+    portal.see("In these, your password is enough")?;
+    portal.look("my-account")?;
+    portal.click("Revoke")?;
+    portal.see("You trust no browser")?;
+    portal.click("Tablet <home>")?;
+    portal.click("Remove")?;
+    portal.click("Yes, go ahead")?;
+    portal.see("It is removed")?;
+    ensure!(!accepts(portal, "nadia", &code(&seed, 1))? && accepts(portal, "nadia", &person.code())?);
+    Ok(())
+}
+
+fn not_me(portal: &mut Portal) -> Result<()> {
+    let (mut person, intruder) = (portal.person("oskar")?, portal.other_browser()?);
+    intruder.open("/")?;
+    enter(&intruder, "oskar", PASSWORD)?;
+    intruder.click("Trust this browser")?;
+    answer(&intruder, "Code", &person.code())?;
+    intruder.see("My last logins")?;
+    portal.enter(&mut person)?;
+    portal.kill_a_node()?;
+    portal.click("This was not me")?;
+    portal.click("Yes, go ahead")?;
+    portal.see("Your helpdesk has been told")?;
+    portal.look("my-not-me")?;
+    intruder.reload()?;
+    enter(&intruder, "oskar", PASSWORD)?;
+    intruder.see("Trust this browser")?;
+    intruder.finish()?;
+    wait::until_ok("the alert", limits::PAGE, || {
+        ensure!(
+            portal
+                .cluster
+                .nodes
+                .iter()
+                .any(|node| node.has_logged("oskar reports that a login"))
+        );
+        Ok(())
+    })?;
+    portal.open_at(portal.cluster.leader()?, "/sign-in")?;
+    portal.sign_in("helpdesk")?;
+    portal.see("Login reported as somebody else’s")?;
+    portal.inspect("home-not-me")?;
+    portal.click("oskar")?;
+    portal.click("Show the login")?;
+    portal.see("register")
+}

@@ -1,0 +1,114 @@
+//! Users look after their own logins, trusted browsers and language, and the helpdesk reads what they report.
+
+use quorate_core::audit::{AuditRecord, ChangeKind, Entry, Object, Value};
+use quorate_core::command::Own;
+use quorate_core::{Actor, DeviceId, UserId};
+
+use super::helpdesk::{newest, of_user, tell};
+use super::{AdminError, Administrator, LoginStory, StoryError};
+use crate::{AuditFilter, AuditReader, LoginResult, Session, limits};
+
+/// A user has said that a login was somebody else's.
+#[derive(Debug, Clone)]
+pub struct Disowned {
+    pub user: UserId,
+    /// When it was reported, in ms since 1970.
+    pub at_ms: u64,
+    /// The number of the login's record; none if it was reported before it had a verdict.
+    pub login: Option<u64>,
+}
+
+impl Administrator {
+    /// The user's newest logins. Accepted and rejected ones are fetched apart, so that an intruder cannot push a login
+    /// off the list by failing on purpose.
+    ///
+    /// # Errors
+    /// [`StoryError`].
+    pub async fn own_logins(&self, session: &Session, audit: &AuditReader) -> Result<Vec<LoginStory>, StoryError> {
+        let mut stories = Vec::new();
+        for (result, limit) in [
+            (LoginResult::Accepted, limits::OWN_ACCEPTS),
+            (LoginResult::Rejected, limits::OWN_REJECTS),
+        ] {
+            let filter = AuditFilter {
+                result: Some(result),
+                ..of_user(session.user.id)
+            };
+            let page = audit.list(newest(filter, 0..u64::MAX, limit)).await?;
+            stories.extend(page.records.iter().filter_map(|record| tell(record, &[])));
+        }
+        stories.sort_by_key(|story| std::cmp::Reverse(story.seq));
+        Ok(stories)
+    }
+
+    /// Reports one of the user's logins as somebody else's. Ends the user's sessions, this one too, and all trust.
+    ///
+    /// # Errors
+    /// [`StoryError`].
+    pub async fn disown_login(&self, session: &Session, audit: &AuditReader, seq: u64) -> Result<(), StoryError> {
+        let page = audit
+            .list(newest(of_user(session.user.id), seq..seq.saturating_add(1), 1))
+            .await?;
+        let login = page.records.first().and_then(|record| tell(record, &[]));
+        login.ok_or(AdminError::NotFound { what: "login" })?;
+        Ok(self.change_own(session, Own::DisownLogin(seq)).await?)
+    }
+
+    /// The recent reports of one user or of everybody, as far as the actor may read their logins. The newest first.
+    ///
+    /// # Errors
+    /// [`StoryError`].
+    pub async fn disowned_logins(
+        &self,
+        actor: Actor,
+        audit: &AuditReader,
+        user: Option<UserId>,
+    ) -> Result<Vec<Disowned>, StoryError> {
+        let filter = AuditFilter {
+            user,
+            kind: Some(ChangeKind::DisownLogin.label().into()),
+            since_ms: Some(self.clock.now_ms().saturating_sub(limits::DISOWNED_MS)),
+            ..AuditFilter::default()
+        };
+        let (page, state) = (
+            audit.list(newest(filter, 0..u64::MAX, limits::DISOWNED)).await?,
+            self.state(),
+        );
+        let reports = page.records.iter().filter_map(disowned);
+        Ok(reports
+            .filter(|report| actor.may_read_logins(&state, report.user).is_ok())
+            .collect())
+    }
+
+    /// Once this returns, no node waives a code for the browser.
+    ///
+    /// # Errors
+    /// [`AdminError`].
+    pub async fn revoke_own_device(&self, session: &Session, device: DeviceId) -> Result<(), AdminError> {
+        self.change_own(session, Own::RevokeDevice(device)).await
+    }
+
+    /// Sets the language of the messages to the user.
+    ///
+    /// # Errors
+    /// [`AdminError::OfDirectory`] if the user's directory states one, or another [`AdminError`].
+    pub async fn choose_own_language(&self, session: &Session, language: &str) -> Result<(), AdminError> {
+        self.change_own(session, Own::ChooseLanguage(language.into())).await
+    }
+}
+
+fn disowned(record: &AuditRecord) -> Option<Disowned> {
+    let Entry::Changed(change) = &record.entry else {
+        return None;
+    };
+    let Object::User(user) = change.object else { return None };
+    let login = change.differences.iter().flatten().find_map(|said| match said.new {
+        Some(Value::Number(seq)) => Some(seq),
+        _ => None,
+    });
+    Some(Disowned {
+        user,
+        at_ms: record.at_ms,
+        login,
+    })
+}

@@ -1,0 +1,34 @@
+//! Logins that their users have reported as somebody else's.
+
+use quorate_app::Disowned;
+use quorate_core::UserId;
+
+use crate::pages::{person, trouble};
+use crate::prelude::*;
+use crate::words;
+
+/// The recent reports of one person, or of everybody; nothing if there are none.
+pub(crate) async fn disowned(visit: &Visit, user: Option<UserId>) -> Html {
+    let (console, state) = (&visit.console, visit.state());
+    let reports = match console
+        .administrator
+        .disowned_logins(visit.actor(), &console.audit, user)
+        .await
+    {
+        Ok(reports) => reports,
+        Err(error) => return Notice::warning(trouble::sentence(&error.into())).html(),
+    };
+    let row = |&Disowned { user, at_ms, login }: &Disowned| {
+        let who = Link::new(words::person(state.user(user)?), person::address(user));
+        let login = login.map(|seq| Link::new(t("Show the login"), format!("/logins/{seq}?person={user}")));
+        Some([who.html(), Text::Ago(at_ms).html(), Html::all(login)])
+    };
+    let rows = Vec::from_iter(reports.iter().filter_map(row));
+    Html::all((!rows.is_empty()).then(|| {
+        Notice::warning(t("Login reported as somebody else’s"))
+            .part(t(
+                "Call the person, have the password changed, and go through their tokens together.",
+            ))
+            .part(Table::new([t("Person"), t("Time"), t("Login")], rows))
+    }))
+}

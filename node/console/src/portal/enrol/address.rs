@@ -1,0 +1,123 @@
+//! A number or a mail address of the user's own. It counts once a code that was sent to it has come back.
+
+use quorate_app::{AdminError, FirstCode};
+use quorate_core::{Channel, CodeKind, Report, State, Token, TokenId};
+
+use super::{ENROL, code_form, methods, onward, page_of, refused, token_of_path, waiting};
+use crate::prelude::*;
+use crate::protect;
+
+/// Where an address is asked for.
+pub(super) fn page(visit: &Visit, kind: CodeKind, replaces: Option<TokenId>) -> String {
+    let query = Values::default()
+        .with("method", kind.label())
+        .with("next", visit.query.get("next"));
+    query
+        .with("replaces", replaces.map(|old| old.to_string()).unwrap_or_default())
+        .at("/enrol/address")
+}
+
+pub(super) fn other(visit: &Visit, kind: CodeKind, replaces: Option<TokenId>) -> Link {
+    let label = match kind {
+        CodeKind::Email => t("Use another address"),
+        _ => t("Use another number"),
+    };
+    Link::new(label, page(visit, kind, replaces)).class("button")
+}
+
+pub(super) async fn ask(visit: Visit) -> Outcome {
+    let channel = Channel::of_label(visit.query.get("method")).ok_or(ProblemKind::NotFound)?;
+    show(&visit, channel, form(&visit, channel))
+}
+
+pub(super) fn ask_again(visit: &Visit, channel: Channel) -> Outcome {
+    let problem = match channel {
+        Channel::Email => t("This is not a mail address. Check it for typing errors."),
+        Channel::Sms | Channel::Voice => t("Begin with + and the country code, and leave out the leading 0."),
+    };
+    show(visit, channel, form(visit, channel).error("address", problem))
+}
+
+fn form(visit: &Visit, channel: Channel) -> Form {
+    let field = match channel {
+        Channel::Email => Field::line("address", t("Your mail address")).autocomplete("email"),
+        Channel::Sms | Channel::Voice => Field::line("address", t("Your phone number"))
+            .autocomplete("tel")
+            .example("+44 7700 900123"),
+    };
+    let fields = vec![
+        field.required().focused(),
+        Field::hidden("method", channel.label()),
+        Field::hidden("replaces", visit.query.get("replaces")),
+    ];
+    Form::new(visit, onward(visit, ENROL), t("Send me a code"), fields)
+}
+
+fn show(visit: &Visit, channel: Channel, form: Form) -> Outcome {
+    let page = Page::new(methods::title(channel.code_kind())).under(t("Choose another way"), onward(visit, ENROL));
+    visit.show(
+        page.lead(t("We send a code there, to be sure that it reaches you."))
+            .part(form),
+    )
+}
+
+pub(super) async fn send_again(visit: Visit) -> Outcome {
+    send(&visit, token_of_path(&visit)?).await
+}
+
+pub(super) async fn send(visit: &Visit, token: TokenId) -> Outcome {
+    match visit.console.administrator.send_own_code(&visit.session, token).await {
+        Ok(()) | Err(AdminError::NotFound { .. }) => Ok(protect::redirect(&page_of(visit, token, ""))),
+        Err(error) => refused(visit, error),
+    }
+}
+
+pub(super) fn code_page(visit: &Visit, token: &Token, channel: Channel, judged: Option<FirstCode>) -> Page {
+    let problem = judged.map(|judged| match judged {
+        FirstCode::Void => void(),
+        _ => t("That is not the code. Use the one in the newest message."),
+    });
+    let status =
+        delivery(&visit.state(), token).map_or_else(|| waiting(visit, token.id, t("Sending the code…")), Notice::html);
+    let advice = match channel {
+        Channel::Email => t("It can take a minute. Look in your spam folder too."),
+        Channel::Sms | Channel::Voice => {
+            t("It can take a minute. Check the number, and that your phone has reception.")
+        }
+    };
+    let replaces = token.awaited.as_ref().and_then(|awaited| awaited.replaces);
+    let ways = Action::new(t("Send a new code"), page_of(visit, token.id, "/again"))
+        .html()
+        .and(other(visit, channel.code_kind(), replaces));
+    Page::new(t("Enter your code"))
+        .part(status)
+        .part(code_form(visit, token.id, problem))
+        .part(
+            Card::new(t("Nothing arrived?"))
+                .lead(advice)
+                .part(ways.within("enrol-ways")),
+        )
+}
+
+/// What became of the last message to an address. None while the gateways are being asked, and for other tokens.
+pub(super) fn delivery(state: &State, token: &Token) -> Option<Notice> {
+    token.kind.channel()?;
+    let Some(sent) = state.sent_code(token.id) else {
+        return Some(Notice::warning(void()));
+    };
+    let (tone, sentence) = match state
+        .dispatch(sent.request)
+        .map_or(Some(Report::Unknown), |dispatch| dispatch.report)?
+    {
+        Report::Failed => (
+            Tone::Bad,
+            t("We could not reach {address}. Check it, or choose another way."),
+        ),
+        Report::Sent { .. } | Report::Unknown => (Tone::Neutral, t("A code is on its way to {address}.")),
+    };
+    Some(Notice::new(tone, sentence.with("address", &token.hint)))
+}
+
+fn void() -> Text {
+    t("The code is no longer valid. Have a new one sent.")
+}

@@ -1,0 +1,100 @@
+//! Apps on a phone: any that shows codes, or our own, which approves.
+
+use quorate_app::{AdminError, FirstCode};
+use quorate_core::{Token, TokenId};
+use zeroize::Zeroizing;
+
+use super::{code_field, code_form, page_of, waiting};
+use crate::parts::QrCode;
+use crate::prelude::*;
+
+/// Three ways for a secret to reach an app: a phone cannot scan its own screen.
+#[derive(Template)]
+#[template(path = "portal/enrol/handover.html")]
+struct Handover {
+    link: Zeroizing<String>,
+    as_text: Shown,
+}
+
+pub(super) fn key(visit: &Visit, token: &Token, judged: Option<FirstCode>) -> Result<Page, Refused> {
+    if let Some(FirstCode::ClockOff(ahead_s)) = judged {
+        let here = page_of(visit, token.id, "");
+        let page = Page::new(t("Check your phone’s clock")).part(clock_notice(ahead_s));
+        let page = page.part(Link::new(t("I have set the clock"), &here).class("button"));
+        return Ok(page.part(clock_form(visit, here, ahead_s)));
+    }
+    let enrolment = visit.console.administrator.own_enrolment(&visit.session, token.id)?;
+    let (link, key) = enrolment
+        .otpauth_uri
+        .zip(enrolment.seed_base32)
+        .ok_or(ProblemKind::NotFound)?;
+    let fours = Vec::from_iter(key.as_bytes().chunks(4).map(String::from_utf8_lossy));
+    let as_text = Shown::new(t("Or type this key into the app"), &Zeroizing::new(fours.join(" ")));
+    let problem =
+        judged.map(|_| t("That is not the code. Enter the six digits that the app shows now for this account."));
+    Ok(Page::new(t("Scan the QR code"))
+        .lead(t(
+            "Scan it with your authenticator app, then enter the code that the app shows.",
+        ))
+        .part(Html::of(Handover { link, as_text }))
+        .part(code_form(visit, token.id, problem)))
+}
+
+pub(super) fn phone(visit: &Visit, token: &Token) -> Result<Page, Refused> {
+    let enrolment = visit.console.administrator.own_enrolment(&visit.session, token.id)?;
+    let (portal, uri) = visit
+        .portal
+        .as_ref()
+        .zip(enrolment.phone_uri)
+        .ok_or(ProblemKind::NotFound)?;
+    // Browsers do not send what follows `#`, so the secret is in no proxy's log.
+    let link = Zeroizing::new(format!("{}/app#{}", portal.url, *uri));
+    let as_text = Shown::new(t("Or paste this link into the app"), &link);
+    Ok(Page::new(t("Scan the QR code"))
+        .lead(t("Point your phone’s camera at it. Let nobody else scan it."))
+        .part(Html::of(Handover { link, as_text }))
+        .part(waiting(visit, token.id, t("Waiting for the phone…"))))
+}
+
+pub(crate) fn clock_notice(ahead_s: i32) -> Notice {
+    let sentence = match ahead_s {
+        0 => return Notice::warning(t("Your phone’s clock has changed, so its codes no longer fit.")),
+        1.. => t("Your phone’s clock is about {duration} ahead."),
+        _ => t("Your phone’s clock is about {duration} behind."),
+    };
+    let minutes = (u64::from(ahead_s.unsigned_abs()) + 30) / 60;
+    Notice::warning(sentence.with("duration", Text::duration(minutes * 60_000))).part(t(
+        "It is best to switch on automatic date and time in the phone’s settings.",
+    ))
+}
+
+/// Asks for two codes. If it is shown after they were sent, they did not fit.
+pub(crate) fn clock_form(visit: &Visit, action: String, ahead_s: i32) -> Form {
+    let second = code_field("second", t("The code after it")).hint(t("Wait until the code changes."));
+    let fields = vec![
+        code_field("first", t("The code shown now")),
+        second,
+        Field::hidden("ahead_s", ahead_s),
+    ];
+    let form = Form::new(visit, action, t("Confirm"), fields)
+        .typed(Values::default().with("ahead_s", ahead_s))
+        .part(t("With two codes in a row, we can adjust to your device as it is."));
+    match visit.form.has("second") {
+        true => form.error("first", t("These are not two new codes in a row. Please try again.")),
+        false => form,
+    }
+}
+
+/// Whether the codes of [`clock_form`] fit.
+pub(crate) async fn mend_clock(visit: &Visit, token: TokenId) -> Result<bool, AdminError> {
+    let codes = [visit.form.get("first"), visit.form.get("second")];
+    match visit
+        .console
+        .administrator
+        .resync_own_factor(&visit.session, token, codes)
+        .await
+    {
+        Err(AdminError::Invalid(_)) => Ok(false),
+        done => done.map(|()| true),
+    }
+}

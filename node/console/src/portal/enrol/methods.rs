@@ -1,0 +1,118 @@
+//! The methods that a portal offers, in words for people who are no administrators.
+
+use quorate_core::command::Owner;
+use quorate_core::{CodeKind, Token, TokenId, limits};
+
+use super::{ENROL, address, onward, passkey_button};
+use crate::prelude::*;
+use crate::words;
+
+#[derive(Template)]
+#[template(path = "portal/enrol/choices.html")]
+struct Choices {
+    action: String,
+    /// Each with what it means, and the page that asks for an address if it needs one.
+    offered: Vec<(CodeKind, Text, Option<String>)>,
+    passkey: Option<Html>,
+}
+
+pub(super) fn choices(visit: &Visit, owner: &Owner<'_>) -> Html {
+    let asks = |kind| Some(address::page(visit, kind, None));
+    let mut offered = vec![
+        (
+            CodeKind::Totp,
+            t("Any app that shows six-digit codes. Works offline."),
+            None,
+        ),
+        (
+            CodeKind::Push,
+            t("Your phone asks you at each sign-in. Needs no app store."),
+            None,
+        ),
+        (CodeKind::Sms, t("To your mobile number."), asks(CodeKind::Sms)),
+        (CodeKind::Voice, t("A voice reads it to you."), asks(CodeKind::Voice)),
+        (
+            CodeKind::Email,
+            t("To a mailbox that only you read."),
+            asks(CodeKind::Email),
+        ),
+    ];
+    offered.retain(|(kind, ..)| owner.is_offered(*kind));
+    let passkey = owner.is_offered(CodeKind::Passkey).then(|| passkey_button(visit));
+    match offered.is_empty() && passkey.is_none() {
+        true => Notice::warning(managed()).html(),
+        false => Html::of(Choices {
+            action: onward(visit, ENROL),
+            offered,
+            passkey,
+        }),
+    }
+}
+
+pub(crate) fn managed() -> Text {
+    t("Your organisation manages this. Ask your helpdesk to change it.")
+}
+
+pub(crate) fn title(kind: CodeKind) -> Text {
+    match kind {
+        CodeKind::Totp => t("Authenticator app"),
+        CodeKind::Push => t("Approve on your phone"),
+        kind => words::kind(kind),
+    }
+}
+
+pub(crate) fn symbol(kind: CodeKind) -> &'static str {
+    match kind {
+        CodeKind::Totp | CodeKind::Voice => "phone",
+        CodeKind::Push => "bell",
+        CodeKind::Sms => "message",
+        CodeKind::Email => "mail",
+        CodeKind::Recovery => "list",
+        _ => "key",
+    }
+}
+
+/// Administrators need not name a token, and the names that it then gets are English labels.
+pub(crate) fn name(token: &Token) -> Text {
+    let kind = token.kind.code_kind();
+    match ["", "authenticator", kind.label()].contains(&&*token.name) || kind == CodeKind::Recovery {
+        true => title(kind),
+        false => token.name.text(),
+    }
+}
+
+/// A name that none of the user's other tokens has, so that nobody has to think of one before the first code.
+pub(super) fn free_name(visit: &Visit, kind: CodeKind, replaces: Option<TokenId>) -> String {
+    let word = if kind == CodeKind::Push {
+        t("My phone")
+    } else {
+        title(kind)
+    };
+    let (state, word) = (visit.state(), word.read_by(&visit.reader));
+    let others = state
+        .tokens_of(visit.session.user.id)
+        .filter(|token| !token.is_awaited() && Some(token.id) != replaces);
+    let taken: Vec<String> = others.map(|token| name(token).read_by(&visit.reader)).collect();
+    let numbered = (2..=limits::TOKENS_PER_USER).map(|number| format!("{word} {number}"));
+    let free = [word.clone()]
+        .into_iter()
+        .chain(numbered)
+        .find(|name| !taken.contains(name));
+    free.unwrap_or(word)
+}
+
+/// The button that begins to replace a token, if its owner can.
+pub(crate) fn replacement(visit: &Visit, owner: &Owner<'_>, token: &Token) -> Option<Html> {
+    let kind = token.kind.code_kind();
+    let button = match kind {
+        _ if !owner.manages(token) => return None,
+        CodeKind::Totp | CodeKind::Push => {
+            let action = Action::new(t("Move to a new phone"), ENROL).with("method", kind.label());
+            action.with("replaces", token.id).html()
+        }
+        CodeKind::Sms | CodeKind::Voice | CodeKind::Email => address::other(visit, kind, Some(token.id)).html(),
+        CodeKind::Recovery => super::recovery::renewal().html(),
+        _ => return None,
+    };
+    Some(button)
+}

@@ -1,0 +1,275 @@
+//! Registering a factor: choose a method, set it up, confirm it.
+//!
+//! A factor has one address from beginning to end, `/enrol/TOKEN`, which shows how far it has come. So a tab that the
+//! phone has reloaded, or a form whose answer was lost, finds the same key or "Registered".
+
+mod address;
+mod app;
+pub(super) mod methods;
+pub(super) mod recovery;
+
+use axum::{http::StatusCode, response::IntoResponse};
+use quorate_app::{AdminError, FirstCode, Material, TokenSpec};
+use quorate_core::command::Owner;
+use quorate_core::{Channel, CodeKind, Refusal, Standing, State, Token, TokenId, TokenKind};
+
+pub(super) use self::app::{clock_form, clock_notice, mend_clock};
+use crate::pages::passkeys;
+use crate::prelude::*;
+use crate::protect;
+
+pub(super) const ENROL: &str = "/enrol";
+
+pub(super) fn routes(routes: Routes) -> Routes {
+    routes
+        .own_page(ENROL, choose)
+        .own_dangerous(ENROL, begin)
+        .own_page("/enrol/address", address::ask)
+        .own_page("/enrol/done", passkey_added)
+        .own_dangerous(recovery::SHEET, recovery::create)
+        .own_page("/enrol/{token}", show)
+        // The log puts a token into use only once, so this form may be sent again.
+        .own_ask("/enrol/{token}", confirm)
+        .own_page("/enrol/{token}/progress", progress)
+        .own_change("/enrol/{token}/again", address::send_again)
+}
+
+pub(super) fn owner<'a>(visit: &Visit, state: &'a State) -> Result<Owner<'a>, AdminError> {
+    visit.console.administrator.as_owner(state, &visit.session)
+}
+
+pub(super) fn token_of_path(visit: &Visit) -> Result<TokenId, ProblemKind> {
+    visit.segment(0).parse().map_err(|_| ProblemKind::NotFound)
+}
+
+/// An address that passes on where the user was going.
+fn onward(visit: &Visit, path: &str) -> String {
+    Values::default().with("next", visit.query.get("next")).at(path)
+}
+
+fn page_of(visit: &Visit, token: TokenId, below: &str) -> String {
+    onward(visit, &format!("{ENROL}/{token}{below}"))
+}
+
+async fn choose(visit: Visit) -> Outcome {
+    choice(&visit, None)
+}
+
+fn choice(visit: &Visit, problem: Option<Notice>) -> Outcome {
+    let state = visit.state();
+    let owner = owner(visit, &state)?;
+    let page = match owner.daily_factors().next() {
+        None => Page::new(t("Protect your account")).symbol("shield"),
+        Some(_) => Page::new(t("Add a way to sign in")).under(t("My account"), "/"),
+    };
+    let page = page
+        .lead(t("Choose how you will prove that it is you."))
+        .part(Html::all(problem));
+    let begun = owner
+        .tokens()
+        .find(|token| owner.awaited(token.id).is_ok())
+        .map(|token| {
+            let label = t("Finish setting up “{name}”").with("name", &token.name);
+            Link::new(label, page_of(visit, token.id, "")).class("button")
+        });
+    visit.show(page.part(Html::all(begun)).part(methods::choices(visit, &owner)))
+}
+
+async fn begin(visit: Visit) -> Outcome {
+    let method = visit.form.get("method");
+    let (kind, material) = match (method, Channel::of_label(method)) {
+        ("totp", _) => (TokenKind::DEFAULT, Material::Drawn),
+        ("push", _) => (TokenKind::Push, Material::Drawn),
+        (_, Some(channel)) => (
+            TokenKind::Sent { channel },
+            Material::Address(visit.form.get("address").to_owned().into()),
+        ),
+        _ => return Err(ProblemKind::Malformed.into()),
+    };
+    let replaces = visit.form.get("replaces").parse().ok();
+    let name = methods::free_name(&visit, kind.code_kind(), replaces);
+    let spec = TokenSpec {
+        name,
+        kind,
+        material,
+        ..TokenSpec::default()
+    };
+    let added = visit
+        .console
+        .administrator
+        .add_own_factor(&visit.session, spec, replaces)
+        .await;
+    match (added, kind.channel()) {
+        (Ok((token, _)), None) => Ok(protect::redirect(&page_of(&visit, token, ""))),
+        (Ok((token, _)), Some(_)) => address::send(&visit, token).await,
+        (Err(AdminError::Invalid(_)), Some(channel)) => address::ask_again(&visit, channel),
+        (Err(error), _) => refused(&visit, error),
+    }
+}
+
+async fn show(visit: Visit) -> Outcome {
+    step(&visit, token_of_path(&visit)?, None)
+}
+
+/// The page of a token as it stands now, after this code if one was entered.
+fn step(visit: &Visit, id: TokenId, judged: Option<FirstCode>) -> Outcome {
+    let state = visit.state();
+    let owner = owner(visit, &state)?;
+    if let Some(token) = owner.token(id).ok().filter(|token| token.standing == Standing::Enabled) {
+        return registered(visit, &owner, token);
+    }
+    let Ok(token) = owner.awaited(id) else {
+        let why = t("This setup has expired, or was begun elsewhere. Nothing was changed. Please begin again.");
+        return choice(visit, Some(Notice::warning(why)));
+    };
+    let page = match token.kind {
+        TokenKind::Push => app::phone(visit, token)?,
+        TokenKind::Sent { channel } => address::code_page(visit, token, channel, judged),
+        _ => app::key(visit, token, judged)?,
+    };
+    let old = token
+        .awaited
+        .as_ref()
+        .and_then(|awaited| owner.token(awaited.replaces?).ok());
+    visit.show(match old {
+        Some(old) => {
+            let note = t("“{name}” works until you finish here. Then it is removed.");
+            page.under(t("My account"), "/")
+                .part(Notice::new(Tone::Neutral, note.with("name", methods::name(old))))
+        }
+        None => page.under(t("Choose another way"), onward(visit, ENROL)),
+    })
+}
+
+async fn confirm(visit: Visit) -> Outcome {
+    let (id, administrator) = (token_of_path(&visit)?, &visit.console.administrator);
+    let judged = match visit.form.get("ahead_s").parse() {
+        Ok(ahead_s) => mend_clock(&visit, id).await.map(|fits| {
+            if fits {
+                FirstCode::Right
+            } else {
+                FirstCode::ClockOff(ahead_s)
+            }
+        }),
+        Err(_) => {
+            administrator
+                .confirm_own_factor(&visit.session, id, visit.form.get("code"))
+                .await
+        }
+    };
+    match judged {
+        Ok(FirstCode::Right) | Err(AdminError::NotFound { .. }) => Ok(protect::redirect(&page_of(&visit, id, ""))),
+        Ok(judged) => step(&visit, id, Some(judged)),
+        Err(error) => refused(&visit, error),
+    }
+}
+
+/// The form for a first code.
+fn code_form(visit: &Visit, token: TokenId, problem: Option<Text>) -> Form {
+    let field = code_field("code", t("Code"));
+    // Focus would scroll the QR code away on a small screen, so it comes only with a mistake.
+    let field = if problem.is_some() { field.focused() } else { field };
+    let form = Form::new(visit, page_of(visit, token, ""), t("Confirm"), vec![field]).typed(Values::default());
+    problem
+        .into_iter()
+        .fold(form, |form, problem| form.error("code", problem))
+}
+
+fn code_field(name: &str, label: Text) -> Field {
+    Field::line(name, label)
+        .autocomplete("one-time-code")
+        .of_digits()
+        .required()
+}
+
+/// A line that asks again every second, until the node has something else to put in its place.
+#[derive(Template)]
+#[template(path = "portal/enrol/waiting.html")]
+struct Waiting {
+    sentence: Text,
+    page: String,
+    progress: String,
+}
+
+fn waiting(visit: &Visit, token: TokenId, sentence: Text) -> Html {
+    Html::of(Waiting {
+        sentence,
+        page: page_of(visit, token, ""),
+        progress: page_of(visit, token, "/progress"),
+    })
+}
+
+async fn progress(visit: Visit) -> Outcome {
+    let (state, id) = (visit.state(), token_of_path(&visit)?);
+    match owner(&visit, &state)?
+        .awaited(id)
+        .map(|token| address::delivery(&state, token))
+    {
+        Ok(Some(notice)) => visit.fragment(notice),
+        Ok(None) => Ok(StatusCode::NO_CONTENT.into_response()),
+        Err(_) => Ok([("hx-redirect", page_of(&visit, id, ""))].into_response()),
+    }
+}
+
+/// A passkey's ID is not known before it is made.
+async fn passkey_added(visit: Visit) -> Outcome {
+    let state = visit.state();
+    let passkeys = state
+        .tokens_of(visit.session.user.id)
+        .filter(|token| token.kind == TokenKind::Passkey);
+    step(&visit, passkeys.last().map_or(TokenId(0), |token| token.id), None)
+}
+
+fn passkey_button(visit: &Visit) -> Html {
+    passkeys::registration(visit, &onward(visit, "/enrol/done"))
+}
+
+fn registered(visit: &Visit, owner: &Owner<'_>, token: &Token) -> Outcome {
+    let lead = t("“{name}” is ready. Use it the next time you sign in.").with("name", methods::name(token));
+    let second_way = recovery::second_way(visit, owner);
+    let leave = leave(visit).class(if second_way.is_some() {
+        "button quiet"
+    } else {
+        "button primary"
+    });
+    // Whoever scans the code first has the token.
+    let stranger = (token.kind.code_kind() == CodeKind::Push).then(|| {
+        let again = Action::new(t("That was not my phone"), onward(visit, ENROL)).class("quiet");
+        again.with("method", "push").with("replaces", token.id)
+    });
+    let page = Page::new(t("Registered")).symbol("good").lead(lead);
+    visit.show(page.part(Html::all(second_way)).part(leave).part(Html::all(stranger)))
+}
+
+fn leave(visit: &Visit) -> Link {
+    match protect::local(visit.query.get("next")) {
+        "/" => Link::new(t("Go to my account"), "/"),
+        next => Link::new(t("Continue"), next),
+    }
+}
+
+/// Says in plain words why the log has refused a change, and leads back.
+pub(super) fn refused(visit: &Visit, error: AdminError) -> Outcome {
+    let why = match error {
+        AdminError::Refused(Refusal::SendLimit) => {
+            t("No more messages can be sent today. Choose another way, or try again tomorrow.")
+        }
+        AdminError::Refused(Refusal::NotYet) => {
+            t("You have made too many changes today. Try again tomorrow, or ask your helpdesk.")
+        }
+        AdminError::Refused(Refusal::LimitReached) => {
+            t("There is no room for more. Remove a device that you no longer use, or ask your helpdesk.")
+        }
+        AdminError::InUse(_) => needed(),
+        AdminError::NotAllowed => {
+            t("You cannot change this here. Sign in again with your second factor, or ask your helpdesk.")
+        }
+        error => return Err(error.into()),
+    };
+    let page = Page::new(t("That did not work")).part(Notice::bad(why));
+    visit.show(page.part(Link::new(t("Go to my account"), "/").class("button primary")))
+}
+
+pub(super) fn needed() -> Text {
+    t("You need this to sign in. To remove it, add another device first.")
+}

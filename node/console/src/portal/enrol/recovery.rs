@@ -1,0 +1,84 @@
+//! A second way in, for the day when the first one is lost.
+
+use quorate_app::{TokenSpec, limits::RECOVERY_CODES};
+use quorate_core::command::Owner;
+use quorate_core::{CodeKind, TokenKind};
+use zeroize::Zeroizing;
+
+use super::{ENROL, leave, onward, passkey_button, refused};
+use crate::pages::passkeys;
+use crate::prelude::*;
+
+pub(super) const SHEET: &str = "/enrol/recovery-codes";
+
+#[derive(Template)]
+#[template(path = "portal/enrol/sheet.html")]
+struct Sheet {
+    /// Whose they are, for whoever finds the paper in a year.
+    caption: Text,
+    codes: Vec<Zeroizing<String>>,
+}
+
+pub(super) async fn create(visit: Visit) -> Outcome {
+    let spec = TokenSpec {
+        name: CodeKind::Recovery.label().into(),
+        kind: TokenKind::Recovery { codes: RECOVERY_CODES },
+        ..TokenSpec::default()
+    };
+    let codes = match visit
+        .console
+        .administrator
+        .add_own_factor(&visit.session, spec, None)
+        .await
+    {
+        Ok((_, codes)) => codes,
+        Err(error) => return refused(&visit, error),
+    };
+    let caption = Text::Joined(
+        vec![
+            visit.brand().text(),
+            visit.session.user.name.text(),
+            Text::Date(visit.reader.now_ms),
+        ],
+        " · ",
+    );
+    let page = Page::new(t("Recovery codes"))
+        .lead(t(
+            "Each works once, together with your password. Keep them away from your devices.",
+        ))
+        .script("print.js")
+        .part(Notice::warning(t("They are shown only now.")))
+        .part(Html::of(Sheet { caption, codes }));
+    visit.show(page.part(leave(&visit).class("button quiet")))
+}
+
+/// The button for a first sheet, if the user could use one: codes are a way in only together with a password.
+pub(crate) fn offer(visit: &Visit, owner: &Owner<'_>) -> Option<Action> {
+    let has_password = visit.session.user.password.is_some() || visit.session.user.origin.is_some();
+    let is_of_use =
+        has_password && owner.daily_factors().next().is_some() && passkeys::recovery_codes_left(visit).is_none();
+    (is_of_use && owner.is_offered(CodeKind::Recovery))
+        .then(|| Action::new(t("Create recovery codes"), onward(visit, SHEET)))
+}
+
+pub(crate) fn renewal() -> Action {
+    Action::new(t("Create new codes"), SHEET).confirmed(t("Your old recovery codes will stop working."))
+}
+
+/// An offer for someone who has only one way in.
+pub(crate) fn second_way(visit: &Visit, owner: &Owner<'_>) -> Option<Card> {
+    let [only] = Vec::from_iter(owner.daily_factors())[..] else {
+        return None;
+    };
+    let other = match only.kind != TokenKind::Passkey && owner.is_offered(CodeKind::Passkey) {
+        true => passkey_button(visit),
+        false => Link::new(t("Add another device"), onward(visit, ENROL))
+            .class("button")
+            .html(),
+    };
+    let ways = Html::all(offer(visit, owner).map(|action| action.class("primary"))).and(other);
+    let card = Card::new(t("Add a second way in")).lead(t("If you lose your device, you can still sign in."));
+    passkeys::recovery_codes_left(visit)
+        .is_none()
+        .then(|| card.part(ways.within("enrol-ways")))
+}

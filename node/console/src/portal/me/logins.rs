@@ -1,0 +1,93 @@
+//! My last logins, and "This was not me".
+
+use quorate_app::{LoginStory, received_text};
+use quorate_core::{State, Verdict};
+
+use super::{Item, list};
+use crate::prelude::*;
+use crate::{limits, protect};
+
+const REPORTED: &str = "/logins/reported";
+
+pub(super) fn routes(routes: Routes) -> Routes {
+    routes
+        .own_change("/logins/{seq}/not-me", disown)
+        // The session has ended by then.
+        .open(REPORTED, |_, browser| async move { browser.show(reported()) })
+}
+
+#[derive(Template)]
+#[template(path = "portal/me/earlier.html")]
+struct Earlier(Html);
+
+/// Trouble with the audit must not keep people from their factors.
+pub(super) async fn card(visit: &Visit) -> Card {
+    let (card, state) = (Card::new(t("My last logins")), visit.state());
+    match visit
+        .console
+        .administrator
+        .own_logins(&visit.session, &visit.console.audit)
+        .await
+    {
+        Ok(stories) => {
+            let mut items = stories.iter().map(|story| item(&state, story)).peekable();
+            let card = card.part(list(items.by_ref().take(limits::MY_LOGINS_UNFOLDED)));
+            card.part(Html::all(
+                items.peek().is_some().then(|| Html::of(Earlier(list(items)))),
+            ))
+        }
+        Err(error) => {
+            tracing::warn!(%error, "a user's logins cannot be read");
+            card.part(Notice::warning(t(
+                "They cannot be shown right now. Try again in a moment.",
+            )))
+        }
+    }
+}
+
+fn item(state: &State, LoginStory { seq, at_ms, login, .. }: &LoginStory) -> Item {
+    let (tone, result) = match login.verdict {
+        Verdict::Accept => (Tone::Good, t("Accepted")),
+        Verdict::Reject(_) => (Tone::Bad, t("Rejected")),
+    };
+    // The login's own source is the address of a gateway, which tells its user nothing.
+    let from = login
+        .facts
+        .calling_station_id
+        .as_ref()
+        .map(|station| received_text(station).text());
+    let question = t("We will sign you out here and on all web pages, and tell your helpdesk.");
+    Item {
+        symbol: tone.name(),
+        tone,
+        title: state.client(login.client).map(|client| &client.name).text(),
+        details: vec![
+            Text::Time(*at_ms),
+            Text::Joined([result].into_iter().chain(from).collect(), " · "),
+        ],
+        page: None,
+        more: Action::new(t("This was not me"), format!("/logins/{seq}/not-me"))
+            .confirmed(question)
+            .html(),
+    }
+}
+
+async fn disown(visit: Visit) -> Outcome {
+    let seq = visit.segment(0).parse().map_err(|_| ProblemKind::NotFound)?;
+    visit
+        .console
+        .administrator
+        .disown_login(&visit.session, &visit.console.audit, seq)
+        .await?;
+    Ok(protect::redirect(REPORTED))
+}
+
+fn reported() -> Page {
+    let advice = Notice::warning(t("Somebody may know your password. Change it now."))
+        .part(t("Then sign in, and remove any device that is not yours."));
+    Page::new(t("Your helpdesk has been told"))
+        .symbol("shield")
+        .lead(t("You are signed out, and no browser is trusted any more."))
+        .part(advice)
+        .part(Link::new(t("Sign in"), "/sign-in").class("button primary"))
+}

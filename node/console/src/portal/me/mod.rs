@@ -1,0 +1,134 @@
+//! My account: the ways in which I sign in, the browsers I trust, my last logins and my language.
+
+mod factors;
+mod logins;
+
+use quorate_core::{Device, TokenKind};
+
+use super::enrol::{self, ENROL, recovery};
+use crate::prelude::*;
+use crate::text::Language;
+use crate::{limits, protect};
+
+pub(super) fn routes(routes: Routes) -> Routes {
+    logins::routes(factors::routes(routes))
+        .own_page("/", show)
+        .own_change("/browsers/{id}/revoke", revoke)
+        .own_change("/my-language", choose_language)
+}
+
+/// One thing in a list, with what can be done about it.
+#[derive(Template)]
+#[template(path = "portal/me/item.html")]
+struct Item {
+    symbol: &'static str,
+    tone: Tone,
+    title: Text,
+    details: Vec<Text>,
+    /// The page that its title leads to.
+    page: Option<String>,
+    more: Html,
+}
+
+fn list(items: impl IntoIterator<Item = Item>) -> Html {
+    Html::all(items.into_iter().map(Html::of)).within("my-list")
+}
+
+async fn show(visit: Visit) -> Outcome {
+    let state = visit.state();
+    let owner = enrol::owner(&visit, &state)?;
+    let tokens = Vec::from_iter(
+        owner
+            .tokens()
+            .filter(|token| !token.is_awaited() && token.kind != TokenKind::Registration),
+    );
+    if quorate_core::plan::is_newcomer(&state, &visit.session.user) {
+        return Ok(protect::redirect(ENROL));
+    }
+    let page = Page::new(t("My account"))
+        .part(factors::card(&visit, &owner, &tokens).await?)
+        .part(Html::all(recovery::second_way(&visit, &owner)))
+        .part(Html::all(browsers(&visit)))
+        .part(logins::card(&visit).await);
+    visit.show(page.part(language(&visit)))
+}
+
+fn browsers(visit: &Visit) -> Option<Card> {
+    let (state, user) = (visit.state(), &visit.session.user);
+    let rule = state.policy().role(user.role);
+    let item = |device: &Device| Item {
+        symbol: "shield",
+        tone: Tone::Neutral,
+        title: if device.name.is_empty() {
+            t("Browser")
+        } else {
+            device.name.text()
+        },
+        details: vec![
+            last_used(device.used_ms.unwrap_or(device.trusted_ms)),
+            t("Trusted until {date}").with("date", Text::Date(device.ends_ms(rule))),
+        ],
+        page: None,
+        more: Action::new(t("Revoke"), format!("/browsers/{}/revoke", device.id)).html(),
+    };
+    let trusted = state
+        .devices_of(user.id)
+        .filter(|device| visit.reader.now_ms < device.ends_ms(rule));
+    let (card, items) = (
+        Card::new(t("Trusted browsers")),
+        Vec::from_iter(trusted.map(|device| item(device))),
+    );
+    match items.is_empty() {
+        true => user
+            .may_trust(state.policy())
+            .then(|| card.lead(t("You trust no browser at the moment."))),
+        false => Some(card.lead(t("In these, your password is enough.")).part(list(items))),
+    }
+}
+
+fn last_used(at_ms: u64) -> Text {
+    t("Last used: {time}").with("time", Text::Ago(at_ms))
+}
+
+async fn revoke(visit: Visit) -> Outcome {
+    let device = visit.segment(0).parse().map_err(|_| ProblemKind::NotFound)?;
+    visit
+        .console
+        .administrator
+        .revoke_own_device(&visit.session, device)
+        .await?;
+    visit.done("/", t("The browser is no longer trusted."))
+}
+
+fn language(visit: &Visit) -> Card {
+    let (user, card) = (&visit.session.user, Card::new(t("Language")));
+    let stored = Language::of_tag(user.language());
+    if user.origin.iter().any(|origin| !origin.language.is_empty()) {
+        let name = stored.map_or(user.language(), |language| language.name());
+        return card
+            .lead(enrol::methods::managed())
+            .part(Facts::default().with(t("Language of messages"), name));
+    }
+    let offered = Language::offered(&visit.appearance)
+        .into_iter()
+        .map(|language| (language.tag(), language.name().text()));
+    let field = Field::choice("language", t("For messages and these pages"), offered);
+    let field = field.initially(stored.unwrap_or(visit.reader.language).tag());
+    card.part(Form::new(visit, "/my-language", t("Save"), vec![field]))
+}
+
+async fn choose_language(visit: Visit) -> Outcome {
+    let language = Language::of_tag(visit.form.get("language")).ok_or(ProblemKind::Malformed)?;
+    if let Err(error) = visit
+        .console
+        .administrator
+        .choose_own_language(&visit.session, language.tag())
+        .await
+    {
+        return enrol::refused(&visit, error);
+    }
+    let sentence = t("We will write to you in this language.").read_by(&crate::text::Reader::speaking(language));
+    let mut response = visit.done("/", sentence.text())?;
+    protect::set_cookie(&mut response, "language", language.tag(), Some(limits::LANGUAGE_S));
+    Ok(response)
+}

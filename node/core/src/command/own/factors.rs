@@ -1,0 +1,257 @@
+//! The life of a factor that its user registers.
+//!
+//! ```text
+//!  Add ──► awaited ── first code, two codes, or the phone's key ──► in use; what it replaces is deleted
+//!             └── the next Add, its time, or the end of its session ──► nothing has changed
+//! ```
+
+use minicbor::{Decode, Encode};
+
+use super::owner::{Owner, allow};
+use crate::{
+    audit::{ChangeKind, Object},
+    change::{ChangeToken, DeleteToken, ResyncToken, check_kind, check_resync, is_sealed},
+    event::{Event, SendCounts},
+    ids::{Fingerprint, Sealed, TokenId},
+    limits,
+    method::{self, Moment, Use},
+    names,
+    outcome::{Field, Refusal},
+    plan::is_newcomer,
+    records::{Awaited, CodeKind, SessionRecord, Standing, Token, TokenKind, Used, User},
+    state::SendCount,
+};
+
+/// An app, a phone, an address or a sheet of recovery codes.
+#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
+pub struct NewFactor {
+    /// Random.
+    #[n(0)]
+    pub token: TokenId,
+    /// What the user calls it.
+    #[n(1)]
+    pub name: Box<str>,
+    /// What kind of codes it has.
+    #[n(2)]
+    pub kind: TokenKind,
+    /// The sealed secret.
+    #[n(3)]
+    pub secret: Sealed,
+    /// The masked address; empty if codes are not sent.
+    #[n(4)]
+    pub hint: Box<str>,
+    /// The token of the same kind whose place it takes.
+    #[n(5)]
+    pub replaces: Option<TokenId>,
+}
+
+/// A passkey whose answer the node has checked.
+#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
+pub struct NewPasskey {
+    /// A digest of the credential's ID.
+    #[n(0)]
+    pub token: TokenId,
+    /// What the user calls it.
+    #[n(1)]
+    pub name: Box<str>,
+    /// The sealed credential.
+    #[n(2)]
+    pub secret: Sealed,
+    /// Its signature counter.
+    #[n(3)]
+    pub counter: u32,
+    /// The challenge of the ceremony.
+    #[n(4)]
+    pub ceremony: Fingerprint,
+    /// The end of the ceremony's time, in ms since 1970.
+    #[n(5)]
+    pub expires_ms: u64,
+}
+
+impl Owner<'_> {
+    /// A ceremony ends once, and does not outlive the memory of its end.
+    pub(super) fn add_passkey(&self, new: &NewPasskey) -> Result<Vec<Event>, Refusal> {
+        if !(self.now_ms..=self.now_ms.saturating_add(limits::CHALLENGE_MS_MAX)).contains(&new.expires_ms) {
+            return Err(Refusal::TooOld);
+        }
+        if self.state.memory().answers.find(&new.ceremony).is_some() {
+            return Err(Refusal::Conflict);
+        }
+        let token = Token {
+            name: new.name.clone(),
+            kind: TokenKind::Passkey,
+            used: Used::Counter {
+                last: Some(new.counter.into()),
+            },
+            ..Token::first(new.token, self.user.id, new.secret.clone())
+        };
+        self.check_new(&token)?;
+        let mut events = self.put_into_use(token)?;
+        events.push(Event::AnswerKept {
+            request: new.ceremony,
+            revision: self.state.next_revision(),
+        });
+        Ok(events)
+    }
+
+    pub(super) fn add(&self, new: &NewFactor) -> Result<Vec<Event>, Refusal> {
+        let kind = new.kind.code_kind();
+        if let Some(old) = new.replaces {
+            let old = self.token(old)?;
+            allow(self.manages(old) && old.kind.code_kind() == kind)?;
+        }
+        let token = Token {
+            name: new.name.clone(),
+            kind: new.kind,
+            hint: new.hint.clone(),
+            used: Used::nothing(kind),
+            standing: Standing::Unverified,
+            expires_ms: Some(self.now_ms.saturating_add(limits::AWAITED_MS)),
+            awaited: Some(Box::new(Awaited {
+                session: self.session.id,
+                replaces: new.replaces,
+            })),
+            ..Token::first(new.token, self.user.id, new.secret.clone())
+        };
+        self.check_new(&token)?;
+        match kind {
+            CodeKind::Passkey => Err(Refusal::NotAllowed),
+            CodeKind::Recovery => allow(self.daily_factors().next().is_some()).and_then(|()| self.put_into_use(token)),
+            _ => self.save(ChangeKind::CreateToken, token, &[]),
+        }
+    }
+
+    /// Guessing a code that was sent would register a stranger's address, so the tries are counted.
+    pub(super) fn confirm(&self, id: TokenId, used: Option<Use>) -> Result<Vec<Event>, Refusal> {
+        let token = self.awaited(id)?;
+        let sent = self.state.sent_code(id).map(|sent| &**sent);
+        let guesses = sent.map(|sent| SendCount::of_guesses(sent.id));
+        if guesses.is_some_and(|count| self.state.memory().sends(count) >= limits::GUESSES_PER_FIRST_CODE) {
+            return Err(Refusal::NoTriesLeft);
+        }
+        let Some(used) = used else {
+            return Ok(vec![Event::OwnActCounted(SendCounts(guesses.into_iter().collect()))]);
+        };
+        let (method, at) = (
+            method::of_token(token),
+            Moment::new(self.now_ms, self.state.policy()).after(sent),
+        );
+        if method.refuse(token, used, at).is_some() {
+            return Err(Refusal::TooOld);
+        }
+        let used = method.after(token, used, at);
+        self.put_into_use(Token { used, ..token.clone() })
+    }
+
+    /// Two codes prove the token, so the session need not have.
+    pub(super) fn resync(&self, token: TokenId, used: Used) -> Result<Vec<Event>, Refusal> {
+        if matches!(self.token(token)?.standing, Standing::Enabled | Standing::Suspended) {
+            let expected = None;
+            return self.make(ChangeKind::ResyncToken, &ResyncToken { token, expected, used });
+        }
+        let token = self.awaited(token)?;
+        check_resync(self.state, token, used)?;
+        self.put_into_use(Token { used, ..token.clone() })
+    }
+
+    pub(super) fn rename(&self, token: TokenId, name: &str) -> Result<Vec<Event>, Refusal> {
+        let own = self.token(token)?;
+        allow(self.may_change_factors() && own.standing == Standing::Enabled && !own.of_directory)?;
+        let change = ChangeToken {
+            token,
+            expected: None,
+            name: name.into(),
+            expires_ms: own.expires_ms,
+            valid_from_ms: own.valid_from_ms,
+        };
+        self.make(ChangeKind::ChangeToken, &change)
+    }
+
+    /// At the console, the node has looked whether the user could still sign in.
+    pub(super) fn remove(&self, token: TokenId) -> Result<Vec<Event>, Refusal> {
+        let own = self.token(token)?;
+        allow(self.may_change_factors() && self.manages(own))?;
+        if !self.is_at_console() && self.depends_on(own) {
+            return Err(Refusal::InUse);
+        }
+        self.make(ChangeKind::DeleteToken, &DeleteToken { token, expected: None })
+    }
+
+    /// The token has proven itself. The session rests on it from now on if it rested on no factor, or on the old one.
+    pub(crate) fn put_into_use(&self, mut token: Token) -> Result<Vec<Event>, Refusal> {
+        let (id, kind) = (token.id, token.kind.code_kind());
+        let replaces = token.awaited.take().and_then(|awaited| awaited.replaces);
+        let gives_way = |old: &&Token| match old.kind {
+            // The console offers only passkeys, so the invitation is still needed for a token that RADIUS can use.
+            TokenKind::Registration => !self.is_at_console(),
+            TokenKind::Recovery { .. } => kind == CodeKind::Recovery && self.manages(old),
+            _ => replaces == Some(old.id) && self.manages(old),
+        };
+        let old: Vec<&Token> = self.tokens().filter(gives_way).collect();
+        let token = Token {
+            standing: Standing::Enabled,
+            expires_ms: None,
+            ..token
+        };
+        let mut events = self.save(ChangeKind::EnrolToken, token, &old)?;
+        if is_newcomer(self.state, self.user) {
+            // They were begun with less than the user has to prove from now on.
+            let is_other =
+                |other: &&SessionRecord| other.id != self.session.id && self.state.portal_of(other.client).is_some();
+            let others = self.state.sessions_of(self.user.id).filter(is_other);
+            events.extend(others.map(|other| Event::SessionEnded(other.user, other.id)));
+        }
+        let mut tokens = self.session.tokens.to_vec();
+        tokens.retain(|id| old.iter().all(|old| old.id != *id));
+        if !self.is_at_console() && (tokens.len() < self.session.tokens.len() || !self.has_proven_factor()) {
+            tokens.push(id);
+            events.push(Event::SessionSaved(SessionRecord {
+                tokens: tokens.into(),
+                ..self.session.clone()
+            }));
+        }
+        Ok(events)
+    }
+
+    /// Saves a token in place of the `old` ones, and of any other that the user began and did not finish.
+    fn save(&self, kind: ChangeKind, token: Token, old: &[&Token]) -> Result<Vec<Event>, Refusal> {
+        let is_gone = |other: &&Token| other.is_awaited() || old.iter().any(|old| old.id == other.id);
+        let (gone, kept): (Vec<_>, Vec<_>) = self.tokens().filter(|other| other.id != token.id).partition(is_gone);
+        if kept.len() >= limits::TOKENS_PER_USER {
+            return Err(Refusal::LimitReached);
+        }
+        let revision = self.state.next_revision();
+        let user = User {
+            tokens: kept.iter().map(|kept| kept.id).chain([token.id]).collect(),
+            // Browsers that were trusted, and accepts that are remembered, may rest on an old one.
+            epoch: self.user.epoch.wrapping_add((!old.is_empty()).into()),
+            revision,
+            ..self.user.clone()
+        };
+        let record =
+            |kind, token: &Token| Event::ChangeRecorded(self.entry(kind, Object::Token(token.id), token.name.clone()));
+        let mut events = vec![Event::UserSaved(user.into())];
+        for gone in gone {
+            events.extend([Event::TokenDeleted(gone.id), record(ChangeKind::DeleteToken, gone)]);
+        }
+        events.push(record(kind, &token));
+        events.push(Event::TokenSaved(Token { revision, ..token }.into()));
+        Ok(events)
+    }
+
+    fn check_new(&self, token: &Token) -> Result<(), Refusal> {
+        self.permit(token.kind)?;
+        check_kind(token.kind)?;
+        if !names::is_name(&token.name) {
+            Err(Refusal::Invalid(Field::Name))
+        } else if !is_sealed(&token.secret) {
+            Err(Refusal::Invalid(Field::Seed))
+        } else if !names::is_label(&token.hint) || token.hint.len() > limits::HINT_BYTES {
+            Err(Refusal::Invalid(Field::Hint))
+        } else if token.id == TokenId(0) || self.state.token(token.id).is_some() {
+            Err(Refusal::IdTaken)
+        } else {
+            Ok(())
+        }
+    }
+}

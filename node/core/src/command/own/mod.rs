@@ -1,0 +1,164 @@
+//! What users change of their own: factors, trusted browsers, language. This needs a session and no permission. Issued
+//! by the node that the browser asks, which has compared the codes and has checked that the session is fresh.
+//!
+//! What a session may do is decided here ([`Owner`]), so a page that was opened before a token was blocked, or before
+//! somebody else registered a first factor, achieves nothing.
+
+mod factors;
+mod owner;
+
+use minicbor::{Decode, Encode};
+
+pub use self::{
+    factors::{NewFactor, NewPasskey},
+    owner::Owner,
+};
+use crate::{
+    audit::{ChangeEntry, ChangeKind, Difference, Object, Value},
+    change::{RevokeDevice, SetLocal},
+    command::Actor,
+    decide::Decided,
+    event::{Event, SendCounts},
+    ids::{DeviceId, Fingerprint, NodeId, TokenId},
+    limits,
+    method::Use,
+    outcome::Refusal,
+    records::{Local, Used, User},
+    state::{SendCount, State},
+};
+
+/// A user's change to the user's own account.
+#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
+pub struct ChangeOwn {
+    /// Random: a repeated proposal is answered as before.
+    #[n(0)]
+    pub request: Fingerprint,
+    /// A session.
+    #[n(1)]
+    pub actor: Actor,
+    /// The node that received the request.
+    #[n(2)]
+    pub node: NodeId,
+    /// What happens.
+    #[n(3)]
+    pub change: Own,
+}
+
+/// What users can do for themselves.
+#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
+pub enum Own {
+    /// Registers a passkey, and ends its ceremony.
+    #[n(0)]
+    AddPasskey(#[n(0)] NewPasskey),
+    /// Gives a token this name.
+    #[n(1)]
+    Rename(#[n(0)] TokenId, #[n(1)] Box<str>),
+    /// Deletes a token.
+    #[n(2)]
+    Remove(#[n(0)] TokenId),
+    /// Creates a token. Recovery codes are in use at once; any other is awaited.
+    #[n(3)]
+    Add(#[n(0)] NewFactor),
+    /// Puts an awaited token into use by its first code. Without a use, counts a wrong guess at a code that was sent.
+    #[n(4)]
+    Confirm(#[n(0)] TokenId, #[n(1)] Option<Use>),
+    /// Sets the clock or counter of a token by two consecutive codes. These also confirm an awaited one.
+    #[n(5)]
+    Resync(#[n(0)] TokenId, #[n(1)] Used),
+    /// Revokes a trusted browser.
+    #[n(6)]
+    RevokeDevice(#[n(0)] DeviceId),
+    /// Sets the language of messages.
+    #[n(7)]
+    ChooseLanguage(#[n(0)] Box<str>),
+    /// Reports that the login with this number in the audit was somebody else's. Ends all sessions and all trust.
+    #[n(8)]
+    DisownLogin(#[n(0)] u64),
+}
+
+impl ChangeOwn {
+    pub(crate) fn decide(&self, state: &State, now_ms: u64) -> Result<Decided, Refusal> {
+        let (request, memory) = (self.request, state.memory());
+        if let Some(revision) = memory.answers.find(&request) {
+            return Ok(Decided::done(*revision, Vec::new()));
+        }
+        let owner = Owner::of(state, self.actor, self.node, now_ms)?;
+        let count = SendCount::of_own_changes(owner.user.id, now_ms);
+        // An intruder must not be able to use up the means of throwing them out.
+        let protects = matches!(self.change, Own::RevokeDevice(_) | Own::DisownLogin(_));
+        if !protects && memory.sends(count) >= limits::OWN_CHANGES_PER_DAY {
+            return Err(Refusal::NotYet);
+        }
+        // Half of the remembered answers are reserved for administrators.
+        if memory.answers.len() >= limits::ANSWERS / 2 || !(protects || memory.has_room_to_send()) {
+            return Err(Refusal::LimitReached);
+        }
+        let mut events = match &self.change {
+            Own::AddPasskey(new) => owner.add_passkey(new),
+            Own::Rename(token, name) => owner.rename(*token, name),
+            Own::Remove(token) => owner.remove(*token),
+            Own::Add(new) => owner.add(new),
+            Own::Confirm(token, used) => owner.confirm(*token, *used),
+            Own::Resync(token, used) => owner.resync(*token, *used),
+            Own::RevokeDevice(device) => owner.revoke(*device),
+            Own::ChooseLanguage(language) => owner.choose(language),
+            Own::DisownLogin(seq) => Ok(disowned(state, self.actor, self.node, owner.user, Some(*seq))),
+        }?;
+        let revision = state.next_revision();
+        events.extend((!protects).then(|| Event::OwnActCounted(SendCounts([count].into()))));
+        events.push(Event::RequestAnswered { request, revision });
+        Ok(Decided::done(revision, events))
+    }
+}
+
+impl Owner<'_> {
+    fn revoke(&self, device: DeviceId) -> Result<Vec<Event>, Refusal> {
+        let own = self.state.device(device).filter(|device| device.user == self.user.id);
+        own.ok_or(Refusal::NotFound)?;
+        self.make(ChangeKind::RevokeDevice, &RevokeDevice { device })
+    }
+
+    fn choose(&self, language: &str) -> Result<Vec<Event>, Refusal> {
+        if self.user.origin.iter().any(|origin| !origin.language.is_empty()) {
+            return Err(Refusal::OfDirectory);
+        }
+        let local = Local {
+            language: language.into(),
+            ..self.user.local.as_deref().cloned().unwrap_or_default()
+        };
+        let (user, expected) = (self.user.id, None);
+        self.make(ChangeKind::ChooseLanguage, &SetLocal { user, expected, local })
+    }
+}
+
+/// A user says that a login was somebody else's; `seq` is its number in the audit, if it has one yet.
+pub(crate) fn disowned(state: &State, actor: Actor, node: NodeId, user: &User, seq: Option<u64>) -> Vec<Event> {
+    let login = |seq| Difference {
+        setting: "login".into(),
+        old: None,
+        new: Some(Value::Number(seq)),
+    };
+    let entry = ChangeEntry {
+        actor,
+        node,
+        kind: ChangeKind::DisownLogin,
+        object: Object::User(user.id),
+        name: user.name.to_string().into(),
+        owner: None,
+        actor_name: None,
+        differences: seq.map(|seq| [login(seq)].into()),
+    };
+    // The new epoch revokes trusted browsers, and voids remembered accepts and open questions.
+    let (revision, epoch) = (state.next_revision(), user.epoch.wrapping_add(1));
+    let saved = User {
+        epoch,
+        revision,
+        ..user.clone()
+    };
+    vec![
+        Event::UserSaved(saved.into()),
+        Event::RevisionSpent(revision),
+        Event::LoginDisowned(user.id),
+        Event::ChangeRecorded(entry),
+    ]
+}

@@ -1,0 +1,79 @@
+//! What users do for themselves: `my alice/desk add app [kind=sms] [replaces=old]`, `confirm app [wrong=yes]`,
+//! `resync app ahead=20`, `rename app to=…`, `remove app`, `revoke laptop`, `language de`, `disown`, `tokens`.
+//! `times=N` repeats it and shows the last result.
+
+use quorate_core::{
+    Channel, CodeId, Command, DeviceId, NodeId, TokenId, TokenKind,
+    command::{ChangeOwn, NewFactor, Own, Owner},
+    method::{self, Use},
+    otp,
+};
+
+use super::{
+    World, sessions, show,
+    words::{Words, fingerprint, id, sealed},
+};
+
+impl World {
+    pub fn change_own(&mut self, words: &Words) {
+        let (actor, node) = (sessions::actor(&words.plain[0]), NodeId(1));
+        if words.plain[1] == "tokens" {
+            let listed = Owner::of(&self.state, actor, node, self.now_ms).map(|owner| {
+                let tokens = owner
+                    .tokens()
+                    .map(|token| format!("{} {}", token.name, token.standing.label()));
+                Vec::from_iter(tokens).join(", ")
+            });
+            return self.say(listed.as_deref().unwrap_or("signed out"));
+        }
+        let mut said = String::new();
+        for _ in 0..words.number("times", 1) {
+            let (request, change) = (fingerprint(&words.or("request", &self.next_request())), self.own(words));
+            said = show::outcome(&self.apply(&Command::ChangeOwn(ChangeOwn {
+                request,
+                actor,
+                node,
+                change,
+            })));
+        }
+        self.say(said);
+    }
+
+    fn own(&self, words: &Words) -> Own {
+        let name = words.plain.get(2).map_or("", String::as_str);
+        let (token, timestep) = (
+            TokenId(id(name)),
+            otp::timestep(self.now_ms, 30) + words.number("ahead", 0),
+        );
+        match &*words.plain[1] {
+            "add" => Own::Add(NewFactor {
+                token,
+                name: name.into(),
+                kind: match &*words.or("kind", "totp") {
+                    "totp" => TokenKind::DEFAULT,
+                    "push" => TokenKind::Push,
+                    "static" => TokenKind::Static,
+                    "recovery" => TokenKind::Recovery { codes: 10 },
+                    label => TokenKind::Sent {
+                        channel: Channel::of_label(label).unwrap(),
+                    },
+                },
+                secret: sealed(name),
+                hint: "".into(),
+                replaces: words.key("replaces").map(|old| TokenId(id(old))),
+            }),
+            "confirm" if words.key("wrong").is_some() => Own::Confirm(token, None),
+            "confirm" => {
+                let sent = words.key("code").map(|_| Use::Pending(CodeId(words.number("code", 0))));
+                Own::Confirm(token, sent.or(Some(Use::Counter(timestep))))
+            }
+            "resync" => Own::Resync(token, method::in_step(timestep, self.now_ms, 30).unwrap()),
+            "rename" => Own::Rename(token, words.or("to", "").into()),
+            "remove" => Own::Remove(token),
+            "revoke" => Own::RevokeDevice(DeviceId(id(name))),
+            "language" => Own::ChooseLanguage(name.into()),
+            "disown" => Own::DisownLogin(7),
+            other => panic!("no such thing to do for oneself: {other}"),
+        }
+    }
+}
