@@ -74,7 +74,7 @@ fn console(portal: &Portal) -> Result<()> {
     portal.click("Add")?;
     portal.see("Saved.")?;
     portal.open("/access/console")?;
-    portal.click("desk")?;
+    portal.choose("CAPTCHA", "desk")?;
     portal.click("Save")?;
     portal.see("The settings were saved.")?;
     portal.forget_cookies()?;

@@ -69,9 +69,10 @@ fn from_a_login(portal: &mut Portal) -> Result<()> {
 fn invited(portal: &mut Portal) -> Result<()> {
     let (user, address, api) = ("wim.roos", "wim.roos@example.org", portal.api()?);
     portal.newcomer(user)?;
+    api.patch(&format!("/api/v1/users/{user}"), &json!({"groups": ["weavers"]}))?;
     api.patch(
-        &format!("/api/v1/users/{user}"),
-        &json!({"groups": ["weavers"], "role": "helpdesk"}),
+        &format!("/api/v1/users/{user}/access?allow_lockout=1"),
+        &json!({"role": "helpdesk"}),
     )?;
     api.post(
         &format!("/api/v1/users/{user}/tokens"),

@@ -70,6 +70,19 @@ async fn a_login_is_challenged_accepted_and_rejected_without_a_reason() {
 }
 
 #[tokio::test]
+async fn somebody_without_a_token_is_led_to_the_portal() {
+    let (node, shop) = shop().await;
+    node.must("POST", "/api/v1/upgrade/finalize", None).await;
+    let portal = json!({"name": "door", "url": "https://door.test"});
+    node.must("POST", "/api/v1/portals", Some(portal)).await;
+    let bob = json!({"name": "bob", "password": PASSWORD});
+    node.must("POST", "/api/v1/users", Some(bob)).await;
+    let challenge = judge(&node, &shop, json!({"user": "bob", "typed": PASSWORD})).await;
+    let message = challenge.body["message"].as_str().unwrap();
+    assert!(message.contains(" https://door.test/welcome/"), "{message}");
+}
+
+#[tokio::test]
 async fn a_browser_is_remembered_and_its_secret_stands_for_the_code() {
     let (node, shop) = shop().await;
     let login = json!({
