@@ -112,7 +112,7 @@ fn falls_quiet(portal: &mut Portal) -> Result<()> {
     portal.newcomer("quinn")?;
     let phone = portal.phone_of("quinn")?;
     let is_quiet = |questions: usize| {
-        portal.see("not approved on your phone")?;
+        portal.see("User name")?;
         portal.enter_as_newcomer("quinn")?;
         portal.see("Your phone was asked too often")?;
         portal.cluster.converged()?;

@@ -2,13 +2,13 @@
 //! which has checked the phone's signature and the number.
 //!
 //! A question has one answer. A denial ends the login and counts as a wrong code: a stranger knows the password, and
-//! the lock stops further questions to the phone.
+//! the lock stops further questions to the phone. A report also ends the user's sessions, and tells the helpdesk.
 
 use minicbor::{Decode, Encode};
 
 use crate::{
     audit::PhoneEntry,
-    command::record_failure::counted,
+    command::{Actor, own::disowned, record_failure::counted},
     decide::Decided,
     event::Event,
     ids::{CodeId, NodeId, Revision, TokenId},
@@ -71,6 +71,9 @@ impl AnswerQuestion {
             node: self.node,
             answer: self.answer,
         })];
+        if self.answer == PhoneAnswer::Reported {
+            events.extend(disowned(state, Actor::Owner { user: user.id }, self.node, user, None));
+        }
         // Whoever scans a code and thinks better of it has guessed nothing.
         if self.answer != PhoneAnswer::Approved && !question.is_scanned {
             events.push(counted(user, &state.policy_in(question.application), now_ms));
