@@ -72,6 +72,7 @@ fn silent_number(portal: &mut Portal) -> Result<()> {
     portal.click(&choices[1])?;
     let code = portal.inbox.next(mailbox)?.code()?;
     portal.lacks("could not be sent")?;
+    portal.kill_a_node()?;
     answer(portal, "Code", &code)?;
     ensure!(is_signed_in(portal)?);
     Ok(())

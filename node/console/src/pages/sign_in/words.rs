@@ -33,10 +33,13 @@ pub(crate) fn rejected(browser: &Browser, reason: Reason, asked: Option<&Asks>, 
         (_, Some(Asks::Code(code))) if code.sent_to.is_some() => Notice::bad(t("The code was not accepted.")).part(t(
             "Only the newest code works, and only for a few minutes. Sign in again to get another.",
         )),
-        (_, Some(Asks::Code(code))) if code.takes_two_codes => Notice::bad(t("The code was not accepted.")).part(
-            t("It is {time} now. If your phone shows another time, sign in again and open “My codes do not work”.")
-                .with("time", Text::Clock(browser.reader.now_ms)),
-        ),
+        // The time helps only in the zone of its reader.
+        (_, Some(Asks::Code(code))) if code.takes_two_codes && browser.cookie("zone").is_some() => {
+            Notice::bad(t("The code was not accepted.")).part(
+                t("It is {time} now. If your phone shows another time, sign in again and open “My codes do not work”.")
+                    .with("time", Text::Clock(browser.reader.now_ms)),
+            )
+        }
         (_, Some(Asks::Code(_) | Asks::FirstCode { .. })) => Notice::bad(t("The code was not accepted.")).part(t(
             "Each code works once. Use the next one, and check the clock of your phone.",
         )),
