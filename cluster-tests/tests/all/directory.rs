@@ -51,6 +51,44 @@ fn directory_users_log_in_through_every_node_and_after_a_controller_has_died() {
 }
 
 #[test]
+fn the_manager_of_the_directory_approves_while_a_device_without_challenges_waits() {
+    with_cluster(3, |cluster| {
+        let (authority, slapd, _) = controllers()?;
+        slapd.add(&quorate_directories::person(
+            "alice",
+            &format!("manager: UID=P1, ou=people,{SUFFIX}\n"),
+        ))?;
+        let api = cluster.api()?;
+        create(&api, "office", "example.org", &authority, &[&slapd])?;
+        cluster.converged()?;
+        cluster.nodes[0].quorate(&["directory", "sync", "office"])?;
+        let phone = crate::phones::Phone::given_to(cluster, "p1@example.org", 1)?;
+        api.post(
+            "/api/v1/applications",
+            &json!({"name": "vault", "factors": [["password"]], "approval": {"manager": true}}),
+        )?;
+        crate::phones::without_challenges(&api)?;
+        api.patch("/api/v1/clients/gateway", &json!({"application": "vault"}))?;
+        cluster.converged()?;
+        let server = cluster.nodes[0].radius;
+        for (word, code) in [("approve", 2), ("deny", 3)] {
+            let waiting = std::thread::spawn(move || radclient::ask(server, "alice@example.org", PASSWORD, None));
+            let asked = phone.ask(cluster, 1, &["wait"])?;
+            ensure!(
+                asked["user"] == "alice@example.org" && asked["is_approval"] == true,
+                "{asked}"
+            );
+            ensure!(!waiting.is_finished(), "the reply was not delayed");
+            phone.ask(cluster, 2, &[word])?;
+            let reply = waiting.join().expect("radclient's thread")?.context("no answer")?;
+            ensure!(reply.code == code, "{word}: {reply:?}");
+            cluster.converged()?;
+        }
+        Ok(())
+    });
+}
+
+#[test]
 fn a_directory_that_hangs_delays_only_its_own_users() {
     with_cluster(1, |cluster| {
         let (authority, hung, well) = controllers()?;

@@ -67,6 +67,15 @@ fn the_chapter_on_the_authenticator_works_as_it_is_written() {
 }
 
 #[test]
+fn the_chapter_on_approvals_works_as_it_is_written() {
+    with_cluster(1, |cluster| {
+        cluster.api()?.post("/api/v1/users", &json!({"name": "alice"}))?;
+        cluster.api()?.post("/api/v1/users", &json!({"name": "bob"}))?;
+        perform(cluster, "approvals", &Stage::default())
+    });
+}
+
+#[test]
 fn the_chapter_on_certificates_works_as_it_is_written() {
     with_cluster(1, |cluster| perform(cluster, "certificates", &Stage::default()));
 }

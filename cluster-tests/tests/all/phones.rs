@@ -30,6 +30,11 @@ impl Phone {
     pub fn of(cluster: &Cluster, user: &str, node: usize) -> Result<Self> {
         let api = cluster.api()?;
         api.post("/api/v1/users", &json!({"name": user, "password": PASSWORD}))?;
+        Self::given_to(cluster, user, node)
+    }
+
+    /// The same for a user who exists.
+    pub fn given_to(cluster: &Cluster, user: &str, node: usize) -> Result<Self> {
         let made = cluster.nodes[0].json(&["token", "create", user, "--kind", "push", "--json"])?;
         let phone = Self {
             key_file: cluster.folder().join(format!("{user}.phone")),
@@ -55,7 +60,7 @@ impl Phone {
 }
 
 /// Configures the gateway at 127.0.0.1 as a client that does not support challenges, and waits for a minute.
-fn without_challenges(api: &Api) -> Result<()> {
+pub fn without_challenges(api: &Api) -> Result<()> {
     let settings = json!({
         "modes": {"one_step": true, "two_step": false, "passcode_only": false},
         "retry_timeout_ms": 60_000,

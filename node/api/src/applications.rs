@@ -17,6 +17,9 @@ pub struct Application {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub passthru_until_ms: Option<u64>,
     pub enrolment: Enrolment,
+    /// Absent if its logins need no approval.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub approval: Option<Approval>,
     /// Settings that replace those of the policy for this application's logins.
     #[serde(default, skip_serializing_if = "OwnRules::is_empty")]
     pub own: OwnRules,
@@ -25,6 +28,24 @@ pub struct Application {
     pub replies: ReplyTexts,
     pub enabled: bool,
     pub revision: u64,
+}
+
+/// Who approves a login after its factors are proven. In a change, absent fields keep their value.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct Approval {
+    /// Whether the user's manager is asked.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub manager: Option<bool>,
+    /// The group whose members are asked; empty for none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub group: Option<String>,
+    /// How many different people have to approve: 1, the default, or 2.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub needed: Option<u8>,
+    /// How long they have, in milliseconds: 10 seconds to an hour. Default: 10 minutes.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub within_ms: Option<u64>,
 }
 
 /// An application's own settings. Absent fields: the policy applies.
@@ -120,6 +141,8 @@ pub enum Way {
     Sms,
     /// A code sent by email.
     Email,
+    /// A link sent by email, after the password. Not part of `code`.
+    Link,
     /// A code read out in a phone call.
     Voice,
     /// Approval on the user's phone.
@@ -151,6 +174,9 @@ pub struct ApplicationSettings {
     /// Default: `off`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub enrolment: Option<Enrolment>,
+    /// With neither a manager nor a group, logins need no approval, which is the default.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub approval: Option<Approval>,
     /// Removes all of the application's own settings, so that the policy applies again. Settings in `own` are applied
     /// afterwards.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]

@@ -65,7 +65,7 @@ pub mod users;
 pub mod vitals;
 
 pub use api_tokens::{ApiToken, CreateApiToken, CreatedApiToken};
-pub use applications::{Application, ApplicationSettings, Enrolment, Factor, OwnRules, ReplyTexts, Way};
+pub use applications::{Application, ApplicationSettings, Approval, Enrolment, Factor, OwnRules, ReplyTexts, Way};
 pub use audit::{
     AuditHeads, AuditPage, AuditQuery, AuditRecord, AuditSegment, AuditStatus, AuditVerification, HeadSignature,
     IndexProgress, LoginResult, Retention, SetRetention, SignedHead, VerifyQuery,

@@ -53,6 +53,9 @@ pub struct Explanation {
     pub factors: Vec<PlannedFactor>,
     /// Whether the user would enrol a first token during this login, and then enter a code from it.
     pub enrols: bool,
+    /// Who would have to approve the login after its factors.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub approval: Option<crate::Approval>,
     /// Reasons why the login would be rejected in any case: `refused_by_rule`, `user_disabled`, `no_token`, …
     pub refusals: Vec<String>,
     /// What the accept would carry; with `refusals`, what the reject would say.

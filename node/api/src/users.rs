@@ -62,6 +62,9 @@ pub struct User {
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub language: String,
     pub revision: u64,
+    /// The name of the manager who was set in Quorate, in place of the directory's.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub manager: Option<String>,
 }
 
 /// Which users to return.
@@ -133,6 +136,10 @@ pub struct ChangeUser {
     /// removes it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub mail: Option<String>,
+    /// The ID or name of the manager, who approves logins where an application says so. An empty value removes it;
+    /// the directory's then applies.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub manager: Option<String>,
 }
 
 /// A new password. `null` or absent removes the local password. The password of a directory user is set in the

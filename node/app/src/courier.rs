@@ -5,6 +5,8 @@
 //! given to the gateways again only if all have certainly refused them, and one only for now. If a node fails on the
 //! way, a user who gets no message asks again.
 
+pub(crate) mod links;
+
 use std::sync::Arc;
 use std::time::Duration;
 

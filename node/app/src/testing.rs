@@ -307,6 +307,8 @@ fn name_of(command: &Command) -> &'static str {
         Command::KeepKey(_) => "keep_key",
         Command::RehashPassword(_) => "rehash_password",
         Command::AnswerQuestion(_) => "answer_question",
+        Command::AdvanceApproval(_) => "advance_approval",
+        Command::ConcludeApproval(_) => "conclude_approval",
         Command::EnrolPhone(_) => "enrol_phone",
         Command::SetWakeUp(_) => "set_wake_up",
         Command::ChangeOwn(_) => "change_own",

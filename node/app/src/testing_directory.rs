@@ -39,6 +39,7 @@ impl TestDirectories {
             mail: String::new(),
             mobile: String::new(),
             language: String::new(),
+            position: None,
             groups: vec!["vpn".to_owned(), "staff".to_owned()],
             addresses: Vec::new(),
             active: true,

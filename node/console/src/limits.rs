@@ -113,3 +113,9 @@ pub(crate) const FEW_RECOVERY_CODES: u32 = 3;
 
 /// How long a browser keeps the choice of a language, in seconds: a year.
 pub(crate) const LANGUAGE_S: u32 = 365 * 86_400;
+
+/// Bytes of the cookie with a sign-in that waits for a mail link: browsers keep 4,096, with its name.
+pub(crate) const KEPT_SIGN_IN_BYTES: usize = 4_000;
+
+/// How long that cookie is kept, in seconds: longer than any link works, so that a late one still leads back.
+pub(crate) const KEPT_SIGN_IN_S: u32 = 3_600;

@@ -116,6 +116,8 @@ fn dispatch(state: &State, stamp: Stamp, now_ms: u64, command: &Command) -> Resu
         Command::SpendTicket(spend) => spend.decide(state, now_ms),
         Command::RehashPassword(rehash) => rehash.decide(state),
         Command::KeepKey(keep) => keep.decide(state),
+        Command::AdvanceApproval(advance) => advance.decide(state, now_ms),
+        Command::ConcludeApproval(conclude) => conclude.decide(state, now_ms),
         Command::AnswerQuestion(answer) => answer.decide(state, now_ms),
         Command::EnrolPhone(enrol) => enrol.decide(state, now_ms),
         Command::SetWakeUp(set) => set.decide(state),

@@ -9,7 +9,8 @@ use std::sync::Arc;
 use crate::{GeoProfile, GeoProfileId, Portal, PortalId, SyslogProfile, SyslogProfileId};
 use crate::{
     audit::{
-        ChangeEntry, Checkpoint, Entry, HeadSignature, LoginEntry, PhoneEntry, RejectsEntry, ReportEntry, SendEntry,
+        ApprovalEntry, ChangeEntry, Checkpoint, Entry, HeadSignature, LoginEntry, PhoneEntry, RejectsEntry,
+        ReportEntry, SendEntry,
     },
     command::{Actor, AuthorityAct, Judged, Leap, Maintain, Resealed},
     ids::{
@@ -25,7 +26,7 @@ use crate::{
         Directory, Dispatch, Gateway, JoinToken, MessageText, Node, Pending, Policy, RememberedPassword, ReplyRule,
         Retention, Rule, SentCode, SessionOffer, SessionRecord, Standing, Token, Used, User,
     },
-    records::{KeyAct, KeysInUse},
+    records::{KeyAct, KeysInUse, WaitingLogin},
     state::{Delay, SendCount, SourceDigest, State},
 };
 
@@ -412,6 +413,12 @@ pub enum Event {
     PhoneAnswered(PhoneEntry),
     /// A phone has another subscription to Web Push, or none, in this secret.
     WakeUpSet(TokenId, Sealed),
+    /// This user's login has proven its factors, and waits for approval.
+    LoginHeldBack(Judged, UserId),
+    /// A login has begun to wait, or its approval has advanced.
+    WaitingLoginSaved(Box<WaitingLogin>),
+    /// A step of an approval was added to the audit.
+    ApprovalRecorded(ApprovalEntry),
     /// The feature level was raised.
     LevelRaised {
         /// Who did it; none if a leader did so by itself.
@@ -679,6 +686,9 @@ pub fn evolve(state: &mut State, event: &Event) {
             state.append_audit(Entry::MessageReported(entry.clone()));
         }
         Event::WakeUpSet(phone, secret) => state.with_token(*phone, |phone| phone.secret = secret.clone()),
+        Event::LoginHeldBack(judged, user) => state.hold_back(judged, *user),
+        Event::WaitingLoginSaved(waiting) => state.memory_mut().put_waiting((**waiting).clone()),
+        Event::ApprovalRecorded(entry) => state.append_audit(Entry::Approval(entry.clone())),
         Event::PhoneAnswered(entry) => {
             state.answer_question(entry.token, entry.answer);
             state.note_strain(entry.user, entry.token);
@@ -791,5 +801,6 @@ fn login_entry(judged: &Judged, tokens: &[TokenId], verdict: Verdict, grounds: G
         device: grounds.device,
         clock_s: grounds.clock_s,
         after_restore: grounds.after_restore,
+        approvers: grounds.approvers[0].map(|_| grounds.approvers.into_iter().flatten().collect()),
     }
 }

@@ -57,6 +57,7 @@ mod state;
 mod violation;
 
 pub use self::ids::{GeoProfileId, PortalId, SyslogProfileId};
+pub use self::records::{Approval, ApprovalStage, Approver, Position, WaitingLogin};
 pub use self::records::{Area, GeoProfile, GeoProfileSettings, MalformedArea, Place, Portal, PortalSettings};
 pub use self::records::{Authorities, AuthorityStage, Awaited, FormerAuthority, NextAuthority};
 pub use self::records::{SyslogProfile, SyslogProfileSettings, SyslogTransport};

@@ -273,6 +273,24 @@ pub const STRAIN_OF_DENIAL: u32 = 2;
 /// How long strain lasts, in ms: long enough to change the password, short enough to wait for.
 pub const QUIET_MS: u64 = 900_000;
 
+/// How long approvers may be given, in ms. After an hour, nobody sits in front of the login any more.
+pub const APPROVAL_MS: std::ops::RangeInclusive<u64> = 10_000..=3_600_000;
+
+/// How long they have by default, in ms: enough for a mail to arrive and be read.
+pub const APPROVAL_MS_DEFAULT: u64 = 600_000;
+
+/// How long after its time limit an approved login can still be completed, in ms: an approval in the last second counts.
+pub const APPROVAL_GRACE_MS: u64 = 60_000;
+
+/// Approvals that one login can need: four eyes.
+pub const APPROVALS_NEEDED: usize = 2;
+
+/// People who are asked about one login, so that a wrongly chosen group does not get thousands of mails.
+pub const APPROVERS: usize = 25;
+
+/// Logins that wait for approval or have just had it, up to 3 kB each.
+pub const WAITING_LOGINS: usize = 20_000;
+
 /// Characters of the user's location, as the client reports it, that a phone shows: enough for an IPv6 address, or for
 /// a hardware address and a network name.
 pub const STATION_CHARS: usize = 64;

@@ -229,6 +229,21 @@ pub enum Reason {
     /// The application does not accept passkeys.
     #[n(122)]
     PasskeyNotAccepted,
+    /// Denied on the page of the mail link, or a wrong number was entered there.
+    #[n(162)]
+    LinkDenied,
+    /// The mail link was not opened in time, or a newer one was sent.
+    #[n(163)]
+    LinkUnopened,
+    /// An approver denied the login.
+    #[n(164)]
+    ApprovalDenied,
+    /// The login was not approved in time, or a newer one took its place.
+    #[n(165)]
+    ApprovalExpired,
+    /// Too few people can be asked to approve the login.
+    #[n(166)]
+    NoApprover,
     /// The user has no role that may use the console.
     #[n(114)]
     NoConsoleRole,
@@ -236,7 +251,7 @@ pub enum Reason {
 
 impl Reason {
     /// Every reason, for metrics that list all their labels from the start.
-    pub const ALL: [Reason; 49] = [
+    pub const ALL: [Reason; 54] = [
         Reason::UnknownUser,
         Reason::WrongPassword,
         Reason::WrongCode,
@@ -285,6 +300,11 @@ impl Reason {
         Reason::PasskeyInvalid,
         Reason::PasskeyCopied,
         Reason::PasskeyNotAccepted,
+        Reason::LinkDenied,
+        Reason::LinkUnopened,
+        Reason::ApprovalDenied,
+        Reason::ApprovalExpired,
+        Reason::NoApprover,
         Reason::NoConsoleRole,
     ];
 
@@ -294,11 +314,15 @@ impl Reason {
     }
 
     /// The text that a rejected user sees. It does not reveal whether the password is wrong or the user unknown. Only
-    /// those whose phone was asked learn more, and they know that.
+    /// those whose login has come as far as a phone, a link or its approval learn more.
     pub fn reply_text(self) -> &'static str {
         match self {
             Reason::PhoneSilent => "The login was not approved on your phone in time. Please log in again.",
             Reason::PhoneQuiet => "Your phone was asked too often. Use a code, or try again in 15 minutes.",
+            Reason::LinkUnopened => "The link in the mail was not opened in time. Please log in again.",
+            Reason::ApprovalDenied => "An approver has denied the login.",
+            Reason::ApprovalExpired => "The login was not approved in time. Please log in again.",
+            Reason::NoApprover => "The login needs approval, but nobody can be asked. Please contact your helpdesk.",
             _ => "Login failed.",
         }
     }
@@ -362,6 +386,11 @@ impl Reason {
             Reason::PasskeyInvalid => "passkey_invalid",
             Reason::PasskeyCopied => "passkey_copied",
             Reason::PasskeyNotAccepted => "passkey_not_accepted",
+            Reason::LinkDenied => "link_denied",
+            Reason::LinkUnopened => "link_unopened",
+            Reason::ApprovalDenied => "approval_denied",
+            Reason::ApprovalExpired => "approval_expired",
+            Reason::NoApprover => "no_approver",
             Reason::ChapUsed => "chap_used",
             Reason::MsChapUsed => "ms_chap_used",
             Reason::EapUsed => "eap_used",
@@ -417,6 +446,11 @@ impl fmt::Display for Reason {
             Reason::PasskeyInvalid => "the passkey is unknown, or its answer is not valid",
             Reason::PasskeyCopied => "the passkey's signature counter did not rise: it may have been copied",
             Reason::PasskeyNotAccepted => "the application does not accept passkeys",
+            Reason::LinkDenied => "denied on the page of the mail link, or a wrong number was entered there",
+            Reason::LinkUnopened => "the mail link was not opened in time, or a newer one was sent",
+            Reason::ApprovalDenied => "an approver denied the login",
+            Reason::ApprovalExpired => "the login was not approved in time, or a newer one took its place",
+            Reason::NoApprover => "too few people can be asked to approve the login",
             Reason::PhoneSilent => "the user's phone did not answer in time, or was asked about another login",
             Reason::ChapUsed => "the device used CHAP",
             Reason::MsChapUsed => "the device used MS-CHAP",

@@ -7,8 +7,8 @@
 use std::fmt::Write;
 
 use crate::{
-    ids::{CodeId, TokenId},
-    records::Token,
+    ids::{CodeId, TokenId, UserId},
+    records::{PhoneQuestion, Token, WaitingLogin},
     state::State,
 };
 
@@ -32,13 +32,26 @@ pub struct Shown {
     pub asked_ms: u64,
     /// Whether the login shows a number that has to be entered on the phone.
     pub is_numbered: bool,
+    /// Whether the login is another person's, and the phone's owner is asked to approve it.
+    pub is_approval: bool,
 }
 
 impl Shown {
     /// The question that the phone was asked last, answered or not.
     pub fn of(state: &State, phone: &Token) -> Option<Shown> {
         let sent = state.sent_code(phone.id)?;
-        let asked = sent.question.as_ref()?;
+        Shown::new(state, sent.id, phone.user, sent.question.as_ref()?)
+    }
+
+    /// A login that waits for approval.
+    pub fn of_waiting(state: &State, waiting: &WaitingLogin) -> Option<Shown> {
+        Some(Shown {
+            is_approval: true,
+            ..Shown::new(state, waiting.id, waiting.user, &waiting.question)?
+        })
+    }
+
+    fn new(state: &State, question: CodeId, user: UserId, asked: &PhoneQuestion) -> Option<Shown> {
         let (client, application) = match asked.is_about_call() {
             true => ("helpdesk", "caller identification"),
             false => (
@@ -47,13 +60,14 @@ impl Shown {
             ),
         };
         Some(Shown {
-            question: sent.id,
-            user: state.user(phone.user)?.name.to_string(),
+            question,
+            user: state.user(user)?.name.to_string(),
             client: client.to_owned(),
             application: application.to_owned(),
             station: asked.station.to_string(),
             asked_ms: asked.asked_ms,
             is_numbered: asked.is_numbered,
+            is_approval: false,
         })
     }
 
@@ -69,7 +83,11 @@ impl Shown {
             &self.application,
             &self.station,
             &self.asked_ms.to_string(),
-            if self.is_numbered { "numbered" } else { "plain" },
+            match (self.is_approval, self.is_numbered) {
+                (true, _) => "approval",
+                (false, true) => "numbered",
+                (false, false) => "plain",
+            },
             if is_approved { "approve" } else { "deny" },
             number,
         ])
@@ -123,6 +141,7 @@ mod tests {
             station: String::new(),
             asked_ms: 5,
             is_numbered: false,
+            is_approval: false,
         };
         let one = shown("vpn", "door\n3:vpn").answered(TokenId(2), true, "");
         let other = shown("vpn\n4:door", "vpn").answered(TokenId(2), true, "");

@@ -44,6 +44,8 @@ pub enum Field {
     CaptchaSecret = 74,
     /// The puzzle of a proof of work; the record is its CAPTCHA profile.
     CaptchaPuzzle = 75,
+    /// A link in a mail that answers a login.
+    Link = 100,
     /// A sign-in to the console that waits for an answer.
     SignIn = 45,
     /// The verifier of a password that the user's directory accepted, for outages of the directory.
@@ -67,6 +69,7 @@ impl Field {
             | Field::ApplicationPass
             | Field::SignOutTicket
             | Field::QrOffer
+            | Field::Link
             | Field::BulkJob
             | Field::CaptchaPuzzle
             | Field::SignIn => true,

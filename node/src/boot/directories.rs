@@ -265,8 +265,14 @@ fn person(addresses: &Addresses, found: quorate_directory::Person) -> Person {
         | AccountState::MustChangePassword => true,
         AccountState::Disabled | AccountState::Expired => false,
     };
+    // Servers return a name in one form, but in the case in which it was entered.
+    let folded = str::to_lowercase;
     Person {
         addresses: addresses.of(&found),
+        position: Some(quorate_core::Position::new(
+            &folded(&found.dn),
+            found.manager.as_deref().map(folded).as_deref(),
+        )),
         name: found.name,
         unique_id: found.unique_id.unwrap_or_default(),
         display_name: found.display_name.unwrap_or_default(),

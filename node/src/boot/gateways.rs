@@ -165,6 +165,8 @@ impl Gateways {
         };
         let texts = match message.occasion {
             Occasion::Login => texts::under(&self.texts, wording, channel),
+            Occasion::Link => texts::of_mails(super::link_mails::OWN, &wording.default_language),
+            Occasion::Approval => texts::of_mails(super::link_mails::APPROVAL, &wording.default_language),
             Occasion::Requested => texts::under(&self.requested_texts, wording, channel),
             Occasion::Invitation { is_link, is_reminder } => {
                 texts::invitations(&wording.default_language, is_link, is_reminder)

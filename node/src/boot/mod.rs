@@ -21,6 +21,7 @@ mod join;
 mod key_store;
 mod keys;
 mod life;
+mod link_mails;
 mod member_metrics;
 mod membership;
 mod metrics;

@@ -138,6 +138,14 @@ pub fn invitations(default_language: &str, is_link: bool, is_reminder: bool) -> 
     texts
 }
 
+/// Built-in mails, given as language, subject and text.
+pub fn of_mails(mails: [(&str, &str, &str); 6], default_language: &str) -> Texts {
+    let mails = mails.map(|(language, subject, text)| template(language, Channel::Email, subject, text));
+    let mut texts = with_built_in(Texts::new("en"), mails);
+    texts.prefer(default_language);
+    texts
+}
+
 fn with_built_in(mut texts: Texts, templates: impl IntoIterator<Item = MessageTemplate>) -> Texts {
     for template in templates {
         let put = texts.put(&template);

@@ -103,6 +103,7 @@ fn told<T>(call: &OpenCall<T>, heard: Option<Shown>) -> HeardPhone {
         from: shown.station,
         asked_ms: shown.asked_ms,
         is_numbered: shown.is_numbered,
+        is_approval: shown.is_approval,
     });
     HeardPhone {
         question,
@@ -131,6 +132,7 @@ pub(crate) async fn answer(call: OpenCall<AnswerPhone>) -> Answer<AnsweredPhone>
             station: question.from,
             asked_ms: question.asked_ms,
             is_numbered: question.is_numbered,
+            is_approval: question.is_approval,
         },
         is_approved: answer == PhoneWord::Approve,
         number: Zeroizing::new(match answer {

@@ -1,5 +1,6 @@
 //! The portals, as people meet them: at a public address, on a small screen, while nodes die.
 
+mod approvals;
 mod authenticator;
 mod captcha;
 mod enrol;
@@ -32,6 +33,7 @@ fn portals() {
         qr_login::SCENARIOS,
         enrol::SCENARIOS,
         my_account::SCENARIOS,
+        approvals::SCENARIOS,
     ];
     crate::harness::play(subjects);
 }

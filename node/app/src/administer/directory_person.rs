@@ -167,7 +167,14 @@ impl Administrator {
     async fn sync_one(&self, directory: &Directory, user: &User, deadline: Instant) -> Result<(), AdminError> {
         let person = self.person(directory, user, deadline).await?;
         let name = UserName::new(&directory.domain, &user.name.name);
-        let sync = sync_person(&self.keys, &*self.entropy, &name, directory, person);
+        let sync = sync_person(
+            &self.replica.state(),
+            &self.keys,
+            &*self.entropy,
+            &name,
+            directory,
+            person,
+        );
         let refused = self
             .propose_changes(
                 Actor::Directory { id: directory.id },

@@ -134,7 +134,14 @@ impl<'a> Synchronisation<'a> {
             return Err("another person in the directory has the same name".to_owned());
         }
         let (who, has_groups) = (person.name.clone(), !person.groups.is_empty());
-        let mut sync = sync_person(&self.admin.keys, &*self.admin.entropy, &name, self.directory, person);
+        let mut sync = sync_person(
+            state,
+            &self.admin.keys,
+            &*self.admin.entropy,
+            &name,
+            self.directory,
+            person,
+        );
         let known = state
             .person(self.directory.id, &sync.origin.unique_id)
             .or_else(|| state.user_by_name(&name));

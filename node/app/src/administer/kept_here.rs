@@ -1,6 +1,6 @@
 //! Attributes of a user that administrators set here, in addition to those from a directory.
 
-use quorate_core::{Local, User, limits as core_limits};
+use quorate_core::{Local, User, UserId, limits as core_limits};
 
 use crate::fields::FieldErrors;
 
@@ -10,6 +10,7 @@ pub(super) struct LocalAttributes {
     pub(super) groups: Option<Vec<String>>,
     pub(super) enrol_by_ms: Option<Option<u64>>,
     pub(super) language: Option<String>,
+    pub(super) manager: Option<Option<UserId>>,
 }
 
 impl LocalAttributes {
@@ -40,6 +41,7 @@ impl LocalAttributes {
         Some(Local {
             groups,
             enrol_by_ms: self.enrol_by_ms.unwrap_or(kept.enrol_by_ms),
+            manager: self.manager.unwrap_or(kept.manager),
             language,
         })
     }

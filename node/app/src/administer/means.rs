@@ -67,6 +67,9 @@ pub(super) fn factors(plan: &Plan, means: &Means<'_>) -> Vec<(Factor, Option<Wai
     let is_provable = |place: usize| match asked[place] {
         // What leads to the first token is proven instead of its code.
         Factor::Code(_) if plan.enrols => means.prove_all(&plan.factors),
+        factor if plan.mails_links && factor.takes(quorate_core::CodeKind::Link) => {
+            have_own_tokens(&plan.factors, &means.tokens, means.may_scan)
+        }
         _ => means.prove_last(&asked[..=place]),
     };
     let mut left_out = |factor: Factor| {
@@ -99,6 +102,10 @@ pub(super) fn refusals(state: &State, plan: &Plan, question: &Question<'_>, mean
         plan.refused.map(|refused| refused.reason()),
         when(lacks(Factor::Password), Reason::WrongPassword),
         when(lacks(Factor::ANY_CODE), missing_code(state, plan, question)),
+        when(
+            user.is_some_and(|user| plan.lacks_approvers(state, user, question.now_ms)),
+            Reason::NoApprover,
+        ),
     ]
     .into_iter()
     .flatten()

@@ -51,6 +51,8 @@ pub struct UserChange {
     pub enrol_by_ms: Option<Option<u64>>,
     /// The language for messages, if no directory sets one; empty for none.
     pub language: Option<String>,
+    /// The ID or name of the user's manager, in place of the directory's; empty for none.
+    pub manager: Option<String>,
     /// Contact details to write to the user's directory.
     pub contact: Contact,
 }
@@ -137,9 +139,24 @@ impl Administrator {
             );
         }
         let is_renamed = change.name.is_some() || *display_name != *former.display_name;
+        let manager = change.manager.map(|typed| {
+            let found = self
+                .find_user(&typed)
+                .ok()
+                .map(|manager| manager.id)
+                .filter(|id| *id != user);
+            errors.require(
+                found.is_some() || typed.is_empty(),
+                "manager",
+                "is not another user",
+                "enter the user name of the manager",
+            );
+            found
+        });
         let local = LocalAttributes {
             groups: change.groups,
             enrol_by_ms: change.enrol_by_ms,
+            manager,
             language: change.language,
         };
         let local = local.of(&mut errors, &former);

@@ -143,6 +143,7 @@ const fn login_of(entry: &Entry) -> Option<&LoginEntry> {
         | Entry::AuditPruned { .. }
         | Entry::CodeQueued(_)
         | Entry::PhoneAnswered(_)
+        | Entry::Approval(_)
         | Entry::MessageReported(_)
         | Entry::Maintained(_)
         | Entry::Key { .. }
@@ -169,6 +170,7 @@ const fn change_of(entry: &Entry) -> Option<&ChangeEntry> {
         | Entry::AuditPruned { .. }
         | Entry::CodeQueued(_)
         | Entry::PhoneAnswered(_)
+        | Entry::Approval(_)
         | Entry::MessageReported(_)
         | Entry::Maintained(_)
         | Entry::Key { .. }
@@ -209,6 +211,7 @@ pub(super) const fn node_of(entry: &Entry) -> NodeId {
         Entry::CodeQueued(send) => send.node,
         Entry::MessageReported(report) => report.node,
         Entry::PhoneAnswered(phone) => phone.node,
+        Entry::Approval(approval) => approval.node,
         Entry::Restored(restored) => restored.node,
         Entry::NodeAdmitted { by, .. }
         | Entry::SuccessorAdmitted { by, .. }
@@ -269,6 +272,7 @@ pub(super) fn client_of(entry: &Entry) -> Option<ClientId> {
         | Entry::Restored(_) => None,
         Entry::CodeQueued(send) => send.client,
         Entry::PhoneAnswered(phone) => Some(phone.client),
+        Entry::Approval(approval) => Some(approval.client),
     }
 }
 
@@ -278,6 +282,7 @@ pub(super) fn user_of(entry: &Entry) -> Option<UserId> {
         Entry::CodeQueued(send) => Some(send.user),
         Entry::MessageReported(report) => Some(report.user),
         Entry::PhoneAnswered(phone) => Some(phone.user),
+        Entry::Approval(approval) => Some(approval.user),
         other => change_of(other).and_then(user_changed),
     }
 }

@@ -12,7 +12,8 @@ use quorate_core::change::{SyncPerson, SyncedAddress};
 use quorate_core::command::Administer;
 use quorate_core::login::{CheckPassword, DirectorySays};
 use quorate_core::{
-    Actor, Change, Channel, Command, Directory, Failure, Fingerprint, Origin, Outcome, State, TokenId, UserId, UserName,
+    Actor, Change, Channel, Command, Directory, Failure, Fingerprint, Level, Origin, Outcome, State, TokenId, UserId,
+    UserName,
 };
 use quorate_seal::{Aad, Field, KeyRing};
 use zeroize::Zeroizing;
@@ -96,7 +97,7 @@ impl Authenticator {
             );
             return wrong(check);
         }
-        let sync = sync_person(&self.keys, &*self.entropy, &name, directory, person);
+        let sync = sync_person(state, &self.keys, &*self.entropy, &name, directory, person);
         let user = check.user().and_then(|user| state.user(user));
         if user.is_some_and(|user| sync.changes_nothing(state, user)) {
             self.remember(state, login, directory, &check).await;
@@ -155,6 +156,7 @@ impl Login {
 /// The directory's data about a person, as a change. Texts that are not valid for a user are left out. Groups are
 /// sorted, and truncated if there are too many.
 pub(crate) fn sync_person(
+    state: &State,
     keys: &KeyRing,
     entropy: &dyn Entropy,
     name: &UserName,
@@ -190,6 +192,7 @@ pub(crate) fn sync_person(
             language: label(person.language),
             groups: groups.into(),
             active: person.active,
+            position: person.position.filter(|_| state.level() >= Level::SECOND),
         },
         addresses: addresses.collect(),
     }

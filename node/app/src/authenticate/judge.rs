@@ -59,6 +59,7 @@ impl Authenticator {
                 Step::SendCode(send) => self.send_code(&state, login, send).await,
                 Step::ShowNumber(show) => self.show_number(show),
                 Step::HearPhone(hear) => self.hear_phone(login, hear).await,
+                Step::HearApprovers(hear) => self.hear_approvers(login, hear).await,
                 Step::SealState(seal) => self.seal_state(&state, login, seal).await,
                 Step::MakeKey(make) => ControlFlow::Continue(make.answer(&Zeroizing::new(random(&*self.entropy)))),
                 Step::EnrolToken(enrol) => self.enrol_token(enrol),
@@ -190,12 +191,16 @@ impl Authenticator {
     /// that a limit is reached, nothing is proposed: refused requests must not flood the log.
     async fn send_code(&self, state: &State, login: &Login, send: SendCode) -> Performed {
         // A phone is only asked by a node that will be able to judge the login.
-        if send.token().kind == TokenKind::Push && !self.replica.clock().in_time {
+        if send.is_question() && !self.replica.clock().in_time {
             return ControlFlow::Break(Judgement::silent(Silence::Clock));
         }
+        let draft_for = |channel| match send.link_portal(state) {
+            Some(portal) => self.courier.draft_link(send.token(), portal),
+            None => self.courier.draft(send.token(), channel),
+        };
         let draft = match send.token().kind.channel() {
             None => None,
-            Some(channel) => match self.courier.draft(send.token(), channel) {
+            Some(channel) => match draft_for(channel) {
                 Ok(draft) => Some(draft),
                 Err(_) => {
                     tracing::error!(
@@ -225,13 +230,12 @@ impl Authenticator {
         if send.token().kind == TokenKind::Push && outcome == own {
             self.courier.wake(send.token());
         }
-        match draft {
-            Some(draft) => self.courier.send_if_confirmed(draft, &command, &outcome),
-            // The next step looks for the question in this node's state.
-            None if self.replica.wait_applied(index, login.deadline).await.is_err() => {
-                return ControlFlow::Break(Judgement::silent(Silence::Late));
-            }
-            None => (),
+        if let Some(draft) = draft {
+            self.courier.send_if_confirmed(draft, &command, &outcome);
+        }
+        // The next step looks for the question in this node's state.
+        if send.is_question() && self.replica.wait_applied(index, login.deadline).await.is_err() {
+            return ControlFlow::Break(Judgement::silent(Silence::Late));
         }
         match outcome {
             Outcome::Queued { .. } | Outcome::Verdict { .. } | Outcome::Refused(Refusal::SendLimit) => {
@@ -329,16 +333,16 @@ impl Authenticator {
                 }
                 ControlFlow::Break(judgement)
             }
-            Outcome::Refused(Refusal::Stale) => match self.replica.wait_applied(index, login.deadline).await {
-                Ok(()) => ControlFlow::Continue(propose.answer(&outcome)),
-                Err(_) => ControlFlow::Break(Judgement::silent(Silence::Late)),
-            },
+            Outcome::Refused(Refusal::Stale) | Outcome::Queued { .. } => {
+                match self.replica.wait_applied(index, login.deadline).await {
+                    Ok(()) => ControlFlow::Continue(propose.answer(&outcome)),
+                    Err(_) => ControlFlow::Break(Judgement::silent(Silence::Late)),
+                }
+            }
             Outcome::Refused(refusal) | Outcome::ChangeRefused { refusal, .. } => {
                 ControlFlow::Break(Judgement::silent(refused(refusal)))
             }
-            Outcome::Done { .. } | Outcome::Node(_) | Outcome::Queued { .. } => {
-                ControlFlow::Break(settle(propose, &outcome))
-            }
+            Outcome::Done { .. } | Outcome::Node(_) => ControlFlow::Break(settle(propose, &outcome)),
         }
     }
 }
@@ -363,6 +367,7 @@ fn settle(propose: Propose, outcome: &Outcome) -> Judgement {
         | Step::SendCode(_)
         | Step::ShowNumber(_)
         | Step::HearPhone(_)
+        | Step::HearApprovers(_)
         | Step::SealState(_)
         | Step::JudgeNewPassword(_)
         | Step::RenewPassword(_)
@@ -405,6 +410,7 @@ const fn method_of(command: &Command) -> Option<Method> {
     match command {
         Command::ConsumeCode(consume) => Some(consume.judged.facts.method),
         Command::AcceptSingleFactor(accept) => Some(accept.judged.facts.method),
+        Command::ConcludeApproval(conclude) => Some(conclude.judged.facts.method),
         Command::RecordFailure(record) => Some(record.judged.facts.method),
         Command::Genesis(_)
         | Command::SummarizeRejects(_)
@@ -436,6 +442,7 @@ const fn method_of(command: &Command) -> Option<Method> {
         | Command::RehashPassword(_)
         | Command::KeepKey(_)
         | Command::AnswerQuestion(_)
+        | Command::AdvanceApproval(_)
         | Command::EnrolPhone(_)
         | Command::SetWakeUp(_)
         | Command::ChangeOwn(_)

@@ -18,6 +18,7 @@
 //! Caveat: rejects beyond a budget, and those caused by a full hash queue, are not committed one by one; see
 //! [`budget`].
 
+mod approval;
 mod budget;
 mod decision;
 #[cfg(test)]

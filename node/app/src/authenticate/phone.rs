@@ -1,4 +1,4 @@
-//! Logins that wait for the user's answer on a phone.
+//! Logins that wait for an answer from elsewhere: a phone, a mail link, approvers.
 //!
 //! The reply is held back until the answer is in the state, whichever node the phone sent it to. If there is none, the
 //! login is rejected shortly before the NAS would take this node for dead ([`super::patience`]). A login over the API,
@@ -11,13 +11,21 @@ use std::time::Duration;
 
 use parking_lot::Mutex;
 use quorate_core::login::{HearPhone, ShowNumber};
-use quorate_core::{CodeId, PhoneSays};
+use quorate_core::{CodeId, ConversationId, State};
 use tokio::time::{Instant, timeout_at};
 
 use super::judge::{Judgement, Performed};
 use super::patience::patience;
 use super::{Authenticator, Login, Silence};
 use crate::limits;
+
+/// What a login waits for.
+pub(super) struct Awaited {
+    pub(super) question: CodeId,
+    pub(super) conversation: ConversationId,
+    /// Since when its device has been waiting, if that may be before this request. In ms since 1970.
+    pub(super) asked_ms: Option<u64>,
+}
 
 /// The number of logins waiting for each question.
 #[derive(Default)]
@@ -73,8 +81,27 @@ impl Authenticator {
         ControlFlow::Continue(show.answer(Some(number)))
     }
 
-    /// Waits for the phone's answer, but leaves enough time to commit the verdict.
     pub(super) async fn hear_phone(&self, login: &Login, hear: HearPhone) -> Performed {
+        let awaited = Awaited {
+            question: hear.question(),
+            conversation: hear.conversation(),
+            asked_ms: hear.asked_ms(&self.replica.state()),
+        };
+        ControlFlow::Continue(
+            match self.wait_for(login, awaited, |state: &State| hear.says(state)).await? {
+                Some(says) => hear.answer(says),
+                None => hear.give_up(),
+            },
+        )
+    }
+
+    /// Waits for an answer, but leaves enough time to commit the verdict. None if the NAS waits no longer.
+    pub(super) async fn wait_for<T>(
+        &self,
+        login: &Login,
+        awaited: Awaited,
+        answer: impl Fn(&State) -> Option<T>,
+    ) -> ControlFlow<Judgement, Option<T>> {
         let verdict_by = login
             .deadline
             .checked_sub(limits::PHONE_RESERVE)
@@ -83,28 +110,28 @@ impl Authenticator {
             Some(_) => limits::REQUESTS_PER_QUESTION,
             None => limits::LOGINS_PER_QUESTION,
         };
-        let Some(_place) = self.waiting.enter(hear.question(), places) else {
+        let Some(_place) = self.waiting.enter(awaited.question, places) else {
             return ControlFlow::Break(Judgement::silent(Silence::Phone));
         };
-        let begun = login.waits_since(hear.asked_ms(&self.replica.state()));
+        let begun = login.waits_since(awaited.asked_ms);
         let mut until = login.waits_until(begun, verdict_by);
         let mut applied = self.replica.applied();
         loop {
             applied.mark_unchanged();
-            let mut says = hear.says(&self.replica.state());
-            if says.is_none() && Instant::now() >= until {
+            let says = answer(&self.replica.state());
+            let mut is_over = says.is_some();
+            if !is_over && Instant::now() >= until {
                 until = login.waits_until(begun, verdict_by);
-                let is_over = Instant::now() >= until;
                 match &login.nas {
-                    Some(_) => says = is_over.then_some(PhoneSays::Nothing),
+                    Some(_) => is_over = Instant::now() >= until,
                     None => return ControlFlow::Break(Judgement::silent(Silence::Phone)),
                 }
             }
-            if let Some(says) = says {
+            if is_over {
                 login.note_held();
                 return match Instant::now() < verdict_by || login.nas.is_none() {
-                    true => ControlFlow::Continue(hear.answer(says)),
-                    false => ControlFlow::Break(Judgement::Waited(hear.conversation())),
+                    true => ControlFlow::Continue(says),
+                    false => ControlFlow::Break(Judgement::Waited(awaited.conversation)),
                 };
             }
             if let Ok(Err(_)) = timeout_at(until, applied.changed()).await {

@@ -14,7 +14,7 @@ use std::net::IpAddr;
 use std::sync::Arc;
 
 use parking_lot::Mutex;
-use quorate_core::command::{AnswerQuestion, EnrolPhone};
+use quorate_core::command::{AdvanceApproval, AnswerQuestion, ApprovalStep, EnrolPhone};
 use quorate_core::method::Code;
 use quorate_core::phone::{self, Shown};
 use quorate_core::{
@@ -198,7 +198,7 @@ impl Phones {
         let mut applied = self.replica.applied();
         loop {
             applied.mark_unchanged();
-            if let Some(shown) = self.open_question(phone) {
+            if let Some(shown) = self.open_question(phone).or_else(|| self.open_approval(phone)) {
                 return Some(shown);
             }
             if !matches!(timeout_at(patience, applied.changed()).await, Ok(Ok(()))) {
@@ -228,6 +228,9 @@ impl Phones {
         let Some(token) = self.signer(said.phone, &text, &said.signature) else {
             return Err(self.stranger(source).await);
         };
+        if said.shown.is_approval {
+            return self.approve(&token, &said, source).await;
+        }
         let state = self.replica.state();
         let sent = state.sent_code(token.id).filter(|sent| sent.id == said.shown.question);
         let sent = sent.filter(|_| Shown::of(&state, &token).as_ref() == Some(&said.shown));
@@ -248,6 +251,37 @@ impl Phones {
             node: self.node,
         });
         self.submit(&command).await.map(|()| answer)
+    }
+
+    /// The oldest login of somebody else that waits for the approval of the phone's owner.
+    fn open_approval(&self, phone: &Token) -> Option<Shown> {
+        let state = self.replica.state();
+        let now_ms = state.stamp().ms.max(self.clock.now_ms());
+        let open = state
+            .logins_put_to(phone.user)
+            .filter(|waiting| waiting.asks(&state, phone.user, now_ms));
+        Shown::of_waiting(&state, open.min_by_key(|waiting| waiting.question.asked_ms)?)
+    }
+
+    async fn approve(&self, phone: &Token, said: &SignedAnswer, source: IpAddr) -> Result<PhoneAnswer, PhoneRefused> {
+        let state = self.replica.state();
+        let shown = state
+            .logins_put_to(phone.user)
+            .find(|waiting| Shown::of_waiting(&state, waiting).as_ref() == Some(&said.shown));
+        let approves = said.is_approved;
+        let step = ApprovalStep::Answer {
+            approver: phone.user,
+            approves,
+            phone: Some((phone.id, phone.revision)),
+            source,
+        };
+        let advance = AdvanceApproval::new(shown.ok_or(PhoneRefused::Over)?, self.node, step);
+        self.submit(&Command::AdvanceApproval(advance)).await?;
+        Ok(if approves {
+            PhoneAnswer::Approved
+        } else {
+            PhoneAnswer::Denied
+        })
     }
 
     /// The phone, if it is active and has signed this text.

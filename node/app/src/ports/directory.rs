@@ -104,6 +104,8 @@ pub struct Person {
     pub mail: String,
     pub mobile: String,
     pub language: String,
+    /// Which entry is the person's, and which the manager's.
+    pub position: Option<quorate_core::Position>,
     /// Names of groups; empty if groups were not requested.
     pub groups: Vec<String>,
     /// Normalised addresses for codes, by channel, if the directory's settings ask for them and the person has any.

@@ -176,6 +176,10 @@ pub struct Message {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Occasion {
     Login,
+    /// The code is a link that confirms the user's own login.
+    Link,
+    /// The code is a link by which the recipient approves the user's login.
+    Approval,
     /// An administrator asked for it.
     Requested,
     /// It is a registration code.

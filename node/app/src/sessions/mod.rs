@@ -12,6 +12,7 @@ mod answers;
 mod captcha;
 mod forms;
 mod jwt;
+mod links;
 #[cfg(test)]
 mod passkey_tests;
 mod passkeys;
@@ -38,6 +39,7 @@ use zeroize::Zeroizing;
 pub use self::answers::{Admitted, AnswerWanted, Recipient, code_challenge};
 pub use self::captcha::{CaptchaAnswer, CaptchaRefused, Puzzle, Recaptcha, RecaptchaVerdict};
 pub use self::forms::FormRefused;
+pub use self::links::{ApprovalLink, LinkProof, OwnLink};
 pub use self::sign_in::{Challenge, FirstKey, SignIn, SignInStep, SignedIn};
 pub(crate) use self::welcome::WelcomeLink;
 pub use self::welcome::{Welcome, WelcomeRefused};

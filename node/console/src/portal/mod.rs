@@ -5,6 +5,7 @@
 
 mod admission;
 mod app;
+mod approve;
 mod enrol;
 mod login;
 mod me;
@@ -27,6 +28,7 @@ fn routes() -> Routes {
     routes = trouble::routes(routes);
     routes = sign_in::portal_routes(routes);
     routes = login::routes(routes);
+    routes = approve::routes(routes);
     routes = crate::captcha::routes(routes);
     routes = welcome::routes(routes);
     routes

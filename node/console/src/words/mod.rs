@@ -72,6 +72,7 @@ pub(crate) fn kind(kind: CodeKind) -> Text {
         CodeKind::Temporary => t("Temporary code"),
         CodeKind::Sms => t("Code by SMS"),
         CodeKind::Email => t("Code by mail"),
+        CodeKind::Link => t("Mail link"),
         CodeKind::Voice => t("Code by phone call"),
         CodeKind::Registration => t("Registration code"),
         CodeKind::Passkey => t("Passkey"),

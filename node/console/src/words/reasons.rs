@@ -112,6 +112,23 @@ pub(super) fn of(reason: Reason) -> (Text, Text) {
             t("Codes need a PIN in front of them, and the person has none."),
         ),
         Reason::NotValidYet => (t("Token not valid yet"), t("The token becomes valid at a later time.")),
+        Reason::LinkDenied => (
+            t("Mail link denied"),
+            t("The login was denied on the link’s page, or a wrong number was entered."),
+        ),
+        Reason::LinkUnopened => (
+            t("Mail link not opened"),
+            t("The link was not opened in time, or a newer one was sent."),
+        ),
+        Reason::ApprovalDenied => (t("Approval denied"), t("An approver has denied the login.")),
+        Reason::ApprovalExpired => (
+            t("Not approved in time"),
+            t("The approval did not come in time, or a newer login took its place."),
+        ),
+        Reason::NoApprover => (
+            t("Nobody to approve"),
+            t("The login needs approval, but too few people can be asked."),
+        ),
         Reason::PhoneDenied => (
             t("Denied on the phone"),
             t("The login was denied on the phone, or a wrong number was entered."),

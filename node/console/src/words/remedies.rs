@@ -34,7 +34,13 @@ pub(super) fn of(reason: Reason) -> (Who, Text) {
             Who::Person,
             t("Delete the entry in the app, log in again and add the new key."),
         ),
-        PhoneDenied => (
+        LinkUnopened => (Who::Person, t("Sign in again, and open the link in the newest mail.")),
+        ApprovalDenied | ApprovalExpired => (Who::Person, t("Talk to the approver, then sign in again.")),
+        NoApprover => (
+            Who::Admin,
+            t("Check manager and group. Approvers need a phone, or a mail address and a portal."),
+        ),
+        PhoneDenied | LinkDenied => (
             Who::Person,
             t("Log in again and approve it. If it was someone else’s login, change the password."),
         ),

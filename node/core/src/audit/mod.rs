@@ -12,6 +12,7 @@
 //! Caveat: a chain proves that nothing was deleted, edited or moved *before* a head that is known from elsewhere. An
 //! attacker who can rewrite every copy and every exported head can rewrite history.
 
+mod approval;
 mod chain;
 mod change_kind;
 mod difference;
@@ -21,6 +22,7 @@ mod values;
 mod verify;
 
 pub use self::{
+    approval::{ApprovalAct, ApprovalEntry},
     chain::{Chain, Checkpoint, Head, HeadSignature, Seal, head_statement},
     change_kind::ChangeKind,
     difference::{Difference, Value},

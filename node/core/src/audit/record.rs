@@ -4,7 +4,7 @@ use minicbor::{Decode, Encode};
 
 use crate::{GeoProfileId, PortalId, SyslogProfileId};
 use crate::{
-    audit::{ChangeKind, Difference, Head},
+    audit::{ApprovalEntry, ChangeKind, Difference, Head},
     codec::{self, Undecodable},
     command::{Actor, AuthorityAct, LoginFacts, Maintain},
     ids::{
@@ -181,6 +181,9 @@ pub enum Entry {
     /// A phone answered whether a login is its user's.
     #[n(22)]
     PhoneAnswered(#[n(0)] PhoneEntry),
+    /// A step in the approval of a login was taken.
+    #[n(79)]
+    Approval(#[n(0)] ApprovalEntry),
     /// A step of a machine's maintenance was taken.
     #[n(39)]
     Maintained(#[n(0)] Maintain),
@@ -265,10 +268,16 @@ impl Entry {
             Entry::SuccessorAdmitted { .. } => "successor_admitted",
             Entry::ReplacementCompleted { .. } => "replacement_completed",
             Entry::CodeQueued(send) => match send.channel {
+                Some(_) if send.is_link => "link_queued",
                 Some(_) => "code_queued",
                 None => "phone_asked",
             },
             Entry::MessageReported(_) => "message_reported",
+            Entry::Approval(approval) => approval.label(),
+            Entry::PhoneAnswered(link) if link.by_link => match link.answer == PhoneAnswer::Approved {
+                true => "link_opened",
+                false => "link_denied",
+            },
             Entry::PhoneAnswered(phone) => match phone.answer {
                 PhoneAnswer::Approved => "phone_approved",
                 PhoneAnswer::Denied | PhoneAnswer::WrongNumber | PhoneAnswer::Reported => "phone_denied",
@@ -333,6 +342,9 @@ pub struct LoginEntry {
     /// Whether the code is not valid yet after a restore, and only counts as used.
     #[cbor(n(13), skip_if = "crate::codec::is_false")]
     pub after_restore: bool,
+    /// Who approved it, if anybody did.
+    #[n(14)]
+    pub approvers: Option<Box<[UserId]>>,
 }
 
 /// Logins that were rejected beyond a budget.
@@ -420,6 +432,9 @@ pub struct PhoneEntry {
     /// The answer.
     #[n(5)]
     pub answer: PhoneAnswer,
+    /// Whether the token is a mail address, and the answer came by its link.
+    #[cbor(n(6), skip_if = "crate::codec::is_false")]
+    pub by_link: bool,
 }
 
 /// A code that was queued for sending, or a question to a phone.
@@ -449,6 +464,9 @@ pub struct SendEntry {
     /// User name, addresses, node and method of the login.
     #[n(7)]
     pub facts: Option<LoginFacts>,
+    /// Whether a link is sent in place of a code.
+    #[cbor(n(8), skip_if = "crate::codec::is_false")]
+    pub is_link: bool,
 }
 
 /// The result of a message.

@@ -55,7 +55,7 @@ impl Values {
 
     fn object(&mut self, state: &State, object: Object) -> Option<()> {
         match object {
-            Object::User(id) => self.user(state.user(id)?),
+            Object::User(id) => self.user(state, state.user(id)?),
             Object::Token(id) => self.token(state, state.token(id)?),
             Object::Client(id) => self.client(state, state.client(id)?),
             Object::Application(id) => self.application(state.application(id)?),
@@ -88,7 +88,7 @@ impl Values {
         Some(())
     }
 
-    fn user(&mut self, user: &User) {
+    fn user(&mut self, state: &State, user: &User) {
         self.put("name", text(&user.name));
         self.put("display_name", text(&user.display_name));
         self.put("enabled", flag(user.enabled));
@@ -103,6 +103,7 @@ impl Values {
             self.put("groups", list(&local.groups));
             self.put("language", text(&local.language));
             self.put("enrol_by_ms", local.enrol_by_ms.and_then(time));
+            self.put("manager", list(user.local_manager(state).map(|manager| &manager.name)));
         }
         if let Some(origin) = &user.origin {
             self.put("directory.enabled", flag(origin.active));
@@ -184,6 +185,7 @@ impl Values {
             enrolment,
             own,
             replies,
+            approval,
         } = &application.settings;
         self.put("name", text(name));
         self.put("enabled", flag(application.enabled));
@@ -201,6 +203,12 @@ impl Values {
             Enrolment::ByRegistrationCode => "registration",
         };
         self.put("enrolment", labels([enrolment]));
+        if let Some(approval) = approval {
+            self.put("approval.manager", flag(approval.manager));
+            self.put("approval.group", list(&approval.group));
+            self.put("approval.needed", number(approval.needed));
+            self.put("approval.within_ms", duration(approval.within_ms));
+        }
         self.put("max_code_failures", own.max_code_failures.and_then(number));
         self.put("lock_ms", own.lock_ms.and_then(duration));
         self.put("totp_window", own.totp_window.and_then(number));

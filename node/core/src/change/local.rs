@@ -6,6 +6,7 @@ use crate::{
     audit::ChangeKind,
     change::{Decide, Effect, Terms, expect, require, user::saved},
     ids::{Revision, UserId},
+    level::Level,
     limits, names,
     outcome::{Field, Refusal},
     permissions::Permission,
@@ -28,6 +29,10 @@ pub struct SetLocal {
 }
 
 impl Decide for SetLocal {
+    fn required_level(&self) -> Level {
+        self.local.manager.map_or(Level::FIRST, |_| Level::SECOND)
+    }
+
     fn terms(&self, _: &State) -> Terms {
         Terms::new(ChangeKind::SetLocal, Permission::ManageUsers).of(self.user)
     }

@@ -10,6 +10,7 @@ use crate::{
     change::{Decide, Effect, Terms, expect, is_sealed, require, user::saved},
     event::Event,
     ids::{Revision, Sealed, TokenId, UserId},
+    level::Level,
     limits, names,
     outcome::{Field, Refusal},
     permissions::Permission,
@@ -66,6 +67,10 @@ pub struct LeaveDirectory {
 }
 
 impl Decide for SyncPerson {
+    fn required_level(&self) -> Level {
+        self.origin.position.map_or(Level::FIRST, |_| Level::SECOND)
+    }
+
     fn terms(&self, _: &State) -> Terms {
         Terms::new(ChangeKind::SyncPerson, Permission::ManageDirectories)
     }

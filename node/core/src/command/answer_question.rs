@@ -70,6 +70,7 @@ impl AnswerQuestion {
             client: question.client,
             node: self.node,
             answer: self.answer,
+            by_link: token.kind.channel().is_some(),
         })];
         if self.answer == PhoneAnswer::Reported {
             events.extend(disowned(state, Actor::Owner { user: user.id }, self.node, user, None));

@@ -148,7 +148,7 @@ impl ConsumeCode {
                 return Some(Reason::NotValidYet);
             }
             match usable.iter().any(|other| other.id == token.id) {
-                true => method::of_token(token).refuse(token, code.used, moment(subject, token)),
+                true => method::of(subject.plan.kind_of(token)).refuse(token, code.used, moment(subject, token)),
                 false => Some(Reason::NoToken),
             }
         })

@@ -17,6 +17,7 @@ mod administer;
 mod administer_authority;
 mod admit_successor;
 mod answer_question;
+mod approval;
 mod authority;
 mod back_up;
 mod change_own_password;
@@ -66,6 +67,7 @@ pub use self::{
     administer_authority::{AdministerAuthority, AuthorityAct, AuthorityStep},
     admit_successor::AdmitSuccessor,
     answer_question::AnswerQuestion,
+    approval::{AdvanceApproval, ApprovalStep, ConcludeApproval},
     back_up::BackUp,
     change_own_password::{ChangeOwnPassword, OwnPassword},
     complete_replacement::CompleteReplacement,
@@ -219,6 +221,12 @@ pub enum Command {
     /// Records a phone's answer about a login.
     #[n(35)]
     AnswerQuestion(#[n(0)] AnswerQuestion),
+    /// Takes a step in the approval of a login.
+    #[n(102)]
+    AdvanceApproval(#[n(0)] AdvanceApproval),
+    /// Gives a login that has waited for approval its verdict.
+    #[n(103)]
+    ConcludeApproval(#[n(0)] ConcludeApproval),
     /// Puts a phone into use.
     #[n(36)]
     EnrolPhone(#[n(0)] EnrolPhone),
@@ -255,6 +263,7 @@ impl Command {
             }
 Command::SpendJoinToken(SpendJoinToken { witness: true, .. }) | Command::ReplaceDeadNode(_) => Level::SECOND,
             Command::AdministerAuthority(_) => Level::SECOND,
+            Command::AdvanceApproval(_) | Command::ConcludeApproval(_) => Level::SECOND,
             Command::TryChange(attempt) => attempt.change.required_level(),
             Command::SummarizeRejects(summary) if summary.refused_place.is_some() => Level::SECOND,
             Command::DeleteJoinToken(_) => Level::SECOND,

@@ -136,6 +136,7 @@ impl QueueCode {
         }
         let question = match token.kind {
             TokenKind::Push => Some(question(subject, user)?),
+            _ if subject.plan.questions(token) => Some(question(subject, user)?),
             _ => None,
         };
         if let Some(reason) = subject.barred(user) {
@@ -257,10 +258,11 @@ impl QueueCode {
         if memory.sends(of_user) >= policy.sends_per_user || prefix_full {
             return Err(Refusal::SendLimit);
         }
-        let lasts_ms = match question {
-            Some(_) => limits::QUESTION_MS,
-            None => policy.sent_code_ms,
+        let lasts_ms = match token.kind.channel() {
+            None => limits::QUESTION_MS,
+            Some(_) => policy.sent_code_ms,
         };
+        let entry = self.entry(token, question.is_some());
         Ok(Event::CodeQueued {
             code: SentCode {
                 id: self.code,
@@ -274,7 +276,7 @@ impl QueueCode {
             },
             dispatch: self.dispatch(token.user),
             counts: SendCounts([Some(of_user), of_prefix].into_iter().flatten().collect()),
-            entry: self.entry(token),
+            entry,
         })
     }
 
@@ -307,7 +309,7 @@ impl QueueCode {
         }
     }
 
-    fn entry(&self, token: &Token) -> SendEntry {
+    fn entry(&self, token: &Token, is_question: bool) -> SendEntry {
         let (actor, client, facts) = match &self.asker {
             Asker::Login { judged, .. } => (None, Some(judged.client), Some(judged.facts.clone())),
             Asker::Scan(offer) => (None, Some(offer.client), None),
@@ -318,6 +320,7 @@ impl QueueCode {
             token: token.id,
             user: token.user,
             channel: token.kind.channel(),
+            is_link: is_question && token.kind.channel().is_some(),
             node: self.node,
             actor,
             client,

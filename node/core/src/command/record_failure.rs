@@ -145,6 +145,12 @@ pub enum Failure {
     /// The application does not accept passkeys.
     #[n(122)]
     PasskeyNotAccepted,
+    /// Denied on the page of the mail link, or a wrong number was entered there.
+    #[n(162)]
+    LinkDenied,
+    /// The mail link was not opened in time, or a newer one was sent.
+    #[n(163)]
+    LinkUnopened,
     /// The device sent the password by CHAP.
     #[n(110)]
     ChapUsed,
@@ -199,6 +205,8 @@ impl Failure {
             Failure::PhoneQuiet => Reason::PhoneQuiet,
             Failure::PasskeyInvalid => Reason::PasskeyInvalid,
             Failure::PasskeyNotAccepted => Reason::PasskeyNotAccepted,
+            Failure::LinkDenied => Reason::LinkDenied,
+            Failure::LinkUnopened => Reason::LinkUnopened,
             Failure::ChapUsed => Reason::ChapUsed,
             Failure::MsChapUsed => Reason::MsChapUsed,
             Failure::EapUsed => Reason::EapUsed,
@@ -214,6 +222,7 @@ impl Failure {
     /// See [`crate::Command::required_level`].
     pub(crate) fn required_level(self) -> Level {
         match self.is_of_device()
+            || matches!(self, Failure::LinkDenied | Failure::LinkUnopened)
             || matches!(self, Failure::PasskeyInvalid | Failure::PasskeyNotAccepted)
             || self == Failure::NoConsoleRole
             || self == Failure::PhoneQuiet

@@ -7,13 +7,13 @@
 //! 3. too old, or from a clock too far ahead: refused, without a verdict.
 //! 4. stale: refused if a revision that it was judged by is no longer current, or if the rules now choose another plan.
 //!    The node then judges again.
-//! 5. the verdict itself, which is specific to each command.
+//! 5. the verdict itself, which is specific to each command. An accept that needs approval is held back.
 //! 6. room: every bounded table must have some, or there is no verdict.
 
 use std::sync::Arc;
 
 use crate::{
-    command::{CodeProof, Judged, Method},
+    command::{CodeProof, Judged, Method, approval},
     decide::Decided,
     event::{Event, PasswordSource},
     limits,
@@ -42,13 +42,29 @@ pub(super) fn decide_verdict(
     now_ms: u64,
     verdict: impl FnOnce(&Subject<'_>) -> Result<Decided, Refusal>,
 ) -> Result<Decided, Refusal> {
+    // Its codes are used up, and the node does not know yet that the login waits.
+    if state.waiting_since(judged, now_ms).is_some() {
+        return Err(Refusal::Stale);
+    }
+    decide_final_verdict(state, judged, now_ms, |subject| {
+        approval::hold(subject, with_grounds(verdict(subject)?, subject.plan.grounds()))
+    })
+}
+
+/// As [`decide_verdict`], but no accept is held back: only for the verdict after an approval.
+pub(super) fn decide_final_verdict(
+    state: &State,
+    judged: &Judged,
+    now_ms: u64,
+    verdict: impl FnOnce(&Subject<'_>) -> Result<Decided, Refusal>,
+) -> Result<Decided, Refusal> {
     check_shape(judged)?;
     let decided = match remembered(state, judged, now_ms) {
         Some(decided) => decided,
         None => {
             check_age(judged, now_ms)?;
             let subject = current(state, judged, now_ms).ok_or(Refusal::Stale)?;
-            with_grounds(verdict(&subject)?, subject.plan.grounds())
+            verdict(&subject)?
         }
     };
     let is_written = !decided.events.is_empty();

@@ -3,7 +3,11 @@
 
 use minicbor::{Decode, Encode};
 
-use crate::{login::Qr, records::Channel};
+use crate::{
+    ids::{CodeId, UserId},
+    login::Qr,
+    records::Channel,
+};
 
 /// What a challenge asks for.
 #[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
@@ -20,6 +24,9 @@ pub enum Asks {
     /// A code of a token that the user first has to enrol, behind this link.
     #[n(21)]
     Portal(#[n(0)] Box<str>),
+    /// Nothing: any answer waits for the approvers.
+    #[n(45)]
+    Approval(#[n(0)] ApprovalAsked),
     /// A new password, for the reason in these sentences.
     #[n(3)]
     NewPassword(#[n(0)] Box<str>),
@@ -33,6 +40,17 @@ pub enum Asks {
         #[n(0)]
         is_again: bool,
     },
+}
+
+/// The login that waits for approval.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
+pub struct ApprovalAsked {
+    /// Its user, whose name may not have been typed.
+    #[n(0)]
+    pub user: UserId,
+    /// Its ID.
+    #[n(1)]
+    pub login: CodeId,
 }
 
 /// The ways to answer a challenge for a code.
@@ -62,6 +80,12 @@ pub struct CodeAsked {
     /// The QR code that the user's phone can scan instead.
     #[n(4)]
     pub qr: Option<Qr>,
+    /// The question of the link that was just mailed to `sent_to`. `number` is then for the link's page.
+    #[n(20)]
+    pub link: Option<CodeId>,
+    /// Whether the mail addresses among the choices get links.
+    #[n(21)]
+    pub mails_links: bool,
 }
 
 impl Default for Asks {

@@ -475,7 +475,7 @@ impl Attempt {
     }
 
     /// A conversation in which nothing is proven.
-    fn conversation_of(&self, user: UserId) -> Conversation {
+    pub fn conversation_of(&self, user: UserId) -> Conversation {
         let former = self.conversation.as_ref();
         Conversation {
             cluster: self.cluster,
@@ -495,6 +495,7 @@ impl Attempt {
             renewal: None,
             enrolling: None,
             kept: Box::default(),
+            awaits_approval: false,
         }
     }
 

@@ -76,6 +76,9 @@ pub struct Conversation {
     /// The codes that were entered before the password, in order.
     #[n(13)]
     pub(super) kept: Box<[TypedInput]>,
+    /// Whether it belongs to a login that waits for approval. The log then knows what was proven, and until when.
+    #[cbor(n(14), skip_if = "crate::codec::is_false")]
+    pub(super) awaits_approval: bool,
 }
 
 /// A State attribute after the attempt to unseal it.
@@ -126,6 +129,12 @@ impl Conversation {
 
     /// Whether it has asked a question that may still be answered elsewhere, and none has been.
     pub fn is_waiting(&self, state: &State, now_ms: u64) -> bool {
+        if self.awaits_approval {
+            let waiting = state
+                .waiting_login(self.user, self.client)
+                .filter(|it| it.conversation() == self.id);
+            return waiting.is_some_and(|it| it.stage(state, now_ms) == crate::ApprovalStage::Open);
+        }
         let sent = state
             .tokens_of(self.user)
             .filter_map(|token| Some((token.id, state.sent_code(token.id)?)));

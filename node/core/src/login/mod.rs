@@ -19,7 +19,10 @@
 //!
 //! A code is sent when a challenge asks for it, or when the user enters a keyword in its place (`sms`, `mail`, `call`,
 //! or a number from the list that a challenge shows). A phone is asked in the same way (`push`), and answers whether
-//! the login is its user's (`phone`). Or it scans the login's QR code (`qr`).
+//! the login is its user's (`phone`). Or it scans the login's QR code (`qr`). A mail link is the same question, put to a
+//! mailbox.
+//!
+//! Where other people have to approve, the log holds the accept back, and the login waits for them (`approval`).
 //!
 //! The input is one field. How it is read depends on the client's modes and on which factors are due: either it
 //! contains all of them, with the code last, or only the first, and the others follow. The possible readings are tried
@@ -37,6 +40,7 @@
 //!   still to be proven.
 //! - A challenge is not stored anywhere: its State attribute carries what was proven, sealed.
 
+mod approval;
 mod asks;
 mod attempt;
 mod clock;
@@ -57,7 +61,8 @@ mod untyped;
 mod welcome;
 
 pub use self::{
-    asks::{Asks, CodeAsked},
+    approval::HearApprovers,
+    asks::{ApprovalAsked, Asks, CodeAsked},
     conversation::{Conversation, OpenedState},
     enrolling::{EnrolToken, MakeKey},
     factor::Proof,
@@ -77,7 +82,7 @@ pub fn start(state: &State, request: Request) -> Step {
         Some(attempt) => match attempt.request.protocol.failure() {
             Some(failure) => attempt.fail(failure),
             None if qr::is_wanted(&attempt) => qr::begin(&attempt),
-            None => Machine::begin(attempt),
+            None => approval::go_on(state, attempt, Machine::begin),
         },
         None => Step::Finish(Decision::Silent),
     }
@@ -119,10 +124,10 @@ fn resume_with(state: &State, opened: OpenedState, request: Request, judge: impl
         attempt.scan = Scan::of(state, conversation.id, attempt.now_ms);
     }
     attempt.conversation = Some(conversation);
-    match (outdated, enrolling, renewal) {
+    approval::go_on(state, attempt, |attempt| match (outdated, enrolling, renewal) {
         (Some(failure), ..) => attempt.fail(failure),
         (None, Some(enrolling), _) => enrolling::resume(attempt, enrolling),
         (None, None, Some(renewal)) => renewal::resume(attempt, renewal, state),
         (None, None, None) => judge(attempt),
-    }
+    })
 }

@@ -7,7 +7,7 @@
 use crate::{
     command::{CodeProof, Command, ConsumeCode, Failure, Judged, Method, RecordFailure},
     ids::{ConversationId, ProofDigest, TokenId},
-    login::{Decision, OpenedState, Proof, Propose, Request, Step, attempt::Attempt, resume_with},
+    login::{Decision, OpenedState, Proof, Propose, Request, Step, approval, attempt::Attempt, resume_with},
     method::Use,
     records::{CodeKind, Factor},
     state::State,
@@ -24,9 +24,13 @@ pub struct PasskeyAnswer {
 
 /// Judges the answer of a passkey. Only the same fingerprint makes it a repetition.
 pub fn by_passkey(state: &State, answer: PasskeyAnswer, request: Request) -> Step {
-    let Some(mut attempt) = Attempt::new(state, request) else {
+    let Some(attempt) = Attempt::new(state, request) else {
         return Step::Finish(Decision::Silent);
     };
+    approval::go_on(state, attempt, |attempt| judge(state, attempt, answer))
+}
+
+fn judge(state: &State, mut attempt: Attempt, answer: PasskeyAnswer) -> Step {
     attempt.method = Method::Passkey;
     let judged = Judged {
         conversation: answer.ceremony,

@@ -13,7 +13,7 @@ use crate::{
         sending::{self, Sent},
     },
     method::Use,
-    records::PhoneSays,
+    records::{PhoneSays, Token},
     state::State,
 };
 
@@ -39,12 +39,17 @@ impl ShowNumber {
             attempt,
             proofs,
             factor,
+            token,
             ..
         } = self.asked;
         let (Some(number), Some(account)) = (number, &attempt.account) else {
-            return attempt.fail(Failure::PhoneSilent);
+            return attempt.fail(unanswered(&token));
         };
-        let prompt = sending::prompt(&attempt, factor, &proofs, Sent::Question(number));
+        let sent = match token.kind.channel() {
+            Some(_) => Sent::Link(&token, self.question, number),
+            None => Sent::Question(number),
+        };
+        let prompt = sending::prompt(&attempt, factor, &proofs, sent);
         let conversation = attempt.conversation_after_send(&account.user, &proofs);
         Step::SealState(SealState::new(conversation, prompt))
     }
@@ -91,6 +96,14 @@ impl HearPhone {
         self.question
     }
 
+    /// Continues when the device waits no longer. A mail may take longer than that, so its challenge is repeated.
+    pub fn give_up(self) -> Step {
+        match self.asked.token.kind.channel() {
+            Some(_) => Step::ShowNumber(ShowNumber::new(self.asked, self.question)),
+            None => self.answer(PhoneSays::Nothing),
+        }
+    }
+
     /// Continues with the phone's answer.
     pub fn answer(self, says: PhoneSays) -> Step {
         let SendCode {
@@ -105,8 +118,16 @@ impl HearPhone {
                 };
                 attempt.after_phone(proofs, approved)
             }
+            PhoneSays::No if token.kind.channel().is_some() => attempt.fail(Failure::LinkDenied),
             PhoneSays::No => attempt.fail(Failure::PhoneDenied),
-            PhoneSays::Nothing => attempt.fail(Failure::PhoneSilent),
+            PhoneSays::Nothing => attempt.fail(unanswered(&token)),
         }
     }
+}
+
+fn unanswered(token: &Token) -> Failure {
+    token
+        .kind
+        .channel()
+        .map_or(Failure::PhoneSilent, |_| Failure::LinkUnopened)
 }

@@ -183,13 +183,15 @@ pub(super) fn resume(state: &State, mut attempt: Attempt, conversation: Conversa
     });
     (attempt.scan, attempt.method) = (Some(scan), Method::QrCode);
     // Now that the user is known, a rule may have chosen an application that asks for more.
-    match (scan.says, attempt.plan.factors.first().copied()) {
-        _ if state.is_spent(id) => attempt.fail(Failure::Voided),
-        (PhoneSays::No, _) => attempt.fail(Failure::PhoneDenied),
-        (PhoneSays::Nothing, _) => attempt.fail(Failure::PhoneSilent),
-        (PhoneSays::Yes, None) => attempt.fail(Failure::NothingToProve),
-        (PhoneSays::Yes, first) => machine::continue_login(attempt, &[], first),
-    }
+    super::approval::go_on(state, attempt, |attempt| {
+        match (scan.says, attempt.plan.factors.first().copied()) {
+            _ if state.is_spent(id) => attempt.fail(Failure::Voided),
+            (PhoneSays::No, _) => attempt.fail(Failure::PhoneDenied),
+            (PhoneSays::Nothing, _) => attempt.fail(Failure::PhoneSilent),
+            (PhoneSays::Yes, None) => attempt.fail(Failure::NothingToProve),
+            (PhoneSays::Yes, first) => machine::continue_login(attempt, &[], first),
+        }
+    })
 }
 
 /// Whether this packet asks how things stand with the QR code of the challenge before.

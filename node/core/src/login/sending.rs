@@ -73,19 +73,21 @@ pub(super) fn others(attempt: &Attempt, factor: Factor, proofs: &[Proof]) -> boo
     unproven(attempt, factor, proofs).iter().any(is_other)
 }
 
-/// The phone that was asked in this conversation, and the question; none if the input may be a code.
+/// The token that was asked last in this conversation, and the question; none if the input may be a code.
 pub(super) fn awaited(machine: &Machine) -> Option<(Arc<Token>, CodeId)> {
     let (factor, attempt) = (machine.part()?.factor, &machine.attempt);
     let account = attempt.account.as_ref()?;
     if factor::fits(factor, Some(account), machine.typed()) {
         return None;
     }
-    let mut phones = addresses(attempt, factor, &machine.proofs).into_iter();
-    phones.find_map(|phone| {
+    let phones = addresses(attempt, factor, &machine.proofs).into_iter();
+    let asked = phones.filter_map(|phone| {
         let asked = account.sent_code(phone.id)?;
-        let is_ours = asked.question.is_some() && asked.conversation == Some(attempt.conversation_id());
-        is_ours.then(|| (phone, asked.id))
-    })
+        let asked_ms = asked.question.as_ref()?.asked_ms;
+        let is_ours = asked.conversation == Some(attempt.conversation_id());
+        is_ours.then(|| (asked_ms, (phone, asked.id)))
+    });
+    asked.max_by_key(|(asked_ms, _)| *asked_ms).map(|(_, last)| last)
 }
 
 /// What was just sent.
@@ -96,13 +98,15 @@ pub(super) enum Sent<'a> {
     Code(&'a Token),
     /// A question to a phone, where the user has to enter this number.
     Question(&'a str),
+    /// A link to this token's address, with its question and the number for its page.
+    Link(&'a Token, CodeId, &'a str),
 }
 
 /// What a challenge asks for.
 pub(super) fn prompt(attempt: &Attempt, asked: Factor, proofs: &[Proof], sent: Sent<'_>) -> Prompt {
     let text = text(attempt, asked, proofs, sent);
     let asks = asks(attempt, asked, proofs, sent);
-    let prompt = match !matches!(sent, Sent::Question(_)) && is_secret(attempt, asked) {
+    let prompt = match !matches!(sent, Sent::Question(_) | Sent::Link(..)) && is_secret(attempt, asked) {
         true => Prompt::secret(asks, text),
         false => Prompt::plain(asks, text),
     };
@@ -114,6 +118,7 @@ fn asks(attempt: &Attempt, asked: Factor, proofs: &[Proof], sent: Sent<'_>) -> A
         Sent::Nothing => (None, None),
         Sent::Code(token) => (Some(token.hint.clone()), None),
         Sent::Question(number) => (None, Some(number.into())),
+        Sent::Link(token, _, number) => (Some(token.hint.clone()), Some(number.into())),
     };
     let choice = |token: &Arc<Token>| (token.kind.channel(), token.hint.clone());
     match asked {
@@ -128,6 +133,11 @@ fn asks(attempt: &Attempt, asked: Factor, proofs: &[Proof], sent: Sent<'_>) -> A
                     .iter()
                     .any(|token| token.kind.code_kind() == CodeKind::Totp),
             sent_to,
+            link: match sent {
+                Sent::Link(_, question, _) => Some(question),
+                _ => None,
+            },
+            mails_links: attempt.plan.mails_links,
             number,
             choices: addresses(attempt, asked, proofs).iter().map(choice).collect(),
             qr: None,
@@ -171,6 +181,13 @@ fn text(attempt: &Attempt, asked: Factor, proofs: &[Proof], sent: Sent<'_>) -> B
     let (mut text, first) = match sent {
         Sent::Code(token) => (
             format!("Enter {what} that was sent to {}", address(token)),
+            ", or type ",
+        ),
+        Sent::Link(token, _, number) => (
+            format!(
+                "Open the link that was sent to {} and enter {number} there, then send anything here",
+                address(token)
+            ),
             ", or type ",
         ),
         Sent::Question(number) => (

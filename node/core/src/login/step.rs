@@ -8,7 +8,8 @@ use crate::{
     command::{Asker, CodeProof, Command, Failure, QueueCode},
     ids::{CodeId, Sealed, TokenId, UserId},
     login::{
-        Asks, Conversation, EnrolToken, HearPhone, JudgeNewPassword, MakeKey, Proof, SetNewPassword, ShowNumber,
+        Asks, Conversation, EnrolToken, HearApprovers, HearPhone, JudgeNewPassword, MakeKey, Proof, SetNewPassword,
+        ShowNumber,
         attempt::Attempt,
         conversation::TypedInput,
         factor,
@@ -18,7 +19,8 @@ use crate::{
     },
     method::{self, Code, Use, verifier},
     outcome::{Outcome, Reason, Refusal, Verdict},
-    records::{CodeKind, Directory, Factor, Pin, RememberedPassword, SentCode, Token, TokenKind},
+    records::{CodeKind, Directory, Factor, Pin, Portal, RememberedPassword, SentCode, Token, TokenKind},
+    state::State,
 };
 
 /// What the shell has to do next.
@@ -34,6 +36,8 @@ pub enum Step {
     ShowNumber(ShowNumber),
     /// Wait for the phone's answer.
     HearPhone(HearPhone),
+    /// Tell the approvers, unless another node has, and wait for their answers.
+    HearApprovers(HearApprovers),
     /// Generate the key of a first token; it is shown to the user.
     MakeKey(MakeKey),
     /// Create a first token, if its code is right.
@@ -203,7 +207,7 @@ impl MatchCode {
         for token in &candidates {
             let sent = attempt.account.as_ref().and_then(|account| account.sent_code(token.id));
             let opening = match (token.kind.channel(), sent) {
-                (None, _) if token.kind == TokenKind::Push => continue,
+                _ if attempt.plan.questions(token) => continue,
                 (None, _) => Opening::Token(token),
                 (Some(_), Some(sent)) => Opening::Sent(sent),
                 (Some(_), None) => continue,
@@ -303,6 +307,25 @@ impl SendCode {
         }
     }
 
+    /// Whether the token is asked a question: a phone, or a mail address by a link.
+    pub fn is_question(&self) -> bool {
+        self.attempt.plan.questions(&self.token)
+    }
+
+    /// Where the link leads, if one is sent: to the portal at which the login waits, or else to the first.
+    pub fn link_portal<'a>(&self, state: &'a State) -> Option<&'a Portal> {
+        let Attempt { client, plan, .. } = &self.attempt;
+        if plan.kind_of(&self.token) != CodeKind::Link {
+            return None;
+        }
+        Some(
+            state
+                .portal_of(client.id)
+                .or_else(|| state.login_portal(client))
+                .or_else(|| state.first_portal())?,
+        )
+    }
+
     /// The token whose address the code is sent to.
     pub fn token(&self) -> &Token {
         &self.token
@@ -331,12 +354,10 @@ impl SendCode {
     /// Continues with the outcome.
     pub fn answer(self, outcome: &Outcome) -> Step {
         match outcome {
-            Outcome::Queued { code } if self.token.kind == TokenKind::Push => {
-                match self.attempt.client.modes.two_step {
-                    true => Step::ShowNumber(ShowNumber::new(self, *code)),
-                    false => Step::HearPhone(HearPhone::new(self, *code)),
-                }
-            }
+            Outcome::Queued { code } if self.is_question() => match self.attempt.client.modes.two_step {
+                true => Step::ShowNumber(ShowNumber::new(self, *code)),
+                false => Step::HearPhone(HearPhone::new(self, *code)),
+            },
             Outcome::Queued { .. } => self.challenge(),
             Outcome::Refused(Refusal::SendLimit) => self.over_limit(),
             outcome => after_outcome(outcome),
@@ -396,7 +417,11 @@ impl Propose {
 
     /// Continues with the outcome.
     pub fn answer(self, outcome: &Outcome) -> Step {
-        after_outcome(outcome)
+        match outcome {
+            // The accept is held back for approval.
+            Outcome::Queued { .. } => Step::JudgeAgain,
+            outcome => after_outcome(outcome),
+        }
     }
 }
 

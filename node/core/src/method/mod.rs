@@ -139,8 +139,9 @@ pub fn of(kind: CodeKind) -> &'static dyn Method {
         CodeKind::Recovery => &recovery::Recovery,
         CodeKind::Static | CodeKind::Temporary | CodeKind::Registration => &reusable::Reusable,
         CodeKind::Sms | CodeKind::Email | CodeKind::Voice => &sent::Sent,
-        CodeKind::Push | CodeKind::Qr => &push::Push,
+        CodeKind::Push | CodeKind::Qr => &push::PHONE,
         CodeKind::Passkey => &passkey::Passkey,
+        CodeKind::Link => &push::LINK,
     }
 }
 

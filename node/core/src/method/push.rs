@@ -7,9 +7,20 @@ use crate::{
     records::{Token, TokenKind, Used},
 };
 
-pub(super) struct Push;
+pub(super) const PHONE: Asked = Asked {
+    unanswered: Reason::PhoneSilent,
+};
 
-impl Method for Push {
+/// A mail link is the same question, put to a mailbox.
+pub(super) const LINK: Asked = Asked {
+    unanswered: Reason::LinkUnopened,
+};
+
+pub(super) struct Asked {
+    unanswered: Reason,
+}
+
+impl Method for Asked {
     fn lengths(&self, _kind: TokenKind) -> &'static [usize] {
         &[]
     }
@@ -24,7 +35,7 @@ impl Method for Push {
 
     fn refuse(&self, token: &Token, used: Use, at: Moment) -> Option<Reason> {
         let refused = sent::Sent.refuse(token, used, at);
-        refused.or((!at.is_approved).then_some(Reason::PhoneSilent))
+        refused.or((!at.is_approved).then_some(self.unanswered))
     }
 
     fn after(&self, token: &Token, _used: Use, _at: Moment) -> Used {

@@ -12,6 +12,7 @@
 
 mod console;
 mod glob;
+mod link;
 mod matching;
 mod portal;
 mod question;
@@ -23,8 +24,9 @@ use minicbor::{Decode, Encode};
 pub use self::{matching::Mismatch, portal::is_newcomer, question::Question};
 use crate::{
     command::Failure,
-    ids::{ClientId, DeviceId, RuleId},
+    ids::{ClientId, DeviceId, RuleId, UserId},
     level::Level,
+    limits,
     outcome::Reason,
     records::{
         Application, Client, CodeKind, CodeKinds, Enrolment, Factor, FactorKind, Pins, Policy, Rule, Standing, Then,
@@ -55,6 +57,8 @@ pub struct Plan {
     pub enrols: bool,
     /// Whether a passkey alone is a way in.
     pub takes_passkey: bool,
+    /// Whether mail addresses are sent links, in place of codes.
+    pub mails_links: bool,
     /// The trusted device that replaces the codes.
     pub device: Option<DeviceId>,
     /// Why this login is refused, whatever is proven.
@@ -150,6 +154,8 @@ pub struct Grounds {
     pub clock_s: Option<i32>,
     /// Whether the code is not valid yet after a restore, and only counts as used.
     pub after_restore: bool,
+    /// Who has approved the login.
+    pub approvers: [Option<UserId>; limits::APPROVALS_NEEDED],
 }
 
 impl Plan {
@@ -190,6 +196,7 @@ impl Plan {
             device: self.device,
             clock_s: None,
             after_restore: false,
+            approvers: Default::default(),
         }
     }
 
@@ -265,6 +272,7 @@ pub fn plan_by<'a>(
         takes_passkey: application.takes_passkey(),
         application,
         waived: Vec::new(),
+        mails_links: false,
         enrols: false,
         device: None,
         refused: refused(rule, question, state.level()),
@@ -276,6 +284,7 @@ pub fn plan_by<'a>(
         plan.recognise(state, question);
         plan.guard_pages(state, question);
         plan.require_mfa_and_pin(state, question, is_enough);
+        plan.offer_links(state, question);
         return Some(plan);
     }
     plan.settle_password(question);
@@ -288,6 +297,7 @@ pub fn plan_by<'a>(
     plan.enrol(state, question);
     plan.guard_pages(state, question);
     plan.require_mfa_and_pin(state, question, is_enough);
+    plan.offer_links(state, question);
     Some(plan)
 }
 

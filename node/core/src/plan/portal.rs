@@ -77,7 +77,7 @@ fn own_codes(state: &State, user: &User, asked: Vec<CodeKinds>) -> Vec<CodeKinds
         _ => return asked,
     };
     // A mailbox often opens with the same password.
-    let counts = |kind: &CodeKind| *kind != CodeKind::Email || !is_held(&had);
+    let counts = |kind: &CodeKind| !matches!(kind, CodeKind::Email | CodeKind::Link) || !is_held(&had);
     vec![
         only.iter()
             .filter(counts)

@@ -5,7 +5,7 @@ use crate::{
     level::Level,
     limits,
     outcome::Field,
-    records::{CodeKind, CodeKinds, Places, Policy, Record, Settings},
+    records::{Approval, CodeKind, CodeKinds, Places, Policy, Record, Settings},
     reply::ReplyKind,
     state::State,
     violation::Violations,
@@ -120,6 +120,9 @@ pub struct ApplicationSettings {
     /// Texts that its clients show to people.
     #[n(5)]
     pub replies: ReplyTexts,
+    /// Who approves its logins, if anybody has to.
+    #[n(6)]
+    pub approval: Option<Approval>,
 }
 
 impl Settings for ApplicationSettings {
@@ -134,7 +137,8 @@ impl Settings for ApplicationSettings {
     }
 
     fn required_level(&self) -> Level {
-        match self.takes_passkey() || self.takes_qr() {
+        let takes_link = self.factors.iter().any(|factor| factor.takes(CodeKind::Link));
+        match self.takes_passkey() || self.takes_qr() || takes_link || self.approval.is_some() {
             true => Level::SECOND,
             false => Level::FIRST,
         }
@@ -175,6 +179,14 @@ impl Settings for ApplicationSettings {
             Field::Enrolment,
             "cannot be combined with these factors",
             "off; with a single code factor that accepts TOTP: registration_code, or password if asked for too",
+        );
+        self.approval.iter().for_each(|approval| approval.check(&mut found));
+        // The token would exist before anybody has approved.
+        found.require(
+            self.approval.is_none() || self.enrolment == Enrolment::Off,
+            Field::Enrolment,
+            "cannot be combined with approval",
+            "turn it off, and let people enrol at a portal",
         );
         self.own.over(state.policy()).check_judging(&mut found);
         found.require(

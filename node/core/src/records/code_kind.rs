@@ -33,11 +33,13 @@ pub enum CodeKind {
     Qr = 21,
     /// Signed by a passkey, in a browser.
     Passkey = 27,
+    /// A link that is mailed to the address of an [`CodeKind::Email`] token.
+    Link = 28,
 }
 
 impl CodeKind {
     /// Every kind; the number of a kind is its bit in [`CodeKinds`].
-    pub const ALL: [CodeKind; 13] = [
+    pub const ALL: [CodeKind; 14] = [
         CodeKind::Totp,
         CodeKind::Hotp,
         CodeKind::Yubikey,
@@ -51,6 +53,7 @@ impl CodeKind {
         CodeKind::Push,
         CodeKind::Qr,
         CodeKind::Passkey,
+        CodeKind::Link,
     ];
 
     /// A stable label for the API, the command line and searches.
@@ -69,6 +72,7 @@ impl CodeKind {
             CodeKind::Push => "push",
             CodeKind::Qr => "qr",
             CodeKind::Passkey => "passkey",
+            CodeKind::Link => "link",
         }
     }
 
@@ -88,6 +92,7 @@ impl CodeKind {
             | CodeKind::Qr
             | CodeKind::Temporary
             | CodeKind::Passkey
+            | CodeKind::Link
             | CodeKind::Registration => None,
         }
     }

@@ -5,7 +5,7 @@ use crate::{
     level::Level,
     limits, names,
     outcome::Field,
-    records::{Channel, Outline, Places, Record, Settings, User, UserName},
+    records::{Channel, Outline, Places, Position, Record, Settings, User, UserName},
     state::State,
     violation::Violations,
 };
@@ -200,6 +200,9 @@ pub struct Origin {
     /// its filter.
     #[n(6)]
     pub active: bool,
+    /// Which entry is the person's, and which the manager's. None at the first level.
+    #[n(7)]
+    pub position: Option<Position>,
 }
 
 impl Origin {

@@ -1,5 +1,7 @@
 use minicbor::{Decode, Encode};
 
+use crate::ids::UserId;
+
 /// What administrators record about a user in addition to what a directory says, if there is one.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Encode, Decode)]
 pub struct Local {
@@ -14,4 +16,7 @@ pub struct Local {
     /// directory states one.
     #[n(2)]
     pub language: Box<str>,
+    /// The user's manager, in place of the one that a directory names.
+    #[n(3)]
+    pub manager: Option<UserId>,
 }

@@ -5,6 +5,7 @@
 mod access;
 mod appearance;
 mod application;
+mod approval;
 mod attribute;
 mod authority;
 mod captcha;
@@ -41,11 +42,13 @@ mod text;
 mod token;
 mod user;
 
+pub(crate) use self::approval::Proven;
 pub(crate) use self::user::NewPassword;
 pub use self::{
     access::{ApiToken, JoinToken},
     appearance::Appearance,
     application::{Application, ApplicationSettings, Enrolment, Factor, OwnRules, ReplyTexts},
+    approval::{Approval, ApprovalStage, Approver, Position, WaitingLogin},
     attribute::{Attribute, AttributeKind},
     authority::{Authorities, AuthorityStage, FormerAuthority, NextAuthority},
     captcha::{Captcha, CaptchaKind, CaptchaSettings},

@@ -263,6 +263,7 @@ impl Used {
             | CodeKind::Temporary
             | CodeKind::Sms
             | CodeKind::Email
+            | CodeKind::Link
             | CodeKind::Voice
             | CodeKind::Push
             | CodeKind::Qr

@@ -19,6 +19,7 @@ use crate::{
         JoinTokenId, LoginDigest, NodeId, PendingId, ReplyRuleId, Revision, RuleId, SessionId, Stamp, TokenId, UserId,
     },
     level::{Level, NewerLevel},
+    records::WaitingLogin,
     records::{
         ApiToken, Application, Channel, Client, Cluster, ConsoleSettings, DefaultLanguage, Device, Directory, Dispatch,
         Gateway, JoinToken, MessageText, Node, Pending, Policy, ReplyRule, Retention, Rule, SentCode, SessionOffer,
@@ -93,6 +94,7 @@ mod table {
     pub const PORTALS: u8 = 37;
     pub const GEO_PROFILES: u8 = 38;
     pub const SYSLOG_PROFILES: u8 = 39;
+    pub const WAITING_LOGINS: u8 = 76;
 }
 
 /// The one row that changes with every command.
@@ -178,6 +180,7 @@ impl State {
             .chain(table_rows(table::SYSLOG_PROFILES, self.portals.syslog_profiles.rows()))
             .chain(table_rows(table::CAPTCHAS, &self.captchas))
             .chain(table_rows(table::TICKETS, self.memory.tickets.rows()))
+            .chain(table_rows(table::WAITING_LOGINS, self.memory.waiting.rows()))
     }
 
     /// Builds the state from these rows, in any order.
@@ -288,6 +291,9 @@ impl StateBuilder {
                 let value = Arc::new(value);
                 state.memory.sent_codes.insert(key, ExpiringValue { value, expires_ms });
             }
+            table::WAITING_LOGINS => state
+                .memory
+                .put_waiting(codec::from_bytes::<ExpiringRow<_>>(value)?.value),
             table::DISPATCHES => take_expiring_row(&mut state.memory.dispatches, key, value)?,
             table::SEND_COUNTS => take_expiring_row(&mut state.memory.send_counts, key, value)?,
             table::GATEWAYS => state.put_gateway(codec::from_bytes(value)?),
@@ -521,6 +527,7 @@ expiring_value!(
     Revision,
     Dispatch,
     TrustOffer,
+    WaitingLogin,
     SessionOffer,
     SessionRecord,
     u32,

@@ -15,7 +15,7 @@ use crate::{
     level::Level,
     limits,
     outcome::Verdict,
-    records::{Dispatch, PhoneAnswer, SentCode, SessionOffer, SessionRecord, Station, site_of},
+    records::{Dispatch, PhoneAnswer, SentCode, SessionOffer, SessionRecord, Station, WaitingLogin, site_of},
     state::expiring::{Expiring, ExpiringValue},
 };
 
@@ -181,6 +181,9 @@ pub(crate) struct Memory {
     pub answers: Expiring<Fingerprint, Revision>,
     /// The valid code that was sent to each token.
     pub sent_codes: Expiring<TokenId, Arc<SentCode>>,
+    pub waiting: Expiring<(UserId, ClientId), WaitingLogin>,
+    /// The keys of `waiting`, behind each of their approvers. Derived, and may name more than there are.
+    pub approvers: Expiring<(UserId, UserId, ClientId), ()>,
     /// Keyed by the request that asked for the code.
     pub dispatches: Expiring<Fingerprint, Dispatch>,
     pub send_counts: Expiring<SendCount, u32>,
@@ -204,6 +207,8 @@ impl Memory {
         self.delays.prune(now_ms, limits::PRUNED_PER_COMMAND);
         self.answers.prune(now_ms, limits::PRUNED_PER_COMMAND);
         self.sent_codes.prune(now_ms, limits::PRUNED_PER_COMMAND);
+        self.waiting.prune(now_ms, limits::PRUNED_PER_COMMAND);
+        self.approvers.prune(now_ms, limits::PRUNED_PER_COMMAND);
         self.dispatches.prune(now_ms, limits::PRUNED_PER_COMMAND);
         self.send_counts.prune(now_ms, limits::PRUNED_PER_COMMAND);
         self.tickets.prune(now_ms, limits::PRUNED_PER_COMMAND);

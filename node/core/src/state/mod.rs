@@ -6,6 +6,7 @@
 //! Tables of objects hold `Arc`s, so a write copies pointers along its path and not users. Indexes (names, networks)
 //! are derived, not stored in the image, and maintained by the few functions that put and drop objects.
 
+mod approvals;
 mod captchas;
 mod devices;
 mod expiring;

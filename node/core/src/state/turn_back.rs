@@ -208,6 +208,8 @@ impl Memory {
         // Cookies carry times that cannot be turned back, and signing in again costs little.
         self.sessions = Expiring::default();
         self.session_offers = Expiring::default();
+        self.waiting = Expiring::default();
+        self.approvers = Expiring::default();
         self.offers.expire_by(in_ms(limits::TRUST_OFFER_MS));
         self.logins.expire_by(in_ms(limits::SAME_LOGIN_MS_MAX));
         self.turns.expire_by(in_ms(limits::TURN_MS_MAX));

@@ -61,7 +61,9 @@ fn all_wrong(state: &State, first: Request, second: Request) -> (Vec<String>, De
                 calls.push(format!("check {:?}", check.candidate()));
                 check.answer(false)
             }
-            Step::SendCode(_) | Step::ShowNumber(_) | Step::HearPhone(_) => panic!("no user here has an address"),
+            Step::SendCode(_) | Step::ShowNumber(_) | Step::HearPhone(_) | Step::HearApprovers(_) => {
+                panic!("no user here has an address")
+            }
             Step::JudgeNewPassword(_) | Step::RenewPassword(_) | Step::MakeKey(_) | Step::EnrolToken(_) => {
                 panic!("no password was right")
             }
@@ -147,7 +149,7 @@ proptest! {
                 }
                 Step::SendCode(_)
                 | Step::ShowNumber(_)
-                | Step::HearPhone(_)
+                | Step::HearPhone(_) | Step::HearApprovers(_)
                 | Step::SealState(_)
                 | Step::JudgeNewPassword(_)
                 | Step::RenewPassword(_)

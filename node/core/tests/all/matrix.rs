@@ -8,7 +8,7 @@ use std::fmt::Write;
 
 use script::World;
 
-const KINDS: [&str; 11] = [
+const KINDS: [&str; 13] = [
     "totp",
     "hotp",
     "yubikey",
@@ -17,6 +17,9 @@ const KINDS: [&str; 11] = [
     "temporary",
     "sms",
     "email",
+    "link",
+    // An approval after a code.
+    "approval",
     "voice",
     "push",
     "qr",
@@ -179,6 +182,11 @@ fn nothing_but_what_is_right_is_accepted() {
 }
 
 fn answer(kind: &str, way: Way, situation: &Situation) -> String {
+    let is_by_link = matches!(kind, "link" | "approval");
+    let (kind, approvers) = match kind {
+        "approval" => ("totp", "approvers=chiefs"),
+        kind => (kind, ""),
+    };
     let mut world = World::new();
     let (modes, factors) = match way {
         Way::Passcode => ("passcode", kind.to_owned()),
@@ -197,9 +205,19 @@ fn answer(kind: &str, way: Way, situation: &Situation) -> String {
         world.run_line("raise to=2");
     }
     let (token_kind, secrets) = if is_scanned { ("push", "none") } else { (kind, "secret") };
+    if is_by_link {
+        world.run_line("raise to=2");
+        world.run_line("admin create-application door");
+        world.run_line("admin create-client pages application=door modes=two secrets=none networks=none");
+        world.run_line("admin create-portal home client=pages");
+        world.run_line("admin create-user boss ; create-token post kind=email user=boss");
+        world.run_line("admin set-local boss groups=chiefs");
+    }
     world.run_line(&format!(
-        "admin create-application app factors={factors} ; create-client gate modes={modes} secrets={secrets}"
+        "admin create-application app factors={factors} {approvers} ; \
+         create-client gate modes={modes} secrets={secrets}"
     ));
+    let token_kind = if kind == "link" { "email" } else { token_kind };
     // In scripts, written codes are the same for every user unless a code is given.
     let (others, others_typed) = match kind {
         "static" => ("code=445566", "445566"),
@@ -261,6 +279,10 @@ fn answer(kind: &str, way: Way, situation: &Situation) -> String {
         Login::Stranger => log_in(&mut world, kind, way, &Packet::of("nobody", "key")),
         Login::Twice | Login::Repeated => {
             let fields = log_in(&mut world, kind, way, &Packet::of("alice", "key"));
+            // Not even the first login got as far as its code.
+            if fields.is_empty() {
+                return short(world.last_words());
+            }
             let (again, request) = match situation.login {
                 Login::Repeated => (&fields[fields.len() - 1..], "request=last node=2"),
                 _ => (&fields[..], "request=another"),
@@ -313,8 +335,8 @@ fn log_in(world: &mut World, kind: &str, way: Way, packet: &Packet<'_>) -> Vec<S
         code,
         token,
     } = packet;
-    if kind == "push" {
-        return log_in_by_phone(world, way, packet);
+    if matches!(kind, "push" | "link") {
+        return log_in_by_phone(world, if kind == "link" { "mail" } else { kind }, way, packet);
     }
     if kind == "qr" {
         return log_in_by_scan(world, packet);
@@ -347,15 +369,18 @@ fn log_in(world: &mut World, kind: &str, way: Way, packet: &Packet<'_>) -> Vec<S
     }
     let state = if way.is_two_step() { "state=asked" } else { "" };
     world.run_line(&format!(
-        "login gate {user} \"{}\" {state} request=last",
+        "login gate {user} \"{}\" {state} request=last save=waiting approves=boss",
         fields[fields.len() - 1]
     ));
+    if world.last_words().contains("needs approval") {
+        world.run_line(&format!("login gate {user} ok state=waiting approves=boss"));
+    }
     fields
 }
 
 /// The same with a phone, which needs no input except a keyword. A wrong code corresponds to a phone that denies, and
 /// another user's code to a phone that is not asked.
-fn log_in_by_phone(world: &mut World, way: Way, packet: &Packet<'_>) -> Vec<String> {
+fn log_in_by_phone(world: &mut World, keyword: &str, way: Way, packet: &Packet<'_>) -> Vec<String> {
     let Packet { user, password, .. } = packet;
     let phone = match (packet.token, packet.code) {
         ("other", _) => "",
@@ -363,7 +388,7 @@ fn log_in_by_phone(world: &mut World, way: Way, packet: &Packet<'_>) -> Vec<Stri
         _ => "phone=approves",
     };
     // After a challenge that shows the number, any input will do.
-    let fields = way.fields(password, if matches!(way, Way::TwoStep) { "ok" } else { "push" });
+    let fields = way.fields(password, if matches!(way, Way::TwoStep) { "ok" } else { keyword });
     if let [first, _] = &fields[..] {
         world.run_line(&format!("login gate {user} \"{first}\" save=asked"));
         if !world.last_words().starts_with("=> Access-Challenge") {

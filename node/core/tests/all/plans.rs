@@ -195,7 +195,9 @@ impl Run<'_> {
                     };
                     code.answer(token.map(|token| (token.id, used(token.kind.code_kind()))))
                 }
-                Step::SendCode(_) | Step::ShowNumber(_) | Step::HearPhone(_) => panic!("no user here has an address"),
+                Step::SendCode(_) | Step::ShowNumber(_) | Step::HearPhone(_) | Step::HearApprovers(_) => {
+                    panic!("no user here has an address")
+                }
                 Step::JudgeNewPassword(_) | Step::RenewPassword(_) => panic!("no password here is due"),
                 Step::MakeKey(make) => {
                     self.note(plan.enrols, "a token is enrolled that is not in the plan");

@@ -1,7 +1,7 @@
 //! Converts an audit record to a syslog record, with the field names of the HTTP API.
 
 use quorate_alerts::syslog::{Kind, Record};
-use quorate_core::audit::{AuditRecord, ChangeKind, Entry};
+use quorate_core::audit::{ApprovalAct, AuditRecord, ChangeKind, Entry, PhoneEntry, SendEntry};
 use quorate_core::{NodeId, PhoneAnswer, Reason, State, Verdict};
 
 /// Further fields of the API, the most important first.
@@ -117,6 +117,10 @@ fn kind(entry: &Entry) -> Kind {
         | Entry::SuccessorAdmitted { .. }
         | Entry::Authority { .. }
         | Entry::ReplacementCompleted { .. } => Kind::Membership,
+        Entry::Approval(approval) => match approval.act {
+            ApprovalAct::Answered { approves: false, .. } => Kind::Suspicious,
+            _ => Kind::Message,
+        },
         Entry::CodeQueued(_) | Entry::MessageReported(_) => Kind::Message,
         Entry::PhoneAnswered(phone) if phone.answer == PhoneAnswer::Approved => Kind::Message,
         // Someone else knows the password.
@@ -136,6 +140,7 @@ fn is_suspicious(reason: Reason) -> bool {
             | Reason::ConversationMismatch
             | Reason::ConversationSpent
             | Reason::OverBudget
+            | Reason::LinkDenied
             | Reason::PhoneDenied
             | Reason::PasskeyCopied
     )
@@ -161,6 +166,13 @@ fn sentence(told: &quorate_api::AuditRecord, entry: &Entry) -> String {
             let owner = owner.map_or_else(String::new, |user| format!(" of {user}"));
             let actor = told.actor_name.clone().or_else(|| told.actor.clone());
             format!("{what} {name}{owner} by {}", actor.unwrap_or_else(unknown))
+        }
+        Entry::Approval(approval) => {
+            let user = told.user.clone().unwrap_or_else(unknown);
+            format!("{what} for a login of {user}: {}", approval.approvers.join(", "))
+        }
+        Entry::PhoneAnswered(PhoneEntry { by_link: true, .. }) | Entry::CodeQueued(SendEntry { is_link: true, .. }) => {
+            format!("{what} for a login of {}", told.user.clone().unwrap_or_else(unknown))
         }
         Entry::PhoneAnswered(phone) => {
             let (user, client) = (told.user.clone(), told.client.clone());

@@ -1,7 +1,9 @@
 //! `quorate application`: the factors that a login needs, in order.
 
 use clap::{Args, Subcommand, ValueEnum};
-use quorate_api::{Application, ApplicationSettings, Enrolment, Factor, OwnRules, ReplyTexts, Way, endpoints};
+use quorate_api::{
+    Application, ApplicationSettings, Approval, Enrolment, Factor, OwnRules, ReplyTexts, Way, endpoints,
+};
 use quorate_app::counted;
 
 use crate::cli::{
@@ -82,6 +84,18 @@ struct Settings {
     /// Whether users who never had an active token can enrol one during a login
     #[arg(long, value_enum)]
     enrol: Option<Enrol>,
+    /// Whether the user's manager is asked to approve each login
+    #[arg(long, value_name = "BOOL")]
+    manager_approves: Option<bool>,
+    /// Group whose members are asked to approve each login ("" for none)
+    #[arg(long, value_name = "GROUP")]
+    approver_group: Option<String>,
+    /// How many different people have to approve: 1 or 2
+    #[arg(long, value_name = "N")]
+    approvals: Option<u8>,
+    /// Seconds that the approvers have; 600 at first
+    #[arg(long, value_name = "SECONDS")]
+    approval_s: Option<u32>,
     /// Wrong codes that lock a user's second factor, instead of the policy's number
     #[arg(long, value_name = "N")]
     max_code_failures: Option<u32>,
@@ -113,10 +127,17 @@ impl Settings {
         let ms = |seconds: u32| u64::from(seconds) * 1_000;
         let factors = self.factor.into_iter().map(|factor| factor.0);
         let factors: Vec<Factor> = factors.collect();
+        let approval = Approval {
+            manager: self.manager_approves,
+            group: self.approver_group,
+            needed: self.approvals,
+            within_ms: self.approval_s.map(ms),
+        };
         Ok(ApplicationSettings {
             factors: (!factors.is_empty()).then_some(factors),
             passthru_until_ms: self.passthru_until.as_deref().map(filter::coming_ms).transpose()?,
             enrolment: self.enrol.map(Enrol::of),
+            approval: (approval != Approval::default()).then_some(approval),
             own: OwnRules {
                 max_code_failures: self.max_code_failures,
                 lock_ms: self.lock_s.map(ms),
@@ -208,7 +229,7 @@ impl ApplicationCommand {
     }
 }
 
-const WAYS: [(&str, Way); 15] = [
+const WAYS: [(&str, Way); 16] = [
     ("password", Way::Password),
     ("code", Way::Code),
     ("totp", Way::Totp),
@@ -218,6 +239,7 @@ const WAYS: [(&str, Way); 15] = [
     ("temporary", Way::Temporary),
     ("sms", Way::Sms),
     ("email", Way::Email),
+    ("link", Way::Link),
     ("voice", Way::Voice),
     ("push", Way::Push),
     ("qr", Way::Qr),
@@ -281,6 +303,18 @@ const fn enrolment_text(way: Enrolment) -> &'static str {
     }
 }
 
+/// Who approves, in words.
+pub fn approval_text(approval: &Approval) -> String {
+    let manager = (approval.manager == Some(true)).then(|| "the manager".to_owned());
+    let group = approval.group.iter().map(|group| format!("the group {group}"));
+    let asked = Vec::from_iter(manager.into_iter().chain(group)).join(" or ");
+    let (needed, within) = (
+        approval.needed.unwrap_or(1),
+        duration(approval.within_ms.unwrap_or_default()),
+    );
+    format!("by {asked}: {} within {within}", counted(u32::from(needed), "approver"))
+}
+
 /// The settings that differ from the policy, in words.
 fn own_text(own: &OwnRules) -> String {
     let said = [
@@ -306,6 +340,13 @@ fn text(application: &Application) -> String {
         ("id", application.id.clone()),
         ("state", enabled(application.enabled)),
         ("factors", factors_text(application)),
+        (
+            "approval",
+            application
+                .approval
+                .as_ref()
+                .map_or_else(|| "not needed".to_owned(), approval_text),
+        ),
         ("login without a token", until(application.passthru_until_ms)),
         ("first token", enrolment_text(application.enrolment).to_owned()),
         ("own settings", own_text(&application.own)),

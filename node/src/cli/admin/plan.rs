@@ -219,6 +219,7 @@ fn tree(explanation: &Explanation, sent: &str) -> String {
         application,
         factors,
         enrols,
+        approval,
         refusals,
         reply,
     } = explanation;
@@ -246,6 +247,12 @@ fn tree(explanation: &Explanation, sent: &str) -> String {
     }
     lines.push(format!("├─ application {application}"));
     lines.extend(factors.iter().map(|factor| format!("│  ├─ {}", factor_text(factor))));
+    if let Some(approval) = approval {
+        lines.push(format!(
+            "├─ needs approval {}",
+            super::application::approval_text(approval)
+        ));
+    }
     if *enrols {
         lines.push("├─ the user has no token yet, and enrols one during this login".to_owned());
     }
@@ -337,6 +344,7 @@ mod tests {
             application: "vpn".into(),
             factors: Vec::new(),
             enrols: false,
+            approval: None,
             refusals: Vec::new(),
             reply: ExplainedReply::default(),
         };

@@ -92,6 +92,9 @@ Examples:
         /// or never
         #[arg(long, value_name = "WHEN")]
         enrol_by: Option<String>,
+        /// Who approves the user's logins as manager, in place of the one that a directory names; "" for none
+        #[arg(long, value_name = "USER")]
+        manager: Option<String>,
         /// Language of messages to the user, unless a directory sets one: de, pt-BR; "" for none
         #[arg(long, value_name = "TAG")]
         language: Option<String>,
@@ -283,6 +286,7 @@ impl UserCommand {
                 display_name,
                 group,
                 enrol_by,
+                manager,
                 language,
                 mobile,
                 mail,
@@ -306,6 +310,7 @@ impl UserCommand {
                     groups: (!group.is_empty()).then(|| group.into_iter().filter(|name| !name.is_empty()).collect()),
                     must_change_password: mark,
                     enrol_by_ms: enrol_by.as_deref().map(filter::coming_ms).transpose()?,
+                    manager,
                     language,
                     mobile,
                     mail,
@@ -443,6 +448,7 @@ fn text(user: &User) -> String {
         ),
         ("groups in Quorate", admin::or_dash(&user.groups.join(", "))),
         ("language", admin::or_dash(&user.language)),
+        ("manager", admin::or_dash(user.manager.as_deref().unwrap_or_default())),
         ("revision", user.revision.to_string()),
     ])
 }

@@ -191,6 +191,7 @@ async fn answer(
         station: question.from.clone(),
         asked_ms: question.asked_ms,
         is_numbered: question.is_numbered,
+        is_approval: question.is_approval,
     };
     let signature = key.sign(&shown.answered(key.phone, word == PhoneWord::Approve, &number))?;
     let body = AnswerPhone {
@@ -225,6 +226,9 @@ fn text(question: &PhoneQuestion) -> String {
         ("time (UTC)", utc(question.asked_ms)),
         ("question", question.id.clone()),
     ];
+    if question.is_approval {
+        lines.push(("asks for", "your approval of this user's login".to_owned()));
+    }
     if question.is_numbered {
         lines.push(("number", "shown at the login; enter it to approve".to_owned()));
     }

@@ -36,6 +36,7 @@ pub fn login(client: u64, method: Method, verdict: Verdict, token: u64) -> Entry
         device: None,
         clock_s: None,
         after_restore: false,
+        approvers: None,
     })
 }
 

@@ -1,7 +1,8 @@
 //! Applications.
 
 use quorate_api::{
-    Application, ApplicationSettings, Enrolment, Factor, Nothing, OwnRules, Page, PageQuery, Previewed, ReplyTexts, Way,
+    Application, ApplicationSettings, Approval, Enrolment, Factor, Nothing, OwnRules, Page, PageQuery, Previewed,
+    ReplyTexts, Way,
 };
 use quorate_app::{Draft, FieldErrors};
 use quorate_core::{ApplicationId, CodeKind, CodeKinds};
@@ -66,12 +67,46 @@ fn read(
         until_ms.map(|at_ms| (at_ms > 0).then_some(at_ms)),
     );
     set(&mut settings.enrolment, asked.enrolment.map(core_enrolment));
+    if let Some(asked) = asked.approval {
+        settings.approval = read_approval(errors, asked, settings.approval.take());
+    }
     if asked.as_policy {
         settings.own = quorate_core::OwnRules::default();
     }
     read_own_rules(&asked.own, &mut settings.own);
     read_replies(asked.replies, &mut settings.replies);
     draft
+}
+
+fn read_approval(
+    errors: &mut FieldErrors,
+    asked: Approval,
+    former: Option<quorate_core::Approval>,
+) -> Option<quorate_core::Approval> {
+    let is_begun = former.is_none() && (asked.needed.is_some() || asked.within_ms.is_some());
+    let mut approval = former.unwrap_or_default();
+    set(&mut approval.manager, asked.manager);
+    set_or_remove(&mut approval.group, asked.group);
+    set(&mut approval.needed, asked.needed);
+    set(&mut approval.within_ms, asked.within_ms);
+    let has_approvers = approval.manager || approval.group.is_some();
+    if is_begun && !has_approvers {
+        errors.add(
+            "approval.group",
+            "is missing",
+            "name a group, or have the manager approve",
+        );
+    }
+    has_approvers.then_some(approval)
+}
+
+pub(super) fn shape_approval(approval: &quorate_core::Approval) -> Approval {
+    Approval {
+        manager: Some(approval.manager),
+        group: approval.group.as_deref().map(Into::into),
+        needed: Some(approval.needed),
+        within_ms: Some(approval.within_ms),
+    }
 }
 
 pub(super) fn read_replies(asked: ReplyTexts, replies: &mut quorate_core::ReplyTexts) {
@@ -142,6 +177,7 @@ fn shape(application: &quorate_core::Application) -> Application {
         name: application.name.to_string(),
         factors: application.factors.iter().map(api_factor).collect(),
         passthru_until_ms: application.passthru_until_ms,
+        approval: application.approval.as_ref().map(shape_approval),
         enrolment: match application.enrolment {
             quorate_core::Enrolment::Off => Enrolment::Off,
             quorate_core::Enrolment::ByPassword => Enrolment::Password,
@@ -206,6 +242,7 @@ fn code_kinds(way: &Way) -> Option<Vec<CodeKind>> {
         Way::Temporary => CodeKind::Temporary,
         Way::Sms => CodeKind::Sms,
         Way::Email => CodeKind::Email,
+        Way::Link => CodeKind::Link,
         Way::Voice => CodeKind::Voice,
         Way::Push => CodeKind::Push,
         Way::Qr => CodeKind::Qr,
@@ -234,6 +271,7 @@ const fn api_way(kind: CodeKind) -> Way {
         CodeKind::Temporary => Way::Temporary,
         CodeKind::Sms => Way::Sms,
         CodeKind::Email => Way::Email,
+        CodeKind::Link => Way::Link,
         CodeKind::Voice => Way::Voice,
         CodeKind::Push => Way::Push,
         CodeKind::Qr => Way::Qr,

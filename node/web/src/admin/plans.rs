@@ -96,6 +96,12 @@ fn shape(explained: &Explained) -> Explanation {
         application: explained.plan.application.name.to_string(),
         factors: factors.collect(),
         enrols: explained.plan.enrols,
+        approval: explained
+            .plan
+            .application
+            .approval
+            .as_ref()
+            .map(super::applications::shape_approval),
         refusals: explained
             .refusals
             .iter()

@@ -209,7 +209,7 @@ pub(super) const fn api_kind(kind: CodeKind) -> TokenKind {
         CodeKind::Temporary => TokenKind::Temporary,
         CodeKind::Registration => TokenKind::Registration,
         CodeKind::Sms => TokenKind::Sms,
-        CodeKind::Email => TokenKind::Email,
+        CodeKind::Email | CodeKind::Link => TokenKind::Email,
         CodeKind::Voice => TokenKind::Voice,
         CodeKind::Push | CodeKind::Qr => TokenKind::Push,
         CodeKind::Passkey => TokenKind::Passkey,

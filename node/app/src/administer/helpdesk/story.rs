@@ -146,6 +146,9 @@ impl LoginStory {
         }
         match self.login.verdict {
             Verdict::Reject(reason) if is_about_password(reason) => FactorOutcome::Failed(reason),
+            Verdict::Reject(Reason::ApprovalDenied | Reason::ApprovalExpired | Reason::NoApprover) => {
+                FactorOutcome::Right
+            }
             // Codes are judged only after the right password.
             Verdict::Reject(reason) if !is_about_code(reason) && self.login.tokens.is_empty() => {
                 FactorOutcome::Undecided
@@ -193,6 +196,8 @@ fn is_about_code(reason: Reason) -> bool {
             | Reason::PhoneDenied
             | Reason::PhoneSilent
             | Reason::PhoneQuiet
+            | Reason::LinkDenied
+            | Reason::LinkUnopened
             | Reason::PasskeyInvalid
             | Reason::PasskeyCopied
             | Reason::PasskeyNotAccepted

@@ -206,6 +206,7 @@ impl Administrator {
         let local = Local {
             groups: check_own_groups(&mut errors, user.groups),
             enrol_by_ms: None,
+            manager: None,
             language: check_own_language(&mut errors, &user.language),
         };
         let name = errors.finish_with(name)?;

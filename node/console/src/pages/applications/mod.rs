@@ -58,7 +58,10 @@ pub(crate) fn factor<'a>(names: impl Iterator<Item = &'a str>) -> Text {
 
 fn factors(application: &Value) -> Text {
     let factors = application["factors"].as_array().into_iter().flatten();
-    Text::Joined(factors.map(|ways| factor(texts(ways))).collect(), " + ")
+    let approval = application["approval"]
+        .is_object()
+        .then(|| t("Approval by other people"));
+    Text::Joined(factors.map(|ways| factor(texts(ways))).chain(approval).collect(), " + ")
 }
 
 fn fields(_: &Visit, application: Option<&Value>) -> Vec<Field> {
@@ -76,6 +79,12 @@ fn fields(_: &Visit, application: Option<&Value>) -> Vec<Field> {
         ("registration_code", t("With a registration code")),
         ("password", t("With the password alone")),
     ];
+    let approval = vec![
+        Field::switch("manager", t("The manager is asked")),
+        Field::line("group", t("Group that is asked")).if_empty(""),
+        Field::number("needed", t("Approvals needed")).example(1),
+        Field::duration("within_ms", t("Time to approve")),
+    ];
     let newcomers = vec![
         Field::choice("enrolment", t("Enrolment during a login"), enrolment),
         Field::moment("passthru_until_ms", t("The password is enough until")).if_empty(0),
@@ -83,6 +92,8 @@ fn fields(_: &Visit, application: Option<&Value>) -> Vec<Field> {
     vec![
         Field::line("name", t("Name")).example("vpn").required(),
         Field::group(t("Factors"), factors).hint(t("Any one of the ways that you tick proves a factor.")),
+        Field::folded(t("Approval by other people"), Field::all_under("approval", approval))
+            .hint(t("Comes after the factors. Nobody approves their own login.")),
         Field::folded(t("People who have no token yet"), newcomers),
         Field::folded(
             t("Exceptions from the policy"),

@@ -85,6 +85,8 @@ fn look(entry: &Entry) -> (Tone, &'static str) {
         },
         Entry::MessageReported(sent) if sent.report == Report::Failed => (Tone::Warning, "warning"),
         Entry::CodeQueued(_) | Entry::MessageReported(_) => (Tone::Neutral, "message"),
+        Entry::Approval(_) => (Tone::Neutral, "people"),
+        Entry::PhoneAnswered(link) if link.by_link => (Tone::Neutral, "mail"),
         Entry::PhoneAnswered(_) => (Tone::Neutral, "phone"),
         _ => (Tone::Neutral, "cluster"),
     }
@@ -95,6 +97,7 @@ fn subject(state: &State, entry: &Entry) -> Option<Text> {
         Entry::Changed(change) => changed(change),
         Entry::CodeQueued(send) => Some(person(state, send.user)),
         Entry::MessageReported(sent) => Some(person(state, sent.user)),
+        Entry::Approval(approval) => Some(person(state, approval.user)),
         Entry::PhoneAnswered(phone) => Some(person(state, phone.user)),
         Entry::RejectsSummarized(rejects) => Some(rejects.source.text()),
         Entry::NodeAdmitted { name, .. } => Some(name.text()),
@@ -130,6 +133,7 @@ fn origin(state: &State, entry: &Entry, actor_name: Option<String>) -> Option<Te
         Entry::Login(login) => Some(client(login.client)),
         Entry::RejectsSummarized(rejects) => Some(client(rejects.client)),
         Entry::CodeQueued(send) => send.actor.map(by).or(send.client.map(client)),
+        Entry::Approval(approval) => Some(client(approval.client)),
         Entry::Key { actor, .. } => actor.map(by),
         Entry::PhoneAnswered(phone) => state.token(phone.token).map(|token| words::token(token)),
         Entry::Maintained(it) => Some(by(it.actor)),
@@ -164,6 +168,7 @@ fn note(state: &State, entry: &Entry) -> Option<Text> {
             rejects.refused_place.as_deref().unwrap_or_default().text()
         }
         Entry::RejectsSummarized(rejects) => t("{n} login|{n} logins").with("n", rejects.rejects),
+        Entry::Approval(approval) => Text::list(&approval.approvers),
         Entry::CodeQueued(send) => words::token(state.token(send.token)?),
         Entry::MessageReported(sent) => match sent.report {
             Report::Sent { gateway } => match gateway.and_then(|id| state.gateway(id)) {

@@ -69,6 +69,9 @@ fn answer(explanation: &Explanation) -> Html {
     let rejections = reasons
         .map(|why| Notice::bad(t("This login would be rejected: {reason}").with("reason", why.name)).part(why.remedy));
     let verdict = match explanation.refusals.is_empty() {
+        true if explanation.approval.is_some() => {
+            Notice::good(t("After its factors, this login would wait for approval.")).html()
+        }
         true if explanation.enrols => Notice::good(t("The person would enrol a first token during this login.")).html(),
         true => Notice::good(t("This login would be accepted with the factors below.")).html(),
         false => Html::all(rejections),

@@ -50,9 +50,12 @@ fn filter(state: &State, query: &mut Query) -> PeopleFilter {
         ("awaited", t("Invited, not enrolled"), FactorState::Awaited),
         ("some", t("At least one"), FactorState::Present),
     ];
-    let kinds = CodeKind::ALL
-        .into_iter()
-        .filter(|kind| !matches!(kind, CodeKind::Registration | CodeKind::Passkey | CodeKind::Qr));
+    let kinds = CodeKind::ALL.into_iter().filter(|kind| {
+        !matches!(
+            kind,
+            CodeKind::Registration | CodeKind::Passkey | CodeKind::Qr | CodeKind::Link
+        )
+    });
     let roles = Role::ALL.map(|role| (role.label(), words::role(role), Roles::Only(role)));
     let roles = roles
         .into_iter()

@@ -49,7 +49,9 @@ fn filter(query: &mut Query) -> TokenFilter {
         text: query.line("q", t("Serial or owner contains")).unwrap_or_default(),
         kind: query.kind(
             t("Kind"),
-            CodeKind::ALL.into_iter().filter(|kind| *kind != CodeKind::Qr),
+            CodeKind::ALL
+                .into_iter()
+                .filter(|kind| !matches!(kind, CodeKind::Qr | CodeKind::Link)),
         ),
         state: query.choice("state", t("State"), states),
         in_stock: query.choice("owner", t("Owner"), owners),

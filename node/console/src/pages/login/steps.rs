@@ -2,7 +2,7 @@
 
 use quorate_app::{FactorOutcome, LoginStory};
 use quorate_core::audit::LoginEntry;
-use quorate_core::{Reason, Verdict};
+use quorate_core::{Reason, UserId, Verdict};
 
 use crate::pages::token;
 use crate::prelude::*;
@@ -36,7 +36,7 @@ pub(super) fn of(visit: &Visit, story: &LoginStory) -> Html {
             application(visit, login),
             factor("lock", t("Password"), story.password(&state), Html::all(recalled)),
             factor("phone", t("Second factor"), story.second_factor(), tokens),
-            result(login.verdict),
+            result(visit, login),
         ],
     })
 }
@@ -115,8 +115,11 @@ fn factor(symbol: &'static str, label: Text, outcome: FactorOutcome, note: Html)
     }
 }
 
-fn result(verdict: Verdict) -> Step {
-    let (tone, value) = match verdict {
+fn result(visit: &Visit, login: &LoginEntry) -> Step {
+    let state = visit.state();
+    let name = |id: &UserId| state.user(*id).map_or(t("Deleted account"), |user| user.name.text());
+    let approvers = login.approvers.as_ref().map(|all| Text::list(all.iter().map(name)));
+    let (tone, value) = match login.verdict {
         Verdict::Accept => (Tone::Good, t("Accepted")),
         Verdict::Reject(_) => (Tone::Bad, t("Rejected")),
     };
@@ -125,7 +128,7 @@ fn result(verdict: Verdict) -> Step {
         label: t("Result"),
         tone,
         value: value.html(),
-        note: Html::default(),
+        note: Html::all(approvers.map(|names| t("Approved by {names}").with("names", names))),
     }
 }
 

@@ -84,6 +84,7 @@ pub(super) fn account(visit: &Visit, user: &User) -> Card {
             t("Language of messages"),
             Some(user.language()).filter(|tag| !tag.is_empty()),
         )
+        .with(t("Manager"), user.manager(&state).map(|manager| manager.name.text()))
         .with(t("Enrolment deadline"), deadline_ms.map(Text::Time))
         .with(t("Groups"), (!groups.is_empty()).then(|| Text::list(groups)));
     Card::new(t("Account")).part(facts)

@@ -188,6 +188,9 @@ fn details(user: &User) -> Vec<Field> {
         Field::line("language", t("Language of messages"))
             .if_empty("")
             .example("de"),
+        Field::line("manager", t("Manager"))
+            .if_empty("")
+            .hint(t("A user name. If it is empty, the directory says who the manager is.")),
         Field::moment("enrol_by_ms", t("Enrolment deadline"))
             .if_empty(0)
             .hint(deadline),

@@ -4,12 +4,12 @@ use std::ops::ControlFlow::{self, Break, Continue};
 
 use axum::http::StatusCode;
 use axum::response::IntoResponse;
-use quorate_app::{Challenge, Session, SignIn, SignInStep, Silence, TrustedDevice};
+use quorate_app::{Challenge, Session, SessionRefused, SignIn, SignInStep, Silence, TrustedDevice};
 use quorate_core::ClientId;
 use quorate_core::login::{Asks, QR_WORD};
 use zeroize::Zeroizing;
 
-use super::{browser_name, show, view, without_cookies, words};
+use super::{browser_name, show, view, waiting, without_cookies, words};
 use crate::pages::passkeys;
 use crate::prelude::*;
 use crate::{captcha, protect};
@@ -108,9 +108,14 @@ pub(crate) async fn converse(console: &Console, browser: &Browser, door: &Door) 
     if let Some(response) = aside(console, browser, door, asked.as_ref()).await {
         return Break(response);
     }
-    match asked {
-        None => begin(console, browser, door).await,
-        Some(_) => judge(console, browser, door, asked).await,
+    let Some(challenge) = &asked else {
+        return begin(console, browser, door).await;
+    };
+    let again = |notice| Break(first(console, browser, door, Some(notice)));
+    match waiting::confirm(console, browser, challenge).await {
+        Ok(()) => judge(console, browser, door, asked).await,
+        Err(SessionRefused::Ended) => again(words::expired()),
+        Err(SessionRefused::NoQuorum) => again(words::unanswered(browser, Silence::NoQuorum)),
     }
 }
 
@@ -198,7 +203,11 @@ async fn judge(
         }
         (step, _) => step,
     };
-    let ask = |asked: &Challenge, notice| browser.show(view::challenge(console, browser, door, asked, notice));
+    let ask = |asked: &Challenge, notice| {
+        let mut response = browser.show(view::challenge(console, browser, door, asked, notice));
+        waiting::keep(console, browser, door, asked, &mut response);
+        response
+    };
     let again = |notice| first(console, browser, door, Some(notice));
     Break(match (step, asked) {
         (SignInStep::Done(done), _) => {

@@ -8,6 +8,7 @@ pub(crate) mod conversation;
 mod onward;
 mod qr;
 pub(crate) mod view;
+pub(crate) mod waiting;
 pub(crate) mod words;
 
 use std::{ops::ControlFlow, sync::Arc};

@@ -31,6 +31,8 @@ struct Question {
     /// Whether there is no other way than to wait.
     must_wait: bool,
     offers_qr: bool,
+    /// Whether it goes on in the tab that a mail link opens, and not here.
+    moves: bool,
     choices: Vec<Text>,
     /// The offer to trust the browser, and whether it is taken.
     trust: Option<Text>,
@@ -150,6 +152,17 @@ pub(crate) fn challenge(
         Asks::RegistrationCode => (Page::new(t("Enter your code")), t("Registration code"), CODE),
         Asks::Portal(link) => (crate::portal::welcome::signpost(link), t("Code"), CODE),
         Asks::Code(asked) => return for_code(console, browser, door, asked, question, fault),
+        Asks::Approval(asked) => {
+            // After a passkey, no name was typed.
+            let name = console
+                .administrator
+                .state()
+                .user(asked.user)
+                .map(|user| user.name.to_string());
+            (question.user, question.waits, question.must_wait) = (name.unwrap_or_default(), true, true);
+            let page = super::waiting::for_approval(console, door, *asked).script("phone.js");
+            return page.part(Html::all(fault)).part(Html::of(question));
+        }
         Asks::NewPassword(why) => {
             let sentences = why.split_inclusive(". ").map(|one| Text::Said(one.trim().to_owned()));
             let why = Notice::warning(Text::Joined(sentences.collect(), " "));
@@ -185,6 +198,11 @@ fn for_code(
     fault: Option<Notice>,
 ) -> Page {
     let by_code = browser.form.has("by_code");
+    if let Some(page) = super::waiting::for_link(browser, asked).filter(|_| !by_code) {
+        (question.waits, question.moves) = (true, browser.portal.is_some());
+        question.trust = None;
+        return page.script("phone.js").part(Html::all(fault)).part(Html::of(question));
+    }
     if let Some(page) = qr::scanned(door, &question.hidden, asked) {
         return page.part(Html::all(fault));
     }
@@ -207,13 +225,13 @@ fn for_code(
     };
     question.field = has_field.then_some((label, CODE));
     question.takes_two_codes = asked.takes_two_codes && asked.sent_to.is_none();
-    question.choices = asked.choices.iter().map(choice).collect();
+    question.choices = asked.choices.iter().map(|one| choice(one, asked.mails_links)).collect();
     let page = Page::new(if has_field {
         t("Enter your code")
     } else {
         t("Confirm that it is you")
     });
-    let (lead, help) = match &asked.sent_to {
+    let (lead, help) = match asked.sent_to.as_ref().filter(|_| asked.link.is_none()) {
         Some(address) => (t("It was sent to {address}.").with("address", address), Help::Message),
         None if has_field => (
             t("From your authenticator app, your token or your recovery sheet."),
@@ -244,8 +262,9 @@ fn waiting(asked: &CodeAsked) -> Option<Page> {
     )
 }
 
-fn choice((channel, address): &(Option<Channel>, Box<str>)) -> Text {
+fn choice((channel, address): &(Option<Channel>, Box<str>), is_link: bool) -> Text {
     let label = match channel {
+        Some(Channel::Email) if is_link => t("Send a link to {address}"),
         Some(Channel::Sms | Channel::Email) => t("Send a code to {address}"),
         Some(Channel::Voice) => t("Call {address}"),
         None => t("Ask my phone"),

@@ -19,6 +19,9 @@ pub(super) fn unsent() -> Notice {
 
 /// `is_known` says that no code is sent for a name alone, so a word about sending gives no name away.
 pub(crate) fn rejected(browser: &Browser, reason: Reason, asked: Option<&Asks>, is_known: bool) -> Notice {
+    if let Some(notice) = super::waiting::rejected(reason) {
+        return notice;
+    }
     match (reason, asked) {
         _ if browser.form.has("passkey") => {
             Notice::bad(t("The passkey was not accepted. Try again, or sign in another way."))

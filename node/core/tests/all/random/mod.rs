@@ -40,6 +40,7 @@ pub fn objects() -> Vec<Change> {
                 name,
                 factors: factors.into(),
                 passthru_until_ms: None,
+                approval: None,
                 enrolment: Enrolment::Off,
             },
         }));
@@ -248,6 +249,7 @@ impl<'a> Dice<'a> {
             name: self.text(),
             factors: self.factors(),
             passthru_until_ms: self.soon(),
+            approval: None,
             enrolment: [Enrolment::Off, Enrolment::ByPassword, Enrolment::ByRegistrationCode][self.roll(3) as usize],
             own: OwnRules::default(),
             replies: ReplyTexts::default(),

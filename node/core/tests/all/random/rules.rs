@@ -59,6 +59,7 @@ pub(super) fn objects() -> Vec<Change> {
             local: Local {
                 groups: vec!["STAFF".into()].into(),
                 enrol_by_ms: None,
+                manager: None,
                 language: "".into(),
             },
         }),
@@ -119,6 +120,7 @@ impl Dice<'_> {
                 local: Local {
                     groups: self.groups(),
                     enrol_by_ms: self.soon(),
+                    manager: None,
                     language: ["", "de", "DE"][self.roll(3) as usize].into(),
                 },
             }),

@@ -225,6 +225,22 @@ pub fn commands() -> Vec<Command> {
             },
             attempts: 2,
         }),
+        Command::AdvanceApproval(AdvanceApproval {
+            user: UserId(11),
+            client: ClientId(12),
+            login: CodeId(13),
+            node,
+            step: ApprovalStep::Answer {
+                approver: UserId(14),
+                approves: true,
+                phone: Some((TokenId(15), Revision(16))),
+                source: [192, 0, 2, 1].into(),
+            },
+        }),
+        Command::ConcludeApproval(ConcludeApproval {
+            judged: judged(),
+            gives_up: true,
+        }),
         Command::AnswerQuestion(AnswerQuestion {
             token: TokenId(12),
             token_revision: Revision(13),
@@ -508,6 +524,7 @@ pub fn changes() -> Vec<Change> {
                 name: "vpn".into(),
                 factors: vec![Factor::Password, Factor::ANY_CODE].into(),
                 passthru_until_ms: Some(1_760_011_200_000),
+                approval: None,
                 enrolment: Enrolment::ByPassword,
             },
         }),
@@ -520,6 +537,7 @@ pub fn changes() -> Vec<Change> {
                 name: "vpn".into(),
                 factors: vec![Factor::Code([CodeKind::Totp].into_iter().collect())].into(),
                 passthru_until_ms: None,
+                approval: None,
                 enrolment: Enrolment::ByRegistrationCode,
             },
         }),
@@ -686,6 +704,7 @@ pub fn changes() -> Vec<Change> {
             name: UserName::new("example.org", "alice"),
             display_name: "Alice".into(),
             origin: Origin {
+                position: None,
                 directory,
                 unique_id: "6f9619ff-8b86-d011-b42d-00cf4fc964ff".into(),
                 mail: "alice@example.org".into(),
@@ -765,6 +784,7 @@ pub fn changes() -> Vec<Change> {
             local: Local {
                 groups: vec!["admins".into(), "staff".into()].into(),
                 enrol_by_ms: Some(1_760_011_200_000),
+                manager: None,
                 language: "de".into(),
             },
         }),

@@ -135,6 +135,9 @@ impl World {
                         .map(Into::into)
                         .collect(),
                     active: words.key("active") != Some("no"),
+                    position: words
+                        .key("dn")
+                        .map(|own| quorate_core::Position::new(own, words.key("manager"))),
                 },
                 addresses: words
                     .or("sends", "")
@@ -533,6 +536,7 @@ fn application_settings(world: &World, words: &Words, name: Box<str>) -> Applica
     ApplicationSettings {
         name,
         factors: factors(words),
+        approval: super::approvals::approval(words),
         passthru_until_ms: words.key("passthru").map(|lasts| world.now_ms + duration_ms(lasts)),
         enrolment: match words.key("enrol") {
             None => Enrolment::Off,

@@ -21,16 +21,17 @@ impl World {
         let opened = words
             .key("state")
             .map(|name| self.conversations.get(name).cloned().unwrap_or(OpenedState::Unreadable));
-        let mut step = match opened.clone() {
+        let begin = |state: &quorate_core::State| match opened.clone() {
             None if words.key("passkey").is_some() => {
-                login::by_passkey(&self.state, super::passkeys::answer(&words), request.clone())
+                login::by_passkey(state, super::passkeys::answer(&words), request.clone())
             }
-            None => login::start(&self.state, request.clone()),
+            None => login::start(state, request.clone()),
             Some(opened) if words.key("passkey").is_some() => {
-                login::resume_by_passkey(&self.state, opened, super::passkeys::answer(&words), request.clone())
+                login::resume_by_passkey(state, opened, super::passkeys::answer(&words), request.clone())
             }
-            Some(opened) => login::resume(&self.state, opened, request.clone()),
+            Some(opened) => login::resume(state, opened, request.clone()),
         };
+        let mut step = begin(&self.state);
         loop {
             step = match step {
                 // In scripts, a directory accepts the password "pw". A name that ends in `locked`, `old` or `due` gets
@@ -124,6 +125,7 @@ impl World {
                     Some(step) => step,
                     None => return self.say("=> silence"),
                 },
+                Step::HearApprovers(hear) => self.hear_approvers(hear, &words),
                 Step::JudgeNewPassword(judge) => self.judge_new_password(judge),
                 Step::RenewPassword(set) => match self.set_new_password(set) {
                     // What the shell does once its own state contains the change.
@@ -145,7 +147,12 @@ impl World {
                         other => crate::variants::command_name(other).to_owned(),
                     };
                     self.say(format_args!("propose {proposed}: {}", show::outcome(&outcome)));
-                    propose.answer(&outcome)
+                    match propose.answer(&outcome) {
+                        Step::JudgeAgain if matches!(outcome, quorate_core::Outcome::Queued { .. }) => {
+                            begin(&self.state)
+                        }
+                        step => step,
+                    }
                 }
                 Step::SealState(mut seal) => {
                     seal.draw(|offer| self.draw(offer));

@@ -5,6 +5,7 @@
 //! `QUORATE_GOLDEN=write cargo test -p quorate-core` writes the results into the files; review the difference.
 
 mod admin;
+mod approvals;
 mod audit;
 mod captchas;
 pub mod devices;
@@ -147,6 +148,7 @@ impl World {
             "send-code" | "ask-caller" | "queue" | "report" => self.sending(verb, &Words::parse(rest)),
             "maintain" => self.maintain(&Words::parse(rest)),
             "turn" => self.turn(&Words::parse(rest)),
+            "approver" => self.approver(&Words::parse(rest)),
             "phone" => self.phone(&Words::parse(rest)),
             "enrol-phone" => self.enrol_phone(&Words::parse(rest)),
             "scan" => self.scan(&Words::parse(rest)),

@@ -63,6 +63,7 @@ pub fn local(world: &World, words: &Words, user: UserId, expected: Option<Revisi
             groups: list(words, "groups", |name| name.into()),
             enrol_by_ms: words.key("enrol").map(|lasts| world.now_ms + duration_ms(lasts)),
             language: words.or("language", "").into(),
+            manager: words.key("manager").map(|name| UserId(id(name))),
         },
     })
 }

@@ -2,7 +2,7 @@
 
 use quorate_core::{
     Actor, Asker, Channel, CodeId, Command, ConversationId, GatewayId, GatewaySettings, Level, NodeId, Outcome, Report,
-    Sealed, TokenId, TokenKind,
+    Sealed, TokenId,
     command::{HoldTurn, QueueCode, ReportMessage},
     login::{NewCode, SendCode, Step},
     method,
@@ -16,7 +16,7 @@ use super::{
 impl World {
     /// What a node does: generates a code, has it queued, and sends it if it is the one that was queued.
     pub fn send(&mut self, send: SendCode) -> Step {
-        let is_phone = send.token().kind == TokenKind::Push;
+        let is_phone = send.is_question();
         let mut new = self.make_code(send.token().kind.channel());
         if is_phone {
             new.verifier = Sealed::from(phones::number(new.id.0));

@@ -239,6 +239,7 @@ impl World {
                 Entry::MessageReported(entry) => {
                     format!("message {} after {} attempts", entry.report.label(), entry.attempts)
                 }
+                Entry::Approval(entry) => format!("{:?}: {}", entry.act, entry.approvers.join(", ")),
                 Entry::PhoneAnswered(entry) => format!("phone says {} at node {}", entry.answer.label(), entry.node),
                 Entry::Maintained(it) => format!("{:?} of node {}, by {:?}", it.step, it.node, it.actor),
                 Entry::Key { node, act, .. } => format!("key {act:?} at node {node}"),

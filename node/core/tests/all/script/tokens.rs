@@ -140,7 +140,7 @@ fn secret(kind: TokenKind, name: &str) -> Sealed {
         CodeKind::Static => Sealed::from(method::verifiers(digest(name), [b"112233".as_slice()])),
         CodeKind::Temporary => Sealed::from(method::verifiers(digest(name), [b"11223344".as_slice()])),
         CodeKind::Registration => Sealed::from(method::verifiers(digest(name), [b"55667788".as_slice()])),
-        CodeKind::Sms | CodeKind::Email | CodeKind::Voice => sealed("address"),
+        CodeKind::Sms | CodeKind::Email | CodeKind::Link | CodeKind::Voice => sealed("address"),
         CodeKind::Push | CodeKind::Qr => sealed("what the phone enrols by"),
         CodeKind::Passkey => sealed("a public key"),
     }

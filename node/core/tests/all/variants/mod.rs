@@ -28,6 +28,8 @@ pub fn command_name(command: &Command) -> &'static str {
         Command::KeepKey(_) => "KeepKey",
         Command::RehashPassword(_) => "RehashPassword",
         Command::AnswerQuestion(_) => "AnswerQuestion",
+        Command::AdvanceApproval(_) => "AdvanceApproval",
+        Command::ConcludeApproval(_) => "ConcludeApproval",
         Command::EnrolPhone(_) => "EnrolPhone",
         Command::SetWakeUp(_) => "SetWakeUp",
         Command::ChangeOwn(_) => "ChangeOwn",

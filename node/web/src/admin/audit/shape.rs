@@ -7,7 +7,8 @@ use std::collections::BTreeMap;
 
 use quorate_api::AuditRecord;
 use quorate_core::audit::{
-    AuditRecord as Stored, ChangeEntry, Entry, LoginEntry, Object, RejectsEntry, ReportEntry, RestoreEntry, SendEntry,
+    ApprovalAct, ApprovalEntry, AuditRecord as Stored, ChangeEntry, Entry, LoginEntry, Object, RejectsEntry,
+    ReportEntry, RestoreEntry, SendEntry,
 };
 use quorate_core::command::AuthorityAct;
 use quorate_core::command::Maintenance;
@@ -123,6 +124,7 @@ pub fn record(state: &State, stored: &Stored) -> AuditRecord {
         },
         Entry::CodeQueued(send) => of_send(state, blank, send),
         Entry::MessageReported(reported) => of_report(state, blank, reported),
+        Entry::Approval(approval) => of_approval(state, blank, approval),
         Entry::PhoneAnswered(phone) => AuditRecord {
             user: Some(user(state, phone.user)),
             // A question about a call to the helpdesk has no client.
@@ -219,6 +221,11 @@ fn of_login(state: &State, blank: AuditRecord, login: &LoginEntry) -> AuditRecor
             .after_restore
             .then(|| ("not_valid_yet".to_owned(), "after a restore".to_owned())),
     );
+    let approvers = login
+        .approvers
+        .iter()
+        .map(|all| Vec::from_iter(all.iter().map(|id| user(state, *id))));
+    more.extend(approvers.map(|names| ("approvers".to_owned(), names.join(","))));
     more.extend(login.recalled.then(|| ("password".to_owned(), "remembered".to_owned())));
     let listed = facts.attributes.iter();
     more.extend(listed.filter_map(|attribute| {
@@ -416,6 +423,26 @@ fn printable(bytes: &[u8]) -> String {
         .chars()
         .map(|c| if c.is_control() { char::REPLACEMENT_CHARACTER } else { c })
         .collect()
+}
+
+fn of_approval(state: &State, blank: AuditRecord, entry: &ApprovalEntry) -> AuditRecord {
+    let mut record = AuditRecord {
+        user: Some(user(state, entry.user)),
+        client: Some(client(state, entry.client)),
+        node: Some(entry.node.0),
+        details: details([
+            ("question", entry.login.to_string()),
+            ("approvers", entry.approvers.join(",")),
+        ]),
+        ..blank
+    };
+    if let ApprovalAct::Answered { phone, source, .. } = entry.act {
+        record.source = Some(source.to_string());
+        record
+            .details
+            .extend(phone.map(|phone| ("token".to_owned(), phone.to_string())));
+    }
+    record
 }
 
 fn details<const N: usize>(facts: [(&str, String); N]) -> BTreeMap<String, String> {

@@ -1,0 +1,200 @@
+//! Mail links and approved logins: in a browser, over RADIUS and on a phone.
+
+use anyhow::{Context, Result, ensure};
+use cluster_tests::radclient::{self, Reply};
+use cluster_tests::{cluster::audit_of, people::PASSWORD, wire};
+
+use super::{Portal, Scenario};
+
+pub const SCENARIOS: &[Scenario] = &[
+    (
+        "approvals: a mail link opens the waiting sign-in, once and only in its browser",
+        link_in_browser,
+    ),
+    (
+        "approvals: over RADIUS a number ties the link to its login",
+        link_over_radius,
+    ),
+    ("approvals: a manager approves or denies by link", manager),
+    (
+        "approvals: two of a group approve over RADIUS, by link and on the phone",
+        two_of_a_group,
+    ),
+];
+
+fn link_in_browser(portal: &mut Portal) -> Result<()> {
+    route(portal, "lena", "--factor password --factor link")?;
+    portal.keyboard_only();
+    begin(portal, "lena")?;
+    portal.see("Check your mail")?;
+    portal.look("link-sent")?;
+    let link = link_of(portal, "lena")?;
+
+    let other = portal.other_browser()?;
+    other.open(&link)?;
+    other.see("Open this link where you began")?;
+    other.look("link-other-browser")?;
+    // No number takes the browser's place, and trying one does not end the sign-in.
+    other.post(&link, &[("number", "42")])?;
+    other.finish()?;
+
+    portal.kill_a_node()?;
+    portal.open(&link)?;
+    portal.look("link-opened")?;
+    portal.click("Yes, sign in")?;
+    portal.see("Sign out")?;
+    ensure!(portal.steps() == 4, "{} steps", portal.steps());
+    portal.open(&link)?;
+    portal.see("This link no longer works")?;
+    portal.look("link-used")
+}
+
+fn link_over_radius(portal: &mut Portal) -> Result<()> {
+    route(portal, "ravi", "--factor password --factor link")?;
+    let asked = radius(portal, "ravi", None)?;
+    let mut words = asked.attribute("Reply-Message").context("no text")?.split(' ');
+    let number = words.find(|word| word.parse::<u8>().is_ok()).context("no number")?;
+    portal.open(&link_of(portal, "ravi")?)?;
+    portal.look("link-number")?;
+    confirm(portal, number, "Sign-in confirmed")?;
+    ensure!(radius(portal, "ravi", Some(&asked))?.code == wire::ACCESS_ACCEPT);
+
+    let asked = radius(portal, "ravi", None)?;
+    portal.open(&link_of(portal, "ravi")?)?;
+    confirm(portal, "00", "That was not the number")?;
+    ensure!(radius(portal, "ravi", Some(&asked))?.code == wire::ACCESS_REJECT);
+
+    let asked = radius(portal, "ravi", None)?;
+    portal.open(&link_of(portal, "ravi")?)?;
+    portal.click("I am not signing in")?;
+    portal.see("Someone else knows your password")?;
+    portal.look("link-denied")?;
+    ensure!(radius(portal, "ravi", Some(&asked))?.code == wire::ACCESS_REJECT);
+    Ok(())
+}
+
+fn manager(portal: &mut Portal) -> Result<()> {
+    route(
+        portal,
+        "mona",
+        "--factor password --factor email --manager-approves true",
+    )?;
+    mailbox(portal, "marek")?;
+    run(portal, "user change mona --manager marek")?;
+    let approver = portal.other_browser()?;
+    approver.keyboard_only();
+    let ask = |portal: &Portal| {
+        begin(portal, "mona")?;
+        portal.fill("Code", &portal.inbox.next("mona@example.org")?.code()?)?;
+        portal.click("Continue")?;
+        portal.see("Waiting for approval")?;
+        link_of(portal, "marek")
+    };
+    let first = ask(portal)?;
+    portal.look("approval-waiting")?;
+    approver.open(&first)?;
+    approver.see("mona-app · register")?;
+    approver.look("approval-asked")?;
+    approver.click("Deny")?;
+    approver.see("You have denied")?;
+    ensure!(approver.steps() == 1, "{} steps", approver.steps());
+    portal.see("Your sign-in was denied")?;
+
+    let second = ask(portal)?;
+    approver.open(&first)?;
+    approver.see("This request is closed")?;
+    approver.look("approval-closed")?;
+    portal.kill_a_node()?;
+    approver.open(&second)?;
+    approver.click("Approve")?;
+    portal.see("Sign out")?;
+    approver.finish()
+}
+
+fn two_of_a_group(portal: &mut Portal) -> Result<()> {
+    route(portal, "gita", "--factor password --approver-group duty --approvals 2")?;
+    mailbox(portal, "gerd")?;
+    portal.newcomer("gwen")?;
+    // A second account with the user's own mailbox gets no link.
+    portal.newcomer("gita-too")?;
+    portal.reach_at("gita-too", "gita@example.org")?;
+    for name in ["gita", "gita-too", "gerd", "gwen"] {
+        run(portal, &format!("user change {name} --group duty --language de"))?;
+    }
+    let made: serde_json::Value = serde_json::from_str(&run(portal, "token create gwen --kind push --json")?)?;
+    let key = portal.cluster.folder().join("gwen.phone");
+    let phone = |words: &str| run(portal, &format!("phone {words} --key-file {}", key.display()));
+    phone(&format!("enrol {}", made["phone_uri"].as_str().context("no link")?))?;
+
+    let asked = radius(portal, "gita", None)?;
+    let mail = portal.inbox.next("gerd@example.org")?;
+    ensure!(
+        mail.text
+            .contains("gita möchte sich über gateway bei gita-app anmelden"),
+        "{mail:?}"
+    );
+    portal.open(&mail.link()?)?;
+    portal.click("Approve")?;
+    portal.see("One more person has to approve")?;
+    portal.look("approval-given")?;
+    ensure!(phone("wait")?.contains("your approval"));
+    phone("approve")?;
+    ensure!(radius(portal, "gita", Some(&asked))?.code == wire::ACCESS_ACCEPT);
+
+    portal.cluster.converged()?;
+    let approvers = |kind: &str| -> Result<String> {
+        let records = audit_of(&portal.api()?, &format!("user=gita&kind={kind}"))?;
+        Ok(records.first().context("no record")?["details"]["approvers"].to_string())
+    };
+    ensure!(["\"gerd,gwen\"", "\"gwen,gerd\""].contains(&&*approvers("login_accepted")?));
+    ensure!(approvers("approval_unsent")?.contains("gita-too"));
+    ensure!(portal.inbox.all("gita@example.org")?.is_empty());
+    Ok(())
+}
+
+/// Creates a user, and a rule that gives all of the user's logins an application with these options.
+fn route(portal: &Portal, user: &str, options: &str) -> Result<()> {
+    mailbox(portal, user)?;
+    run(portal, &format!("application create {user}-app {options}"))?;
+    run(
+        portal,
+        &format!("rule create {user} --user {user} --application {user}-app"),
+    )
+    .map(drop)
+}
+
+fn mailbox(portal: &Portal, user: &str) -> Result<()> {
+    portal.newcomer(user)?;
+    portal.reach_at(user, &format!("{user}@example.org"))
+}
+
+fn link_of(portal: &Portal, user: &str) -> Result<String> {
+    portal.inbox.next(&format!("{user}@example.org"))?.link()
+}
+
+fn run(portal: &Portal, line: &str) -> Result<String> {
+    portal.quorate(&Vec::from_iter(line.split(' ')))
+}
+
+fn begin(portal: &Portal, user: &str) -> Result<()> {
+    portal.open("/sign-in")?;
+    portal.fill("User name", user)?;
+    portal.fill("Password", PASSWORD)?;
+    portal.click("Sign in")
+}
+
+fn confirm(portal: &Portal, number: &str, result: &str) -> Result<()> {
+    portal.fill("The two digits that your sign-in shows", number)?;
+    portal.click("Confirm")?;
+    portal.see(result)
+}
+
+/// Sends the password to one node, or the answer to a challenge to another.
+fn radius(portal: &Portal, user: &str, challenge: Option<&Reply>) -> Result<Reply> {
+    portal.cluster.converged()?;
+    let (node, typed, state) = match challenge {
+        Some(challenge) => (1, "ok", Some(challenge.attribute("State").context("no challenge")?)),
+        None => (0, PASSWORD, None),
+    };
+    radclient::ask(portal.cluster.nodes[node].radius, user, typed, state)?.context("no reply")
+}

@@ -1,0 +1,150 @@
+//! Sign-ins that wait for a mail link or for approvers.
+//!
+//! A link opens in a new tab. So at a portal the waiting form is kept in a cookie, and the link's page shows it again:
+//! no other browser has it.
+
+use quorate_app::{Challenge, LinkProof, OwnLink, SessionRefused};
+use quorate_core::login::{ApprovalAsked, Asks, CodeAsked};
+use quorate_core::{Approver, Reason};
+
+use super::{Door, PROBE};
+use crate::prelude::*;
+use crate::{limits, protect};
+
+/// The cookie with the form that waits for a link, and its field with the form's address.
+const KEPT: &str = "kept-sign-in";
+const ACTION: &str = "kept-at";
+
+/// The field that brings the link back into the conversation.
+const KEY: &str = "mail-link";
+
+#[derive(Template)]
+#[template(path = "pages/sign_in/reopened.html")]
+struct Reopened {
+    action: String,
+    hidden: Values,
+    trust: Option<Text>,
+}
+
+/// The page above the form, if a link was sent.
+pub(super) fn for_link(browser: &Browser, asked: &CodeAsked) -> Option<Page> {
+    let address = asked.link.and(asked.sent_to.as_ref())?;
+    let page = Page::new(t("Check your mail")).symbol("mail");
+    Some(match browser.portal {
+        Some(_) => page.lead(t("A link was sent to {address}. Open it in this browser.").with("address", address)),
+        None => page
+            .lead(t("A link was sent to {address}. Open it, and enter this number there.").with("address", address))
+            .part(asked.number.as_ref()?.text().html().within("phone-number")),
+    })
+}
+
+/// Keeps the form of a sign-in that now waits for a link.
+pub(super) fn keep(console: &Console, browser: &Browser, door: &Door, challenge: &Challenge, response: &mut Response) {
+    if browser.portal.is_none() || !matches!(&challenge.asks, Asks::Code(asked) if asked.link.is_some()) {
+        return;
+    }
+    let sealed = console.sessions.seal_challenge(challenge);
+    let kept = |carried: &Values| {
+        carried
+            .with(ACTION, &door.path)
+            .with("user", door.user_name(browser))
+            .with("challenge", &sealed)
+            .encoded()
+    };
+    // The entries of an interrupted form are not worth a cookie that the browser refuses.
+    let whole = Some(kept(&door.carried)).filter(|whole| whole.len() <= limits::KEPT_SIGN_IN_BYTES);
+    protect::set_cookie(
+        response,
+        KEPT,
+        &whole.unwrap_or_else(|| kept(&Values::default())),
+        Some(limits::KEPT_SIGN_IN_S),
+    );
+}
+
+fn kept(browser: &Browser) -> Option<Values> {
+    Some(Values::parse(browser.cookie(KEPT)?.as_bytes()))
+}
+
+/// The form that waits for this link, if it waits in this browser.
+pub(crate) fn reopen(console: &Console, browser: &Browser, link: &OwnLink) -> Option<Html> {
+    let kept = kept(browser)?;
+    let challenge = console
+        .sessions
+        .open_challenge(kept.get("challenge"))
+        .filter(|it| link.belongs_to(it))?;
+    let trust_ms = console.sessions.trust_ms(&challenge, None);
+    Some(Html::of(Reopened {
+        action: protect::local(kept.get(ACTION)).to_owned(),
+        hidden: kept.with(PROBE, 1).with(KEY, browser.query.get("key")),
+        trust: trust_ms.map(|ms| t("Trust this browser for {duration}").with("duration", Text::duration(ms))),
+    }))
+}
+
+/// The way back to where this browser last waited for a link.
+pub(crate) fn begin_again(browser: &Browser) -> Option<Link> {
+    Some(Link::new(t("Begin again"), protect::local(kept(browser)?.get(ACTION))))
+}
+
+/// Confirms the link that came with the form, if one did. The sign-in then finds the answer in the log.
+pub(super) async fn confirm(console: &Console, browser: &Browser, challenge: &Challenge) -> Result<(), SessionRefused> {
+    if browser.form.has(KEY) {
+        let link = console.sessions.own_link(browser.form.get(KEY)).await?;
+        console
+            .sessions
+            .answer_own_link(&link, LinkProof::Browser(challenge))
+            .await?;
+    }
+    Ok(())
+}
+
+/// The page above the spinner while approvers are asked. The user has proven every factor, and may know whom to call.
+pub(super) fn for_approval(console: &Console, door: &Door, asked: ApprovalAsked) -> Page {
+    let (page, state) = (
+        Page::new(t("Waiting for approval")).symbol("people"),
+        console.administrator.state(),
+    );
+    let Some(waiting) = state
+        .waiting_login(asked.user, door.client)
+        .filter(|it| it.id == asked.login)
+    else {
+        return page;
+    };
+    let name = |approver: &Approver| {
+        let user = state.user(approver.user)?;
+        Some(if user.display_name.is_empty() {
+            user.name.text()
+        } else {
+            user.display_name.text()
+        })
+    };
+    let facts = Facts::default()
+        .with(
+            t("Who was asked"),
+            Text::list(waiting.approvers.iter().filter_map(name)),
+        )
+        .with(t("Answer by"), Text::Time(waiting.expires_ms));
+    page.lead(
+        t("{n} person has to approve your sign-in.|{n} people have to approve your sign-in.")
+            .with("n", u32::from(waiting.needed)),
+    )
+    .part(facts)
+}
+
+/// What is said about a sign-in that has failed at its link or its approval.
+pub(super) fn rejected(reason: Reason) -> Option<Notice> {
+    let talk = t("Talk to the approver, then sign in again.");
+    let (what, remedy) = match reason {
+        Reason::LinkDenied | Reason::LinkUnopened => (
+            t("The sign-in was not confirmed by its link."),
+            t("Sign in again, and open the link in the newest mail."),
+        ),
+        Reason::ApprovalDenied => (t("Your sign-in was denied."), talk),
+        Reason::ApprovalExpired => (t("Your sign-in was not approved in time."), talk),
+        Reason::NoApprover => (
+            t("Nobody can approve your sign-in."),
+            t("Ask your helpdesk to name an approver for you."),
+        ),
+        _ => return None,
+    };
+    Some(Notice::bad(what).part(remedy))
+}

@@ -1,0 +1,103 @@
+//! The pages behind links in mails: an approver's, and a user's own. Only their buttons change anything, because mail
+//! scanners open links.
+
+mod own;
+
+use std::sync::Arc;
+
+use quorate_app::{ApprovalLink, SessionRefused};
+use quorate_core::{ApprovalStage, phone};
+
+use crate::pages::trouble;
+use crate::prelude::*;
+use crate::protect;
+
+pub(super) fn routes(routes: Routes) -> Routes {
+    routes.open("/approve", approve).open("/link", own::link)
+}
+
+async fn approve(console: Arc<Console>, browser: Browser) -> Response {
+    let link = match console.sessions.approval_link(browser.query.get("key")).await {
+        Ok(link) => link,
+        Err(SessionRefused::Ended) => return browser.show(closed()),
+        Err(SessionRefused::NoQuorum) => return unavailable(&browser),
+    };
+    let approves = match browser.form.get("answer") {
+        "approve" if browser.is_post => true,
+        "deny" if browser.is_post => false,
+        _ => return browser.show(request(&console, &browser, &link)),
+    };
+    match console
+        .sessions
+        .answer_approval_link(&link, approves, browser.source)
+        .await
+    {
+        Ok(()) | Err(SessionRefused::Ended) => protect::redirect(&browser.address),
+        Err(SessionRefused::NoQuorum) => unavailable(&browser),
+    }
+}
+
+fn request(console: &Console, browser: &Browser, link: &ApprovalLink) -> Page {
+    let state = console.administrator.state();
+    let name = state.user(link.waiting.user).map_or("", |user| &user.display_name);
+    let facts = facts(console, &link.shown, name);
+    let page = match link.approves {
+        Some(true) => Page::new(t("You have approved")).symbol("good").lead(match link.stage {
+            ApprovalStage::Open => t("One more person has to approve. You can close this page."),
+            _ => t("You can close this page."),
+        }),
+        Some(false) => Page::new(t("You have denied"))
+            .symbol("shield")
+            .lead(t("If you suspect misuse, tell your helpdesk.")),
+        None if link.is_open => {
+            return question(browser, facts.with(t("Answer by"), Text::Time(link.waiting.expires_ms)));
+        }
+        None => return closed(),
+    };
+    page.part(facts)
+}
+
+fn question(browser: &Browser, facts: Facts) -> Page {
+    let button = |label, answer| Action::new(label, browser.address.clone()).with("answer", answer);
+    Page::new(t("Approve this sign-in?"))
+        .symbol("people")
+        .lead(t("If you did not expect it, ask the person first."))
+        .part(facts)
+        .part(button(t("Approve"), "approve").class("primary"))
+        .part(button(t("Deny"), "deny"))
+}
+
+fn closed() -> Page {
+    Page::new(t("This request is closed")).symbol("clock").lead(t(
+        "Others have answered, or its time is up. A new sign-in brings you a new mail.",
+    ))
+}
+
+/// Who wants in, to what, and from where.
+fn facts(console: &Console, shown: &phone::Shown, display_name: &str) -> Facts {
+    let joined = |parts: [&str; 2]| {
+        let mut parts = Vec::from_iter(parts.into_iter().filter(|part| !part.is_empty()));
+        parts.dedup();
+        parts.join(" · ")
+    };
+    let place = shown
+        .station
+        .parse()
+        .ok()
+        .and_then(|address| console.administrator.geography().locate(address));
+    let from = match place {
+        Some(place) => format!("{} · {place} ", shown.station)
+            .html()
+            .and(crate::pages::portals::credit(console)),
+        None => Some(shown.station.as_str()).filter(|from| !from.is_empty()).html(),
+    };
+    Facts::default()
+        .with(t("Person"), joined([display_name, &shown.user]))
+        .with(t("Application"), joined([&shown.application, &shown.client]))
+        .with(t("Comes from"), from)
+        .with(t("Time"), Text::Time(shown.asked_ms))
+}
+
+fn unavailable(browser: &Browser) -> Response {
+    browser.show(trouble::page(&ProblemKind::NoQuorum.into(), browser))
+}

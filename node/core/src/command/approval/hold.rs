@@ -1,0 +1,145 @@
+//! Holds back an accept that needs approval. Every verdict passes here, so no way of logging in leads around it.
+
+use crate::{
+    audit::{ApprovalAct, ApprovalEntry},
+    command::verdict::Subject,
+    decide::Decided,
+    digest::digest_16,
+    event::Event,
+    ids::{CodeId, TokenId},
+    limits, method,
+    outcome::{Field, Outcome, Reason, Refusal, Verdict},
+    records::{Approval, Approver, CodeKind, PhoneQuestion, Proven, User, WaitingLogin},
+    state::{SendCount, State},
+};
+
+/// The same decision, unless it is such an accept: then its codes are used up, and the login waits.
+pub(in crate::command) fn hold(subject: &Subject<'_>, decided: Decided) -> Result<Decided, Refusal> {
+    let is_accept = matches!(
+        decided.outcome,
+        Outcome::Verdict {
+            verdict: Verdict::Accept,
+            ..
+        }
+    );
+    let Some(approval) = subject.plan.application.approval.as_ref().filter(|_| is_accept) else {
+        return Ok(decided);
+    };
+    let (state, judged, mut events) = (subject.state, subject.judged, decided.events);
+    let (Some(user), Some(Event::LoginJudged { tokens, grounds, .. })) = (subject.user, events.pop()) else {
+        return Err(Refusal::Invalid(Field::Judgement));
+    };
+    if state.memory().waiting.len() >= limits::WAITING_LOGINS || !state.memory().has_room_to_send() {
+        return Err(Refusal::LimitReached);
+    }
+    let offers_trust = events
+        .extract_if(.., |event| matches!(event, Event::TrustOffered { .. }))
+        .count()
+        > 0;
+    let approvers = match approvers(subject, approval, user) {
+        Ok(approvers) => approvers,
+        Err(reason) => {
+            let (judged, verdict) = (judged.clone(), Verdict::Reject(reason));
+            events.push(Event::LoginJudged {
+                judged,
+                tokens,
+                verdict,
+                grounds,
+            });
+            return Ok(Decided::judged(verdict, events));
+        }
+    };
+    let epochs = state.epochs(judged.client, user.id).ok_or(Refusal::Stale)?;
+    let digest = digest_16(
+        b"waiting login",
+        &[&judged.fingerprint.0, &subject.now_ms.to_be_bytes()],
+    );
+    let waiting = WaitingLogin {
+        id: CodeId(u128::from_be_bytes(digest) as u64),
+        user: user.id,
+        question: PhoneQuestion::of(judged, epochs, false, subject.now_ms, state.level()),
+        approvers,
+        needed: approval.needed,
+        expires_ms: subject.now_ms.saturating_add(approval.within_ms),
+        announced: None,
+        accepted: None,
+        proven: proven(subject, user, tokens, offers_trust),
+    };
+    let (outcome, asked) = (
+        Outcome::Queued { code: waiting.id },
+        waiting.approvers.iter().map(|one| one.user),
+    );
+    events.extend([
+        Event::LoginHeldBack(judged.clone(), user.id),
+        Event::ApprovalRecorded(ApprovalEntry::new(
+            state,
+            &waiting,
+            judged.facts.node,
+            ApprovalAct::Asked,
+            asked,
+        )),
+        Event::WaitingLoginSaved(Box::new(waiting)),
+    ]);
+    Ok(Decided { outcome, events })
+}
+
+fn proven(subject: &Subject<'_>, user: &User, tokens: Box<[TokenId]>, offers_trust: bool) -> Proven {
+    let (judged, grounds) = (subject.judged, subject.plan.grounds());
+    Proven {
+        request: judged.fingerprint,
+        resent: subject.state.resent_as(judged),
+        user_revision: user.revision,
+        application_revision: judged.application_revision,
+        method: judged.facts.method,
+        tokens,
+        waiver: grounds.waiver,
+        device: grounds.device,
+        recalled_ms: judged.recalled_ms,
+        offers_trust,
+    }
+}
+
+fn approvers(subject: &Subject<'_>, approval: &Approval, user: &User) -> Result<Box<[Approver]>, Reason> {
+    let (state, now_ms) = (subject.state, subject.now_ms);
+    if state.memory().sends(SendCount::of_user(user.id, now_ms)) >= state.policy().sends_per_user {
+        return Err(Reason::SendLimit);
+    }
+    approval.approvers(state, user, now_ms).ok_or(Reason::NoApprover)
+}
+
+impl Approval {
+    /// Who is asked about a login of this user, the manager first; none if they are too few. Finding a group's members
+    /// reads all users, which the daily limit of messages keeps rare.
+    pub fn approvers(&self, state: &State, user: &User, now_ms: u64) -> Option<Box<[Approver]>> {
+        let manager = self.manager.then(|| user.manager(state)).flatten();
+        let everybody = self.group.iter().flat_map(|_| state.users_by_id()).map(|one| &**one);
+        let others = everybody.filter(|one| manager.is_none_or(|manager| manager.id != one.id));
+        let approvers: Box<[Approver]> = (manager.into_iter().chain(others))
+            .filter(|one| self.admits(state, one, user, now_ms) && can_be_asked(state, one, now_ms))
+            .take(limits::APPROVERS)
+            .map(|one| Approver {
+                user: one.id,
+                epoch: one.epoch,
+                approves: None,
+            })
+            .collect();
+        (approvers.len() >= usize::from(self.needed)).then_some(approvers)
+    }
+}
+
+fn can_be_asked(state: &State, approver: &User, now_ms: u64) -> bool {
+    let usable = method::usable(state.tokens_of(approver.id), now_ms);
+    let has = |kind| usable.iter().any(|token| token.kind.code_kind() == kind);
+    let has_mail = has(CodeKind::Email) || approver.listed_mail(state).is_some();
+    has(CodeKind::Push) || (has_mail && state.first_portal().is_some())
+}
+
+impl User {
+    /// The directory's mail address, unless a token says better: one that is disabled bars the mailbox.
+    pub fn listed_mail(&self, state: &State) -> Option<&str> {
+        let has_token = state
+            .tokens_of(self.id)
+            .any(|token| token.kind.code_kind() == CodeKind::Email);
+        Some(&*self.origin.as_ref()?.mail).filter(|mail| !mail.is_empty() && !has_token)
+    }
+}

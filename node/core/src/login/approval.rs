@@ -1,0 +1,110 @@
+//! A login that waits for other people's approval.
+//!
+//! The log holds its accept back and has the login judged again. From then on nothing that is typed matters: each
+//! packet waits for the approvers, and ends with the verdict or with the same challenge.
+
+use crate::{
+    command::{Command, ConcludeApproval, Judged},
+    ids::{ConversationId, ProofDigest, UserId},
+    login::{ApprovalAsked, Asks, Conversation, Propose, SealState, Step, attempt::Attempt, step::Prompt},
+    records::{ApprovalStage, WaitingLogin},
+    state::State,
+};
+
+/// Takes over a packet whose login waits already.
+pub(super) fn go_on(state: &State, mut attempt: Attempt, otherwise: impl FnOnce(Attempt) -> Step) -> Step {
+    let user = attempt.account.as_ref().map_or(UserId(0), |account| account.user.id);
+    let awaited = attempt
+        .conversation
+        .as_ref()
+        .filter(|it| it.awaits_approval)
+        .map(Conversation::id);
+    let is_ours = |waiting: &&WaitingLogin| {
+        awaited.or(attempt.request.begun) == Some(waiting.conversation())
+            || state.waiting_since(&attempt.judged(), attempt.now_ms).is_some()
+    };
+    match (
+        state.waiting_login(user, attempt.client.id).filter(is_ours).cloned(),
+        awaited,
+    ) {
+        (Some(waiting), _) => {
+            attempt.method = waiting.proven.method;
+            Step::HearApprovers(HearApprovers {
+                attempt,
+                waiting: Box::new(waiting),
+            })
+        }
+        // It is over, or this node is behind. The log knows which.
+        (None, Some(conversation)) => conclude(&attempt, conversation, false),
+        (None, None) => otherwise(attempt),
+    }
+}
+
+/// Tell the approvers, unless another node has, and wait for their answers.
+pub struct HearApprovers {
+    attempt: Attempt,
+    waiting: Box<WaitingLogin>,
+}
+
+impl HearApprovers {
+    /// The login, as it was when this packet arrived.
+    pub fn waiting(&self) -> &WaitingLogin {
+        &self.waiting
+    }
+
+    /// Whether this packet waits. Otherwise the user is first told what for.
+    pub fn waits(&self) -> bool {
+        !self.can_challenge() || self.attempt.conversation.as_ref().is_some_and(|it| it.awaits_approval)
+    }
+
+    /// Whether the login can go on in another packet.
+    pub fn can_challenge(&self) -> bool {
+        self.attempt.client.modes.two_step
+    }
+
+    /// Whether there is nothing left to wait for.
+    pub fn is_settled(&self, state: &State) -> bool {
+        let now_ms = state.stamp().ms.max(self.attempt.now_ms);
+        let waiting = state.waiting_login(self.waiting.user, self.attempt.client.id);
+        waiting.is_none_or(|it| it.id != self.waiting.id || it.stage(state, now_ms) != ApprovalStage::Open)
+    }
+
+    /// Continues once this packet has waited as long as it can.
+    pub fn answer(self, state: &State) -> Step {
+        if self.waits() && (self.is_settled(state) || !self.can_challenge()) {
+            return conclude(&self.attempt, self.waiting.conversation(), true);
+        }
+        let HearApprovers { attempt, waiting } = self;
+        let conversation = Conversation {
+            id: waiting.conversation(),
+            awaits_approval: true,
+            ..attempt.conversation_of(waiting.user)
+        };
+        let text = match waiting.needed {
+            1 => "Your sign-in needs approval, which has been requested. Send anything here to wait for it",
+            _ => "Your sign-in needs two approvals, which have been requested. Send anything here to wait for them",
+        };
+        let asks = Asks::Approval(ApprovalAsked {
+            user: waiting.user,
+            login: waiting.id,
+        });
+        Step::SealState(SealState::new(conversation, Prompt::plain(asks, text)))
+    }
+}
+
+fn conclude(attempt: &Attempt, conversation: ConversationId, gives_up: bool) -> Step {
+    let (judged, request) = (attempt.judged(), &attempt.request);
+    // Every request that a device has sent for the login gets the same verdict.
+    let same = ProofDigest(request.login.map_or(request.fingerprint.0, |login| login.0));
+    let judged = Judged {
+        conversation: Some(conversation),
+        proof: judged.proof.or(Some(same)),
+        login: None,
+        browser: None,
+        ..judged
+    };
+    Step::Propose(Propose::new(Command::ConcludeApproval(ConcludeApproval {
+        judged,
+        gives_up,
+    })))
+}

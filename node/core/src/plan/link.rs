@@ -1,0 +1,50 @@
+//! What is answered by link. A mail link is a question like a phone's, put to the user's mail address.
+
+use crate::{
+    plan::{Plan, Question},
+    records::{CodeKind, Factor, Token, TokenKind, User},
+    state::State,
+};
+
+impl Plan {
+    /// Whether this user's login needs approval, and too few people can be asked.
+    pub fn lacks_approvers(&self, state: &State, user: &User, now_ms: u64) -> bool {
+        self.application
+            .approval
+            .as_ref()
+            .is_some_and(|approval| approval.approvers(state, user, now_ms).is_none())
+    }
+
+    /// Runs last. A link needs what a phone needs, a challenge that ties it to its login, and a portal to lead to.
+    /// Where it can be used, mail addresses prove the factors that take it, and are sent no codes.
+    pub(super) fn offer_links(&mut self, state: &State, question: &Question<'_>) {
+        self.mails_links = self.factors.iter().any(|factor| factor.takes(CodeKind::Link))
+            && question.client.modes.two_step
+            && question
+                .user
+                .is_some_and(|user| self.may_ask_phone(question.client, user, state.policy()))
+            && state.first_portal().is_some();
+        for factor in self
+            .factors
+            .iter_mut()
+            .filter(|factor| self.mails_links && factor.takes(CodeKind::Link))
+        {
+            if let Factor::Code(kinds) = factor {
+                *kinds = kinds.iter().chain([CodeKind::Email]).collect();
+            }
+        }
+    }
+
+    /// The method by which this token proves a factor.
+    pub(crate) fn kind_of(&self, token: &Token) -> CodeKind {
+        match token.kind.code_kind() {
+            CodeKind::Email if self.mails_links => CodeKind::Link,
+            kind => kind,
+        }
+    }
+
+    /// Whether this token is asked a question, in place of giving a code.
+    pub(crate) fn questions(&self, token: &Token) -> bool {
+        token.kind == TokenKind::Push || self.kind_of(token) == CodeKind::Link
+    }
+}

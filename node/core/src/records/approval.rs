@@ -1,0 +1,270 @@
+//! Logins that other people approve: what an application demands, and a login that waits for it.
+
+use minicbor::{Decode, Encode};
+
+use crate::{
+    command::Method,
+    digest::digest_16,
+    ids::{CodeId, ConversationId, DeviceId, Fingerprint, Revision, TokenId, UserId},
+    limits, names,
+    outcome::Field,
+    plan::{self, Waiver},
+    records::{PhoneQuestion, User},
+    state::State,
+    violation::Violations,
+};
+
+/// Who approves the logins to an application, after their factors are proven.
+#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
+pub struct Approval {
+    /// Whether the user's manager is asked.
+    #[n(0)]
+    pub manager: bool,
+    /// The group whose members are asked.
+    #[n(1)]
+    pub group: Option<Box<str>>,
+    /// How many different people have to approve.
+    #[n(2)]
+    pub needed: u8,
+    /// How long they have, in ms.
+    #[n(3)]
+    pub within_ms: u64,
+}
+
+impl Default for Approval {
+    fn default() -> Self {
+        Approval {
+            manager: false,
+            group: None,
+            needed: 1,
+            within_ms: limits::APPROVAL_MS_DEFAULT,
+        }
+    }
+}
+
+impl Approval {
+    pub(super) fn check(&self, found: &mut Violations) {
+        let field = |name: &'static str| Field::Factors.named(name);
+        found.require(
+            self.group
+                .as_deref()
+                .map_or(self.manager && self.needed <= 1, names::is_name),
+            field("approval.group"),
+            "is not the name of a group",
+            "name the group that approves; a manager alone is one approver",
+        );
+        found.within(
+            field("approval.needed"),
+            usize::from(self.needed),
+            1..=limits::APPROVALS_NEEDED,
+            "",
+        );
+        found.within(field("approval.within_ms"), self.within_ms, limits::APPROVAL_MS, " ms");
+    }
+
+    /// Whether this person may approve that user's logins now.
+    pub(crate) fn admits(&self, state: &State, approver: &User, user: &User, now_ms: u64) -> bool {
+        let is_named =
+            (self.manager && approver.manages(state, user)) || plan::is_in_any(approver, self.group.as_slice());
+        is_named && approver.id != user.id && approver.enabled && approver.is_active() && !approver.locked_at(now_ms)
+    }
+}
+
+/// Where a person stands in a directory. Entries name each other by distinguished names, which are only compared, so
+/// digests do.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
+pub struct Position {
+    #[n(0)]
+    own: Fingerprint,
+    #[n(1)]
+    manager: Option<Fingerprint>,
+}
+
+impl Position {
+    /// From the names of a person's entry and of the manager's, folded alike.
+    pub fn new(own: &str, manager: Option<&str>) -> Self {
+        let digest = |name: &str| Fingerprint(digest_16(b"entry", &[name.as_bytes()]));
+        Position {
+            own: digest(own),
+            manager: manager.map(digest),
+        }
+    }
+}
+
+impl User {
+    /// The manager who was set here, in place of the directory's.
+    pub fn local_manager<'a>(&self, state: &'a State) -> Option<&'a User> {
+        state.user(self.local.as_ref()?.manager?).map(|user| &**user)
+    }
+
+    /// The manager. For one from a directory, this reads all of its people.
+    pub fn manager<'a>(&self, state: &'a State) -> Option<&'a User> {
+        self.local_manager(state).or_else(|| {
+            let origin = self.origin.as_ref()?;
+            origin.position?.manager?;
+            let mut people = state.people_of(origin.directory).map(|user| &**user);
+            people.find(|other| other.is_active() && other.manages(state, self))
+        })
+    }
+
+    fn manages(&self, state: &State, user: &User) -> bool {
+        let place = |user: &User| {
+            user.origin
+                .as_ref()
+                .and_then(|origin| Some((origin.directory, origin.position?)))
+        };
+        match (user.local_manager(state), place(self), place(user)) {
+            (Some(manager), ..) => manager.id == self.id,
+            (None, Some((here, above)), Some((there, below))) => here == there && below.manager == Some(above.own),
+            (None, ..) => false,
+        }
+    }
+}
+
+/// A login that has proven its factors and used up its codes, and waits for approval. A user has one per client.
+#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
+pub struct WaitingLogin {
+    /// Tells it from the user's former logins.
+    #[n(0)]
+    pub id: CodeId,
+    /// Who wants to log in.
+    #[n(1)]
+    pub user: UserId,
+    /// What the approvers are shown.
+    #[n(2)]
+    pub question: PhoneQuestion,
+    /// Who is asked.
+    #[n(3)]
+    pub approvers: Box<[Approver]>,
+    /// How many of them have to approve.
+    #[n(4)]
+    pub needed: u8,
+    /// Until when they can, in ms since 1970.
+    #[n(5)]
+    pub expires_ms: u64,
+    /// The claim of the one node that tells the approvers.
+    #[n(6)]
+    pub announced: Option<CodeId>,
+    /// Whether the login was accepted, once it has its verdict.
+    #[n(7)]
+    pub accepted: Option<bool>,
+    #[n(8)]
+    pub(crate) proven: Proven,
+}
+
+/// Somebody who is asked to approve a login.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
+pub struct Approver {
+    /// The person.
+    #[n(0)]
+    pub user: UserId,
+    /// The person's epoch: a disable or a lock voids the link and the approval for good.
+    #[n(1)]
+    pub epoch: u32,
+    /// Whether the person approves. It can be said only once.
+    #[n(2)]
+    pub approves: Option<bool>,
+}
+
+/// What the accept would have recorded, and what must not change until it does.
+#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
+pub(crate) struct Proven {
+    #[n(0)]
+    pub request: Fingerprint,
+    /// What stays the same if a device signs the request anew.
+    #[n(1)]
+    pub resent: Option<Fingerprint>,
+    #[n(2)]
+    pub user_revision: Revision,
+    #[n(3)]
+    pub application_revision: Revision,
+    #[n(4)]
+    pub method: Method,
+    #[n(5)]
+    pub tokens: Box<[TokenId]>,
+    #[n(6)]
+    pub waiver: Option<Waiver>,
+    #[n(7)]
+    pub device: Option<DeviceId>,
+    #[n(8)]
+    pub recalled_ms: Option<u64>,
+    #[n(9)]
+    pub offers_trust: bool,
+}
+
+/// Where a waiting login stands.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum ApprovalStage {
+    /// Answers are missing, and can still be given.
+    Open,
+    /// Enough people have approved.
+    Approved,
+    /// Somebody has denied.
+    Denied,
+    /// The user, the client or the application has changed.
+    Void,
+    /// Its time is up, or it has its verdict.
+    Over,
+}
+
+impl WaitingLogin {
+    /// Where it stands at this time.
+    pub fn stage(&self, state: &State, now_ms: u64) -> ApprovalStage {
+        let is_approved = self.approved_by(state, now_ms).count() >= usize::from(self.needed);
+        if self.approvers.iter().any(|approver| approver.approves == Some(false)) {
+            ApprovalStage::Denied
+        } else if self.accepted.is_some() {
+            ApprovalStage::Over
+        } else if self.terms(state).is_none() {
+            ApprovalStage::Void
+        } else if is_approved && now_ms < self.expires_ms.saturating_add(limits::APPROVAL_GRACE_MS) {
+            ApprovalStage::Approved
+        } else if now_ms < self.expires_ms {
+            ApprovalStage::Open
+        } else {
+            ApprovalStage::Over
+        }
+    }
+
+    /// Those who have approved, and still may.
+    pub fn approved_by<'a>(&'a self, state: &'a State, now_ms: u64) -> impl Iterator<Item = UserId> + 'a {
+        let counts = move |one: &&Approver| one.approves == Some(true) && self.admits(state, one, now_ms);
+        self.approvers.iter().filter(counts).map(|approver| approver.user)
+    }
+
+    /// This person among those who are asked.
+    pub fn approver(&self, user: UserId) -> Option<&Approver> {
+        self.approvers.iter().find(|approver| approver.user == user)
+    }
+
+    /// Whether this person can answer now.
+    pub fn asks(&self, state: &State, user: UserId, now_ms: u64) -> bool {
+        let may = |one: &Approver| one.approves.is_none() && self.admits(state, one, now_ms);
+        self.approver(user).is_some_and(may) && self.stage(state, now_ms) == ApprovalStage::Open
+    }
+
+    /// The conversation in which it waits. The one that proved the factors is spent.
+    pub fn conversation(&self) -> ConversationId {
+        ConversationId(digest_16(
+            b"approval",
+            &[&self.proven.request.0, &self.id.0.to_be_bytes()],
+        ))
+    }
+
+    fn admits(&self, state: &State, approver: &Approver, now_ms: u64) -> bool {
+        let person = state
+            .user(approver.user)
+            .filter(|person| person.epoch == approver.epoch);
+        let known = person.zip(self.terms(state));
+        known.is_some_and(|(person, (user, approval))| approval.admits(state, person, user, now_ms))
+    }
+
+    /// The user and what the application demands, if nothing has changed since the factors were proven.
+    fn terms<'a>(&self, state: &'a State) -> Option<(&'a User, &'a Approval)> {
+        let (user, application) = (state.user(self.user)?, state.application(self.question.application)?);
+        let is_same = user.revision == self.proven.user_revision
+            && application.revision == self.proven.application_revision
+            && !self.question.is_void(state, self.user);
+        is_same.then_some((&**user, application.approval.as_ref()?))
+    }
+}

@@ -1,0 +1,86 @@
+//! Logins that wait for approval, by their users and by their approvers.
+
+use crate::{
+    command::Judged,
+    digest::digest_16,
+    ids::{ClientId, Fingerprint, UserId},
+    limits,
+    outcome::{Reason, Verdict},
+    records::WaitingLogin,
+    state::{Memory, RememberedVerdict, SendCount, State, expiring::ExpiringValue, memory::Spent},
+};
+
+impl State {
+    /// The user's last login through this client that needed approval, while it is remembered.
+    pub fn waiting_login(&self, user: UserId, client: ClientId) -> Option<&WaitingLogin> {
+        self.memory.waiting.find(&(user, client))
+    }
+
+    /// The logins that this person was asked to approve, open or not.
+    pub fn logins_put_to(&self, approver: UserId) -> impl Iterator<Item = &WaitingLogin> {
+        let all = (approver, UserId(0), ClientId(0))..=(approver, UserId(u64::MAX), ClientId(u64::MAX));
+        let keys = self.memory.approvers.rows().range(all);
+        keys.filter_map(|((_, user, client), ..)| self.waiting_login(*user, *client))
+            .filter(move |waiting| waiting.approver(approver).is_some())
+    }
+
+    /// The waiting login whose factors this very request has proven before.
+    pub(crate) fn waiting_since(&self, judged: &Judged, now_ms: u64) -> Option<&WaitingLogin> {
+        let waiting = self.waiting_login(judged.user?.0, judged.client)?;
+        let client = self.client(judged.client)?;
+        // After the verdict it is a new login, unless the device may have missed the accept of this request.
+        let is_resent = waiting
+            .accepted
+            .is_none_or(|accepted| accepted && !client.modes.two_step)
+            && now_ms < waiting.question.asked_ms.saturating_add(client.same_login_ms())
+            && self
+                .resent_as(judged)
+                .is_some_and(|resent| waiting.proven.resent == Some(resent));
+        (waiting.proven.request == judged.fingerprint || is_resent).then_some(waiting)
+    }
+
+    /// What stays the same if a device signs this request anew. API clients name their repetitions.
+    pub(crate) fn resent_as(&self, judged: &Judged) -> Option<Fingerprint> {
+        let client = self.client(judged.client).filter(|client| !client.is_of_api())?;
+        Some(Fingerprint(match judged.conversation.zip(judged.proof) {
+            Some((conversation, proof)) if client.modes.two_step => digest_16(b"resent", &[&conversation.0, &proof.0]),
+            // A login that has waited for a phone has its digest there.
+            Some((_, proof)) => proof.0,
+            None => judged.login?.0,
+        }))
+    }
+
+    /// Spends the conversation of a login that now waits, and counts it as a message of its user.
+    pub(crate) fn hold_back(&mut self, judged: &Judged, user: UserId) {
+        let now_ms = self.stamp.ms;
+        self.memory.count(&[SendCount::of_user(user, now_ms)], now_ms);
+        let Some((conversation, proof)) = judged.conversation.zip(judged.proof) else {
+            return;
+        };
+        let remembered = RememberedVerdict {
+            verdict: Verdict::Reject(Reason::ConversationSpent),
+            client: judged.client,
+            user,
+            epochs: 0,
+        };
+        let (value, expires_ms) = (
+            Spent { proof, remembered },
+            now_ms.saturating_add(limits::CONVERSATION_MEMORY_MS),
+        );
+        self.memory
+            .conversations
+            .insert(conversation, ExpiringValue { value, expires_ms });
+    }
+}
+
+impl Memory {
+    pub fn put_waiting(&mut self, value: WaitingLogin) {
+        let (user, client) = (value.user, value.question.client);
+        let expires_ms = value.expires_ms.saturating_add(limits::CONVERSATION_MEMORY_MS);
+        for approver in &value.approvers {
+            self.approvers
+                .insert((approver.user, user, client), ExpiringValue { value: (), expires_ms });
+        }
+        self.waiting.insert((user, client), ExpiringValue { value, expires_ms });
+    }
+}

@@ -1,0 +1,80 @@
+//! Approvals in scripts: what an application demands, the approvers' answers, and logins that wait for them.
+
+use quorate_core::{
+    Approval, ClientId, CodeId, Command, NodeId, TokenId, UserId,
+    command::{AdvanceApproval, ApprovalStep},
+    login::{HearApprovers, Step},
+};
+
+use super::{
+    World, show,
+    words::{Words, duration_ms, id},
+};
+
+/// `approvers=manager,GROUP needed=2 within=60s` of an application.
+pub fn approval(words: &Words) -> Option<Approval> {
+    let mut asked = words.key("approvers")?.split(',');
+    Some(Approval {
+        manager: asked.clone().any(|who| who == "manager"),
+        group: asked.find(|who| *who != "manager").map(Into::into),
+        needed: words.or("needed", "1").parse().unwrap(),
+        within_ms: duration_ms(&words.or("within", "600s")),
+    })
+}
+
+impl World {
+    /// `approver boss approves vpn alice [phone=key] [former=yes]`, or `denies`.
+    pub fn approver(&mut self, words: &Words) {
+        let (client, user) = (ClientId(id(&words.plain[2])), UserId(id(&words.plain[3])));
+        let waiting = self
+            .state
+            .waiting_login(user, client)
+            .filter(|_| words.key("former").is_none());
+        let phone = words
+            .key("phone")
+            .map(|name| self.state.token(TokenId(id(name))).unwrap());
+        let step = ApprovalStep::Answer {
+            approver: UserId(id(&words.plain[0])),
+            approves: words.plain[1] == "approves",
+            phone: phone.map(|phone| (phone.id, phone.revision)),
+            source: [192, 0, 2, 9].into(),
+        };
+        let (login, node) = (waiting.map_or(CodeId(0), |waiting| waiting.id), NodeId(1));
+        let outcome = self.apply(&Command::AdvanceApproval(AdvanceApproval {
+            user,
+            client,
+            login,
+            node,
+            step,
+        }));
+        self.say(format_args!(
+            "{} {}: {}",
+            words.plain[0],
+            words.plain[1],
+            show::outcome(&outcome)
+        ));
+    }
+
+    /// What a node does: tells the approvers and waits. With `approves=boss` or `denies=boss`, one answers meanwhile.
+    pub fn hear_approvers(&mut self, hear: HearApprovers, words: &Words) -> Step {
+        let waiting = hear.waiting();
+        if waiting.announced.is_none() {
+            let claim = AdvanceApproval::new(waiting, NodeId(1), ApprovalStep::Announce(CodeId(1)));
+            self.apply(&Command::AdvanceApproval(claim));
+            let names = waiting
+                .approvers
+                .iter()
+                .map(|one| self.state.user(one.user).unwrap().name.to_string());
+            self.say(format!("tell {}", Vec::from_iter(names).join(", ")));
+        }
+        for word in ["approves", "denies"] {
+            if let Some(who) = words.key(word).filter(|_| hear.waits()) {
+                self.approver(&Words::parse(&format!(
+                    "{who} {word} {} {}",
+                    words.plain[0], words.plain[1]
+                )));
+            }
+        }
+        hear.answer(&self.state)
+    }
+}
