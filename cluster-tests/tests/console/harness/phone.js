@@ -16,12 +16,20 @@
     const canvas = Object.assign(document.createElement("canvas"), { width: picture.width, height: picture.height });
     const stream = canvas.captureStream();
     const film = () => {
-      canvas.getContext("2d").drawImage(picture, 0, 0);
+      // No hand holds still, and no decoder reads every single frame.
+      const zoom = 1 - Math.random() / 5;
+      const context = canvas.getContext("2d");
+      context.fillRect(0, 0, canvas.width, canvas.height);
+      context.drawImage(picture, 0, 0, picture.width * zoom, picture.height * zoom);
       if (stream.active) setTimeout(film, 100);
     };
     film();
     return stream;
   };
+
+  // The headless shell has no notifications, and denies them.
+  Object.defineProperty(Notification, "permission", { get: () => localStorage.permission ?? "default" });
+  Notification.requestPermission = async () => (localStorage.permission ??= "granted");
 
   // Chromium itself would subscribe at Google's service.
   const unsubscribe = async () => delete localStorage.endpoint;

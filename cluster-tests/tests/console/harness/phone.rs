@@ -30,11 +30,12 @@ impl Phone {
 
     /// Points the camera at what another browser shows.
     pub fn scan(&self, screen: &Browser) -> Result<()> {
-        screen.script(
-            "document.querySelector('.qr-code').scrollIntoView({block: 'center'})",
-            json!([]),
-        )?;
-        let picture = screen.devtools("Page.captureScreenshot", json!({}))?;
+        let frame = "const code = document.querySelector('.qr-code');
+            code.scrollIntoView({block: 'center'});
+            const {x, y, width, height} = code.getBoundingClientRect();
+            return {x: x + scrollX, y: y + scrollY, width, height, scale: 2}";
+        let clip = screen.script(frame, json!([]))?;
+        let picture = screen.devtools("Page.captureScreenshot", json!({"clip": clip}))?;
         self.script("window.inSight = arguments[0]", json!([picture["data"]]))?;
         self.click("Scan a QR code")
     }

@@ -52,8 +52,7 @@ fn approves(portal: &mut Portal) -> Result<()> {
     phone.keyboard_only();
     phone.see("Opens without a network")?;
     phone.look("app-empty")?;
-    let hindrances = phone.devtools("Page.getInstallabilityErrors", json!({}))?;
-    ensure!(hindrances["installabilityErrors"] == json!([]), "{hindrances}");
+    has_manifest_and_icons(&phone)?;
 
     portal.enter_as_newcomer("pia")?;
     portal.steps();
@@ -101,6 +100,15 @@ fn approves(portal: &mut Portal) -> Result<()> {
     phone.finish()
 }
 
+fn has_manifest_and_icons(phone: &Phone) -> Result<()> {
+    let read = phone.devtools("Page.getAppManifest", json!({}))?;
+    let script = "return Promise.all(JSON.parse(arguments[0]).icons.map(async ({src}) =>
+        (await createImageBitmap(await (await fetch(src)).blob())).width))";
+    ensure!(read["errors"] == json!([]), "{read}");
+    ensure!(phone.script(script, json!([read["data"]]))? == json!([192, 512, 512]));
+    Ok(())
+}
+
 fn keys_cannot_be_read(phone: &Phone) -> Result<()> {
     let script = "return import('/assets/app-store.js').then(async (store) =>
         (await store.entries()).map((entry) => entry.key.extractable))";
@@ -111,12 +119,14 @@ fn keys_cannot_be_read(phone: &Phone) -> Result<()> {
 fn falls_quiet(portal: &mut Portal) -> Result<()> {
     portal.newcomer("quinn")?;
     let phone = portal.phone_of("quinn")?;
+    let count = |kind: &str| anyhow::Ok(audit_of(&portal.api()?, &format!("kind={kind}"))?.len());
+    let (asked, reported) = (count("phone_asked")?, count("disown_login")?);
     let is_quiet = |questions: usize| {
         portal.see("User name")?;
         portal.enter_as_newcomer("quinn")?;
         portal.see("Your phone was asked too often")?;
         portal.cluster.converged()?;
-        ensure!(audit_of(&portal.api()?, "kind=phone_asked&user=quinn")?.len() == questions);
+        ensure!(count("phone_asked")? == asked + questions);
         Ok(())
     };
     let wrong = if number(portal, "quinn")? == "42" { "43" } else { "42" };
@@ -134,9 +144,10 @@ fn falls_quiet(portal: &mut Portal) -> Result<()> {
     phone.see("Stopped and reported")?;
     phone.look("app-reported")?;
     is_quiet(3)?;
-    ensure!(audit_of(&portal.api()?, "kind=disown_login&user=quinn")?.len() == 1);
+    ensure!(count("disown_login")? == reported + 1);
 
     portal.api()?.ask("DELETE", "/api/v1/users/quinn", None)?;
+    phone.reload()?;
     phone.see("Not registered any more")?;
     phone.click("Remove")?;
     phone.look("app-removal")?;
@@ -149,9 +160,11 @@ fn falls_quiet(portal: &mut Portal) -> Result<()> {
 fn is_woken(portal: &mut Portal) -> Result<()> {
     portal.newcomer("wanda")?;
     let (phone, push) = (portal.phone_of("wanda")?, &portal.push);
-    phone.see("Turn on notifications")?;
-    let allowed = json!({"origin": portal.url, "permissions": ["notifications"]});
-    phone.devtools("Browser.grantPermissions", allowed)?;
+    phone.see("Opens without a network")?;
+    phone.set("permission", "denied")?;
+    phone.click("Turn on notifications")?;
+    phone.see("Notifications are blocked")?;
+    phone.set("permission", "granted")?;
 
     // The same server, under a name that the operator has not listed.
     phone.set("service", &format!("https://localhost:{}", push.server.port("port")))?;
@@ -166,7 +179,7 @@ fn is_woken(portal: &mut Portal) -> Result<()> {
     ask_at_all_nodes(portal, "wanda")?;
     let first = push.server.wait_for(1).remove(0);
     ensure!(first["status"] == 201, "{first}");
-    shows_notification(&phone, &portal.url)?;
+    shows_notification(&phone)?;
 
     // The service does check: it refuses the same header with another signature.
     let endpoint = format!(
@@ -214,18 +227,17 @@ fn ask_at_all_nodes(portal: &Portal, user: &str) -> Result<()> {
     Ok(())
 }
 
-/// Hands the service worker an empty message, as the browser's push service would.
-fn shows_notification(phone: &Phone, origin: &str) -> Result<()> {
-    phone.devtools("ServiceWorker.enable", json!({}))?;
-    let message = json!({"origin": origin, "registrationId": "0", "data": ""});
-    phone.devtools("ServiceWorker.deliverPushMessage", message)?;
-    let script = "return navigator.serviceWorker.getRegistration('/app')
-        .then(async (worker) => (await worker.getNotifications()).map((one) => one.body))";
-    wait::until_ok("the notification", limits::PAGE, || {
-        let shown = phone.script(script, json!([]))?;
-        ensure!(shown == json!(["A sign-in is waiting for your answer."]), "{shown}");
-        Ok(())
-    })
+/// The headless shell shows no notifications, so the worker's script gets its message in a stand-in for its scope.
+fn shows_notification(phone: &Phone) -> Result<()> {
+    let scope = "const listeners = {};
+        const self = {addEventListener: (name, listener) => listeners[name] = listener, registration: {}};";
+    let push = "return new Promise((resolve) => {
+        self.registration.showNotification = (title, {body}) => resolve(body);
+        listeners.push({waitUntil() {}});
+    })";
+    let shown = phone.script(&[scope, &phone.get("/app/worker.js")?.body, push].join("\n"), json!([]))?;
+    ensure!(shown == "A sign-in is waiting for your answer.", "{shown}");
+    Ok(())
 }
 
 fn has_codes(portal: &mut Portal) -> Result<()> {

@@ -101,7 +101,7 @@ fn over_the_api(portal: &Portal, phone: &Phone) -> Result<()> {
 
 fn after_the_password(portal: &mut Portal) -> Result<()> {
     let phone = phone_of_both(portal, "sina", "neighbour")?;
-    open(portal, "scanned", &["--factor", "password", "--factor", "qr,totp"])?;
+    open(portal, "scanned", &["--factor", "password", "--factor", "qr+totp"])?;
     portal.lacks("Use a QR code")?;
     crate::sign_in::enter(portal, "sina", cluster_tests::people::PASSWORD)?;
     portal.click("Use a QR code")?;
