@@ -31,6 +31,11 @@ impl Browser {
         Self::with_preferences(json!({"profile.default_content_setting_values.cookies": 2}))
     }
 
+    /// A whole Chromium, which can also install apps.
+    pub fn with_notifications() -> Result<Self> {
+        Self::with_preferences(json!({"profile.default_content_setting_values.notifications": 1}))
+    }
+
     fn with_preferences(preferences: Value) -> Result<Self> {
         let browser = Self {
             driver: Driver::start(preferences)?,

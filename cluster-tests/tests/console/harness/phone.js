@@ -27,10 +27,6 @@
     return stream;
   };
 
-  // The headless shell has no notifications, and denies them.
-  Object.defineProperty(Notification, "permission", { get: () => localStorage.permission ?? "default" });
-  Notification.requestPermission = async () => (localStorage.permission ??= "granted");
-
   // Chromium itself would subscribe at Google's service.
   const unsubscribe = async () => delete localStorage.endpoint;
   const subscription = async () => (localStorage.endpoint ? { endpoint: localStorage.endpoint, unsubscribe } : null);

@@ -5,7 +5,7 @@ use cluster_tests::{Person, cluster::audit_of, limits, otp, people::PASSWORD, wa
 use serde_json::json;
 
 use super::{Portal, Scenario};
-use crate::harness::Phone;
+use crate::harness::{Browser, Phone};
 
 pub const SCENARIOS: &[Scenario] = &[
     (
@@ -13,7 +13,7 @@ pub const SCENARIOS: &[Scenario] = &[
         approves,
     ),
     ("phone: falls quiet after denials and reports", falls_quiet),
-    ("phone: is woken once for each question", is_woken),
+    ("phone: can be installed, and is woken once for each question", is_woken),
     ("phone: has codes without a network, and with a wrong clock", has_codes),
 ];
 
@@ -52,7 +52,6 @@ fn approves(portal: &mut Portal) -> Result<()> {
     phone.keyboard_only();
     phone.see("Opens without a network")?;
     phone.look("app-empty")?;
-    has_manifest_and_icons(&phone)?;
 
     portal.enter_as_newcomer("pia")?;
     portal.steps();
@@ -98,15 +97,6 @@ fn approves(portal: &mut Portal) -> Result<()> {
         phone.see(words)?;
     }
     phone.finish()
-}
-
-fn has_manifest_and_icons(phone: &Phone) -> Result<()> {
-    let read = phone.devtools("Page.getAppManifest", json!({}))?;
-    let script = "return Promise.all(JSON.parse(arguments[0]).icons.map(async ({src}) =>
-        (await createImageBitmap(await (await fetch(src)).blob())).width))";
-    ensure!(read["errors"] == json!([]), "{read}");
-    ensure!(phone.script(script, json!([read["data"]]))? == json!([192, 512, 512]));
-    Ok(())
 }
 
 fn keys_cannot_be_read(phone: &Phone) -> Result<()> {
@@ -159,12 +149,14 @@ fn falls_quiet(portal: &mut Portal) -> Result<()> {
 
 fn is_woken(portal: &mut Portal) -> Result<()> {
     portal.newcomer("wanda")?;
-    let (phone, push) = (portal.phone_of("wanda")?, &portal.push);
+    let browser = Browser::with_notifications()?;
+    browser.as_phone_at(&portal.url)?;
+    let (phone, push) = (Phone::of(browser)?, &portal.push);
+    phone.paste(&portal.phone_link("wanda")?)?;
+    phone.see("Turn on notifications")?;
     phone.see("Opens without a network")?;
-    phone.set("permission", "denied")?;
-    phone.click("Turn on notifications")?;
-    phone.see("Notifications are blocked")?;
-    phone.set("permission", "granted")?;
+    let hindrances = phone.devtools("Page.getInstallabilityErrors", json!({}))?;
+    ensure!(hindrances["installabilityErrors"] == json!([]), "{hindrances}");
 
     // The same server, under a name that the operator has not listed.
     phone.set("service", &format!("https://localhost:{}", push.server.port("port")))?;
@@ -179,7 +171,7 @@ fn is_woken(portal: &mut Portal) -> Result<()> {
     ask_at_all_nodes(portal, "wanda")?;
     let first = push.server.wait_for(1).remove(0);
     ensure!(first["status"] == 201, "{first}");
-    shows_notification(&phone)?;
+    shows_notification(&phone, &portal.url)?;
 
     // The service does check: it refuses the same header with another signature.
     let endpoint = format!(
@@ -203,7 +195,7 @@ fn is_woken(portal: &mut Portal) -> Result<()> {
         Ok(())
     })?;
     phone.open("/app")?;
-    phone.deny()?;
+    phone.click("Not now")?;
     phone.see("Notifications are on")?;
     ask_at_all_nodes(portal, "wanda")?;
     let statuses = Vec::from_iter(push.server.wait_for(4).iter().map(|one| one["status"].clone()));
@@ -227,17 +219,21 @@ fn ask_at_all_nodes(portal: &Portal, user: &str) -> Result<()> {
     Ok(())
 }
 
-/// The headless shell shows no notifications, so the worker's script gets its message in a stand-in for its scope.
-fn shows_notification(phone: &Phone) -> Result<()> {
-    let scope = "const listeners = {};
-        const self = {addEventListener: (name, listener) => listeners[name] = listener, registration: {}};";
-    let push = "return new Promise((resolve) => {
-        self.registration.showNotification = (title, {body}) => resolve(body);
-        listeners.push({waitUntil() {}});
-    })";
-    let shown = phone.script(&[scope, &phone.get("/app/worker.js")?.body, push].join("\n"), json!([]))?;
-    ensure!(shown == "A sign-in is waiting for your answer.", "{shown}");
-    Ok(())
+/// Hands the service worker an empty message, as the browser's push service would.
+fn shows_notification(phone: &Phone, origin: &str) -> Result<()> {
+    phone.devtools("ServiceWorker.enable", json!({}))?;
+    // Only events tell the worker's number, and the browser may have workers of its own.
+    for worker in ["0", "1", "2"] {
+        let message = json!({"origin": origin, "registrationId": worker, "data": ""});
+        phone.devtools("ServiceWorker.deliverPushMessage", message)?;
+    }
+    let script = "return navigator.serviceWorker.getRegistration('/app')
+        .then(async (worker) => (await worker.getNotifications()).map((one) => one.body))";
+    wait::until_ok("the notification", limits::PAGE, || {
+        let shown = phone.script(script, json!([]))?;
+        ensure!(shown == json!(["A sign-in is waiting for your answer."]), "{shown}");
+        Ok(())
+    })
 }
 
 fn has_codes(portal: &mut Portal) -> Result<()> {

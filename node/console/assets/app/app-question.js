@@ -19,6 +19,9 @@ let reading = 0;
 /** Questions whose answer was sent. A node may not know that yet. */
 const answered = new Set();
 
+/** A question must not stand between its user and the codes or the camera. It returns when the app is next opened. */
+const postponed = new Set();
+
 /**
  * The ID of the question on the screen, if it is for this phone.
  * @param {Phone} phone
@@ -35,7 +38,7 @@ export function hear(phone, heard, before) {
   const id = heard.question?.id ?? "";
   if (shownTo(phone) !== before || id === before || answered.has(id) || answered.has(before)) return;
   if (!id) turnTo("home", "over");
-  else if (before || !part("home").hidden) ask(phone, heard, false);
+  else if (before || (!part("home").hidden && !postponed.has(id))) ask(phone, heard, false);
 }
 
 /**
@@ -100,3 +103,8 @@ async function send(word) {
 onTap("approve", () => send("approve"), "number");
 onTap("deny", () => send("deny"));
 onTap("report", () => send("report"));
+onTap("postpone", () => {
+  postponed.add(shown?.question.id);
+  turnTo("home");
+});
+document.addEventListener("visibilitychange", () => postponed.clear());
