@@ -60,7 +60,10 @@ pub fn check(evidence: &Evidence<'_>) -> Result<(), String> {
             }
             // A lock that only the wrong time can have set keeps what was left of it.
             Entry::TimeTurnedBack { from_ms, to_ms, .. } => {
-                for until_ms in users.values_mut().filter_map(|count| count.locked_until_ms.as_mut()) {
+                let ends = users
+                    .values_mut()
+                    .flat_map(|count| [&mut count.locked_until_ms, &mut count.maybe_until_ms]);
+                for until_ms in ends.flatten() {
                     if *until_ms > to_ms + policy.lock_ms {
                         *until_ms = to_ms + until_ms.saturating_sub(*from_ms);
                     }
