@@ -76,6 +76,11 @@ fn the_chapter_on_approvals_works_as_it_is_written() {
 }
 
 #[test]
+fn the_chapter_on_password_resets_works_as_it_is_written() {
+    with_cluster(1, |cluster| perform(cluster, "password-reset", &Stage::default()));
+}
+
+#[test]
 fn the_chapter_on_certificates_works_as_it_is_written() {
     with_cluster(1, |cluster| perform(cluster, "certificates", &Stage::default()));
 }

@@ -5,6 +5,7 @@
 
 use crate::endpoint::{Endpoint, Method, Nothing, Shape};
 use crate::*;
+use crate::{ResetProfile, ResetProfileSettings};
 
 macro_rules! endpoints {
     ($(
@@ -163,6 +164,21 @@ endpoints! {
         .conditional().query::<ConfirmQuery>();
     ENABLE_APPLICATION: Nothing => Application = Post "/applications/{application}/enable"
         "enableApplication" "Applications" "Enable a disabled application".conditional().query::<ConfirmQuery>();
+
+    LIST_RESET_PROFILES: Nothing => Page<ResetProfile> = Get "/reset-profiles"
+        "listResetProfiles" "Password reset" "List reset profiles".query::<PageQuery>();
+    CREATE_RESET_PROFILE: ResetProfileSettings => ResetProfile = Post "/reset-profiles"
+        "createResetProfile" "Password reset" "Create a reset profile".success(201);
+    SHOW_RESET_PROFILE: Nothing => ResetProfile = Get "/reset-profiles/{profile}"
+        "showResetProfile" "Password reset" "Show a reset profile";
+    CHANGE_RESET_PROFILE: ResetProfileSettings => ResetProfile = Patch "/reset-profiles/{profile}"
+        "changeResetProfile" "Password reset" "Change a reset profile".conditional();
+    DELETE_RESET_PROFILE: Nothing => Nothing = Delete "/reset-profiles/{profile}"
+        "deleteResetProfile" "Password reset" "Delete a reset profile".success(204).conditional();
+    DISABLE_RESET_PROFILE: Nothing => ResetProfile = Post "/reset-profiles/{profile}/disable"
+        "disableResetProfile" "Password reset" "Disable a reset profile".conditional();
+    ENABLE_RESET_PROFILE: Nothing => ResetProfile = Post "/reset-profiles/{profile}/enable"
+        "enableResetProfile" "Password reset" "Enable a reset profile".conditional();
 
     LIST_RULES: Nothing => Page<Rule> = Get "/rules"
         "listRules" "Rules" "List rules in the order in which they are evaluated".query::<PageQuery>();

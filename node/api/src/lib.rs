@@ -55,6 +55,7 @@ pub mod policy;
 mod portals;
 pub mod problem;
 pub mod replies;
+mod reset_profiles;
 pub mod roles;
 pub mod rules;
 pub mod statistics;
@@ -119,6 +120,7 @@ pub use replies::{
     ExplainedAttribute, ExplainedReply, KnownAttribute, OmittedAttribute, ReplyAttribute, ReplyConditions, ReplyRule,
     ReplyRuleSettings,
 };
+pub use reset_profiles::{ResetProfile, ResetProfileSettings};
 pub use roles::{ChangeAccess, ChangeRole, MfaRule, Role, RoleRule, TrustRule};
 pub use rules::{Rule, RuleConditions, RuleSettings};
 pub use statistics::{ClientUse, LoginCount, Statistics, StatisticsQuery, TokenUse, TokenUseQuery};

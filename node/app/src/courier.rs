@@ -228,7 +228,7 @@ impl Courier {
 
     /// Messages to a region are counted by a digest of the number's first digits, so that the state does not reveal
     /// them.
-    fn prefix(&self, channel: Channel, address: &str) -> Option<[u8; 16]> {
+    pub(crate) fn prefix(&self, channel: Channel, address: &str) -> Option<[u8; 16]> {
         let region: String = address.chars().take(limits::PREFIX_CHARS).collect();
         match channel {
             Channel::Email => None,
@@ -242,7 +242,7 @@ impl Courier {
     }
 
     /// Digits without noticeable bias: compared with 64 random bits, the effect of the modulo is negligible.
-    fn digits(&self) -> Zeroizing<String> {
+    pub(crate) fn digits(&self) -> Zeroizing<String> {
         let digits = core_limits::SENT_CODE_DIGITS;
         let number = u64::from_be_bytes(random(&*self.entropy)) % 10u64.pow(digits as u32);
         Zeroizing::new(format!("{number:0digits$}"))

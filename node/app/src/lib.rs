@@ -53,6 +53,7 @@ mod testing_directory;
 mod turns;
 mod webauthn;
 
+pub use self::sessions::reset;
 pub use administer::*;
 pub use audit::{
     AuditCount, AuditError, AuditFilter, AuditKeeper, AuditPage, AuditQuery, AuditReader, AuditStanding, CONFIGURATION,

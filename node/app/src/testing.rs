@@ -320,6 +320,7 @@ fn name_of(command: &Command) -> &'static str {
         Command::TrustDevice(_) => "trust_device",
         Command::OpenConsole => "open_console",
         Command::IssueSignInLink(_) => "issue_sign_in_link",
+        Command::ResetPassword(_) => "reset_password",
         Command::BeginSession(_) => "begin_session",
         Command::EndSession(_) => "end_session",
         Command::SpendForm(_) => "spend_form",

@@ -17,6 +17,7 @@ use crate::{
         ApiTokenId, ApplicationId, ClientId, DeviceId, DirectoryId, Fingerprint, GatewayId, JoinTokenId, NodeId,
         PendingId, ReplyRuleId, Revision, RuleId, Sealed, SessionId, TokenId, UserId,
     },
+    ids::{ResetId, ResetProfileId},
     level::Level,
     limits,
     outcome::Verdict,
@@ -26,7 +27,7 @@ use crate::{
         Directory, Dispatch, Gateway, JoinToken, MessageText, Node, Pending, Policy, RememberedPassword, ReplyRule,
         Retention, Rule, SentCode, SessionOffer, SessionRecord, Standing, Token, Used, User,
     },
-    records::{KeyAct, KeysInUse, WaitingLogin},
+    records::{KeyAct, KeysInUse, Reset, ResetProfile, WaitingLogin},
     state::{Delay, SendCount, SourceDigest, State},
 };
 
@@ -253,7 +254,7 @@ pub enum Event {
         /// The audit record.
         entry: SendEntry,
     },
-    /// Something that a user did counts towards these limits of the day.
+    /// Something that a user or a visitor did counts towards these limits of the day.
     OwnActCounted(SendCounts),
     /// A user reported a login as somebody else's. The user's sessions have ended.
     LoginDisowned(UserId),
@@ -305,6 +306,12 @@ pub enum Event {
     RuleSaved(Arc<Rule>),
     /// A rule was deleted.
     RuleDeleted(RuleId),
+    /// A reset profile was created or changed.
+    ResetProfileSaved(Arc<ResetProfile>),
+    /// A reset profile was deleted.
+    ResetProfileDeleted(ResetProfileId),
+    /// A password reset has begun, or taken a step.
+    ResetSaved(ResetId, Reset),
     /// A reply rule was created or changed.
     ReplyRuleSaved(Arc<ReplyRule>),
     /// A reply rule was deleted.
@@ -490,6 +497,9 @@ pub fn evolve(state: &mut State, event: &Event) {
             // A password alone uses nothing up, so it can be judged again.
             if *verdict == Verdict::Accept && !tokens.is_empty() {
                 state.remember_login(judged);
+            }
+            if judged.client == ClientId::RESET {
+                state.note_reset_login(judged, *verdict);
             }
             state.append_audit(Entry::Login(login_entry(judged, tokens, *verdict, *grounds)));
         }
@@ -708,6 +718,9 @@ pub fn evolve(state: &mut State, event: &Event) {
         Event::TurnEnded { gateway, turn } => state.memory_mut().turns.remove(&(*gateway, *turn)),
         Event::RuleSaved(rule) => state.put_rule(rule.clone()),
         Event::RuleDeleted(rule) => state.drop_rule(*rule),
+        Event::ResetProfileSaved(profile) => state.put_reset_profile(profile.clone()),
+        Event::ResetProfileDeleted(profile) => state.drop_reset_profile(*profile),
+        Event::ResetSaved(id, reset) => state.put_reset(*id, *reset),
         Event::PortalSaved(saved) => state.portals_mut().portals.put(saved.clone()),
         Event::PortalDeleted(id) => state.portals_mut().portals.remove(*id),
         Event::GeoProfileSaved(saved) => state.portals_mut().geo_profiles.put(saved.clone()),

@@ -81,6 +81,14 @@ identifier!(
     RuleId, "r-"
 );
 identifier!(
+    /// A profile for password resets.
+    ResetProfileId, "w-"
+);
+identifier!(
+    /// One attempt to reset a password.
+    ResetId, "reset-"
+);
+identifier!(
     /// A portal.
     PortalId, "o-"
 );
@@ -117,15 +125,20 @@ identifier!(
 
 /// The ID of the console's client and application: "console" in ASCII.
 const CONSOLE: u64 = u64::from_be_bytes(*b"\0console");
+const RESET: u64 = u64::from_be_bytes(*b"\0pwreset");
 
 impl ClientId {
     /// The client through which people sign in to the console.
     pub const CONSOLE: ClientId = ClientId(CONSOLE);
+    /// The client through which a password reset has a factor proven.
+    pub const RESET: ClientId = ClientId(RESET);
 }
 
 impl ApplicationId {
     /// The application that the console's client begins with.
     pub const CONSOLE: ApplicationId = ApplicationId(CONSOLE);
+    /// The application that [`ClientId::RESET`] has at first.
+    pub const RESET: ApplicationId = ApplicationId(RESET);
 }
 
 fn parse_hex(text: &str, prefix: &str) -> Option<u64> {

@@ -72,6 +72,7 @@ pub use self::{
         GatewayId, JoinTokenId, LoginDigest, MalformedId, NodeId, PendingId, ProofDigest, ReplyRuleId, Revision,
         RuleId, Sealed, SessionId, Stamp, TokenId, UserId,
     },
+    ids::{ResetId, ResetProfileId},
     level::{Level, NewerLevel, Release},
     lockout::{Lockouts, Proof, lockouts, stranded},
     outcome::{Field, Outcome, Reason, Refusal, Verdict},
@@ -89,6 +90,7 @@ pub use self::{
     },
     records::{ConsoleSettings, Outline, SessionOffer, SessionRecord, SpentForm},
     records::{KeyAct, KeysInUse},
+    records::{Reset, ResetClaim, ResetProfile, ResetProfileSettings, ResetStage},
     state::{DamagedImage, SealedPlace, State, StateBuilder},
     violation::{Violation, Violations},
 };

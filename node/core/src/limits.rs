@@ -312,6 +312,29 @@ pub const DISPATCHES: usize = 500_000;
 /// Message counts remembered at once: one per user who was sent something today, and one per region.
 pub const SEND_COUNTS: usize = 2_000_000;
 
+/// Reset profiles: one for each directory.
+pub const RESET_PROFILES: usize = DIRECTORIES;
+/// Password resets under way. Strangers can begin them, at about 200 bytes each.
+pub const RESETS: usize = 100_000;
+/// No reset begins while there are so many daily counters, so that strangers leave room for those of logins.
+pub const RESET_COUNTS: usize = SEND_COUNTS / 2;
+/// How long a code of a reset can be valid, in seconds: as long as that of a login.
+pub const RESET_CODE_S: std::ops::RangeInclusive<u32> = 30..=900;
+/// Tries at each code of a reset: enough for two slips.
+pub const RESET_CODE_TRIES: u8 = 3;
+/// Time to think of a password, in seconds.
+pub const RESET_PASSWORD_S: u32 = 900;
+/// Passwords that may be refused. Active Directory does not say which rule was broken, so people need several tries.
+pub const RESET_PASSWORD_TRIES: u8 = 10;
+/// How long a reset is kept after its end: for late answers of directories, and browsers that lost their connection.
+pub const RESET_MEMORY_MS: u64 = 600_000;
+/// PINs per user and day. Even at the upper bound, guessing one takes nine years on average.
+pub const RESETS_PER_USER: std::ops::RangeInclusive<u32> = 1..=100;
+/// Resets per IP address and day. A whole company may be behind one address, but it must not fill [`RESETS`].
+pub const RESETS_PER_ADDRESS: std::ops::RangeInclusive<u32> = 1..=10_000;
+/// Attempts beyond the limit of an address that still get a record. After that, a stranger would only fill the audit.
+pub const RESET_REFUSALS_RECORDED: u32 = 100;
+
 /// How long a request for a code is remembered, in ms: as long as the resulting challenge can be answered.
 pub const DISPATCH_MEMORY_MS: u64 = CONVERSATION_MEMORY_MS;
 

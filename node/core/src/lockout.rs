@@ -45,7 +45,9 @@ struct ClientProfile {
 
 impl ClientProfile {
     fn of(state: &State, client: &Client) -> Self {
-        let is_named = state.has_sessions(client.id) || state.rules().any(|rule| rule.when.client == Some(client.id));
+        let is_named = client.id == ClientId::RESET
+            || state.has_sessions(client.id)
+            || state.rules().any(|rule| rule.when.client == Some(client.id));
         let modes = client.modes;
         ClientProfile {
             application: client.application,

@@ -99,8 +99,15 @@ impl Routes {
     /// Sends `message` through the first gateway that accepts it. After `deadline` no attempt is started, and one in
     /// progress is abandoned.
     pub async fn send(&self, message: &Message, deadline: Instant) -> Sent {
+        self.send_through(None, message, deadline).await
+    }
+
+    /// As [`send`](Routes::send), but if a gateway is named, no other is tried.
+    pub async fn send_through(&self, only: Option<&str>, message: &Message, deadline: Instant) -> Sent {
+        let mut gateways = self.order(message);
+        gateways.retain(|gateway| only.is_none_or(|name| gateway.settings.name == name));
         let mut attempts = Vec::new();
-        for gateway in self.order(message) {
+        for gateway in gateways {
             match gateway.deliver(message, deadline, &mut attempts).await {
                 Next::Delivered(reference) => {
                     let gateway = gateway.settings.name.clone();

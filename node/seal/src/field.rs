@@ -40,6 +40,8 @@ pub enum Field {
     SignOutTicket = 107,
     /// A bulk action between two of its steps; the record is its administrator.
     BulkJob = 58,
+    /// The cookie of a password reset.
+    PasswordReset = 80,
     /// The secret key of a CAPTCHA profile.
     CaptchaSecret = 74,
     /// The puzzle of a proof of work; the record is its CAPTCHA profile.
@@ -70,6 +72,7 @@ impl Field {
             | Field::SignOutTicket
             | Field::QrOffer
             | Field::Link
+            | Field::PasswordReset
             | Field::BulkJob
             | Field::CaptchaPuzzle
             | Field::SignIn => true,

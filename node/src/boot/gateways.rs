@@ -164,6 +164,7 @@ impl Gateways {
             minutes: &minutes,
         };
         let texts = match message.occasion {
+            Occasion::Reset(ref profile) => super::reset_texts::of(profile, &wording.default_language)?,
             Occasion::Login => texts::under(&self.texts, wording, channel),
             Occasion::Link => texts::of_mails(super::link_mails::OWN, &wording.default_language),
             Occasion::Approval => texts::of_mails(super::link_mails::APPROVAL, &wording.default_language),
@@ -267,7 +268,14 @@ impl Notifier for Gateways {
                 };
             }
         };
-        let sent = self.routes(gateways).send(&ready, deadline).await;
+        let only = match &message.occasion {
+            Occasion::Reset(profile) => profile.gateway.map(|id| id.to_string()),
+            _ => None,
+        };
+        let sent = self
+            .routes(gateways)
+            .send_through(only.as_deref(), &ready, deadline)
+            .await;
         for attempt in sent.attempts() {
             let gateway = name_of(gateways, &attempt.gateway);
             tracing::info!(

@@ -30,6 +30,7 @@ mod presets;
 mod recaptcha;
 mod recover;
 mod replacement;
+mod reset_texts;
 mod restore;
 mod run;
 pub mod setup;

@@ -217,6 +217,7 @@ fn caller(actor: &Actor) -> String {
         Actor::Root { .. } => "root".to_owned(),
         Actor::ApiToken { id, .. } => id.to_string(),
         Actor::Directory { id } => id.to_string(),
+        Actor::Visitor { source } => source.to_string(),
         Actor::Owner { user } | Actor::Session { user, .. } => user.to_string(),
     }
 }

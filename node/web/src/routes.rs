@@ -24,7 +24,7 @@ use quorate_api::endpoint::ROOT;
 use quorate_api::endpoints::*;
 use quorate_api::{Endpoint, Method, ProblemKind};
 use quorate_core::Permission::{self, *};
-use quorate_core::{CaptchaId, GeoProfileId, PortalId, SyslogProfileId};
+use quorate_core::{CaptchaId, GeoProfileId, PortalId, ResetProfileId, SyslogProfileId};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
@@ -34,7 +34,7 @@ use crate::admin::{
     drain, exports, gateways, helpdesk, imports, invitations, join_tokens, logins, pending, plans, policy, replies,
     restart_turn, roles, rules, statistics, texts, tokens, upgrade, users, vitals,
 };
-use crate::admin::{portal_profiles, portals, records};
+use crate::admin::{portal_profiles, portals, records, reset_profiles};
 use crate::call::{self, Answer, Call, OpenCall};
 use crate::failure::Failure;
 use crate::site::Site;
@@ -178,6 +178,13 @@ fn administrators() -> Table {
         .at(ReadConfiguration, LIST_PENDING_CHANGES, pending::list)
         .at(SettleChanges, CONFIRM_CHANGE, pending::confirm)
         .at(SettleChanges, TAKE_BACK_CHANGE, pending::take_back)
+.at(ReadConfiguration, LIST_RESET_PROFILES, records::list::<ResetProfileId>)
+.at(ManagePolicy, CREATE_RESET_PROFILE, reset_profiles::create)
+.at(ReadConfiguration, SHOW_RESET_PROFILE, records::show::<ResetProfileId>)
+.at(ManagePolicy, CHANGE_RESET_PROFILE, records::change::<ResetProfileId>)
+.at(ManagePolicy, DELETE_RESET_PROFILE, records::delete::<ResetProfileId>)
+.at(ManagePolicy, DISABLE_RESET_PROFILE, records::disable::<ResetProfileId>)
+.at(ManagePolicy, ENABLE_RESET_PROFILE, records::enable::<ResetProfileId>)
         .at(ReadConfiguration, LIST_RULES, rules::list)
         .at(ManageApplications, CREATE_RULE, rules::create)
         .at(ReadConfiguration, SHOW_RULE, rules::show)

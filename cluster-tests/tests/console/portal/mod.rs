@@ -11,6 +11,8 @@ mod my_account;
 mod passkeys;
 mod push_service;
 mod qr_login;
+mod reset;
+mod reset_directories;
 mod sign_in;
 mod stage;
 mod welcome;
@@ -34,6 +36,8 @@ fn portals() {
         enrol::SCENARIOS,
         my_account::SCENARIOS,
         approvals::SCENARIOS,
+        reset::SCENARIOS,
+        reset_directories::SCENARIOS,
     ];
     crate::harness::play(subjects);
 }

@@ -54,6 +54,7 @@ mod portals;
 mod records;
 mod referrers;
 mod replies;
+mod reset_profiles;
 mod retention;
 mod roles;
 mod rules;

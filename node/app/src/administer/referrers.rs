@@ -53,6 +53,7 @@ fn described(state: &State, object: Object) -> String {
         Object::Client(id) => ("client", state.client(id).map(|client| client.name.to_string())),
         Object::ApiToken(id) => ("API token", state.api_token(id).map(|token| token.name.to_string())),
         Object::Rule(id) => ("rule", state.rule(id).map(|rule| rule.name.to_string())),
+        Object::ResetProfile(id) => ("reset profile", state.reset_profile(id).map(|it| it.name.to_string())),
         Object::Portal(id) => ("portal", state.portal(id).map(|found| found.name.to_string())),
         Object::GeoProfile(id) => (
             "geographic profile",

@@ -109,8 +109,9 @@ pub(super) fn name_of(entry: &Entry) -> Option<UserName> {
 
 /// The wider kind that a record is also found by.
 pub(super) fn class_of(entry: &Entry) -> Option<&'static str> {
+    let change = change_of(entry).filter(|change| !matches!(change.actor, quorate_core::Actor::Visitor { .. }))?;
     let is_configuration = matches!(
-        change_of(entry)?.object,
+        change.object,
         Object::Client(_)
             | Object::Application(_)
             | Object::Policy
@@ -118,6 +119,7 @@ pub(super) fn class_of(entry: &Entry) -> Option<&'static str> {
             | Object::Gateway(_)
             | Object::Captcha(_)
             | Object::Rule(_)
+            | Object::ResetProfile(_)
             | Object::Portal(_)
             | Object::GeoProfile(_)
             | Object::SyslogProfile(_)
@@ -194,6 +196,7 @@ fn user_changed(change: &ChangeEntry) -> Option<UserId> {
         | Object::Gateway(_)
         | Object::Captcha(_)
         | Object::Rule(_)
+        | Object::ResetProfile(_)
         | Object::Portal(_)
         | Object::GeoProfile(_)
         | Object::SyslogProfile(_)
@@ -246,6 +249,7 @@ pub(super) fn client_of(entry: &Entry) -> Option<ClientId> {
             | Object::Gateway(_)
             | Object::Captcha(_)
             | Object::Rule(_)
+            | Object::ResetProfile(_)
             | Object::Portal(_)
             | Object::GeoProfile(_)
             | Object::SyslogProfile(_)

@@ -427,6 +427,7 @@ const fn method_of(command: &Command) -> Option<Method> {
         | Command::ReplaceDeadNode(_)
         | Command::ReportMessage(_)
         | Command::ChangeOwnPassword(_)
+        | Command::ResetPassword(_)
         | Command::TryChange(_)
         | Command::ConfirmChange(_)
         | Command::TakeBack(_)

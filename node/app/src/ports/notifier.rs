@@ -173,8 +173,10 @@ pub struct Message {
 }
 
 /// Why a code is sent.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Occasion {
+    /// A password is being reset. The profile may have its own text and gateway.
+    Reset(Arc<quorate_core::ResetProfile>),
     Login,
     /// The code is a link that confirms the user's own login.
     Link,

@@ -16,6 +16,7 @@ mod links;
 #[cfg(test)]
 mod passkey_tests;
 mod passkeys;
+pub mod reset;
 mod sign_in;
 #[cfg(test)]
 mod tests;

@@ -88,7 +88,7 @@ pub struct Challenge {
     #[cbor(n(2), with = "minicbor::bytes")]
     pub(super) state: Vec<u8>,
     #[n(3)]
-    client: ClientId,
+    pub(super) client: ClientId,
 }
 
 /// The key of a first token, as authenticator apps take it.
@@ -112,8 +112,13 @@ impl Sessions {
         })
     }
 
-    async fn judge(&self, entry: SignIn<'_>) -> Result<SignInStep, SessionRefused> {
-        let fingerprint = Fingerprint(random(&*self.deps.entropy));
+    /// Has one entry judged, for a sign-in or for this password reset.
+    pub(super) async fn decision(
+        &self,
+        entry: &SignIn<'_>,
+        fingerprint: Fingerprint,
+        reset: Option<quorate_core::ResetId>,
+    ) -> Result<Decision, SessionRefused> {
         let client = match entry.client {
             ClientId::CONSOLE => self.client().await?,
             other => self
@@ -132,21 +137,26 @@ impl Sessions {
             state: entry.challenge.map(|challenge| challenge.state.clone()),
             source: entry.source,
             calling_station_id: Some(entry.source.to_canonical().to_string().into()),
-            nas_identifier: None,
+            nas_identifier: reset.map(|id| id.to_string().into()),
             attributes: Vec::new(),
             fingerprint,
             session: None,
             nas: None,
             received: Instant::now(),
             received_ms: self.now_ms(),
-            browser: counts_trust(entry.client, entry.current).then(|| PresentedBrowser { device: device.clone() }),
+            browser: counts_trust(entry.client, entry.current).then_some(PresentedBrowser { device }),
         };
         let expected = entry.current.map(|session| session.user.id);
         let answer = match entry.passkey {
             Some(proof) => self.authenticator.judge_passkey(access, proof, expected).await.0,
             None => self.authenticator.authenticate(access).await,
         };
-        Ok(match answer.decision {
+        Ok(answer.decision)
+    }
+
+    async fn judge(&self, entry: SignIn<'_>) -> Result<SignInStep, SessionRefused> {
+        let fingerprint = Fingerprint(random(&*self.deps.entropy));
+        Ok(match self.decision(&entry, fingerprint, None).await? {
             Decision::Accept => {
                 let session = self
                     .begin(fingerprint, entry.source, entry.browser, entry.current)
@@ -154,7 +164,7 @@ impl Sessions {
                 let wish = DeviceWish {
                     login: fingerprint,
                     name: entry.browser.to_owned(),
-                    presented: device,
+                    presented: entry.device.map(|text| Zeroizing::new(text.to_owned())),
                 };
                 let trusted = match entry.trusts {
                     true => self.authenticator.remember_browser(wish).await,
@@ -275,7 +285,7 @@ impl Sessions {
     }
 }
 
-/// No trusted browser stands in for a factor at the console, or when a session has to prove its factors again.
+/// No trusted browser stands in for a factor at the console, in a reset, or when a session proves its factors again.
 fn counts_trust(client: ClientId, current: Option<&Session>) -> bool {
-    client != ClientId::CONSOLE && current.is_none()
+    !matches!(client, ClientId::CONSOLE | ClientId::RESET) && current.is_none()
 }

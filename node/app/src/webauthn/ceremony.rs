@@ -133,7 +133,10 @@ pub fn relying_party_of<'a>(state: &'a State, client: ClientId, origin: &str) ->
     if client == ClientId::CONSOLE {
         return relying_party(&state.console().urls, origin);
     }
-    let (own, is_our_page) = (host_name(origin)?, state.has_sessions(client));
+    let (own, is_our_page) = (
+        host_name(origin)?,
+        state.has_sessions(client) || client == ClientId::RESET,
+    );
     let portals = state
         .portals()
         .filter(|portal| portal.enabled && (!is_our_page || *portal.url == *origin));

@@ -37,6 +37,7 @@ pub(super) fn of(visit: &Visit) -> Vec<(Option<Text>, Vec<Item>)> {
         ]),
         (Some(t("Self-service")), vec![
             item(t("Portals"),         "/portals",      "phone",    ReadConfiguration),
+            item(t("Password reset"),  "/reset-profiles", "lock",   ReadConfiguration),
             item(t("Geographic profiles"), "/geo-profiles", "globe", ReadConfiguration),
             item(t("Syslog profiles"), "/syslog-profiles", "list",  ReadConfiguration),
         ]),

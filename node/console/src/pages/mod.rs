@@ -32,6 +32,7 @@ pub(crate) mod policy;
 pub(crate) mod portals;
 pub(crate) mod reply_rules;
 mod reports;
+mod reset_profiles;
 pub(crate) mod rules;
 pub(crate) mod search;
 pub mod setup;
@@ -60,6 +61,7 @@ pub(crate) fn routes() -> Routes {
     routes = policy::routes(routes);
     routes = portals::routes(routes);
     routes = reply_rules::routes(routes);
+    routes = reset_profiles::routes(routes);
     routes = captchas::routes(routes);
     routes = crate::captcha::routes(routes);
     routes = rules::routes(routes);

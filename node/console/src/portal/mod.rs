@@ -9,6 +9,7 @@ mod approve;
 mod enrol;
 mod login;
 mod me;
+pub(crate) mod reset;
 pub(crate) mod trouble;
 pub(crate) mod welcome;
 
@@ -25,6 +26,7 @@ fn routes() -> Routes {
     routes = app::routes(routes);
     routes = enrol::routes(routes);
     routes = me::routes(routes);
+    routes = reset::routes(routes);
     routes = trouble::routes(routes);
     routes = sign_in::portal_routes(routes);
     routes = login::routes(routes);

@@ -133,6 +133,46 @@ pub enum ChangeKind {
     EnableRule,
     #[n(51)]
     DeleteRule,
+    #[n(190)]
+    CreateResetProfile,
+    #[n(191)]
+    ChangeResetProfile,
+    #[n(192)]
+    DisableResetProfile,
+    #[n(193)]
+    EnableResetProfile,
+    #[n(194)]
+    DeleteResetProfile,
+    #[n(195)]
+    ResetBegun,
+    #[n(196)]
+    ResetPinSent,
+    #[n(197)]
+    ResetUnknownName,
+    #[n(198)]
+    ResetNoDirectory,
+    #[n(199)]
+    ResetNoAddress,
+    #[n(200)]
+    ResetNoGateway,
+    #[n(201)]
+    ResetBarred,
+    #[n(202)]
+    ResetLimited,
+    #[n(203)]
+    ResetCodeRight,
+    #[n(204)]
+    ResetCodeWrong,
+    #[n(205)]
+    ResetExpired,
+    #[n(206)]
+    ResetNoFactor,
+    #[n(207)]
+    ResetPasswordChosen,
+    #[n(208)]
+    ResetPasswordUnfit,
+    #[n(209)]
+    ResetDone,
     #[n(52)]
     SetLocal,
     #[n(109)]
@@ -344,6 +384,26 @@ impl ChangeKind {
             Kind::DisableRule              => ("disable_rule",               Withdraws),
             Kind::EnableRule               => ("enable_rule",                GivesBack),
             Kind::DeleteRule               => ("delete_rule",                Withdraws),
+            Kind::CreateResetProfile       => ("create_reset_profile",       Nothing),
+            Kind::ChangeResetProfile       => ("change_reset_profile",       Changes),
+            Kind::DisableResetProfile      => ("disable_reset_profile",      Withdraws),
+            Kind::EnableResetProfile       => ("enable_reset_profile",       GivesBack),
+            Kind::DeleteResetProfile       => ("delete_reset_profile",       Withdraws),
+            Kind::ResetBegun               => ("reset_begun",                Nothing),
+            Kind::ResetPinSent             => ("reset_pin_sent",             Nothing),
+            Kind::ResetUnknownName         => ("reset_unknown_name",         Nothing),
+            Kind::ResetNoDirectory         => ("reset_no_directory",         Nothing),
+            Kind::ResetNoAddress           => ("reset_no_address",           Nothing),
+            Kind::ResetNoGateway           => ("reset_no_gateway",           Nothing),
+            Kind::ResetBarred              => ("reset_barred",               Nothing),
+            Kind::ResetLimited             => ("reset_limited",              Nothing),
+            Kind::ResetCodeRight           => ("reset_code_right",           Nothing),
+            Kind::ResetCodeWrong           => ("reset_code_wrong",           Nothing),
+            Kind::ResetExpired             => ("reset_expired",              Nothing),
+            Kind::ResetNoFactor            => ("reset_no_factor",            Nothing),
+            Kind::ResetPasswordChosen      => ("reset_password_chosen",      Nothing),
+            Kind::ResetPasswordUnfit       => ("reset_password_unfit",       Nothing),
+            Kind::ResetDone                => ("reset_done",                 Changes),
             Kind::SetView                  => ("set_view",                   Nothing),
             Kind::SetLocal                 => ("set_local",                  Changes),
             Kind::EnrolToken               => ("enrol_token",                Nothing),

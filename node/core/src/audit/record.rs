@@ -9,7 +9,7 @@ use crate::{
     command::{Actor, AuthorityAct, LoginFacts, Maintain},
     ids::{
         ApiTokenId, ApplicationId, ClientId, CodeId, DeviceId, DirectoryId, Fingerprint, GatewayId, JoinTokenId,
-        NodeId, ReplyRuleId, RuleId, TokenId, UserId,
+        NodeId, ReplyRuleId, ResetProfileId, RuleId, TokenId, UserId,
     },
     level::Level,
     outcome::Verdict,
@@ -549,6 +549,9 @@ pub enum Object {
     /// A rule.
     #[n(9)]
     Rule(#[n(0)] RuleId),
+    /// A reset profile.
+    #[n(41)]
+    ResetProfile(#[n(0)] ResetProfileId),
     /// The texts of messages.
     #[n(10)]
     Texts,
@@ -586,6 +589,7 @@ impl fmt::Display for Object {
             Object::Gateway(id) => id.fmt(f),
             Object::Captcha(id) => id.fmt(f),
             Object::Rule(id) => id.fmt(f),
+            Object::ResetProfile(id) => id.fmt(f),
             Object::Texts => f.write_str("texts"),
             Object::Appearance => f.write_str("appearance"),
             Object::Device(id, _) => id.fmt(f),

@@ -63,6 +63,7 @@ impl Values {
             Object::Gateway(id) => self.gateway(state.gateway(id)?),
             Object::Captcha(id) => self.captcha(state.captcha(id)?),
             Object::Rule(id) => self.rule(state, state.rule(id)?),
+            Object::ResetProfile(id) => self.reset_profile(state, state.reset_profile(id)?),
             Object::Portal(id) => self.portal(state, state.portal(id)?),
             Object::GeoProfile(id) => self.geo_profile(state.geo_profile(id)?),
             Object::SyslogProfile(id) => self.syslog_profile(state.syslog_profile(id)?),
@@ -401,6 +402,46 @@ impl Values {
         self.put("transport", text(transport.label()));
         // Too long to show, so the record only says that it has changed.
         self.put("ca", text(ca).and(secret(&ca.as_bytes().to_vec().into())));
+    }
+
+    fn reset_profile(&mut self, state: &State, profile: &ResetProfile) {
+        let ResetProfileSettings {
+            name,
+            portals,
+            local_users,
+            directories,
+            captcha,
+            channel,
+            gateway,
+            subject,
+            message,
+            expiry_s,
+            code_expiry_s,
+            require_factor,
+            per_user,
+            per_address,
+        } = &profile.settings;
+        self.put("name", text(name));
+        self.put("enabled", flag(profile.enabled));
+        self.put(
+            "portals",
+            list(portals.iter().filter_map(|id| Some(&state.portal(*id)?.name))),
+        );
+        self.put("local_users", flag(*local_users));
+        self.put(
+            "directory",
+            list(directories.iter().filter_map(|id| Some(&state.directory(*id)?.name))),
+        );
+        self.captcha_in_use(state, *captcha);
+        self.put("channels", labels([channel.label()]));
+        self.put("gateway", list(gateway.and_then(|id| Some(&state.gateway(id)?.name))));
+        self.put("subject", text(subject));
+        self.put("text", text(message));
+        self.put("pin_ms", duration(u64::from(*expiry_s) * 1_000));
+        self.put("second_code_ms", duration(u64::from(*code_expiry_s) * 1_000));
+        self.put("require_factor", flag(*require_factor));
+        self.put("resets_per_user", number(*per_user));
+        self.put("resets_per_address", number(*per_address));
     }
 
     fn reply_rule(&mut self, state: &State, rule: &ReplyRule) {

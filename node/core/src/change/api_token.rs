@@ -68,6 +68,7 @@ impl Decide for CreateApiToken {
                 is_of_api
                     && client != ClientId::CONSOLE
                     && state.portal_of(client).is_none()
+                    && client != ClientId::RESET
                     && self.role == Role::User,
                 Field::Client,
             )?;

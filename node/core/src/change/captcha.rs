@@ -60,6 +60,7 @@ impl Configured for CaptchaId {
         Box::new(
             console
                 .into_iter()
+                .chain(state.reset_profiles_with(move |profile| profile.captcha == Some(self)))
                 .chain(portals.map(|portal| Object::Portal(portal.id))),
         )
     }

@@ -61,11 +61,13 @@ impl Configured for ClientId {
             .reply_rules()
             .filter(move |rule| rule.when.clients.contains(&self));
         let replies = replies.map(|rule| Object::ReplyRule(rule.id));
+        let resets = state.reset_profiles_with(move |_| self == ClientId::RESET);
         let portal = state.portal_of(self).map(|portal| Object::Portal(portal.id));
         Box::new(
             rules
                 .map(|rule| Object::Rule(rule.id))
                 .chain(replies)
+                .chain(resets)
                 .chain(tokens)
                 .chain(portal),
         )
@@ -78,7 +80,7 @@ impl Configured for ClientId {
 
     fn fits(self, settings: &ClientSettings, state: &State) -> Result<(), Refusal> {
         // Pages ask for one factor at a time, and check no password themselves.
-        let has_pages = self == ClientId::CONSOLE || state.portal_of(self).is_some();
+        let has_pages = matches!(self, ClientId::CONSOLE | ClientId::RESET) || state.portal_of(self).is_some();
         require(!has_pages || settings.modes.two_step, Field::Modes)?;
         // Whoever may change clients must not hand sessions of the console or of a portal to another site.
         require(!has_pages || !settings.has_login_page(), Field::Urls)?;

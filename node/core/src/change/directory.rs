@@ -94,7 +94,8 @@ impl Configured for DirectoryId {
     }
 
     fn referrers(self, state: &State) -> Referrers<'_> {
-        Box::new(state.people_of(self).map(|user| Object::User(user.id)))
+        let resets = state.reset_profiles_with(move |profile| profile.directories.contains(&self));
+        Box::new(resets.chain(state.people_of(self).map(|user| Object::User(user.id))))
     }
 
     /// See `fits`.

@@ -2,7 +2,10 @@ use std::sync::Arc;
 
 use crate::{
     audit::{ChangeKind, Object},
-    change::configured::{Configured, Kinds},
+    change::{
+        Referrers,
+        configured::{Configured, Kinds},
+    },
     event::Event,
     ids::GatewayId,
     limits,
@@ -47,5 +50,9 @@ impl Configured for GatewayId {
 
     fn deleted(self) -> Event {
         Event::GatewayDeleted(self)
+    }
+
+    fn referrers(self, state: &State) -> Referrers<'_> {
+        Box::new(state.reset_profiles_with(move |profile| profile.gateway == Some(self)))
     }
 }

@@ -24,6 +24,7 @@ mod person;
 mod policy;
 mod portal;
 mod reply;
+mod reset_profile;
 mod retention;
 mod rule;
 mod text;
@@ -64,14 +65,17 @@ use crate::{GeoProfileId, GeoProfileSettings, PortalId, PortalSettings, SyslogPr
 use crate::{
     audit::{ChangeKind, Object},
     event::Event,
-    ids::{ApplicationId, CaptchaId, ClientId, DirectoryId, GatewayId, ReplyRuleId, Revision, RuleId, Sealed, UserId},
+    ids::{
+        ApplicationId, CaptchaId, ClientId, DirectoryId, GatewayId, ReplyRuleId, ResetProfileId, Revision, RuleId,
+        Sealed, UserId,
+    },
     level::Level,
     limits,
     outcome::{Field, Refusal},
     permissions::Permission,
     records::{
         ApplicationSettings, CaptchaSettings, ClientSettings, DirectorySettings, GatewaySettings, ReplyRuleSettings,
-        Role, RuleSettings,
+        ResetProfileSettings, Role, RuleSettings,
     },
     state::State,
 };
@@ -267,6 +271,21 @@ pub enum Change {
     /// Deletes a rule.
     #[n(50)]
     DeleteRule(#[n(0)] Delete<RuleId>),
+    /// Creates a reset profile.
+    #[n(104)]
+    CreateResetProfile(#[n(0)] Create<ResetProfileId, ResetProfileSettings>),
+    /// Changes a reset profile.
+    #[n(105)]
+    ChangeResetProfile(#[n(0)] Configure<ResetProfileId, ResetProfileSettings>),
+    /// Disables a reset profile.
+    #[n(106)]
+    DisableResetProfile(#[n(0)] Disable<ResetProfileId>),
+    /// Enables a reset profile.
+    #[n(107)]
+    EnableResetProfile(#[n(0)] Enable<ResetProfileId>),
+    /// Deletes a reset profile.
+    #[n(108)]
+    DeleteResetProfile(#[n(0)] Delete<ResetProfileId>),
     /// Sets a user's local groups, enrolment deadline and language.
     #[n(51)]
     SetLocal(#[n(0)] SetLocal),
@@ -500,6 +519,11 @@ impl Change {
             Change::DisableRule(change) => change,
             Change::EnableRule(change) => change,
             Change::DeleteRule(change) => change,
+            Change::CreateResetProfile(change) => change,
+            Change::ChangeResetProfile(change) => change,
+            Change::DisableResetProfile(change) => change,
+            Change::EnableResetProfile(change) => change,
+            Change::DeleteResetProfile(change) => change,
             Change::SetLocal(change) => change,
             Change::SetView(change) => change,
             Change::ExportUser(change) => change,

@@ -59,7 +59,8 @@ impl Configured for PortalId {
 
     fn referrers(self, state: &State) -> Referrers<'_> {
         let clients = state.clients().filter(move |client| client.portal == Some(self));
-        Box::new(clients.map(|client| Object::Client(client.id)))
+        let resets = state.reset_profiles_with(move |profile| profile.portals.contains(&self));
+        Box::new(clients.map(|client| Object::Client(client.id)).chain(resets))
     }
 
     fn stays(former: &PortalSettings, settings: &PortalSettings) -> Result<(), Refusal> {
@@ -74,6 +75,7 @@ impl Configured for PortalId {
             .is_some_and(|client| client.is_of_api() && client.modes.two_step && !client.has_login_page());
         let is_shared = id == ClientId::CONSOLE
             || state.portal_of(id).is_some_and(|other| other.id != self)
+            || id == crate::ClientId::RESET
             || state.api_tokens().any(|token| token.client == Some(id));
         require(is_for_pages && !is_shared, Field::Client)
     }

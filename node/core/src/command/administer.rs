@@ -64,6 +64,13 @@ pub enum Actor {
         #[n(0)]
         id: DirectoryId,
     },
+    /// Someone at a portal who is not signed in. Never the actor of an administrative command.
+    #[n(26)]
+    Visitor {
+        /// The address that the request came from.
+        #[n(0)]
+        source: IpAddr,
+    },
     /// A user who has proven their own password, about that password. Never the actor of an administrative command.
     #[n(3)]
     Owner {
@@ -90,7 +97,7 @@ impl Actor {
     /// The name of the user, API token or directory; none for root, and for what no longer exists.
     pub fn name(&self, state: &State) -> Option<String> {
         match *self {
-            Actor::Root { .. } => None,
+            Actor::Root { .. } | Actor::Visitor { .. } => None,
             Actor::Directory { id } => state.directory(id).map(|directory| directory.name.to_string()),
             Actor::Owner { user } | Actor::Session { user, .. } => state.user(user).map(|user| user.name.to_string()),
             Actor::ApiToken { id, .. } => state.api_token(id).map(|token| token.name.to_string()),

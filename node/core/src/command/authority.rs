@@ -27,7 +27,7 @@ impl Actor {
                 let directory = state.directory(*id).filter(|directory| directory.enabled);
                 directory.map(|_| ()).ok_or(Refusal::NotAllowed)
             }
-            Actor::Owner { .. } => Err(Refusal::NotAllowed),
+            Actor::Owner { .. } | Actor::Visitor { .. } => Err(Refusal::NotAllowed),
         }
     }
 
@@ -73,7 +73,7 @@ impl Actor {
                 .and(state.user(*user))
                 .filter(|user| user.may_use_console())
                 .map(|user| user.role),
-            Actor::Directory { .. } | Actor::Owner { .. } => None,
+            Actor::Directory { .. } | Actor::Owner { .. } | Actor::Visitor { .. } => None,
         }
     }
 
@@ -178,7 +178,7 @@ impl Actor {
                 true => Ok(()),
                 false => Err(Refusal::NotAllowed),
             },
-            Actor::Owner { .. } => Err(Refusal::NotAllowed),
+            Actor::Owner { .. } | Actor::Visitor { .. } => Err(Refusal::NotAllowed),
         }
     }
 }

@@ -45,6 +45,7 @@ mod remove_node;
 mod renew_password;
 mod replace_dead_node;
 mod report_message;
+mod reset_password;
 mod session;
 mod set_wake_up;
 mod sign_head;
@@ -93,6 +94,7 @@ pub use self::{
     renew_password::{RenewPassword, Renewed},
     replace_dead_node::ReplaceDeadNode,
     report_message::ReportMessage,
+    reset_password::{ResetPassword, ResetStep, ResetUnsent},
     session::{BeginSession, EndSession, IssueSignInLink, SpendForm},
     set_wake_up::SetWakeUp,
     sign_head::SignHead,
@@ -173,6 +175,9 @@ pub enum Command {
     /// Changes a user's own password, or counts a wrong former password.
     #[n(16)]
     ChangeOwnPassword(#[n(0)] ChangeOwnPassword),
+    /// Takes a step in the reset of a forgotten password.
+    #[n(84)]
+    ResetPassword(#[n(0)] ResetPassword),
     /// Accepts a login in which a user enrolled a first token.
     #[n(17)]
     EnrolToken(#[n(0)] EnrolToken),
@@ -275,6 +280,7 @@ Command::SpendJoinToken(SpendJoinToken { witness: true, .. }) | Command::Replace
             Command::RenewPassword(renew) => renew.judged.required_level(),
             Command::AnswerQuestion(answer) => answer.required_level(),
             Command::SetWakeUp(_) => Level::SECOND,
+Command::ResetPassword(_) => Level::SECOND,
             Command::QueueCode(queue) => queue.asker.required_level(),
             Command::ChangeOwn(_) | Command::HoldTurn(_) | Command::TurnBackTime(_) => Level::SECOND,
             Command::OpenConsole

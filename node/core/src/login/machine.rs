@@ -41,6 +41,10 @@ impl Machine {
         let due = attempt.due();
         let is_untyped = attempt.conversation.is_none() && attempt.request.field.is_empty();
         if let Some(first) = due.first().filter(|_| is_untyped) {
+            // The PIN of a reset stands for the password, so the login begins with what would follow that.
+            if attempt.client.id == crate::ClientId::RESET {
+                return challenge(attempt, &[], *first);
+            }
             attempt = match untyped::begin(attempt, *first) {
                 ControlFlow::Break(step) => return step,
                 ControlFlow::Continue(attempt) => attempt,

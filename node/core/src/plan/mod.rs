@@ -16,6 +16,7 @@ mod link;
 mod matching;
 mod portal;
 mod question;
+mod reset;
 
 use std::sync::Arc;
 
@@ -112,6 +113,8 @@ pub enum Refused {
     MfaRequired,
     /// A code is required, and the user has no PIN to put in front of it.
     NoPin,
+    /// No password reset waits for this factor.
+    NoReset,
     /// The user has no role that may use the console.
     NoConsoleRole,
 }
@@ -125,6 +128,7 @@ impl Refused {
             Refused::NotInGroups => Reason::NotInGroups,
             Refused::MfaRequired => Reason::MfaRequired,
             Refused::NoPin => Reason::NoPin,
+            Refused::NoReset => Reason::Voided,
             Refused::NoConsoleRole => Reason::NoConsoleRole,
         }
     }
@@ -136,6 +140,7 @@ impl Refused {
             Refused::NotInGroups => Failure::NotInGroups,
             Refused::MfaRequired => Failure::MfaRequired,
             Refused::NoPin => Failure::NoPin,
+            Refused::NoReset => Failure::Voided,
             Refused::NoConsoleRole => Failure::NoConsoleRole,
         }
     }
@@ -171,14 +176,16 @@ impl Plan {
 
     /// Whether a phone may be asked about a login. That is allowed only after a password, checked here or by the
     /// client, and not where codes require a PIN, because there is no place to enter one.
+    /// In a password reset, the PIN that was sent stands for the password.
     pub fn may_ask_phone(&self, client: &Client, user: &User, policy: &Policy) -> bool {
-        (self.asks_for_password() || client.modes.passcode_only) && user.pin_by(policy).is_none()
+        (self.asks_for_password() || client.modes.passcode_only || client.id == ClientId::RESET)
+            && user.pin_by(policy).is_none()
     }
 
     /// Whether a passkey may answer the challenge for the code. It need not verify its user then, so this is allowed
-    /// only after a password.
+    /// only after a password, or the PIN of a reset.
     pub fn may_ask_passkey(&self, client: &Client) -> bool {
-        self.takes_passkey && self.asks_for_password() && client.is_of_api()
+        self.takes_passkey && (self.asks_for_password() || client.id == ClientId::RESET) && client.is_of_api()
     }
 
     /// How many codes the login must prove.
@@ -286,6 +293,9 @@ pub fn plan_by<'a>(
         plan.require_mfa_and_pin(state, question, is_enough);
         plan.offer_links(state, question);
         return Some(plan);
+    }
+    if question.client.id == ClientId::RESET {
+        return plan.for_reset(state, question);
     }
     plan.settle_password(question);
     let trusted = question.trusted(state.level());

@@ -30,6 +30,8 @@ mod portal;
 mod question;
 mod record;
 mod reply;
+mod reset;
+mod reset_profile;
 mod retention;
 mod return_url;
 mod role;
@@ -73,6 +75,8 @@ pub use self::{
     question::{PhoneAnswer, PhoneQuestion, PhoneSays},
     record::{Places, Record, Settings},
     reply::{ReplyAttribute, ReplyRule, ReplyRuleSettings, ReplyWhen},
+    reset::{Reset, ResetClaim, ResetStage},
+    reset_profile::{ResetProfile, ResetProfileSettings},
     retention::Retention,
     role::{Mfa, Role, RoleRule, Trust, is_multi_factor},
     rule::{AttributeTest, Rule, RuleSettings, Then, When},

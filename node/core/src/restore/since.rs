@@ -159,6 +159,7 @@ fn withdrawal(state: &State, change: &ChangeEntry) -> Option<Change> {
         // Disabling it would let more in, not less.
         Object::Captcha(_) => return None,
         Object::Rule(id) => Change::DisableRule(Disable { id, expected }),
+        Object::ResetProfile(id) => Change::DisableResetProfile(Disable { id, expected }),
         Object::Portal(id) => Change::DisablePortal(Disable { id, expected }),
         Object::GeoProfile(id) => Change::DisableGeoProfile(Disable { id, expected }),
         Object::SyslogProfile(id) => Change::DisableSyslogProfile(Disable { id, expected }),
@@ -182,6 +183,7 @@ fn is_there(state: &State, object: Object) -> bool {
         Object::Gateway(id) => state.gateway(id).is_some(),
         Object::Captcha(id) => state.captcha(id).is_some(),
         Object::Rule(id) => state.rule(id).is_some(),
+        Object::ResetProfile(id) => state.reset_profile(id).is_some(),
         Object::Portal(id) => state.portal(id).is_some(),
         Object::GeoProfile(id) => state.geo_profile(id).is_some(),
         Object::SyslogProfile(id) => state.syslog_profile(id).is_some(),

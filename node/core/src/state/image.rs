@@ -18,6 +18,7 @@ use crate::{
         ApiTokenId, ApplicationId, ClientId, ConversationId, DeviceId, DirectoryId, Fingerprint, GatewayId,
         JoinTokenId, LoginDigest, NodeId, PendingId, ReplyRuleId, Revision, RuleId, SessionId, Stamp, TokenId, UserId,
     },
+    ids::{ResetId, ResetProfileId},
     level::{Level, NewerLevel},
     records::WaitingLogin,
     records::{
@@ -25,6 +26,7 @@ use crate::{
         Gateway, JoinToken, MessageText, Node, Pending, Policy, ReplyRule, Retention, Rule, SentCode, SessionOffer,
         SessionRecord, Token, User,
     },
+    records::{Reset, ResetProfile},
     state::{
         Delay, RememberedVerdict, SendCount, SourceDigest, State, TrustOffer,
         expiring::{Expiring, ExpiringValue},
@@ -91,6 +93,8 @@ mod table {
     pub const SESSION_OFFERS: u8 = 31;
     /// Has a row once the settings were changed.
     pub const CONSOLE: u8 = 32;
+    pub const RESET_PROFILES: u8 = 58;
+    pub const RESETS: u8 = 59;
     pub const PORTALS: u8 = 37;
     pub const GEO_PROFILES: u8 = 38;
     pub const SYSLOG_PROFILES: u8 = 39;
@@ -181,6 +185,8 @@ impl State {
             .chain(table_rows(table::CAPTCHAS, &self.captchas))
             .chain(table_rows(table::TICKETS, self.memory.tickets.rows()))
             .chain(table_rows(table::WAITING_LOGINS, self.memory.waiting.rows()))
+            .chain(table_rows(table::RESET_PROFILES, &self.reset_profiles))
+            .chain(table_rows(table::RESETS, self.memory.resets.rows()))
     }
 
     /// Builds the state from these rows, in any order.
@@ -300,6 +306,8 @@ impl StateBuilder {
             table::CAPTCHAS => state.put_captcha(codec::from_bytes(value)?),
             table::TICKETS => take_expiring_row(&mut state.memory.tickets, key, value)?,
             table::RULES => state.put_rule(Arc::new(codec::from_bytes(value)?)),
+            table::RESET_PROFILES => state.put_reset_profile(Arc::new(codec::from_bytes(value)?)),
+            table::RESETS => take_expiring_row(&mut state.memory.resets, key, value)?,
             table::PENDING => state.put_pending(Arc::new(codec::from_bytes(value)?)),
             table::TEXTS => state.put_text(Arc::new(codec::from_bytes(value)?)),
             table::APPEARANCE => state.put_appearance(Arc::new(codec::from_bytes(value)?)),
@@ -422,6 +430,8 @@ wrapped_key!(
     GatewayId,
     CaptchaId,
     RuleId,
+    ResetId,
+    ResetProfileId,
     PendingId,
     DeviceId,
     SessionId,
@@ -494,6 +504,7 @@ shared_value!(
     Gateway,
     Captcha,
     Rule,
+    ResetProfile,
     Pending,
     MessageText,
     Portal,
@@ -524,6 +535,7 @@ expiring_value!(
     RememberedVerdict,
     Spent,
     Delay,
+    Reset,
     Revision,
     Dispatch,
     TrustOffer,

@@ -187,6 +187,7 @@ pub(crate) struct Memory {
     /// Keyed by the request that asked for the code.
     pub dispatches: Expiring<Fingerprint, Dispatch>,
     pub send_counts: Expiring<SendCount, u32>,
+    pub resets: Expiring<crate::ResetId, crate::Reset>,
     pub tickets: super::tickets::Tickets,
     /// Keyed by the login after which a device may be trusted.
     pub offers: Expiring<Fingerprint, TrustOffer>,
@@ -211,6 +212,7 @@ impl Memory {
         self.approvers.prune(now_ms, limits::PRUNED_PER_COMMAND);
         self.dispatches.prune(now_ms, limits::PRUNED_PER_COMMAND);
         self.send_counts.prune(now_ms, limits::PRUNED_PER_COMMAND);
+        self.resets.prune(now_ms, limits::PRUNED_PER_COMMAND);
         self.tickets.prune(now_ms, limits::PRUNED_PER_COMMAND);
         self.sessions.prune(now_ms, limits::PRUNED_PER_COMMAND);
         self.session_offers.prune(now_ms, limits::PRUNED_PER_COMMAND);

@@ -16,6 +16,7 @@ mod memory;
 mod networks;
 mod portals;
 mod replies;
+mod resets;
 mod sealed;
 mod sessions;
 mod tickets;
@@ -84,6 +85,7 @@ pub struct State {
     rules: OrdMap<RuleId, Arc<Rule>>,
     /// The rules in the order in which they are tried.
     rule_order: OrdSet<(u32, RuleId)>,
+    reset_profiles: OrdMap<crate::ResetProfileId, Arc<crate::ResetProfile>>,
     pending: OrdMap<PendingId, Arc<Pending>>,
     texts: OrdMap<(Channel, Box<str>), Arc<MessageText>>,
     default_language: DefaultLanguage,

@@ -210,6 +210,7 @@ impl Memory {
         self.session_offers = Expiring::default();
         self.waiting = Expiring::default();
         self.approvers = Expiring::default();
+        self.resets = Expiring::default();
         self.offers.expire_by(in_ms(limits::TRUST_OFFER_MS));
         self.logins.expire_by(in_ms(limits::SAME_LOGIN_MS_MAX));
         self.turns.expire_by(in_ms(limits::TURN_MS_MAX));

@@ -127,4 +127,5 @@ fn is_self_service(entry: &Entry) -> bool {
         _ => change.owner.as_ref().map(|(user, _)| *user),
     };
     matches!(change.actor, Actor::Owner { user } | Actor::Session { user, .. } if Some(user) == owner)
+        || matches!(change.actor, Actor::Visitor { .. })
 }

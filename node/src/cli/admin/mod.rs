@@ -26,6 +26,7 @@ pub mod plan;
 pub mod policy;
 pub mod portal;
 pub mod reply;
+pub mod reset_profile;
 pub mod restart_turn;
 pub mod role;
 pub mod rule;

@@ -33,6 +33,7 @@ pub(crate) mod portals;
 mod read;
 pub(crate) mod records;
 pub(crate) mod replies;
+pub(crate) mod reset_profiles;
 pub(crate) mod restart_turn;
 pub(crate) mod roles;
 pub(crate) mod rules;

@@ -54,6 +54,7 @@ fn shape(pending: &quorate_core::Pending) -> PendingChange {
             Actor::Root { uid } => format!("uid {uid}"),
             Actor::ApiToken { id, .. } => id.to_string(),
             Actor::Directory { id } => id.to_string(),
+            Actor::Visitor { source } => source.to_string(),
             Actor::Owner { user } | Actor::Session { user, .. } => user.to_string(),
         },
         changed_ms: pending.changed_ms,

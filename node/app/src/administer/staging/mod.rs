@@ -264,7 +264,7 @@ fn import_owner(actor: Actor) -> Result<ImportOwner, AdminError> {
         Actor::Root { .. } => Ok(ImportOwner::Root),
         Actor::ApiToken { id, .. } => Ok(ImportOwner::ApiToken(id)),
         Actor::Session { user, .. } => Ok(ImportOwner::User(user)),
-        Actor::Directory { .. } | Actor::Owner { .. } => Err(AdminError::NotAllowed),
+        Actor::Directory { .. } | Actor::Owner { .. } | Actor::Visitor { .. } => Err(AdminError::NotAllowed),
     }
 }
 

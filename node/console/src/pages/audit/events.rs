@@ -218,6 +218,7 @@ pub(crate) fn actor_words(state: &State, actor: &Actor) -> Text {
 fn named(actor: Actor, actor_name: Option<String>) -> Text {
     match (actor, actor_name) {
         (Actor::Root { .. }, _) => t("Local administrator"),
+        (Actor::Visitor { source }, _) => t("Visitor from {address}").with("address", source.to_string()),
         (_, None) => t("Deleted account"),
         (Actor::ApiToken { .. }, Some(name)) => t("API token {name}").with("name", name),
         (Actor::Directory { .. }, Some(name)) => t("Directory {name}").with("name", name),

@@ -68,6 +68,7 @@ fn page_of(state: &State, object: Object) -> Option<String> {
         Object::Gateway(id) => state.gateway(id).map(|_| format!("/gateways/{id}")),
         Object::Captcha(id) => state.captcha(id).map(|_| format!("/captchas/{id}")),
         Object::Rule(id) => state.rule(id).map(|_| format!("/rules/{id}")),
+        Object::ResetProfile(id) => state.reset_profile(id).map(|_| format!("/reset-profiles/{id}")),
         Object::Portal(id) => state.portal(id).map(|_| format!("/portals/{id}")),
         Object::GeoProfile(id) => state.geo_profile(id).map(|_| format!("/geo-profiles/{id}")),
         Object::SyslogProfile(id) => state.syslog_profile(id).map(|_| format!("/syslog-profiles/{id}")),

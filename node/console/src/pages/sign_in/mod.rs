@@ -19,6 +19,11 @@ use quorate_core::ClientId;
 pub(crate) use self::agent::browser_name;
 pub(crate) use self::conversation::{Door, SignedIn, converse, enter, first};
 use self::onward::Onward;
+pub(crate) use self::{
+    conversation::{aside, typed},
+    view::challenge,
+    words::unanswered,
+};
 use crate::pages::{passkeys, setup, trouble};
 use crate::prelude::*;
 use crate::{protect, routes::resume};

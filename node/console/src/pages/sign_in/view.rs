@@ -95,6 +95,7 @@ pub(super) fn first(console: &Console, browser: &Browser, door: &Door, notice: O
     let ways = Html::all(passkey.filter(|_| may_take_passkey(console, browser, door)));
     let ways = Html::all(qr::button(&state, door, &question.hidden)).and(ways);
     let links = Html::all(browser.portal.is_none().then(|| Html::of(Help::Console)));
+    let links = links.and(Html::all(crate::portal::reset::link(&state, browser)));
     page.part(Html::all(notice))
         .part(Html::all(door.user.clone().map(Who).map(Html::of)))
         .part(ways)

@@ -369,6 +369,14 @@ pub fn commands() -> Vec<Command> {
             }),
         }),
         Command::OpenConsole,
+        Command::ResetPassword(quorate_core::command::ResetPassword {
+            reset: quorate_core::ResetId(3),
+            request: 4,
+            name: "alice".into(),
+            source: [192, 0, 2, 9].into(),
+            node: NodeId(2),
+            step: quorate_core::command::ResetStep::Enter(ProofDigest([5; 16])),
+        }),
         Command::IssueSignInLink(IssueSignInLink {
             digest: request,
             actor: Actor::Root { uid: 0 },
@@ -440,6 +448,7 @@ pub fn changes() -> Vec<Change> {
     let (user, token, client, application) = (UserId(1), TokenId(2), ClientId(3), ApplicationId(4));
     let directory = DirectoryId(6);
     let gateway = GatewayId(5);
+    let reset = quorate_core::ResetProfileId(6);
     let (rule, reply_rule) = (RuleId(7), ReplyRuleId(8));
     let password = Some(Sealed::from(vec![9; 6]));
     let kind = TokenKind::Totp {
@@ -730,6 +739,18 @@ pub fn changes() -> Vec<Change> {
             what: AskedOfDirectory::Contact,
             stage: AskStage::Unknown,
         }),
+        Change::CreateResetProfile(Create {
+            id: reset,
+            settings: Default::default(),
+        }),
+        Change::ChangeResetProfile(Configure {
+            id: reset,
+            expected,
+            settings: Default::default(),
+        }),
+        Change::DisableResetProfile(Disable { id: reset, expected }),
+        Change::EnableResetProfile(Enable { id: reset, expected }),
+        Change::DeleteResetProfile(Delete { id: reset, expected }),
         Change::CreateGateway(Create {
             id: gateway,
             settings: gateway_settings(),

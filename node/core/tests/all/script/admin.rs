@@ -440,6 +440,7 @@ pub(super) fn change(world: &World, words: &Words) -> Change {
             token: ApiTokenId(id(name)),
             expected,
         }),
+        verb if verb.ends_with("-reset-profile") => super::resets::change(words, expected),
         "create-gateway" => Change::CreateGateway(Create {
             id: GatewayId(id(name)),
             settings: sending::gateway(words, renamed),

@@ -202,7 +202,7 @@ impl World {
             node: NodeId(words.number("node", 1)),
             source: "192.0.2.1".parse().unwrap(),
             calling_station_id: words.key("station").map(|station| station.as_bytes().into()),
-            nas_identifier: words.key("nas").map(|nas| nas.as_bytes().into()),
+            nas_identifier: super::resets::named(words).or(words.key("nas").map(|nas| nas.as_bytes().into())),
             attributes: rules::attributes(words),
             browser: devices::browser(words),
         }

@@ -21,6 +21,7 @@ mod pending;
 mod phones;
 pub mod portals;
 pub mod replies;
+mod resets;
 mod restore;
 mod roles;
 mod rules;
@@ -142,6 +143,7 @@ impl World {
             "consume" | "accept" | "fail" => self.verdict(verb, &Words::parse(rest)),
             "login" => self.login(rest),
             "own" => self.own_password(&Words::parse(rest)),
+            "reset" => self.reset(&Words::parse(rest)),
             "remember" => self.remember(&Words::parse(rest)),
             "key" => self.key(&Words::parse(rest)),
             "rehash" => self.rehash(&Words::parse(rest)),

@@ -9,6 +9,9 @@ pub fn id(name: &str) -> u64 {
     if name == "console" {
         return quorate_core::ClientId::CONSOLE.0;
     }
+    if name == "password-reset" {
+        return quorate_core::ClientId::RESET.0;
+    }
     name.bytes().fold(0xcbf2_9ce4_8422_2325, |hash, byte| {
         (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3)
     })

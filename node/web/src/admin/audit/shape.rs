@@ -278,6 +278,7 @@ fn of_change(state: &State, blank: AuditRecord, change: &ChangeEntry) -> AuditRe
         | Object::Gateway(_)
         | Object::Captcha(_)
         | Object::Rule(_)
+        | Object::ResetProfile(_)
         | Object::Portal(_)
         | Object::GeoProfile(_)
         | Object::SyslogProfile(_)
@@ -381,6 +382,11 @@ fn by(state: &State, actor: &Actor, blank: AuditRecord) -> AuditRecord {
         },
         Actor::Directory { id } => AuditRecord {
             actor: Some(id.to_string()),
+            ..blank
+        },
+        Actor::Visitor { source } => AuditRecord {
+            actor: Some("visitor".to_owned()),
+            source: Some(source.to_string()),
             ..blank
         },
         Actor::Owner { user } => AuditRecord {

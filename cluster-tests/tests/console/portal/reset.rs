@@ -1,0 +1,233 @@
+//! Resetting a forgotten password. Each scenario has a portal and a profile of its own, with the same name.
+
+use anyhow::{Result, ensure};
+use cluster_tests::{limits, people, wait};
+
+use super::{Portal, Scenario};
+use crate::harness::ENTER;
+
+pub const SCENARIOS: &[Scenario] = &[
+    ("reset: four steps, while a node dies", four_steps),
+    ("reset: slips lead somewhere", slips),
+    ("reset: strangers learn nothing, and are limited", strangers),
+    ("reset: with nothing but a passkey", by_passkey),
+    ("reset: with nothing but a phone that approves", by_phone),
+];
+
+pub const NEW: &str = "Seven otters, 2 canoes";
+pub const DONE: &str = "Your password is changed";
+
+pub fn offer(portal: &Portal, name: &str, options: &[&str]) -> Result<()> {
+    let url = portal.url_for(name);
+    portal.quorate(&["portal", "create", name, "--url", &url])?;
+    portal.quorate(&[&["reset-profile", "create", name, "--portal", name][..], options].concat())?;
+    portal.as_phone_at(&url)
+}
+
+pub fn answer(portal: &Portal, label: &str, text: &str) -> Result<()> {
+    portal.fill(label, text)?;
+    portal.press(ENTER)
+}
+
+pub fn ask(portal: &Portal, name: &str) -> Result<()> {
+    portal.open("/reset")?;
+    answer(portal, "User name or mail address", name)
+}
+
+/// Enters the PIN that arrives there. The page sends it.
+pub fn pin_from(portal: &Portal, address: &str) -> Result<()> {
+    portal.see("Enter your PIN")?;
+    portal.fill("PIN", &portal.inbox.next(address)?.code()?)?;
+    portal.see("Choose a new password")
+}
+
+/// Waits for a record of this kind that mentions a name.
+pub fn audited(portal: &Portal, kind: &str, name: &str) -> Result<()> {
+    wait::until_ok(kind, limits::PAGE, || {
+        let records = portal.api()?.get(&format!("/api/v1/audit?kind={kind}"))?;
+        ensure!(records.to_string().contains(name), "nothing about {name}: {records}");
+        Ok(())
+    })
+}
+
+fn four_steps(portal: &mut Portal) -> Result<()> {
+    let mut rosa = portal.person("rosalind")?;
+    portal.enter(&mut rosa)?;
+    portal.reach_at("rosalind", "r.franklin@example.org")?;
+    portal.quorate(&["captcha", "create", "reset-work"])?;
+    offer(portal, "reset-job", &["--captcha", "reset-work"])?;
+    let my_page = format!("{}/", portal.url);
+    ensure!(portal.get(&my_page)?.status == 200, "she is not signed in");
+    let unsolved = portal.post("/reset", &[("user", "rosalind")])?;
+    ensure!(
+        unsolved.header("location").is_none(),
+        "a reset began without the CAPTCHA"
+    );
+
+    portal.keyboard_only();
+    portal.open("/sign-in")?;
+    portal.look("reset-link")?;
+    portal.click("Forgot your password?")?;
+    portal.look("reset-name")?;
+    portal.steps();
+    answer(portal, "User name or mail address", "R.Franklin@example.org")?;
+    portal.see("valid for 3 minutes")?;
+    portal.look("reset-pin")?;
+    pin_from(portal, "r.franklin@example.org")?;
+    answer(portal, "New password", NEW)?;
+    portal.look("reset-factor")?;
+    portal.lacks("Send a code")?;
+    portal.kill_a_node()?;
+    answer(portal, "Code", &rosa.code())?;
+    portal.see(DONE)?;
+    ensure!(portal.steps() == 4);
+    portal.look("reset-done")?;
+
+    ensure!(portal.get(&my_page)?.status == 303, "her session goes on");
+    ensure!(portal.get("/")?.status == 303, "the reset has given a session");
+    let code = rosa.code();
+    ensure!(!portal.radius("rosalind", &format!("{}{code}", people::PASSWORD))?);
+    ensure!(portal.radius("rosalind", &format!("{NEW}{code}"))?);
+    audited(portal, "reset_done", "rosalind")
+}
+
+fn slips(portal: &mut Portal) -> Result<()> {
+    let (mut rui, number) = (portal.person("ruiz")?, "+491715550152");
+    portal.reach_at("ruiz", number)?;
+    offer(
+        portal,
+        "reset-sms",
+        &[
+            "--channel",
+            "sms",
+            "--gateway",
+            "sms",
+            "--message",
+            "Bank PIN <%TOKEN%>",
+        ],
+    )?;
+    ask(portal, "ruiz")?;
+    let former = portal.inbox.next(number)?;
+    ensure!(former.text.starts_with("Bank PIN "), "{former:?}");
+    portal.forget_cookies()?;
+    portal.reload()?;
+    portal.see("only in the browser in which it began")?;
+    ask(portal, "ruiz")?;
+    portal.fill("PIN", &former.code()?)?;
+    portal.see("Tries left: 2")?;
+    portal.click("Nothing has arrived")?;
+    portal.look("reset-wrong-pin")?;
+    pin_from(portal, number)?;
+
+    portal.fill("New password", "Ruiz7")?;
+    let met = portal.texts(".password-rules .met")?;
+    ensure!(
+        met.iter()
+            .map(|it| it.trim())
+            .eq(["An upper-case letter", "A lower-case letter", "A digit"]),
+        "{met:?}"
+    );
+    portal.look("reset-rules")?;
+    answer(portal, "New password", "P@ssw0rd1!")?;
+    portal.see("It is too common")?;
+    // That this is his password is told only to someone who has his factor.
+    answer(portal, "New password", people::PASSWORD)?;
+    answer(portal, "Code", &rui.wrong_code(1))?;
+    portal.see("Tries left: 2")?;
+    portal.open("/reset/next")?;
+    portal.look("reset-resumed")?;
+    portal.click("Continue")?;
+    answer(portal, "Code", &rui.code())?;
+    portal.see("Not one of your last 5 passwords")?;
+    answer(portal, "New password", NEW)?;
+    portal.see(DONE)
+}
+
+fn strangers(portal: &mut Portal) -> Result<()> {
+    portal.newcomer("rhea")?;
+    portal.reach_at("rhea", "rhea@example.org")?;
+    offer(
+        portal,
+        "reset-limits",
+        &["--per-address", "1", "--subject", "From the bank"],
+    )?;
+    portal.scripts_off()?;
+    let mut pages = Vec::new();
+    for (name, address) in [("no-such-rhea", "198.19.52.1"), ("rhea", "198.19.52.2")] {
+        portal.come_from(address)?;
+        ask(portal, name)?;
+        pages.push([
+            portal.get("/reset/next")?.body,
+            portal.post("/reset/next", &[("pin", "1")])?.body,
+        ]);
+    }
+    ensure!(
+        pages[0] == pages[1] && pages[0][1].contains("Tries left: 2"),
+        "{pages:#?}"
+    );
+    audited(portal, "reset_unknown_name", "no-such-rhea")?;
+
+    // Her only factor is the mailbox that the PIN goes to.
+    let mail = portal.inbox.next("rhea@example.org")?;
+    ensure!(mail.headers.contains("Subject: From the bank"), "{mail:?}");
+    answer(portal, "PIN", &mail.code()?)?;
+    portal.see("Ask your helpdesk for a temporary code")?;
+    ensure!(
+        portal
+            .post("/reset/next", &[("password", NEW)])?
+            .body
+            .contains("temporary code")
+    );
+
+    // Counts begin anew at midnight, which can come once.
+    ask(portal, "anybody")?;
+    ask(portal, "anybody")?;
+    if portal.path()? == "/reset/next" {
+        ask(portal, "anybody")?;
+    }
+    portal.see("too many attempts from your network")?;
+    audited(portal, "reset_limited", "198.19.52.2")
+}
+
+fn by_passkey(portal: &mut Portal) -> Result<()> {
+    portal.newcomer("remy")?;
+    offer(portal, "reset-key", &[])?;
+    portal.quorate(&["reset-profile", "create", "Partners", "--portal", "reset-key"])?;
+    portal.authenticator()?;
+    portal.open("/sign-in")?;
+    crate::sign_in::enter(portal, "remy", people::PASSWORD)?;
+    portal.click("Add a passkey")?;
+    portal.see("Registered")?;
+    portal.reach_at("remy", "remy@example.org")?;
+
+    portal.open("/reset")?;
+    portal.look("reset-profiles")?;
+    portal.click("Partners")?;
+    answer(portal, "User name or mail address", "remy")?;
+    pin_from(portal, "remy@example.org")?;
+    answer(portal, "New password", NEW)?;
+    portal.look("reset-passkey")?;
+    portal.click("Use a passkey or security key")?;
+    portal.see(DONE)?;
+
+    portal.quorate(&["reset-profile", "disable", "Partners"])?;
+    portal.open("/reset/next")?;
+    portal.see("no longer valid")?;
+    portal.look("reset-ended")
+}
+
+fn by_phone(portal: &mut Portal) -> Result<()> {
+    portal.newcomer("runa")?;
+    portal.reach_at("runa", "runa@example.org")?;
+    let phone = portal.phone_of("runa")?;
+    offer(portal, "reset-phone", &[])?;
+    ask(portal, "runa")?;
+    pin_from(portal, "runa@example.org")?;
+    answer(portal, "New password", NEW)?;
+    portal.see("Approve on your phone")?;
+    portal.look("reset-phone")?;
+    phone.see("password-reset")?;
+    phone.approve(Some(&portal.texts(".phone-number")?.concat()))?;
+    portal.see(DONE)?;
+    phone.finish()
+}

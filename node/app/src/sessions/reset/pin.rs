@@ -1,0 +1,167 @@
+//! Finding whom a name or mail address means, and sending the codes of a reset. No browser waits for any of this.
+
+use std::sync::Arc;
+
+use quorate_core::command::{Administer, ResetStep, ResetUnsent};
+use quorate_core::{
+    Actor, Change, Channel, CodeId, Command, Directory, DirectoryId, Fingerprint, Report, ResetProfile, State, Token,
+    User, UserName,
+};
+use quorate_seal::{Aad, Field};
+use tokio::time::Instant;
+use zeroize::Zeroizing;
+
+use super::{Sessions, Ticket};
+use crate::authenticate::sync_person;
+use crate::courier::Courier;
+use crate::names::fold_name;
+use crate::ports::{DirectoryRefused, Message, Occasion, random, random_id};
+use crate::{address, limits};
+
+impl Sessions {
+    pub(super) async fn send_pin(self: Arc<Self>, ticket: Ticket, profile: Arc<ResetProfile>) {
+        let found = self.find_for_reset(&profile, &ticket.name).await;
+        let (user, message) =
+            match found.and_then(|user| Ok((user.id, self.reset_message(&profile, &user, profile.expiry_s)?))) {
+                Ok(found) => found,
+                Err(why) => return self.record(&ticket, ResetStep::Unsent(why)).await,
+            };
+        let (pin, prefix) = (
+            ticket.digest(&message.code),
+            Courier::new(&self.deps).prefix(profile.channel, &message.address),
+        );
+        self.record(&ticket, ResetStep::Send { user, pin, prefix }).await;
+        self.send_if_asked(ticket, message).await;
+    }
+
+    /// Sends a code if the log has made it the one that counts.
+    pub(super) async fn send_if_asked(self: Arc<Self>, ticket: Ticket, message: Message) {
+        if ticket.is_asked(&self.deps.replica.state(), &message.code)
+            && !matches!(Courier::new(&self.deps).invite(message).await, Report::Sent { .. })
+        {
+            self.record(&ticket, ResetStep::Unsent(ResetUnsent::NoGateway)).await;
+        }
+    }
+
+    /// A new code for the user's address: that of a token, or else the directory's. Never the one that was entered.
+    pub(super) fn reset_message(
+        &self,
+        profile: &Arc<ResetProfile>,
+        user: &User,
+        lifetime_s: u32,
+    ) -> Result<Message, ResetUnsent> {
+        let (state, channel) = (self.deps.replica.state(), profile.channel);
+        let of_token = state
+            .tokens_of(user.id)
+            .find_map(|token| self.address_in(token, channel));
+        let of_directory = || address::normal(channel, user.origin.as_ref()?.address(channel)).map(Zeroizing::new);
+        Ok(Message {
+            id: CodeId(random_id(&*self.deps.entropy)),
+            channel,
+            address: of_token.or_else(of_directory).ok_or(ResetUnsent::NoAddress(user.id))?,
+            code: Courier::new(&self.deps).digits(),
+            lifetime_ms: u64::from(lifetime_s) * 1_000,
+            user: user.name.to_string(),
+            occasion: Occasion::Reset(profile.clone()),
+            application: profile.name.to_string(),
+            client: String::new(),
+            language: user.language().to_owned(),
+        })
+    }
+
+    fn address_in(&self, token: &Token, channel: Channel) -> Option<Zeroizing<String>> {
+        if token.kind.channel() != Some(channel) || !token.active_at(self.now_ms()) {
+            return None;
+        }
+        let aad = Aad {
+            field: Field::TokenSecret,
+            record: token.id.0,
+        };
+        let opened = self.deps.keys.open(aad, token.secret.as_bytes()).ok()?;
+        Some(Zeroizing::new(str::from_utf8(&opened).ok()?.to_owned()))
+    }
+
+    /// Local users first, then each directory. One that does not answer ends the search: the next may have a namesake.
+    async fn find_for_reset(&self, profile: &ResetProfile, typed: &str) -> Result<Arc<User>, ResetUnsent> {
+        let state = self.deps.replica.state();
+        let name = state.in_own_domain(&fold_name(typed).map_err(|_| ResetUnsent::UnknownName)?);
+        if profile.local_users {
+            let named = state.user_by_name(&name).filter(|user| user.origin.is_none());
+            if let Some(user) = named.or_else(|| self.only_one_with_mail(&state, None, typed)) {
+                return Ok(user.clone());
+            }
+        }
+        let directories = profile.directories.iter().filter_map(|id| state.directory(*id));
+        for directory in directories.filter(|directory| directory.enabled) {
+            let named = (name.domain.is_empty() || name.domain == directory.domain).then_some(&*name.name);
+            let mailed = self
+                .only_one_with_mail(&state, Some(directory.id), typed)
+                .map(|user| &*user.name.name);
+            // The directory's own filter may match mail addresses too.
+            for name in [named, mailed, typed.contains('@').then_some(typed)]
+                .into_iter()
+                .flatten()
+            {
+                if let Some(user) = self.fresh_from(directory, name).await? {
+                    return Ok(user);
+                }
+            }
+        }
+        Err(ResetUnsent::UnknownName)
+    }
+
+    fn only_one_with_mail<'a>(
+        &self,
+        state: &'a State,
+        directory: Option<DirectoryId>,
+        typed: &str,
+    ) -> Option<&'a Arc<User>> {
+        let hint = address::hint(Channel::Email, &address::normal(Channel::Email, typed)?);
+        let is_in = |token: &Arc<Token>| {
+            token.hint.eq_ignore_ascii_case(&hint)
+                && self
+                    .address_in(token, Channel::Email)
+                    .is_some_and(|it| it.eq_ignore_ascii_case(typed))
+        };
+        let mut found = state.users_after(None).filter(|user| match &user.origin {
+            Some(origin) => {
+                Some(origin.directory) == directory && origin.active && origin.mail.eq_ignore_ascii_case(typed)
+            }
+            None => directory.is_none() && state.tokens_of(user.id).any(is_in),
+        });
+        found.next().filter(|_| found.next().is_none())
+    }
+
+    /// The user as the directory has the person now, so that no PIN goes to a former address.
+    async fn fresh_from(&self, directory: &Directory, name: &str) -> Result<Option<Arc<User>>, ResetUnsent> {
+        let (deps, deadline) = (&self.deps, Instant::now() + limits::LOGIN_DEADLINE);
+        if !deps.directories.allowed(directory).reset_passwords {
+            return Err(ResetUnsent::NoDirectory);
+        }
+        let person = match deps.directories.find(directory, name, deadline).await {
+            Ok(person) => person,
+            Err(DirectoryRefused::Wrong | DirectoryRefused::Account(_)) => return Ok(None),
+            Err(DirectoryRefused::Unavailable(_) | DirectoryRefused::Down(_)) => return Err(ResetUnsent::NoDirectory),
+        };
+        let Ok(folded) = fold_name(&person.name) else {
+            return Ok(None);
+        };
+        let name = UserName::new(&directory.domain, &folded.name);
+        let state = deps.replica.state();
+        let sync = sync_person(&state, &deps.keys, &*deps.entropy, &name, directory, person);
+        if let Some(user) = state
+            .user_by_name(&name)
+            .filter(|user| sync.changes_nothing(&state, user))
+        {
+            return Ok(Some(user.clone()));
+        }
+        let command = Command::Administer(Administer {
+            request: Fingerprint(random(&*deps.entropy)),
+            actor: Actor::Directory { id: directory.id },
+            node: deps.node,
+            changes: vec![Change::SyncPerson(sync)],
+        });
+        let state = self.commit(&command).await.map_err(|_| ResetUnsent::NoDirectory)?;
+        Ok(state.user_by_name(&name).cloned())
+    }
+}

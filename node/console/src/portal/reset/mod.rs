@@ -1,0 +1,221 @@
+//! Resetting a forgotten password.
+//!
+//! After the name, every request gets the page of the stage that the log has reached. So a reload, a second tab or a
+//! lost answer goes on from there, at any node.
+
+mod view;
+
+use std::sync::Arc;
+
+use quorate_app::reset::{FactorStep, Progress, Ticket};
+use quorate_app::{Challenge, SessionRefused, SignIn, Silence};
+use quorate_core::login::Asks;
+use quorate_core::{ClientId, ResetProfile, ResetStage, State};
+
+use crate::pages::{passkeys, sign_in, sign_in::Door};
+use crate::prelude::*;
+use crate::{captcha, protect};
+
+const BEGIN: &str = "/reset";
+const NEXT: &str = "/reset/next";
+const COOKIE: &str = "reset";
+
+pub(super) fn routes(routes: Routes) -> Routes {
+    routes.open(BEGIN, begin).open(NEXT, next)
+}
+
+/// The way here from a sign-in, if this portal offers resets.
+pub(crate) fn link(state: &State, browser: &Browser) -> Option<Link> {
+    (!offered(state, browser).is_empty()).then(|| Link::new(t("Forgot your password?"), BEGIN).class("button quiet"))
+}
+
+fn offered(state: &State, browser: &Browser) -> Vec<Arc<ResetProfile>> {
+    let profiles = browser
+        .portal
+        .iter()
+        .flat_map(|portal| state.reset_profiles_at(portal.id));
+    profiles.cloned().collect()
+}
+
+fn ticket(console: &Console, browser: &Browser) -> Option<Ticket> {
+    console.sessions.open_reset(browser.cookie(COOKIE)?, browser.source)
+}
+
+fn keeping(console: &Console, ticket: &Ticket, mut response: Response) -> Response {
+    protect::set_cookie(&mut response, COOKIE, &console.sessions.seal_reset(ticket), None);
+    response
+}
+
+async fn begin(console: Arc<Console>, browser: Browser) -> Response {
+    let profiles = offered(&console.administrator.state(), &browser);
+    let chosen = |it: &&Arc<ResetProfile>| profiles.len() == 1 || it.id.to_string() == browser.query.get("profile");
+    let Some(profile) = profiles.iter().find(chosen) else {
+        return browser.show(view::profiles(&profiles));
+    };
+    let ask = |name: &str, notice| browser.show(view::name(profile, name, notice).captcha(&console, profile.captcha));
+    if !browser.is_post || !browser.form.has("user") {
+        let former = ticket(&console, &browser).filter(|_| browser.query.has("again"));
+        return ask(former.as_ref().map_or("", |ticket| &ticket.name), None);
+    }
+    let name = browser.form.get("user").trim();
+    if let Err(notice) = captcha::verify(&console, &browser, profile.captcha).await {
+        return ask(name, Some(notice));
+    }
+    let why = match console.sessions.begin_reset(profile, name, browser.source).await {
+        Ok(ticket) => return keeping(&console, &ticket, protect::redirect(NEXT)),
+        Err(SessionRefused::NoQuorum) => sign_in::unanswered(&browser, Silence::NoQuorum),
+        Err(SessionRefused::Ended) => Notice::bad(t(
+            "There were too many attempts from your network today. Try again tomorrow, or ask your helpdesk.",
+        )),
+    };
+    ask(name, Some(why))
+}
+
+async fn next(console: Arc<Console>, browser: Browser) -> Response {
+    let Some(ticket) = ticket(&console, &browser) else {
+        return browser.show(view::ended(
+            None,
+            t("A reset works only in the browser in which it began, and needs cookies."),
+        ));
+    };
+    if browser.form.has("anew") {
+        return protect::redirect(&view::again(None));
+    }
+    let answered = Resetting {
+        console: &console,
+        browser: &browser,
+        ticket,
+    }
+    .answer()
+    .await;
+    answered.unwrap_or_else(|refused| match refused {
+        SessionRefused::Ended => browser.show(view::ended(None, t("This reset is no longer valid."))),
+        SessionRefused::NoQuorum => browser.show(view::interrupted(sign_in::unanswered(&browser, Silence::NoQuorum))),
+    })
+}
+
+/// One request of a reset that has begun.
+struct Resetting<'a> {
+    console: &'a Console,
+    browser: &'a Browser,
+    ticket: Ticket,
+}
+
+impl Resetting<'_> {
+    async fn answer(mut self) -> Result<Response, SessionRefused> {
+        let (sessions, form) = (&self.console.sessions, &self.browser.form);
+        let progress = self.progress().await?;
+        let stage = progress.reset.stage;
+        if !self.browser.is_post || progress.reset.tries_left == 0 {
+            return Ok(self.show(&progress, None));
+        }
+        match stage {
+            ResetStage::Pin | ResetStage::Code if form.has(view::code_field(stage)) => {
+                sessions
+                    .enter_reset_code(&self.ticket, form.get(view::code_field(stage)))
+                    .await?;
+                let progress = self.progress().await?;
+                if progress.reset.stage == stage {
+                    return Ok(self.show(&progress, Some(view::wrong(&progress))));
+                }
+            }
+            ResetStage::Password | ResetStage::Factor | ResetStage::Code | ResetStage::Proven { .. }
+                if form.has("password") =>
+            {
+                if let Err(why) = sessions
+                    .choose_password(&mut self.ticket, &progress, form.get("password"))
+                    .await
+                {
+                    return Ok(self.show(&self.progress().await?, Some(view::unwritten(self.browser, why))));
+                }
+            }
+            _ => {}
+        }
+        if let Some(question) = self.prove().await? {
+            return Ok(question);
+        }
+        let written = sessions.write_password(&mut self.ticket).await;
+        Ok(self.show(
+            &self.progress().await?,
+            written.err().map(|why| view::unwritten(self.browser, why)),
+        ))
+    }
+
+    /// The conversation about a factor, if one is due. It has no answer once the factor is proven.
+    async fn prove(&self) -> Result<Option<Response>, SessionRefused> {
+        let Self { console, browser, .. } = *self;
+        let progress = self.progress().await?;
+        let Some(user) = progress.user.as_ref().filter(|_| self.awaits_factor(&progress)) else {
+            return Ok(None);
+        };
+        let door = Door {
+            user: Some(user.name.to_string()),
+            ..Door::new(ClientId::RESET, NEXT)
+        };
+        let asked = console.sessions.open_challenge(browser.form.get("challenge"));
+        if let Some(response) = sign_in::aside(console, browser, &door, asked.as_ref()).await {
+            return Ok(Some(response));
+        }
+        Ok(Some(match (self.judge(&door, asked.as_ref()).await?, asked) {
+            (FactorStep::Proven, _) => return Ok(None),
+            (FactorStep::Asks(asked), _) | (FactorStep::Unanswered(Silence::Phone), Some(asked)) => {
+                self.ask(&door, &asked, None)
+            }
+            (FactorStep::Unanswered(silence), _) => self.show(&progress, Some(sign_in::unanswered(browser, silence))),
+            (FactorStep::Rejected, Some(asked)) => self.ask_again(&door, &asked).await?,
+            (FactorStep::Rejected, None) => browser.show(view::stranded()),
+        }))
+    }
+
+    /// A phone that has not approved is asked again only on request.
+    async fn ask_again(&self, door: &Door, former: &Challenge) -> Result<Response, SessionRefused> {
+        let progress = self.progress().await?;
+        let was_phone = matches!(&former.asks, Asks::Code(code) if code.number.is_some());
+        if !was_phone
+            && self.awaits_factor(&progress)
+            && let FactorStep::Asks(asked) = self.judge(door, None).await?
+        {
+            return Ok(self.ask(door, &asked, Some(view::wrong(&progress))));
+        }
+        Ok(self.show(&progress, Some(view::wrong(&progress))))
+    }
+
+    async fn judge(&self, door: &Door, challenge: Option<&Challenge>) -> Result<FactorStep, SessionRefused> {
+        let (typed, passkey) = (sign_in::typed(&self.browser.form), passkeys::proof(self.browser));
+        let entry = SignIn {
+            user_name: door.user_name(self.browser),
+            typed: if challenge.is_some() { typed.as_str() } else { "" },
+            passkey: challenge.and(passkey.as_ref()),
+            challenge,
+            ..SignIn::at(door.client, self.browser.source)
+        };
+        self.console.sessions.prove_for_reset(&self.ticket, entry).await
+    }
+
+    fn awaits_factor(&self, progress: &Progress) -> bool {
+        progress.reset.stage == ResetStage::Factor && progress.reset.is_open_at(self.console.sessions.now_ms())
+    }
+
+    async fn progress(&self) -> Result<Progress, SessionRefused> {
+        let progress = self.console.sessions.reset_progress(&self.ticket).await?;
+        let is_here = offered(&self.console.administrator.state(), self.browser).contains(&progress.profile);
+        is_here.then_some(progress).ok_or(SessionRefused::Ended)
+    }
+
+    fn ask(&self, door: &Door, challenge: &Challenge, fault: Option<Notice>) -> Response {
+        let page = sign_in::challenge(self.console, self.browser, door, challenge, fault);
+        keeping(
+            self.console,
+            &self.ticket,
+            self.browser.show(view::at_step(page, view::LAST_STEP)),
+        )
+    }
+
+    fn show(&self, progress: &Progress, notice: Option<Notice>) -> Response {
+        keeping(
+            self.console,
+            &self.ticket,
+            self.browser.show(view::stage(self.console, progress, notice)),
+        )
+    }
+}

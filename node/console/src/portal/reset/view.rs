@@ -1,0 +1,240 @@
+//! The pages of a reset. Until the PIN is right, they depend on the profile alone, and never on who has the name.
+
+use std::sync::Arc;
+
+use quorate_app::reset::{Progress, Unwritten};
+use quorate_app::{NotChanged, Silence};
+use quorate_core::{Channel, PasswordRules, ResetProfile, ResetStage, User};
+
+use super::{BEGIN, NEXT};
+use crate::pages::sign_in;
+use crate::prelude::*;
+
+pub(super) const LAST_STEP: usize = 4;
+const TITLE: Text = t("Reset your password");
+
+#[derive(Template)]
+#[template(path = "portal/reset/steps.html")]
+struct Steps {
+    step: usize,
+    reached: [bool; LAST_STEP],
+}
+
+#[derive(Template)]
+#[template(path = "portal/reset/name.html")]
+struct Name {
+    action: String,
+    name: String,
+}
+
+#[derive(Template)]
+#[template(path = "portal/reset/code.html")]
+struct Code {
+    field: &'static str,
+    label: Text,
+    again: String,
+}
+
+#[derive(Template)]
+#[template(path = "portal/reset/password.html")]
+struct Password {
+    user: String,
+    /// Each with its name and value for the script.
+    rules: Vec<(&'static str, String, Text)>,
+}
+
+pub(super) fn at_step(page: Page, step: usize) -> Page {
+    page.part(Html::of(Steps {
+        step,
+        reached: std::array::from_fn(|bar| bar < step),
+    }))
+}
+
+fn address(profile: &ResetProfile) -> String {
+    format!("{BEGIN}?profile={}", profile.id)
+}
+
+/// The first page, with the name filled in.
+pub(super) fn again(profile: Option<&ResetProfile>) -> String {
+    profile.map_or(format!("{BEGIN}?again=1"), |profile| address(profile) + "&again=1")
+}
+
+fn to_sign_in(class: &'static str) -> Link {
+    Link::new(t("Sign in"), "/sign-in").class(class)
+}
+
+pub(super) fn profiles(profiles: &[Arc<ResetProfile>]) -> Page {
+    let links = profiles
+        .iter()
+        .map(|it| Link::new(it.name.text(), address(it)).class("button"));
+    let lead = match profiles.is_empty() {
+        true => t("Passwords cannot be reset here. Ask your helpdesk."),
+        false => t("Choose what applies to you."),
+    };
+    Page::new(TITLE)
+        .lead(lead)
+        .part(Html::all(links))
+        .part(to_sign_in("button quiet"))
+}
+
+pub(super) fn name(profile: &ResetProfile, name: &str, notice: Option<Notice>) -> Page {
+    let page = Page::new(TITLE).symbol("lock").lead(match profile.channel {
+        Channel::Email => t("We will send you a PIN by mail."),
+        Channel::Sms | Channel::Voice => t("We will send you a PIN by SMS."),
+    });
+    let form = Name {
+        action: address(profile),
+        name: name.to_owned(),
+    };
+    at_step(
+        page.part(Html::all(notice))
+            .part(Html::of(form))
+            .part(to_sign_in("button quiet")),
+        1,
+    )
+}
+
+pub(super) fn stage(console: &Console, progress: &Progress, notice: Option<Notice>) -> Page {
+    let Progress { reset, profile, user } = progress;
+    let notice = Html::all(notice);
+    match (reset.stage, user) {
+        (ResetStage::Done, _) => Page::new(t("Your password is changed"))
+            .symbol("good")
+            .lead(t("Your sessions here have ended. Use the new password from now on."))
+            .part(to_sign_in("button primary")),
+        (ResetStage::Stranded, _) => stranded(),
+        _ if console.sessions.now_ms() >= reset.until_ms => {
+            ended(Some(profile), t("The time for this step has run out."))
+        }
+        _ if reset.tries_left == 0 => ended(Some(profile), t("That was the last try.")),
+        (ResetStage::Factor, _) => {
+            let go_on = Action::new(t("Continue"), NEXT).class("primary");
+            at_step(
+                Page::new(t("Confirm that it is you")).part(notice).part(go_on),
+                LAST_STEP,
+            )
+        }
+        (ResetStage::Pin | ResetStage::Code, _) | (_, None) => code(profile, reset.stage, notice),
+        (ResetStage::Password | ResetStage::Proven { .. }, Some(user)) => {
+            let form = Password {
+                user: user.name.to_string(),
+                rules: rules(&console.administrator.state().policy().passwords, user),
+            };
+            let page = Page::new(t("Choose a new password"))
+                .script("reset.js")
+                .part(notice)
+                .part(Html::of(form));
+            match reset.stage {
+                ResetStage::Password => at_step(page, 3),
+                _ => at_step(page.lead(t("You need no further code.")), LAST_STEP),
+            }
+        }
+    }
+}
+
+/// The two differ, so that a PIN that is sent twice is no wrong second code.
+pub(super) fn code_field(stage: ResetStage) -> &'static str {
+    if stage == ResetStage::Pin { "pin" } else { "code" }
+}
+
+fn code(profile: &ResetProfile, stage: ResetStage, notice: Html) -> Page {
+    let (step, title, label, lead, lasts_s) = match stage {
+        ResetStage::Pin => (
+            2,
+            t("Enter your PIN"),
+            t("PIN"),
+            t("If we know this name, a PIN is on its way. It is valid for {duration}."),
+            profile.expiry_s,
+        ),
+        _ => (
+            LAST_STEP,
+            t("Enter the second code"),
+            t("Code"),
+            t("We have sent you one more code. It is valid for {duration}."),
+            profile.code_expiry_s,
+        ),
+    };
+    let form = Code {
+        field: code_field(stage),
+        label,
+        again: again(Some(profile)),
+    };
+    let page = Page::new(title)
+        .symbol(if profile.channel == Channel::Email {
+            "mail"
+        } else {
+            "message"
+        })
+        .lead(lead.with("duration", Text::duration(u64::from(lasts_s) * 1_000)));
+    at_step(page.script("reset.js").part(notice).part(Html::of(form)), step)
+}
+
+fn rules(rules: &PasswordRules, user: &User) -> Vec<(&'static str, String, Text)> {
+    let length = t("{least} or more characters").with("least", rules.min_chars.to_string());
+    let all = [
+        Some(("length", rules.min_chars.to_string(), length)),
+        rules.upper.then(|| ("upper", String::new(), t("An upper-case letter"))),
+        rules.lower.then(|| ("lower", String::new(), t("A lower-case letter"))),
+        rules.digit.then(|| ("digit", String::new(), t("A digit"))),
+        rules
+            .special
+            .then(|| ("special", String::new(), t("A special character or space"))),
+        rules
+            .not_the_name
+            .then(|| ("name", user.name.name.to_string(), t("Without your user name"))),
+    ];
+    all.into_iter().flatten().collect()
+}
+
+pub(super) fn stranded() -> Page {
+    let why = t("Your account needs another factor besides the PIN, and none can be used now.");
+    ended(
+        None,
+        Text::Joined(
+            vec![why, t("Ask your helpdesk for a temporary code, then begin again.")],
+            " ",
+        ),
+    )
+}
+
+pub(super) fn ended(profile: Option<&ResetProfile>, why: Text) -> Page {
+    Page::new(TITLE)
+        .part(Notice::warning(why))
+        .part(Link::new(t("Begin again"), again(profile)).class("button primary"))
+}
+
+pub(super) fn interrupted(why: Notice) -> Page {
+    Page::new(TITLE)
+        .part(why)
+        .part(Link::new(t("Continue"), NEXT).class("button primary"))
+}
+
+pub(super) fn wrong(progress: &Progress) -> Notice {
+    Notice::bad(t("That was not accepted. Tries left: {left}.").with("left", progress.reset.tries_left.to_string()))
+}
+
+/// A directory's own words can name servers and accounts, so people get only the rule that it has named.
+pub(super) fn unwritten(browser: &Browser, why: Unwritten) -> Notice {
+    Notice::bad(match why {
+        Unwritten::Unfit(rules) => Text::Joined(
+            rules
+                .split_inclusive(". ")
+                .map(|one| Text::Said(one.trim().to_owned()))
+                .collect(),
+            " ",
+        ),
+        Unwritten::Directory(NotChanged::Refused(problem)) => {
+            t("Your organisation has rules of its own: this password {problem}. Choose another.")
+                .with("problem", Text::Said(problem))
+        }
+        Unwritten::Directory(NotChanged::NotPossible(_) | NotChanged::WrongOld) => {
+            t("Your organisation does not allow a change now, perhaps because of a recent one. Ask your helpdesk.")
+        }
+        Unwritten::Directory(NotChanged::Unknown(_)) => {
+            t("We could not confirm the change. If the new password does not work, enter it here again.")
+        }
+        Unwritten::Directory(NotChanged::Unavailable(_)) | Unwritten::Busy | Unwritten::Refused(_) => {
+            return sign_in::unanswered(browser, Silence::Directory);
+        }
+    })
+}

@@ -1,0 +1,159 @@
+use minicbor::{Decode, Encode};
+
+use crate::{
+    ids::{CaptchaId, DirectoryId, GatewayId, PortalId, ResetProfileId},
+    limits,
+    outcome::Field,
+    records::{Channel, Places, Record, Settings},
+    state::State,
+    violation::Violations,
+};
+
+/// Who can reset a forgotten password at a portal, and how. Any change to it ends the resets that are under way.
+pub type ResetProfile = Record<ResetProfileId, ResetProfileSettings>;
+
+/// What administrators choose about a reset profile.
+#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
+pub struct ResetProfileSettings {
+    /// Unique among reset profiles. Users choose by it where a portal offers several.
+    #[n(0)]
+    pub name: Box<str>,
+    /// The portals that offer it; all, if there are none.
+    #[n(1)]
+    pub portals: Box<[PortalId]>,
+    /// Whether it is for local users. They are looked for first, as in a login.
+    #[n(2)]
+    pub local_users: bool,
+    /// The directories, in the order in which a name is looked for.
+    #[n(3)]
+    pub directories: Box<[DirectoryId]>,
+    /// The CAPTCHA beside the name.
+    #[n(4)]
+    pub captcha: Option<CaptchaId>,
+    /// How the PIN is sent: by SMS or mail.
+    #[n(5)]
+    pub channel: Channel,
+    /// The only gateway to use; none for all of the channel, by priority.
+    #[n(6)]
+    pub gateway: Option<GatewayId>,
+    /// The subject of a mail; empty for the built-in one in the user's language.
+    #[n(7)]
+    pub subject: Box<str>,
+    /// The message, with `<%TOKEN%>`; empty for the built-in one in the user's language.
+    #[n(8)]
+    pub message: Box<str>,
+    /// How long the PIN is valid, in seconds.
+    #[n(9)]
+    pub expiry_s: u32,
+    /// How long there is for the second code, in seconds.
+    #[n(10)]
+    pub code_expiry_s: u32,
+    /// Whether users who have never had a factor are refused. Otherwise their second code is sent like the PIN.
+    #[n(11)]
+    pub require_factor: bool,
+    /// How many PINs a user is sent per day.
+    #[n(12)]
+    pub per_user: u32,
+    /// How many resets an IP address can begin per day.
+    #[n(13)]
+    pub per_address: u32,
+}
+
+impl Default for ResetProfileSettings {
+    fn default() -> Self {
+        ResetProfileSettings {
+            name: Box::default(),
+            portals: Box::default(),
+            local_users: true,
+            directories: Box::default(),
+            captcha: None,
+            channel: Channel::Email,
+            gateway: None,
+            subject: Box::default(),
+            message: Box::default(),
+            expiry_s: 180,
+            code_expiry_s: 300,
+            require_factor: false,
+            per_user: 5,
+            per_address: 100,
+        }
+    }
+}
+
+impl Settings for ResetProfileSettings {
+    const PLACES: Places = Places::FIRST;
+
+    fn name(&self) -> &str {
+        &self.name
+    }
+
+    fn check(&self, state: &State) -> Violations {
+        let mut found = Violations::default();
+        found.name::<ResetProfileId>(&self.name);
+        found.captcha(self.captcha, state);
+        found.require(
+            self.local_users || !self.directories.is_empty(),
+            Field::Settings.named("directories"),
+            "is empty",
+            "choose a directory, or allow local users",
+        );
+        check_list(&mut found, "directories", &self.directories, |id| {
+            state.directory(id).is_some()
+        });
+        check_list(&mut found, "portals", &self.portals, |id| state.portal(id).is_some());
+        self.check_message(state, &mut found);
+        for (path, value, bounds) in [
+            ("expiry_s", self.expiry_s, limits::RESET_CODE_S),
+            ("code_expiry_s", self.code_expiry_s, limits::RESET_CODE_S),
+            ("per_user", self.per_user, limits::RESETS_PER_USER),
+            ("per_address", self.per_address, limits::RESETS_PER_ADDRESS),
+        ] {
+            found.within(Field::Settings.named(path), value, bounds, "");
+        }
+        found
+    }
+}
+
+impl ResetProfileSettings {
+    fn check_message(&self, state: &State, found: &mut Violations) {
+        found.require(
+            self.channel != Channel::Voice,
+            Field::Channels.named("channel"),
+            "is not valid",
+            "sms or email",
+        );
+        let carries = |id| state.gateway(id).is_some_and(|it| it.channels.contains(&self.channel));
+        found.require(
+            self.gateway.is_none_or(carries),
+            Field::Channels.named("gateway"),
+            "does not serve this channel",
+            "",
+        );
+        for (path, text, most) in [
+            ("subject", &self.subject, limits::SUBJECT_BYTES),
+            ("message", &self.message, limits::TEXT_BYTES),
+        ] {
+            found.require(
+                text.len() <= most,
+                Field::Text.named(path),
+                "is too long",
+                format_args!("at most {most} bytes"),
+            );
+        }
+    }
+}
+
+fn check_list<Id: Copy + PartialEq>(
+    found: &mut Violations,
+    path: &'static str,
+    ids: &[Id],
+    exists: impl Fn(Id) -> bool,
+) {
+    let is_good = |(place, id): (usize, &Id)| exists(*id) && !ids[..place].contains(id);
+    found.require(
+        ids.iter().enumerate().all(is_good),
+        Field::Settings.named(path),
+        "has an entry twice, or one that does not exist",
+        "",
+    );
+}

@@ -1,0 +1,164 @@
+//! Reset profiles, the resets under way, and what their users have to prove.
+
+use std::{net::IpAddr, sync::Arc};
+
+use crate::{
+    audit::Object,
+    command::Judged,
+    digest::digest_16,
+    ids::{ClientId, PortalId, ResetId, ResetProfileId},
+    limits, method,
+    outcome::Verdict,
+    records::{
+        Application, Channel, CodeKind, CodeKinds, Reset, ResetClaim, ResetProfile, ResetStage, Role, Standing,
+        TokenKind, User, site_of,
+    },
+    state::{SendCount, State, expiring::ExpiringValue},
+};
+
+impl State {
+    /// A reset profile.
+    pub fn reset_profile(&self, id: ResetProfileId) -> Option<&Arc<ResetProfile>> {
+        self.reset_profiles.get(&id)
+    }
+
+    /// All reset profiles in the order of their names.
+    pub fn reset_profiles(&self) -> impl Iterator<Item = &Arc<ResetProfile>> {
+        let mut all = Vec::from_iter(self.reset_profiles.values());
+        all.sort_by_key(|profile| &profile.name);
+        all.into_iter()
+    }
+
+    /// The reset profiles that a portal offers.
+    pub fn reset_profiles_at(&self, portal: PortalId) -> impl Iterator<Item = &Arc<ResetProfile>> {
+        self.reset_profiles()
+            .filter(move |it| it.enabled && (it.portals.is_empty() || it.portals.contains(&portal)))
+    }
+
+    /// The reset profiles that refer to another object.
+    pub(crate) fn reset_profiles_with(&self, refers: impl Fn(&ResetProfile) -> bool) -> impl Iterator<Item = Object> {
+        self.reset_profiles()
+            .filter(move |it| refers(it))
+            .map(|it| Object::ResetProfile(it.id))
+    }
+
+    /// A reset with its profile, unless that has changed since. Its time or its tries may be used up.
+    pub fn reset(&self, id: ResetId) -> Option<(&Reset, &Arc<ResetProfile>)> {
+        let reset = self.memory.resets.find(&id)?;
+        let (profile, revision) = reset.profile;
+        Some((reset, self.reset_profile(profile).filter(|it| it.revision == revision)?))
+    }
+
+    /// The user of a reset, unless a new password, a disable or a lock has come in between.
+    pub fn user_of_reset(&self, reset: &Reset) -> Option<&Arc<User>> {
+        let (user, profile) = (self.user(reset.claim?.user)?, self.reset_profile(reset.profile.0)?);
+        (reset.claim == Some(ResetClaim::of(user)) && self.may_reset(profile, user)).then_some(user)
+    }
+
+    /// Whether a profile is for this user. A password that an administrator has removed does not come back this way.
+    pub(crate) fn may_reset(&self, profile: &ResetProfile, user: &User) -> bool {
+        let is_listed = |id| profile.directories.contains(&id) && self.directory(id).is_some_and(|it| it.enabled);
+        let is_theirs = match &user.origin {
+            None => profile.local_users && user.password.is_some(),
+            Some(origin) => origin.active && is_listed(origin.directory),
+        };
+        user.enabled && is_theirs
+    }
+
+    /// Whether the channel alone is enough. A lost or disabled token counts as a factor, or losing it would be a way
+    /// around it. Nor is it enough beside an invitation, which may lie in the same mailbox and leads to a factor.
+    pub fn resets_without_factor(&self, profile: &ResetProfile, user: &User) -> bool {
+        let has_none = self.tokens_of(user.id).all(|token| match token.kind {
+            TokenKind::Registration => token.expired_at(self.stamp.ms),
+            _ => token.standing == Standing::Unverified,
+        });
+        // Only a login can be approved.
+        let is_unwatched = self.reset_application().is_some_and(|it| it.approval.is_none());
+        has_none && is_unwatched && !profile.require_factor && user.role == Role::User && !user.needs_mfa(&self.policy)
+    }
+
+    /// The kinds of the user's tokens that can follow the PIN.
+    pub fn reset_factors(&self, profile: &ResetProfile, user: &User, now_ms: u64) -> CodeKinds {
+        let application = self.reset_application();
+        let is_taken = |kind| application.is_some_and(|it| it.factors.iter().any(|factor| factor.takes(kind)));
+        let kinds = method::ready(self.tokens_of(user.id), now_ms)
+            .into_iter()
+            .map(|token| token.kind.code_kind());
+        kinds
+            .filter(|kind| is_taken(*kind) && is_apart(*kind, profile.channel, user))
+            .collect()
+    }
+
+    fn reset_application(&self) -> Option<&Arc<Application>> {
+        self.application(self.client(ClientId::RESET)?.application)
+    }
+
+    /// How many resets were begun from this address today, or refused with a record.
+    pub fn resets_from(&self, source: IpAddr, now_ms: u64) -> u32 {
+        self.memory.sends(SendCount::of_resets_from(source, now_ms))
+    }
+
+    pub(crate) fn put_reset_profile(&mut self, profile: Arc<ResetProfile>) {
+        self.reset_profiles.insert(profile.id, profile);
+    }
+
+    pub(crate) fn drop_reset_profile(&mut self, id: ResetProfileId) {
+        self.reset_profiles.remove(&id);
+    }
+
+    pub(crate) fn put_reset(&mut self, id: ResetId, value: Reset) {
+        let expires_ms = value.until_ms.saturating_add(limits::RESET_MEMORY_MS);
+        self.memory.resets.insert(id, ExpiringValue { value, expires_ms });
+    }
+
+    /// The reset that a login names in its NAS-Identifier, if it waits for a factor of this user.
+    pub(crate) fn reset_awaiting(
+        &self,
+        named: &[u8],
+        user: &User,
+        now_ms: u64,
+    ) -> Option<(ResetId, &Reset, &Arc<ResetProfile>)> {
+        let id = str::from_utf8(named).ok()?.parse().ok()?;
+        let (reset, profile) = self.reset(id)?;
+        let waits = reset.stage == ResetStage::Factor && reset.is_open_at(now_ms);
+        (waits && self.user_of_reset(reset)?.id == user.id).then_some((id, reset, profile))
+    }
+
+    /// A verdict of [`ClientId::RESET`] advances its reset, or costs it a try.
+    pub(crate) fn note_reset_login(&mut self, judged: &Judged, verdict: Verdict) {
+        let (user, now_ms) = (judged.user.and_then(|(id, _)| self.user(id)), self.stamp.ms);
+        let named = judged.facts.nas_identifier.as_deref().unwrap_or_default();
+        if let Some((id, reset, _)) = user.and_then(|user| self.reset_awaiting(named, user, now_ms)) {
+            let proven = ResetStage::Proven { by_factor: true };
+            let reset = match verdict {
+                Verdict::Accept => reset.entering(proven, now_ms, limits::RESET_PASSWORD_S),
+                Verdict::Reject(_) => reset.tried(),
+            };
+            self.put_reset(id, reset);
+        }
+    }
+}
+
+/// Whether whoever has read the PIN cannot have such a code as well. Staff need one that is not sent at all, because
+/// lesser administrators manage the gateways. A new kind is left out until it is added here.
+fn is_apart(kind: CodeKind, pin_by: Channel, user: &User) -> bool {
+    use CodeKind::*;
+    match kind {
+        Totp | Hotp | Yubikey | Recovery | Static | Temporary | Push | Passkey => true,
+        Sms | Voice => pin_by == Channel::Email && user.role == Role::User,
+        Email => pin_by != Channel::Email && user.role == Role::User,
+        _ => false,
+    }
+}
+
+impl SendCount {
+    /// Resets are counted apart from other messages, so that strangers cannot use up those of logins.
+    pub(crate) fn for_resets(self) -> Self {
+        SendCount(digest_16(b"resets", &[&self.0]))
+    }
+
+    pub(crate) fn of_resets_from(source: IpAddr, now_ms: u64) -> Self {
+        let (site, day) = (site_of(source).to_string(), now_ms / limits::DAY_MS);
+        SendCount(digest_16(b"resets from", &[&day.to_be_bytes(), site.as_bytes()]))
+    }
+}

@@ -1,0 +1,94 @@
+//! Password resets in scripts. Each step says what was recorded, and what the reset waits for afterwards.
+
+use quorate_core::{
+    Change, Channel, Command, DirectoryId, GatewayId, NodeId, Outcome, ProofDigest, ResetId, ResetProfileId,
+    ResetProfileSettings, Revision, State, UserId,
+    audit::AuditRecord,
+    change::{AskStage, Configure, Create, Delete, Disable, Enable},
+    command::{ResetPassword, ResetStep},
+};
+
+use super::{
+    World, show,
+    words::{Words, digest, id, sealed},
+};
+
+/// `create-reset-profile NAME [directory=…] [channel=sms] [gateway=…] [expiry=180] [factor=yes] [per-user=…] …`.
+pub fn change(words: &Words, expected: Option<Revision>) -> Change {
+    let settings = ResetProfileSettings {
+        name: words.plain[1].as_str().into(),
+        directories: words.key("directory").map(id).map(DirectoryId).into_iter().collect(),
+        channel: Channel::of_label(&words.or("channel", "email")).unwrap(),
+        gateway: words.key("gateway").map(id).map(GatewayId),
+        expiry_s: words.number("expiry", 180) as u32,
+        require_factor: words.key("factor").is_some(),
+        per_user: words.number("per-user", 100) as u32,
+        per_address: words.number("per-address", 100) as u32,
+        ..ResetProfileSettings::default()
+    };
+    let id = ResetProfileId(id(&words.plain[1]));
+    match words.plain[0].trim_end_matches("-reset-profile") {
+        "create" => Change::CreateResetProfile(Create { id, settings }),
+        "change" => Change::ChangeResetProfile(Configure { id, expected, settings }),
+        "disable" => Change::DisableResetProfile(Disable { id, expected }),
+        "enable" => Change::EnableResetProfile(Enable { id, expected }),
+        _ => Change::DeleteResetProfile(Delete { id, expected }),
+    }
+}
+
+/// The NAS-Identifier of `login password-reset … reset=NAME`.
+pub fn named(words: &Words) -> Option<Box<[u8]>> {
+    Some(ResetId(id(words.key("reset")?)).to_string().as_bytes().into())
+}
+
+impl World {
+    /// `reset NAME STEP… [from=ADDRESS] [request=NAME]`. The PIN is `pin`, and a second code is `code`.
+    pub fn reset(&mut self, words: &Words) {
+        let reset = ResetId(id(&words.plain[0]));
+        for word in &words.plain[1..] {
+            let (next, seq) = (self.next_request(), self.state.audit().next_seq());
+            let outcome = self.apply(&Command::ResetPassword(ResetPassword {
+                reset,
+                request: id(&words.or("request", &next)),
+                name: "typed".into(),
+                source: words.or("from", "192.0.2.9").parse().unwrap(),
+                node: NodeId(1),
+                step: step(word),
+            }));
+            let audit = self.state.audit();
+            let record = audit.open_records().last().filter(|_| audit.next_seq() > seq);
+            let label = record.map_or("no record", |(_, bytes)| {
+                AuditRecord::from_bytes(bytes).unwrap().entry.label()
+            });
+            let said = match (&outcome, self.state.reset(reset)) {
+                (Outcome::Done { .. }, Some((it, _))) => format!("{label}; {:?}, {} tries", it.stage, it.tries_left),
+                (Outcome::Done { .. }, None) => label.to_owned(),
+                _ => show::outcome(&outcome),
+            };
+            self.say(format_args!("{word}: {said}"));
+        }
+        // A snapshot must lose nothing that a later step depends on.
+        self.state = State::from_rows(self.state.rows()).unwrap();
+    }
+}
+
+fn step(word: &str) -> ResetStep {
+    let code = |text| ProofDigest(digest(text));
+    match word.split_once(':').unwrap_or((word, "")) {
+        ("begin", profile) => ResetStep::Begin(ResetProfileId(id(profile))),
+        ("send", user) => ResetStep::Send {
+            user: UserId(id(user)),
+            pin: code("pin"),
+            prefix: None,
+        },
+        ("enter", typed) => ResetStep::Enter(code(typed)),
+        ("choose", _) => ResetStep::Choose(code("code")),
+        ("unfit", _) => ResetStep::Unfit,
+        ("set", password) => ResetStep::Set(sealed(password)),
+        ("order", _) => ResetStep::InDirectory(AskStage::Ordered),
+        ("refused", _) => ResetStep::InDirectory(AskStage::Refused),
+        ("unknown", _) => ResetStep::InDirectory(AskStage::Unknown),
+        ("written", _) => ResetStep::InDirectory(AskStage::Done),
+        _ => panic!("no such step of a reset: {word}"),
+    }
+}

@@ -1,0 +1,75 @@
+//! The messages of a password reset. They have no link: the code is good only in the browser that asked for it.
+
+use quorate_core::{Channel, ResetProfile};
+use quorate_delivery::{MessageTemplate, Texts};
+
+use super::gateways::{delivery_channel, listed};
+
+/// Language; text for SMS; subject and text for mail.
+const BUILT_IN: [(&str, &str, &str, &str); 6] = [
+    (
+        "en",
+        "{code} is your code to reset your password. Give it to nobody.",
+        "Reset your password",
+        "Hello,\n\nto reset the password of {user}, enter this code:\n\n    {code}\n\n\
+         It is valid for {minutes} minutes. Give it to nobody. If you did not ask for it, tell your helpdesk.\n",
+    ),
+    (
+        "de",
+        "{code} ist Ihr Code zum Zurücksetzen des Passworts. Geben Sie ihn nicht weiter.",
+        "Passwort zurücksetzen",
+        "Guten Tag,\n\num das Passwort von {user} zurückzusetzen, geben Sie diesen Code ein:\n\n    {code}\n\n\
+         Er gilt {minutes} Minuten. Geben Sie ihn nicht weiter. Wenn Sie ihn nicht angefordert haben, \
+         informieren Sie Ihren Helpdesk.\n",
+    ),
+    (
+        "tr",
+        "Parola sıfırlama kodunuz: {code}. Kimseyle paylaşmayın.",
+        "Parolanızı sıfırlayın",
+        "Merhaba,\n\n{user} hesabının parolasını sıfırlamak için bu kodu girin:\n\n    {code}\n\n\
+         {minutes} dakika geçerlidir. Kimseyle paylaşmayın. Siz istemediyseniz yardım masasına bildirin.\n",
+    ),
+    (
+        "fr",
+        "{code} est votre code pour réinitialiser votre mot de passe. Ne le communiquez à personne.",
+        "Réinitialisez votre mot de passe",
+        "Bonjour,\n\npour réinitialiser le mot de passe de {user}, saisissez ce code :\n\n    {code}\n\n\
+         Il est valable {minutes} minutes. Ne le communiquez à personne. Si vous ne l'avez pas demandé, \
+         prévenez votre assistance.\n",
+    ),
+    (
+        "es",
+        "Código para restablecer su contraseña: {code}. No lo comparta.",
+        "Restablezca su contraseña",
+        "Hola:\n\npara restablecer la contraseña de {user}, introduzca este código:\n\n    {code}\n\n\
+         Es válido durante {minutes} minutos. No lo comparta. Si no lo ha pedido, avise al soporte técnico.\n",
+    ),
+    (
+        "it",
+        "{code} è il codice per reimpostare la password. Non lo comunichi a nessuno.",
+        "Reimposti la password",
+        "Buongiorno,\n\nper reimpostare la password di {user}, inserisca questo codice:\n\n    {code}\n\n\
+         Vale {minutes} minuti. Non lo comunichi a nessuno. Se non lo ha richiesto, avvisi l'assistenza.\n",
+    ),
+];
+
+/// The profile's own subject and message, and the built-in ones where it has none.
+pub fn of(profile: &ResetProfile, default_language: &str) -> Result<Texts, String> {
+    let own_or = |own: &str, built_in: &str| if own.is_empty() { built_in } else { own }.to_owned();
+    let mut texts = Texts::new("en");
+    for (language, sms, subject, mail) in BUILT_IN {
+        let (subject, text) = match profile.channel {
+            Channel::Email => (own_or(&profile.subject, subject), mail),
+            Channel::Sms | Channel::Voice => (String::new(), sms),
+        };
+        let template = MessageTemplate {
+            language: language.to_owned(),
+            channel: delivery_channel(profile.channel),
+            subject,
+            text: own_or(&profile.message, text),
+        };
+        texts.put(&template).map_err(|problems| listed(&problems))?;
+    }
+    texts.prefer(default_language);
+    Ok(texts)
+}
