@@ -19,8 +19,8 @@
 //!
 //! A code is sent when a challenge asks for it, or when the user enters a keyword in its place (`sms`, `mail`, `call`,
 //! or a number from the list that a challenge shows). A phone is asked in the same way (`push`), and answers whether
-//! the login is its user's (`phone`). Or it scans the login's QR code (`qr`). A mail link is the same question, put to a
-//! mailbox.
+//! the login is its user's (`phone`). Or it scans the login's QR code (`qr`). A mail link is the same question, put to
+//! a mailbox.
 //!
 //! Where other people have to approve, the log holds the accept back, and the login waits for them (`approval`).
 //!
