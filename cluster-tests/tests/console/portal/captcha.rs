@@ -69,6 +69,7 @@ fn console(portal: &Portal) -> Result<()> {
     let user = portal.sign_in("super_admin")?;
     portal.open("/captchas/new")?;
     portal.fill("Name", "desk")?;
+    portal.fill("Effort", "100")?;
     portal.click("reCAPTCHA")?;
     portal.inspect("captcha-profile")?;
     portal.click("Add")?;

@@ -24,7 +24,7 @@ fn give_password(portal: &Portal, password: &str, expected: &str) -> Result<()> 
 fn enrol_app(portal: &Portal) -> Result<String> {
     portal.click("Authenticator app")?;
     portal.see("Open in app")?;
-    let key = portal.texts("#key")?.concat().replace(' ', "");
+    let key = portal.texts("main code")?.concat().replace(' ', "");
     let (seed, now) = (otp::seed_from_base32(&key).context("no key")?, otp::timestep());
     portal.fill("Code", &otp::code(&seed, now))?;
     portal.click("Confirm")?;
@@ -45,6 +45,7 @@ fn from_a_login(portal: &mut Portal) -> Result<()> {
         .context("no link")?;
     portal.open(link)?;
     portal.see(user)?;
+    portal.lacks("passkey")?;
     portal.look("welcome")?;
     portal.kill_a_node()?;
     portal.keyboard_only();

@@ -32,7 +32,6 @@ pub(super) fn of(visit: &Visit) -> Vec<(Option<Text>, Vec<Item>)> {
             item(t("Rules"),           "/rules",        "branch",   ReadConfiguration),
             item(t("Reply rules"),     "/reply-rules",  "reply",    ReadConfiguration),
             item(t("Policy"),          "/policy",       "sliders",  ReadConfiguration),
-            item(t("CAPTCHA"),         "/captchas",     "lock",     ReadConfiguration),
             item(t("Pending changes"), "/pending",      "clock",    ReadConfiguration),
         ]),
         (Some(t("Self-service")), vec![
@@ -40,6 +39,7 @@ pub(super) fn of(visit: &Visit) -> Vec<(Option<Text>, Vec<Item>)> {
             item(t("Password reset"),  "/reset-profiles", "lock",   ReadConfiguration),
             item(t("Geographic profiles"), "/geo-profiles", "globe", ReadConfiguration),
             item(t("Syslog profiles"), "/syslog-profiles", "list",  ReadConfiguration),
+            item(t("CAPTCHA"),         "/captchas",     "lock",     ReadConfiguration),
         ]),
         (Some(t("Connections")), vec![
             item(t("Directories"),     "/directories",  "book",     ReadConfiguration),

@@ -33,6 +33,8 @@ pub(crate) struct Door {
     pub(crate) current: Option<Session>,
     /// Answers the question for a registration code.
     pub(crate) invitation: Option<Zeroizing<String>>,
+    /// The user is known to have no factor, so none is offered in place of the password.
+    pub(crate) is_for_newcomer: bool,
 }
 
 impl Door {
@@ -45,6 +47,7 @@ impl Door {
             user: None,
             current: None,
             invitation: None,
+            is_for_newcomer: false,
         }
     }
 

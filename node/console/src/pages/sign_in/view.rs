@@ -98,7 +98,7 @@ pub(super) fn first(console: &Console, browser: &Browser, door: &Door, notice: O
     let links = links.and(Html::all(crate::portal::reset::link(&state, browser)));
     page.part(Html::all(notice))
         .part(Html::all(door.user.clone().map(Who).map(Html::of)))
-        .part(ways)
+        .part(Html::all((!door.is_for_newcomer).then_some(ways)))
         .part(Html::of(question))
         .part(links)
 }
@@ -127,7 +127,7 @@ fn may_take_passkey(console: &Console, browser: &Browser, door: &Door) -> bool {
     });
     let own = state.client(door.client).map(|client| client.application);
     let mut applications = chosen.chain(own).filter_map(|id| state.application(id));
-    door.invitation.is_none() && (door.client == browser.client() || applications.any(|one| one.takes_passkey()))
+    door.client == browser.client() || applications.any(|one| one.takes_passkey())
 }
 
 pub(crate) fn challenge(

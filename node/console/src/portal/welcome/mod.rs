@@ -3,6 +3,7 @@
 use std::{ops::ControlFlow, sync::Arc};
 
 use quorate_app::WelcomeRefused;
+use quorate_core::plan;
 
 use crate::pages::sign_in::{self, Door};
 use crate::pages::trouble;
@@ -35,6 +36,7 @@ async fn welcome(console: Arc<Console>, browser: Browser) -> Response {
     let door = Door {
         lead: Some(t("Welcome! Sign in, and then set up your second factor.")),
         user: Some(welcome.user.name.to_string()),
+        is_for_newcomer: plan::is_newcomer(&console.administrator.state(), &welcome.user),
         invitation: browser.query.all("code").next().map(|code| code.to_owned().into()),
         ..Door::new(browser.client(), &browser.address)
     };
