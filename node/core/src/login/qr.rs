@@ -23,7 +23,7 @@ use crate::{
     ids::{ApplicationId, ClientId, CodeId, ConversationId, Fingerprint, TokenId, UserId},
     login::{
         Asks, CodeAsked, Conversation, Decision, HearPhone, Proof, SealState, SendCode, Step,
-approval, attempt::Attempt,
+        attempt::Attempt,
         machine,
         sending::{self, Sent},
         step::Prompt,
@@ -184,8 +184,7 @@ pub(super) fn resume(state: &State, mut attempt: Attempt, conversation: Conversa
     (attempt.scan, attempt.method) = (Some(scan), Method::QrCode);
     // Now that the user is known, a rule may have chosen an application that asks for more.
     super::approval::go_on(state, attempt, |attempt| {
-    let first = attempt.plan.factors.first().copied();
-approval::go_on(state, attempt, |attempt| match (scan.says, first) {
+        match (scan.says, attempt.plan.factors.first().copied()) {
             _ if state.is_spent(id) => attempt.fail(Failure::Voided),
             (PhoneSays::No, _) => attempt.fail(Failure::PhoneDenied),
             (PhoneSays::Nothing, _) => attempt.fail(Failure::PhoneSilent),
