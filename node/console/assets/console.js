@@ -73,5 +73,9 @@ if (atOnce instanceof HTMLButtonElement) atOnce.click();
 if (/^\/login\/[^/]+$/.test(location.pathname)) {
   const signedIn = `signed-in:${location.pathname}`;
   if (document.querySelector("a.answered")) localStorage.setItem(signedIn, crypto.randomUUID());
-  else addEventListener("storage", ({ key }) => key === signedIn && location.replace(location.href.split("#")[0]));
+  else addEventListener("storage", function follow({ key }) {
+    if (key !== signedIn) return;
+    removeEventListener("storage", follow);
+    location.replace(location.href.split("#")[0]);
+  });
 }

@@ -128,7 +128,7 @@ pub fn refusals(portal: &mut Portal) -> Result<()> {
             "{wrong}: {page:?}"
         );
     }
-    portal.quorate(&["portal", "delete", "visitors", "--yes"])?;
+    ensure!(portal.api()?.ask("DELETE", "/api/v1/portals/visitors", None)?.status < 300);
     portal.tolerate("status of 40");
     portal.open(&login.replace("%2Freturn", ""))?;
     portal.see("is not registered")?;

@@ -6,7 +6,11 @@ use crate::prelude::*;
 
 pub(super) fn fields(visit: &Visit) -> Field {
     let state = visit.state();
-    let portals = Vec::from_iter(state.portals().map(|portal| (portal.id, portal.name.text())));
+    let portals = Vec::from_iter(
+        state
+            .portals()
+            .map(|portal| (portal.id.to_string(), portal.name.text())),
+    );
     let fields = vec![
         Field::list("return_urls", t("Return addresses"))
             .example("https://wiki.example.org/.quorate/return")
@@ -18,7 +22,11 @@ pub(super) fn fields(visit: &Visit) -> Field {
                 t("The login page needs a portal, and there is none yet."),
                 "/portals",
             )),
-            false => Field::choice("portal", t("Portal"), portals),
+            false => Field::choice(
+                "portal",
+                t("Portal"),
+                [(String::new(), "–".text())].into_iter().chain(portals),
+            ),
         },
     ];
     Field::folded(t("Login page"), fields)
