@@ -533,6 +533,9 @@ pub enum Refusal {
     /// A caller has given too many wrong codes.
     #[n(36)]
     NoTriesLeft,
+    /// A user has made as many changes to the own account as one day allows.
+    #[n(46)]
+    ChangeLimit,
     /// A pending change is in the way: it has changed the same object, or could not be taken back after this.
     #[n(22)]
     Waits(#[n(0)] PendingId),
@@ -566,6 +569,7 @@ impl fmt::Display for Refusal {
             Refusal::NotYet => "another damaged node is being replaced, or was within the last hour",
             Refusal::SendLimit => "too many messages were sent to this user or region today",
             Refusal::Missing(permission) => return write!(f, "the permission {} is missing", permission.label()),
+            Refusal::ChangeLimit => "the user has made too many changes today",
             Refusal::NoTriesLeft => "there were too many wrong codes: wait until the lock ends",
             Refusal::AboveRole => "its role is above that of the requester",
             Refusal::LastSuperAdmin => "it is the last super admin",

@@ -123,6 +123,7 @@ fn wrong_phone(portal: &mut Portal) -> Result<()> {
     portal.see("Registered")?;
     ensure!(scan(portal, "late", &first).is_err(), "a link works twice");
     portal.click("That was not my phone")?;
+    portal.see("The other phone no longer works")?;
     portal.kill_a_node()?;
     let second = portal.href("Open in app")?;
     scan(portal, "own", &second)?;

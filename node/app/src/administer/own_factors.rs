@@ -60,6 +60,14 @@ impl Administrator {
         Ok((new.id, enrolment.codes))
     }
 
+    /// Stops the token that this awaited one is to replace, and ends the user's other sessions.
+    ///
+    /// # Errors
+    /// [`AdminError`].
+    pub async fn disown_replaced(&self, session: &Session, new: TokenId) -> Result<(), AdminError> {
+        self.change_own(session, Own::DisownReplaced(new)).await
+    }
+
     /// What a phone needs of an awaited token. Only the session that began it gets this, and only until it is in use.
     ///
     /// # Errors

@@ -173,6 +173,7 @@ impl From<Refusal> for AdminError {
             | Refusal::Spent
             | Refusal::NotYet
             | Refusal::NoTriesLeft
+            | Refusal::ChangeLimit
             | Refusal::NotOverdue
             | Refusal::SendLimit => AdminError::Refused(refusal),
         }

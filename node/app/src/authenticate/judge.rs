@@ -489,6 +489,7 @@ pub(super) fn refused(refusal: Refusal) -> Silence {
         | Refusal::Spent
         | Refusal::NotYet
         | Refusal::NoTriesLeft
+        | Refusal::ChangeLimit
         | Refusal::OfDirectory
         | Refusal::SendLimit
         | Refusal::Missing(_)

@@ -99,6 +99,15 @@ async fn begin(visit: Visit) -> Outcome {
         .administrator
         .add_own_factor(&visit.session, spec, replaces)
         .await;
+    if let Ok((token, _)) = &added
+        && visit.form.has("disowned")
+    {
+        visit
+            .console
+            .administrator
+            .disown_replaced(&visit.session, *token)
+            .await?;
+    }
     match (added, kind.channel()) {
         (Ok((token, _)), None) => Ok(protect::redirect(&page_of(&visit, token, ""))),
         (Ok((token, _)), Some(_)) => address::send(&visit, token).await,
@@ -133,7 +142,10 @@ fn step(visit: &Visit, id: TokenId, judged: Option<FirstCode>) -> Outcome {
         .and_then(|awaited| owner.token(awaited.replaces?).ok());
     visit.show(match old {
         Some(old) => {
-            let note = t("“{name}” works until you finish here. Then it is removed.");
+            let note = match old.active_at(visit.reader.now_ms.max(state.stamp().ms)) {
+                true => t("“{name}” works until you finish here. Then it is removed."),
+                false => t("The other phone no longer works. Set up your own now."),
+            };
             page.under(t("My account"), "/")
                 .part(Notice::new(Tone::Neutral, note.with("name", methods::name(old))))
         }
@@ -235,7 +247,10 @@ fn registered(visit: &Visit, owner: &Owner<'_>, token: &Token) -> Outcome {
     // Whoever scans the code first has the token.
     let stranger = (token.kind.code_kind() == CodeKind::Push).then(|| {
         let again = Action::new(t("That was not my phone"), onward(visit, ENROL)).class("quiet");
-        again.with("method", "push").with("replaces", token.id)
+        again
+            .with("method", "push")
+            .with("disowned", 1)
+            .with("replaces", token.id)
     });
     let page = Page::new(t("Registered")).symbol("good").lead(lead);
     visit.show(page.part(Html::all(second_way)).part(leave).part(Html::all(stranger)))
@@ -254,7 +269,7 @@ pub(super) fn refused(visit: &Visit, error: AdminError) -> Outcome {
         AdminError::Refused(Refusal::SendLimit) => {
             t("No more messages can be sent today. Choose another way, or try again tomorrow.")
         }
-        AdminError::Refused(Refusal::NotYet) => {
+        AdminError::Refused(Refusal::ChangeLimit) => {
             t("You have made too many changes today. Try again tomorrow, or ask your helpdesk.")
         }
         AdminError::Refused(Refusal::LimitReached) => {

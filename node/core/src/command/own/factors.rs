@@ -121,6 +121,30 @@ impl Owner<'_> {
         }
     }
 
+    /// The old token expires. Deleting it could make its user a newcomer, and blocking it would end this session too.
+    pub(super) fn disown_replaced(&self, new: TokenId) -> Result<Vec<Event>, Refusal> {
+        let replaces = self.awaited(new)?.awaited.as_ref().and_then(|awaited| awaited.replaces);
+        let old = self.token(replaces.ok_or(Refusal::NotFound)?)?;
+        let (revision, epoch) = (self.state.next_revision(), self.user.epoch.wrapping_add(1));
+        let user = User {
+            epoch,
+            revision,
+            ..self.user.clone()
+        };
+        let expired = Token {
+            expires_ms: Some(self.now_ms),
+            revision,
+            ..old.clone()
+        };
+        Ok(vec![
+            Event::UserSaved(user.into()),
+            Event::TokenSaved(expired.into()),
+            Event::LoginDisowned(self.user.id),
+            Event::SessionSaved(self.session.clone()),
+            Event::ChangeRecorded(self.entry(ChangeKind::LoseToken, Object::Token(old.id), old.name.clone())),
+        ])
+    }
+
     /// Guessing a code that was sent would register a stranger's address, so the tries are counted.
     pub(super) fn confirm(&self, id: TokenId, used: Option<Use>) -> Result<Vec<Event>, Refusal> {
         let token = self.awaited(id)?;
@@ -185,7 +209,7 @@ impl Owner<'_> {
             // The console offers only passkeys, so the invitation is still needed for a token that RADIUS can use.
             TokenKind::Registration => !self.is_at_console(),
             TokenKind::Recovery { .. } => kind == CodeKind::Recovery && self.manages(old),
-            _ => replaces == Some(old.id) && self.manages(old),
+            _ => replaces == Some(old.id) && old.standing == Standing::Enabled,
         };
         let old: Vec<&Token> = self.tokens().filter(gives_way).collect();
         let token = Token {

@@ -74,6 +74,9 @@ pub enum Own {
     /// Reports that the login with this number in the audit was somebody else's. Ends all sessions and all trust.
     #[n(8)]
     DisownLogin(#[n(0)] u64),
+    /// Somebody else has the token that the awaited one is to replace. It stops working now, not when that is in use.
+    #[n(9)]
+    DisownReplaced(#[n(0)] TokenId),
 }
 
 impl ChangeOwn {
@@ -87,7 +90,7 @@ impl ChangeOwn {
         // An intruder must not be able to use up the means of throwing them out.
         let protects = matches!(self.change, Own::RevokeDevice(_) | Own::DisownLogin(_));
         if !protects && memory.sends(count) >= limits::OWN_CHANGES_PER_DAY {
-            return Err(Refusal::NotYet);
+            return Err(Refusal::ChangeLimit);
         }
         // Half of the remembered answers are reserved for administrators.
         if memory.answers.len() >= limits::ANSWERS / 2 || !(protects || memory.has_room_to_send()) {
@@ -99,6 +102,7 @@ impl ChangeOwn {
             Own::Remove(token) => owner.remove(*token),
             Own::Add(new) => owner.add(new),
             Own::Confirm(token, used) => owner.confirm(*token, *used),
+            Own::DisownReplaced(token) => owner.disown_replaced(*token),
             Own::Resync(token, used) => owner.resync(*token, *used),
             Own::RevokeDevice(device) => owner.revoke(*device),
             Own::ChooseLanguage(language) => owner.choose(language),

@@ -991,6 +991,7 @@ pub fn outcomes() -> Vec<Outcome> {
         Refusal::NotOverdue,
         Refusal::LevelTooLow,
         Refusal::NoTriesLeft,
+        Refusal::ChangeLimit,
     ];
     let mut outcomes = vec![
         verdict(Verdict::Accept),

@@ -72,6 +72,7 @@ impl World {
             "remove" => Own::Remove(token),
             "revoke" => Own::RevokeDevice(DeviceId(id(name))),
             "language" => Own::ChooseLanguage(name.into()),
+            "disown-replaced" => Own::DisownReplaced(token),
             "disown" => Own::DisownLogin(7),
             other => panic!("no such thing to do for oneself: {other}"),
         }
