@@ -2,6 +2,7 @@
 
 use anyhow::{Context, Result, ensure};
 use cluster_tests::{otp, people::PASSWORD};
+use serde_json::json;
 
 use super::{Portal, Scenario};
 
@@ -20,10 +21,12 @@ fn first_factor(portal: &mut Portal) -> Result<()> {
     portal.newcomer("ines")?;
     portal.enter_as_newcomer("ines")?;
     portal.look("enrol-choose")?;
+    portal.picture("enrol-choose")?;
     portal.keyboard_only();
     portal.steps();
     portal.click("Authenticator app")?;
     portal.look("enrol-key")?;
+    portal.picture("enrol-key")?;
     let (seed, page) = (key(portal)?, portal.path()?);
     ensure!(
         !accepts(portal, "ines", &code(&seed, 0))?,
@@ -37,6 +40,7 @@ fn first_factor(portal: &mut Portal) -> Result<()> {
     portal.see("Registered")?;
     ensure!(portal.steps() == 3);
     portal.look("enrol-registered")?;
+    portal.picture("enrol-registered")?;
     ensure!(!accepts(portal, "ines", &first)? && accepts(portal, "ines", &code(&seed, 1))?);
     portal.open(&page)?;
     ensure!(
@@ -75,7 +79,14 @@ fn new_phone(portal: &mut Portal) -> Result<()> {
     portal.see("works until you finish here")?;
     let seed = key(portal)?;
     portal.kill_a_node()?;
-    confirm(portal, &code(&seed, 0))?;
+    // The code arrives, but the browser never gets the answer, and sends it again.
+    let (first, form) = (
+        code(&seed, 0),
+        portal.script("return document.forms[0].form_token.value", json!([]))?,
+    );
+    let fields = [("code", &*first), ("form_token", form.as_str().context("no form")?)];
+    ensure!(portal.post(&portal.path()?, &fields)?.status == 303);
+    confirm(portal, &first)?;
     portal.see("Registered")?;
     ensure!(portal.steps() == 3);
     ensure!(!accepts(portal, "jonas", &person.code())? && accepts(portal, "jonas", &code(&seed, 1))?);
@@ -98,6 +109,7 @@ fn clock_off(portal: &mut Portal) -> Result<()> {
     two_codes(portal, &seed, [20, 19])?;
     portal.see("not two new codes in a row")?;
     portal.look("enrol-clock")?;
+    portal.kill_a_node()?;
     two_codes(portal, &seed, [19, 20])?;
     portal.see("Registered")?;
     portal.lacks("second way in")?;
@@ -148,12 +160,12 @@ fn addresses(portal: &mut Portal) -> Result<()> {
     portal.look("enrol-number")?;
     // No gateway serves this country.
     send_to(portal, "+44 7700 900123")?;
-    portal.see("We could not reach ···23")?;
+    portal.see("We could not reach +447700900123")?;
     portal.look("enrol-nothing-arrives")?;
     portal.click("Use another number")?;
     send_to(portal, number)?;
     let replaced = portal.inbox.next(number)?.code()?;
-    portal.see("on its way to ···42")?;
+    portal.see("on its way to +491715550142")?;
     portal.kill_a_node()?;
     portal.click("Send a new code")?;
     confirm(portal, &replaced)?;

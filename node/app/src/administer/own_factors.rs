@@ -88,6 +88,17 @@ impl Administrator {
         })
     }
 
+    /// An awaited address in full, so that its user can find a typing error.
+    ///
+    /// # Errors
+    /// [`AdminError`].
+    pub fn own_address(&self, session: &Session, id: TokenId) -> Result<String, AdminError> {
+        let state = self.state();
+        let token = self.as_owner(&state, session)?.awaited(id)?;
+        token.kind.channel().ok_or(AdminError::NotFound { what: "address" })?;
+        Ok(String::from_utf8_lossy(&self.open_secret(token)?).into_owned())
+    }
+
     /// Sends a code to an awaited address.
     ///
     /// # Errors

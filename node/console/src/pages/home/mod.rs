@@ -52,7 +52,8 @@ fn tile(symbol: &'static str, label: Text, count: usize, address: &'static str) 
 }
 
 async fn show(visit: Visit) -> Outcome {
-    let page = Page::new(t("Home")).part(super::login::disowned(&visit, None).await);
+    let page = Page::new(t("Home"));
+    let disowned = super::login::disowned(&visit, None).await;
     if !visit.may(Permission::ReadCluster) || !visit.may(Permission::ReadAudit) {
         let hint = t("Type a name, mail address, number or serial above. The last login is explained at once.");
         let first = Finding::new(Tone::Neutral, t("Who needs help?"), hint, "");
@@ -63,7 +64,11 @@ async fn show(visit: Visit) -> Outcome {
             invite: None,
         };
         let (people, _) = people(&visit).await?;
-        return visit.show(page.part(Html::of(headline)).part(people.within("home-tiles")));
+        return visit.show(
+            page.part(Html::of(headline))
+                .part(disowned)
+                .part(people.within("home-tiles")),
+        );
     }
     let (survey, people, logins, rise, events) = tokio::join!(
         visit.console.nodes.survey(visit.actor()),
@@ -83,6 +88,7 @@ async fn show(visit: Visit) -> Outcome {
             others,
             invite,
         }))
+        .part(disowned)
         .part(rise)
         .part(people.and(chores(&visit, &survey)).within("home-tiles"))
         .part(logins.unwrap_or_else(unreadable))

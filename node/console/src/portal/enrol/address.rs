@@ -1,7 +1,7 @@
 //! A number or a mail address of the user's own. It counts once a code that was sent to it has come back.
 
 use quorate_app::{AdminError, FirstCode};
-use quorate_core::{Channel, CodeKind, Report, State, Token, TokenId};
+use quorate_core::{Channel, CodeKind, Report, Token, TokenId};
 
 use super::{ENROL, code_form, methods, onward, page_of, refused, token_of_path, waiting};
 use crate::prelude::*;
@@ -77,8 +77,7 @@ pub(super) fn code_page(visit: &Visit, token: &Token, channel: Channel, judged: 
         FirstCode::Void => void(),
         _ => t("That is not the code. Use the one in the newest message."),
     });
-    let status =
-        delivery(&visit.state(), token).map_or_else(|| waiting(visit, token.id, t("Sending the code…")), Notice::html);
+    let status = delivery(visit, token).map_or_else(|| waiting(visit, token.id, t("Sending the code…")), Notice::html);
     let advice = match channel {
         Channel::Email => t("It can take a minute. Look in your spam folder too."),
         Channel::Sms | Channel::Voice => {
@@ -100,8 +99,9 @@ pub(super) fn code_page(visit: &Visit, token: &Token, channel: Channel, judged: 
 }
 
 /// What became of the last message to an address. None while the gateways are being asked, and for other tokens.
-pub(super) fn delivery(state: &State, token: &Token) -> Option<Notice> {
-    token.kind.channel()?;
+pub(super) fn delivery(visit: &Visit, token: &Token) -> Option<Notice> {
+    let address = visit.console.administrator.own_address(&visit.session, token.id).ok()?;
+    let state = visit.state();
     let Some(sent) = state.sent_code(token.id) else {
         return Some(Notice::warning(void()));
     };
@@ -115,7 +115,7 @@ pub(super) fn delivery(state: &State, token: &Token) -> Option<Notice> {
         ),
         Report::Sent { .. } | Report::Unknown => (Tone::Neutral, t("A code is on its way to {address}.")),
     };
-    Some(Notice::new(tone, sentence.with("address", &token.hint)))
+    Some(Notice::new(tone, sentence.with("address", address)))
 }
 
 fn void() -> Text {

@@ -37,7 +37,9 @@ pub(super) fn choices(visit: &Visit, owner: &Owner<'_>) -> Html {
             asks(CodeKind::Email),
         ),
     ];
-    offered.retain(|(kind, ..)| owner.is_offered(*kind));
+    // A phone is never asked where codes need a PIN.
+    let has_pin = visit.session.user.pin_by(visit.state().policy()).is_some();
+    offered.retain(|(kind, ..)| owner.is_offered(*kind) && !(has_pin && *kind == CodeKind::Push));
     let passkey = owner.is_offered(CodeKind::Passkey).then(|| passkey_button(visit));
     match offered.is_empty() && passkey.is_none() {
         true => Notice::warning(managed()).html(),

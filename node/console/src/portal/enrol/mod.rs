@@ -215,7 +215,7 @@ async fn progress(visit: Visit) -> Outcome {
     let (state, id) = (visit.state(), token_of_path(&visit)?);
     match owner(&visit, &state)?
         .awaited(id)
-        .map(|token| address::delivery(&state, token))
+        .map(|token| address::delivery(&visit, token))
     {
         Ok(Some(notice)) => visit.fragment(notice),
         Ok(None) => Ok(StatusCode::NO_CONTENT.into_response()),

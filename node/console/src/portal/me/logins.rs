@@ -13,7 +13,9 @@ pub(super) fn routes(routes: Routes) -> Routes {
     routes
         .own_change("/logins/{seq}/not-me", disown)
         // The session has ended by then.
-        .open(REPORTED, |_, browser| async move { browser.show(reported()) })
+        .open(REPORTED, |console, browser| async move {
+            browser.show(reported(&console, &browser))
+        })
 }
 
 #[derive(Template)]
@@ -82,12 +84,26 @@ async fn disown(visit: Visit) -> Outcome {
     Ok(protect::redirect(REPORTED))
 }
 
-fn reported() -> Page {
-    let advice = Notice::warning(t("Somebody may know your password. Change it now."))
-        .part(t("Then sign in, and remove any device that is not yours."));
+fn reported(console: &Console, browser: &Browser) -> Page {
+    let state = console.administrator.state();
+    let can_reset = browser
+        .portal
+        .iter()
+        .any(|portal| state.reset_profiles_at(portal.id).next().is_some());
+    let (sentence, way_on) = match can_reset {
+        true => (
+            t("Somebody may know your password. Change it now."),
+            Link::new(t("Change password"), "/reset"),
+        ),
+        false => (
+            t("Somebody may know your password. Ask your helpdesk for a new one."),
+            Link::new(t("Sign in"), "/sign-in"),
+        ),
+    };
+    let advice = Notice::warning(sentence).part(t("Then sign in, and remove any device that is not yours."));
     Page::new(t("Your helpdesk has been told"))
         .symbol("shield")
         .lead(t("You are signed out, and no browser is trusted any more."))
         .part(advice)
-        .part(Link::new(t("Sign in"), "/sign-in").class("button primary"))
+        .part(way_on.class("button primary"))
 }
