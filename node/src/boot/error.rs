@@ -29,6 +29,8 @@ pub enum BootError {
     Index(#[from] PostingError),
     #[error("the state on disk cannot be read by this version: {0}")]
     State(String),
+    #[error("the metrics cannot be set up: {0}")]
+    Metrics(#[from] prometheus::Error),
     #[error("consensus has stopped, and this node with it: {0}")]
     Stopped(String),
     #[error("the node did not stop in time; nothing that it acknowledged is lost. Check its disk")]
@@ -96,6 +98,7 @@ impl BootError {
             | BootError::Segment(_)
             | BootError::Index(_)
             | BootError::State(_)
+            | BootError::Metrics(_)
             | BootError::Stopped(_)
             | BootError::StopTimedOut
             | BootError::Http(_)

@@ -24,7 +24,7 @@ pub fn register(registry: &Registry, config: &Config, stack: &Stack) -> Result<(
         described: families(),
     };
     let registered = registry.register(Box::new(collector));
-    registered.map_err(|error| BootError::State(error.to_string()))
+    Ok(registered?)
 }
 
 /// The files of the certificates whose expiry a node reports.

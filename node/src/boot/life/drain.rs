@@ -35,8 +35,7 @@ impl Steps {
             "1 while this node is draining or drained, else 0.",
             value,
         )
-        .and_then(|gauge| registry.register(Box::new(gauge)))
-        .map_err(|error| BootError::State(error.to_string()))?;
+        .and_then(|gauge| registry.register(Box::new(gauge)))?;
         let wait = Duration::from_secs(config.node.drain_wait_s);
         Ok(Self { drain, wait })
     }

@@ -126,7 +126,7 @@ impl Reporting {
             followers: JoinSet::new(),
             stop: watch::Sender::new(false),
             servers,
-            gauges: Arc::new(gauges.map_err(|error| BootError::State(error.to_string()))?),
+            gauges: Arc::new(gauges?),
         };
         let connected = reporting.connect(settings)?;
         reporting.follow(settings, connected);

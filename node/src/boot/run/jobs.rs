@@ -1,0 +1,94 @@
+//! What a node does in the background.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use quorate_app::nodes::Job;
+use quorate_app::{AuditKeeper, LevelKeeper, PendingKeeper, TimeKeeper, limits};
+use quorate_replica::ArchiveCare;
+use tokio::task::{AbortHandle, JoinSet};
+
+use super::{UseCases, wiring::reader};
+use crate::boot::key_store;
+use crate::boot::membership::{complete_removals, complete_replacements, keep_peers, take_part};
+use crate::boot::stack::Stack;
+use crate::boot::statistics;
+use crate::boot::synchronising::synchronise;
+use crate::boot::system::SystemClock;
+use crate::config::Config;
+
+/// Starts them, and returns those whose health the console shows.
+pub(super) fn start(
+    config: &Config,
+    parts: &UseCases,
+    stack: &Stack,
+    background: &mut JoinSet<()>,
+) -> Vec<(Job, AbortHandle)> {
+    let node = parts.node;
+    let authenticator = parts.authenticator.clone();
+    background.spawn(async move { authenticator.summarize_rejects().await });
+    background.spawn(take_part(
+        stack.raft.clone(),
+        stack.peers.clone(),
+        stack.data_dir.clone(),
+        config.cluster.spare.then(|| stack.published.clone()),
+    ));
+    background.spawn(keep_peers(stack.raft.clone(), stack.data_dir.clone()));
+    let administrator = parts.administrator.clone();
+    background.spawn(complete_replacements(stack.raft.clone(), administrator.clone()));
+    let synchronising = synchronise(stack.raft.clone(), administrator, parts.sync_failures.clone());
+    let mut jobs = vec![(Job::Synchronisation, background.spawn(synchronising))];
+    background.spawn(complete_removals(stack.raft.clone(), stack.published.clone()));
+    let care = ArchiveCare::new(
+        stack.archive.clone(),
+        stack.published.clone(),
+        Arc::new(stack.raft.clone()),
+    );
+    jobs.push((Job::Archive, background.spawn(async move { care.run().await })));
+    let keeper = AuditKeeper::new(
+        parts.replica.clone(),
+        stack.certificates.clone(),
+        Arc::new(SystemClock),
+        node,
+    );
+    jobs.push((Job::Signing, background.spawn(async move { keeper.run().await })));
+    let pending = PendingKeeper::new(parts.replica.clone(), Arc::new(SystemClock), node);
+    jobs.push((Job::Undo, background.spawn(async move { pending.run().await })));
+    let time = TimeKeeper::new(
+        parts.replica.clone(),
+        reader(parts, stack),
+        Arc::new(SystemClock),
+        node,
+        limits::TIME_PATIENCE,
+    );
+    background.spawn(async move { time.run().await });
+    if config.cluster.replace_dead_after_s > 0 {
+        let patience = Duration::from_secs(config.cluster.replace_dead_after_s);
+        background.spawn(quorate_app::spares::replace_dead_nodes(parts.replica.clone(), patience));
+    }
+    background.spawn(key_store::keep(
+        config,
+        &stack.raft,
+        parts.keys.clone(),
+        parts.administrator.clone(),
+    ));
+    if config.cluster.finalize_after_hours > 0 {
+        let patience = Duration::from_secs(u64::from(config.cluster.finalize_after_hours) * 3_600);
+        let levels = LevelKeeper::new(parts.replica.clone(), node, patience);
+        background.spawn(async move { levels.run().await });
+    }
+    if let Some(schedule) = &parts.schedule {
+        let (schedule, administrator) = (schedule.clone(), parts.administrator.clone());
+        let backups = async move {
+            key_store::unsealed(&administrator).await;
+            schedule.run().await;
+        };
+        jobs.push((Job::Backups, background.spawn(backups)));
+    }
+    let follower = statistics::follower(&parts.statistics, &parts.replica, reader(parts, stack), &stack.data_dir);
+    jobs.push((Job::Statistics, background.spawn(follower.run())));
+    if let Some(file) = &config.portals.geo_file {
+        background.spawn(crate::boot::geo_file::follow(file.clone(), parts.administrator.clone()));
+    }
+    jobs
+}

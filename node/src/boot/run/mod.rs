@@ -1,0 +1,254 @@
+//! `quorate run`: starts every part of a node in the order of their dependencies, and stops them in reverse.
+
+mod jobs;
+mod use_cases;
+mod wiring;
+
+use std::future::Future;
+use std::net::SocketAddr;
+use std::pin::pin;
+use std::sync::Arc;
+use std::time::Duration;
+
+use quorate_app::AdminError;
+use quorate_core::NodeId;
+use quorate_net::RadiusServer;
+use quorate_storage::DataDir;
+use tokio::sync::watch;
+use tokio::task::JoinSet;
+use tokio::time::{sleep, timeout};
+
+use self::use_cases::UseCases;
+use self::wiring::{alert, console, nodes, report, serve_radius, web};
+use crate::boot::host::Restart;
+use crate::boot::https::{self, Http};
+use crate::boot::life::{self, Reloadable, Remote, drain};
+use crate::boot::metrics::Metrics;
+use crate::boot::replacement::{ReplacementResult, replace};
+use crate::boot::stack::Stack;
+use crate::boot::syslog::Reporting;
+use crate::boot::{BootError, alerting, key_store, node_info, setup};
+use crate::config::Config;
+
+/// How often consensus is checked. It stops by itself when a disk fails, and the process must not continue without it.
+const HEALTH_INTERVAL: Duration = Duration::from_millis(500);
+
+/// Pause between requests for a damaged node's successor: the cluster may not have noticed yet that the node is gone,
+/// may be without a quorum, or may have replaced another node recently.
+const ASK_AGAIN: Duration = Duration::from_secs(5);
+
+/// Passed to the caller once this node serves requests.
+#[derive(Debug)]
+pub struct Ready {
+    pub node_id: u64,
+    pub radius: Vec<SocketAddr>,
+    pub https: Vec<SocketAddr>,
+    pub cluster: SocketAddr,
+}
+
+/// Runs a node until `stop` completes, then stops it cleanly.
+///
+/// # Errors
+/// See [`BootError`]. It is also an error if consensus stops by itself, as after a disk failure.
+pub async fn run(
+    config: Config,
+    restart: Restart,
+    remote: &Remote,
+    stop: impl Future<Output = ()> + Send,
+    ready: impl FnOnce(Ready) + Send,
+) -> Result<(), BootError> {
+    let mut stop = pin!(stop);
+    let mut node = tokio::select! {
+        () = &mut stop => return Ok(()),
+        started = start_or_replace(&config, &restart) => started?,
+    };
+    ready(node.ready());
+    let parts = Reloadable {
+        reporting: &mut node.reporting,
+        alerting: &node.alerting,
+    };
+    let ended = tokio::select! {
+        never = remote.obey(&node.stack.raft, parts) => match never {},
+        () = &mut stop => Ok(()),
+        why = consensus_ended(&node.stack) => Err(record_divergence(&node.stack, why)),
+    };
+    ended.and(node.stop().await)
+}
+
+/// Starts the node. A damaged node is replaced first, as soon as the cluster permits it. Until then its files are read
+/// again on every attempt: a read error may be temporary.
+async fn start_or_replace(config: &Config, restart: &Restart) -> Result<Node, BootError> {
+    let mut told = None;
+    loop {
+        let damage = match Node::start(config, restart).await {
+            Err(BootError::Quarantine { damage, .. }) if config.cluster.replace_damaged => damage,
+            started => return started,
+        };
+        match replace(config).await? {
+            ReplacementResult::Replaced => {}
+            ReplacementResult::NotNow(why) => {
+                let news = Some((damage, why));
+                if let Some((damage, why)) = news.as_ref().filter(|_| news != told) {
+                    tracing::error!(
+                        damage,
+                        why,
+                        "this node is damaged and does not take part in the cluster; \
+                         it cannot be replaced yet; retrying"
+                    );
+                }
+                told = news;
+                sleep(ASK_AGAIN).await;
+            }
+        }
+    }
+}
+
+/// Records on disk that this node's state has diverged from the cluster's: a restart does not fix that, so the next
+/// start must know.
+fn record_divergence(stack: &Stack, why: String) -> BootError {
+    if stack.raft.status().diverged
+        && let Err(error) = stack.data_dir.mark_diverged(&why)
+    {
+        return error.into();
+    }
+    match stack.raft.status().removed {
+        true => BootError::Refused(why),
+        false => BootError::Stopped(why),
+    }
+}
+
+/// A running node.
+struct Node {
+    stack: Stack,
+    radius: RadiusServer,
+    http: Http,
+    http_stop: watch::Sender<bool>,
+    background: JoinSet<()>,
+    reporting: Reporting,
+    alerting: alerting::Alerting,
+    drain: drain::Steps,
+}
+
+impl Node {
+    async fn start(config: &Config, restart: &Restart) -> Result<Node, BootError> {
+        let data_dir = DataDir::open(&config.node.data_dir)?;
+        let node = NodeId(data_dir.identity().node_id);
+        let (keys, store) = key_store::Store::open(&config.key, data_dir.root())?;
+        let keys = Arc::new(keys);
+        let metrics = Arc::new(Metrics::new()?);
+        let info = node_info(config)?;
+        let join_address = info.cluster.clone();
+        let stack = Stack::start(
+            config,
+            data_dir,
+            config.cluster.listen,
+            info,
+            &keys,
+            metrics.observers(),
+        )?;
+        let parts = UseCases::new(config, &stack, keys.clone(), store, node, join_address)?;
+        check_same_cluster(&stack, &parts)?;
+        stack.admissions.serve_with(parts.administrator.clone());
+        stack.answers.judge_with(parts.authenticator.clone());
+
+        let mut background = JoinSet::new();
+        stack.certificates.keep(&stack.answers, &mut background).await;
+        let tls = https::tls(config, &stack, &parts.administrator, &mut background)?;
+        key_store::register(&metrics.registry, &parts.keys)?;
+        let jobs = jobs::start(config, &parts, &stack, &mut background);
+        let reporting = report(config, &parts, &stack, &metrics)?;
+        let nodes = nodes(config, &parts, &stack, &reporting, jobs, restart.clone());
+        stack.answers.report_with(nodes.clone());
+        let alerting = alert(config, &parts, &stack, &reporting, &mut background)?;
+        let drain = drain::Steps::new(config, parts.drain.clone(), &metrics.registry)?;
+        background.spawn(drain.clone().follow(stack.raft.clone()));
+        let (http_stop, stopping) = watch::channel(false);
+        let setup = setup::resume(config, &stack, keys, &mut background);
+        let web = web(config, &parts, &stack, &metrics, &reporting, nodes.clone())?;
+        let console = Arc::new(console(&parts, &stack, &web, nodes, setup));
+        let web = web.with_pages(console.router()).with_portals(console.portal_router());
+        let http = Http::start(config, web, tls, &stopping).await?;
+        let radius = serve_radius(config, &parts, &metrics).await?;
+        Ok(Node {
+            stack,
+            radius,
+            http,
+            http_stop,
+            background,
+            reporting,
+            alerting,
+            drain,
+        })
+    }
+
+    fn ready(&self) -> Ready {
+        Ready {
+            node_id: self.stack.raft.status().id,
+            radius: self.radius.addresses().to_vec(),
+            https: self.http.addresses.clone(),
+            cluster: self.stack.raft.local_addr(),
+        }
+    }
+
+    /// Drains, then closes everything. What is left undone at the deadline is no worse than after a crash.
+    async fn stop(self) -> Result<(), BootError> {
+        let _standing_back = self.drain.before_stop(&self.stack.raft).await;
+        timeout(life::limits::STOP, self.close())
+            .await
+            .map_err(|_| BootError::StopTimedOut)
+    }
+
+    /// Order matters: accept no new logins, finish and report the current ones, close the data directory. If consensus
+    /// has failed, there are no results to wait for.
+    async fn close(mut self) {
+        let status = self.stack.raft.status();
+        if status.fatal.is_some() {
+            drop(self.radius);
+            self.http.tasks.shutdown().await;
+        } else {
+            self.radius.stop().await;
+            self.http_stop.send_replace(true);
+            while self.http.tasks.join_next().await.is_some() {}
+        }
+        self.background.shutdown().await;
+        self.reporting.stop().await;
+        self.stack.stop().await;
+    }
+}
+
+/// Waits until consensus has stopped, and returns the reason.
+async fn consensus_ended(stack: &Stack) -> String {
+    loop {
+        if let Some(why) = stack.raft.status().fatal {
+            return why;
+        }
+        sleep(HEALTH_INTERVAL).await;
+    }
+}
+
+/// Refuses a key or a data directory of another cluster, with which this node could judge no login. Checks only the
+/// state recovered so far; a node that was killed reads its state from the log later.
+///
+/// # Errors
+/// [`BootError::Refused`], with the remedy.
+fn check_same_cluster(stack: &Stack, parts: &UseCases) -> Result<(), BootError> {
+    let root = stack.data_dir.root().display();
+    let state = stack.published.state();
+    let Some(cluster) = state.cluster() else { return Ok(()) };
+    if cluster.id != stack.data_dir.identity().cluster_id {
+        return Err(BootError::Refused(format!(
+            "the state in {root} belongs to another cluster than the node's identity there. \
+             Restore this node's own files, or join again with an empty data directory"
+        )));
+    }
+    if let Some(why) = parts.keys.hindrance() {
+        return parts.keys.is_keyless().then_some(()).ok_or(BootError::Refused(why));
+    }
+    match parts.administrator.ca_key() {
+        Err(AdminError::Seal(_)) => Err(BootError::Refused(format!(
+            "the application key cannot decrypt the secrets in {root}: the key or the directory belongs to another \
+             cluster. Restore the right one; [key] in the configuration says where the key comes from"
+        ))),
+        _ => Ok(()),
+    }
+}

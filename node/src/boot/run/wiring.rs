@@ -1,0 +1,221 @@
+//! Gives each part that faces the outside its share of the use cases and of the configuration.
+
+use std::sync::Arc;
+
+use quorate_app::nodes::{Job, Nodes};
+use quorate_app::{AuditReader, Clock as _, IssuedJoinToken};
+use quorate_console::{Console, setup::Machine};
+use quorate_net::{AppLogins, RadiusServer};
+use quorate_raft::join::Token;
+use quorate_web::{Deps, Web};
+use tokio::task::{AbortHandle, JoinSet};
+use zeroize::Zeroizing;
+
+use super::UseCases;
+use crate::boot::backups::{self, Schedule};
+use crate::boot::host::{Process, Restart};
+use crate::boot::https;
+use crate::boot::member_metrics;
+use crate::boot::metrics::Metrics;
+use crate::boot::outside::{ExternalGauges, ExternalServices};
+use crate::boot::stack::Stack;
+use crate::boot::statistics::StatisticsGauges;
+use crate::boot::syslog::{self, Reporting};
+use crate::boot::system::SystemClock;
+use crate::boot::{BootError, alerting, identity};
+use crate::config::Config;
+
+/// Sends the audit to the configured syslog servers.
+pub(super) fn report(
+    config: &Config,
+    parts: &UseCases,
+    stack: &Stack,
+    metrics: &Metrics,
+) -> Result<Reporting, BootError> {
+    let deps = syslog::Deps {
+        reader: reader(parts, stack),
+        replica: parts.replica.clone(),
+        node: parts.node,
+        name: config.node.name.clone(),
+    };
+    Reporting::start(&config.syslog, deps, stack.data_dir.root(), &metrics.registry)
+}
+
+/// Starts alerting by the configured rules.
+pub(super) fn alert(
+    config: &Config,
+    parts: &UseCases,
+    stack: &Stack,
+    reporting: &Reporting,
+    background: &mut JoinSet<()>,
+) -> Result<alerting::Alerting, BootError> {
+    let mut certificates = identity::certificate_files(stack.data_dir.root()).to_vec();
+    certificates.extend(https::certificate_file(config).map(|file| ("HTTPS", file)));
+    let (settings, administrator) = (config.clone(), parts.administrator.clone());
+    let of_portals = move || https::portal_files(&settings, &administrator);
+    let deps = alerting::Deps {
+        reader: reader(parts, stack),
+        replica: parts.replica.clone(),
+        raft: stack.raft.clone(),
+        certificates: alerting::Certificates::new(certificates).with_portals(of_portals),
+        outside: ExternalServices::new(parts.administrator.clone()),
+        gateways: parts.gateways.clone(),
+        backups: parts.schedule.clone(),
+        syslog: reporting.servers(),
+        board: parts.alerts.clone(),
+    };
+    alerting::start(config, deps, &syslog::dice(), background)
+}
+
+/// Connects this node's report to its parts, and to the other members.
+pub(super) fn nodes(
+    config: &Config,
+    parts: &UseCases,
+    stack: &Stack,
+    reporting: &Reporting,
+    jobs: Vec<(Job, AbortHandle)>,
+    restart: Restart,
+) -> Arc<Nodes> {
+    let process = Process {
+        started_ms: SystemClock.now_ms(),
+        restart,
+        replica: parts.replica.clone(),
+        logins: logins(parts),
+        audit: reader(parts, stack),
+        statistics: parts.statistics.clone(),
+        certificates: member_metrics::certificates(config, stack),
+        backups: parts.schedule.clone(),
+        jobs,
+        sync_failures: parts.sync_failures.clone(),
+        alerts: parts.alerts.clone(),
+        syslog: reporting.servers(),
+        outside: ExternalServices::new(parts.administrator.clone()),
+        drain: parts.drain.clone(),
+        drops: parts.drops.clone(),
+    };
+    Arc::new(Nodes {
+        replica: parts.replica.clone(),
+        audit: reader(parts, stack),
+        peers: stack.replica.clone(),
+        host: Arc::new(process),
+        drain: parts.drain.clone(),
+    })
+}
+
+fn logins(parts: &UseCases) -> AppLogins {
+    let (authenticator, secrets) = (parts.authenticator.clone(), parts.secrets.clone());
+    AppLogins::new(authenticator, secrets, parts.replica.clone(), Arc::new(SystemClock))
+}
+
+pub(super) fn reader(parts: &UseCases, stack: &Stack) -> AuditReader {
+    AuditReader::new(
+        parts.replica.clone(),
+        stack.archive.clone(),
+        stack.certificates.clone(),
+        parts.node,
+    )
+}
+
+pub(super) fn web(
+    config: &Config,
+    parts: &UseCases,
+    stack: &Stack,
+    metrics: &Arc<Metrics>,
+    reporting: &Reporting,
+    nodes: Arc<Nodes>,
+) -> Result<Web, BootError> {
+    member_metrics::register(&metrics.registry, config, stack)?;
+    let outside = ExternalServices::new(parts.administrator.clone());
+    let outside = ExternalGauges::register(&metrics.registry, outside)?;
+    let statistics = StatisticsGauges::register(&metrics.registry, parts.statistics.clone())?;
+    let of_schedule = |schedule: &Arc<Schedule>| backups::Gauges::register(&metrics.registry, schedule.clone());
+    let backups = parts.schedule.as_ref().map(of_schedule).transpose()?;
+    let refresh = {
+        let (metrics, raft, syslog) = (metrics.clone(), stack.raft.clone(), reporting.gauges());
+        let (published, archive, hashes) = (stack.published.clone(), stack.archive.clone(), parts.hashes.clone());
+        move || {
+            metrics.refresh(&raft.status(), &published.state(), &archive, &hashes.figures());
+            syslog.refresh();
+            outside.refresh();
+            statistics.refresh();
+            backups.iter().for_each(backups::Gauges::refresh);
+        }
+    };
+    let (source, schedule) = (parts.backups.clone(), parts.schedule.clone());
+    let deps = Deps {
+        administrator: parts.administrator.clone(),
+        authenticator: parts.authenticator.clone(),
+        keys: parts.keys.clone(),
+        phones: parts.phones.clone(),
+        nodes,
+        replica: parts.replica.clone(),
+        archive: stack.archive.clone(),
+        signer: stack.certificates.clone(),
+        statistics: parts.statistics.clone(),
+        clock: Arc::new(SystemClock),
+        node: parts.node,
+        registry: metrics.registry.clone(),
+        refresh: Box::new(refresh),
+        extra_checks: Vec::new(),
+        scrape_from: config.metrics.networks.clone(),
+        join_address: parts.join_address.clone(),
+        write_join_token: Box::new(join_token_text),
+        certifier: stack.certificates.clone(),
+        write_backup: Box::new(move |to| source.write(to)),
+        backup_status: Box::new(move || schedule.as_ref().map(|schedule| schedule.status())),
+    };
+    Ok(Web::new(deps)?)
+}
+
+pub(super) fn console(
+    parts: &UseCases,
+    stack: &Stack,
+    web: &Web,
+    nodes: Arc<Nodes>,
+    setup: Option<Arc<dyn Machine>>,
+) -> Console {
+    Console {
+        api: web.inside(),
+        nodes,
+        presets: crate::boot::presets::all(),
+        recaptcha: Box::new(crate::boot::recaptcha::SiteVerify::new()),
+        setup,
+        imports: crate::boot::imports::connect(stack),
+        administrator: parts.administrator.clone(),
+        sessions: parts.sessions.clone(),
+        audit: reader(parts, stack),
+        statistics: parts.statistics.clone(),
+        clock: Arc::new(SystemClock),
+        node: parts.node,
+    }
+}
+
+/// Writes a join token in the format that consensus reads.
+fn join_token_text(issued: &IssuedJoinToken, witness: bool) -> Zeroizing<String> {
+    let token = Token {
+        id: issued.id.0,
+        secret: issued.secret.clone(),
+        ca_fingerprint: issued.ca_fingerprint,
+        expires_ms: issued.expires_ms,
+        witness: false,
+    };
+    let token = if witness { token.for_witness() } else { token };
+    token.to_text()
+}
+
+pub(super) async fn serve_radius(
+    config: &Config,
+    parts: &UseCases,
+    metrics: &Metrics,
+) -> Result<RadiusServer, BootError> {
+    let counts = quorate_net::Metrics::register(&metrics.registry)?;
+    let radius = quorate_net::Config {
+        receive_buffer_bytes: config.radius.receive_buffer_bytes as usize,
+        proxies: config.radius.proxies.clone(),
+        in_flight_max: config.limits.pending_requests as usize,
+        drain: parts.drain.clone(),
+        drops: parts.drops.clone(),
+        ..quorate_net::Config::listening_on(config.radius.listen.clone())
+    };
+    Ok(RadiusServer::start(radius, logins(parts), counts).await?)
+}
