@@ -9,7 +9,7 @@ use std::time::Duration;
 use quorate_alerts::syslog::{Server, ServerSettings, Transport};
 use quorate_app::AuditFilter;
 use quorate_core::audit::{AuditRecord, Entry, Object};
-use quorate_core::{Actor, Revision, State, SyslogProfile, SyslogProfileId, SyslogTransport};
+use quorate_core::{Actor, ClientId, Revision, State, SyslogProfile, SyslogProfileId, SyslogTransport};
 use quorate_storage::write_whole;
 use tokio::sync::watch;
 use tokio::task::{JoinHandle, block_in_place};
@@ -121,11 +121,16 @@ pub(super) fn concerns(state: &State, profile: SyslogProfileId, record: &AuditRe
 
 /// What users do about their own accounts. These records name no portal, so each profile gets them.
 fn is_self_service(entry: &Entry) -> bool {
-    let Entry::Changed(change) = entry else { return false };
+    let change = match entry {
+        Entry::Changed(change) => change,
+        Entry::Login(login) => return login.client == ClientId::RESET,
+        _ => return false,
+    };
     let owner = match change.object {
         Object::User(user) | Object::Device(_, user) => Some(user),
         _ => change.owner.as_ref().map(|(user, _)| *user),
     };
-    matches!(change.actor, Actor::Owner { user } | Actor::Session { user, .. } if Some(user) == owner)
+    matches!(change.actor, Actor::Visitor { .. })
+        || matches!(change.actor, Actor::Owner { user } | Actor::Session { user, .. } if Some(user) == owner)
         || matches!(change.actor, Actor::Visitor { .. })
 }

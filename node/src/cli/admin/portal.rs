@@ -8,7 +8,7 @@ use crate::cli::{
     admin::{self, Listing},
     api::Connection,
     exit::Done,
-    output::{Table, enabled, facts},
+    output::{Table, enabled, facts, remark},
 };
 
 /// Manage portals: public addresses at which users help themselves
@@ -88,6 +88,8 @@ struct Settings {
 impl PortalCommand {
     pub async fn perform(self, context: &Context) -> Done {
         let api = self.at.api(context)?;
+        let asks_only_password =
+            matches!(&self.action, Action::Create { settings, .. } if settings.application.is_none());
         let portal = match self.action {
             Action::List(listing) => {
                 let endpoint = (endpoints::LIST_PORTALS, &[][..]);
@@ -111,6 +113,12 @@ impl PortalCommand {
             Action::Enable { portal } => api.ask(endpoints::ENABLE_PORTAL, &[&portal]).await?,
         };
         context.format.show(&portal, text);
+        if asks_only_password {
+            remark(
+                "note: users who never had a factor can now enrol one with their password alone; \
+                 to ask for more, use `quorate portal change` with --application",
+            );
+        }
         Ok(())
     }
 }

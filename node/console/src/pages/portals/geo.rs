@@ -50,8 +50,7 @@ pub(crate) fn credit(console: &Console) -> Html {
 }
 
 fn fields(_: &Visit, _: Option<&Value>) -> Vec<Field> {
-    vec![
-        Field::line("name", t("Name")).example("europe").required(),
+    let areas = vec![
         Field::list("allow", t("May enter"))
             .example("DE\nUS-CA\n10.0.0.0/8")
             .hint(t(
@@ -60,6 +59,10 @@ fn fields(_: &Visit, _: Option<&Value>) -> Vec<Field> {
         Field::list("deny", t("May not enter"))
             .hint(t("A network counts before a region, and a region before a country.")),
         Field::switch("allow_others", t("All others may enter")),
+    ];
+    vec![
+        Field::line("name", t("Name")).example("europe").required(),
+        Field::group(t("Who may enter"), areas),
     ]
 }
 

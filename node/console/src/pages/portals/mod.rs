@@ -4,7 +4,7 @@ mod geo;
 mod syslog;
 
 use quorate_app::AuditFilter;
-use quorate_core::{CodeKind, Portal, PortalSettings};
+use quorate_core::{CodeKind, Enrolment, Portal, PortalSettings};
 use serde_json::{Value, json};
 
 pub(crate) use self::geo::credit;
@@ -88,7 +88,6 @@ async fn overview(visit: &Visit, portal: &Value) -> Result<Html, Refused> {
     let name = |id| names::of(visit, id).unwrap_or_default();
     let link = |path, id| Link::new(name(id), format!("/{path}/{id}"));
     let facts = Facts::default()
-        .with(t("Address"), Link::new(url, url))
         .with(
             t("Registration application"),
             link("applications", text(&portal["application"])),
@@ -105,7 +104,17 @@ async fn overview(visit: &Visit, portal: &Value) -> Result<Html, Refused> {
             .action(Link::new(t("Show all"), all).class("button small"))
             .part(Html::of(Events::new(visit, &records)))
     });
-    Ok(Card::new(t("Portal")).part(facts).html().and(Html::all(events)))
+    let application = visit
+        .console
+        .administrator
+        .find_application(text(&portal["application"]))?;
+    let warning = (!application.asks_for_code() || application.enrolment == Enrolment::ByPassword).then(|| {
+        Notice::warning(t(
+            "People who never had a factor can enrol one with their password alone.",
+        ))
+    });
+    let card = Card::new(t("Portal")).part(Link::new(url, url)).part(facts);
+    Ok(card.part(Html::all(warning)).html().and(Html::all(events)))
 }
 
 /// The portals that have a profile.
