@@ -36,6 +36,12 @@ pub(crate) async fn administrators(State(site): State<Site>, mut request: Reques
 /// A node without the application key can authenticate nobody. Root may still look at it, and manage the cluster.
 pub(crate) async fn unsealed(State(site): State<Site>, request: Request, next: Next) -> Response {
     match site.keys.hindrance().filter(|_| !needs_no_key(&request)) {
+        // The cause is nothing for the public.
+        Some(_) if request.extensions().get::<Arc<quorate_core::Portal>>().is_some() => {
+            Failure::new(ProblemKind::Sealed)
+                .detail("Something is not working on our side. Try again in a minute.")
+                .into_response()
+        }
         Some(why) => Failure::new(ProblemKind::Sealed)
             .detail(format!("Refused: {why}."))
             .into_response(),
