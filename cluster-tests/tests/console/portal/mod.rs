@@ -6,6 +6,7 @@ mod captcha;
 mod enrol;
 mod entrance;
 mod inbox;
+mod languages;
 mod login;
 mod my_account;
 mod passkeys;
@@ -35,6 +36,7 @@ fn portals() {
         qr_login::SCENARIOS,
         enrol::SCENARIOS,
         my_account::SCENARIOS,
+        languages::SCENARIOS,
         approvals::SCENARIOS,
         reset::SCENARIOS,
         reset_directories::SCENARIOS,
