@@ -2,7 +2,7 @@
 
 use anyhow::{Context, Result, ensure};
 use cluster_tests::radclient::{self, Reply};
-use cluster_tests::{cluster::audit_of, people::PASSWORD, wire};
+use cluster_tests::{cluster::audit_of, limits, people::PASSWORD, wait, wire};
 
 use super::{Portal, Scenario};
 
@@ -19,6 +19,10 @@ pub const SCENARIOS: &[Scenario] = &[
     (
         "approvals: two of a group approve over RADIUS, by link and on the phone",
         two_of_a_group,
+    ),
+    (
+        "approvals: an administrator demands them in the console",
+        in_the_console,
     ),
 ];
 
@@ -97,6 +101,7 @@ fn manager(portal: &mut Portal) -> Result<()> {
     approver.look("approval-asked")?;
     approver.click("Deny")?;
     approver.see("You have denied")?;
+    approver.look("approval-denied")?;
     ensure!(approver.steps() == 1, "{} steps", approver.steps());
     portal.see("Your sign-in was denied")?;
 
@@ -121,10 +126,7 @@ fn two_of_a_group(portal: &mut Portal) -> Result<()> {
     for name in ["gita", "gita-too", "gerd", "gwen"] {
         run(portal, &format!("user change {name} --group duty --language de"))?;
     }
-    let made: serde_json::Value = serde_json::from_str(&run(portal, "token create gwen --kind push --json")?)?;
-    let key = portal.cluster.folder().join("gwen.phone");
-    let phone = |words: &str| run(portal, &format!("phone {words} --key-file {}", key.display()));
-    phone(&format!("enrol {}", made["phone_uri"].as_str().context("no link")?))?;
+    let phone = portal.phone_of("gwen")?;
 
     let asked = radius(portal, "gita", None)?;
     let mail = portal.inbox.next("gerd@example.org")?;
@@ -137,8 +139,10 @@ fn two_of_a_group(portal: &mut Portal) -> Result<()> {
     portal.click("Approve")?;
     portal.see("One more person has to approve")?;
     portal.look("approval-given")?;
-    ensure!(phone("wait")?.contains("your approval"));
-    phone("approve")?;
+    phone.see("asks for your approval")?;
+    phone.look("approval-phone")?;
+    phone.approve(None)?;
+    phone.finish()?;
     ensure!(radius(portal, "gita", Some(&asked))?.code == wire::ACCESS_ACCEPT);
 
     portal.cluster.converged()?;
@@ -147,20 +151,36 @@ fn two_of_a_group(portal: &mut Portal) -> Result<()> {
         Ok(records.first().context("no record")?["details"]["approvers"].to_string())
     };
     ensure!(["\"gerd,gwen\"", "\"gwen,gerd\""].contains(&&*approvers("login_accepted")?));
-    ensure!(approvers("approval_unsent")?.contains("gita-too"));
+    ensure!(wait::until_ok("the unsent mail", limits::PAGE, || approvers("approval_unsent"))?.contains("gita-too"));
     ensure!(portal.inbox.all("gita@example.org")?.is_empty());
+    Ok(())
+}
+
+fn in_the_console(portal: &mut Portal) -> Result<()> {
+    portal.sign_in("admin")?;
+    portal.open_at(0, "/applications/new")?;
+    portal.fill("Name", "treasury")?;
+    portal.click("Approval by other people")?;
+    portal.fill("Group that is asked", "treasurers")?;
+    portal.fill("Approvals needed", "2")?;
+    portal.click("Add")?;
+    portal.see("Saved.")?;
+    portal.cluster.converged()?;
+    let shown = run(portal, "application show treasury")?;
+    ensure!(shown.contains("by the group treasurers: 2 approvers"), "{shown}");
+    let shown = run(portal, "application change treasury --approver-group=")?;
+    ensure!(shown.contains("not needed"), "{shown}");
     Ok(())
 }
 
 /// Creates a user, and a rule that gives all of the user's logins an application with these options.
 fn route(portal: &Portal, user: &str, options: &str) -> Result<()> {
-    mailbox(portal, user)?;
     run(portal, &format!("application create {user}-app {options}"))?;
     run(
         portal,
         &format!("rule create {user} --user {user} --application {user}-app"),
-    )
-    .map(drop)
+    )?;
+    mailbox(portal, user)
 }
 
 fn mailbox(portal: &Portal, user: &str) -> Result<()> {
@@ -186,7 +206,8 @@ fn begin(portal: &Portal, user: &str) -> Result<()> {
 fn confirm(portal: &Portal, number: &str, result: &str) -> Result<()> {
     portal.fill("The two digits that your sign-in shows", number)?;
     portal.click("Confirm")?;
-    portal.see(result)
+    portal.see(result)?;
+    portal.look(&format!("link-{}", result.to_lowercase().replace(' ', "-")))
 }
 
 /// Sends the password to one node, or the answer to a challenge to another.

@@ -1,4 +1,5 @@
 mod clocks;
+mod links;
 mod phones;
 mod replies;
 mod rules;

@@ -148,6 +148,31 @@ fn the_tables_of_the_second_level_keep_their_bytes() {
     assert!(State::from_rows(state.rows()).unwrap() == state);
 }
 
+#[test]
+fn a_login_that_waits_for_approval_is_in_the_image_and_found_by_its_approver() {
+    let mut world = crate::script::World::at(Level::SECOND);
+    for line in [
+        "genesis",
+        "admin create-application app factors=password approvers=chiefs ; create-client vpn modes=two",
+        "admin create-user alice password=pw ; create-user boss ; set-local boss groups=chiefs",
+        "admin create-token key kind=push user=boss",
+        "enrol-phone key",
+        "login vpn alice pw",
+    ] {
+        world.run_line(line);
+    }
+    let rows = world.state.rows().filter(|(key, _)| key[0] == 76);
+    let now: Vec<_> = rows.map(|(key, value)| (hex(&key), value)).collect();
+    assert_eq!(thaw("waiting_login.txt", &now).len(), 1);
+    let read = State::from_rows(world.state.rows()).unwrap();
+    assert!(read == world.state);
+    assert_eq!(
+        read.logins_put_to(quorate_core::UserId(crate::script::words::id("boss")))
+            .count(),
+        1
+    );
+}
+
 /// Release 0.1 must be able to read the image of a cluster at its level, and must refuse that of a higher one at the
 /// first row.
 #[test]

@@ -100,7 +100,7 @@ impl Phone {
 }
 
 /// The identical datagram, received now.
-fn again(packet: &AccessRequest) -> AccessRequest {
+pub(super) fn again(packet: &AccessRequest) -> AccessRequest {
     AccessRequest {
         client: packet.client.clone(),
         user_name: packet.user_name.clone(),
@@ -161,7 +161,7 @@ async fn a_login_waits_for_the_phone_and_can_continue_on_another_node() {
 }
 
 /// A NAS that repeats its request after this time.
-struct Nas(Duration);
+pub(super) struct Nas(pub(super) Duration);
 
 impl WaitingNas for Nas {
     fn longest_gap(&self) -> Duration {

@@ -202,6 +202,7 @@ fn for_code(
     if let Some(page) = super::waiting::for_link(browser, asked).filter(|_| !by_code) {
         (question.waits, question.moves) = (true, browser.portal.is_some());
         question.trust = None;
+        let page = page.script("sent.js").part(Html::of(Unsent(words::unsent())));
         return page.script("phone.js").part(Html::all(fault)).part(Html::of(question));
     }
     if let Some(page) = qr::scanned(door, &question.hidden, asked) {

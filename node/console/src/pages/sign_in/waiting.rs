@@ -124,8 +124,7 @@ pub(super) fn for_approval(console: &Console, door: &Door, asked: ApprovalAsked)
         )
         .with(t("Answer by"), Text::Time(waiting.expires_ms));
     page.lead(
-        t("{n} person has to approve your sign-in.|{n} people have to approve your sign-in.")
-            .with("n", u32::from(waiting.needed)),
+        t("Your sign-in needs {n} approval.|Your sign-in needs {n} approvals.").with("n", u32::from(waiting.needed)),
     )
     .part(facts)
 }

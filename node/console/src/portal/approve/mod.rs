@@ -50,14 +50,17 @@ fn request(console: &Console, browser: &Browser, link: &ApprovalLink) -> Page {
             .symbol("shield")
             .lead(t("If you suspect misuse, tell your helpdesk.")),
         None if link.is_open => {
-            return question(browser, facts.with(t("Answer by"), Text::Time(link.waiting.expires_ms)));
+            return question(browser, facts, link.waiting.expires_ms);
         }
         None => return closed(),
     };
     page.part(facts)
 }
 
-fn question(browser: &Browser, facts: Facts) -> Page {
+fn question(browser: &Browser, facts: Facts, expires_ms: u64) -> Page {
+    // No time of day: a browser that comes here for the first time has not told its time zone yet.
+    let minutes = expires_ms.saturating_sub(browser.reader.now_ms).div_ceil(60_000);
+    let facts = facts.with(t("Time left"), Text::duration(minutes * 60_000));
     let button = |label, answer| Action::new(label, browser.address.clone()).with("answer", answer);
     Page::new(t("Approve this sign-in?"))
         .symbol("people")
@@ -95,7 +98,7 @@ fn facts(console: &Console, shown: &phone::Shown, display_name: &str) -> Facts {
         .with(t("Person"), joined([display_name, &shown.user]))
         .with(t("Application"), joined([&shown.application, &shown.client]))
         .with(t("Comes from"), from)
-        .with(t("Time"), Text::Time(shown.asked_ms))
+        .with(t("Time"), Text::Ago(shown.asked_ms))
 }
 
 fn unavailable(browser: &Browser) -> Response {
