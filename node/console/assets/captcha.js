@@ -40,6 +40,8 @@ function byWork(address) {
   };
 }
 
+const api = () => Reflect.get(window, "grecaptcha");
+
 /**
  * @param {HTMLElement} widget
  * @param {HTMLFormElement} form
@@ -50,7 +52,6 @@ function byRecaptcha(widget, form) {
   const hasBox = kind === "recaptcha_v2";
   const query = new URLSearchParams({ render: hasBox ? "explicit" : key, hl: document.documentElement.lang });
   const script = Object.assign(document.createElement("script"), { src: `${service}/recaptcha/api.js?${query}` });
-  const api = () => Reflect.get(window, "grecaptcha");
   const ready = new Promise((resolve, reject) => {
     script.addEventListener("load", () => api().ready(resolve));
     script.addEventListener("error", reject);

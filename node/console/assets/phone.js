@@ -27,12 +27,13 @@ async function peek(form) {
 
 /** @param {HTMLButtonElement} button */
 async function wait(button) {
-  while (button.form && !isLeaving) {
+  while (button.form) {
     const status = await peek(button.form);
+    if (isLeaving) return;
     const isLost = status >= 500;
     document.getElementById("awaited")?.toggleAttribute("hidden", isLost);
     document.getElementById("offline")?.toggleAttribute("hidden", !isLost);
-    if (!isLost && status !== 204 && !isLeaving) button.click();
+    if (!isLost && status !== 204) button.click();
     await new Promise((resume) => { setTimeout(resume, PAUSE_MS); });
   }
 }
