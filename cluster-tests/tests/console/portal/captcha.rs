@@ -56,6 +56,10 @@ fn work(portal: &mut Portal) -> Result<()> {
         )?;
         ensure!(page.body.contains(FAILED), "{answer}: {}", page.body);
     }
+    for name in ["user", "step_up"] {
+        let page = portal.post("/sign-in", &[(name, "work"), ("choice", "qr")])?;
+        ensure!(page.body.contains(FAILED), "{name}: {}", page.body);
+    }
     portal.scripts_off()?;
     portal.open("/sign-in")?;
     portal.see("needs JavaScript")?;

@@ -161,8 +161,11 @@ async fn begin(console: &Console, browser: &Browser, door: &Door) -> ControlFlow
     if let Some(notice) = without_cookies(browser).or(is_unreadable.then(words::expired)) {
         return Break(first(console, browser, door, Some(notice)));
     }
-    // Nobody guesses a passkey, and a QR code without a name is no guess either.
-    let wants_qr = browser.form.get("choice") == QR_WORD && !browser.form.has("user");
+    // Nobody guesses a passkey, and a QR code without a name is no guess either. With somebody else's name, the word
+    // could count as their wrong password.
+    let (name, own) = (door.user_name(browser), door.current.as_ref());
+    let is_harmless = name.is_empty() || own.is_some_and(|session| session.user.name.to_string() == name);
+    let wants_qr = browser.form.get("choice") == QR_WORD && is_harmless;
     if passkeys::proof(browser).is_none()
         && !wants_qr
         && let Err(notice) = captcha::verify(console, browser, captcha::of_sign_in(console, browser)).await
