@@ -5,8 +5,9 @@ use std::sync::Arc;
 use minicbor::{Decode, Encode};
 
 use crate::{
+    audit::{ChangeEntry, ChangeKind, Object},
     command::{
-        Judged, Method,
+        Actor, Judged, Method,
         verdict::{Subject, conclude, decide_verdict},
     },
     decide::Decided,
@@ -86,10 +87,31 @@ impl ConsumeCode {
                 used: method::of_token(token).after(token, code.used, moment(subject, token)),
             })
             .collect();
+        let moved = tokens
+            .iter()
+            .zip(&self.codes)
+            .filter(|(_, code)| matches!(code.used, Use::InStep(_)));
+        events.extend(moved.map(|(token, _)| self.resynchronised(subject.state, user, token)));
         events.extend(subject.events_on_accept(user));
         events.extend(self.preference(user, &tokens));
         events.extend(self.offer(subject, user, &tokens));
         Ok(conclude(&self.judged, &self.codes, Verdict::Accept, events))
+    }
+
+    /// By this record, a restore knows that codes far ahead of the backup's window may be used.
+    fn resynchronised(&self, state: &State, user: &User, token: &Token) -> Event {
+        Event::ChangeRecorded(ChangeEntry {
+            actor: Actor::Visitor {
+                source: self.judged.facts.source,
+            },
+            node: self.judged.facts.node,
+            kind: ChangeKind::ResyncToken,
+            object: Object::Token(token.id),
+            name: token.name.clone(),
+            owner: ChangeEntry::owned_by(state, user),
+            actor_name: None,
+            differences: None,
+        })
     }
 
     /// The tokens, if each belongs to the user, is unchanged since it was judged, and occurs only once.

@@ -8,7 +8,7 @@
 //!
 //! A user who enrolled a first token after the backup has none again. So that no one can take such a user's place with
 //! only the password, applications no longer let users without a token through, and first tokens require a registration
-//! code.
+//! code, at portals too. Nor does a mailbox alone reset a password any more.
 //!
 //! The new cluster has a new ID and a new CA, so that remains of the former one can neither talk to it nor be mistaken
 //! for it. The numbers of the former nodes are removed and never reused. The audit continues from the backup's head.
@@ -39,7 +39,7 @@ use crate::{
     level::Level,
     limits,
     outcome::Refusal,
-    records::{Application, ApplicationSettings, Cluster, Enrolment, KeysInUse, Node},
+    records::{Application, ApplicationSettings, Cluster, Enrolment, Factor, KeysInUse, Node, ResetProfile, Then},
     state::State,
 };
 
@@ -101,7 +101,8 @@ pub fn restore(backup: State, founding: &Genesis, now_ms: u64, since: &Since) ->
     let waiting = tokens::widest_window(&state);
     let taken_back = take_back_all(&mut state, founding.node);
     forget_recent_activity(&mut state);
-    let narrowed = end_password_only_access(&mut state);
+    let mut narrowed = end_password_only_access(&mut state);
+    narrowed.extend(end_resets_without_factor(&mut state));
     let window = match since.may_widen() {
         true => limits::TOTP_WINDOW_MAX,
         false => waiting.max(tokens::widest_window(&state)),
@@ -184,18 +185,24 @@ fn end_password_only_access(state: &mut State) -> Vec<ApplicationId> {
     let now_ms = state.stamp().ms;
     let does = |application: &&Arc<Application>| {
         application.enrolment == Enrolment::ByPassword
+            || (!application.asks_for_code() && serves_portal(state, application.id))
             || application.passthru_until_ms.is_some_and(|until_ms| until_ms > now_ms)
     };
     let found: Vec<_> = state.applications().filter(does).map(Arc::clone).collect();
     let revision = state.next_revision();
     for application in &found {
-        let enrolment = match application.enrolment {
-            Enrolment::ByPassword => Enrolment::ByRegistrationCode,
-            other => other,
+        let (factors, enrolment) = match application.enrolment {
+            _ if !application.asks_for_code() => (
+                [Factor::Password, Factor::ANY_CODE].into(),
+                Enrolment::ByRegistrationCode,
+            ),
+            Enrolment::ByPassword => (application.factors.clone(), Enrolment::ByRegistrationCode),
+            other => (application.factors.clone(), other),
         };
         state.put_application(Application {
             revision,
             settings: ApplicationSettings {
+                factors,
                 passthru_until_ms: None,
                 enrolment,
                 ..application.settings.clone()
@@ -207,4 +214,32 @@ fn end_password_only_access(state: &mut State) -> Vec<ApplicationId> {
         state.spend(revision);
     }
     found.iter().map(|application| application.id).collect()
+}
+
+/// Whether it is the application of a portal, or of a rule for one.
+fn serves_portal(state: &State, application: ApplicationId) -> bool {
+    let clients = state.clients().filter(|client| client.application == application);
+    let rules = state.rules().filter(|rule| rule.then == Then::Application(application));
+    let mut served = clients
+        .map(|client| client.id)
+        .chain(rules.filter_map(|rule| rule.when.client));
+    served.any(|client| state.portal_of(client).is_some())
+}
+
+/// Returns the application of resets, if a profile was changed.
+fn end_resets_without_factor(state: &mut State) -> Option<ApplicationId> {
+    let found = Vec::from_iter(
+        state
+            .reset_profiles()
+            .filter(|profile| !profile.require_factor)
+            .cloned(),
+    );
+    for profile in &found {
+        let mut profile = ResetProfile::clone(profile);
+        profile.settings.require_factor = true;
+        profile.revision = state.next_revision();
+        state.spend(profile.revision);
+        state.put_reset_profile(profile.into());
+    }
+    (!found.is_empty()).then_some(ApplicationId::RESET)
 }
