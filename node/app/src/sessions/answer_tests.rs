@@ -143,3 +143,15 @@ async fn a_node_that_is_behind_refuses_what_an_ended_session_gave() {
     assert!(wiki.sessions.check_pass(wiki.to, &pass).await.is_err());
     assert!(wiki.redeem(&answer).await.is_none());
 }
+
+#[tokio::test]
+async fn a_disabled_application_and_a_sealed_node_admit_nobody() {
+    let wiki = Wiki::new().await;
+    let (pass, admin) = (wiki.pass().await, &wiki.world.admin);
+    let application = admin.find_client("wiki").unwrap().application;
+    admin.disable_application(ROOT, application, None).await.unwrap();
+    assert!(wiki.sessions.check_pass(wiki.to, &pass).await.is_err());
+    assert_eq!(wiki.answer(VERIFIER, HOME), None);
+    wiki.sessions.deps.keys.select(quorate_seal::KeyId(u32::MAX));
+    assert!(wiki.sessions.web_application("wiki").await.is_err());
+}

@@ -231,7 +231,7 @@ impl Sessions {
             now_ms: self.now_ms(),
         };
         let bars = |why| matches!(why, Refused::NetworkBlocked | Refused::ByRule | Refused::NotInGroups);
-        plan(state, &question).is_none_or(|plan| plan.refused.is_some_and(bars))
+        plan(state, &question).is_none_or(|plan| !plan.application.enabled || plan.refused.is_some_and(bars))
     }
 }
 
