@@ -9,7 +9,8 @@ use minicbor::{Decode, Encode};
 use quorate_core::command::{AdvanceApproval, ApprovalStep};
 use quorate_core::phone::Shown;
 use quorate_core::{
-    Channel, ClientId, CodeId, Command, Portal, Report, State, Token, TokenId, TokenKind, UserId, WaitingLogin, method,
+    Channel, ClientId, CodeId, Command, Portal, Report, Standing, State, Token, TokenId, TokenKind, UserId,
+    WaitingLogin, method,
 };
 use quorate_seal::{Aad, Field, SealError};
 use tokio::time::Instant;
@@ -63,7 +64,11 @@ impl Courier {
     /// Wakes the approvers' phones and mails their links, in the background.
     pub(crate) fn announce(&self, state: &State, waiting: &WaitingLogin) {
         // Whoever reads a mailbox has one vote, and none about their own login.
-        let own = state.tokens_of(waiting.user).filter_map(|token| self.mailbox(token));
+        // An address that is not confirmed is anybody's: typing an approver's must not silence that approver.
+        let confirmed = state
+            .tokens_of(waiting.user)
+            .filter(|token| token.standing != Standing::Unverified);
+        let own = confirmed.filter_map(|token| self.mailbox(token));
         let listed = state.user(waiting.user).and_then(|user| user.origin.as_ref());
         let mut barred = Vec::from_iter(own.chain(listed.map(|origin| origin.mail.to_string().into())));
         for approver in waiting.approvers.iter().map(|approver| approver.user) {

@@ -21,13 +21,15 @@ async fn gateway(approval: Option<Approval>) -> Gateway {
         name: "boss".to_owned(),
         ..NewUser::default()
     };
-    for user in [gateway.alice, admin.create_user(ROOT, boss).await.unwrap().0.id] {
+    let (alice, boss) = (gateway.alice, admin.create_user(ROOT, boss).await.unwrap().0.id);
+    // Alice has also entered her manager's address, which she cannot confirm.
+    for (user, owner) in [(alice, alice), (boss, boss), (alice, boss)] {
         let mailbox = TokenSpec {
             kind: TokenKind::Sent {
                 channel: Channel::Email,
             },
-            material: Material::Address(format!("{user}@example.org").into()),
-            verified: Some(true),
+            material: Material::Address(format!("{owner}@example.org").into()),
+            verified: Some(user == owner),
             ..TokenSpec::default()
         };
         admin.create_token(ROOT, Some(user), mailbox).await.unwrap();
