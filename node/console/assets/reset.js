@@ -1,4 +1,4 @@
-// A password reset: sends a code when it is complete, and shows which rules a new password meets. The node checks again.
+// A password reset: sends a code when it is complete, and shows which rules a new password meets.
 
 /** @type {Record<string, (password: string, value: string) => boolean>} */
 const RULES = {

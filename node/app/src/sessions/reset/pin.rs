@@ -4,11 +4,12 @@ use std::sync::Arc;
 
 use quorate_core::command::{Administer, ResetStep, ResetUnsent};
 use quorate_core::{
-    Actor, Change, Channel, CodeId, Command, Directory, DirectoryId, Fingerprint, Report, ResetProfile, State, Token,
-    User, UserName,
+    Actor, Change, Channel, CodeId, Command, Directory, DirectoryId, Fingerprint, Report, ResetProfile, Standing,
+    Token, User, UserName,
 };
 use quorate_seal::{Aad, Field};
-use tokio::time::Instant;
+use tokio::sync::Semaphore;
+use tokio::time::{Instant, timeout};
 use zeroize::Zeroizing;
 
 use super::{Sessions, Ticket};
@@ -17,6 +18,9 @@ use crate::courier::Courier;
 use crate::names::fold_name;
 use crate::ports::{DirectoryRefused, Message, Occasion, random, random_id};
 use crate::{address, limits};
+
+/// Strangers can have all users read, so that gets one thread, and none of those that answer logins.
+static SEARCH: Semaphore = Semaphore::const_new(1);
 
 impl Sessions {
     pub(super) async fn send_pin(self: Arc<Self>, ticket: Ticket, profile: Arc<ResetProfile>) {
@@ -54,7 +58,12 @@ impl Sessions {
         let of_token = state
             .tokens_of(user.id)
             .find_map(|token| self.address_in(token, channel));
-        let of_directory = || address::normal(channel, user.origin.as_ref()?.address(channel)).map(Zeroizing::new);
+        // A number that was reported lost is probably still in the directory.
+        let has_token = state
+            .tokens_of(user.id)
+            .any(|token| token.kind.channel() == Some(channel) && token.standing != Standing::Unverified);
+        let origin = user.origin.as_ref().filter(|_| !has_token);
+        let of_directory = || address::normal(channel, origin?.address(channel)).map(Zeroizing::new);
         Ok(Message {
             id: CodeId(random_id(&*self.deps.entropy)),
             channel,
@@ -82,21 +91,20 @@ impl Sessions {
     }
 
     /// Local users first, then each directory. One that does not answer ends the search: the next may have a namesake.
-    async fn find_for_reset(&self, profile: &ResetProfile, typed: &str) -> Result<Arc<User>, ResetUnsent> {
+    async fn find_for_reset(self: &Arc<Self>, profile: &ResetProfile, typed: &str) -> Result<Arc<User>, ResetUnsent> {
         let state = self.deps.replica.state();
         let name = state.in_own_domain(&fold_name(typed).map_err(|_| ResetUnsent::UnknownName)?);
+        let with_mail = self.users_with_mail(typed).await.ok_or(ResetUnsent::NoDirectory)?;
         if profile.local_users {
             let named = state.user_by_name(&name).filter(|user| user.origin.is_none());
-            if let Some(user) = named.or_else(|| self.only_one_with_mail(&state, None, typed)) {
+            if let Some(user) = named.or_else(|| only_one(&with_mail, None)) {
                 return Ok(user.clone());
             }
         }
         let directories = profile.directories.iter().filter_map(|id| state.directory(*id));
         for directory in directories.filter(|directory| directory.enabled) {
             let named = (name.domain.is_empty() || name.domain == directory.domain).then_some(&*name.name);
-            let mailed = self
-                .only_one_with_mail(&state, Some(directory.id), typed)
-                .map(|user| &*user.name.name);
+            let mailed = only_one(&with_mail, Some(directory.id)).map(|user| &*user.name.name);
             // The directory's own filter may match mail addresses too.
             for name in [named, mailed, typed.contains('@').then_some(typed)]
                 .into_iter()
@@ -110,26 +118,31 @@ impl Sessions {
         Err(ResetUnsent::UnknownName)
     }
 
-    fn only_one_with_mail<'a>(
-        &self,
-        state: &'a State,
-        directory: Option<DirectoryId>,
-        typed: &str,
-    ) -> Option<&'a Arc<User>> {
-        let hint = address::hint(Channel::Email, &address::normal(Channel::Email, typed)?);
+    /// Everyone who has this mail address. None if too many searches wait.
+    async fn users_with_mail(self: &Arc<Self>, typed: &str) -> Option<Vec<Arc<User>>> {
+        let Some(mail) = address::normal(Channel::Email, typed) else {
+            return Some(Vec::new());
+        };
+        let _turn = timeout(limits::LOGIN_DEADLINE, SEARCH.acquire()).await.ok()?.ok()?;
+        let sessions = self.clone();
+        tokio::task::spawn_blocking(move || sessions.search_mail(&mail))
+            .await
+            .ok()
+    }
+
+    fn search_mail(&self, mail: &str) -> Vec<Arc<User>> {
+        let (state, hint) = (self.deps.replica.state(), address::hint(Channel::Email, mail));
         let is_in = |token: &Arc<Token>| {
             token.hint.eq_ignore_ascii_case(&hint)
                 && self
                     .address_in(token, Channel::Email)
-                    .is_some_and(|it| it.eq_ignore_ascii_case(typed))
+                    .is_some_and(|it| it.eq_ignore_ascii_case(mail))
         };
-        let mut found = state.users_after(None).filter(|user| match &user.origin {
-            Some(origin) => {
-                Some(origin.directory) == directory && origin.active && origin.mail.eq_ignore_ascii_case(typed)
-            }
-            None => directory.is_none() && state.tokens_of(user.id).any(is_in),
+        let found = state.users_after(None).filter(|user| match &user.origin {
+            Some(origin) => origin.active && origin.mail.eq_ignore_ascii_case(mail),
+            None => state.tokens_of(user.id).any(is_in),
         });
-        found.next().filter(|_| found.next().is_none())
+        found.cloned().collect()
     }
 
     /// The user as the directory has the person now, so that no PIN goes to a former address.
@@ -164,4 +177,12 @@ impl Sessions {
         let state = self.commit(&command).await.map_err(|_| ResetUnsent::NoDirectory)?;
         Ok(state.user_by_name(&name).cloned())
     }
+}
+
+/// The one among these who is in this directory, or local. A shared mailbox means nobody.
+fn only_one(users: &[Arc<User>], directory: Option<DirectoryId>) -> Option<&Arc<User>> {
+    let mut found = users
+        .iter()
+        .filter(|user| user.origin.as_ref().map(|origin| origin.directory) == directory);
+    found.next().filter(|_| found.next().is_none())
 }
