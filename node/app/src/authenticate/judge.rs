@@ -21,6 +21,7 @@ use crate::propose::propose_until_known;
 use crate::received::as_received;
 
 /// The result of judging a login once.
+#[expect(clippy::large_enum_variant, reason = "nearly every judgement is an answer")]
 pub(super) enum Judgement {
     Answer(Answer),
     /// The state has changed since the login was judged by it. The local state is up to date again.

@@ -152,11 +152,6 @@ impl Browser {
         Layout::respond(page, self, None)
     }
 
-    /// A part of such a page, for htmx to put in.
-    pub(crate) fn fragment(&self, part: impl IntoHtml) -> Response {
-        Context::new(self, None).respond(StatusCode::OK, &part.html())
-    }
-
     /// Goes to a page, which says what was done.
     pub(crate) fn done(&self, to: &str, sentence: Text) -> Response {
         let mut response = protect::redirect(to);

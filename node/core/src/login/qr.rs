@@ -68,7 +68,7 @@ pub struct QrOffer {
     /// The application.
     #[n(2)]
     pub application: ApplicationId,
-    /// See [`PhoneQuestion::station`].
+    /// The user's location, as the client reports it.
     #[n(3)]
     pub station: Box<str>,
     /// Until when it can be scanned, in ms since 1970.

@@ -132,5 +132,4 @@ fn is_self_service(entry: &Entry) -> bool {
     };
     matches!(change.actor, Actor::Visitor { .. })
         || matches!(change.actor, Actor::Owner { user } | Actor::Session { user, .. } if Some(user) == owner)
-        || matches!(change.actor, Actor::Visitor { .. })
 }
