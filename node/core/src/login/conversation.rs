@@ -122,9 +122,9 @@ impl Conversation {
         self.id
     }
 
-    /// Whose it is; none as long as nothing is proven.
+    /// Whose it is; none as long as nothing is proven. That of a reset begins only after its PIN.
     pub fn user(&self) -> Option<UserId> {
-        (!self.proven.is_empty()).then_some(self.user)
+        (!self.proven.is_empty() || self.client == ClientId::RESET).then_some(self.user)
     }
 
     /// Whether it has asked a question that may still be answered elsewhere, and none has been.
