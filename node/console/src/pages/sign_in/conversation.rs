@@ -165,7 +165,9 @@ async fn begin(console: &Console, browser: &Browser, door: &Door) -> ControlFlow
     // could count as their wrong password.
     let (name, own) = (door.user_name(browser), door.current.as_ref());
     let is_harmless = name.is_empty() || own.is_some_and(|session| session.user.name.to_string() == name);
-    let wants_qr = browser.form.get("choice") == QR_WORD && is_harmless;
+    let wants_qr = browser.form.get("choice") == QR_WORD
+        && is_harmless
+        && super::qr::button(&console.administrator.state(), door, &door.carried).is_some();
     if passkeys::proof(browser).is_none()
         && !wants_qr
         && let Err(notice) = captcha::verify(console, browser, captcha::of_sign_in(console, browser)).await
