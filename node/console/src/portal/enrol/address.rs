@@ -3,26 +3,24 @@
 use quorate_app::{AdminError, FirstCode};
 use quorate_core::{Channel, CodeKind, Report, Token, TokenId};
 
-use super::{ENROL, code_form, methods, onward, page_of, refused, token_of_path, waiting};
+use super::{ENROL, code_form, methods, page_of, refused, token_of_path, waiting};
 use crate::prelude::*;
 use crate::protect;
 
 /// Where an address is asked for.
-pub(super) fn page(visit: &Visit, kind: CodeKind, replaces: Option<TokenId>) -> String {
-    let query = Values::default()
-        .with("method", kind.label())
-        .with("next", visit.query.get("next"));
+pub(super) fn page(kind: CodeKind, replaces: Option<TokenId>) -> String {
+    let query = Values::default().with("method", kind.label());
     query
         .with("replaces", replaces.map(|old| old.to_string()).unwrap_or_default())
         .at("/enrol/address")
 }
 
-pub(super) fn other(visit: &Visit, kind: CodeKind, replaces: Option<TokenId>) -> Link {
+pub(super) fn other(kind: CodeKind, replaces: Option<TokenId>) -> Link {
     let label = match kind {
         CodeKind::Email => t("Use another address"),
         _ => t("Use another number"),
     };
-    Link::new(label, page(visit, kind, replaces)).class("button")
+    Link::new(label, page(kind, replaces)).class("button")
 }
 
 pub(super) async fn ask(visit: Visit) -> Outcome {
@@ -50,11 +48,11 @@ fn form(visit: &Visit, channel: Channel) -> Form {
         Field::hidden("method", channel.label()),
         Field::hidden("replaces", visit.query.get("replaces")),
     ];
-    Form::new(visit, onward(visit, ENROL), t("Send me a code"), fields)
+    Form::new(visit, ENROL, t("Send me a code"), fields)
 }
 
 fn show(visit: &Visit, channel: Channel, form: Form) -> Outcome {
-    let page = Page::new(methods::title(channel.code_kind())).under(t("Choose another way"), onward(visit, ENROL));
+    let page = Page::new(methods::title(channel.code_kind())).under(t("Choose another way"), ENROL);
     visit.show(
         page.lead(t("We send a code there, to be sure that it reaches you."))
             .part(form),
@@ -67,7 +65,7 @@ pub(super) async fn send_again(visit: Visit) -> Outcome {
 
 pub(super) async fn send(visit: &Visit, token: TokenId) -> Outcome {
     match visit.console.administrator.send_own_code(&visit.session, token).await {
-        Ok(()) | Err(AdminError::NotFound { .. }) => Ok(protect::redirect(&page_of(visit, token, ""))),
+        Ok(()) | Err(AdminError::NotFound { .. }) => Ok(protect::redirect(&page_of(token, ""))),
         Err(error) => refused(visit, error),
     }
 }
@@ -77,7 +75,7 @@ pub(super) fn code_page(visit: &Visit, token: &Token, channel: Channel, judged: 
         FirstCode::Void => void(),
         _ => t("That is not the code. Use the one in the newest message."),
     });
-    let status = delivery(visit, token).map_or_else(|| waiting(visit, token.id, t("Sending the code…")), Notice::html);
+    let status = delivery(visit, token).map_or_else(|| waiting(token.id, t("Sending the code…")), Notice::html);
     let advice = match channel {
         Channel::Email => t("It can take a minute. Look in your spam folder too."),
         Channel::Sms | Channel::Voice => {
@@ -85,9 +83,9 @@ pub(super) fn code_page(visit: &Visit, token: &Token, channel: Channel, judged: 
         }
     };
     let replaces = token.awaited.as_ref().and_then(|awaited| awaited.replaces);
-    let ways = Action::new(t("Send a new code"), page_of(visit, token.id, "/again"))
+    let ways = Action::new(t("Send a new code"), page_of(token.id, "/again"))
         .html()
-        .and(other(visit, channel.code_kind(), replaces));
+        .and(other(channel.code_kind(), replaces));
     Page::new(t("Enter your code"))
         .part(status)
         .part(code_form(visit, token.id, problem))

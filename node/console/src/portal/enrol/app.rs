@@ -18,7 +18,7 @@ struct Handover {
 
 pub(super) fn key(visit: &Visit, token: &Token, judged: Option<FirstCode>) -> Result<Page, Refused> {
     if let Some(FirstCode::ClockOff(ahead_s)) = judged {
-        let here = page_of(visit, token.id, "");
+        let here = page_of(token.id, "");
         let page = Page::new(t("Check your phone’s clock")).part(clock_notice(ahead_s));
         let page = page.part(Link::new(t("I have set the clock"), &here).class("button"));
         return Ok(page.part(clock_form(visit, here, ahead_s)));
@@ -53,7 +53,7 @@ pub(super) fn phone(visit: &Visit, token: &Token) -> Result<Page, Refused> {
     Ok(Page::new(t("Scan the QR code"))
         .lead(t("Point your phone’s camera at it. Let nobody else scan it."))
         .part(Html::of(Handover { link, as_text }))
-        .part(waiting(visit, token.id, t("Waiting for the phone…"))))
+        .part(waiting(token.id, t("Waiting for the phone…"))))
 }
 
 pub(crate) fn clock_notice(ahead_s: i32) -> Notice {

@@ -3,21 +3,20 @@
 use quorate_core::command::Owner;
 use quorate_core::{CodeKind, Token, TokenId, limits};
 
-use super::{ENROL, address, onward, passkey_button};
+use super::{ENROL, address, passkey_button};
 use crate::prelude::*;
 use crate::words;
 
 #[derive(Template)]
 #[template(path = "portal/enrol/choices.html")]
 struct Choices {
-    action: String,
     /// Each with what it means, and the page that asks for an address if it needs one.
     offered: Vec<(CodeKind, Text, Option<String>)>,
     passkey: Option<Html>,
 }
 
 pub(super) fn choices(visit: &Visit, owner: &Owner<'_>) -> Html {
-    let asks = |kind| Some(address::page(visit, kind, None));
+    let asks = |kind| Some(address::page(kind, None));
     let mut offered = vec![
         (
             CodeKind::Totp,
@@ -43,11 +42,7 @@ pub(super) fn choices(visit: &Visit, owner: &Owner<'_>) -> Html {
     let passkey = owner.is_offered(CodeKind::Passkey).then(|| passkey_button(visit));
     match offered.is_empty() && passkey.is_none() {
         true => Notice::warning(managed()).html(),
-        false => Html::of(Choices {
-            action: onward(visit, ENROL),
-            offered,
-            passkey,
-        }),
+        false => Html::of(Choices { offered, passkey }),
     }
 }
 
@@ -104,7 +99,7 @@ pub(super) fn free_name(visit: &Visit, kind: CodeKind, replaces: Option<TokenId>
 }
 
 /// The button that begins to replace a token, if its owner can.
-pub(crate) fn replacement(visit: &Visit, owner: &Owner<'_>, token: &Token) -> Option<Html> {
+pub(crate) fn replacement(owner: &Owner<'_>, token: &Token) -> Option<Html> {
     let kind = token.kind.code_kind();
     let button = match kind {
         _ if !owner.manages(token) => return None,
@@ -112,7 +107,7 @@ pub(crate) fn replacement(visit: &Visit, owner: &Owner<'_>, token: &Token) -> Op
             let action = Action::new(t("Move to a new phone"), ENROL).with("method", kind.label());
             action.with("replaces", token.id).html()
         }
-        CodeKind::Sms | CodeKind::Voice | CodeKind::Email => address::other(visit, kind, Some(token.id)).html(),
+        CodeKind::Sms | CodeKind::Voice | CodeKind::Email => address::other(kind, Some(token.id)).html(),
         CodeKind::Recovery => super::recovery::renewal().html(),
         _ => return None,
     };

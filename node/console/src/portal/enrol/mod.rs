@@ -42,13 +42,8 @@ pub(super) fn token_of_path(visit: &Visit) -> Result<TokenId, ProblemKind> {
     visit.segment(0).parse().map_err(|_| ProblemKind::NotFound)
 }
 
-/// An address that passes on where the user was going.
-fn onward(visit: &Visit, path: &str) -> String {
-    Values::default().with("next", visit.query.get("next")).at(path)
-}
-
-fn page_of(visit: &Visit, token: TokenId, below: &str) -> String {
-    onward(visit, &format!("{ENROL}/{token}{below}"))
+fn page_of(token: TokenId, below: &str) -> String {
+    format!("{ENROL}/{token}{below}")
 }
 
 async fn choose(visit: Visit) -> Outcome {
@@ -70,7 +65,7 @@ fn choice(visit: &Visit, problem: Option<Notice>) -> Outcome {
         .find(|token| owner.awaited(token.id).is_ok())
         .map(|token| {
             let label = t("Finish setting up “{name}”").with("name", &token.name);
-            Link::new(label, page_of(visit, token.id, "")).class("button")
+            Link::new(label, page_of(token.id, "")).class("button")
         });
     visit.show(page.part(Html::all(begun)).part(methods::choices(visit, &owner)))
 }
@@ -109,7 +104,7 @@ async fn begin(visit: Visit) -> Outcome {
             .await?;
     }
     match (added, kind.channel()) {
-        (Ok((token, _)), None) => Ok(protect::redirect(&page_of(&visit, token, ""))),
+        (Ok((token, _)), None) => Ok(protect::redirect(&page_of(token, ""))),
         (Ok((token, _)), Some(_)) => address::send(&visit, token).await,
         (Err(AdminError::Invalid(_)), Some(channel)) => address::ask_again(&visit, channel),
         (Err(error), _) => refused(&visit, error),
@@ -149,7 +144,7 @@ fn step(visit: &Visit, id: TokenId, judged: Option<FirstCode>) -> Outcome {
             page.under(t("My account"), "/")
                 .part(Notice::new(Tone::Neutral, note.with("name", methods::name(old))))
         }
-        None => page.under(t("Choose another way"), onward(visit, ENROL)),
+        None => page.under(t("Choose another way"), ENROL),
     })
 }
 
@@ -170,7 +165,7 @@ async fn confirm(visit: Visit) -> Outcome {
         }
     };
     match judged {
-        Ok(FirstCode::Right) | Err(AdminError::NotFound { .. }) => Ok(protect::redirect(&page_of(&visit, id, ""))),
+        Ok(FirstCode::Right) | Err(AdminError::NotFound { .. }) => Ok(protect::redirect(&page_of(id, ""))),
         Ok(judged) => step(&visit, id, Some(judged)),
         Err(error) => refused(&visit, error),
     }
@@ -181,7 +176,7 @@ fn code_form(visit: &Visit, token: TokenId, problem: Option<Text>) -> Form {
     let field = code_field("code", t("Code"));
     // Focus would scroll the QR code away on a small screen, so it comes only with a mistake.
     let field = if problem.is_some() { field.focused() } else { field };
-    let form = Form::new(visit, page_of(visit, token, ""), t("Confirm"), vec![field]).typed(Values::default());
+    let form = Form::new(visit, page_of(token, ""), t("Confirm"), vec![field]).typed(Values::default());
     problem
         .into_iter()
         .fold(form, |form, problem| form.error("code", problem))
@@ -203,11 +198,11 @@ struct Waiting {
     progress: String,
 }
 
-fn waiting(visit: &Visit, token: TokenId, sentence: Text) -> Html {
+fn waiting(token: TokenId, sentence: Text) -> Html {
     Html::of(Waiting {
         sentence,
-        page: page_of(visit, token, ""),
-        progress: page_of(visit, token, "/progress"),
+        page: page_of(token, ""),
+        progress: page_of(token, "/progress"),
     })
 }
 
@@ -219,7 +214,7 @@ async fn progress(visit: Visit) -> Outcome {
     {
         Ok(Some(notice)) => visit.fragment(notice),
         Ok(None) => Ok(StatusCode::NO_CONTENT.into_response()),
-        Err(_) => Ok([("hx-redirect", page_of(&visit, id, ""))].into_response()),
+        Err(_) => Ok([("hx-redirect", page_of(id, ""))].into_response()),
     }
 }
 
@@ -233,20 +228,20 @@ async fn passkey_added(visit: Visit) -> Outcome {
 }
 
 fn passkey_button(visit: &Visit) -> Html {
-    passkeys::registration(visit, &onward(visit, "/enrol/done"))
+    passkeys::registration(visit, "/enrol/done")
 }
 
 fn registered(visit: &Visit, owner: &Owner<'_>, token: &Token) -> Outcome {
     let lead = t("“{name}” is ready. Use it the next time you sign in.").with("name", methods::name(token));
     let second_way = recovery::second_way(visit, owner);
-    let leave = leave(visit).class(if second_way.is_some() {
+    let leave = leave().class(if second_way.is_some() {
         "button quiet"
     } else {
         "button primary"
     });
     // Whoever scans the code first has the token.
     let stranger = (token.kind.code_kind() == CodeKind::Push).then(|| {
-        let again = Action::new(t("That was not my phone"), onward(visit, ENROL)).class("quiet");
+        let again = Action::new(t("That was not my phone"), ENROL).class("quiet");
         again
             .with("method", "push")
             .with("disowned", 1)
@@ -256,11 +251,8 @@ fn registered(visit: &Visit, owner: &Owner<'_>, token: &Token) -> Outcome {
     visit.show(page.part(Html::all(second_way)).part(leave).part(Html::all(stranger)))
 }
 
-fn leave(visit: &Visit) -> Link {
-    match protect::local(visit.query.get("next")) {
-        "/" => Link::new(t("Go to my account"), "/"),
-        next => Link::new(t("Continue"), next),
-    }
+fn leave() -> Link {
+    Link::new(t("Go to my account"), "/")
 }
 
 /// Says in plain words why the log has refused a change, and leads back.
@@ -282,7 +274,7 @@ pub(super) fn refused(visit: &Visit, error: AdminError) -> Outcome {
         error => return Err(error.into()),
     };
     let page = Page::new(t("That did not work")).part(Notice::bad(why));
-    visit.show(page.part(Link::new(t("Go to my account"), "/").class("button primary")))
+    visit.show(page.part(leave().class("button primary")))
 }
 
 pub(super) fn needed() -> Text {

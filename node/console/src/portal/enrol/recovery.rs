@@ -5,7 +5,7 @@ use quorate_core::command::Owner;
 use quorate_core::{CodeKind, TokenKind};
 use zeroize::Zeroizing;
 
-use super::{ENROL, leave, onward, passkey_button, refused};
+use super::{ENROL, leave, passkey_button, refused};
 use crate::pages::passkeys;
 use crate::prelude::*;
 
@@ -49,7 +49,7 @@ pub(super) async fn create(visit: Visit) -> Outcome {
         .script("print.js")
         .part(Notice::warning(t("They are shown only now.")))
         .part(Html::of(Sheet { caption, codes }));
-    visit.show(page.part(leave(&visit).class("button quiet")))
+    visit.show(page.part(leave().class("button quiet")))
 }
 
 /// The button for a first sheet, if the user could use one: codes are a way in only together with a password.
@@ -57,8 +57,7 @@ pub(crate) fn offer(visit: &Visit, owner: &Owner<'_>) -> Option<Action> {
     let has_password = visit.session.user.password.is_some() || visit.session.user.origin.is_some();
     let is_of_use =
         has_password && owner.daily_factors().next().is_some() && passkeys::recovery_codes_left(visit).is_none();
-    (is_of_use && owner.is_offered(CodeKind::Recovery))
-        .then(|| Action::new(t("Create recovery codes"), onward(visit, SHEET)))
+    (is_of_use && owner.is_offered(CodeKind::Recovery)).then(|| Action::new(t("Create recovery codes"), SHEET))
 }
 
 pub(crate) fn renewal() -> Action {
@@ -72,9 +71,7 @@ pub(crate) fn second_way(visit: &Visit, owner: &Owner<'_>) -> Option<Card> {
     };
     let other = match only.kind != TokenKind::Passkey && owner.is_offered(CodeKind::Passkey) {
         true => passkey_button(visit),
-        false => Link::new(t("Add another device"), onward(visit, ENROL))
-            .class("button")
-            .html(),
+        false => Link::new(t("Add another device"), ENROL).class("button").html(),
     };
     let ways = Html::all(offer(visit, owner).map(|action| action.class("primary"))).and(other);
     let card = Card::new(t("Add a second way in")).lead(t("If you lose your device, you can still sign in."));

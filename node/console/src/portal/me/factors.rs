@@ -67,7 +67,7 @@ fn item(visit: &Visit, owner: &Owner<'_>, token: &Token, used_ms: Option<u64>) -
         title,
         details: details.into_iter().flatten().collect(),
         page: Some(format!("/factors/{}", token.id)),
-        more: Html::all(clock).and(Html::all(methods::replacement(visit, owner, token))),
+        more: Html::all(clock).and(Html::all(methods::replacement(owner, token))),
     }
 }
 
@@ -104,7 +104,7 @@ fn page(visit: &Visit, problem: Option<Text>) -> Outcome {
         && matches!(token.standing, Standing::Enabled | Standing::Suspended);
     let ways = [
         (token.kind == TokenKind::Push).then(|| Link::new(t("Open in app"), "/app").class("button").html()),
-        methods::replacement(visit, &owner, token),
+        methods::replacement(&owner, token),
         can_drift.then(|| clock_link(token).html()),
         Some(removal(&owner, token)),
     ];
