@@ -64,7 +64,7 @@ fn with(bearer: &Confidential, mut request: axum::http::Request<Body>) -> axum::
 async fn every_route_refuses_exactly_the_roles_that_the_table_does_not_name() {
     let node = Node::start().await;
     let bearers = bearers(&node).await;
-    let mut text = format!("{:<20}{:<22}roles\n", "operation", "permission");
+    let mut text = format!("{:<22}{:<22}roles\n", "operation", "permission");
     let Routes { guarded, open } = routes();
     for (id, method, path) in guarded {
         let refused = ask(&node, &bearers[0].1, method, &path, None).await;
@@ -99,12 +99,12 @@ async fn every_route_refuses_exactly_the_roles_that_the_table_does_not_name() {
                 passed.push(role.label());
             }
         }
-        writeln!(text, "{id:<20}{named:<22}{}", passed.join(" ")).unwrap();
+        writeln!(text, "{id:<22}{named:<22}{}", passed.join(" ")).unwrap();
     }
     for (id, method, path) in open {
         let answer = node.send(request(method, &path, None), stranger()).await;
         assert!(answer.status != 403 && answer.problem().permission.is_none(), "{id}");
-        writeln!(text, "{id:<20}{:<22}everybody", "").unwrap();
+        writeln!(text, "{id:<22}{:<22}everybody", "").unwrap();
     }
     if std::env::var("QUORATE_GOLDEN").is_ok_and(|mode| mode == "write") {
         std::fs::write(TABLE, &text).unwrap();
