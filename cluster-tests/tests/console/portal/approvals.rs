@@ -28,7 +28,6 @@ pub const SCENARIOS: &[Scenario] = &[
 
 fn link_in_browser(portal: &mut Portal) -> Result<()> {
     route(portal, "lena", "--factor password --factor link")?;
-    portal.keyboard_only();
     begin(portal, "lena")?;
     portal.see("Check your mail")?;
     portal.look("link-sent")?;

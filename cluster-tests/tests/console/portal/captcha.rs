@@ -42,7 +42,6 @@ fn work(portal: &mut Portal) -> Result<()> {
     let keep = "addEventListener('formdata', ({formData}) => sessionStorage.proof = formData.get('captcha'), true)";
     portal.script(keep, json!([]))?;
     portal.kill_a_node()?;
-    portal.keyboard_only();
     send(portal, "work", PASSED)?;
     ensure!(portal.steps() == 3);
 

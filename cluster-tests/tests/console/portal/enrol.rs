@@ -22,7 +22,6 @@ fn first_factor(portal: &mut Portal) -> Result<()> {
     portal.enter_as_newcomer("ines")?;
     portal.look("enrol-choose")?;
     portal.picture("enrol-choose")?;
-    portal.keyboard_only();
     portal.steps();
     portal.click("Authenticator app")?;
     portal.look("enrol-key")?;

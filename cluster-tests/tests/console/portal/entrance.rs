@@ -42,7 +42,6 @@ fn restricted(portal: &mut Portal) -> Result<()> {
     for status in ["403", "404", "503"] {
         portal.tolerate(status);
     }
-    portal.keyboard_only();
     portal.open(&format!("{url}/people"))?;
     portal.see("Not available from here")?;
     portal.see("+41 44 555 01 00")?;

@@ -23,7 +23,6 @@ fn devices(portal: &mut Portal) -> Result<()> {
     portal.click("Authenticator app")?;
     let seed = key(portal)?;
     confirm(portal, &code(&seed, 0))?;
-    portal.keyboard_only();
     portal.click("Go to my account")?;
     portal.click("Authenticator app 2")?;
     portal.look("my-factor")?;

@@ -23,7 +23,6 @@ fn register(portal: &Portal, name: &str) -> Result<()> {
 fn alone(portal: &mut Portal) -> Result<()> {
     portal.authenticator()?;
     register(portal, "pia.keller")?;
-    portal.keyboard_only();
     portal.steps();
     portal.click("Use a passkey")?;
     portal.see("pia.keller")?;

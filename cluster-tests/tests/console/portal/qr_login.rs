@@ -37,7 +37,6 @@ fn phone_of_both(portal: &Portal, first: &str, second: &str) -> Result<Phone> {
 fn without_a_name(portal: &mut Portal) -> Result<()> {
     let phone = phone_of_both(portal, "kira", "passer")?;
     open(portal, "terminal", &["--factor", "qr"])?;
-    portal.keyboard_only();
     portal.look("qr-first")?;
     portal.click("Use a QR code")?;
     portal.look("qr-code")?;

@@ -64,7 +64,6 @@ fn four_steps(portal: &mut Portal) -> Result<()> {
         "a reset began without the CAPTCHA"
     );
 
-    portal.keyboard_only();
     portal.open("/sign-in")?;
     portal.look("reset-link")?;
     portal.click("Forgot your password?")?;

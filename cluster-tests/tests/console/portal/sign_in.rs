@@ -30,7 +30,6 @@ fn password_and_clock(portal: &mut Portal) -> Result<()> {
     )?;
     let token = json!({"secret_base32": otp::seed_to_base32(seed), "verified": true});
     api.post(&format!("/api/v1/users/{name}/tokens"), &token)?;
-    portal.keyboard_only();
     portal.open("/")?;
     portal.look("portal-sign-in")?;
     enter(portal, name, PASSWORD)?;
@@ -61,7 +60,6 @@ fn silent_number(portal: &mut Portal) -> Result<()> {
     // No gateway serves this country.
     portal.reach_at(name, "+46701740605")?;
     portal.reach_at(name, mailbox)?;
-    portal.keyboard_only();
     portal.enter_as_newcomer(name)?;
     portal.look("portal-sign-in-choice")?;
     let choices = portal.texts("button[name=choice]")?;

@@ -1,6 +1,7 @@
 //! Three nodes behind HAProxy, which sends each request to the next one, with a portal and gateways for mail and SMS.
 //!
 //! Each scenario comes from an address of its own, so that limits per address do not reach from one into the next.
+//! None uses a mouse.
 
 use std::{
     net::SocketAddr,
@@ -57,6 +58,7 @@ impl Venue for Portal {
         self.stage.clear()?;
         self.played += 1;
         self.come_from(&format!("198.18.{}.1", self.played))?;
+        self.keyboard_only();
         self.as_phone_at(&self.url)
     }
 
@@ -128,6 +130,7 @@ impl Portal {
     /// Another browser, without cookies.
     pub fn other_browser(&self) -> Result<Browser> {
         let browser = Browser::start()?;
+        browser.keyboard_only();
         browser.as_phone_at(&self.url)?;
         Ok(browser)
     }

@@ -48,7 +48,6 @@ fn from_a_login(portal: &mut Portal) -> Result<()> {
     portal.lacks("passkey")?;
     portal.look("welcome")?;
     portal.kill_a_node()?;
-    portal.keyboard_only();
     give_password(portal, PASSWORD, "Protect your account")?;
     ensure!(portal.steps() == 2);
     ensure!(portal.get(link)?.body.contains(DEAD));

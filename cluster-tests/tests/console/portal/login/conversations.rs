@@ -35,7 +35,6 @@ pub fn ten_tabs(portal: &mut Portal) -> Result<()> {
     portal.open(&wiki.url)?;
     portal.see("you return to wiki.localhost")?;
     portal.look("login")?;
-    portal.keyboard_only();
     portal.steps();
     enter(portal, &wanda.name, PASSWORD)?;
     portal.look("login-code")?;
