@@ -146,8 +146,9 @@ fn two_of_a_group(portal: &mut Portal) -> Result<()> {
 
     portal.cluster.converged()?;
     let approvers = |kind: &str| -> Result<String> {
-        let records = audit_of(&portal.api()?, &format!("user=gita&kind={kind}"))?;
-        Ok(records.first().context("no record")?["details"]["approvers"].to_string())
+        let records = audit_of(&portal.api()?, &format!("kind={kind}"))?;
+        let record = records.iter().find(|record| record["user"] == "gita");
+        Ok(record.context("no record")?["details"]["approvers"].to_string())
     };
     ensure!(["\"gerd,gwen\"", "\"gwen,gerd\""].contains(&&*approvers("login_accepted")?));
     ensure!(wait::until_ok("the unsent mail", limits::PAGE, || approvers("approval_unsent"))?.contains("gita-too"));
