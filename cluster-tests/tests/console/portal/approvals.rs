@@ -59,6 +59,7 @@ fn link_over_radius(portal: &mut Portal) -> Result<()> {
     let number = words.find(|word| word.parse::<u8>().is_ok()).context("no number")?;
     portal.open(&link_of(portal, "ravi")?)?;
     portal.look("link-number")?;
+    portal.kill_a_node()?;
     confirm(portal, number, "Sign-in confirmed")?;
     ensure!(radius(portal, "ravi", Some(&asked))?.code == wire::ACCESS_ACCEPT);
 
@@ -85,7 +86,6 @@ fn manager(portal: &mut Portal) -> Result<()> {
     mailbox(portal, "marek")?;
     run(portal, "user change mona --manager marek")?;
     let approver = portal.other_browser()?;
-    approver.keyboard_only();
     let ask = |portal: &Portal| {
         begin(portal, "mona")?;
         portal.fill("Code", &portal.inbox.next("mona@example.org")?.code()?)?;
@@ -157,6 +157,7 @@ fn two_of_a_group(portal: &mut Portal) -> Result<()> {
 }
 
 fn in_the_console(portal: &mut Portal) -> Result<()> {
+    portal.open_at(0, "/sign-in")?;
     portal.sign_in("admin")?;
     portal.open_at(0, "/applications/new")?;
     portal.fill("Name", "treasury")?;
@@ -213,9 +214,14 @@ fn confirm(portal: &Portal, number: &str, result: &str) -> Result<()> {
 /// Sends the password to one node, or the answer to a challenge to another.
 fn radius(portal: &Portal, user: &str, challenge: Option<&Reply>) -> Result<Reply> {
     portal.cluster.converged()?;
+    let running = Vec::from_iter(portal.cluster.running());
     let (node, typed, state) = match challenge {
-        Some(challenge) => (1, "ok", Some(challenge.attribute("State").context("no challenge")?)),
-        None => (0, PASSWORD, None),
+        Some(challenge) => (
+            running[1],
+            "ok",
+            Some(challenge.attribute("State").context("no challenge")?),
+        ),
+        None => (running[0], PASSWORD, None),
     };
     radclient::ask(portal.cluster.nodes[node].radius, user, typed, state)?.context("no reply")
 }

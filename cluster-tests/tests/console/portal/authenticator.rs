@@ -220,20 +220,51 @@ fn ask_at_all_nodes(portal: &Portal, user: &str) -> Result<()> {
 }
 
 /// Hands the service worker an empty message, as the browser's push service would.
+///
+/// The worker tells when the browser has shown its notification. Polling `getNotifications` will not do: it can make
+/// Chromium forget those that are not on the screen yet.
 fn shows_notification(phone: &Phone, origin: &str) -> Result<()> {
     phone.devtools("ServiceWorker.enable", json!({}))?;
+    phone.devtools(
+        "ServiceWorker.startWorker",
+        json!({"scopeURL": format!("{origin}/app")}),
+    )?;
+    let worker = wait::until_ok("the service worker", limits::PAGE, || {
+        let targets = phone.devtools("Target.getTargets", json!({}))?;
+        let mut workers = targets["targetInfos"]
+            .as_array()
+            .into_iter()
+            .flatten()
+            .filter(|target| target["type"] == "service_worker");
+        let ours = workers.find(|worker| worker["url"].as_str().is_some_and(|url| url.starts_with(origin)));
+        Ok(ours.context("it is not running")?["targetId"].clone())
+    })?;
+    phone.script(
+        "(window.news = new BroadcastChannel('test')).onmessage = ({ data }) => (window.told = data)",
+        json!([]),
+    )?;
+    let is_told = |words: &str| {
+        wait::until_ok(words, limits::PAGE, || {
+            let told = phone.script("return window.told", json!([]))?;
+            ensure!(told == words, "the worker said {told}");
+            Ok(())
+        })
+    };
+    let watch = "const [news, show] = [new BroadcastChannel('test'), registration.showNotification.bind(registration)];
+        registration.showNotification = (title, more) => show(title, more).then(() => news.postMessage(more.body));
+        news.postMessage('watched')";
+    let mut order = phone.devtools("Target.attachToTarget", json!({"targetId": worker}))?;
+    order["message"] = json!({"id": 1, "method": "Runtime.evaluate", "params": {"expression": watch}})
+        .to_string()
+        .into();
+    phone.devtools("Target.sendMessageToTarget", order)?;
+    is_told("watched")?;
     // Only events tell the worker's number, and the browser may have workers of its own.
-    for worker in ["0", "1", "2"] {
-        let message = json!({"origin": origin, "registrationId": worker, "data": ""});
+    for number in 0..10 {
+        let message = json!({"origin": origin, "registrationId": number.to_string(), "data": ""});
         phone.devtools("ServiceWorker.deliverPushMessage", message)?;
     }
-    let script = "return navigator.serviceWorker.getRegistration('/app')
-        .then(async (worker) => (await worker.getNotifications()).map((one) => one.body))";
-    wait::until_ok("the notification", limits::PAGE, || {
-        let shown = phone.script(script, json!([]))?;
-        ensure!(shown == json!(["A sign-in is waiting for your answer."]), "{shown}");
-        Ok(())
-    })
+    is_told("A sign-in is waiting for your answer.")
 }
 
 fn has_codes(portal: &mut Portal) -> Result<()> {

@@ -78,7 +78,14 @@ fn without_a_name(portal: &mut Portal) -> Result<()> {
 /// One approval, presented at three nodes at once, is one accept.
 fn over_the_api(portal: &Portal, phone: &Phone) -> Result<()> {
     let (till, nodes) = (Application::create(&portal.cluster, "qr-till")?, &portal.cluster.nodes);
-    portal.quorate(&["client", "change", "qr-till", "--application", "terminal"])?;
+    portal.quorate(&[
+        "client",
+        "change",
+        "qr-till",
+        "--application",
+        "terminal",
+        "--allow-lockout",
+    ])?;
     let shown = till.judge(&nodes[0], &json!({"user": "", "typed": "qr", "address": "192.0.2.7"}))?;
     let mut login = json!({"user": "", "typed": "qr", "state": shown["state"]});
     ensure!(till.judge(&nodes[1], &login)?["qr"].is_string());

@@ -131,3 +131,28 @@ pub fn passkey(portal: &mut Portal) -> Result<()> {
     ensure!(portal.steps() == 1, "unlocking the device is the second step");
     Ok(())
 }
+
+pub fn answered_elsewhere(portal: &mut Portal) -> Result<()> {
+    let wiki = Wiki::behind(
+        Proxy::Nginx,
+        portal,
+        "vault",
+        json!({"factors": [["password"], ["link"]]}),
+    )?;
+    portal.quorate(&["application", "change", "vault", "--manager-approves", "true"])?;
+    for name in ["wren", "wulf"] {
+        portal.newcomer(name)?;
+        portal.reach_at(name, &format!("{name}@example.org"))?;
+    }
+    portal.quorate(&["user", "change", "wren", "--manager", "wulf"])?;
+    portal.open(&wiki.url)?;
+    enter(portal, "wren", PASSWORD)?;
+    portal.open(&portal.inbox.next("wren@example.org")?.link()?)?;
+    portal.click("Yes, sign in")?;
+    portal.see("Waiting for approval")?;
+    let manager = portal.other_browser()?;
+    manager.open(&portal.inbox.next("wulf@example.org")?.link()?)?;
+    portal.kill_a_node()?;
+    manager.click("Approve")?;
+    arrives(portal, "wren")
+}

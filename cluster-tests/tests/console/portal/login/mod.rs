@@ -22,6 +22,9 @@ pub const SCENARIOS: &[Scenario] = &[
     ("login: a choice, a sent code and the phone", |portal| {
         alone(portal, conversations::choice)
     }),
+    ("login: a mail link, then an approval", |portal| {
+        alone(portal, conversations::answered_elsewhere)
+    }),
     ("login: a passkey", |portal| alone(portal, conversations::passkey)),
     ("login: an answer is signed, bound and redeemed once", |portal| {
         alone(portal, answers::once)
