@@ -46,7 +46,7 @@ fn directories(portal: &mut Portal) -> Result<()> {
     audited(portal, "reset_no_directory", "ronja")?;
     ensure!(portal.inbox.all("ronja@ad.example")?.is_empty());
     for directory in ["reset-ldap", "reset-ad"] {
-        portal.quorate(&["directory", "disable", directory, "--allow-lockout"])?;
+        portal.quorate(&["directory", "disable", directory])?;
     }
     Ok(())
 }
