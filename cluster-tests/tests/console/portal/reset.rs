@@ -84,9 +84,11 @@ fn four_steps(portal: &mut Portal) -> Result<()> {
 
     ensure!(portal.get(&my_page)?.status == 303, "her session goes on");
     ensure!(portal.get("/")?.status == 303, "the reset has given a session");
-    let code = rosa.code();
-    ensure!(!portal.radius("rosalind", &format!("{}{code}", people::PASSWORD))?);
-    ensure!(portal.radius("rosalind", &format!("{NEW}{code}"))?);
+    portal.click("Sign in")?;
+    crate::sign_in::enter(portal, "rosalind", people::PASSWORD)?;
+    portal.lacks("Enter your code")?;
+    crate::sign_in::enter(portal, "rosalind", NEW)?;
+    portal.see("Enter your code")?;
     audited(portal, "reset_done", "rosalind")
 }
 
