@@ -24,11 +24,11 @@ const BACK: &str = "https://shop.localhost/back";
 pub fn once(portal: &mut Portal) -> Result<()> {
     register(
         portal,
-        "kiosk",
+        "shop",
         only_a_password(),
         &[BACK, "https://shop.localhost/other"],
     )?;
-    register(portal, "till", only_a_password(), &[BACK])?;
+    register(portal, "kiosk", only_a_password(), &[BACK])?;
     portal.newcomer("wera.stein")?;
     let login = format!("/login/shop?redirect_uri={BACK}&code_challenge={CHALLENGE}&nonce=n-1&state=s-1");
     let page = portal.post(&login, &[("user", "wera.stein"), ("typed", PASSWORD)])?;
@@ -45,13 +45,13 @@ pub fn once(portal: &mut Portal) -> Result<()> {
         let said = curl(folder, &format!("{way} https://register.localhost/login/{what}"))?;
         serde_json::from_str(&said).context(said)
     };
-    let claims = verified(folder, answer, &ask(2, "kiosk/keys")?)?;
+    let claims = verified(folder, answer, &ask(2, "shop/keys")?)?;
     ensure!(claims["iss"] == portal.url && claims["nonce"] == "n-1", "{claims}");
     ensure!(claims["aud"] == portal.api()?.get("/api/v1/clients/shop")?["id"]);
 
-    let redeem = format!("kiosk/redeem -d redirect_uri={BACK}&code_verifier={VERIFIER}&answer={answer}");
+    let redeem = format!("shop/redeem -d redirect_uri={BACK}&code_verifier={VERIFIER}&answer={answer}");
     for (right, wrong) in [
-        ("kiosk/", "till/"),
+        ("shop/", "kiosk/"),
         ("/back", "/other"),
         ("=dBj", "=eBj"),
         (".eyJ", ".eyK"),
@@ -73,9 +73,9 @@ pub fn once(portal: &mut Portal) -> Result<()> {
     );
 
     let field = |name: &str| results[0][name].as_str().context("a field is missing");
-    let check = format!("kiosk/session -d redirect_uri={BACK}&pass={}", field("pass")?);
+    let check = format!("shop/session -d redirect_uri={BACK}&pass={}", field("pass")?);
     ensure!(ask(1, &check)?["sub"] == claims["sub"]);
-    for (right, wrong) in [("kiosk/", "till/"), ("/back", "/other")] {
+    for (right, wrong) in [("shop/", "kiosk/"), ("/back", "/other")] {
         ensure!(
             ask(1, &check.replace(right, wrong))?["error"] == "invalid_grant",
             "{wrong}"
