@@ -84,13 +84,23 @@ pub fn restart_in_turn(cluster: &mut Cluster, accepted: Accepted<'_>) -> Result<
         more_logins(accepted)?;
         cluster.restart(at)?;
         cluster.until_voter(at)?;
-        more_logins(accepted)?;
+        retries_pass(accepted)?;
     }
     Ok(())
 }
 
 /// Waits for a quarter of a second's worth of accepts.
 pub fn more_logins(accepted: Accepted<'_>) -> Result<()> {
-    let enough = accepted() + u64::from(LOGINS_PER_SECOND / 4);
+    accepts(accepted, u64::from(LOGINS_PER_SECOND / 4))
+}
+
+/// Waits for the accepts of one timeout of the NAS. If the next node goes away sooner, the outage can travel in step
+/// with a login's tries, and meet each of them.
+pub fn retries_pass(accepted: Accepted<'_>) -> Result<()> {
+    accepts(accepted, limits::GUIDE_RETRY.as_secs() * u64::from(LOGINS_PER_SECOND))
+}
+
+fn accepts(accepted: Accepted<'_>, count: u64) -> Result<()> {
+    let enough = accepted() + count;
     wait::until("more logins", limits::READY, || (accepted() >= enough).then_some(()))
 }

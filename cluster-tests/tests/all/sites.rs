@@ -61,6 +61,7 @@ fn survives(page: &str, layout: &str, third: &str) -> Result<()> {
                 rolling::more_logins(accepted)?;
                 network.mend()?;
                 cluster.until_voter(lost)?;
+                rolling::retries_pass(accepted)?;
             }
             rolling::restart_in_turn(cluster, accepted)?;
             wait::until("Ankara to lead", limits::VOTER, || {
