@@ -6,7 +6,7 @@ use std::{
     net::{SocketAddr, TcpStream},
     path::Path,
     sync::{
-        Arc, Mutex,
+        Arc, Condvar, Mutex,
         mpsc::{self, RecvTimeoutError},
     },
     thread,
@@ -28,9 +28,14 @@ use serde_json::json;
 
 type Connection = BufReader<StreamOwned<ClientConnection, TcpStream>>;
 
+/// The size of its pool. With a new connection for each login that waits, one slow moment leads to more handshakes
+/// than the balancer can make on a shared machine, and it never catches up.
+const CONNECTIONS: usize = 32;
+
 pub struct Shop {
-    /// Used in turn, so that the balancer closes none as idle.
-    idle: Mutex<VecDeque<Connection>>,
+    /// Used in turn, so that the balancer closes none as idle. `None` is not connected yet.
+    idle: Mutex<VecDeque<Option<Connection>>>,
+    returned: Condvar,
     server: SocketAddr,
     tls: Arc<ClientConfig>,
     bearer: String,
@@ -55,7 +60,8 @@ impl Shop {
         let mut roots = RootCertStore::empty();
         roots.add(CertificateDer::from_pem_file(certificate)?)?;
         Ok(Self {
-            idle: Mutex::default(),
+            idle: Mutex::new((0..CONNECTIONS).map(|_| None).collect()),
+            returned: Condvar::new(),
             server,
             tls: Arc::new(
                 ClientConfig::builder()
@@ -98,7 +104,19 @@ impl Shop {
     }
 
     fn ask(&self, request: &str, body: &str, expected: &str) -> Result<()> {
-        let idle = self.idle.lock().expect("no holder panics").pop_front();
+        let pool = || self.idle.lock().expect("no holder panics");
+        let filled = self.returned.wait_while(pool(), |idle| idle.is_empty());
+        let idle = filled.expect("no holder panics").pop_front().flatten();
+        let (kept, result) = match self.exchange(idle, request, body, expected) {
+            Ok(connection) => (Some(connection), Ok(())),
+            Err(error) => (None, Err(error)),
+        };
+        pool().push_back(kept);
+        self.returned.notify_one();
+        result
+    }
+
+    fn exchange(&self, idle: Option<Connection>, request: &str, body: &str, expected: &str) -> Result<Connection> {
         let mut connection = idle.map_or_else(|| self.connect(), Ok)?;
         let (bearer, length) = (&self.bearer, body.len());
         let request = format!(
@@ -108,8 +126,7 @@ impl Shop {
         connection.get_mut().write_all(request.as_bytes())?;
         let answer = read_body(&mut connection)?;
         ensure!(answer.contains(expected), "{answer}");
-        self.idle.lock().expect("no holder panics").push_back(connection);
-        Ok(())
+        Ok(connection)
     }
 
     fn connect(&self) -> Result<Connection> {
