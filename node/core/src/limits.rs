@@ -334,6 +334,8 @@ pub const RESETS_PER_USER: std::ops::RangeInclusive<u32> = 1..=100;
 pub const RESETS_PER_ADDRESS: std::ops::RangeInclusive<u32> = 1..=10_000;
 /// Attempts beyond the limit of an address that still get a record. After that, a stranger would only fill the audit.
 pub const RESET_REFUSALS_RECORDED: u32 = 100;
+/// Failed CAPTCHAs of resets that get a record in a day, from all addresses. Failing costs a robot nothing.
+pub const FAILED_CAPTCHAS_RECORDED: u32 = 10_000;
 
 /// How long a request for a code is remembered, in ms: as long as the resulting challenge can be answered.
 pub const DISPATCH_MEMORY_MS: u64 = CONVERSATION_MEMORY_MS;

@@ -63,6 +63,7 @@ fn four_steps(portal: &mut Portal) -> Result<()> {
         unsolved.header("location").is_none(),
         "a reset began without the CAPTCHA"
     );
+    audited(portal, "reset_captcha_failed", "rosalind")?;
 
     portal.open("/sign-in")?;
     portal.look("reset-link")?;

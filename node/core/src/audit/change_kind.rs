@@ -159,6 +159,8 @@ pub enum ChangeKind {
     ResetBarred,
     #[n(202)]
     ResetLimited,
+    #[n(220)]
+    ResetCaptchaFailed,
     #[n(203)]
     ResetCodeRight,
     #[n(204)]
@@ -397,6 +399,7 @@ impl ChangeKind {
             Kind::ResetNoGateway           => ("reset_no_gateway",           Nothing),
             Kind::ResetBarred              => ("reset_barred",               Nothing),
             Kind::ResetLimited             => ("reset_limited",              Nothing),
+            Kind::ResetCaptchaFailed       => ("reset_captcha_failed",       Nothing),
             Kind::ResetCodeRight           => ("reset_code_right",           Nothing),
             Kind::ResetCodeWrong           => ("reset_code_wrong",           Nothing),
             Kind::ResetExpired             => ("reset_expired",              Nothing),

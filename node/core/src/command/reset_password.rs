@@ -86,6 +86,9 @@ pub enum ResetStep {
     /// The user's directory is about to be asked, or has been.
     #[n(7)]
     InDirectory(#[n(0)] AskStage),
+    /// A name was entered, but the CAPTCHA was not passed. No reset begins.
+    #[n(8)]
+    FailCaptcha(#[n(0)] ResetProfileId),
 }
 
 /// Why no message reaches the user.
@@ -117,6 +120,7 @@ impl ResetPassword {
             (Some(reset), _) if reset.request == self.request => Vec::new(),
             (Some(reset), _) => self.go_on(state, *reset, now_ms)?,
             (None, ResetStep::Begin(profile)) => self.begin(state, *profile, now_ms)?,
+            (None, ResetStep::FailCaptcha(profile)) => self.fail_captcha(state, *profile, now_ms)?,
             (None, _) => return Err(Refusal::NotFound),
         };
         Ok(Decided::done(state.revision(), events))
@@ -150,6 +154,16 @@ impl ResetPassword {
             count,
             Event::ResetSaved(self.reset, reset),
             record(ChangeKind::ResetBegun),
+        ])
+    }
+
+    fn fail_captcha(&self, state: &State, profile: ResetProfileId, now_ms: u64) -> Result<Vec<Event>, Refusal> {
+        if !state.records_failed_captcha(self.source, now_ms) {
+            return Err(Refusal::SendLimit);
+        }
+        Ok(vec![
+            Event::OwnActCounted(SendCounts(SendCount::of_failed_captchas(self.source, now_ms).into())),
+            self.recorded(ChangeKind::ResetCaptchaFailed, profile, None),
         ])
     }
 

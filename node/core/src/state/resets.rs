@@ -98,6 +98,12 @@ impl State {
         self.memory.sends(SendCount::of_resets_from(source, now_ms))
     }
 
+    /// Whether another failed CAPTCHA from this address gets a record today.
+    pub fn records_failed_captcha(&self, source: IpAddr, now_ms: u64) -> bool {
+        let [own, all] = SendCount::of_failed_captchas(source, now_ms).map(|count| self.memory.sends(count));
+        own < limits::RESET_REFUSALS_RECORDED && all < limits::FAILED_CAPTCHAS_RECORDED
+    }
+
     pub(crate) fn put_reset_profile(&mut self, profile: Arc<ResetProfile>) {
         self.reset_profiles.insert(profile.id, profile);
     }
@@ -155,6 +161,13 @@ impl SendCount {
     /// Resets are counted apart from other messages, so that strangers cannot use up those of logins.
     pub(crate) fn for_resets(self) -> Self {
         SendCount(digest_16(b"resets", &[&self.0]))
+    }
+
+    /// Those of this address, and those of all. They use up no resets: people may share an address with a robot.
+    pub(crate) fn of_failed_captchas(source: IpAddr, now_ms: u64) -> [Self; 2] {
+        let day = (now_ms / limits::DAY_MS).to_be_bytes();
+        [site_of(source).to_string(), String::new()]
+            .map(|site| SendCount(digest_16(b"failed captchas", &[&day, site.as_bytes()])))
     }
 
     pub(crate) fn of_resets_from(source: IpAddr, now_ms: u64) -> Self {

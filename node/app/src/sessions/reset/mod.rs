@@ -80,18 +80,30 @@ impl Sessions {
         if begun >= profile.per_address + limits::RESET_REFUSALS_RECORDED {
             return Err(SessionRefused::Ended);
         }
+        let ticket = self.new_ticket(name, source);
+        let state = self.step(&ticket, ResetStep::Begin(profile.id)).await?;
+        let (_, profile) = state.reset(ticket.id).ok_or(SessionRefused::Ended)?;
+        tokio::spawn(self.clone().send_pin(ticket.clone(), profile.clone()));
+        Ok(ticket)
+    }
+
+    /// Puts an attempt into the audit that has not passed the CAPTCHA, unless there were too many today.
+    pub async fn record_failed_captcha(&self, profile: &ResetProfile, name: &str, source: IpAddr) {
+        if self.deps.replica.state().records_failed_captcha(source, self.now_ms()) {
+            self.record(&self.new_ticket(name, source), ResetStep::FailCaptcha(profile.id))
+                .await;
+        }
+    }
+
+    fn new_ticket(&self, name: &str, source: IpAddr) -> Ticket {
         let name = name[..name.floor_char_boundary(limits::NAME_BYTES)].replace(char::is_control, " ");
-        let ticket = Ticket {
+        Ticket {
             id: ResetId(random_id(&*self.deps.entropy)),
             key: Zeroizing::new(random(&*self.deps.entropy)),
             name: name.trim().to_owned(),
             password: Zeroizing::default(),
             source,
-        };
-        let state = self.step(&ticket, ResetStep::Begin(profile.id)).await?;
-        let (_, profile) = state.reset(ticket.id).ok_or(SessionRefused::Ended)?;
-        tokio::spawn(self.clone().send_pin(ticket.clone(), profile.clone()));
-        Ok(ticket)
+        }
     }
 
     /// How far a reset has come, as a quorum confirms it.

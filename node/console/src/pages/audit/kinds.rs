@@ -141,6 +141,7 @@ pub(crate) fn change_words(kind: ChangeKind) -> Text {
         ChangeKind::ResetNoGateway => t("Password reset: message not delivered"),
         ChangeKind::ResetBarred => t("Password reset: account locked, disabled or without a password"),
         ChangeKind::ResetLimited => t("Password reset: daily limit reached"),
+        ChangeKind::ResetCaptchaFailed => t("Password reset: CAPTCHA not passed"),
         ChangeKind::ResetCodeRight => t("Password reset: right code"),
         ChangeKind::ResetCodeWrong => t("Password reset: wrong code"),
         ChangeKind::ResetExpired => t("Password reset: too late"),

@@ -59,6 +59,10 @@ async fn begin(console: Arc<Console>, browser: Browser) -> Response {
     }
     let name = browser.form.get("user").trim();
     if let Err(notice) = captcha::verify(&console, &browser, profile.captcha).await {
+        console
+            .sessions
+            .record_failed_captcha(profile, name, browser.source)
+            .await;
         return ask(name, Some(notice));
     }
     let why = match console.sessions.begin_reset(profile, name, browser.source).await {

@@ -76,6 +76,7 @@ fn step(word: &str) -> ResetStep {
     let code = |text| ProofDigest(digest(text));
     match word.split_once(':').unwrap_or((word, "")) {
         ("begin", profile) => ResetStep::Begin(ResetProfileId(id(profile))),
+        ("robot", profile) => ResetStep::FailCaptcha(ResetProfileId(id(profile))),
         ("send", user) => ResetStep::Send {
             user: UserId(id(user)),
             pin: code("pin"),
