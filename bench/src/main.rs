@@ -4,8 +4,9 @@
 //! times what there is; `size` counts memory, disk and the time from start to ready as users grow; `audit` asks ten
 //! million records questions; `compare` does the same work with etcd, Galera and privacyIDEA in turn; `ldap` logs the
 //! people of a slapd in, and `sync` takes a hundred thousand of them over; `pages` times the console; `enrolments`
-//! goes through a portal's pages; `ceilings` measures the machine alone. `login`, `gap` and `compare` print the
-//! ceilings of the same run beside their figures: absolute figures move from machine to machine.
+//! goes through a portal's pages; `path` follows a lone login; `ceilings` measures the machine alone. `login`, `gap`
+//! and `compare` print the ceilings of the same run beside their figures: absolute figures move from machine to
+//! machine.
 //!
 //! The clusters are the ones of `cluster-tests`: real processes with real fsync, made with the real commands. Caveat:
 //! nodes, load generator and kernel share this machine's processors; the processor time of each is printed.
@@ -25,6 +26,7 @@ mod magazine;
 mod overload;
 mod pages;
 mod passwords;
+mod path;
 mod size;
 mod sockets;
 mod table;
@@ -47,6 +49,8 @@ struct Arguments {
 enum Work {
     /// Logins per second against one and three nodes, with the machine's ceilings beside
     Login(login::Options),
+    /// The timeline of a lone login, and its wake-ups, context switches and system calls on each node
+    Path(path::Options),
     /// Kill leaders under load, and measure how long nobody is let in
     Gap(gap::Options),
     /// Three times what the cluster can do, for a minute, and what comes after
@@ -72,7 +76,7 @@ enum Work {
 impl Work {
     fn needs_quorate(&self) -> bool {
         match self {
-            Work::Login(_) | Work::Gap(_) | Work::Overload(_) | Work::Size(_) => true,
+            Work::Login(_) | Work::Path(_) | Work::Gap(_) | Work::Overload(_) | Work::Size(_) => true,
             Work::Ldap(_) | Work::Sync(_) | Work::Pages(_) | Work::Enrolments(_) => true,
             Work::Compare(options) => options.needs_quorate(),
             Work::Audit(_) | Work::Ceilings => false,
@@ -87,6 +91,7 @@ fn main() -> Result<()> {
     }
     match arguments.work {
         Work::Login(options) => login::run(&options),
+        Work::Path(options) => path::run(&options),
         Work::Gap(options) => gap::run(&options),
         Work::Overload(options) => overload::run(&options),
         Work::Size(options) => size::run(&options),

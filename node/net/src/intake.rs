@@ -144,6 +144,7 @@ impl<L: Logins> Intake<L> {
     }
 
     fn access(self: &Arc<Self>, packet: &Packet<'_>, sender: Sender, peer: Peer, socket: &Arc<RadiusSocket>) {
+        tracing::trace!(target: "quorate::path", "received");
         let received = Instant::now();
         let fingerprint = fingerprint(sender.client.id, packet.bytes());
         let key = (peer.address(), fingerprint);

@@ -114,6 +114,7 @@ pub(crate) async fn judge<L: Logins>(
     }
     // Before the reply is sent: a client that repeats its request at once must not find it still pending.
     drop(pending);
+    tracing::trace!(target: "quorate::path", "answered");
     intake.send(&datagram, reply.code(), &back.peer, &back.socket);
 }
 

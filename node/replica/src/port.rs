@@ -61,6 +61,7 @@ impl Replica for ClusterReplica {
                 });
             }
         }
+        tracing::trace!(target: "quorate::path", "judged");
         let proposed = Instant::now();
         let committed = self
             .raft

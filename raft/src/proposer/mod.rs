@@ -232,6 +232,7 @@ impl Proposer {
         let commands = flight.groups.iter().flat_map(|group| &group.commands);
         let count = commands.clone().count() as u64;
         let (batch, appended) = Batch::proposed(batch::encode(self.fence.stamp_ms(), commands));
+        tracing::trace!(target: "quorate::path", "proposed");
         let Ok(answer) = self.engine.client_write_ff(batch).await else {
             return flight.fail(ProposeError::NoLeader);
         };
@@ -255,6 +256,7 @@ impl Proposer {
     /// Forwards a batch to the leader.
     async fn forward(&self, leader: u64, flight: Flight) {
         Tally::one(&self.tally.forwarded);
+        tracing::trace!(target: "quorate::path", "forwarded");
         let patience = flight.deadline().saturating_duration_since(Instant::now());
         let mut tail: Vec<Bytes> = flight
             .groups

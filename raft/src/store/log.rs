@@ -178,6 +178,7 @@ impl RaftLogStorage<Types> for LogStore {
 
     async fn save_committed(&mut self, committed: Option<EngineLogId>) -> Result<(), Failure> {
         let committed = committed.as_ref().map(stored_log_id);
+        tracing::trace!(target: "quorate::path", index = committed.map(|at| at.index), "committed");
         *self.gauges.committed.lock() = committed;
         self.log
             .save_committed(committed)
@@ -208,10 +209,11 @@ impl RaftLogStorage<Types> for LogStore {
             bytes += payload.len() as u64;
             stored.push((stored_log_id(&entry.log_id), payload));
         }
-        if stored.is_empty() {
+        let Some(index) = stored.last().map(|(id, _)| id.index) else {
             callback.log_io_completed(Ok(()));
             return Ok(());
-        }
+        };
+        tracing::trace!(target: "quorate::path", index, "appended");
         self.gauges.grown_bytes.fetch_add(bytes, Ordering::Relaxed);
         #[cfg(feature = "mutants")]
         if quorate_mutants::is_planted(quorate_mutants::Mutant::AcknowledgeBeforeFlush) {
@@ -222,6 +224,7 @@ impl RaftLogStorage<Types> for LogStore {
         let write = self.disk.begin_write();
         let done = move |result| {
             drop(write);
+            tracing::trace!(target: "quorate::path", index, "flushed");
             callback.log_io_completed(result);
         };
         self.log.append(stored, Box::new(done));

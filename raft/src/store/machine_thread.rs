@@ -166,6 +166,7 @@ impl Driver {
                 let outcomes = apply(machine.as_mut(), entries, &self.state_hook);
                 machine.publish();
                 self.applied.send_replace(index_of(machine.applied().0));
+                tracing::trace!(target: "quorate::path", index = *self.applied.borrow(), "applied");
                 let _ = reply.send(outcomes);
             }
             Job::Applied(reply) => {

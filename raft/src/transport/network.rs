@@ -153,6 +153,7 @@ impl PeerClient {
     fn appended(&self, appended: Appended, sent: Option<LogId>) -> AppendEntriesResponse<u64> {
         match appended {
             Appended::Success => {
+                tracing::trace!(target: "quorate::path", index = sent.map(|at| at.index), "replicated");
                 self.factory.ledger.record_log(self.target, sent);
                 AppendEntriesResponse::Success
             }
