@@ -30,8 +30,6 @@ pub struct Config {
     pub rank: Rank,
     /// Most entries a leader has in flight at once.
     pub pipeline: usize,
-    /// OS threads of the consensus runtime (the state machine has one more).
-    pub threads: usize,
 }
 
 impl Default for Config {
@@ -46,7 +44,6 @@ impl Default for Config {
             digest_every: limits::DIGEST_EVERY,
             rank: Rank::Ordinary,
             pipeline: limits::PIPELINE,
-            threads: limits::THREADS,
         }
     }
 }
@@ -60,9 +57,9 @@ impl Config {
     /// # Errors
     /// When the settings contradict each other or are out of range.
     pub(crate) fn check(&self) -> Result<(), StartError> {
-        let any_is_zero = self.heartbeat_ms == 0 || self.digest_every == 0 || self.pipeline == 0 || self.threads == 0;
+        let any_is_zero = self.heartbeat_ms == 0 || self.digest_every == 0 || self.pipeline == 0;
         let problem = if any_is_zero {
-            "heartbeat, pipeline, threads and digest interval must be at least 1"
+            "heartbeat, pipeline and digest interval must be at least 1"
         } else if self.election_min_ms < 2 * self.heartbeat_ms {
             "the minimum election time must be at least two heartbeats"
         } else if self.election_max_ms <= self.election_min_ms {

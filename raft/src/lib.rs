@@ -51,6 +51,7 @@ mod raft;
 mod rank;
 pub mod recovery;
 pub mod replacement;
+mod service;
 mod shared;
 pub mod signing;
 mod standing;

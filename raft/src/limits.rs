@@ -26,9 +26,6 @@ pub const KEEP_ENTRIES: u64 = 2_000;
 pub const STOP_SNAPSHOT_SHARE: u64 = 8;
 /// Entries in flight at the leader: the next is written to disk while the previous one is replicated.
 pub const PIPELINE: usize = 2;
-/// Threads of the consensus runtime: one for openraft's core, which blocks only on appends, and one for the transport.
-pub const THREADS: usize = 2;
-
 /// Most bytes of commands in one entry. An entry must be copied, checksummed and sent within one heartbeat; a larger
 /// one would make a heartbeat late.
 pub const MAX_BATCH_BYTES: usize = 256 << 10;

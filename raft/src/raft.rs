@@ -20,6 +20,7 @@ use crate::membership;
 use crate::node::Identity;
 use crate::ports::{Log, Space};
 use crate::rank::StandingBack;
+use crate::service::on_this_runtime;
 use crate::shared::Shared;
 use crate::start::{self, Ground};
 use crate::status::{RaftStatus, Role};
@@ -111,11 +112,13 @@ impl Raft {
         listen: SocketAddr,
         identity: Identity,
         info: NodeInfo,
-        deps: Deps,
+        mut deps: Deps,
     ) -> Result<Raft, StartError> {
         config.check()?;
+        deps.service = deps.service.map(on_this_runtime);
+        // An entry passes a dozen tasks, one after the other. A second worker would be woken for each, in vain.
         let runtime = tokio::runtime::Builder::new_multi_thread()
-            .worker_threads(config.threads)
+            .worker_threads(1)
             .thread_name("quorate-raft")
             .enable_all()
             .build()?;
