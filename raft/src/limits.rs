@@ -71,6 +71,10 @@ pub const INITIAL_RTT_MS: u64 = 10;
 /// Bytes sent before the first acknowledgement: a typical entry in one flight, and well below the kernel's default
 /// receive buffer of 208 KiB.
 pub const INITIAL_WINDOW_BYTES: u64 = 64 << 10;
+/// Packets that QUIC may leave unacknowledged until its timer fires. With its default of one, every other request and
+/// answer wakes the sender once more. Gaps are reported at once all the same.
+pub const UNACKNOWLEDGED_PACKETS: u32 = 8;
+
 /// Streams one peer may have open here: RPCs in flight, far above any real number.
 pub const MAX_STREAMS: u32 = 256;
 /// Bytes one stream may have in flight: the largest AppendEntries without a pause.

@@ -128,7 +128,10 @@ fn transport(window_bytes: u32) -> Arc<TransportConfig> {
     let idle = IdleTimeout::try_from(Duration::from_millis(limits::IDLE_TIMEOUT_MS));
     let mut congestion = quinn::congestion::CubicConfig::default();
     congestion.initial_window(limits::INITIAL_WINDOW_BYTES);
+    let mut acks = quinn::AckFrequencyConfig::default();
+    acks.ack_eliciting_threshold(VarInt::from_u32(limits::UNACKNOWLEDGED_PACKETS));
     config
+        .ack_frequency_config(Some(acks))
         .max_idle_timeout(Some(idle.expect("invariant: the idle timeout is small")))
         .keep_alive_interval(Some(Duration::from_millis(limits::KEEP_ALIVE_MS)))
         .initial_rtt(Duration::from_millis(limits::INITIAL_RTT_MS))
