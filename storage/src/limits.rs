@@ -23,9 +23,9 @@ pub const LOG_READ_BUFFER_BYTES: usize = 1 << 20;
 pub const LOG_PAYLOAD_BYTES: usize = 64 << 20;
 
 /// Shortest time between two writes of the watermark while flushes follow each other. It limits the second stream of
-/// fsyncs to 200/s, next to thousands on the commit path. What lies past the watermark is still checked record by
+/// fsyncs to 20/s, which commits would wait behind. What lies past the watermark is still checked record by
 /// record; only damage to the very last one could pass for a torn write.
-pub const WATERMARK_INTERVAL: Duration = Duration::from_millis(5);
+pub const WATERMARK_INTERVAL: Duration = Duration::from_millis(50);
 
 /// Bytes of one watermark slot: a whole page, so that a torn write to one slot cannot touch the other.
 pub const WATERMARK_SLOT_BYTES: u64 = 4096;
