@@ -73,6 +73,11 @@ pub fn decode(encoded: &Bytes) -> Result<(u64, Vec<Bytes>), Malformed> {
     }
 }
 
+/// Whether this entry is a batch, and all of its commands are routine.
+pub fn is_all(encoded: &Bytes, routine: crate::Routine) -> bool {
+    decode(encoded).is_ok_and(|(_, commands)| commands.iter().all(|command| routine(command)))
+}
+
 fn take_framed(rest: &mut Bytes) -> Option<Bytes> {
     let length = u32::from_le_bytes(rest.get(..4)?.try_into().ok()?) as usize;
     if rest.len() - 4 < length {

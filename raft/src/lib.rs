@@ -23,7 +23,7 @@
 //! | [`trust`] | which certificates are accepted, and until when |
 //! | [`replacement`] | how a damaged node is replaced by a successor with a new id |
 //!
-//! A node runs on its own threads (a small runtime, one thread for the machine, those of the log), so that neither
+//! A node runs on its own threads (one for consensus, others for the log and for long work), so that neither
 //! password hashing nor a flood of logins delays a heartbeat.
 //!
 //! Caveats. A lost flush is noticed only while a node that received the acknowledgement is up. Leases are timed by the
@@ -67,7 +67,7 @@ pub use disk::DiskStanding;
 pub use errors::{BarrierError, ChangeError, ProposeError, StartError};
 pub use fence::ClockStanding;
 pub use join::{Admission, AdmissionError, Admitted, JoinError, Joined, Successor, Token, TokenError, join};
-pub use machine::{Frozen, Machine, PeerService, WallClock};
+pub use machine::{Frozen, Machine, PeerService, Routine, WallClock};
 pub use node::{Identity, NodeInfo};
 pub use quorate_storage::LogId;
 pub use raft::{Committed, Deps, Entering, Raft};

@@ -35,6 +35,9 @@ pub const GATHER_FROM_COMMANDS: usize = 8;
 pub const GATHER_MS: u64 = 3;
 /// Most commands in one entry, so that applying it does not hold up readers for long.
 pub const MAX_BATCH_COMMANDS: usize = 4_096;
+/// Most bytes of routine commands that the thread of consensus applies itself: a hundred logins, about a millisecond.
+pub const QUICK_APPLY_BYTES: usize = 16 << 10;
+
 /// Most bytes of one command: it must fit into a batch with its framing.
 pub const MAX_COMMAND_BYTES: usize = MAX_BATCH_BYTES - 64;
 /// Commands that may wait for the proposer at one node: about a second of the highest load measured. Beyond that, it is

@@ -1,18 +1,21 @@
 //! What consensus requires of the state machine that it replicates.
 //!
-//! The machine receives commands as bytes and answers with bytes. Exactly one dedicated thread drives it, in log order,
-//! so it needs no lock and may take its time without delaying heartbeats. What it publishes to readers, and how, is up
-//! to the machine.
+//! The machine receives commands as bytes and answers with bytes. It gets one call at a time, in log order, and may
+//! take its time over anything but routine commands. What it publishes to readers, and how, is up to the machine.
 
 use std::io;
 
 use bytes::Bytes;
 use quorate_storage::LogId;
 
+/// Whether a command is routine: it is applied in microseconds, whatever the size of the state, and nodes other than
+/// the one that proposed it need not see it at once.
+pub type Routine = fn(&[u8]) -> bool;
+
 /// The replicated state machine, as consensus sees it.
 ///
-/// Every method is called from one dedicated thread. `apply` and `note` are called in strictly increasing order of
-/// [`LogId::index`], each index exactly once per process lifetime.
+/// `apply` and `note` are called in strictly increasing order of [`LogId::index`], each index exactly once per process
+/// lifetime.
 pub trait Machine: Send + 'static {
     /// Applies one committed batch.
     ///
@@ -20,6 +23,11 @@ pub trait Machine: Send + 'static {
     /// backwards: after a change of leader, and when clocks are set. What that means is up to the machine. Returns
     /// exactly one outcome per command, in order.
     fn apply(&mut self, at: LogId, stamp_ms: u64, commands: &[Bytes]) -> Vec<Bytes>;
+
+    /// How routine commands are recognised.
+    fn routine(&self) -> Routine {
+        |_| false
+    }
 
     /// Records an entry without commands, so that the applied position advances.
     ///

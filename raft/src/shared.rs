@@ -19,7 +19,7 @@ use crate::ports::{Log, Network, Waiting};
 use crate::proposer::Proposer;
 use crate::standing::Gate;
 use crate::status::Tally;
-use crate::store::{LogGauges, MachineThread};
+use crate::store::{Driver, LogGauges};
 use crate::transport::peers::{Peers, ProbeResult};
 use crate::types::Engine;
 use crate::{Admission, Config, NodeInfo, PeerService};
@@ -44,7 +44,7 @@ pub struct Shared {
     pub standing_back: Arc<AtomicUsize>,
     /// Held during a hand-over: the end of one would release the proposals and heartbeats that another holds.
     pub handing_over: Mutex<()>,
-    pub machine: MachineThread,
+    pub machine: Driver,
     pub log: Arc<dyn Log>,
     pub log_gauges: Arc<LogGauges>,
     pub snapshots: Arc<SnapshotStore>,

@@ -23,7 +23,7 @@ use crate::raft::Deps;
 use crate::shared::Shared;
 use crate::standing::{self, Gate};
 use crate::status::Tally;
-use crate::store::{LogStore, MachineThread, StateHook, StateStore, leave_snapshot};
+use crate::store::{Driver, LogStore, StateHook, StateStore, leave_snapshot};
 use crate::transport::credentials::Credentials;
 use crate::transport::network::ClientFactory;
 use crate::transport::peers::Peers;
@@ -90,7 +90,7 @@ pub async fn start_on(
             Box::new(move |at, frozen| digests.take(id, at, frozen, waiting, &runtime))
         },
     };
-    let machine = MachineThread::start(deps.machine, state_hook, waiting)?;
+    let machine = Driver::new(deps.machine, state_hook, waiting);
     let snapshots = Arc::new(deps.snapshots);
     let state_store = StateStore::open(machine.clone(), snapshots.clone(), waiting)
         .await
@@ -154,7 +154,7 @@ pub async fn start_on(
 
 /// Refuses a log that was purged beyond the last entry that the machine has applied. It cannot be replayed: the
 /// snapshot that should bridge the gap is missing or damaged. Nothing here can repair that, so nothing is touched.
-async fn refuse_a_gap(log: &dyn Log, machine: &MachineThread) -> Result<(), StartError> {
+async fn refuse_a_gap(log: &dyn Log, machine: &Driver) -> Result<(), StartError> {
     let (applied, _) = machine.applied().await.map_err(storage)?;
     let (applied, purged) = (applied.map(|at| at.index), log.purged().map(|at| at.index));
     if applied < purged {

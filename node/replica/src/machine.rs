@@ -7,8 +7,8 @@ use std::io;
 use std::sync::Arc;
 
 use bytes::Bytes;
-use quorate_core::{Level, Stamp, State, apply};
-use quorate_raft::{Frozen, Machine};
+use quorate_core::{Command, Level, Stamp, State, apply};
+use quorate_raft::{Frozen, Machine, Routine};
 use quorate_storage::LogId;
 
 use crate::archive::Archive;
@@ -87,6 +87,10 @@ impl Machine for StateMachine {
             self.archive.write(segment);
         }
         outcomes
+    }
+
+    fn routine(&self) -> Routine {
+        Command::is_plain_verdict
     }
 
     fn note(&mut self, at: LogId, membership: Option<&[u8]>) {

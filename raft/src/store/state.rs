@@ -1,5 +1,4 @@
-//! The state-machine adapter: openraft's state machine on top of the machine's thread and the
-//! snapshot store.
+//! The state-machine adapter: openraft's state machine on top of the machine's driver and the snapshot store.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
@@ -14,7 +13,7 @@ use openraft::{
 use parking_lot::Mutex;
 use quorate_storage::{LogId, SnapshotFile, SnapshotStore};
 
-use super::machine_thread::{Committed, MachineThread, View};
+use super::driver::{Committed, Driver, View};
 use crate::batch::{decode_stored_membership, encode_stored_membership};
 use crate::ports::Waiting;
 use crate::types::{EngineEntry, EngineLogId, Outcomes, SnapshotHandle, Types, engine_log_id, stored_log_id};
@@ -25,7 +24,7 @@ type Failure = StorageError<u64>;
 /// openraft's view of the machine and its snapshots.
 #[derive(Clone)]
 pub struct StateStore {
-    machine: MachineThread,
+    machine: Driver,
     snapshots: Arc<SnapshotStore>,
     waiting: Waiting,
     /// The newest snapshot, verified when it was loaded, built or received.
@@ -37,7 +36,7 @@ impl StateStore {
     ///
     /// # Errors
     /// When the snapshot cannot be read or the machine rejects it.
-    pub async fn open(machine: MachineThread, snapshots: Arc<SnapshotStore>, waiting: Waiting) -> io::Result<Self> {
+    pub async fn open(machine: Driver, snapshots: Arc<SnapshotStore>, waiting: Waiting) -> io::Result<Self> {
         let store = snapshots.clone();
         let latest = waiting.run(move || store.latest().map_err(io::Error::other)).await?;
         if let Some(file) = &latest {
@@ -110,7 +109,7 @@ pub fn found_on(
 /// # Errors
 /// When it cannot be written; the next start then replays the log.
 pub async fn leave_snapshot(
-    machine: &MachineThread,
+    machine: &Driver,
     snapshots: &Arc<SnapshotStore>,
     waiting: Waiting,
     keep: u64,

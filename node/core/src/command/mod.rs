@@ -319,6 +319,13 @@ Command::ResetPassword(_) => Level::SECOND,
         codec::to_bytes(self)
     }
 
+    /// Whether these are the bytes of [`Command::ConsumeCode`], [`Command::AcceptSingleFactor`] or
+    /// [`Command::RecordFailure`], without decoding the rest.
+    pub fn is_plain_verdict(bytes: &[u8]) -> bool {
+        let mut decoder = minicbor::Decoder::new(bytes);
+        matches!(decoder.array().and_then(|_| decoder.u32()), Ok(1..=3))
+    }
+
     /// Decodes a command. An error stops the node: a newer version wrote the bytes, or they are damaged.
     pub fn from_bytes(bytes: &[u8]) -> Result<Self, Undecodable> {
         codec::from_bytes(bytes)
