@@ -52,10 +52,6 @@ pub trait Machine: Send + 'static {
         records: &mut dyn Iterator<Item = io::Result<Vec<u8>>>,
     ) -> io::Result<()>;
 
-    /// Called after the last entry of a run of committed entries. A machine that publishes its state to readers does so
-    /// here. Outcomes are handed out only after it returns.
-    fn publish(&mut self) {}
-
     /// Called once, last, when consensus stops in an orderly way: the place to close files.
     fn close(self: Box<Self>) {}
 }

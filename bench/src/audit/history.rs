@@ -92,7 +92,6 @@ impl Writer<'_> {
         };
         let bytes: Vec<Bytes> = commands.iter().map(|command| Bytes::from(command.to_bytes())).collect();
         let outcomes = self.machine.apply(at, self.now_ms, &bytes);
-        self.machine.publish();
         for outcome in outcomes {
             let outcome = Outcome::from_bytes(&outcome)?;
             ensure!(

@@ -5,8 +5,8 @@
 //!                        (port)       (bytes)      (core)     └──► Archive ──► closed audit segments
 //! ```
 //!
-//! One thread drives [`StateMachine`]: it decodes, lets core decide and evolve, and publishes one immutable [`View`]
-//! per run of entries. Everything else here reads views. [`ArchiveCare`] keeps the segments complete and searchable.
+//! Consensus drives [`StateMachine`]: it decodes, lets core decide and evolve, and publishes one immutable [`View`]
+//! per entry. Everything else here reads views. [`ArchiveCare`] keeps the segments complete and searchable.
 //! [`PeerAnswers`] sends them to peers, and judges logins for nodes whose clock is wrong.
 //!
 //! Caveat: an entry that does not decode, or a state that cannot be restored, ends the process. A replica that skips an

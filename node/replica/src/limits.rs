@@ -35,3 +35,6 @@ pub const SEGMENTS_PER_MERGE: u64 = 2;
 /// How long a node may take to judge a login that was passed to it, in milliseconds, before another one is asked: two
 /// such attempts fit into the life of a login.
 pub const PASSED_LOGIN_MS: u64 = 4_000;
+
+/// Most verdicts of one entry for which readers are kept waiting: a few milliseconds.
+pub const IN_PLACE_COMMANDS: usize = 1_024;

@@ -1,7 +1,7 @@
-//! Core's state as consensus drives it: one thread, in log order, without a lock.
+//! Core's state as consensus drives it: `core::apply` per command, in log order.
 //!
-//! Applying is `core::apply` per command. Readers see nothing of a run of entries until all of it is applied
-//! (`publish`), and no outcome is handed out before that: a caller who is told "disabled" finds the user disabled.
+//! Readers see nothing of an entry until all of it is applied, and no outcome is handed out before that: a caller who
+//! is told "disabled" finds the user disabled.
 
 use std::io;
 use std::sync::Arc;
@@ -12,6 +12,7 @@ use quorate_raft::{Frozen, Machine, Routine};
 use quorate_storage::LogId;
 
 use crate::archive::Archive;
+use crate::limits::IN_PLACE_COMMANDS;
 use crate::published::{Published, View};
 use crate::rows::{read_record, write_record};
 
@@ -20,9 +21,6 @@ pub type Halt = Box<dyn Fn(&str) + Send>;
 
 /// The only writer of the replicated state.
 pub struct StateMachine {
-    state: State,
-    applied: Option<LogId>,
-    membership: Arc<[u8]>,
     published: Arc<Published>,
     archive: Arc<Archive>,
     known: Level,
@@ -33,11 +31,7 @@ impl StateMachine {
     /// Continues from the published view. `known` is the highest level that this program knows: at a higher one it
     /// halts.
     pub fn new(published: Arc<Published>, archive: Arc<Archive>, known: Level, halt: Halt) -> Self {
-        let view = published.view();
         StateMachine {
-            state: (*view.state).clone(),
-            applied: view.applied,
-            membership: view.membership,
             published,
             archive,
             known,
@@ -45,18 +39,8 @@ impl StateMachine {
         }
     }
 
-    fn view(&self) -> View {
-        View {
-            state: Arc::new(self.state.clone()),
-            applied: self.applied,
-            membership: self.membership.clone(),
-        }
-    }
-}
-
-impl Machine for StateMachine {
-    fn apply(&mut self, at: LogId, stamp_ms: u64, commands: &[Bytes]) -> Vec<Bytes> {
-        let stamp = Stamp { ms: stamp_ms };
+    fn apply_to(&self, view: &mut View, at: LogId, stamp: Stamp, commands: &[Bytes]) -> Vec<Bytes> {
+        let state = Arc::make_mut(&mut view.state);
         let mut outcomes = Vec::with_capacity(commands.len());
         #[cfg(feature = "mutants")]
         let mut kept = None;
@@ -65,9 +49,9 @@ impl Machine for StateMachine {
             if quorate_mutants::is_planted(quorate_mutants::Mutant::HalfABatch)
                 && outcomes.len() * 2 >= commands.len().max(2)
             {
-                kept.get_or_insert_with(|| self.state.clone());
+                kept.get_or_insert_with(|| state.clone());
             }
-            match apply(&mut self.state, stamp, command) {
+            match apply(state, stamp, command) {
                 Ok(outcome) => outcomes.push(Bytes::from(outcome.to_bytes())),
                 Err(error) => (self.halt)(&format!(
                     "entry {} holds a command that does not decode: {error}",
@@ -75,18 +59,28 @@ impl Machine for StateMachine {
                 )),
             }
         }
-        if let Err(error) = self.state.level().within(self.known) {
+        if let Err(error) = state.level().within(self.known) {
             (self.halt)(&error.to_string());
         }
         #[cfg(feature = "mutants")]
         if let Some(kept) = kept {
-            self.state = kept;
+            *state = kept;
         }
-        self.applied = Some(at);
-        for segment in self.state.take_closed_segments() {
+        view.applied = Some(at);
+        for segment in state.take_closed_segments() {
             self.archive.write(segment);
         }
         outcomes
+    }
+}
+
+impl Machine for StateMachine {
+    fn apply(&mut self, at: LogId, stamp_ms: u64, commands: &[Bytes]) -> Vec<Bytes> {
+        let apply = |view: &mut View| self.apply_to(view, at, Stamp { ms: stamp_ms }, commands);
+        match commands.len() <= IN_PLACE_COMMANDS && commands.iter().all(|it| Command::is_plain_verdict(it)) {
+            true => self.published.change_in_place(apply),
+            false => self.published.change_copy(apply),
+        }
     }
 
     fn routine(&self) -> Routine {
@@ -94,19 +88,22 @@ impl Machine for StateMachine {
     }
 
     fn note(&mut self, at: LogId, membership: Option<&[u8]>) {
-        self.applied = Some(at);
-        if let Some(membership) = membership {
-            self.membership = membership.into();
-        }
+        self.published.change_in_place(|view| {
+            view.applied = Some(at);
+            if let Some(membership) = membership {
+                view.membership = membership.into();
+            }
+        });
     }
 
     fn applied(&self) -> (Option<LogId>, Vec<u8>) {
-        (self.applied, self.membership.to_vec())
+        let view = self.published.view();
+        (view.applied, view.membership.to_vec())
     }
 
     fn freeze(&self) -> Box<dyn Frozen> {
         Box::new(FrozenState {
-            state: self.state.clone(),
+            state: self.published.state(),
             archive: self.archive.clone(),
         })
     }
@@ -120,15 +117,12 @@ impl Machine for StateMachine {
         let rows = records.map(|record| record.and_then(read_record));
         let state = crate::rows::state_from_rows(rows)?;
         state.level().within(self.known).map_err(io::Error::other)?;
-        self.state = state;
-        self.applied = at;
-        self.membership = membership.into();
-        self.publish();
+        self.published.publish(View {
+            state: Arc::new(state),
+            applied: at,
+            membership: membership.into(),
+        });
         Ok(())
-    }
-
-    fn publish(&mut self) {
-        self.published.publish(self.view());
     }
 }
 
@@ -151,7 +145,7 @@ pub fn write_state(state: &State, record: &mut dyn FnMut(&[u8]) -> io::Result<()
 
 /// The state at one instant, being written out.
 struct FrozenState {
-    state: State,
+    state: Arc<State>,
     archive: Arc<Archive>,
 }
 

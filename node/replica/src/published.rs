@@ -1,6 +1,7 @@
-//! What readers see: one immutable view per applied run of entries.
+//! What readers see: an immutable view as of one entry.
 //!
-//! The machine's thread is the only writer. A reader holds the lock just long enough to clone an `Arc`.
+//! The machine is the only writer. A reader holds the lock just long enough to clone an `Arc`. As long as it keeps that
+//! `Arc`, the writer has to copy what it changes.
 
 use std::sync::Arc;
 
@@ -47,7 +48,7 @@ impl Published {
         }
     }
 
-    /// The newest view. Never waits for more than a pointer swap.
+    /// The newest view. Waits for one entry of logins at most.
     pub fn view(&self) -> View {
         self.newest.read().clone()
     }
@@ -62,12 +63,26 @@ impl Published {
         self.applied.subscribe()
     }
 
-    pub(crate) fn publish(&self, view: View) {
-        let applied = index_of(&view);
-        let former = std::mem::replace(&mut *self.newest.write(), view);
+    /// For quick changes, because readers wait meanwhile. Nothing is copied unless a reader still has the state.
+    pub(crate) fn change_in_place<T>(&self, change: impl FnOnce(&mut View) -> T) -> T {
+        let mut view = self.newest.write();
+        let (result, applied) = (change(&mut view), index_of(&view));
+        drop(view);
         self.applied.send_replace(applied);
+        result
+    }
+
+    /// For changes that may take long. Readers get the former view meanwhile.
+    pub(crate) fn change_copy<T>(&self, change: impl FnOnce(&mut View) -> T) -> T {
+        let mut view = self.view();
+        let result = change(&mut view);
+        self.publish(view);
+        result
+    }
+
+    pub(crate) fn publish(&self, view: View) {
         // This may be the last reference to the former state: free it outside the lock.
-        drop(former);
+        drop(self.change_in_place(|newest| std::mem::replace(newest, view)));
     }
 }
 

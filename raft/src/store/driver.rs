@@ -153,8 +153,7 @@ impl Driven {
         Ok(())
     }
 
-    fn report(&mut self) {
-        self.machine.publish();
+    fn report(&self) {
         let index = index_of(self.machine.applied().0);
         self.applied.send_replace(index);
         tracing::trace!(target: "quorate::path", index, "applied");

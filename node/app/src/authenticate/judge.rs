@@ -66,7 +66,7 @@ impl Authenticator {
                 Step::EnrolToken(enrol) => self.enrol_token(enrol),
                 Step::JudgeNewPassword(judge) => self.judge_new_password(login, judge).await,
                 Step::RenewPassword(set) => self.set_new_password(login, set).await,
-                Step::Propose(propose) => self.propose(&state, login, propose).await,
+                Step::Propose(propose) => return self.propose(state, login, propose).await,
                 Step::JudgeAgain => ControlFlow::Break(Judgement::Again),
                 Step::Finish(decision) => ControlFlow::Break(finish(decision)),
             };
@@ -297,53 +297,53 @@ impl Authenticator {
         }
     }
 
-    async fn propose(&self, state: &State, login: &Login, propose: Propose) -> Performed {
+    async fn propose(&self, state: Arc<State>, login: &Login, propose: Propose) -> Judgement {
         let method = method_of(propose.command());
-        if !self.may_commit(state, login, propose.command()) {
+        if !self.may_commit(&state, login, propose.command()) {
             let rejected = self.reject_locally(login, Reason::OverBudget, method).await;
-            return ControlFlow::Break(Judgement::Answer(rejected));
+            return Judgement::Answer(rejected);
         }
         let begun = Instant::now();
         if begun >= login.deadline {
-            return ControlFlow::Break(Judgement::silent(Silence::Late));
+            return Judgement::silent(Silence::Late);
         }
         #[cfg(feature = "mutants")]
         if quorate_mutants::is_planted(quorate_mutants::Mutant::ReplyBeforeCommit)
-            && let Ok(decided) = quorate_core::decide(state, state.stamp(), propose.command())
+            && let Ok(decided) = quorate_core::decide(&state, state.stamp(), propose.command())
         {
             let (replica, command, deadline) = (self.replica.clone(), propose.command().clone(), login.deadline);
             tokio::spawn(async move { propose_until_known(&*replica, &command, deadline).await });
-            return ControlFlow::Break(settle(propose, &decided.outcome));
+            return settle(propose, &decided.outcome);
         }
+        // While anybody has this state, applying an entry has to copy what it changes.
+        drop(state);
         let proposed = propose_until_known(&*self.replica, propose.command(), login.deadline).await;
         let Proposed { index, outcome } = match proposed {
             Ok(proposed) => proposed,
-            Err(error) => return ControlFlow::Break(Judgement::silent(silence_of(error))),
+            Err(error) => return Judgement::silent(silence_of(error)),
         };
         self.local_rejects.note_commit(begun.elapsed());
         match outcome {
             Outcome::Verdict { verdict, replayed } => {
                 let is_accept = verdict == Verdict::Accept;
                 if is_accept && !self.knows_what_to_reply(index, replayed, login.deadline).await {
-                    return ControlFlow::Break(Judgement::silent(Silence::Late));
+                    return Judgement::silent(Silence::Late);
                 }
                 let mut judgement = settle(propose, &outcome);
                 if let Judgement::Answer(answer) = &mut judgement {
                     answer.method = method;
                     answer.replayed = replayed;
                 }
-                ControlFlow::Break(judgement)
+                judgement
             }
             Outcome::Refused(Refusal::Stale) | Outcome::Queued { .. } => {
                 match self.replica.wait_applied(index, login.deadline).await {
-                    Ok(()) => ControlFlow::Continue(propose.answer(&outcome)),
-                    Err(_) => ControlFlow::Break(Judgement::silent(Silence::Late)),
+                    Ok(()) => settle(propose, &outcome),
+                    Err(_) => Judgement::silent(Silence::Late),
                 }
             }
-            Outcome::Refused(refusal) | Outcome::ChangeRefused { refusal, .. } => {
-                ControlFlow::Break(Judgement::silent(refused(refusal)))
-            }
-            Outcome::Done { .. } | Outcome::Node(_) => ControlFlow::Break(settle(propose, &outcome)),
+            Outcome::Refused(refusal) | Outcome::ChangeRefused { refusal, .. } => Judgement::silent(refused(refusal)),
+            Outcome::Done { .. } | Outcome::Node(_) => settle(propose, &outcome),
         }
     }
 }
