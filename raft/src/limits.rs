@@ -38,6 +38,10 @@ pub const MAX_BATCH_COMMANDS: usize = 4_096;
 /// Most bytes of routine commands that the thread of consensus applies itself: a hundred logins, about a millisecond.
 pub const QUICK_APPLY_BYTES: usize = 16 << 10;
 
+/// How long the notice of a commit waits for an entry to travel with, in milliseconds: longer than a client that has
+/// just been answered takes to ask again.
+pub const NOTICE_MS: u64 = 2;
+
 /// Most bytes of one command: it must fit into a batch with its framing.
 pub const MAX_COMMAND_BYTES: usize = MAX_BATCH_BYTES - 64;
 /// Commands that may wait for the proposer at one node: about a second of the highest load measured. Beyond that, it is

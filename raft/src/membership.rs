@@ -308,7 +308,8 @@ async fn hand_over_held(shared: &Arc<Shared>, than: Rank, deadline: Instant) -> 
         sleep(Duration::from_millis(limits::REROUTE_MS)).await;
     };
     shared.engine.runtime_config().heartbeat(false);
-    sleep(Duration::from_millis(shared.config.election_max_ms)).await;
+    // The notice of the last commit may still renew their lease.
+    sleep(Duration::from_millis(limits::NOTICE_MS + shared.config.election_max_ms)).await;
     while shared.leads() {
         if Instant::now() >= deadline {
             return Err(ChangeError::Refused("no other voter took over in time".into()));

@@ -10,7 +10,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
-use serde::{Deserialize, Deserializer, Serialize};
+use serde::{Deserialize, Serialize};
 use tokio::time::{Instant, sleep};
 
 use crate::shared::Shared;
@@ -31,13 +31,6 @@ pub enum Rank {
     Witness,
     /// Could not win an election now.
     Unfit,
-}
-
-impl Rank {
-    /// Reads the last field of a probe's answer, which release 0.1 neither sends nor reads.
-    pub(crate) fn if_told<'de, D: Deserializer<'de>>(from: D) -> Result<Rank, D::Error> {
-        Ok(Rank::deserialize(from).unwrap_or_default())
-    }
 }
 
 /// While this exists, the node is [`Rank::Reluctant`] at best.

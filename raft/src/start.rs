@@ -105,6 +105,7 @@ pub async fn start_on(
         ledger: ledger.clone(),
         gate: gate.clone(),
         tally: tally.clone(),
+        routine: machine.routine,
     };
     let engine_config = Arc::new(engine_config(&config)?);
     let engine = Engine::new(id, engine_config, factory, log_store, state_store)
@@ -116,6 +117,7 @@ pub async fn start_on(
         engine.clone(),
         peers.clone(),
         fence.clone(),
+        gate.clone(),
         tally.clone(),
         config.pipeline,
     );

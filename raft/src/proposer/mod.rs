@@ -17,19 +17,22 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use openraft::error::ClientWriteError;
+use openraft::raft::AppendEntriesRequest;
+use quorate_storage::{LogId, Vote};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, watch};
 use tokio::time::{Instant, sleep, sleep_until, timeout_at};
 
 pub use queue::{Group, GroupResult};
 
-use self::queue::Queue;
+use self::queue::{Position, Queue};
 use crate::errors::ProposeError;
 use crate::fence::Fence;
 use crate::ports::CallError;
+use crate::standing::Gate;
 use crate::status::Tally;
 use crate::transport::peers::Peers;
 use crate::transport::wire::{self, Declined, Request, Response};
-use crate::types::{Batch, Engine};
+use crate::types::{Batch, Engine, engine_log_id, engine_vote, stored_log_id};
 use crate::{batch, limits};
 
 /// Where batches currently go.
@@ -50,6 +53,7 @@ pub struct Proposer {
     engine: Engine,
     peers: Arc<Peers>,
     fence: Arc<Fence>,
+    gate: Arc<Gate>,
     tally: Arc<Tally>,
     pipeline: usize,
     queue: Queue,
@@ -65,6 +69,7 @@ impl Proposer {
         engine: Engine,
         peers: Arc<Peers>,
         fence: Arc<Fence>,
+        gate: Arc<Gate>,
         tally: Arc<Tally>,
         pipeline: usize,
     ) -> Self {
@@ -80,6 +85,7 @@ impl Proposer {
             engine,
             peers,
             fence,
+            gate,
             tally,
             pipeline,
             queue: Queue::default(),
@@ -97,9 +103,9 @@ impl Proposer {
         }
         let result = self.propose_group(vec![command], deadline, false).await;
         match result {
-            Ok((index, mut outcomes)) => {
+            Ok((entry, mut outcomes)) => {
                 let outcome = outcomes.pop().ok_or(ProposeError::Unknown)?;
-                Ok((index, outcome))
+                Ok((entry.index, outcome))
             }
             Err(error) => {
                 match error {
@@ -245,7 +251,8 @@ impl Proposer {
             Some(Ok(Ok(written))) => {
                 Tally::one(&self.tally.entries);
                 self.tally.entry_commands.fetch_add(count, Ordering::Relaxed);
-                flight.succeed(written.log_id.index, written.data.0);
+                let (index, id) = (written.log_id.index, Some(stored_log_id(&written.log_id)));
+                flight.succeed(Position { index, id }, written.data.0);
             }
             Some(Ok(Err(ClientWriteError::ForwardToLeader(_)))) if !was_appended => self.requeue(flight).await,
             Some(Err(_)) if !was_appended => flight.fail(ProposeError::NoLeader),
@@ -275,10 +282,15 @@ impl Proposer {
             () = self.until_deposed(leader, flight.term, grace_ms) => Err(CallError::Lost("the leader changed".into())),
         };
         match answer {
-            Ok((Response::Proposed { index, lengths }, tail)) => match wire::split(&tail, lengths.into_iter()) {
-                Ok(outcomes) => flight.succeed(index, outcomes),
-                Err(_) => flight.fail(ProposeError::Unknown),
-            },
+            Ok((Response::Proposed { index, lengths, entry }, tail)) => {
+                match wire::split(&tail, lengths.into_iter()) {
+                    Ok(outcomes) => flight.succeed(Position { index, id: entry }, outcomes),
+                    Err(_) => flight.fail(ProposeError::Unknown),
+                }
+                if let Some(entry) = entry {
+                    self.note_committed(entry).await;
+                }
+            }
             Ok((Response::NotProposed(Declined::Overloaded), _)) => flight.fail(ProposeError::Overloaded),
             Err(CallError::NotSent(_)) => self.requeue(flight).await,
             Ok((Response::NotProposed(Declined::NotLeader), _)) => {
@@ -287,6 +299,27 @@ impl Proposer {
             }
             Ok(_) | Err(CallError::Lost(_)) => flight.fail(ProposeError::Unknown),
         }
+    }
+
+    /// Lets this node apply an entry without waiting for the notice of its commit, by making that notice itself.
+    async fn note_committed(&self, entry: LogId) {
+        let vote = Vote {
+            term: entry.term,
+            node: entry.node,
+            committed: true,
+        };
+        if self.engine.metrics().borrow().vote != engine_vote(vote) || !self.gate.may_follow(vote) {
+            return;
+        }
+        let notice = AppendEntriesRequest {
+            vote: engine_vote(vote),
+            prev_log_id: Some(engine_log_id(entry)),
+            entries: Vec::new(),
+            leader_commit: Some(engine_log_id(entry)),
+        };
+        // It fails if the entry has not arrived here yet. The leader's own notice follows that.
+        let _ = self.engine.append_entries(notice).await;
+        self.gate.note_leader();
     }
 
     /// Requeues a batch that was certainly not proposed, after a short pause: not every node knows the leader yet, and
@@ -323,14 +356,14 @@ impl Flight {
             .unwrap_or_else(Instant::now)
     }
 
-    fn succeed(self, index: u64, outcomes: Vec<Bytes>) {
+    fn succeed(self, entry: Position, outcomes: Vec<Bytes>) {
         drop(self.permit);
         let mut outcomes = outcomes.into_iter();
         for group in self.groups {
             let own: Vec<Bytes> = outcomes.by_ref().take(group.commands.len()).collect();
             let complete = own.len() == group.commands.len();
             group.answer(if complete {
-                Ok((index, own))
+                Ok((entry, own))
             } else {
                 Err(ProposeError::Unknown)
             });

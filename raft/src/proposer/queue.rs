@@ -13,8 +13,16 @@ use crate::batch::COMMAND_FRAME_BYTES;
 use crate::errors::ProposeError;
 use crate::limits;
 
-/// Index and outcomes of a group's commands.
-pub type GroupResult = Result<(u64, Vec<Bytes>), ProposeError>;
+/// The entry that holds a group's commands.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Position {
+    pub index: u64,
+    /// Not known if a leader of release 0.1 has written it.
+    pub id: Option<quorate_storage::LogId>,
+}
+
+/// Position and outcomes of a group's commands.
+pub type GroupResult = Result<(Position, Vec<Bytes>), ProposeError>;
 
 /// Commands that arrived together and are answered together: one of ours, or another node's batch.
 pub struct Group {

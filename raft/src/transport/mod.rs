@@ -9,6 +9,7 @@
 pub mod credentials;
 pub mod lobby;
 pub mod network;
+mod notice;
 pub mod peers;
 pub mod quic;
 pub mod serve;

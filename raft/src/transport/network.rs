@@ -9,11 +9,13 @@ use openraft::network::{Backoff, RPCOption, RaftNetwork, RaftNetworkFactory};
 use openraft::raft::{AppendEntriesRequest, AppendEntriesResponse, SnapshotResponse, VoteRequest, VoteResponse};
 use openraft::{OptionalSend, Snapshot};
 use quorate_storage::LogId;
+use tokio::task::JoinSet;
+use tokio::time::{Instant, sleep};
 
+use super::notice::Acknowledgement;
 use super::peers::Peers;
 use super::snapshot;
 use super::wire::{self, Appended, Request, Response};
-use crate::NodeInfo;
 use crate::batch;
 use crate::ledger::Ledger;
 use crate::limits;
@@ -21,6 +23,7 @@ use crate::ports::CallError;
 use crate::standing::Gate;
 use crate::status::Tally;
 use crate::types::{EngineVote, Types, engine_log_id, engine_vote, stored_log_id, stored_vote};
+use crate::{NodeInfo, Routine};
 
 type RpcError = RPCError<u64, NodeInfo, RaftError<u64>>;
 
@@ -31,6 +34,7 @@ pub struct ClientFactory {
     pub ledger: Arc<Ledger>,
     pub gate: Arc<Gate>,
     pub tally: Arc<Tally>,
+    pub routine: Routine,
 }
 
 impl RaftNetworkFactory<Types> for ClientFactory {
@@ -42,6 +46,8 @@ impl RaftNetworkFactory<Types> for ClientFactory {
         PeerClient {
             target,
             factory: self.clone(),
+            acknowledged: None,
+            notice: None,
         }
     }
 }
@@ -50,6 +56,9 @@ impl RaftNetworkFactory<Types> for ClientFactory {
 pub struct PeerClient {
     target: u64,
     factory: ClientFactory,
+    acknowledged: Option<Acknowledgement>,
+    /// The notice of a commit that was put off. Dropping this cancels it.
+    notice: Option<JoinSet<()>>,
 }
 
 impl RaftNetwork<Types> for PeerClient {
@@ -62,6 +71,7 @@ impl RaftNetwork<Types> for PeerClient {
             return Err(Unreachable::new(&std::io::Error::other("this leader has lost its quorum")).into());
         }
         let prev = rpc.prev_log_id.as_ref().map(stored_log_id);
+        let commit = rpc.leader_commit.as_ref().map(stored_log_id);
         let mut tail: Vec<_> = rpc
             .entries
             .iter()
@@ -77,13 +87,31 @@ impl RaftNetwork<Types> for PeerClient {
         let request = Request::Append {
             vote: stored_vote(&rpc.vote),
             prev,
-            commit: rpc.leader_commit.as_ref().map(stored_log_id),
+            commit,
             entries,
         };
-        match self.call(&request, &mut tail, option.hard_ttl()).await? {
-            Response::Append(appended) => Ok(self.appended(appended, sent)),
-            other => Err(unexpected(&other)),
+        self.notice = None;
+        if self
+            .acknowledged
+            .take()
+            .is_some_and(|it| tail.is_empty() && it.covers(prev, commit))
+        {
+            self.put_off(request, option.hard_ttl());
+            return Ok(AppendEntriesResponse::Success);
         }
+        let is_routine = !tail.is_empty() && tail.iter().all(|entry| batch::is_all(entry, self.factory.routine));
+        let appended = match self.call(&request, &mut tail, option.hard_ttl()).await? {
+            Response::Append(appended) => appended,
+            other => return Err(unexpected(&other)),
+        };
+        if is_routine && matches!(appended, Appended::Success) {
+            self.acknowledged = Some(Acknowledgement {
+                last: sent,
+                commit,
+                at: Instant::now(),
+            });
+        }
+        Ok(self.appended(appended, sent))
     }
 
     async fn vote(&mut self, rpc: VoteRequest<u64>, option: RPCOption) -> Result<VoteResponse<u64>, RpcError> {
@@ -148,6 +176,15 @@ impl PeerClient {
             Err(error @ CallError::NotSent(_)) => Err(Unreachable::new(&error).into()),
             Err(error @ CallError::Lost(_)) => Err(NetworkError::new(&error).into()),
         }
+    }
+
+    fn put_off(&mut self, notice: Request, patience: Duration) {
+        let (peers, target) = (self.factory.peers.clone(), self.target);
+        self.notice.get_or_insert_default().spawn(async move {
+            sleep(Duration::from_millis(limits::NOTICE_MS)).await;
+            // If it is lost, the next heartbeat tells the same.
+            let _ = peers.call(target, &notice, &mut [], patience).await;
+        });
     }
 
     fn appended(&self, appended: Appended, sent: Option<LogId>) -> AppendEntriesResponse<u64> {

@@ -288,10 +288,11 @@ async fn propose(shared: &Shared, patience_ms: u64, lengths: Vec<u32>, tail: &By
         .propose_foreign(commands, Instant::now() + patience)
         .await
     {
-        Ok((index, outcomes)) => (
+        Ok((entry, outcomes)) => (
             Response::Proposed {
-                index,
+                index: entry.index,
                 lengths: wire::lengths(outcomes.iter()),
+                entry: entry.id,
             },
             outcomes,
         ),

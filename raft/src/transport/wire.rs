@@ -78,6 +78,9 @@ pub enum Response {
     Proposed {
         index: u64,
         lengths: Vec<u32>,
+        /// Their entry, which is committed.
+        #[serde(deserialize_with = "if_told")]
+        entry: Option<LogId>,
     },
     /// None of the commands was proposed.
     NotProposed(Declined),
@@ -98,7 +101,7 @@ pub enum Response {
         /// The newest digest of its state.
         digest: Option<StateDigest>,
         /// How much it should lead.
-        #[serde(deserialize_with = "Rank::if_told")]
+        #[serde(deserialize_with = "if_told")]
         rank: Rank,
     },
     /// The highest log position and vote that the sender is known to have acknowledged.
@@ -112,6 +115,11 @@ pub enum Response {
     Installed(Vote),
     /// The request failed, for this reason.
     Failed(String),
+}
+
+/// For the last field of a head, which release 0.1 does not send.
+fn if_told<'de, D: serde::Deserializer<'de>, T: Deserialize<'de> + Default>(from: D) -> Result<T, D::Error> {
+    Ok(T::deserialize(from).unwrap_or_default())
 }
 
 /// The result of AppendEntries.
