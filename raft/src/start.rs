@@ -105,6 +105,7 @@ pub async fn start_on(
         ledger: ledger.clone(),
         gate: gate.clone(),
         tally: tally.clone(),
+        unflushed: log_store.unflushed.clone(),
         routine: machine.routine,
     };
     let engine_config = Arc::new(engine_config(&config)?);

@@ -60,6 +60,11 @@ impl Batch {
         )
     }
 
+    /// Whether this node has proposed it as the leader.
+    pub fn is_proposed_here(&self) -> bool {
+        self.appended.is_some()
+    }
+
     pub fn mark_appended(&self) {
         if let Some(flag) = &self.appended {
             flag.store(true, Ordering::Release);

@@ -1,7 +1,7 @@
 //! The log adapter: openraft's log on top of a [`Log`].
 //!
-//! An append returns once the entries are queued and readable; the callback follows the fsync. Truncation and purge
-//! wait for the disk themselves, so they run where blocking is allowed.
+//! An append returns once the entries are queued and readable; the callback follows the fsync, except for a leader's
+//! batches ([`Unflushed`]). Truncation and purge wait for the disk themselves, so they run where they may block.
 
 use std::fmt::Debug;
 use std::io;
@@ -12,9 +12,10 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use openraft::storage::{LogFlushed, RaftLogStorage};
 use openraft::{AnyError, EntryPayload, LogState, OptionalSend, RaftLogReader, StorageError, StorageIOError};
 use parking_lot::Mutex;
-use quorate_storage::LogId;
+use quorate_storage::{Done, LogId};
 use tokio::sync::oneshot;
 
+use super::Unflushed;
 use crate::batch;
 use crate::disk::Disk;
 use crate::limits;
@@ -44,6 +45,7 @@ pub struct LogStore {
     node_id: u64,
     disk: Arc<Disk>,
     gauges: Arc<LogGauges>,
+    pub unflushed: Arc<Unflushed>,
     /// The vote found at the start, if this node led with it: see [`LogStore::stepping_down`].
     abdicate: Option<EngineVote>,
 }
@@ -61,6 +63,7 @@ impl LogStore {
             node_id,
             disk,
             gauges: Arc::new(gauges),
+            unflushed: Arc::default(),
             abdicate: None,
         }
     }
@@ -178,6 +181,7 @@ impl RaftLogStorage<Types> for LogStore {
 
     async fn save_committed(&mut self, committed: Option<EngineLogId>) -> Result<(), Failure> {
         let committed = committed.as_ref().map(stored_log_id);
+        self.unflushed.wait_for(committed).await.map_err(write_failed)?;
         tracing::trace!(target: "quorate::path", index = committed.map(|at| at.index), "committed");
         *self.gauges.committed.lock() = committed;
         self.log
@@ -195,7 +199,7 @@ impl RaftLogStorage<Types> for LogStore {
         I::IntoIter: OptionalSend,
     {
         let purged = self.log.purged().map(|purged| purged.index);
-        let mut bytes = 0;
+        let (mut bytes, mut leads) = (0, false);
         let mut stored = Vec::new();
         for entry in entries {
             // Purged entries are committed and in a snapshot: they need not be stored again, and cannot be.
@@ -204,6 +208,7 @@ impl RaftLogStorage<Types> for LogStore {
             }
             if let EntryPayload::Normal(batch) = &entry.payload {
                 batch.mark_appended();
+                leads = batch.is_proposed_here();
             }
             let payload = batch::encode_payload(&entry.payload);
             bytes += payload.len() as u64;
@@ -221,11 +226,19 @@ impl RaftLogStorage<Types> for LogStore {
             self.log.append(stored, Box::new(|_| {}));
             return Ok(());
         }
+        let report: Done = if leads {
+            let (unflushed, first) = (self.unflushed.clone(), stored[0].0.index);
+            unflushed.begin(first);
+            callback.log_io_completed(Ok(()));
+            Box::new(move |result| unflushed.end(first, result))
+        } else {
+            Box::new(|result| callback.log_io_completed(result))
+        };
         let write = self.disk.begin_write();
         let done = move |result| {
             drop(write);
             tracing::trace!(target: "quorate::path", index, "flushed");
-            callback.log_io_completed(result);
+            report(result);
         };
         self.log.append(stored, Box::new(done));
         Ok(())

@@ -22,6 +22,7 @@ use crate::limits;
 use crate::ports::CallError;
 use crate::standing::Gate;
 use crate::status::Tally;
+use crate::store::Unflushed;
 use crate::types::{EngineVote, Types, engine_log_id, engine_vote, stored_log_id, stored_vote};
 use crate::{NodeInfo, Routine};
 
@@ -34,6 +35,7 @@ pub struct ClientFactory {
     pub ledger: Arc<Ledger>,
     pub gate: Arc<Gate>,
     pub tally: Arc<Tally>,
+    pub unflushed: Arc<Unflushed>,
     pub routine: Routine,
 }
 
@@ -91,6 +93,8 @@ impl RaftNetwork<Types> for PeerClient {
             entries,
         };
         self.notice = None;
+        let flushed = self.factory.unflushed.wait_for(commit).await;
+        flushed.map_err(|error| Unreachable::new(&error))?;
         if self
             .acknowledged
             .take()
