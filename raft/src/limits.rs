@@ -29,9 +29,12 @@ pub const PIPELINE: usize = 2;
 /// Most bytes of commands in one entry. An entry must be copied, checksummed and sent within one heartbeat; a larger
 /// one would make a heartbeat late.
 pub const MAX_BATCH_BYTES: usize = 256 << 10;
-/// Once an entry has this many commands, the next one waits [`GATHER_MS`]; with fewer there is nothing to gather.
-pub const GATHER_FROM_COMMANDS: usize = 8;
-/// How long commands are gathered under load, in milliseconds: a fraction of a login's response time, but many logins.
+/// Once a batch has this many commands, the next one gathers for all of [`GATHER_MS`]. With fewer, waiting would leave
+/// the processors idle.
+pub const GATHER_FROM_COMMANDS: usize = 32;
+
+/// How long commands are gathered at most while a batch is in flight, in milliseconds: longer than a commit takes
+/// within a site, and short beside one between sites.
 pub const GATHER_MS: u64 = 3;
 /// Most commands in one entry, so that applying it does not hold up readers for long.
 pub const MAX_BATCH_COMMANDS: usize = 4_096;

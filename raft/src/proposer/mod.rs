@@ -190,7 +190,7 @@ impl Proposer {
     /// Sends batches along the current route. Never returns.
     pub async fn run(self: Arc<Self>) {
         let mut routes = self.route.subscribe();
-        let mut not_before = Instant::now();
+        let (mut gather_until, mut is_busy) = (Instant::now(), false);
         loop {
             let route = routes.borrow_and_update().clone();
             let Some(leader) = route.leader.filter(|_| !route.held) else {
@@ -201,8 +201,9 @@ impl Proposer {
             };
             // The permit first, then the batch, so that the batch is as full as possible.
             let next = async {
+                self.queue.until_filled().await;
+                self.gather(&route, gather_until, is_busy).await;
                 let permit = route.permits.clone().acquire_owned().await;
-                sleep_until(not_before).await;
                 (permit, self.queue.take().await)
             };
             let (permit, groups) = tokio::select! {
@@ -210,11 +211,8 @@ impl Proposer {
                 _ = routes.changed() => continue,
             };
             let permit = permit.expect("invariant: the semaphore is never closed");
-            // An entry costs nearly the same however much it carries. While many people log in at once, the next entry
-            // gathers commands for a moment; a lone command never waits.
-            if groups.iter().map(|group| group.commands.len()).sum::<usize>() >= limits::GATHER_FROM_COMMANDS {
-                not_before = Instant::now() + Duration::from_millis(limits::GATHER_MS);
-            }
+            gather_until = Instant::now() + Duration::from_millis(limits::GATHER_MS);
+            is_busy = groups.iter().map(|group| group.commands.len()).sum::<usize>() >= limits::GATHER_FROM_COMMANDS;
             let flight = Flight {
                 groups,
                 permit,
@@ -230,6 +228,18 @@ impl Proposer {
                 }
                 proposer.in_flight.fetch_sub(1, Ordering::Relaxed);
             });
+        }
+    }
+
+    /// An entry costs nearly the same however much it carries. So commands gather until the batch before them is
+    /// answered, and longer while many people log in at once. A lone command never waits.
+    async fn gather(&self, route: &Route, until: Instant, is_busy: bool) {
+        if Instant::now() >= until {
+            return;
+        }
+        match is_busy {
+            true => sleep_until(until).await,
+            false => drop(timeout_at(until, route.permits.acquire_many(self.pipeline as u32)).await),
         }
     }
 

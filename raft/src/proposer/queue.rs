@@ -177,15 +177,21 @@ impl Queue {
         self.arrived.notify_one();
     }
 
+    /// Waits until there are groups.
+    pub async fn until_filled(&self) {
+        while self.waiting.lock().groups.is_empty() {
+            self.arrived.notified().await;
+        }
+    }
+
     /// Waits until there are groups, then takes as many as fit into one entry.
     pub async fn take(&self) -> Vec<Group> {
         loop {
-            let arrived = self.arrived.notified();
+            self.until_filled().await;
             let batch = self.take_waiting();
             if !batch.is_empty() {
                 return batch;
             }
-            arrived.await;
         }
     }
 
@@ -198,8 +204,6 @@ impl Queue {
             let fits = bytes + group.bytes() <= limits::MAX_BATCH_BYTES
                 && commands + group.commands.len() <= limits::MAX_BATCH_COMMANDS;
             if !batch.is_empty() && !fits {
-                // Another permit may be free to take the rest.
-                self.arrived.notify_one();
                 break;
             }
             let group = waiting.pop().expect("invariant: there is a front");
