@@ -8,11 +8,12 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use quorate_app::{AuditReader, Replica};
+use quorate_core::audit::Segment;
 use quorate_core::limits::RECORDS_PER_SEGMENT;
 use tokio::time::{Instant, sleep};
 
 use crate::examine::{Examiner, verdict};
-use crate::limits::{BARRIER, FETCHING, GATHER, RESTS, RETRY_MAX};
+use crate::limits::{BARRIER, FETCHING, GATHER, GATHER_MAX, RESTS, RETRY_MAX, SEGMENTS_PER_BATCH};
 use crate::statistics::Statistics;
 use crate::store::{Reached, Store, Unusable};
 use crate::tally::Tally;
@@ -69,7 +70,7 @@ impl Follower {
             }
             caught_up = true;
             let _ = applied.changed().await;
-            sleep(GATHER.max(took * RESTS)).await;
+            sleep((took * RESTS).clamp(GATHER, GATHER_MAX)).await;
         }
     }
 
@@ -99,41 +100,51 @@ impl Follower {
         }
     }
 
-    /// Counts the records of one segment that are not counted yet. True if it is closed, so that more records follow.
+    /// Counts the next records, in one batch. True if there were more.
     async fn step(&self) -> Result<bool, Unusable> {
         if let Some(error) = self.statistics.unreadable.lock().take() {
             return Err(error);
         }
-        let state = self.replica.state();
         let counted = self.statistics.reached.lock().next_seq;
-        let next = counted.max(state.audit().checkpoint().first_seq());
-        if next >= state.audit().next_seq() {
-            return Ok(false);
-        }
-        let number = next / RECORDS_PER_SEGMENT;
-        let segment = match self.reader.segment(number).await {
-            Ok(Some(segment)) => segment,
-            // Deleted in the meantime.
-            Ok(None) => return Ok(true),
-            Err(error) => {
-                let source = std::error::Error::source(&error).map(ToString::to_string);
-                tracing::warn!(%error, source, "cannot read the audit for the statistics; retrying");
-                sleep(FETCHING).await;
-                return Ok(true);
-            }
+        let (next, end) = {
+            let state = self.replica.state();
+            (
+                counted.max(state.audit().checkpoint().first_seq()),
+                state.audit().next_seq(),
+            )
         };
-        let statistics = self.statistics.clone();
+        let mut tally = Tally::of(next, &[])?;
+        while tally.seqs.end < end.min(next + SEGMENTS_PER_BATCH * RECORDS_PER_SEGMENT)
+            && let Some(segment) = self.segment(tally.seqs.end / RECORDS_PER_SEGMENT).await
+        {
+            let counted = (tally.seqs.end % RECORDS_PER_SEGMENT) as usize;
+            tally = blocking(move || Ok(tally.and(segment.records().get(counted..).unwrap_or_default())?)).await?;
+        }
+        let (statistics, is_behind) = (self.statistics.clone(), tally.seqs.end < end);
+        if tally.seqs.is_empty() {
+            return Ok(is_behind);
+        }
         blocking(move || {
-            let counted = (next % RECORDS_PER_SEGMENT) as usize;
-            let tally = Tally::of(next, segment.records().get(counted..).unwrap_or_default())?;
             if let Some(store) = &mut *statistics.store.write() {
                 store.add(tally)?;
                 *statistics.reached.lock() = store.reached();
             }
-            Ok(())
+            Ok(is_behind)
         })
-        .await?;
-        Ok(number < state.audit().open_segment())
+        .await
+    }
+
+    /// None if it was deleted in the meantime, or cannot be read now.
+    async fn segment(&self, number: u64) -> Option<Arc<Segment>> {
+        match self.reader.segment(number).await {
+            Ok(segment) => segment,
+            Err(error) => {
+                let source = std::error::Error::source(&error).map(ToString::to_string);
+                tracing::warn!(%error, source, "cannot read the audit for the statistics; retrying");
+                sleep(FETCHING).await;
+                None
+            }
+        }
     }
 
     /// Closes the store, and removes its files if they are of no use.

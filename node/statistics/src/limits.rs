@@ -27,9 +27,15 @@ pub const USE_ROWS: u64 = 16_384;
 /// How long new records are gathered before they are counted together: a burst of logins is one small write.
 pub const GATHER: Duration = Duration::from_secs(1);
 
-/// The same as a multiple of the time that counting them takes: however many logins there are, it takes a twentieth of
-/// one processor at most.
+/// The same as a multiple of the time that counting them takes, so that it takes a twentieth of one processor.
 pub const RESTS: u32 = 20;
+
+/// The same at most, which is how far a dashboard lags under the greatest load.
+pub const GATHER_MAX: Duration = Duration::from_secs(10);
+
+/// Audit segments that are counted in one batch. Writing a row costs more than a login does, and a batch writes each of
+/// the [`USE_ROWS`] only once. Until then it holds 30 bytes for each token that was used.
+pub const SEGMENTS_PER_BATCH: u64 = 32;
 
 /// Pause while this node fetches missing audit records from others.
 pub const FETCHING: Duration = Duration::from_secs(5);

@@ -50,18 +50,27 @@ impl Tally {
     /// # Errors
     /// One of them cannot be read.
     pub fn of(first_seq: u64, records: &[Arc<[u8]>]) -> Result<Tally, Undecodable> {
-        let mut tally = Tally {
-            seqs: first_seq..first_seq + records.len() as u64,
+        let empty = Tally {
+            seqs: first_seq..first_seq,
             ..Tally::default()
         };
-        for (place, bytes) in records.iter().enumerate() {
+        empty.and(records)
+    }
+
+    /// Counts the records that follow too.
+    ///
+    /// # Errors
+    /// One of them cannot be read.
+    pub fn and(mut self, records: &[Arc<[u8]>]) -> Result<Tally, Undecodable> {
+        for bytes in records {
             let record = AuditRecord::from_bytes(bytes)?;
-            if place == 0 {
-                tally.first_ms = record.at_ms;
+            if self.seqs.is_empty() {
+                self.first_ms = record.at_ms;
             }
-            tally.add(&record);
+            self.seqs.end += 1;
+            self.add(&record);
         }
-        Ok(tally)
+        Ok(self)
     }
 
     /// Most kinds of records count nothing.
