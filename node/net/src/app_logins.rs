@@ -50,8 +50,9 @@ impl Logins for AppLogins {
             .collect()
     }
 
-    async fn authenticate(&self, request: AccessRequest) -> Answer {
-        self.authenticator.authenticate(request).await
+    fn authenticate(&self, request: AccessRequest) -> impl Future<Output = Answer> + Send {
+        // Otherwise its kilobytes would be copied several times while the task is spawned.
+        Box::pin(self.authenticator.authenticate(request))
     }
 
     fn is_sealed(&self) -> bool {

@@ -181,7 +181,7 @@ impl<L: Logins> Intake<L> {
             let request = AccessRequest::parse(packet, sender.secret()).ok()?;
             let fingerprint = fingerprint_of_second(&sender, packet);
             let login = self.login(request, packet, &sender, (fingerprint, received), &held);
-            Some((login, sender))
+            Some(Box::new((login, sender)))
         });
         let return_path = ReturnPath {
             sender,

@@ -58,7 +58,7 @@ pub(crate) struct ReturnPath {
 }
 
 /// A login, and how the packet reads under the client's other secret, if that may as well be the right one.
-pub(crate) type Readings = (AccessRequest, Option<(AccessRequest, Sender)>);
+pub(crate) type Readings = (AccessRequest, Option<Box<(AccessRequest, Sender)>>);
 
 /// Processes a login and sends the reply, if there is one and it is in time.
 pub(crate) async fn judge<L: Logins>(
@@ -73,9 +73,10 @@ pub(crate) async fn judge<L: Logins>(
     let _in_progress = intake.drain.note_login();
     let received = login.received;
     let mut answer = in_time(&intake.logins, login, &held).await;
-    if let Some((second, sender)) = second
+    if let Some(second) = second
         && answer.as_ref().is_some_and(may_be_misread)
     {
+        let (second, sender) = *second;
         answer = in_time(&intake.logins, second, &held).await;
         back.sender = sender;
     }

@@ -50,22 +50,23 @@ impl Authenticator {
             (None, None) => login::start(&state, request),
             (None, Some(opened)) => login::resume(&state, opened.clone(), request),
         };
+        // Steps that wait anyway are boxed, or every login would carry and copy the room that the largest one needs.
         loop {
             let performed = match step {
                 Step::CheckPassword(check) => match check.directory().cloned() {
-                    Some(directory) => self.ask_directory(&state, login, &directory, check).await,
-                    None => self.check_password(&state, login, check).await,
+                    Some(directory) => Box::pin(self.ask_directory(&state, login, &directory, check)).await,
+                    None => Box::pin(self.check_password(&state, login, check)).await,
                 },
                 Step::MatchCode(code) => self.match_code(login, code),
-                Step::SendCode(send) => self.send_code(&state, login, send).await,
+                Step::SendCode(send) => Box::pin(self.send_code(&state, login, send)).await,
                 Step::ShowNumber(show) => self.show_number(show),
-                Step::HearPhone(hear) => self.hear_phone(login, hear).await,
-                Step::HearApprovers(hear) => self.hear_approvers(login, hear).await,
-                Step::SealState(seal) => self.seal_state(&state, login, seal).await,
+                Step::HearPhone(hear) => Box::pin(self.hear_phone(login, hear)).await,
+                Step::HearApprovers(hear) => Box::pin(self.hear_approvers(login, hear)).await,
+                Step::SealState(seal) => Box::pin(self.seal_state(&state, login, seal)).await,
                 Step::MakeKey(make) => ControlFlow::Continue(make.answer(&Zeroizing::new(random(&*self.entropy)))),
                 Step::EnrolToken(enrol) => self.enrol_token(enrol),
-                Step::JudgeNewPassword(judge) => self.judge_new_password(login, judge).await,
-                Step::RenewPassword(set) => self.set_new_password(login, set).await,
+                Step::JudgeNewPassword(judge) => Box::pin(self.judge_new_password(login, judge)).await,
+                Step::RenewPassword(set) => Box::pin(self.set_new_password(login, set)).await,
                 Step::Propose(propose) => return self.propose(state, login, propose).await,
                 Step::JudgeAgain => ControlFlow::Break(Judgement::Again),
                 Step::Finish(decision) => ControlFlow::Break(finish(decision)),

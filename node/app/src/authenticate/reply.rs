@@ -58,6 +58,13 @@ impl Authenticator {
 
     /// `None` if the client's application no longer exists.
     fn accept(&self, state: &State, asked: &Asked) -> Option<Reply> {
+        if state.reply_rule_count() == 0 {
+            return Some(Reply::saying(text_for_strangers(
+                state,
+                &asked.client,
+                ReplyKind::Accept,
+            )));
+        }
         let name = fold_received_name(&asked.user_name).ok();
         let name = name.map(|name| state.meant(&name));
         let user = name.as_ref().and_then(|name| state.user_by_name(name));
@@ -71,10 +78,7 @@ impl Authenticator {
             device: None,
             now_ms: self.clock.now_ms(),
         };
-        let application = match state.reply_rule_count() {
-            0 => state.application(asked.client.application)?.clone(),
-            _ => plan(state, &question)?.application,
-        };
+        let application = plan(state, &question)?.application;
         let login = Login {
             client: &asked.client,
             application: &application,

@@ -291,8 +291,10 @@ impl Subject<'_> {
         if self.asks_for_code() && (user.code_failures > 0 || user.locked_until_ms.is_some()) {
             events.push(Event::CodeFailuresForgotten { user: user.id });
         }
-        let source = self.source();
-        if self.asks_for_password() && self.state.memory().delays.find(&(user.id, source.0)).is_some() {
+        if self.asks_for_password()
+            && let source = self.source()
+            && self.state.memory().delays.find(&(user.id, source.0)).is_some()
+        {
             events.push(Event::PasswordDelayForgotten { user: user.id, source });
         }
         events.extend(self.plan.device.map(Event::DeviceUsed));

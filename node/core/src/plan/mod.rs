@@ -384,8 +384,8 @@ impl Plan {
     /// cannot be shown.
     fn enrol(&mut self, state: &State, question: &Question<'_>) {
         let way = self.application.enrolment;
-        let lacks_token = question.user.is_some_and(|user| has_never_enrolled(state, user));
-        if !self.asks_for_code() || !way.fits(&self.factors) || !lacks_token || !question.client.modes.two_step {
+        let lacks_token = || question.user.is_some_and(|user| has_never_enrolled(state, user));
+        if !self.asks_for_code() || !way.fits(&self.factors) || !question.client.modes.two_step || !lacks_token() {
             return;
         }
         if self.may_ask_passkey(question.client) && has_passkey(state, question) && !is_invited(state, question) {

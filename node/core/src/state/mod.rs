@@ -294,12 +294,11 @@ impl State {
     /// A name without a domain that no local user has means a user of the default directory.
     pub fn meant(&self, name: &UserName) -> UserName {
         let name = self.in_own_domain(name);
-        if !name.domain.is_empty() || self.user_names.contains_key(&name) {
-            return name;
-        }
         match self.directories().find(|directory| directory.is_default()) {
-            None => name,
-            Some(directory) => UserName::new(&directory.domain, &name.name),
+            Some(directory) if name.domain.is_empty() && !self.user_names.contains_key(&name) => {
+                UserName::new(&directory.domain, &name.name)
+            }
+            _ => name,
         }
     }
 
