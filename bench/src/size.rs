@@ -1,4 +1,6 @@
-//! Memory, disk and the time from start to ready, as users grow.
+//! Memory, disk, the time from start to ready and the speed of logins, as users grow.
+//!
+//! The tokens are HOTP: a thousand users have too few time-based codes for a second of load.
 
 use std::{
     fs,
@@ -6,11 +8,15 @@ use std::{
     time::{Duration, Instant},
 };
 
-use anyhow::Result;
+use anyhow::{Result, ensure};
 use clap::Args;
-use cluster_tests::{Cluster, people, process::Usage};
+use cluster_tests::wire::{Request, Secret};
+use cluster_tests::{Cluster, Person, cluster::SECRET, figures::percentile, otp, people, process::Usage, wait};
 
+use crate::generator::{self, Outcome, Pace};
+use crate::magazine::Magazine;
 use crate::table::{Table, megabytes, milliseconds, whole};
+use crate::usage::{Watch, pids};
 
 #[derive(Args)]
 pub struct Options {
@@ -32,6 +38,8 @@ pub fn run(options: &Options) -> Result<()> {
         "clean stop ms",
         "clean start ms",
         "start after kill -9 ms",
+        "lone login ms",
+        "logins/s",
     ]);
     for users in &options.users {
         table.row(measure(*users)?);
@@ -43,11 +51,15 @@ pub fn run(options: &Options) -> Result<()> {
 
 /// For a million users.
 const PATIENCE: Duration = Duration::from_secs(300);
+const LONE_LOGINS: usize = 3_000;
+const MANY_LOGINS: usize = 200_000;
+const IN_FLIGHT: usize = 256;
 
 fn measure(users: usize) -> Result<Vec<String>> {
     let mut cluster = Cluster::on_loopback(1)?;
+    let people = Vec::from_iter((0..users).map(|number| Person::new(format!("u{number:06}"))));
     let begun = Instant::now();
-    people::import(&cluster.api()?, "u", users)?;
+    people::import_with(&cluster.api()?, &people, "hotp")?;
     let per_second = users as f64 / begun.elapsed().as_secs_f64();
     let grown = resident(&cluster)?;
     let begun = Instant::now();
@@ -69,7 +81,46 @@ fn measure(users: usize) -> Result<Vec<String>> {
     ];
     row.extend(parts.map(megabytes));
     row.extend([stopped, clean, crashed].map(milliseconds));
+    wait::until_ok("the node to be idle", PATIENCE, || is_idle(&cluster))?;
+    let mut logins = logins(&people);
+    let lone = fire(&cluster, logins.by_ref().take(LONE_LOGINS), 1)?;
+    let many = fire(&cluster, logins.take(MANY_LOGINS), IN_FLIGHT.min(users))?;
+    row.extend([milliseconds(percentile(&lone.latencies, 0.5)), whole(many.per_second())]);
     Ok(row)
+}
+
+/// Names with their next codes, in no order that would help a cache.
+fn logins(people: &[Person]) -> impl Iterator<Item = (&str, String)> {
+    let mut shuffled = Vec::from_iter(people);
+    shuffled.sort_unstable_by_key(|person| person.seed);
+    (0..).map(move |number| {
+        let (person, counter) = (shuffled[number % shuffled.len()], number / shuffled.len());
+        (&*person.name, otp::code(&person.seed, counter as u64))
+    })
+}
+
+fn fire<'a>(cluster: &Cluster, logins: impl Iterator<Item = (&'a str, String)>, in_flight: usize) -> Result<Outcome> {
+    let secret = Secret::new(SECRET);
+    let signed = logins
+        .enumerate()
+        .map(|(n, (name, code))| Request::numbered(&secret, n as u8, name, code.as_bytes()));
+    let (magazine, source, pace) = (
+        Magazine::of(signed.collect()),
+        cluster.sources.passcode,
+        Pace::Closed { in_flight },
+    );
+    let outcome = generator::fire(&magazine, &secret, source, &cluster.servers(), pace, PATIENCE)?;
+    // Among few users, a code is now and then overtaken by the next one.
+    ensure!((outcome.refused + outcome.lost) * 100 < outcome.sent, "logins fail");
+    Ok(outcome)
+}
+
+/// After a start, a node checks its whole audit.
+fn is_idle(cluster: &Cluster) -> Result<()> {
+    let watch = Watch::start(pids(cluster)?)?;
+    std::thread::sleep(Duration::from_secs(2));
+    ensure!(watch.stop()?.node_processors[0] < 0.05, "the node is busy");
+    Ok(())
 }
 
 fn until_ready(cluster: &mut Cluster) -> Result<Duration> {

@@ -106,9 +106,14 @@ pub fn import(api: &Api, stem: &str, count: usize) -> Result<Vec<Person>> {
 }
 
 pub fn import_all(api: &Api, people: &[Person]) -> Result<()> {
+    import_with(api, people, "totp")
+}
+
+/// Creates these users, each with [`PASSWORD`] and a token of this kind.
+pub fn import_with(api: &Api, people: &[Person], kind: &str) -> Result<()> {
     let hash = password_hash();
     let rows = people.iter().flat_map(|person| {
-        let token = json!({"secret_base32": otp::seed_to_base32(&person.seed)});
+        let token = json!({"kind": kind, "secret_base32": otp::seed_to_base32(&person.seed)});
         [
             json!({"user": {"name": person.name, "password_hash": hash}}),
             json!({"token": {"owner": person.name, "token": token}}),

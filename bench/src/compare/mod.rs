@@ -155,7 +155,7 @@ pub fn run(options: &Options) -> Result<()> {
         report.whole_logins(&whole, &WHOLE_LOGINS);
         measured.push(whole);
     }
-    report.targets(&measured, &ceilings);
+    report.bests(&measured, &ceilings);
     report.save(options.report.as_deref())
 }
 

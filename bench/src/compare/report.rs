@@ -19,8 +19,8 @@ pub struct Report {
     markdown: String,
 }
 
-/// How many times as many as this peer: docs/measurements.md has the targets of the rest.
-const TARGETS: [(&str, f64); 3] = [("etcd", 5.0), ("Galera", 6.0), ("privacyIDEA", 1_000.0)];
+/// With so many clients, how many times as many codes as the faster of etcd and Galera.
+const GOALS: [(usize, f64); 5] = [(1, 1.2), (16, 2.0), (64, 3.0), (256, 5.0), (1_024, 5.0)];
 
 impl Report {
     pub fn ceilings(&mut self, table: &Table) {
@@ -46,7 +46,7 @@ impl Report {
                 .iter()
                 .filter(|system| system.name != quorate::NAME && ours.is_some())
         };
-        heads.extend(peers().map(|peer| format!("× {}", peer.name)));
+        heads.extend(["× the faster", "goal"].map(str::to_owned));
         let mut table = Table::new(&heads.iter().map(String::as_str).collect::<Vec<_>>());
         for clients in clients {
             let mut row = vec![whole(*clients as f64)];
@@ -55,7 +55,10 @@ impl Report {
                 row.push(decimals(system.median(*clients, |sample| millis(sample.p50))));
                 row.push(decimals(system.median(*clients, |sample| millis(sample.p99))));
             }
-            row.extend(peers().map(|peer| times(ours.and_then(|ours| ours.rate(*clients)), peer.rate(*clients))));
+            let faster = peers().filter_map(|peer| peer.rate(*clients)).reduce(f64::max);
+            row.push(times(ours.and_then(|ours| ours.rate(*clients)), faster));
+            let goal = GOALS.iter().find(|(at, _)| at == clients);
+            row.push(goal.map_or(String::new(), |(_, goal)| format!("≥ {goal} ×")));
             table.row(row);
         }
         self.show(
@@ -160,31 +163,18 @@ impl Report {
     }
 
     /// Each system at its best number of clients.
-    pub fn targets(&mut self, measured: &[Measured], ceilings: &Ceilings) {
-        let best = |name: &str| {
-            measured
-                .iter()
-                .find(|system| system.name == name)
-                .and_then(Measured::best)
+    pub fn bests(&mut self, measured: &[Measured], ceilings: &Ceilings) {
+        let ours = measured.iter().find(|system| system.name == quorate::NAME);
+        let Some(ours) = ours.and_then(Measured::best) else {
+            return;
         };
-        let Some(ours) = best(quorate::NAME) else { return };
-        let mut table = Table::new(&["each at its best", "codes/s", "Quorate is", "target"]);
-        table.row(vec![
-            quorate::NAME.to_owned(),
-            whole(ours),
-            String::new(),
-            "≥ 15,000/s".to_owned(),
-        ]);
-        for (peer, target) in TARGETS {
-            if let Some(rate) = best(peer) {
-                let target = format!("≥ {} ×", whole(target));
-                table.row(vec![
-                    peer.to_owned(),
-                    decimals(Some(rate)),
-                    times(Some(ours), Some(rate)),
-                    target,
-                ]);
-            }
+        let mut table = Table::new(&["each at its best", "codes/s", "Quorate is"]);
+        for system in measured {
+            table.row(vec![
+                system.name.to_owned(),
+                decimals(system.best()),
+                times(Some(ours), system.best()),
+            ]);
         }
         self.show("Ratios", &table);
         let echoes = ours / ceilings.echoes_per_s * 100.0;
