@@ -443,7 +443,7 @@ impl Raft {
             fatal: match shared.digests.diverged() {
                 Some(why) => Some(why.to_owned()),
                 None if shared.peers.say_removed() => Some(absence::FAREWELL.to_owned()),
-                None => metrics.running_state.err().map(|fatal| fatal.to_string()),
+                None => (shared.unflushed.failure()).or(metrics.running_state.err().map(|fatal| fatal.to_string())),
             },
         }
     }

@@ -19,7 +19,7 @@ use crate::ports::{Log, Network, Waiting};
 use crate::proposer::Proposer;
 use crate::standing::Gate;
 use crate::status::Tally;
-use crate::store::{Driver, LogGauges};
+use crate::store::{Driver, LogGauges, Unflushed};
 use crate::transport::peers::{Peers, ProbeResult};
 use crate::types::Engine;
 use crate::{Admission, Config, NodeInfo, PeerService};
@@ -47,6 +47,7 @@ pub struct Shared {
     pub machine: Driver,
     pub log: Arc<dyn Log>,
     pub log_gauges: Arc<LogGauges>,
+    pub unflushed: Arc<Unflushed>,
     pub snapshots: Arc<SnapshotStore>,
     pub admission: Arc<dyn Admission>,
     pub introduction: Bytes,

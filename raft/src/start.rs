@@ -98,14 +98,14 @@ pub async fn start_on(
     refuse_a_gap(&*deps.log, &machine).await?;
     let disk = Arc::new(Disk::default());
     let log_store = LogStore::new(deps.log.clone(), waiting, disk.clone(), id).stepping_down();
-    let log_gauges = log_store.gauges();
+    let (log_gauges, unflushed) = (log_store.gauges(), log_store.unflushed.clone());
 
     let factory = ClientFactory {
         peers: peers.clone(),
         ledger: ledger.clone(),
         gate: gate.clone(),
         tally: tally.clone(),
-        unflushed: log_store.unflushed.clone(),
+        unflushed: unflushed.clone(),
         routine: machine.routine,
     };
     let engine_config = Arc::new(engine_config(&config)?);
@@ -143,6 +143,7 @@ pub async fn start_on(
         machine,
         log: deps.log,
         log_gauges,
+        unflushed,
         snapshots,
         admission: deps.admission,
         introduction: deps.introduction,
@@ -212,6 +213,7 @@ fn spawn_tasks(shared: &Arc<Shared>) {
     tokio::spawn(rank::give_way(shared.clone()));
     tokio::spawn(campaign::run(shared.clone()));
     tokio::spawn(compare_states(shared.clone()));
+    tokio::spawn(stop_after_a_failed_flush(shared.clone()));
     let (gate, engine, peers) = (&shared.gate, &shared.engine, &shared.peers);
     tokio::spawn(standing::watch(
         gate.clone(),
@@ -294,6 +296,11 @@ async fn compare_states(shared: Arc<Shared>) {
             return;
         }
     }
+}
+
+async fn stop_after_a_failed_flush(shared: Arc<Shared>) {
+    shared.unflushed.failed().await;
+    let _ = shared.engine.shutdown().await;
 }
 
 /// Builds a snapshot each time the log has grown by the configured number of bytes.

@@ -12,6 +12,7 @@ use std::sync::OnceLock;
 pub enum Mutant {
     ReplyBeforeCommit,
     AcknowledgeBeforeFlush,
+    CommitBeforeOwnFlush,
     VoteNotSynced,
     PurgeBeforeSnapshotIsSynced,
     SnapshotWithoutATable,
@@ -30,9 +31,10 @@ pub enum Mutant {
 
 impl Mutant {
     /// All mutants.
-    pub const ALL: [Mutant; 16] = [
+    pub const ALL: [Mutant; 17] = [
         Mutant::ReplyBeforeCommit,
         Mutant::AcknowledgeBeforeFlush,
+        Mutant::CommitBeforeOwnFlush,
         Mutant::VoteNotSynced,
         Mutant::PurgeBeforeSnapshotIsSynced,
         Mutant::SnapshotWithoutATable,
@@ -67,6 +69,7 @@ impl Mutant {
         match self {
             Mutant::ReplyBeforeCommit => "a login is answered from the node's own state, and committed afterwards",
             Mutant::AcknowledgeBeforeFlush => "entries are acknowledged before they are on disk",
+            Mutant::CommitBeforeOwnFlush => "a leader counts itself before its own flush",
             Mutant::VoteNotSynced => "a vote is cast before it is on disk",
             Mutant::PurgeBeforeSnapshotIsSynced => "the log is purged while the snapshot's name is not yet on disk",
             Mutant::SnapshotWithoutATable => "snapshots lack the table of remembered verdicts",

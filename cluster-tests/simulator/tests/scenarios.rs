@@ -329,6 +329,19 @@ fn a_leader_whose_disk_stalls_steps_aside_and_comes_back() {
 }
 
 #[test]
+fn a_leader_whose_write_fails_stops_at_once() {
+    let mut scenario = Scenario::of(3);
+    let (leader, _) = scenario.leader();
+    // Whatever it sends meanwhile, no answer may be what stops it.
+    scenario.cut_off(leader, true);
+    scenario.world.host(leader, |host| host.disk.set_full(true));
+    let login = scenario.clients.login(&scenario.world, 0, scenario.timestep(0));
+    scenario.clients.send_to(&scenario.world, leader, login);
+    scenario.pass(100);
+    assert_eq!(scenario.leaders(), []);
+}
+
+#[test]
 fn a_follower_whose_disk_stalls_reports_it_and_disturbs_no_other_node() {
     let mut scenario = Scenario::of(3);
     let led = scenario.leader();
