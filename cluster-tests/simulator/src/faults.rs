@@ -120,7 +120,8 @@ impl Faults {
     pub fn tick(&mut self, world: &mut World, mean_pause_ms: u64) {
         self.end(world, false);
         if self.dice.once_in(mean_pause_ms) {
-            let kind = *self.dice.pick(&Kind::ALL);
+            // Only every fourth cluster has a witness, so that fault gets three shares.
+            let kind = *self.dice.pick(&[&Kind::ALL[..], &[Kind::Witness; 2]].concat());
             self.begin(world, kind);
         }
     }
