@@ -2,24 +2,27 @@
 
 use std::time::Duration;
 
-/// Size at which a log chunk is closed. The engine keeps all entries of the open chunk in memory, and purged entries
-/// free their disk space one chunk at a time: small enough for both, large enough that the extra fsync of a rotation is
-/// negligible among thousands.
+/// Size at which a log chunk is closed. Opening reads a chunk as a whole, and purged entries free their disk space one
+/// chunk at a time: small enough for both, large enough that the extra fsyncs of a rotation are negligible.
 pub const LOG_CHUNK_BYTES: usize = 16 << 20;
 
-/// Records written at a time to fill a chunk: 40 KB, for which an append waits less than for its own flush.
-pub const LOG_FILLERS: usize = 1_024;
-
-/// Bytes of entries kept in memory besides the open chunk. Followers that keep up read only the open chunk; one that
-/// lags is served from the page cache.
+/// Bytes of the newest entries that are kept in memory: more than half a second of the highest load. A follower that
+/// lags further is served from the page cache.
 pub const LOG_CACHE_BYTES: usize = 4 << 20;
 
-/// Buffer with which the engine replays a chunk on opening; its own default of 64 MiB is larger
-/// than a chunk.
-pub const LOG_READ_BUFFER_BYTES: usize = 1 << 20;
+/// Zeros that are written ahead at the end of the log: room for 200 lone logins, and one request to the disk.
+pub const LOG_PADDING_BYTES: usize = 64 << 10;
 
-/// Largest payload of one log entry. Consensus already limits batches to 256 KiB; this limit only keeps a flipped bit
-/// from making us allocate gigabytes.
+/// Largest write that zeros follow. Few larger ones would fit into them, and every byte would be written twice.
+pub const LOG_PADDED_WRITE_BYTES: usize = LOG_PADDING_BYTES / 4;
+
+/// Memory that a record starts with: enough for the entry of a lone login.
+pub const LOG_RECORD_BYTES: usize = 512;
+
+/// Flushes that may wait for the disk before a writer is blocked. Consensus has only a few under way.
+pub const LOG_FLUSHES_WAITING: usize = 1_024;
+
+/// Largest payload of one log entry, far above the batches of consensus. Release 0.1 takes more for damage.
 pub const LOG_PAYLOAD_BYTES: usize = 64 << 20;
 
 /// Shortest time between two writes of the watermark while flushes follow each other. It limits the second stream of

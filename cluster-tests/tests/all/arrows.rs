@@ -119,7 +119,6 @@ const PERFORMS_IO: &[&str] = &[
     "openraft",
     "quinn",
     "rustls",
-    "raft-log",
     "hyper",
     "axum",
     "socket2",

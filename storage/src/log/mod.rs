@@ -1,21 +1,22 @@
 //! The durable log and vote: what this node has promised the cluster.
 //!
-//! The crate `raft-log` does the writing: chunked files, a checksum per record, fdatasync before the callback. This
-//! module adds what makes a node *trustworthy* after a crash:
+//! It is a sequence of [`record`]s in [`chunk`]s. The [`writer`] makes them, a thread writes them ([`flush`]), and
+//! [`contents`] is what they come to. What makes a node *trustworthy* after a crash:
 //!
-//! - [`record`]: lengths with a checksum, so that damage never looks like the end of the log;
+//! - lengths have a checksum, so that damage never looks like the end of the log;
 //! - [`watermark`] and [`keeper`]: a statement, outside the log, of how far it reached;
-//! - [`scan`]: a read-only check of everything before the engine may touch it. It distinguishes a torn last write (cut
-//!   it off) from damage (leave every file as it is; the node keeps its id, does not vote and is healed by its peers);
+//! - [`scan`]: a read-only check of everything before a file is touched. It distinguishes a torn last write (cut it
+//!   off) from damage (leave every file as it is; the node keeps its id, does not vote and is healed by its peers);
 //! - what a crash left in the page cache is synced *before* it is served; otherwise a restarted node would confirm
 //!   entries that a power cut can still take.
 //!
-//! The commit path of an append is: encode into the engine's buffer under the lock, one write and one fdatasync on the
-//! flush thread, the callback. It waits for nothing else.
+//! The commit path of an append is: encode under the lock, one write and one fdatasync on the flush thread, the
+//! callback. It waits for nothing else.
 //!
-//! Caveats: a failed write or fsync is final; the log then refuses everything until it is opened again. The engine
-//! holds the entries of the open chunk in memory.
+//! Caveat: a failed write or fsync is final; the log then refuses every change until it is opened again.
 
+mod chunk;
+mod contents;
 mod flush;
 mod keeper;
 mod open;
@@ -24,24 +25,23 @@ mod scan;
 #[cfg(test)]
 mod tests;
 mod watermark;
+mod writer;
 
 use std::io;
 use std::ops::Range;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::mpsc;
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use parking_lot::RwLock;
-use raft_log::RaftLog;
-use raft_log::api::raft_log_writer::RaftLogWriter;
-use raft_log::codeq::OffsetSize;
 
-use self::flush::{Failure, Ticket};
+use self::contents::{Contents, Entry};
+use self::flush::{Failure, Files, Flusher};
 use self::keeper::Keeper;
-use self::record::{EntryId, Payload, Records, SavedVote};
-use self::watermark::Mark;
+use self::record::Record;
+use self::writer::Writer;
 use crate::{LogId, Vote, limits};
 
 pub use self::open::LogOpenError;
@@ -54,13 +54,6 @@ pub type FsyncObserver = Arc<dyn Fn(Duration) + Send + Sync>;
 /// thread, so it must be quick and must not call the log.
 pub type Done = Box<dyn FnOnce(io::Result<()>) + Send>;
 
-/// The engine, and what we track alongside it.
-struct Engine {
-    records: RaftLog<Records>,
-    /// The branch of the entries written next; see [`record`].
-    branch: u32,
-}
-
 /// Options for opening a log.
 #[derive(Clone)]
 pub struct LogOptions {
@@ -68,7 +61,7 @@ pub struct LogOptions {
     pub on_fsync: FsyncObserver,
     /// Size at which a chunk is closed, in bytes.
     pub chunk_bytes: usize,
-    /// Memory for entries before the open chunk, in bytes.
+    /// Memory for the newest entries, in bytes.
     pub cache_bytes: usize,
 }
 
@@ -90,10 +83,11 @@ pub struct DurableLog {
 
 struct Shared {
     /// `None` once closed.
-    engine: RwLock<Option<Engine>>,
+    open: RwLock<Option<(Writer, Flusher)>>,
+    chunks: PathBuf,
     keeper: Keeper,
     failure: Failure,
-    on_fsync: FsyncObserver,
+    options: LogOptions,
 }
 
 impl DurableLog {
@@ -106,22 +100,30 @@ impl DurableLog {
     /// See [`LogOpenError`]; in a quarantine, no file has been changed.
     pub fn open(dir: &Path, options: LogOptions) -> Result<DurableLog, LogOpenError> {
         let opened = open::open(dir, &options)?;
-        let failure = Failure::default();
-        let keeper = Keeper::start(opened.watermark, opened.end, failure.clone()).map_err(open::io_at("watch", dir))?;
-        let engine = RwLock::new(Some(opened.engine));
+        let (failure, end) = (Failure::default(), opened.writer.contents.end);
+        let keeper = Keeper::start(opened.watermark, end, failure.clone()).map_err(open::io_at("watch", dir))?;
+        let files = Files {
+            dir: opened.chunks.clone(),
+            open: opened.last_chunk,
+            progress: keeper.progress().clone(),
+            failure: failure.clone(),
+        };
+        let flusher = Flusher::start(files).map_err(open::io_at("write", dir));
+        let flusher = flusher.inspect_err(|_| keeper.close())?;
         Ok(DurableLog {
             shared: Arc::new(Shared {
-                engine,
+                open: RwLock::new(Some((opened.writer, flusher))),
+                chunks: opened.chunks,
                 keeper,
                 failure,
-                on_fsync: options.on_fsync,
+                options,
             }),
         })
     }
 
     /// The last saved vote.
     pub fn vote(&self) -> Option<Vote> {
-        self.look(Engine::vote)
+        self.look(|contents| contents.mark().vote)
     }
 
     /// Saves a vote and returns once it is on disk.
@@ -129,11 +131,7 @@ impl DurableLog {
     /// # Errors
     /// As [`DurableLog::save_vote_then`].
     pub fn save_vote(&self, vote: Vote) -> io::Result<()> {
-        let (sender, receiver) = mpsc::sync_channel(1);
-        self.save_vote_then(vote, Box::new(move |result| drop(sender.send(result))));
-        receiver
-            .recv()
-            .unwrap_or_else(|_| Err(io::Error::other("the log stopped")))
+        wait(|done| self.save_vote_then(vote, done))
     }
 
     /// Saves a vote and calls `done` once it is on disk.
@@ -141,22 +139,12 @@ impl DurableLog {
     /// # Errors
     /// Through `done`: a vote lower than the saved one is `InvalidInput` and changes nothing; any other error is final.
     pub fn save_vote_then(&self, vote: Vote, done: Done) {
-        self.flush_after(done, |engine| {
-            let saved = engine.vote();
-            if Some(vote) < saved {
-                return Err(invalid(format!("the vote {vote:?} is lower than the saved {saved:?}")));
-            }
-            let synced = self.shared.keeper.progress().synced();
-            engine
-                .records
-                .save_vote(SavedVote { vote, synced })
-                .map(|segment| segment.end().0)
-        });
+        self.flush_after(self.observed(done), |writer| writer.save_vote(vote, self.synced()));
     }
 
     /// The last committed entry that this node knew of; a hint that shortens the replay.
     pub fn committed(&self) -> Option<LogId> {
-        self.look(|engine| engine.records.log_state().committed().map(|entry| entry.id))
+        self.look(|contents| contents.summary.committed.map(|entry| entry.id))
     }
 
     /// Records what is committed. This is a hint: it is not flushed by itself but written with the next append. A
@@ -165,13 +153,7 @@ impl DurableLog {
     /// # Errors
     /// The log has failed or is closed.
     pub fn save_committed(&self, committed: Option<LogId>) -> io::Result<()> {
-        let Some(id) = committed else { return Ok(()) };
-        self.write(|engine| match engine.entry_at(id.index)? {
-            Some(entry) if entry.id == id && Some(&entry) > engine.records.log_state().committed() => {
-                engine.records.commit(entry).map(drop)
-            }
-            _ => Ok(()),
-        })
+        committed.map_or(Ok(()), |id| self.change(|writer, _| writer.commit(id)))
     }
 
     /// Appends entries and calls `done` once they are on disk. Entries follow the last one, index by index, with
@@ -181,14 +163,7 @@ impl DurableLog {
     /// Through `done`: `InvalidInput` if the entries do not follow the log (nothing is changed); any other error is
     /// final.
     pub fn append(&self, entries: Vec<(LogId, Bytes)>, done: Done) {
-        self.flush_after(done, |engine| {
-            check_follows(engine.last(), &entries)?;
-            let (branch, synced) = (engine.branch, self.shared.keeper.progress().synced());
-            let records = entries
-                .into_iter()
-                .map(|(id, bytes)| (EntryId { branch, id }, Payload { bytes, synced }));
-            engine.records.append(records).map(|segment| segment.end().0)
-        });
+        self.flush_after(self.observed(done), |writer| writer.append(entries, self.synced()));
     }
 
     /// Removes the entry at `index` and all after it. Durable with the next append.
@@ -196,10 +171,7 @@ impl DurableLog {
     /// # Errors
     /// `InvalidInput` for entries that are purged or known to be committed.
     pub fn truncate_from(&self, index: u64) -> io::Result<()> {
-        self.write(|engine| match engine.last() {
-            Some(last) if index <= last.index => engine.truncate(index),
-            _ => Ok(()),
-        })
+        self.change(|writer, _| writer.truncate_from(index))
     }
 
     /// Removes the entries up to and including `upto`, which may lie past the end (when a snapshot was installed).
@@ -208,39 +180,24 @@ impl DurableLog {
     /// # Errors
     /// The log has failed or is closed.
     pub fn purge_upto(&self, upto: LogId) -> io::Result<()> {
-        self.write(|engine| {
-            let end = engine.purge(upto)?;
-            engine
-                .records
-                .flush(true, Some(self.shared.ticket(engine, end, Instant::now(), None, None)))
+        self.change(|writer, flusher| {
+            writer.purge_upto(upto)?;
+            flusher.send(writer.flush(Box::new(drop)));
+            Ok(())
         })
     }
 
     /// Closes the open chunk, so that a purge can delete everything that has been written so far. Blocks.
     ///
-    /// The engine only closes a full chunk. So it is filled with copies of the vote, which change nothing, a few at a
-    /// time between the appends.
-    ///
     /// # Errors
-    /// The log has failed or is closed, or has no vote yet.
+    /// The log has failed or is closed.
     pub fn close_chunk(&self) -> io::Result<()> {
-        let open_chunk = || self.look(|engine| Some(engine.records.stat().open_chunk.global_start));
-        let first = open_chunk().ok_or_else(closed)?;
-        while open_chunk().ok_or_else(closed)? == first {
-            let (sender, receiver) = mpsc::sync_channel(1);
-            self.flush_after(Box::new(move |result| drop(sender.send(result))), |engine| {
-                let vote = engine
-                    .vote()
-                    .ok_or_else(|| invalid("there is no vote yet".to_owned()))?;
-                let synced = self.shared.keeper.progress().synced();
-                (0..limits::LOG_FILLERS).try_fold(0, |_, _| {
-                    let written = engine.records.save_vote(SavedVote { vote, synced });
-                    written.map(|segment| segment.end().0)
-                })
+        wait(|done| {
+            self.flush_after(done, |writer| {
+                writer.begin_chunk();
+                Ok(())
             });
-            receiver.recv().map_err(|_| closed())??;
-        }
-        Ok(())
+        })
     }
 
     /// The existing entries of `range`, in order: at least one, then as many as fit into `max_bytes` of payload.
@@ -248,37 +205,33 @@ impl DurableLog {
     /// # Errors
     /// `InvalidData` when an entry read from disk fails its checks; such an entry is never returned.
     pub fn read(&self, range: Range<u64>, max_bytes: usize) -> io::Result<Vec<(LogId, Bytes)>> {
-        if range.is_empty() {
-            return Ok(Vec::new());
-        }
-        let guard = self.shared.engine.read();
-        let engine = guard.as_ref().ok_or_else(closed)?;
+        let open = self.shared.open.read();
+        let (Writer { contents, .. }, _) = open.as_ref().ok_or_else(closed)?;
         let (mut entries, mut bytes) = (Vec::new(), 0_usize);
-        for entry in engine.records.read(range.start, range.end) {
-            let (EntryId { id, .. }, payload) = entry?;
-            bytes = bytes.saturating_add(payload.bytes.len());
+        for (entry, cached) in contents.entries(range) {
+            let payload = cached.cloned().map_or_else(|| self.load(contents, entry), Ok)?;
+            bytes = bytes.saturating_add(payload.len());
             if bytes > max_bytes && !entries.is_empty() {
                 break;
             }
-            entries.push((id, payload.bytes));
+            entries.push((entry.id.id, payload));
         }
         Ok(entries)
     }
 
     /// The last entry, or the purge point if nothing follows it.
     pub fn last(&self) -> Option<LogId> {
-        self.look(Engine::last)
+        self.look(|contents| contents.mark().last)
     }
 
     /// The last entry that was purged.
     pub fn purged(&self) -> Option<LogId> {
-        self.look(|engine| engine.records.log_state().purged().map(|entry| entry.id))
+        self.look(|contents| contents.summary.purged.map(|entry| entry.id))
     }
 
-    /// Total size of the chunks, in bytes.
+    /// Total size of the records in all chunks, in bytes.
     pub fn bytes(&self) -> u64 {
-        self.look(|engine| Some(engine.records.on_disk_size()))
-            .unwrap_or_default()
+        self.look(|contents| Some(contents.bytes())).unwrap_or_default()
     }
 
     /// Flushes everything, updates the watermark and stops the threads. Everything except `close` then fails or finds
@@ -290,135 +243,65 @@ impl DurableLog {
         self.shared.close()
     }
 
-    fn look<R>(&self, look: impl FnOnce(&Engine) -> Option<R>) -> Option<R> {
-        self.shared.engine.read().as_ref().and_then(look)
+    fn look<R>(&self, look: impl FnOnce(&Contents) -> Option<R>) -> Option<R> {
+        look(&self.shared.open.read().as_ref()?.0.contents)
+    }
+
+    fn load(&self, contents: &Contents, entry: &Entry) -> io::Result<Bytes> {
+        let start = contents.chunk_at(entry.place.start);
+        let start = start.expect("invariant: a chunk is kept as long as its entries");
+        let bytes = chunk::read(&self.shared.chunks, start, &entry.place)?;
+        match Record::read(&mut bytes.as_slice())? {
+            Record::Entry(id, payload) if id == entry.id => Ok(payload.bytes),
+            _ => Err(record::damaged("another record is in the place of an entry")),
+        }
+    }
+
+    fn synced(&self) -> u64 {
+        self.shared.keeper.progress().synced()
+    }
+
+    fn observed(&self, done: Done) -> Done {
+        let (began, observer) = (Instant::now(), self.shared.options.on_fsync.clone());
+        Box::new(move |result| done(result.inspect(|()| observer(began.elapsed()))))
     }
 
     /// Writes, then queues the flush that completes `done`.
-    fn flush_after(&self, done: Done, write: impl FnOnce(&mut Engine) -> io::Result<u64>) {
-        let began = Instant::now();
+    fn flush_after(&self, done: Done, write: impl FnOnce(&mut Writer) -> io::Result<()>) {
         let mut done = Some(done);
-        let queued = self.write(|engine| {
-            let end = write(engine)?;
-            let observer = Some(self.shared.on_fsync.clone());
-            let ticket = self.shared.ticket(engine, end, began, done.take(), observer);
-            engine.records.flush(true, Some(ticket))
+        let queued = self.change(|writer, flusher| {
+            write(writer)?;
+            flusher.send(writer.flush(done.take().expect("invariant: this runs once")));
+            writer.contents.evict(self.shared.options.cache_bytes, self.synced());
+            Ok(())
         });
-        // Once the flush is queued, the ticket calls `done`, whatever happens.
         if let (Err(error), Some(done)) = (queued, done) {
             done(Err(error));
         }
     }
 
-    fn write<R>(&self, write: impl FnOnce(&mut Engine) -> io::Result<R>) -> io::Result<R> {
-        let mut guard = self.shared.engine.write();
+    fn change(&self, change: impl FnOnce(&mut Writer, &Flusher) -> io::Result<()>) -> io::Result<()> {
+        let mut open = self.shared.open.write();
         if let Some(why) = self.shared.failure.get() {
             return Err(io::Error::other(format!(
                 "the log has failed and must be opened again: {why}"
             )));
         }
-        let written = write(guard.as_mut().ok_or_else(closed)?);
-        if let Err(error) = &written
-            && error.kind() != io::ErrorKind::InvalidInput
-        {
-            let _ = self.shared.failure.set(error.to_string());
-        }
-        written
-    }
-}
-
-impl Engine {
-    fn vote(&self) -> Option<Vote> {
-        self.records.log_state().vote().map(|saved| saved.vote)
-    }
-
-    fn last(&self) -> Option<LogId> {
-        self.records.log_state().last().map(|entry| entry.id)
-    }
-
-    fn entry_at(&self, index: u64) -> io::Result<Option<EntryId>> {
-        let found = self.records.read(index, index.saturating_add(1)).next();
-        found.map(|entry| entry.map(|(id, _)| id)).transpose()
-    }
-
-    /// The first entry after the index of `id`, if its id is also later.
-    fn first_after(&self, id: LogId) -> io::Result<Option<EntryId>> {
-        let found = self.records.read(id.index.saturating_add(1), u64::MAX).next();
-        let found = found.map(|entry| entry.map(|(id, _)| id)).transpose()?;
-        Ok(found.filter(|first| first.id > id))
-    }
-
-    fn truncate(&mut self, index: u64) -> io::Result<()> {
-        self.records.truncate(index)?;
-        self.branch += 1;
-        Ok(())
-    }
-
-    /// Returns the offset at which the log then ends.
-    fn purge(&mut self, upto: LogId) -> io::Result<u64> {
-        let entry = match self.entry_at(upto.index)? {
-            Some(entry) if entry.id == upto => entry,
-            // The log begins only after the purge point: there is nothing to remove, only to record.
-            None if let Some(first) = self.first_after(upto)? => EntryId {
-                branch: first.branch,
-                id: upto,
-            },
-            found => {
-                // The log is of another history here. Its entries must neither stay readable after the purge point nor
-                // count as the end of the log, which they might because their leader may be later.
-                if found.is_some() {
-                    self.truncate(upto.index)?;
-                }
-                self.branch += 1;
-                EntryId {
-                    branch: self.branch,
-                    id: upto,
-                }
-            }
-        };
-        self.records.purge(entry).map(|segment| segment.end().0)
+        let (writer, flusher) = open.as_mut().ok_or_else(closed)?;
+        change(writer, flusher)
     }
 }
 
 impl Shared {
-    fn ticket(
-        &self,
-        engine: &Engine,
-        end: u64,
-        began: Instant,
-        done: Option<Done>,
-        observer: Option<FsyncObserver>,
-    ) -> Ticket {
-        Ticket {
-            mark: Mark {
-                offset: end,
-                vote: engine.vote(),
-                last: engine.last(),
-            },
-            began,
-            done,
-            observer,
-            progress: self.keeper.progress().clone(),
-            failure: self.failure.clone(),
-        }
-    }
-
     fn close(&self) -> io::Result<()> {
-        let Some(mut engine) = self.engine.write().take() else {
+        let Some((mut writer, flusher)) = self.open.write().take() else {
             return Ok(());
         };
-        let (sender, receiver) = mpsc::sync_channel(1);
-        let done: Done = Box::new(move |result| drop(sender.send(result)));
-        let end = engine.records.stat().open_chunk.global_end;
-        let ticket = self.ticket(&engine, end, Instant::now(), Some(done), None);
-        let queued = engine.records.flush(true, Some(ticket));
-        let flushed = receiver
-            .recv()
-            .unwrap_or_else(|_| Err(io::Error::other("the flush thread has stopped")));
-        // This joins the flush thread, so that the last mark has arrived at the keeper.
-        drop(engine);
+        flusher.send(writer.flush(Box::new(drop)));
+        // After this, the last mark has arrived at the keeper.
+        let flushed = flusher.close();
         self.keeper.close();
-        queued.and(flushed)
+        flushed
     }
 }
 
@@ -430,26 +313,11 @@ impl Drop for Shared {
     }
 }
 
-fn check_follows(last: Option<LogId>, entries: &[(LogId, Bytes)]) -> io::Result<()> {
-    let mut last = last;
-    for (id, payload) in entries {
-        if last.is_some_and(|last| *id <= last || id.index != last.index + 1) {
-            return Err(invalid(format!("the entry {id:?} does not follow {last:?}")));
-        }
-        if payload.len() > limits::LOG_PAYLOAD_BYTES {
-            let limit = limits::LOG_PAYLOAD_BYTES;
-            return Err(invalid(format!(
-                "an entry of {} bytes exceeds the limit of {limit}",
-                payload.len()
-            )));
-        }
-        last = Some(*id);
-    }
-    Ok(())
-}
-
-fn invalid(what: String) -> io::Error {
-    io::Error::new(io::ErrorKind::InvalidInput, what)
+/// Starts something, and returns once it is done.
+fn wait(start: impl FnOnce(Done)) -> io::Result<()> {
+    let (sender, receiver) = mpsc::sync_channel(1);
+    start(Box::new(move |result| drop(sender.send(result))));
+    receiver.recv().unwrap_or_else(|_| Err(flush::stopped()))
 }
 
 fn closed() -> io::Error {

@@ -1,26 +1,27 @@
-//! Opening a log: lock it, scan it, repair what may be repaired, sync it, and only then start the engine.
+//! Opening a log: lock it, scan it, repair what may be repaired, sync it, and only then write to it.
 
 use std::fs::{self, File, OpenOptions, TryLockError};
 use std::io;
 use std::os::unix::fs::FileExt;
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
 
-use super::record::Records;
+use super::LogOptions;
+use super::chunk::OpenChunk;
 use super::scan::{self, Scanned, Torn, Unsynced};
 use super::watermark::{Mark, Watermark};
-use super::{Engine, LogOptions};
-use crate::{durable, limits};
+use super::writer::Writer;
+use crate::durable;
 
 const CHUNKS: &str = "chunks";
 const WATERMARK: &str = "watermark";
 
 /// A log that has passed its checks; everything in it is on disk.
 pub(super) struct Opened {
-    pub(super) engine: Engine,
+    pub(super) writer: Writer,
     pub(super) watermark: Watermark,
-    /// Global offset of the log's end.
-    pub(super) end: u64,
+    pub(super) chunks: PathBuf,
+    /// None in a log without records.
+    pub(super) last_chunk: Option<OpenChunk>,
 }
 
 /// Why a log cannot be opened.
@@ -76,23 +77,20 @@ pub(super) fn open(dir: &Path, options: &LogOptions) -> Result<Opened, LogOpenEr
     durable::create_dir(&chunks).map_err(io_at("create", &chunks))?;
     let (file, sequence, mark) = open_watermark(dir, &chunks)?;
 
-    let scanned = scan::scan(&chunks, &mark)?;
+    let scanned = scan::scan(&chunks, &mark, options.cache_bytes)?;
     settle(&chunks, &scanned)?;
     let mut watermark = Watermark::new(file, sequence);
-    if scanned.end != mark {
-        let path = dir.join(WATERMARK);
-        watermark.write(&scanned.end).map_err(io_at("write", &path))?;
+    let end = scanned.contents.mark();
+    if end != mark {
+        watermark.write(&end).map_err(io_at("write", &dir.join(WATERMARK)))?;
     }
-    let config = Arc::new(engine_config(&chunks, options)?);
-    let records = raft_log::RaftLog::<Records>::open(config).map_err(io_at("open", &chunks))?;
-    let engine = Engine {
-        records,
-        branch: scanned.branch,
-    };
+    let last_chunk = scanned.contents.chunk_at(u64::MAX);
+    let last_chunk = last_chunk.map(|start| OpenChunk::reopen(&chunks, start)).transpose();
     Ok(Opened {
-        engine,
+        writer: Writer::new(scanned.contents, scanned.branch, options.chunk_bytes),
         watermark,
-        end: scanned.end.offset,
+        last_chunk: last_chunk.map_err(io_at("open", &chunks))?,
+        chunks,
     })
 }
 
@@ -127,11 +125,13 @@ fn open_watermark(dir: &Path, chunks: &Path) -> Result<(File, u64, Mark), LogOpe
 fn settle(chunks: &Path, scanned: &Scanned) -> Result<(), LogOpenError> {
     if let Some(torn) = &scanned.torn {
         cut(torn).map_err(io_at("cut the unfinished end of", &torn.chunk))?;
-        tracing::warn!(
-            offset = scanned.end.offset,
-            bytes = torn.lost_bytes,
-            "the log ended in an unfinished write, which was cut off"
-        );
+        if torn.lost_bytes > 0 {
+            tracing::warn!(
+                offset = scanned.contents.end,
+                bytes = torn.lost_bytes,
+                "the log ended in an unfinished write, which was cut off"
+            );
+        }
     }
     for unsynced in scanned.unsynced.iter().filter(|unsynced| unsynced.chunk.exists()) {
         write_again(unsynced).map_err(io_at("sync", &unsynced.chunk))?;
@@ -157,22 +157,6 @@ fn cut(torn: &Torn) -> io::Result<()> {
     let file = OpenOptions::new().write(true).open(&torn.chunk)?;
     file.set_len(torn.keep_bytes)?;
     file.sync_all()
-}
-
-fn engine_config(chunks: &Path, options: &LogOptions) -> Result<raft_log::Config, LogOpenError> {
-    let Some(dir) = chunks.to_str() else {
-        let source = io::Error::new(io::ErrorKind::InvalidInput, "the path is not valid UTF-8");
-        return Err(io_at("open", chunks)(source));
-    };
-    let mut config = raft_log::Config::new(dir);
-    config.log_cache_capacity = Some(options.cache_bytes);
-    config.wal.chunk_max_size = Some(options.chunk_bytes);
-    config.wal.read_buffer_size = Some(limits::LOG_READ_BUFFER_BYTES);
-    // Batches arrive complete; waiting for more would only delay every commit.
-    config.wal.flush_batch_wait = Some(std::time::Duration::ZERO);
-    // We decide what to cut off, and have already done so.
-    config.wal.truncate_incomplete_record = Some(false);
-    Ok(config)
 }
 
 pub(super) fn io_at<'a>(action: &'static str, path: &'a Path) -> impl Fn(io::Error) -> LogOpenError + 'a {

@@ -1,8 +1,7 @@
 //! Reads a whole log without changing it, and decides whether it may be opened.
 //!
-//! The engine repairs a log as it opens it: whatever it cannot read at the end, it cuts off. That is right for a write
-//! that was torn by a power cut, and fatal for anything else. So the engine gets a log only after this module has read
-//! every record of it:
+//! Cutting off whatever cannot be read at the end is right for a write that was torn by a power cut, and fatal for
+//! anything else. So:
 //!
 //! - an invalid record starts a *torn tail* only if it lies past the watermark **and** no valid record after it, in its
 //!   own chunk or a later one, was written when the damaged place was already on disk (records say so, see
@@ -20,19 +19,17 @@ use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
 
-use raft_log::codeq::Decode;
-use raft_log::{RaftLogAction, WALRecord};
-
+use super::chunk;
+use super::contents::Contents;
 use super::open::{LogOpenError, io_at};
-use super::record::{self, EntryId, Record, SavedVote};
+use super::record::{HIGHEST_TYPE, Record};
 use super::watermark::Mark;
-use crate::Vote;
 
 /// A log that may be opened once [`super::open`] has cut off the torn tail.
 #[derive(Debug)]
 pub(super) struct Scanned {
-    /// Where the valid log ends, with its vote and last entry there.
-    pub(super) end: Mark,
+    /// What its valid records come to.
+    pub(super) contents: Contents,
     /// Higher than the branch of any entry that was ever in these files.
     pub(super) branch: u32,
     pub(super) torn: Option<Torn>,
@@ -56,6 +53,7 @@ pub(super) struct Torn {
     pub(super) keep_bytes: u64,
     /// The chunks after it, which hold nothing valid.
     pub(super) remove: Vec<PathBuf>,
+    /// Without the zeros at the end, which may have been written ahead.
     pub(super) lost_bytes: u64,
 }
 
@@ -66,7 +64,7 @@ struct Chunk {
     len: u64,
 }
 
-pub(super) fn scan(dir: &Path, mark: &Mark) -> Result<Scanned, LogOpenError> {
+pub(super) fn scan(dir: &Path, mark: &Mark, cache_bytes: usize) -> Result<Scanned, LogOpenError> {
     let chunks = chunks(dir).map_err(io_at("list", dir))?;
     let mut replay = Replay::new(*mark, chunks.first().map_or(0, |chunk| chunk.start));
     let mut torn = None;
@@ -76,42 +74,43 @@ pub(super) fn scan(dir: &Path, mark: &Mark) -> Result<Scanned, LogOpenError> {
             offset,
             what,
         };
-        if chunk.start != replay.at && number > 0 {
+        if chunk.start != replay.contents.end && number > 0 {
             return Err(damaged(
-                replay.at,
+                replay.contents.end,
                 format!("the chunk that starts there is missing; next is {:?}", chunk.path),
             ));
         }
         let bytes = fs::read(&chunk.path).map_err(io_at("read", &chunk.path))?;
-        match replay.chunk(&bytes) {
+        match replay.chunk(&bytes, cache_bytes) {
             Ok(()) => {}
-            Err(Fault::Contradiction(what)) => return Err(damaged(replay.at, what)),
+            Err(Fault::Contradiction(what)) => return Err(damaged(replay.contents.end, what)),
             Err(Fault::Undecodable(error)) => {
-                let valid_bytes = replay.at - chunk.start;
+                let valid_bytes = replay.contents.end - chunk.start;
                 let later = &chunks[number + 1..];
-                refuse_unless_torn(dir, mark, &replay, &bytes[valid_bytes as usize..], later, &error)?;
+                let rest = &bytes[valid_bytes as usize..];
+                refuse_unless_torn(dir, mark, &replay, rest, later, &error)?;
                 torn = Some(Torn {
                     chunk: chunk.path.clone(),
                     keep_bytes: valid_bytes,
                     remove: later.iter().map(|chunk| chunk.path.clone()).collect(),
-                    lost_bytes: bytes.len() as u64 - valid_bytes + later.iter().map(|chunk| chunk.len).sum::<u64>(),
+                    lost_bytes: before_zeros(rest) as u64 + later.iter().map(|chunk| chunk.len).sum::<u64>(),
                 });
                 break;
             }
         }
     }
     replay.finish(dir, mark)?;
-    let end = replay.state.mark(replay.at);
+    let end = replay.contents.end;
     let unsynced = chunks
         .into_iter()
-        .filter(|chunk| chunk.start + chunk.len > mark.offset && chunk.start < end.offset)
+        .filter(|chunk| chunk.start + chunk.len > mark.offset && chunk.start < end)
         .map(|chunk| Unsynced {
             from: mark.offset.saturating_sub(chunk.start),
             chunk: chunk.path,
         })
         .collect();
     Ok(Scanned {
-        end,
+        contents: replay.contents,
         branch: replay.branch + 1,
         torn,
         unsynced,
@@ -123,8 +122,7 @@ fn chunks(dir: &Path) -> io::Result<Vec<Chunk>> {
     let mut found = Vec::new();
     for entry in fs::read_dir(dir)? {
         let entry = entry?;
-        let name = entry.file_name();
-        if let Some(Ok(start)) = name.to_str().map(raft_log::chunked_wal::Config::parse_chunk_file_name) {
+        if let Some(start) = chunk::start_of(&entry.path()) {
             found.push(Chunk {
                 path: entry.path(),
                 start,
@@ -145,9 +143,10 @@ fn refuse_unless_torn(
     later: &[Chunk],
     error: &io::Error,
 ) -> Result<(), LogOpenError> {
-    let offset = replay.at;
+    let offset = replay.contents.end;
     if offset < mark.offset {
-        if error.kind() == io::ErrorKind::UnexpectedEof && later.is_empty() {
+        let has_ended = error.kind() == io::ErrorKind::UnexpectedEof || before_zeros(rest) == 0;
+        if has_ended && later.is_empty() {
             return Err(LogOpenError::Short {
                 dir: dir.into(),
                 end: offset,
@@ -181,18 +180,24 @@ fn refuse_unless_torn(
 /// Where in `bytes` the first valid record starts that was written when more than `offset` bytes of the log were on
 /// disk.
 fn find_witness(bytes: &[u8], offset: u64) -> Option<u64> {
-    const HIGHEST_TYPE: u8 = 5;
-    let mut at = 0;
-    while let Some(window) = bytes.get(at..at + 4) {
+    let (mut at, written) = (0, before_zeros(bytes));
+    while at < written
+        && let Some(window) = bytes.get(at..at + 4)
+    {
         let mut rest = &bytes[at..];
         let might_begin = window[..3] == [0; 3] && window[3] <= HIGHEST_TYPE;
-        match might_begin.then(|| Record::decode(&mut rest)) {
-            Some(Ok(record)) if record::synced(&record) > Some(offset) => return Some(at as u64),
+        match might_begin.then(|| Record::read(&mut rest)) {
+            Some(Ok(record)) if record.synced() > Some(offset) => return Some(at as u64),
             Some(Ok(_)) => at = bytes.len() - rest.len(),
             _ => at += 1,
         }
     }
     None
+}
+
+/// The length without the zeros at the end.
+fn before_zeros(bytes: &[u8]) -> usize {
+    bytes.iter().rposition(|byte| *byte != 0).map_or(0, |last| last + 1)
 }
 
 enum Fault {
@@ -202,36 +207,12 @@ enum Fault {
     Contradiction(String),
 }
 
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-struct State {
-    vote: Option<Vote>,
-    last: Option<EntryId>,
-    purged: Option<EntryId>,
-}
-
-impl State {
-    fn mark(&self, offset: u64) -> Mark {
-        Mark {
-            offset,
-            vote: self.vote,
-            last: self.last.map(|entry| entry.id),
-        }
-    }
-}
-
 /// The log as read so far.
 struct Replay {
-    at: u64,
-    state: State,
+    contents: Contents,
     mark: Mark,
     /// The watermark lies in a chunk that was purged, or has been passed and matched.
     mark_met: bool,
-    /// Whether the first chunk has been entered, whose checkpoint is the starting state.
-    begun: bool,
-    /// Lowest index from which on all entries are in the files.
-    complete_from: u64,
-    /// Index of the first entry, in a log that was never purged.
-    begins_at: u64,
     /// Highest branch found so far.
     branch: u32,
 }
@@ -239,98 +220,40 @@ struct Replay {
 impl Replay {
     fn new(mark: Mark, first_start: u64) -> Replay {
         Replay {
-            at: first_start,
-            state: State::default(),
+            contents: Contents::starting_at(first_start),
             mark,
-            mark_met: first_start > mark.offset,
-            begun: false,
-            complete_from: 0,
-            begins_at: 0,
+            mark_met: first_start >= mark.offset,
             branch: 0,
         }
     }
 
-    /// Replays one chunk; on an error, `self.at` is the offset of the faulty record.
-    fn chunk(&mut self, bytes: &[u8]) -> Result<(), Fault> {
+    /// Replays one chunk; on an error, the contents end before the faulty record.
+    fn chunk(&mut self, bytes: &[u8], cache_bytes: usize) -> Result<(), Fault> {
         let mut rest = bytes;
-        let mut first = true;
-        while !rest.is_empty() {
-            self.meet_mark()?;
+        loop {
             let before = rest.len();
-            let record = Record::decode(&mut rest).map_err(Fault::Undecodable)?;
-            if first != matches!(record, WALRecord::Checkpoint(_)) {
+            let record = Record::read(&mut rest).map_err(Fault::Undecodable)?;
+            if (before == bytes.len()) != matches!(record, Record::Checkpoint(_)) {
                 return Err(Fault::Contradiction(
                     "a chunk does not start with its only checkpoint".to_owned(),
                 ));
             }
-            self.record(&record)?;
-            self.at += (before - rest.len()) as u64;
-            first = false;
+            let applied = self.contents.apply(record, before - rest.len());
+            applied.map_err(Fault::Contradiction)?;
+            self.meet_mark()?;
+            self.contents.evict(cache_bytes, u64::MAX);
+            self.branch = self
+                .branch
+                .max(self.contents.summary.last.map_or(0, |last| last.branch));
+            if rest.is_empty() {
+                return Ok(());
+            }
         }
-        if first {
-            let empty = io::Error::new(io::ErrorKind::UnexpectedEof, "the chunk is empty");
-            return Err(Fault::Undecodable(empty));
-        }
-        Ok(())
-    }
-
-    fn record(&mut self, record: &Record) -> Result<(), Fault> {
-        let state = &mut self.state;
-        match record {
-            WALRecord::Checkpoint(checkpoint) => {
-                let found = State {
-                    vote: checkpoint.vote().map(|saved| saved.vote),
-                    last: checkpoint.last().copied(),
-                    purged: checkpoint.purged().copied(),
-                };
-                if self.begun && found != *state {
-                    return contradiction("a checkpoint", &found, state);
-                }
-                if !self.begun {
-                    self.complete_from = found.last.map_or(0, |last| last.id.index + 1);
-                }
-                *state = found;
-                self.begun = true;
-            }
-            WALRecord::Action(RaftLogAction::SaveVote(SavedVote { vote, .. })) => {
-                if Some(*vote) < state.vote {
-                    return contradiction("a vote", vote, state);
-                }
-                state.vote = Some(*vote);
-            }
-            WALRecord::Action(RaftLogAction::Append(at, _)) => {
-                let follows = state
-                    .last
-                    .is_none_or(|last| *at > last && at.id.index == last.id.index + 1);
-                if !follows {
-                    return contradiction("an entry", at, state);
-                }
-                if state.last.is_none() {
-                    self.begins_at = at.id.index;
-                }
-                self.complete_from = self.complete_from.min(at.id.index);
-                state.last = Some(*at);
-            }
-            WALRecord::Action(RaftLogAction::TruncateAfter(keep)) => {
-                if state.last > *keep {
-                    state.last = *keep;
-                }
-                self.complete_from = self.complete_from.min(keep.map_or(0, |keep| keep.id.index + 1));
-            }
-            WALRecord::Action(RaftLogAction::PurgeUpto(upto)) => {
-                state.purged = state.purged.max(Some(*upto));
-                state.last = state.last.max(Some(*upto));
-            }
-            WALRecord::Action(RaftLogAction::Commit(_)) => {}
-        }
-        let newest = state.last.max(state.purged).map_or(0, |entry| entry.branch);
-        self.branch = self.branch.max(newest);
-        Ok(())
     }
 
     fn meet_mark(&mut self) -> Result<(), Fault> {
-        if self.at == self.mark.offset {
-            let found = self.state.mark(self.at);
+        if self.contents.end == self.mark.offset {
+            let found = self.contents.mark();
             if found != self.mark {
                 return Err(Fault::Contradiction(format!(
                     "the log has {found:?}, the watermark {:?}",
@@ -342,37 +265,27 @@ impl Replay {
         Ok(())
     }
 
-    fn finish(&mut self, dir: &Path, mark: &Mark) -> Result<(), LogOpenError> {
+    fn finish(&self, dir: &Path, mark: &Mark) -> Result<(), LogOpenError> {
         let damaged = |offset, what| LogOpenError::Damaged {
             dir: dir.into(),
             offset,
             what,
         };
-        if self.at < mark.offset {
+        if self.contents.end < mark.offset {
             return Err(LogOpenError::Short {
                 dir: dir.into(),
-                end: self.at,
+                end: self.contents.end,
                 watermark: mark.offset,
             });
-        }
-        if let Err(Fault::Contradiction(what)) = self.meet_mark() {
-            return Err(damaged(self.at, what));
         }
         if !self.mark_met {
             return Err(damaged(mark.offset, "no record starts at the watermark".to_owned()));
         }
-        let first = self.state.purged.map_or(self.begins_at, |purged| purged.id.index + 1);
-        let end = self.state.last.map_or(0, |last| last.id.index + 1);
-        if first < end && first < self.complete_from {
-            return Err(damaged(
-                self.at,
-                format!("entries {first} to {} are missing", self.complete_from - 1),
-            ));
+        let missing = self.contents.missing();
+        if !missing.is_empty() {
+            let what = format!("entries {} to {} are missing", missing.start, missing.end - 1);
+            return Err(damaged(self.contents.end, what));
         }
         Ok(())
     }
-}
-
-fn contradiction(what: &str, found: &dyn std::fmt::Debug, state: &State) -> Result<(), Fault> {
-    Err(Fault::Contradiction(format!("{what} with {found:?} follows {state:?}")))
 }

@@ -61,14 +61,14 @@ fn content(dir: &Path) -> BTreeMap<PathBuf, Vec<u8>> {
         .collect()
 }
 
-/// Runs `check` with each byte of `path` changed in turn, each time in another bit.
+/// Runs `check` with each byte of the records in `path` changed in turn, each time in another bit.
 fn for_each_flip(path: &Path, check: impl FnMut(u64)) {
     for_each_flip_from(path, 0, check);
 }
 
 fn for_each_flip_from(path: &Path, first: u64, mut check: impl FnMut(u64)) {
     let file = File::options().read(true).write(true).open(path).unwrap();
-    for at in first..file.metadata().unwrap().len() {
+    for at in first..used_bytes(path) {
         let mut byte = [0];
         file.read_exact_at(&mut byte, at).unwrap();
         file.write_all_at(&[byte[0] ^ 1 << (at % 8)], at).unwrap();
@@ -198,12 +198,8 @@ fn a_flush_that_lost_a_part_in_its_middle_is_cut_off_there() {
 
 /// Type, entry id, payload header, payload, checksum.
 fn record_bytes(payload: &Bytes) -> u64 {
-    let frame = 4 + record::ENTRY_ID_BYTES + record::PAYLOAD_HEADER_BYTES + 8;
+    let frame = 4 + 29 + 17 + 8;
     (frame + payload.len()) as u64
-}
-
-fn start_of(chunk: &Path) -> u64 {
-    raft_log::chunked_wal::Config::parse_chunk_file_name(chunk.file_name().unwrap().to_str().unwrap()).unwrap()
 }
 
 #[test]
@@ -211,7 +207,7 @@ fn a_cut_before_the_watermark_is_refused_and_one_after_it_keeps_what_is_whole() 
     let (image, acknowledged, mark) = lagging_image(4);
     let chunk = chunk_files(image.path()).pop().unwrap();
     let start = start_of(&chunk);
-    for length in 0..fs::metadata(&chunk).unwrap().len() {
+    for length in 0..used_bytes(&chunk) {
         let copy = crash_image(image.path());
         let cut = chunk_files(copy.path()).pop().unwrap();
         File::options().write(true).open(cut).unwrap().set_len(length).unwrap();
@@ -235,7 +231,7 @@ fn a_cut_before_the_watermark_is_refused_and_one_after_it_keeps_what_is_whole() 
 fn a_tail_of_zeros_or_of_half_a_record_is_cut_off() {
     let (image, acknowledged, _) = lagging_image(1);
     let chunk = chunk_files(image.path()).pop().unwrap();
-    let sound = fs::read(&chunk).unwrap();
+    let sound = fs::read(&chunk).unwrap()[..used_bytes(&chunk) as usize].to_vec();
     let half = sound[sound.len() - 30..].to_vec();
     for tail in [vec![0; 1], vec![0; 4096], half, vec![0xff; 100]] {
         fs::write(&chunk, [sound.clone(), tail].concat()).unwrap();
@@ -248,9 +244,11 @@ fn a_tail_of_zeros_or_of_half_a_record_is_cut_off() {
 fn a_new_chunk_that_was_never_written_is_cut_off() {
     let (image, acknowledged, _) = lagging_image(1);
     let end = chunk_bytes_on_disk(image.path());
-    let name = raft_log::chunked_wal::Config::chunk_file_name(raft_log::ChunkId(end));
+    let dir = image.path().join("chunks");
+    // A chunk is closed before the next one is made.
+    serves_all(image.path(), &acknowledged);
     for content in [Vec::new(), vec![0; 200]] {
-        fs::write(image.path().join("chunks").join(&name), content).unwrap();
+        fs::write(chunk::path(&dir, end), content).unwrap();
         serves_all(image.path(), &acknowledged);
     }
 }

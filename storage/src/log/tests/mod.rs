@@ -96,10 +96,23 @@ fn mark_on_disk(dir: &Path) -> Mark {
         .1
 }
 
+fn start_of(chunk: &Path) -> u64 {
+    chunk::start_of(chunk).unwrap()
+}
+
+/// Bytes of whole records at the start of a chunk.
+fn used_bytes(chunk: &Path) -> u64 {
+    let bytes = fs::read(chunk).unwrap();
+    let (mut rest, mut used) = (bytes.as_slice(), 0);
+    while Record::read(&mut rest).is_ok() {
+        used = bytes.len() - rest.len();
+    }
+    used as u64
+}
+
 fn chunk_bytes_on_disk(dir: &Path) -> u64 {
     let last = chunk_files(dir).pop().expect("there is a chunk");
-    let name = last.file_name().unwrap().to_str().unwrap();
-    raft_log::chunked_wal::Config::parse_chunk_file_name(name).unwrap() + fs::metadata(last).unwrap().len()
+    start_of(&last) + used_bytes(&last)
 }
 
 /// Waits until the watermark says that the whole log is flushed.

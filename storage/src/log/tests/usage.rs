@@ -235,3 +235,32 @@ fn many_threads_append_in_turn_and_all_are_answered_in_order() {
     }
     same(&all(&log), &entries(1, 0..500));
 }
+
+#[test]
+fn small_appends_do_not_make_the_file_longer_and_a_closed_log_has_no_zeros() {
+    let dir = tempfile::tempdir().unwrap();
+    let log = DurableLog::open(dir.path(), LogOptions::default()).unwrap();
+    append(&log, entries(1, 0..1)).unwrap();
+    let chunk = chunk_files(dir.path()).pop().unwrap();
+    let length = || fs::metadata(&chunk).unwrap().len();
+    let padded = length();
+    (1..100).for_each(|index| append(&log, entries(1, index..index + 1)).unwrap());
+    assert_eq!(length(), padded);
+    log.close().unwrap();
+    assert_eq!(length(), used_bytes(&chunk));
+}
+
+#[test]
+fn a_chunk_that_was_closed_early_goes_with_the_next_purge() {
+    let dir = tempfile::tempdir().unwrap();
+    let log = DurableLog::open(dir.path(), LogOptions::default()).unwrap();
+    append(&log, entries(1, 0..5)).unwrap();
+    let first = chunk_files(dir.path()).pop().unwrap();
+    log.close_chunk().unwrap();
+    append(&log, entries(1, 5..8)).unwrap();
+    same(&all(&open(crash_image(dir.path()).path())), &entries(1, 0..8));
+    log.purge_upto(id(1, 4)).unwrap();
+    log.close().unwrap();
+    assert!(!first.exists());
+    same(&all(&open(dir.path())), &entries(1, 5..8));
+}
