@@ -38,7 +38,7 @@ pub enum Loss {
 pub fn restore(ops: &[Op], node: &Path, to: &Path, loss: Loss, dice: &mut Dice) -> Result<()> {
     let mut synced = Synced::of(ops);
     if let Loss::Lies(flushes) = loss {
-        synced.forget(ops, &node.join("log"), flushes);
+        synced.forget(ops, &node.join("log/chunks"), flushes);
     }
     let names = names(ops, node, &synced, loss, dice);
     fs::create_dir_all(to)?;
@@ -69,10 +69,12 @@ struct Synced {
 }
 
 impl Synced {
-    /// Revokes the last `flushes` of the open chunk: the newest file in `log`.
-    fn forget(&mut self, ops: &[Op], log: &Path, flushes: usize) {
+    /// Revokes the last `flushes` of the open chunk: the newest file in `chunks`.
+    fn forget(&mut self, ops: &[Op], chunks: &Path, flushes: usize) {
         let chunk = ops.iter().rev().find_map(|op| match op {
-            Op::Create(path, file) if path.parent() == Some(log) && path.extension().is_some_and(|it| it == "wal") => {
+            Op::Create(path, file)
+                if path.parent() == Some(chunks) && path.extension().is_some_and(|it| it == "wal") =>
+            {
                 Some(*file)
             }
             _ => None,
