@@ -540,3 +540,7 @@ pub const PAGE_LANGUAGES: [&str; 6] = ["en", "de", "fr", "it", "es", "tr"];
 
 /// Bytes of a language tag: RFC 5646 section 4.4.1 recommends room for 35.
 pub const LANGUAGE_BYTES: usize = 35;
+
+/// Rows in a leaf of a large table before it is split in sixteen: a search reads half of them, and a change copies all.
+/// With fewer, most leaves would hold a single row.
+pub(crate) const TABLE_LEAF_ROWS: usize = 24;

@@ -3,7 +3,9 @@
 //! An expired row stays until it is pruned. Pruning happens at the same command on every node, so that the answers are
 //! the same everywhere. It is always safe to remember something a little longer.
 
-use imbl::{OrdMap, OrdSet};
+use imbl::OrdSet;
+
+use crate::state::table::{Digits, Table};
 
 /// A value, and the time from which it may be removed, in ms since 1970.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -14,20 +16,20 @@ pub(crate) struct ExpiringValue<V> {
 
 #[derive(Debug, Clone)]
 pub(crate) struct Expiring<K: Ord, V> {
-    rows: OrdMap<K, ExpiringValue<V>>,
+    rows: Table<K, ExpiringValue<V>>,
     queue: OrdSet<(u64, K)>,
 }
 
-impl<K: Ord + Copy, V: Clone> Default for Expiring<K, V> {
+impl<K: Digits, V: Clone> Default for Expiring<K, V> {
     fn default() -> Self {
         Expiring {
-            rows: OrdMap::new(),
+            rows: Table::default(),
             queue: OrdSet::new(),
         }
     }
 }
 
-impl<K: Ord + Copy, V: Clone> Expiring<K, V> {
+impl<K: Digits, V: Clone> Expiring<K, V> {
     pub fn find(&self, key: &K) -> Option<&V> {
         self.rows.get(key).map(|row| &row.value)
     }
@@ -98,7 +100,7 @@ impl<K: Ord + Copy, V: Clone> Expiring<K, V> {
         }
     }
 
-    pub fn rows(&self) -> &OrdMap<K, ExpiringValue<V>> {
+    pub fn rows(&self) -> &Table<K, ExpiringValue<V>> {
         &self.rows
     }
 

@@ -5,7 +5,6 @@
 
 use std::{cmp::Ordering, sync::Arc};
 
-use imbl::OrdMap;
 use minicbor::{Decode, Encode};
 use sha2::{Digest, Sha256};
 
@@ -31,6 +30,7 @@ use crate::{
         Delay, RememberedVerdict, SendCount, SourceDigest, State, TrustOffer,
         expiring::{Expiring, ExpiringValue},
         memory::Spent,
+        table::Digits,
     },
 };
 use crate::{GeoProfile, GeoProfileId, Portal, PortalId, SyslogProfile, SyslogProfileId};
@@ -244,8 +244,11 @@ fn cluster_row(cluster: &Cluster) -> Row {
     (vec![table::CLUSTER], codec::to_bytes(cluster))
 }
 
-fn table_rows<K: Key, V: Value>(table: u8, map: &OrdMap<K, V>) -> impl Iterator<Item = Row> + '_ {
-    map.iter()
+fn table_rows<'a, K: Key + 'a, V: Value + 'a>(
+    table: u8,
+    rows: impl IntoIterator<Item = (&'a K, &'a V)>,
+) -> impl Iterator<Item = Row> {
+    rows.into_iter()
         .map(move |(key, value)| (row_key(table, key), value.to_value()))
 }
 
@@ -378,7 +381,7 @@ impl StateBuilder {
     }
 }
 
-fn take_expiring_row<K: Key + Copy, V>(table: &mut Expiring<K, V>, key: &[u8], value: &[u8]) -> Result<(), DamagedImage>
+fn take_expiring_row<K: Key + Digits, V>(table: &mut Expiring<K, V>, key: &[u8], value: &[u8]) -> Result<(), DamagedImage>
 where
     V: Clone + for<'b> Decode<'b, ()>,
 {

@@ -19,6 +19,7 @@ mod replies;
 mod resets;
 mod sealed;
 mod sessions;
+mod table;
 mod tickets;
 mod turn_back;
 mod write;
@@ -30,7 +31,7 @@ use imbl::{OrdMap, OrdSet};
 pub use self::image::{DamagedImage, StateBuilder};
 pub(crate) use self::memory::{Delay, Memory, RememberedVerdict, SendCount, SourceDigest, TrustOffer};
 pub use self::sealed::SealedPlace;
-use self::{devices::Devices, networks::Networks, replies::ReplyRules};
+use self::{devices::Devices, networks::Networks, replies::ReplyRules, table::Table};
 use crate::{
     audit::Chain,
     command::Judged,
@@ -57,8 +58,8 @@ pub struct State {
     retention: Retention,
     console: ConsoleSettings,
     cluster: Option<Arc<Cluster>>,
-    users: OrdMap<UserId, Arc<User>>,
-    tokens: OrdMap<TokenId, Arc<Token>>,
+    users: Table<UserId, Arc<User>>,
+    tokens: Table<TokenId, Arc<Token>>,
     clients: OrdMap<ClientId, Arc<Client>>,
     applications: OrdMap<ApplicationId, Arc<Application>>,
     api_tokens: OrdMap<ApiTokenId, Arc<ApiToken>>,
@@ -67,7 +68,9 @@ pub struct State {
     restart_turn: Option<RestartTurn>,
     memory: Memory,
     audit: Chain,
+    /// For lists. A single name is found much faster by its digest.
     user_names: OrdMap<UserName, UserId>,
+    name_digests: Table<[u8; 16], UserId>,
     client_names: OrdMap<Box<str>, ClientId>,
     application_names: OrdMap<Box<str>, ApplicationId>,
     api_token_names: OrdMap<Box<str>, ApiTokenId>,
@@ -160,7 +163,7 @@ impl State {
 
     /// A user by canonical name.
     pub fn user_by_name(&self, name: &UserName) -> Option<&Arc<User>> {
-        self.user(*self.user_names.get(name)?)
+        self.user(*self.name_digests.get(&name.digest())?)
     }
 
     /// Users in the order of their names, starting after `after`.
@@ -214,8 +217,8 @@ impl State {
 
     /// Tokens in the order of their IDs, starting after `after`.
     pub fn tokens_after(&self, after: Option<TokenId>) -> impl Iterator<Item = &Arc<Token>> + '_ {
-        let start = after.map_or(Bound::Unbounded, Bound::Excluded);
-        self.tokens.range((start, Bound::Unbounded)).map(|(_, token)| token)
+        let tokens = self.tokens.range(after.unwrap_or_default()..=TokenId(u64::MAX));
+        tokens.map(|(_, token)| token).filter(move |token| Some(token.id) != after)
     }
 
     /// How many tokens there are.
@@ -295,7 +298,7 @@ impl State {
     pub fn meant(&self, name: &UserName) -> UserName {
         let name = self.in_own_domain(name);
         match self.directories().find(|directory| directory.is_default()) {
-            Some(directory) if name.domain.is_empty() && !self.user_names.contains_key(&name) => {
+            Some(directory) if name.domain.is_empty() && self.user_by_name(&name).is_none() => {
                 UserName::new(&directory.domain, &name.name)
             }
             _ => name,

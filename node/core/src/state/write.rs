@@ -19,6 +19,7 @@ use crate::{
     records::{
         ApiToken, Appearance, Application, Channel, Client, Cluster, DefaultLanguage, Directory, Dispatch, Gateway,
         JoinToken, MessageText, Node, Origin, Pending, PhoneAnswer, Policy, Retention, Rule, SentCode, Token, User,
+        UserName,
     },
     state::{
         Delay, Memory, RememberedVerdict, SendCount, SourceDigest, State, TrustOffer, devices::Devices,
@@ -110,10 +111,11 @@ impl State {
             .and_then(|former| former.origin.as_ref().map(|origin| person_key(former, origin)));
         let renamed = former.as_ref().is_none_or(|former| former.name != user.name);
         if let Some(former) = former.filter(|_| renamed) {
-            self.user_names.remove(&former.name);
+            self.drop_name(&former.name);
         }
         if renamed {
             self.user_names.insert(user.name.clone(), user.id);
+            self.name_digests.insert(user.name.digest(), user.id);
         }
         if let Some(origin) = former_origin {
             self.people.remove(&origin);
@@ -134,7 +136,7 @@ impl State {
 
     pub(crate) fn drop_user(&mut self, id: UserId) {
         if let Some(user) = self.users.remove(&id) {
-            self.user_names.remove(&user.name);
+            self.drop_name(&user.name);
             self.super_admins.remove(&id);
             self.administrators.remove(&id);
             self.devices.remove_of(id);
@@ -148,6 +150,11 @@ impl State {
                 self.memory.sent_codes.remove(token);
             }
         }
+    }
+
+    fn drop_name(&mut self, name: &UserName) {
+        self.user_names.remove(name);
+        self.name_digests.remove(&name.digest());
     }
 
     /// Changes counters of a user in place. The change must not touch name or tokens.
