@@ -10,10 +10,10 @@ use std::time::Duration;
 use quorate_app::{AuditReader, Replica};
 use quorate_core::audit::Segment;
 use quorate_core::limits::RECORDS_PER_SEGMENT;
-use tokio::time::{Instant, sleep};
+use tokio::time::{Instant, sleep, timeout};
 
 use crate::examine::{Examiner, verdict};
-use crate::limits::{BARRIER, FETCHING, GATHER, GATHER_MAX, RESTS, RETRY_MAX, SEGMENTS_PER_BATCH};
+use crate::limits::{BARRIER, FETCHING, GATHER, RETRY_MAX, SEGMENTS_PER_BATCH, WRITE_EVERY};
 use crate::statistics::Statistics;
 use crate::store::{Reached, Store, Unusable};
 use crate::tally::Tally;
@@ -52,7 +52,7 @@ impl Follower {
         self.open().await?;
         self.refuse_counts_ahead().await?;
         let (begun, first) = (Instant::now(), self.statistics.reached.lock().next_seq);
-        let mut caught_up = false;
+        let (mut caught_up, mut written) = (false, begun);
         let mut applied = self.replica.applied();
         loop {
             applied.mark_unchanged();
@@ -69,8 +69,12 @@ impl Follower {
                 tracing::info!(records, seconds = begun.elapsed().as_secs_f32(), "counted the audit");
             }
             caught_up = true;
-            let _ = applied.changed().await;
-            sleep((took * RESTS).clamp(GATHER, GATHER_MAX)).await;
+            if written.elapsed() >= WRITE_EVERY {
+                self.change(Store::write).await?;
+                written = Instant::now();
+            }
+            let _ = timeout(WRITE_EVERY, applied.changed()).await;
+            sleep(GATHER).await;
         }
     }
 
@@ -113,23 +117,31 @@ impl Follower {
                 state.audit().next_seq(),
             )
         };
-        let mut tally = Tally::of(next, &[])?;
+        let mut tally = Tally::starting_at(next);
         while tally.seqs.end < end.min(next + SEGMENTS_PER_BATCH * RECORDS_PER_SEGMENT)
             && let Some(segment) = self.segment(tally.seqs.end / RECORDS_PER_SEGMENT).await
         {
             let counted = (tally.seqs.end % RECORDS_PER_SEGMENT) as usize;
             tally = blocking(move || Ok(tally.and(segment.records().get(counted..).unwrap_or_default())?)).await?;
         }
-        let (statistics, is_behind) = (self.statistics.clone(), tally.seqs.end < end);
-        if tally.seqs.is_empty() {
-            return Ok(is_behind);
+        let is_behind = tally.seqs.end < end;
+        if !tally.seqs.is_empty() {
+            self.change(|store| store.add(tally)).await?;
         }
+        Ok(is_behind)
+    }
+
+    async fn change(
+        &self,
+        change: impl FnOnce(&mut Store) -> Result<(), Unusable> + Send + 'static,
+    ) -> Result<(), Unusable> {
+        let statistics = self.statistics.clone();
         blocking(move || {
             if let Some(store) = &mut *statistics.store.write() {
-                store.add(tally)?;
+                change(store)?;
                 *statistics.reached.lock() = store.reached();
             }
-            Ok(is_behind)
+            Ok(())
         })
         .await
     }

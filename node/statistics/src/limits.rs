@@ -24,18 +24,17 @@ pub const FLUSH_MS: u64 = 10_000;
 /// listed faster, smaller ones are written faster: with a million tokens, a row has 1,200 bytes.
 pub const USE_ROWS: u64 = 16_384;
 
-/// How long new records are gathered before they are counted together: a burst of logins is one small write.
+/// How long new records are gathered before they are counted together.
 pub const GATHER: Duration = Duration::from_secs(1);
 
-/// The same as a multiple of the time that counting them takes, so that it takes a twentieth of one processor.
-pub const RESTS: u32 = 20;
-
-/// The same at most, which is how far a dashboard lags under the greatest load.
-pub const GATHER_MAX: Duration = Duration::from_secs(10);
-
-/// Audit segments that are counted in one batch. Writing a row costs more than a login does, and a batch writes each of
-/// the [`USE_ROWS`] only once. Until then it holds 30 bytes for each token that was used.
+/// Audit segments that are counted together at most: a tenth of a second of work.
 pub const SEGMENTS_PER_BATCH: u64 = 32;
+
+/// How often the newest counts are written. Writing all [`USE_ROWS`] takes up to half a second.
+pub const WRITE_EVERY: Duration = Duration::from_secs(60);
+
+/// Last uses of tokens from which they are written sooner: about 4 MB, and a dozen for each row.
+pub const UNWRITTEN_USES: usize = 200_000;
 
 /// Pause while this node fetches missing audit records from others.
 pub const FETCHING: Duration = Duration::from_secs(5);

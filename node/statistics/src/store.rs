@@ -13,6 +13,9 @@
 //! Every batch writes the counts together with the position up to which they reach, so a crash counts nothing twice and
 //! leaves nothing out. sled recovers whole batches after a crash, but guarantees little after a power loss. So the head
 //! has a digest over all other rows, and [`Store::verify`] shows whether they belong together.
+//!
+//! Writing a row costs sled more than a login costs the node. So the newest counts wait in memory, where readers see
+//! them too, and many logins share each row that is written. What a crash takes of them is counted again.
 
 use std::collections::BTreeMap;
 use std::fs::File;
@@ -22,7 +25,7 @@ use std::path::Path;
 use minicbor::{Decode, Encode};
 use sha2::{Digest, Sha256};
 
-use crate::limits::{CACHE_BYTES, FLUSH_MS, HOURS_BYTES, HOURS_DROPPED, HOURS_KEPT, USE_ROWS};
+use crate::limits::{CACHE_BYTES, FLUSH_MS, HOURS_BYTES, HOURS_DROPPED, HOURS_KEPT, UNWRITTEN_USES, USE_ROWS};
 use crate::tally::{HOUR_MS, Hour, Tally, Uses, add_hour};
 
 /// Raise this when stored rows change their meaning: a store of another format is made again.
@@ -97,6 +100,8 @@ pub struct Reached {
 pub struct Store {
     rows: sled::Db,
     head: Head,
+    /// The records after those of the head. Each of its hours has a row.
+    unwritten: Tally,
 }
 
 impl Store {
@@ -115,7 +120,8 @@ impl Store {
                 digest: 0,
             },
         };
-        Ok(Store { rows, head })
+        let unwritten = Tally::starting_at(head.next_seq);
+        Ok(Store { rows, head, unwritten })
     }
 
     /// Reads every row and compares them with the digest.
@@ -133,24 +139,29 @@ impl Store {
 
     pub fn reached(&self) -> Reached {
         Reached {
-            next_seq: self.head.next_seq,
+            next_seq: self.unwritten.seqs.end,
             complete_from_ms: self.head.complete_from_ms,
         }
     }
 
     /// The counts of these hours, the oldest first.
-    pub fn hours(&self, hours: Range<u64>) -> impl Iterator<Item = Result<(u64, Hour), Unusable>> + use<> {
+    pub fn hours(&self, hours: Range<u64>) -> impl Iterator<Item = Result<(u64, Hour), Unusable>> {
         let rows = self
             .rows
             .range(key(Table::Hours, hours.start)..key(Table::Hours, hours.end));
         rows.map(|row| {
             let (key, bytes) = row?;
-            Ok((number_of(&key), minicbor::decode(&bytes)?))
+            let (hour, mut counts) = (number_of(&key), minicbor::decode(&bytes)?);
+            add_hour(&mut counts, self.unwritten.hours.get(&hour).cloned().unwrap_or_default());
+            Ok((hour, counts))
         })
     }
 
     /// When this token or client was last used, in ms since 1970.
     pub fn used_ms(&self, table: Table, id: u64) -> Result<Option<u64>, Unusable> {
+        if let Some(at_ms) = self.unwritten_uses(table).get(&id) {
+            return Ok(Some(*at_ms));
+        }
         let Some(bytes) = self.rows.get(key(table, id % USE_ROWS))? else {
             return Ok(None);
         };
@@ -159,18 +170,41 @@ impl Store {
 
     /// All tokens or clients with their last uses, in the order of their IDs.
     pub fn uses(&self, table: Table) -> Result<Vec<(u64, u64)>, Unusable> {
-        let mut uses = Vec::new();
+        let mut uses = Vec::from_iter(self.unwritten_uses(table).iter().map(|(id, at_ms)| (*id, *at_ms)));
         for row in self.rows.scan_prefix([table as u8]) {
             for last_use in minicbor::Decoder::new(&row?.1).map_iter::<u64, u64>()? {
                 uses.push(last_use?);
             }
         }
-        uses.sort_unstable_by_key(|(id, _)| *id);
+        // Stable, so that of two uses the unwritten one stays.
+        uses.sort_by_key(|(id, _)| *id);
+        uses.dedup_by_key(|(id, _)| *id);
         Ok(uses)
     }
 
-    /// Adds what the next audit records add up to.
-    pub fn add(&mut self, mut tally: Tally) -> Result<(), Unusable> {
+    /// Adds what the next audit records add up to. They are written at once if they begin an hour or follow a gap.
+    pub fn add(&mut self, tally: Tally) -> Result<(), Unusable> {
+        let mut is_due = tally.seqs.start > self.unwritten.seqs.end;
+        if is_due {
+            self.write()?;
+        }
+        for hour in tally.hours.keys() {
+            is_due |= !self.rows.contains_key(key(Table::Hours, *hour))?;
+        }
+        self.unwritten.append(tally);
+        match is_due || self.unwritten.tokens.len() >= UNWRITTEN_USES {
+            true => self.write(),
+            false => Ok(()),
+        }
+    }
+
+    /// Writes what waits in memory.
+    pub fn write(&mut self) -> Result<(), Unusable> {
+        if self.unwritten.seqs.is_empty() {
+            return Ok(());
+        }
+        // If this fails, the records count as not counted.
+        let mut tally = std::mem::replace(&mut self.unwritten, Tally::starting_at(self.head.next_seq));
         let mut change = Change::of(self);
         if tally.seqs.start > change.head.next_seq {
             // The records in between were deleted before they could be counted.
@@ -191,8 +225,23 @@ impl Store {
         }
         let (batch, head) = change.finish();
         self.rows.apply_batch(batch)?;
+        self.unwritten = Tally::starting_at(head.next_seq);
         self.head = head;
         Ok(())
+    }
+
+    fn unwritten_uses(&self, table: Table) -> &Uses {
+        match table {
+            Table::Clients => &self.unwritten.clients,
+            Table::Tokens | Table::Hours => &self.unwritten.tokens,
+        }
+    }
+}
+
+impl Drop for Store {
+    fn drop(&mut self) {
+        // Otherwise they are counted again.
+        let _ = self.write();
     }
 }
 
@@ -293,10 +342,10 @@ pub(crate) fn open_rows(dir: &Path) -> Result<sled::Db, Unusable> {
 }
 
 /// Groups last uses by the row that they belong to.
-fn by_row(uses: Uses) -> BTreeMap<u64, Uses> {
-    let mut rows: BTreeMap<u64, Uses> = BTreeMap::new();
+fn by_row(uses: Uses) -> BTreeMap<u64, Vec<(u64, u64)>> {
+    let mut rows: BTreeMap<u64, Vec<_>> = BTreeMap::new();
     for (id, at_ms) in uses {
-        rows.entry(id % USE_ROWS).or_default().insert(id, at_ms);
+        rows.entry(id % USE_ROWS).or_default().push((id, at_ms));
     }
     rows
 }

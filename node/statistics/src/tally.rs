@@ -1,7 +1,7 @@
 //! Counting, without a store: what a run of audit records adds up to. However the audit is cut into runs, the sums are
 //! the same.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, HashMap};
 use std::ops::Range;
 use std::sync::Arc;
 
@@ -29,7 +29,7 @@ pub type Hour = BTreeMap<ClientId, BTreeMap<Ending, u64>>;
 
 /// When tokens or clients were last used, in ms since 1970, by the number of their ID. The last use is that of the last
 /// record, even if its time is earlier: the log's time may have been ahead before.
-pub type Uses = BTreeMap<u64, u64>;
+pub type Uses = HashMap<u64, u64>;
 
 /// What a run of audit records adds up to.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -45,19 +45,29 @@ pub struct Tally {
 }
 
 impl Tally {
-    /// Counts these records, which follow each other and begin with this number.
-    ///
-    /// # Errors
-    /// One of them cannot be read.
-    pub fn of(first_seq: u64, records: &[Arc<[u8]>]) -> Result<Tally, Undecodable> {
-        let empty = Tally {
-            seqs: first_seq..first_seq,
+    /// Nothing yet; its first record will have this number.
+    pub fn starting_at(seq: u64) -> Tally {
+        Tally {
+            seqs: seq..seq,
             ..Tally::default()
-        };
-        empty.and(records)
+        }
     }
 
-    /// Counts the records that follow too.
+    /// Adds the run that follows this one.
+    pub fn append(&mut self, next: Tally) {
+        if self.seqs.is_empty() {
+            *self = next;
+            return;
+        }
+        self.seqs.end = next.seqs.end;
+        for (hour, counts) in next.hours {
+            add_hour(self.hours.entry(hour).or_default(), counts);
+        }
+        self.tokens.extend(next.tokens);
+        self.clients.extend(next.clients);
+    }
+
+    /// Counts the records that follow.
     ///
     /// # Errors
     /// One of them cannot be read.

@@ -8,10 +8,11 @@ use std::process::Command;
 use quorate_core::audit::AuditRecord;
 use quorate_core::{Method, Verdict};
 
-use super::records::{bytes, login, records};
+use super::records::{login, records};
+use super::tally;
 use crate::examine::{examine, verdict};
 use crate::store::{Store, Unusable, open_rows};
-use crate::tally::{HOUR_MS, Hour, Tally};
+use crate::tally::{HOUR_MS, Hour};
 
 const DIR: &str = "QUORATE_TEST_EXAMINE";
 
@@ -42,7 +43,8 @@ fn three_days() -> Vec<AuditRecord> {
 fn fill(dir: &Path, records: &[AuditRecord]) {
     let mut store = Store::open(dir).unwrap();
     for run in records.chunks(20) {
-        store.add(Tally::of(run[0].seq, &bytes(run)).unwrap()).unwrap();
+        store.add(tally(run[0].seq, run)).unwrap();
+        store.write().unwrap();
     }
 }
 
@@ -89,7 +91,7 @@ async fn damage_is_refused_or_harmless() {
                 Ok(()) => {
                     let store = Store::open(&dir).unwrap();
                     let counted = &records[..store.reached().next_seq as usize];
-                    let expected = Tally::of(0, &bytes(counted)).unwrap().hours;
+                    let expected = tally(0, counted).hours;
                     let found: Vec<(u64, Hour)> = store.hours(0..u64::MAX).map(Result::unwrap).collect();
                     assert_eq!(found, expected.into_iter().collect::<Vec<_>>(), "{what} at {at}");
                 }

@@ -13,13 +13,17 @@ use quorate_core::audit::{AuditRecord, Entry};
 use self::records::{any_records, bytes};
 use crate::tally::{Ending, HOUR_MS, Hour, Tally, Uses, add_hour};
 
+fn tally(first_seq: u64, records: &[AuditRecord]) -> Tally {
+    Tally::starting_at(first_seq).and(&bytes(records)).unwrap()
+}
+
 /// Cuts records into runs of random lengths, and counts each.
 fn runs(records: &[AuditRecord], lengths: &[usize]) -> Vec<Tally> {
     let mut rest = records;
     let mut runs = Vec::new();
     for length in lengths.iter().cycle() {
         let (run, left) = rest.split_at((*length).min(rest.len()));
-        runs.push(Tally::of(run[0].seq, &bytes(run)).unwrap());
+        runs.push(tally(run[0].seq, run));
         rest = left;
         if rest.is_empty() {
             break;
@@ -69,7 +73,7 @@ proptest! {
                 add_hour(hours.entry(hour).or_default(), counts);
             }
         }
-        let whole = Tally::of(0, &bytes(&records)).unwrap();
+        let whole = tally(0, &records);
         prop_assert_eq!((&hours, &tokens, &clients), (&whole.hours, &whole.tokens, &whole.clients));
 
         for (hour, counts) in &hours {

@@ -1,9 +1,10 @@
 use quorate_core::{Method, Reason, Verdict};
 
-use super::records::{START_MS, bytes, login, records, summary};
+use super::records::{START_MS, login, records, summary};
+use super::tally;
 use crate::limits::{HOURS_KEPT, USE_ROWS};
 use crate::store::{Store, Table};
-use crate::tally::{HOUR_MS, Hour, Tally};
+use crate::tally::{HOUR_MS, Hour};
 
 const FIRST_HOUR: u64 = START_MS / HOUR_MS;
 
@@ -24,8 +25,8 @@ fn counts_uses_and_position_survive_closing() {
     let mut store = Store::open(dir.path()).unwrap();
     assert_eq!((store.reached().next_seq, all(&store)), (0, Vec::new()));
     // The second batch adds to a row of the first.
-    store.add(Tally::of(0, &bytes(&records[..1])).unwrap()).unwrap();
-    store.add(Tally::of(1, &bytes(&records[1..])).unwrap()).unwrap();
+    store.add(tally(0, &records[..1])).unwrap();
+    store.add(tally(1, &records[1..])).unwrap();
     let counted = all(&store);
     drop(store);
 
@@ -33,7 +34,7 @@ fn counts_uses_and_position_survive_closing() {
     store.verify().unwrap();
     assert_eq!((store.reached().next_seq, store.reached().complete_from_ms), (4, 0));
     assert_eq!(all(&store), counted);
-    let whole = Tally::of(0, &bytes(&records)).unwrap();
+    let whole = tally(0, &records);
     assert_eq!(counted, whole.hours.into_iter().collect::<Vec<_>>());
     assert_eq!(store.hours(FIRST_HOUR..FIRST_HOUR + 1).count(), 1);
 
@@ -57,13 +58,13 @@ fn hours_older_than_two_years_are_dropped() {
         (HOURS_KEPT * HOUR_MS, accept()),
     ]);
     let hours = |store: &Store| all(store).iter().map(|(hour, _)| hour - FIRST_HOUR).collect::<Vec<_>>();
-    store.add(Tally::of(0, &bytes(&records[..2])).unwrap()).unwrap();
+    store.add(tally(0, &records[..2])).unwrap();
     assert_eq!(hours(&store), [0, 1]);
-    store.add(Tally::of(2, &bytes(&records[2..3])).unwrap()).unwrap();
+    store.add(tally(2, &records[2..3])).unwrap();
     assert_eq!(hours(&store), [1, HOURS_KEPT]);
     assert_eq!(store.reached().complete_from_ms, (FIRST_HOUR + 1) * HOUR_MS);
     // The first record of this batch is too old for its last one.
-    store.add(Tally::of(3, &bytes(&records[3..])).unwrap()).unwrap();
+    store.add(tally(3, &records[3..])).unwrap();
     assert_eq!(hours(&store), [2 * HOURS_KEPT + 1]);
     assert_eq!(
         store.reached().complete_from_ms,
@@ -77,9 +78,28 @@ fn records_that_were_deleted_before_they_were_counted_are_a_gap() {
     let dir = tempfile::tempdir().unwrap();
     let mut store = Store::open(dir.path()).unwrap();
     let records = records((0..3).map(|_| (1_000, login(1, Method::OneStep, Verdict::Accept, 7))));
-    store.add(Tally::of(0, &bytes(&records[..1])).unwrap()).unwrap();
+    store.add(tally(0, &records[..1])).unwrap();
     assert_eq!(store.reached().complete_from_ms, 0);
-    store.add(Tally::of(2, &bytes(&records[2..])).unwrap()).unwrap();
+    store.add(tally(2, &records[2..])).unwrap();
     assert_eq!(store.reached().complete_from_ms, records[2].at_ms);
     assert_eq!(store.reached().next_seq, 3);
+}
+
+#[test]
+fn counts_are_the_same_before_and_after_they_are_written() {
+    let dir = tempfile::tempdir().unwrap();
+    let mut store = Store::open(dir.path()).unwrap();
+    let records = records([7, 8, 7, 9].map(|token| (1, login(1, Method::OneStep, Verdict::Accept, token))));
+    store.add(tally(0, &records[..2])).unwrap();
+    store.add(tally(2, &records[2..3])).unwrap();
+    store.add(tally(3, &records[3..])).unwrap();
+    let uses = [(7, records[2].at_ms), (8, records[1].at_ms), (9, records[3].at_ms)];
+    for _ in 0..2 {
+        assert_eq!(all(&store), Vec::from_iter(tally(0, &records).hours));
+        assert_eq!(store.uses(Table::Tokens).unwrap(), uses);
+        assert_eq!(store.used_ms(Table::Tokens, 7).unwrap(), Some(records[2].at_ms));
+        assert_eq!(store.used_ms(Table::Clients, 1).unwrap(), Some(records[3].at_ms));
+        assert_eq!(store.reached().next_seq, 4);
+        store.write().unwrap();
+    }
 }
