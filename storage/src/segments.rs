@@ -111,7 +111,8 @@ impl SegmentStore {
     /// [`SegmentError::Damaged`] or [`SegmentError::Io`].
     pub fn read(&self, seq: u64) -> Result<Option<Vec<u8>>, SegmentError> {
         let path = self.path(seq);
-        let mut content = Vec::new();
+        let length = fs::metadata(&path).map_or(0, |about| about.len() as usize);
+        let mut content = Vec::with_capacity(length.min(limits::SEGMENT_BYTES));
         match File::open(&path) {
             Ok(file) => file
                 .take((HEADER_BYTES + limits::SEGMENT_BYTES + 1) as u64)

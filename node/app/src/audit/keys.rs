@@ -1,18 +1,15 @@
 //! The keys under which an index lists audit records.
 //!
-//! A key is the beginning of a SHA-256 over what it stands for. Collisions are unlikely and harmless: records found
+//! A key is the FNV-1a hash of what it stands for. Collisions are unlikely and harmless: records found
 //! through the index are checked against the filter again.
-
-use std::fmt::Display;
 
 use quorate_core::audit::AuditRecord;
 use quorate_core::{ClientId, NodeId, UserId, UserName};
-use sha2::{Digest, Sha256};
 
 use super::filter::{class_of, client_of, method_of, name_of, node_of, reason_of, user_of};
 
 /// Increase this when the keys of a record change: indexes of another version are rebuilt.
-pub const INDEX_VERSION: u32 = 3;
+pub const INDEX_VERSION: u32 = 4;
 
 /// Something to find records by.
 pub(super) enum Key<'a> {
@@ -26,8 +23,7 @@ pub(super) enum Key<'a> {
 }
 
 /// The keys of a record.
-#[must_use]
-pub fn index_keys(record: &AuditRecord) -> Vec<u64> {
+pub fn index_keys(record: &AuditRecord) -> impl Iterator<Item = u64> + use<> {
     let entry = &record.entry;
     let name = name_of(entry);
     let keys = [
@@ -40,26 +36,26 @@ pub fn index_keys(record: &AuditRecord) -> Vec<u64> {
         method_of(entry).map(Key::Method),
         Some(Key::Node(node_of(entry))),
     ];
-    keys.into_iter().flatten().map(|key| key.hash()).collect()
+    keys.map(|key| key.map(|key| key.hash())).into_iter().flatten()
 }
 
 impl Key<'_> {
     pub(super) fn hash(&self) -> u64 {
         match self {
-            Key::User(user) => hash("user", user),
-            Key::Name(name) => hash("name", name),
-            Key::Client(client) => hash("client", client),
-            Key::Kind(kind) => hash("kind", kind),
-            Key::Reason(reason) => hash("reason", reason),
-            Key::Method(method) => hash("method", method),
-            Key::Node(node) => hash("node", node),
+            Key::User(user) => hash(&[b"user", &user.0.to_be_bytes()]),
+            Key::Name(name) => hash(&[b"name", name.domain.as_bytes(), b"\0", name.name.as_bytes()]),
+            Key::Client(client) => hash(&[b"client", &client.0.to_be_bytes()]),
+            Key::Kind(kind) => hash(&[b"kind", kind.as_bytes()]),
+            Key::Reason(reason) => hash(&[b"reason", reason.as_bytes()]),
+            Key::Method(method) => hash(&[b"method", method.as_bytes()]),
+            Key::Node(node) => hash(&[b"node", &node.0.to_be_bytes()]),
         }
     }
 }
 
-fn hash(what: &str, of: impl Display) -> u64 {
-    let digest: [u8; 32] = Sha256::digest(format!("{what}\0{of}")).into();
-    digest[..8]
-        .iter()
-        .fold(0, |number, byte| number << 8 | u64::from(*byte))
+fn hash(parts: &[&[u8]]) -> u64 {
+    const OFFSET_BASIS: u64 = 0xcbf2_9ce4_8422_2325;
+    const PRIME: u64 = 0x100_0000_01b3;
+    let bytes = parts.iter().copied().flatten();
+    bytes.fold(OFFSET_BASIS, |hash, byte| (hash ^ u64::from(*byte)).wrapping_mul(PRIME))
 }

@@ -87,7 +87,7 @@ impl Segment {
             bytes.extend(end.to_be_bytes());
             bytes.extend(check(record));
         }
-        self.records.iter().for_each(|record| bytes.extend(record.iter()));
+        self.records.iter().for_each(|record| bytes.extend_from_slice(record));
         bytes
     }
 

@@ -38,7 +38,7 @@ impl Shared {
         let mut postings = Vec::with_capacity(segment.records().len() * 6);
         for (place, bytes) in (0u32..).zip(segment.records()) {
             let record = AuditRecord::from_bytes(bytes).map_err(invalid)?;
-            postings.extend(quorate_app::index_keys(&record).into_iter().map(|key| (key, place)));
+            postings.extend(quorate_app::index_keys(&record).map(|key| (key, place)));
         }
         postings.sort_unstable();
         postings.dedup();

@@ -165,7 +165,8 @@ impl Archive {
         let Some((number, head)) = next else { return Ok(false) };
         let segment = self.segment(number)?;
         let base = chain.base(number).unwrap_or_default();
-        if let Err(fault) = segment.is_genuine(number, base, head) {
+        let is_checked = self.shared.shelf.lock().checked.contains(&number);
+        if !is_checked && let Err(fault) = segment.is_genuine(number, base, head) {
             self.shared.shelf.lock().suspect.insert(number);
             return Err(invalid(format!("audit segment {number} is not genuine: {fault}")));
         }

@@ -11,6 +11,7 @@ use quorate_core::change::SetRetention;
 use quorate_core::command::Administer;
 use quorate_core::command::{Genesis, PruneAudit, SummarizeRejects};
 use quorate_core::{Actor, Change, ClientId, Command, Fingerprint, NodeId, Sealed, Stamp, State, apply};
+use quorate_storage::limits::POSTING_PAGE_BYTES;
 
 use super::*;
 use crate::limits::SEGMENTS_PER_MERGE;
@@ -327,13 +328,17 @@ async fn the_index_is_merged_survives_a_start_and_is_made_again_when_it_is_damag
     finds(&node);
 
     let first = node.index_files()[0].clone();
-    for at in [fs::read(&first).unwrap().len() - 1, 100] {
-        node.flip(&first, at);
-        if at == 100 {
+    let length = fs::read(&first).unwrap().len();
+    for is_in_footer in [true, false] {
+        if is_in_footer {
+            node.flip(&first, length - 1);
+            node.restart();
+        } else {
+            // Which pages a search needs is up to the hash.
+            let pages = (0..length - POSTING_PAGE_BYTES).step_by(POSTING_PAGE_BYTES / 2);
+            pages.for_each(|at| node.flip(&first, at));
             let failed = (0..1_000).any(|client| search(&node.archive, 0..RECORDS_PER_SEGMENT, client).is_err());
             assert!(failed, "a damaged page is noticed when it is needed");
-        } else {
-            node.restart();
         }
         assert_eq!(node.standing(&history).indexed, segments - SEGMENTS_PER_MERGE);
         finish(&node.care(&history, Others::default())).await;
