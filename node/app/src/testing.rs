@@ -446,9 +446,11 @@ impl AuditArchive for TestArchive {
         }
         let mut own_keys = self.keys_of_records.lock();
         let mut has_all = |seq: &u64| {
-            let own = own_keys
-                .entry(*seq)
-                .or_insert_with(|| self.record(*seq).map(|record| index_keys(&record).collect()).unwrap_or_default());
+            let own = own_keys.entry(*seq).or_insert_with(|| {
+                self.record(*seq)
+                    .map(|record| index_keys(&record).collect())
+                    .unwrap_or_default()
+            });
             keys.iter().all(|key| own.contains(key))
         };
         let found: Vec<u64> = range.filter(|seq| has_all(seq)).collect();

@@ -152,7 +152,10 @@ impl Store {
         rows.map(|row| {
             let (key, bytes) = row?;
             let (hour, mut counts) = (number_of(&key), minicbor::decode(&bytes)?);
-            add_hour(&mut counts, self.unwritten.hours.get(&hour).cloned().unwrap_or_default());
+            add_hour(
+                &mut counts,
+                self.unwritten.hours.get(&hour).cloned().unwrap_or_default(),
+            );
             Ok((hour, counts))
         })
     }

@@ -119,7 +119,7 @@ async fn answer_one(
 ) -> Result<(), Box<dyn std::error::Error + Send + Sync>> {
     let request: Request = wire::receive_head(&mut receive).await?;
     let (response, mut tail) = match request {
-        Request::Snapshot { vote } => (take_snapshot(&mut receive, vote, shared).await, Vec::new()),
+        Request::Snapshot { vote } => (Box::pin(take_snapshot(&mut receive, vote, shared)).await, Vec::new()),
         request => {
             let tail = Bytes::from(receive.read_to_end(limits::MAX_FRAME_BYTES).await?);
             answer(request, tail, peer, shared).await
@@ -144,16 +144,23 @@ pub async fn answer_frame(shared: &Arc<Shared>, peer: u64, frame: &Bytes) -> Res
 }
 
 async fn answer(request: Request, tail: Bytes, peer: u64, shared: &Arc<Shared>) -> (Response, Vec<Bytes>) {
-    let response = match request {
+    match request {
         Request::Append {
             vote,
             prev,
             commit,
             entries,
-        } => append(shared, vote, prev, commit, &entries, &tail).await,
+        } => (append(shared, vote, prev, commit, &entries, &tail).await, Vec::new()),
+        Request::Propose { patience_ms, lengths } => propose(shared, patience_ms, lengths, &tail).await,
+        // Boxed, or every entry's task would carry and copy the room that the largest of them needs.
+        rare => Box::pin(answer_rare(rare, tail, peer, shared)).await,
+    }
+}
+
+async fn answer_rare(request: Request, tail: Bytes, peer: u64, shared: &Arc<Shared>) -> (Response, Vec<Bytes>) {
+    let response = match request {
         Request::Vote { vote, last } => grant(shared, peer, vote, last).await,
         Request::PreVote { last } => Response::PreVote(campaign::would_vote(shared, peer, last)),
-        Request::Propose { patience_ms, lengths } => return propose(shared, patience_ms, lengths, &tail).await,
         Request::Barrier => Response::Barrier(membership::confirm_leadership(shared).await),
         Request::Change(Change::AddLearner(id, _) | Change::Promote(id)) if id != peer => {
             Response::Changed(Err(ChangeDeclined::Refused("a node joins only for itself".to_owned())))
@@ -183,7 +190,9 @@ async fn answer(request: Request, tail: Bytes, peer: u64, shared: &Arc<Shared>) 
         }
         Request::Campaign => campaign_now(shared).await,
         Request::Ask => return ask(shared, peer, tail).await,
-        Request::Snapshot { .. } => unreachable!("a snapshot is streamed, see answer_one"),
+        Request::Append { .. } | Request::Propose { .. } | Request::Snapshot { .. } => {
+            unreachable!("the callers answer these")
+        }
     };
     (response, Vec::new())
 }

@@ -173,8 +173,8 @@ impl Attempt {
             password_delayed: false,
             clock: None,
         };
-        let judged = attempt.judged();
-        attempt.password_delayed = state.password_delayed(user, &judged, attempt.now_ms);
+        attempt.password_delayed =
+            state.has_wrong_passwords(user) && state.password_delayed(user, &attempt.judged(), attempt.now_ms);
         Some(attempt)
     }
 

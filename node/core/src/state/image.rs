@@ -381,7 +381,11 @@ impl StateBuilder {
     }
 }
 
-fn take_expiring_row<K: Key + Digits, V>(table: &mut Expiring<K, V>, key: &[u8], value: &[u8]) -> Result<(), DamagedImage>
+fn take_expiring_row<K: Key + Digits, V>(
+    table: &mut Expiring<K, V>,
+    key: &[u8],
+    value: &[u8],
+) -> Result<(), DamagedImage>
 where
     V: Clone + for<'b> Decode<'b, ()>,
 {

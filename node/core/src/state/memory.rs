@@ -358,15 +358,12 @@ impl Memory {
 
     /// Ends the delays of a user, for up to a thousand sources, so that the cost of an unlock is bounded.
     pub fn forget_delays(&mut self, user: UserId) {
-        let first = (user, SourceDigest([0; 16]));
-        let last = (user, SourceDigest([0xff; 16]));
-        let keys: Vec<_> = self
-            .delays
-            .rows()
-            .range(first..=last)
-            .take(limits::DELAYS_CLEARED)
-            .map(|(key, _)| *key)
-            .collect();
+        let keys = Vec::from_iter(self.delays_of(user).take(limits::DELAYS_CLEARED));
         keys.iter().for_each(|key| self.delays.remove(key));
+    }
+
+    pub fn delays_of(&self, user: UserId) -> impl Iterator<Item = (UserId, SourceDigest)> {
+        let all = (user, SourceDigest([0; 16]))..=(user, SourceDigest([0xff; 16]));
+        self.delays.rows().range(all).map(|(key, _)| *key)
     }
 }

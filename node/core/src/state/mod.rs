@@ -218,7 +218,9 @@ impl State {
     /// Tokens in the order of their IDs, starting after `after`.
     pub fn tokens_after(&self, after: Option<TokenId>) -> impl Iterator<Item = &Arc<Token>> + '_ {
         let tokens = self.tokens.range(after.unwrap_or_default()..=TokenId(u64::MAX));
-        tokens.map(|(_, token)| token).filter(move |token| Some(token.id) != after)
+        tokens
+            .map(|(_, token)| token)
+            .filter(move |token| Some(token.id) != after)
     }
 
     /// How many tokens there are.
@@ -522,6 +524,11 @@ impl State {
     pub fn own_password_delayed(&self, user: UserId, source: std::net::IpAddr, now_ms: u64) -> bool {
         let delay = self.memory.delays.find(&(user, SourceDigest::of_own(source)));
         delay.is_some_and(|delay| now_ms < delay.until_ms)
+    }
+
+    /// Whether wrong passwords of this user are remembered, from any source.
+    pub(crate) fn has_wrong_passwords(&self, user: UserId) -> bool {
+        self.memory.delays_of(user).next().is_some()
     }
 
     pub(crate) fn password_delayed(&self, user: UserId, judged: &Judged, now_ms: u64) -> bool {

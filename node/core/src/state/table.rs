@@ -264,7 +264,10 @@ mod tests {
 
     /// Few enough to meet again, and many with a long common beginning.
     fn key() -> impl Strategy<Value = Key> {
-        let first = prop_oneof![Just(7), (0..40_u64).prop_map(|it| it.wrapping_mul(0x9e37_79b9_7f4a_7c15))];
+        let first = prop_oneof![
+            Just(7),
+            (0..40_u64).prop_map(|it| it.wrapping_mul(0x9e37_79b9_7f4a_7c15))
+        ];
         (first, 0..60_u128).prop_map(|(first, second)| (first, second.to_be_bytes()))
     }
 
