@@ -45,6 +45,10 @@ pub const QUICK_APPLY_BYTES: usize = 16 << 10;
 /// just been answered takes to ask again.
 pub const NOTICE_MS: u64 = 2;
 
+/// How long a follower that was not needed for a commit is sent no routine entries, in milliseconds: a few commits
+/// within a site, and little beside a heartbeat.
+pub const FOLLOWER_REST_MS: u64 = 4;
+
 /// Most bytes of one command: it must fit into a batch with its framing.
 pub const MAX_COMMAND_BYTES: usize = MAX_BATCH_BYTES - 64;
 /// Commands that may wait for the proposer at one node: about a second of the highest load measured. Beyond that, it is

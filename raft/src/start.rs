@@ -106,6 +106,7 @@ pub async fn start_on(
         gate: gate.clone(),
         tally: tally.clone(),
         unflushed: unflushed.clone(),
+        log: log_gauges.clone(),
         routine: machine.routine,
     };
     let engine_config = Arc::new(engine_config(&config)?);

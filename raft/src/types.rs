@@ -28,6 +28,7 @@ openraft::declare_raft_types!(
 pub type EngineLogId = openraft::LogId<u64>;
 pub type EngineVote = openraft::Vote<u64>;
 pub type EngineEntry = openraft::Entry<Types>;
+pub type EngineMetrics = openraft::RaftMetrics<u64, NodeInfo>;
 pub type Engine = openraft::Raft<Types>;
 
 /// A batch of commands in its only encoding (see [`crate::batch`]).

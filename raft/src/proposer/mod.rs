@@ -32,7 +32,7 @@ use crate::standing::Gate;
 use crate::status::Tally;
 use crate::transport::peers::Peers;
 use crate::transport::wire::{self, Declined, Request, Response};
-use crate::types::{Batch, Engine, engine_log_id, engine_vote, stored_log_id};
+use crate::types::{Batch, Engine, EngineMetrics, engine_log_id, engine_vote, stored_log_id};
 use crate::{batch, limits};
 
 /// Where batches currently go.
@@ -318,7 +318,10 @@ impl Proposer {
             node: entry.node,
             committed: true,
         };
-        if self.engine.metrics().borrow().vote != engine_vote(vote) || !self.gate.may_follow(vote) {
+        let is_here =
+            |metrics: &EngineMetrics| metrics.vote == engine_vote(vote) && metrics.last_log_index >= Some(entry.index);
+        // If the entry has not arrived yet, the leader's own notice follows it.
+        if !is_here(&self.engine.metrics().borrow()) || !self.gate.may_follow(vote) {
             return;
         }
         let notice = AppendEntriesRequest {
@@ -327,7 +330,6 @@ impl Proposer {
             entries: Vec::new(),
             leader_commit: Some(engine_log_id(entry)),
         };
-        // It fails if the entry has not arrived here yet. The leader's own notice follows that.
         let _ = self.engine.append_entries(notice).await;
         self.gate.note_leader();
     }

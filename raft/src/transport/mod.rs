@@ -12,6 +12,7 @@ pub mod network;
 mod notice;
 pub mod peers;
 pub mod quic;
+mod rest;
 pub mod serve;
 pub mod snapshot;
 pub mod tls;

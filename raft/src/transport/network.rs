@@ -14,6 +14,7 @@ use tokio::time::{Instant, sleep};
 
 use super::notice::Acknowledgement;
 use super::peers::Peers;
+use super::rest::Rest;
 use super::snapshot;
 use super::wire::{self, Appended, Request, Response};
 use crate::batch;
@@ -22,7 +23,7 @@ use crate::limits;
 use crate::ports::CallError;
 use crate::standing::Gate;
 use crate::status::Tally;
-use crate::store::Unflushed;
+use crate::store::{LogGauges, Unflushed};
 use crate::types::{EngineVote, Types, engine_log_id, engine_vote, stored_log_id, stored_vote};
 use crate::{NodeInfo, Routine};
 
@@ -36,6 +37,7 @@ pub struct ClientFactory {
     pub gate: Arc<Gate>,
     pub tally: Arc<Tally>,
     pub unflushed: Arc<Unflushed>,
+    pub log: Arc<LogGauges>,
     pub routine: Routine,
 }
 
@@ -50,6 +52,7 @@ impl RaftNetworkFactory<Types> for ClientFactory {
             factory: self.clone(),
             acknowledged: None,
             notice: None,
+            rest: Rest::default(),
         }
     }
 }
@@ -61,6 +64,7 @@ pub struct PeerClient {
     acknowledged: Option<Acknowledgement>,
     /// The notice of a commit that was put off. Dropping this cancels it.
     notice: Option<JoinSet<()>>,
+    rest: Rest,
 }
 
 impl RaftNetwork<Types> for PeerClient {
@@ -104,11 +108,16 @@ impl RaftNetwork<Types> for PeerClient {
             return Ok(AppendEntriesResponse::Success);
         }
         let is_routine = !tail.is_empty() && tail.iter().all(|entry| batch::is_all(entry, self.factory.routine));
+        // A witness that alone has the last entries would have to lead after a failure.
+        if is_routine && !self.factory.peers.has_witness() {
+            self.rest.wait().await;
+        }
         let appended = match self.call(&request, &mut tail, option.hard_ttl()).await? {
             Response::Append(appended) => appended,
             other => return Err(unexpected(&other)),
         };
         if is_routine && matches!(appended, Appended::Success) {
+            self.rest.acknowledged(sent, *self.factory.log.committed.lock());
             self.acknowledged = Some(Acknowledgement {
                 last: sent,
                 commit,

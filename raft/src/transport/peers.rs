@@ -147,6 +147,12 @@ impl Peers {
         seen
     }
 
+    /// Whether one of them has said that it is a witness.
+    pub fn has_witness(&self) -> bool {
+        let is_witness = |peer: &Peer| peer.seen.lock().as_ref().is_some_and(|seen| seen.rank == Rank::Witness);
+        self.peers.read().values().any(is_witness)
+    }
+
     /// The peers that this node has not heard for `time`, and how long each has been silent.
     pub fn silent_for(&self, time: Duration) -> BTreeMap<u64, Duration> {
         let silence = |(id, peer): (&u64, &Peer)| {
