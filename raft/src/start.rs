@@ -90,7 +90,7 @@ pub async fn start_on(
             Box::new(move |at, frozen| digests.take(id, at, frozen, waiting, &runtime))
         },
     };
-    let machine = Driver::new(deps.machine, state_hook, waiting);
+    let machine = Driver::new(id, deps.machine, state_hook, waiting);
     let snapshots = Arc::new(deps.snapshots);
     let state_store = StateStore::open(machine.clone(), snapshots.clone(), waiting)
         .await

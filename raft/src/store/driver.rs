@@ -45,6 +45,7 @@ pub struct Driver {
     /// None once closed.
     driven: Arc<Mutex<Option<Driven>>>,
     applied: watch::Receiver<u64>,
+    node: u64,
     waiting: Waiting,
     pub routine: Routine,
 }
@@ -57,10 +58,11 @@ struct Driven {
 }
 
 impl Driver {
-    pub fn new(machine: Box<dyn Machine>, state_hook: StateHook, waiting: Waiting) -> Self {
+    pub fn new(node: u64, machine: Box<dyn Machine>, state_hook: StateHook, waiting: Waiting) -> Self {
         let applied = watch::Sender::new(index_of(machine.applied().0));
         Self {
             applied: applied.subscribe(),
+            node,
             waiting,
             routine: machine.routine(),
             driven: Arc::new(Mutex::new(Some(Driven {
@@ -77,6 +79,10 @@ impl Driver {
     }
 
     pub async fn apply(&self, entries: Vec<(LogId, Committed)>) -> io::Result<Vec<Vec<Bytes>>> {
+        // A follower learns of a commit with the next entry. The leader waits for its answer to that, which goes first.
+        if entries.last().is_some_and(|(at, _)| at.node != self.node) {
+            tokio::task::yield_now().await;
+        }
         if self.are_quick(&entries)
             && let Ok(Some(driven)) = self.driven.try_lock().as_deref_mut()
         {

@@ -89,6 +89,7 @@ impl StoreBuilder<Types, LogStore, StateStore, TempDir> for OnDisk {
         let log = DurableLog::open(&dir.path().join("log"), LogOptions::default()).unwrap();
         let snapshots = Arc::new(SnapshotStore::open(&dir.path().join("snapshots")).unwrap());
         let machine = Driver::new(
+            0,
             Box::<Keeper>::default(),
             StateHook {
                 every: u64::MAX,
