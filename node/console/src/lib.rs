@@ -76,4 +76,9 @@ impl Console {
     pub fn portal_router(self: &Arc<Self>) -> Router {
         protect::around_servers(portal::for_servers(self)).merge(protect::around(portal::router(self)))
     }
+
+    /// What portals show in their place while the node is sealed.
+    pub fn sealed_portal_router(self: &Arc<Self>) -> Router {
+        protect::around(portal::while_sealed(self))
+    }
 }

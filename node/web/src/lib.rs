@@ -90,19 +90,24 @@ impl Web {
         self
     }
 
-    /// Serves these pages at the hosts of portals, in place of the others and of the administrative API.
+    /// Serves these pages at the hosts of portals, in place of the others and of the administrative API. A node
+    /// without the application key serves `sealed` instead.
     #[must_use]
-    pub fn with_portals(mut self, pages: Router) -> Self {
+    pub fn with_portals(mut self, pages: Router, sealed: Router) -> Self {
         self.portals = Some(portals::Portals {
             site: self.site.clone(),
             pages: self.guarded(pages),
+            sealed: self.observed(sealed),
             programs: routes::portal_router(self.site.clone()),
         });
         self
     }
 
     fn guarded(&self, pages: Router) -> Router {
-        let pages = pages.layer(from_fn_with_state(self.site.clone(), guard::unsealed));
+        self.observed(pages.layer(from_fn_with_state(self.site.clone(), guard::unsealed)))
+    }
+
+    fn observed(&self, pages: Router) -> Router {
         pages.layer(from_fn_with_state(self.site.clone(), observe::observe))
     }
 

@@ -10,10 +10,18 @@ use crate::site::Site;
 pub(crate) struct Portals {
     pub(crate) site: Site,
     pub(crate) pages: Router,
+    pub(crate) sealed: Router,
     pub(crate) programs: Router,
 }
 
 impl Portals {
+    pub(crate) fn pages(&self) -> &Router {
+        match self.site.keys.hindrance() {
+            Some(_) => &self.sealed,
+            None => &self.pages,
+        }
+    }
+
     /// Whether the request is for a portal. If so, its extensions get the `Arc<Portal>`.
     pub(crate) fn claim<B>(&self, request: &mut Request<B>) -> bool {
         let state = self.site.replica.state();

@@ -1,7 +1,7 @@
 //! Keys that are typed after the start, and keys that systemd hands over.
 
 use std::os::unix::fs::PermissionsExt;
-use std::{fs, net::Ipv4Addr};
+use std::{fs, net::Ipv4Addr, process::Command};
 
 use anyhow::{Result, ensure};
 use cluster_tests::cluster::{audit_of, with_cluster_on};
@@ -17,6 +17,14 @@ const NEXT: &str = "an eighth that nobody knew";
 fn configure(node: &Node, source: &str) -> Result<()> {
     let file = format!("file = \"{}/application.key\"", node.home.display());
     Ok(fs::write(node.config_file(), node.config().replace(&file, source))?)
+}
+
+/// With its headers, for a visitor who reads German.
+fn portal_page(node: &Node) -> Result<String> {
+    let mut curl = Command::new("curl");
+    curl.args(["-ski", "--noproxy", "*", &format!("https://{}/sign-in", node.https)]);
+    curl.args(["-H", "Host: register.example.org", "-H", "Accept-Language: de"]);
+    Ok(process::text(&process::finish(curl)?))
 }
 
 #[test]
@@ -58,6 +66,13 @@ fn a_sealed_node_votes_and_lets_nobody_in_until_it_has_its_passphrase() {
                 answer.body
             );
         }
+        open.quorate(&["portal", "create", "register", "--url", "https://register.example.org"])?;
+        cluster.converged()?;
+        let page = portal_page(sealed)?;
+        ensure!(
+            page.starts_with("HTTP/1.1 503") && page.contains("<html lang=\"de\"") && !page.contains("sealed"),
+            "{page}"
+        );
         says(&sealed.try_quorate(&["join-token", "create"])?, 4, "is sealed")?;
         says(&open.try_quorate(&ROTATE)?, 3, "n2 is sealed")?;
         says(&typing(sealed, NEXT, &["unseal"])?, 3, "passphrase is wrong")?;
@@ -67,6 +82,7 @@ fn a_sealed_node_votes_and_lets_nobody_in_until_it_has_its_passphrase() {
         says(&typing(sealed, NEXT, &["unseal"])?, 3, "not sealed")?;
         sealed.ready()?;
         logs_in(cluster, 1, &mut people[2])?;
+        ensure!(portal_page(sealed)?.starts_with("HTTP/1.1 200"));
         ensure!(audit_of(&open.api(), "kind=node_unsealed")?.len() == 1);
         sealed.quorate(&["key", "rotate", "--no-wait"])?;
 

@@ -45,7 +45,14 @@ pub(crate) fn router(console: &Arc<Console>) -> Router {
     let admitted = routes()
         .alone(console)
         .layer(from_fn_with_state(console.clone(), admission::admit));
-    // The page that turns someone away has a logo and languages too.
-    let frame = language::routes(appearance::open_routes(Routes::default()));
-    admitted.merge(frame.alone(console))
+    admitted.merge(frame().alone(console))
+}
+
+pub(crate) fn while_sealed(console: &Arc<Console>) -> Router {
+    trouble::while_sealed(frame()).alone(console)
+}
+
+/// A page that turns someone away has a logo and languages too.
+fn frame() -> Routes {
+    language::routes(appearance::open_routes(Routes::default()))
 }

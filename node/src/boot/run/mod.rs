@@ -166,7 +166,9 @@ impl Node {
         let setup = setup::resume(config, &stack, keys, &mut background);
         let web = web(config, &parts, &stack, &metrics, &reporting, nodes.clone())?;
         let console = Arc::new(console(&parts, &stack, &web, nodes, setup));
-        let web = web.with_pages(console.router()).with_portals(console.portal_router());
+        let web = web
+            .with_pages(console.router())
+            .with_portals(console.portal_router(), console.sealed_portal_router());
         let http = Http::start(config, web, tls, &stopping).await?;
         let radius = serve_radius(config, &parts, &metrics).await?;
         Ok(Node {

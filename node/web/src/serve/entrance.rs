@@ -79,7 +79,7 @@ impl Entrance {
         if let Some(portals) = &self.portals
             && portals.claim(request)
         {
-            return if is_page { &portals.pages } else { &portals.programs };
+            return if is_page { portals.pages() } else { &portals.programs };
         }
         let networks = &self.page_networks;
         let is_welcome = matches!(peer, Peer::Tls(user) if networks.is_empty() || is_in(networks, user));

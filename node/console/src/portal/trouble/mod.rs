@@ -11,6 +11,14 @@ pub(super) fn routes(routes: Routes) -> Routes {
     })
 }
 
+pub(super) fn while_sealed(routes: Routes) -> Routes {
+    ["/", "/{*any}"].into_iter().fold(routes, |routes, path| {
+        routes.open(path, |_, browser| async move {
+            browser.show(page(&ProblemKind::Sealed.into(), &browser))
+        })
+    })
+}
+
 /// What a portal says in place of the console's sentence, if that would not do.
 pub(crate) fn sentence(refused: &Refused) -> Option<Text> {
     use ProblemKind::*;
