@@ -7,8 +7,8 @@ mod boot;
 mod cli;
 mod config;
 
-/// Every applied batch copies paths of persistent maps on one thread, and other threads free them. The system allocator
-/// would keep the freed memory in its arenas; mimalloc returns it, and is faster.
+/// Much is allocated on one thread and freed on another. The system allocator would keep that memory in its arenas;
+/// mimalloc returns it.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
