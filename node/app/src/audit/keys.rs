@@ -1,7 +1,8 @@
 //! The keys under which an index lists audit records.
 //!
-//! A key is the FNV-1a hash of what it stands for. Collisions are unlikely and harmless: records found
-//! through the index are checked against the filter again.
+//! A key is a hash of what it stands for. Collisions are unlikely and change no result: records found through the index
+//! are checked against the filter again. But they slow a search down. So names, which anybody can choose, are hashed
+//! with SHA-256, and all else with the faster FNV-1a.
 
 use quorate_core::audit::AuditRecord;
 use quorate_core::{ClientId, NodeId, UserId, UserName};
@@ -9,7 +10,7 @@ use quorate_core::{ClientId, NodeId, UserId, UserName};
 use super::filter::{class_of, client_of, method_of, name_of, node_of, reason_of, user_of};
 
 /// Increase this when the keys of a record change: indexes of another version are rebuilt.
-pub const INDEX_VERSION: u32 = 4;
+pub const INDEX_VERSION: u32 = 5;
 
 /// Something to find records by.
 pub(super) enum Key<'a> {
@@ -43,7 +44,7 @@ impl Key<'_> {
     pub(super) fn hash(&self) -> u64 {
         match self {
             Key::User(user) => hash(&[b"user", &user.0.to_be_bytes()]),
-            Key::Name(name) => hash(&[b"name", name.domain.as_bytes(), b"\0", name.name.as_bytes()]),
+            Key::Name(name) => hash(&[b"name", &name.digest()]),
             Key::Client(client) => hash(&[b"client", &client.0.to_be_bytes()]),
             Key::Kind(kind) => hash(&[b"kind", kind.as_bytes()]),
             Key::Reason(reason) => hash(&[b"reason", reason.as_bytes()]),

@@ -29,7 +29,7 @@ impl UserName {
     }
 
     /// Stands for the name in an index.
-    pub(crate) fn digest(&self) -> [u8; 16] {
+    pub fn digest(&self) -> [u8; 16] {
         let (domain, name) = (self.domain.as_bytes(), self.name.as_bytes());
         crate::digest::digest_16(b"user name", &[&(domain.len() as u64).to_be_bytes(), domain, name])
     }
