@@ -137,18 +137,22 @@ pub fn advance(state: &mut State, stamp: Stamp) {
     state.advance(stamp);
 }
 
-/// Applies one command from the log: time, decision, events. This is the only function that the replica calls.
+/// Decodes one command from the log, and applies it.
 ///
 /// # Errors
 /// The bytes are not a command of this build. The node must stop: another node may have understood them.
 pub fn apply(state: &mut State, stamp: Stamp, command: &[u8]) -> Result<Outcome, Undecodable> {
-    let command = Command::from_bytes(command)?;
+    Ok(apply_decoded(state, stamp, &Command::from_bytes(command)?))
+}
+
+/// Applies one command: time, decision, events. The replica changes the state in no other way.
+pub fn apply_decoded(state: &mut State, stamp: Stamp, command: &Command) -> Outcome {
     advance(state, stamp);
-    match decide(state, stamp, &command) {
+    match decide(state, stamp, command) {
         Ok(decided) => {
             decided.events.iter().for_each(|event| evolve(state, event));
-            Ok(decided.outcome)
+            decided.outcome
         }
-        Err(refusal) => Ok(Outcome::Refused(refusal)),
+        Err(refusal) => Outcome::Refused(refusal),
     }
 }

@@ -65,7 +65,7 @@ pub use self::{
     change::Change,
     codec::Undecodable,
     command::{Actor, Asker, CodeProof, Command, Failure, Judged, LoginFacts, Method},
-    decide::{Decided, advance, apply, decide},
+    decide::{Decided, advance, apply, apply_decoded, decide},
     event::{Event, PasswordDelay, PasswordSource, evolve},
     ids::{
         ApiTokenId, ApplicationId, CaptchaId, ClientId, CodeId, ConversationId, DeviceId, DirectoryId, Fingerprint,

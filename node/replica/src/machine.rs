@@ -1,4 +1,4 @@
-//! Core's state as consensus drives it: `core::apply` per command, in log order.
+//! Core's state as consensus drives it: `core::apply_decoded` per command, in log order.
 //!
 //! Readers see nothing of an entry until all of it is applied, and no outcome is handed out before that: a caller who
 //! is told "disabled" finds the user disabled.
@@ -7,12 +7,12 @@ use std::io;
 use std::sync::Arc;
 
 use bytes::Bytes;
-use quorate_core::{Command, Level, Stamp, State, apply};
+use quorate_core::{Command, Level, Stamp, State, apply_decoded};
 use quorate_raft::{Frozen, Machine, Routine};
 use quorate_storage::LogId;
 
 use crate::archive::Archive;
-use crate::limits::IN_PLACE_COMMANDS;
+use crate::limits::{IN_PLACE_COMMANDS, PREFETCHED_COMMANDS};
 use crate::published::{Published, View};
 use crate::rows::{read_record, write_record};
 
@@ -44,19 +44,21 @@ impl StateMachine {
         let mut outcomes = Vec::with_capacity(commands.len());
         #[cfg(feature = "mutants")]
         let mut kept = None;
-        for command in commands {
-            #[cfg(feature = "mutants")]
-            if quorate_mutants::is_planted(quorate_mutants::Mutant::HalfABatch)
-                && outcomes.len() * 2 >= commands.len().max(2)
-            {
-                kept.get_or_insert_with(|| state.clone());
+        let mut next = Vec::with_capacity(commands.len().min(PREFETCHED_COMMANDS));
+        for encoded in commands.chunks(PREFETCHED_COMMANDS) {
+            next.clear();
+            next.extend(encoded.iter().filter_map(|bytes| self.decode(at, bytes)));
+            if next.len() > 1 {
+                state.prefetch(&next);
             }
-            match apply(state, stamp, command) {
-                Ok(outcome) => outcomes.push(Bytes::from(outcome.to_bytes())),
-                Err(error) => (self.halt)(&format!(
-                    "entry {} holds a command that does not decode: {error}",
-                    at.index
-                )),
+            for command in &next {
+                #[cfg(feature = "mutants")]
+                if quorate_mutants::is_planted(quorate_mutants::Mutant::HalfABatch)
+                    && outcomes.len() * 2 >= commands.len().max(2)
+                {
+                    kept.get_or_insert_with(|| state.clone());
+                }
+                outcomes.push(Bytes::from(apply_decoded(state, stamp, command).to_bytes()));
             }
         }
         if let Err(error) = state.level().within(self.known) {
@@ -71,6 +73,12 @@ impl StateMachine {
             self.archive.write(segment);
         }
         outcomes
+    }
+
+    fn decode(&self, at: LogId, command: &[u8]) -> Option<Command> {
+        let index = at.index;
+        let halt = |error| (self.halt)(&format!("entry {index} holds a command that does not decode: {error}"));
+        Command::from_bytes(command).map_err(halt).ok()
     }
 }
 

@@ -15,6 +15,7 @@ mod image;
 mod memory;
 mod networks;
 mod portals;
+mod prefetch;
 mod replies;
 mod resets;
 mod sealed;

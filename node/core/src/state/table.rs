@@ -8,7 +8,7 @@
 //!
 //! Caveat: keys with a long common beginning, unlike IDs and digests, make the trie as deep as that is long.
 
-use std::{fmt, ops::RangeInclusive, slice, sync::Arc};
+use std::{fmt, hint::black_box, mem::discriminant, ops::RangeInclusive, slice, sync::Arc};
 
 use crate::{
     ids::{ClientId, ConversationId, Fingerprint, GatewayId, LoginDigest, ResetId, SessionId, TokenId, UserId},
@@ -60,6 +60,26 @@ impl<K: Digits, V: Clone> Table<K, V> {
                 Node::Branch(children) => (node, place) = (&mut Arc::make_mut(children)[key.digit(place)], place + 1),
                 Node::Leaf(rows) => return search(rows, key).ok().map(|at| &mut Arc::make_mut(rows)[at].1),
             }
+        }
+    }
+
+    /// Reads the paths to these keys, all of them level by level; see [`super::prefetch`].
+    pub fn prefetch(&self, keys: impl Iterator<Item = K>) {
+        let mut paths = Vec::from_iter(keys.map(|key| (key, &self.root)));
+        let mut place = 0;
+        while !paths.is_empty() {
+            paths.retain_mut(|(key, node)| match node {
+                Node::Branch(children) => {
+                    *node = &children[key.digit(place)];
+                    black_box(discriminant(*node));
+                    true
+                }
+                Node::Leaf(rows) => {
+                    black_box([0, rows.len() / 2].map(|at| rows.get(at).map(|(key, _)| *key)));
+                    false
+                }
+            });
+            place += 1;
         }
     }
 
@@ -289,6 +309,7 @@ mod tests {
                     2 => clones.push((table.clone(), model.clone())),
                     _ => prop_assert_eq!(table.insert(key, value), model.insert(key, value)),
                 }
+                table.prefetch([key, other].into_iter());
                 let keys = key.min(other)..=key.max(other);
                 prop_assert!(table.range(keys.clone()).eq(model.range(keys)));
                 prop_assert_eq!((table.get(&other), table.len()), (model.get(&other), model.len()));
