@@ -4,6 +4,8 @@
 //! Caveat: a decoder also accepts other encodings of the same value. Where the exact bytes matter (audit, digest), hash
 //! the bytes that were written, never a value that was decoded and encoded again.
 
+use std::cell::Cell;
+
 use minicbor::{Decode, Decoder, Encode, Encoder, decode, encode};
 use zeroize::Zeroizing;
 
@@ -21,11 +23,25 @@ impl Undecodable {
 /// Enough for all but the largest values: growing the buffer step by step costs more than the rest of the encoding.
 const USUAL_BYTES: usize = 512;
 
+thread_local! {
+    /// Where values are encoded. A new buffer for each would seldom be in the processor's cache.
+    static BUFFER: Cell<Vec<u8>> = const { Cell::new(Vec::new()) };
+}
+
 /// Encodes a value.
 pub(crate) fn to_bytes<T: Encode<()>>(value: &T) -> Vec<u8> {
-    let mut bytes = Vec::with_capacity(USUAL_BYTES);
-    minicbor::encode(value, &mut bytes).expect("invariant: writing to memory does not fail");
-    bytes.shrink_to_fit();
+    to_container(value)
+}
+
+/// Encodes a value into any container, which is allocated once.
+pub(crate) fn to_container<T: Encode<()>, Bytes: for<'a> From<&'a [u8]>>(value: &T) -> Bytes {
+    let mut buffer = BUFFER.take();
+    buffer.reserve(USUAL_BYTES);
+    minicbor::encode(value, &mut buffer).expect("invariant: writing to memory does not fail");
+    let bytes = Bytes::from(&buffer);
+    buffer.clear();
+    buffer.shrink_to(USUAL_BYTES);
+    BUFFER.set(buffer);
     bytes
 }
 

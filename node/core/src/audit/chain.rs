@@ -262,13 +262,8 @@ impl Chain {
 
     pub(crate) fn append(&mut self, stamp: Stamp, entry: Entry) {
         let seq = self.next_seq;
-        let bytes: Arc<[u8]> = AuditRecord {
-            seq,
-            at_ms: stamp.ms,
-            entry,
-        }
-        .to_bytes()
-        .into();
+        let at_ms = stamp.ms;
+        let bytes = AuditRecord { seq, at_ms, entry }.to_bytes();
         self.head = next_head(&self.head, &bytes);
         self.open.insert(seq, bytes);
         self.next_seq += 1;

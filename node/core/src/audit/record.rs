@@ -1,4 +1,4 @@
-use std::{fmt, net::IpAddr};
+use std::{fmt, net::IpAddr, sync::Arc};
 
 use minicbor::{Decode, Encode};
 
@@ -38,8 +38,8 @@ impl AuditRecord {
         codec::from_bytes(bytes)
     }
 
-    pub(super) fn to_bytes(&self) -> Vec<u8> {
-        codec::to_bytes(self)
+    pub(super) fn to_bytes(&self) -> Arc<[u8]> {
+        codec::to_container(self)
     }
 }
 

@@ -79,14 +79,13 @@ impl ConsumeCode {
             let rejected = Verdict::Reject(reason);
             return Ok(conclude(&self.judged, &self.codes, rejected, Vec::new()));
         }
-        let mut events: Vec<Event> = tokens
-            .iter()
-            .zip(&self.codes)
-            .map(|(token, code)| Event::CodeConsumed {
-                token: token.id,
-                used: method::of_token(token).after(token, code.used, moment(subject, token)),
-            })
-            .collect();
+        let consumed = tokens.iter().zip(&self.codes).map(|(token, code)| Event::CodeConsumed {
+            token: token.id,
+            used: method::of_token(token).after(token, code.used, moment(subject, token)),
+        });
+        // With room for the verdict.
+        let mut events = Vec::with_capacity(tokens.len() + 1);
+        events.extend(consumed);
         let moved = tokens
             .iter()
             .zip(&self.codes)
@@ -138,8 +137,8 @@ impl ConsumeCode {
     /// Whether the password was proven, and exactly the required codes are there.
     pub(super) fn proves_all(&self, subject: &Subject<'_>, tokens: &[&Arc<Token>]) -> bool {
         let factors = &subject.plan.factors;
-        let asked: Vec<_> = factors.iter().filter_map(|factor| factor.code_kinds()).collect();
-        let proves = |(kinds, token): (&crate::CodeKinds, &&Arc<Token>)| kinds.suit(token.kind.code_kind());
+        let asked = factors.iter().filter_map(|factor| factor.code_kinds());
+        let proves = |(kinds, token): (crate::CodeKinds, &&Arc<Token>)| kinds.suit(token.kind.code_kind());
         let is_alone = self.judged.facts.method == Method::Passkey;
         let fits = |token: &&Arc<Token>| match token.kind.code_kind() {
             // Only its ceremony, or the challenge that it answers, makes the answer of a passkey single-use.
@@ -150,8 +149,8 @@ impl ConsumeCode {
         };
         subject.password_settled()
             && tokens.iter().all(fits)
-            && asked.len() == tokens.len()
-            && asked.iter().zip(tokens).all(proves)
+            && subject.plan.code_count() == tokens.len()
+            && asked.zip(tokens).all(proves)
     }
 
     /// A code that is used or expired, or whose token is suspended by a temporary code, was right all the same. It
