@@ -53,18 +53,11 @@ pub fn encode<'a>(stamp_ms: u64, commands: impl Iterator<Item = &'a Bytes> + Clo
 /// # Errors
 /// When the framing is inconsistent.
 pub fn decode(encoded: &Bytes) -> Result<(u64, Vec<Bytes>), Malformed> {
-    if encoded.len() < BATCH_HEAD_BYTES || encoded[0] != BATCH {
-        return Err(Malformed("not a batch"));
-    }
-    let stamp_ms = u64::from_le_bytes(encoded[1..9].try_into().expect("invariant: 8 bytes"));
-    let count = u32::from_le_bytes(encoded[9..13].try_into().expect("invariant: 4 bytes")) as usize;
-    if count > encoded.len() / COMMAND_FRAME_BYTES {
-        return Err(Malformed("more commands than bytes"));
-    }
-    let mut rest = encoded.slice(BATCH_HEAD_BYTES..);
+    let (stamp_ms, count, mut rest) = split_head(encoded)?;
     let mut commands = Vec::with_capacity(count);
     for _ in 0..count {
-        commands.push(take_framed(&mut rest).ok_or(Malformed("a command is truncated"))?);
+        let command = take_framed(&mut rest).ok_or(Malformed("a command is truncated"))?;
+        commands.push(encoded.slice_ref(command));
     }
     if rest.is_empty() {
         Ok((stamp_ms, commands))
@@ -74,17 +67,28 @@ pub fn decode(encoded: &Bytes) -> Result<(u64, Vec<Bytes>), Malformed> {
 }
 
 /// Whether this entry is a batch, and all of its commands are routine.
-pub fn is_all(encoded: &Bytes, routine: crate::Routine) -> bool {
-    decode(encoded).is_ok_and(|(_, commands)| commands.iter().all(|command| routine(command)))
+pub fn is_all(encoded: &[u8], routine: crate::Routine) -> bool {
+    split_head(encoded)
+        .is_ok_and(|(_, count, mut rest)| (0..count).all(|_| take_framed(&mut rest).is_some_and(routine)))
 }
 
-fn take_framed(rest: &mut Bytes) -> Option<Bytes> {
-    let length = u32::from_le_bytes(rest.get(..4)?.try_into().ok()?) as usize;
-    if rest.len() - 4 < length {
-        return None;
+/// A batch's stamp, the number of its commands, and their bytes.
+fn split_head(encoded: &[u8]) -> Result<(u64, usize, &[u8]), Malformed> {
+    if encoded.len() < BATCH_HEAD_BYTES || encoded[0] != BATCH {
+        return Err(Malformed("not a batch"));
     }
-    let command = rest.slice(4..4 + length);
-    *rest = rest.slice(4 + length..);
+    let stamp_ms = u64::from_le_bytes(encoded[1..9].try_into().expect("invariant: 8 bytes"));
+    let count = u32::from_le_bytes(encoded[9..13].try_into().expect("invariant: 4 bytes")) as usize;
+    if count > encoded.len() / COMMAND_FRAME_BYTES {
+        return Err(Malformed("more commands than bytes"));
+    }
+    Ok((stamp_ms, count, &encoded[BATCH_HEAD_BYTES..]))
+}
+
+fn take_framed<'a>(rest: &mut &'a [u8]) -> Option<&'a [u8]> {
+    let (length, framed) = rest.split_first_chunk()?;
+    let (command, after) = framed.split_at_checked(u32::from_le_bytes(*length) as usize)?;
+    *rest = after;
     Some(command)
 }
 
@@ -175,6 +179,17 @@ mod tests {
         for length in 0..encoded.len() {
             assert!(decode(&encoded.slice(..length)).is_err(), "cut at {length}");
         }
+    }
+
+    #[test]
+    fn a_batch_is_routine_only_if_it_is_whole_and_each_of_its_commands_is() {
+        let of = |commands: [&'static str; 2]| encode(7, commands.map(Bytes::from).iter());
+        let is_login = |command: &[u8]| command == b"login";
+        let logins = of(["login", "login"]);
+        assert!(is_all(&logins, is_login));
+        assert!(!is_all(&of(["login", "import"]), is_login));
+        assert!((0..logins.len()).all(|length| !is_all(&logins[..length], |_| true)));
+        assert!(!is_all(&[BLANK], |_| true));
     }
 
     #[test]
