@@ -8,7 +8,7 @@ use std::time::Duration;
 use async_trait::async_trait;
 use bytes::Bytes;
 use parking_lot::Mutex;
-use quorate_core::audit::Head;
+use quorate_core::audit::{Chain, Head};
 use quorate_raft::Raft;
 use tokio::time::{Instant, sleep};
 
@@ -89,6 +89,11 @@ impl ArchiveCare {
         self.fetch_one().await || self.check_next().await
     }
 
+    /// Not the whole state: while anybody has that, applying an entry has to copy what it changes.
+    fn chain(&self) -> Chain {
+        self.published.state().audit().clone()
+    }
+
     async fn prune(&self) -> std::io::Result<()> {
         let first_kept = self.published.state().audit().checkpoint().segment;
         let archive = self.archive.clone();
@@ -97,13 +102,13 @@ impl ArchiveCare {
 
     /// Fetches one missing segment. True if that succeeded.
     async fn fetch_one(&self) -> bool {
-        let state = self.published.state();
-        let missing = self.archive.missing(state.audit());
+        let chain = self.chain();
+        let missing = self.archive.missing(&chain);
         if missing.is_empty() || Instant::now() < self.times.lock().fetch_again {
             return false;
         }
         for number in &missing {
-            let (Some(base), Some(seal)) = (state.audit().base(*number), state.audit().seal(*number)) else {
+            let (Some(base), Some(seal)) = (chain.base(*number), chain.seal(*number)) else {
                 continue;
             };
             if self.fetch(*number, base, seal.head).await {
@@ -163,8 +168,8 @@ impl ArchiveCare {
                 self.archive.check_all_again();
             }
         }
-        let (archive, state) = (self.archive.clone(), self.published.state());
-        match blocking(move || archive.check_next(state.audit())).await {
+        let (archive, chain) = (self.archive.clone(), self.chain());
+        match blocking(move || archive.check_next(&chain)).await {
             Ok(worked) => worked,
             Err(error) => {
                 tracing::warn!(%error, "could not check or index an audit segment");

@@ -6,6 +6,7 @@ mod admission;
 mod alerting;
 pub mod backups;
 mod certificates;
+mod chores;
 mod directories;
 mod error;
 mod gateways;

@@ -281,7 +281,7 @@ impl AuditReader {
     }
 
     fn walk(&self) -> Walk {
-        Walk::new(self.replica.state(), Arc::clone(&self.archive))
+        Walk::new(self.replica.state().audit().clone(), Arc::clone(&self.archive))
     }
 }
 

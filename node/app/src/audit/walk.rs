@@ -5,24 +5,25 @@ use std::sync::Arc;
 
 use quorate_core::audit::{AuditRecord, Chain, Segment};
 use quorate_core::command::Leap;
-use quorate_core::{State, limits as core_limits};
+use quorate_core::limits as core_limits;
 
 use super::AuditError;
 use crate::ports::AuditArchive;
 
 /// The audit at one state.
 pub(super) struct Walk {
-    state: Arc<State>,
+    /// Not the whole state: while anybody has that, applying an entry has to copy what it changes.
+    chain: Chain,
     archive: Arc<dyn AuditArchive>,
 }
 
 impl Walk {
-    pub(super) fn new(state: Arc<State>, archive: Arc<dyn AuditArchive>) -> Self {
-        Self { state, archive }
+    pub(super) fn new(chain: Chain, archive: Arc<dyn AuditArchive>) -> Self {
+        Self { chain, archive }
     }
 
     pub(super) fn chain(&self) -> &Chain {
-        self.state.audit()
+        &self.chain
     }
 
     pub(super) fn archive(&self) -> &dyn AuditArchive {

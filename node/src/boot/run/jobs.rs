@@ -6,6 +6,7 @@ use std::time::Duration;
 use quorate_app::nodes::Job;
 use quorate_app::{AuditKeeper, LevelKeeper, PendingKeeper, TimeKeeper, limits};
 use quorate_replica::ArchiveCare;
+use tokio::runtime::Handle;
 use tokio::task::{AbortHandle, JoinSet};
 
 use super::{UseCases, wiring::reader};
@@ -22,6 +23,7 @@ pub(super) fn start(
     config: &Config,
     parts: &UseCases,
     stack: &Stack,
+    chores: &Handle,
     background: &mut JoinSet<()>,
 ) -> Vec<(Job, AbortHandle)> {
     let node = parts.node;
@@ -44,7 +46,10 @@ pub(super) fn start(
         stack.published.clone(),
         Arc::new(stack.raft.clone()),
     );
-    jobs.push((Job::Archive, background.spawn(async move { care.run().await })));
+    jobs.push((
+        Job::Archive,
+        background.spawn_on(async move { care.run().await }, chores),
+    ));
     let keeper = AuditKeeper::new(
         parts.replica.clone(),
         stack.certificates.clone(),
@@ -86,7 +91,7 @@ pub(super) fn start(
         jobs.push((Job::Backups, background.spawn(backups)));
     }
     let follower = statistics::follower(&parts.statistics, &parts.replica, reader(parts, stack), &stack.data_dir);
-    jobs.push((Job::Statistics, background.spawn(follower.run())));
+    jobs.push((Job::Statistics, background.spawn_on(follower.run(), chores)));
     if let Some(file) = &config.portals.geo_file {
         background.spawn(crate::boot::geo_file::follow(file.clone(), parts.administrator.clone()));
     }

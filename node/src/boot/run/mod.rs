@@ -20,6 +20,7 @@ use tokio::time::{sleep, timeout};
 
 use self::use_cases::UseCases;
 use self::wiring::{alert, console, nodes, report, serve_radius, web};
+use crate::boot::chores::Chores;
 use crate::boot::host::Restart;
 use crate::boot::https::{self, Http};
 use crate::boot::life::{self, Reloadable, Remote, drain};
@@ -124,6 +125,7 @@ struct Node {
     http: Http,
     http_stop: watch::Sender<bool>,
     background: JoinSet<()>,
+    _chores: Chores,
     reporting: Reporting,
     alerting: alerting::Alerting,
     drain: drain::Steps,
@@ -151,11 +153,11 @@ impl Node {
         stack.admissions.serve_with(parts.administrator.clone());
         stack.answers.judge_with(parts.authenticator.clone());
 
-        let mut background = JoinSet::new();
+        let (mut background, chores) = (JoinSet::new(), Chores::start()?);
         stack.certificates.keep(&stack.answers, &mut background).await;
         let tls = https::tls(config, &stack, &parts.administrator, &mut background)?;
         key_store::register(&metrics.registry, &parts.keys)?;
-        let jobs = jobs::start(config, &parts, &stack, &mut background);
+        let jobs = jobs::start(config, &parts, &stack, chores.handle(), &mut background);
         let reporting = report(config, &parts, &stack, &metrics)?;
         let nodes = nodes(config, &parts, &stack, &reporting, jobs, restart.clone());
         stack.answers.report_with(nodes.clone());
@@ -177,6 +179,7 @@ impl Node {
             http,
             http_stop,
             background,
+            _chores: chores,
             reporting,
             alerting,
             drain,
