@@ -29,8 +29,8 @@ pub const PIPELINE: usize = 2;
 /// Most bytes of commands in one entry. An entry must be copied, checksummed and sent within one heartbeat; a larger
 /// one would make a heartbeat late.
 pub const MAX_BATCH_BYTES: usize = 256 << 10;
-/// Once a batch has this many commands, the next one gathers for all of [`GATHER_MS`]. With fewer, waiting would leave
-/// the processors idle.
+/// Once a batch of a follower or a single node has this many commands, the next one gathers for all of [`GATHER_MS`].
+/// With fewer, waiting would leave the processors idle.
 pub const GATHER_FROM_COMMANDS: usize = 32;
 
 /// How long commands are gathered at most while a batch is in flight, in milliseconds: longer than a commit takes

@@ -190,7 +190,7 @@ impl Proposer {
     /// Sends batches along the current route. Never returns.
     pub async fn run(self: Arc<Self>) {
         let mut routes = self.route.subscribe();
-        let (mut gather_until, mut is_busy) = (Instant::now(), false);
+        let (mut gather_until, mut gathers_longer) = (Instant::now(), false);
         loop {
             let route = routes.borrow_and_update().clone();
             let Some(leader) = route.leader.filter(|_| !route.held) else {
@@ -202,7 +202,7 @@ impl Proposer {
             // The permit first, then the batch, so that the batch is as full as possible.
             let next = async {
                 self.queue.until_filled().await;
-                self.gather(&route, gather_until, is_busy).await;
+                self.gather(&route, gather_until, gathers_longer).await;
                 let permit = route.permits.clone().acquire_owned().await;
                 (permit, self.queue.take().await)
             };
@@ -212,7 +212,7 @@ impl Proposer {
             };
             let permit = permit.expect("invariant: the semaphore is never closed");
             gather_until = Instant::now() + Duration::from_millis(limits::GATHER_MS);
-            is_busy = groups.iter().map(|group| group.commands.len()).sum::<usize>() >= limits::GATHER_FROM_COMMANDS;
+            gathers_longer = self.gathers_longer_after(&groups, leader);
             let flight = Flight {
                 groups,
                 permit,
@@ -233,14 +233,20 @@ impl Proposer {
 
     /// An entry costs nearly the same however much it carries. So commands gather until the batch before them is
     /// answered, and longer while many people log in at once. A lone command never waits.
-    async fn gather(&self, route: &Route, until: Instant, is_busy: bool) {
+    async fn gather(&self, route: &Route, until: Instant, gathers_longer: bool) {
         if Instant::now() >= until {
             return;
         }
-        match is_busy {
+        match gathers_longer {
             true => sleep_until(until).await,
             false => drop(timeout_at(until, route.permits.acquire_many(self.pipeline as u32)).await),
         }
+    }
+
+    /// Never at a leader with followers: what they forward has waited there already.
+    fn gathers_longer_after(&self, batch: &[Group], leader: u64) -> bool {
+        let commands: usize = batch.iter().map(|group| group.commands.len()).sum();
+        commands >= limits::GATHER_FROM_COMMANDS && (leader != self.id || self.peers.known().is_empty())
     }
 
     /// Proposes a batch as the leader.
