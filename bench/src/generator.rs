@@ -10,9 +10,14 @@ use std::{
 };
 
 use anyhow::Result;
+use cluster_tests::figures::percentile;
 use cluster_tests::wire::{ACCESS_ACCEPT, Request, Secret};
 
-use crate::{magazine::Magazine, sockets::Sockets};
+use crate::{
+    magazine::Magazine,
+    sockets::Sockets,
+    table::{milliseconds, whole},
+};
 
 /// Sockets per server: source ports for the kernel to spread over the server's sockets.
 const SOCKETS: usize = 8;
@@ -39,6 +44,20 @@ pub struct Outcome {
 }
 
 impl Outcome {
+    /// Those of [`Outcome::cells`].
+    pub const HEADINGS: [&str; 5] = ["logins/s", "p50 ms", "p99 ms", "refused", "lost"];
+
+    /// Its part of a table's row.
+    pub fn cells(&self) -> [String; 5] {
+        [
+            whole(self.per_second()),
+            milliseconds(percentile(&self.latencies, 0.5)),
+            milliseconds(percentile(&self.latencies, 0.99)),
+            self.refused.to_string(),
+            self.lost.to_string(),
+        ]
+    }
+
     pub fn per_second(&self) -> f64 {
         self.accepted as f64 / self.elapsed.as_secs_f64().max(1e-9)
     }

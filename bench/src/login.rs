@@ -4,7 +4,7 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Result, ensure};
 use clap::Args;
-use cluster_tests::{Cluster, Person, figures::percentile, people};
+use cluster_tests::{Cluster, Person, people};
 
 use crate::{
     armed::Armed,
@@ -57,20 +57,10 @@ fn measure(size: usize, options: &Options, ceilings: &Ceilings) -> Result<()> {
         whole(options.users as f64 / took)
     );
     cluster.converged()?;
+    usage::until_idle(&usage::pids(&cluster)?)?;
 
     let (mut armed, lasts) = (Armed::new(cluster, people), Duration::from_secs(options.seconds));
-    let mut table = Table::new(&[
-        "passcode-only",
-        "logins/s",
-        "p50 ms",
-        "p99 ms",
-        "refused",
-        "lost",
-        "CPU % a node",
-        "bench",
-        "µs CPU/login",
-        "MB a node",
-    ]);
+    let mut table = table_of("passcode-only");
     let mut best: f64 = 0.0;
     for in_flight in &options.in_flight {
         let pace = Pace::Closed { in_flight: *in_flight };
@@ -91,18 +81,7 @@ fn measure(size: usize, options: &Options, ceilings: &Ceilings) -> Result<()> {
     let watch = Watch::start(usage::pids(&armed.cluster)?)?;
     let outcome = passwords::drive(&armed.cluster, &mut armed.people, lasts)?;
     let used = watch.stop()?;
-    let mut table = Table::new(&[
-        "password, then code",
-        "logins/s",
-        "p50 ms",
-        "p99 ms",
-        "refused",
-        "lost",
-        "CPU % a node",
-        "bench",
-        "µs CPU/login",
-        "MB a node",
-    ]);
+    let mut table = table_of("password, then code");
     table.row(row("8 in flight", &outcome, &used));
     table.print();
     println!(
@@ -124,18 +103,18 @@ fn fire(armed: &mut Armed, pace: Pace, per_second: f64, lasts: Duration) -> Resu
     Ok((outcome, watch.stop()?))
 }
 
+fn table_of(logins: &str) -> Table {
+    let costs = ["CPU % a node", "bench", "µs CPU/login", "MB a node"];
+    Table::new(&[&[logins], &Outcome::HEADINGS[..], &costs].concat())
+}
+
 fn row(name: &str, outcome: &Outcome, used: &Used) -> Vec<String> {
     let per_login = used.nodes_total.as_secs_f64() * 1e6 / (outcome.accepted.max(1) as f64);
-    vec![
-        name.to_owned(),
-        whole(outcome.per_second()),
-        milliseconds(percentile(&outcome.latencies, 0.5)),
-        milliseconds(percentile(&outcome.latencies, 0.99)),
-        outcome.refused.to_string(),
-        outcome.lost.to_string(),
+    let costs = [
         used.processors(),
         format!("{:.0}", used.own_processors * 100.0),
         whole(per_login),
         used.megabytes(),
-    ]
+    ];
+    [&[name.to_owned()], &outcome.cells()[..], &costs].concat()
 }

@@ -1,12 +1,12 @@
 //! What Quorate does on this machine, beside what this machine can do at all.
 //!
 //! `login` drives RADIUS logins against one and three nodes; `gap` kills leaders under load; `overload` asks for three
-//! times what there is; `size` counts memory, disk and the time from start to ready as users grow; `audit` asks ten
-//! million records questions; `compare` does the same work with etcd, Galera and privacyIDEA in turn; `ldap` logs the
-//! people of a slapd in, and `sync` takes a hundred thousand of them over; `pages` times the console; `enrolments`
-//! goes through a portal's pages; `path` follows a lone login; `ceilings` measures the machine alone. `login`, `gap`
-//! and `compare` print the ceilings of the same run beside their figures: absolute figures move from machine to
-//! machine.
+//! times what there is; `noise` floods a node with bad packets; `size` counts memory, disk and the time from start to
+//! ready as users grow; `audit` asks ten million records questions; `compare` does the same work with etcd, Galera and
+//! privacyIDEA in turn; `ldap` logs the people of a slapd in, and `sync` takes a hundred thousand of them over; `pages`
+//! times the console; `enrolments` goes through a portal's pages; `path` follows a lone login; `ceilings` measures the
+//! machine alone. `login`, `gap` and `compare` print the ceilings of the same run beside their figures: absolute
+//! figures move from machine to machine.
 //!
 //! The clusters are the ones of `cluster-tests`: real processes with real fsync, made with the real commands. Caveat:
 //! nodes, load generator and kernel share this machine's processors; the processor time of each is printed.
@@ -23,6 +23,7 @@ mod gap;
 mod generator;
 mod login;
 mod magazine;
+mod noise;
 mod overload;
 mod pages;
 mod passwords;
@@ -55,6 +56,8 @@ enum Work {
     Gap(gap::Options),
     /// Three times what the cluster can do, for a minute, and what comes after
     Overload(overload::Options),
+    /// Logins beside a flood of bad packets
+    Noise(noise::Options),
     /// Memory, disk and time to ready with 1,000, 100,000 and 1,000,000 users
     Size(size::Options),
     /// The same work done by etcd, Galera, privacyIDEA and Quorate in turn, with ratios
@@ -77,7 +80,7 @@ impl Work {
     fn needs_quorate(&self) -> bool {
         match self {
             Work::Login(_) | Work::Path(_) | Work::Gap(_) | Work::Overload(_) | Work::Size(_) => true,
-            Work::Ldap(_) | Work::Sync(_) | Work::Pages(_) | Work::Enrolments(_) => true,
+            Work::Noise(_) | Work::Ldap(_) | Work::Sync(_) | Work::Pages(_) | Work::Enrolments(_) => true,
             Work::Compare(options) => options.needs_quorate(),
             Work::Audit(_) | Work::Ceilings => false,
         }
@@ -94,6 +97,7 @@ fn main() -> Result<()> {
         Work::Path(options) => path::run(&options),
         Work::Gap(options) => gap::run(&options),
         Work::Overload(options) => overload::run(&options),
+        Work::Noise(options) => noise::run(&options),
         Work::Size(options) => size::run(&options),
         Work::Compare(options) => compare::run(&options),
         Work::Ldap(options) => directory::ldap::run(&options),

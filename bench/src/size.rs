@@ -11,12 +11,12 @@ use std::{
 use anyhow::{Result, ensure};
 use clap::Args;
 use cluster_tests::wire::{Request, Secret};
-use cluster_tests::{Cluster, Person, cluster::SECRET, figures::percentile, otp, people, process::Usage, wait};
+use cluster_tests::{Cluster, Person, cluster::SECRET, figures::percentile, otp, people, process::Usage};
 
 use crate::generator::{self, Outcome, Pace};
 use crate::magazine::Magazine;
 use crate::table::{Table, megabytes, milliseconds, whole};
-use crate::usage::{Watch, pids};
+use crate::usage;
 
 #[derive(Args)]
 pub struct Options {
@@ -81,7 +81,7 @@ fn measure(users: usize) -> Result<Vec<String>> {
     ];
     row.extend(parts.map(megabytes));
     row.extend([stopped, clean, crashed].map(milliseconds));
-    wait::until_ok("the node to be idle", PATIENCE, || is_idle(&cluster))?;
+    usage::until_idle(&usage::pids(&cluster)?)?;
     let mut logins = logins(&people);
     let lone = fire(&cluster, logins.by_ref().take(LONE_LOGINS), 1)?;
     let many = fire(&cluster, logins.take(MANY_LOGINS), IN_FLIGHT.min(users))?;
@@ -113,14 +113,6 @@ fn fire<'a>(cluster: &Cluster, logins: impl Iterator<Item = (&'a str, String)>, 
     // Among few users, a code is now and then overtaken by the next one.
     ensure!((outcome.refused + outcome.lost) * 100 < outcome.sent, "logins fail");
     Ok(outcome)
-}
-
-/// After a start, a node checks its whole audit.
-fn is_idle(cluster: &Cluster) -> Result<()> {
-    let watch = Watch::start(pids(cluster)?)?;
-    std::thread::sleep(Duration::from_secs(2));
-    ensure!(watch.stop()?.node_processors[0] < 0.05, "the node is busy");
-    Ok(())
 }
 
 fn until_ready(cluster: &mut Cluster) -> Result<Duration> {

@@ -2,8 +2,14 @@
 
 use std::time::{Duration, Instant};
 
-use anyhow::{Context, Result};
-use cluster_tests::{Cluster, process::Usage};
+use anyhow::{Context, Result, ensure};
+use cluster_tests::{Cluster, process::Usage, wait};
+
+/// Part of a processor: a cluster's heartbeats take a fifth of that.
+const IDLE_BELOW: f64 = 0.1;
+
+/// For a million users.
+const IDLE_WITHIN: Duration = Duration::from_secs(300);
 
 /// A measurement that has begun.
 pub struct Watch {
@@ -31,6 +37,17 @@ pub struct Used {
 /// The processes of a cluster's nodes that run.
 pub fn pids(cluster: &Cluster) -> Result<Vec<u32>> {
     cluster.running().map(|node| cluster.nodes[node].pid()).collect()
+}
+
+/// Waits until these processes are done with what follows a start or an import: a node checks and indexes its audit.
+pub fn until_idle(pids: &[u32]) -> Result<()> {
+    wait::until_ok("the servers to be idle", IDLE_WITHIN, || {
+        let watch = Watch::start(pids.to_vec())?;
+        std::thread::sleep(Duration::from_secs(2));
+        let parts = watch.stop()?.node_processors;
+        ensure!(parts.iter().all(|part| *part < IDLE_BELOW), "a server is busy");
+        Ok(())
+    })
 }
 
 impl Watch {

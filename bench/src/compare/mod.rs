@@ -1,10 +1,10 @@
 //! The same work beside the others: consume a one-time code, once, durable on a quorum before the answer.
 //!
 //! One system at a time is up and loaded, the others are stopped; they take turns, so that an hour in which the host
-//! gives less to this machine falls on all. A turn is: start, show that a code works once and not twice, warm up, a
-//! measurement for each number of clients, some kills, stop. privacyIDEA comes last, on the Galera that was measured.
-//! What is printed is the median of the turns, beside what the host took away (stolen) and what one fdatasync cost just
-//! then.
+//! gives less to this machine falls on all. A turn is: start, show that a code works once and not twice, wait until the
+//! system is idle, warm up, a measurement for each number of clients, some kills, stop. privacyIDEA comes last, on the
+//! Galera that was measured. What is printed is the median of the turns, beside what the host took away (stolen) and
+//! what one fdatasync cost just then.
 //!
 //! Caveats: etcd and Galera do the conditional write alone, Quorate the whole login (`quorate`). Galera answers before
 //! the write is on a second disk (`galera`).
@@ -36,7 +36,7 @@ use self::{
 };
 use crate::{
     ceilings,
-    usage::{Ticks, Watch},
+    usage::{self, Ticks, Watch},
 };
 
 /// Clients of the load that a freshly started system is warmed up with, and for how long.
@@ -184,6 +184,7 @@ fn take_turn(system: &mut dyn System, options: &Options, kills: usize, measured:
     system.start()?;
     works_once(system)?;
     if !lasts.is_zero() {
+        usage::until_idle(&system.pids()?)?;
         let (clients, short) = WARM_UP;
         system.prepare(clients, short)?;
         system.drive(clients, short)?;

@@ -15,7 +15,6 @@ use cluster_tests::{
     Cluster, Person,
     api::Api,
     cluster::SECRET,
-    figures::percentile,
     otp, people,
     wire::{Request, Secret},
 };
@@ -30,7 +29,7 @@ use super::{
 use crate::{
     generator::{self, Outcome, Pace},
     magazine::Magazine,
-    table::{Table, milliseconds, whole},
+    table::{Table, whole},
     usage::{self, Watch},
 };
 
@@ -120,18 +119,8 @@ impl Bench {
         make_client(&api, "one-factor", ONE_FACTOR, "two_step", "one-factor")?;
         make_client(&api, "one-field", ONE_FIELD, "one_step", people::APPLICATION)?;
         cluster.converged()?;
-        let table = Table::new(&[
-            "",
-            "offered/s",
-            "done/s",
-            "p50 ms",
-            "p99 ms",
-            "refused",
-            "lost",
-            "CPU % of three nodes + slapd",
-            "bench",
-            "MB",
-        ]);
+        let costs = ["CPU % of three nodes + slapd", "bench", "MB"];
+        let table = Table::new(&[&["", "offered/s"], &Outcome::HEADINGS[..], &costs].concat());
         Ok(Self {
             office,
             cluster,
@@ -225,18 +214,13 @@ impl Bench {
                 Pace::Closed { .. } => String::new(),
                 Pace::Open { per_second } => whole(per_second),
             };
-            self.table.row(vec![
-                name.to_owned(),
-                offered,
-                whole(outcome.per_second()),
-                milliseconds(percentile(&outcome.latencies, 0.5)),
-                milliseconds(percentile(&outcome.latencies, 0.99)),
-                outcome.refused.to_string(),
-                outcome.lost.to_string(),
+            let costs = [
                 used.processors(),
                 format!("{:.0}", used.own_processors * 100.0),
                 used.megabytes(),
-            ]);
+            ];
+            self.table
+                .row([&[name.to_owned(), offered], &outcome.cells()[..], &costs].concat());
         }
         Ok(outcome)
     }

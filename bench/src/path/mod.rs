@@ -106,5 +106,6 @@ fn restart(cluster: &mut Cluster, log_filter: &str) -> Result<()> {
         node.start_with(&[("RUST_LOG", log_filter)])?;
     }
     cluster.nodes.iter().try_for_each(Node::ready)?;
-    cluster.converged()
+    cluster.converged()?;
+    usage::until_idle(&usage::pids(cluster)?)
 }
