@@ -26,6 +26,9 @@ const SALT: &[u8; 16] = b"one salt for all";
 /// Rows per request, within what the API accepts.
 const CHUNK: usize = 500;
 
+/// With two rows each, within what a node takes in one import.
+const PEOPLE_PER_IMPORT: usize = 100_000;
+
 #[derive(Clone, Debug)]
 pub struct Person {
     pub name: String,
@@ -112,14 +115,15 @@ pub fn import_all(api: &Api, people: &[Person]) -> Result<()> {
 /// Creates these users, each with [`PASSWORD`] and a token of this kind.
 pub fn import_with(api: &Api, people: &[Person], kind: &str) -> Result<()> {
     let hash = password_hash();
-    let rows = people.iter().flat_map(|person| {
+    let rows_of = |person: &Person| {
         let token = json!({"kind": kind, "secret_base32": otp::seed_to_base32(&person.seed)});
         [
             json!({"user": {"name": person.name, "password_hash": hash}}),
             json!({"token": {"owner": person.name, "token": token}}),
         ]
-    });
-    import_rows(api, rows)
+    };
+    let mut parts = people.chunks(PEOPLE_PER_IMPORT);
+    parts.try_for_each(|part| import_rows(api, part.iter().flat_map(rows_of)))
 }
 
 /// [`PASSWORD`] as an import takes it.
