@@ -1,10 +1,10 @@
 //! The pure core of Quorate: what the cluster has agreed on, and what may change it.
 //!
 //! Every node applies the same [`Command`]s in the same order. For each, [`decide`] looks at the [`State`] and returns
-//! what happens, as [`Event`]s, or why nothing does; [`evolve`] applies the events. [`apply`] combines the two and is
-//! what the replica calls. All of it is deterministic and total: no clock, no randomness, no I/O, no floating point, no
-//! hash-map order, no Unicode tables, and no input that makes it panic. Time arrives as a [`Stamp`] with each command;
-//! random values are part of commands; a [`Level`] says which rules apply at a log index.
+//! what happens, as [`Event`]s, or why nothing does; [`evolve`] applies the events. [`apply_decoded`] combines the two
+//! and is what the replica calls. All of it is deterministic and total: no clock, no randomness, no I/O, no floating
+//! point, no hash-map order, no Unicode tables, and no input that makes it panic. Time arrives as a [`Stamp`] with each
+//! command; random values are part of commands; a [`Level`] says which rules apply at a log index.
 //!
 //! Where to look
 //! - [`command`]: everything that can be written to the log, and how to add to it; [`change`]: what administrators can
