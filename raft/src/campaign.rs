@@ -28,19 +28,37 @@ pub async fn run(shared: Arc<Shared>) {
     let mut not_before = Instant::now();
     let mut attempt = 0;
     loop {
-        let due = due(&shared, attempt).max(not_before);
-        if Instant::now() < due {
+        let next = due(&shared, attempt).max(not_before);
+        if Instant::now() < next {
             // Only an estimate: a heartbeat or a vote may arrive meanwhile, or a better node may fall silent.
-            sleep_until(due.min(Instant::now() + pause)).await;
+            sleep_until(next.min(Instant::now() + pause)).await;
             continue;
         }
-        attempt += 1;
-        if may_campaign(&shared) && would_win(&shared).await && may_campaign(&shared) {
-            shared.gate.note_vote();
-            let _ = shared.engine.trigger().elect().await;
+        if may_campaign(&shared) && would_win(&shared).await {
+            // The pre-vote took time. If this node has voted meanwhile, it would depose its own candidate.
+            let _ = begin(&shared, || due(&shared, attempt)).await;
         }
+        attempt += 1;
         not_before = Instant::now() + pause;
     }
+}
+
+/// Campaigns without a pre-vote, because the leader hands over to this node.
+///
+/// # Errors
+/// Why it does not.
+pub async fn take_over(shared: &Shared) -> Result<(), String> {
+    begin(shared, || candidate_awaited_until(shared)).await
+}
+
+/// Raises the term and asks for votes, if that is due once no vote for another node is under way.
+async fn begin(shared: &Shared, due: impl Fn() -> Instant) -> Result<(), String> {
+    let _voting = shared.voting.lock().await;
+    if !may_campaign(shared) || Instant::now() < due() {
+        return Err("this node must not campaign at present".into());
+    }
+    shared.gate.note_vote();
+    shared.engine.trigger().elect().await.map_err(|error| error.to_string())
 }
 
 /// When this node will have waited long enough for a leader, and for the candidate it last voted for.
@@ -50,13 +68,16 @@ fn due(shared: &Shared, attempt: u64) -> Instant {
         return shared.gate.voted();
     }
     let lease = Duration::from_millis(shared.config.election_max_ms);
-    let for_candidate = Duration::from_millis(shared.config.election_min_ms);
     let apart = shared.config.election_max_ms - shared.config.election_min_ms;
     let apart = Duration::from_millis(scattered(shared.id, attempt) % apart);
     let heard = shared.gate.heard() + lease;
     // Better nodes have their turn first.
     let last = lease * u32::from(rank::hears_a_better(shared));
-    heard.max(shared.gate.voted() + for_candidate) + apart + last
+    heard.max(candidate_awaited_until(shared)) + apart + last
+}
+
+fn candidate_awaited_until(shared: &Shared) -> Instant {
+    shared.gate.voted() + Duration::from_millis(shared.config.election_min_ms)
 }
 
 /// A number unrelated to that of any other node or attempt: the finalizer of splitmix64.
@@ -68,7 +89,7 @@ fn scattered(id: u64, attempt: u64) -> u64 {
 }
 
 /// Whether this node is fit to lead and does not lead yet.
-pub fn may_campaign(shared: &Shared) -> bool {
+fn may_campaign(shared: &Shared) -> bool {
     let votes = shared.membership().voter_ids().any(|voter| voter == shared.id);
     let in_time = shared.fence.is_anchored() && shared.fence.standing().in_time;
     votes && in_time && shared.disk.standing().in_order() && shared.gate.may_vote() && !shared.leads()

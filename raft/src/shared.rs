@@ -44,6 +44,8 @@ pub struct Shared {
     pub standing_back: Arc<AtomicUsize>,
     /// Held during a hand-over: the end of one would release the proposals and heartbeats that another holds.
     pub handing_over: Mutex<()>,
+    /// Held from the decision to vote, for this node or another, until the [`Gate`] knows of the vote.
+    pub voting: Mutex<()>,
     pub machine: Driver,
     pub log: Arc<dyn Log>,
     pub log_gauges: Arc<LogGauges>,

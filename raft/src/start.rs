@@ -141,6 +141,7 @@ pub async fn start_on(
         proposer: Arc::new(proposer),
         standing_back: Arc::default(),
         handing_over: Default::default(),
+        voting: Default::default(),
         machine,
         log: deps.log,
         log_gauges,

@@ -2,6 +2,7 @@
 //! that must not disturb the others does not.
 #![allow(clippy::unwrap_used)]
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
@@ -71,6 +72,17 @@ impl Scenario {
         leaders[0]
     }
 
+    /// Every node that begins to lead in the next three seconds, with its term.
+    fn next_leaders(&mut self, after: (u64, u64)) -> BTreeSet<(u64, u64)> {
+        let mut leaders = BTreeSet::new();
+        for _ in 0..3_000 {
+            self.pass(1);
+            leaders.extend(self.leaders());
+        }
+        leaders.remove(&after);
+        leaders
+    }
+
     fn followers(&self) -> Vec<u64> {
         let (leader, _) = self.leader();
         let ids = self.world.hosts.iter().map(|host| host.id);
@@ -89,6 +101,19 @@ impl Scenario {
         for other in self.world.hosts.iter().map(|host| host.id).filter(|id| *id != node) {
             self.cut(node, other, cut);
             self.cut(other, node, cut);
+        }
+    }
+
+    /// Slow, uneven links, on which one node's election often overlaps with another's.
+    fn slow_down(&self) {
+        let conditions = Conditions {
+            delay_ms: 5..20,
+            ..Conditions::default()
+        };
+        for from in &self.world.hosts {
+            for to in &self.world.hosts {
+                self.world.net.set_conditions(from.id, to.id, conditions.clone());
+            }
         }
     }
 
@@ -220,6 +245,20 @@ fn the_best_node_leads_once_it_is_steady_and_unless_it_stands_back() {
     assert_eq!(scenario.leader(), second, "a node that comes and goes does not lead");
     scenario.pass(25_000);
     assert_eq!(scenario.leader().0, 5);
+}
+
+#[test]
+fn a_node_does_not_depose_the_leader_that_it_has_just_elected() {
+    let mut scenario = Scenario::of(3);
+    scenario.slow_down();
+    for round in 0..30 {
+        let before = scenario.leader();
+        scenario.world.crash(scenario.index(before.0));
+        let leaders = scenario.next_leaders(before);
+        assert_eq!(leaders.len(), 1, "round {round}: {leaders:?}");
+        scenario.world.start_id(before.0);
+        scenario.pass(2_000);
+    }
 }
 
 #[test]

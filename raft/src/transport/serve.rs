@@ -188,7 +188,10 @@ async fn answer_rare(request: Request, tail: Bytes, peer: u64, shared: &Arc<Shar
                 vote: known.vote,
             }
         }
-        Request::Campaign => campaign_now(shared).await,
+        Request::Campaign => match campaign::take_over(shared).await {
+            Ok(()) => Response::Done,
+            Err(problem) => Response::Failed(problem),
+        },
         Request::Ask => return ask(shared, peer, tail).await,
         Request::Append { .. } | Request::Propose { .. } | Request::Snapshot { .. } => {
             unreachable!("the callers answer these")
@@ -268,6 +271,7 @@ async fn grant(shared: &Shared, candidate: u64, vote: Vote, last: Option<LogId>)
         return Response::Failed("the candidate's log lacks entries that it had acknowledged".into());
     }
     let request = VoteRequest::new(engine_vote(vote), last.map(engine_log_id));
+    let _voting = shared.voting.lock().await;
     match shared.engine.vote(request).await {
         Ok(answer) => {
             if answer.vote_granted {
@@ -310,16 +314,6 @@ async fn propose(shared: &Shared, patience_ms: u64, lengths: Vec<u32>, tail: &By
         Err(ProposeError::NoLeader | ProposeError::TooLarge) => {
             (Response::NotProposed(Declined::NotLeader), Vec::new())
         }
-    }
-}
-
-async fn campaign_now(shared: &Shared) -> Response {
-    if !campaign::may_campaign(shared) {
-        return Response::Failed("this node must not campaign at present".into());
-    }
-    match shared.engine.trigger().elect().await {
-        Ok(()) => Response::Done,
-        Err(error) => Response::Failed(error.to_string()),
     }
 }
 
