@@ -71,9 +71,11 @@ fn due(shared: &Shared, attempt: u64) -> Instant {
     let apart = shared.config.election_max_ms - shared.config.election_min_ms;
     let apart = Duration::from_millis(scattered(shared.id, attempt) % apart);
     let heard = shared.gate.heard() + lease;
+    // The successor of a hand-over campaigns after one lease, and has another to win.
+    let awaited = shared.gate.hand_over().map_or(heard, |at| heard.max(at + 2 * lease));
     // Better nodes have their turn first.
     let last = lease * u32::from(rank::hears_a_better(shared));
-    heard.max(candidate_awaited_until(shared)) + apart + last
+    awaited.max(candidate_awaited_until(shared)) + apart + last
 }
 
 fn candidate_awaited_until(shared: &Shared) -> Instant {

@@ -17,7 +17,8 @@
 //! | `disk` | free space and write latency, and stepping aside when either is bad |
 //! | `fence` | whether this node's clock can be trusted, and the cluster's time |
 //! | `standing`, `ledger` | who may vote (not a node that lost acknowledged data), and when a leader must keep silent |
-//! | `membership` | learner, voter, removal, leadership hand-over, linearizable reads |
+//! | `membership` | learner, voter, removal, linearizable reads |
+//! | `hand_over` | the leadership transfer that openraft lacks |
 //! | [`join`](mod@join), [`pki`] | how a machine with a token becomes a node |
 //! | [`recovery`] | what a stopped node has, and who still answers, when the majority may be lost |
 //! | [`trust`] | which certificates are accepted, and until when |
@@ -38,6 +39,7 @@ mod disk;
 pub mod erase;
 mod errors;
 mod fence;
+mod hand_over;
 pub mod join;
 mod ledger;
 pub mod limits;

@@ -16,6 +16,7 @@ use tokio::time::{Instant, timeout_at};
 use crate::absence;
 use crate::errors::{BarrierError, ChangeError, ProposeError, StartError};
 use crate::fence::ClockStanding;
+use crate::hand_over::hand_over;
 use crate::membership;
 use crate::node::Identity;
 use crate::ports::{Log, Space};
@@ -324,7 +325,7 @@ impl Raft {
     /// # Errors
     /// [`ChangeError::Refused`] if no voter could take over; this node then continues to lead.
     pub async fn hand_over(&self, deadline: Instant) -> Result<Option<u64>, ChangeError> {
-        self.on_own_threads(move |shared| async move { membership::hand_over(&shared, deadline).await })
+        self.on_own_threads(move |shared| async move { hand_over(&shared, deadline).await })
             .await
             .unwrap_or(Err(ChangeError::NoLeader))
     }

@@ -13,6 +13,7 @@ use std::time::Duration;
 use serde::{Deserialize, Serialize};
 use tokio::time::{Instant, sleep};
 
+use crate::hand_over::hand_over_above;
 use crate::shared::Shared;
 use crate::status::Standing;
 use crate::{limits, membership};
@@ -97,7 +98,7 @@ pub async fn give_way(shared: Arc<Shared>) {
         tracing::info!(?rank, "handing leadership over to a node that is better placed");
         let lease_ms = shared.config.election_max_ms;
         let deadline = Instant::now() + Duration::from_millis(limits::GIVE_WAY_LEASES * lease_ms);
-        match membership::hand_over_above(&shared, rank, deadline).await {
+        match hand_over_above(&shared, rank, deadline).await {
             Ok(_) => pause_ms = limits::GIVE_WAY_PAUSE_MS,
             Err(error) => {
                 tracing::warn!(%error, pause_ms, "could not hand leadership over; retrying");

@@ -47,6 +47,7 @@ struct State {
     floor: Acknowledged,
     heard: Instant,
     voted: Instant,
+    hand_over: Option<Instant>,
 }
 
 impl Gate {
@@ -63,6 +64,7 @@ impl Gate {
                 // A node that starts waits for a leader first.
                 heard: Instant::now(),
                 voted: Instant::now(),
+                hand_over: None,
             }),
         }
     }
@@ -111,6 +113,16 @@ impl Gate {
     /// Records that this node votes, now.
     pub fn note_vote(&self) {
         self.state.lock().voted = Instant::now();
+    }
+
+    /// When a leader last announced that it hands over to another node.
+    pub fn hand_over(&self) -> Option<Instant> {
+        self.state.lock().hand_over
+    }
+
+    /// Records such an announcement, now.
+    pub fn note_hand_over(&self) {
+        self.state.lock().hand_over = Some(Instant::now());
     }
 
     /// Whether this node, as a leader, must keep silent: no quorum has acknowledged it or answers its probes.

@@ -15,6 +15,7 @@ use crate::digest::Digests;
 use crate::disk::{self, Disk};
 use crate::errors::StartError;
 use crate::fence::Fence;
+use crate::hand_over::hand_over;
 use crate::ledger::Ledger;
 use crate::node::Identity;
 use crate::ports::{Log, Network, Waiting};
@@ -269,7 +270,7 @@ async fn step_aside(shared: Arc<Shared>) {
             "this leader's clock or disk is out of order; handing leadership over"
         );
         let deadline = Instant::now() + Duration::from_millis(limits::STEP_ASIDE_MS);
-        if let Err(error) = membership::hand_over(&shared, deadline).await {
+        if let Err(error) = hand_over(&shared, deadline).await {
             tracing::warn!(%error, "could not hand leadership over");
             if disk.short {
                 holds = true;

@@ -248,6 +248,21 @@ fn the_best_node_leads_once_it_is_steady_and_unless_it_stands_back() {
 }
 
 #[test]
+fn no_other_node_competes_with_the_successor_of_a_hand_over() {
+    for nodes in [3, 5] {
+        let mut scenario = Scenario::of(nodes);
+        scenario.slow_down();
+        for round in 0..20 {
+            // Of equal nodes, the leader chooses the first.
+            let (before, successor) = (scenario.leader(), scenario.followers()[0]);
+            scenario.world.hand_over();
+            let leaders: Vec<u64> = scenario.next_leaders(before).iter().map(|(id, _)| *id).collect();
+            assert_eq!(leaders, [successor], "{nodes} nodes, round {round}");
+        }
+    }
+}
+
+#[test]
 fn a_node_does_not_depose_the_leader_that_it_has_just_elected() {
     let mut scenario = Scenario::of(3);
     scenario.slow_down();

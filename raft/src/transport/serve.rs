@@ -192,6 +192,10 @@ async fn answer_rare(request: Request, tail: Bytes, peer: u64, shared: &Arc<Shar
             Ok(()) => Response::Done,
             Err(problem) => Response::Failed(problem),
         },
+        Request::HandingOver => {
+            shared.gate.note_hand_over();
+            Response::Done
+        }
         Request::Ask => return ask(shared, peer, tail).await,
         Request::Append { .. } | Request::Propose { .. } | Request::Snapshot { .. } => {
             unreachable!("the callers answer these")

@@ -53,6 +53,8 @@ pub enum Request {
     Snapshot { vote: Vote },
     /// How long the receiver has missed the members that are down. Release 0.1 does not answer.
     Absences,
+    /// The leader is about to fall silent, and has another node campaign. Release 0.1 does not answer.
+    HandingOver,
 }
 
 /// A change of the membership.
