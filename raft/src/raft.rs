@@ -456,7 +456,7 @@ impl Raft {
     }
 
     /// Stops consensus in order. Once this returns, this node votes, appends and commits nothing more, and the machine
-    /// and the log are closed. Does nothing the second time.
+    /// and the log are closed. Its address is free once the last clone is dropped. Does nothing the second time.
     pub async fn shutdown(&self) {
         let Some(runtime) = self.owner.running.lock().take() else {
             return;
@@ -464,7 +464,9 @@ impl Raft {
         let shared = self.owner.shared.clone();
         let _ = self.owner.handle.spawn(async move { start::stop(&shared).await }).await;
         if let Some(runtime) = runtime {
-            runtime.shutdown_background();
+            // Its tasks hold the socket.
+            let patience = Duration::from_millis(limits::THREADS_PATIENCE_MS);
+            let _ = tokio::task::spawn_blocking(move || runtime.shutdown_timeout(patience)).await;
         }
     }
 
