@@ -42,6 +42,7 @@ pub fn run(options: &Options) -> Result<()> {
     let cluster = Cluster::on_loopback(3)?;
     let people = people::import(&cluster.api()?, "u", options.users)?;
     cluster.converged()?;
+    usage::until_idle(&usage::pids(&cluster)?)?;
     let mut armed = Armed::new(cluster, people);
     let lasts = Duration::from_secs(6);
     armed.load(20_000.0, lasts);
