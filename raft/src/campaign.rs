@@ -69,7 +69,7 @@ fn due(shared: &Shared, attempt: u64) -> Instant {
     }
     let lease = Duration::from_millis(shared.config.election_max_ms);
     let apart = shared.config.election_max_ms - shared.config.election_min_ms;
-    let apart = Duration::from_millis(scattered(shared.id, attempt) % apart);
+    let apart = Duration::from_millis(delay_ms(shared.id, attempt, apart));
     let heard = shared.gate.heard() + lease;
     // The successor of a hand-over campaigns after one lease, and has another to win.
     let awaited = shared.gate.hand_over().map_or(heard, |at| heard.max(at + 2 * lease));
@@ -82,9 +82,15 @@ fn candidate_awaited_until(shared: &Shared) -> Instant {
     shared.gate.voted() + Duration::from_millis(shared.config.election_min_ms)
 }
 
-/// A number unrelated to that of any other node or attempt: the finalizer of splitmix64.
-fn scattered(id: u64, attempt: u64) -> u64 {
-    let mut mixed = id.rotate_left(32) ^ attempt.wrapping_mul(0x9e37_79b9_7f4a_7c15);
+/// The shorter of two draws. Under load, often only one follower has the last entries and can win, because the other
+/// one rests. It then takes no longer than the first of two would.
+fn delay_ms(id: u64, attempt: u64, below_ms: u64) -> u64 {
+    (scattered(id, 2 * attempt) % below_ms).min(scattered(id, 2 * attempt + 1) % below_ms)
+}
+
+/// A number unrelated to that of any other node or draw: the finalizer of splitmix64.
+fn scattered(id: u64, draw: u64) -> u64 {
+    let mut mixed = id.rotate_left(32) ^ draw.wrapping_mul(0x9e37_79b9_7f4a_7c15);
     mixed = (mixed ^ (mixed >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
     mixed = (mixed ^ (mixed >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
     mixed ^ (mixed >> 31)
@@ -152,13 +158,13 @@ mod tests {
 
     #[test]
     fn nodes_wait_differently_long_each_time() {
-        let waits = |id| (0..100).map(move |attempt| scattered(id, attempt) % 150);
+        let waits = |id| (0..100).map(move |attempt| delay_ms(id, attempt, 150));
         let alike = waits(1)
             .zip(waits(2))
             .filter(|(one, other)| one.abs_diff(*other) < 5)
             .count();
         assert!(alike < 20, "{alike} of 100 within 5 ms of each other");
         let early = waits(3).filter(|wait| *wait < 75).count();
-        assert!((30..70).contains(&early), "{early} of 100 in the first half");
+        assert!((65..85).contains(&early), "{early} of 100 in the first half");
     }
 }
