@@ -177,8 +177,9 @@ pub fn select_for_restore(ring: &KeyRing) {
     ring.select(ring.ids().max().unwrap_or(ring.current_id()));
 }
 
-/// Makes the ring use the keys that the state names.
-fn follow(ring: &KeyRing, state: &State) {
+/// Makes the ring use the keys that the state names. The keeper does so only from time to time, and a node that catches
+/// up learns of a rotation in between.
+pub(crate) fn follow(ring: &KeyRing, state: &State) {
     if let Some(keys) = state.keys() {
         ring.select(KeyId(keys.current));
         ring.retire_before(KeyId(keys.oldest));
