@@ -25,8 +25,11 @@ impl Level {
     pub const FIRST: Level = Level(1);
     /// Release 0.2. What needs it names it: `required_level` of a command, and rules that ask for the level.
     pub const SECOND: Level = Level(2);
+    /// Release 0.3: logins leave a proof, and a weak way in opens no strong one.
+    pub const THIRD: Level = Level(3);
+
     /// The highest level that this build knows.
-    pub const CURRENT: Level = Level::SECOND;
+    pub const CURRENT: Level = Level::THIRD;
 
     /// Checks that a program that knows the levels up to `known` can continue at this one.
     ///
