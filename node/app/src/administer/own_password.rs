@@ -4,7 +4,7 @@ use std::net::IpAddr;
 use std::sync::Arc;
 
 use quorate_core::command::{ChangeOwnPassword, OwnPassword};
-use quorate_core::{Command, User, UserId};
+use quorate_core::{Actor, Command, User, UserId};
 use quorate_seal::{Field, PasswordVerifier};
 use tokio::time::Instant;
 use zeroize::Zeroizing;
@@ -35,6 +35,30 @@ impl Administrator {
         let state = self.state();
         let user = fold_name(&change.name).ok();
         let user = user.and_then(|name| state.user_by_name(&state.meant(&name))).cloned();
+        self.change_password_of(user, change).await
+    }
+
+    /// The same for a request that an administrator passes on for `user`. If the user's role is above the actor's, the
+    /// password is neither checked nor counted, so the response reveals nothing about it.
+    ///
+    /// # Errors
+    /// [`AdminError::AboveRole`], or as [`Self::change_own_password`].
+    pub async fn change_own_password_for(
+        &self,
+        actor: Actor,
+        user: Arc<User>,
+        change: OwnPasswordChange,
+    ) -> Result<Arc<User>, AdminError> {
+        actor.reach(&self.state(), Some(user.role))?;
+        self.change_password_of(Some(user), change).await
+    }
+
+    async fn change_password_of(
+        &self,
+        user: Option<Arc<User>>,
+        change: OwnPasswordChange,
+    ) -> Result<Arc<User>, AdminError> {
+        let state = self.state();
         let now_ms = self.clock.now_ms().max(state.stamp().ms);
         if let Some(user) = &user {
             if state.own_password_delayed(user.id, change.source, now_ms) {

@@ -164,8 +164,11 @@ pub(crate) async fn change_own_password(call: Call<ChangeOwnPassword>) -> Answer
         new: clear(&call.body.new_password),
         source: source(&call.actor),
     };
-    let user = call.site.administrator.change_own_password(change).await?;
-    Ok(reply(&call.site, &user))
+    let changed = call
+        .site
+        .administrator
+        .change_own_password_for(call.actor, user, change);
+    Ok(reply(&call.site, &changed.await?))
 }
 
 /// The address for counting wrong passwords; local callers count as one.

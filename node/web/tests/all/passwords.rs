@@ -98,3 +98,27 @@ async fn a_users_own_change_needs_the_former_password_and_is_the_users_in_the_au
     }
     panic!("wrong passwords cause no delay");
 }
+
+#[tokio::test]
+async fn own_password_does_not_reach_a_role_above_the_callers() {
+    let node = Node::start().await;
+    let admin = node.bearer().await;
+    let change = |old: &str| json!({"old_password": old, "new_password": "New horse, 2"});
+    for (name, role) in [("boss", "super_admin"), ("peer", "admin")] {
+        let user = json!({"name": name, "password": "Old horse, 1", "role": role});
+        node.must("POST", "/api/v1/users", Some(user)).await;
+    }
+    let (boss, peer) = ("/api/v1/users/boss/own-password", "/api/v1/users/peer/own-password");
+    let before = node.must("GET", "/api/v1/audit", None).await;
+    for old in ["wrong", "Old horse, 1"] {
+        assert_eq!(node.with_token(&admin, "POST", boss, change(old)).await.status, 403);
+    }
+    assert_eq!(node.must("GET", "/api/v1/audit", None).await, before);
+    assert_eq!(
+        node.with_token(&admin, "POST", peer, change("Old horse, 1"))
+            .await
+            .status,
+        200
+    );
+    node.must("POST", boss, Some(change("Old horse, 1"))).await;
+}

@@ -162,6 +162,14 @@ impl Node {
         answer.body
     }
 
+    /// Sends a request with an API token, as from another machine.
+    pub async fn with_token(&self, bearer: &Confidential, method: &str, path: &str, body: Value) -> Answer {
+        let mut request = request(method, path, Some(body));
+        let header = format!("Bearer {}", bearer.expose()).parse().unwrap();
+        request.headers_mut().insert("authorization", header);
+        self.send(request, stranger()).await
+    }
+
     pub async fn send(&self, mut request: Request<Body>, peer: Peer) -> Answer {
         request.extensions_mut().insert(peer);
         let response = self.web.router().call(request).await.unwrap();
