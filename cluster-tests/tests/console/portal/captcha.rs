@@ -1,11 +1,14 @@
 //! CAPTCHAs in front of the sign-ins. reCAPTCHA is a stand-in on this machine.
 
+use std::fs;
+
 use anyhow::{Context, Result, ensure};
-use cluster_tests::people::PASSWORD;
+use cluster_tests::{cluster::audit_of, people::PASSWORD, with_cluster};
 use quorate_gateways::{Certificates, http_server, recaptcha_server, tls_in_front_of};
 use serde_json::json;
 
 use super::{Portal, Scenario};
+use crate::harness::servers::curl;
 
 pub const SCENARIOS: &[Scenario] = &[
     ("captcha: work costs no step and counts once", work),
@@ -90,6 +93,42 @@ fn console(portal: &Portal) -> Result<()> {
     );
     portal.open("/sign-in")?;
     send(portal, &user, PASSED)
+}
+
+#[test]
+fn a_made_up_passkey_does_not_skip_the_captcha() {
+    with_cluster(1, |cluster| {
+        let (node, api) = (&cluster.nodes[0], cluster.api()?);
+        node.quorate(&["captcha", "create", "work"])?;
+        node.quorate(&["console", "change", "--captcha", "work"])?;
+        node.quorate(&[
+            "portal",
+            "create",
+            "staff",
+            "--url",
+            "https://staff.test",
+            "--captcha",
+            "work",
+        ])?;
+        // {"type":"a","challenge":"a","origin":"a"}
+        let client_data = "eyJ0eXBlIjoiYSIsImNoYWxsZW5nZSI6ImEiLCJvcmlnaW4iOiJhIn0";
+        let response = json!({"clientDataJSON": client_data, "authenticatorData": "AA", "signature": "AA"});
+        fs::write(
+            cluster.folder().join("passkey"),
+            json!({"rawId": "AA", "response": response}).to_string(),
+        )?;
+        let send = |host: &str| {
+            let form = "-H sec-fetch-site:same-origin -d user=made-up --data-urlencode passkey@passkey";
+            let options = format!("--insecure {form} --connect-to ::{} https://{host}/sign-in", node.https);
+            let page = curl(cluster.folder(), &options)?;
+            ensure!(page.contains("The passkey was not accepted."), "{page}");
+            Ok(audit_of(&api, "result=rejected")?.len())
+        };
+        ensure!(send("localhost")? == 0 && send("staff.test")? == 0);
+        node.quorate(&["captcha", "disable", "work"])?;
+        ensure!(send("localhost")? == 1);
+        Ok(())
+    });
 }
 
 fn recaptcha(portal: &mut Portal) -> Result<()> {

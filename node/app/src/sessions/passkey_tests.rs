@@ -140,3 +140,25 @@ async fn changes_need_a_fresh_session_and_leave_a_way_in() {
     assert!(matches!(remove(&stale).await, Err(AdminError::NotAllowed)));
     remove(&alice).await.unwrap();
 }
+
+#[tokio::test]
+async fn only_a_registered_passkey_signs_an_open_ceremony() {
+    let nodes = Nodes::new().await;
+    let ((_, mut registered), mut unknown) = (nodes.owner("alice", 1).await, Device::ed25519(2));
+    let is_signed = async |sealed: &[u8], assertion| {
+        let sealed = sealed.into();
+        let proof = PasskeyProof { sealed, assertion };
+        nodes.2.is_signed(ClientId::CONSOLE, None, &proof).await.unwrap()
+    };
+    let (sealed, other) = (nodes.ask(&mut registered, None), nodes.ask(&mut unknown, None));
+    let mut altered = registered.get();
+    altered.signature[0] ^= 1;
+    nodes.0.replica.take_commands();
+    assert!(is_signed(&sealed, registered.get()).await);
+    assert!(!is_signed(&sealed, altered).await);
+    assert!(!is_signed(&other, unknown.get()).await);
+    assert!(!is_signed(&other, registered.get()).await);
+    nodes.0.clock.advance_ms(limits::CEREMONY_MS + 1);
+    assert!(!is_signed(&sealed, registered.get()).await);
+    assert!(nodes.0.replica.take_commands().is_empty());
+}

@@ -1,9 +1,10 @@
-//! Beginning passkey ceremonies. There is none at an origin where the client's passkeys cannot be used.
+//! Beginning passkey ceremonies, and checking their signatures. There is no ceremony at an origin where the client's passkeys cannot be used.
 
 use quorate_core::ClientId;
 
-use super::{Challenge, Session, Sessions};
-use crate::webauthn::{Ceremony, PasskeyChallenge, Purpose};
+use super::{Challenge, Session, SessionRefused, Sessions};
+use crate::PasskeyProof;
+use crate::webauthn::{Ceremony, Credential, PasskeyChallenge, Purpose, token_id, user_handle};
 
 impl Sessions {
     /// Begins to add a passkey.
@@ -26,6 +27,29 @@ impl Sessions {
             current.map(|session| session.user.id),
         );
         self.begin_ceremony(client, origin, self.authenticator.purpose(client, state, expected)?)
+    }
+
+    /// Whether a registered passkey has signed an open ceremony for a sign-in, or for a step-up of the `current`
+    /// session. Nothing is recorded or used up.
+    ///
+    /// # Errors
+    /// [`SessionRefused::NoQuorum`].
+    pub async fn is_signed(
+        &self,
+        client: ClientId,
+        current: Option<&Session>,
+        proof: &PasskeyProof,
+    ) -> Result<bool, SessionRefused> {
+        // The passkey may have been added at another node a moment ago.
+        let (state, keys) = (self.confirmed_state().await?, &self.deps.keys);
+        let purpose = Purpose::LogIn(current.map(|session| session.user.id));
+        let ceremony = Ceremony::open(&state, keys, client, &proof.sealed, purpose);
+        let ceremony = ceremony.filter(|ceremony| ceremony.is_open_at(self.now_ms()));
+        let token = state.token(token_id(&proof.assertion.credential_id));
+        Ok(ceremony.zip(token).is_some_and(|(ceremony, token)| {
+            let handle = user_handle(token.user);
+            Credential::of(keys, token).is_some_and(|key| proof.assertion.verify(&ceremony, &key, &handle).is_ok())
+        }))
     }
 
     fn begin_ceremony(&self, client: ClientId, origin: &str, purpose: Purpose) -> Option<PasskeyChallenge> {

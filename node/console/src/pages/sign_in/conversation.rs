@@ -161,20 +161,40 @@ async fn begin(console: &Console, browser: &Browser, door: &Door) -> ControlFlow
     if let Some(notice) = without_cookies(browser).or(is_unreadable.then(words::expired)) {
         return Break(first(console, browser, door, Some(notice)));
     }
-    // Nobody guesses a passkey, and a QR code without a name is no guess either. With somebody else's name, the word
-    // could count as their wrong password.
-    let (name, own) = (door.user_name(browser), door.current.as_ref());
-    let is_harmless = name.is_empty() || own.is_some_and(|session| session.user.name.to_string() == name);
-    let wants_qr = browser.form.get("choice") == QR_WORD
-        && is_harmless
-        && super::qr::button(&console.administrator.state(), door, &door.carried).is_some();
-    if passkeys::proof(browser).is_none()
-        && !wants_qr
-        && let Err(notice) = captcha::verify(console, browser, captcha::of_sign_in(console, browser)).await
-    {
+    if let Err(notice) = pass_captcha(console, browser, door).await {
         return Break(first(console, browser, door, Some(notice)));
     }
     judge(console, browser, door, None).await
+}
+
+/// Checks the CAPTCHA of the first form. A passkey's valid signature replaces it, because a signature cannot be guessed.
+async fn pass_captcha(console: &Console, browser: &Browser, door: &Door) -> Result<(), Notice> {
+    let passkey = passkeys::proof(browser);
+    if passkey.is_none() && wants_qr(console, browser, door) {
+        return Ok(());
+    }
+    let verified = captcha::verify(console, browser, captcha::of_sign_in(console, browser)).await;
+    let (Err(_), Some(passkey)) = (&verified, &passkey) else {
+        return verified;
+    };
+    match console
+        .sessions
+        .is_signed(door.client, door.current.as_ref(), passkey)
+        .await
+    {
+        Ok(true) => Ok(()),
+        Ok(false) => Err(words::passkey_rejected()),
+        Err(_) => Err(words::unanswered(browser, Silence::NoQuorum)),
+    }
+}
+
+/// Whether the form only asks for a QR code. With another user's name, that could count as their wrong password.
+fn wants_qr(console: &Console, browser: &Browser, door: &Door) -> bool {
+    let (name, own) = (door.user_name(browser), door.current.as_ref());
+    let is_harmless = name.is_empty() || own.is_some_and(|session| session.user.name.to_string() == name);
+    browser.form.get("choice") == QR_WORD
+        && is_harmless
+        && super::qr::button(&console.administrator.state(), door, &door.carried).is_some()
 }
 
 async fn judge(

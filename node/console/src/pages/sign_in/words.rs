@@ -17,15 +17,17 @@ pub(super) fn unsent() -> Notice {
         .part(t("Choose another way, or ask your helpdesk for a temporary code."))
 }
 
+pub(super) fn passkey_rejected() -> Notice {
+    Notice::bad(t("The passkey was not accepted. Try again, or sign in another way."))
+}
+
 /// `is_known` says that no code is sent for a name alone, so a word about sending gives no name away.
 pub(crate) fn rejected(browser: &Browser, reason: Reason, asked: Option<&Asks>, is_known: bool) -> Notice {
     if let Some(notice) = super::waiting::rejected(reason) {
         return notice;
     }
     match (reason, asked) {
-        _ if browser.form.has("passkey") => {
-            Notice::bad(t("The passkey was not accepted. Try again, or sign in another way."))
-        }
+        _ if browser.form.has("passkey") => passkey_rejected(),
         (Reason::ConversationExpired | Reason::ConversationSpent, _) => expired(),
         (Reason::PhoneDenied | Reason::PhoneSilent, _) => Notice::bad(t("The sign-in was not approved on your phone.")),
         (Reason::PhoneQuiet, _) => Notice::bad(t(
