@@ -7,6 +7,7 @@ mod appearance;
 mod appliance;
 mod audit;
 mod forms;
+mod gateway_secrets;
 mod harness;
 mod harness_checks;
 mod helpdesk;

@@ -52,6 +52,7 @@ pub struct DirectoryConnection {
     /// The service account, as a distinguished name or, in Active Directory, a user principal name.
     pub account: String,
     /// Password of the service account. Never shown. If absent in a change, the current password is kept.
+    /// An admin must send it again to add a controller, change `ca_pem` or `pins`, or turn on `referrals`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub account_password: Option<Confidential>,
     /// Trusted CA certificates, in PEM. If neither these nor `pins` are set, the CAs of the system are trusted.

@@ -104,6 +104,7 @@ pub struct GatewaySettings {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub at_once: Option<u16>,
     /// Replaced as a whole, except for secrets that are absent or empty.
+    /// An admin must send a secret again if its destination changes: a server, URL, header, TLS mode, CA or proxy.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Object>, example = json!({"kind": {"smtp": {
         "servers": [{"host": "mail.example.org", "port": 587}], "from": "quorate@example.org",

@@ -530,6 +530,7 @@ impl Notifier for TestNotifier {
             kept: Zeroizing::new(asked.settings.to_vec()),
             at_once: None,
             level: None,
+            redirected: Vec::new(),
         })
     }
 

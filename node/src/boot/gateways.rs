@@ -13,8 +13,8 @@ use async_trait::async_trait;
 use parking_lot::Mutex;
 use quorate_api::Confidential;
 use quorate_app::{
-    AskedGateway, Delivery, ExaminedStep, FieldError, GatewayStanding, Message, Notifier, Occasion, Preview, Reach,
-    ReadGateway, ShownGateway, Wording, WrittenText,
+    AskedGateway, Delivery, Destination, ExaminedStep, FieldError, GatewayStanding, Message, Notifier, Occasion,
+    Preview, Reach, ReadGateway, RedirectedSecret, ShownGateway, Wording, WrittenText,
 };
 use quorate_core::{Channel, Gateway, GatewayId, Level, Report, Revision};
 use quorate_delivery::presets::Preset;
@@ -192,13 +192,7 @@ impl Notifier for Gateways {
     fn read(&self, asked: &AskedGateway<'_>, former: Option<&[u8]>) -> Result<ReadGateway, Vec<FieldError>> {
         let mut gateway = adapter_settings(asked)?;
         let former = former.and_then(|kept| serde_json::from_slice::<StoredSettings>(kept).ok());
-        if let Some(former) = &former {
-            gateway.secrets(&mut |path, secret| {
-                if let Some(kept) = former.secrets.get(path).filter(|_| secret.is_empty()) {
-                    *secret = Secret::new(kept.expose());
-                }
-            });
-        }
+        let redirected = former.as_ref().map(|former| former.fill_in(&mut gateway));
         gateway
             .check()
             .map_err(|problems| problems.iter().map(field_error).collect::<Vec<_>>())?;
@@ -217,6 +211,7 @@ impl Notifier for Gateways {
             kept: Zeroizing::new(kept),
             at_once,
             level,
+            redirected: redirected.unwrap_or_default(),
         })
     }
 
@@ -436,6 +431,23 @@ impl StoredSettings {
         Self { gateway, secrets }
     }
 
+    /// Fills in the secrets that `gateway` leaves out, and returns those whose destination has changed.
+    fn fill_in(&self, gateway: &mut quorate_delivery::Gateway) -> Vec<RedirectedSecret> {
+        let mut filled = Vec::new();
+        gateway.secrets(&mut |path, secret| {
+            let kept = self.secrets.get(path).map_or("", Confidential::expose);
+            if secret.is_empty() && !kept.is_empty() {
+                *secret = Secret::new(kept);
+                filled.push(path.to_owned());
+            }
+        });
+        let redirected = filled.iter().filter_map(|path| {
+            let (previous, next) = (destination(&self.gateway, path), destination(gateway, path));
+            RedirectedSecret::find(&format!("settings.{path}"), &previous, &next)
+        });
+        redirected.collect()
+    }
+
     fn read(kept: &[u8]) -> Result<quorate_delivery::Gateway, String> {
         let StoredSettings { mut gateway, secrets } =
             serde_json::from_slice(kept).map_err(|error| error.to_string())?;
@@ -446,6 +458,11 @@ impl StoredSettings {
         });
         Ok(gateway)
     }
+}
+
+fn destination(gateway: &quorate_delivery::Gateway, secret: &str) -> Destination {
+    let settings = gateway.destination(secret).into_iter();
+    Destination::new(settings.map(|(path, value)| (format!("settings.{path}"), value)))
 }
 
 fn composed(

@@ -3,10 +3,10 @@
 use std::sync::Arc;
 
 use quorate_core::change::{Configure, Create, Delete, Disable, Enable};
-use quorate_core::{Actor, Captcha, CaptchaId, CaptchaSettings, Change, Revision, Sealed, State};
+use quorate_core::{Actor, Captcha, CaptchaId, CaptchaKind, CaptchaSettings, Change, Revision, Sealed, State};
 use quorate_seal::Field;
 
-use super::{AdminError, Administrator};
+use super::{AdminError, Administrator, Destination, RedirectedSecret};
 use crate::{Administered, Draft};
 
 impl Administrator {
@@ -22,12 +22,21 @@ impl Administrator {
         secret_key: &str,
     ) -> Result<Arc<Captcha>, AdminError> {
         let id = former.map_or_else(|| CaptchaId(self.random_id()), |(former, _)| former.id);
-        let recipient = |of: &CaptchaSettings| (of.service_url.clone(), of.ca_pem.clone());
+        let redirected = former.and_then(|(former, _)| {
+            RedirectedSecret::find(
+                "secret_key",
+                &destination(&former.settings),
+                &destination(&draft.settings),
+            )
+        });
         if !secret_key.is_empty() {
             draft.settings.secret_key = self.seal(Field::CaptchaSecret, id.0, secret_key.as_bytes());
-        } else if former.is_some_and(|(former, _)| recipient(&former.settings) != recipient(&draft.settings)) {
-            // Or whoever does not know the key could have it sent to a server of their own.
+        } else if let Some(redirected) = redirected {
+            // Only super admins change profiles, and this applies to them at every level.
             draft.settings.secret_key = Sealed::default();
+            if draft.settings.kind != CaptchaKind::BuiltIn {
+                draft.errors.extend(vec![redirected.error()]);
+            }
         }
         let settings = draft.check(&self.state())?;
         let change = match former.map(|(_, revision)| revision) {
@@ -45,6 +54,14 @@ impl Administrator {
     pub fn find_captcha(&self, text: &str) -> Result<Arc<Captcha>, AdminError> {
         self.find_record(text)
     }
+}
+
+/// The proxy is not part of it: it only tunnels a TLS connection that is verified with these CAs.
+fn destination(settings: &CaptchaSettings) -> Destination {
+    Destination::new([
+        ("service_url", &*settings.service_url),
+        ("ca_pem", settings.ca_pem.as_deref().unwrap_or_default()),
+    ])
 }
 
 impl Administered for CaptchaId {

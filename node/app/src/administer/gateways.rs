@@ -28,14 +28,14 @@ impl Administrator {
         adapter: &[u8],
     ) -> Result<Arc<Gateway>, AdminError> {
         let id = GatewayId(self.random_id());
-        let settings = self.with_adapter(id, draft.into(), adapter, None)?;
+        let settings = self.with_adapter(actor, id, draft.into(), adapter, None)?;
         self.administer(actor, vec![Change::CreateGateway(Create { id, settings })])
             .await?;
         self.read_gateway(id)
     }
 
     /// Changes all settings of a gateway, and those of its adapter if there are any. Secrets that are left out stay
-    /// unchanged.
+    /// unchanged, unless [`Self::check_redirected`] refuses their new destination.
     ///
     /// # Errors
     /// [`AdminError`].
@@ -51,7 +51,7 @@ impl Administrator {
         let former = self.open(Field::GatewaySettings, id.0, &gateway.adapter)?;
         let unchanged = self.notifier.shown(&former).settings;
         let adapter = adapter.unwrap_or(&unchanged);
-        let settings = self.with_adapter(id, draft.into(), adapter, Some(&former))?;
+        let settings = self.with_adapter(actor, id, draft.into(), adapter, Some(&former))?;
         let change = Change::ChangeGateway(Configure { id, expected, settings });
         self.change_one_gateway(actor, id, change).await
     }
@@ -161,6 +161,7 @@ impl Administrator {
     /// The settings with those of the adapter, which are read by the adapter and sealed.
     fn with_adapter(
         &self,
+        actor: Actor,
         id: GatewayId,
         draft: Draft<GatewaySettings>,
         adapter: &[u8],
@@ -181,8 +182,10 @@ impl Administrator {
                 kept: Zeroizing::new(adapter.to_vec()),
                 at_once: None,
                 level: None,
+                redirected: Vec::new(),
             }
         });
+        self.check_redirected(actor, &mut errors, read.redirected);
         // A new gateway has its provider's limit, unless another one was asked for. 0 asks for none.
         let usual = read
             .at_once

@@ -23,6 +23,7 @@ mod captchas;
 mod care;
 mod clients;
 mod console;
+mod destination;
 mod devices;
 mod directories;
 mod directory_person;
@@ -89,6 +90,7 @@ pub use self::care::Care;
 pub(crate) use self::clients::secret_aad;
 pub use self::clients::{Credentials, SecretChange};
 pub use self::console::SignInLink;
+pub use self::destination::{Destination, RedirectedSecret};
 pub use self::directory_sync::{SyncOrder, SyncReport};
 pub use self::export::{TakenToken, TakenTokens, TakenUser};
 pub use self::helpdesk::{

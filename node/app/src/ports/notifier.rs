@@ -9,6 +9,7 @@ use tokio::time::Instant;
 use zeroize::Zeroizing;
 
 use super::{ExaminedStep, WebPush};
+use crate::administer::RedirectedSecret;
 use crate::fields::FieldError;
 
 /// Sends messages through gateways. Only the adapter understands their settings.
@@ -96,6 +97,8 @@ pub struct ReadGateway {
     pub at_once: Option<u16>,
     /// The level whose members can read them, if it is above the first.
     pub level: Option<Level>,
+    /// Secrets that were left out and taken from the stored settings, although their destination has changed.
+    pub redirected: Vec<RedirectedSecret>,
 }
 
 /// Settings without their secrets.

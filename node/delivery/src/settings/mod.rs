@@ -3,6 +3,7 @@
 //! A gateway that passes [`check`](Gateway::check) can be used; no error in its settings first shows up when someone
 //! waits for a code. What is allowed but unwise is reported by [`warnings`](Gateway::warnings).
 
+mod destination;
 mod http;
 mod smpp;
 mod smtp;

@@ -64,6 +64,9 @@ enum Action {
         settings: Box<SettingsOptions>,
     },
     /// Change a directory; all settings are replaced, but the account's password is kept if it is not given
+    ///
+    /// An admin must give the password again, with --account-password-stdin, to add a controller, change the CA or the
+    /// pins, or turn on referrals.
     Change {
         directory: String,
         #[command(flatten)]

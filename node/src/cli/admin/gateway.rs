@@ -59,6 +59,8 @@ enum Action {
         options: Box<GatewayOptions>,
     },
     /// Change a gateway; secrets that are not given stay as they are
+    ///
+    /// An admin must give a secret again if its destination changes: a server, URL, header, TLS mode, CA or proxy.
     Change {
         gateway: String,
         /// New name

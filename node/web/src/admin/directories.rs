@@ -4,7 +4,7 @@ use quorate_api::{
     Confidential, ControllerState, Directory, DirectoryConnection, DirectorySettings, DirectorySync, Examination,
     ExamineDirectory, Nothing, Page, PageQuery, ProblemKind, SyncDirectory,
 };
-use quorate_app::{Draft, SyncOrder};
+use quorate_app::{Destination, Draft, RedirectedSecret, SyncOrder};
 use zeroize::Zeroizing;
 
 use super::read::set;
@@ -47,14 +47,17 @@ pub(crate) async fn change(call: Call<DirectorySettings>) -> Answer<Directory> {
     let administrator = pending::administrator(&call)?;
     let former = call.site.administrator.find_directory(call.name())?;
     let kept = connection(&call.site, &former)?;
-    let connection = match call.body.settings.clone() {
-        None => kept,
-        Some(asked) => DirectoryConnection {
-            account_password: asked.account_password.clone().or(kept.account_password),
-            ..asked
-        },
-    };
+    let mut connection = call.body.settings.clone().unwrap_or_else(|| kept.clone());
     let mut draft = read(&call.site, call.body, former.settings.clone());
+    let (previous, next) = (destination(&kept), destination(&connection));
+    if let Some(setting) = next.changed_from(&previous) {
+        administrator.check_redirected_users(call.actor, &mut draft.errors, former.id, setting);
+    }
+    if connection.account_password.is_none() {
+        connection.account_password = kept.account_password;
+        let redirected = RedirectedSecret::find("settings.account_password", &previous, &next);
+        administrator.check_redirected(call.actor, &mut draft.errors, redirected);
+    }
     if draft.settings.domain != former.domain {
         let hint = "create another directory";
         draft.errors.add("domain", "cannot be changed", hint);
@@ -64,6 +67,22 @@ pub(crate) async fn change(call: Call<DirectorySettings>) -> Answer<Directory> {
     let connection = bytes(&connection)?;
     let changed = administrator.change_directory(call.actor, former.id, expected, draft, &connection);
     reply(&call.site, &*changed.await?)
+}
+
+/// Who receives the passwords of the service account and of the users. A controller's URL includes its TLS mode.
+fn destination(connection: &DirectoryConnection) -> Destination {
+    let pins = connection.pins.join(" ");
+    let controllers = connection.controllers.iter();
+    let trust = [
+        ("settings.ca_pem", connection.ca_pem.as_deref().unwrap_or_default()),
+        ("settings.pins", pins.as_str()),
+    ];
+    Destination::new(
+        controllers
+            .map(|controller| ("settings.controllers", controller.as_str()))
+            .chain(trust)
+            .chain(connection.referrals.then_some(("settings.referrals", "true"))),
+    )
 }
 
 /// The settings of a directory with the requested changes, apart from its connection.

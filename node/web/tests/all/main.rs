@@ -5,6 +5,7 @@
 mod access;
 mod captchas;
 mod devices;
+mod directories;
 mod imports;
 mod invitations;
 mod listeners;

@@ -69,7 +69,9 @@ fn fields(_: &Visit, _: Option<&Value>) -> Vec<Field> {
             "Google's script then runs on the page on which people type their password.",
         ))),
         Field::line("site_key", t("Site key")),
-        Field::secret("secret_key", t("Secret key")).hint(t("A secret that you leave empty stays as it is.")),
+        Field::secret("secret_key", t("Secret key")).hint(t(
+            "Leave a secret empty to keep it. Enter it again if you change an address, the encryption or the CAs.",
+        )),
         Field::number("min_score_percent", t("Lowest score, in percent")).initially(default.min_score_percent),
         Field::line("service_url", t("Address of the service")).initially(&*default.service_url),
         Field::line("proxy", t("Proxy"))

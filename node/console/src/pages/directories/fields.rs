@@ -40,7 +40,9 @@ fn connection(exists: bool) -> Field {
             .example("cn=quorate,dc=example,dc=org")
             .if_empty(""),
         if exists {
-            password.hint(t("A secret that you leave empty stays as it is."))
+            password.hint(t(
+                "Leave a secret empty to keep it. Enter it again if you change an address, the encryption or the CAs.",
+            ))
         } else {
             password
         },

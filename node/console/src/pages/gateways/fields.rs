@@ -23,7 +23,9 @@ pub(super) fn all(visit: &Visit, gateway: Option<&Value>) -> Vec<Field> {
         Field::line("name", t("Name")).required(),
         Field::number("priority", t("Priority")).hint(t("Lower numbers come first.")),
         match gateway {
-            Some(_) => kind.hint(t("A secret that you leave empty stays as it is.")),
+            Some(_) => kind.hint(t(
+                "Leave a secret empty to keep it. Enter it again if you change an address, the encryption or the CAs.",
+            )),
             None => kind,
         },
         reach(),

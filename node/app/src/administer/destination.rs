@@ -1,0 +1,144 @@
+//! Keeps stored secrets from being sent to a new recipient.
+//!
+//! A change that leaves out a secret keeps the stored one. If the same change could name another server, an admin who
+//! does not know the secret could have it sent there. Each kind of object therefore describes its [`Destination`], and
+//! a secret is kept only while the destination gains nothing new.
+//!
+//! Caveat: this check runs on the node that receives the request, because the log sees only sealed settings.
+
+use quorate_core::{Actor, DirectoryId, Level, Role};
+
+use super::Administrator;
+use crate::fields::{FieldError, FieldErrors};
+
+/// The settings that decide who receives a secret: addresses, TLS modes, trusted CAs and proxies.
+pub struct Destination(Vec<(String, String)>);
+
+impl Destination {
+    /// Takes the path of each setting with its value. A list of servers has one pair for each server, so that servers
+    /// can be removed or reordered.
+    pub fn new<P: Into<String>, V: AsRef<str>>(settings: impl IntoIterator<Item = (P, V)>) -> Self {
+        // Browsers change the line endings of certificates and templates in a form.
+        let normal = |value: &str| Vec::from_iter(value.trim().lines()).join("\n");
+        let pairs = settings.into_iter();
+        Self(
+            pairs
+                .map(|(path, value)| (path.into(), normal(value.as_ref())))
+                .collect(),
+        )
+    }
+
+    /// The path of the first setting with a value that `previous` does not have.
+    #[must_use]
+    pub fn changed_from(&self, previous: &Self) -> Option<&str> {
+        let changed = self.0.iter().find(|setting| !previous.0.contains(setting));
+        changed.map(|(path, _)| path.as_str())
+    }
+}
+
+/// A stored secret that a change would send to a new destination.
+pub struct RedirectedSecret {
+    /// The path of the secret in the request.
+    pub field: String,
+    /// The path of the setting that changes the destination.
+    pub setting: String,
+}
+
+impl RedirectedSecret {
+    /// Returns `None` if the secret in `field` can be kept.
+    #[must_use]
+    pub fn find(field: &str, previous: &Destination, next: &Destination) -> Option<Self> {
+        next.changed_from(previous).map(|setting| Self {
+            field: field.to_owned(),
+            setting: setting.to_owned(),
+        })
+    }
+
+    pub(super) fn error(self) -> FieldError {
+        let problem = format!("is required because {} has changed", self.setting);
+        let hint = "enter the secret again; the stored one is not sent to a new destination";
+        FieldError::new(self.field, problem, hint)
+    }
+}
+
+impl Administrator {
+    /// Adds an error for each of these secrets, unless the actor may redirect them.
+    pub fn check_redirected(
+        &self,
+        actor: Actor,
+        errors: &mut FieldErrors,
+        secrets: impl IntoIterator<Item = RedirectedSecret>,
+    ) {
+        if !self.may_redirect(actor) {
+            errors.extend(secrets.into_iter().map(RedirectedSecret::error).collect());
+        }
+    }
+
+    /// Adds an error if the actor may not change this setting of a directory's destination at all.
+    ///
+    /// Controllers also receive the passwords of users. Asking for the service account's password does not protect
+    /// those, because a server of the actor's own accepts any password.
+    pub fn check_redirected_users(&self, actor: Actor, errors: &mut FieldErrors, id: DirectoryId, setting: &str) {
+        let state = self.state();
+        let mut super_admins = state.users_by_id().filter(|user| user.role == Role::SuperAdmin);
+        errors.require(
+            self.may_redirect(actor)
+                || !super_admins.any(|user| user.origin.as_ref().is_some_and(|origin| origin.directory == id)),
+            setting,
+            "decides who receives the password of a super admin",
+            "ask a super admin to make this change",
+        );
+    }
+
+    /// Super admins can export secrets anyway. Below the third level, scripts written for earlier releases keep working.
+    fn may_redirect(&self, actor: Actor) -> bool {
+        let state = self.state();
+        state.level() < Level::THIRD || actor.role(&state) == Some(Role::SuperAdmin)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::testing::{CONNECTION, ROOT, World, directory};
+    use crate::{AccessChange, SyncOrder};
+
+    #[test]
+    fn only_a_new_value_changes_a_destination() {
+        let previous = Destination::new([("servers", "a"), ("servers", "b"), ("ca", "one\ntwo\n")]);
+        let narrower = Destination::new([("servers", "b"), ("ca", "one\r\ntwo")]);
+        assert_eq!(narrower.changed_from(&previous), None);
+        assert_eq!(previous.changed_from(&narrower), Some("servers"));
+    }
+
+    #[tokio::test]
+    async fn only_a_super_admin_redirects_the_password_of_a_super_admin() {
+        let world = World::founded();
+        world.raise_level();
+        let admin = &world.admin;
+        let settings = directory("office", "example.org");
+        let office = admin.create_directory(ROOT, settings, CONNECTION).await.unwrap();
+        world.directories.put("alice", "password", None);
+        admin.sync_directory(&office, SyncOrder::default()).await.unwrap();
+        let alice = admin.find_user("alice@example.org").unwrap().id;
+        let token = admin
+            .create_api_token(ROOT, "script".into(), Role::Admin)
+            .await
+            .unwrap();
+        let script = admin.authenticate_bearer(&token.text, [192, 0, 2, 1].into()).unwrap();
+        for (role, actor, is_allowed) in [
+            (Role::Admin, script, true),
+            (Role::SuperAdmin, script, false),
+            (Role::SuperAdmin, ROOT, true),
+        ] {
+            let access = AccessChange {
+                role: Some(role),
+                ..AccessChange::default()
+            };
+            admin.change_access(ROOT, alice, None, access).await.unwrap();
+            let mut errors = FieldErrors::default();
+            admin.check_redirected_users(actor, &mut errors, office.id, "settings.controllers");
+            assert_eq!(errors.finish().is_ok(), is_allowed, "{role:?}, {actor:?}");
+        }
+    }
+}

@@ -1,0 +1,73 @@
+//! Who may send the stored password of a directory's service account to a new destination.
+
+use quorate_core::Role;
+use serde_json::{Value, json};
+
+use crate::support::Node;
+
+const OFFICE: &str = "/api/v1/directories/office";
+
+/// The directory's settings without the password, with these changes.
+fn settings(changes: &Value) -> Value {
+    let mut settings = json!({"controllers": ["ldaps://a.test", "ldaps://b.test"], "base": "o=a", "account": "cn=a"});
+    for (name, value) in changes.as_object().unwrap() {
+        settings[name] = value.clone();
+    }
+    json!({"settings": settings})
+}
+
+async fn office() -> Node {
+    let node = Node::start().await;
+    let mut office = settings(&json!({"account_password": "stored"}));
+    office["name"] = "office".into();
+    node.must("POST", "/api/v1/directories", Some(office)).await;
+    node
+}
+
+#[tokio::test]
+async fn an_admin_enters_the_password_again_for_a_new_destination() {
+    let node = office().await;
+    node.must("POST", "/api/v1/upgrade/finalize", None).await;
+    let admin = node.bearer().await;
+    for (setting, value) in [
+        ("controllers", json!(["ldaps://a.test", "ldaps://c.test"])),
+        ("controllers", json!(["ldaps://a.test:1636"])),
+        ("controllers", json!(["plain://a.test"])),
+        ("ca_pem", json!("another CA")),
+        ("pins", json!(["00".repeat(32)])),
+        ("referrals", json!(true)),
+    ] {
+        let change = settings(&json!({setting: value}));
+        let refused = node.with_token(&admin, "PATCH", OFFICE, change).await;
+        assert_eq!(refused.wrong_fields(), ["settings.account_password"], "{setting}");
+        assert!(refused.problem().errors[0].problem.contains(setting));
+    }
+    for allowed in [
+        json!({"controllers": ["ldaps://b.test", "ldaps://a.test"], "base": "o=b"}),
+        json!({"controllers": ["ldaps://b.test"]}),
+        json!({"controllers": ["ldaps://c.test"], "account_password": "entered"}),
+    ] {
+        let answer = node.with_token(&admin, "PATCH", OFFICE, settings(&allowed)).await;
+        assert_eq!(answer.status, 200, "{allowed}: {}", answer.body);
+    }
+}
+
+#[tokio::test]
+async fn the_password_is_kept_before_the_level_rises_and_for_super_admins() {
+    let node = office().await;
+    let moved = |host: &str| settings(&json!({"controllers": [format!("ldaps://{host}.test")]}));
+    let (admin, super_admin) = (node.bearer().await, node.bearer_of(Role::SuperAdmin).await);
+    assert_eq!(node.with_token(&admin, "PATCH", OFFICE, moved("c")).await.status, 200);
+    node.must("POST", "/api/v1/upgrade/finalize", None).await;
+    assert_eq!(
+        node.with_token(&super_admin, "PATCH", OFFICE, moved("d")).await.status,
+        200
+    );
+    node.must("PATCH", OFFICE, Some(moved("e"))).await;
+    let directory = node.administrator.find_directory("office").unwrap();
+    let stored = node.administrator.directory_settings(&directory).unwrap();
+    assert_eq!(
+        serde_json::from_slice::<Value>(&stored).unwrap()["account_password"],
+        "stored"
+    );
+}
