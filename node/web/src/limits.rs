@@ -77,6 +77,20 @@ pub const UNAUTHORIZED_ADDRESSES: usize = 16_384;
 /// How long such a response is delayed: a client with a wrong token notices, and whoever waits for the responses tries
 /// few tokens.
 pub const UNAUTHORIZED_DELAY: Duration = Duration::from_secs(2);
+
+/// Bytes of a request's path in the log. The longest real paths contain one user name; a request can have 16 KB.
+pub const LOGGED_PATH_BYTES: usize = 320;
+
+/// Log lines for anonymous requests that a node writes at once, and as many warnings: enough to follow a problem.
+pub const ANONYMOUS_LINES_BURST: u32 = 100;
+
+/// The same in the long run, per second. A flood then writes less than 100 MB a day.
+pub const ANONYMOUS_LINES_PER_SECOND: u32 = 1;
+
+/// How long browsers insist on a trusted certificate, in seconds: 180 days. That protects users who rarely sign in, and
+/// does not bind a host name for years.
+pub(crate) const STRICT_TRANSPORT_S: u32 = 180 * 86_400;
+
 /// Backups that can be sent at the same time. Each occupies a thread, and keeps the state as it was at the start.
 pub(crate) const BACKUPS: usize = 2;
 

@@ -12,6 +12,7 @@ use quorate_app::Decision;
 use quorate_core::Actor;
 
 use crate::failure::Failure;
+use crate::limits::LOGGED_PATH_BYTES;
 use crate::peer::Peer;
 use crate::site::Site;
 
@@ -133,7 +134,7 @@ pub(crate) async fn observe(State(site): State<Site>, request: Request, next: Ne
         id: site.next_request_id(),
         method: request.method().clone(),
         // Only the path: a query may contain a user name.
-        path: request.uri().path().to_owned(),
+        path: shortened(request.uri().path()),
         route: request
             .extensions()
             .get::<MatchedPath>()
@@ -155,31 +156,41 @@ pub(crate) async fn observe(State(site): State<Site>, request: Request, next: Ne
     if let Some(permission) = missing {
         site.counts.forbidden.with_label_values(&[permission]).inc();
     }
-    seen.log(&response, failure.as_ref());
+    seen.log(&site, &response, failure.as_ref());
     finish(response, failure, seen.id)
 }
 
 impl RequestLog {
-    fn log(&self, response: &Response<Body>, failure: Option<&Failure>) {
+    fn log(&self, site: &Site, response: &Response<Body>, failure: Option<&Failure>) {
         let status = response.status().as_u16();
         let took_ms = self.since.elapsed().as_secs_f64() * 1_000.0;
-        let caller = response.extensions().get::<Actor>().map(caller).unwrap_or_default();
+        let actor = response.extensions().get::<Actor>();
+        let caller = actor.map(caller).unwrap_or_default();
         let peer = self.peer.map(|peer| peer.to_string()).unwrap_or_default();
         let cause = failure.and_then(|failure| failure.cause.as_deref()).unwrap_or_default();
-        let (request, method, path) = (self.id.as_str(), self.method.as_str(), self.path.as_str());
+        let (request, method, path) = (self.id.as_str(), method_label(&self.method), self.path.as_str());
         // For load balancers that probe every second, "not ready" is a normal response and not a failure.
         let warning = match status {
             403 => Some("request forbidden"),
             500.. if self.route != "/readyz" => Some("request failed"),
             _ => None,
         };
-        if let Some(warning) = warning {
-            tracing::warn!(request, method, path, status, took_ms, caller, peer, cause, "{warning}");
-        } else if self.method == Method::GET {
+        let is_notable = (warning.is_some() || self.method != Method::GET)
+            && (actor.is_some() || site.anonymous_lines.take(warning.is_some(), site.clock.now_ms()));
+        if !is_notable {
             tracing::debug!(request, method, path, status, took_ms, caller, peer, cause, "request");
+        } else if let Some(warning) = warning {
+            tracing::warn!(request, method, path, status, took_ms, caller, peer, cause, "{warning}");
         } else {
             tracing::info!(request, method, path, status, took_ms, caller, peer, cause, "request");
         }
+    }
+}
+
+fn shortened(path: &str) -> String {
+    match path.len() > LOGGED_PATH_BYTES {
+        true => format!("{}…", &path[..path.floor_char_boundary(LOGGED_PATH_BYTES)]),
+        false => path.to_owned(),
     }
 }
 
@@ -222,7 +233,7 @@ fn caller(actor: &Actor) -> String {
     }
 }
 
-/// Clients can send any token as a method; only known ones become label values.
+/// Clients can send any token as a method; only known ones appear in labels and in the log.
 fn method_label(method: &Method) -> &'static str {
     match *method {
         Method::GET => "GET",

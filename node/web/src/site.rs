@@ -20,7 +20,7 @@ use crate::health::{ExtraCheck, ReadinessCache};
 use crate::limits;
 use crate::metrics::Refresh;
 use crate::observe::Counts;
-use crate::strangers::UnauthorizedLimiter;
+use crate::strangers::{AnonymousLines, UnauthorizedLimiter};
 
 /// What the composition root provides.
 pub struct Deps {
@@ -94,6 +94,7 @@ pub(crate) struct Parts {
     pub(crate) counts: Counts,
     pub(crate) readiness: ReadinessCache,
     pub(crate) strangers: UnauthorizedLimiter,
+    pub(crate) anonymous_lines: AnonymousLines,
     started_ms: u64,
     requests: AtomicU64,
 }
@@ -126,6 +127,7 @@ impl Site {
             counts,
             readiness: ReadinessCache::default(),
             strangers: UnauthorizedLimiter::default(),
+            anonymous_lines: AnonymousLines::default(),
             started_ms,
             requests: AtomicU64::new(0),
         })))

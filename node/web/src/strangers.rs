@@ -10,7 +10,10 @@ use parking_lot::Mutex;
 use quorate_app::{Buckets, Rate};
 use quorate_core::site_of;
 
-use crate::limits::{UNAUTHORIZED_ADDRESSES, UNAUTHORIZED_BURST, UNAUTHORIZED_PER_SECOND};
+use crate::limits::{
+    ANONYMOUS_LINES_BURST, ANONYMOUS_LINES_PER_SECOND, UNAUTHORIZED_ADDRESSES, UNAUTHORIZED_BURST,
+    UNAUTHORIZED_PER_SECOND,
+};
 
 /// Counts requests without a valid token per address.
 pub(crate) struct UnauthorizedLimiter(Mutex<Buckets<IpAddr>>);
@@ -29,6 +32,27 @@ impl UnauthorizedLimiter {
     /// Counts one more request. Returns true if its response must be delayed.
     pub(crate) fn wait(&self, address: IpAddr, now_ms: u64) -> bool {
         !self.0.lock().take(site_of(address), now_ms)
+    }
+}
+
+/// Limits the log lines of anonymous requests for the whole node, because a flood can come from many addresses.
+/// Warnings have a budget of their own, so that ordinary requests cannot hide them.
+pub(crate) struct AnonymousLines(Mutex<Buckets<bool>>);
+
+impl Default for AnonymousLines {
+    fn default() -> Self {
+        let rate = Rate {
+            burst: ANONYMOUS_LINES_BURST,
+            per_second: ANONYMOUS_LINES_PER_SECOND,
+        };
+        Self(Mutex::new(Buckets::new(rate, 2)))
+    }
+}
+
+impl AnonymousLines {
+    /// Counts one more line. Returns false if it exceeds the limit.
+    pub(crate) fn take(&self, is_warning: bool, now_ms: u64) -> bool {
+        self.0.lock().take(is_warning, now_ms)
     }
 }
 

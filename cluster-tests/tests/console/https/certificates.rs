@@ -62,6 +62,22 @@ fn the_clusters_own_certificate_has_the_names_that_are_set() {
     });
 }
 
+#[test]
+fn strict_transport_needs_a_trusted_certificate_that_the_browser_sees() {
+    with_cluster(1, |cluster| {
+        let (folder, server) = (&cluster.folder().to_owned(), cluster.nodes[0].https);
+        ensure!(!is_strict(folder, server, "localhost", "127.0.0.1")?);
+        self_signed(folder, "own")?;
+        let (chain, key) = (folder.join("own.pem"), folder.join("own.pem.key"));
+        let settings = format!("certificate = {chain:?}\nkey = {key:?}\nhttp_proxies = '{BALANCER}'");
+        configure(&mut cluster.nodes, &settings)?;
+        ensure!(is_strict(folder, server, "own.test", "127.0.0.1")?);
+        ensure!(!is_strict(folder, server, "own.test", BALANCER)?);
+        ensure!(!is_strict(folder, server, "127.0.0.1", "127.0.0.1")?);
+        Ok(())
+    });
+}
+
 /// Pebble validates over three connections, so the balancer takes it to every node.
 #[test]
 fn one_acme_order_serves_all_nodes_behind_a_balancer() {
@@ -95,6 +111,8 @@ fn a_certificate_from_acme_is_renewed() {
         let (_authority, settings) = pebble(folder, server, 7)?;
         configure(&mut cluster.nodes, &settings)?;
         let first = awaited(folder, server, "mfa.test", "root.pem")?;
+        ensure!(is_strict(folder, server, "mfa.test", "127.0.0.1")?);
+        ensure!(!is_strict(folder, server, "localhost", "127.0.0.1")?);
         wait::until("the renewal", READY, || {
             (certificate(folder, server, "mfa.test", "root.pem").ok()? != first).then_some(())
         })
@@ -152,6 +170,12 @@ fn awaited(folder: &Path, server: SocketAddr, name: &str, ca: &str) -> Result<St
     wait::until_ok(&format!("a certificate for {name}"), READY, || {
         certificate(folder, server, name, ca)
     })
+}
+
+/// Whether a client at the address `from` gets `Strict-Transport-Security` when it asks for `name`.
+fn is_strict(folder: &Path, server: SocketAddr, name: &str, from: &str) -> Result<bool> {
+    let options = format!("--insecure --include --interface {from} --connect-to ::{server} https://{name}/livez");
+    Ok(curl(folder, &options)?.contains("strict-transport-security: max-age=15552000\r\n"))
 }
 
 fn logged(cluster: &Cluster, words: &str) -> Result<()> {

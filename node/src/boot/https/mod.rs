@@ -23,7 +23,7 @@ use tokio::task::JoinSet;
 pub use self::acme::client::Client;
 pub(super) use self::acme::portal_files;
 use self::pair::Pair;
-use self::shelf::Shelf;
+use self::shelf::{Shelf, Source};
 use super::BootError;
 use super::stack::Stack;
 use super::system::SystemClock;
@@ -37,14 +37,14 @@ pub(super) struct Http {
 }
 
 impl Http {
-    pub(super) async fn start(config: &Config, web: Web, tls: ServerConfig, stop: &Stop) -> Result<Http, BootError> {
+    pub(super) async fn start(config: &Config, web: Web, tls: Tls, stop: &Stop) -> Result<Http, BootError> {
         let mut tasks = listen(config, web.entrance(), web.entrance_without_api(), tls.clone(), stop).await?;
         for address in &config.portals.listen {
             let entrance = web
                 .entrance_without_api()
                 .without_pages()
                 .behind(config.https.proxies.clone());
-            tasks.spawn(entrance.serve_tls(bind_tls(*address).await?, Arc::new(tls.clone()), stop.clone()));
+            tls.serve(entrance, *address, stop, &mut tasks).await?;
         }
         if let Some(folder) = config.api.socket.parent() {
             std::fs::create_dir_all(folder).map_err(BootError::file("create", folder))?;
@@ -59,15 +59,42 @@ impl Http {
     }
 }
 
+/// The TLS configuration that all listeners share.
+#[derive(Clone)]
+pub(super) struct Tls {
+    config: Arc<ServerConfig>,
+    shelf: Arc<Shelf>,
+}
+
+impl Tls {
+    fn new(shelf: Arc<Shelf>) -> Result<Tls, BootError> {
+        let config = Arc::new(changing_tls_config(shelf.clone())?);
+        Ok(Tls { config, shelf })
+    }
+
+    /// Opens the port, and serves it in one of `tasks`.
+    async fn serve(
+        &self,
+        entrance: Entrance,
+        address: SocketAddr,
+        stop: &Stop,
+        tasks: &mut JoinSet<()>,
+    ) -> Result<(), BootError> {
+        let shelf = self.shelf.clone();
+        let entrance = entrance.strict_for(move |name| shelf.is_trusted(name));
+        tasks.spawn(entrance.serve_tls(bind_tls(address).await?, self.config.clone(), stop.clone()));
+        Ok(())
+    }
+}
+
 /// Serves `main` at `[https]`, and `console` at the console's own addresses, if it has any.
 pub(super) async fn listen(
     config: &Config,
     main: Entrance,
     console: Entrance,
-    tls: ServerConfig,
+    tls: Tls,
     stop: &Stop,
 ) -> Result<JoinSet<()>, BootError> {
-    let tls = Arc::new(tls);
     let mut tasks = JoinSet::new();
     let main = match config.console.listen.is_empty() {
         true => main,
@@ -78,24 +105,20 @@ pub(super) async fn listen(
             .behind(config.https.proxies.clone())
             .pages_for(config.console.networks.clone());
         for address in listen {
-            tasks.spawn(
-                entrance
-                    .clone()
-                    .serve_tls(bind_tls(*address).await?, tls.clone(), stop.clone()),
-            );
+            tls.serve(entrance.clone(), *address, stop, &mut tasks).await?;
         }
     }
     Ok(tasks)
 }
 
 /// TLS for the setup, with the certificate that a node of this identity would begin with.
-pub(super) fn tls_before_node(config: &Config, who: &Identity) -> Result<ServerConfig, BootError> {
-    let pair = match &config.https.certificate {
-        Some(own) => Pair::read(&own.chain_file, &own.key_file),
-        None => Pair::of_node(who),
+pub(super) fn tls_before_node(config: &Config, who: &Identity) -> Result<Tls, BootError> {
+    let (pair, source) = match &config.https.certificate {
+        Some(own) => (Pair::read(&own.chain_file, &own.key_file), Source::Files),
+        None => (Pair::of_node(who), Source::ClusterCa),
     };
     let pair = pair.map_err(|error| BootError::Key(error.to_string()))?;
-    Ok(changing_tls_config(Shelf::new(pair))?)
+    Tls::new(Shelf::new(pair, source))
 }
 
 /// TLS with the configured certificates, which tasks in `background` keep current.
@@ -104,17 +127,20 @@ pub(super) fn tls(
     stack: &Stack,
     administrator: &Arc<Administrator>,
     background: &mut JoinSet<()>,
-) -> Result<ServerConfig, BootError> {
+) -> Result<Tls, BootError> {
     let unusable = |error: pair::PairError| BootError::Key(error.to_string());
     let shelf = match &config.https.certificate {
         Some(own) => {
-            let shelf = Shelf::new(Pair::read(&own.chain_file, &own.key_file).map_err(unusable)?);
+            let shelf = Shelf::new(
+                Pair::read(&own.chain_file, &own.key_file).map_err(unusable)?,
+                Source::Files,
+            );
             background.spawn(files::follow(own.clone(), shelf.clone()));
             shelf
         }
         None => {
             let who = stack.certificates.identity();
-            let shelf = Shelf::new(Pair::of_node(&who).map_err(unusable)?);
+            let shelf = Shelf::new(Pair::of_node(&who).map_err(unusable)?, Source::ClusterCa);
             background.spawn(named::keep(
                 config,
                 administrator.clone(),
@@ -128,7 +154,7 @@ pub(super) fn tls(
     if !super::is_witness(stack.data_dir.root()) {
         acme::start(config, stack, administrator, &shelf, background);
     }
-    Ok(changing_tls_config(shelf)?)
+    Tls::new(shelf)
 }
 
 /// The file with the certificate whose expiry may need a person. That from the cluster's CA never does.

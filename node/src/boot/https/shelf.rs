@@ -16,6 +16,7 @@ use super::pair::Pair;
 pub struct Shelf {
     /// From files or from the cluster's CA.
     pub usual: RwLock<Pair>,
+    source: Source,
     /// From ACME, for clients that ask for one of its names. The others address this node directly, and know only the
     /// cluster's CA. The key is the host of a portal, or none for the configured names.
     pub ordered: RwLock<BTreeMap<Option<String>, Pair>>,
@@ -23,13 +24,27 @@ pub struct Shelf {
     pub proofs: RwLock<BTreeMap<String, (Arc<CertifiedKey>, Instant)>>,
 }
 
+/// Where the usual certificate comes from.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Source {
+    Files,
+    ClusterCa,
+}
+
 impl Shelf {
-    pub fn new(usual: Pair) -> Arc<Shelf> {
+    pub fn new(usual: Pair, source: Source) -> Arc<Shelf> {
         Arc::new(Shelf {
             usual: RwLock::new(usual),
+            source,
             ordered: RwLock::default(),
             proofs: RwLock::default(),
         })
+    }
+
+    /// Whether the certificate for this name comes from the operator or from ACME. With one from the cluster's CA,
+    /// users may need to accept a warning, which `Strict-Transport-Security` would make impossible.
+    pub fn is_trusted(&self, name: &str) -> bool {
+        self.source == Source::Files || self.ordered.read().values().any(|ordered| ordered.has_name(name))
     }
 
     /// Replaces the usual certificate. Open connections continue.

@@ -1,14 +1,16 @@
 //! Serves HTTP/1.1 on one connection, within limits.
 
+use std::convert::Infallible;
 use std::sync::Arc;
 
 use axum::Router;
 use axum::extract::Request;
+use axum::http::{HeaderValue, header::STRICT_TRANSPORT_SECURITY};
 use hyper::body::Incoming;
 use hyper::server::conn::http1;
-use hyper::service::Service;
+use hyper::service::{Service, service_fn};
 use hyper_util::rt::{TokioIo, TokioTimer};
-use hyper_util::service::{TowerToHyperService, TowerToHyperServiceFuture};
+use hyper_util::service::TowerToHyperService;
 use tokio::io::{AsyncRead, AsyncWrite};
 
 use super::{Caller, Entrance, Stop, stopped};
@@ -17,15 +19,26 @@ use crate::peer::Peer;
 
 /// Serves a connection until it ends. After `stop`, or when the connection is too old, only the current request is
 /// finished.
-pub(super) async fn serve<T>(stream: T, peer: Peer, caller: Option<Arc<Caller>>, entrance: &Entrance, mut stop: Stop)
-where
+pub(super) async fn serve<T>(
+    stream: T,
+    peer: Peer,
+    caller: Option<Arc<Caller>>,
+    strict_transport: Option<HeaderValue>,
+    entrance: &Entrance,
+    mut stop: Stop,
+) where
     T: AsyncRead + AsyncWrite + Unpin,
 {
-    let service = PeerService {
-        peer,
-        caller,
-        entrance: entrance.clone(),
-    };
+    let service = service_fn(|mut request| {
+        let router = route(&mut request, peer, caller.as_ref(), entrance);
+        let (response, strict_transport) = (TowerToHyperService::new(router).call(request), strict_transport.clone());
+        async move {
+            let mut response = response.await?;
+            let header = strict_transport.map(|value| (STRICT_TRANSPORT_SECURITY, value));
+            response.headers_mut().extend(header);
+            Ok::<_, Infallible>(response)
+        }
+    });
     let connection = http1::Builder::new()
         .timer(TokioTimer::new())
         .header_read_timeout(limits::HEAD)
@@ -52,29 +65,16 @@ where
     }
 }
 
-/// The router; adds the other end to each request.
-struct PeerService {
-    peer: Peer,
-    caller: Option<Arc<Caller>>,
-    entrance: Entrance,
-}
-
-impl Service<Request<Incoming>> for PeerService {
-    type Response = axum::response::Response;
-    type Error = std::convert::Infallible;
-    type Future = TowerToHyperServiceFuture<Router, Request<Incoming>>;
-
-    fn call(&self, mut request: Request<Incoming>) -> Self::Future {
-        let peer = match self.peer {
-            Peer::Tls(from) => Peer::Tls(self.entrance.proxies.origin_of_request(request.headers(), from)),
-            Peer::Unix { .. } => self.peer,
-        };
-        request.extensions_mut().insert(peer);
-        if let Some(caller) = &self.caller {
-            caller.begins_request();
-            request.extensions_mut().insert(caller.clone());
-        }
-        let router = self.entrance.router_for(&mut request, peer);
-        TowerToHyperService::new(router.clone()).call(request)
+/// Adds the other end to a request, and chooses its router.
+fn route(request: &mut Request<Incoming>, peer: Peer, caller: Option<&Arc<Caller>>, entrance: &Entrance) -> Router {
+    let peer = match peer {
+        Peer::Tls(from) => Peer::Tls(entrance.proxies.origin_of_request(request.headers(), from)),
+        Peer::Unix { .. } => peer,
+    };
+    request.extensions_mut().insert(peer);
+    if let Some(caller) = caller {
+        caller.begins_request();
+        request.extensions_mut().insert(caller.clone());
     }
+    entrance.router_for(request, peer).clone()
 }

@@ -1,9 +1,10 @@
 //! What one listener serves, and to whom.
 
+use std::net::SocketAddr;
 use std::sync::Arc;
 
 use axum::Router;
-use axum::http::Request;
+use axum::http::{HeaderValue, Request};
 use prometheus::IntCounterVec;
 use quorate_core::Cidr;
 use rustls::ServerConfig;
@@ -11,11 +12,14 @@ use tokio::net::TcpListener;
 
 use super::proxies::is_in;
 use super::{Proxies, Stop, tls};
-use crate::Peer;
 use crate::portals::Portals;
+use crate::{Peer, limits};
 
 /// The first segments of the paths for programs. All other paths are pages.
 const FOR_PROGRAMS: [&str; 4] = ["api", "livez", "readyz", "metrics"];
+
+/// Whether the certificate for a host name is one that browsers trust without installing the cluster's CA.
+type IsTrusted = Arc<dyn Fn(&str) -> bool + Send + Sync>;
 
 /// What one listener serves, and to whom.
 #[derive(Clone)]
@@ -27,6 +31,7 @@ pub struct Entrance {
     /// Empty for all.
     page_networks: Vec<Cidr>,
     pub(super) proxies: Proxies,
+    is_trusted: IsTrusted,
     pub(crate) refused_connections: Option<IntCounterVec>,
 }
 
@@ -39,6 +44,7 @@ impl Entrance {
             portals: None,
             page_networks: Vec::new(),
             proxies: Proxies::default(),
+            is_trusted: Arc::new(|_| false),
             refused_connections: None,
         }
     }
@@ -55,6 +61,13 @@ impl Entrance {
     #[must_use]
     pub fn behind(self, proxies: Proxies) -> Self {
         Self { proxies, ..self }
+    }
+
+    /// Sends `Strict-Transport-Security` for the host names whose certificate browsers trust.
+    #[must_use]
+    pub fn strict_for(self, is_trusted: impl Fn(&str) -> bool + Send + Sync + 'static) -> Self {
+        let is_trusted = Arc::new(is_trusted);
+        Self { is_trusted, ..self }
     }
 
     /// Serves the pages only to users in these networks, if any are given. For all others they do not exist.
@@ -87,6 +100,13 @@ impl Entrance {
             .as_ref()
             .filter(|_| is_page && is_welcome)
             .unwrap_or(&self.router)
+    }
+
+    /// The `Strict-Transport-Security` header (RFC 6797) for a connection that asked for `server_name`. There is none
+    /// for a proxy that ends TLS, because its users see a certificate that this node knows nothing about.
+    pub(super) fn strict_transport(&self, server_name: Option<&str>, from: SocketAddr) -> Option<HeaderValue> {
+        let is_strict = !is_in(&self.proxies.http, from) && (self.is_trusted)(server_name?);
+        is_strict.then(|| format!("max-age={}", limits::STRICT_TRANSPORT_S).parse().ok())?
     }
 
     pub(super) fn refused(&self, reason: &str) {

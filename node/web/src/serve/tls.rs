@@ -120,7 +120,18 @@ async fn accept_tls(
     };
     match tokio::time::timeout(limits::HANDSHAKE, acceptor.accept(stream)).await {
         Ok(Ok(stream)) if stream.get_ref().1.alpn_protocol() == Some(ACME_PROTOCOL) => {}
-        Ok(Ok(stream)) => connection::serve(stream, Peer::Tls(address), Some(caller), entrance, stop).await,
+        Ok(Ok(stream)) => {
+            let strict_transport = entrance.strict_transport(stream.get_ref().1.server_name(), address);
+            connection::serve(
+                stream,
+                Peer::Tls(address),
+                Some(caller),
+                strict_transport,
+                entrance,
+                stop,
+            )
+            .await;
+        }
         Ok(Err(error)) => {
             tracing::debug!(%address, %error, "TLS handshake failed");
             entrance.refused("handshake");

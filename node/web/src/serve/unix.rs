@@ -76,7 +76,7 @@ pub(crate) async fn serve(web: &Web, socket: UnixSocket, mut stop: Stop) {
                     (Some(uid), Ok(place)) => {
                         let (entrance, stop) = (Entrance::new(web.router()), stop.clone());
                         connections.spawn(async move {
-                            connection::serve(stream, Peer::Unix { uid }, None, &entrance, stop).await;
+                            connection::serve(stream, Peer::Unix { uid }, None, None, &entrance, stop).await;
                             drop(place);
                         });
                     }

@@ -18,6 +18,7 @@ mod pending;
 mod permissions;
 mod portals;
 mod replies;
+mod request_log;
 mod rules;
 mod statistics;
 mod support;
