@@ -11,7 +11,8 @@
 //! 4. [`AccessRequest::parse`] (`request.rs`): from here on the request is complete, with a revealed password of valid
 //!    length, or the [`Protocol`] that was used in its place, and no repeated attributes.
 //! 5. [`Reply::encode_signed`] (`reply.rs`): a reply with the Message-Authenticator first, the request's Proxy-States
-//!    echoed in order, and the Response Authenticator over all of it.
+//!    echoed in order, and the Response Authenticator over all of it. An accept can carry session keys
+//!    (`session_key.rs`).
 //!
 //! The other side of the protocol is `quorate-nas`, which encodes and decodes by another library: so the tests check
 //! this crate against an implementation that shares nothing with it.
@@ -36,6 +37,7 @@ mod packet;
 mod password;
 mod reply;
 mod request;
+mod session_key;
 mod signature;
 
 pub use attribute::{Attribute, AttributeType, Attributes};

@@ -11,7 +11,7 @@ use crate::limits::PASSWORD_MAX_BYTES;
 use crate::packet::Packet;
 use crate::signature::{Authenticator, SharedSecret};
 
-const BLOCK: usize = 16;
+pub(crate) const BLOCK: usize = 16;
 
 /// The password in an attribute value; `None` unless its length is 16, 32, … 128 octets. A wrong secret yields noise:
 /// only the Message-Authenticator proves that the secret is right.
@@ -62,7 +62,7 @@ impl Packet<'_> {
     }
 }
 
-fn xor(block: &mut [u8], mask: &[u8; BLOCK]) {
+pub(crate) fn xor(block: &mut [u8], mask: &[u8; BLOCK]) {
     for (octet, mask) in block.iter_mut().zip(mask) {
         *octet ^= mask;
     }

@@ -11,6 +11,7 @@ use thiserror::Error;
 use crate::attribute::AttributeType;
 use crate::limits::{PACKET_MAX_BYTES, PACKET_MIN_BYTES, VALUE_MAX_BYTES};
 use crate::packet::{Code, Packet};
+use crate::session_key::{self, MICROSOFT, RECEIVE_KEY, SEND_KEY};
 use crate::signature::{Authenticator, SharedSecret, message_authenticator, response_authenticator};
 
 /// Position of the signature in every packet created here: right after the header.
@@ -122,6 +123,17 @@ impl Reply {
             self.too_long.get_or_insert(kind);
         } else {
             push(&mut self.attributes, kind, value);
+        }
+        self
+    }
+
+    /// Adds MS-MPPE-Send-Key and MS-MPPE-Recv-Key (RFC 2548), hidden with the secret that will sign the reply. The
+    /// directions are those of the NAS. With a key over 239 octets, [`Reply::encode_signed`] fails.
+    #[must_use]
+    pub fn session_keys(mut self, to: &ReplyTo, secret: &SharedSecret, send: &[u8], receive: &[u8]) -> Self {
+        for (kind, key) in [(SEND_KEY, send), (RECEIVE_KEY, receive)] {
+            let hidden = session_key::hide(key, session_key::salt(kind, key, secret), secret, &to.authenticator);
+            self = self.attribute(AttributeType::VENDOR_SPECIFIC, &vendor_value(MICROSOFT, kind, &hidden));
         }
         self
     }

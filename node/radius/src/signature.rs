@@ -36,7 +36,7 @@ impl SharedSecret {
         }
     }
 
-    /// MD5(secret ‖ block): the key stream that hides User-Password (RFC 2865 §5.2).
+    /// MD5(secret ‖ block): the key stream that hides User-Password (RFC 2865 §5.2) and session keys.
     pub(crate) fn hiding_block(&self, block: &[u8]) -> Zeroizing<[u8; 16]> {
         Zeroizing::new(
             Md5::new()
