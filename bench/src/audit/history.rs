@@ -180,11 +180,13 @@ impl Writer<'_> {
                 judged,
                 failure: Failure::WrongPassword,
                 clock: None,
+                refused_by: None,
             }),
             (false, false) => Command::RecordFailure(RecordFailure {
                 judged,
                 failure: Failure::UnknownUser,
                 clock: None,
+                refused_by: None,
             }),
         }
     }

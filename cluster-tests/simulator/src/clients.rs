@@ -1,7 +1,7 @@
 //! The load: users who log in through any node, NASes that retry at another node, guessers, and an administrator.
 
 use quorate_app::{AccessRequest, Decision, fingerprint};
-use quorate_core::login::Protocol;
+use quorate_core::login::Credential;
 use quorate_core::{Actor, ClientId, Fingerprint, OtpAlgorithm, TokenKind, UserId, otp};
 use tokio::time::Instant;
 use zeroize::Zeroizing;
@@ -224,13 +224,12 @@ impl Clients {
             let access = AccessRequest {
                 client,
                 user_name: format!("u{}", login.user).into_bytes(),
-                password: Zeroizing::new(password),
+                credential: Credential::Typed(Zeroizing::new(password)),
                 state,
                 source: [192, 0, 2, 1].into(),
                 calling_station_id: None,
                 nas_identifier: None,
                 attributes: Vec::new(),
-                protocol: Protocol::Pap,
                 session: None,
                 nas: None,
                 fingerprint: login.fingerprint,

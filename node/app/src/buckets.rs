@@ -84,6 +84,12 @@ impl<K: Eq + Hash> Buckets<K> {
         self.buckets.entry(key).or_insert(full).take(rate, now_ms)
     }
 
+    /// Whether a key has a bucket of its own and that bucket is empty. Takes nothing.
+    pub(crate) fn is_used_up(&self, key: &K, now_ms: u64) -> bool {
+        let bucket = self.buckets.get(key).copied();
+        bucket.is_some_and(|mut bucket| !bucket.take(self.rate, now_ms))
+    }
+
     /// The number of keys with a bucket of their own.
     #[must_use]
     pub fn len(&self) -> usize {

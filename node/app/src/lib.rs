@@ -66,7 +66,7 @@ pub use counted::{clock_off, counted, utc};
 pub use drain::{Drain, DrainStage, LoginInProgress};
 pub use fields::{Draft, FieldError, FieldErrors};
 pub use geography::Geography;
-pub use hash_queue::{HashFigures, HashLane, HashQueue, HashRefused};
+pub use hash_queue::{HashFigures, HashLane, HashQueue, HashRefused, HashSource};
 pub use log_time::{TimeAhead, TimeKeeper, TimeRemedy};
 pub use names::{NameProblem, fold_name};
 pub use outages::{Notice, WatchedDirectories};

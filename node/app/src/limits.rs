@@ -118,8 +118,8 @@ pub const PROPOSE_LONGEST_TRY: Duration = LOGIN_DEADLINE;
 /// How long an idle hash thread keeps its 19 MiB: throughout a busy hour, but not overnight.
 pub const HASH_MEMORY_KEPT: Duration = Duration::from_secs(5);
 
-/// Passwords of one user that may wait to be hashed, in addition to the one in progress. A person has one; a NAS that
-/// retries too eagerly has a few.
+/// Passwords of one user from one source that may wait to be hashed, in addition to the one in progress. A person has
+/// one; a NAS that retries too eagerly has a few.
 pub const HASHES_WAITING_PER_USER: usize = 4;
 
 /// Passwords that may wait per hash thread: at 30 to 40 ms each, the last one is answered shortly before its login's
@@ -128,6 +128,20 @@ pub const HASHES_WAITING_PER_THREAD: usize = 240;
 
 /// How many of those may come through one client, so that a flooded gateway leaves room for the others.
 pub const HASHES_WAITING_PER_CLIENT_AND_THREAD: usize = 180;
+
+/// How many of a client's may come from one user address: two seconds of work, enough for an office behind one address.
+pub const HASHES_WAITING_PER_ADDRESS_AND_THREAD: usize = 60;
+
+/// Rejected logins that one user address may pass on to directories through one client. Each gets a log entry, so the
+/// rate is the same as for other rejects.
+pub const DIRECTORY_GUESSES: crate::Rate = crate::Rate {
+    burst: REJECT_BURST,
+    per_second: REJECTS_PER_SECOND,
+};
+
+/// Longest time for which the reject of a local user imitates the default directory, however slow that is: it occupies
+/// a task.
+pub const DIRECTORY_DELAY_MAX: Duration = Duration::from_secs(1);
 
 /// Burst of rejects that are committed for one client and source: a company's Monday morning through one gateway.
 pub const REJECT_BURST: u32 = 500;

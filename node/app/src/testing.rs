@@ -13,7 +13,7 @@ use parking_lot::Mutex;
 use quorate_core::audit::{AuditRecord, Chain, Head, HeadSignature, Segment, head_statement};
 use quorate_core::command::RaiseLevel;
 use quorate_core::limits::RECORDS_PER_SEGMENT;
-use quorate_core::login::Protocol;
+use quorate_core::login::Credential;
 use quorate_core::{
     Actor, ApplicationId, ApplicationSettings, Channel, Client, ClientSettings, Command, DirectorySettings, Factor,
     Fingerprint, Gateway, GatewayId, Level, NodeId, Release, Report, Stamp, State, apply,
@@ -625,14 +625,13 @@ impl World {
         AccessRequest {
             client: client.clone(),
             user_name: user_name.as_bytes().to_vec(),
-            password: Zeroizing::new(typed.as_bytes().to_vec()),
+            credential: Credential::Typed(Zeroizing::new(typed.as_bytes().to_vec())),
             state: state.map(<[u8]>::to_vec),
             fingerprint: Fingerprint(packet),
             source: [192, 0, 2, 1].into(),
             calling_station_id: None,
             nas_identifier: None,
             attributes: Vec::new(),
-            protocol: Protocol::Pap,
             session: None,
             nas: None,
             received: Instant::now(),

@@ -94,6 +94,13 @@ pub enum Event {
         /// The new count, and how long the source has to wait.
         delay: PasswordDelay,
     },
+    /// A wrong password was counted for a name in a directory's domain that no user has.
+    WrongPasswordCountedForName {
+        /// The name and the source of the password.
+        source: PasswordSource,
+        /// The new count, and how long the source has to wait.
+        delay: PasswordDelay,
+    },
     /// A right password reset the count of wrong ones from its source.
     PasswordDelayForgotten {
         /// The user.
@@ -526,6 +533,10 @@ pub fn evolve(state: &mut State, event: &Event) {
         }),
         Event::WrongPasswordCounted { user, source, delay } => {
             state.count_wrong_password(*user, source.0, delay.0);
+        }
+        Event::WrongPasswordCountedForName { source, delay } => {
+            let now_ms = state.stamp().ms;
+            state.memory_mut().delay_name(source.0, delay.0, now_ms);
         }
         Event::PasswordDelayForgotten { user, source } => {
             state.memory_mut().delays.remove(&(*user, source.0));

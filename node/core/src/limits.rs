@@ -25,6 +25,10 @@ pub const CAPTCHA_CA_BYTES: usize = 16_384;
 /// Pairs of user and source with wrong passwords, remembered at once.
 pub const PASSWORD_DELAYS: usize = 1_000_000;
 
+/// Pairs of source and directory name that no user has, with wrong passwords, remembered at once: about 10 MB. Anyone
+/// can invent names, so a new pair replaces the oldest one. Displacing one delay takes this many failed logins.
+pub const NAME_DELAYS: usize = 100_000;
+
 /// Sources whose delay one unlock ends. A user has a handful of them; an attacker's sources need not be cleared.
 pub const DELAYS_CLEARED: usize = 1_000;
 

@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use parking_lot::Mutex;
 use quorate_app::{Drain, WaitingNas, fingerprint, proxy_header};
-use quorate_core::{Attribute, AttributeKind, Cidr, Fingerprint, login};
+use quorate_core::{Attribute, AttributeKind, Cidr, Fingerprint, login::Credential};
 use quorate_radius::limits::{DUPLICATE_LIFETIME, DUPLICATES_MAX};
 use quorate_radius::{
     AccessRequest, Admission, AttributeType, Code, DuplicateCache, Packet, Protocol, Reply, ReplyCode, ReplyTo,
@@ -29,7 +29,8 @@ use crate::port::Logins;
 use crate::recent::RecentDrops;
 use crate::server::Config;
 use crate::session::session;
-use crate::socket::{Peer, RadiusSocket};
+use crate::sink::ReplySink;
+use crate::socket::Peer;
 
 /// Identifies a retransmission: the same packet from the same address and port (RFC 5080 §2.2.2).
 pub(crate) type DuplicateKey = (SocketAddr, Fingerprint);
@@ -80,14 +81,14 @@ impl<L: Logins> Intake<L> {
     }
 
     /// Handles one datagram: answers it at once, starts processing the login, or drops it.
-    pub(crate) fn take(self: &Arc<Self>, datagram: &[u8], peer: Peer, socket: &Arc<RadiusSocket>) {
+    pub(crate) fn take(self: &Arc<Self>, datagram: &[u8], peer: Peer, sink: &Arc<dyn ReplySink>) {
         let from = peer.address();
         if !self.proxies.iter().any(|network| network.contains(from.ip())) {
-            return self.take_packet(datagram, peer, socket);
+            return self.take_packet(datagram, peer, sink);
         }
         // The header is required. A balancer that adds none would pass on headers that its clients wrote.
         match proxy_header::split(datagram, from) {
-            Some((origin, packet)) => self.take_packet(packet, peer.on_behalf_of(origin), socket),
+            Some((origin, packet)) => self.take_packet(packet, peer.on_behalf_of(origin), sink),
             None => self.discard_with(
                 DropReason::ProxyHeader,
                 &peer,
@@ -96,7 +97,7 @@ impl<L: Logins> Intake<L> {
         }
     }
 
-    fn take_packet(self: &Arc<Self>, datagram: &[u8], peer: Peer, socket: &Arc<RadiusSocket>) {
+    fn take_packet(self: &Arc<Self>, datagram: &[u8], peer: Peer, sink: &Arc<dyn ReplySink>) {
         let packet = match Packet::decode(datagram) {
             Ok(packet) => packet,
             Err(_) if datagram.starts_with(b"PROXY ") || datagram.starts_with(&proxy_header::SIGNATURE) => {
@@ -123,14 +124,14 @@ impl<L: Logins> Intake<L> {
         match clients::identify(self.logins.candidates(source), &packet, source) {
             Err(reason) => self.discard(reason, &peer),
             Ok(sender) if packet.code() == Code::StatusServer => {
-                self.status(&packet, &sender, &peer, socket);
+                self.status(&packet, &sender, &peer, &**sink);
             }
-            Ok(sender) => self.access(&packet, sender, peer, socket),
+            Ok(sender) => self.access(&packet, sender, peer, sink),
         }
     }
 
     /// Status-Server (RFC 5997 §3): answered only if it is signed and this node can process logins.
-    fn status(&self, packet: &Packet<'_>, sender: &Sender, peer: &Peer, socket: &RadiusSocket) {
+    fn status(&self, packet: &Packet<'_>, sender: &Sender, peer: &Peer, sink: &dyn ReplySink) {
         if !sender.signed {
             return self.discard(DropReason::MissingMessageAuthenticator, peer);
         }
@@ -140,10 +141,10 @@ impl<L: Logins> Intake<L> {
         if !self.drain.promise() {
             return self.discard_with(DropReason::NotServing, peer, &"this node is drained or stopping");
         }
-        self.reply(&Reply::accept(), &ReplyTo::of(packet), sender, peer, socket);
+        self.reply(&Reply::accept(), &ReplyTo::of(packet), sender, peer, sink);
     }
 
-    fn access(self: &Arc<Self>, packet: &Packet<'_>, sender: Sender, peer: Peer, socket: &Arc<RadiusSocket>) {
+    fn access(self: &Arc<Self>, packet: &Packet<'_>, sender: Sender, peer: Peer, sink: &Arc<dyn ReplySink>) {
         tracing::trace!(target: "quorate::path", "received");
         let received = Instant::now();
         let fingerprint = fingerprint(sender.client.id, packet.bytes());
@@ -151,7 +152,7 @@ impl<L: Logins> Intake<L> {
         let admission = self.duplicates.lock().admit(key, received.into_std());
         match admission {
             Admission::InFlight => return self.discard(DropReason::Duplicate, &peer),
-            Admission::Answered(datagram) => return self.repeat(&datagram, &peer, socket),
+            Admission::Answered(datagram) => return self.repeat(&datagram, &peer, &**sink),
             Admission::New => {}
         }
         let pending = Pending::new(Arc::clone(self), key);
@@ -165,7 +166,7 @@ impl<L: Logins> Intake<L> {
             Ok(request) => request,
             Err(why) if why.is_answered() => {
                 tracing::debug!(source = %peer.address(), "RADIUS request rejected: {why}");
-                return self.reply(&Reply::reject(), &ReplyTo::of(packet), &sender, &peer, socket);
+                return self.reply(&Reply::reject(), &ReplyTo::of(packet), &sender, &peer, &**sink);
             }
             Err(why) => return self.discard_with(DropReason::InvalidRequest, &peer, &why),
         };
@@ -187,7 +188,7 @@ impl<L: Logins> Intake<L> {
             sender,
             reply_to,
             peer,
-            socket: Arc::clone(socket),
+            sink: Arc::clone(sink),
         };
         tokio::spawn(judge::judge((login, second), pending, permit, held, return_path));
     }
@@ -203,8 +204,13 @@ impl<L: Logins> Intake<L> {
         quorate_app::AccessRequest {
             client: Arc::clone(&sender.client),
             user_name: request.user_name,
-            protocol: protocol(request.protocol),
-            password: request.password,
+            credential: match request.protocol {
+                Protocol::Pap => Credential::Typed(request.password),
+                Protocol::Absent => Credential::Absent,
+                Protocol::Chap => Credential::Chap,
+                Protocol::MsChap => Credential::MsChap,
+                Protocol::Eap => Credential::Eap,
+            },
             state: request.state,
             source: held.source(),
             calling_station_id: request.calling_station_id,
@@ -224,23 +230,23 @@ impl<L: Logins> Intake<L> {
     }
 
     /// Repeats the earlier reply.
-    fn repeat(&self, datagram: &[u8], peer: &Peer, socket: &RadiusSocket) {
-        match socket.send(datagram, peer) {
+    fn repeat(&self, datagram: &[u8], peer: &Peer, sink: &dyn ReplySink) {
+        match sink.send(datagram, peer) {
             Ok(()) => self.metrics.repeated(reply_code(datagram)),
             Err(why) => self.discard_with(DropReason::SendFailed, peer, &why),
         }
     }
 
     /// Signs and sends a reply that needed no login decision.
-    fn reply(&self, reply: &Reply, to: &ReplyTo, sender: &Sender, peer: &Peer, socket: &RadiusSocket) {
+    fn reply(&self, reply: &Reply, to: &ReplyTo, sender: &Sender, peer: &Peer, sink: &dyn ReplySink) {
         match reply.encode_signed(to, sender.secret()) {
-            Ok(datagram) => self.send(&datagram, reply.code(), peer, socket),
+            Ok(datagram) => self.send(&datagram, reply.code(), peer, sink),
             Err(why) => self.discard_with(DropReason::ReplyTooLong, peer, &why),
         }
     }
 
-    pub(crate) fn send(&self, datagram: &[u8], code: ReplyCode, peer: &Peer, socket: &RadiusSocket) {
-        match socket.send(datagram, peer) {
+    pub(crate) fn send(&self, datagram: &[u8], code: ReplyCode, peer: &Peer, sink: &dyn ReplySink) {
+        match sink.send(datagram, peer) {
             Ok(()) => self.metrics.replied(code),
             Err(why) => self.discard_with(DropReason::SendFailed, peer, &why),
         }
@@ -262,16 +268,6 @@ impl<L: Logins> Intake<L> {
 /// Identifies a packet as its client's second secret reveals it.
 fn fingerprint_of_second(sender: &Sender, packet: &Packet<'_>) -> Fingerprint {
     fingerprint(sender.client.id, &[packet.bytes(), b"second secret"].concat())
-}
-
-fn protocol(protocol: Protocol) -> login::Protocol {
-    match protocol {
-        Protocol::Pap => login::Protocol::Pap,
-        Protocol::Absent => login::Protocol::Absent,
-        Protocol::Chap => login::Protocol::Chap,
-        Protocol::MsChap => login::Protocol::MsChap,
-        Protocol::Eap => login::Protocol::Eap,
-    }
 }
 
 /// The attributes that rules may refer to. If one occurs more than once, the first counts.

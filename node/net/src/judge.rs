@@ -17,7 +17,8 @@ use crate::held::Held;
 use crate::intake::{DuplicateKey, Intake};
 use crate::limits::REPLY_WITHIN;
 use crate::port::Logins;
-use crate::socket::{Peer, RadiusSocket};
+use crate::sink::ReplySink;
+use crate::socket::Peer;
 
 /// A request's entry in the duplicate cache while it is being processed. However the task ends (verdict, silence or
 /// panic), a later copy finds either the reply or no entry.
@@ -54,7 +55,7 @@ pub(crate) struct ReturnPath {
     pub sender: Sender,
     pub reply_to: ReplyTo,
     pub peer: Peer,
-    pub socket: Arc<RadiusSocket>,
+    pub sink: Arc<dyn ReplySink>,
 }
 
 /// A login, and how the packet reads under the client's other secret, if that may as well be the right one.
@@ -98,6 +99,10 @@ pub(crate) async fn judge<L: Logins>(
             return intake.discard_with(DropReason::NoVerdict, &back.peer, &why);
         }
     };
+    if let (Decision::Accept, Some(keys)) = (&answer.decision, &answer.keys) {
+        // Before the attributes of reply rules, which are left out if there is no room.
+        reply = reply.session_keys(&back.reply_to, back.sender.secret(), &keys.send, &keys.receive);
+    }
     let left_out = carried::add(&mut reply, &answer.reply, &back.reply_to);
     intake.left_out.note(&left_out, &back.sender.client.name);
     let datagram: Arc<[u8]> = match reply.encode_signed(&back.reply_to, back.sender.secret()) {
@@ -116,7 +121,7 @@ pub(crate) async fn judge<L: Logins>(
     // Before the reply is sent: a client that repeats its request at once must not find it still pending.
     drop(pending);
     tracing::trace!(target: "quorate::path", "answered");
-    intake.send(&datagram, reply.code(), &back.peer, &back.socket);
+    intake.send(&datagram, reply.code(), &back.peer, &*back.sink);
 }
 
 /// The answer to a login; `None` if it takes too long.

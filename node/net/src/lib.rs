@@ -8,8 +8,8 @@
 //!    Message-Authenticator, duplicates, parsing. Dropped datagrams are counted by reason (`drops.rs`) and logged at a
 //!    limited rate. Only senders that have proved to know a secret are answered at this stage.
 //! 3. `judge.rs` runs one task per login, limited in number. It calls the port [`Logins`], signs the decision, caches
-//!    it for retransmissions and sends it. Nothing is sent more than ten seconds after the request arrived, except
-//!    after a login that waited for its user's phone (`held.rs`).
+//!    it for retransmissions and writes it to a sink (`sink.rs`). Nothing is sent more than ten seconds after the
+//!    request arrived, except after a login that waited for its user's phone (`held.rs`).
 //!
 //! [`RadiusServer::start`] binds the sockets and starts everything; [`AppLogins`] connects the port to the use cases.
 //!
@@ -44,6 +44,7 @@ mod port;
 mod recent;
 mod server;
 mod session;
+mod sink;
 mod socket;
 
 pub use app_logins::AppLogins;

@@ -16,6 +16,7 @@ use crate::limits::{IN_FLIGHT_MAX, RECEIVE_BUFFER_BYTES, RECEIVE_ERROR_PAUSE, RE
 use crate::metrics::Metrics;
 use crate::port::Logins;
 use crate::recent::RecentDrops;
+use crate::sink::ReplySink;
 use crate::socket::{self, Batch, BindError, RadiusSocket};
 
 /// Configuration of RADIUS over UDP.
@@ -116,6 +117,7 @@ impl RadiusServer {
 /// The receive loop of one socket. Ends when the server is stopped or dropped.
 async fn serve<L: Logins>(socket: Arc<RadiusSocket>, intake: Arc<Intake<L>>, mut stop: watch::Receiver<bool>) {
     let mut batch = Batch::new();
+    let sink: Arc<dyn ReplySink> = socket.clone();
     loop {
         let received = tokio::select! {
             biased;
@@ -128,7 +130,7 @@ async fn serve<L: Logins>(socket: Arc<RadiusSocket>, intake: Arc<Intake<L>>, mut
             continue;
         }
         for (datagram, peer) in batch.datagrams() {
-            intake.take(datagram, peer, &socket);
+            intake.take(datagram, peer, &sink);
         }
     }
 }

@@ -17,6 +17,7 @@ use tokio::io::Interest;
 use tokio::net::UdpSocket;
 
 use crate::limits::{BATCH, DATAGRAM_BYTES};
+use crate::sink::ReplySink;
 
 /// Why an address cannot be served, with a remedy where there is one.
 #[derive(Debug, Error)]
@@ -173,10 +174,10 @@ impl RadiusSocket {
             }
         }
     }
+}
 
-    /// Sends if the kernel accepts the datagram at once. With a full send buffer it is lost, as it could be in the
-    /// network; the NAS retransmits.
-    pub(crate) fn send(&self, datagram: &[u8], peer: &Peer) -> io::Result<()> {
+impl ReplySink for RadiusSocket {
+    fn send(&self, datagram: &[u8], peer: &Peer) -> io::Result<()> {
         let transmit = Transmit {
             destination: peer.raw,
             ecn: None,

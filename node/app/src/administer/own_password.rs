@@ -10,7 +10,7 @@ use tokio::time::Instant;
 use zeroize::Zeroizing;
 
 use super::{AdminError, Administrator};
-use crate::hash_queue::HashLane;
+use crate::hash_queue::{HashLane, HashSource};
 use crate::limits;
 use crate::names::fold_name;
 use crate::passwords::in_normal_form;
@@ -68,7 +68,7 @@ impl Administrator {
                 return self.change_own_in_directory(user, change).await;
             }
         }
-        let is_right = self.is_password_of(user.as_deref(), &change.old).await?;
+        let is_right = self.is_password_of(user.as_deref(), &change.old, change.source).await?;
         let Some(user) = user else {
             return Err(AdminError::WrongPassword);
         };
@@ -76,7 +76,7 @@ impl Administrator {
             self.propose_own(&user, change.source, OwnPassword::Wrong).await?;
             return Err(AdminError::WrongPassword);
         }
-        let lane = lane_of(user.id);
+        let lane = lane_of(user.id, change.source);
         self.check_new_password("new_password", &user, &change.new, lane)
             .await?;
         let verifier = self.hash_password(change.new.as_bytes()).await?;
@@ -87,7 +87,7 @@ impl Administrator {
     }
 
     /// Takes the same time for unknown users and users without a password, for whom no password is right.
-    async fn is_password_of(&self, user: Option<&User>, password: &str) -> Result<bool, AdminError> {
+    async fn is_password_of(&self, user: Option<&User>, password: &str, source: IpAddr) -> Result<bool, AdminError> {
         let sealed = user.and_then(|user| Some((user.id, user.password.as_ref()?)));
         let verifier = match sealed {
             Some((id, sealed)) => {
@@ -96,7 +96,7 @@ impl Administrator {
             }
             None => PasswordVerifier::dummy(),
         };
-        let lane = lane_of(user.map_or(UserId(0), |user| user.id));
+        let lane = lane_of(user.map_or(UserId(0), |user| user.id), source);
         let deadline = Instant::now() + limits::ADMINISTRATION_DEADLINE;
         let typed = in_normal_form(password.as_bytes());
         let right = self.hashes.verify(lane, Arc::new(verifier), typed, deadline).await?;
@@ -117,8 +117,9 @@ impl Administrator {
 }
 
 /// The hash queue's lane for one user's password changes, which are handled one at a time.
-fn lane_of(user: UserId) -> HashLane {
+fn lane_of(user: UserId, source: IpAddr) -> HashLane {
     HashLane {
+        source: HashSource::user_at(source),
         user: user.0,
         ..HashLane::ADMINISTRATION
     }

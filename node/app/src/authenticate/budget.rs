@@ -3,8 +3,8 @@
 //! Every reject is committed with its audit record, whether or not the user exists, until a flood has used up the
 //! budget of its client and source. After that, rejects that do not count towards a lockout (an unknown name, a locked
 //! user, a used code, …) are answered locally, delayed as long as a commit takes, and audited in one summary per
-//! interval. Wrong codes and wrong passwords of known users are always committed: an uncounted guess would be a free
-//! one, and they soon end in a lockout or a delay anyway.
+//! interval. Wrong codes and wrong passwords of known users are always committed, and so are passwords that a directory
+//! refused: an uncounted guess would be a free one, and they soon end in a lockout or a delay anyway.
 //!
 //! Pure: time is an argument.
 

@@ -1,13 +1,14 @@
 //! The result of a login, for the listener that answers it.
 
 use std::borrow::Cow;
+use std::fmt;
 
 use quorate_core::login::Asks;
 use quorate_core::reply::Reply;
 use quorate_core::{Method, Reason};
+use zeroize::Zeroizing;
 
 /// The answer to one Access-Request.
-#[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Answer {
     pub decision: Decision,
     /// How the factors were submitted, if that is known.
@@ -16,6 +17,8 @@ pub struct Answer {
     pub replayed: bool,
     /// What an accept or a reject carries. Without a message, the reason's own text is used, if it has one.
     pub reply: Reply,
+    /// The keys that an accept gives to the NAS, if the login derived any.
+    pub keys: Option<SessionKeys>,
     /// The login waited for a person, so its duration says nothing about this node's performance.
     pub is_held: bool,
 }
@@ -27,9 +30,30 @@ impl Answer {
             method: None,
             replayed: false,
             reply: Reply::default(),
+            keys: None,
             is_held: false,
         }
     }
+}
+
+impl fmt::Debug for Answer {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Answer")
+            .field("decision", &self.decision)
+            .field("method", &self.method)
+            .field("replayed", &self.replayed)
+            .field("reply", &self.reply)
+            .field("is_held", &self.is_held)
+            .finish_non_exhaustive()
+    }
+}
+
+/// The keys that encrypt the link between the NAS and the user's device. They are wiped on drop and have no `Debug`.
+pub struct SessionKeys {
+    /// For what the NAS sends to the device.
+    pub send: Zeroizing<Vec<u8>>,
+    /// For what the NAS receives from the device.
+    pub receive: Zeroizing<Vec<u8>>,
 }
 
 /// The reply to send.

@@ -12,10 +12,11 @@ use quorate_core::change::{SyncPerson, SyncedAddress};
 use quorate_core::command::Administer;
 use quorate_core::login::{CheckPassword, DirectorySays};
 use quorate_core::{
-    Actor, Change, Channel, Command, Directory, Failure, Fingerprint, Level, Origin, Outcome, State, TokenId, UserId,
-    UserName,
+    Actor, Change, Channel, Command, Directory, Failure, Fingerprint, Level, Origin, Outcome, Reason, State, TokenId,
+    UserId, UserName,
 };
 use quorate_seal::{Aad, Field, KeyRing};
+use tokio::time::Instant;
 use zeroize::Zeroizing;
 
 use super::judge::{Judgement, Performed};
@@ -50,15 +51,30 @@ impl Authenticator {
         if login.is_down.load(Ordering::Relaxed) {
             return self.recall(login, check).await;
         }
+        if !self.may_guess_at_directory(login) {
+            login.checks.lock().skipped += 1;
+            let rejected = self.reject_locally(login, Reason::OverBudget, None).await;
+            return ControlFlow::Break(Judgement::Answer(rejected));
+        }
         let password = Zeroizing::new(typed.to_owned());
         let deadline = match check.recalled() {
             Some(_) => login.deadline - limits::RECALL_RESERVE,
             None => login.deadline,
         };
+        let begun = Instant::now();
         let asked = self
             .directories
             .authenticate(directory, check.name(), &password, deadline)
             .await;
+        if matches!(
+            asked,
+            Ok(_) | Err(DirectoryRefused::Wrong | DirectoryRefused::Account(_))
+        ) {
+            login.checks.lock().directory += 1;
+        }
+        if directory.is_default() && matches!(asked, Err(DirectoryRefused::Wrong)) {
+            self.directory_time.note(begun.elapsed());
+        }
         let is_due = matches!(&asked, Err(DirectoryRefused::Account(Failure::PasswordExpired)))
             && self.directories.allowed(directory).change_passwords;
         let asked = match is_due {
@@ -113,6 +129,23 @@ impl Authenticator {
             }
             Ok(false) => wrong(check),
             Err(silence) => ControlFlow::Break(Judgement::silent(silence)),
+        }
+    }
+
+    /// Whether the user's address has budget left. Every password that a directory refuses gets a log entry, even for
+    /// an invented name, so this limits how fast one address can fill the log. A NAS that does not report the user's
+    /// address has no such budget, because one guesser would use it up for all of its users.
+    fn may_guess_at_directory(&self, login: &Login) -> bool {
+        login.user_site().is_none_or(|site| {
+            let key = (login.request.client, site);
+            !self.directory_guesses.lock().is_used_up(&key, self.clock.now_ms())
+        })
+    }
+
+    pub(super) fn count_directory_guess(&self, login: &Login) {
+        if let Some(site) = login.user_site() {
+            let key = (login.request.client, site);
+            self.directory_guesses.lock().take(key, self.clock.now_ms());
         }
     }
 

@@ -5,9 +5,10 @@ use std::sync::Arc;
 use quorate_core::{ClientSettings, Command, Directory, Factor, Failure, Modes, Reason, User, UserName};
 use zeroize::Zeroizing;
 
-use super::{Authenticator, Decision, Silence};
+use super::{AccessRequest, Authenticator, Decision, Silence};
 use crate::administer::{AdminError, Credentials, NewUser, SyncOrder, SyncReport};
 use crate::fields::Draft;
+use crate::limits;
 use crate::outages::{Notice, WatchedDirectories};
 use crate::testing::{CONNECTION, ROOT, World, client, directory};
 
@@ -256,6 +257,92 @@ async fn a_domain_has_aliases_and_can_be_the_default() {
         office.ask("OFFICE\\alice", "pw").await,
         Decision::Reject(Reason::UnknownUser)
     );
+}
+
+#[tokio::test]
+async fn wrong_passwords_delay_a_name_that_never_logged_in_whether_or_not_it_exists() {
+    let office = Office::new().await;
+    office.world.raise_level();
+    office.world.directories.put("alice", "pw", None);
+    let other_node = office.world.authenticator();
+    for name in ["alice@example.org", "invented@example.org"] {
+        office.world.directories.asked.lock().clear();
+        for _ in 0..4 {
+            assert_eq!(office.ask(name, "guess").await, Decision::Reject(Reason::UnknownUser));
+        }
+        let delayed = office.ask_at(&other_node, name, "pw", None).await;
+        assert_eq!(delayed, Decision::Reject(Reason::PasswordDelayed));
+        assert_eq!(office.world.directories.asked.lock().len(), 4);
+    }
+    office.world.clock.advance_ms(1_000);
+    assert_eq!(office.ask("alice@example.org", "pw").await, Decision::Accept);
+}
+
+#[tokio::test(start_paused = true)]
+async fn invented_names_neither_make_guesses_free_nor_block_other_addresses() {
+    let office = Office::new().await;
+    office.world.raise_level();
+    office.world.directories.put("alice", "pw", None);
+    let ask = async |address: &str, name: &str, typed: &str| {
+        let access = AccessRequest {
+            calling_station_id: Some(address.into()),
+            ..office.world.packet(&office.client, name, typed, None)
+        };
+        office.node.authenticate(access).await.decision
+    };
+    for number in 0..limits::DIRECTORY_GUESSES.burst {
+        ask("203.0.113.1", &format!("name{number}@example.org"), "guess").await;
+    }
+    let alice = "alice@example.org";
+    assert_eq!(
+        ask("203.0.113.1", alice, "pw").await,
+        Decision::Reject(Reason::OverBudget)
+    );
+    // The flood has also used up the gateway's budget for rejects, and guesses are counted all the same.
+    for _ in 0..4 {
+        assert_eq!(
+            ask("203.0.113.2", alice, "guess").await,
+            Decision::Reject(Reason::UnknownUser)
+        );
+    }
+    assert_ne!(ask("203.0.113.2", alice, "pw").await, Decision::Accept);
+    assert_eq!(ask("203.0.113.3", alice, "pw").await, Decision::Accept);
+}
+
+#[tokio::test]
+async fn with_a_default_directory_a_reject_costs_the_same_hashes_for_every_name() {
+    let office = Office::new().await;
+    office.world.raise_level();
+    let (admin, mut default) = (&office.world.admin, directory("office", "example.org"));
+    default.naming.is_default = true;
+    let changed = admin.change_directory(ROOT, office.directory.id, None, default, CONNECTION);
+    changed.await.unwrap();
+    let local = NewUser {
+        name: "local".to_owned(),
+        password: Some(Zeroizing::new("Mine is 4 this".to_owned())),
+        ..NewUser::default()
+    };
+    admin.create_user(ROOT, local).await.unwrap();
+    office.hire("known", 1).await;
+    office.world.directories.put("new", "pw", None);
+    let hashes = async |name: &str, typed: &str| {
+        let before = office.world.hashes.figures().computed_total;
+        office.ask(name, typed).await;
+        office.world.hashes.figures().computed_total - before
+    };
+    assert_eq!(hashes("known1", "pw").await, 0, "an accept costs nothing extra");
+    assert_eq!(
+        hashes("other@example.org", "guess").await,
+        0,
+        "the domain says where the name belongs"
+    );
+    for name in ["local", "known1", "new", "invented"] {
+        // The fifth guess is delayed, and no directory is asked about it.
+        for guess in 1..=5 {
+            assert_eq!(hashes(name, "guess").await, 1, "guess {guess} at {name}");
+        }
+    }
+    assert!(!office.world.directories.asked.lock().contains(&"local".to_owned()));
 }
 
 /// Remembers accepted passwords for this many hours.

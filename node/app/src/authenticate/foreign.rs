@@ -56,9 +56,10 @@ impl Authenticator {
             typed,
         } = foreign;
         // Uses a lane of its own, so that the user's next login does not wait.
+        let lane = self.lane(login);
         let lane = HashLane {
-            user: !login.lane.user,
-            ..login.lane
+            user: !lane.user,
+            ..lane
         };
         let (replica, keys, hashes) = (
             Arc::clone(&self.replica),

@@ -10,7 +10,7 @@
 use std::net::IpAddr;
 use std::ops::RangeInclusive;
 
-use quorate_core::login::{Protocol, QR_WORD};
+use quorate_core::login::{Credential, QR_WORD};
 use quorate_core::{Actor, Attribute, AttributeKind, Client, Fingerprint, limits as core_limits};
 use tokio::time::Instant;
 use zeroize::Zeroizing;
@@ -88,17 +88,16 @@ impl Authenticator {
         };
         let fingerprint = self.fingerprint_of(&client, &inquiry, &attributes);
         let wish = inquiry.wish(fingerprint);
-        let access = AccessRequest {
+        let mut access = AccessRequest {
             client,
             user_name: inquiry.user_name.into_bytes(),
-            password: Zeroizing::new(inquiry.typed.as_bytes().to_vec()),
+            credential: Credential::Typed(Zeroizing::new(inquiry.typed.as_bytes().to_vec())),
             state: inquiry.state,
             source,
             calling_station_id: inquiry.address.map(|address| station(address).into_bytes()),
             nas_identifier: None,
             attributes,
             fingerprint,
-            protocol: Protocol::Pap,
             session: None,
             nas: None,
             received,
@@ -107,10 +106,9 @@ impl Authenticator {
                 .browser
                 .map(|browser| PresentedBrowser { device: browser.device }),
         };
-        let (Answer { decision, reply, .. }, user) = match &inquiry.passkey {
-            Some(proof) => self.judge_passkey(access, proof, None).await,
-            None => (self.authenticate(access).await, None),
-        };
+        let passkey = inquiry.passkey.as_ref();
+        let user = passkey.and_then(|proof| self.present_passkey(&mut access, proof, None));
+        let Answer { decision, reply, .. } = self.authenticate(access).await;
         let user = user.filter(|_| matches!(decision, Decision::Accept | Decision::Challenge { .. }));
         let device = match (&decision, wish) {
             (Decision::Accept, Some(wish)) => self.remember_browser(wish).await,

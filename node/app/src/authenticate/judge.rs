@@ -43,13 +43,7 @@ pub(super) type Performed = ControlFlow<Judgement, Step>;
 impl Authenticator {
     pub(super) async fn judge(&self, login: &Login) -> Judgement {
         let state = self.replica.state();
-        let request = login.request.clone();
-        let mut step = match (login.passkey, &login.opened) {
-            (Some(answer), Some(opened)) => login::resume_by_passkey(&state, opened.clone(), answer, request),
-            (Some(answer), None) => login::by_passkey(&state, answer, request),
-            (None, None) => login::start(&state, request),
-            (None, Some(opened)) => login::resume(&state, opened.clone(), request),
-        };
+        let mut step = login::begin(&state, login.request.clone(), login.opened.clone());
         // Steps that wait anyway are boxed, or every login would carry and copy the room that the largest one needs.
         loop {
             let performed = match step {
@@ -97,13 +91,14 @@ impl Authenticator {
             return ControlFlow::Break(Judgement::silent(Silence::Sealed));
         };
         let verifier = Arc::new(verifier);
+        login.checks.lock().local += 1;
         // Another product may have hashed a password in the device's own character set. Both are tried for every name,
         // so that the response time reveals nothing.
         let as_sent = login.is_converted.then(|| as_received(check.candidate()));
         for candidate in [in_normal_form(check.candidate())].into_iter().chain(as_sent) {
             let hashed = self
                 .hashes
-                .verify(login.lane, verifier.clone(), candidate, login.deadline);
+                .verify(self.lane(login), verifier.clone(), candidate, login.deadline);
             match hashed.await {
                 Ok(false) => {}
                 Ok(true) => {
@@ -116,7 +111,8 @@ impl Authenticator {
         ControlFlow::Continue(check.answer(false))
     }
 
-    /// A full lane is caused by its own user or client and leads to a reject; any other overload is the node's.
+    /// A full lane is caused by its own user, address or client and leads to a reject; any other overload is the
+    /// node's.
     pub(super) async fn not_hashed(&self, login: &Login, refused: HashRefused) -> Judgement {
         match refused {
             HashRefused::LaneFull => Judgement::Answer(self.reject_locally(login, Reason::QueueFull, None).await),
@@ -301,6 +297,7 @@ impl Authenticator {
 
     async fn propose(&self, state: Arc<State>, login: &Login, propose: Propose) -> Judgement {
         let method = method_of(propose.command());
+        login.checks.lock().skipped += propose.skipped_checks();
         if !self.may_commit(&state, login, propose.command()) {
             let rejected = self.reject_locally(login, Reason::OverBudget, method).await;
             return Judgement::Answer(rejected);
@@ -324,7 +321,7 @@ impl Authenticator {
             Ok(proposed) => proposed,
             Err(error) => return Judgement::silent(silence_of(error)),
         };
-        self.local_rejects.note_commit(begun.elapsed());
+        self.local_rejects.commit_time.note(begun.elapsed());
         match outcome {
             Outcome::Verdict { verdict, replayed } => {
                 let is_accept = verdict == Verdict::Accept;
@@ -405,6 +402,7 @@ pub(super) fn finish(decision: login::Decision) -> Judgement {
         method,
         replayed: false,
         reply: Reply::default(),
+        keys: None,
         is_held: false,
     })
 }

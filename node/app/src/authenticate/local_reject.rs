@@ -1,8 +1,6 @@
 //! Rejects without a log entry of their own: counted, delayed as long as a commit takes, and summarised.
 
 use std::net::IpAddr;
-use std::sync::atomic::{AtomicU64, Ordering};
-use std::time::Duration;
 
 use parking_lot::Mutex;
 use quorate_core::command::SummarizeRejects;
@@ -10,6 +8,7 @@ use quorate_core::reply::Reply;
 use quorate_core::{Command, Failure, Fingerprint, Method, Reason, State};
 use tokio::time::{Instant, interval, sleep};
 
+use super::average::Average;
 use super::budget::{BudgetKey, Budgets, Uncommitted};
 use super::{Answer, Authenticator, Decision, Login};
 use crate::limits;
@@ -19,29 +18,18 @@ use crate::propose::propose_until_known;
 /// The budgets, and how long a commit currently takes.
 pub(super) struct LocalRejects {
     budgets: Mutex<Budgets>,
-    /// Moving average over about eight commits, in microseconds.
-    commit_us: AtomicU64,
+    pub(super) commit_time: Average,
+    /// Held during a round of summaries, so that the round at a stop waits for one that is in progress.
+    round: tokio::sync::Mutex<()>,
 }
 
 impl Default for LocalRejects {
     fn default() -> Self {
         Self {
             budgets: Mutex::new(Budgets::default()),
-            commit_us: AtomicU64::new(micros(limits::COMMIT_DELAY_FIRST)),
+            commit_time: Average::new(limits::COMMIT_DELAY_FIRST, limits::COMMIT_DELAY_MAX),
+            round: tokio::sync::Mutex::new(()),
         }
-    }
-}
-
-impl LocalRejects {
-    /// If two commits finish at once, one may overwrite the other's share. The average stays good enough.
-    pub(super) fn note_commit(&self, took: Duration) {
-        let former = self.commit_us.load(Ordering::Relaxed);
-        let average = former - former / 8 + micros(took.min(limits::COMMIT_DELAY_MAX)) / 8;
-        self.commit_us.store(average, Ordering::Relaxed);
-    }
-
-    fn commit_delay(&self) -> Duration {
-        Duration::from_micros(self.commit_us.load(Ordering::Relaxed)).min(limits::COMMIT_DELAY_MAX)
     }
 }
 
@@ -54,7 +42,7 @@ impl Authenticator {
         };
         let user = record.judged.user.and_then(|(user, _)| state.user(user));
         let counts = match (record.failure, user) {
-            (_, None) => false,
+            (_, None) => record.refused_by.is_some(),
             (Failure::WrongPassword, Some(_)) => true,
             // Guesses for a locked factor are not counted.
             (Failure::WrongCode, Some(user)) => !user.locked_at(state.stamp().ms),
@@ -74,12 +62,13 @@ impl Authenticator {
             .budgets
             .lock()
             .note_uncommitted(key_of(login), self.clock.now_ms());
-        sleep(self.local_rejects.commit_delay()).await;
+        sleep(self.local_rejects.commit_time.duration()).await;
         Answer {
             decision: Decision::Reject(reason),
             method,
             replayed: false,
             reply: Reply::default(),
+            keys: None,
             is_held: false,
         }
     }
@@ -93,9 +82,10 @@ impl Authenticator {
         }
     }
 
-    /// One round of [`summarize_rejects`](Self::summarize_rejects), also called at the end of a drain. Waits for a
+    /// One round of [`summarize_rejects`](Self::summarize_rejects), also called when the node stops. Waits for a
     /// quorum if necessary: a summary is an audit record and must be neither lost nor duplicated.
     pub async fn summarize_rejects_now(&self) {
+        let _round = self.local_rejects.round.lock().await;
         let uncommitted = self.local_rejects.budgets.lock().take_uncommitted();
         for (key, rejects) in uncommitted {
             let command = self.summary(key, rejects);
@@ -125,8 +115,4 @@ impl Authenticator {
 fn key_of(login: &Login) -> BudgetKey {
     let source: IpAddr = login.request.source.to_canonical();
     (login.request.client, source)
-}
-
-fn micros(duration: Duration) -> u64 {
-    u64::try_from(duration.as_micros()).unwrap_or(u64::MAX)
 }

@@ -49,7 +49,10 @@ impl Authenticator {
             return ControlFlow::Break(Judgement::silent(Silence::Sealed));
         };
         let typed = in_normal_form(check.candidate());
-        let compared = self.hashes.verify(login.lane, verifier, typed, login.deadline).await;
+        let compared = self
+            .hashes
+            .verify(self.lane(login), verifier, typed, login.deadline)
+            .await;
         match compared {
             Ok(true) => ControlFlow::Continue(check.answer_of_directory(DirectorySays::Recalled)),
             Ok(false) => ControlFlow::Continue(check.answer_of_directory(DirectorySays::Wrong)),
@@ -73,7 +76,7 @@ impl Authenticator {
         }
         let typed = in_normal_form(check.candidate());
         let salt = random(&*self.entropy);
-        let Ok(verifier) = self.hashes.compute(login.lane, typed, salt, deadline).await else {
+        let Ok(verifier) = self.hashes.compute(self.lane(login), typed, salt, deadline).await else {
             return;
         };
         let sealed = self.keys.seal(random(&*self.entropy), aad(user.id), &verifier.encode());
@@ -110,7 +113,7 @@ impl Authenticator {
         let Some(verifier) = self.open_remembered(user.id, held) else {
             return false;
         };
-        match self.hashes.verify(login.lane, verifier, typed, deadline).await {
+        match self.hashes.verify(self.lane(login), verifier, typed, deadline).await {
             Ok(true) => {
                 self.remembered.lock().note(user.id, digest);
                 true

@@ -13,12 +13,13 @@
 //! A node with a wrong clock does not judge codes; [`passing`] forwards such logins to another node.
 //!
 //! An unknown user takes the same steps as a known one, with stand-ins that are sealed, opened and compared in the same
-//! way.
+//! way. With a default directory, local and directory names also take the same time; see [`equal_work`].
 //!
 //! Caveat: rejects beyond a budget, and those caused by a full hash queue, are not committed one by one; see
 //! [`budget`].
 
 mod approval;
+mod average;
 mod budget;
 mod decision;
 #[cfg(test)]
@@ -29,6 +30,7 @@ mod directory;
 mod directory_tests;
 #[cfg(test)]
 mod due_in_directory_tests;
+mod equal_work;
 mod foreign;
 #[cfg(test)]
 mod foreign_tests;
@@ -52,20 +54,24 @@ mod stand_in;
 mod tests;
 
 use std::hash::{BuildHasher, RandomState};
+use std::net::IpAddr;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Duration;
 
 use parking_lot::Mutex;
-use quorate_core::login::{Conversation, OpenedState, PasskeyAnswer, Request};
-use quorate_core::{Client, ClientId, ConversationId, LoginDigest, NodeId, ProofDigest, State, UserName};
+use quorate_core::login::{Conversation, Credential, OpenedState, Request};
+use quorate_core::{Client, ClientId, ConversationId, LoginDigest, NodeId, ProofDigest, State, Station, site_of};
 use quorate_seal::{KeyRing, StateBinding};
 use tokio::time::Instant;
 
+use self::average::Average;
 pub(crate) use self::budget::Budgets;
-pub use self::decision::{Answer, Decision, Silence};
+pub use self::decision::{Answer, Decision, SessionKeys, Silence};
 pub use self::devices::{DeviceWish, TrustError, TrustedDevice};
 use self::directory::AcceptedPassword;
 pub(crate) use self::directory::sync_person;
+use self::equal_work::PasswordChecks;
 use self::foreign::ForeignPassword;
 pub use self::inquiry::{Inquired, InquiringBrowser, Inquiry, InquiryError};
 use self::judge::Judgement;
@@ -78,7 +84,7 @@ pub use self::request::{AccessRequest, PresentedBrowser, fingerprint};
 use self::stand_in::StandIn;
 use crate::buckets::Buckets;
 use crate::courier::Courier;
-use crate::hash_queue::{HashLane, HashQueue};
+use crate::hash_queue::{HashLane, HashQueue, HashSource};
 use crate::limits;
 use crate::names::fold_received_name;
 use crate::ports::{Clock, Deps, Directories, Entropy, Replica};
@@ -96,6 +102,10 @@ pub struct Authenticator {
     stand_in: StandIn,
     local_rejects: LocalRejects,
     clock_searches: Mutex<Buckets<ClientId>>,
+    /// How many more rejected passwords each user address may pass on to directories, for each client.
+    directory_guesses: Mutex<Buckets<(ClientId, IpAddr)>>,
+    /// How long the default directory takes to refuse a password.
+    directory_time: Average,
     /// Random for each process, so that no one can choose names that share a lane of the hash queue.
     lanes: RandomState,
     courier: Courier,
@@ -119,6 +129,8 @@ impl Authenticator {
             node: deps.node,
             local_rejects: LocalRejects::default(),
             clock_searches: Mutex::new(Buckets::new(limits::CLOCK_SEARCHES, limits::BUDGETS)),
+            directory_guesses: Mutex::new(Buckets::new(limits::DIRECTORY_GUESSES, limits::BUDGETS)),
+            directory_time: Average::new(Duration::ZERO, limits::DIRECTORY_DELAY_MAX),
             lanes: RandomState::new(),
             remembered: Mutex::default(),
             waiting: phone::Waiting::default(),
@@ -132,7 +144,9 @@ impl Authenticator {
     pub async fn authenticate(&self, access: AccessRequest) -> Answer {
         let deadline = access.received + limits::LOGIN_DEADLINE;
         let asked = Asked::of(&access);
-        let packed = (!self.replica.clock().in_time).then(|| passing::pack(&access));
+        let packed = (!self.replica.clock().in_time)
+            .then(|| passing::pack(&access))
+            .flatten();
         let answer = self.judge_until_settled(access).await;
         let answer = match packed {
             Some(packed) if passing::needs_another_node(&answer) => {
@@ -172,6 +186,9 @@ impl Authenticator {
                 }
             }
         }
+        if matches!(answer.decision, Decision::Reject(_)) {
+            answer = self.after_reject(&login, answer).await;
+        }
         if Instant::now() >= login.deadline {
             answer = Answer::silent(Silence::Late);
         }
@@ -184,18 +201,13 @@ impl Authenticator {
     fn prepare(&self, access: AccessRequest) -> Login {
         let state = self.replica.state();
         let user = fold_received_name(&access.user_name).ok();
-        let meant = user.as_ref().map(|name| state.meant(name));
-        let lane = HashLane {
-            client: access.client.id,
-            user: self.lane(meant.as_ref(), &access.user_name),
-        };
         let opened = access
             .state
             .as_deref()
             .map(|sealed| self.open_state(&state, &access, sealed));
         let proof = match &opened {
             Some(OpenedState::Conversation(conversation)) => {
-                let answer = conversation.answer(&access.password);
+                let answer = conversation.answer(access.credential.identity());
                 let key = access.state.as_deref().and_then(KeyRing::key_of);
                 let key = key.unwrap_or(self.keys.current_id());
                 self.keys
@@ -210,11 +222,22 @@ impl Authenticator {
             .as_ref()
             .filter(|_| access.state.is_none())
             .map(|session| {
-                let parts: [&[u8]; 3] = [&access.user_name[..], &access.password, session];
+                let parts: [&[u8]; 3] = [&access.user_name[..], access.credential.identity(), session];
                 let is_known = |digest| state.remembers_login(LoginDigest(digest));
                 LoginDigest(self.keys.digest_attempt(access.client.id.0, &parts, is_known))
             });
-        let typed = Typed::read(access.password);
+        let (credential, is_converted) = match access.credential {
+            Credential::Typed(received) => {
+                let typed = Typed::read(received);
+                (Credential::Typed(typed.text), typed.is_converted)
+            }
+            other @ (Credential::Absent
+            | Credential::Passkey { .. }
+            | Credential::Chap
+            | Credential::MsChap
+            | Credential::Eap) => (other, false),
+        };
+        let client = access.client.id;
         Login {
             received: access.received,
             received_ms: access.received_ms,
@@ -225,18 +248,16 @@ impl Authenticator {
             foreign: Mutex::new(None),
             is_down: AtomicBool::new(false),
             is_held: AtomicBool::new(false),
-            is_converted: typed.is_converted,
-            lane,
+            is_converted,
+            checks: Mutex::default(),
             opened,
-            passkey: None,
             request: Request {
-                client: lane.client,
+                client,
                 user,
-                protocol: access.protocol,
+                credential,
                 login: same,
                 begun: None,
                 user_name: access.user_name.into(),
-                field: typed.text,
                 fingerprint: access.fingerprint,
                 proof: ProofDigest(proof),
                 received_ms: access.received_ms,
@@ -266,10 +287,20 @@ impl Authenticator {
         opened.map_or(OpenedState::Unreadable, OpenedState::Conversation)
     }
 
-    fn lane(&self, user: Option<&UserName>, received: &[u8]) -> u64 {
-        match user {
-            Some(name) => self.lanes.hash_one(name),
-            None => self.lanes.hash_one(received),
+    /// The login's lane in the hash queue.
+    fn lane(&self, login: &Login) -> HashLane {
+        let request = &login.request;
+        let sender = (site_of(request.source), &request.calling_station_id);
+        HashLane {
+            client: request.client,
+            source: match login.user_site() {
+                Some(site) => HashSource::user_at(site),
+                None => HashSource::Shared(self.lanes.hash_one(sender)),
+            },
+            user: match &request.user {
+                Some(name) => self.lanes.hash_one(self.replica.state().meant(name)),
+                None => self.lanes.hash_one(&request.user_name),
+            },
         }
     }
 }
@@ -278,10 +309,9 @@ impl Authenticator {
 struct Login {
     request: Request,
     opened: Option<OpenedState>,
-    passkey: Option<PasskeyAnswer>,
     /// What was typed did not arrive in UTF-8.
     is_converted: bool,
-    lane: HashLane,
+    checks: Mutex<PasswordChecks>,
     client: Arc<Client>,
     nas: Option<Arc<dyn WaitingNas>>,
     received: Instant,
@@ -299,6 +329,14 @@ struct Login {
 }
 
 impl Login {
+    /// The user's own address (for IPv6, its /64), if the client reports one. Our own pages always do.
+    fn user_site(&self) -> Option<IpAddr> {
+        match Station::read(self.request.calling_station_id.as_deref()?) {
+            Station::Address(address) => Some(site_of(address)),
+            Station::Mac | Station::Telephone | Station::Unreadable => None,
+        }
+    }
+
     /// Lets the login be judged as if it had just been received: its password, its code and its verdict.
     fn begin_anew(&mut self, conversation: ConversationId, now_ms: u64) {
         self.request.begun = Some(conversation);

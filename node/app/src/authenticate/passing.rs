@@ -8,7 +8,7 @@ use std::net::IpAddr;
 use std::time::Duration;
 
 use minicbor::{Decode, Encode};
-use quorate_core::login::{Asks, Protocol};
+use quorate_core::login::{Asks, Credential};
 use quorate_core::reply::Reply;
 use quorate_core::{Attribute, ClientId, Fingerprint, Method, Reason};
 use tokio::time::Instant;
@@ -47,6 +47,9 @@ struct ForwardedLogin {
     browser: Option<ForwardedBrowser>,
     #[cbor(n(11), with = "minicbor::bytes")]
     session: Option<Vec<u8>>,
+    /// Set if the device sent a name alone. Earlier releases do not say.
+    #[n(12)]
+    is_absent: Option<bool>,
 }
 
 #[derive(Encode, Decode)]
@@ -128,6 +131,7 @@ impl Authenticator {
             method,
             replayed,
             reply: Reply::default(),
+            keys: None,
             // The duration includes the other node's, so it says nothing about this one's performance.
             is_held: true,
         })
@@ -170,14 +174,16 @@ impl Authenticator {
         Some(AccessRequest {
             client: self.replica.state().client(passed.client)?.clone(),
             user_name: std::mem::take(&mut passed.user_name),
-            password: Zeroizing::new(std::mem::take(&mut passed.password)),
+            credential: match passed.is_absent {
+                Some(true) => Credential::Absent,
+                Some(false) | None => Credential::Typed(Zeroizing::new(std::mem::take(&mut passed.password))),
+            },
             state: passed.state.take(),
             source: passed.source,
             calling_station_id: passed.calling_station_id.take(),
             nas_identifier: passed.nas_identifier.take(),
             attributes: std::mem::take(&mut passed.attributes),
             fingerprint: passed.fingerprint,
-            protocol: Protocol::Pap,
             session: passed.session.take(),
             nas: None,
             received: Instant::now().checked_sub(age)?,
@@ -189,12 +195,18 @@ impl Authenticator {
     }
 }
 
-/// The login in the format in which it is forwarded.
-pub(super) fn pack(access: &AccessRequest) -> Zeroizing<Vec<u8>> {
+/// The login in the format in which it is forwarded. `None` if its credential is never checked against a clock.
+pub(super) fn pack(access: &AccessRequest) -> Option<Zeroizing<Vec<u8>>> {
+    let is_absent = match access.credential {
+        Credential::Typed(_) => None,
+        Credential::Absent => Some(true),
+        Credential::Passkey { .. } | Credential::Chap | Credential::MsChap | Credential::Eap => return None,
+    };
     let passed = ForwardedLogin {
         client: access.client.id,
         user_name: access.user_name.clone(),
-        password: access.password.to_vec(),
+        password: access.credential.typed().to_vec(),
+        is_absent,
         state: access.state.clone(),
         source: access.source,
         calling_station_id: access.calling_station_id.clone(),
@@ -215,7 +227,7 @@ pub(super) fn pack(access: &AccessRequest) -> Zeroizing<Vec<u8>> {
     // Allocated at its maximum size, so that the buffer does not leave copies of the password behind when it grows.
     let mut bytes = Vec::with_capacity(limits::PASSED_LOGIN_BYTES);
     minicbor::encode(&passed, &mut bytes).expect("invariant: writing to memory does not fail");
-    Zeroizing::new(bytes)
+    Some(Zeroizing::new(bytes))
 }
 
 /// Whether another node may be able to judge this login.

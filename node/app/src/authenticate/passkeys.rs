@@ -1,12 +1,10 @@
 //! Logins with a passkey: alone, or as the answer to a challenge. The signature is checked here, all else in the core.
 
-use quorate_core::login::{Conversation, PasskeyAnswer};
+use quorate_core::login::{self, Conversation, PasskeyAnswer};
 use quorate_core::{ClientId, ConversationId, Failure, Token, TokenId, UserId};
 use quorate_seal::StateBinding;
-use zeroize::Zeroizing;
 
-use super::reply::Asked;
-use super::{AccessRequest, Answer, Authenticator, Login, Silence};
+use super::{AccessRequest, Authenticator};
 use crate::webauthn::{Assertion, Ceremony, Credential, Purpose, token_id, user_handle};
 
 /// The end of a ceremony, as it comes back from a browser.
@@ -36,17 +34,14 @@ impl Authenticator {
         Some(Purpose::Answer(conversation.user()?, conversation.id()))
     }
 
-    /// Judges a login by a passkey, and says whose it is. This node's state must be up to date: the passkey may have
-    /// been added a moment ago.
-    pub(crate) async fn judge_passkey(
+    /// Verifies the answer of a passkey, makes it the request's credential, and returns the name of its user. This
+    /// node's state must be up to date: the passkey may have been added a moment ago.
+    pub(crate) fn present_passkey(
         &self,
-        mut access: AccessRequest,
+        access: &mut AccessRequest,
         proof: &PasskeyProof,
         expected: Option<UserId>,
-    ) -> (Answer, Option<String>) {
-        if self.is_sealed() {
-            return (Answer::silent(Silence::Sealed), None);
-        }
+    ) -> Option<String> {
         let (state, client) = (self.replica.state(), access.client.id);
         let purpose = self.purpose(client, access.state.as_deref(), expected);
         let ceremony = purpose.and_then(|purpose| Ceremony::open(&state, &self.keys, client, &proof.sealed, purpose));
@@ -65,15 +60,10 @@ impl Authenticator {
         if access.user_name.is_empty() {
             access.user_name = name.clone().unwrap_or_default().into_bytes();
         }
-        // Nothing was typed, so this is what tells one answer to a challenge from another.
-        access.password = Zeroizing::new(proof.assertion.signature.clone());
+        let signature = proof.assertion.signature.as_slice().into();
+        access.credential = login::Credential::Passkey { answer, signature };
         access.browser.take_if(|_| access.state.is_none());
-        let asked = Asked::of(&access);
-        let login = Login {
-            passkey: Some(answer),
-            ..self.prepare(access)
-        };
-        (self.with_reply(self.settle(login).await, &asked), name)
+        name
     }
 
     fn signed(&self, ceremony: &Ceremony, assertion: &Assertion, token: &Token) -> Result<(TokenId, u32), Failure> {

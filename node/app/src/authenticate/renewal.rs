@@ -42,7 +42,10 @@ impl Authenticator {
                 return ControlFlow::Break(Judgement::silent(Silence::Sealed));
             };
             let typed = in_normal_form(judge.candidate());
-            match history.judge(&self.hashes, login.lane, &typed, login.deadline).await {
+            match history
+                .judge(&self.hashes, self.lane(login), &typed, login.deadline)
+                .await
+            {
                 Ok(used) => broken.extend(used),
                 Err(refused) => return ControlFlow::Break(self.not_hashed(login, refused).await),
             }
@@ -64,7 +67,7 @@ impl Authenticator {
         };
         let typed = in_normal_form(set.candidate());
         let salt = random(&*self.entropy);
-        let verifier = match self.hashes.compute(login.lane, typed, salt, login.deadline).await {
+        let verifier = match self.hashes.compute(self.lane(login), typed, salt, login.deadline).await {
             Ok(verifier) => verifier,
             Err(refused) => return ControlFlow::Break(self.not_hashed(login, refused).await),
         };

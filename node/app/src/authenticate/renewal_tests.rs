@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use quorate_core::login::Credential;
 use quorate_core::{ClientSettings, Factor, Modes, PasswordRules, Policy, Reason, User};
 use zeroize::Zeroizing;
 
@@ -75,7 +76,7 @@ impl Gate {
 async fn a_new_password_may_arrive_in_latin_1() {
     let gate = Gate::new(true).await;
     let latin_1 = |state: &[u8]| AccessRequest {
-        password: Zeroizing::new(b"Gr\xf6\xdfere Pferde, 2".to_vec()),
+        credential: Credential::Typed(Zeroizing::new(b"Gr\xf6\xdfere Pferde, 2".to_vec())),
         ..gate.packet("", Some(state))
     };
     let (state, _) = gate.challenge(OLD, None).await;

@@ -3,7 +3,7 @@
 use std::net::IpAddr;
 use std::sync::Arc;
 
-use quorate_core::login::Protocol;
+use quorate_core::login::Credential;
 use quorate_core::{Attribute, Client, ClientId, Fingerprint};
 use sha2::{Digest, Sha256};
 use tokio::time::Instant;
@@ -17,10 +17,8 @@ pub struct AccessRequest {
     pub client: Arc<Client>,
     /// User-Name as received, at most 253 bytes.
     pub user_name: Vec<u8>,
-    /// How the NAS sent what the user typed.
-    pub protocol: Protocol,
-    /// The decrypted User-Password without padding; empty if there is none.
-    pub password: Zeroizing<Vec<u8>>,
+    /// What the user presents. Typed text is as it was received, without padding.
+    pub credential: Credential,
     /// The State attribute, if this answers a challenge.
     pub state: Option<Vec<u8>>,
     /// The source address of the packet.

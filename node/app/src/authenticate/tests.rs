@@ -13,7 +13,7 @@ use std::time::Duration;
 use quorate_core::audit::{AuditRecord, Entry};
 use quorate_core::change::{DisableUser, SetPassword};
 use quorate_core::command::{Administer, RaiseLevel};
-use quorate_core::login::Protocol;
+use quorate_core::login::Credential;
 use quorate_core::{
     Change, Client, ClientSettings, Command, Factor, Fingerprint, Level, Method, Modes, OtpAlgorithm, Outcome, Policy,
     Reason, User, UserId, otp,
@@ -135,13 +135,12 @@ impl Gateway {
         AccessRequest {
             client: self.client.clone(),
             user_name: user_name.as_bytes().to_vec(),
-            password: Zeroizing::new(field.as_bytes().to_vec()),
+            credential: Credential::Typed(Zeroizing::new(field.as_bytes().to_vec())),
             state: state.map(<[u8]>::to_vec),
             source: [192, 0, 2, 1].into(),
             calling_station_id: None,
             nas_identifier: None,
             attributes: Vec::new(),
-            protocol: Protocol::Pap,
             session: None,
             nas: None,
             fingerprint: fingerprint(self.client.id, &number.to_be_bytes()),
@@ -456,7 +455,7 @@ async fn a_node_whose_clock_is_wrong_passes_codes_to_one_that_is_in_time() {
 #[tokio::test]
 async fn a_login_is_forwarded_only_once() {
     let gateway = Gateway::new(PASSCODE_ONLY).await;
-    let packed = super::passing::pack(&gateway.packet("alice", &gateway.code(0), None));
+    let packed = super::passing::pack(&gateway.packet("alice", &gateway.code(0), None)).unwrap();
     assert!(packed.capacity() == limits::PASSED_LOGIN_BYTES, "it did not grow");
     gateway.world.replica.get_neighbour(gateway.node.clone());
     gateway.world.replica.lose_time();
@@ -487,14 +486,13 @@ async fn a_node_with_another_key_is_silent() {
     let packet = AccessRequest {
         client: gateway.client.clone(),
         user_name: b"alice".to_vec(),
-        password: Zeroizing::new(b"123456".to_vec()),
+        credential: Credential::Typed(Zeroizing::new(b"123456".to_vec())),
         state: None,
         source: OTHER,
         calling_station_id: None,
         nas_identifier: None,
         attributes: Vec::new(),
         fingerprint: Fingerprint([1; 16]),
-        protocol: Protocol::Pap,
         session: None,
         nas: None,
         received: Instant::now(),
@@ -557,6 +555,41 @@ async fn wrong_passwords_lock_no_codes() {
         ..gateway.packet("alice", &right, None)
     };
     assert_eq!(gateway.node.authenticate(elsewhere).await.decision, Decision::Accept);
+}
+
+/// Queues wrong passwords for these names from one IPv6 /64, and then Alice's right one from another address.
+async fn right_password_during_a_flood(names: impl Iterator<Item = String>) -> Decision {
+    let gateway = Arc::new(Gateway::new(INTERACTIVE).await);
+    let from = |address: String, name: &str, typed: &str| AccessRequest {
+        calling_station_id: Some(address.into_bytes()),
+        ..gateway.packet(name, typed, None)
+    };
+    let mut flood = Vec::new();
+    for (number, name) in names.enumerate() {
+        let guess = from(format!("2001:db8::{number:x}"), &name, "guess");
+        let mut login = Box::pin(gateway.node.authenticate(guess));
+        // One poll takes a login as far as the hash queue.
+        std::future::poll_fn(|context| std::task::Poll::Ready(login.as_mut().poll(context).is_ready())).await;
+        flood.push(login);
+    }
+    let right = from(
+        "203.0.113.9".to_owned(),
+        "alice",
+        &format!("{PASSWORD}{}", gateway.code(0)),
+    );
+    gateway.node.authenticate(right).await.decision
+}
+
+#[tokio::test]
+async fn guesses_at_a_name_do_not_keep_its_user_out_of_the_hash_queue() {
+    let names = std::iter::repeat_n("alice".to_owned(), 8);
+    assert_eq!(right_password_during_a_flood(names).await, Decision::Accept);
+}
+
+#[tokio::test]
+async fn a_flood_from_one_address_does_not_fill_its_clients_share_of_the_hash_queue() {
+    let names = (0..600).map(|number| format!("guess{number}"));
+    assert_eq!(right_password_during_a_flood(names).await, Decision::Accept);
 }
 
 #[tokio::test]

@@ -1,95 +1,83 @@
-//! The order in which waiting passwords get a thread: a pure queue, fair by client, then by user.
+//! The order in which waiting passwords get a thread: a pure queue, fair by client, then by source, then by user.
 //!
-//! Clients take turns, and so do the users of each client, so a flood through one gateway or for one name does not slow
-//! down anyone else. Only one item of a user is processed at a time, so parallel guesses gain nothing. The queue has
-//! three bounds, which lead to different answers: if one user or client has too many items waiting, that party caused
-//! it (Reject); if the whole queue is full, the node is overloaded (silence, and the NAS asks another node).
+//! Clients take turns, and so do the sources of each client and the users of each source. A flood through one gateway,
+//! from one address or for one name therefore does not slow down anyone else. Only one item of a user is processed at a
+//! time, so parallel guesses gain nothing.
+//!
+//! A flood cannot keep others out either. If a client's share or the whole queue is full, a new item displaces the
+//! newest item of the party that has the most, unless that is the new item's own party.
 
 use std::collections::{HashMap, HashSet, VecDeque};
 use std::hash::Hash;
 
+use quorate_core::ClientId;
+
+use super::{HashLane, HashSource};
+
 /// The most items that may wait.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Bounds {
+    /// Of one user from one source.
     pub(crate) per_user: usize,
+    /// From one [`HashSource::Address`] through one client.
+    pub(crate) per_address: usize,
     pub(crate) per_client: usize,
     pub(crate) total: usize,
 }
 
-/// The bound that refused an item.
+/// The bound that refused or displaced an item.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Full {
     User,
+    Address,
     Client,
     Total,
 }
 
-/// `C` identifies a client, `U` a user across all clients.
-pub(crate) struct FairQueue<C, U, T> {
+pub(crate) struct FairQueue<T> {
     bounds: Bounds,
-    clients: HashMap<C, ClientLane<U, T>>,
-    /// Every client with waiting items, the next one first.
-    turns: VecDeque<C>,
-    out: HashSet<U>,
-    waiting: usize,
+    clients: Turns<ClientId, Turns<HashSource, Users<T>>>,
+    /// The users who have an item in progress.
+    out: HashSet<u64>,
 }
 
-struct ClientLane<U, T> {
-    users: HashMap<U, VecDeque<T>>,
-    /// Every user with waiting items, the next one first.
-    turns: VecDeque<U>,
-    waiting: usize,
-}
+/// The items of one source, by user.
+type Users<T> = Turns<u64, VecDeque<Waiting<T>>>;
 
-impl<C: Copy + Eq + Hash, U: Copy + Eq + Hash, T> FairQueue<C, U, T> {
+/// An item and its user.
+type Waiting<T> = (u64, T);
+
+impl<T> FairQueue<T> {
     pub(crate) fn new(bounds: Bounds) -> Self {
         Self {
             bounds,
-            clients: HashMap::new(),
-            turns: VecDeque::new(),
+            clients: Turns::default(),
             out: HashSet::new(),
-            waiting: 0,
         }
     }
 
-    pub(crate) fn push(&mut self, client: C, user: U, item: T) -> Result<(), Full> {
-        self.check_bounds(client, user)?;
-        let lane = self.clients.entry(client).or_insert_with(|| {
-            self.turns.push_back(client);
-            ClientLane::default()
-        });
-        lane.push(user, item);
-        self.waiting += 1;
-        Ok(())
+    /// Adds an item, and returns the item that it displaced, if any.
+    pub(crate) fn push(&mut self, lane: HashLane, item: T) -> Result<Option<(Full, T)>, Full> {
+        let displaced = self.make_room(lane)?;
+        let users = self.clients.grow(lane.client).grow(lane.source);
+        users.grow(lane.user).push_back((lane.user, item));
+        Ok(displaced)
     }
 
     /// The next item of a user who has none in progress. The caller must call [`done`](Self::done) when it is finished.
-    pub(crate) fn pop(&mut self) -> Option<(U, T)> {
-        for _ in 0..self.turns.len() {
-            let client = self.turns.pop_front()?;
-            let lane = self.clients.get_mut(&client)?;
-            let popped = lane.pop(&self.out);
-            if lane.waiting == 0 {
-                self.clients.remove(&client);
-            } else {
-                self.turns.push_back(client);
-            }
-            if let Some((user, item)) = popped {
-                self.out.insert(user);
-                self.waiting -= 1;
-                return Some((user, item));
-            }
-        }
-        None
+    pub(crate) fn pop(&mut self) -> Option<Waiting<T>> {
+        let (user, item) = self.clients.pop(&self.out)?;
+        self.out.insert(user);
+        Some((user, item))
     }
 
     /// Allows the user's next item to be processed.
-    pub(crate) fn done(&mut self, user: U) {
+    pub(crate) fn done(&mut self, user: u64) {
         self.out.remove(&user);
     }
 
     pub(crate) fn waiting(&self) -> usize {
-        self.waiting
+        self.clients.waiting
     }
 
     pub(crate) fn out(&self) -> usize {
@@ -97,55 +85,129 @@ impl<C: Copy + Eq + Hash, U: Copy + Eq + Hash, T> FairQueue<C, U, T> {
     }
 
     /// Checks the narrowest bound first, so that a flood is rejected as such even if it has filled the whole queue.
-    fn check_bounds(&self, client: C, user: U) -> Result<(), Full> {
-        let lane = self.clients.get(&client);
-        let of_user = lane.and_then(|lane| lane.users.get(&user)).map_or(0, VecDeque::len);
-        let of_client = lane.map_or(0, |lane| lane.waiting);
-        if of_user >= self.bounds.per_user {
-            Err(Full::User)
+    fn make_room(&mut self, lane: HashLane) -> Result<Option<(Full, T)>, Full> {
+        let sources = self.clients.lanes.get(&lane.client);
+        let users = sources.and_then(|sources| sources.lanes.get(&lane.source));
+        let of_user = users
+            .and_then(|users| users.lanes.get(&lane.user))
+            .map_or(0, Lane::waiting);
+        let (of_source, of_client) = (users.map_or(0, Lane::waiting), sources.map_or(0, Lane::waiting));
+        let is_outdone_in_client = || sources.and_then(|sources| sources.longer_than(of_source + 1)).is_some();
+        let own_client = || is_outdone_in_client().then_some(lane.client);
+        let (full, client) = if of_user >= self.bounds.per_user {
+            (Full::User, None)
+        } else if matches!(lane.source, HashSource::Address(_)) && of_source >= self.bounds.per_address {
+            (Full::Address, None)
         } else if of_client >= self.bounds.per_client {
-            Err(Full::Client)
-        } else if self.waiting >= self.bounds.total {
-            Err(Full::Total)
+            (Full::Client, own_client())
+        } else if self.waiting() >= self.bounds.total {
+            (Full::Total, self.clients.longer_than(of_client + 1).or_else(own_client))
         } else {
-            Ok(())
-        }
+            return Ok(None);
+        };
+        let displaced = client.and_then(|client| self.clients.shrink(client, Lane::displace));
+        displaced.map(|(_, item)| Some((full, item))).ok_or(full)
     }
 }
 
-impl<U: Copy + Eq + Hash, T> ClientLane<U, T> {
-    fn push(&mut self, user: U, item: T) {
-        self.users
-            .entry(user)
-            .or_insert_with(|| {
-                self.turns.push_back(user);
-                VecDeque::new()
-            })
-            .push_back(item);
+/// The waiting items of one party: a user, a source, a client, or everyone.
+trait Lane: Default {
+    type Item;
+
+    fn waiting(&self) -> usize;
+
+    /// Removes the next item of a user who is not in `out`.
+    fn pop(&mut self, out: &HashSet<u64>) -> Option<Self::Item>;
+
+    /// Removes the newest item of the party that has the most.
+    fn displace(&mut self) -> Option<Self::Item>;
+}
+
+impl<T> Lane for VecDeque<Waiting<T>> {
+    type Item = Waiting<T>;
+
+    fn waiting(&self) -> usize {
+        self.len()
+    }
+
+    fn pop(&mut self, out: &HashSet<u64>) -> Option<Self::Item> {
+        self.front().filter(|(user, _)| !out.contains(user))?;
+        self.pop_front()
+    }
+
+    fn displace(&mut self) -> Option<Self::Item> {
+        self.pop_back()
+    }
+}
+
+/// Lanes that take turns. None of them is empty.
+struct Turns<K, L> {
+    lanes: HashMap<K, L>,
+    /// The keys of `lanes`, the next one first.
+    order: VecDeque<K>,
+    waiting: usize,
+}
+
+impl<K: Copy + Eq + Hash, L: Lane> Turns<K, L> {
+    /// The lane to which the caller adds one item.
+    fn grow(&mut self, key: K) -> &mut L {
         self.waiting += 1;
+        self.lanes.entry(key).or_insert_with(|| {
+            self.order.push_back(key);
+            L::default()
+        })
     }
 
-    /// Skips users with an item in progress; there are never more of those than threads.
-    fn pop(&mut self, out: &HashSet<U>) -> Option<(U, T)> {
-        let at = self.turns.iter().position(|user| !out.contains(user))?;
-        let user = self.turns.remove(at)?;
-        let items = self.users.get_mut(&user)?;
-        let item = items.pop_front()?;
-        if items.is_empty() {
-            self.users.remove(&user);
-        } else {
-            self.turns.push_back(user);
-        }
+    /// Removes the item that `take` takes from a lane.
+    fn shrink(&mut self, key: K, take: impl FnOnce(&mut L) -> Option<L::Item>) -> Option<L::Item> {
+        let lane = self.lanes.get_mut(&key)?;
+        let item = take(lane)?;
         self.waiting -= 1;
-        Some((user, item))
+        if lane.waiting() == 0 {
+            self.lanes.remove(&key);
+            self.order.retain(|other| *other != key);
+        }
+        Some(item)
+    }
+
+    /// The longest lane, if it has more than this many items.
+    fn longer_than(&self, items: usize) -> Option<K> {
+        let lengths = self.order.iter().map(|key| (*key, self.lanes[key].waiting()));
+        let (key, longest) = lengths.max_by_key(|(_, length)| *length)?;
+        (longest > items).then_some(key)
     }
 }
 
-impl<U, T> Default for ClientLane<U, T> {
+impl<K: Copy + Eq + Hash, L: Lane> Lane for Turns<K, L> {
+    type Item = L::Item;
+
+    fn waiting(&self) -> usize {
+        self.waiting
+    }
+
+    /// A lane that is skipped keeps its place.
+    fn pop(&mut self, out: &HashSet<u64>) -> Option<Self::Item> {
+        (0..self.order.len()).find_map(|place| {
+            let key = self.order[place];
+            let item = self.shrink(key, |lane| lane.pop(out))?;
+            if self.lanes.contains_key(&key) {
+                self.order.remove(place);
+                self.order.push_back(key);
+            }
+            Some(item)
+        })
+    }
+
+    fn displace(&mut self) -> Option<Self::Item> {
+        self.shrink(self.longer_than(0)?, Lane::displace)
+    }
+}
+
+impl<K, L> Default for Turns<K, L> {
     fn default() -> Self {
         Self {
-            users: HashMap::new(),
-            turns: VecDeque::new(),
+            lanes: HashMap::new(),
+            order: VecDeque::new(),
             waiting: 0,
         }
     }
@@ -159,15 +221,28 @@ mod tests {
 
     const WIDE: Bounds = Bounds {
         per_user: 1000,
+        per_address: 1000,
         per_client: 1000,
         total: 1000,
     };
 
-    fn queue(bounds: Bounds) -> FairQueue<u8, u8, usize> {
-        FairQueue::new(bounds)
+    fn lane(client: u8, address: u8, user: u8) -> HashLane {
+        HashLane {
+            client: ClientId(client.into()),
+            source: HashSource::user_at([192, 0, 2, address].into()),
+            user: user.into(),
+        }
     }
 
-    fn drain(queue: &mut FairQueue<u8, u8, usize>) -> Vec<usize> {
+    fn filled(bounds: Bounds, lanes: &[(u8, u8, u8)]) -> FairQueue<usize> {
+        let mut queue = FairQueue::new(bounds);
+        for (item, (client, address, user)) in lanes.iter().enumerate() {
+            assert_eq!(queue.push(lane(*client, *address, *user), item), Ok(None));
+        }
+        queue
+    }
+
+    fn drain(queue: &mut FairQueue<usize>) -> Vec<usize> {
         let mut order = Vec::new();
         while let Some((user, item)) = queue.pop() {
             queue.done(user);
@@ -177,21 +252,14 @@ mod tests {
     }
 
     #[test]
-    fn clients_take_turns_and_so_do_their_users() {
-        let mut queue = queue(WIDE);
-        // Client 1 floods the queue for users 1 and 2. Client 2 has one item.
-        for (client, user, item) in [(1, 1, 0), (1, 1, 1), (1, 1, 2), (1, 2, 3), (2, 9, 4)] {
-            queue.push(client, user, item).unwrap();
-        }
-        assert_eq!(drain(&mut queue), [0, 4, 3, 1, 2]);
+    fn clients_take_turns_and_so_do_their_addresses_and_users() {
+        let lanes = [(1, 1, 1), (1, 1, 1), (1, 1, 1), (1, 1, 2), (1, 2, 1), (2, 1, 9)];
+        assert_eq!(drain(&mut filled(WIDE, &lanes)), [0, 5, 4, 3, 1, 2]);
     }
 
     #[test]
     fn a_user_has_one_item_out_whichever_client_it_came_through() {
-        let mut queue = queue(WIDE);
-        queue.push(1, 7, 0).unwrap();
-        queue.push(2, 7, 1).unwrap();
-        queue.push(2, 8, 2).unwrap();
+        let mut queue = filled(WIDE, &[(1, 1, 7), (2, 1, 7), (2, 1, 8)]);
         assert_eq!(queue.pop(), Some((7, 0)));
         assert_eq!(queue.pop(), Some((8, 2)), "7 has one out: 8 goes first");
         assert_eq!(queue.pop(), None);
@@ -201,51 +269,64 @@ mod tests {
 
     #[test]
     fn the_narrowest_bound_is_the_one_reported() {
-        let mut queue = queue(Bounds {
+        let bounds = Bounds {
             per_user: 1,
-            per_client: 2,
-            total: 3,
-        });
-        queue.push(1, 1, 0).unwrap();
-        assert_eq!(queue.push(1, 1, 1), Err(Full::User));
-        queue.push(1, 2, 2).unwrap();
-        assert_eq!(queue.push(1, 3, 3), Err(Full::Client));
-        queue.push(2, 4, 4).unwrap();
-        assert_eq!(queue.push(2, 5, 5), Err(Full::Total));
-        assert_eq!(queue.push(1, 1, 6), Err(Full::User));
+            per_address: 2,
+            per_client: 3,
+            total: 5,
+        };
+        let mut queue = filled(bounds, &[(1, 1, 1), (1, 1, 2), (1, 2, 1), (2, 1, 1), (2, 2, 1)]);
+        assert_eq!(queue.push(lane(1, 1, 1), 9), Err(Full::User));
+        assert_eq!(queue.push(lane(1, 1, 3), 9), Err(Full::Address));
+        assert_eq!(queue.push(lane(1, 2, 2), 9), Err(Full::Client));
+        assert_eq!(queue.push(lane(2, 3, 1), 9), Err(Full::Total));
+    }
+
+    #[test]
+    fn a_newcomer_displaces_the_newest_item_of_the_party_that_has_the_most() {
+        let bounds = Bounds {
+            per_client: 4,
+            total: 5,
+            ..WIDE
+        };
+        let mut queue = filled(bounds, &[(1, 1, 1), (1, 1, 2), (1, 1, 3), (1, 2, 1), (2, 1, 1)]);
+        assert_eq!(queue.push(lane(1, 3, 1), 5), Ok(Some((Full::Client, 2))));
+        assert_eq!(queue.push(lane(3, 1, 1), 6), Ok(Some((Full::Total, 1))));
+        assert_eq!(drain(&mut queue), [0, 4, 6, 3, 5]);
     }
 
     proptest! {
         #[test]
-        fn everything_comes_out_once_and_each_user_in_order(
-            pushes in proptest::collection::vec((0u8..4, 0u8..4), 0..200),
+        fn every_item_is_processed_refused_or_displaced_once_and_each_lane_in_order(
+            pushes in proptest::collection::vec((0u8..3, 0u8..4, 0u8..4), 0..200),
         ) {
-            let mut queue = queue(WIDE);
-            for (item, (client, user)) in pushes.iter().enumerate() {
-                queue.push(*client, *user, item).unwrap();
+            let bounds = Bounds { per_user: 4, per_address: 10, per_client: 25, total: 60 };
+            let (mut queue, mut seen) = (FairQueue::new(bounds), Vec::new());
+            for (item, (client, address, user)) in pushes.iter().enumerate() {
+                match queue.push(lane(*client, *address, *user), item) {
+                    Ok(displaced) => seen.extend(displaced.map(|(_, item)| item)),
+                    Err(_) => seen.push(item),
+                }
+                prop_assert!(queue.waiting() <= bounds.total);
             }
             let order = drain(&mut queue);
-            let mut sorted = order.clone();
-            sorted.sort_unstable();
-            prop_assert_eq!(sorted, (0..pushes.len()).collect::<Vec<_>>());
-            for lane in (0..4).flat_map(|client| (0..4).map(move |user| (client, user))) {
-                let of_lane: Vec<_> = order.iter().filter(|item| pushes[**item] == lane).collect();
-                prop_assert!(of_lane.is_sorted());
+            for lane in &pushes {
+                prop_assert!(order.iter().filter(|item| pushes[**item] == *lane).is_sorted());
             }
+            seen.extend(order);
+            seen.sort_unstable();
+            prop_assert_eq!(seen, (0..pushes.len()).collect::<Vec<_>>());
             prop_assert_eq!((queue.waiting(), queue.out()), (0, 0));
         }
 
         /// A new client's first item waits for at most one item of every other client.
         #[test]
         fn a_flood_delays_a_newcomer_by_one_item_per_client(
-            flood in proptest::collection::vec((0u8..3, 0u8..8), 1..200),
+            flood in proptest::collection::vec((0u8..3, 0u8..3, 0u8..8), 1..200),
         ) {
-            let mut queue = queue(WIDE);
-            for (client, user) in &flood {
-                queue.push(*client, *user, 0).unwrap();
-            }
-            queue.push(200, 200, 1).unwrap();
-            let position = drain(&mut queue).iter().position(|item| *item == 1).unwrap();
+            let mut queue = filled(WIDE, &flood);
+            queue.push(lane(200, 1, 200), flood.len()).unwrap();
+            let position = drain(&mut queue).iter().position(|item| *item == flood.len()).unwrap();
             prop_assert!(position <= 3);
         }
     }

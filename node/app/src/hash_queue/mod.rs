@@ -2,8 +2,8 @@
 //!
 //! One hash takes 30 to 40 ms of a core and 19 MiB. On the threads that serve packets, it would stall logins that need
 //! no password; without a limit, anyone who can send packets could overload the node. There are therefore as many
-//! threads as cores minus one, each keeping its memory between passwords, behind a bounded queue that is fair by client
-//! and user (see [`fair`]). Jobs whose caller has given up are dropped without hashing.
+//! threads as cores minus one, each keeping its memory between passwords, behind a bounded queue that is fair by
+//! client, source and user (see [`fair`]). Jobs whose caller has given up are dropped without hashing.
 //!
 //! Unknown users queue under a digest of what was typed, exactly like known ones.
 
@@ -11,12 +11,13 @@ mod fair;
 #[cfg(test)]
 mod tests;
 
+use std::net::IpAddr;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Instant as CpuInstant;
 
 use parking_lot::{Condvar, Mutex};
-use quorate_core::ClientId;
+use quorate_core::{ClientId, site_of};
 use quorate_seal::{ForeignHash, HashMemory, PasswordVerifier};
 use tokio::sync::oneshot;
 use tokio::time::{Instant, timeout_at};
@@ -28,8 +29,9 @@ use crate::limits;
 /// The queue's key for fairness. All password changes by administrators share one lane.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct HashLane {
-    /// The RADIUS client the login came through.
+    /// The client that the login came through.
     pub client: ClientId,
+    pub source: HashSource,
     /// A digest of the user's canonical name, whether or not the user exists.
     pub user: u64,
 }
@@ -38,15 +40,34 @@ impl HashLane {
     /// The lane for administrative work: no client and no user has these IDs.
     pub const ADMINISTRATION: HashLane = HashLane {
         client: ClientId(u64::MAX),
+        source: HashSource::Shared(0),
         user: u64::MAX,
     };
+}
+
+/// Where a password comes from, as far as its client tells.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
+pub enum HashSource {
+    /// The user's own address, from [`HashSource::user_at`]. It may fill only a part of its client's share.
+    Address(IpAddr),
+    /// A digest of the sender's address and of whatever else it reports about the device. Any number of users may be
+    /// behind it, so it may fill its client's whole share while no other source needs room.
+    Shared(u64),
+}
+
+impl HashSource {
+    /// A user at this address. All addresses of an IPv6 /64 are one source.
+    #[must_use]
+    pub fn user_at(address: IpAddr) -> Self {
+        Self::Address(site_of(address))
+    }
 }
 
 /// Why a password was not hashed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum HashRefused {
-    /// Too much is waiting for this user or client, who caused it; answered with a reject.
-    #[error("too many passwords of this user or client are waiting")]
+    /// Too much is waiting for this user, address or client; answered with a reject.
+    #[error("too many passwords of this user, address or client are waiting")]
     LaneFull,
     /// The whole queue is full, or the deadline passed before the job was done: the node is overloaded.
     #[error("the hash queue is overloaded")]
@@ -174,25 +195,16 @@ impl HashQueue {
     }
 
     fn submit(&self, lane: HashLane, job: Job) -> Result<(), HashRefused> {
-        let pushed = self.shared.inner.lock().queue.push(lane.client, lane.user, job);
-        match pushed {
-            Ok(()) => {
-                if self.in_place {
-                    self.shared.work_off();
-                } else {
-                    self.shared.arrived.notify_one();
-                }
-                Ok(())
-            }
-            Err(Full::User | Full::Client) => {
-                self.shared.refused_lane.fetch_add(1, Ordering::Relaxed);
-                Err(HashRefused::LaneFull)
-            }
-            Err(Full::Total) => {
-                self.shared.refused_overload.fetch_add(1, Ordering::Relaxed);
-                Err(HashRefused::Overloaded)
-            }
+        let pushed = self.shared.inner.lock().queue.push(lane, job);
+        if let Some((full, displaced)) = pushed.map_err(|full| self.shared.refused(full))? {
+            displaced.refuse(self.shared.refused(full));
         }
+        if self.in_place {
+            self.shared.work_off();
+        } else {
+            self.shared.arrived.notify_one();
+        }
+        Ok(())
     }
 }
 
@@ -212,27 +224,30 @@ pub struct HashFigures {
     pub computed_total: u64,
     /// Time that threads spent hashing, in microseconds.
     pub busy_us_total: u64,
-    /// Refused because one user or client had too many passwords waiting.
+    /// Refused because one user, address or client had too many passwords waiting.
     pub refused_lane_total: u64,
     /// Refused because the whole queue was full.
     pub refused_overload_total: u64,
 }
 
+/// The channel to the caller of a job.
+type Answer<T> = oneshot::Sender<Result<T, HashRefused>>;
+
 enum Job {
     Verify {
         verifier: Arc<PasswordVerifier>,
         password: Zeroizing<Vec<u8>>,
-        answer: oneshot::Sender<bool>,
+        answer: Answer<bool>,
     },
     Compute {
         password: Zeroizing<Vec<u8>>,
         salt: [u8; quorate_seal::limits::SALT_LEN],
-        answer: oneshot::Sender<PasswordVerifier>,
+        answer: Answer<PasswordVerifier>,
     },
     Wrap {
         foreign: ForeignHash,
         salt: [u8; quorate_seal::limits::SALT_LEN],
-        answer: oneshot::Sender<PasswordVerifier>,
+        answer: Answer<PasswordVerifier>,
     },
 }
 
@@ -242,6 +257,14 @@ impl Job {
         match self {
             Job::Verify { answer, .. } => answer.is_closed(),
             Job::Compute { answer, .. } | Job::Wrap { answer, .. } => answer.is_closed(),
+        }
+    }
+
+    /// Tells the caller that the job was displaced. Sending fails if the caller has given up, which is fine.
+    fn refuse(self, refused: HashRefused) {
+        match self {
+            Job::Verify { answer, .. } => drop(answer.send(Err(refused))),
+            Job::Compute { answer, .. } | Job::Wrap { answer, .. } => drop(answer.send(Err(refused))),
         }
     }
 
@@ -264,16 +287,16 @@ impl Job {
 
 /// A result and the channel to its caller.
 enum Computed {
-    Verified(oneshot::Sender<bool>, bool),
-    Verifier(oneshot::Sender<PasswordVerifier>, PasswordVerifier),
+    Verified(Answer<bool>, bool),
+    Verifier(Answer<PasswordVerifier>, PasswordVerifier),
 }
 
 impl Computed {
     /// Sending fails if the caller has given up, which is fine.
     fn deliver(self) {
         match self {
-            Computed::Verified(answer, right) => drop(answer.send(right)),
-            Computed::Verifier(answer, verifier) => drop(answer.send(verifier)),
+            Computed::Verified(answer, right) => drop(answer.send(Ok(right))),
+            Computed::Verifier(answer, verifier) => drop(answer.send(Ok(verifier))),
         }
     }
 }
@@ -288,7 +311,7 @@ struct Shared {
 }
 
 struct Inner {
-    queue: FairQueue<ClientId, u64, Job>,
+    queue: FairQueue<Job>,
     closed: bool,
 }
 
@@ -296,6 +319,7 @@ impl Shared {
     fn new(threads: usize) -> Self {
         let bounds = Bounds {
             per_user: limits::HASHES_WAITING_PER_USER,
+            per_address: limits::HASHES_WAITING_PER_ADDRESS_AND_THREAD * threads,
             per_client: limits::HASHES_WAITING_PER_CLIENT_AND_THREAD * threads,
             total: limits::HASHES_WAITING_PER_THREAD * threads,
         };
@@ -310,6 +334,16 @@ impl Shared {
             refused_lane: AtomicU64::new(0),
             refused_overload: AtomicU64::new(0),
         }
+    }
+
+    /// Counts a job that found no room or lost its place.
+    fn refused(&self, full: Full) -> HashRefused {
+        let (count, refused) = match full {
+            Full::User | Full::Address | Full::Client => (&self.refused_lane, HashRefused::LaneFull),
+            Full::Total => (&self.refused_overload, HashRefused::Overloaded),
+        };
+        count.fetch_add(1, Ordering::Relaxed);
+        refused
     }
 
     /// The loop of one thread. Before a caller gets its result, the figures are updated and the user's next item may
@@ -375,9 +409,9 @@ impl Shared {
 }
 
 /// If the sender was dropped without an answer, the queue is shutting down.
-async fn finish<T>(answered: oneshot::Receiver<T>, deadline: Instant) -> Result<T, HashRefused> {
+async fn finish<T>(answered: oneshot::Receiver<Result<T, HashRefused>>, deadline: Instant) -> Result<T, HashRefused> {
     match timeout_at(deadline, answered).await {
-        Ok(Ok(answer)) => Ok(answer),
+        Ok(Ok(answer)) => answer,
         Ok(Err(_)) | Err(_) => Err(HashRefused::Overloaded),
     }
 }

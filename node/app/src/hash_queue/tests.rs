@@ -4,6 +4,7 @@ use super::*;
 
 const ALICE: HashLane = HashLane {
     client: ClientId(1),
+    source: HashSource::Shared(1),
     user: 1,
 };
 
@@ -42,6 +43,7 @@ async fn a_full_lane_is_distinguished_from_a_full_queue() {
         let lane = HashLane {
             client: ClientId(client),
             user,
+            ..ALICE
         };
         let job = Job::Verify {
             verifier: Arc::new(PasswordVerifier::dummy()),
@@ -64,13 +66,42 @@ async fn a_full_lane_is_distinguished_from_a_full_queue() {
         Some(HashRefused::LaneFull),
         "the client's share is full"
     );
-    while queue.figures().waiting < limits::HASHES_WAITING_PER_THREAD {
+    // The second client fills the queue, and then displaces the first until both have half of it.
+    for _ in 0..limits::HASHES_WAITING_PER_THREAD / 2 {
         submit(2, user).unwrap();
         user += 1;
     }
-    assert_eq!(submit(3, 1).err(), Some(HashRefused::Overloaded));
+    let displaced = queue.figures().refused_overload_total;
+    assert_eq!(queue.figures().waiting, limits::HASHES_WAITING_PER_THREAD);
+    assert_eq!(submit(2, user).err(), Some(HashRefused::Overloaded));
     let figures = queue.figures();
-    assert_eq!((figures.refused_lane_total, figures.refused_overload_total), (2, 1));
+    assert_eq!(
+        (figures.refused_lane_total, figures.refused_overload_total),
+        (2, displaced + 1)
+    );
+}
+
+#[test]
+fn a_displaced_job_is_refused_and_a_user_at_another_address_gets_its_place() {
+    let queue = HashQueue::with_threads(0).unwrap();
+    queue.shared.inner.lock().queue = FairQueue::new(Bounds {
+        per_user: 2,
+        per_address: 2,
+        per_client: 2,
+        total: 9,
+    });
+    let submit = |address: &str| {
+        let (answer, answered) = oneshot::channel();
+        let source = HashSource::user_at(address.parse().unwrap());
+        let (password, salt) = (bytes("x"), [1; 16]);
+        let submitted = queue.submit(HashLane { source, ..ALICE }, Job::Compute { password, salt, answer });
+        submitted.map(|()| answered)
+    };
+    let _first = submit("2001:db8::1").unwrap();
+    let mut second = submit("2001:db8::2").unwrap();
+    assert_eq!(submit("2001:db8::3").err(), Some(HashRefused::LaneFull), "the same /64");
+    submit("2001:db8:0:1::1").unwrap();
+    assert_eq!(second.try_recv().unwrap().err(), Some(HashRefused::LaneFull));
 }
 
 #[tokio::test]
@@ -100,6 +131,7 @@ async fn many_at_once_are_all_answered() {
         let lane = HashLane {
             client: ClientId(user % 3),
             user: user % 8,
+            ..ALICE
         };
         let password = bytes(if user % 2 == 0 { "right" } else { "wrong" });
         under_way.spawn(async move { (user, queue.verify(lane, verifier, password, soon()).await) });

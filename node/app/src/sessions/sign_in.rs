@@ -4,7 +4,7 @@ use std::net::IpAddr;
 use std::sync::Arc;
 
 use minicbor::{Decode, Encode};
-use quorate_core::login::{Asks, Conversation, Protocol, QR_WORD};
+use quorate_core::login::{Asks, Conversation, Credential, QR_WORD};
 use quorate_core::{
     Client, ClientId, Command, Fingerprint, Level, Reason, Report, State, Used, limits as core_limits, otp,
 };
@@ -129,11 +129,10 @@ impl Sessions {
                 .ok_or(SessionRefused::Ended)?,
         };
         let device = entry.device.map(|text| Zeroizing::new(text.to_owned()));
-        let access = AccessRequest {
+        let mut access = AccessRequest {
             client,
             user_name: entry.user_name.into(),
-            protocol: Protocol::Pap,
-            password: Zeroizing::new(entry.typed.into()),
+            credential: Credential::Typed(Zeroizing::new(entry.typed.into())),
             state: entry.challenge.map(|challenge| challenge.state.clone()),
             source: entry.source,
             calling_station_id: Some(entry.source.to_canonical().to_string().into()),
@@ -147,11 +146,10 @@ impl Sessions {
             browser: counts_trust(entry.client, entry.current).then_some(PresentedBrowser { device }),
         };
         let expected = entry.current.map(|session| session.user.id);
-        let answer = match entry.passkey {
-            Some(proof) => self.authenticator.judge_passkey(access, proof, expected).await.0,
-            None => self.authenticator.authenticate(access).await,
-        };
-        Ok(answer.decision)
+        if let Some(proof) = entry.passkey {
+            self.authenticator.present_passkey(&mut access, proof, expected);
+        }
+        Ok(self.authenticator.authenticate(access).await.decision)
     }
 
     async fn judge(&self, entry: SignIn<'_>) -> Result<SignInStep, SessionRefused> {

@@ -11,12 +11,13 @@ use crate::{
     },
     decide::Decided,
     event::{Event, PasswordDelay, PasswordSource},
+    ids::DirectoryId,
     level::Level,
     limits,
     method::ClockOff,
     outcome::{Field, Outcome, Reason, Refusal, Verdict},
     records::{Policy, Token, TokenKind, User},
-    state::{Delay, State},
+    state::{Delay, SourceDigest, State},
 };
 
 /// A login failed.
@@ -31,6 +32,10 @@ pub struct RecordFailure {
     /// The phone whose clock explains a wrong code, if one does.
     #[n(2)]
     pub clock: Option<ClockOff>,
+    /// The directory that refused the password, if no user has the name. The name may belong to someone who has never
+    /// logged in, so the wrong password counts for the name.
+    #[n(3)]
+    pub refused_by: Option<DirectoryId>,
 }
 
 /// How a login failed, as the judging node sees it.
@@ -238,7 +243,8 @@ impl RecordFailure {
     pub(crate) fn required_level(&self) -> Level {
         let levels = [self.judged.required_level(), self.failure.required_level()];
         let clock = self.clock.map_or(Level::FIRST, |_| Level::SECOND);
-        levels.into_iter().fold(clock, Level::max)
+        let refused_by = self.refused_by.map_or(Level::FIRST, |_| Level::THIRD);
+        levels.into_iter().fold(clock.max(refused_by), Level::max)
     }
 
     pub(crate) fn decide(&self, state: &State, now_ms: u64) -> Result<Decided, Refusal> {
@@ -275,6 +281,7 @@ impl RecordFailure {
         let event = match self.failure {
             Failure::WrongCode => user.filter(is_open).map(|user| counted(user, &policy, now_ms)),
             Failure::WrongPassword => user.map(|user| wrong_password(state, user, &self.judged, now_ms)),
+            Failure::UnknownUser => self.count_for_name(state, now_ms),
             _ => None,
         };
         decided.events.splice(..0, event);
@@ -286,6 +293,10 @@ impl RecordFailure {
             (Failure::WrongCode, Some(user)) => self.count_code(subject, user),
             (Failure::WrongPassword, Some(user)) => Ok(self.count_password(subject, user)),
             (Failure::WrongCode | Failure::WrongPassword, None) => Err(Refusal::Invalid(Field::Judgement)),
+            (Failure::UnknownUser, None) => {
+                let counted = self.count_for_name(subject.state, subject.now_ms);
+                Ok(reject(&self.judged, Reason::UnknownUser, Vec::from_iter(counted)))
+            }
             // The directory knows better: the password that it once accepted is no longer valid.
             (
                 failure @ (Failure::DisabledInDirectory
@@ -330,6 +341,17 @@ impl RecordFailure {
     fn count_password(&self, subject: &Subject<'_>, user: &User) -> Decided {
         let counted = wrong_password(subject.state, user, &self.judged, subject.now_ms);
         reject(&self.judged, Reason::WrongPassword, vec![counted])
+    }
+
+    /// Counts a password that a directory refused for a name that no user has. It makes no difference whether the name
+    /// exists in the directory, so the delay does not reveal that.
+    fn count_for_name(&self, state: &State, now_ms: u64) -> Option<Event> {
+        let name = self.refused_by.and(self.judged.absent.as_ref())?;
+        let source = SourceDigest::of(&self.judged, state.level()).with_name(name);
+        Some(Event::WrongPasswordCountedForName {
+            source: PasswordSource(source),
+            delay: PasswordDelay(Delay::after(state.memory().name_delays.find(&source), now_ms)),
+        })
     }
 }
 

@@ -10,7 +10,7 @@ use crate::{
     level::Level,
     limits,
     login::{
-        Conversation, Decision, Proof, Propose, Request, Scan, Step,
+        Conversation, Decision, Propose, Proven, Request, Scan, Step,
         conversation::TypedInput,
         enrolling::Enrolling,
         machine,
@@ -173,9 +173,26 @@ impl Attempt {
             password_delayed: false,
             clock: None,
         };
-        attempt.password_delayed =
-            state.has_wrong_passwords(user) && state.password_delayed(user, &attempt.judged(), attempt.now_ms);
+        attempt.password_delayed = attempt.is_password_delayed(state);
         Some(attempt)
+    }
+
+    /// Looks at the tables first, because most logins have no wrong passwords and `judged` allocates.
+    fn is_password_delayed(&self, state: &State) -> bool {
+        let may_be_by_name = self.directory.is_some() && state.has_name_delays();
+        match (&self.account, &self.request.user) {
+            (Some(Account { user, .. }), _) => {
+                (may_be_by_name || state.has_wrong_passwords(user.id))
+                    && state.password_delayed(user.id, &self.judged(), self.now_ms)
+            }
+            (None, Some(name)) => may_be_by_name && state.name_delayed(name, &self.judged(), self.now_ms),
+            (None, None) => false,
+        }
+    }
+
+    /// What the user typed in this packet.
+    pub fn typed(&self) -> &[u8] {
+        self.request.credential.typed()
     }
 
     /// Checks that this packet may continue the conversation, under whatever spelling of the name. A stranger must not
@@ -238,7 +255,7 @@ impl Attempt {
     }
 
     /// Whether the password was proven but must be changed before the user can log in.
-    pub fn is_password_due(&self, proofs: &[Proof]) -> bool {
+    pub fn is_password_due(&self, proofs: &[Proven]) -> bool {
         let mut proven = self
             .conversation
             .iter()
@@ -246,7 +263,7 @@ impl Attempt {
             .chain(proofs);
         let user = self.account.as_ref().map(|account| &account.user);
         let is_due_here = |user: &User| user.is_password_due(&self.policy.passwords, self.now_ms);
-        proven.any(Proof::is_password) && (self.due_there.is_some() || user.is_some_and(|user| is_due_here(user)))
+        proven.any(Proven::is_password) && (self.due_there.is_some() || user.is_some_and(|user| is_due_here(user)))
     }
 
     /// Whether the conversation can be completed under this packet's plan. That needs the same application, something
@@ -276,7 +293,7 @@ impl Attempt {
         self.due_after(proven)
     }
 
-    fn due_after(&self, proven: &[Proof]) -> Vec<Factor> {
+    fn due_after(&self, proven: &[Proven]) -> Vec<Factor> {
         let mut due = self.plan.factors.clone();
         for proof in proven {
             if let Some(place) = due.iter().position(|factor| self.proves(proof, *factor)) {
@@ -286,10 +303,10 @@ impl Attempt {
         due
     }
 
-    fn proves(&self, proof: &Proof, factor: Factor) -> bool {
+    fn proves(&self, proof: &Proven, factor: Factor) -> bool {
         match proof {
-            Proof::Password | Proof::Recalled(_) => factor == Factor::Password,
-            Proof::Code(code) => self
+            Proven::Password | Proven::Recalled(_) => factor == Factor::Password,
+            Proven::Code(code) => self
                 .account
                 .iter()
                 .flat_map(|account| account.tokens.iter())
@@ -354,8 +371,8 @@ impl Attempt {
     }
 
     /// The next step after the user has approved the login on the phone.
-    pub fn after_phone(self, mut proofs: Vec<Proof>, approved: CodeProof) -> Step {
-        proofs.push(Proof::Code(approved));
+    pub fn after_phone(self, mut proofs: Vec<Proven>, approved: CodeProof) -> Step {
+        proofs.push(Proven::Code(approved));
         let next = self.due().get(proofs.len()).copied();
         machine::continue_login(self, &proofs, next)
     }
@@ -378,7 +395,10 @@ impl Attempt {
 
     /// The step that proposes a failure.
     pub fn fail(self, failure: Failure) -> Step {
-        let is_about_user = failure != Failure::NetworkBlocked && !failure.is_of_device();
+        let is_name_guess = failure == Failure::WrongPassword && self.account.is_none() && self.level >= Level::THIRD;
+        let refused_by = self.directory.as_ref().filter(|_| is_name_guess).map(|it| it.id);
+        let is_about_user =
+            !matches!(failure, Failure::NetworkBlocked | Failure::PasswordDelayed) && !failure.is_of_device();
         let failure = match self.account.is_none() && is_about_user {
             true => Failure::UnknownUser,
             false => failure,
@@ -399,17 +419,18 @@ impl Attempt {
             judged,
             failure,
             clock,
+            refused_by,
         })))
     }
 
     /// The codes that were right in former packets and in this one.
-    pub fn codes(&self, proofs: &[Proof]) -> Box<[CodeProof]> {
-        let codes = self.former_codes().chain(proofs.iter().filter_map(Proof::code));
+    pub fn codes(&self, proofs: &[Proven]) -> Box<[CodeProof]> {
+        let codes = self.former_codes().chain(proofs.iter().filter_map(Proven::code));
         codes.copied().collect()
     }
 
     /// The step that proposes an accept, once all factors are proven.
-    pub fn succeed(self, proofs: &[Proof]) -> Step {
+    pub fn succeed(self, proofs: &[Proven]) -> Step {
         let (judged, codes) = (self.judged(), self.codes(proofs));
         let command = match codes.is_empty() {
             false => Command::ConsumeCode(ConsumeCode { judged, codes }),
@@ -419,7 +440,7 @@ impl Attempt {
     }
 
     /// What the next packet must return after a code was sent: it may arrive as long as the code is valid.
-    pub fn conversation_after_send(&self, user: &User, proofs: &[Proof]) -> Conversation {
+    pub fn conversation_after_send(&self, user: &User, proofs: &[Proven]) -> Conversation {
         let good_ms = self.policy.sent_code_ms.min(limits::CHALLENGE_MS_MAX);
         let answer_ms = self.policy.challenge_ms.max(good_ms);
         Conversation {
@@ -440,7 +461,7 @@ impl Attempt {
 
     /// What the next packet must return after a key was shown. It gets the longest time, because the user may first
     /// have to install an app.
-    pub fn conversation_enrolling(&self, user: &User, proofs: &[Proof], enrolling: Enrolling) -> Conversation {
+    pub fn conversation_enrolling(&self, user: &User, proofs: &[Proven], enrolling: Enrolling) -> Conversation {
         let begun = self.conversation.as_ref().filter(|former| former.enrolling.is_some());
         let latest_ms = self.request.received_ms.saturating_add(limits::CHALLENGE_MS_MAX);
         Conversation {
@@ -453,7 +474,7 @@ impl Attempt {
 
     /// What the next packet must return while a password is changed. The time starts anew, because finding a new
     /// password takes a while.
-    pub fn conversation_renewing(&self, user: &User, proofs: &[Proof], renewal: Renewal) -> Conversation {
+    pub fn conversation_renewing(&self, user: &User, proofs: &[Proven], renewal: Renewal) -> Conversation {
         Conversation {
             expires_ms: self.request.received_ms.saturating_add(self.policy.challenge_ms),
             renewal: Some(renewal),
@@ -462,11 +483,11 @@ impl Attempt {
     }
 
     /// What the next packet must return.
-    pub fn conversation_after(&self, user: &User, proofs: &[Proof]) -> Conversation {
+    pub fn conversation_after(&self, user: &User, proofs: &[Proven]) -> Conversation {
         let former = self.conversation.as_ref();
         let before = former.iter().flat_map(|former| former.proven.iter());
-        let proven: Box<[Proof]> = before.chain(proofs).copied().collect();
-        let password = proven.iter().any(Proof::is_password).then_some(user.password_revision);
+        let proven: Box<[Proven]> = before.chain(proofs).copied().collect();
+        let password = proven.iter().any(Proven::is_password).then_some(user.password_revision);
         Conversation {
             proven,
             password_revision: password,
@@ -514,7 +535,7 @@ impl Attempt {
         // The phone approves this login, as whichever request its device sends it.
         let awaited = request.login.filter(|_| conversation.is_none() && self.awaits_phone);
         let password_checked = self.checked.contains(&Factor::Password)
-            || conversation.is_some_and(|conversation| conversation.proven.iter().any(Proof::is_password));
+            || conversation.is_some_and(|conversation| conversation.proven.iter().any(Proven::is_password));
         Judged {
             fingerprint: request.fingerprint,
             conversation: (conversation.is_some() || awaited.is_some()).then(|| self.conversation_id()),

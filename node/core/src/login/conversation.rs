@@ -7,7 +7,7 @@ use crate::{
     digest::digest_16,
     ids::{ApplicationId, ClientId, ConversationId, Fingerprint, Revision, UserId},
     limits,
-    login::{Proof, enrolling::Enrolling, renewal::Renewal},
+    login::{Proven, enrolling::Enrolling, renewal::Renewal},
     records::Report,
     state::State,
 };
@@ -56,7 +56,7 @@ pub struct Conversation {
     #[cbor(n(5), with = "minicbor::bytes")]
     pub(super) user_name: [u8; 16],
     #[n(6)]
-    pub(super) proven: Box<[Proof]>,
+    pub(super) proven: Box<[Proven]>,
     #[n(7)]
     pub(super) password_revision: Option<Revision>,
     /// Sum of the epochs of client and user: a disable or a lock in between ends the conversation.
@@ -170,12 +170,12 @@ impl Conversation {
 
     /// When the remembered password was stored, if the password was checked against that.
     pub(super) fn recalled_ms(&self) -> Option<u64> {
-        self.proven.iter().find_map(Proof::recalled_ms)
+        self.proven.iter().find_map(Proven::recalled_ms)
     }
 
     /// The codes that were right.
     pub(super) fn codes(&self) -> impl Iterator<Item = &CodeProof> {
-        self.proven.iter().filter_map(Proof::code)
+        self.proven.iter().filter_map(Proven::code)
     }
 
     pub(super) fn id_of(first: Fingerprint) -> ConversationId {

@@ -9,7 +9,7 @@ use zeroize::Zeroizing;
 use crate::{
     limits,
     login::{
-        Asks, SealState, Step,
+        Asks, Credential, SealState, Step,
         attempt::Attempt,
         conversation::TypedInput,
         reading::{Part, Reading},
@@ -33,7 +33,7 @@ pub(super) fn is_early(attempt: &Attempt) -> bool {
 
 /// Whether a first field also contains the password, as far as that shows without any secrets.
 fn is_joined(attempt: &Attempt) -> bool {
-    let field: &[u8] = &attempt.request.field;
+    let field: &[u8] = attempt.typed();
     let typed = Code::read(field);
     match attempt.client.cut {
         Cut::At(character) => match field.iter().position(|byte| *byte == character) {
@@ -60,7 +60,7 @@ pub(super) fn keep(attempt: &Attempt) -> Step {
     let mut kept: Vec<TypedInput> = former.cloned().collect();
     let taken: usize = kept.iter().map(|kept| kept.typed().len()).sum();
     // Kept as it was read: digits of other scripts would take three times the room.
-    let typed = Code::read(&attempt.request.field);
+    let typed = Code::read(attempt.typed());
     // A code always fits. Input that is too long is no code, and a placeholder that matches nothing is kept instead.
     let fits = taken + typed.len() <= limits::KEPT_BYTES;
     kept.push(TypedInput::new(if fits { &typed } else { b"-" }));
@@ -80,8 +80,8 @@ pub(super) fn append_kept(attempt: &mut Attempt, kept: &[TypedInput], due: &[Fac
     let mut reading = Reading::new();
     // Allocated once in full: a growing buffer leaves copies behind that are never wiped.
     let kept_len: usize = kept.iter().map(|kept| kept.typed().len()).sum();
-    let mut field = Zeroizing::new(Vec::with_capacity(attempt.request.field.len() + kept_len));
-    field.extend_from_slice(&attempt.request.field);
+    let mut field = Zeroizing::new(Vec::with_capacity(attempt.typed().len() + kept_len));
+    field.extend_from_slice(attempt.typed());
     let mut factors = due.iter().copied();
     if let Some(factor) = factors.next() {
         let range = 0..field.len();
@@ -93,6 +93,6 @@ pub(super) fn append_kept(attempt: &mut Attempt, kept: &[TypedInput], due: &[Fac
         let range = start..field.len();
         reading.push(Part { factor, range });
     }
-    attempt.request.field = field;
+    attempt.request.credential = Credential::Typed(field);
     reading
 }

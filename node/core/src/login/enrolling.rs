@@ -12,7 +12,7 @@ use crate::{
     ids::{Sealed, TokenId, UserId},
     level::Level,
     limits,
-    login::{Asks, Conversation, Proof, Propose, SealState, Step, attempt::Attempt, step::Prompt},
+    login::{Asks, Conversation, Propose, Proven, SealState, Step, attempt::Attempt, step::Prompt},
     method::{self, ClockOff, Code, Moment, Use},
     otp,
     records::{CodeKind, Token},
@@ -50,7 +50,7 @@ impl Conversation {
 }
 
 /// Asks for a key, unless the login could only end in a reject.
-pub(super) fn begin(attempt: Attempt, proofs: &[Proof]) -> Step {
+pub(super) fn begin(attempt: Attempt, proofs: &[Proven]) -> Step {
     let Some(account) = &attempt.account else {
         return attempt.fail(Failure::UnknownUser);
     };
@@ -74,7 +74,7 @@ pub(super) fn resume(attempt: Attempt, enrolling: Enrolling) -> Step {
     }
     let at = Moment::new(attempt.request.received_ms, &attempt.policy);
     let token = Token::first(TokenId(0), UserId(0), Sealed::from(Vec::new()));
-    let code = Code::read(&attempt.request.field);
+    let code = Code::read(attempt.typed());
     let used = method::of(CodeKind::Totp).find(&token, &enrolling.key, &code, at);
     Step::EnrolToken(EnrolToken {
         attempt,
@@ -87,7 +87,7 @@ pub(super) fn resume(attempt: Attempt, enrolling: Enrolling) -> Step {
 pub struct MakeKey {
     attempt: Attempt,
     /// What this packet has proven.
-    proofs: Box<[Proof]>,
+    proofs: Box<[Proven]>,
 }
 
 impl MakeKey {
@@ -128,7 +128,7 @@ fn clock_off(attempt: &Attempt, enrolling: &Enrolling) -> Option<ClockOff> {
     }
     let at = Moment::new(attempt.request.received_ms, &attempt.policy);
     let token = Token::first(TokenId(0), UserId(0), Sealed::from(Vec::new()));
-    let steps = method::steps_ahead(&token, &enrolling.key, &Code::read(&attempt.request.field), at)?;
+    let steps = method::steps_ahead(&token, &enrolling.key, &Code::read(attempt.typed()), at)?;
     Some(ClockOff { token: token.id, steps })
 }
 

@@ -19,7 +19,7 @@ use crate::{
 
 /// A factor that was proven. A challenge carries it to the next packet.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
-pub enum Proof {
+pub enum Proven {
     /// The password.
     #[n(0)]
     Password,
@@ -31,25 +31,25 @@ pub enum Proof {
     Recalled(#[n(0)] u64),
 }
 
-impl Proof {
+impl Proven {
     /// Whether it is a proof of the password.
     pub(super) fn is_password(&self) -> bool {
-        matches!(self, Proof::Password | Proof::Recalled(_))
+        matches!(self, Proven::Password | Proven::Recalled(_))
     }
 
     /// When the remembered password was stored, if the password was checked against that.
     pub(super) fn recalled_ms(&self) -> Option<u64> {
         match self {
-            Proof::Recalled(at_ms) => Some(*at_ms),
-            Proof::Password | Proof::Code(_) => None,
+            Proven::Recalled(at_ms) => Some(*at_ms),
+            Proven::Password | Proven::Code(_) => None,
         }
     }
 
     /// The code, if it is a proof of one.
     pub(super) fn code(&self) -> Option<&CodeProof> {
         match self {
-            Proof::Password | Proof::Recalled(_) => None,
-            Proof::Code(code) => Some(code),
+            Proven::Password | Proven::Recalled(_) => None,
+            Proven::Code(code) => Some(code),
         }
     }
 }
@@ -129,11 +129,11 @@ pub(super) fn ask(factor: Factor, machine: Machine) -> Step {
         // A directory also counts wrong passwords and locks accounts, so it is not asked while the user has to wait
         // here.
         Factor::Password if machine.attempt.directory.is_some() && machine.attempt.password_delayed => {
-            machine.attempt.fail(Failure::PasswordDelayed)
+            machine.fail_unchecked(Failure::PasswordDelayed)
         }
         // The directory cannot be asked, and a check against a stand-in could only fail.
         Factor::Password if machine.attempt.is_barred_by_directory() => {
-            machine.attempt.fail(Failure::DisabledInDirectory)
+            machine.fail_unchecked(Failure::DisabledInDirectory)
         }
         Factor::Password => Step::CheckPassword(CheckPassword::new(machine)),
         Factor::Code(_) if machine.codes().1.is_some() => Step::MatchCode(MatchCode::new(machine)),

@@ -9,7 +9,7 @@ use crate::{
         HearPhone, SealState, SendCode, Step,
         attempt::Attempt,
         early, enrolling,
-        factor::{self, Proof},
+        factor::{self, Proven},
         qr,
         reading::{Part, Reading, readings},
         renewal,
@@ -25,7 +25,7 @@ pub(super) struct Machine {
     due: Vec<Factor>,
     readings: VecDeque<Reading>,
     /// What was right so far in the current reading.
-    pub proofs: Vec<Proof>,
+    pub proofs: Vec<Proven>,
     /// Whether codes of former packets were appended to the field.
     is_put_together: bool,
 }
@@ -39,7 +39,7 @@ impl Machine {
             return early::keep(&attempt);
         }
         let due = attempt.due();
-        let is_untyped = attempt.conversation.is_none() && attempt.request.field.is_empty();
+        let is_untyped = attempt.conversation.is_none() && attempt.typed().is_empty();
         if let Some(first) = due.first().filter(|_| is_untyped) {
             // The PIN of a reset stands for the password, so the login begins with what would follow that.
             if attempt.client.id == crate::ClientId::RESET {
@@ -66,7 +66,7 @@ impl Machine {
     }
 
     /// Continues with the result for the part that was checked.
-    pub fn settle(mut self, proof: Option<Proof>) -> Step {
+    pub fn settle(mut self, proof: Option<Proven>) -> Step {
         match proof {
             Some(proof) => self.proofs.push(proof),
             // Nothing in this reading is right, so another one may have been meant.
@@ -84,7 +84,7 @@ impl Machine {
     /// The bytes of that part.
     pub fn typed(&self) -> &[u8] {
         self.part()
-            .map_or(&[], |part| &self.attempt.request.field[part.range.clone()])
+            .map_or(&[], |part| &self.attempt.typed()[part.range.clone()])
     }
 
     /// Whether the part that is being checked is the whole field.
@@ -113,6 +113,14 @@ impl Machine {
         let Machine { attempt, proofs, .. } = self;
         let asked = SendCode::new(attempt, proofs, factor, phone, false);
         Step::HearPhone(HearPhone::new(asked, question))
+    }
+
+    /// Rejects the login without checking the password in any of the readings that are left.
+    pub fn fail_unchecked(self, failure: Failure) -> Step {
+        match self.attempt.fail(failure) {
+            Step::Propose(propose) => Step::Propose(propose.skipping(self.readings.len())),
+            step => step,
+        }
     }
 
     fn next(mut self) -> Step {
@@ -155,7 +163,7 @@ impl Machine {
 }
 
 /// What follows once all input was right: the accept, a first token, or a challenge for the next factor.
-pub(super) fn continue_login(attempt: Attempt, proofs: &[Proof], next: Option<Factor>) -> Step {
+pub(super) fn continue_login(attempt: Attempt, proofs: &[Proven], next: Option<Factor>) -> Step {
     match next {
         None if attempt.plan.enrols => enrolling::begin(attempt, proofs),
         None => attempt.succeed(proofs),
@@ -164,7 +172,7 @@ pub(super) fn continue_login(attempt: Attempt, proofs: &[Proof], next: Option<Fa
 }
 
 /// Asks for the next factor in another packet, unless that is not allowed or could only end in a reject.
-fn challenge(attempt: Attempt, proven: &[Proof], next: Factor) -> Step {
+fn challenge(attempt: Attempt, proven: &[Proven], next: Factor) -> Step {
     let Some(account) = &attempt.account else {
         return attempt.fail(Failure::UnknownUser);
     };

@@ -1,12 +1,13 @@
 //! The login conversation, for all factors and policies, as a pure state machine.
 //!
-//! [`start`] takes a first packet, [`resume`] one that returns a State attribute. Both return a [`Step`]: something
-//! that only the shell can do. Answering a step consumes it and returns the next, until [`Step::Finish`]:
+//! [`begin`] takes a request with its [`Credential`], and the State attribute if it returns one. The result is a
+//! [`Step`]: something that only the shell can do. Answering a step consumes it and returns the next, until
+//! [`Step::Finish`]:
 //!
 //! ```text
-//! start ─▶ CheckPassword ─▶ MatchCode ─▶ Propose ─▶ Finish(Accept | Reject | Silent)
+//! begin ─▶ CheckPassword ─▶ MatchCode ─▶ Propose ─▶ Finish(Accept | Reject | Silent)
 //!                 │                         └──────▶ JudgeAgain
-//!                 └─(SendCode)─▶ SealState ─▶ Finish(Challenge) … resume ─▶ MatchCode ─▶ Propose ─▶ Finish
+//!                 └─(SendCode)─▶ SealState ─▶ Finish(Challenge) … begin ─▶ MatchCode ─▶ Propose ─▶ Finish
 //! ```
 //!
 //! A password that is due is changed on the way (`renewal`): it is entered twice, before the other factors. A user who
@@ -65,42 +66,40 @@ pub use self::{
     asks::{ApprovalAsked, Asks, CodeAsked},
     conversation::{Conversation, OpenedState},
     enrolling::{EnrolToken, MakeKey},
-    factor::Proof,
-    passkey::{PasskeyAnswer, by_passkey, resume_by_passkey},
+    factor::Proven,
+    passkey::PasskeyAnswer,
     phone::{HearPhone, ShowNumber},
     qr::{QR_WORD, Qr, QrOffer},
     renewal::{JudgeNewPassword, SetNewPassword},
-    request::{Protocol, Request},
+    request::{Credential, Request},
     step::{CheckPassword, Decision, DirectorySays, MatchCode, NewCode, Opening, Propose, SealState, SendCode, Step},
 };
 use self::{attempt::Attempt, machine::Machine, qr::Scan};
 use crate::{command::Failure, state::State};
 
-/// Judges a first packet.
-pub fn start(state: &State, request: Request) -> Step {
-    match Attempt::new(state, request) {
-        Some(attempt) => match attempt.request.protocol.failure() {
-            Some(failure) => attempt.fail(failure),
+/// Begins to evaluate a request. `opened` is its State attribute, if the request answers a challenge.
+pub fn begin(state: &State, request: Request, opened: Option<OpenedState>) -> Step {
+    let Some(attempt) = Attempt::new(state, request) else {
+        return Step::Finish(Decision::Silent);
+    };
+    match attempt.request.credential {
+        Credential::Typed(_) | Credential::Absent => match opened {
+            Some(opened) => resume(state, attempt, opened, Machine::begin),
             None if qr::is_wanted(&attempt) => qr::begin(&attempt),
             None => approval::go_on(state, attempt, Machine::begin),
         },
-        None => Step::Finish(Decision::Silent),
+        Credential::Passkey { answer, .. } => match opened {
+            Some(opened) => passkey::resume(state, attempt, opened, answer),
+            None => approval::go_on(state, attempt, |attempt| passkey::begin(state, attempt, answer)),
+        },
+        Credential::Chap => attempt.fail(Failure::ChapUsed),
+        Credential::MsChap => attempt.fail(Failure::MsChapUsed),
+        Credential::Eap => attempt.fail(Failure::EapUsed),
     }
 }
 
-/// Judges a packet that returns a State attribute.
-pub fn resume(state: &State, opened: OpenedState, request: Request) -> Step {
-    resume_with(state, opened, request, Machine::begin)
-}
-
-/// The same, where `judge` takes the answer to a challenge for a factor.
-fn resume_with(state: &State, opened: OpenedState, request: Request, judge: impl FnOnce(Attempt) -> Step) -> Step {
-    let Some(mut attempt) = Attempt::new(state, request) else {
-        return Step::Finish(Decision::Silent);
-    };
-    if let Some(failure) = attempt.request.protocol.failure() {
-        return attempt.fail(failure);
-    }
+/// Continues a conversation. `judge` takes the answer to a challenge for a factor.
+fn resume(state: &State, mut attempt: Attempt, opened: OpenedState, judge: impl FnOnce(Attempt) -> Step) -> Step {
     let conversation = match opened {
         OpenedState::Conversation(conversation) => *conversation,
         OpenedState::Unreadable => return attempt.fail(Failure::UnreadableState),

@@ -7,7 +7,7 @@
 use crate::{
     command::{CodeProof, Command, ConsumeCode, Failure, Judged, Method, RecordFailure},
     ids::{ConversationId, ProofDigest, TokenId},
-    login::{Decision, OpenedState, Proof, Propose, Request, Step, approval, attempt::Attempt, resume_with},
+    login::{OpenedState, Propose, Proven, Step, attempt::Attempt},
     method::Use,
     records::{CodeKind, Factor},
     state::State,
@@ -22,15 +22,8 @@ pub struct PasskeyAnswer {
     pub signed: Result<(TokenId, u32), Failure>,
 }
 
-/// Judges the answer of a passkey. Only the same fingerprint makes it a repetition.
-pub fn by_passkey(state: &State, answer: PasskeyAnswer, request: Request) -> Step {
-    let Some(attempt) = Attempt::new(state, request) else {
-        return Step::Finish(Decision::Silent);
-    };
-    approval::go_on(state, attempt, |attempt| judge(state, attempt, answer))
-}
-
-fn judge(state: &State, mut attempt: Attempt, answer: PasskeyAnswer) -> Step {
+/// Evaluates a login by a passkey alone. Only the same fingerprint makes it a repetition.
+pub(super) fn begin(state: &State, mut attempt: Attempt, answer: PasskeyAnswer) -> Step {
     attempt.method = Method::Passkey;
     let judged = Judged {
         conversation: answer.ceremony,
@@ -46,12 +39,13 @@ fn judge(state: &State, mut attempt: Attempt, answer: PasskeyAnswer) -> Step {
             judged,
             failure,
             clock: None,
+            refused_by: None,
         }),
     }))
 }
 
 /// Judges a passkey that answers the challenge for a code.
-pub fn resume_by_passkey(state: &State, opened: OpenedState, answer: PasskeyAnswer, request: Request) -> Step {
+pub(super) fn resume(state: &State, attempt: Attempt, opened: OpenedState, answer: PasskeyAnswer) -> Step {
     let opened = match opened {
         // A signature is neither a new password nor a first code.
         OpenedState::Conversation(asked) if asked.renewal.is_some() || asked.enrolling.is_some() => {
@@ -59,10 +53,10 @@ pub fn resume_by_passkey(state: &State, opened: OpenedState, answer: PasskeyAnsw
         }
         opened => opened,
     };
-    resume_with(state, opened, request, |attempt| {
+    super::resume(state, attempt, opened, |attempt| {
         let is_asked = matches!(attempt.due()[..], [only] if attempt.takes_passkey(only));
         match proof(state, &attempt, answer) {
-            Ok(code) if is_asked => attempt.succeed(&[Proof::Code(code)]),
+            Ok(code) if is_asked => attempt.succeed(&[Proven::Code(code)]),
             Ok(_) => attempt.fail(Failure::PasskeyNotAccepted),
             Err(failure) => attempt.fail(failure),
         }

@@ -22,7 +22,7 @@ use crate::{
     digest::digest_16,
     ids::{ApplicationId, ClientId, CodeId, ConversationId, Fingerprint, TokenId, UserId},
     login::{
-        Asks, CodeAsked, Conversation, Decision, HearPhone, Proof, SealState, SendCode, Step,
+        Asks, CodeAsked, Conversation, Decision, HearPhone, Proven, SealState, SendCode, Step,
         attempt::Attempt,
         machine,
         sending::{self, Sent},
@@ -200,7 +200,7 @@ pub(super) fn is_awaited(attempt: &Attempt, factor: Factor) -> bool {
 }
 
 /// Goes on with the answer of the phone that has scanned, or shows the code again.
-pub(super) fn hear(mut attempt: Attempt, proofs: &[Proof], factor: Factor) -> Step {
+pub(super) fn hear(mut attempt: Attempt, proofs: &[Proven], factor: Factor) -> Step {
     let (Some(account), true) = (&attempt.account, is_offered(&attempt, factor, proofs)) else {
         return attempt.fail(Failure::NoToken);
     };
@@ -220,13 +220,13 @@ pub(super) fn hear(mut attempt: Attempt, proofs: &[Proof], factor: Factor) -> St
 }
 
 /// Whether the user could prove the factor by a scan. There is no place for a PIN in that.
-pub(super) fn is_offered(attempt: &Attempt, factor: Factor, proofs: &[Proof]) -> bool {
+pub(super) fn is_offered(attempt: &Attempt, factor: Factor, proofs: &[Proven]) -> bool {
     let has_pin = || attempt.account.as_ref().is_some_and(|account| account.pin.is_some());
     is_shown(attempt, factor) && !has_pin() && !phones(attempt, proofs).is_empty()
 }
 
 /// Adds the QR code to a challenge for this factor, if it is a way to prove it.
-pub(super) fn add(mut prompt: Prompt, attempt: &Attempt, factor: Factor, proofs: &[Proof]) -> Prompt {
+pub(super) fn add(mut prompt: Prompt, attempt: &Attempt, factor: Factor, proofs: &[Proven]) -> Prompt {
     let account = attempt.account.as_ref().filter(|_| is_offered(attempt, factor, proofs));
     if let (Some(account), Asks::Code(asked)) = (account, &mut prompt.asks) {
         let is_only = sending::unproven(attempt, factor, proofs).is_empty() && !asked.takes_passkey;
@@ -272,11 +272,11 @@ fn is_shown(attempt: &Attempt, factor: Factor) -> bool {
 }
 
 fn has_word(attempt: &Attempt) -> bool {
-    attempt.request.field.eq_ignore_ascii_case(QR_WORD.as_bytes())
+    attempt.typed().eq_ignore_ascii_case(QR_WORD.as_bytes())
 }
 
 /// The user's phones that have not proven a factor of this login.
-fn phones(attempt: &Attempt, proofs: &[Proof]) -> Vec<Arc<Token>> {
+fn phones(attempt: &Attempt, proofs: &[Proven]) -> Vec<Arc<Token>> {
     let push = Factor::Code([CodeKind::Push].into_iter().collect());
     sending::unproven(attempt, push, proofs)
 }

@@ -33,7 +33,7 @@ pub(super) fn readings(attempt: &Attempt, due: &[Factor]) -> Vec<Reading> {
         true => Side::Front,
         false => Side::End,
     };
-    let whole = 0..attempt.request.field.len();
+    let whole = 0..attempt.typed().len();
     let mut readings = match one_step && !rest.is_empty() {
         true => joined(attempt, side, *first, rest, whole.clone()),
         false => Vec::new(),
@@ -91,7 +91,7 @@ fn joined(attempt: &Attempt, side: Side, first: Factor, codes: &[Factor], range:
 /// there, so the password is tried without it first, and as it is typed after that. Each try costs an Argon2id, so no
 /// other character is taken for a gap.
 fn rests(attempt: &Attempt, side: Side, first: Factor, range: Range<usize>) -> Vec<Range<usize>> {
-    let text = std::str::from_utf8(&attempt.request.field[range.clone()]).unwrap_or_default();
+    let text = std::str::from_utf8(&attempt.typed()[range.clone()]).unwrap_or_default();
     let bare = match side {
         Side::Front => range.end - text.trim_start_matches(typed::is_blank).len()..range.end,
         Side::End => range.start..range.start + text.trim_end_matches(typed::is_blank).len(),
@@ -105,7 +105,7 @@ fn rests(attempt: &Attempt, side: Side, first: Factor, range: Range<usize>) -> V
 
 /// The possible positions of the outermost code, each with what is left beside it. The most likely comes first.
 fn cuts(attempt: &Attempt, side: Side, code: Factor, range: Range<usize>) -> Vec<(Range<usize>, Range<usize>)> {
-    let (account, field) = (attempt.account.as_ref(), &attempt.request.field);
+    let (account, field) = (attempt.account.as_ref(), attempt.typed());
     let Range { start, end } = range;
     let Ok(text) = std::str::from_utf8(&field[range]) else {
         return Vec::new();

@@ -20,7 +20,7 @@ use crate::{
     ids::{ConversationId, Fingerprint, ProofDigest, Sealed},
     limits,
     login::{
-        Asks, Conversation, Decision, Proof, Request, SealState, Step,
+        Asks, Conversation, Decision, Proven, Request, SealState, Step,
         attempt::Attempt,
         conversation::TypedInput,
         factor, machine,
@@ -53,7 +53,7 @@ pub(super) struct Renewal {
 }
 
 /// Asks for a new password, unless that is not allowed or could only end in a reject.
-pub(super) fn begin(attempt: Attempt, proofs: &[Proof], next: Option<Factor>) -> Step {
+pub(super) fn begin(attempt: Attempt, proofs: &[Proven], next: Option<Factor>) -> Step {
     let Some(account) = &attempt.account else {
         return attempt.fail(Failure::UnknownUser);
     };
@@ -147,7 +147,7 @@ fn request_of(conversation: ConversationId, proof: ProofDigest) -> Fingerprint {
     Fingerprint(digest_16(b"new password", &[&conversation.0, &proof.0]))
 }
 
-fn ask(attempt: Attempt, proofs: &[Proof], renewal: Renewal, why: &str) -> Step {
+fn ask(attempt: Attempt, proofs: &[Proven], renewal: Renewal, why: &str) -> Step {
     let renewal = Renewal {
         first: None,
         asked: renewal.asked.saturating_add(1),
@@ -169,7 +169,7 @@ fn ask_again(attempt: Attempt, renewal: Renewal, why: &str) -> Step {
 }
 
 /// Sends the challenge, unless the former password is too long to be carried in it.
-fn challenge(attempt: Attempt, proofs: &[Proof], renewal: Renewal, prompt: Prompt) -> Step {
+fn challenge(attempt: Attempt, proofs: &[Proven], renewal: Renewal, prompt: Prompt) -> Step {
     let Some(account) = &attempt.account else {
         return attempt.fail(Failure::UnknownUser);
     };
@@ -200,7 +200,7 @@ impl JudgeNewPassword {
 
     /// What the user typed.
     pub fn candidate(&self) -> &[u8] {
-        &self.attempt.request.field
+        self.attempt.typed()
     }
 
     /// Continues with the result: none if it is good, or sentences about what is wrong with it.
@@ -236,7 +236,7 @@ impl SetNewPassword {
 
     /// What the user typed.
     pub fn candidate(&self) -> &[u8] {
-        &self.attempt.request.field
+        self.attempt.typed()
     }
 
     /// The directory to ask, and the former password; none if the password is kept here.

@@ -3,35 +3,52 @@ use std::net::IpAddr;
 use zeroize::Zeroizing;
 
 use crate::{
-    command::Failure,
     ids::{ClientId, ConversationId, Fingerprint, LoginDigest, NodeId, ProofDigest},
+    login::PasskeyAnswer,
     records::{Attribute, Browser, UserName},
 };
 
-/// How the device sent what the user typed.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
-pub enum Protocol {
-    /// By PAP, or over the API: as it was typed.
-    #[default]
-    Pap,
-    /// Not at all: the device sent a name alone.
+/// What a request presents to prove who the user is. It contains secrets, so it has no `Debug`.
+#[derive(Clone)]
+pub enum Credential {
+    /// What the user typed, by PAP, on a page or over the API. The login conversation expects it in UTF-8.
+    Typed(Zeroizing<Vec<u8>>),
+    /// Nothing: the device sent a name alone.
     Absent,
-    /// By CHAP.
+    /// The answer of a passkey.
+    Passkey {
+        /// The result of verifying the signature.
+        answer: PasskeyAnswer,
+        /// The signature, which tells one answer to a challenge from another.
+        signature: Box<[u8]>,
+    },
+    /// A CHAP response, which is always rejected.
     Chap,
-    /// By MS-CHAP, in either version.
+    /// An MS-CHAP response in either version, which is always rejected.
     MsChap,
-    /// By EAP.
+    /// An EAP message, which is always rejected.
     Eap,
 }
 
-impl Protocol {
-    /// Why a login by this protocol fails, if every one does.
-    pub(super) fn failure(self) -> Option<Failure> {
+impl Credential {
+    /// What the user typed; empty if the credential is not clear text.
+    pub fn typed(&self) -> &[u8] {
         match self {
-            Protocol::Pap | Protocol::Absent => None,
-            Protocol::Chap => Some(Failure::ChapUsed),
-            Protocol::MsChap => Some(Failure::MsChapUsed),
-            Protocol::Eap => Some(Failure::EapUsed),
+            Credential::Typed(text) => text,
+            Credential::Absent
+            | Credential::Passkey { .. }
+            | Credential::Chap
+            | Credential::MsChap
+            | Credential::Eap => &[],
+        }
+    }
+
+    /// The bytes by which a repeated request is recognised.
+    pub fn identity(&self) -> &[u8] {
+        match self {
+            Credential::Typed(text) => text,
+            Credential::Passkey { signature, .. } => signature,
+            Credential::Absent | Credential::Chap | Credential::MsChap | Credential::Eap => &[],
         }
     }
 }
@@ -45,17 +62,15 @@ pub struct Request {
     pub user: Option<UserName>,
     /// User-Name as received, up to 253 bytes.
     pub user_name: Box<[u8]>,
-    /// How the user's input was sent.
-    pub protocol: Protocol,
-    /// The user's input in UTF-8: the decrypted User-Password.
-    pub field: Zeroizing<Vec<u8>>,
+    /// What the user presents.
+    pub credential: Credential,
     /// Digest of client and datagram.
     pub fingerprint: Fingerprint,
     /// What stays the same if the device sends this first packet again as another request; none if that cannot be told.
     pub login: Option<LoginDigest>,
     /// The conversation that this first packet went on with when it was judged before; none if it was not.
     pub begun: Option<ConversationId>,
-    /// Keyed digest of `field`.
+    /// Keyed digest of the credential.
     pub proof: ProofDigest,
     /// When it was received, by this node's clock, in ms since 1970.
     pub received_ms: u64,

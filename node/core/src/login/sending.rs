@@ -10,7 +10,7 @@ use std::{fmt::Write, sync::Arc};
 use crate::{
     ids::CodeId,
     limits,
-    login::{Asks, CodeAsked, Proof, attempt::Attempt, factor, machine::Machine, qr, step::Prompt},
+    login::{Asks, CodeAsked, Proven, attempt::Attempt, factor, machine::Machine, qr, step::Prompt},
     method::Code,
     records::{Channel, CodeKind, CodeKinds, Factor, Token, TokenKind},
 };
@@ -47,7 +47,7 @@ pub(super) fn chosen(machine: &Machine) -> Option<Arc<Token>> {
 
 /// The token that is used without asking: the one that the user chose last, or the only way to prove the factor.
 /// Recovery codes do not count as another way, because they are for emergencies.
-pub(super) fn obvious(attempt: &Attempt, factor: Factor, proofs: &[Proof]) -> Option<Arc<Token>> {
+pub(super) fn obvious(attempt: &Attempt, factor: Factor, proofs: &[Proven]) -> Option<Arc<Token>> {
     let addresses = addresses(attempt, factor, proofs);
     let preferred = attempt.account.as_ref()?.user.preferred;
     if let Some(token) = addresses.iter().find(|token| Some(token.id) == preferred) {
@@ -68,7 +68,7 @@ pub(super) fn first_address(attempt: &Attempt, factor: Factor) -> Option<Arc<Tok
 }
 
 /// Whether the user has another kind of token that proves the factor.
-pub(super) fn others(attempt: &Attempt, factor: Factor, proofs: &[Proof]) -> bool {
+pub(super) fn others(attempt: &Attempt, factor: Factor, proofs: &[Proven]) -> bool {
     let is_other = |token: &Arc<Token>| !token.kind.is_on_request() && token.kind.code_kind() != CodeKind::Recovery;
     unproven(attempt, factor, proofs).iter().any(is_other)
 }
@@ -103,7 +103,7 @@ pub(super) enum Sent<'a> {
 }
 
 /// What a challenge asks for.
-pub(super) fn prompt(attempt: &Attempt, asked: Factor, proofs: &[Proof], sent: Sent<'_>) -> Prompt {
+pub(super) fn prompt(attempt: &Attempt, asked: Factor, proofs: &[Proven], sent: Sent<'_>) -> Prompt {
     let text = text(attempt, asked, proofs, sent);
     let asks = asks(attempt, asked, proofs, sent);
     let prompt = match !matches!(sent, Sent::Question(_) | Sent::Link(..)) && is_secret(attempt, asked) {
@@ -113,7 +113,7 @@ pub(super) fn prompt(attempt: &Attempt, asked: Factor, proofs: &[Proof], sent: S
     qr::add(prompt, attempt, asked, proofs)
 }
 
-fn asks(attempt: &Attempt, asked: Factor, proofs: &[Proof], sent: Sent<'_>) -> Asks {
+fn asks(attempt: &Attempt, asked: Factor, proofs: &[Proven], sent: Sent<'_>) -> Asks {
     let (sent_to, number) = match sent {
         Sent::Nothing => (None, None),
         Sent::Code(token) => (Some(token.hint.clone()), None),
@@ -160,7 +160,7 @@ fn is_secret(attempt: &Attempt, asked: Factor) -> bool {
 
 /// The text of a challenge. At most [`limits::PROMPT_BYTES`]: entries of a long list that do not fit can still be
 /// chosen.
-fn text(attempt: &Attempt, asked: Factor, proofs: &[Proof], sent: Sent<'_>) -> Box<str> {
+fn text(attempt: &Attempt, asked: Factor, proofs: &[Proven], sent: Sent<'_>) -> Box<str> {
     if asked == Factor::Password {
         return "Enter your password".into();
     }
@@ -232,7 +232,7 @@ fn address(token: &Token) -> &str {
 }
 
 /// The user's tokens that work on request and prove this factor, in their order.
-fn addresses(attempt: &Attempt, factor: Factor, proofs: &[Proof]) -> Vec<Arc<Token>> {
+fn addresses(attempt: &Attempt, factor: Factor, proofs: &[Proven]) -> Vec<Arc<Token>> {
     let mut tokens = unproven(attempt, factor, proofs);
     let may_ask_phone = attempt.may_ask_phone();
     tokens.retain(|token| token.kind.is_on_request() && (token.kind != TokenKind::Push || may_ask_phone));
@@ -240,11 +240,11 @@ fn addresses(attempt: &Attempt, factor: Factor, proofs: &[Proof]) -> Vec<Arc<Tok
 }
 
 /// The user's tokens that prove this factor and have not proven one before.
-pub(super) fn unproven(attempt: &Attempt, asked: Factor, proofs: &[Proof]) -> Vec<Arc<Token>> {
+pub(super) fn unproven(attempt: &Attempt, asked: Factor, proofs: &[Proven]) -> Vec<Arc<Token>> {
     let (Some(account), Some(kinds)) = (&attempt.account, asked.code_kinds()) else {
         return Vec::new();
     };
-    let mut proven = attempt.former_codes().chain(proofs.iter().filter_map(Proof::code));
+    let mut proven = attempt.former_codes().chain(proofs.iter().filter_map(Proven::code));
     let proven: Vec<_> = proven.by_ref().map(|code| code.token).collect();
     let mut tokens = factor::tokens_of(account, kinds);
     tokens.retain(|token| !proven.contains(&token.id));

@@ -8,7 +8,7 @@ use crate::{
     command::{Asker, CodeProof, Command, Failure, QueueCode},
     ids::{CodeId, Sealed, TokenId, UserId},
     login::{
-        Asks, Conversation, EnrolToken, HearApprovers, HearPhone, JudgeNewPassword, MakeKey, Proof, SetNewPassword,
+        Asks, Conversation, EnrolToken, HearApprovers, HearPhone, JudgeNewPassword, MakeKey, Proven, SetNewPassword,
         ShowNumber,
         attempt::Attempt,
         conversation::TypedInput,
@@ -121,7 +121,7 @@ impl CheckPassword {
     /// Continues with the result of the comparison. Without a verifier, the password is always wrong.
     pub fn answer(self, right: bool) -> Step {
         let right = right && self.verifier().is_some() && self.directory().is_none();
-        self.machine.settle(right.then_some(Proof::Password))
+        self.machine.settle(right.then_some(Proven::Password))
     }
 
     /// The remembered password. Use it if no controller of the directory answers, and only then.
@@ -142,10 +142,10 @@ impl CheckPassword {
             DirectorySays::Recalled => {
                 let at_ms = self.recalled().map(|remembered| remembered.at_ms);
                 self.machine.attempt.recalled_ms = at_ms;
-                self.machine.settle(at_ms.map(Proof::Recalled))
+                self.machine.settle(at_ms.map(Proven::Recalled))
             }
             DirectorySays::Right | DirectorySays::Due | DirectorySays::Wrong => {
-                self.machine.settle(right.then_some(Proof::Password))
+                self.machine.settle(right.then_some(Proven::Password))
             }
         }
     }
@@ -249,7 +249,7 @@ impl MatchCode {
     pub fn answer(self, matched: Option<(TokenId, Use)>) -> Step {
         let proof = matched.and_then(|(id, used)| {
             let token = self.candidates().into_iter().find(|token| token.id == id)?;
-            Some(Proof::Code(CodeProof {
+            Some(Proven::Code(CodeProof {
                 token: id,
                 revision: token.revision,
                 used,
@@ -277,7 +277,7 @@ pub enum Opening<'a> {
 pub struct SendCode {
     pub(super) attempt: Attempt,
     /// What this packet has proven.
-    pub(super) proofs: Vec<Proof>,
+    pub(super) proofs: Vec<Proven>,
     /// The factor that the code is for.
     pub(super) factor: Factor,
     pub(super) token: Arc<Token>,
@@ -297,7 +297,7 @@ pub struct NewCode {
 }
 
 impl SendCode {
-    pub(super) fn new(attempt: Attempt, proofs: Vec<Proof>, factor: Factor, token: Arc<Token>, chosen: bool) -> Self {
+    pub(super) fn new(attempt: Attempt, proofs: Vec<Proven>, factor: Factor, token: Arc<Token>, chosen: bool) -> Self {
         SendCode {
             attempt,
             proofs,
@@ -401,13 +401,24 @@ impl SendCode {
 /// Write a command to the log.
 pub struct Propose {
     command: Box<Command>,
+    skipped_checks: usize,
 }
 
 impl Propose {
     pub(super) fn new(command: Command) -> Self {
         Propose {
             command: Box::new(command),
+            skipped_checks: 0,
         }
+    }
+
+    pub(super) fn skipping(self, skipped_checks: usize) -> Self {
+        Propose { skipped_checks, ..self }
+    }
+
+    /// How many password checks a wrong password would have caused, if the login failed without any.
+    pub fn skipped_checks(&self) -> usize {
+        self.skipped_checks
     }
 
     /// The command to propose. While the outcome is unknown, propose the same again: it is judged only once.

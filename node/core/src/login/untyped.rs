@@ -10,23 +10,23 @@ use std::{ops::ControlFlow, sync::Arc};
 
 use crate::{
     command::Failure,
-    login::{Protocol, SendCode, Step, attempt::Attempt, factor, sending},
+    login::{Credential, SendCode, Step, attempt::Attempt, factor, sending},
     records::{Factor, Token},
 };
 
 /// Begins such a login, or says why it cannot. Goes on as usual with whoever could have typed a code and left the field
 /// empty.
 pub(super) fn begin(attempt: Attempt, first: Factor) -> ControlFlow<Step, Attempt> {
-    match (address(&attempt, first), attempt.request.protocol) {
-        (Some(token), _) => {
+    match address(&attempt, first) {
+        Some(token) => {
             let send = SendCode::new(attempt, Vec::new(), first, token, false);
             ControlFlow::Break(Step::SendCode(send))
         }
-        (None, Protocol::Absent) => {
+        None if is_name_alone(&attempt) => {
             let failure = failure(&attempt, first);
             ControlFlow::Break(attempt.fail(failure))
         }
-        (None, _) => ControlFlow::Continue(attempt),
+        None => ControlFlow::Continue(attempt),
     }
 }
 
@@ -36,9 +36,12 @@ fn address(attempt: &Attempt, first: Factor) -> Option<Arc<Token>> {
     if attempt.barred(&account.user).is_some() {
         return None;
     }
-    let is_name_alone = attempt.request.protocol == Protocol::Absent;
-    let any = || sending::first_address(attempt, first).filter(|_| is_name_alone);
+    let any = || sending::first_address(attempt, first).filter(|_| is_name_alone(attempt));
     sending::obvious(attempt, first, &[]).or_else(any)
+}
+
+fn is_name_alone(attempt: &Attempt) -> bool {
+    matches!(attempt.request.credential, Credential::Absent)
 }
 
 fn failure(attempt: &Attempt, first: Factor) -> Failure {

@@ -10,7 +10,7 @@ use std::sync::Arc;
 use crate::{
     limits,
     login::{
-        Asks, Proof, SealState, Step,
+        Asks, Proven, SealState, Step,
         attempt::{Account, Attempt},
         step::Prompt,
     },
@@ -43,14 +43,14 @@ pub(super) fn portal(state: &State, client: &Client, account: &Account) -> Optio
 }
 
 /// The challenge with the link, if the portal has a token for this factor.
-pub(super) fn lead(attempt: &Attempt, proofs: &[Proof], next: Factor) -> Option<Step> {
+pub(super) fn lead(attempt: &Attempt, proofs: &[Proven], next: Factor) -> Option<Step> {
     let (portal, user) = (attempt.portal.as_ref()?, &attempt.account.as_ref()?.user);
     let is_offered = next
         .code_kinds()?
         .iter()
         .any(|kind| kind != CodeKind::Passkey && portal.offers(kind));
     let mut conversation = attempt.conversation_after(user, proofs);
-    if !is_offered || attempt.barred(user).is_some() || !conversation.proven.iter().any(Proof::is_password) {
+    if !is_offered || attempt.barred(user).is_some() || !conversation.proven.iter().any(Proven::is_password) {
         return None;
     }
     // The user may first have to install an app.

@@ -99,6 +99,7 @@ mod table {
     pub const GEO_PROFILES: u8 = 38;
     pub const SYSLOG_PROFILES: u8 = 39;
     pub const WAITING_LOGINS: u8 = 76;
+    pub const NAME_DELAYS: u8 = 96;
 }
 
 /// The one row that changes with every command.
@@ -187,6 +188,7 @@ impl State {
             .chain(table_rows(table::WAITING_LOGINS, self.memory.waiting.rows()))
             .chain(table_rows(table::RESET_PROFILES, &self.reset_profiles))
             .chain(table_rows(table::RESETS, self.memory.resets.rows()))
+            .chain(table_rows(table::NAME_DELAYS, self.memory.name_delays.rows()))
     }
 
     /// Builds the state from these rows, in any order.
@@ -293,6 +295,7 @@ impl StateBuilder {
             table::VERDICTS => take_expiring_row(&mut state.memory.verdicts, key, value)?,
             table::CONVERSATIONS => take_expiring_row(&mut state.memory.conversations, key, value)?,
             table::DELAYS => take_expiring_row(&mut state.memory.delays, key, value)?,
+            table::NAME_DELAYS => take_expiring_row(&mut state.memory.name_delays, key, value)?,
             table::ANSWERS => take_expiring_row(&mut state.memory.answers, key, value)?,
             table::SENT_CODES => {
                 let key = TokenId::read(key).ok_or(DamagedImage::Key)?;

@@ -15,7 +15,7 @@ use crate::{
     level::Level,
     limits,
     outcome::Verdict,
-    records::{Dispatch, PhoneAnswer, SentCode, SessionOffer, SessionRecord, Station, WaitingLogin, site_of},
+    records::{Dispatch, PhoneAnswer, SentCode, SessionOffer, SessionRecord, Station, UserName, WaitingLogin, site_of},
     state::expiring::{Expiring, ExpiringValue},
 };
 
@@ -101,6 +101,11 @@ impl SourceDigest {
         Self::half_of(hash)
     }
 
+    /// This source together with a name, for a name that has no user ID.
+    pub fn with_name(self, name: &UserName) -> Self {
+        SourceDigest(digest_16(b"name delay", &[&self.0, name.to_string().as_bytes()]))
+    }
+
     fn half_of(hash: Sha256) -> Self {
         let digest: [u8; 32] = hash.finalize().into();
         let mut half = [0; 16];
@@ -178,6 +183,9 @@ pub(crate) struct Memory {
     pub verdicts: Expiring<Fingerprint, RememberedVerdict>,
     pub conversations: Expiring<ConversationId, Spent>,
     pub delays: Expiring<(UserId, SourceDigest), Delay>,
+    /// Delays for directory names that no user has, keyed by [`SourceDigest::with_name`]. They are kept apart from
+    /// `delays`, so that invented names take no room from users.
+    pub name_delays: Expiring<SourceDigest, Delay>,
     pub answers: Expiring<Fingerprint, Revision>,
     /// The valid code that was sent to each token.
     pub sent_codes: Expiring<TokenId, Arc<SentCode>>,
@@ -206,6 +214,7 @@ impl Memory {
         self.verdicts.prune(now_ms, limits::PRUNED_PER_COMMAND);
         self.conversations.prune(now_ms, limits::PRUNED_PER_COMMAND);
         self.delays.prune(now_ms, limits::PRUNED_PER_COMMAND);
+        self.name_delays.prune(now_ms, limits::PRUNED_PER_COMMAND);
         self.answers.prune(now_ms, limits::PRUNED_PER_COMMAND);
         self.sent_codes.prune(now_ms, limits::PRUNED_PER_COMMAND);
         self.waiting.prune(now_ms, limits::PRUNED_PER_COMMAND);
@@ -356,6 +365,16 @@ impl Memory {
         );
     }
 
+    /// Records the delay after a wrong password for a name that no user has. If the table is full, the delay with the
+    /// oldest wrong password ends.
+    pub fn delay_name(&mut self, source: SourceDigest, value: Delay, now_ms: u64) {
+        let expires_ms = now_ms.saturating_add(limits::PASSWORD_MEMORY_MS);
+        self.name_delays.insert(source, ExpiringValue { value, expires_ms });
+        if self.name_delays.len() > limits::NAME_DELAYS {
+            self.name_delays.prune(u64::MAX, 1);
+        }
+    }
+
     /// Ends the delays of a user, for up to a thousand sources, so that the cost of an unlock is bounded.
     pub fn forget_delays(&mut self, user: UserId) {
         let keys = Vec::from_iter(self.delays_of(user).take(limits::DELAYS_CLEARED));
@@ -365,5 +384,25 @@ impl Memory {
     pub fn delays_of(&self, user: UserId) -> impl Iterator<Item = (UserId, SourceDigest)> {
         let all = (user, SourceDigest([0; 16]))..=(user, SourceDigest([0xff; 16]));
         self.delays.rows().range(all).map(|(key, _)| *key)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn invented_names_displace_only_each_other_and_leave_room_for_verdicts() {
+        let source = |number: usize| SourceDigest((number as u128).reverse_bits().to_be_bytes());
+        let (mut memory, delay) = (Memory::default(), Delay::after(None, 0));
+        memory.delay(UserId(1), source(0), delay, 0);
+        for number in 0..=limits::NAME_DELAYS {
+            memory.delay_name(source(number), delay, number as u64);
+        }
+        assert_eq!(memory.name_delays.len(), limits::NAME_DELAYS);
+        assert_eq!(memory.name_delays.find(&source(0)), None);
+        assert_eq!(memory.name_delays.find(&source(limits::NAME_DELAYS)), Some(&delay));
+        assert_eq!(memory.delays.find(&(UserId(1), source(0))), Some(&delay));
+        assert!(memory.has_room());
     }
 }

@@ -532,8 +532,24 @@ impl State {
         self.memory.delays_of(user).next().is_some()
     }
 
+    /// Whether wrong passwords are remembered for any name that no user had.
+    pub(crate) fn has_name_delays(&self) -> bool {
+        self.memory.name_delays.len() > 0
+    }
+
+    /// Whether the source of a login has to wait after wrong passwords. Those from before a directory user's first
+    /// login count too, or a right guess among parallel ones would be accepted.
     pub(crate) fn password_delayed(&self, user: UserId, judged: &Judged, now_ms: u64) -> bool {
         let delay = self.memory.delays.find(&(user, SourceDigest::of(judged, self.level)));
+        let by_name = |user: &Arc<User>| user.origin.is_some() && self.name_delayed(&user.name, judged, now_ms);
+        delay.is_some_and(|delay| now_ms < delay.until_ms)
+            || (self.has_name_delays() && self.user(user).is_some_and(by_name))
+    }
+
+    /// Whether the source of a login has to wait after wrong passwords for a name that no user had.
+    pub(crate) fn name_delayed(&self, name: &UserName, judged: &Judged, now_ms: u64) -> bool {
+        let source = SourceDigest::of(judged, self.level).with_name(name);
+        let delay = self.memory.name_delays.find(&source);
         delay.is_some_and(|delay| now_ms < delay.until_ms)
     }
 }

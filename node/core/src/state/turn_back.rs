@@ -179,10 +179,12 @@ impl State {
 impl Memory {
     /// It is always safe to remember something a little longer, but not for years.
     fn turn_back(&mut self, turn: Turn) {
-        self.delays.revise(|delay| {
+        let turn_delay = |delay: &Delay| {
             let until_ms = turn.end(delay.until_ms, limits::PASSWORD_DELAY_MS_MAX);
             (until_ms != delay.until_ms).then_some(Delay { until_ms, ..*delay })
-        });
+        };
+        self.delays.revise(turn_delay);
+        self.name_delays.revise(turn_delay);
         self.sent_codes.revise(|sent| {
             let expires_ms = turn.end(sent.expires_ms, *limits::SENT_CODE_MS.end());
             let login = sent.login.map(|login| BegunLogin {
@@ -200,6 +202,7 @@ impl Memory {
         self.verdicts.expire_by(in_ms(limits::RETENTION_MS_MAX));
         self.conversations.expire_by(in_ms(limits::CONVERSATION_MEMORY_MS));
         self.delays.expire_by(in_ms(limits::PASSWORD_MEMORY_MS));
+        self.name_delays.expire_by(in_ms(limits::PASSWORD_MEMORY_MS));
         self.answers.expire_by(in_ms(limits::CONVERSATION_MEMORY_MS));
         let sent_ms = *limits::SENT_CODE_MS.end() + limits::SENT_CODE_MEMORY_MS;
         self.sent_codes.expire_by(in_ms(sent_ms));

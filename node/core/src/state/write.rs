@@ -55,6 +55,7 @@ impl State {
         let former = std::mem::take(&mut self.memory);
         self.memory = Memory {
             delays: former.delays,
+            name_delays: former.name_delays,
             send_counts: former.send_counts,
             ..Memory::default()
         };

@@ -3,8 +3,8 @@
 use crate::script;
 use proptest::{collection::vec, prelude::*};
 use quorate_core::{
-    ClientId, NodeId, Outcome, ProofDigest, Reason, State, UserName, Verdict,
-    login::{self, Decision, OpenedState, Protocol, Request, Step},
+    ClientId, Level, NodeId, Outcome, ProofDigest, Reason, State, UserName, Verdict,
+    login::{self, Credential, Decision, OpenedState, Request, Step},
 };
 use script::{START_MS, World, words};
 use zeroize::Zeroizing;
@@ -33,10 +33,9 @@ fn request(client: &str, user: &str, field: &[u8]) -> Request {
         client: ClientId(words::id(client)),
         user: Some(UserName::new("", user)),
         user_name: user.as_bytes().into(),
-        field: Zeroizing::new(field.to_vec()),
+        credential: Credential::Typed(Zeroizing::new(field.to_vec())),
         fingerprint: words::fingerprint("request"),
         proof: ProofDigest([0; 16]),
-        protocol: Protocol::Pap,
         login: None,
         begun: None,
         received_ms: START_MS,
@@ -52,7 +51,7 @@ fn request(client: &str, user: &str, field: &[u8]) -> Request {
 /// What the shell is asked to do, and the decision, if all input is wrong. Two packets if there is a challenge.
 fn all_wrong(state: &State, first: Request, second: Request) -> (Vec<String>, Decision) {
     let mut calls = Vec::new();
-    let mut step = login::start(state, first);
+    let mut step = login::begin(state, first, None);
     let mut second = Some(second);
     let mut opened = None;
     loop {
@@ -91,11 +90,47 @@ fn all_wrong(state: &State, first: Request, second: Request) -> (Vec<String>, De
                 let Some(request) = second.take() else {
                     return (calls, decision);
                 };
-                login::resume(state, OpenedState::Conversation(conversation.into()), request)
+                login::begin(state, request, Some(OpenedState::Conversation(conversation.into())))
             }
             Step::Finish(decision) => return (calls, decision),
         }
     }
+}
+
+/// Sends four wrong passwords for a directory name that no user has.
+fn after_guesses(level: Level) -> World {
+    let mut world = World::at(level);
+    world.run_line("genesis");
+    world.run_line("admin create-application app factors=password ; create-client vpn");
+    world.run_line("admin create-directory hq domain=example.org");
+    for _ in 0..4 {
+        world.run_line("login vpn alice@example.org wrong station=x");
+        assert!(world.last_words().ends_with("(unknown_user)"));
+    }
+    world
+}
+
+#[test]
+fn a_name_delay_survives_a_snapshot_and_the_creation_of_the_user() {
+    let mut world = after_guesses(Level::THIRD);
+    world.state = State::from_rows(world.state.rows()).unwrap();
+    world.run_line("login vpn alice@example.org pw station=x");
+    assert!(world.last_words().ends_with("(password_delayed)"));
+    world.run_line("sync hq alice");
+    world.run_line("login vpn alice@example.org pw station=x");
+    assert!(world.last_words().ends_with("(password_delayed)"));
+    world.run_line("login vpn alice@example.org pw station=y");
+    assert_eq!(world.last_words(), "=> Access-Accept");
+    world.run_line("wait 1s");
+    world.run_line("login vpn alice@example.org pw station=x");
+    assert_eq!(world.last_words(), "=> Access-Accept");
+}
+
+#[test]
+fn names_are_not_delayed_below_the_third_level() {
+    let mut world = after_guesses(Level::SECOND);
+    world.run_line("login vpn alice@example.org wrong station=x");
+    assert!(world.last_words().ends_with("(unknown_user)"));
 }
 
 /// Digits are frequent, because fields are split by them.
@@ -130,7 +165,7 @@ proptest! {
         order in 0..ORDERS.len(), which in 0..CLIENTS.len(), field in field(),
     ) {
         let state = state(ORDERS[order]);
-        let mut step = login::start(&state, request(CLIENTS[which], "mallory", &field));
+        let mut step = login::begin(&state, request(CLIENTS[which], "mallory", &field), None);
         loop {
             step = match step {
                 Step::CheckPassword(check) => check.answer(true),
@@ -145,7 +180,7 @@ proptest! {
                 // A user who enters a code before the password gets no further than this.
                 Step::SealState(seal) if ORDERS[order].starts_with("code") => {
                     let opened = OpenedState::Conversation(seal.conversation().clone().into());
-                    login::resume(&state, opened, request(CLIENTS[which], "mallory", &field))
+                    login::begin(&state, request(CLIENTS[which], "mallory", &field), Some(opened))
                 }
                 Step::SendCode(_)
                 | Step::ShowNumber(_)
@@ -169,13 +204,13 @@ proptest! {
             Ok(conversation) => OpenedState::Conversation(conversation.into()),
             Err(_) => OpenedState::Unreadable,
         };
-        let step = login::resume(&state, opened, request("two", "alice", &field));
+        let step = login::begin(&state, request("two", "alice", &field), Some(opened));
         prop_assert!(matches!(step, Step::Propose(_)), "a bad State must not lead to another step");
     }
 }
 
 #[test]
 fn a_client_that_is_gone_is_answered_by_silence() {
-    let step = login::start(&state(ORDERS[0]), request("nowhere", "alice", b"pw"));
+    let step = login::begin(&state(ORDERS[0]), request("nowhere", "alice", b"pw"), None);
     assert!(matches!(step, Step::Finish(Decision::Silent)));
 }

@@ -8,7 +8,7 @@ use proptest::{collection::vec, prelude::*};
 use quorate_core::{
     Browser, ClientId, CodeKind, Factor, NodeId, ProofDigest, TokenId, UserName, Verdict,
     audit::{AuditRecord, Entry},
-    login::{self, Conversation, Decision, OpenedState, Protocol, Request, Step},
+    login::{self, Conversation, Credential, Decision, OpenedState, Request, Step},
     method::Use,
     otp,
     plan::{Plan, Question, Refused, plan},
@@ -128,16 +128,15 @@ impl Run<'_> {
             client: ClientId(words::id("vpn")),
             user: Some(UserName::new("", user)),
             user_name: user.as_bytes().into(),
-            field: Zeroizing::new(match self.roll(5) {
+            credential: Credential::Typed(Zeroizing::new(match self.roll(5) {
                 0 => b"123456".to_vec(),
                 1 => b"pw123456".to_vec(),
                 2 => b"pw".to_vec(),
                 3 => b"pw123456123456".to_vec(),
                 _ => enrolling::first_code(self.world.now_ms).into_bytes(),
-            }),
+            })),
             fingerprint: words::fingerprint(&self.packets.to_string()),
             proof: ProofDigest(words::digest(&self.packets.to_string())),
-            protocol: Protocol::Pap,
             login: None,
             begun: None,
             received_ms: self.world.now_ms,
@@ -166,10 +165,7 @@ impl Run<'_> {
         let request = self.request(dialogue.user);
         let plan = self.plan(&request);
         let state = self.world.state.clone();
-        let mut step = match dialogue.opened.take() {
-            None => login::start(&state, request),
-            Some(opened) => login::resume(&state, opened, request),
-        };
+        let mut step = login::begin(&state, request, dialogue.opened.take());
         loop {
             step = match step {
                 Step::CheckPassword(check) => {

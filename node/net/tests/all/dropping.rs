@@ -2,6 +2,7 @@
 //! what arrives next on the same socket: the reply to a later request, and nothing before it.
 
 use std::collections::HashSet;
+use std::mem::discriminant;
 use std::sync::atomic::Ordering;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
@@ -9,7 +10,7 @@ use std::time::Duration;
 use crate::house::{Harness, Nas, SECRET, client, vpn};
 use quorate_app::{Decision, Silence};
 use quorate_core::Reason;
-use quorate_core::login::Protocol;
+use quorate_core::login::Credential;
 use quorate_nas::{ReplyCode, Request, rfc2865, rfc2866, rfc2869};
 use quorate_net::Config;
 
@@ -214,8 +215,7 @@ async fn other_protocols_than_pap_are_recognised_and_rejected_so_that_the_nas_st
     let heard = Arc::new(Mutex::new(Vec::new()));
     let notes = Arc::clone(&heard);
     let harness = Harness::open(vpn(), move |login| {
-        assert!(login.password.is_empty());
-        notes.lock().unwrap().push(login.protocol);
+        notes.lock().unwrap().push(discriminant(&login.credential));
         Decision::Reject(Reason::ChapUsed)
     });
     let harness = harness.await;
@@ -241,15 +241,15 @@ async fn other_protocols_than_pap_are_recognised_and_rejected_so_that_the_nas_st
         assert_eq!(nas.ask(&request).await.code, ReplyCode::Reject);
     }
     let expected = [
-        Protocol::Chap,
-        Protocol::Eap,
-        Protocol::MsChap,
-        Protocol::Absent,
-        Protocol::Absent,
+        Credential::Chap,
+        Credential::Eap,
+        Credential::MsChap,
+        Credential::Absent,
+        Credential::Absent,
     ];
     assert_eq!(
         heard.lock().unwrap()[..],
-        expected,
+        expected.each_ref().map(discriminant),
         "and a login without a name is none"
     );
 }

@@ -6,7 +6,7 @@
 use std::process::Stdio;
 
 use crate::house::{Harness, SECRET, vpn};
-use quorate_app::Decision;
+use quorate_app::{Decision, SessionKeys};
 use quorate_core::Reason;
 use tokio::io::AsyncWriteExt;
 use tokio::process::Command;
@@ -42,7 +42,7 @@ async fn radclient_is_carried_through_a_challenge() {
             is_secret: false,
             asks: quorate_core::login::Asks::default(),
         },
-        Some(b"opaque") if login.password[..] == *b"123456" => Decision::Accept,
+        Some(b"opaque") if login.credential.typed()[..] == *b"123456" => Decision::Accept,
         Some(_) => Decision::Reject(Reason::WrongCode),
     });
     let harness = harness.await;
@@ -71,9 +71,11 @@ async fn radclient_is_carried_through_a_challenge() {
 async fn radclient_reads_the_longest_password_to_the_last_octet() {
     let password = "0123456789abcdef".repeat(8);
     let expected = password.clone();
-    let harness = Harness::open(vpn(), move |login| match login.password[..] == *expected.as_bytes() {
-        true => Decision::Accept,
-        false => Decision::Reject(Reason::WrongPassword),
+    let harness = Harness::open(vpn(), move |login| {
+        match login.credential.typed()[..] == *expected.as_bytes() {
+            true => Decision::Accept,
+            false => Decision::Reject(Reason::WrongPassword),
+        }
     });
     let harness = harness.await;
     let request = format!("User-Name = ada, User-Password = {password}, Message-Authenticator = 0x00");
@@ -89,4 +91,33 @@ async fn radclient_gets_an_answer_to_status_server_and_silence_with_a_wrong_secr
     let wrong = radclient(&harness, "status", b"guessed", "Message-Authenticator = 0x00").await;
     assert!(wrong.contains("No reply from server"), "{wrong}");
     assert_eq!(harness.drops("wrong_message_authenticator"), 1);
+}
+
+#[tokio::test]
+async fn radclient_reveals_the_session_keys_of_an_accept_and_a_reject_has_none() {
+    let harness = Harness::open(vpn(), |login| match login.credential.typed() {
+        b"right" => Decision::Accept,
+        _ => Decision::Reject(Reason::WrongPassword),
+    });
+    let harness = harness.await;
+    let ask = async |password: &str, octets: usize| {
+        *harness.stub.keys.lock().unwrap() = Some(SessionKeys {
+            send: vec![0x5e; octets].into(),
+            receive: vec![0xc1; octets].into(),
+        });
+        let request = format!("User-Name = ada, User-Password = {password}, Message-Authenticator = 0x00");
+        radclient(&harness, "auth", SECRET, &request).await
+    };
+    // MS-CHAPv2 derives keys of 16 octets, and EAP of 32.
+    for octets in [16, 32] {
+        let said = ask("right", octets).await;
+        let send = format!("MS-MPPE-Send-Key = 0x{}\n", "5e".repeat(octets));
+        let receive = format!("MS-MPPE-Recv-Key = 0x{}\n", "c1".repeat(octets));
+        assert!(said.contains(&send) && said.contains(&receive), "{said}");
+    }
+    let said = ask("wrong", 32).await;
+    assert!(
+        said.contains("Received Access-Reject") && !said.contains("MPPE"),
+        "{said}"
+    );
 }

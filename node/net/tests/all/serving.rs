@@ -18,13 +18,13 @@ fn ada() -> Request {
 #[tokio::test]
 async fn a_login_in_two_steps_is_carried_through() {
     let harness = Harness::open(vpn(), |login| match login.state.as_deref() {
-        None if &login.password[..] == b"correct horse" => Decision::Challenge {
+        None if login.credential.typed() == b"correct horse" => Decision::Challenge {
             state: vec![7; 200],
             prompt: "Code?".into(),
             is_secret: false,
             asks: quorate_core::login::Asks::default(),
         },
-        Some(state) if state == [7; 200] && &login.password[..] == b"123456" => Decision::Accept,
+        Some(state) if state == [7; 200] && login.credential.typed() == b"123456" => Decision::Accept,
         _ => Decision::Reject(Reason::WrongPassword),
     });
     let harness = harness.await;
@@ -142,7 +142,7 @@ async fn an_unsigned_request_goes_to_the_most_specific_client_if_that_allows_it(
         (lax, vec![SECRET]),
     ];
     let harness = Harness::open(clients, |login| match &*login.client.name {
-        "lax" if &login.password[..] == b"correct horse" => Decision::Accept,
+        "lax" if login.credential.typed() == b"correct horse" => Decision::Accept,
         _ => Decision::Reject(Reason::WrongPassword),
     });
     let harness = harness.await;
@@ -166,9 +166,11 @@ async fn both_secrets_of_a_rotation_work_without_a_signature() {
         "zu dichte T\u{fc}r".as_bytes(),
         b"zu dichte T\xfcr, 492039",
     ];
-    let harness = Harness::open(clients, move |login| match passwords.contains(&&login.password[..]) {
-        true => Decision::Accept,
-        false => Decision::Reject(Reason::WrongPassword),
+    let harness = Harness::open(clients, move |login| {
+        match passwords.contains(&login.credential.typed()) {
+            true => Decision::Accept,
+            false => Decision::Reject(Reason::WrongPassword),
+        }
     });
     let harness = harness.await;
     let mut asked = 0;
@@ -190,9 +192,11 @@ async fn a_password_that_may_be_read_in_two_ways_is_judged_in_both() {
     rotating.settings.require_message_authenticator = false;
     let clients = vec![(rotating, vec![&b"old secret"[..], b"new secret"])];
     let password = b"T\xfcr";
-    let harness = Harness::open(clients, move |login| match login.password[..] == password[..] {
-        true => Decision::Accept,
-        false => Decision::Reject(Reason::WrongPassword),
+    let harness = Harness::open(clients, move |login| {
+        match login.credential.typed()[..] == password[..] {
+            true => Decision::Accept,
+            false => Decision::Reject(Reason::WrongPassword),
+        }
     });
     let harness = harness.await;
     let nas = Nas::with_secret(harness.address(), b"new secret").await;

@@ -8,7 +8,7 @@ use anyhow::{Context, Result, bail, ensure};
 use parking_lot::Mutex;
 use quorate_app::{AccessRequest, Clock, Decision, Replica, fingerprint};
 use quorate_core::audit::{AuditRecord, ChangeKind, Entry, Object};
-use quorate_core::login::Protocol;
+use quorate_core::login::Credential;
 use quorate_core::{ClientId, Fingerprint, Verdict};
 use quorate_raft::Role;
 use quorate_simulator::clients::{Population, ROOT, code_of, timestep_at};
@@ -192,13 +192,12 @@ async fn log_in(parts: &Parts, client: ClientId, user: usize, timestep: u64, pac
             let access = AccessRequest {
                 client: client.clone(),
                 user_name: format!("u{user}").into_bytes(),
-                password: Zeroizing::new(code_of(user, timestep).into_bytes()),
+                credential: Credential::Typed(Zeroizing::new(code_of(user, timestep).into_bytes())),
                 state: None,
                 source: [192, 0, 2, 1].into(),
                 calling_station_id: None,
                 nas_identifier: None,
                 attributes: Vec::new(),
-                protocol: Protocol::Pap,
                 session: None,
                 nas: None,
                 fingerprint: packet,

@@ -104,7 +104,7 @@ pub(super) fn again(packet: &AccessRequest) -> AccessRequest {
     AccessRequest {
         client: packet.client.clone(),
         user_name: packet.user_name.clone(),
-        password: packet.password.clone(),
+        credential: packet.credential.clone(),
         state: packet.state.clone(),
         received: Instant::now(),
         calling_station_id: None,

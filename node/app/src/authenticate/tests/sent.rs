@@ -32,7 +32,7 @@ fn copy(packet: &AccessRequest) -> AccessRequest {
     AccessRequest {
         client: packet.client.clone(),
         user_name: packet.user_name.clone(),
-        password: packet.password.clone(),
+        credential: packet.credential.clone(),
         state: packet.state.clone(),
         fingerprint: packet.fingerprint,
         calling_station_id: None,

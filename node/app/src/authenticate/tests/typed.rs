@@ -19,7 +19,7 @@ impl Gateway {
     fn bytes(&self, user_name: &[u8], typed: &[u8], state: Option<&[u8]>) -> AccessRequest {
         AccessRequest {
             user_name: user_name.to_vec(),
-            password: Zeroizing::new(typed.to_vec()),
+            credential: Credential::Typed(Zeroizing::new(typed.to_vec())),
             ..self.packet("", "", state)
         }
     }

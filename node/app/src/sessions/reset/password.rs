@@ -86,6 +86,7 @@ impl Sessions {
         let lane = HashLane {
             client: quorate_core::ClientId::RESET,
             user: user.id.0,
+            ..HashLane::ADMINISTRATION
         };
         let (password, rules) = (
             in_normal_form(password.as_bytes()),

@@ -823,6 +823,7 @@ impl<'a> Dice<'a> {
                     judged: self.judged(state, now_ms),
                     failure,
                     clock,
+                    refused_by: None,
                 })
             }
             9 => Command::SummarizeRejects(SummarizeRejects {

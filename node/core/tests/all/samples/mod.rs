@@ -120,6 +120,7 @@ pub fn commands() -> Vec<Command> {
             judged: unknown(),
             failure: Failure::UnknownUser,
             clock: None,
+            refused_by: None,
         }),
         Command::SummarizeRejects(SummarizeRejects {
             request,

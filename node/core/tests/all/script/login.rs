@@ -2,7 +2,7 @@
 
 use quorate_core::{
     ClientId, Command, Failure, LoginDigest, NodeId, ProofDigest, TokenId, Used, UserName, limits,
-    login::{self, Decision, DirectorySays, OpenedState, Opening, Protocol, Request, Step},
+    login::{self, Credential, Decision, DirectorySays, OpenedState, Opening, Request, Step},
     method::Use,
 };
 use zeroize::Zeroizing;
@@ -21,16 +21,7 @@ impl World {
         let opened = words
             .key("state")
             .map(|name| self.conversations.get(name).cloned().unwrap_or(OpenedState::Unreadable));
-        let begin = |state: &quorate_core::State| match opened.clone() {
-            None if words.key("passkey").is_some() => {
-                login::by_passkey(state, super::passkeys::answer(&words), request.clone())
-            }
-            None => login::start(state, request.clone()),
-            Some(opened) if words.key("passkey").is_some() => {
-                login::resume_by_passkey(state, opened, super::passkeys::answer(&words), request.clone())
-            }
-            Some(opened) => login::resume(state, opened, request.clone()),
-        };
+        let begin = |state: &quorate_core::State| login::begin(state, request.clone(), opened.clone());
         let mut step = begin(&self.state);
         loop {
             step = match step {
@@ -131,7 +122,7 @@ impl World {
                     // What the shell does once its own state contains the change.
                     Step::JudgeAgain => {
                         self.say("judge again");
-                        login::resume(&self.state, opened.clone().unwrap(), request.clone())
+                        begin(&self.state)
                     }
                     step => step,
                 },
@@ -187,16 +178,19 @@ impl World {
             }),
             user_name: words.or("typed", user).as_bytes().into(),
             proof: ProofDigest(digest(&field)),
-            protocol: match words.key("by") {
-                None => Protocol::Pap,
-                Some("chap") => Protocol::Chap,
-                Some("ms-chap") => Protocol::MsChap,
-                Some("eap") => Protocol::Eap,
-                Some(_) => Protocol::Absent,
+            credential: match words.key("by") {
+                None if words.key("passkey").is_some() => Credential::Passkey {
+                    answer: super::passkeys::answer(words),
+                    signature: field.as_bytes().into(),
+                },
+                None => Credential::Typed(Zeroizing::new(field.into_bytes())),
+                Some("chap") => Credential::Chap,
+                Some("ms-chap") => Credential::MsChap,
+                Some("eap") => Credential::Eap,
+                Some(_) => Credential::Absent,
             },
             login: words.key("same").map(|name| LoginDigest(digest(name))),
             begun: None,
-            field: Zeroizing::new(field.into_bytes()),
             fingerprint: fingerprint(words.key("request").unwrap_or(&next)),
             received_ms: self.now_ms - words.key("age").map_or(0, duration_ms),
             node: NodeId(words.number("node", 1)),

@@ -27,6 +27,7 @@ impl World {
                 judged,
                 failure: failure(third),
                 clock: None,
+                refused_by: None,
             }),
             other => unreachable!("{other}"),
         };

@@ -6,7 +6,7 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use prometheus::Registry;
-use quorate_app::{AccessRequest, Decision};
+use quorate_app::{AccessRequest, Decision, SessionKeys};
 use quorate_core::reply::Reply;
 use quorate_core::{ApplicationId, Client, ClientId, ClientSettings, Revision};
 use quorate_nas::{Answer, Request, Sent};
@@ -30,6 +30,8 @@ pub struct LoginStub {
     pub asked: AtomicU32,
     /// What the replies carry.
     pub reply: Mutex<Reply>,
+    /// The keys of the next answer.
+    pub keys: Mutex<Option<SessionKeys>>,
     /// Logins wait here for a permit, so that a test can hold them back.
     pub gate: Semaphore,
 }
@@ -59,6 +61,7 @@ impl Logins for StubHandle {
             method: None,
             replayed: false,
             reply: self.0.reply.lock().unwrap().clone(),
+            keys: self.0.keys.lock().unwrap().take(),
             is_held: false,
         }
     }
@@ -102,6 +105,7 @@ impl Harness {
             serving: AtomicBool::new(true),
             asked: AtomicU32::new(0),
             reply: Mutex::default(),
+            keys: Mutex::default(),
             gate: Semaphore::new(1),
         });
         let registry = Registry::new();

@@ -1,0 +1,70 @@
+//! Makes a reject take the same time for a local user as for a name that goes to the default directory.
+//!
+//! A local password costs a hash, and a directory password costs a round trip. With a default directory, a name without
+//! a domain can mean either, so the response time would reveal which local accounts exist. A reject for such a name
+//! therefore pays both costs for each password check. It does so after the verdict, so a wrong password is counted
+//! without delay, and an accept or a challenge costs nothing extra.
+//!
+//! Caveats:
+//! - The directory must not see a local user's password, so the reject waits as long as the directory takes on average.
+//! - While the directory is down, its names get no reply, and local names do.
+
+use std::sync::Arc;
+
+use quorate_seal::PasswordVerifier;
+use tokio::time::sleep;
+use zeroize::Zeroizing;
+
+use super::{Answer, Authenticator, Login, Silence};
+use crate::hash_queue::HashRefused;
+
+/// The password checks of one login.
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+pub(super) struct PasswordChecks {
+    /// Checked against a local verifier or its stand-in.
+    pub(super) local: usize,
+    /// Checked by a directory.
+    pub(super) directory: usize,
+    /// Not checked, for example because the source has to wait after wrong passwords.
+    pub(super) skipped: usize,
+}
+
+impl Authenticator {
+    /// Charges a reject to its address's budget for directory guesses, and does the work that would set it apart.
+    pub(super) async fn after_reject(&self, login: &Login, reject: Answer) -> Answer {
+        let checks = *login.checks.lock();
+        if checks.directory > 0 {
+            self.count_directory_guess(login);
+        }
+        if checks == PasswordChecks::default() || !self.may_be_local_or_default(login) {
+            return reject;
+        }
+        match Box::pin(self.do_remaining_work(login, checks)).await {
+            Ok(()) | Err(HashRefused::LaneFull) => reject,
+            // A local user gets no reply either.
+            Err(HashRefused::Overloaded) => Answer::silent(Silence::Overloaded),
+        }
+    }
+
+    /// Whether the name means a local user if there is one, and otherwise a user of the default directory.
+    fn may_be_local_or_default(&self, login: &Login) -> bool {
+        let (state, name) = (self.replica.state(), login.request.user.as_ref());
+        state.directories().any(|it| it.enabled && it.is_default())
+            && name.is_some_and(|name| state.in_own_domain(name).domain.is_empty())
+    }
+
+    async fn do_remaining_work(&self, login: &Login, checks: PasswordChecks) -> Result<(), HashRefused> {
+        for _ in 0..checks.local + checks.skipped {
+            sleep(self.directory_time.duration()).await;
+        }
+        let hashes_per_check = if login.is_converted { 2 } else { 1 };
+        let (lane, verifier) = (self.lane(login), Arc::new(PasswordVerifier::dummy()));
+        for _ in 0..(checks.directory + checks.skipped) * hashes_per_check {
+            let password = Zeroizing::new(login.request.credential.typed().to_vec());
+            self.hashes
+                .verify(lane, verifier.clone(), password, login.deadline)
+                .await?;
+        }
+        Ok(())
+    }
+}
