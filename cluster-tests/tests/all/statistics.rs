@@ -77,8 +77,23 @@ fn logins(cluster: &Cluster, people: &mut [Person]) -> Result<()> {
     Ok(())
 }
 
-/// Waits until every reject is either in the audit or in a summary.
+#[test]
+fn a_clean_stop_summarises_the_last_rejects() {
+    with_cluster(1, |cluster| {
+        send_flood(cluster)?;
+        cluster.nodes[0].stop()?;
+        cluster.nodes[0].start()?;
+        cluster.nodes[0].ready()?;
+        flood_is_audited(cluster)
+    });
+}
+
 fn flood(cluster: &Cluster) -> Result<()> {
+    send_flood(cluster)?;
+    flood_is_audited(cluster)
+}
+
+fn send_flood(cluster: &Cluster) -> Result<()> {
     let mut client = cluster.passcode_client();
     for _ in 0..FLOOD {
         let request = Request::access(client.secret(), "nobody", b"123456", None);
@@ -91,6 +106,11 @@ fn flood(cluster: &Cluster) -> Result<()> {
     }
     let answered = client.all_ended()?.into_iter().filter(|ended| ended.reply.is_some());
     ensure!(answered.count() == FLOOD, "not every reject was sent");
+    Ok(())
+}
+
+/// Waits until every reject is either in the audit or in a summary.
+fn flood_is_audited(cluster: &Cluster) -> Result<()> {
     wait::until_ok("the rejects to be summarised", limits::VOTER, || {
         let api = cluster.api()?;
         let listed = audit_of(&api, "user=nobody")?.len() as u64;

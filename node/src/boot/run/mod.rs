@@ -10,7 +10,7 @@ use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
 
-use quorate_app::AdminError;
+use quorate_app::{AdminError, Authenticator};
 use quorate_core::NodeId;
 use quorate_net::RadiusServer;
 use quorate_storage::DataDir;
@@ -121,6 +121,7 @@ fn record_divergence(stack: &Stack, why: String) -> BootError {
 /// A running node.
 struct Node {
     stack: Stack,
+    authenticator: Arc<Authenticator>,
     radius: RadiusServer,
     http: Http,
     http_stop: watch::Sender<bool>,
@@ -175,6 +176,7 @@ impl Node {
         let radius = serve_radius(config, &parts, &metrics).await?;
         Ok(Node {
             stack,
+            authenticator: parts.authenticator.clone(),
             radius,
             http,
             http_stop,
@@ -214,6 +216,13 @@ impl Node {
             self.radius.stop().await;
             self.http_stop.send_replace(true);
             while self.http.tasks.join_next().await.is_some() {}
+            let summarized = timeout(
+                life::limits::SUMMARIES_AT_STOP,
+                self.authenticator.summarize_rejects_now(),
+            );
+            if summarized.await.is_err() {
+                tracing::warn!("the cluster did not confirm the last summary of rejects; the audit may lack it");
+            }
         }
         self.background.shutdown().await;
         self.reporting.stop().await;
