@@ -162,11 +162,20 @@ fn directory(stage: &mut Stage) -> Result<()> {
     stage.see("The test failed.")?;
     stage.see("certificate")?;
 
-    // The password is not typed again, and stays.
+    // A new CA needs the password again. Other changes keep it.
     stage.click("head-office")?;
     stage.click("Trusted certificates")?;
     stage.fill("CA certificates", &authority.pem)?;
     stage.click("Save")?;
+    stage.see("is required because settings.ca_pem has changed")?;
+    let wrong = stage.texts(".field:has(> [aria-invalid]) > label")?;
+    ensure!(wrong == ["Password of the service account"], "{wrong:?}");
+    stage.fill("Password of the service account", SERVICE_PASSWORD)?;
+    stage.click("Save")?;
+    stage.see("Saved.")?;
+    stage.fill("Base DN", &SUFFIX.to_uppercase())?;
+    stage.click("Save")?;
+    stage.see("Saved.")?;
     stage.fill("Person to test with", "p1")?;
     stage.fill("Their password", PASSWORD)?;
     stage.click("Run the test")?;
