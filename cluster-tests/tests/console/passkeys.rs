@@ -10,6 +10,13 @@ pub const SCENARIOS: &[Scenario] = &[
     ("passkeys: add, sign in, rename, remove", |stage| {
         with_addresses(stage, life)
     }),
+    ("passkeys: a signature replaces the CAPTCHA", |stage| {
+        let played = with_addresses(stage, captcha);
+        stage
+            .api()?
+            .patch("/api/v1/console", &json!({"captcha": ""}))
+            .and(played)
+    }),
     ("passkeys: a ceremony outlives its node and ends once", |stage| {
         with_addresses(stage, ceremonies)
     }),
@@ -66,6 +73,20 @@ fn life(stage: &mut Stage) -> Result<()> {
     stage.see("Your passkeys")?;
     ensure!(stage.texts("tbody tr")?.len() == 1);
     Ok(())
+}
+
+fn captcha(stage: &mut Stage) -> Result<()> {
+    newcomer(stage, "paula.berg", "auditor")?;
+    stage.click("Add a passkey")?;
+    stage.see("The passkey is stored.")?;
+    let api = stage.api()?;
+    api.post("/api/v1/captchas", &json!({"name": "passkeys"}))?;
+    api.patch("/api/v1/console", &json!({"captcha": "passkeys"}))?;
+    stage.cluster.converged()?;
+    stage.forget_cookies()?;
+    stage.open(PAGE)?;
+    stage.click("Use a passkey")?;
+    stage.see("Your passkeys")
 }
 
 fn ceremonies(stage: &mut Stage) -> Result<()> {

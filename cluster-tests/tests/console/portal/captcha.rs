@@ -99,6 +99,11 @@ fn console(portal: &Portal) -> Result<()> {
 fn a_made_up_passkey_does_not_skip_the_captcha() {
     with_cluster(1, |cluster| {
         let (node, api) = (&cluster.nodes[0], cluster.api()?);
+        // Without an administrator, the console would show the setup.
+        api.post(
+            "/api/v1/users",
+            &json!({"name": "boss", "password": PASSWORD, "role": "super_admin"}),
+        )?;
         node.quorate(&["captcha", "create", "work"])?;
         node.quorate(&["console", "change", "--captcha", "work"])?;
         node.quorate(&[

@@ -1,7 +1,7 @@
 //! Logins with a passkey: alone, or as the answer to a challenge. The signature is checked here, all else in the core.
 
 use quorate_core::login::{self, Conversation, PasskeyAnswer};
-use quorate_core::{ClientId, ConversationId, Failure, Token, TokenId, UserId};
+use quorate_core::{ClientId, ConversationId, Failure, State, Token, TokenId, UserId};
 use quorate_seal::StateBinding;
 
 use super::{AccessRequest, Authenticator};
@@ -44,17 +44,8 @@ impl Authenticator {
     ) -> Option<String> {
         let (state, client) = (self.replica.state(), access.client.id);
         let purpose = self.purpose(client, access.state.as_deref(), expected);
-        let ceremony = purpose.and_then(|purpose| Ceremony::open(&state, &self.keys, client, &proof.sealed, purpose));
+        let answer = self.verify_passkey(&state, client, purpose, proof, access.received_ms);
         let token = state.token(token_id(&proof.assertion.credential_id));
-        let answer = PasskeyAnswer {
-            ceremony: ceremony.as_ref().map(|ceremony| ConversationId(ceremony.challenge)),
-            signed: match (&ceremony, token) {
-                (None, _) => Err(Failure::UnreadableState),
-                (Some(ceremony), _) if !ceremony.is_open_at(access.received_ms) => Err(Failure::ConversationExpired),
-                (Some(_), None) => Err(Failure::PasskeyInvalid),
-                (Some(ceremony), Some(token)) => self.signed(ceremony, &proof.assertion, token),
-            },
-        };
         let user = purpose.and_then(Purpose::user).or(token.map(|token| token.user));
         let name = user.and_then(|user| Some(state.user(user)?.name.to_string()));
         if access.user_name.is_empty() {
@@ -64,6 +55,27 @@ impl Authenticator {
         access.credential = login::Credential::Passkey { answer, signature };
         access.browser.take_if(|_| access.state.is_none());
         name
+    }
+
+    /// Checks the ceremony and the signature of a passkey's answer. Nothing is recorded or used up.
+    pub(crate) fn verify_passkey(
+        &self,
+        state: &State,
+        client: ClientId,
+        purpose: Option<Purpose>,
+        proof: &PasskeyProof,
+        now_ms: u64,
+    ) -> PasskeyAnswer {
+        let ceremony = purpose.and_then(|purpose| Ceremony::open(state, &self.keys, client, &proof.sealed, purpose));
+        PasskeyAnswer {
+            ceremony: ceremony.as_ref().map(|ceremony| ConversationId(ceremony.challenge)),
+            signed: match (&ceremony, state.token(token_id(&proof.assertion.credential_id))) {
+                (None, _) => Err(Failure::UnreadableState),
+                (Some(ceremony), _) if !ceremony.is_open_at(now_ms) => Err(Failure::ConversationExpired),
+                (Some(_), None) => Err(Failure::PasskeyInvalid),
+                (Some(ceremony), Some(token)) => self.signed(ceremony, &proof.assertion, token),
+            },
+        }
     }
 
     fn signed(&self, ceremony: &Ceremony, assertion: &Assertion, token: &Token) -> Result<(TokenId, u32), Failure> {

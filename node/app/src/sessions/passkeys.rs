@@ -4,7 +4,7 @@ use quorate_core::ClientId;
 
 use super::{Challenge, Session, SessionRefused, Sessions};
 use crate::PasskeyProof;
-use crate::webauthn::{Ceremony, Credential, PasskeyChallenge, Purpose, token_id, user_handle};
+use crate::webauthn::{Ceremony, PasskeyChallenge, Purpose};
 
 impl Sessions {
     /// Begins to add a passkey.
@@ -41,15 +41,12 @@ impl Sessions {
         proof: &PasskeyProof,
     ) -> Result<bool, SessionRefused> {
         // The passkey may have been added at another node a moment ago.
-        let (state, keys) = (self.confirmed_state().await?, &self.deps.keys);
-        let purpose = Purpose::LogIn(current.map(|session| session.user.id));
-        let ceremony = Ceremony::open(&state, keys, client, &proof.sealed, purpose);
-        let ceremony = ceremony.filter(|ceremony| ceremony.is_open_at(self.now_ms()));
-        let token = state.token(token_id(&proof.assertion.credential_id));
-        Ok(ceremony.zip(token).is_some_and(|(ceremony, token)| {
-            let handle = user_handle(token.user);
-            Credential::of(keys, token).is_some_and(|key| proof.assertion.verify(&ceremony, &key, &handle).is_ok())
-        }))
+        let state = self.confirmed_state().await?;
+        let purpose = Some(Purpose::LogIn(current.map(|session| session.user.id)));
+        let answer = self
+            .authenticator
+            .verify_passkey(&state, client, purpose, proof, self.now_ms());
+        Ok(answer.signed.is_ok())
     }
 
     fn begin_ceremony(&self, client: ClientId, origin: &str, purpose: Purpose) -> Option<PasskeyChallenge> {
