@@ -2,7 +2,7 @@
 //!
 //! A simulator that finds nothing proves little until we know what it would find. Each mutant is a mistake that
 //! somebody could make, in the place where they would make it. Crates hold them behind the feature `mutants`, which
-//! only the simulator enables, and each process activates one. Without the feature, none of this is compiled.
+//! only `ops/mutants` enables, and each process activates one. Without the feature, none of this is compiled.
 #![forbid(unsafe_code)]
 
 use std::sync::OnceLock;
@@ -27,10 +27,16 @@ pub enum Mutant {
     LockoutLocally,
     UsedCodesLocally,
     RememberAcceptsOfTheDisabled,
+    TrustWaivesAnyCode,
+    PortalIgnoresPolicy,
+    GeneralRuleReplaces,
+    StaffPassByEmail,
+    ClearedNumberMakesNewcomer,
+    SessionOutlivesItsPlan,
 }
 
 impl Mutant {
-    /// All mutants.
+    /// The mutants that the simulator of clusters has to find.
     pub const ALL: [Mutant; 17] = [
         Mutant::ReplyBeforeCommit,
         Mutant::AcknowledgeBeforeFlush,
@@ -49,6 +55,16 @@ impl Mutant {
         Mutant::LockoutLocally,
         Mutant::UsedCodesLocally,
         Mutant::RememberAcceptsOfTheDisabled,
+    ];
+
+    /// The mutants that the intruder in the tests of the core has to find.
+    pub const WEAK_WAYS: [Mutant; 6] = [
+        Mutant::TrustWaivesAnyCode,
+        Mutant::PortalIgnoresPolicy,
+        Mutant::GeneralRuleReplaces,
+        Mutant::StaffPassByEmail,
+        Mutant::ClearedNumberMakesNewcomer,
+        Mutant::SessionOutlivesItsPlan,
     ];
 
     /// The name, as on the command line.
@@ -86,6 +102,12 @@ impl Mutant {
             Mutant::RememberAcceptsOfTheDisabled => {
                 "a repeated packet is accepted as before, although the user was disabled"
             }
+            Mutant::TrustWaivesAnyCode => "a trusted browser replaces any code, whatever was proven in it",
+            Mutant::PortalIgnoresPolicy => "a portal enrols by password although the policy forbids it",
+            Mutant::GeneralRuleReplaces => "a rule that names no client replaces the application of a portal",
+            Mutant::StaffPassByEmail => "an emailed code stands in for an administrator's token",
+            Mutant::ClearedNumberMakesNewcomer => "a user whose number is cleared in the directory is a newcomer again",
+            Mutant::SessionOutlivesItsPlan => "a session is not checked against the present plan",
         }
     }
 }

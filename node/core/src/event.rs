@@ -27,7 +27,7 @@ use crate::{
         Directory, Dispatch, Gateway, JoinToken, MessageText, Node, Pending, Policy, RememberedPassword, ReplyRule,
         Retention, Rule, SentCode, SessionOffer, SessionRecord, Standing, Token, Used, User,
     },
-    records::{KeyAct, KeysInUse, Reset, ResetProfile, WaitingLogin},
+    records::{Guesses, KeyAct, KeysInUse, Proof, Reset, ResetProfile, WaitingLogin},
     state::{Delay, SendCount, SourceDigest, State},
 };
 
@@ -71,6 +71,8 @@ pub enum Event {
         /// The new count.
         failures: u32,
     },
+    /// The count of wrong codes on pages without a password has changed.
+    GuessesCounted(UserId, Option<Guesses>),
     /// A code was refused because the clock of the user's phone is off.
     ClockNoticed {
         /// The token.
@@ -263,8 +265,8 @@ pub enum Event {
     },
     /// Something that a user or a visitor did counts towards these limits of the day.
     OwnActCounted(SendCounts),
-    /// A user reported a login as somebody else's. The user's sessions have ended.
-    LoginDisowned(UserId),
+    /// All sessions of a user have ended, because someone else may have one of them.
+    SessionsEnded(UserId),
     /// A user chose where codes are sent first, or used another kind of code.
     PreferenceNoted {
         /// The user.
@@ -374,6 +376,8 @@ pub enum Event {
         user: UserId,
         /// The client of the login.
         client: ClientId,
+        /// What the login has proven; none below the level that stores it.
+        proof: Option<Proof>,
     },
     /// A browser was trusted as a device; this uses up the offer.
     DeviceTrusted {
@@ -384,14 +388,16 @@ pub enum Event {
     },
     /// The settings of the console were changed.
     ConsoleSet(ConsoleSettings),
-    /// A sign-in link with this digest was issued.
-    LinkIssued(Fingerprint, SessionOffer),
+    /// The login with this fingerprint, or the sign-in link with this digest, can start one session.
+    SessionOffered(Fingerprint, SessionOffer),
     /// A session was begun or changed; its offer is used up.
     SessionSaved(SessionRecord),
     /// A session was ended.
     SessionEnded(UserId, SessionId),
     /// Every session has ended, and every sign-in link is void.
     AllSessionsEnded,
+    /// No browser is trusted any more.
+    AllTrustEnded,
     /// A rotation of the application key has advanced.
     KeysSet(KeysInUse),
     /// A value was sealed anew.
@@ -498,9 +504,7 @@ pub fn evolve(state: &mut State, event: &Event) {
             grounds,
         } => {
             state.remember_verdict(judged, *verdict);
-            if *verdict == Verdict::Accept {
-                state.offer_session_after(judged, tokens, grounds.device);
-            }
+
             // A password alone uses nothing up, so it can be judged again.
             if *verdict == Verdict::Accept && !tokens.is_empty() {
                 state.remember_login(judged);
@@ -521,6 +525,7 @@ pub fn evolve(state: &mut State, event: &Event) {
         Event::WrongCodeCounted { user, failures } => {
             state.with_user(*user, |user| user.code_failures = *failures);
         }
+        Event::GuessesCounted(user, guesses) => state.with_user(*user, |user| user.guesses = guesses.map(Box::new)),
         Event::ClockNoticed { token, steps } => state.with_token(*token, |token| {
             if let Used::Time { off, .. } = &mut token.used {
                 *off = Some(*steps);
@@ -556,7 +561,12 @@ pub fn evolve(state: &mut State, event: &Event) {
             }
             state.put_user(user.clone());
         }
-        Event::DirectorySaved(directory) => state.put_directory(directory.clone()),
+        Event::DirectorySaved(directory) => {
+            if !directory.enabled {
+                state.end_sessions_of(directory.id);
+            }
+            state.put_directory(directory.clone());
+        }
         Event::DirectoryDeleted(directory) => state.drop_directory(*directory),
         Event::UserDeleted(user) => state.drop_user(*user),
         // Any administrative change to a token voids the code that was sent to its address.
@@ -696,7 +706,7 @@ pub fn evolve(state: &mut State, event: &Event) {
             let now_ms = state.stamp().ms;
             state.memory_mut().count(&counts.0, now_ms);
         }
-        Event::LoginDisowned(user) => state.end_sessions(*user, None),
+        Event::SessionsEnded(user) => state.end_sessions(*user, None),
         Event::PreferenceNoted { user, preferred } => state.with_user(*user, |user| user.preferred = *preferred),
         Event::MessageReported {
             request,
@@ -732,7 +742,12 @@ pub fn evolve(state: &mut State, event: &Event) {
         Event::ResetProfileSaved(profile) => state.put_reset_profile(profile.clone()),
         Event::ResetProfileDeleted(profile) => state.drop_reset_profile(*profile),
         Event::ResetSaved(id, reset) => state.put_reset(*id, *reset),
-        Event::PortalSaved(saved) => state.portals_mut().portals.put(saved.clone()),
+        Event::PortalSaved(saved) => {
+            if !saved.enabled {
+                state.end_sessions_at(saved);
+            }
+            state.portals_mut().portals.put(saved.clone());
+        }
         Event::PortalDeleted(id) => state.portals_mut().portals.remove(*id),
         Event::GeoProfileSaved(saved) => state.portals_mut().geo_profiles.put(saved.clone()),
         Event::GeoProfileDeleted(id) => state.portals_mut().geo_profiles.remove(*id),
@@ -751,16 +766,22 @@ pub fn evolve(state: &mut State, event: &Event) {
         Event::TextRemoved { channel, language } => state.drop_text(*channel, language),
         Event::DefaultLanguageSet(default) => state.put_default_language(default.clone()),
         Event::AppearanceSet(appearance) => state.put_appearance(appearance.clone()),
-        Event::TrustOffered { login, user, client } => state.offer_trust(*login, *user, *client),
+        Event::TrustOffered {
+            login,
+            user,
+            client,
+            proof,
+        } => state.offer_trust(*login, *user, *client, proof.clone()),
         Event::DeviceTrusted { login, device } => {
             state.memory_mut().offers.remove(login);
             state.devices_mut().put(Arc::new(device.clone()));
         }
         Event::ConsoleSet(settings) => state.put_console(settings.clone()),
-        Event::LinkIssued(digest, offer) => state.offer_session(*digest, offer.clone()),
+        Event::SessionOffered(key, offer) => state.offer_session(*key, offer.clone()),
         Event::SessionSaved(session) => state.put_session(session.clone()),
         Event::SessionEnded(user, session) => state.memory_mut().sessions.remove(&(*user, *session)),
         Event::AllSessionsEnded => state.end_all_sessions(),
+        Event::AllTrustEnded => state.forget_devices(),
         Event::KeysSet(keys) => state.put_keys(keys.clone()),
         Event::Resealed(value) => state.reseal(value),
         &Event::KeyActRecorded { actor, node, act } => state.append_audit(Entry::Key { actor, node, act }),

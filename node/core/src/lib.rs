@@ -14,6 +14,7 @@
 //! - [`Permission`]: what each role may do, one row each; `command/authority.rs` checks every change against it.
 //! - [`plan`]: which application a login gets and which of its factors must be proven, by rules, groups and networks.
 //! - [`reply`]: what the reply to a login carries besides its verdict: attributes by reply rules, and texts.
+//! - [`weakest`]: the smallest sets of things that let an intruder into each client, found with the same planner.
 //! - [`restore`]: what happens to a state from a backup when a new cluster is founded on it.
 //! - `pending.rs`: changes that are taken back unless they are confirmed.
 //! - [`audit`]: the hash chain that records every verdict and change, in the same log entry as its decision.
@@ -55,6 +56,7 @@ pub mod reply;
 pub mod restore;
 mod state;
 mod violation;
+pub mod weakest;
 
 pub use self::ids::{GeoProfileId, PortalId, SyslogProfileId};
 pub use self::records::{Approval, ApprovalStage, Approver, Position, WaitingLogin};
@@ -74,13 +76,13 @@ pub use self::{
     },
     ids::{ResetId, ResetProfileId},
     level::{Level, NewerLevel, Release},
-    lockout::{Lockouts, Proof, lockouts, stranded},
+    lockout::{Evidence, Lockouts, lockouts, stranded},
     outcome::{Field, Outcome, Reason, Refusal, Verdict},
     permissions::Permission,
     records::{
         ApiToken, Appearance, Application, ApplicationSettings, Attribute, AttributeKind, AttributeTest, BegunLogin,
         Browser, Captcha, CaptchaKind, CaptchaSettings, Channel, Cidr, Client, ClientSettings, Cluster, CodeKind,
-        CodeKinds, Cut, DefaultLanguage, Device, DeviceDigest, DeviceProof, Directory, DirectorySettings, Dispatch,
+        CodeKinds, Cut, DefaultLanguage, Device, DeviceClaim, DeviceDigest, Directory, DirectorySettings, Dispatch,
         Enrolment, Entrance, Factor, FactorKind, Former, Gateway, GatewaySettings, JoinToken, Local, LocalDomains,
         MalformedCidr, MessageText, Mfa, Modes, Naming, Node, Origin, OtpAlgorithm, OwnRules, PasswordMemory,
         PasswordRules, Pending, PhoneAnswer, PhoneQuestion, PhoneSays, Pin, Pins, Places, Policy, Record,
@@ -88,9 +90,10 @@ pub use self::{
         Retention, Role, RoleRule, Rule, RuleSettings, SavedView, SentCode, Settings, Standing, Station, Then, Token,
         TokenKind, Trust, Trusted, Used, UsedAhead, User, UserName, When, is_multi_factor, site_of,
     },
+    records::{ClientKind, Guesses, Proof, ProvenCode},
     records::{ConsoleSettings, Outline, SessionOffer, SessionRecord, SpentForm},
     records::{KeyAct, KeysInUse},
-    records::{Reset, ResetClaim, ResetProfile, ResetProfileSettings, ResetStage},
+    records::{Reset, ResetAddress, ResetClaim, ResetProfile, ResetProfileSettings, ResetStage},
     state::{DamagedImage, SealedPlace, State, StateBuilder},
     violation::{Violation, Violations},
 };

@@ -548,3 +548,11 @@ pub const LANGUAGE_BYTES: usize = 35;
 /// Rows in a leaf of a large table before it is split in sixteen: a search reads half of them, and a change copies all.
 /// With fewer, most leaves would hold a single row.
 pub(crate) const TABLE_LEAF_ROWS: usize = 24;
+
+/// How long a changed address in a directory may be kept waiting, in ms. Its owner needs time to read the notice, and
+/// more than a month would only lock people out.
+pub const ADDRESS_WAIT_MS: std::ops::RangeInclusive<u64> = 1_000..=30 * DAY_MS;
+
+/// How many plans the search for the weakest ways in makes at most. This is a few seconds of one processor; users who
+/// are left over are counted in its report.
+pub const WEAKEST_PLANS: u64 = 1_000_000;

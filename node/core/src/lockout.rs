@@ -45,9 +45,8 @@ struct ClientProfile {
 
 impl ClientProfile {
     fn of(state: &State, client: &Client) -> Self {
-        let is_named = client.id == ClientId::RESET
-            || state.has_sessions(client.id)
-            || state.rules().any(|rule| rule.when.client == Some(client.id));
+        let is_named =
+            state.kind_of(client).has_pages() || state.rules().any(|rule| rule.when.client == Some(client.id));
         let modes = client.modes;
         ClientProfile {
             application: client.application,
@@ -64,12 +63,7 @@ impl ClientProfile {
 /// # Errors
 /// The refusal that the command would get.
 pub fn lockouts(state: &State, command: &Administer, bound: usize) -> Result<Lockouts, Refusal> {
-    let decided = decide(state, state.stamp(), &Command::Administer(command.clone()))?;
-    if let Outcome::ChangeRefused { refusal, .. } = decided.outcome {
-        return Err(refusal);
-    }
-    let mut after = state.clone();
-    decided.events.iter().for_each(|event| evolve(&mut after, event));
+    let after = state_after(state, command)?;
     let distinct_clients = distinct_clients(state, &after);
     let mut found = Lockouts::default();
     let mut look = |user: &User| {
@@ -98,9 +92,20 @@ pub fn lockouts(state: &State, command: &Administer, bound: usize) -> Result<Loc
     Ok(found)
 }
 
+/// The state if this command were applied next.
+pub(crate) fn state_after(state: &State, command: &Administer) -> Result<State, Refusal> {
+    let decided = decide(state, state.stamp(), &Command::Administer(command.clone()))?;
+    if let Outcome::ChangeRefused { refusal, .. } = decided.outcome {
+        return Err(refusal);
+    }
+    let mut after = state.clone();
+    decided.events.iter().for_each(|event| evolve(&mut after, event));
+    Ok(after)
+}
+
 /// Something that proves a factor, and may depend on a server outside the cluster.
 #[derive(Clone, Copy)]
-pub enum Proof<'a> {
+pub enum Evidence<'a> {
     /// This user's password.
     Password(&'a User),
     /// A code of this token.
@@ -108,7 +113,7 @@ pub enum Proof<'a> {
 }
 
 /// Whether a proof can be given and checked.
-type Works<'a> = &'a dyn Fn(Proof<'_>) -> bool;
+type Works<'a> = &'a dyn Fn(Evidence<'_>) -> bool;
 
 /// All users who can log in to an application with the proofs that work `now`, but not with those that work `then`.
 pub fn stranded(state: &State, now: Works<'_>, then: Works<'_>) -> Lockouts {
@@ -128,7 +133,7 @@ pub fn stranded(state: &State, now: Works<'_>, then: Works<'_>) -> Lockouts {
 }
 
 /// The users whom the changes concern; none if that may be everyone.
-fn affected_users(state: &State, changes: &[Change]) -> Option<BTreeSet<UserId>> {
+pub(crate) fn affected_users(state: &State, changes: &[Change]) -> Option<BTreeSet<UserId>> {
     let users = changes.iter().map(|change| change.terms(state).users);
     let users: Vec<Vec<UserId>> = users.collect();
     let is_known = users.iter().all(|users| !users.is_empty());
@@ -151,20 +156,10 @@ fn distinct_clients(state: &State, after: &State) -> Vec<ClientId> {
 /// The application that a user can log in to through this client, with the right password and codes.
 fn reachable_application(state: &State, client_id: ClientId, user: &User, works: Works<'_>) -> Option<ApplicationId> {
     let client = state.client(client_id).filter(|client| client.enabled)?;
-    let question = Question {
-        client,
-        user: Some(user),
-        name: Some(&user.name),
-        calling_station_id: None,
-        nas_identifier: None,
-        attributes: &[],
-        device: None,
-        now_ms: state.stamp().ms,
-    };
-    let plan = plan(state, &question)?;
+    let plan = plan(state, &Question::of_user(client, user, state.stamp().ms))?;
     let open = plan.application.enabled && user.enabled && user.is_active();
     let is_way_in = |plan: &Plan| plan.refused.is_none() && can_prove(state, client, plan, user, works);
-    let by_passkey = || state.has_sessions(client.id) && is_way_in(&plan.clone().by_passkey());
+    let by_passkey = || plan.kind.has_sessions() && is_way_in(&plan.clone().by_passkey());
     (open && (is_way_in(&plan) || by_passkey())).then_some(plan.application.id)
 }
 
@@ -172,15 +167,15 @@ fn can_prove(state: &State, client: &Client, plan: &Plan, user: &User, works: Wo
     let is_code = |factor: &Factor| factor.code_kinds().is_some();
     let codes: Vec<Factor> = plan.factors.iter().copied().filter(is_code).collect();
     let mut tokens = method::usable(state.tokens_of(user.id), state.stamp().ms);
-    tokens.retain(|token| token.kind != TokenKind::Passkey || state.has_sessions(client.id));
-    tokens.retain(|token| works(Proof::Token(token)));
+    tokens.retain(|token| token.kind != TokenKind::Passkey || plan.kind.has_sessions());
+    tokens.retain(|token| works(Evidence::Token(token)));
     let tokens: Vec<&Token> = tokens.into_iter().map(|token| &**token).collect();
-    let password = !plan.asks_for_password() || (has_password(state, user) && works(Proof::Password(user)));
+    let password = !plan.asks_for_password() || (has_password(state, user) && works(Evidence::Password(user)));
     !plan.factors.is_empty() && password && has_tokens(client, &codes, &tokens)
 }
 
 /// Only the directory knows whether a directory user has a password, so this assumes it if the directory can be asked.
-fn has_password(state: &State, user: &User) -> bool {
+pub(crate) fn has_password(state: &State, user: &User) -> bool {
     match &user.origin {
         Some(origin) => state
             .directory(origin.directory)

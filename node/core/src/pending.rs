@@ -81,7 +81,7 @@ impl Former {
     /// The event that restores the object. It gets a new revision, because logins that were judged meanwhile have to be
     /// judged again. The epoch of a client never decreases: otherwise accepts that an acknowledged disable has voided
     /// would become valid again.
-    fn restored(&self, state: &State, revision: Revision) -> Event {
+    pub(crate) fn restored(&self, state: &State, revision: Revision) -> Event {
         match self {
             Former::Rule { id, former: None } => Event::RuleDeleted(*id),
             Former::Rule {

@@ -7,7 +7,7 @@ use std::net::IpAddr;
 use std::sync::Arc;
 
 use quorate_core::change::{CreateApiToken, DeleteApiToken};
-use quorate_core::{Actor, ApiToken, ApiTokenId, Change, ClientId, Revision, Role, State};
+use quorate_core::{Actor, ApiToken, ApiTokenId, Change, ClientId, ClientKind, Revision, Role, State};
 use quorate_seal::{Aad, Field, constant_time_eq};
 use sha2::{Digest, Sha256};
 use zeroize::Zeroizing;
@@ -75,13 +75,13 @@ impl Administrator {
     ) -> Result<IssuedApiToken, AdminError> {
         let mut errors = FieldErrors::default();
         errors.check_label("name", &name, false);
-        let is_of_api = |client| {
-            client != ClientId::CONSOLE
-                && self.state().portal_of(client).is_none()
-                && self.state().client(client).is_some_and(|client| client.is_of_api())
+        let takes_tokens = |client| {
+            self.state()
+                .client_kind(client)
+                .is_some_and(ClientKind::takes_api_tokens)
         };
         errors.require(
-            client.is_none_or(is_of_api),
+            client.is_none_or(takes_tokens),
             "client",
             "is not an API client",
             "choose an API client; RADIUS clients authenticate with their shared secret",

@@ -26,7 +26,7 @@ impl<'a> Means<'a> {
         let may_scan =
             plan.application.takes_qr() && question.client.shows_pictures() && user.pin_by(state.policy()).is_none();
         tokens.retain(|token| token.kind != TokenKind::Push || may_ask_phone || may_scan);
-        tokens.retain(|token| token.kind != TokenKind::Passkey || question.client.is_of_api());
+        tokens.retain(|token| token.kind != TokenKind::Passkey || plan.kind.has_browser());
         Means {
             has_password: user.password.is_some() || user.origin.is_some(),
             may_scan,
@@ -97,7 +97,10 @@ pub(super) fn refusals(state: &State, plan: &Plan, question: &Question<'_>, mean
         when(user.is_none(), Reason::UnknownUser),
         when(user.is_some_and(|user| !user.enabled), Reason::UserDisabled),
         when(user.is_some_and(|user| !user.is_active()), Reason::DisabledInDirectory),
-        when(user.is_some_and(|user| user.locked_at(question.now_ms)), Reason::Locked),
+        when(
+            user.is_some_and(|user| plan.is_locked(user, question.now_ms)),
+            Reason::Locked,
+        ),
         when(plan.factors.is_empty(), Reason::NothingToProve),
         plan.refused.map(|refused| refused.reason()),
         when(lacks(Factor::Password), Reason::WrongPassword),

@@ -4,7 +4,7 @@
 
 use std::sync::Arc;
 
-use quorate_core::{Actor, DirectoryId, GatewayId, Lockouts, Permission, Proof, State, Token, stranded};
+use quorate_core::{Actor, DirectoryId, Evidence, GatewayId, Lockouts, Permission, State, Token, stranded};
 use quorate_seal::Field;
 
 use super::{AdminError, Administrator};
@@ -45,11 +45,11 @@ impl Administrator {
 
     fn without_directory(&self, state: &State, id: DirectoryId) -> Lockouts {
         let (directory, now_ms) = (state.directory(id), self.clock.now_ms());
-        stranded(state, &|_| true, &|proof| match proof {
-            Proof::Password(user) if user.origin.as_ref().is_some_and(|origin| origin.directory == id) => {
+        stranded(state, &|_| true, &|evidence| match evidence {
+            Evidence::Password(user) if user.origin.as_ref().is_some_and(|origin| origin.directory == id) => {
                 directory.is_some_and(|directory| directory.recalled(user, now_ms).is_some())
             }
-            Proof::Password(_) | Proof::Token(_) => true,
+            Evidence::Password(_) | Evidence::Token(_) => true,
         })
     }
 
@@ -58,11 +58,13 @@ impl Administrator {
         let now = self.notifier.reach(&gateways);
         gateways.retain(|gateway| gateway.id != id);
         let then = self.notifier.reach(&gateways);
-        let works = |reach: &Reach, proof: Proof<'_>| match proof {
-            Proof::Password(_) => true,
-            Proof::Token(token) => self.gets_codes(reach, token),
+        let works = |reach: &Reach, evidence: Evidence<'_>| match evidence {
+            Evidence::Password(_) => true,
+            Evidence::Token(token) => self.gets_codes(reach, token),
         };
-        stranded(state, &|proof| works(&now, proof), &|proof| works(&then, proof))
+        stranded(state, &|evidence| works(&now, evidence), &|evidence| {
+            works(&then, evidence)
+        })
     }
 
     fn gets_codes(&self, reach: &Reach, token: &Token) -> bool {

@@ -246,7 +246,7 @@ impl Administrator {
         // A device that has been revoked since does not count: the plan uses the current state.
         let device = login.device.and_then(|device| state.device(device));
         let question = Question {
-            device: device.map(|device| device.proof()),
+            device: device.map(|device| device.claim()),
             ..Question::of_facts(client, user.map(|user| &**user), name, &login.facts, now_ms)
         };
         Some(Rerouted {

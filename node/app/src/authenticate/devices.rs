@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use quorate_core::command::TrustDevice;
 use quorate_core::{
-    Browser, Command, Device, DeviceDigest, DeviceId, DeviceProof, Fingerprint, Outcome, Refusal, limits as core_limits,
+    Browser, Command, Device, DeviceClaim, DeviceDigest, DeviceId, Fingerprint, Outcome, Refusal, limits as core_limits,
 };
 use sha2::{Digest, Sha256};
 use tokio::time::Instant;
@@ -112,9 +112,9 @@ pub(super) fn is_device_text(text: &str) -> bool {
     proof(text).is_some()
 }
 
-fn proof(text: &str) -> Option<DeviceProof> {
+fn proof(text: &str) -> Option<DeviceClaim> {
     let (id, secret) = secret_text::parse(PREFIX, text)?;
-    Some(DeviceProof {
+    Some(DeviceClaim {
         device: DeviceId(id),
         digest: digest(&secret),
     })

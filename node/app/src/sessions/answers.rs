@@ -16,7 +16,7 @@ use std::sync::Arc;
 
 use data_encoding::BASE64URL_NOPAD;
 use quorate_core::command::{EndSession, SpendForm};
-use quorate_core::plan::{Question, Refused, plan};
+
 use quorate_core::{Actor, Client, ClientId, Command, SessionId, SpentForm, State, User, UserId};
 use quorate_seal::{Aad, Field, constant_time_eq};
 use serde_json::{Value, json};
@@ -92,7 +92,7 @@ impl Sessions {
     pub fn answer(&self, session: &Session, wanted: AnswerWanted<'_>, source: IpAddr) -> Option<String> {
         let (state, to, now_s) = (self.deps.replica.state(), wanted.recipient, self.now_ms() / 1000);
         let admitted = self.admitted(&state, to, (session.user.id, session.id))?;
-        if self.is_barred(&state, state.client(to.client)?, &admitted.user, source) {
+        if !state.session_holds(state.session(session.user.id, session.id)?, source, self.now_ms()) {
             return None;
         }
         let claims = json!({
@@ -200,38 +200,16 @@ impl Sessions {
     }
 
     fn admitted(&self, state: &State, to: Recipient<'_>, (user, session): (UserId, SessionId)) -> Option<Admitted> {
-        let (client, record, user) = (
-            state.client(to.client)?,
-            state.session(user, session)?,
-            state.user(user)?,
-        );
-        let ends_ms = record.ends_ms(state.console());
-        let holds = record.client == client.id
-            && self.now_ms() < ends_ms
-            && client.returns().any(|url| url == to.return_url)
-            && !self.is_barred(state, client, user, record.source);
-        holds.then(|| Admitted {
-            user: user.clone(),
-            begun_ms: record.begun_ms,
-            ends_ms,
+        let now_ms = self.now_ms();
+        let (client, record) = (state.client(to.client)?, state.session_at(user, session, now_ms)?);
+        // A session with a proof has just been checked against its plan.
+        let holds = record.proof.is_some() || state.session_holds(record, record.source, now_ms);
+        let is_theirs = record.client == client.id && client.returns().any(|url| url == to.return_url);
+        (holds && is_theirs).then_some(Admitted {
+            user: state.user(user)?.clone(),
+            begun_ms: record.proof.as_ref().map_or(record.begun_ms, |proof| proof.at_ms),
+            ends_ms: record.ends_ms(state.console()),
         })
-    }
-
-    /// Whether a login from there would now be refused, whatever it proved. A session is no way around that.
-    fn is_barred(&self, state: &State, client: &Client, user: &User, source: IpAddr) -> bool {
-        let station = source.to_canonical().to_string();
-        let question = Question {
-            client,
-            user: Some(user),
-            name: Some(&user.name),
-            calling_station_id: Some(station.as_bytes()),
-            nas_identifier: None,
-            attributes: &[],
-            device: None,
-            now_ms: self.now_ms(),
-        };
-        let bars = |why| matches!(why, Refused::NetworkBlocked | Refused::ByRule | Refused::NotInGroups);
-        plan(state, &question).is_none_or(|plan| !plan.application.enabled || plan.refused.is_some_and(bars))
     }
 }
 

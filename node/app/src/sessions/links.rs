@@ -7,7 +7,7 @@ use quorate_core::login::Asks;
 use quorate_core::method::Code;
 use quorate_core::phone::Shown;
 use quorate_core::{
-    ApprovalStage, ClientId, Command, PhoneAnswer, PhoneSays, Revision, State, TokenId, UserId, WaitingLogin,
+    ApprovalStage, ClientKind, Command, PhoneAnswer, PhoneSays, Revision, State, TokenId, UserId, WaitingLogin,
 };
 use quorate_seal::constant_time_eq;
 use zeroize::Zeroizing;
@@ -80,7 +80,10 @@ impl Sessions {
         };
         let (sent, token) = (state.sent_code(token)?, state.token(token)?);
         let client = sent.question.as_ref()?.client;
-        let is_at_portal = client != ClientId::CONSOLE && state.has_sessions(client);
+        let is_at_portal = matches!(
+            state.client_kind(client),
+            Some(ClientKind::Portal | ClientKind::LoginPage)
+        );
         let link = OwnLink {
             shown: Shown::of(state, token)?,
             is_confirmed,

@@ -29,8 +29,8 @@ use data_encoding::BASE64URL_NOPAD;
 use minicbor::{Decode, Encode};
 use quorate_core::command::{BeginSession, EndSession};
 use quorate_core::{
-    Actor, ClientId, Command, Fingerprint, Outcome, Permission, SessionId, SessionRecord, State, User, UserId,
-    limits as core_limits, plan,
+    Actor, ClientId, ClientKind, Command, Fingerprint, Outcome, Permission, SessionId, SessionRecord, State, User,
+    UserId, limits as core_limits, plan,
 };
 use quorate_seal::{Aad, Field};
 use sha2::{Digest, Sha256};
@@ -180,9 +180,7 @@ impl Sessions {
     #[must_use]
     pub fn list(&self, own: &Session) -> Vec<SessionRecord> {
         let (state, now_ms) = (self.deps.replica.state(), self.now_ms());
-        let lasts = |session: &&SessionRecord| {
-            now_ms < session.ends_ms(state.console()) && state.session(session.user, session.id).is_some()
-        };
+        let lasts = |session: &&SessionRecord| state.session_at(session.user, session.id, now_ms).is_some();
         let mut sessions: Vec<_> = state.sessions_of(own.user.id).filter(lasts).cloned().collect();
         sessions.sort_by_key(|session| std::cmp::Reverse(session.begun_ms));
         sessions
@@ -219,12 +217,14 @@ impl Sessions {
         source: IpAddr,
     ) -> Result<Session, SessionRefused> {
         let (settings, now_ms) = (state.console(), self.now_ms());
-        let lasting = state
-            .session(user, session)
-            .filter(|record| now_ms < record.ends_ms(settings));
+        // A cookie can be taken to another network, where more may be required.
+        let holds_here =
+            |record: &&SessionRecord| record.source == source || state.session_holds(record, source, now_ms);
+        let lasting = state.session_at(user, session, now_ms).filter(holds_here);
         let (record, owner) = lasting.zip(state.user(user)).ok_or(SessionRefused::Ended)?;
         // Installing an app takes a while, and the invitation that a newcomer came with cannot be proven twice.
-        let is_enrolling = proven_ms > 0 && state.portal_of(record.client).is_some() && plan::is_newcomer(state, owner);
+        let is_at_portal = state.client_kind(record.client) == Some(ClientKind::Portal);
+        let is_enrolling = proven_ms > 0 && is_at_portal && plan::is_newcomer(state, owner);
         let proven_ms = if is_enrolling { now_ms } else { proven_ms };
         let is_fresh = record.is_proven && now_ms.saturating_sub(proven_ms) < settings.step_up_ms;
         // A proof that has grown too old stays so, whatever is set later.

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use minicbor::{Decode, Encode};
 use quorate_core::login::{Asks, Conversation, Credential, QR_WORD};
 use quorate_core::{
-    Client, ClientId, Command, Fingerprint, Level, Reason, Report, State, Used, limits as core_limits, otp,
+    Client, ClientId, ClientKind, Command, Fingerprint, Level, Reason, Report, State, Used, limits as core_limits, otp,
 };
 use quorate_seal::{Aad, Field};
 use tokio::time::{Instant, timeout};
@@ -143,7 +143,8 @@ impl Sessions {
             nas: None,
             received: Instant::now(),
             received_ms: self.now_ms(),
-            browser: counts_trust(entry.client, entry.current).then_some(PresentedBrowser { device }),
+            browser: counts_trust(&self.deps.replica.state(), entry.client, entry.current)
+                .then_some(PresentedBrowser { device }),
         };
         let expected = entry.current.map(|session| session.user.id);
         if let Some(proof) = entry.passkey {
@@ -232,10 +233,12 @@ impl Sessions {
     #[must_use]
     pub fn trust_ms(&self, challenge: &Challenge, current: Option<&Session>) -> Option<u64> {
         let state = self.deps.replica.state();
-        let (user, policy) = (state.user(self.conversation(challenge)?.user()?)?, state.policy());
+        let conversation = self.conversation(challenge)?;
+        let (user, policy) = (state.user(conversation.user()?)?, state.policy());
         let may = matches!(challenge.asks, Asks::Code(_))
-            && state.has_sessions(challenge.client)
-            && counts_trust(challenge.client, current);
+            && !state.application(conversation.application())?.refuses_trust
+            && state.client_kind(challenge.client)?.has_sessions()
+            && counts_trust(&state, challenge.client, current);
         (may && user.may_trust(policy)).then_some(policy.role(user.role).trust_ms)
     }
 
@@ -284,6 +287,6 @@ impl Sessions {
 }
 
 /// No trusted browser stands in for a factor at the console, in a reset, or when a session proves its factors again.
-fn counts_trust(client: ClientId, current: Option<&Session>) -> bool {
-    !matches!(client, ClientId::CONSOLE | ClientId::RESET) && current.is_none()
+fn counts_trust(state: &State, client: ClientId, current: Option<&Session>) -> bool {
+    state.client_kind(client).is_some_and(ClientKind::admits_trust) && current.is_none()
 }

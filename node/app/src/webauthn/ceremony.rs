@@ -3,7 +3,7 @@
 use std::net::Ipv4Addr;
 
 use minicbor::{Decode, Encode};
-use quorate_core::{ClientId, ConversationId, State, UserId, limits as core_limits};
+use quorate_core::{ClientId, ClientKind, ConversationId, State, UserId, limits as core_limits};
 use quorate_seal::{Aad, Field, KeyRing};
 
 use crate::ports::{Entropy, random};
@@ -135,7 +135,7 @@ pub fn relying_party_of<'a>(state: &'a State, client: ClientId, origin: &str) ->
     }
     let (own, is_our_page) = (
         host_name(origin)?,
-        state.has_sessions(client) || client == ClientId::RESET,
+        state.client_kind(client).is_some_and(ClientKind::has_pages),
     );
     let portals = state
         .portals()

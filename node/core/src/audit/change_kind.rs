@@ -72,6 +72,11 @@ pub enum ChangeKind {
     /// A caller has proven to have this token.
     #[n(106)]
     CallerIdentified,
+    #[n(221)]
+    AllowEnrolment,
+    /// A directory has changed or removed a phone number or email address.
+    #[n(222)]
+    AddressChanged,
     /// A caller who claimed to be this user gave a wrong code.
     #[n(107)]
     CallerNotIdentified,
@@ -356,6 +361,8 @@ impl ChangeKind {
             Kind::LoseToken                => ("lose_token",                 Withdraws),
             Kind::ReplaceToken             => ("replace_token",              Nothing),
             Kind::CallerIdentified         => ("caller_identified",          Nothing),
+            Kind::AllowEnrolment           => ("allow_enrolment",            Nothing),
+            Kind::AddressChanged           => ("address_changed",            Nothing),
             Kind::CallerNotIdentified      => ("caller_not_identified",      Nothing),
             Kind::AssignToken              => ("assign_token",               Nothing),
             Kind::CreateDirectory          => ("create_directory",           Nothing),

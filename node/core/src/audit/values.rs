@@ -100,6 +100,8 @@ impl Values {
         self.put("must_change_password", flag(user.must_change_password));
         self.put("pin", user.pin.as_ref().and_then(|pin| secret(&pin.verifier)));
         self.put("locked_until_ms", user.locked_until_ms.and_then(time));
+        self.put("had_factor", user.had_factor.then_some(true).and_then(flag));
+        self.put("address_wait_until_ms", user.address_wait_until_ms.and_then(time));
         if let Some(local) = &user.local {
             self.put("groups", list(&local.groups));
             self.put("language", text(&local.language));
@@ -187,6 +189,7 @@ impl Values {
             own,
             replies,
             approval,
+            refuses_trust,
         } = &application.settings;
         self.put("name", text(name));
         self.put("enabled", flag(application.enabled));
@@ -204,6 +207,7 @@ impl Values {
             Enrolment::ByRegistrationCode => "registration",
         };
         self.put("enrolment", labels([enrolment]));
+        self.put("refuses_trust", refuses_trust.then_some(true).and_then(flag));
         if let Some(approval) = approval {
             self.put("approval.manager", flag(approval.manager));
             self.put("approval.group", list(&approval.group));
@@ -494,6 +498,8 @@ impl Values {
             pins,
             issuer,
             local_domains,
+            password_enrolment,
+            address_wait_ms,
         } = policy;
         self.put("max_code_failures", number(*max_code_failures));
         self.put("lock_ms", duration(*lock_ms));
@@ -506,6 +512,8 @@ impl Values {
         self.put("pin", labels([pins.label()]));
         self.put("issuer", list(issuer));
         self.put("local_domains", list(local_domains.iter()));
+        self.put("password_enrolment", password_enrolment.and_then(flag));
+        self.put("address_wait_ms", address_wait_ms.and_then(duration));
         for (role, rule) in Role::ALL.map(Role::label).iter().zip(roles) {
             self.put(format!("{role}.mfa_required"), flag(rule.mfa_required));
             self.put(format!("{role}.may_trust"), flag(rule.may_trust));

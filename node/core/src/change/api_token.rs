@@ -11,7 +11,7 @@ use crate::{
     limits, names,
     outcome::{Field, Refusal},
     permissions::Permission,
-    records::{ApiToken, Role},
+    records::{ApiToken, ClientKind, Role},
     state::State,
 };
 
@@ -63,15 +63,8 @@ impl Decide for CreateApiToken {
         require(is_sealed(&self.verifier), Field::Verifier)?;
         require_free(state.api_token_by_name(&self.name).map(|token| token.id), self.id)?;
         if let Some(client) = self.client {
-            let is_of_api = state.client(client).is_some_and(|client| client.is_of_api());
-            require(
-                is_of_api
-                    && client != ClientId::CONSOLE
-                    && state.portal_of(client).is_none()
-                    && client != ClientId::RESET
-                    && self.role == Role::User,
-                Field::Client,
-            )?;
+            let takes_tokens = state.client_kind(client).is_some_and(ClientKind::takes_api_tokens);
+            require(takes_tokens && self.role == Role::User, Field::Client)?;
         }
         if self.metrics {
             require(self.role == Role::User && self.client.is_none(), Field::Client)?;

@@ -12,7 +12,7 @@ use crate::{
     limits,
     outcome::{Field, Refusal},
     permissions::Permission,
-    records::{Client, ClientSettings},
+    records::{Client, ClientKind, ClientSettings},
     state::State,
 };
 
@@ -80,7 +80,8 @@ impl Configured for ClientId {
 
     fn fits(self, settings: &ClientSettings, state: &State) -> Result<(), Refusal> {
         // Pages ask for one factor at a time, and check no password themselves.
-        let has_pages = matches!(self, ClientId::CONSOLE | ClientId::RESET) || state.portal_of(self).is_some();
+        let is_built_in = matches!(self, ClientId::CONSOLE | ClientId::RESET);
+        let has_pages = is_built_in || state.client_kind(self).is_some_and(ClientKind::controls_accounts);
         require(!has_pages || settings.modes.two_step, Field::Modes)?;
         // Whoever may change clients must not hand sessions of the console or of a portal to another site.
         require(!has_pages || !settings.has_login_page(), Field::Urls)?;

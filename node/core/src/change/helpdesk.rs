@@ -51,10 +51,15 @@ impl Decide for ReplaceToken {
         require(lost.user == self.new.user && lost.user != UserId(0), Field::Owner)?;
         let is_app = matches!(self.new.kind.code_kind(), CodeKind::Totp | CodeKind::Push);
         // Otherwise a temporary code, which the helpdesk can make, would lead to a token that lasts.
-        match lost.standing == Standing::Lost && lost.is_personal() && is_app && !self.new.verified {
-            true => self.new.decide(state, revision),
-            false => Err(Refusal::NotAllowed),
+        if lost.standing != Standing::Lost || !lost.is_personal() || !is_app || self.new.verified {
+            return Err(Refusal::NotAllowed);
         }
+        let mut effect = self.new.decide(state, revision)?;
+        // A session on the lost phone need not rest on the lost token, and could enrol another one.
+        effect
+            .events
+            .extend((state.level() >= Level::THIRD).then_some(Event::SessionsEnded(lost.user)));
+        Ok(effect)
     }
 
     fn required_level(&self) -> Level {

@@ -56,8 +56,8 @@ pub use self::{
         VerifyToken,
     },
     user::{
-        ChangeUser, CreateUser, DeleteUser, DisableUser, EnableUser, RequirePasswordChange, SetPassword, SetPin,
-        UnlockUser,
+        AllowEnrolment, ChangeUser, CreateUser, DeleteUser, DisableUser, EnableUser, RequirePasswordChange,
+        SetPassword, SetPin, UnlockUser,
     },
     view::SetView,
 };
@@ -179,6 +179,9 @@ pub enum Change {
     /// Records whether a caller has proven to be a user.
     #[n(79)]
     IdentifyCaller(#[n(0)] IdentifyCaller),
+    /// Lets a user from whom a directory has taken every token enrol as a newcomer.
+    #[n(221)]
+    AllowEnrolment(#[n(0)] AllowEnrolment),
     /// Assigns a token to another user, or returns it to stock.
     #[n(29)]
     AssignToken(#[n(0)] AssignToken),
@@ -493,6 +496,7 @@ impl Change {
             Change::LoseToken(change) => change,
             Change::ReplaceToken(change) => change,
             Change::IdentifyCaller(change) => change,
+            Change::AllowEnrolment(change) => change,
             Change::AssignToken(change) => change,
             Change::CreateDirectory(change) => change,
             Change::ChangeDirectory(change) => change,

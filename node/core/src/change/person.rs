@@ -14,6 +14,7 @@ use crate::{
     limits, names,
     outcome::{Field, Refusal},
     permissions::Permission,
+    plan::is_newcomer,
     records::{Channel, Origin, Standing, Token, TokenKind, Used, User, UserName},
     state::State,
 };
@@ -71,14 +72,17 @@ impl Decide for SyncPerson {
         self.origin.position.map_or(Level::FIRST, |_| Level::SECOND)
     }
 
-    fn terms(&self, _: &State) -> Terms {
-        Terms::new(ChangeKind::SyncPerson, Permission::ManageDirectories)
+    fn terms(&self, state: &State) -> Terms {
+        let kind = match self.changes_address(state) {
+            true => ChangeKind::AddressChanged,
+            false => ChangeKind::SyncPerson,
+        };
+        Terms::new(kind, Permission::ManageDirectories)
     }
 
     fn decide(&self, state: &State, revision: Revision) -> Result<Effect, Refusal> {
         self.check(state)?;
-        let known = state.person(self.origin.directory, &self.origin.unique_id);
-        match known.or_else(|| state.user_by_name(&self.name)) {
+        match self.user(state) {
             None => self.create(state, revision),
             Some(user) => self.update(state, user, revision),
         }
@@ -86,6 +90,25 @@ impl Decide for SyncPerson {
 }
 
 impl SyncPerson {
+    /// The user whom it updates, if there is one.
+    pub fn user<'a>(&self, state: &'a State) -> Option<&'a Arc<User>> {
+        let known = state.person(self.origin.directory, &self.origin.unique_id);
+        known.or_else(|| state.user_by_name(&self.name))
+    }
+
+    /// Whether it changes or removes an address, or adds one for a user who has a factor. Codes then reach someone new,
+    /// so the audit has a kind of its own for it, and the policy can make the address wait.
+    pub fn changes_address(&self, state: &State) -> bool {
+        let Some((user, former)) = self.user(state).and_then(|user| Some((user, user.origin.as_ref()?))) else {
+            return false;
+        };
+        let differs = |channel| {
+            let was = former.address(channel);
+            was != self.origin.address(channel) && !(was.is_empty() && is_newcomer(state, user))
+        };
+        state.level() >= Level::THIRD && Channel::ALL.into_iter().any(differs)
+    }
+
     /// Whether the user already is as the directory says.
     pub fn changes_nothing(&self, state: &State, user: &User) -> bool {
         user.name == self.name
@@ -177,7 +200,7 @@ impl SyncPerson {
             });
         }
         let leaves = former.active && !self.origin.active;
-        let changed = User {
+        let mut changed = User {
             name: self.name.clone(),
             display_name: self.display_name.clone(),
             origin: Some(Box::new(self.origin.clone())),
@@ -186,6 +209,9 @@ impl SyncPerson {
             revision,
             ..user.clone()
         };
+        let wait_ms = state.policy().address_wait_ms.filter(|_| self.changes_address(state));
+        let until_ms = wait_ms.map(|wait_ms| state.stamp().ms.saturating_add(wait_ms));
+        changed.address_wait_until_ms = until_ms.or(user.address_wait_until_ms);
         self.with_addresses(state, changed, Some(former))
     }
 
@@ -196,7 +222,10 @@ impl SyncPerson {
         for channel in Channel::ALL {
             match (directory_token(state, &user, channel), self.address_on(channel)) {
                 (None, None) => {}
-                (Some(held), None) => events.push(remove_token(&mut user, held)),
+                (Some(held), None) => {
+                    user.had_factor |= remembers_factors(state);
+                    events.push(remove_token(&mut user, held));
+                }
                 (Some(held), Some(said)) => {
                     if former.is_none_or(|former| former.address(channel) != self.origin.address(channel)) {
                         // The address is sealed for the ID that it came with, so this is a new token.
@@ -237,11 +266,21 @@ impl SyncedAddress {
             expires_ms: None,
             hint: self.hint.clone(),
             of_directory: true,
-            valid_from_ms: None,
+            valid_from_ms: user
+                .address_wait_until_ms
+                .filter(|until_ms| state.stamp().ms < *until_ms),
             used_ahead: None,
             awaited: None,
         })))
     }
+}
+
+fn remembers_factors(state: &State) -> bool {
+    #[cfg(feature = "mutants")]
+    if quorate_mutants::is_planted(quorate_mutants::Mutant::ClearedNumberMakesNewcomer) {
+        return false;
+    }
+    state.level() >= Level::THIRD
 }
 
 /// Removes a token from the user, which voids the remembered accepts.

@@ -56,6 +56,12 @@ pub struct SetPolicy {
     /// See [`Policy::local_domains`].
     #[n(12)]
     pub local_domains: LocalDomains,
+    /// See [`Policy::password_enrolment`].
+    #[n(13)]
+    pub password_enrolment: Option<bool>,
+    /// See [`Policy::address_wait_ms`].
+    #[n(14)]
+    pub address_wait_ms: Option<u64>,
 }
 
 impl SetPolicy {
@@ -75,6 +81,8 @@ impl SetPolicy {
             passwords: policy.passwords,
             issuer: policy.issuer.clone(),
             local_domains: policy.local_domains.clone(),
+            password_enrolment: policy.password_enrolment,
+            address_wait_ms: policy.address_wait_ms,
         }
     }
 }
@@ -101,6 +109,8 @@ impl Decide for SetPolicy {
             pins: self.pins,
             issuer: self.issuer.clone(),
             local_domains: self.local_domains.clone(),
+            password_enrolment: self.password_enrolment,
+            address_wait_ms: self.address_wait_ms,
         };
         policy.check(state).refuse()?;
         Ok(Effect {
@@ -112,6 +122,7 @@ impl Decide for SetPolicy {
 
     fn required_level(&self) -> Level {
         match self.issuer.is_none() && self.local_domains.is_empty() {
+            _ if self.password_enrolment.is_some() || self.address_wait_ms.is_some() => Level::THIRD,
             true => Level::FIRST,
             false => Level::SECOND,
         }

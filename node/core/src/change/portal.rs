@@ -10,12 +10,14 @@ use crate::{
         require,
     },
     event::Event,
-    ids::{ClientId, GeoProfileId, PortalId, SyslogProfileId},
+    ids::{GeoProfileId, PortalId, SyslogProfileId},
     level::Level,
     limits,
     outcome::{Field, Refusal},
     permissions::Permission,
-    records::{GeoProfile, GeoProfileSettings, Portal, PortalSettings, SyslogProfile, SyslogProfileSettings},
+    records::{
+        ClientKind, GeoProfile, GeoProfileSettings, Portal, PortalSettings, SyslogProfile, SyslogProfileSettings,
+    },
     state::State,
 };
 
@@ -70,14 +72,15 @@ impl Configured for PortalId {
     /// An accepted login through the client gives a session, so nothing but this portal may use it.
     fn fits(self, settings: &PortalSettings, state: &State) -> Result<(), Refusal> {
         let id = settings.client;
-        let is_for_pages = state
-            .client(id)
-            .is_some_and(|client| client.is_of_api() && client.modes.two_step && !client.has_login_page());
-        let is_shared = id == ClientId::CONSOLE
-            || state.portal_of(id).is_some_and(|other| other.id != self)
-            || id == crate::ClientId::RESET
-            || state.api_tokens().any(|token| token.client == Some(id));
-        require(is_for_pages && !is_shared, Field::Client)
+        let is_free = match state.client_kind(id) {
+            Some(ClientKind::Api) => state.api_tokens().all(|token| token.client != Some(id)),
+            Some(ClientKind::Portal) => state.portal_of(id).is_some_and(|portal| portal.id == self),
+            Some(ClientKind::Radius | ClientKind::LoginPage | ClientKind::Console | ClientKind::Reset) | None => false,
+        };
+        require(
+            is_free && state.client(id).is_some_and(|client| client.modes.two_step),
+            Field::Client,
+        )
     }
 }
 

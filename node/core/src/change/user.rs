@@ -9,6 +9,7 @@ use crate::{
     change::{Decide, Effect, Terms, expect, is_sealed, require, require_free},
     event::Event,
     ids::{Revision, Sealed, UserId},
+    level::Level,
     limits, names,
     outcome::{Field, Refusal},
     permissions::Permission,
@@ -145,6 +146,17 @@ pub struct SetPin {
     pub pin: Option<Pin>,
 }
 
+/// Clears [`User::had_factor`], so that a user without tokens can enrol as a newcomer again.
+#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
+pub struct AllowEnrolment {
+    /// The user.
+    #[n(0)]
+    pub user: UserId,
+    /// The expected revision; none accepts any.
+    #[n(1)]
+    pub expected: Option<Revision>,
+}
+
 impl Decide for SetPin {
     fn terms(&self, _: &State) -> Terms {
         Terms::new(ChangeKind::SetPin, Permission::ManageTokens).of(self.user)
@@ -278,6 +290,25 @@ impl Decide for EnableUser {
     }
 }
 
+impl Decide for AllowEnrolment {
+    fn terms(&self, _: &State) -> Terms {
+        Terms::new(ChangeKind::AllowEnrolment, Permission::ManageTokens).of(self.user)
+    }
+
+    fn decide(&self, state: &State, revision: Revision) -> Result<Effect, Refusal> {
+        let user = expected_user(state, self.user, self.expected)?;
+        Ok(saved(User {
+            had_factor: false,
+            revision,
+            ..user.clone()
+        }))
+    }
+
+    fn required_level(&self) -> Level {
+        Level::THIRD
+    }
+}
+
 impl Decide for UnlockUser {
     fn terms(&self, _: &State) -> Terms {
         Terms::new(ChangeKind::UnlockUser, Permission::UnlockUsers).of(self.user)
@@ -288,6 +319,7 @@ impl Decide for UnlockUser {
         let mut effect = saved(User {
             code_failures: 0,
             locked_until_ms: None,
+            guesses: None,
             revision,
             ..user.clone()
         });

@@ -138,6 +138,10 @@ impl Administer {
     fn effect(&self, draft: &State, change: &Change, revision: Revision) -> Result<Effect, Refusal> {
         self.actor.may(draft, change)?;
         let effect = change.decide(draft, revision)?;
+        effect
+            .events
+            .iter()
+            .try_for_each(|event| self.actor.may_affect_staff(draft, event))?;
         check_pending_changes(draft, &effect.events)?;
         let by_directory = matches!(self.actor, Actor::Directory { .. });
         match !by_directory && removes_last_super_admin(draft, &effect.events) {

@@ -77,7 +77,11 @@ impl AnswerQuestion {
         }
         // Whoever scans a code and thinks better of it has guessed nothing.
         if self.answer != PhoneAnswer::Approved && !question.is_scanned {
-            events.push(counted(user, &state.policy_in(question.application), now_ms));
+            events.push(counted(
+                user,
+                &state.policy_in(question.client, question.application, user),
+                now_ms,
+            ));
         }
         Ok(Decided::done(state.revision(), events))
     }

@@ -10,7 +10,7 @@ use crate::{
     ids::{ClientId, UserId},
     outcome::Refusal,
     permissions::Permission,
-    records::{Client, Mfa, Role, SessionRecord, Trust, User},
+    records::{Client, ClientKind, Mfa, Role, SessionRecord, Trust, User},
     state::State,
 };
 
@@ -44,7 +44,9 @@ impl Actor {
     /// [`Refusal::NotAllowed`].
     pub fn owner<'a>(&self, state: &'a State) -> Result<&'a Arc<User>, Refusal> {
         let session = self.session(state)?;
-        let is_ours = session.client == ClientId::CONSOLE || state.portal_of(session.client).is_some();
+        let is_ours = state
+            .client_kind(session.client)
+            .is_some_and(ClientKind::controls_accounts);
         state.user(session.user).filter(|_| is_ours).ok_or(Refusal::NotAllowed)
     }
 
@@ -158,7 +160,7 @@ impl Actor {
     ///
     /// # Errors
     /// As [`Actor::permit`] and [`Actor::reach`].
-    pub(super) fn may(&self, state: &State, change: &Change) -> Result<(), Refusal> {
+    pub(crate) fn may(&self, state: &State, change: &Change) -> Result<(), Refusal> {
         match self {
             Actor::Root { .. } | Actor::ApiToken { .. } | Actor::Session { .. } => {
                 if matches!(change, Change::SyncPerson(_)) {

@@ -142,9 +142,7 @@ impl ConsumeCode {
         let is_alone = self.judged.facts.method == Method::Passkey;
         let fits = |token: &&Arc<Token>| match token.kind.code_kind() {
             // Only its ceremony, or the challenge that it answers, makes the answer of a passkey single-use.
-            CodeKind::Passkey => {
-                self.judged.conversation.is_some() && (is_alone || subject.plan.may_ask_passkey(subject.client))
-            }
+            CodeKind::Passkey => self.judged.conversation.is_some() && (is_alone || subject.plan.may_ask_passkey()),
             _ => !is_alone,
         };
         subject.password_settled()
@@ -175,31 +173,13 @@ impl ConsumeCode {
         })
     }
 
-    /// Offers to trust the browser after this login: a code was proven, and the password was not checked against a
-    /// remembered one. Codes that replace a missing device for a day, or that are hardly a second factor, must not lead
-    /// to a month without codes. If there is no room for the offer, none is made.
+    /// Offers to trust the browser after this login, unless the password was checked against a remembered one.
     fn offer(&self, subject: &Subject<'_>, user: &User, tokens: &[&Arc<Token>]) -> Option<Event> {
-        let Judged {
-            fingerprint,
-            client,
-            recalled_ms,
-            browser,
-            ..
-        } = &self.judged;
-        let lasts = |token: &&Arc<Token>| {
-            !matches!(
-                token.kind.code_kind(),
-                CodeKind::Temporary | CodeKind::Static | CodeKind::Recovery | CodeKind::Registration
-            )
-        };
-        let may =
-            browser.is_some() && recalled_ms.is_none() && user.may_trust(&subject.policy) && tokens.iter().all(lasts);
-        let has_room = subject.state.memory().offers.len() < limits::TRUST_OFFERS;
-        (may && has_room).then_some(Event::TrustOffered {
-            login: *fingerprint,
-            user: user.id,
-            client: *client,
-        })
+        let may = self.judged.browser.is_some()
+            && self.judged.recalled_ms.is_none()
+            && subject.plan.accepts_trust
+            && tokens.iter().all(|token| token.kind.code_kind().earns_trust());
+        may.then(|| subject.trust_offer(user, &Vec::from_iter(tokens.iter().map(|token| token.id))))?
     }
 
     /// A user who chose to have a code sent and then uses another kind has chosen anew.

@@ -8,6 +8,7 @@ use crate::{
     decide::Decided,
     event::Event,
     ids::{NodeId, Sealed},
+    level::Level,
     limits,
     outcome::Refusal,
     permissions::Permission,
@@ -119,14 +120,17 @@ impl KeepKey {
         if state.not_sealed_by(self.key).next().is_some() {
             return Err(Refusal::InUse);
         }
-        Ok(vec![
+        let mut events = vec![
             Event::KeysSet(KeysInUse {
                 oldest: self.key,
                 ..keys.clone()
             }),
             Event::AllSessionsEnded,
             self.recorded(None, KeyAct::Retired(self.key)),
-        ])
+        ];
+        // A rotation without a grace period is the answer to a stolen key, whose thief may have had browsers trusted.
+        events.extend((keys.grace_ms == 0 && state.level() >= Level::THIRD).then_some(Event::AllTrustEnded));
+        Ok(events)
     }
 
     fn cleaned(&self, keys: &KeysInUse) -> Result<Vec<Event>, Refusal> {

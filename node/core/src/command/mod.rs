@@ -33,6 +33,7 @@ mod issue_join_token;
 mod judged;
 mod keep_key;
 mod maintain;
+mod offers;
 mod open_console;
 mod own;
 mod prune_audit;
@@ -51,6 +52,7 @@ mod set_wake_up;
 mod sign_head;
 mod spend_join_token;
 mod spend_ticket;
+mod staff;
 mod summarize_rejects;
 mod take_back;
 mod trust_device;
@@ -61,6 +63,7 @@ mod verdict;
 use minicbor::{Decode, Encode};
 
 pub(crate) use self::open_console::open_console;
+pub(crate) use self::own::is_enough_to_enrol;
 pub(crate) use self::record_failure::counted;
 pub use self::{
     accept_single_factor::AcceptSingleFactor,

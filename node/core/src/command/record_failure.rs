@@ -16,7 +16,7 @@ use crate::{
     limits,
     method::ClockOff,
     outcome::{Field, Outcome, Reason, Refusal, Verdict},
-    records::{Policy, Token, TokenKind, User},
+    records::{ClientKind, Guesses, Policy, Token, TokenKind, User},
     state::{Delay, SourceDigest, State},
 };
 
@@ -276,10 +276,19 @@ impl RecordFailure {
     /// too.
     fn count_late(&self, state: &State, now_ms: u64, mut decided: Decided) -> Decided {
         let user = self.judged.user.and_then(|(id, _)| state.user(id));
-        let is_open = |user: &&Arc<User>| user.enabled && !user.locked_at(now_ms);
-        let policy = state.policy_in(self.judged.application);
+        let has_pages = state.client_kind(self.judged.client).is_some_and(ClientKind::has_pages);
+        let is_guess = has_pages && self.judged.password_revision.is_none() && state.level() >= Level::THIRD;
+        let is_locked =
+            |user: &User| user.locked_at(now_ms) || (is_guess && user.passwordless_lock_at(now_ms).is_some());
+        let count = if is_guess { guessed } else { counted };
         let event = match self.failure {
-            Failure::WrongCode => user.filter(is_open).map(|user| counted(user, &policy, now_ms)),
+            Failure::WrongCode => user.filter(|user| user.enabled && !is_locked(user)).map(|user| {
+                count(
+                    user,
+                    &state.policy_in(self.judged.client, self.judged.application, user),
+                    now_ms,
+                )
+            }),
             Failure::WrongPassword => user.map(|user| wrong_password(state, user, &self.judged, now_ms)),
             Failure::UnknownUser => self.count_for_name(state, now_ms),
             _ => None,
@@ -323,7 +332,12 @@ impl RecordFailure {
         if let Some(reason) = subject.barred(user) {
             return Ok(reject(&self.judged, reason, Vec::new()));
         }
-        let counted = counted(user, &subject.policy, subject.now_ms);
+        let count = if subject.plan.is_open_to_guesses {
+            guessed
+        } else {
+            counted
+        };
+        let counted = count(user, &subject.policy, subject.now_ms);
         let Some(ClockOff { token, steps }) = self.clock else {
             return Ok(reject(&self.judged, Reason::WrongCode, vec![counted]));
         };
@@ -371,6 +385,17 @@ fn wrong_password(state: &State, user: &User, judged: &Judged, now_ms: u64) -> E
         source,
         delay: PasswordDelay(Delay::after(former, now_ms)),
     }
+}
+
+/// Counts a wrong code that anyone could have entered. It locks only logins without a password, and voids nothing.
+fn guessed(user: &User, policy: &Policy, now_ms: u64) -> Event {
+    let failures = user.guesses.as_ref().map_or(0, |it| it.failures).saturating_add(1);
+    let is_locked = failures >= policy.max_code_failures;
+    let guesses = Guesses {
+        failures: if is_locked { 0 } else { failures },
+        locked_until_ms: is_locked.then(|| now_ms.saturating_add(policy.lock_ms)),
+    };
+    Event::GuessesCounted(user.id, Some(guesses))
 }
 
 /// Counts another wrong code, or locks the user if it was one too many.

@@ -18,7 +18,7 @@ use crate::{
     ids::{ClientId, Fingerprint, NodeId, SessionId, TokenId, UserId},
     limits, names,
     outcome::{Field, Refusal},
-    records::{SessionOffer, SessionRecord, SpentForm, User},
+    records::{ClientKind, SessionOffer, SessionRecord, SpentForm, User},
     state::State,
 };
 
@@ -113,9 +113,10 @@ impl IssueSignInLink {
             client: ClientId::CONSOLE,
             device: None,
             is_proven: true,
+            proof: None,
         };
         let events = vec![
-            Event::LinkIssued(self.digest, offer),
+            Event::SessionOffered(self.digest, offer),
             recorded(self.actor, self.node, ChangeKind::IssueSignInLink, user),
             Event::RequestAnswered {
                 request: self.digest,
@@ -147,6 +148,8 @@ impl BeginSession {
                 tokens: both(former, offer),
                 device: None,
                 is_proven: true,
+                // A session that a link has started keeps working whatever the console asks for.
+                proof: former.proof.as_ref().and(offer.proof.clone()),
                 ..former.clone()
             })],
             (None, true) => return Err(Refusal::NotFound),
@@ -175,9 +178,10 @@ impl BeginSession {
                 .sessions_of(self.user)
                 .filter(|other| is_console(other.client) == is_console(offer.client))
         };
-        let most_ms = state
-            .portal_of(offer.client)
-            .map_or(u64::MAX, |_| limits::PORTAL_SESSION_MS);
+        let most_ms = match state.client_kind(offer.client) {
+            Some(ClientKind::Portal) => limits::PORTAL_SESSION_MS,
+            _ => u64::MAX,
+        };
         if alike().count() >= limits::SESSIONS_PER_USER {
             let oldest = alike().min_by_key(|session| session.begun_ms);
             events.extend(oldest.map(|session| Event::SessionEnded(self.user, session.id)));
@@ -198,6 +202,7 @@ impl BeginSession {
             epoch: state.client(offer.client).map_or(0, |client| client.epoch),
             device: offer.device,
             is_proven: offer.is_proven,
+            proof: offer.proof.clone(),
         }));
         Ok(events)
     }

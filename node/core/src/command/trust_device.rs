@@ -14,7 +14,7 @@ use crate::{
     ids::{DeviceId, Fingerprint, NodeId},
     limits, names,
     outcome::{Field, Refusal},
-    records::{Device, DeviceDigest, DeviceProof, User},
+    records::{Device, DeviceClaim, DeviceDigest, User},
     state::State,
 };
 
@@ -38,7 +38,7 @@ pub struct TrustDevice {
     pub name: Box<str>,
     /// The device that the browser was before, whoever trusted it: a browser belongs to one user.
     #[n(5)]
-    pub former: Option<DeviceProof>,
+    pub former: Option<DeviceClaim>,
     /// The node that received the request.
     #[n(6)]
     pub node: NodeId,
@@ -97,7 +97,7 @@ impl TrustDevice {
 
     /// The browser's former device, if it still exists and the proof is right.
     fn evicted<'a>(&self, state: &'a State) -> Vec<&'a Device> {
-        let is_it = |proof: &DeviceProof| state.device(proof.device).filter(|device| device.proof() == *proof);
+        let is_it = |proof: &DeviceClaim| state.device(proof.device).filter(|device| device.claim() == *proof);
         let former = self.former.as_ref().and_then(is_it);
         former.map(|device| &**device).into_iter().collect()
     }
@@ -112,6 +112,11 @@ impl TrustDevice {
             trusted_ms: now_ms,
             expires_ms: now_ms.saturating_add(lasts_ms),
             used_ms: None,
+            proof: state
+                .memory()
+                .offers
+                .find(&self.login)
+                .and_then(|offer| offer.proof.clone()),
         }
     }
 

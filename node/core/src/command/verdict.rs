@@ -19,7 +19,7 @@ use crate::{
     limits,
     outcome::{Field, Reason, Refusal, Verdict},
     plan::{Grounds, Plan, Question, plan},
-    records::{Client, Policy, User},
+    records::{Client, ClientKind, Policy, User},
     state::{RememberedVerdict, State},
 };
 
@@ -64,7 +64,9 @@ pub(super) fn decide_final_verdict(
         None => {
             check_age(judged, now_ms)?;
             let subject = current(state, judged, now_ms).ok_or(Refusal::Stale)?;
-            verdict(&subject)?
+            let mut decided = verdict(&subject)?;
+            decided.events.extend(subject.session_offer(&decided.events));
+            decided
         }
     };
     let is_written = !decided.events.is_empty();
@@ -137,7 +139,9 @@ fn remembered(state: &State, judged: &Judged, now_ms: u64) -> Option<Decided> {
     // A NAS signs a packet anew when it sends it to another node, so the same answer is a repetition. API clients name
     // their repetitions, which are then found by their fingerprint; the same answer under another name comes from
     // someone who has found it.
-    let signs_anew = state.client(judged.client).is_some_and(|client| !client.is_of_api());
+    let signs_anew = state
+        .client_kind(judged.client)
+        .is_some_and(ClientKind::signs_repetitions);
     let same_answer = signs_anew && Some(spent.proof) == judged.proof && spent.remembered.client == judged.client;
     Some(match same_answer {
         true => repeat_verdict(state, judged, &spent.remembered),
@@ -195,7 +199,7 @@ fn current<'a>(state: &'a State, judged: &'a Judged, now_ms: u64) -> Option<Subj
         judged,
         now_ms,
         client,
-        policy: plan.application.own.over(policy),
+        policy: plan.own.over(policy),
         plan,
         user,
     })
@@ -239,7 +243,7 @@ impl Subject<'_> {
             Some(Reason::DisabledInDirectory)
         } else if let Some(refused) = self.plan.refused {
             Some(refused.reason())
-        } else if self.asks_for_code() && user.locked_at(self.now_ms) {
+        } else if self.asks_for_code() && self.plan.is_locked(user, self.now_ms) {
             Some(Reason::Locked)
         } else if self.asks_for_password() && self.state.password_delayed(user.id, self.judged, self.now_ms) {
             Some(Reason::PasswordDelayed)
@@ -290,6 +294,9 @@ impl Subject<'_> {
         let mut events = Vec::new();
         if self.asks_for_code() && (user.code_failures > 0 || user.locked_until_ms.is_some()) {
             events.push(Event::CodeFailuresForgotten { user: user.id });
+        }
+        if self.plan.is_open_to_guesses && user.guesses.is_some() {
+            events.push(Event::GuessesCounted(user.id, None));
         }
         if self.asks_for_password()
             && let source = self.source()

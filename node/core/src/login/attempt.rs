@@ -19,7 +19,7 @@ use crate::{
     method::{self, ClockOff, Moment},
     plan::{Plan, Question, Refused, plan},
     records::{
-        BegunLogin, Browser, Client, DeviceProof, Directory, Factor, Pin, Policy, RememberedPassword, SentCode, Token,
+        BegunLogin, Browser, Client, DeviceClaim, Directory, Factor, Pin, Policy, RememberedPassword, SentCode, Token,
         TokenKind, User,
     },
     reply::{ReplyKind, text_for_strangers},
@@ -146,13 +146,13 @@ impl Attempt {
         let mut attempt = Attempt {
             portal: account
                 .as_ref()
-                .and_then(|account| super::welcome::portal(state, &client, account)),
+                .and_then(|account| super::welcome::portal(state, &client, plan.kind, account)),
             user_name: match meant {
                 Some(name) => Conversation::name_digest(name.to_string().as_bytes()),
                 None => Conversation::name_digest(&request.user_name),
             },
             method: first_method(&client, &plan),
-            policy: plan.application.own.over(state.policy()),
+            policy: plan.own.over(state.policy()),
             cluster: state.cluster()?.id,
             epochs: state.epochs(client.id, user).unwrap_or(0),
             challenge_text: text_for_strangers(state, &client, ReplyKind::Challenge),
@@ -355,7 +355,7 @@ impl Attempt {
             Some(Failure::DisabledInDirectory)
         } else if let Some(refused) = self.plan.refused {
             Some(refused.failure())
-        } else if user.locked_at(self.now_ms) {
+        } else if self.plan.is_locked(user, self.now_ms) {
             Some(Failure::Locked)
         } else if self.password_delayed {
             Some(Failure::PasswordDelayed)
@@ -570,7 +570,7 @@ impl Attempt {
 
     /// The browser; with its device only if the plan relies on that.
     fn browser(&self) -> Option<Browser> {
-        let is_counted = |proof: &DeviceProof| self.plan.device == Some(proof.device);
+        let is_counted = |proof: &DeviceClaim| self.plan.device == Some(proof.device);
         self.request.browser.map(|browser| Browser {
             device: browser.device.filter(is_counted),
         })

@@ -27,7 +27,7 @@ impl Attempt {
             .account
             .as_ref()
             .is_some_and(|account| account.user.role == Role::User);
-        self.client.is_of_api() && self.level >= Level::SECOND && self.plan.asks_for_password() && is_ordinary
+        self.plan.kind.has_browser() && self.level >= Level::SECOND && self.plan.asks_for_password() && is_ordinary
     }
 
     /// What two consecutive codes of a token with a clock use up.

@@ -122,6 +122,11 @@ impl Conversation {
         self.id
     }
 
+    /// The application whose factors it asks for.
+    pub fn application(&self) -> ApplicationId {
+        self.application
+    }
+
     /// Whose it is; none as long as nothing is proven. That of a reset begins only after its PIN.
     pub fn user(&self) -> Option<UserId> {
         (!self.proven.is_empty() || self.client == ClientId::RESET).then_some(self.user)

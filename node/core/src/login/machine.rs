@@ -42,7 +42,7 @@ impl Machine {
         let is_untyped = attempt.conversation.is_none() && attempt.typed().is_empty();
         if let Some(first) = due.first().filter(|_| is_untyped) {
             // The PIN of a reset stands for the password, so the login begins with what would follow that.
-            if attempt.client.id == crate::ClientId::RESET {
+            if attempt.plan.kind.follows_pin() {
                 return challenge(attempt, &[], *first);
             }
             attempt = match untyped::begin(attempt, *first) {

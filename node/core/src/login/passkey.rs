@@ -67,7 +67,7 @@ impl Attempt {
     /// Whether one of the user's passkeys can answer the challenge for this factor.
     pub(super) fn takes_passkey(&self, factor: Factor) -> bool {
         let has_one = self.account.as_ref().is_some_and(|account| account.has_passkey);
-        has_one && factor.takes(CodeKind::Passkey) && self.plan.may_ask_passkey(&self.client)
+        has_one && factor.takes(CodeKind::Passkey) && self.plan.may_ask_passkey()
     }
 }
 

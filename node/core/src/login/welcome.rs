@@ -15,7 +15,7 @@ use crate::{
         step::Prompt,
     },
     plan,
-    records::{Client, CodeKind, Factor, Portal, TokenKind, User},
+    records::{Client, ClientKind, CodeKind, Factor, Portal, TokenKind, User},
     state::State,
 };
 
@@ -32,12 +32,16 @@ impl State {
 }
 
 /// The portal that this login may lead to.
-pub(super) fn portal(state: &State, client: &Client, account: &Account) -> Option<Arc<Portal>> {
+pub(super) fn portal(state: &State, client: &Client, kind: ClientKind, account: &Account) -> Option<Arc<Portal>> {
+    // A page can ask for a passkey.
+    let lacks_factor = || {
+        plan::has_never_enrolled(state, &account.user)
+            && (plan::is_newcomer(state, &account.user) || !kind.has_sessions())
+    };
     let is_needed = account.tokens.iter().all(|token| token.kind == TokenKind::Registration)
-        && plan::has_never_enrolled(state, &account.user)
-// A page can ask for a passkey.
-&& (plan::is_newcomer(state, &account.user) || !state.has_sessions(client.id)) && client.modes.two_step
-        && state.portal_of(client.id).is_none();
+        && lacks_factor()
+        && client.modes.two_step
+        && kind != ClientKind::Portal;
     let portal = is_needed.then(|| state.portal_for(&account.user))??;
     (portal.url.len() <= limits::PROMPT_URL_BYTES).then(|| portal.clone())
 }

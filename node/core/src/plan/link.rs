@@ -2,7 +2,7 @@
 
 use crate::{
     plan::{Plan, Question},
-    records::{CodeKind, Factor, Token, TokenKind, User},
+    records::{CodeKind, CodeKinds, Factor, Token, TokenKind, User},
     state::State,
 };
 
@@ -30,7 +30,7 @@ impl Plan {
             .filter(|factor| self.mails_links && factor.takes(CodeKind::Link))
         {
             if let Factor::Code(kinds) = factor {
-                *kinds = kinds.iter().chain([CodeKind::Email]).collect();
+                *kinds = kinds.with(CodeKinds::of(&[CodeKind::Email]));
             }
         }
     }

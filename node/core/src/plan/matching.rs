@@ -3,7 +3,7 @@
 use crate::{
     level::Level,
     plan::{Question, glob, is_in_any},
-    records::{AttributeKind, AttributeTest, Rule, When},
+    records::{AttributeKind, AttributeTest, Rule, UserName, When},
 };
 
 /// Why a rule does not apply to a login.
@@ -56,7 +56,10 @@ pub(super) fn mismatch(rule: &Rule, question: &Question<'_>, level: Level) -> Op
     if client.is_some_and(|client| client != question.client.id) {
         return Some(Mismatch::Client);
     }
-    if user.as_deref().is_some_and(|pattern| !is_named_like(question, pattern)) {
+    if user
+        .as_deref()
+        .is_some_and(|pattern| !question.name.is_some_and(|name| is_named_like(name, pattern)))
+    {
         return Some(Mismatch::User);
     }
     if !networks.is_empty() {
@@ -73,11 +76,12 @@ pub(super) fn mismatch(rule: &Rule, question: &Question<'_>, level: Level) -> Op
     (!is_member).then_some(Mismatch::Group)
 }
 
-fn is_named_like(question: &Question<'_>, pattern: &str) -> bool {
-    question.name.is_some_and(|name| match pattern.contains('@') {
+/// Whether a name matches the pattern of a rule.
+pub(crate) fn is_named_like(name: &UserName, pattern: &str) -> bool {
+    match pattern.contains('@') {
         true => glob::is_like(&format!("{}@{}", name.name, name.domain), pattern),
         false => glob::is_like(&name.name, pattern),
-    })
+    }
 }
 
 fn holds(test: &AttributeTest, question: &Question<'_>) -> bool {

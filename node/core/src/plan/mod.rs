@@ -3,6 +3,11 @@
 //! The same function is used by the judging node, by `decide` on every node (which does not trust what a verdict
 //! claims), by *explain*, and by *what-if* with draft rules. A login that no rule matches gets its client's
 //! application.
+//! Every plan takes the same three steps:
+//!
+//! 1. The rules choose an application (`choice`).
+//! 2. The kind of client waives factors, or asks for others (`waivers`, `account`).
+//! 3. The guards run (`guards`).
 //!
 //! Caveats
 //! - Names of groups and attributes are compared without regard to ASCII case. Beyond ASCII, case matters, because
@@ -10,28 +15,31 @@
 //! - A login that is refused here is refused only *after* everything was proven, so that no one learns of it who could
 //!   not log in anyway. A blocked network reveals nothing about the user and is refused at once.
 
-mod console;
+mod account;
+mod choice;
 mod glob;
+mod guards;
 mod link;
 mod matching;
-mod portal;
+mod proof;
 mod question;
-mod reset;
+mod waivers;
 
 use std::sync::Arc;
 
 use minicbor::{Decode, Encode};
 
-pub use self::{matching::Mismatch, portal::is_newcomer, question::Question};
+use self::choice::Choice;
+pub(crate) use self::matching::is_named_like;
+pub use self::{matching::Mismatch, question::Question};
 use crate::{
     command::Failure,
-    ids::{ClientId, DeviceId, RuleId, UserId},
+    ids::{DeviceId, RuleId, UserId},
     level::Level,
     limits,
     outcome::Reason,
     records::{
-        Application, Client, CodeKind, CodeKinds, Enrolment, Factor, FactorKind, Pins, Policy, Rule, Standing, Then,
-        TokenKind, Trusted, User, is_multi_factor,
+        Application, Client, ClientKind, CodeKinds, Factor, OwnRules, Policy, Rule, Standing, Then, TokenKind, User,
     },
     state::State,
 };
@@ -39,12 +47,16 @@ use crate::{
 /// What a login has to prove, and why.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Plan {
+    /// The kind of the client.
+    pub kind: ClientKind,
     /// The rule that matched; none if the client's own application applies.
     pub rule: Option<Arc<Rule>>,
     /// The rules that were checked before it and do not apply, in order.
     pub passed: Vec<(RuleId, Mismatch)>,
     /// The application.
     pub application: Arc<Application>,
+    /// The application's values that replace the policy's in this login.
+    pub own: OwnRules,
     /// The factors that must be proven here, in the order in which they are judged: the password first, whenever it is
     /// entered.
     pub factors: Vec<Factor>,
@@ -60,6 +72,10 @@ pub struct Plan {
     pub takes_passkey: bool,
     /// Whether mail addresses are sent links, in place of codes.
     pub mails_links: bool,
+    /// Whether a trusted browser can replace the codes, and whether the browser can be trusted after this login.
+    pub accepts_trust: bool,
+    /// Whether anyone can enter codes here without the password. Wrong ones are then counted separately.
+    pub is_open_to_guesses: bool,
     /// The trusted device that replaces the codes.
     pub device: Option<DeviceId>,
     /// Why this login is refused, whatever is proven.
@@ -178,14 +194,19 @@ impl Plan {
     /// client, and not where codes require a PIN, because there is no place to enter one.
     /// In a password reset, the PIN that was sent stands for the password.
     pub fn may_ask_phone(&self, client: &Client, user: &User, policy: &Policy) -> bool {
-        (self.asks_for_password() || client.modes.passcode_only || client.id == ClientId::RESET)
+        (self.asks_for_password() || client.modes.passcode_only || self.kind.follows_pin())
             && user.pin_by(policy).is_none()
     }
 
     /// Whether a passkey may answer the challenge for the code. It need not verify its user then, so this is allowed
     /// only after a password, or the PIN of a reset.
-    pub fn may_ask_passkey(&self, client: &Client) -> bool {
-        self.takes_passkey && (self.asks_for_password() || client.id == ClientId::RESET) && client.is_of_api()
+    pub fn may_ask_passkey(&self) -> bool {
+        self.takes_passkey && (self.asks_for_password() || self.kind.follows_pin()) && self.kind.has_browser()
+    }
+
+    /// Whether wrong codes have locked this login.
+    pub fn is_locked(&self, user: &User, now_ms: u64) -> bool {
+        user.locked_at(now_ms) || (self.is_open_to_guesses && user.passwordless_lock_at(now_ms).is_some())
     }
 
     /// How many codes the login must prove.
@@ -218,7 +239,8 @@ impl Plan {
             .asks_for_password()
             .then_some((Factor::Password, Waiver::Passkey));
         Plan {
-            factors: vec![Factor::Code([CodeKind::Passkey].into_iter().collect())],
+            factors: vec![Factor::Code(CodeKinds::PASSKEY)],
+            is_open_to_guesses: false,
             typed_before: 0,
             waived: password.into_iter().collect(),
             enrols: false,
@@ -227,19 +249,6 @@ impl Plan {
                 .refused
                 .filter(|why| !matches!(why, Refused::MfaRequired | Refused::NoPin)),
             ..self
-        }
-    }
-
-    /// Waives a kind of factor, if another factor remains.
-    fn waive(&mut self, kind: FactorKind, waiver: Waiver) {
-        let (left_out, kept): (Vec<_>, Vec<_>) = self
-            .factors
-            .iter()
-            .copied()
-            .partition(|factor| FactorKind::of(*factor) == kind);
-        if !kept.is_empty() {
-            self.waived.extend(left_out.into_iter().map(|factor| (factor, waiver)));
-            self.factors = kept;
         }
     }
 }
@@ -255,59 +264,32 @@ pub fn plan_by<'a>(
     rules: impl IntoIterator<Item = &'a Arc<Rule>>,
     question: &Question<'_>,
 ) -> Option<Plan> {
-    let mut passed = Vec::new();
-    let rule = rules
-        .into_iter()
-        .find(|rule| match matching::mismatch(rule, question, state.level()) {
-            Some(mismatch) => {
-                passed.push((rule.id, mismatch));
-                false
-            }
-            None => true,
-        });
-    let application = match rule.map(|rule| rule.then) {
-        Some(Then::Application(application)) => application,
-        // A refused login is still asked for its factors first, as usual.
-        Some(Then::Refuse) | None => question.client.application,
-    };
-    let application = state.application(application)?.clone();
+    let kind = state.kind_of(question.client);
+    let Choice {
+        rule,
+        passed,
+        application,
+    } = choice::choose(state, rules, kind, question)?;
+    let may_trust = question.user.is_some_and(|user| user.may_trust(state.policy()));
     let mut plan = Plan {
-        rule: rule.cloned(),
+        kind,
+        refused: refused(rule.as_ref(), question, state.level()),
+        rule,
         passed,
         factors: Factor::in_order_of_judging(&application.factors),
-        typed_before: 0,
+        own: application.own,
         takes_passkey: application.takes_passkey(),
+        accepts_trust: may_trust && !application.refuses_trust && (kind.admits_trust() || state.level() < Level::THIRD),
         application,
+        typed_before: 0,
         waived: Vec::new(),
         mails_links: false,
         enrols: false,
+        is_open_to_guesses: false,
         device: None,
-        refused: refused(rule, question, state.level()),
     };
-    if state.portal_of(question.client.id).is_some() {
-        plan.guard_portal(state, question, console::application(state, question).as_deref());
-        // A newcomer is here to get a second factor.
-        let is_enough = plan.factors.len() > 1 || question.user.is_some_and(|user| is_newcomer(state, user));
-        plan.recognise(state, question);
-        plan.guard_pages(state, question);
-        plan.require_mfa_and_pin(state, question, is_enough);
-        plan.offer_links(state, question);
-        return Some(plan);
-    }
-    if question.client.id == ClientId::RESET {
-        return plan.for_reset(state, question);
-    }
-    plan.settle_password(question);
-    let trusted = question.trusted(state.level());
-    plan.typed_before = plan.codes_before_password(trusted);
-    plan.migrate(state, question);
-    plan.trust(trusted);
-    let is_enough = is_multi_factor(&plan.factors, question.client.modes.passcode_only);
-    plan.recognise(state, question);
-    plan.enrol(state, question);
-    plan.guard_pages(state, question);
-    plan.require_mfa_and_pin(state, question, is_enough);
-    plan.offer_links(state, question);
+    let is_multi_factor = plan.apply_kind(state, question);
+    plan.guard(state, question, is_multi_factor);
     Some(plan)
 }
 
@@ -326,127 +308,22 @@ fn refused(rule: Option<&Arc<Rule>>, question: &Question<'_>, level: Level) -> O
     }
 }
 
-impl Plan {
-    /// If the client checks passwords and nothing else is asked for, nothing remains to be proven, and the login fails.
-    fn settle_password(&mut self, question: &Question<'_>) {
-        if question.client.modes.passcode_only && self.asks_for_password() {
-            self.factors.retain(|factor| *factor != Factor::Password);
-            self.waived.push((Factor::Password, Waiver::CheckedByClient));
-        }
-    }
-
-    /// Runs before `trust`: a user who needs only the password has to prove at least that.
-    fn migrate(&mut self, state: &State, question: &Question<'_>) {
-        let own = question.user.and_then(|user| user.local.as_ref()?.enrol_by_ms);
-        let until = self
-            .application
-            .passthru_until_ms
-            .map(|until| until.min(own.unwrap_or(until)));
-        let lasts = until.is_some_and(|until_ms| question.now_ms < until_ms);
-        // RADIUS cannot ask for a passkey.
-        let can_ask = question.client.id == ClientId::CONSOLE || self.may_ask_passkey(question.client);
-        let lasts = lasts && !(can_ask && has_passkey(state, question));
-        if lasts && self.asks_for_password() && question.user.is_some_and(|user| has_never_enrolled(state, user)) {
-            self.waive(FactorKind::Code, Waiver::Migration);
-        }
-    }
-
-    fn trust(&mut self, trusted: Option<&Trusted>) {
-        if let Some(trusted) = trusted {
-            self.waive(trusted.waives, Waiver::TrustedNetwork);
-        }
-    }
-
-    /// Depends on the client and the network, not on the user, because it is visible before anything is proven.
-    fn codes_before_password(&self, trusted: Option<&Trusted>) -> usize {
-        let is_whole = self.asks_for_password() && trusted.is_none();
-        match self.application.factors.split_last() {
-            Some((Factor::Password, before)) if is_whole => before.len(),
-            _ => 0,
-        }
-    }
-
-    /// A trusted device replaces codes that are required besides the password, never the password itself. Runs after
-    /// the check whether there are enough factors: the device counts as the second one, because a code was proven on it
-    /// when it was trusted.
-    fn recognise(&mut self, state: &State, question: &Question<'_>) {
-        let shown = question.user.zip(question.device);
-        let Some(device) = shown.and_then(|(user, proof)| state.trusted_device(user, &proof, question.now_ms)) else {
-            return;
-        };
-        if self.asks_for_password() && self.asks_for_code() {
-            self.waive(FactorKind::Code, Waiver::Device);
-            self.device = Some(device.id);
-        }
-    }
-
-    /// Runs after everything that waives factors: a user who needs no code needs no token. Without challenges, a key
-    /// cannot be shown.
-    fn enrol(&mut self, state: &State, question: &Question<'_>) {
-        let way = self.application.enrolment;
-        let lacks_token = || question.user.is_some_and(|user| has_never_enrolled(state, user));
-        if !self.asks_for_code() || !way.fits(&self.factors) || !question.client.modes.two_step || !lacks_token() {
-            return;
-        }
-        if self.may_ask_passkey(question.client) && has_passkey(state, question) && !is_invited(state, question) {
-            return;
-        }
-        match way {
-            Enrolment::Off => return,
-            // The password alone would lead to a token, and that token around the passkey.
-            Enrolment::ByPassword if has_passkey(state, question) => return,
-            // Nor may a login page give anyone the console's second factor.
-            Enrolment::ByPassword if console::is_staff_elsewhere(state, question) => return,
-            Enrolment::ByPassword => self.factors.retain(|factor| *factor == Factor::Password),
-            // Whoever only reads the mailbox must get no token.
-            Enrolment::ByRegistrationCode if !self.asks_for_password() && has_mailed_code(state, question) => return,
-            Enrolment::ByRegistrationCode => {
-                let to_first_token = |factor: &mut Factor| match factor {
-                    Factor::Password => {}
-                    Factor::Code(kinds) => *kinds = CodeKinds::REGISTRATION,
-                };
-                self.factors.iter_mut().for_each(to_first_token);
-            }
-        }
-        self.enrols = true;
-    }
-
-    /// Runs after everything that waives factors. A password that the client has checked counts as a factor; a waived
-    /// factor does not. A first token counts as the code that it replaces, not as an additional factor.
-    fn require_mfa_and_pin(&mut self, state: &State, question: &Question<'_>, is_multi_factor: bool) {
-        let needs = question.user.is_some_and(|user| user.needs_mfa(state.policy()));
-        if needs && !is_multi_factor {
-            self.refused.get_or_insert(Refused::MfaRequired);
-        }
-        let lacks_pin = question.user.is_some_and(|user| user.pin.is_none());
-        if lacks_pin && state.policy().pins == Pins::Required && (self.asks_for_code() || self.enrols) {
-            self.refused.get_or_insert(Refused::NoPin);
-        }
-    }
-}
-
 /// Whether a user has never had a token with codes in use: only unverified ones, registration codes and passkeys.
 /// A user who had one and lost it does not qualify, or losing a token would be a way around it.
 pub fn has_never_enrolled(state: &State, user: &User) -> bool {
-    state.tokens_of(user.id).all(|token| {
-        token.standing == Standing::Unverified || matches!(token.kind, TokenKind::Registration | TokenKind::Passkey)
-    })
+    !user.had_factor
+        && state.tokens_of(user.id).all(|token| {
+            token.standing == Standing::Unverified || matches!(token.kind, TokenKind::Registration | TokenKind::Passkey)
+        })
 }
 
-fn has_passkey(state: &State, question: &Question<'_>) -> bool {
-    let mut tokens = question.user.into_iter().flat_map(|user| state.tokens_of(user.id));
-    tokens.any(|token| token.kind == TokenKind::Passkey)
+/// Whether a user has never had anything in use besides a password: no token, no address for codes, no passkey.
+pub fn is_newcomer(state: &State, user: &User) -> bool {
+    has_never_enrolled(state, user) && !has_passkey(state, user)
 }
 
-fn is_invited(state: &State, question: &Question<'_>) -> bool {
-    let tokens = question.user.into_iter().flat_map(|user| state.tokens_of(user.id));
-    let ready = crate::method::ready(tokens, question.now_ms);
-    ready.iter().any(|token| token.kind == TokenKind::Registration)
-}
-
-fn has_mailed_code(state: &State, question: &Question<'_>) -> bool {
-    let mut tokens = question.user.into_iter().flat_map(|user| state.tokens_of(user.id));
-    tokens.any(|token| token.is_mailed_registration() && token.active_at(question.now_ms))
+fn has_passkey(state: &State, user: &User) -> bool {
+    state.tokens_of(user.id).any(|token| token.kind == TokenKind::Passkey)
 }
 
 /// The groups of a user: those from the directory, and the local ones.

@@ -6,7 +6,7 @@ use crate::{
     command::{Judged, LoginFacts},
     level::Level,
     login::Request,
-    records::{Attribute, AttributeKind, Client, DeviceProof, Station, Trusted, User, UserName},
+    records::{Attribute, AttributeKind, Client, DeviceClaim, Station, Trusted, User, UserName},
 };
 
 /// A login, as far as rules look at it. All of it travels with the verdict, so every node makes the same plan.
@@ -24,8 +24,8 @@ pub struct Question<'a> {
     pub nas_identifier: Option<&'a [u8]>,
     /// Other attributes that rules can match.
     pub attributes: &'a [Attribute],
-    /// The proof by which a browser identifies itself as a device.
-    pub device: Option<DeviceProof>,
+    /// What a browser presents to identify itself as a device.
+    pub device: Option<DeviceClaim>,
     /// The time, in ms since 1970.
     pub now_ms: u64,
 }
@@ -51,6 +51,20 @@ impl<'a> Question<'a> {
         Question {
             device: judged.browser.and_then(|browser| browser.device),
             ..Self::of_facts(client, user, name, &judged.facts, now_ms)
+        }
+    }
+
+    /// For a login of which nothing is known but its user.
+    pub fn of_user(client: &'a Client, user: &'a User, now_ms: u64) -> Self {
+        Question {
+            client,
+            user: Some(user),
+            name: Some(&user.name),
+            calling_station_id: None,
+            nas_identifier: None,
+            attributes: &[],
+            device: None,
+            now_ms,
         }
     }
 

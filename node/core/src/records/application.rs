@@ -123,6 +123,9 @@ pub struct ApplicationSettings {
     /// Who approves its logins, if anybody has to.
     #[n(6)]
     pub approval: Option<Approval>,
+    /// Whether a trusted browser never replaces its codes.
+    #[cbor(n(7), skip_if = "crate::codec::is_false")]
+    pub refuses_trust: bool,
 }
 
 impl Settings for ApplicationSettings {
@@ -139,6 +142,7 @@ impl Settings for ApplicationSettings {
     fn required_level(&self) -> Level {
         let takes_link = self.factors.iter().any(|factor| factor.takes(CodeKind::Link));
         match self.takes_passkey() || self.takes_qr() || takes_link || self.approval.is_some() {
+            _ if self.refuses_trust => Level::THIRD,
             true => Level::SECOND,
             false => Level::FIRST,
         }
@@ -218,6 +222,17 @@ impl ApplicationSettings {
         self.factors.iter().any(|factor| factor.takes(CodeKind::Qr))
     }
 
+    /// The kinds of each code that it asks for, in order.
+    pub(crate) fn codes(&self) -> Vec<CodeKinds> {
+        self.factors.iter().filter_map(|factor| factor.code_kinds()).collect()
+    }
+
+    /// Whether a portal with this application gives a first factor to a user who proves only the password, unless the
+    /// policy forbids that.
+    pub fn enrols_by_password(&self) -> bool {
+        !self.asks_for_code() || self.enrolment == Enrolment::ByPassword
+    }
+
     /// Whether it asks for a code.
     pub fn asks_for_code(&self) -> bool {
         self.factors.iter().any(|factor| factor.code_kinds().is_some())
@@ -246,6 +261,17 @@ pub struct OwnRules {
 }
 
 impl OwnRules {
+    /// The same values, without those that allow more guesses than the policy does.
+    pub(crate) fn no_looser_than(self, policy: &Policy) -> OwnRules {
+        OwnRules {
+            max_code_failures: self.max_code_failures.filter(|own| *own < policy.max_code_failures),
+            lock_ms: self.lock_ms.filter(|own| *own > policy.lock_ms),
+            totp_window: self.totp_window.filter(|own| *own < policy.totp_window),
+            hotp_look_ahead: self.hotp_look_ahead.filter(|own| *own < policy.hotp_look_ahead),
+            ..self
+        }
+    }
+
     /// The policy with the application's own values. It keeps the policy's revision: a login that is judged by it is
     /// judged by the application's revision too.
     pub fn over(&self, policy: &Policy) -> Policy {

@@ -103,6 +103,24 @@ impl CodeKind {
         Self::ALL.into_iter().find(|kind| kind.keyword().is_some_and(is_it))
     }
 
+    /// The kind of the token that proves it.
+    pub fn of_token(self) -> CodeKind {
+        match self {
+            CodeKind::Qr => CodeKind::Push,
+            CodeKind::Link => CodeKind::Email,
+            kind => kind,
+        }
+    }
+
+    /// Whether a browser can be trusted after it. Codes that replace a missing device for a day, or that are hardly a
+    /// second factor, must not lead to a month without codes.
+    pub(crate) fn earns_trust(self) -> bool {
+        !matches!(
+            self,
+            CodeKind::Temporary | CodeKind::Static | CodeKind::Recovery | CodeKind::Registration
+        )
+    }
+
     /// The kind with this label.
     pub fn of_label(label: &str) -> Option<CodeKind> {
         Self::ALL.into_iter().find(|kind| kind.label() == label)
@@ -123,6 +141,30 @@ impl CodeKinds {
 
     /// The registration code, which leads to a first token.
     pub const REGISTRATION: CodeKinds = CodeKinds(1 << CodeKind::Registration as u32);
+
+    /// A passkey.
+    pub(crate) const PASSKEY: CodeKinds = CodeKinds::of(&[CodeKind::Passkey]);
+    /// What arrives in a message.
+    pub(crate) const SENT: CodeKinds =
+        CodeKinds::of(&[CodeKind::Email, CodeKind::Sms, CodeKind::Voice, CodeKind::Registration]);
+
+    /// The set of these kinds.
+    pub const fn of(kinds: &[CodeKind]) -> CodeKinds {
+        match kinds {
+            [] => CodeKinds(0),
+            [first, rest @ ..] => CodeKinds(1 << *first as u32 | Self::of(rest).0),
+        }
+    }
+
+    /// The kinds that are in either set.
+    pub(crate) fn with(self, other: CodeKinds) -> CodeKinds {
+        CodeKinds(self.0 | other.0)
+    }
+
+    /// The kinds that are not in the other set.
+    pub(crate) fn without(self, other: CodeKinds) -> CodeKinds {
+        CodeKinds(self.0 & !other.0)
+    }
 
     /// Whether the set contains the kind.
     pub fn contains(self, kind: CodeKind) -> bool {

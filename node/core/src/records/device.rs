@@ -9,7 +9,7 @@ use subtle::ConstantTimeEq;
 
 use crate::{
     ids::{DeviceId, UserId},
-    records::{RoleRule, User},
+    records::{Proof, RoleRule, User},
 };
 
 /// SHA-256 of a device's secret. Always compared in constant time.
@@ -31,9 +31,9 @@ impl fmt::Debug for DeviceDigest {
     }
 }
 
-/// The proof by which a browser identifies itself as a device: its ID, and the digest of its secret.
+/// What a browser presents to identify itself as a device: its ID, and the digest of its secret.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
-pub struct DeviceProof {
+pub struct DeviceClaim {
     /// The device.
     #[n(0)]
     pub device: DeviceId,
@@ -47,7 +47,7 @@ pub struct DeviceProof {
 pub struct Browser {
     /// The device that the browser is. In a verdict: only the one that the plan relied on.
     #[n(0)]
-    pub device: Option<DeviceProof>,
+    pub device: Option<DeviceClaim>,
 }
 
 /// A trusted device.
@@ -74,6 +74,9 @@ pub struct Device {
     /// When it last replaced a code, in ms since 1970; none if it never has.
     #[n(6)]
     pub used_ms: Option<u64>,
+    /// What was proven in the login after which it was trusted; none if an earlier release trusted it.
+    #[n(7)]
+    pub proof: Option<Proof>,
 }
 
 impl Device {
@@ -82,9 +85,9 @@ impl Device {
         min(self.expires_ms, self.trusted_ms.saturating_add(rule.trust_ms))
     }
 
-    /// The proof that its browser presents.
-    pub fn proof(&self) -> DeviceProof {
-        DeviceProof {
+    /// What its browser presents.
+    pub fn claim(&self) -> DeviceClaim {
+        DeviceClaim {
             device: self.id,
             digest: self.digest,
         }

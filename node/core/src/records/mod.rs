@@ -10,6 +10,7 @@ mod attribute;
 mod authority;
 mod captcha;
 mod client;
+mod client_kind;
 mod cluster;
 mod code_kind;
 mod console;
@@ -27,6 +28,7 @@ mod password_rules;
 mod pending;
 mod policy;
 mod portal;
+mod proof;
 mod question;
 mod record;
 mod reply;
@@ -55,10 +57,11 @@ pub use self::{
     authority::{Authorities, AuthorityStage, FormerAuthority, NextAuthority},
     captcha::{Captcha, CaptchaKind, CaptchaSettings},
     client::{Client, ClientSettings, Cut, Modes},
+    client_kind::ClientKind,
     cluster::{Cluster, Node, Replacement},
     code_kind::{CodeKind, CodeKinds},
     console::ConsoleSettings,
-    device::{Browser, Device, DeviceDigest, DeviceProof},
+    device::{Browser, Device, DeviceClaim, DeviceDigest},
     directory::{Directory, DirectorySettings, Naming, Origin, PasswordMemory, RememberedPassword},
     entrance::{Entrance, FactorKind, Trusted},
     gateway::{Gateway, GatewaySettings},
@@ -72,10 +75,11 @@ pub use self::{
     pending::{Former, Pending},
     policy::{Pins, Policy},
     portal::{Portal, PortalSettings},
+    proof::{Proof, ProvenCode},
     question::{PhoneAnswer, PhoneQuestion, PhoneSays},
     record::{Places, Record, Settings},
     reply::{ReplyAttribute, ReplyRule, ReplyRuleSettings, ReplyWhen},
-    reset::{Reset, ResetClaim, ResetStage},
+    reset::{Reset, ResetAddress, ResetClaim, ResetStage},
     reset_profile::{ResetProfile, ResetProfileSettings},
     retention::Retention,
     role::{Mfa, Role, RoleRule, Trust, is_multi_factor},
@@ -86,5 +90,5 @@ pub use self::{
     syslog_profile::{SyslogProfile, SyslogProfileSettings, SyslogTransport},
     text::{DefaultLanguage, MessageText},
     token::{Awaited, OtpAlgorithm, Standing, Token, TokenKind, Used, UsedAhead},
-    user::{Pin, SavedView, User, UserName},
+    user::{Guesses, Pin, SavedView, User, UserName},
 };

@@ -83,6 +83,15 @@ impl Cidr {
         self.address
     }
 
+    /// The first address behind it, if there is one.
+    pub(crate) fn next_address(&self) -> Option<IpAddr> {
+        let size = 1u128.checked_shl(u32::from(width(self.address).saturating_sub(self.prefix)))?;
+        Some(match self.address {
+            IpAddr::V4(v4) => Ipv4Addr::from_bits(v4.to_bits().checked_add(size.try_into().ok()?)?).into(),
+            IpAddr::V6(v6) => Ipv6Addr::from_bits(v6.to_bits().checked_add(size)?).into(),
+        })
+    }
+
     /// Its prefix length in bits.
     pub fn prefix(&self) -> u8 {
         self.prefix

@@ -55,6 +55,13 @@ pub struct Policy {
     /// Names of the domain of local users.
     #[n(13)]
     pub local_domains: LocalDomains,
+    /// Whether a password alone may enrol a first factor. `false` requires an invitation everywhere. Otherwise each
+    /// application decides; none means that no one has made the choice, and administrators are warned.
+    #[n(14)]
+    pub password_enrolment: Option<bool>,
+    /// How long a phone number or email address that has changed in a directory is not used, in ms; none for no wait.
+    #[n(15)]
+    pub address_wait_ms: Option<u64>,
 }
 
 impl Policy {
@@ -64,6 +71,11 @@ impl Policy {
     /// What authenticator apps show.
     pub fn issuer(&self) -> &str {
         self.issuer.as_deref().unwrap_or(Self::ISSUER)
+    }
+
+    /// Whether applications may let a password alone enrol a first factor.
+    pub fn lets_password_enrol(&self) -> bool {
+        self.password_enrolment != Some(false)
     }
 
     /// Every rule that its values break. The rules for roles have their own check.
@@ -95,6 +107,14 @@ impl Policy {
                 Field::Issuer,
                 "is too long or contains a colon",
                 format_args!("at most {} bytes of UTF-8, without a colon", limits::ISSUER_BYTES),
+            );
+        }
+        if let Some(wait_ms) = self.address_wait_ms {
+            found.within(
+                Field::Settings.named("address_wait_ms"),
+                wait_ms,
+                limits::ADDRESS_WAIT_MS,
+                "",
             );
         }
         self.check_judging(&mut found);
@@ -183,6 +203,8 @@ impl Default for Policy {
             pins: Pins::default(),
             issuer: None,
             local_domains: LocalDomains::default(),
+            password_enrolment: None,
+            address_wait_ms: None,
         }
     }
 }

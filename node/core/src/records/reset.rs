@@ -3,7 +3,7 @@ use minicbor::{Decode, Encode};
 use crate::{
     ids::{ProofDigest, ResetProfileId, Revision, UserId},
     limits,
-    records::User,
+    records::{Token, User},
 };
 
 /// One attempt to reset a password. It looks the same whether or not anybody has the name.
@@ -30,6 +30,15 @@ pub struct Reset {
     /// The last step, so that a repeated proposal costs no second try.
     #[n(6)]
     pub request: u64,
+}
+
+/// Where the codes of a reset are sent.
+#[derive(Debug, Clone, Copy)]
+pub enum ResetAddress<'a> {
+    /// To the address that is sealed in this token.
+    Token(&'a Token),
+    /// To this address, as the directory spells it.
+    Listed(&'a str),
 }
 
 /// The user of a reset, and what must not change meanwhile.

@@ -4,7 +4,7 @@ use minicbor::{Decode, Encode};
 
 use crate::{
     ids::{ClientId, DeviceId, Fingerprint, SessionId, TokenId, UserId},
-    records::{ConsoleSettings, Role, User},
+    records::{ConsoleSettings, Proof, Role, User},
 };
 
 /// A session at one client. When it was last used is known only to its cookie, so that using it writes nothing.
@@ -49,6 +49,9 @@ pub struct SessionRecord {
     /// See [`SessionOffer::is_proven`].
     #[n(12)]
     pub is_proven: bool,
+    /// See [`SessionOffer::proof`]. The session counts only while this satisfies the plan of its client.
+    #[n(13)]
+    pub proof: Option<Proof>,
 }
 
 impl SessionRecord {
@@ -93,6 +96,9 @@ pub struct SessionOffer {
     /// Whether the login is enough to change factors. A trusted browser is not, nor is a remembered password alone.
     #[n(5)]
     pub is_proven: bool,
+    /// What the login has proven. None for a sign-in link, and below the level that stores proofs.
+    #[n(6)]
+    pub proof: Option<Proof>,
 }
 
 impl User {

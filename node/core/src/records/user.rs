@@ -4,7 +4,7 @@ use minicbor::{Decode, Encode};
 
 use crate::{
     ids::{Revision, Sealed, TokenId, UserId},
-    records::{Local, Mfa, Origin, PasswordRules, Pins, Policy, RememberedPassword, Role, Trust},
+    records::{Channel, Local, Mfa, Origin, PasswordRules, Pins, Policy, RememberedPassword, Role, Trust},
 };
 
 /// A user name: the domain and the name within it, both already canonical. Folding happens on the judging node, where
@@ -130,6 +130,26 @@ pub struct User {
     /// The views of lists that the user has saved in the console; none instead of an empty list.
     #[n(23)]
     pub views: Option<Box<[SavedView]>>,
+    /// Wrong codes on pages that ask for no password; none if there are none to count.
+    #[n(24)]
+    pub guesses: Option<Box<Guesses>>,
+    /// Until when the addresses that the directory lists are not used, because one has changed, in ms since 1970.
+    #[n(25)]
+    pub address_wait_until_ms: Option<u64>,
+    /// Whether a directory has taken a token from the user. Such a user is no newcomer, even without any token.
+    #[cbor(n(26), skip_if = "crate::codec::is_false")]
+    pub had_factor: bool,
+}
+
+/// Wrong codes that anyone can enter for a user. They lock only the logins that ask for no password.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Encode, Decode)]
+pub struct Guesses {
+    /// Wrong codes since the last right one or the last lock.
+    #[n(0)]
+    pub failures: u32,
+    /// End of the lock, in ms since 1970.
+    #[n(1)]
+    pub locked_until_ms: Option<u64>,
 }
 
 /// A filtered and sorted list, under a name.
@@ -185,6 +205,9 @@ impl User {
             pin: None,
             remembered: None,
             foreign_password: false,
+            guesses: None,
+            address_wait_until_ms: None,
+            had_factor: false,
         }
     }
 
@@ -229,6 +252,20 @@ impl User {
             revision: new.revision,
             ..self.clone()
         }
+    }
+
+    /// The address that the directory lists for a channel, unless a change of it is still waiting.
+    pub fn listed_address(&self, channel: Channel, now_ms: u64) -> Option<&str> {
+        let is_waiting = self.address_wait_until_ms.is_some_and(|until_ms| now_ms < until_ms);
+        Some(self.origin.as_ref()?.address(channel)).filter(|address| !address.is_empty() && !is_waiting)
+    }
+
+    /// The end of the lock of logins on pages that ask for no password, if they are locked at this time.
+    pub fn passwordless_lock_at(&self, now_ms: u64) -> Option<u64> {
+        self.guesses
+            .as_ref()?
+            .locked_until_ms
+            .filter(|until_ms| now_ms < *until_ms)
     }
 
     /// Whether the second factor is locked at this time.

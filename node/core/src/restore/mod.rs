@@ -39,7 +39,9 @@ use crate::{
     level::Level,
     limits,
     outcome::Refusal,
-    records::{Application, ApplicationSettings, Cluster, Enrolment, Factor, KeysInUse, Node, ResetProfile, Then},
+    records::{
+        Application, ApplicationSettings, ClientKind, Cluster, Enrolment, Factor, KeysInUse, Node, ResetProfile, Then,
+    },
     state::State,
 };
 
@@ -223,7 +225,7 @@ fn serves_portal(state: &State, application: ApplicationId) -> bool {
     let mut served = clients
         .map(|client| client.id)
         .chain(rules.filter_map(|rule| rule.when.client));
-    served.any(|client| state.portal_of(client).is_some())
+    served.any(|client| state.client_kind(client) == Some(ClientKind::Portal))
 }
 
 /// Returns the application of resets, if a profile was changed.

@@ -41,7 +41,9 @@ impl State {
 
     /// What stays the same if a device signs this request anew. API clients name their repetitions.
     pub(crate) fn resent_as(&self, judged: &Judged) -> Option<Fingerprint> {
-        let client = self.client(judged.client).filter(|client| !client.is_of_api())?;
+        let client = self
+            .client(judged.client)
+            .filter(|client| self.kind_of(client).signs_repetitions())?;
         Some(Fingerprint(match judged.conversation.zip(judged.proof) {
             Some((conversation, proof)) if client.modes.two_step => digest_16(b"resent", &[&conversation.0, &proof.0]),
             // A login that has waited for a phone has its digest there.

@@ -58,6 +58,14 @@ impl<K: Digits, V: Clone> Expiring<K, V> {
         }
     }
 
+    /// Removes the rows with such values. Reads the whole table.
+    pub fn remove_where(&mut self, is_removed: impl Fn(&V) -> bool) {
+        let found = self.rows.iter().filter(|(_, row)| is_removed(&row.value));
+        for key in Vec::from_iter(found.map(|(key, _)| *key)) {
+            self.remove(&key);
+        }
+    }
+
     /// Removes up to `limit` expired rows.
     pub fn prune(&mut self, now_ms: u64, limit: usize) {
         for _ in 0..limit {

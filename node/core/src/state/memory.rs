@@ -163,7 +163,7 @@ fn day(now_ms: u64) -> [u8; 8] {
 }
 
 /// An accept after which its user may trust a device, and what must not have changed since.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
+#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
 pub(crate) struct TrustOffer {
     #[n(0)]
     pub user: UserId,
@@ -175,6 +175,9 @@ pub(crate) struct TrustOffer {
     /// As in [`RememberedVerdict`].
     #[n(3)]
     pub epochs: u32,
+    /// See [`crate::Device::proof`].
+    #[n(4)]
+    pub proof: Option<crate::Proof>,
 }
 
 /// All tables whose rows expire, except for devices.

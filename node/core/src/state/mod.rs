@@ -16,6 +16,7 @@ mod memory;
 mod networks;
 mod portals;
 mod prefetch;
+mod proofs;
 mod replies;
 mod resets;
 mod sealed;
@@ -260,9 +261,19 @@ impl State {
     }
 
     /// The policy, with an application's own values.
-    pub(crate) fn policy_in(&self, application: ApplicationId) -> Policy {
+    pub(crate) fn policy_in(&self, client: ClientId, application: ApplicationId, user: &User) -> Policy {
         let own = self.application(application).map(|application| application.own);
+        let kind = self.client_kind(client);
+        let own = own.zip(kind).map(|(own, kind)| self.own_rules(own, kind, user));
         own.unwrap_or_default().over(self.policy())
+    }
+
+    /// The users who are super admins and can log in.
+    pub(crate) fn super_admin_users(&self) -> impl Iterator<Item = &User> {
+        self.super_admins
+            .iter()
+            .filter_map(|id| self.user(*id))
+            .map(|user| &**user)
     }
 
     /// The texts that people see through a client.

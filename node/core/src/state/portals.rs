@@ -7,8 +7,8 @@ use imbl::OrdMap;
 use crate::{
     ids::{ClientId, GeoProfileId, PortalId, SyslogProfileId},
     records::{
-        ClientSettings, GeoProfile, GeoProfileSettings, Portal, PortalSettings, Record, Settings, SyslogProfile,
-        SyslogProfileSettings,
+        ClientSettings, CodeKind, GeoProfile, GeoProfileSettings, Portal, PortalSettings, Record, Settings,
+        SyslogProfile, SyslogProfileSettings,
     },
     state::State,
 };
@@ -27,6 +27,14 @@ impl State {
             .rows
             .values()
             .find(|portal| portal.client == client)
+    }
+
+    /// Whether users register tokens of this kind in a session at this client: a portal, or else the console.
+    pub(crate) fn offers_at(&self, client: ClientId, kind: CodeKind) -> bool {
+        match self.portal_of(client) {
+            Some(portal) => portal.offers(kind),
+            None => kind == CodeKind::Passkey,
+        }
     }
 
     /// The portal at which a web application has its login page.

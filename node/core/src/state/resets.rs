@@ -10,8 +10,8 @@ use crate::{
     limits, method,
     outcome::Verdict,
     records::{
-        Application, Channel, CodeKind, CodeKinds, Reset, ResetClaim, ResetProfile, ResetStage, Role, Standing,
-        TokenKind, User, site_of,
+        Application, Channel, CodeKind, CodeKinds, Reset, ResetAddress, ResetClaim, ResetProfile, ResetStage, Role,
+        Standing, TokenKind, User, site_of,
     },
     state::{SendCount, State, expiring::ExpiringValue},
 };
@@ -74,7 +74,12 @@ impl State {
         });
         // Only a login can be approved.
         let is_unwatched = self.reset_application().is_some_and(|it| it.approval.is_none());
-        has_none && is_unwatched && !profile.require_factor && user.role == Role::User && !user.needs_mfa(&self.policy)
+        has_none
+            && !user.had_factor
+            && is_unwatched
+            && !profile.require_factor
+            && user.role == Role::User
+            && !user.needs_mfa(&self.policy)
     }
 
     /// The kinds of the user's tokens that can follow the PIN.
@@ -87,6 +92,20 @@ impl State {
         kinds
             .filter(|kind| is_taken(*kind) && is_apart(*kind, profile.channel, user))
             .collect()
+    }
+
+    /// Where the codes of a reset are sent: to a token in use, or else to the address that the directory lists.
+    pub fn reset_address<'a>(&'a self, user: &'a User, channel: Channel, now_ms: u64) -> Option<ResetAddress<'a>> {
+        let tokens = || {
+            self.tokens_of(user.id)
+                .filter(|token| token.kind.channel() == Some(channel))
+        };
+        match tokens().find(|token| token.active_at(now_ms)) {
+            Some(token) => Some(ResetAddress::Token(token)),
+            // A number that was reported lost is probably still in the directory.
+            None if tokens().any(|token| token.standing != Standing::Unverified) => None,
+            None => user.listed_address(channel, now_ms).map(ResetAddress::Listed),
+        }
     }
 
     fn reset_application(&self) -> Option<&Arc<Application>> {

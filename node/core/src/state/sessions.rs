@@ -1,10 +1,12 @@
 //! Sessions, and offers of one. A session that has ended has no row.
 
+use std::sync::Arc;
+
 use crate::{
-    command::Judged,
-    ids::{ClientId, DeviceId, Fingerprint, SessionId, TokenId, UserId},
+    ids::{ClientId, DirectoryId, Fingerprint, SessionId, TokenId, UserId},
+    level::Level,
     limits,
-    records::{ConsoleSettings, SessionOffer, SessionRecord},
+    records::{Client, ClientKind, ConsoleSettings, Portal, SessionOffer, SessionRecord},
     state::{State, expiring::ExpiringValue},
 };
 
@@ -14,22 +16,23 @@ impl State {
         &self.console
     }
 
-    /// Whether people sign in to this client on our own pages.
-    pub fn has_sessions(&self, client: ClientId) -> bool {
-        let is_web_application = || self.client(client).is_some_and(|client| client.has_login_page());
-        client == ClientId::CONSOLE || self.portal_of(client).is_some() || is_web_application()
-    }
-
     /// A session that has not ended by replicated time.
     pub fn session(&self, user: UserId, id: SessionId) -> Option<&SessionRecord> {
-        let session = self.memory.sessions.find(&(user, id))?;
-        let client = self.client(session.client);
-        // A link opens the console whatever has become of its client, so that the client can be repaired.
-        let is_open = session.client == ClientId::CONSOLE
-            || client
-                .is_some_and(|client| client.enabled && client.epoch == session.epoch && self.has_sessions(client.id));
+        self.session_at(user, id, self.stamp.ms)
+    }
+
+    /// A session that has not ended at this time, and whose proof is still enough at the address where it started.
+    pub fn session_at(&self, user: UserId, id: SessionId, now_ms: u64) -> Option<&SessionRecord> {
+        let (session, now_ms) = (self.memory.sessions.find(&(user, id))?, now_ms.max(self.stamp.ms));
+        let is_current = |client: &Arc<Client>| client.enabled && client.epoch == session.epoch;
+        let is_open = match self.client_kind(session.client)? {
+            // A link opens the console whatever has become of its client, so that the client can be repaired.
+            ClientKind::Console => true,
+            kind => kind.has_sessions() && self.client(session.client).is_some_and(is_current),
+        };
         let is_trusted = session.device.is_none_or(|device| self.device(device).is_some());
-        (is_open && is_trusted && self.stamp.ms < session.ends_ms(&self.console)).then_some(session)
+        let holds = || session.proof.is_none() || self.session_holds(session, session.source, now_ms);
+        (is_open && is_trusted && now_ms < session.ends_ms(&self.console) && holds()).then_some(session)
     }
 
     /// The sessions of a user; some may have expired.
@@ -53,23 +56,6 @@ impl State {
                 ..session.clone()
             })
         });
-    }
-
-    /// After an accepted login.
-    pub(crate) fn offer_session_after(&mut self, judged: &Judged, tokens: &[TokenId], device: Option<DeviceId>) {
-        let Some((user, _)) = judged.user.filter(|_| self.has_sessions(judged.client)) else {
-            return;
-        };
-        let is_recalled_alone = judged.recalled_ms.is_some() && tokens.is_empty();
-        let offer = SessionOffer {
-            user,
-            tokens: tokens.into(),
-            is_link: false,
-            client: judged.client,
-            device,
-            is_proven: device.is_none() && (judged.client == ClientId::CONSOLE || !is_recalled_alone),
-        };
-        self.offer_session(judged.fingerprint, offer);
     }
 
     pub(crate) fn offer_session(&mut self, key: Fingerprint, value: SessionOffer) {
@@ -101,10 +87,33 @@ impl State {
         for id in sessions.map(|session| session.id).collect::<Vec<_>>() {
             self.memory.sessions.remove(&(user, id));
         }
-        let offers = self.memory.session_offers.rows().iter();
-        let offers = offers.filter(|(_, offer)| offer.value.user == user && ends(&offer.value.tokens));
-        for key in offers.map(|(key, _)| *key).collect::<Vec<_>>() {
-            self.memory.session_offers.remove(&key);
+        let offers = &mut self.memory.session_offers;
+        offers.remove_where(|offer| offer.user == user && ends(&offer.tokens));
+    }
+
+    /// Ends the sessions that were started at a portal, including its login pages, when it is disabled.
+    pub(crate) fn end_sessions_at(&mut self, portal: &Portal) {
+        self.end_sessions_where(|state, _, client| {
+            client == portal.client || state.client(client).is_some_and(|it| it.portal == Some(portal.id))
+        });
+    }
+
+    /// Ends the sessions of a directory's users when it is disabled.
+    pub(crate) fn end_sessions_of(&mut self, directory: DirectoryId) {
+        self.end_sessions_where(|state, user, _| {
+            let origin = state.user(user).and_then(|user| user.origin.as_ref());
+            origin.is_some_and(|origin| origin.directory == directory)
+        });
+    }
+
+    /// Earlier levels keep such sessions.
+    fn end_sessions_where(&mut self, ends: impl Fn(&State, UserId, ClientId) -> bool) {
+        if self.level() >= Level::THIRD {
+            let state = self.clone();
+            self.memory.sessions.remove_where(|it| ends(&state, it.user, it.client));
+            self.memory
+                .session_offers
+                .remove_where(|it| ends(&state, it.user, it.client));
         }
     }
 

@@ -77,6 +77,8 @@ impl State {
         let is_concerned = |user: &User| {
             is_later(user.password_changed_ms)
                 || user.locked_until_ms.is_some_and(is_later)
+                || user.passwordless_lock_at(turn.to_ms).is_some()
+                || user.address_wait_until_ms.is_some_and(is_later)
                 || user.remembered.as_ref().is_some_and(|held| is_later(held.at_ms))
         };
         let concerned = self.users.values().filter(|user| is_concerned(user));
@@ -84,6 +86,12 @@ impl State {
             self.with_user(id, |user| {
                 user.password_changed_ms = turn.past(user.password_changed_ms);
                 user.locked_until_ms = user.locked_until_ms.map(|until_ms| turn.end(until_ms, lock_ms));
+                if let Some(guesses) = &mut user.guesses {
+                    guesses.locked_until_ms = guesses.locked_until_ms.map(|until_ms| turn.end(until_ms, lock_ms));
+                }
+                user.address_wait_until_ms = user
+                    .address_wait_until_ms
+                    .map(|until_ms| turn.end(until_ms, *limits::ADDRESS_WAIT_MS.end()));
                 if let Some(held) = &mut user.remembered {
                     held.at_ms = turn.past(held.at_ms);
                 }

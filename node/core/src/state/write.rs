@@ -18,12 +18,14 @@ use crate::{
     outcome::Verdict,
     records::{
         ApiToken, Appearance, Application, Channel, Client, Cluster, DefaultLanguage, Directory, Dispatch, Gateway,
-        JoinToken, MessageText, Node, Origin, Pending, PhoneAnswer, Policy, Retention, Rule, SentCode, Token, User,
-        UserName,
+        JoinToken, MessageText, Node, Origin, Pending, PhoneAnswer, Policy, Proof, Retention, Rule, SentCode, Token,
+        User, UserName,
     },
     state::{
-        Delay, Memory, RememberedVerdict, SendCount, SourceDigest, State, TrustOffer, devices::Devices,
-        expiring::ExpiringValue, replies::ReplyRules,
+        Delay, Memory, RememberedVerdict, SendCount, SourceDigest, State, TrustOffer,
+        devices::Devices,
+        expiring::{Expiring, ExpiringValue},
+        replies::ReplyRules,
     },
 };
 
@@ -37,6 +39,10 @@ impl State {
 
     /// Raises the level; it never falls.
     pub(crate) fn set_level(&mut self, level: Level) {
+        let is_first_with_proofs = self.level < Level::THIRD && level >= Level::THIRD;
+        if is_first_with_proofs {
+            self.infer_proofs();
+        }
         self.level = self.level.max(level);
     }
 
@@ -69,6 +75,7 @@ impl State {
 
     pub(crate) fn forget_devices(&mut self) {
         self.devices = Devices::default();
+        self.memory.offers = Expiring::default();
     }
 
     pub(crate) fn restore_head(&mut self, stamp: Stamp, revision: Revision, audit: Chain) {
@@ -257,7 +264,7 @@ impl State {
     }
 
     /// Offers to trust a device after this login, as long as the user does not change.
-    pub(crate) fn offer_trust(&mut self, login: Fingerprint, user: UserId, client: ClientId) {
+    pub(crate) fn offer_trust(&mut self, login: Fingerprint, user: UserId, client: ClientId, proof: Option<Proof>) {
         let (Some(epochs), Some(owner)) = (self.epochs(client, user), self.users.get(&user)) else {
             return;
         };
@@ -266,6 +273,7 @@ impl State {
             client,
             revision: owner.revision,
             epochs,
+            proof,
         };
         let expires_ms = self.stamp.ms.saturating_add(limits::TRUST_OFFER_MS);
         self.memory.offers.insert(login, ExpiringValue { value, expires_ms });

@@ -94,8 +94,8 @@ impl Model {
         if user.revision != revision || now_ms >= at_ms + limits::TRUST_OFFER_MS || !user.may_trust(state.policy()) {
             self.faults.push("trusted after a login that is no longer valid".into());
         }
-        let is_evicted = |former: &quorate_core::DeviceProof| {
-            state.device(former.device).map(|found| found.proof()) != Some(*former)
+        let is_evicted = |former: &quorate_core::DeviceClaim| {
+            state.device(former.device).map(|found| found.claim()) != Some(*former)
         };
         if let Some(former) = trust.former.filter(|former| former.device != trust.device) {
             if !is_evicted(&former) {

@@ -197,6 +197,8 @@ fn whatever_the_change_is_about_who_is_named_is_who_is_lost() {
 fn a_refused_change_is_refused_and_names_are_bounded() {
     let world = world();
     let stale = Change::SetPolicy(SetPolicy {
+        password_enrolment: None,
+        address_wait_ms: None,
         issuer: None,
         expected: None,
         max_code_failures: 0,

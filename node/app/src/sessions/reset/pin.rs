@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use quorate_core::command::{Administer, ResetStep, ResetUnsent};
 use quorate_core::{
-    Actor, Change, Channel, CodeId, Command, Directory, DirectoryId, Fingerprint, Report, ResetProfile, Standing,
+    Actor, Change, Channel, CodeId, Command, Directory, DirectoryId, Fingerprint, Report, ResetAddress, ResetProfile,
     Token, User, UserName,
 };
 use quorate_seal::{Aad, Field};
@@ -55,19 +55,15 @@ impl Sessions {
         lifetime_s: u32,
     ) -> Result<Message, ResetUnsent> {
         let (state, channel) = (self.deps.replica.state(), profile.channel);
-        let of_token = state
-            .tokens_of(user.id)
-            .find_map(|token| self.address_in(token, channel));
-        // A number that was reported lost is probably still in the directory.
-        let has_token = state
-            .tokens_of(user.id)
-            .any(|token| token.kind.channel() == Some(channel) && token.standing != Standing::Unverified);
-        let origin = user.origin.as_ref().filter(|_| !has_token);
-        let of_directory = || address::normal(channel, origin?.address(channel)).map(Zeroizing::new);
+        let address = match state.reset_address(user, channel, self.now_ms()) {
+            Some(ResetAddress::Token(token)) => self.address_in(token, channel),
+            Some(ResetAddress::Listed(address)) => address::normal(channel, address).map(Zeroizing::new),
+            None => None,
+        };
         Ok(Message {
             id: CodeId(random_id(&*self.deps.entropy)),
             channel,
-            address: of_token.or_else(of_directory).ok_or(ResetUnsent::NoAddress(user.id))?,
+            address: address.ok_or(ResetUnsent::NoAddress(user.id))?,
             code: Courier::new(&self.deps).digits(),
             lifetime_ms: u64::from(lifetime_s) * 1_000,
             user: user.name.to_string(),

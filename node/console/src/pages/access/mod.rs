@@ -3,7 +3,7 @@
 mod permissions;
 
 use quorate_api::{ApiToken, RoleRule};
-use quorate_core::{ClientId, Role};
+use quorate_core::Role;
 use serde_json::json;
 
 use crate::api::Target;
@@ -152,9 +152,9 @@ async fn create_token(visit: Visit) -> Outcome {
 
 fn token_form(visit: &Visit) -> Form {
     let state = visit.state();
-    let clients = state.clients().filter(|client| {
-        client.is_of_api() && client.id != ClientId::CONSOLE && visit.state().portal_of(client.id).is_none()
-    });
+    let clients = state
+        .clients()
+        .filter(|client| state.kind_of(client).takes_api_tokens());
     let roles = Role::ALL.into_iter().filter(|role| *role != Role::User);
     let rights = clients.map(|client| (client.id.to_string(), of_client(&client.name)));
     let rights = rights.chain(roles.map(|role| (role.label().to_owned(), words::role(role))));

@@ -97,6 +97,8 @@ pub(crate) fn change_words(kind: ChangeKind) -> Text {
         ChangeKind::LoseToken => t("Token reported lost"),
         ChangeKind::ReplaceToken => t("Token replaced"),
         ChangeKind::CallerIdentified => t("Caller identified"),
+        ChangeKind::AllowEnrolment => t("Enrolment allowed again"),
+        ChangeKind::AddressChanged => t("Address changed in the directory"),
         ChangeKind::DisownLogin => t("Login reported as somebody else’s"),
         ChangeKind::ChooseLanguage => t("Language chosen"),
         ChangeKind::CallerNotIdentified => t("Caller not identified"),

@@ -1,6 +1,6 @@
 //! People, mail and the first RADIUS client. The work is done on the console's usual pages, with their test buttons.
 
-use quorate_core::{ApplicationId, Client, ClientId, State};
+use quorate_core::{ApplicationId, Client, ClientKind, State};
 use serde_json::json;
 
 use super::steps::Choice;
@@ -103,5 +103,5 @@ pub(super) async fn first_login(visit: &Visit) -> Result<Option<Notice>, Refused
 
 fn radius_clients(state: &State) -> impl Iterator<Item = &Client> {
     let clients = state.clients().map(AsRef::as_ref);
-    clients.filter(|client: &&Client| client.id != ClientId::CONSOLE && !client.is_of_api())
+    clients.filter(|client: &&Client| state.kind_of(client) == ClientKind::Radius)
 }

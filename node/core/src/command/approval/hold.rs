@@ -9,7 +9,7 @@ use crate::{
     ids::{CodeId, TokenId},
     limits, method,
     outcome::{Field, Outcome, Reason, Refusal, Verdict},
-    records::{Approval, Approver, CodeKind, PhoneQuestion, Proven, User, WaitingLogin},
+    records::{Approval, Approver, Channel, CodeKind, PhoneQuestion, Proven, User, WaitingLogin},
     state::{SendCount, State},
 };
 
@@ -140,6 +140,7 @@ impl User {
         let has_token = state
             .tokens_of(self.id)
             .any(|token| token.kind.code_kind() == CodeKind::Email);
-        Some(&*self.origin.as_ref()?.mail).filter(|mail| !mail.is_empty() && !has_token)
+        self.listed_address(Channel::Email, state.stamp().ms)
+            .filter(|_| !has_token)
     }
 }

@@ -16,7 +16,7 @@ use crate::{
     decide::Decided,
     event::Event,
     ids::{ClientId, CodeId, NodeId, Revision, TokenId, UserId},
-    limits, method,
+    method,
     outcome::{Field, Outcome, Reason, Refusal, Verdict},
     plan::Grounds,
     records::{ApprovalStage, TokenKind, User, WaitingLogin},
@@ -181,12 +181,8 @@ impl ConcludeApproval {
             ..waiting.clone()
         };
         let mut events = vec![Event::WaitingLoginSaved(Box::new(concluded))];
-        if is_accept && proven.offers_trust && subject.state.memory().offers.len() < limits::TRUST_OFFERS {
-            events.push(Event::TrustOffered {
-                login: self.judged.fingerprint,
-                user: waiting.user,
-                client: self.judged.client,
-            });
+        if let Some(user) = subject.user.filter(|_| is_accept && proven.offers_trust) {
+            events.extend(subject.trust_offer(user, &proven.tokens));
         }
         let mut approvers = waiting.approved_by(subject.state, subject.now_ms);
         events.push(Event::LoginJudged {

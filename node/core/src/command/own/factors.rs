@@ -18,7 +18,7 @@ use crate::{
     names,
     outcome::{Field, Refusal},
     plan::is_newcomer,
-    records::{Awaited, CodeKind, SessionRecord, Standing, Token, TokenKind, Used, User},
+    records::{Awaited, ClientKind, CodeKind, SessionRecord, Standing, Token, TokenKind, Used, User},
     state::SendCount,
 };
 
@@ -139,7 +139,7 @@ impl Owner<'_> {
         Ok(vec![
             Event::UserSaved(user.into()),
             Event::TokenSaved(expired.into()),
-            Event::LoginDisowned(self.user.id),
+            Event::SessionsEnded(self.user.id),
             Event::SessionSaved(self.session.clone()),
             Event::ChangeRecorded(self.entry(ChangeKind::LoseToken, Object::Token(old.id), old.name.clone())),
         ])
@@ -217,20 +217,31 @@ impl Owner<'_> {
             expires_ms: None,
             ..token
         };
+        // From now on the user is asked for this token, and it has just shown a code. Recovery codes show none.
+        let proof = self
+            .session
+            .proof
+            .as_ref()
+            .filter(|_| kind != CodeKind::Recovery)
+            .map(|proof| proof.with(self.state, &token));
         let mut events = self.save(ChangeKind::EnrolToken, token, &old)?;
         if is_newcomer(self.state, self.user) {
             // They were begun with less than the user has to prove from now on.
-            let is_other =
-                |other: &&SessionRecord| other.id != self.session.id && self.state.portal_of(other.client).is_some();
+            let is_other = |other: &&SessionRecord| {
+                other.id != self.session.id && self.state.client_kind(other.client) == Some(ClientKind::Portal)
+            };
             let others = self.state.sessions_of(self.user.id).filter(is_other);
             events.extend(others.map(|other| Event::SessionEnded(other.user, other.id)));
         }
         let mut tokens = self.session.tokens.to_vec();
         tokens.retain(|id| old.iter().all(|old| old.id != *id));
-        if !self.is_at_console() && (tokens.len() < self.session.tokens.len() || !self.has_proven_factor()) {
-            tokens.push(id);
+        let rests_on_it =
+            !self.is_at_console() && (tokens.len() < self.session.tokens.len() || !self.has_proven_factor());
+        if rests_on_it || proof.is_some() {
+            tokens.extend(rests_on_it.then_some(id));
             events.push(Event::SessionSaved(SessionRecord {
                 tokens: tokens.into(),
+                proof: proof.or_else(|| self.session.proof.clone()),
                 ..self.session.clone()
             }));
         }

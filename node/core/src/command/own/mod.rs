@@ -9,6 +9,7 @@ mod owner;
 
 use minicbor::{Decode, Encode};
 
+pub(crate) use self::owner::is_enough_to_enrol;
 pub use self::{
     factors::{NewFactor, NewPasskey},
     owner::Owner,
@@ -162,7 +163,7 @@ pub(crate) fn disowned(state: &State, actor: Actor, node: NodeId, user: &User, s
     vec![
         Event::UserSaved(saved.into()),
         Event::RevisionSpent(revision),
-        Event::LoginDisowned(user.id),
+        Event::SessionsEnded(user.id),
         Event::ChangeRecorded(entry),
     ]
 }

@@ -5,10 +5,10 @@ use crate::{
     change::{Decide, Effect},
     command::Actor,
     event::Event,
-    ids::{ClientId, NodeId, TokenId},
+    ids::{NodeId, TokenId},
     outcome::Refusal,
     plan::is_newcomer,
-    records::{CodeKind, Role, SessionRecord, Standing, Token, TokenKind, User},
+    records::{ClientKind, CodeKind, Role, SessionRecord, Standing, Token, TokenKind, User},
     state::State,
 };
 
@@ -18,6 +18,7 @@ pub struct Owner<'a> {
     pub(super) user: &'a User,
     pub(super) session: &'a SessionRecord,
     pub(super) now_ms: u64,
+    kind: ClientKind,
     actor: Actor,
     node: NodeId,
 }
@@ -39,26 +40,23 @@ impl<'a> Owner<'a> {
             user,
             session,
             now_ms,
+            kind: state.client_kind(session.client).ok_or(Refusal::NotAllowed)?,
             actor,
             node,
         })
     }
 
-    /// Whether the session has proven enough to change factors. Whatever a portal asks for at its door, a password
-    /// leads only to the first factor, and to none for an administrator. A lost or disabled token is a factor too.
+    /// Whether the session has proven enough to change factors.
     pub fn may_change_factors(&self) -> bool {
-        let is_new = is_newcomer(self.state, self.user);
-        let may_begin = self.user.role == Role::User || self.proven().next().is_some();
-        let is_enough = self.is_at_console() || self.has_proven_factor() || (is_new && may_begin);
+        // Either a sign-in link has started it, or the level does not store what it has proven.
+        let is_unchecked = self.is_at_console() && self.session.proof.is_none();
+        let is_enough = is_unchecked || is_enough_to_enrol(self.state, self.kind, self.user, self.proven());
         is_enough && self.actor.proven_owner(self.state).is_ok()
     }
 
     /// Whether users register tokens of this kind here.
     pub fn is_offered(&self, kind: CodeKind) -> bool {
-        match self.state.portal_of(self.session.client) {
-            Some(portal) => portal.offers(kind),
-            None => kind == CodeKind::Passkey,
-        }
+        self.state.offers_at(self.session.client, kind)
     }
 
     /// Whether the user may replace or remove this token. What an administrator has blocked or limited in time stays
@@ -119,7 +117,7 @@ impl<'a> Owner<'a> {
     }
 
     pub(super) fn is_at_console(&self) -> bool {
-        self.session.client == ClientId::CONSOLE
+        self.kind == ClientKind::Console
     }
 
     pub(super) fn has_proven_factor(&self) -> bool {
@@ -156,6 +154,23 @@ impl<'a> Owner<'a> {
             differences: None,
         }
     }
+}
+
+/// Whether a login with these tokens is enough to change factors. Whatever the login asked for, a password leads only
+/// to the first factor, and for staff only at the console. A lost or disabled token is a factor too.
+pub(crate) fn is_enough_to_enrol<'a>(
+    state: &State,
+    kind: ClientKind,
+    user: &User,
+    proven: impl Iterator<Item = &'a Token>,
+) -> bool {
+    let (invitations, factors): (Vec<_>, Vec<_>) = proven.partition(|token| token.kind == TokenKind::Registration);
+    let is_password_enough = user.role == Role::User || kind == ClientKind::Console;
+    let is_password_enough = is_password_enough && state.policy().lets_password_enrol();
+    #[cfg(feature = "mutants")]
+    let is_password_enough =
+        is_password_enough || quorate_mutants::is_planted(quorate_mutants::Mutant::PortalIgnoresPolicy);
+    !factors.is_empty() || (is_newcomer(state, user) && (is_password_enough || !invitations.is_empty()))
 }
 
 pub(super) fn allow(is_allowed: bool) -> Result<(), Refusal> {

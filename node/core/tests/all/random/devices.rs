@@ -14,9 +14,9 @@ impl Dice<'_> {
     pub(super) fn browser(&mut self, state: &State, judged: &Judged, honest: bool, now_ms: u64) -> Browser {
         let own = judged.user.and_then(|(user, _)| state.devices_of(user).last());
         let shown = match self.roll(4) {
-            0 => Some(self.proof()),
-            1 => state.device(self.device_id()).map(|device| device.proof()),
-            _ => own.map(|device| device.proof()),
+            0 => Some(self.claim()),
+            1 => state.device(self.device_id()).map(|device| device.claim()),
+            _ => own.map(|device| device.claim()),
         };
         let counted = || {
             let user = judged.user.and_then(|(user, _)| state.user(user)).map(|user| &**user);
@@ -67,7 +67,7 @@ impl Dice<'_> {
                 received_ms: now_ms,
                 recalled_ms: None,
                 browser: Some(Browser {
-                    device: Some(device.proof()),
+                    device: Some(device.claim()),
                 }),
                 ..judged
             };
@@ -87,7 +87,7 @@ impl Dice<'_> {
             Some(Entry::Login(login)) if self.roll(8) > 0 => login.fingerprint,
             _ => Fingerprint(self.digest(200)),
         };
-        let proof = self.proof();
+        let proof = self.claim();
         Command::TrustDevice(TrustDevice {
             request: Fingerprint(self.digest(64)),
             login,
@@ -103,8 +103,8 @@ impl Dice<'_> {
         DeviceId(self.roll(5))
     }
 
-    fn proof(&mut self) -> DeviceProof {
-        DeviceProof {
+    fn claim(&mut self) -> DeviceClaim {
+        DeviceClaim {
             device: self.device_id(),
             digest: DeviceDigest([self.roll(2) as u8; 32]),
         }

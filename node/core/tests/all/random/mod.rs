@@ -35,6 +35,7 @@ pub fn objects() -> Vec<Change> {
         changes.push(Change::CreateApplication(Create {
             id: ApplicationId(id),
             settings: ApplicationSettings {
+                refuses_trust: false,
                 own: OwnRules::default(),
                 replies: ReplyTexts::default(),
                 name,
@@ -246,6 +247,7 @@ impl<'a> Dice<'a> {
 
     fn application_settings(&mut self) -> ApplicationSettings {
         ApplicationSettings {
+            refuses_trust: false,
             name: self.text(),
             factors: self.factors(),
             passthru_until_ms: self.soon(),
@@ -393,6 +395,8 @@ impl<'a> Dice<'a> {
             }),
             24 => match self.roll(11) {
                 0 => Change::SetPolicy(SetPolicy {
+                    password_enrolment: None,
+                    address_wait_ms: None,
                     issuer: None,
                     expected,
                     max_code_failures: self.number() as u32,

@@ -89,6 +89,8 @@ impl Dice<'_> {
                 expected,
             }),
             4 => Change::SetPolicy(SetPolicy {
+                password_enrolment: None,
+                address_wait_ms: None,
                 issuer: None,
                 expected,
                 max_code_failures: 1 + self.roll(9) as u32,

@@ -32,7 +32,7 @@ pub fn judged() -> Judged {
             .into(),
         },
         browser: Some(Browser {
-            device: Some(DeviceProof {
+            device: Some(DeviceClaim {
                 device: DeviceId(21),
                 digest: DeviceDigest([22; 32]),
             }),
@@ -428,7 +428,7 @@ pub fn commands() -> Vec<Command> {
             device: DeviceId(23),
             digest: DeviceDigest([24; 32]),
             name: "Firefox on Linux".into(),
-            former: Some(DeviceProof {
+            former: Some(DeviceClaim {
                 device: DeviceId(21),
                 digest: DeviceDigest([22; 32]),
             }),
@@ -529,6 +529,7 @@ pub fn changes() -> Vec<Change> {
         Change::CreateApplication(Create {
             id: application,
             settings: ApplicationSettings {
+                refuses_trust: false,
                 own: OwnRules::default(),
                 replies: ReplyTexts::default(),
                 name: "vpn".into(),
@@ -542,6 +543,7 @@ pub fn changes() -> Vec<Change> {
             id: application,
             expected,
             settings: ApplicationSettings {
+                refuses_trust: false,
                 own: OwnRules::default(),
                 replies: ReplyTexts::default(),
                 name: "vpn".into(),
@@ -564,6 +566,8 @@ pub fn changes() -> Vec<Change> {
             expected,
         }),
         Change::SetPolicy(SetPolicy {
+            password_enrolment: None,
+            address_wait_ms: None,
             issuer: None,
             expected,
             max_code_failures: 5,
@@ -659,6 +663,7 @@ pub fn changes() -> Vec<Change> {
                 drift: None,
             },
         }),
+        Change::AllowEnrolment(AllowEnrolment { user, expected }),
         Change::IdentifyCaller(IdentifyCaller {
             user,
             proof: Some(CodeProof {

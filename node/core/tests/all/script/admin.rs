@@ -298,6 +298,7 @@ pub(super) fn change(world: &World, words: &Words) -> Change {
         "disable-user" => Change::DisableUser(DisableUser { user, expected }),
         "enable-user" => Change::EnableUser(EnableUser { user, expected }),
         "unlock-user" => Change::UnlockUser(UnlockUser { user, expected }),
+        "allow-enrolment" => Change::AllowEnrolment(AllowEnrolment { user, expected }),
         "delete-user" => Change::DeleteUser(DeleteUser { user, expected }),
         "create-token" => Change::CreateToken(tokens::create(words, name, world.now_ms)),
         "replace-token" => Change::ReplaceToken(ReplaceToken {
@@ -427,6 +428,8 @@ pub(super) fn change(world: &World, words: &Words) -> Change {
             pins: Pins::of_label(&words.or("pins", "if_set")).unwrap(),
             passwords: passwords::rules(words),
             local_domains: domains(words, "local").into(),
+            password_enrolment: words.key("password-enrols").map(|word| word == "yes"),
+            address_wait_ms: words.key("address-wait").map(duration_ms),
         }),
         "create-api-token" => Change::CreateApiToken(CreateApiToken {
             id: ApiTokenId(id(name)),
@@ -538,6 +541,7 @@ fn application_settings(world: &World, words: &Words, name: Box<str>) -> Applica
         name,
         factors: factors(words),
         approval: super::approvals::approval(words),
+        refuses_trust: words.key("trust") == Some("no"),
         passthru_until_ms: words.key("passthru").map(|lasts| world.now_ms + duration_ms(lasts)),
         enrolment: match words.key("enrol") {
             None => Enrolment::Off,

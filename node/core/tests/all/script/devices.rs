@@ -1,7 +1,7 @@
 //! Trusted devices in scripts: a device's secret is its name, unless another one is given.
 
 use quorate_core::{
-    Browser, Change, Command, DeviceDigest, DeviceId, DeviceProof, NodeId, Revision, UserId,
+    Browser, Change, Command, DeviceClaim, DeviceDigest, DeviceId, NodeId, Revision, UserId,
     change::{RevokeDevice, RevokeDevices},
     command::TrustDevice,
 };
@@ -12,12 +12,12 @@ use super::{
 };
 
 /// The proof of a browser that keeps this secret for this device.
-pub fn proof(device: &str, secret: &str) -> DeviceProof {
+pub fn proof(device: &str, secret: &str) -> DeviceClaim {
     let halves = [digest(secret), digest(&format!("{secret}\""))];
     let mut whole = [0; 32];
     whole[..16].copy_from_slice(&halves[0]);
     whole[16..].copy_from_slice(&halves[1]);
-    DeviceProof {
+    DeviceClaim {
         device: DeviceId(id(device)),
         digest: DeviceDigest(whole),
     }

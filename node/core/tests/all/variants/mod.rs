@@ -90,6 +90,7 @@ pub fn change_name(change: &Change) -> &'static str {
         Change::LoseToken(_) => "LoseToken",
         Change::ReplaceToken(_) => "ReplaceToken",
         Change::IdentifyCaller(_) => "IdentifyCaller",
+        Change::AllowEnrolment(_) => "AllowEnrolment",
         Change::AssignToken(_) => "AssignToken",
         Change::CreateDirectory(_) => "CreateDirectory",
         Change::ChangeDirectory(_) => "ChangeDirectory",

@@ -1,0 +1,73 @@
+//! What an accepted login leaves behind: its proof, in the offer of a session or of trusting the browser.
+
+use crate::{
+    command::verdict::Subject,
+    event::Event,
+    ids::TokenId,
+    level::Level,
+    limits,
+    outcome::Verdict,
+    plan::{Grounds, Waiver},
+    records::{ClientKind, Proof, ProvenCode, SessionOffer, User},
+};
+
+impl Subject<'_> {
+    /// The offer of a session, if these events end with an accept at a client that has sessions.
+    pub(super) fn session_offer(&self, events: &[Event]) -> Option<Event> {
+        let Some(Event::LoginJudged {
+            judged,
+            tokens,
+            verdict: Verdict::Accept,
+            grounds,
+        }) = events.last().filter(|_| self.plan.kind.has_sessions())
+        else {
+            return None;
+        };
+        // The first code of a token that was enrolled in this login is part of the proof.
+        let enrolled = events.iter().find_map(|event| match event {
+            Event::TokenSaved(token) if self.plan.enrols => Some(token),
+            _ => None,
+        });
+        let proof = self.proof(tokens, grounds);
+        let is_recalled_alone = judged.recalled_ms.is_some() && tokens.is_empty();
+        let offer = SessionOffer {
+            user: self.user?.id,
+            tokens: tokens.clone(),
+            is_link: false,
+            client: judged.client,
+            device: grounds.device,
+            is_proven: grounds.device.is_none() && (self.plan.kind == ClientKind::Console || !is_recalled_alone),
+            proof: proof.map(|proof| enrolled.map_or(proof.clone(), |token| proof.with(self.state, token))),
+        };
+        Some(Event::SessionOffered(judged.fingerprint, offer))
+    }
+
+    /// The offer to trust the browser in which these tokens were proven. If there is no room for it, none is made.
+    pub(super) fn trust_offer(&self, user: &User, tokens: &[TokenId]) -> Option<Event> {
+        let has_room = self.state.memory().offers.len() < limits::TRUST_OFFERS;
+        has_room.then(|| Event::TrustOffered {
+            login: self.judged.fingerprint,
+            user: user.id,
+            client: self.judged.client,
+            proof: self.proof(tokens, &self.plan.grounds()),
+        })
+    }
+
+    /// None below the level that stores proofs.
+    fn proof(&self, tokens: &[TokenId], grounds: &Grounds) -> Option<Proof> {
+        let trusted = grounds.device.and_then(|id| self.state.device(id));
+        let proven = tokens.iter().filter_map(|id| self.state.token(*id));
+        // After an approval, the plan is a later one than that of the login. The grounds are the login's.
+        let is_password_waived = grounds.waiver == Some(Waiver::TrustedNetwork) && !tokens.is_empty();
+        (self.state.level() >= Level::THIRD).then(|| Proof {
+            at_ms: self.now_ms,
+            has_password: self.asks_for_password() && !is_password_waived,
+            codes: match trusted {
+                Some(device) => self.state.proof_of(device).codes,
+                None => proven.map(|token| ProvenCode::of(token)).collect(),
+            },
+            is_from_trust: trusted.is_some(),
+            is_approved: grounds.approvers[0].is_some(),
+        })
+    }
+}

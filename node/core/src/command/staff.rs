@@ -1,0 +1,71 @@
+//! What protects administrators' accounts. An admin who could weaken it could become a super admin, so only a super
+//! admin may change it.
+
+use crate::{
+    command::Actor,
+    event::Event,
+    ids::{ApplicationId, ClientId, RuleId},
+    level::Level,
+    outcome::Refusal,
+    records::{ClientKind, OwnRules, Role, Rule, Then, User},
+    state::State,
+};
+
+impl Actor {
+    /// Checks that the actor may cause this event, if it changes what guards staff.
+    ///
+    /// # Errors
+    /// [`Refusal::AboveRole`].
+    pub(crate) fn may_affect_staff(&self, state: &State, event: &Event) -> Result<(), Refusal> {
+        match state.level() >= Level::THIRD && guards_staff(state, event) {
+            true => self.reach(state, Some(Role::SuperAdmin)),
+            false => Ok(()),
+        }
+    }
+}
+
+impl State {
+    /// An application's own values as they apply to this user. Wrong codes are counted across applications, so one with
+    /// a short lock would allow unlimited guesses at the console. For staff, these values can only be stricter than the
+    /// policy, unless a super admin controls them.
+    pub(crate) fn own_rules(&self, own: OwnRules, kind: ClientKind, user: &User) -> OwnRules {
+        match user.role != Role::User && !kind.guards_staff() && self.level() >= Level::THIRD {
+            true => own.no_looser_than(self.policy()),
+            false => own,
+        }
+    }
+}
+
+fn guards_staff(state: &State, event: &Event) -> bool {
+    let is_guarded = |id: ClientId| state.client_kind(id).is_some_and(ClientKind::guards_staff);
+    let names_guarded = |rule: &Rule| rule.when.client.is_some_and(is_guarded);
+    let is_guarding_rule = |id: RuleId| state.rule(id).is_some_and(|rule| names_guarded(rule));
+    let is_guarding_application = |id: ApplicationId| {
+        let mut clients = [ClientId::CONSOLE, ClientId::RESET]
+            .into_iter()
+            .filter_map(|id| state.client(id));
+        // The built-in ones are used again if their client is created again.
+        matches!(id, ApplicationId::CONSOLE | ApplicationId::RESET)
+            || clients.any(|client| client.application == id)
+            || state
+                .rules()
+                .any(|rule| names_guarded(rule) && rule.then == Then::Application(id))
+    };
+    match event {
+        Event::ClientSaved(client) => state.kind_of(client).guards_staff(),
+        Event::ClientDeleted(id) => is_guarded(*id),
+        Event::ApplicationSaved(application) => is_guarding_application(application.id),
+        Event::ApplicationDeleted(id) => is_guarding_application(*id),
+        Event::RuleSaved(rule) => names_guarded(rule) || is_guarding_rule(rule.id),
+        Event::RuleDeleted(id) => is_guarding_rule(*id),
+        // The controllers check the passwords of the directory's users, and say where their codes are sent.
+        Event::DirectorySaved(directory) => {
+            let is_theirs = |user: &User| user.origin.as_ref().is_some_and(|it| it.directory == directory.id);
+            let is_changed = state
+                .directory(directory.id)
+                .is_some_and(|it| it.adapter != directory.adapter);
+            is_changed && state.super_admin_users().any(is_theirs)
+        }
+        _ => false,
+    }
+}

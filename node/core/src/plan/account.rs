@@ -1,0 +1,144 @@
+//! What portals and the console ask for, whatever their application says.
+//!
+//! A session there can add a factor, and that factor opens every other application. So a portal's application only says
+//! what newcomers prove. Everyone else proves a factor that they have, and no network waives anything. Staff prove at a
+//! portal what they would prove at the console, and at neither less than other users.
+
+use crate::{
+    ids::ClientId,
+    level::Level,
+    plan::{Plan, Question, Waiver, choice::both, is_newcomer, plan},
+    records::{CodeKind, CodeKinds, Enrolment, Factor, Role, Standing, TokenKind, User},
+    state::State,
+};
+
+/// What only its owner holds. An address is weaker: others can read its messages, or have them redirected.
+const HELD: CodeKinds = CodeKinds::of(&[
+    CodeKind::Totp,
+    CodeKind::Hotp,
+    CodeKind::Yubikey,
+    CodeKind::Push,
+    CodeKind::Passkey,
+]);
+
+/// What takes the place of a factor that is lost.
+const SPARE: CodeKinds = CodeKinds::of(&[CodeKind::Recovery, CodeKind::Temporary]);
+
+/// A mailbox often opens with the same password, so it does not count for a user who holds a token.
+const MAILED: CodeKinds = CodeKinds::of(&[CodeKind::Email, CodeKind::Link]);
+
+impl Plan {
+    pub(super) fn ask_as_console(&mut self, state: &State, question: &Question<'_>) {
+        if let Some(user) = question.user {
+            let codes = staff_codes(state, user, self.application.codes());
+            self.ask_for(self.asks_for_password(), codes);
+        }
+    }
+
+    pub(super) fn ask_as_portal(&mut self, state: &State, question: &Question<'_>) {
+        let Some(user) = question.user else {
+            return;
+        };
+        let asked = self.application.codes();
+        let (needs_password, at_console) = match user.role {
+            Role::User => (false, Vec::new()),
+            _ => asked_at_console(state, question),
+        };
+        let codes = match (is_newcomer(state, user), at_console.is_empty()) {
+            (true, true) => self.newcomer_codes(state, asked),
+            (true, false) => vec![CodeKinds::REGISTRATION],
+            (false, true) => own_codes(state, user, asked),
+            (false, false) if !is_staff_guarded(state) => at_console,
+            (false, false) => both(staff_codes(state, user, at_console), &own_codes(state, user, asked)),
+        };
+        self.ask_for(needs_password || self.asks_for_password(), codes);
+    }
+
+    fn newcomer_codes(&mut self, state: &State, asked: Vec<CodeKinds>) -> Vec<CodeKinds> {
+        let is_denied = self.application.enrols_by_password() && !state.policy().lets_password_enrol();
+        #[cfg(feature = "mutants")]
+        let is_denied = is_denied && !quorate_mutants::is_planted(quorate_mutants::Mutant::PortalIgnoresPolicy);
+        match self.application.enrolment {
+            _ if is_denied => vec![CodeKinds::REGISTRATION],
+            Enrolment::ByRegistrationCode => vec![CodeKinds::REGISTRATION],
+            Enrolment::ByPassword => {
+                let waived = asked.iter().map(|kinds| (Factor::Code(*kinds), Waiver::Migration));
+                self.waived.extend(waived);
+                Vec::new()
+            }
+            Enrolment::Off => asked,
+        }
+    }
+
+    fn ask_for(&mut self, needs_password: bool, codes: Vec<CodeKinds>) {
+        self.takes_passkey = matches!(codes[..], [only] if only.contains(CodeKind::Passkey));
+        let password = needs_password.then_some(Factor::Password);
+        self.factors = password
+            .into_iter()
+            .chain(codes.into_iter().map(Factor::Code))
+            .collect();
+    }
+}
+
+/// Whether the application that the same login would get at the console asks for the password, and its codes.
+fn asked_at_console(state: &State, question: &Question<'_>) -> (bool, Vec<CodeKinds>) {
+    let client = state.client(ClientId::CONSOLE);
+    match client.and_then(|client| plan(state, &Question { client, ..*question })) {
+        Some(console) => (console.application.asks_for_password(), console.application.codes()),
+        None => (true, vec![CodeKinds::CARRIED_OR_PASSKEY]),
+    }
+}
+
+/// The kinds of the user's tokens. A lost or disabled one counts, or losing it would be a way around it.
+fn had(state: &State, user: &User) -> CodeKinds {
+    let tokens = state.tokens_of(user.id);
+    let had = tokens.filter(|token| token.standing != Standing::Unverified && token.kind != TokenKind::Registration);
+    had.map(|token| token.kind.code_kind()).collect()
+}
+
+/// The codes that a portal asks of a user who has had a factor.
+fn own_codes(state: &State, user: &User, asked: Vec<CodeKinds>) -> Vec<CodeKinds> {
+    let had = had(state, user);
+    let is_held = |kinds: &CodeKinds| HELD.iter().any(|kind| kinds.suit(kind));
+    let only = match asked[..] {
+        _ if is_held(&had) && !asked.iter().any(is_held) => HELD,
+        [] => had,
+        [only] => only,
+        _ => return asked,
+    };
+    let only = if is_held(&had) { only.without(MAILED) } else { only };
+    vec![only.with(SPARE).with(CodeKinds::PASSKEY)]
+}
+
+fn is_staff_guarded(state: &State) -> bool {
+    #[cfg(feature = "mutants")]
+    if quorate_mutants::is_planted(quorate_mutants::Mutant::StaffPassByEmail) {
+        return false;
+    }
+    state.level() >= Level::THIRD
+}
+
+/// The console's codes, without what a portal would refuse to a user with the same tokens. Unlike [`own_codes`], this
+/// adds no spare kinds that the console does not accept.
+fn staff_codes(state: &State, user: &User, mut asked: Vec<CodeKinds>) -> Vec<CodeKinds> {
+    let held: CodeKinds = had(state, user).iter().filter(|kind| HELD.contains(*kind)).collect();
+    if held.is_empty() || !is_staff_guarded(state) {
+        return asked;
+    }
+    let takes_held = asked.iter().any(|kinds| held.iter().any(|kind| kinds.suit(kind)));
+    match &mut asked[..] {
+        [only] if takes_held => *only = only.without(MAILED),
+        [first, ..] if !takes_held => {
+            let weak: CodeKinds = first
+                .without(SPARE)
+                .iter()
+                .filter(|kind| !HELD.contains(kind.of_token()))
+                .collect();
+            if !weak.is_empty() {
+                *first = first.without(weak).with(held);
+            }
+        }
+        _ => {}
+    }
+    asked
+}

@@ -1,0 +1,42 @@
+//! What holds for every login, whatever its kind of client has waived. These run once, at the end.
+
+use crate::{
+    level::Level,
+    plan::{Plan, Question, Refused},
+    records::{ClientKind, CodeKinds, Factor, Pins, Role},
+    state::State,
+};
+
+impl Plan {
+    pub(super) fn guard(&mut self, state: &State, question: &Question<'_>, is_multi_factor: bool) {
+        if self.kind.has_sessions() {
+            self.guard_pages(state, question);
+        }
+        if let Some(user) = question.user {
+            let policy = state.policy();
+            if self.kind == ClientKind::Console && user.role == Role::User {
+                self.refused.get_or_insert(Refused::NoConsoleRole);
+            }
+            if !is_multi_factor && user.needs_mfa(policy) {
+                self.refused.get_or_insert(Refused::MfaRequired);
+            }
+            if policy.pins == Pins::Required && user.pin.is_none() && (self.asks_for_code() || self.enrols) {
+                self.refused.get_or_insert(Refused::NoPin);
+            }
+            self.own = state.own_rules(self.application.own, self.kind, user);
+        }
+        self.is_open_to_guesses = state.level() >= Level::THIRD && self.kind.has_pages() && !self.asks_for_password();
+        self.offer_links(state, question);
+    }
+
+    fn guard_pages(&mut self, state: &State, question: &Question<'_>) {
+        let address = question.address(state.level());
+        if address.is_some_and(|address| !question.client.asks_from(address)) {
+            self.refused = Some(Refused::NetworkBlocked);
+        }
+        // Reading someone's messages is never enough. Without a password, the first code is not one that is sent.
+        if let Some(Factor::Code(kinds)) = self.factors.first_mut() {
+            *kinds = kinds.without(CodeKinds::SENT);
+        }
+    }
+}

@@ -1,0 +1,42 @@
+//! Whether a proof satisfies a plan. Sessions, passes, trusted browsers and the search for the weakest way in all ask
+//! here.
+
+use crate::{
+    plan::Plan,
+    records::{CodeKinds, Proof, ProvenCode, Standing},
+    state::State,
+};
+
+impl Plan {
+    /// Whether someone with this proof may enter without proving anything more.
+    pub fn is_satisfied_by(&self, state: &State, proof: &Proof) -> bool {
+        self.is_met_by(state, proof) || (self.takes_passkey && self.clone().by_passkey().is_met_by(state, proof))
+    }
+
+    fn is_met_by(&self, state: &State, proof: &Proof) -> bool {
+        let is_in_use = |id| state.token(id).is_some_and(|token| token.standing == Standing::Enabled);
+        let counts =
+            |code: &&ProvenCode| code.token.is_none_or(is_in_use) && (self.accepts_trust || !proof.is_from_trust);
+        let asked = Vec::from_iter(self.factors.iter().filter_map(|factor| factor.code_kinds()));
+        self.application.enabled
+            && self.refused.is_none()
+            && !self.enrols
+            && !self.factors.is_empty()
+            && (proof.has_password || !self.asks_for_password())
+            && (proof.is_approved || self.application.approval.is_none())
+            && has_code_for_each(&asked, &Vec::from_iter(proof.codes.iter().filter(counts)))
+    }
+}
+
+/// Whether there is a different code for each factor. There are at most three factors, so every assignment is tried.
+fn has_code_for_each(asked: &[CodeKinds], codes: &[&ProvenCode]) -> bool {
+    let Some((kinds, rest)) = asked.split_first() else {
+        return true;
+    };
+    let suits = |code: &ProvenCode| code.kinds.iter().all(|kind| kinds.suit(kind));
+    (0..codes.len()).filter(|place| suits(codes[*place])).any(|place| {
+        let mut others = codes.to_vec();
+        others.remove(place);
+        has_code_for_each(rest, &others)
+    })
+}

@@ -1,0 +1,135 @@
+//! The kinds of clients, and what follows from each.
+//!
+//! The kind is not stored: [`State::kind_of`] derives it. Every question below names every kind, so that a new kind
+//! does not compile until it has an answer to each. Do not add a wildcard arm, and do not test a client's ID or fields
+//! elsewhere to find out what it is.
+
+use ClientKind::{Api, Console, LoginPage, Portal, Radius, Reset};
+
+use crate::{ids::ClientId, records::Client, state::State};
+
+/// How users reach a client, and what a login there is for.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum ClientKind {
+    /// A network device that sends RADIUS requests.
+    Radius,
+    /// An application that has its own sign-in form and calls the API.
+    Api,
+    /// A web application that sends browsers to the login page. It may call the API as well.
+    LoginPage,
+    /// A portal, where users manage their own factors.
+    Portal,
+    /// The console.
+    Console,
+    /// The step of a password reset in which the user proves a factor.
+    Reset,
+}
+
+impl State {
+    /// The kind of a client.
+    pub fn kind_of(&self, client: &Client) -> ClientKind {
+        match client.id {
+            ClientId::CONSOLE => Console,
+            ClientId::RESET => Reset,
+            _ if !client.is_of_api() => Radius,
+            id if self.portal_of(id).is_some() => Portal,
+            _ if client.has_login_page() => LoginPage,
+            _ => Api,
+        }
+    }
+
+    /// The kind of the client with this ID. A sign-in link opens the console even before its client exists.
+    pub fn client_kind(&self, id: ClientId) -> Option<ClientKind> {
+        let stored = self.client(id).map(|client| self.kind_of(client));
+        stored.or((id == ClientId::CONSOLE).then_some(Console))
+    }
+}
+
+impl ClientKind {
+    /// A stable label for the API and the command line.
+    pub fn label(self) -> &'static str {
+        match self {
+            Radius => "radius",
+            Api => "api",
+            LoginPage => "login_page",
+            Portal => "portal",
+            Console => "console",
+            Reset => "reset",
+        }
+    }
+
+    /// Whether users sign in on Quorate's own pages, with no device or application in front of them.
+    pub fn has_pages(self) -> bool {
+        match self {
+            LoginPage | Portal | Console | Reset => true,
+            Radius | Api => false,
+        }
+    }
+
+    /// Whether an accepted login can start a session.
+    pub fn has_sessions(self) -> bool {
+        match self {
+            LoginPage | Portal | Console => true,
+            Radius | Api | Reset => false,
+        }
+    }
+
+    /// Whether a login here can change a password, a factor or the configuration, and so open other clients. These
+    /// clients belong to Quorate itself, and a rule that names no client can only make them stricter.
+    pub fn controls_accounts(self) -> bool {
+        match self {
+            Portal | Console | Reset => true,
+            Radius | Api | LoginPage => false,
+        }
+    }
+
+    /// Whether its settings protect administrators' accounts, so that only a super admin may change them. A portal
+    /// asks staff for what the console asks.
+    pub fn guards_staff(self) -> bool {
+        match self {
+            Console | Reset => true,
+            Radius | Api | LoginPage | Portal => false,
+        }
+    }
+
+    /// Whether an API token can be bound to it.
+    pub fn takes_api_tokens(self) -> bool {
+        match self {
+            Api | LoginPage => true,
+            Radius | Portal | Console | Reset => false,
+        }
+    }
+
+    /// Whether its users are in a browser, which can use a passkey and show a QR code.
+    pub fn has_browser(self) -> bool {
+        match self {
+            Api | LoginPage | Portal | Console | Reset => true,
+            Radius => false,
+        }
+    }
+
+    /// Whether a trusted browser may replace a code. RADIUS requests never present one.
+    pub fn admits_trust(self) -> bool {
+        match self {
+            Radius | Api | LoginPage | Portal => true,
+            Console | Reset => false,
+        }
+    }
+
+    /// Whether the user has proven something before the login starts, which then stands for the password.
+    pub fn follows_pin(self) -> bool {
+        match self {
+            Reset => true,
+            Radius | Api | LoginPage | Portal | Console => false,
+        }
+    }
+
+    /// Whether it signs a request again when it repeats the request at another node. Other clients name their
+    /// repetitions.
+    pub(crate) fn signs_repetitions(self) -> bool {
+        match self {
+            Radius => true,
+            Api | LoginPage | Portal | Console | Reset => false,
+        }
+    }
+}

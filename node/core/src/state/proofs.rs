@@ -1,0 +1,111 @@
+//! The proofs of sessions and trusted browsers, including those that an earlier release stored without one.
+
+use std::net::IpAddr;
+
+use crate::{
+    ids::{ClientId, DeviceId, TokenId, UserId},
+    plan::{Plan, Question, Refused, plan},
+    records::{ClientKind, CodeKinds, Device, Proof, ProvenCode, SessionOffer, SessionRecord, Standing},
+    state::State,
+};
+
+impl State {
+    /// Whether a session is enough for what a login from this address would be asked for now.
+    pub fn session_holds(&self, session: &SessionRecord, source: IpAddr, now_ms: u64) -> bool {
+        let plan = || self.plan_on_page(session.client, session.user, Some(source), now_ms);
+        #[cfg(feature = "mutants")]
+        if quorate_mutants::is_planted(quorate_mutants::Mutant::SessionOutlivesItsPlan) {
+            return true;
+        }
+        match &session.proof {
+            Some(proof) => plan().is_some_and(|plan| plan.is_satisfied_by(self, proof)),
+            // Before proofs are stored, only a login that would be refused anyway is known not to be enough.
+            None if self.client_kind(session.client) == Some(ClientKind::LoginPage) => {
+                let bars = |why| matches!(why, Refused::NetworkBlocked | Refused::ByRule | Refused::NotInGroups);
+                plan().is_some_and(|plan| plan.application.enabled && !plan.refused.is_some_and(bars))
+            }
+            None => true,
+        }
+    }
+
+    /// What a trusted browser stands for. Earlier releases did not record the token. It is one of those that the user
+    /// has now, because trust ends when a token is withdrawn, so the proof counts where each of them would.
+    pub(crate) fn proof_of(&self, device: &Device) -> Proof {
+        let unknown = || {
+            let tokens = self
+                .tokens_of(device.user)
+                .filter(|it| it.standing == Standing::Enabled);
+            let kinds = tokens.map(|token| token.kind.code_kind());
+            let kinds: CodeKinds = kinds.filter(|kind| kind.earns_trust()).collect();
+            Proof {
+                at_ms: device.trusted_ms,
+                codes: (!kinds.is_empty())
+                    .then_some(ProvenCode { token: None, kinds })
+                    .into_iter()
+                    .collect(),
+                ..Proof::default()
+            }
+        };
+        Proof {
+            is_from_trust: true,
+            ..device.proof.clone().unwrap_or_else(unknown)
+        }
+    }
+
+    /// Gives a proof to each session, and each offer of one, when the level rises that stores them.
+    pub(crate) fn infer_proofs(&mut self) {
+        let before = self.clone();
+        self.memory.sessions.revise(|session| {
+            let login = (session.client, session.user, Some(session.source), session.begun_ms);
+            Some(SessionRecord {
+                proof: before.inferred(login, &session.tokens, session.device),
+                ..session.clone()
+            })
+        });
+        self.memory.session_offers.revise(|offer| {
+            let login = (offer.client, offer.user, None, before.stamp.ms);
+            (!offer.is_link).then(|| SessionOffer {
+                proof: before.inferred(login, &offer.tokens, offer.device),
+                ..offer.clone()
+            })
+        });
+    }
+
+    /// The least that a login with these tokens can have proven to be accepted under the present settings. None for a
+    /// session of the console that only a sign-in link can have started.
+    fn inferred(
+        &self,
+        (client, user, source, at_ms): (ClientId, UserId, Option<IpAddr>, u64),
+        tokens: &[TokenId],
+        device: Option<DeviceId>,
+    ) -> Option<Proof> {
+        let plan = self.plan_on_page(client, user, source, self.stamp.ms);
+        let asks = |what: fn(&Plan) -> bool| plan.as_ref().is_some_and(what);
+        let takes_password_alone = asks(|plan| !plan.asks_for_code() && plan.refused.is_none());
+        if client == ClientId::CONSOLE && tokens.is_empty() && !takes_password_alone {
+            return None;
+        }
+        let trusted = device.and_then(|id| self.device(id));
+        let proven = tokens.iter().filter_map(|id| self.token(*id));
+        Some(Proof {
+            at_ms,
+            has_password: tokens.is_empty() || asks(Plan::asks_for_password),
+            codes: match trusted {
+                Some(device) => self.proof_of(device).codes,
+                None => proven.map(|token| ProvenCode::of(token)).collect(),
+            },
+            is_from_trust: trusted.is_some(),
+            is_approved: asks(|plan| plan.application.approval.is_some()),
+        })
+    }
+
+    /// The plan for a login on our own pages, which report the browser's address and nothing else.
+    fn plan_on_page(&self, client: ClientId, user: UserId, source: Option<IpAddr>, now_ms: u64) -> Option<Plan> {
+        let station = source.map(|source| source.to_canonical().to_string());
+        let question = Question {
+            calling_station_id: station.as_deref().map(str::as_bytes),
+            ..Question::of_user(self.client(client)?, self.user(user)?, now_ms)
+        };
+        plan(self, &question)
+    }
+}

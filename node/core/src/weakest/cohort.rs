@@ -1,0 +1,153 @@
+//! Groups users who look the same to the planner, so that the search examines one of each.
+
+use std::{
+    cmp::Reverse,
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+};
+
+use crate::{
+    ids::{DirectoryId, Revision, Sealed, TokenId, UserId},
+    method,
+    plan::{self, groups_of},
+    records::{Channel, CodeKind, Role, Token, User, UserName},
+    state::State,
+    weakest::Thing,
+};
+
+/// The users that [`with_new_users`] adds. Real IDs are random.
+const NEWCOMER: UserId = UserId(u64::MAX);
+const ENROLLED: UserId = UserId(u64::MAX - 1);
+
+/// Users who look the same.
+pub(super) struct Cohort {
+    pub example: UserId,
+    /// Not counting the users that [`with_new_users`] adds.
+    pub users: u64,
+}
+
+/// The state with two more users, who stand for those who come later: one with only a password, one with an app too.
+pub(super) fn with_new_users(state: &State, now_ms: u64) -> State {
+    let mut state = state.clone();
+    let app = Token::first(TokenId(ENROLLED.0), ENROLLED, Sealed::default());
+    for (id, tokens) in [(NEWCOMER, &[][..]), (ENROLLED, &[app.id])] {
+        let name = UserName::new("", &id.to_string());
+        state.put_user(Arc::new(User {
+            password: Some(Sealed::default()),
+            tokens: tokens.into(),
+            ..User::new(id, name, Box::default(), Revision::default(), now_ms)
+        }));
+    }
+    state.put_token(Arc::new(app));
+    state
+}
+
+/// The cohorts of the users who can log in according to the first state, and look the same in all states. Higher roles
+/// and larger cohorts come first, in case the search reaches its limit.
+pub(super) fn cohorts(states: &[&State], only: Option<&BTreeSet<UserId>>, now_ms: u64) -> Vec<Cohort> {
+    let Some(first) = states.first() else {
+        return Vec::new();
+    };
+    let named = Vec::from_iter(states.iter().map(|state| Named::of(state)));
+    let users: Box<dyn Iterator<Item = &Arc<User>>> = match only {
+        Some(only) => Box::new(only.iter().filter_map(|id| first.user(*id))),
+        None => Box::new(first.users_after(None)),
+    };
+    let mut found = BTreeMap::new();
+    for user in users.filter(|user| user.enabled && user.is_active()) {
+        let look = |(state, named): (&&State, _)| Some(Look::of(state, named, state.user(user.id)?, now_ms));
+        let is_real = !matches!(user.id, NEWCOMER | ENROLLED);
+        let key = (user.role, is_real, Vec::from_iter(states.iter().zip(&named).map(look)));
+        let cohort = found.entry(key).or_insert(Cohort {
+            example: user.id,
+            users: 0,
+        });
+        cohort.users += u64::from(is_real);
+    }
+    let mut cohorts = Vec::from_iter(found);
+    cohorts.sort_by_key(|((role, ..), cohort)| Reverse((*role, cohort.users)));
+    cohorts.into_iter().map(|(_, cohort)| cohort).collect()
+}
+
+/// The groups and patterns of names that rules and clients ask about.
+struct Named<'a> {
+    groups: BTreeSet<String>,
+    patterns: BTreeSet<&'a str>,
+}
+
+impl<'a> Named<'a> {
+    fn of(state: &'a State) -> Self {
+        let of_rules = state.rules().flat_map(|rule| rule.when.groups.iter());
+        let of_clients = state
+            .clients()
+            .flat_map(|client| client.entrance.required_groups.iter());
+        Named {
+            groups: of_rules
+                .chain(of_clients)
+                .map(|group| group.to_ascii_lowercase())
+                .collect(),
+            patterns: state.rules().filter_map(|rule| rule.when.user.as_deref()).collect(),
+        }
+    }
+}
+
+/// Everything about a user that a plan, a reset or an enrolment depends on.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct Look<'a> {
+    role: Role,
+    directory: Option<DirectoryId>,
+    flags: [bool; 10],
+    groups: BTreeSet<&'a str>,
+    patterns: Vec<bool>,
+    tokens: Vec<(CodeKind, Thing, u8, [bool; 4])>,
+}
+
+impl<'a> Look<'a> {
+    fn of(state: &State, named: &'a Named<'_>, user: &User, now_ms: u64) -> Self {
+        let ready = method::ready(state.tokens_of(user.id), now_ms);
+        let look = |token: &Arc<Token>| {
+            let is_ready = ready.iter().any(|it| it.id == token.id);
+            let flags = [
+                is_ready,
+                token.active_at(now_ms),
+                token.expired_at(now_ms),
+                token.of_directory,
+            ];
+            (
+                token.kind.code_kind(),
+                Thing::of_token(token),
+                token.standing as u8,
+                flags,
+            )
+        };
+        let mut tokens = Vec::from_iter(state.tokens_of(user.id).map(look));
+        tokens.sort();
+        let groups = groups_of(user).filter(|_| !named.groups.is_empty());
+        let enrol_by_ms = user.local.as_ref().and_then(|local| local.enrol_by_ms);
+        Look {
+            role: user.role,
+            directory: user.origin.as_ref().map(|origin| origin.directory),
+            flags: [
+                user.enabled,
+                user.is_active(),
+                user.needs_mfa(state.policy()),
+                user.may_trust(state.policy()),
+                user.password.is_some(),
+                user.pin.is_some(),
+                user.had_factor,
+                user.listed_address(Channel::Email, now_ms).is_some(),
+                user.listed_address(Channel::Sms, now_ms).is_some(),
+                enrol_by_ms.is_some_and(|by_ms| by_ms <= now_ms),
+            ],
+            groups: groups
+                .filter_map(|group| Some(&**named.groups.get(&group.to_ascii_lowercase())?))
+                .collect(),
+            patterns: named
+                .patterns
+                .iter()
+                .map(|pattern| plan::is_named_like(&user.name, pattern))
+                .collect(),
+            tokens,
+        }
+    }
+}

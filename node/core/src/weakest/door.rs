@@ -1,0 +1,204 @@
+//! The clients that an intruder can try, and the places to try each from.
+
+use std::{
+    collections::BTreeMap,
+    net::{IpAddr, Ipv4Addr, Ipv6Addr},
+    sync::Arc,
+};
+
+use crate::{
+    ids::{ClientId, PortalId},
+    plan::Question,
+    records::{Area, Attribute, AttributeKind, AttributeTest, Cidr, Client, ClientKind, Place, Portal, Rule, User},
+    state::State,
+};
+
+/// Addresses that stand for the internet, unless a setting names a network that contains them.
+const ANYWHERE: [IpAddr; 2] = [
+    IpAddr::V4(Ipv4Addr::new(1, 0, 0, 1)),
+    IpAddr::V6(Ipv6Addr::new(0x2000, 0, 0, 0, 0, 0, 0, 1)),
+];
+
+/// Clients that treat every login alike.
+pub(super) struct Door {
+    /// The first of them, which stands for all.
+    pub client: Arc<Client>,
+    pub clients: Vec<ClientId>,
+    pub kind: ClientKind,
+    pub approaches: Vec<Approach>,
+}
+
+/// What a request says about where it comes from.
+pub(super) struct Approach {
+    /// The narrowest named network that its address is in.
+    pub network: Option<Cidr>,
+    /// The portals that admit its address.
+    pub portals: Vec<PortalId>,
+    calling_station_id: Option<Box<[u8]>>,
+    nas_identifier: Option<Box<[u8]>>,
+    attributes: Vec<Attribute>,
+}
+
+/// A door for all enabled clients.
+pub(super) fn doors(state: &State) -> Vec<Door> {
+    let mut doors = BTreeMap::new();
+    for client in state.clients().filter(|client| client.enabled) {
+        let (kind, entrance, modes) = (state.kind_of(client), &client.entrance, client.modes);
+        let is_named = state.rules().any(|rule| rule.when.client == Some(client.id));
+        let is_unique = kind.has_pages() || is_named || !entrance.trusted.is_empty();
+        let key = (
+            is_unique.then_some(client.id),
+            (
+                kind,
+                client.application,
+                [modes.one_step, modes.two_step, modes.passcode_only],
+            ),
+            (&entrance.required_groups, &entrance.blocked),
+        );
+        let door = doors.entry(key).or_insert_with(|| Door {
+            client: client.clone(),
+            clients: Vec::new(),
+            kind,
+            approaches: approaches(state, client, kind),
+        });
+        door.clients.push(client.id);
+    }
+    doors.into_values().collect()
+}
+
+/// One approach for each combination of networks and attributes that the client or a rule tells apart.
+fn approaches(state: &State, client: &Client, kind: ClientKind) -> Vec<Approach> {
+    let applies = |rule: &&Arc<Rule>| rule.enabled && rule.when.client.is_none_or(|id| id == client.id);
+    let rules = Vec::from_iter(state.rules().filter(applies));
+    // The portals through which a browser gets there; none if it needs no portal.
+    let portals: Option<Vec<&Arc<Portal>>> = match kind {
+        ClientKind::Radius | ClientKind::Api | ClientKind::Console => None,
+        ClientKind::LoginPage if state.api_tokens().any(|token| token.client == Some(client.id)) => None,
+        ClientKind::LoginPage => Some(state.login_portal(client).into_iter().collect()),
+        ClientKind::Portal => Some(state.portal_of(client.id).into_iter().collect()),
+        ClientKind::Reset => Some(state.portals().collect()),
+    };
+    let profiles = portals
+        .iter()
+        .flatten()
+        .filter_map(|portal| state.geo_profile(portal.geo_profile?));
+    let areas = profiles.flat_map(|profile| profile.allow.iter().chain(&profile.deny));
+    let networks = Vec::from_iter(
+        (rules.iter().flat_map(|rule| rule.when.networks.iter().copied()))
+            .chain(client.entrance.blocked.iter().copied())
+            .chain(client.entrance.trusted.iter().map(|trusted| trusted.network))
+            .chain(client.networks.iter().copied().filter(|_| kind.has_pages()))
+            .chain(areas.filter_map(|area| match area {
+                Area::Network(network) => Some(*network),
+                Area::Country(_) | Area::Region(_) => None,
+            })),
+    );
+    let mut places = Vec::from_iter(addresses(&networks).map(|(address, network)| (Some(address), network)));
+    // Devices need not report an address, and only they send attributes.
+    let mut tests: Vec<&[AttributeTest]> = vec![&[]];
+    if !kind.has_pages() {
+        places.truncate(if networks.is_empty() { 0 } else { places.len() });
+        places.push((None, None));
+        tests.extend(
+            rules
+                .iter()
+                .map(|rule| &*rule.when.attributes)
+                .filter(|tests| !tests.is_empty()),
+        );
+    }
+    let mut approaches = Vec::new();
+    for (address, network) in places {
+        let admitting = portals
+            .iter()
+            .flatten()
+            .filter(|it| address.is_some_and(|from| admits(state, it, from)));
+        let admitting = Vec::from_iter(admitting.map(|portal| portal.id));
+        if portals.is_none() || !admitting.is_empty() {
+            approaches.extend(
+                tests
+                    .iter()
+                    .map(|tests| Approach::new(address, network, &admitting, tests)),
+            );
+        }
+    }
+    approaches.sort_by_key(|approach| approach.network.is_some());
+    approaches
+}
+
+/// An address for each way of being inside and outside these networks, with the narrowest one that contains it.
+/// Networks only nest, so that one decides which others contain it too.
+fn addresses(networks: &[Cidr]) -> impl Iterator<Item = (IpAddr, Option<Cidr>)> {
+    let edges = networks
+        .iter()
+        .flat_map(|network| [Some(network.address()), network.next_address()]);
+    let mut found = BTreeMap::new();
+    for address in ANYWHERE.into_iter().chain(edges.flatten()) {
+        let around = networks.iter().copied().filter(|network| network.contains(address));
+        found.entry(around.max_by_key(Cidr::prefix)).or_insert(address);
+    }
+    // Everyone is in a network that has every address.
+    let is_narrow = |network: &Cidr| network.prefix() > 0;
+    found
+        .into_iter()
+        .map(move |(network, address)| (address, network.filter(is_narrow)))
+}
+
+/// Whether a portal admits an address. An intruder can choose the country, with a VPN.
+fn admits(state: &State, portal: &Portal, address: IpAddr) -> bool {
+    let Some(id) = portal.geo_profile else {
+        return portal.enabled;
+    };
+    let Some(profile) = state
+        .geo_profile(id)
+        .filter(|profile| profile.enabled && portal.enabled)
+    else {
+        return false;
+    };
+    let codes = profile.allow.iter().filter_map(|area| match area {
+        Area::Country(code) | Area::Region(code) => Some(&**code),
+        Area::Network(_) => None,
+    });
+    // ISO 3166 leaves ZZ unassigned, so it stands for all other countries.
+    codes.chain(["ZZ"]).any(|code| {
+        let place = Place {
+            country: code.split('-').next().unwrap_or(code).into(),
+            regions: vec![code.into()],
+        };
+        profile.judge(address, Some(&place)).0
+    })
+}
+
+impl Approach {
+    fn new(address: Option<IpAddr>, network: Option<Cidr>, portals: &[PortalId], tests: &[AttributeTest]) -> Self {
+        let mut approach = Approach {
+            network,
+            portals: portals.to_vec(),
+            calling_station_id: address.map(|address| address.to_string().into_bytes().into()),
+            nas_identifier: None,
+            attributes: Vec::new(),
+        };
+        for AttributeTest { kind, value } in tests {
+            // The first filling of the pattern that is a value of this attribute.
+            let fillings = ["1", "1.1", "1.1.1", "1.1.1.1", ":1", "::1"].into_iter();
+            let value = fillings
+                .filter_map(|any| kind.value(&value.replace('?', "1").replace('*', any)))
+                .next();
+            match kind {
+                AttributeKind::CallingStationId => approach.calling_station_id = value,
+                AttributeKind::NasIdentifier => approach.nas_identifier = value,
+                &kind => approach.attributes.extend(value.map(|value| Attribute { kind, value })),
+            }
+        }
+        approach
+    }
+
+    /// A login of this user by this approach.
+    pub fn question<'a>(&'a self, client: &'a Client, user: &'a User, now_ms: u64) -> Question<'a> {
+        Question {
+            calling_station_id: self.calling_station_id.as_deref(),
+            nas_identifier: self.nas_identifier.as_deref(),
+            attributes: &self.attributes,
+            ..Question::of_user(client, user, now_ms)
+        }
+    }
+}

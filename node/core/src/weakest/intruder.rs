@@ -1,0 +1,490 @@
+//! Follows every chain of steps by which an intruder gains more of one user's account, and notes which clients each
+//! chain opens.
+
+use std::{collections::BTreeMap, net::Ipv4Addr, sync::Arc};
+
+use crate::{
+    change::{Change, CreateToken, LoseToken, ReplaceToken},
+    command::{Actor, is_enough_to_enrol},
+    event::evolve,
+    ids::{ApiTokenId, DeviceId, ResetId, Revision, Sealed, TokenId, UserId},
+    limits, method,
+    plan::{Plan, Question, plan},
+    records::{
+        ApiToken, Channel, ClientKind, CodeKind, Device, DeviceDigest, Pins, Proof, ProvenCode, Reset, ResetAddress,
+        ResetClaim, ResetProfile, ResetStage, Role, Standing, Token, TokenKind, Used, User,
+    },
+    state::State,
+    weakest::{
+        Action, Fix, Step, Thing, Things, Way,
+        door::{Approach, Door},
+        login::{Gains, Login, logins},
+    },
+};
+
+/// The tokens that users can enrol themselves. Addresses come first, and recovery codes need another token.
+const ENROLLABLE: [TokenKind; 7] = [
+    TokenKind::Sent {
+        channel: Channel::Email,
+    },
+    TokenKind::Sent { channel: Channel::Sms },
+    TokenKind::Sent {
+        channel: Channel::Voice,
+    },
+    TokenKind::DEFAULT,
+    TokenKind::Push,
+    TokenKind::Passkey,
+    TokenKind::Recovery { codes: 1 },
+];
+
+/// How far an intruder has come.
+#[derive(Clone)]
+struct Position {
+    state: State,
+    gains: Gains,
+    things: Things,
+    steps: Vec<Step>,
+}
+
+/// What tells positions apart, besides their things: the password, and each token with whether it is the intruder's.
+type Progress = (bool, Vec<(CodeKind, u8, bool)>);
+
+struct Search<'a> {
+    doors: &'a [Door],
+    user: UserId,
+    now_ms: u64,
+    budget: &'a mut u64,
+    /// The most codes that any login asks for. The intruder takes that many tokens of a kind.
+    copies: usize,
+    /// Positions that are still to be explored, the one with the fewest things and steps first.
+    open: BTreeMap<(u32, usize, usize), Position>,
+    seen: BTreeMap<Progress, Vec<Things>>,
+    added: usize,
+    /// For each door, the smallest ways through it.
+    found: Vec<Vec<(Things, Vec<Step>)>>,
+}
+
+/// The smallest ways in as this user, with no users counted yet. None if the budget of plans runs out.
+pub(super) fn ways(state: &State, doors: &[Door], user: UserId, now_ms: u64, budget: &mut u64) -> Option<Vec<Way>> {
+    let Some(user) = state.user(user).filter(|user| user.enabled && user.is_active()) else {
+        return Some(Vec::new());
+    };
+    let copies = state.applications().map(|application| application.codes().len()).max();
+    let mut search = Search {
+        doors,
+        user: user.id,
+        now_ms,
+        budget,
+        copies: copies.unwrap_or(0).max(1),
+        open: BTreeMap::new(),
+        seen: BTreeMap::new(),
+        added: 0,
+        found: vec![Vec::new(); doors.len()],
+    };
+    search.add(Position {
+        state: state.clone(),
+        gains: Gains::default(),
+        things: Things::default(),
+        steps: Vec::new(),
+    });
+    while let Some((_, position)) = search.open.pop_first() {
+        search.explore(&position)?;
+    }
+    let mut ways = Vec::new();
+    for (door, found) in doors.iter().zip(search.found) {
+        for (&client, (things, steps)) in door
+            .clients
+            .iter()
+            .flat_map(|id| found.iter().map(move |way| (id, way)))
+        {
+            let mut steps = steps.clone();
+            if let Some(Step {
+                action: Action::LogIn(at) | Action::Enrol(at),
+                ..
+            }) = steps.last_mut()
+            {
+                *at = client;
+            }
+            ways.push(Way {
+                client,
+                role: user.role,
+                things: *things,
+                users: 0,
+                example: None,
+                steps,
+            });
+        }
+    }
+    Some(ways)
+}
+
+impl Search<'_> {
+    /// Keeps a position, unless as much was gained with fewer things.
+    fn add(&mut self, position: Position) {
+        let Position {
+            state, gains, things, ..
+        } = &position;
+        let look = |token: &Arc<Token>| {
+            (
+                token.kind.code_kind(),
+                token.standing as u8,
+                gains.tokens.contains(&token.id),
+            )
+        };
+        let mut tokens = Vec::from_iter(state.tokens_of(self.user).map(look));
+        tokens.sort();
+        let seen = self.seen.entry((gains.has_password, tokens)).or_default();
+        if !seen.iter().any(|fewer| things.includes(*fewer)) {
+            seen.push(*things);
+            self.added += 1;
+            self.open
+                .insert((things.len(), position.steps.len(), self.added), position);
+        }
+    }
+
+    fn plan(&mut self, state: &State, question: &Question<'_>) -> Option<Plan> {
+        *self.budget = self.budget.checked_sub(1)?;
+        plan(state, question)
+    }
+
+    fn explore(&mut self, at: &Position) -> Option<()> {
+        let (user, doors) = (at.state.user(self.user)?, self.doors);
+        // Every later step ends the trust in browsers, or gives a code that makes it unnecessary.
+        let trusted = at
+            .steps
+            .is_empty()
+            .then(|| with_trusted_browser(&at.state, user, self.now_ms))
+            .flatten();
+        for (place, door) in doors
+            .iter()
+            .enumerate()
+            .filter(|(_, door)| door.kind != ClientKind::Reset)
+        {
+            for approach in &door.approaches {
+                let question = approach.question(&door.client, user, self.now_ms);
+                self.try_door(at, &at.state, place, approach, &question)?;
+                if let Some((state, device)) = trusted.as_ref().filter(|_| door.kind.has_browser()) {
+                    let device = Some(device.claim());
+                    self.try_door(at, state, place, approach, &Question { device, ..question })?;
+                }
+            }
+        }
+        for profile in at.state.reset_profiles().filter(|_| !at.gains.has_password) {
+            self.try_reset(at, user, profile)?;
+        }
+        self.try_helpdesk(at, user);
+        Some(())
+    }
+
+    fn try_door(
+        &mut self,
+        at: &Position,
+        state: &State,
+        place: usize,
+        by: &Approach,
+        question: &Question<'_>,
+    ) -> Option<()> {
+        let (plan, client) = (self.plan(state, question)?, question.client.id);
+        if question.device.is_some() && plan.device.is_none() {
+            return Some(());
+        }
+        for login in logins(state, &plan, question, &at.gains) {
+            let fix = login.fix(&plan, question);
+            let after = |action| at.after(action, by, fix, login.things);
+            let entered = after(if plan.enrols {
+                Action::Enrol(client)
+            } else {
+                Action::LogIn(client)
+            });
+            let found = &mut self.found[place];
+            if !found.iter().any(|(fewer, _)| entered.things.includes(*fewer)) {
+                found.retain(|(more, _)| !more.includes(entered.things));
+                found.push((entered.things, entered.steps));
+            }
+            for kinds in enrollable(state, &plan, question, &login) {
+                let mut next = after(Action::Enrol(client));
+                let copies = if plan.enrols { 1 } else { self.copies };
+                // An enrolment in a login uses its invitation up, and one at a portal makes all of them unnecessary.
+                let is_spent = plan.kind == ClientKind::Portal || (plan.enrols && plan.asks_for_code());
+                next.enrol(self.user, &kinds, copies, is_spent)?;
+                self.add(next);
+            }
+        }
+        Some(())
+    }
+
+    fn try_reset(&mut self, at: &Position, user: &User, profile: &Arc<ResetProfile>) -> Option<()> {
+        let (state, now_ms, doors) = (&at.state, self.now_ms, self.doors);
+        let Some(address) = state.reset_address(user, profile.channel, now_ms) else {
+            return Some(());
+        };
+        // An intruder who has enrolled an address can remove the user's own, unless it is the directory's.
+        let is_theirs =
+            |token: &Arc<Token>| at.gains.tokens.contains(&token.id) && token.kind.channel() == Some(profile.channel);
+        let is_fixed = matches!(address, ResetAddress::Token(token) if token.of_directory);
+        let receives = !is_fixed && state.tokens_of(user.id).any(is_theirs);
+        let pin = Things::from_iter((!receives).then(|| Thing::of_channel(profile.channel)));
+        let (waiting, named) = with_reset(state, user, profile);
+        let is_offered = |by: &&Approach| {
+            by.portals
+                .iter()
+                .any(|id| state.reset_profiles_at(*id).any(|it| it.id == profile.id))
+        };
+        for door in doors
+            .iter()
+            .filter(|door| door.kind == ClientKind::Reset && state.may_reset(profile, user))
+        {
+            for by in door.approaches.iter().filter(is_offered) {
+                let question = Question {
+                    nas_identifier: Some(named.as_bytes()),
+                    ..by.question(&door.client, user, now_ms)
+                };
+                let (fix, factors) = match state.resets_without_factor(profile, user) {
+                    true => (Fix::RequireFactor(profile.id), vec![Things::default()]),
+                    false => {
+                        let logins = logins(&waiting, &self.plan(&waiting, &question)?, &question, &at.gains);
+                        (
+                            Fix::ResetProfile(profile.id),
+                            logins.iter().map(|login| login.things).collect(),
+                        )
+                    }
+                };
+                for factor in factors {
+                    let mut next = at.after(Action::Reset(profile.id), by, Some(fix), pin.with(factor.iter()));
+                    next.gains.has_password = true;
+                    self.add(next);
+                }
+            }
+        }
+        Some(())
+    }
+
+    /// Takes each action of the helpdesk that the chain does not have yet.
+    fn try_helpdesk(&mut self, at: &Position, user: &User) {
+        let new = |kind, number| CreateToken {
+            id: at.next_token(number),
+            user: user.id,
+            name: Box::default(),
+            kind,
+            secret: Sealed::from(vec![0]),
+            verified: !matches!(kind, TokenKind::Totp { .. } | TokenKind::Push),
+            counter: 0,
+            expires_ms: Some(at.state.stamp().ms + limits::TEMPORARY_MS_MAX),
+            hint: Box::default(),
+            valid_from_ms: None,
+            drift: None,
+        };
+        let temporary = TokenKind::Temporary {
+            uses: 1,
+            suspends: false,
+        };
+        let codes = (0..self.copies).map(|number| Change::CreateToken(new(temporary, number)));
+        let mut actions = vec![
+            (Action::GiveTemporaryCode, Vec::from_iter(codes)),
+            (
+                Action::Invite,
+                vec![Change::CreateToken(new(TokenKind::Registration, 0))],
+            ),
+        ];
+        // Replacing an app or a lost token costs the intruder nothing, so no other choice needs to be tried then.
+        let tokens = Vec::from_iter(at.state.tokens_of(user.id).filter(|token| token.is_personal()));
+        let is_free =
+            |token: &&&Arc<Token>| token.standing != Standing::Enabled || token.kind.code_kind() == CodeKind::Totp;
+        for lost in tokens.iter().find(is_free).map_or(&tokens[..], std::slice::from_ref) {
+            let lose = Change::LoseToken(LoseToken {
+                token: lost.id,
+                expected: None,
+            });
+            let apps = [TokenKind::DEFAULT, TokenKind::Push]
+                .repeat(self.copies)
+                .into_iter()
+                .enumerate();
+            let apps = apps.map(|(number, kind)| {
+                Change::ReplaceToken(ReplaceToken {
+                    lost: lost.id,
+                    new: new(kind, number),
+                })
+            });
+            actions.push((Action::ReplaceToken, [lose].into_iter().chain(apps).collect()));
+        }
+        for (action, changes) in actions {
+            let is_new = at.steps.iter().all(|step| step.action != action);
+            if let Some(next) = is_new.then(|| at.as_helpdesk(user.id, action, &changes)).flatten() {
+                self.add(next);
+            }
+        }
+    }
+}
+
+impl Position {
+    fn after(&self, action: Action, by: &Approach, fix: Option<Fix>, things: Things) -> Position {
+        let (mut next, network) = (self.clone(), by.network);
+        next.things = self.things.with(things.iter()).with(network.map(|_| Thing::Network));
+        next.steps.push(Step { action, network, fix });
+        next
+    }
+
+    /// An ID for a token that the intruder gains. Real IDs are random.
+    fn next_token(&self, number: usize) -> TokenId {
+        TokenId(u64::MAX / 2 + (self.gains.tokens.len() + number) as u64)
+    }
+
+    /// Gives the user tokens that the intruder holds, up to `copies` of each kind.
+    fn enrol(&mut self, user: UserId, kinds: &[TokenKind], copies: usize, spends_invitation: bool) -> Option<()> {
+        let is_kept = |token: &&Arc<Token>| token.kind != TokenKind::Registration || !spends_invitation;
+        let mut tokens = Vec::from_iter(self.state.tokens_of(user).filter(is_kept).cloned());
+        for &kind in kinds {
+            let held = tokens
+                .iter()
+                .filter(|it| it.kind == kind && self.gains.tokens.contains(&it.id));
+            // A new sheet of recovery codes replaces the previous one.
+            for _ in held.count()..if kind.code_kind() == CodeKind::Recovery {
+                1
+            } else {
+                copies
+            } {
+                let token = Arc::new(Token {
+                    kind,
+                    used: Used::nothing(kind.code_kind()),
+                    ..Token::first(self.next_token(0), user, Sealed::default())
+                });
+                self.gains.tokens.push(token.id);
+                self.state.put_token(token.clone());
+                tokens.push(token);
+            }
+        }
+        let user = User {
+            tokens: tokens.iter().map(|token| token.id).collect(),
+            ..User::clone(self.state.user(user)?)
+        };
+        self.state.put_user(Arc::new(user));
+        Some(())
+    }
+
+    /// The position after these changes, if the helpdesk may make them. It holds the tokens that it creates.
+    fn as_helpdesk(&self, user: UserId, action: Action, changes: &[Change]) -> Option<Position> {
+        let (mut next, id, revision) = (self.clone(), ApiTokenId(u64::MAX), Revision::default());
+        let (name, verifier, role) = (Box::default(), Sealed::default(), Role::Helpdesk);
+        next.state.put_api_token(ApiToken {
+            id,
+            name,
+            verifier,
+            enabled: true,
+            revision,
+            role,
+            client: None,
+            metrics: false,
+        });
+        let actor = Actor::ApiToken {
+            id,
+            revision,
+            source: Ipv4Addr::LOCALHOST.into(),
+        };
+        for change in changes {
+            actor.may(&next.state, change).ok()?;
+            // A user may have no room for all tokens. Those that fit are gained.
+            let effect = change.decide(&next.state, revision);
+            effect
+                .iter()
+                .flat_map(|it| &it.events)
+                .for_each(|event| evolve(&mut next.state, event));
+        }
+        let is_new = |id: &TokenId| self.state.token(*id).is_none();
+        for id in Vec::from_iter(next.state.user(user)?.tokens.iter().copied().filter(is_new)) {
+            next.state.with_token(id, |token| {
+                (token.standing, token.expires_ms) = (Standing::Enabled, None)
+            });
+            next.gains.tokens.push(id);
+        }
+        next.things = self.things.with([Thing::Helpdesk]);
+        next.steps.push(Step {
+            action,
+            network: None,
+            fix: Some(Fix::HelpdeskRole),
+        });
+        Some(next)
+    }
+}
+
+/// The sets of tokens that are worth enrolling after this login. A token makes an email address count for less, so the
+/// addresses are tried alone too.
+fn enrollable(state: &State, plan: &Plan, question: &Question<'_>, login: &Login<'_>) -> Vec<Vec<TokenKind>> {
+    let Some(user) = question.user.filter(|_| plan.device.is_none()) else {
+        return Vec::new();
+    };
+    if plan.enrols {
+        return vec![vec![TokenKind::DEFAULT]];
+    }
+    let is_proven = |token: &&Token| {
+        let is_asked = plan
+            .factors
+            .iter()
+            .any(|factor| factor.is_met(token.kind.code_kind(), true));
+        is_asked || (plan.takes_passkey && token.kind == TokenKind::Passkey)
+    };
+    let proven = login.tokens.iter().copied().filter(is_proven);
+    if !plan.kind.controls_accounts() || !is_enough_to_enrol(state, plan.kind, user, proven) {
+        return Vec::new();
+    }
+    let mut all = Vec::from(ENROLLABLE);
+    all.retain(|kind| state.offers_at(question.client.id, kind.code_kind()));
+    let is_daily =
+        |token: &Arc<Token>| token.identifies_at(question.now_ms) && token.kind.code_kind() != CodeKind::Recovery;
+    if all.len() == 1 && !state.tokens_of(user.id).any(is_daily) {
+        all.retain(|kind| kind.code_kind() != CodeKind::Recovery);
+    }
+    let addresses = all.iter().copied().filter(|kind| kind.channel().is_some()).collect();
+    [addresses, all].into_iter().filter(|kinds| !kinds.is_empty()).collect()
+}
+
+/// The state with a browser that the user trusts after proving every token that leads to trust, if there is one.
+fn with_trusted_browser(state: &State, user: &User, now_ms: u64) -> Option<(State, Arc<Device>)> {
+    let (has_pin, needs_pin) = (
+        user.pin_by(state.policy()).is_some(),
+        state.policy().pins == Pins::Required,
+    );
+    let can_prove = |token: &&Arc<Token>| match token.kind {
+        TokenKind::Passkey => true,
+        TokenKind::Push => !has_pin && !needs_pin,
+        kind => kind.code_kind().earns_trust() && (has_pin || !needs_pin),
+    };
+    let tokens = method::ready(state.tokens_of(user.id), now_ms)
+        .into_iter()
+        .filter(can_prove);
+    let codes: Box<[ProvenCode]> = tokens.map(|token| ProvenCode::of(token)).collect();
+    if codes.is_empty() || !user.may_trust(state.policy()) {
+        return None;
+    }
+    let device = Arc::new(Device {
+        id: DeviceId(u64::MAX),
+        user: user.id,
+        digest: DeviceDigest([0; 32]),
+        name: Box::default(),
+        trusted_ms: now_ms,
+        expires_ms: u64::MAX,
+        used_ms: None,
+        proof: Some(Proof {
+            codes,
+            ..Proof::default()
+        }),
+    });
+    let mut state = state.clone();
+    state.devices_mut().put(device.clone());
+    Some((state, device))
+}
+
+/// The state with a reset that waits for the user's factor, and the name by which a login refers to it.
+fn with_reset(state: &State, user: &User, profile: &ResetProfile) -> (State, String) {
+    let (mut state, id) = (state.clone(), ResetId(u64::MAX));
+    let reset = Reset {
+        profile: (profile.id, profile.revision),
+        claim: Some(ResetClaim::of(user)),
+        stage: ResetStage::Factor,
+        code: None,
+        tries_left: 1,
+        until_ms: u64::MAX,
+        request: 0,
+    };
+    state.put_reset(id, reset);
+    (state, id.to_string())
+}

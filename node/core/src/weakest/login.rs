@@ -1,0 +1,109 @@
+//! The smallest sets of things that complete one login.
+
+use std::sync::Arc;
+
+use crate::{
+    ids::TokenId,
+    lockout::has_password,
+    method,
+    plan::{Plan, Question, Waiver},
+    records::{ClientKind, CodeKind, Proof, ProvenCode, Token, TokenKind, User},
+    state::State,
+    weakest::{Fix, Thing, Things},
+};
+
+/// What an intruder has gained in earlier steps, and so need not have taken from the user.
+#[derive(Clone, Default)]
+pub(super) struct Gains {
+    pub has_password: bool,
+    pub tokens: Vec<TokenId>,
+}
+
+/// A login that succeeds.
+pub(super) struct Login<'a> {
+    /// What it takes besides the gains.
+    pub things: Things,
+    /// The tokens that the intruder can use in it.
+    pub tokens: Vec<&'a Token>,
+}
+
+/// Every smallest way to satisfy the plan. If it enrols a first token, that is what leads to the token.
+pub(super) fn logins<'a>(state: &'a State, plan: &Plan, question: &Question<'_>, gains: &Gains) -> Vec<Login<'a>> {
+    let Some(user) = question.user else {
+        return Vec::new();
+    };
+    let plan = Plan {
+        enrols: false,
+        ..plan.clone()
+    };
+    let needs_pin = user.pin_by(state.policy()).is_some();
+    let cost = |token: &Token| {
+        let thing = (!gains.tokens.contains(&token.id)).then(|| Thing::of_token(token));
+        Things::from_iter(thing).with((needs_pin && token.kind != TokenKind::Passkey).then_some(Thing::Pin))
+    };
+    let tokens = Vec::from_iter(askable(state, &plan, question, user).map(|token| (token, cost(token))));
+    let password = Things::from_iter((!gains.has_password).then_some(Thing::Password));
+    let always = Things::default()
+        .with(plan.application.approval.as_ref().map(|_| Thing::Approval))
+        .with(plan.device.map(|_| Thing::TrustedBrowser))
+        .with(password.iter().filter(|_| question.client.modes.passcode_only));
+    let mut found: Vec<Login<'a>> = Vec::new();
+    for subset in password.with(tokens.iter().flat_map(|(_, cost)| cost.iter())).subsets() {
+        let things = subset.with(always.iter());
+        if found.iter().any(|login| things.includes(login.things)) {
+            continue;
+        }
+        let usable = tokens.iter().filter(|(_, cost)| things.includes(*cost));
+        let tokens = Vec::from_iter(usable.map(|(token, _)| *token));
+        let proof = Proof {
+            has_password: things.includes(password) && has_password(state, user),
+            codes: tokens.iter().map(|token| ProvenCode::of(token)).collect(),
+            is_approved: true,
+            ..Proof::default()
+        };
+        if plan.is_satisfied_by(state, &proof) {
+            found.push(Login { things, tokens });
+        }
+    }
+    found
+}
+
+/// The user's tokens that this login has a way to ask for.
+fn askable<'a>(state: &'a State, plan: &Plan, question: &Question<'_>, user: &User) -> impl Iterator<Item = &'a Token> {
+    let takes = |kind| plan.factors.iter().any(|factor| factor.takes(kind));
+    let may_scan = takes(CodeKind::Qr) && question.client.shows_pictures() && user.pin_by(state.policy()).is_none();
+    let takes_phone = may_scan || (takes(CodeKind::Push) && plan.may_ask_phone(question.client, user, state.policy()));
+    let directory = user.origin.as_ref().map(|origin| state.directory(origin.directory));
+    let is_directory_enabled = directory.is_none_or(|it| it.is_some_and(|directory| directory.enabled));
+    let takes_passkey = plan.kind.has_browser() && is_directory_enabled;
+    let ready = method::ready(state.tokens_of(user.id), question.now_ms).into_iter();
+    ready.map(Arc::as_ref).filter(move |token| match token.kind {
+        TokenKind::Push => takes_phone,
+        TokenKind::Passkey => takes_passkey,
+        _ => true,
+    })
+}
+
+impl Login<'_> {
+    /// The setting that makes this login as weak as it is; none if it takes a token and something else.
+    pub fn fix(&self, plan: &Plan, question: &Question<'_>) -> Option<Fix> {
+        let (application, has_no_code) = (plan.application.id, !plan.asks_for_code());
+        if has_no_code && plan.device.is_none() && (plan.enrols || plan.kind == ClientKind::Portal) {
+            return Some(Fix::PasswordEnrolment);
+        }
+        let by_waiver = plan.waived.iter().find_map(|(_, waiver)| match waiver {
+            Waiver::TrustedNetwork => Some(Fix::TrustedNetworks(question.client.id)),
+            Waiver::Migration => Some(Fix::Migration(application)),
+            Waiver::Device => Some(Fix::Trust(application)),
+            Waiver::CheckedByClient | Waiver::Passkey => None,
+        });
+        let is_single = plan.factors.len() < 2 && !question.client.modes.passcode_only;
+        let is_sent = self.things.contains(Thing::Mailbox) || self.things.contains(Thing::PhoneNumber);
+        let is_weak = (is_single || is_sent) && !self.things.contains(Thing::Passkey);
+        let setting = plan
+            .rule
+            .as_ref()
+            .map_or(Fix::Factors(application), |rule| Fix::Rule(rule.id));
+        by_waiver.or(is_weak.then_some(setting))
+    }
+}

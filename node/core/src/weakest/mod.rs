@@ -1,0 +1,184 @@
+//! The weakest ways in: for each client and role, the smallest sets of things with which an intruder can log in as a
+//! user, and the chain of steps that leads there.
+//!
+//! The search has no rules of its own. It asks [`crate::plan`] what each login needs, asks the plan whether a proof
+//! satisfies it, and takes each step (a reset, an enrolment, a helpdesk action) on a copy of the state. Users who look
+//! the same to the planner are examined once (`cohort`), and so are such clients (`door`).
+//!
+//! Caveats
+//! - This is a read-only query that reads every user. No command in the log uses it.
+//! - It assumes that messages are delivered, that approvers can be reached, and that a passkey works at every host.
+//!   Locks and delays end by themselves, so it ignores them.
+//! - Administrators can change the configuration, so their roles are not among the things.
+
+mod cohort;
+mod door;
+mod intruder;
+mod login;
+mod things;
+
+use std::collections::{BTreeMap, BTreeSet};
+
+pub use self::things::{Thing, Things};
+use self::{cohort::Cohort, door::Door};
+use crate::{
+    command::Administer,
+    ids::{ApplicationId, ClientId, ResetProfileId, RuleId, UserId},
+    limits,
+    lockout::{affected_users, state_after},
+    outcome::Refusal,
+    records::{Cidr, Role},
+    state::State,
+};
+
+/// The result of a search.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct Ways {
+    /// The ways that need the fewest things come first.
+    pub ways: Vec<Way>,
+    /// How many users were left out, because the search reached [`limits::WEAKEST_PLANS`].
+    pub unexamined_users: u64,
+}
+
+/// A set of things that opens a client for some users of a role. For those users, no part of the set is enough.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Way {
+    /// The client.
+    pub client: ClientId,
+    /// The role of the users.
+    pub role: Role,
+    /// What the intruder needs.
+    pub things: Things,
+    /// How many users it works for. If none, it would work for a new user, before or after enrolling an app.
+    pub users: u64,
+    /// One of these users.
+    pub example: Option<UserId>,
+    /// What the intruder does, in order. The last step is at the client.
+    pub steps: Vec<Step>,
+}
+
+/// One step of a chain.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Step {
+    /// What the intruder does.
+    pub action: Action,
+    /// The network that the intruder has to be in for it, if any.
+    pub network: Option<Cidr>,
+    /// The setting that prevents it; none if it is an ordinary login with two factors.
+    pub fix: Option<Fix>,
+}
+
+/// What an intruder can do.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Action {
+    /// Logs in to a client.
+    LogIn(ClientId),
+    /// Logs in to a client, and enrols a factor there.
+    Enrol(ClientId),
+    /// Resets the password.
+    Reset(ResetProfileId),
+    /// Gives the user a temporary code, as the helpdesk.
+    GiveTemporaryCode,
+    /// Gives the user a registration code, as the helpdesk.
+    Invite,
+    /// Reports a token lost and replaces it, as the helpdesk.
+    ReplaceToken,
+}
+
+/// A setting that breaks a chain.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Fix {
+    /// The factors of this application.
+    Factors(ApplicationId),
+    /// The period in which this application accepts users without a token.
+    Migration(ApplicationId),
+    /// Whether this application accepts trusted browsers.
+    Trust(ApplicationId),
+    /// The trusted networks of this client.
+    TrustedNetworks(ClientId),
+    /// This rule, which chooses the application.
+    Rule(RuleId),
+    /// [`crate::Policy::password_enrolment`].
+    PasswordEnrolment,
+    /// Whether this reset profile requires a factor.
+    RequireFactor(ResetProfileId),
+    /// Whether this reset profile is offered at all.
+    ResetProfile(ResetProfileId),
+    /// Who has the helpdesk role.
+    HelpdeskRole,
+}
+
+impl Way {
+    /// Whether one thing alone is enough. A passkey verifies its user, so it is two things in one.
+    pub fn is_single_factor(&self) -> bool {
+        self.things.len() < 2 && !self.things.contains(Thing::Passkey)
+    }
+
+    /// The first setting that breaks the chain.
+    pub fn fix(&self) -> Option<Fix> {
+        self.steps.iter().find_map(|step| step.fix)
+    }
+}
+
+/// The weakest ways into every client: as any user, or only as this one.
+pub fn weakest(state: &State, user: Option<UserId>, now_ms: u64) -> Ways {
+    let (state, doors) = (cohort::with_new_users(state, now_ms), door::doors(state));
+    let only = user.map(|user| BTreeSet::from([user]));
+    collect(cohort::cohorts(&[&state], only.as_ref(), now_ms), |user, budget| {
+        intruder::ways(&state, &doors, user, now_ms, budget)
+    })
+}
+
+/// The ways in that this command would open, if they are weaker than those that exist.
+///
+/// # Errors
+/// The refusal that the command would get.
+pub fn weakened(state: &State, command: &Administer, now_ms: u64) -> Result<Ways, Refusal> {
+    let after = state_after(state, command)?;
+    let affected = affected_users(state, &command.changes);
+    let [before, after] = [state, &after].map(|state| (cohort::with_new_users(state, now_ms), door::doors(state)));
+    let cohorts = cohort::cohorts(&[&after.0, &before.0], affected.as_ref(), now_ms);
+    Ok(collect(cohorts, |user, budget| {
+        let mut ways_in = |(state, doors): &(State, Vec<Door>)| intruder::ways(state, doors, user, now_ms, budget);
+        let mut known: BTreeMap<ClientId, Vec<Things>> = BTreeMap::new();
+        for way in ways_in(&before)? {
+            known.entry(way.client).or_default().push(way.things);
+        }
+        let mut ways = ways_in(&after)?;
+        ways.retain(|way| is_weaker(way, known.get(&way.client).map_or(&[], Vec::as_slice)));
+        Some(ways)
+    }))
+}
+
+/// Whether a way is weaker than those that a user had into the same client. Access that is new is meant, unless it has
+/// a single factor, and a token in place of something else is no weaker.
+fn is_weaker(way: &Way, before: &[Things]) -> bool {
+    let Some(fewest) = before.iter().map(|things| things.len()).min() else {
+        return way.is_single_factor();
+    };
+    let has_token = way.things.contains(Thing::Token) && way.things.len() >= fewest;
+    !has_token && !way.things.contains(Thing::Passkey) && !before.iter().any(|things| way.things.includes(*things))
+}
+
+/// Adds up the ways of each cohort, for as long as the budget of plans lasts.
+fn collect(cohorts: Vec<Cohort>, mut ways_of: impl FnMut(UserId, &mut u64) -> Option<Vec<Way>>) -> Ways {
+    let (mut budget, mut unexamined_users) = (limits::WEAKEST_PLANS, 0);
+    let mut found = BTreeMap::new();
+    for cohort in cohorts {
+        let Some(ways) = ways_of(cohort.example, &mut budget) else {
+            unexamined_users += cohort.users;
+            continue;
+        };
+        for way in ways {
+            let way = found
+                .entry((way.things.len(), way.client, way.role, way.things))
+                .or_insert(way);
+            way.users += cohort.users;
+            way.example = way.example.or((cohort.users > 0).then_some(cohort.example));
+        }
+    }
+    Ways {
+        ways: found.into_values().collect(),
+        unexamined_users,
+    }
+}
