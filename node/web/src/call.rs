@@ -2,14 +2,18 @@
 //!
 //! This is the only place where bytes are parsed into types. It ties a handler to the types of its [`Endpoint`], so
 //! that a handler with other types than the API defines does not compile.
+//!
+//! Generic code is compiled once for each route. To keep the build short, only [`Handler::new`] is generic over the
+//! handler, and it does as little as possible.
 
 use std::future::Future;
 use std::net::{IpAddr, Ipv6Addr};
+use std::pin::Pin;
 use std::sync::Arc;
 
 use axum::Json;
 use axum::body::{Body, Bytes, HttpBody};
-use axum::extract::{FromRequestParts, RawPathParams, Request, State};
+use axum::extract::{FromRequestParts, RawPathParams, Request};
 use axum::http::{HeaderMap, HeaderValue, StatusCode, header, request::Parts};
 use axum::response::{IntoResponse, Response};
 use quorate_api::{Binary, Endpoint, ProblemKind, limits as contract};
@@ -148,34 +152,98 @@ impl<Res> Reply<Res> {
 /// The result of a handler.
 pub(crate) type Answer<Res> = Result<Reply<Res>, Failure>;
 
-/// Checks the permission and runs the handler to its end, even if the client disconnects, so that no work is left half
-/// done.
-pub(crate) async fn run<Req, Res, F, Fut>(
+/// A call whose body has been read, but not yet parsed.
+pub(crate) trait Unparsed {
+    /// The same call with a body of the type `Req`.
+    type Parsed<Req>;
+
+    /// Parses the body.
+    ///
+    /// # Errors
+    /// `malformed` if the body is not JSON, and `invalid` if it is not a `Req`.
+    fn parse<Req: DeserializeOwned>(self) -> Result<Self::Parsed<Req>, Failure>;
+}
+
+impl Unparsed for Call<Bytes> {
+    type Parsed<Req> = Call<Req>;
+
+    fn parse<Req: DeserializeOwned>(self) -> Result<Call<Req>, Failure> {
+        Ok(Call {
+            body: parse(&self.body)?,
+            site: self.site,
+            actor: self.actor,
+            expected: self.expected,
+            deadline: self.deadline,
+            segments: self.segments,
+            query: self.query,
+        })
+    }
+}
+
+impl Unparsed for OpenCall<Bytes> {
+    type Parsed<Req> = OpenCall<Req>;
+
+    fn parse<Req: DeserializeOwned>(self) -> Result<OpenCall<Req>, Failure> {
+        Ok(OpenCall {
+            body: parse(&self.body)?,
+            site: self.site,
+            source: self.source,
+            deadline: self.deadline,
+            segments: self.segments,
+            caller: self.caller,
+        })
+    }
+}
+
+/// A handler at work. The body of its reply is already serialised.
+type Running = Pin<Box<dyn Future<Output = Answer<Response>> + Send>>;
+
+/// The handler of an endpoint, with the types of its request and response erased.
+pub(crate) struct Handler<C> {
+    /// The endpoint's usual status.
+    success: u16,
+    start: Box<dyn Fn(C) -> Result<Running, Failure> + Send + Sync>,
+}
+
+impl<C: Unparsed> Handler<C> {
+    /// Boxes a handler that has the types of this endpoint.
+    pub(crate) fn new<Req, Res, F, Fut>(endpoint: Endpoint<Req, Res>, handler: F) -> Self
+    where
+        Req: DeserializeOwned,
+        Res: Serialize,
+        F: Fn(C::Parsed<Req>) -> Fut + Send + Sync + 'static,
+        Fut: Future<Output = Answer<Res>> + Send + 'static,
+    {
+        let start = move |call: C| -> Result<Running, Failure> {
+            let answer = handler(call.parse()?);
+            Ok(Box::pin(async move { serialise(answer.await) }))
+        };
+        Self {
+            success: endpoint.success,
+            start: Box::new(start),
+        }
+    }
+
+    /// Runs the handler to its end, even if the client disconnects, so that no work is left half done.
+    async fn run(&self, call: C) -> Result<Response, Failure> {
+        let running = (self.start)(call)?;
+        match tokio::spawn(running).await {
+            Ok(answer) => Ok(write(self.success, answer?)),
+            Err(error) => Err(Failure::new(ProblemKind::Internal).because(error.to_string())),
+        }
+    }
+}
+
+/// Checks the permission and runs the handler.
+pub(crate) async fn run(
     permission: Permission,
-    endpoint: Endpoint<Req, Res>,
-    handler: F,
-    site: State<Site>,
+    handler: Arc<Handler<Call<Bytes>>>,
+    site: Site,
     request: Request,
-) -> Response
-where
-    Req: DeserializeOwned,
-    Res: Serialize + Send + 'static,
-    F: Fn(Call<Req>) -> Fut,
-    Fut: Future<Output = Answer<Res>> + Send + 'static,
-{
-    let (mut parts, body) = request.into_parts();
-    let actor = parts.extensions.get::<Actor>().copied();
-    let answer = async {
-        let call = parse_request(&mut parts, body, site.0, actor, permission).await?;
-        let running = tokio::spawn(handler(call));
-        running
-            .await
-            .unwrap_or_else(|error| Err(Failure::new(ProblemKind::Internal).because(error.to_string())))
-    };
-    let mut response = match answer.await {
-        Ok(reply) => write(endpoint.success, reply),
-        Err(failure) => failure.into_response(),
-    };
+) -> Response {
+    let actor = request.extensions().get::<Actor>().copied();
+    let answer = async { handler.run(read_call(request, site, actor, permission).await?).await };
+    let mut response = answer.await.into_response();
     // For the log line, which an outer layer writes.
     if let Some(actor) = actor {
         response.extensions_mut().insert(actor);
@@ -183,71 +251,47 @@ where
     response
 }
 
-/// Runs the handler of an endpoint that needs no API token, to its end.
-pub(crate) async fn run_open<Req, Res, F, Fut>(
-    endpoint: Endpoint<Req, Res>,
-    handler: F,
-    State(site): State<Site>,
+/// Runs the handler of an endpoint that needs no API token.
+pub(crate) async fn run_open(
+    handler: Arc<Handler<OpenCall<Bytes>>>,
+    site: Site,
     request: Request,
-) -> Response
-where
-    Req: DeserializeOwned,
-    Res: Serialize + Send + 'static,
-    F: Fn(OpenCall<Req>) -> Fut,
-    Fut: Future<Output = Answer<Res>> + Send + 'static,
-{
+) -> Result<Response, Failure> {
     let (mut parts, body) = request.into_parts();
-    let answer = async {
-        let call = OpenCall {
-            deadline: Instant::now() + limits::REQUEST,
-            source: match parts.extensions.get::<Peer>() {
-                Some(Peer::Tls(address)) => address.ip(),
-                Some(Peer::Unix { .. }) | None => Ipv6Addr::LOCALHOST.into(),
-            },
-            segments: segments(&mut parts).await?,
-            caller: parts.extensions.get().cloned(),
-            body: parse(&read(&parts.headers, body, limits::OPEN_BODY_BYTES).await?)?,
-            site,
-        };
-        let running = tokio::spawn(handler(call));
-        running
-            .await
-            .unwrap_or_else(|error| Err(Failure::new(ProblemKind::Internal).because(error.to_string())))
+    let call = OpenCall {
+        deadline: Instant::now() + limits::REQUEST,
+        source: match parts.extensions.get::<Peer>() {
+            Some(Peer::Tls(address)) => address.ip(),
+            Some(Peer::Unix { .. }) | None => Ipv6Addr::LOCALHOST.into(),
+        },
+        segments: segments(&mut parts).await?,
+        caller: parts.extensions.get().cloned(),
+        body: read(&parts.headers, body, limits::OPEN_BODY_BYTES).await?,
+        site,
     };
-    match answer.await {
-        Ok(reply) => write(endpoint.success, reply),
-        Err(failure) => failure.into_response(),
-    }
+    handler.run(call).await
 }
 
-async fn parse_request<Req>(
-    parts: &mut Parts,
-    body: Body,
+async fn read_call(
+    request: Request,
     site: Site,
     actor: Option<Actor>,
     permission: Permission,
-) -> Result<Call<Req>, Failure>
-where
-    Req: DeserializeOwned,
-{
+) -> Result<Call<Bytes>, Failure> {
     let deadline = Instant::now() + limits::REQUEST;
     // A route without its guard fails closed.
     let actor = actor.ok_or_else(|| Failure::new(ProblemKind::Unauthorized).because("this route has no guard"))?;
     // Checked before the request is parsed or anything is looked up, so that unauthorised callers learn nothing.
     guard::permit(&site, actor, permission)?;
-    let segments = segments(parts).await?;
-    let expected = expected_revision(&parts.headers)?;
-    let bytes = read(&parts.headers, body, contract::BODY_MAX_BYTES).await?;
-    let body = parse(&bytes)?;
-    let query = parts.uri.query().unwrap_or_default().to_owned();
+    let (mut parts, body) = request.into_parts();
     Ok(Call {
+        segments: segments(&mut parts).await?,
+        expected: expected_revision(&parts.headers)?,
+        body: read(&parts.headers, body, contract::BODY_MAX_BYTES).await?,
+        query: parts.uri.query().unwrap_or_default().to_owned(),
         site,
         actor,
-        body,
-        expected,
         deadline,
-        segments,
-        query,
     })
 }
 
@@ -379,13 +423,17 @@ pub(crate) fn parse_query<Q: DeserializeOwned>(query: &str) -> Result<Q, Failure
     })
 }
 
-fn write<Res: Serialize>(status: u16, reply: Reply<Res>) -> Response {
+fn serialise<Res: Serialize>(answer: Answer<Res>) -> Answer<Response> {
+    Ok(answer?.map(|body| Json(body).into_response()))
+}
+
+fn write(status: u16, reply: Reply<Response>) -> Response {
     let usual = StatusCode::from_u16(status).unwrap_or(StatusCode::OK);
     let status = reply.status.unwrap_or(usual);
     let mut response = match (status, reply.file) {
         (StatusCode::NO_CONTENT, _) => status.into_response(),
         (_, Some(file)) => (status, [(header::CONTENT_TYPE, "application/octet-stream")], file).into_response(),
-        _ => (status, Json(reply.body)).into_response(),
+        _ => (status, reply.body).into_response(),
     };
     let etag = reply
         .revision

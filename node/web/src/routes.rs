@@ -14,8 +14,10 @@
 //! [`call::run`], which serves every such route). A route without a permission does not compile.
 
 use std::future::Future;
+use std::sync::Arc;
 
 use axum::Router;
+use axum::body::Bytes;
 use axum::extract::{Request, State};
 use axum::middleware::from_fn_with_state;
 use axum::response::{IntoResponse, Response};
@@ -35,7 +37,7 @@ use crate::admin::{
     restart_turn, roles, rules, statistics, texts, tokens, upgrade, users, vitals,
 };
 use crate::admin::{portal_profiles, portals, records, reset_profiles};
-use crate::call::{self, Answer, Call, OpenCall};
+use crate::call::{self, Answer, Call, Handler, OpenCall};
 use crate::failure::Failure;
 use crate::site::Site;
 use crate::{guard, health, metrics, observe, openapi, phones};
@@ -310,32 +312,44 @@ impl Table {
     /// Serves an endpoint with a handler of the same types, for callers with the permission.
     fn at<Req, Res, F, Fut>(self, permission: Permission, endpoint: Endpoint<Req, Res>, handler: F) -> Self
     where
-        Req: DeserializeOwned + Send + 'static,
-        Res: Serialize + Send + 'static,
-        F: Fn(Call<Req>) -> Fut + Clone + Send + Sync + 'static,
+        Req: DeserializeOwned,
+        Res: Serialize,
+        F: Fn(Call<Req>) -> Fut + Send + Sync + 'static,
         Fut: Future<Output = Answer<Res>> + Send + 'static,
     {
-        let serve = move |site: State<Site>, request: Request| call::run(permission, endpoint, handler, site, request);
-        self.put(endpoint, on(filter(endpoint.method), serve))
+        let route = guarded_route(endpoint.method, permission, Handler::new(endpoint, handler));
+        self.put(endpoint.id, endpoint.path, route)
     }
 
     /// Serves an endpoint without an API token. The API must declare it as open, too.
     fn open<Req, Res, F, Fut>(self, endpoint: Endpoint<Req, Res>, handler: F) -> Self
     where
-        Req: DeserializeOwned + Send + 'static,
-        Res: Serialize + Send + 'static,
-        F: Fn(OpenCall<Req>) -> Fut + Clone + Send + Sync + 'static,
+        Req: DeserializeOwned,
+        Res: Serialize,
+        F: Fn(OpenCall<Req>) -> Fut + Send + Sync + 'static,
         Fut: Future<Output = Answer<Res>> + Send + 'static,
     {
-        let serve = move |site: State<Site>, request: Request| call::run_open(endpoint, handler, site, request);
-        self.put(endpoint, on(filter(endpoint.method), serve))
+        let route = open_route(endpoint.method, Handler::new(endpoint, handler));
+        self.put(endpoint.id, endpoint.path, route)
     }
 
-    fn put<Req, Res>(mut self, endpoint: Endpoint<Req, Res>, route: MethodRouter<Site>) -> Self {
-        self.router = self.router.route(&format!("{ROOT}{}", endpoint.path), route);
-        self.listed.push(endpoint.id);
+    fn put(mut self, id: &'static str, path: &str, route: MethodRouter<Site>) -> Self {
+        self.router = self.router.route(&format!("{ROOT}{path}"), route);
+        self.listed.push(id);
         self
     }
+}
+
+fn guarded_route(method: Method, permission: Permission, handler: Handler<Call<Bytes>>) -> MethodRouter<Site> {
+    let handler = Arc::new(handler);
+    let serve = move |State(site), request: Request| call::run(permission, handler, site, request);
+    on(filter(method), serve)
+}
+
+fn open_route(method: Method, handler: Handler<OpenCall<Bytes>>) -> MethodRouter<Site> {
+    let handler = Arc::new(handler);
+    let serve = move |State(site), request: Request| call::run_open(handler, site, request);
+    on(filter(method), serve)
 }
 
 fn filter(method: Method) -> MethodFilter {
