@@ -1,8 +1,16 @@
 //! Checks licences and sources of all dependencies against deny.toml: what `cargo deny` does, without that tool.
+//! Also checks that no dependency has to be compiled twice for a measurement.
 
-use std::{fs, path::Path, process::Command};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    fs,
+    path::Path,
+    process::Command,
+};
 
 use serde_json::Value;
+
+const TARGET: &str = "x86_64-unknown-linux-gnu";
 
 #[test]
 fn every_dependency_has_an_allowed_licence() {
@@ -45,6 +53,27 @@ fn banned_crates_are_not_built() {
         .map(str::to_owned)
         .collect();
     assert!(used.is_empty(), "banned in deny.toml: {used:?}");
+}
+
+/// Otherwise `cargo build --release -p bench` would compile the dependency again, and everything that depends on it.
+#[test]
+fn bench_and_quorate_build_their_dependencies_alike() {
+    // Macros and build scripts have features of their own: compare without them, and then with them.
+    for edges in ["normal,no-proc-macro", "normal,build"] {
+        let (quorate, bench) = (features("quorate", edges), features("bench", edges));
+        let different: Vec<String> = bench
+            .iter()
+            .filter_map(|(package, in_bench)| {
+                let in_quorate = quorate.get(package).filter(|in_quorate| *in_quorate != in_bench)?;
+                Some(format!("{package}: {in_quorate:?} in quorate, {in_bench:?} in bench"))
+            })
+            .collect();
+        assert!(
+            different.is_empty(),
+            "add what enables these features to node/features/Cargo.toml:\n{}",
+            different.join("\n")
+        );
+    }
 }
 
 #[test]
@@ -141,20 +170,41 @@ fn allowed(section: &str, list: &str) -> Vec<String> {
 }
 
 fn packages() -> Vec<Value> {
+    let metadata = cargo(&["metadata", "--format-version", "1", "--filter-platform", TARGET]);
+    let metadata: Value = serde_json::from_str(&metadata).expect("cargo metadata prints JSON");
+    metadata["packages"].as_array().expect("packages").clone()
+}
+
+/// The packages that a build of `root` alone reaches by these kinds of edges, each with the lists of features that it
+/// is compiled with.
+fn features(root: &str, edges: &str) -> BTreeMap<String, BTreeSet<String>> {
+    // Without a target, `cargo tree` merges what is compiled for macros with what is compiled for the program.
+    let tree = cargo(&[
+        "tree",
+        "-p",
+        root,
+        "-e",
+        edges,
+        "--target",
+        TARGET,
+        "--prefix=none",
+        "--format={p}|{f}",
+    ]);
+    let mut found = BTreeMap::<String, BTreeSet<String>>::new();
+    for line in tree.lines() {
+        let (package, features) = line.trim_end_matches(" (*)").split_once('|').expect("the format above");
+        found.entry(package.to_owned()).or_default().insert(features.to_owned());
+    }
+    found
+}
+
+fn cargo(arguments: &[&str]) -> String {
     let output = Command::new(std::env::var("CARGO").unwrap_or_else(|_| "cargo".to_owned()))
-        .args([
-            "metadata",
-            "--format-version",
-            "1",
-            "--locked",
-            "--offline",
-            "--filter-platform",
-            "x86_64-unknown-linux-gnu",
-        ])
+        .args(arguments)
+        .args(["--locked", "--offline", "--color=never"])
         .current_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join(".."))
         .output()
         .expect("cargo runs");
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
-    let metadata: Value = serde_json::from_slice(&output.stdout).expect("cargo metadata prints JSON");
-    metadata["packages"].as_array().expect("packages").clone()
+    String::from_utf8(output.stdout).expect("cargo prints UTF-8")
 }
