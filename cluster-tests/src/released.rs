@@ -1,17 +1,49 @@
-//! The released version that this one has to get along with, as a program.
+//! The released versions that this one has to work with: their programs, and specimens of what they stored.
 
 use std::path::{Path, PathBuf};
 
-/// The commit of release 0.1.
-pub const COMMIT: &str = "80a1902";
+/// A released version.
+#[derive(Debug, Clone, Copy)]
+pub struct Release {
+    /// The commit that was released, which also names its specimen and its program.
+    pub commit: &'static str,
+    /// The version that its nodes report.
+    pub version: &'static str,
+    /// The highest cluster level that it knows.
+    pub level: u64,
+}
 
-/// The program of release 0.1, which `ops/released` provides. Without it, a test leaves its comparison out, and says
-/// so.
-pub fn program() -> Option<PathBuf> {
-    let program = Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("../target/released/{COMMIT}/quorate"));
-    let found = program.canonicalize().ok();
-    if found.is_none() {
-        println!("LEFT OUT: there is no program of release 0.1; ops/released --build makes it from the history");
+/// Release 0.1.
+pub const V0_1: Release = Release {
+    commit: "80a1902",
+    version: "0.1.0",
+    level: 1,
+};
+
+/// Release 0.2.
+pub const V0_2: Release = Release {
+    commit: "d1d0c49",
+    version: "0.2.0",
+    level: 2,
+};
+
+/// The highest cluster level that this build knows.
+pub const CURRENT_LEVEL: u64 = 3;
+
+impl Release {
+    /// Its program, which `ops/released` provides. Without it, a test leaves its comparison out, and says so.
+    pub fn program(self) -> Option<PathBuf> {
+        let Self { commit, version, .. } = self;
+        let program = Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("../target/released/{commit}/quorate"));
+        let found = program.canonicalize().ok();
+        if found.is_none() {
+            println!("LEFT OUT: there is no program of release {version}; ops/released --build makes it");
+        }
+        found
     }
-    found
+
+    /// The archive of its specimen.
+    pub fn specimen(self) -> PathBuf {
+        Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("released/{}.tar.gz", self.commit))
+    }
 }

@@ -1,4 +1,4 @@
-//! What release 0.1 has stored opens whole, works, and restores from its backup.
+//! What each release has stored opens whole, works, and restores from its backup.
 //!
 //! `released/COMMIT.tar.gz` holds the files of a node of that release, a backup, and `expected.json`, which says what
 //! its commands have shown and how its users log in. CONTRIBUTING.md says how a release gets its specimen.
@@ -14,7 +14,9 @@ use anyhow::{Context, Result, ensure};
 use cluster_tests::{
     Node,
     crowd::{Crowd, Login},
-    limits, otp, ports, process, released, wait,
+    limits, otp, ports, process,
+    released::{self, Release},
+    wait,
     wire::{Reply, Request},
 };
 use serde_json::Value;
@@ -27,11 +29,10 @@ pub struct Specimen {
 }
 
 impl Specimen {
-    pub fn unpack() -> Result<Self> {
+    pub fn unpack(release: Release) -> Result<Self> {
         let folder = tempfile::Builder::new().prefix("quorate-").tempdir()?;
-        let packed = format!("{}/released/{}.tar.gz", env!("CARGO_MANIFEST_DIR"), released::COMMIT);
         let mut tar = Command::new("tar");
-        tar.args(["-xzf", &packed, "-C"]).arg(folder.path());
+        tar.arg("-xzf").arg(release.specimen()).arg("-C").arg(folder.path());
         process::succeed(tar)?;
         let expected = fs::read_to_string(folder.path().join("expected.json"))?;
         Ok(Self {
@@ -54,6 +55,7 @@ impl Specimen {
             ("@HTTPS@", node.https.port().to_string()),
             ("@CLUSTER@", node.cluster.port().to_string()),
             ("@SYSLOG@", nobody.clone()),
+            ("@STAND_IN@", nobody.clone()),
             ("@WEBHOOK@", nobody),
         ] {
             config = config.replace(placeholder, &value);
@@ -168,7 +170,16 @@ fn holds(expected: &Value, found: &Value) -> bool {
 
 #[test]
 fn what_release_0_1_has_stored_opens_works_and_restores() -> Result<()> {
-    let specimen = Specimen::unpack()?;
+    opens_works_and_restores(released::V0_1)
+}
+
+#[test]
+fn what_release_0_2_has_stored_opens_works_and_restores() -> Result<()> {
+    opens_works_and_restores(released::V0_2)
+}
+
+fn opens_works_and_restores(release: Release) -> Result<()> {
+    let specimen = Specimen::unpack(release)?;
     let mut node = specimen.node("old", specimen.folder.path())?;
     node.start()?;
     node.ready()?;
@@ -186,8 +197,11 @@ fn what_release_0_1_has_stored_opens_works_and_restores() -> Result<()> {
     let tried = specimen.logins(&node)?;
     ensure!(tried > 20, "only {tried} logins were tried");
     node.quorate(&["audit", "verify"])?;
-    // Its certificate is replaced with the upgrade, and its CA by a rotation.
-    node.quorate(&["upgrade", "finalize"])?;
+    let before = node.json(&["upgrade", "status", "--json"])?;
+    ensure!(before["level"] == release.level, "{before}");
+    let after = node.json(&["upgrade", "finalize", "--json"])?;
+    ensure!(after["level"] == released::CURRENT_LEVEL, "{after}");
+    // The upgrade replaces a long-lived certificate of release 0.1, and a rotation replaces the CA.
     let shown = node.json(&["authority", "show", "--json"])?;
     let expires_s = shown["nodes"][0]["expires_ms"].as_u64().context("no certificate")? / 1_000;
     ensure!(expires_s < otp::now_s() + 30 * 86_400, "{shown}");
@@ -198,8 +212,11 @@ fn what_release_0_1_has_stored_opens_works_and_restores() -> Result<()> {
 
     let files = specimen.folder.path().join("restored");
     fs::create_dir(&files)?;
-    for name in ["application.key", "webhook.secret"] {
-        fs::copy(specimen.folder.path().join(name), files.join(name))?;
+    for name in ["application.key", "webhook.secret", "stand-in-ca.pem"] {
+        let file = specimen.folder.path().join(name);
+        if file.exists() {
+            fs::copy(file, files.join(name))?;
+        }
     }
     let mut node = specimen.node("new", &files)?;
     let backup = specimen.folder.path().join("quorate.backup");

@@ -1,4 +1,4 @@
-//! An upgrade from release 0.1, one node at a time, with the two real programs and under logins.
+//! An upgrade from each release, one node at a time, with the two real programs and under logins.
 
 use std::{collections::BTreeSet, fs, net::Ipv4Addr, path::PathBuf, time::Duration};
 
@@ -13,7 +13,7 @@ use cluster_tests::{
     people::{self, PASSWORD},
     process,
     radclient::{self, Habits},
-    released,
+    released::{self, CURRENT_LEVEL, Release},
     trial::{PER_SECOND, under_load, wait_for_accepts},
     wait, wire, with_cluster_on,
 };
@@ -104,8 +104,18 @@ fn refused(cluster: &Cluster, at: usize) -> Result<String> {
 }
 
 #[test]
-fn a_cluster_is_upgraded_taken_back_upgraded_again_and_finalized_without_losing_a_login() {
-    let Some(former) = released::program() else { return };
+fn release_0_1_is_upgraded_without_losing_a_login() {
+    upgrade_under_load(released::V0_1);
+}
+
+#[test]
+fn release_0_2_is_upgraded_without_losing_a_login() {
+    upgrade_under_load(released::V0_2);
+}
+
+/// Upgrades a cluster of this release, takes it back, upgrades it again, and finalizes the upgrade.
+fn upgrade_under_load(release: Release) {
+    let Some(former) = release.program() else { return };
     let ground = Ground {
         program: Some(former.clone()),
         ..Ground::default()
@@ -114,12 +124,15 @@ fn a_cluster_is_upgraded_taken_back_upgraded_again_and_finalized_without_losing_
         let verdict = under_load(cluster, |cluster, load| {
             exchange(cluster, 0, None)?;
             let why = refused(cluster, 0)?;
-            ensure!(why.contains("n2 still runs version 0.1.0"), "{why}");
-            exchange_all(cluster, load, None)?;
-            ensure!(level(cluster, 0)? == 1, "the level rose by itself");
             ensure!(
-                lasts(&cluster.nodes[0], 3_650)?,
-                "the former release could not renew this certificate"
+                why.contains(&format!("n2 still runs version {}", release.version)),
+                "{why}"
+            );
+            exchange_all(cluster, load, None)?;
+            ensure!(level(cluster, 0)? == release.level, "the level rose by itself");
+            ensure!(
+                release.level > 1 || lasts(&cluster.nodes[0], 3_650)?,
+                "release 0.1 could not renew this certificate"
             );
             exchange_all(cluster, load, Some(&former))?;
             exchange_all(cluster, load, None)?;
@@ -137,7 +150,11 @@ fn a_cluster_is_upgraded_taken_back_upgraded_again_and_finalized_without_losing_
             })?;
             cluster.converged()?;
             for at in 0..3 {
-                ensure!(level(cluster, at)? == 2, "n{} is not at level 2", at + 1);
+                ensure!(
+                    level(cluster, at)? == CURRENT_LEVEL,
+                    "n{} is not at level {CURRENT_LEVEL}",
+                    at + 1
+                );
                 is_renewed(&cluster.nodes[at], 0)?;
             }
             wait_for_accepts(load, PER_SECOND)
@@ -151,9 +168,10 @@ fn a_cluster_is_upgraded_taken_back_upgraded_again_and_finalized_without_losing_
         cluster.nodes[1].program = Some(former.clone());
         cluster.nodes[1].start()?;
         cluster.nodes[1].ended()?;
+        let newer_level = format!("this is data of cluster level {CURRENT_LEVEL}");
+        let reasons = [&newer_level, "holds a command that does not decode", "unknown table"];
         ensure!(
-            cluster.nodes[1].has_logged("holds a command that does not decode")
-                || cluster.nodes[1].has_logged("unknown table"),
+            reasons.iter().any(|reason| cluster.nodes[1].has_logged(reason)),
             "the former program gave no reason"
         );
         cluster.nodes[1].program = None;
@@ -164,29 +182,49 @@ fn a_cluster_is_upgraded_taken_back_upgraded_again_and_finalized_without_losing_
         let host = cluster.nodes[0].cluster.to_string();
         let mut newcomer = cluster.prepare(Ipv4Addr::LOCALHOST.into(), None)?;
         let turned_away = process::text(&newcomer.try_quorate(&["join", &host, "--token", &token])?);
-        ensure!(turned_away.contains("does not know cluster level 2"), "{turned_away}");
+        let reason = format!("does not know cluster level {CURRENT_LEVEL}");
+        ensure!(turned_away.contains(&reason), "{turned_away}");
         newcomer.program = None;
         newcomer.quorate(&["join", &host, "--token", &token]).map(drop)
     });
 }
 
 #[test]
-fn this_release_follows_the_former_one() {
-    let Some(former) = released::program() else { return };
-    side_by_side(Some(former), None);
+fn this_release_follows_release_0_1() {
+    side_by_side(released::V0_1, Newcomer::Current);
 }
 
 #[test]
-fn the_former_release_follows_this_one() {
-    let Some(former) = released::program() else { return };
-    side_by_side(None, Some(former));
+fn this_release_follows_release_0_2() {
+    side_by_side(released::V0_2, Newcomer::Current);
+}
+
+#[test]
+fn release_0_1_follows_this_one() {
+    side_by_side(released::V0_1, Newcomer::Released);
+}
+
+#[test]
+fn release_0_2_follows_this_one() {
+    side_by_side(released::V0_2, Newcomer::Released);
+}
+
+/// The program of the node that joins last.
+enum Newcomer {
+    Current,
+    Released,
 }
 
 /// The third node runs another program than the first two. It gets their snapshot, logs in with them, and forwards a
 /// login to them.
-fn side_by_side(of_most: Option<PathBuf>, of_third: Option<PathBuf>) {
+fn side_by_side(release: Release, third: Newcomer) {
+    let Some(former) = release.program() else { return };
+    let (of_most, of_third) = match third {
+        Newcomer::Current => (Some(former.clone()), None),
+        Newcomer::Released => (None, Some(former.clone())),
+    };
     let ground = Ground {
-        program: released::program(),
+        program: Some(former),
         clocks: Some(Clocks::Realtime),
         sections: "\n[limits]\nsnapshot_after_log_mib = 1\n".to_owned(),
         ..Ground::default()
@@ -218,7 +256,7 @@ fn side_by_side(of_most: Option<PathBuf>, of_third: Option<PathBuf>) {
     });
 }
 
-/// Logins that the second level would record differently, and a challenge that the other program has to finish.
+/// Logins that a later level would record differently, and a challenge that the other program has to finish.
 fn log_in_as_levels_differ(cluster: &Cluster, person: &mut Person, at: usize, other: usize) -> Result<()> {
     let name = person.name.clone();
     let send = |at: usize, attributes: String, expected: u8| {

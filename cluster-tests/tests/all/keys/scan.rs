@@ -5,7 +5,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result, ensure};
-use cluster_tests::otp;
+use cluster_tests::{otp, released};
 use data_encoding::{BASE32_NOPAD, BASE64_NOPAD, HEXLOWER, HEXUPPER};
 use serde_json::{Value, json};
 use sha2::{Digest, Sha256};
@@ -117,7 +117,7 @@ fn collect(value: &Value, is_secret: bool, needles: &mut Needles) {
 /// The specimen has every kind of token, PINs, former and remembered passwords, directories and gateways.
 #[test]
 fn no_file_holds_a_secret_nor_after_a_rotation_anything_that_the_former_key_opens() -> Result<()> {
-    let specimen = Specimen::unpack()?;
+    let specimen = Specimen::unpack(released::V0_1)?;
     let folder = specimen.folder.path();
     let path = |name: &str| folder.join(name).display().to_string();
     let (data, key) = (folder.join("data"), folder.join("application.key"));

@@ -33,6 +33,18 @@ async fn members_that_are_old_or_silent_hold_it_back_by_name() {
     assert_eq!(world.admin.state().level(), Level::FIRST);
 }
 
+#[tokio::test]
+async fn the_level_rises_only_as_far_as_the_oldest_member_knows() {
+    let (world, result) = finalized(&[NEW, Some(Level::SECOND), NEW]).await;
+    assert_eq!(result.unwrap(), Level::SECOND);
+    let why = world.admin.finalize_upgrade(ROOT).await.unwrap_err().to_string();
+    assert!(why.contains("n2 still runs version 0.2.0: upgrade it"), "{why}");
+    assert_eq!(world.admin.state().level(), Level::SECOND);
+
+    world.replica.run_releases(&[NEW, NEW, NEW]);
+    assert_eq!(world.admin.finalize_upgrade(ROOT).await.unwrap(), Level::CURRENT);
+}
+
 #[tokio::test(start_paused = true)]
 async fn it_rises_by_itself_once_every_member_has_known_it_long_enough() {
     let world = World::founded();
