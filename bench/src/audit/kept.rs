@@ -7,6 +7,7 @@ use std::sync::Arc;
 use anyhow::{Context, Result};
 use quorate_core::{State, StateBuilder};
 use quorate_replica::{Published, View};
+use quorate_seal::KeyRing;
 
 const FILE: &str = "state";
 
@@ -36,11 +37,11 @@ pub fn load(dir: &Path) -> Result<Option<State>> {
 }
 
 pub fn publish(state: State) -> Arc<Published> {
-    Arc::new(Published::new(View {
+    let view = View {
         state: Arc::new(state),
-        applied: None,
-        membership: Arc::from([]),
-    }))
+        ..View::empty()
+    };
+    Arc::new(Published::new(view, Arc::new(KeyRing::empty())))
 }
 
 fn part<'a>(rest: &mut &'a [u8]) -> Result<&'a [u8]> {

@@ -18,7 +18,8 @@ use anyhow::{Context, Result, ensure};
 use clap::Args;
 use cluster_tests::process::Usage;
 use quorate_app::{ArchiveStanding, AuditArchive, INDEX_VERSION};
-use quorate_replica::{Archive, ArchiveCare, Published, SegmentPeers, View};
+use quorate_core::State;
+use quorate_replica::{Archive, ArchiveCare, Published, SegmentPeers};
 use quorate_storage::{PostingStore, SegmentStore};
 
 use self::history::History;
@@ -68,7 +69,7 @@ pub fn run(options: &Options) -> Result<()> {
 }
 
 fn write(options: &Options, dir: &Path, archive: &Arc<Archive>) -> Result<Arc<Published>> {
-    let published = Arc::new(Published::new(View::empty()));
+    let published = kept::publish(State::new());
     let mut memory = Memory::default();
     let begun = Instant::now();
     history::write(options.records, options.users, &published, archive, || memory.look())?;

@@ -75,7 +75,13 @@ impl Parts {
     ) -> anyhow::Result<Parts> {
         let index = PostingStore::open(&platform.folder.join("index"), INDEX_VERSION)?;
         let archive = Archive::start(SegmentStore::open(&platform.folder.join("segments"))?, index)?;
-        let published = Arc::new(Published::new(View::empty()));
+        let is_witness = config.rank == Rank::Witness;
+        let ring = Arc::new(if is_witness {
+            KeyRing::empty()
+        } else {
+            platform.keys.read()
+        });
+        let published = Arc::new(Published::new(View::empty(), ring.clone()));
         let answers = PeerAnswers::new(archive.clone());
         let release = Release {
             level: platform.release,
@@ -105,16 +111,11 @@ impl Parts {
             network: platform.network,
             waiting: platform.waiting,
         };
-        let is_witness = config.rank == Rank::Witness;
         let raft = Raft::start_on(ground, config, identity(id), info(id), deps).await?;
         let replica = ClusterReplica::new(raft.clone(), published.clone(), release, Arc::new(|_| {}));
         let deps = Deps {
             replica: replica.clone(),
-            keys: Arc::new(if is_witness {
-                KeyRing::empty()
-            } else {
-                platform.keys.read()
-            }),
+            keys: ring,
             hashes,
             clock: Arc::new(platform.clock.clone()),
             entropy: Arc::new(entropy),
@@ -126,7 +127,7 @@ impl Parts {
         if !is_witness {
             answers.judge_with(logins.clone());
         }
-        let keys = quorate_replica::connect_keys(&deps, platform.keys, &raft, &answers);
+        let keys = quorate_replica::connect_keys(&deps, platform.keys, &raft, &published, &answers);
         if platform.release >= Level::SECOND {
             let keeper = keys.clone();
             tokio::spawn(async move { keeper.run().await });

@@ -360,7 +360,7 @@ pub const SYNC_COMMAND_DEADLINE: Duration = Duration::from_secs(60);
 /// Clients whose opened secrets are cached per node: enough for every client of a large site, at 200 bytes each.
 pub const CACHED_CLIENTS: usize = 65_536;
 
-/// How often a node looks which application key is in use, and whether a rotation needs it.
+/// How often a node checks whether a key rotation has work for it, and a sealed node whether it was unsealed.
 pub const KEY_INTERVAL: Duration = Duration::from_millis(200);
 
 /// Former keys are accepted at least this long: every healthy node has noticed the switch by then.

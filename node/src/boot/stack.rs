@@ -87,7 +87,7 @@ impl Stack {
         let snapshots = SnapshotStore::open(&data_dir.snapshots_dir())?;
         let index = PostingStore::open(&data_dir.index_dir(), INDEX_VERSION)?;
         let archive = Archive::start(SegmentStore::open(&data_dir.segments_dir())?, index)?;
-        let published = Arc::new(Published::new(View::empty()));
+        let published = Arc::new(Published::new(View::empty(), keys.clone()));
         let answers = PeerAnswers::new(archive.clone());
         let admissions = Admissions::new(published.clone(), keys.clone());
         let deps = Deps {

@@ -69,6 +69,7 @@ mod tests {
     use quorate_core::command::{Genesis, IssueJoinToken, RaiseLevel, SpendJoinToken};
     use quorate_core::{Actor, Command, Fingerprint, JoinTokenId, Level, Stamp, apply};
     use quorate_replica::View;
+    use quorate_seal::KeyRing;
 
     use super::*;
 
@@ -126,7 +127,7 @@ mod tests {
     async fn only_a_known_full_node_is_answered_about_secrets() {
         let guarded = Guarded {
             answers: Arc::new(Echo),
-            published: Arc::new(Published::new(two_members())),
+            published: Arc::new(Published::new(two_members(), Arc::new(KeyRing::empty()))),
         };
         for from in 1..=3 {
             for topic in [

@@ -280,7 +280,6 @@ impl Authenticator {
                 _ => b"",
             },
         };
-        crate::keys::follow(&self.keys, &now);
         seal.draw(|offer| qr_link(state, &self.keys, &*self.entropy, offer));
         let nonce: [u8; NONCE_LEN] = random(&*self.entropy);
         let bytes = seal.conversation().to_bytes();

@@ -272,7 +272,6 @@ impl Authenticator {
     }
 
     fn open_state(&self, state: &State, access: &AccessRequest, sealed: &[u8]) -> OpenedState {
-        crate::keys::follow(&self.keys, state);
         let opened = state.cluster().and_then(|cluster| {
             let binding = |user_name| StateBinding {
                 cluster: cluster.id,

@@ -7,7 +7,7 @@ use quorate_core::{Sealed, SealedPlace, State};
 use quorate_seal::{Aad, Field};
 use tokio::time::{Instant, sleep};
 
-use super::{Keys, follow};
+use super::Keys;
 use crate::administer::ca_key_aad;
 use crate::ports::random;
 use crate::{AdminError, limits};
@@ -15,14 +15,7 @@ use crate::{AdminError, limits};
 impl Keys {
     /// Does this node's part in every rotation. Runs on every node, also without a key. Never returns.
     pub async fn run(&self) {
-        tokio::join!(self.keep_ring(), self.keep_state(), self.keep_files());
-    }
-
-    async fn keep_ring(&self) {
-        loop {
-            follow(&self.deps.keys, &self.deps.replica.state());
-            sleep(limits::KEY_INTERVAL).await;
-        }
+        tokio::join!(self.keep_state(), self.keep_files());
     }
 
     /// The grace is measured by each node's monotonic clock, from when it saw the switch.

@@ -20,7 +20,7 @@ use std::sync::Arc;
 use async_trait::async_trait;
 use quorate_core::command::{KeepKey, KeyStep};
 use quorate_core::{Actor, Command, NodeId, Permission, State};
-use quorate_seal::{KeyId, KeyRing};
+use quorate_seal::{AddKeyError, KeyId, KeyRing};
 use tokio::time::Instant;
 
 use self::talk::Question;
@@ -47,7 +47,7 @@ pub trait KeyStore: Send + Sync + 'static {
     async fn unlock(&self, passphrase: &str) -> Result<Option<KeyRing>, String>;
 }
 
-/// The other nodes, and this node's log.
+/// The other nodes, and this node's replica.
 #[async_trait]
 pub trait KeyPort: Send + Sync + 'static {
     /// Has a member's [`Keys::answer`] called; none if it does not answer.
@@ -55,6 +55,13 @@ pub trait KeyPort: Send + Sync + 'static {
 
     /// Deletes all entries and snapshots so far from this node's files. Returns whether that is done.
     async fn erase_history(&self) -> bool;
+
+    /// Gives this node's empty ring these keys, and selects the one that the newest state names. No other state is
+    /// published in between.
+    ///
+    /// # Errors
+    /// [`AddKeyError`].
+    fn unseal(&self, keys: &KeyRing) -> Result<(), AddKeyError>;
 }
 
 /// Why a node that waits for its passphrase serves nobody.
@@ -76,7 +83,6 @@ pub struct Keys {
 impl Keys {
     #[must_use]
     pub fn new(deps: &Deps, store: Arc<dyn KeyStore>, port: Arc<dyn KeyPort>) -> Self {
-        follow(&deps.keys, &deps.replica.state());
         Self {
             deps: deps.clone(),
             administrator: Administrator::new(deps.clone()),
@@ -160,8 +166,7 @@ impl Keys {
         if state.cluster().is_some() && !is_key_of(&ring, &state) {
             return Err("its keys are outdated or of another cluster; see `quorate key import --help`".to_owned());
         }
-        self.deps.keys.add(&ring).map_err(|error| error.to_string())?;
-        self.deps.keys.select(ring.current_id());
+        self.port.unseal(&ring).map_err(|error| error.to_string())?;
         tracing::info!("this node is unsealed");
         Ok(())
     }
@@ -177,9 +182,9 @@ pub fn select_for_restore(ring: &KeyRing) {
     ring.select(ring.ids().max().unwrap_or(ring.current_id()));
 }
 
-/// Makes the ring use the keys that the state names. The keeper does so only from time to time, and a node that catches
-/// up learns of a rotation in between.
-pub(crate) fn follow(ring: &KeyRing, state: &State) {
+/// Makes the ring use the keys that the state names. For a node's own ring, only the replica calls this, when it
+/// publishes a state.
+pub fn follow(ring: &KeyRing, state: &State) {
     if let Some(keys) = state.keys() {
         ring.select(KeyId(keys.current));
         ring.retire_before(KeyId(keys.oldest));

@@ -11,6 +11,7 @@ use quorate_core::change::SetRetention;
 use quorate_core::command::Administer;
 use quorate_core::command::{Genesis, PruneAudit, SummarizeRejects};
 use quorate_core::{Actor, Change, ClientId, Command, Fingerprint, NodeId, Sealed, Stamp, State, apply};
+use quorate_seal::KeyRing;
 use quorate_storage::limits::POSTING_PAGE_BYTES;
 
 use super::*;
@@ -64,11 +65,11 @@ impl History {
     }
 
     fn published(&self) -> Arc<Published> {
-        Arc::new(Published::new(View {
+        let view = View {
             state: Arc::new(self.state.clone()),
-            applied: None,
-            membership: Arc::from([]),
-        }))
+            ..View::empty()
+        };
+        Arc::new(Published::new(view, Arc::new(KeyRing::empty())))
     }
 }
 

@@ -83,7 +83,7 @@ impl UseCases {
             node,
             replica,
             hashes,
-            keys: quorate_replica::connect_keys(&deps, Arc::new(store), &stack.raft, &stack.answers),
+            keys: quorate_replica::connect_keys(&deps, Arc::new(store), &stack.raft, &stack.published, &stack.answers),
             phones: Arc::new(Phones::new(&deps)),
             administrator,
             sessions: Arc::new(Sessions::new(&deps, authenticator.clone())),

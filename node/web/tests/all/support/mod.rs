@@ -75,6 +75,10 @@ impl keys::KeyPort for NoFiles {
     async fn erase_history(&self) -> bool {
         true
     }
+
+    fn unseal(&self, _: &KeyRing) -> Result<(), quorate_seal::AddKeyError> {
+        unreachable!("this node is never sealed")
+    }
 }
 
 /// Everything that a test can configure.
