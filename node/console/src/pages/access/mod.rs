@@ -3,7 +3,7 @@
 mod permissions;
 
 use quorate_api::{ApiToken, RoleRule};
-use quorate_core::Role;
+use quorate_core::{ClientId, Role};
 use serde_json::json;
 
 use crate::api::Target;
