@@ -6,9 +6,9 @@ use anyhow::Result;
 use argon2::{Algorithm, Argon2, Params, Version};
 use quorate_app::{Credentials, Entropy, FoundingNode, Material, NewUser, Replica, TokenSpec, found_cluster};
 use quorate_core::change::SetPassword;
-use quorate_core::command::Administer;
+use quorate_core::command::{Administer, RaiseLevel};
 use quorate_core::{
-    ApplicationSettings, Change, ClientSettings, Command, Factor, Fingerprint, Modes, NodeId, TokenKind, UserId,
+    ApplicationSettings, Change, ClientSettings, Command, Factor, Fingerprint, Level, Modes, NodeId, TokenKind, UserId,
 };
 use quorate_seal::limits::{PASSWORD_HASH_LEN, SALT_LEN};
 use quorate_seal::{Aad, Field, KeyRing, NONCE_LEN};
@@ -28,6 +28,17 @@ pub async fn found(parts: &Parts, entropy: &NodeEntropy) -> Result<()> {
     parts.raft.bootstrap().await?;
     let genesis = genesis(CLUSTER, 1, &KeyFile::default().read(), entropy);
     parts.replica.propose(&genesis, deadline()).await?;
+    Ok(())
+}
+
+/// Puts a level in force on the first node, as `quorate init` does.
+///
+/// # Errors
+/// If the command is not committed.
+pub async fn raise(parts: &Parts, to: Level) -> Result<()> {
+    let (actor, node) = (None, NodeId(1));
+    let raise = Command::RaiseLevel(RaiseLevel { actor, node, to });
+    parts.replica.propose(&raise, deadline()).await?;
     Ok(())
 }
 

@@ -5,7 +5,7 @@ use std::path::Path;
 
 use anyhow::Result;
 use quorate_app::Decision;
-use quorate_core::UserId;
+use quorate_core::{Level, UserId};
 use quorate_raft::Rank;
 use serde::{Deserialize, Serialize};
 
@@ -79,6 +79,10 @@ pub fn run(seed: u64, folder: &Path, traced: bool) -> Result<Report> {
     }
     if seed.is_multiple_of(3) {
         run.world.host(2, |host| host.config.rank = Rank::Preferred(0));
+    }
+    // Half of the upgrades start from the first release, and half from the second.
+    if matches!(seed % 16, 5 | 7 | 9 | 11) {
+        run.world.earlier = Level::SECOND;
     }
     if seed % 4 == 1 {
         run.upgrade = Some(Upgrade::prepare(&mut run.world));

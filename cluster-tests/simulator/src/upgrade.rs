@@ -1,4 +1,4 @@
-//! The fault *Upgrade*: a cluster that has only known the first release is upgraded node by node and finalized, amid
+//! The fault *Upgrade*: a cluster that has only known an earlier release is upgraded node by node and finalized, amid
 //! all other faults. Those may also take a node back, which then has another turn.
 
 use quorate_core::Level;
@@ -14,9 +14,9 @@ pub struct Upgrade {
 }
 
 impl Upgrade {
-    /// Gives all nodes the first release, before the cluster is founded.
+    /// Gives all nodes the earlier release, before the cluster is founded.
     pub fn prepare(world: &mut World) -> Self {
-        world.hosts.iter_mut().for_each(|host| host.release = Level::FIRST);
+        world.hosts.iter_mut().for_each(|host| host.release = world.earlier);
         Self { stopped: None }
     }
 
@@ -27,7 +27,7 @@ impl Upgrade {
         }
         if let Some(id) = self.stopped.take() {
             world.restart_id(id);
-        } else if let Some(index) = world.hosts.iter().position(|host| host.release == Level::FIRST) {
+        } else if let Some(index) = world.hosts.iter().position(|host| host.release == world.earlier) {
             world.exchange_release(index);
             self.stopped = Some(world.hosts[index].id);
         } else if !self.is_complete(world) {

@@ -42,6 +42,8 @@ pub struct World {
     restart: Vec<(u64, u64)>,
     /// Whether the clocks of all nodes have been wrong.
     pub time_was_wrong: bool,
+    /// The level at which the cluster is founded, and the release that nodes are upgraded from and taken back to.
+    pub earlier: Level,
     /// Whether someone has tried to raise the level: from then on no node goes back to its former release.
     finalized: bool,
 }
@@ -87,6 +89,7 @@ impl World {
             skipped_ms: 0,
             restart: Vec::new(),
             time_was_wrong: false,
+            earlier: Level::FIRST,
             finalized: false,
         })
     }
@@ -233,6 +236,11 @@ impl World {
         let entropy = NodeEntropy::new(dice.fork(3));
         self.finish(1, |parts| async move { founding::found(&parts, &entropy).await })
             .context("cannot found the cluster")?;
+        if self.earlier > Level::FIRST {
+            let level = self.earlier;
+            self.finish(1, |parts| async move { founding::raise(&parts, level).await })
+                .context("cannot raise the level")?;
+        }
         self.join_all()?;
         self.finish(1, move |parts| async move { founding::populate(&parts, users).await })
             .context("cannot create the users")
@@ -287,21 +295,22 @@ impl World {
         }
     }
 
-    /// Stops a node, to be started with the other release: the newest, or the first. Returns whether it was possible.
+    /// Stops a node, to be started with the other release, the newest or the earlier. Returns whether that was
+    /// possible.
     pub fn exchange_release(&mut self, index: usize) -> bool {
         let host = &mut self.hosts[index];
         host.release = match host.release {
-            Level::FIRST => Level::CURRENT,
-            _ if self.finalized => return false,
-            _ => Level::FIRST,
+            Level::CURRENT if self.finalized => return false,
+            Level::CURRENT => self.earlier,
+            _ => Level::CURRENT,
         };
         host.stop();
         true
     }
 
-    /// Raises the level through a node, unless some node still has the first release.
+    /// Raises the level through a node, unless some node still has the earlier release.
     pub fn finalize(&mut self, index: usize) -> bool {
-        if self.hosts.iter().any(|host| host.release == Level::FIRST) {
+        if self.hosts.iter().any(|host| host.release == self.earlier) {
             return false;
         }
         self.finalized = true;
