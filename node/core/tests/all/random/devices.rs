@@ -94,7 +94,7 @@ impl Dice<'_> {
             device: proof.device,
             digest: proof.digest,
             name: self.text(),
-            former: self.maybe(Self::proof),
+            former: self.maybe(Self::claim),
             node: NodeId(self.roll(4)),
         })
     }
