@@ -7,7 +7,10 @@ use quorate_core::{
     command::{KeepKey, KeyStep, Resealed},
 };
 
-use super::{World, words::Words};
+use super::{
+    World,
+    words::{Words, duration_ms},
+};
 
 impl World {
     pub fn key(&mut self, words: &Words) {
@@ -17,7 +20,7 @@ impl World {
             "switch" => KeyStep::Switch {
                 actor: self.actor(words),
                 holders: [NodeId(words.number("holder", 1))].into(),
-                grace_ms: 0,
+                grace_ms: words.key("grace").map_or(0, duration_ms),
             },
             "reseal" => {
                 let seen = words.key("from").and(self.backup.as_ref()).unwrap_or(&self.state);

@@ -43,6 +43,7 @@ use self::words::Words;
 pub const START_MS: u64 = 1_760_011_200_000;
 
 /// The state that a script has reached, and what it needed on the way.
+#[derive(Clone)]
 pub struct World {
     pub state: State,
     pub now_ms: u64,
@@ -99,6 +100,13 @@ impl World {
                 .extend(administer.changes.iter().map(crate::variants::change_name));
         }
         apply(&mut self.state, Stamp { ms: self.now_ms }, &command.to_bytes()).unwrap()
+    }
+
+    /// Runs a line, and returns the last line of its output.
+    pub fn answer(&mut self, line: &str) -> String {
+        self.out.clear();
+        self.run_line(line);
+        self.last_words().into()
     }
 
     /// The last line of output.
@@ -173,20 +181,20 @@ impl World {
     }
 }
 
-/// Runs a script at every level, or only up to the one that its first line names: `# until level 1`. Returns the
-/// variants that it used.
+/// Runs a script at every level, or at those that its first line names: `# until level 1`, `# from level 3`. Returns
+/// the variants that it used.
 pub fn run_file(path: &Path) -> BTreeSet<&'static str> {
     let script = fs::read_to_string(path).unwrap();
-    let until = script
-        .lines()
-        .next()
-        .and_then(|line| line.strip_prefix("# until level "));
-    let until = until.map_or(Level::CURRENT.0, |level| level.parse().unwrap());
-    (1..=until).flat_map(|level| run(path, &script, Level(level))).collect()
+    let named = |prefix| Some(script.lines().next()?.strip_prefix(prefix)?.parse().unwrap());
+    let from = named("# from level ").unwrap_or(Level::FIRST.0);
+    let levels = from..=named("# until level ").unwrap_or(Level::CURRENT.0);
+    levels
+        .flat_map(|level| run(path, &script, Level(level), level == from))
+        .collect()
 }
 
-/// Compares the results with the file; those of the first level can be written to it instead.
-fn run(path: &Path, script: &str, level: Level) -> BTreeSet<&'static str> {
+/// Compares the results with the file; those of its first level can be written to it instead.
+fn run(path: &Path, script: &str, level: Level, is_first: bool) -> BTreeSet<&'static str> {
     let mut world = World::at(level);
     let mut result = String::new();
     for line in script
@@ -201,7 +209,7 @@ fn run(path: &Path, script: &str, level: Level) -> BTreeSet<&'static str> {
             result.push_str(&world.out);
         }
     }
-    if std::env::var("QUORATE_GOLDEN").is_ok_and(|mode| mode == "write") && level == Level::FIRST {
+    if std::env::var("QUORATE_GOLDEN").is_ok_and(|mode| mode == "write") && is_first {
         fs::write(path, &result).unwrap();
     }
     let differs = script.lines().zip(result.lines()).find(|(said, came)| said != came);

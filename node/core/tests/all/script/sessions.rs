@@ -40,7 +40,8 @@ pub fn set_console(words: &Words, expected: Option<Revision>) -> Change {
 
 impl World {
     /// `session open`, `session link alice NAME`, `session begin|step-up alice/desk OFFER`, `session end alice/desk
-    /// by=…`, `session form alice/desk FORM REQUEST`, `session role|rights alice/desk`.
+    /// by=…`, `session form alice/desk FORM REQUEST`, `session role|rights alice/desk`,
+    /// `session holds alice/desk [from=ADDRESS]`.
     pub fn session(&mut self, words: &Words) {
         let word = |place: usize| words.plain.get(place).map_or("", String::as_str);
         let ((user, session), node) = (ids(word(1)), NodeId(1));
@@ -82,6 +83,12 @@ impl World {
                     (true, false) => "may not change factors",
                     (false, false) => "none",
                 });
+            }
+            "holds" => {
+                let source = words.key("from").map_or(SOURCE.into(), |from| from.parse().unwrap());
+                let record = self.state.session_at(user, session, self.now_ms);
+                let holds = record.is_some_and(|record| self.state.session_holds(record, source, self.now_ms));
+                return self.say(if holds { "holds" } else { "does not hold" });
             }
             "role" => return self.say(actor(word(1)).role(&self.state).map_or("ended", |role| role.label())),
             other => panic!("no such thing to do with a session: {other}"),
