@@ -1,0 +1,134 @@
+//! What the search for the weakest ways reports. The module `intruder` checks that its sets are right.
+
+use quorate_core::{
+    ApplicationId, ClientId, Command, Level, ResetProfileId, UserId,
+    weakest::{Action, Fix, Way, Ways, weakened, weakest},
+};
+
+use crate::script::{World, words::id};
+
+const PAGES: &str = "secrets=none networks=none modes=two";
+
+fn site(lines: &[&str]) -> World {
+    let mut world = World::at(Level::CURRENT);
+    for line in ["genesis", "admin create-application app ; create-client vpn"]
+        .iter()
+        .chain(lines)
+    {
+        let said = world.answer(&line.replace("PAGES", PAGES));
+        assert!(said.starts_with("done"), "{line}: {said}");
+    }
+    world
+}
+
+fn things(way: &Way) -> String {
+    Vec::from_iter(way.things.iter().map(|thing| thing.label())).join("+")
+}
+
+/// The ways into a client that need no helpdesk, each with its number of users.
+fn listed(found: &Ways, client: &str) -> Vec<String> {
+    let ways = found.ways.iter().filter(|way| way.client == ClientId(id(client)));
+    let lines = ways.map(|way| format!("{} {}", things(way), way.users));
+    lines.filter(|line| !line.contains("helpdesk")).collect()
+}
+
+fn preview(world: &mut World, changes: &str, client: &str) -> Vec<String> {
+    let Command::Administer(command) = world.changes(&changes.replace("PAGES", PAGES)) else {
+        unreachable!()
+    };
+    listed(&weakened(&world.state, &command, world.now_ms).unwrap(), client)
+}
+
+#[test]
+fn a_chain_from_a_mailbox_to_the_vpn_names_each_setting_that_breaks_it() {
+    let world = site(&[
+        "admin create-application open factors=password ; create-client home application=open PAGES ; create-portal home",
+        "admin create-application password-reset factors=code ; create-client password-reset application=password-reset PAGES",
+        "admin create-directory hq domain=corp ; create-reset-profile forgot directory=hq",
+        "sync hq hal mail=hal@example.org",
+    ]);
+    let found = weakest(&world.state, None, world.now_ms);
+    let (vpn, home, forgot) = (ClientId(id("vpn")), ClientId(id("home")), ResetProfileId(id("forgot")));
+    let way = found
+        .ways
+        .iter()
+        .find(|way| way.client == vpn && things(way) == "mailbox")
+        .unwrap();
+    assert!(way.is_single_factor());
+    assert_eq!((way.users, way.example), (1, Some(UserId(id("hal")))));
+    assert_eq!(
+        Vec::from_iter(way.steps.iter().map(|step| (step.action, step.fix))),
+        [
+            (Action::Reset(forgot), Some(Fix::RequireFactor(forgot))),
+            (Action::Enrol(home), Some(Fix::PasswordEnrolment)),
+            (Action::LogIn(vpn), None),
+        ]
+    );
+}
+
+#[test]
+fn users_and_clients_that_look_alike_are_all_counted() {
+    let world = site(&[
+        "admin create-client wifi ; create-client lab required=lab",
+        "admin create-user ann password=pw ; create-user bob password=pw ; create-user cem password=pw ; create-user dan password=pw",
+        "admin create-token a user=ann ; create-token b user=bob ; create-token c user=cem kind=sms ; create-token d user=dan",
+        "admin set-local bob groups=Lab ; disable-user dan ; set-pin cem pin=1234",
+    ]);
+    let found = weakest(&world.state, None, world.now_ms);
+    assert_eq!(
+        listed(&found, "vpn"),
+        ["password+token 2", "password+phone_number+pin 1"]
+    );
+    assert_eq!(listed(&found, "wifi"), listed(&found, "vpn"));
+    assert_eq!(listed(&found, "lab"), ["password+token 1"]);
+    assert_eq!(found.unexamined_users, 0);
+}
+
+#[test]
+fn a_rule_for_an_attribute_or_for_every_address_needs_no_network() {
+    let world = site(&[
+        "admin create-application easy factors=password ; create-client wifi ; create-client lab ; create-user ann password=pw",
+        "admin create-rule air client=wifi with=NAS-IP-Address:10.* then=easy ; create-rule all client=lab from=::/0 then=easy",
+        "admin create-rule office client=vpn from=10.0.0.0/8 then=easy",
+    ]);
+    let found = weakest(&world.state, Some(UserId(id("ann"))), world.now_ms);
+    assert_eq!(listed(&found, "wifi"), ["password 1"]);
+    assert_eq!(listed(&found, "lab"), ["password 1"]);
+    assert_eq!(listed(&found, "vpn"), ["password+network 1"]);
+}
+
+#[test]
+fn a_portal_that_admits_only_a_network_needs_that_network() {
+    let world = site(&[
+        "admin create-application open factors=password ; create-client home application=open PAGES",
+        "admin create-geo-profile inside allow=10.0.0.0/8 ; create-portal home geo=inside ; create-user ann password=pw",
+    ]);
+    let found = weakest(&world.state, Some(UserId(id("ann"))), world.now_ms);
+    assert_eq!(listed(&found, "vpn"), ["password+network 1"]);
+}
+
+#[test]
+fn a_preview_lists_only_what_a_change_makes_weaker() {
+    let mut world = site(&[
+        "admin create-application open factors=password ; create-user ann password=pw ; create-token a user=ann",
+    ]);
+    assert_eq!(
+        preview(&mut world, "change-client vpn application=open", "vpn"),
+        ["password 1"]
+    );
+    assert_eq!(
+        preview(&mut world, "create-client wifi application=open", "wifi"),
+        ["password 1"]
+    );
+    assert_eq!(
+        preview(&mut world, "create-token b user=ann kind=email", "vpn"),
+        ["password+mailbox 1"]
+    );
+    assert!(preview(&mut world, "create-client wifi", "wifi").is_empty());
+    assert!(preview(&mut world, "change-application app factors=password,totp", "vpn").is_empty());
+
+    world.answer("admin change-client vpn application=open");
+    assert!(preview(&mut world, "change-client vpn", "vpn").is_empty());
+    let fix = weakest(&world.state, None, world.now_ms).ways[0].fix();
+    assert_eq!(fix, Some(Fix::Factors(ApplicationId(id("open")))));
+}
