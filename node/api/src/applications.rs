@@ -17,6 +17,9 @@ pub struct Application {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub passthru_until_ms: Option<u64>,
     pub enrolment: Enrolment,
+    /// Whether codes are required even in a trusted browser.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub refuses_trust: bool,
     /// Absent if its logins need no approval.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub approval: Option<Approval>,
@@ -174,6 +177,9 @@ pub struct ApplicationSettings {
     /// Default: `off`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub enrolment: Option<Enrolment>,
+    /// Whether codes are required even in a trusted browser. Default: `false`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub refuses_trust: Option<bool>,
     /// With neither a manager nor a group, logins need no approval, which is the default.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub approval: Option<Approval>,

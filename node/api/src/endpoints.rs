@@ -54,6 +54,8 @@ endpoints! {
         "enableUser" "Users" "Enable a disabled user".conditional();
     UNLOCK_USER: Nothing => User = Post "/users/{user}/unlock"
         "unlockUser" "Users" "Unlock a user before the lockout ends".conditional();
+    ALLOW_ENROLMENT: Nothing => User = Post "/users/{user}/allow-enrolment"
+        "allowEnrolment" "Users" "Let a user whose factor a directory has removed enrol again".conditional();
     LIST_LOGINS: Nothing => Page<AuditRecord> = Get "/users/{user}/logins"
         "listLogins" "Users" "List a user's logins, the newest first".query::<PageQuery>();
     IDENTIFY_CALLER: IdentifyCaller => Identification = Post "/users/{user}/identify"

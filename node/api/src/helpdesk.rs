@@ -9,7 +9,8 @@ use crate::Confidential;
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ReplaceTokens {
-    /// The ID of one of the user's tokens. Absent: all that may be on a phone, of the kinds totp, push, sms and voice.
+    /// The ID of one of the user's tokens. Absent: all that may be on a phone, of the kinds totp, push, sms, voice
+    /// and passkey.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub lost: Option<String>,
 }

@@ -48,7 +48,8 @@ pub struct Invite {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct Invited {
     pub user: String,
-    /// `mailed`. With a code to hand over: `mail_unconfirmed`, `no_address`, `no_gateway`, `no_password`. Skipped:
+    /// `mailed`. With a code to hand over: `mail_unconfirmed`, `no_address`, `address_waiting`, `no_gateway`,
+    /// `no_password`. Skipped: `had_factor` (call `/users/{user}/allow-enrolment` first),
     /// `already_invited`, `not_invited`, `not_mailable`, `has_enrolled`, `disabled`, `above_role`, `too_many_tokens`,
     /// `changed`.
     pub result: String,

@@ -115,7 +115,7 @@ pub use portals::{
     Admission, GeoProfile, GeoProfileSettings, Portal, PortalSettings, SyslogProfile, SyslogProfileSettings,
     TestGeoProfile,
 };
-pub use problem::{FieldProblem, Problem, ProblemKind};
+pub use problem::{ABOVE_ROLE, FieldProblem, Problem, ProblemKind};
 pub use replies::{
     ExplainedAttribute, ExplainedReply, KnownAttribute, OmittedAttribute, ReplyAttribute, ReplyConditions, ReplyRule,
     ReplyRuleSettings,

@@ -32,6 +32,14 @@ pub struct Policy {
     /// The name of the organisation that authenticator apps show above the codes.
     #[serde(default = "usual_issuer")]
     pub issuer: String,
+    /// Whether a password alone may enrol a first factor. `false`: an invitation is required everywhere. `true`: each
+    /// application decides. Absent: each application decides, and administrators are warned.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub password_enrolment: Option<bool>,
+    /// How long a phone number or email address that has changed in a directory is not used, in milliseconds. Absent
+    /// if it is used at once.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub address_wait_ms: Option<u64>,
     pub revision: u64,
 }
 
@@ -82,6 +90,13 @@ pub struct ChangePolicy {
     /// without a colon. An empty value restores "Quorate".
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub issuer: Option<String>,
+    /// Whether a password alone may enrol a first factor. `false` requires an invitation everywhere.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub password_enrolment: Option<bool>,
+    /// How long a phone number or email address that has changed in a directory is not used, in milliseconds: one
+    /// second to 30 days, or 0 for no waiting period.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub address_wait_ms: Option<u64>,
 }
 
 /// The domain of users who are in no directory.

@@ -43,7 +43,8 @@ pub struct PortalSettings {
     /// Such as `https://register.example.org`. The host name serves nothing else, on any port.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub url: Option<String>,
-    /// The registration application: ID or name in requests, ID in responses. Default: a new one.
+    /// The registration application: ID or name in requests, ID in responses. Default: a new one that is
+    /// no weaker than those of the existing portals, unless the policy has `password_enrolment` set to `true`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub application: Option<String>,
     /// What users may enrol: `totp`, `push`, `passkey`, `recovery`. Default: all.

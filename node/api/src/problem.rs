@@ -9,6 +9,11 @@ use utoipa::ToSchema;
 
 use crate::Lockouts;
 
+/// The detail of a refusal to change something that belongs to a higher role.
+pub const ABOVE_ROLE: &str = "It belongs to a higher role than yours. Only a super admin can change the clients of \
+    the console and of password resets, their applications, rules that name them, and the connection of a directory \
+    that has a super admin.";
+
 /// The media type of all error responses (RFC 9457 section 3).
 pub const CONTENT_TYPE: &str = "application/problem+json";
 

@@ -44,6 +44,17 @@ pub struct User {
     /// If the second factor is locked: when the lock ends, in milliseconds since 1970.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub locked_until_ms: Option<u64>,
+    /// If wrong codes have locked the sign-in pages that ask for no password: when that lock ends, in milliseconds
+    /// since 1970. Other logins are not affected.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub passwordless_locked_until_ms: Option<u64>,
+    /// Whether a directory has removed an address that was one of the user's factors. The user cannot enrol as a
+    /// newcomer until `/users/{user}/allow-enrolment` is called.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub had_factor: bool,
+    /// If an address has changed in the directory: when its waiting period ends, in milliseconds since 1970.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub address_wait_until_ms: Option<u64>,
     pub role: Role,
     pub mfa: MfaRule,
     /// Whether the user needs more than one factor, according to `mfa` and the policy.

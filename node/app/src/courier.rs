@@ -6,6 +6,7 @@
 //! way, a user who gets no message asks again.
 
 pub(crate) mod links;
+mod notices;
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -36,6 +37,7 @@ pub(crate) struct Courier {
     notifier: Arc<dyn Notifier>,
     node: NodeId,
     pub(crate) waker: Waker,
+    notices: Arc<notices::Queue>,
 }
 
 /// A generated code that only this node knows, and its message.
@@ -54,6 +56,7 @@ impl Courier {
             notifier: deps.notifier.clone(),
             node: deps.node,
             waker: Waker::new(deps),
+            notices: Arc::default(),
         }
     }
 
@@ -199,7 +202,7 @@ impl Courier {
         }
     }
 
-    /// Sends a registration code that the cluster has stored. Waits briefly for a gateway that is at its rate limit.
+    /// Sends a message whose result the log does not record. Waits briefly for a gateway that is at its rate limit.
     pub(crate) async fn invite(self, message: Message) -> Report {
         let deadline = Instant::now() + limits::INVITATION_DEADLINE;
         loop {

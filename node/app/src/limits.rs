@@ -505,3 +505,10 @@ pub const TURN_RETRY: Duration = Duration::from_secs(1);
 /// How much longer than its message a turn lasts in the log, because the clocks of two leaders may differ by as much as
 /// the core accepts in a judgement (`quorate_core::limits::JUDGEMENT_MS`).
 pub const TURN_MARGIN: Duration = Duration::from_secs(10);
+
+/// How many notices of changed addresses wait to be sent; further ones are dropped and logged. Logins and
+/// synchronisations each have a queue of this size. A larger change is a migration, whose messages would only cost money.
+pub const NOTICES_WAITING: usize = 500;
+
+/// The pause after each such notice. Providers commonly accept one message per second, and login codes need their share.
+pub const NOTICE_PAUSE: Duration = Duration::from_secs(3);

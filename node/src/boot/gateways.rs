@@ -163,19 +163,24 @@ impl Gateways {
             client: &message.client,
             minutes: &minutes,
         };
-        let texts = match message.occasion {
-            Occasion::Reset(ref profile) => super::reset_texts::of(profile, &wording.default_language)?,
-            Occasion::Login => texts::under(&self.texts, wording, channel),
-            Occasion::Link => texts::of_mails(super::link_mails::OWN, &wording.default_language),
-            Occasion::Approval => texts::of_mails(super::link_mails::APPROVAL, &wording.default_language),
-            Occasion::Requested => texts::under(&self.requested_texts, wording, channel),
+        let render = |texts: Texts| {
+            let rendered = texts.render(channel, &message.language, &values);
+            rendered.map_err(|error| error.to_string())
+        };
+        let default_language = &wording.default_language;
+        let text = match message.occasion {
+            Occasion::Reset(ref profile) => render(super::reset_texts::of(profile, default_language)?)?,
+            Occasion::Login => render(texts::under(&self.texts, wording, channel))?,
+            Occasion::Link => render(texts::of_mails(super::link_mails::OWN, default_language))?,
+            Occasion::Approval => render(texts::of_mails(super::link_mails::APPROVAL, default_language))?,
+            Occasion::Requested => render(texts::under(&self.requested_texts, wording, channel))?,
             Occasion::Invitation { is_link, is_reminder } => {
-                texts::invitations(&wording.default_language, is_link, is_reminder)
+                render(texts::invitations(default_language, is_link, is_reminder))?
+            }
+            Occasion::AddressChanged => {
+                super::address_notices::render(message.channel, &message.user, [&message.language, default_language])
             }
         };
-        let text = texts
-            .render(channel, &message.language, &values)
-            .map_err(|error| error.to_string())?;
         let made = composed(message.channel, &message.address, &message.id.to_string(), text)?;
         made.with_code(Secret::new(message.code.as_str()))
             .and_then(|made| made.with_context(&message.user, &message.application, &message.language))

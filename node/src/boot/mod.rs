@@ -2,6 +2,7 @@
 //! node by giving each part its share of the configuration and its ports. Nothing is decided here that a part could
 //! decide for itself.
 
+mod address_notices;
 mod admission;
 mod alerting;
 pub mod backups;

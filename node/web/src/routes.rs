@@ -129,6 +129,7 @@ fn administrators() -> Table {
         .at(DisableUsers, DISABLE_USER, users::disable)
         .at(ManageUsers, ENABLE_USER, users::enable)
         .at(UnlockUsers, UNLOCK_USER, users::unlock)
+        .at(ManageTokens, ALLOW_ENROLMENT, users::allow_enrolment)
         .at(ReadLogins, LIST_LOGINS, helpdesk::logins)
         .at(IdentifyCallers, IDENTIFY_CALLER, helpdesk::identify)
         .at(AssignRoles, CHANGE_ACCESS, roles::change_access)

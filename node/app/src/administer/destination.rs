@@ -6,7 +6,7 @@
 //!
 //! Caveat: this check runs on the node that receives the request, because the log sees only sealed settings.
 
-use quorate_core::{Actor, DirectoryId, Level, Role};
+use quorate_core::{Actor, Level, Role};
 
 use super::Administrator;
 use crate::fields::{FieldError, FieldErrors};
@@ -29,8 +29,7 @@ impl Destination {
     }
 
     /// The path of the first setting with a value that `previous` does not have.
-    #[must_use]
-    pub fn changed_from(&self, previous: &Self) -> Option<&str> {
+    fn changed_from(&self, previous: &Self) -> Option<&str> {
         let changed = self.0.iter().find(|setting| !previous.0.contains(setting));
         changed.map(|(path, _)| path.as_str())
     }
@@ -74,22 +73,6 @@ impl Administrator {
         }
     }
 
-    /// Adds an error if the actor may not change this setting of a directory's destination at all.
-    ///
-    /// Controllers also receive the passwords of users. Asking for the service account's password does not protect
-    /// those, because a server of the actor's own accepts any password.
-    pub fn check_redirected_users(&self, actor: Actor, errors: &mut FieldErrors, id: DirectoryId, setting: &str) {
-        let state = self.state();
-        let mut super_admins = state.users_by_id().filter(|user| user.role == Role::SuperAdmin);
-        errors.require(
-            self.may_redirect(actor)
-                || !super_admins.any(|user| user.origin.as_ref().is_some_and(|origin| origin.directory == id)),
-            setting,
-            "decides who receives the password of a super admin",
-            "ask a super admin to make this change",
-        );
-    }
-
     /// Super admins can export secrets anyway. Below the third level, scripts written for earlier releases keep working.
     fn may_redirect(&self, actor: Actor) -> bool {
         let state = self.state();
@@ -101,7 +84,7 @@ impl Administrator {
 mod tests {
     use super::*;
     use crate::testing::{CONNECTION, ROOT, World, directory};
-    use crate::{AccessChange, SyncOrder};
+    use crate::{AccessChange, AdminError, SyncOrder};
 
     #[test]
     fn only_a_new_value_changes_a_destination() {
@@ -136,9 +119,14 @@ mod tests {
                 ..AccessChange::default()
             };
             admin.change_access(ROOT, alice, None, access).await.unwrap();
-            let mut errors = FieldErrors::default();
-            admin.check_redirected_users(actor, &mut errors, office.id, "settings.controllers");
-            assert_eq!(errors.finish().is_ok(), is_allowed, "{role:?}, {actor:?}");
+            let connection = format!("the controllers of {actor:?} for {role:?}");
+            let changed = admin
+                .change_directory(actor, office.id, None, office.settings.clone(), connection.as_bytes())
+                .await;
+            match is_allowed {
+                true => assert!(changed.is_ok(), "{connection}: {changed:?}"),
+                false => assert!(matches!(changed, Err(AdminError::AboveRole)), "{changed:?}"),
+            }
         }
     }
 }

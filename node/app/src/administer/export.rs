@@ -139,12 +139,7 @@ impl Administrator {
         }
     }
 
-    pub(super) fn taken_user(
-        &self,
-        state: &State,
-        user: Arc<User>,
-        with_passwords: bool,
-    ) -> Result<TakenUser, AdminError> {
+    fn taken_user(&self, state: &State, user: Arc<User>, with_passwords: bool) -> Result<TakenUser, AdminError> {
         let said = |text: &str| (!text.is_empty()).then(|| Zeroizing::new(text.to_owned()));
         let origin = user.origin.as_deref();
         let mail = match origin.and_then(|origin| said(&origin.mail)) {
@@ -175,7 +170,7 @@ impl Administrator {
     }
 
     /// The address of the user's first token with a matching channel.
-    fn address_of(
+    pub(super) fn address_of(
         &self,
         state: &State,
         user: UserId,

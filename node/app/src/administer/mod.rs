@@ -13,6 +13,8 @@
 //! ([`Administrator::authenticate_bearer`]).
 
 mod access;
+#[cfg(test)]
+mod address_tests;
 mod admission;
 mod appearance;
 mod applications;
@@ -84,7 +86,8 @@ use zeroize::Zeroizing;
 pub use self::access::{BearerRefused, IssuedApiToken};
 pub use self::authority::{Certifier, Holding, certificate_fingerprint, pem, trusted_pem};
 pub use self::bulk::{
-    BulkAction, BulkJob, BulkRow, Fate, InvitationRound, PeopleAction, TokenAction, takes_registration_codes,
+    BulkAction, BulkJob, BulkRow, Fate, InvitationRound, PeopleAction, TokenAction, needs_enrolment_allowed,
+    takes_registration_codes,
 };
 pub use self::care::Care;
 pub(crate) use self::clients::secret_aad;

@@ -1,12 +1,13 @@
 //! Portals. Each is created and deleted together with its client.
 
+use std::cmp::Reverse;
 use std::sync::Arc;
 
 use quorate_core::audit::Object;
 use quorate_core::change::{Configure, Create, Delete};
 use quorate_core::{
-    Actor, ApplicationId, ApplicationSettings, Change, ClientId, ClientSettings, Factor, Portal, PortalId,
-    PortalSettings, Revision,
+    Actor, Application, ApplicationId, ApplicationSettings, Change, ClientId, ClientSettings, CodeKind, CodeKinds,
+    Enrolment, Factor, Portal, PortalId, PortalSettings, Revision, State,
 };
 
 use super::console::origin;
@@ -14,8 +15,8 @@ use super::{AdminError, Administrator};
 use crate::fields::Draft;
 
 impl Administrator {
-    /// Creates a portal. Without a registration application it gets one that asks for the password; whoever has a
-    /// factor is asked for that in any case.
+    /// Creates a portal. Without a registration application it gets a new one that is no weaker than those of the
+    /// existing portals. Users who have a factor are asked for it in any case.
     ///
     /// # Errors
     /// [`AdminError`].
@@ -34,8 +35,7 @@ impl Administrator {
                 id: ApplicationId(id.0),
                 settings: ApplicationSettings {
                     name: free_name(&settings.name, |name| state.application_by_name(name).is_none()).into(),
-                    factors: [Factor::Password].into(),
-                    ..ApplicationSettings::default()
+                    ..default_application(&state)
                 },
             }));
         }
@@ -147,6 +147,68 @@ impl Administrator {
         );
         Ok(draft.check(&state)?)
     }
+}
+
+/// The code that goes with an invitation. It lists no code that is sent: a portal would accept such a code in place of a
+/// user's token, which a portal that asks only for the password does not.
+const HELD_CODE: Factor = Factor::Code(CodeKinds::of(&[
+    CodeKind::Totp,
+    CodeKind::Hotp,
+    CodeKind::Yubikey,
+    CodeKind::Push,
+]));
+
+/// The application of a new portal, without its name. It must not open a way around the existing portals, unless the
+/// policy allows enrolment by password.
+fn default_application(state: &State) -> ApplicationSettings {
+    let password_only = ApplicationSettings {
+        factors: [Factor::Password].into(),
+        ..ApplicationSettings::default()
+    };
+    let applications = state
+        .portals()
+        .filter_map(|portal| state.application(state.client(portal.client)?.application));
+    let strictest = applications.max_by_key(|application| strictness(application));
+    let Some(strictest) = strictest.filter(|_| state.policy().password_enrolment != Some(true)) else {
+        return password_only;
+    };
+    let (factors, enrolment) = if !strictest.enrols_by_password() {
+        (strictest.factors.clone(), strictest.enrolment)
+    } else if strictest.approval.is_some() || state.portals().any(|portal| is_restricted(state, portal)) {
+        ([Factor::Password, HELD_CODE].into(), Enrolment::ByRegistrationCode)
+    } else {
+        return password_only;
+    };
+    ApplicationSettings {
+        factors,
+        enrolment,
+        approval: strictest.approval.clone(),
+        refuses_trust: strictest.refuses_trust,
+        ..ApplicationSettings::default()
+    }
+}
+
+/// Orders applications by what they ask of a newcomer, then by how few kinds of code they accept.
+fn strictness(application: &Application) -> impl Ord + use<> {
+    let codes = application.factors.iter().filter_map(|factor| factor.code_kinds());
+    (
+        !application.enrols_by_password(),
+        application.approval.is_some(),
+        application.factors.len(),
+        application.enrolment == Enrolment::Off,
+        Reverse(codes.map(|kinds| kinds.iter().count()).sum::<usize>()),
+    )
+}
+
+/// Whether something other than its application limits who can sign in at a portal.
+fn is_restricted(state: &State, portal: &Portal) -> bool {
+    let is_client_restricted = state.client(portal.client).is_some_and(|client| {
+        let entrance = &client.entrance;
+        !client.networks.is_empty() || entrance.blocked.iter().next().is_some() || !entrance.required_groups.is_empty()
+    });
+    portal.geo_profile.is_some()
+        || is_client_restricted
+        || state.rules().any(|rule| rule.when.client == Some(portal.client))
 }
 
 /// The name, with a number if something else has it.

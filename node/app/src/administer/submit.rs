@@ -50,7 +50,7 @@ pub enum AdminError {
     /// The actor's role does not have this permission. Nothing was changed.
     #[error("the permission {} is missing", .0.label())]
     Missing(Permission),
-    /// The object belongs to a role above the actor's. Nothing was changed.
+    /// The object belongs to a role above the actor's, or protects the accounts of super admins. Nothing was changed.
     #[error("it belongs to a higher role than yours")]
     AboveRole,
     /// Users who can log in now would no longer be able to. Nothing was changed.
@@ -234,7 +234,7 @@ impl Administrator {
     ) -> Result<Option<(usize, Refusal)>, AdminError> {
         let command = Command::Administer(self.atomic_command(actor, changes));
         let deadline = Instant::now() + patience;
-        let Proposed { index, outcome } = propose_until_known(&*self.replica, &command, deadline).await?;
+        let Proposed { index, outcome } = self.courier.propose_and_notify(&command, deadline).await?;
         match outcome {
             Outcome::Done { .. } => {
                 // The changes are made. A timeout here only means that this node does not show them yet.

@@ -7,7 +7,7 @@ use quorate_core::change::{
 };
 use quorate_core::command::QueueCode;
 use quorate_core::method::{self, Code, Moment};
-use quorate_core::{Actor, Asker, Change, Command, Revision, Standing, Token, TokenId, Used, UserId};
+use quorate_core::{Actor, Asker, Change, Command, Revision, Standing, Token, TokenId, TokenKind, Used, User, UserId};
 use quorate_seal::Field;
 use zeroize::Zeroizing;
 
@@ -31,6 +31,13 @@ impl Administrator {
         let owner = user.map(|user| self.read_user(user)).transpose()?;
         let mut errors = FieldErrors::default();
         spec.check(&mut errors, "");
+        let is_blocked = |owner: &Arc<User>| super::needs_enrolment_allowed(&self.state(), owner);
+        errors.require(
+            spec.kind != TokenKind::Registration || !owner.as_ref().is_some_and(is_blocked),
+            "kind",
+            "cannot be used, because a directory has removed this user's factor",
+            "first allow enrolment on the user's page, or with `quorate user allow-enrolment`",
+        );
         errors.finish()?;
         let owner = owner.as_ref().map(|owner| &owner.name);
         let PlannedToken {

@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use quorate_core::change::{
-    ChangeUser, CreateUser, DeleteUser, DisableUser, EnableUser, RequirePasswordChange, SetLocal, SetPassword,
-    UnlockUser,
+    AllowEnrolment, ChangeUser, CreateUser, DeleteUser, DisableUser, EnableUser, RequirePasswordChange, SetLocal,
+    SetPassword, UnlockUser,
 };
 use quorate_core::{Actor, Change, Revision, Sealed, TokenId, User, UserId, UserName};
 use quorate_seal::Field;
@@ -270,6 +270,20 @@ impl Administrator {
         expected: Option<Revision>,
     ) -> Result<Arc<User>, AdminError> {
         let change = Change::UnlockUser(UnlockUser { user, expected });
+        self.change_one_user(actor, user, change).await
+    }
+
+    /// Lets a user enrol as a newcomer again after a directory has removed the user's factor.
+    ///
+    /// # Errors
+    /// [`AdminError`].
+    pub async fn allow_enrolment(
+        &self,
+        actor: Actor,
+        user: UserId,
+        expected: Option<Revision>,
+    ) -> Result<Arc<User>, AdminError> {
+        let change = Change::AllowEnrolment(AllowEnrolment { user, expected });
         self.change_one_user(actor, user, change).await
     }
 

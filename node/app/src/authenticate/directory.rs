@@ -24,7 +24,6 @@ use super::{Authenticator, Login, Silence};
 use crate::limits;
 use crate::names::fold_name;
 use crate::ports::{DirectoryRefused, Entropy, Person, Proposed, random, random_id};
-use crate::propose::propose_until_known;
 
 /// A password that the directory accepted a moment ago, in this login.
 pub(super) struct AcceptedPassword {
@@ -159,7 +158,7 @@ impl Authenticator {
             node: self.node,
             changes: vec![Change::SyncPerson(sync)],
         });
-        let proposed = propose_until_known(&*self.replica, &command, login.deadline).await;
+        let proposed = self.courier.propose_and_notify(&command, login.deadline).await;
         let Proposed { index, outcome } = proposed.map_err(super::judge::silence_of)?;
         match outcome {
             Outcome::Done { .. } => match self.replica.wait_applied(index, login.deadline).await {

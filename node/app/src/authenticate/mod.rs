@@ -108,7 +108,7 @@ pub struct Authenticator {
     directory_time: Average,
     /// Random for each process, so that no one can choose names that share a lane of the hash queue.
     lanes: RandomState,
-    courier: Courier,
+    pub(crate) courier: Courier,
     /// Which passwords of directory users are remembered already.
     remembered: Mutex<Remembered>,
     waiting: phone::Waiting,

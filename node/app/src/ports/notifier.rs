@@ -187,6 +187,8 @@ pub enum Occasion {
     Approval,
     /// An administrator asked for it.
     Requested,
+    /// There is no code: the message tells a previous address that a directory has changed or removed it.
+    AddressChanged,
     /// It is a registration code.
     Invitation {
         /// The code is at the end of a link to a portal.

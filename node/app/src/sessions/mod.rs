@@ -45,7 +45,6 @@ pub use self::sign_in::{Challenge, FirstKey, SignIn, SignInStep, SignedIn};
 pub(crate) use self::welcome::WelcomeLink;
 pub use self::welcome::{Welcome, WelcomeRefused};
 use crate::ports::{Deps, random, random_id};
-use crate::propose::propose_until_known;
 use crate::{Authenticator, limits, secret_text};
 
 pub(crate) const LINK_PREFIX: &str = "qsl1";
@@ -261,7 +260,7 @@ impl Sessions {
     /// The state after a command.
     async fn commit(&self, command: &Command) -> Result<Arc<State>, SessionRefused> {
         let (replica, deadline) = (&*self.deps.replica, Instant::now() + limits::ADMINISTRATION_DEADLINE);
-        let proposed = propose_until_known(replica, command, deadline).await;
+        let proposed = self.authenticator.courier.propose_and_notify(command, deadline).await;
         let proposed = proposed.map_err(|_| SessionRefused::NoQuorum)?;
         if !matches!(proposed.outcome, Outcome::Done { .. }) {
             return Err(SessionRefused::Ended);

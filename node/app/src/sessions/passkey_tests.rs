@@ -162,3 +162,24 @@ async fn only_a_registered_passkey_signs_an_open_ceremony() {
     assert!(!is_signed(&sealed, registered.get()).await);
     assert!(nodes.0.replica.take_commands().is_empty());
 }
+
+#[tokio::test]
+async fn replacing_a_phone_blocks_passkeys_and_ends_sessions() {
+    let nodes = Nodes::new().await;
+    let (session, mut device) = nodes.owner("alice", 1).await;
+    nodes
+        .0
+        .admin
+        .replace_tokens(ROOT, session.user.id, None, None)
+        .await
+        .unwrap();
+    assert!(
+        nodes
+            .1
+            .resume(ClientId::CONSOLE, &session.cookie, SOURCE)
+            .await
+            .is_err()
+    );
+    let sealed = nodes.ask(&mut device, None);
+    assert_eq!(nodes.answer(&sealed, &device, None).await, None);
+}

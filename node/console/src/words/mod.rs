@@ -135,7 +135,10 @@ pub(crate) fn person_state(user: &User, now_ms: u64) -> Option<Badge> {
     match (user.enabled, user.is_active()) {
         (false, _) => Some(Badge(Tone::Bad, t("Disabled"))),
         (true, false) => Some(Badge(Tone::Bad, t("Disabled in the directory"))),
-        (true, true) => user.locked_at(now_ms).then(|| Badge(Tone::Warning, t("Locked"))),
+        (true, true) if user.locked_at(now_ms) => Some(Badge(Tone::Warning, t("Locked"))),
+        (true, true) => user
+            .passwordless_lock_at(now_ms)
+            .map(|_| Badge(Tone::Warning, t("Passwordless sign-in locked"))),
     }
 }
 

@@ -8,10 +8,10 @@ use quorate_app::counted;
 
 use crate::cli::{
     Context,
-    admin::{self, Listing, audit::filter, care::Care, pending::Within, sure::Sure},
+    admin::{self, Listing, audit::filter, care::Care, pending::Within, policy, sure::Sure},
     api::Connection,
     exit::Done,
-    output::{Table, duration, enabled, facts, now_ms},
+    output::{Table, duration, enabled, facts, now_ms, yes_no},
 };
 
 /// Manage applications: the factors that a login needs, in order
@@ -21,6 +21,7 @@ Examples:
   quorate application create vpn --factor password --factor code
   quorate application change vpn --factor totp+yubikey
   quorate application change vpn --enrol registration-code
+  quorate application change payroll --refuses-trust true
   quorate application change vpn --max-code-failures 3 --lock-s 3600 \\
       --reject-text 'No entry. Help: extension 555'
   quorate application disable vpn      # all its logins are rejected")]
@@ -84,6 +85,9 @@ struct Settings {
     /// Whether users who never had an active token can enrol one during a login
     #[arg(long, value_enum)]
     enrol: Option<Enrol>,
+    /// Whether codes are required even in a trusted browser
+    #[arg(long, value_name = "BOOL")]
+    refuses_trust: Option<bool>,
     /// Whether the user's manager is asked to approve each login
     #[arg(long, value_name = "BOOL")]
     manager_approves: Option<bool>,
@@ -137,6 +141,7 @@ impl Settings {
             factors: (!factors.is_empty()).then_some(factors),
             passthru_until_ms: self.passthru_until.as_deref().map(filter::coming_ms).transpose()?,
             enrolment: self.enrol.map(Enrol::of),
+            refuses_trust: self.refuses_trust,
             approval: (approval != Approval::default()).then_some(approval),
             own: OwnRules {
                 max_code_failures: self.max_code_failures,
@@ -183,6 +188,10 @@ struct FactorArg(Factor);
 impl ApplicationCommand {
     pub async fn perform(self, context: &Context) -> Done {
         let api = self.within.over(self.at.api(context)?);
+        let allows_password_enrolment = matches!(
+            &self.action,
+            Action::Create { settings, .. } | Action::Change { settings, .. } if matches!(settings.enrol, Some(Enrol::Password))
+        );
         let application = match self.action {
             Action::List(listing) => {
                 return listing
@@ -225,6 +234,9 @@ impl ApplicationCommand {
             Action::Enable { application } => api.ask(endpoints::ENABLE_APPLICATION, &[&application]).await?,
         };
         context.format.show(&application, text);
+        if allows_password_enrolment {
+            policy::warn_of_password_enrolment(&api).await;
+        }
         Ok(())
     }
 }
@@ -349,6 +361,7 @@ fn text(application: &Application) -> String {
         ),
         ("login without a token", until(application.passthru_until_ms)),
         ("first token", enrolment_text(application.enrolment).to_owned()),
+        ("refuses trusted browsers", yes_no(application.refuses_trust)),
         ("own settings", own_text(&application.own)),
         ("accept text", usual(&application.replies.accept)),
         ("reject text", usual(&application.replies.reject)),

@@ -81,6 +81,12 @@ impl InvitationCommand {
         if ended.is_ok() || !rows.is_empty() {
             context.format.show(&rows, |rows| results(rows));
         }
+        if rows.iter().any(|row| row.result == "had_factor") {
+            remark(
+                "note: a directory has removed the factor of users marked \"had factor\"; verify their identity, \
+                 run `quorate user allow-enrolment USER`, and invite them again",
+            );
+        }
         if whom.dry_run {
             remark("This was a dry run: nobody was invited.");
         }

@@ -12,9 +12,9 @@ use crate::cli::{
         pending::Within,
         plan,
     },
-    api::Connection,
+    api::{Api, Connection},
     exit::Done,
-    output::{duration, facts},
+    output::{duration, facts, remark},
 };
 
 /// Show, change and test the policy, which applies to all logins
@@ -24,6 +24,8 @@ Examples:
   quorate policy show
   quorate policy change --max-code-failures 3 --lock-s 1800
   quorate policy change --issuer \"Example Bank\"    # in authenticator apps
+  quorate policy change --password-enrolment false    # invitations only
+  quorate policy change --address-wait-s 86400
   quorate policy change --password-min-chars 12 --password-special false \\
       --password-max-age-days 90
   # CORP\\alice and alice@corp.example then refer to the local user alice:
@@ -79,6 +81,12 @@ enum Action {
         /// former ones; --local-domain "" for none
         #[arg(long, value_name = "DOMAIN")]
         local_domain: Vec<String>,
+        /// Whether a password alone may enrol a first factor; false requires an invitation everywhere
+        #[arg(long, value_name = "BOOL")]
+        password_enrolment: Option<bool>,
+        /// Seconds before a phone number or email address that has changed in a directory is used; 0 for at once
+        #[arg(long, value_name = "SECONDS")]
+        address_wait_s: Option<u32>,
         #[command(flatten)]
         care: Care,
         #[command(flatten)]
@@ -119,6 +127,26 @@ const fn pins_text(pins: Pins) -> &'static str {
     }
 }
 
+const fn password_enrolment_text(is_allowed: Option<bool>) -> &'static str {
+    match is_allowed {
+        None => "not set; each application decides",
+        Some(true) => "allowed; each application decides",
+        Some(false) => "not allowed; an invitation is required",
+    }
+}
+
+/// Warns that a password alone enrols a first factor, unless the policy has decided that. The caller's change is
+/// already made, so a policy that cannot be read does not fail the command.
+pub async fn warn_of_password_enrolment(api: &Api) {
+    let policy = api.ask(endpoints::SHOW_POLICY, &[]).await;
+    if policy.ok().and_then(|policy| policy.password_enrolment).is_none() {
+        remark(
+            "warning: users who never had a factor can now enrol one with their password alone; to require an \
+             invitation, run `quorate policy change --password-enrolment false`, or set it to true to allow this",
+        );
+    }
+}
+
 impl PolicyCommand {
     pub async fn perform(self, context: &Context) -> Done {
         let api = self.within.over(self.at.api(context)?);
@@ -138,6 +166,8 @@ impl PolicyCommand {
                 pins,
                 issuer,
                 local_domain,
+                password_enrolment,
+                address_wait_s,
                 care,
                 passwords,
             } => {
@@ -159,6 +189,8 @@ impl PolicyCommand {
                     }),
                     passwords: passwords.change(),
                     issuer,
+                    password_enrolment,
+                    address_wait_ms: ms(address_wait_s),
                 };
                 let endpoint = (endpoints::CHANGE_POLICY, &[][..]);
                 match api.tell_carefully(context.format, endpoint, &change, &care).await? {
@@ -199,6 +231,14 @@ fn text(policy: &Policy) -> String {
                 true => "none".to_owned(),
                 false => policy.local_domain.aliases.join(", "),
             },
+        ),
+        (
+            "enrolment by password alone",
+            password_enrolment_text(policy.password_enrolment).to_owned(),
+        ),
+        (
+            "wait for changed addresses",
+            policy.address_wait_ms.map_or_else(|| "none".to_owned(), duration),
         ),
     ];
     lines.extend(password_rules::lines(&policy.passwords));

@@ -1,12 +1,12 @@
 //! `quorate portal`: public addresses at which users help themselves.
 
 use clap::{Args, Subcommand};
-use quorate_api::{Portal, PortalSettings, endpoints};
+use quorate_api::{Enrolment, Portal, PortalSettings, Way, endpoints};
 
 use crate::cli::{
     Context,
-    admin::{self, Listing},
-    api::Connection,
+    admin::{self, Listing, policy},
+    api::{Api, Connection},
     exit::Done,
     output::{Table, enabled, facts, remark},
 };
@@ -62,7 +62,8 @@ struct Settings {
     /// Its public address, without a path
     #[arg(long, value_name = "URL")]
     url: Option<String>,
-    /// What users without a factor prove to get in [default: a new application that asks for the password]
+    /// What users without a factor prove to get in [default: a new application, no weaker than those of the
+    /// existing portals]
     #[arg(long, value_name = "APPLICATION")]
     application: Option<String>,
     /// What users may enrol: totp, push, passkey, recovery; empty for nothing [default: all]
@@ -88,8 +89,11 @@ struct Settings {
 impl PortalCommand {
     pub async fn perform(self, context: &Context) -> Done {
         let api = self.at.api(context)?;
-        let asks_only_password =
-            matches!(&self.action, Action::Create { settings, .. } if settings.application.is_none());
+        let is_new = matches!(self.action, Action::Create { .. });
+        let names_application = matches!(
+            &self.action,
+            Action::Create { settings, .. } | Action::Change { settings, .. } if settings.application.is_some()
+        );
         let portal = match self.action {
             Action::List(listing) => {
                 let endpoint = (endpoints::LIST_PORTALS, &[][..]);
@@ -113,13 +117,26 @@ impl PortalCommand {
             Action::Enable { portal } => api.ask(endpoints::ENABLE_PORTAL, &[&portal]).await?,
         };
         context.format.show(&portal, text);
-        if asks_only_password {
-            remark(
-                "note: users who never had a factor can now enrol one with their password alone; \
-                 to ask for more, use `quorate portal change` with --application",
-            );
+        if is_new || names_application {
+            explain_enrolment(&api, &portal, names_application).await;
         }
         Ok(())
+    }
+}
+
+/// Says on standard error what newcomers need at a portal, where that may be unexpected.
+async fn explain_enrolment(api: &Api, portal: &Portal, names_application: bool) {
+    let Ok(application) = api.ask(endpoints::SHOW_APPLICATION, &[&portal.application]).await else {
+        return;
+    };
+    if application.factors == [[Way::Password]] || application.enrolment == Enrolment::Password {
+        policy::warn_of_password_enrolment(api).await;
+    } else if !names_application {
+        remark(format!(
+            "note: an existing portal is restricted, so a password alone enrols no factor at this one; \
+             see `quorate application show {}`",
+            application.name
+        ));
     }
 }
 

@@ -35,6 +35,7 @@ A user is given by name or ID (u-…). Examples:
   pwgen 16 1 | quorate user create bob --password-stdin
   quorate user disable alice       # in effect on every node when this returns
   quorate user unlock alice        # after too many wrong codes
+  quorate user allow-enrolment bob # after the directory removed his number
   quorate user list --json | jq '.[] | select(.locked_until_ms)'")]
 pub struct UserCommand {
     #[command(flatten)]
@@ -167,6 +168,14 @@ Examples:
     Enable { user: String },
     /// Unlock a user before the lockout ends
     Unlock { user: String },
+    /// Let a user enrol as a newcomer again after a directory has removed the user's factor
+    #[command(after_help = "\
+Verify the user's identity first: where a password alone may enrol a first
+factor, anyone who knows the password can then do so.
+
+Examples:
+  quorate user allow-enrolment alice@example.org")]
+    AllowEnrolment { user: String },
     /// List a user's trusted devices, which replace codes in browser logins
     Devices {
         user: String,
@@ -257,6 +266,7 @@ impl UserCommand {
                     None => return Ok(()),
                 }
             }
+            Action::AllowEnrolment { user } => api.ask(endpoints::ALLOW_ENROLMENT, &[&user]).await?,
             Action::Unlock { user } => api.ask(endpoints::UNLOCK_USER, &[&user]).await?,
             Action::Create {
                 name,
@@ -426,7 +436,7 @@ fn password_text(user: &User) -> String {
 }
 
 fn text(user: &User) -> String {
-    facts(&[
+    let mut lines = vec![
         ("user", user.name.clone()),
         ("id", user.id.clone()),
         ("display name", admin::or_dash(&user.display_name)),
@@ -449,6 +459,21 @@ fn text(user: &User) -> String {
         ("groups in Quorate", admin::or_dash(&user.groups.join(", "))),
         ("language", admin::or_dash(&user.language)),
         ("manager", admin::or_dash(user.manager.as_deref().unwrap_or_default())),
-        ("revision", user.revision.to_string()),
-    ])
+    ];
+    lines.extend(restrictions(user).into_iter().flatten());
+    lines.push(("revision", user.revision.to_string()));
+    facts(&lines)
+}
+
+/// Lines that only few users have.
+fn restrictions(user: &User) -> [Option<(&'static str, String)>; 3] {
+    let remaining = |until_ms: u64| format!("for another {}", duration(until_ms.saturating_sub(now_ms())));
+    let allow = || format!("yes; to undo: quorate user allow-enrolment {}", user.name);
+    [
+        user.passwordless_locked_until_ms
+            .map(|until_ms| ("passwordless locked", remaining(until_ms))),
+        user.address_wait_until_ms
+            .map(|until_ms| ("new address waits", remaining(until_ms))),
+        user.had_factor.then(|| ("enrolment blocked", allow())),
+    ]
 }

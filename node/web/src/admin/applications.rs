@@ -67,6 +67,7 @@ fn read(
         until_ms.map(|at_ms| (at_ms > 0).then_some(at_ms)),
     );
     set(&mut settings.enrolment, asked.enrolment.map(core_enrolment));
+    set(&mut settings.refuses_trust, asked.refuses_trust);
     if let Some(asked) = asked.approval {
         settings.approval = read_approval(errors, asked, settings.approval.take());
     }
@@ -183,6 +184,7 @@ fn shape(application: &quorate_core::Application) -> Application {
             quorate_core::Enrolment::ByPassword => Enrolment::Password,
             quorate_core::Enrolment::ByRegistrationCode => Enrolment::RegistrationCode,
         },
+        refuses_trust: application.refuses_trust,
         own: OwnRules {
             max_code_failures: application.own.max_code_failures,
             lock_ms: application.own.lock_ms,

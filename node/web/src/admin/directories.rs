@@ -49,11 +49,8 @@ pub(crate) async fn change(call: Call<DirectorySettings>) -> Answer<Directory> {
     let kept = connection(&call.site, &former)?;
     let mut connection = call.body.settings.clone().unwrap_or_else(|| kept.clone());
     let mut draft = read(&call.site, call.body, former.settings.clone());
-    let (previous, next) = (destination(&kept), destination(&connection));
-    if let Some(setting) = next.changed_from(&previous) {
-        administrator.check_redirected_users(call.actor, &mut draft.errors, former.id, setting);
-    }
     if connection.account_password.is_none() {
+        let (previous, next) = (destination(&kept), destination(&connection));
         connection.account_password = kept.account_password;
         let redirected = RedirectedSecret::find("settings.account_password", &previous, &next);
         administrator.check_redirected(call.actor, &mut draft.errors, redirected);

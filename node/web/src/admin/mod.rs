@@ -75,9 +75,7 @@ impl From<AdminError> for Failure {
             AdminError::TooManyTries => Failure::new(ProblemKind::TooManyRequests).detail(said),
             AdminError::NotAllowed => Failure::new(ProblemKind::Forbidden),
             AdminError::Missing(permission) => Failure::missing(permission),
-            AdminError::AboveRole => {
-                Failure::new(ProblemKind::Forbidden).detail("It belongs to a higher role than yours.")
-            }
+            AdminError::AboveRole => Failure::new(ProblemKind::Forbidden).detail(quorate_api::ABOVE_ROLE),
             AdminError::WouldLockOut(found) => {
                 // Only the handlers of such changes know the names; see `care::reply`.
                 let detail = format!(

@@ -39,6 +39,11 @@ pub(crate) async fn change(call: Call<ChangePolicy>) -> Answer<Previewed<Policy>
             None => former.issuer,
         },
         local_domains: local_domains.unwrap_or(former.local_domains),
+        password_enrolment: asked.password_enrolment.or(former.password_enrolment),
+        address_wait_ms: asked
+            .address_wait_ms
+            .or(former.address_wait_ms)
+            .filter(|wait_ms| *wait_ms > 0),
         ..former
     };
     // Omitted fields were filled in from the current revision, so the change is always conditional on it.
@@ -79,6 +84,8 @@ fn reply(policy: &quorate_core::Policy) -> Reply<Policy> {
         },
         passwords: password_rules::shape(&policy.passwords),
         issuer: policy.issuer().to_owned(),
+        password_enrolment: policy.password_enrolment,
+        address_wait_ms: policy.address_wait_ms,
         revision: policy.revision.0,
     };
     Reply::revised(shape, policy.revision.0)

@@ -211,6 +211,13 @@ pub(crate) async fn unlock(call: Call<Nothing>) -> Answer<User> {
     Ok(reply(&call.site, &user))
 }
 
+pub(crate) async fn allow_enrolment(call: Call<Nothing>) -> Answer<User> {
+    let administrator = &call.site.administrator;
+    let user = administrator.find_user(call.name())?.id;
+    let user = administrator.allow_enrolment(call.actor, user, call.expected).await?;
+    Ok(reply(&call.site, &user))
+}
+
 pub(super) fn reply(site: &Site, user: &Arc<quorate_core::User>) -> Reply<User> {
     Reply::revised(shape(site, user), user.revision.0)
 }
@@ -237,6 +244,9 @@ fn shape(site: &Site, user: &Arc<quorate_core::User>) -> User {
         code_failures: user.code_failures,
         // An expired lock no longer counts, even if it has not been cleared yet.
         locked_until_ms: user.locked_until_ms.filter(|_| user.locked_at(now_ms)),
+        passwordless_locked_until_ms: user.passwordless_lock_at(now_ms),
+        had_factor: user.had_factor,
+        address_wait_until_ms: user.address_wait_until_ms.filter(|until_ms| now_ms < *until_ms),
         role: roles::shown(user.role),
         mfa: roles::mfa(user.mfa),
         mfa_needed: user.needs_mfa(policy),

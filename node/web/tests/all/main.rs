@@ -6,6 +6,7 @@ mod access;
 mod captchas;
 mod devices;
 mod directories;
+mod enrolment;
 mod imports;
 mod invitations;
 mod listeners;

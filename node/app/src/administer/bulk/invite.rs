@@ -25,6 +25,16 @@ pub fn takes_registration_codes(application: &Application) -> bool {
     application.enabled && application.enrolment == Enrolment::ByRegistrationCode
 }
 
+/// Whether the only thing that keeps the user from enrolling a first token is a factor that a directory has removed.
+#[must_use]
+pub fn needs_enrolment_allowed(state: &State, user: &User) -> bool {
+    let allowed = || User {
+        had_factor: false,
+        ..user.clone()
+    };
+    user.had_factor && plan::has_never_enrolled(state, &allowed())
+}
+
 pub(super) fn judge(state: &State, user: &User, now_ms: u64) -> Fate {
     match way(state, user, now_ms) {
         Fate::Disabled => Fate::Disabled,
@@ -44,16 +54,21 @@ pub(super) fn judge_reminder(state: &State, user: &User, now_ms: u64) -> Fate {
 
 /// How an invitation would reach the user.
 fn way(state: &State, user: &User, now_ms: u64) -> Fate {
-    let has_address = user.origin.as_ref().is_some_and(|origin| !origin.mail.is_empty())
+    let has_address = user.listed_address(Channel::Email, now_ms).is_some()
         || state
             .tokens_of(user.id)
             .any(|token| token.kind.channel() == Some(Channel::Email));
     if PersonState::of(user, now_ms) == PersonState::Disabled {
         Fate::Disabled
+    } else if needs_enrolment_allowed(state, user) {
+        Fate::HadFactor
     } else if !plan::has_never_enrolled(state, user) {
         Fate::HasEnrolled
     } else if !has_address {
-        Fate::NoAddress
+        match user.origin.as_ref().is_some_and(|origin| !origin.mail.is_empty()) {
+            true => Fate::AddressWaiting,
+            false => Fate::NoAddress,
+        }
     } else if !state
         .gateways()
         .any(|gateway| gateway.enabled && gateway.channels.contains(&Channel::Email))
@@ -115,10 +130,14 @@ impl Administrator {
             is_link: link.is_some(),
             is_reminder: job.action == BulkAction::People(PeopleAction::Remind),
         };
+        let address = match user.listed_address(Channel::Email, self.clock.now_ms()) {
+            Some(listed) => Some(listed.to_owned().into()),
+            None => self.address_of(state, user.id, |channel| channel == Channel::Email)?,
+        };
         Ok(Some(Message {
             id: CodeId(job.token_of(row.id).0),
             channel: Channel::Email,
-            address: self.taken_user(state, user.clone(), false)?.mail.unwrap_or_default(),
+            address: address.unwrap_or_default(),
             code: link.unwrap_or(code),
             lifetime_ms: REGISTRATION_MS,
             user: user.name.to_string(),

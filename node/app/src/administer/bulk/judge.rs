@@ -110,6 +110,12 @@ pub enum Fate {
     /// Not reminded, because no mail can be sent. A code that was handed over stays valid.
     #[n(19)]
     NotMailable,
+    /// Not invited until an administrator allows enrolment again: a directory has removed the user's factor.
+    #[n(20)]
+    HadFactor,
+    /// Invited without an email: the address has changed in the directory, and its waiting period has not ended.
+    #[n(21)]
+    AddressWaiting,
 }
 
 impl Fate {
@@ -124,7 +130,7 @@ impl Fate {
     pub fn is_handed_over(self) -> bool {
         matches!(
             self,
-            Fate::MailUnconfirmed | Fate::NoAddress | Fate::NoGateway | Fate::NoPassword
+            Fate::MailUnconfirmed | Fate::NoAddress | Fate::AddressWaiting | Fate::NoGateway | Fate::NoPassword
         )
     }
 
@@ -211,7 +217,7 @@ impl PeopleAction {
         applied_if(match self {
             PeopleAction::Invite => return invite::judge(state, user, now_ms),
             PeopleAction::Remind => return invite::judge_reminder(state, user, now_ms),
-            PeopleAction::Unlock => user.locked_at(now_ms),
+            PeopleAction::Unlock => user.locked_at(now_ms) || user.passwordless_lock_at(now_ms).is_some(),
             PeopleAction::RevokeDevices => state.devices_of(user.id).next().is_some(),
             PeopleAction::Enable => !user.enabled,
             PeopleAction::Disable => user.enabled,

@@ -19,7 +19,7 @@ use quorate_seal::Field;
 use tokio::time::Instant;
 use zeroize::{Zeroize, Zeroizing};
 
-pub use self::invite::takes_registration_codes;
+pub use self::invite::{needs_enrolment_allowed, takes_registration_codes};
 pub use self::judge::{BulkAction, Fate, PeopleAction, TokenAction};
 pub use self::rounds::InvitationRound;
 use super::{AdminError, Administrator};

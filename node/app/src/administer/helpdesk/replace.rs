@@ -8,22 +8,23 @@ use quorate_core::{Actor, Change, CodeKind, Revision, Standing, Token, TokenId, 
 use crate::administer::{AdminError, Administrator, Enrolment, TokenSpec};
 
 impl Administrator {
-    /// What whoever finds the user's phone could log in with: apps, and codes that are sent to a number. A time-based
-    /// hardware token is among them, as nothing tells it from an app.
+    /// What whoever finds the user's phone could log in with: apps, passkeys, and codes that are sent to a number.
+    /// Time-based hardware tokens and security keys are included, because nothing that is stored distinguishes them
+    /// from an app or a passkey on the phone.
     #[must_use]
     pub fn tokens_on_phone(&self, user: UserId) -> Vec<Arc<Token>> {
         let is_on_phone = |token: &&Arc<Token>| match token.kind.code_kind() {
             CodeKind::Totp | CodeKind::Sms | CodeKind::Voice => {
                 !matches!(token.standing, Standing::Lost | Standing::Disabled) && !token.is_awaited()
             }
-            CodeKind::Push => token.standing == Standing::Enabled,
+            CodeKind::Push | CodeKind::Passkey => token.standing == Standing::Enabled,
             _ => false,
         };
         self.state().tokens_of(user).filter(is_on_phone).cloned().collect()
     }
 
-    /// Reports tokens of a user lost, revokes the user's trusted devices, and creates an app in their place: all or
-    /// nothing. Without `lost`, those on the phone are meant. `expected` is a revision of the user.
+    /// Reports tokens of a user lost, ends the user's sessions and trusted devices, and creates an app in their place:
+    /// all or nothing. Without `lost`, those on the phone are meant. `expected` is a revision of the user.
     ///
     /// # Errors
     /// [`AdminError`].

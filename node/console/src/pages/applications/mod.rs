@@ -73,6 +73,8 @@ fn fields(_: &Visit, application: Option<&Value>) -> Vec<Field> {
         factor(0, t("First factor"), Some("password")),
         factor(1, t("Second factor"), Some("code")),
         factor(2, t("Third factor"), None),
+        Field::switch("refuses_trust", t("Refuses trusted browsers"))
+            .hint(t("Codes are required at every login, even in a trusted browser.")),
     ];
     let enrolment = [
         ("off", t("Not allowed")),
@@ -125,7 +127,8 @@ async fn overview(visit: &Visit, application: &Value) -> Result<Html, Refused> {
             t("Rules"),
             links(rules.map(|rule| Link::new(&rule.name, format!("/rules/{}", rule.id)))),
         );
-    Ok(Card::new(t("Where it applies")).part(facts).html())
+    let warning = policy::password_enrolment_warning(visit).filter(|_| application["enrolment"] == "password");
+    Ok(Html::all(warning).and(Card::new(t("Where it applies")).part(facts)))
 }
 
 fn links(links: impl Iterator<Item = Link>) -> Html {

@@ -87,7 +87,7 @@ fn lost(visit: &Visit, user: &User) -> Job {
     let (note, controls) = match tokens.is_empty() {
         true => (t("No token of this person is on a phone."), Html::default()),
         false => (
-            t("Blocks at once: {tokens}.").with("tokens", names),
+            t("Ends all sessions and blocks: {tokens}. An administrator can enable them again.").with("tokens", names),
             replacement(user, None).html(),
         ),
     };
@@ -109,12 +109,18 @@ pub(crate) fn replacement(user: &User, lost: Option<&Token>) -> Action {
 
 fn locked(visit: &Visit, user: &User) -> Job {
     let button = Action::new(t("Unlock"), format!("/people/{}/unlock", user.id));
-    let (note, button) = match user.locked_until_ms.filter(|_| user.locked_at(visit.reader.now_ms)) {
-        Some(until_ms) => (
+    let now_ms = visit.reader.now_ms;
+    let locked_until_ms = user.locked_until_ms.filter(|_| user.locked_at(now_ms));
+    let (note, button) = match (locked_until_ms, user.passwordless_lock_at(now_ms)) {
+        (Some(until_ms), _) => (
             t("Locked until {time}.").with("time", Text::Time(until_ms)),
             button.class("primary"),
         ),
-        None => (
+        (None, Some(until_ms)) => (
+            t("Sign-in without a password is locked until {time}.").with("time", Text::Time(until_ms)),
+            button.class("primary"),
+        ),
+        (None, None) => (
             t("Not locked. Unlocking also ends the wait after wrong passwords."),
             button,
         ),
@@ -154,7 +160,7 @@ async fn replace(visit: Visit) -> Outcome {
     let call = visit.api(REPLACE_TOKENS).at(visit.segment(0)).on_form_terms();
     let created = call.send(&ReplaceTokens { lost }).await?;
     let blocked = Notice::good(t(
-        "What was lost is blocked on all nodes, and trusted devices are revoked.",
+        "What was lost is blocked on all nodes. Sessions have ended, and trusted devices are revoked.",
     ));
     visit.show(
         person::page_under(&user, t("Replacement"))
@@ -163,7 +169,7 @@ async fn replace(visit: Visit) -> Outcome {
     )
 }
 
-/// A mailbox or a passkey may be on the lost phone too, which only the caller knows.
+/// A mailbox or recovery codes may be on the lost phone too, which only the caller knows.
 fn still_valid(visit: &Visit, user: &User) -> Option<Text> {
     let state = visit.state();
     let active = state

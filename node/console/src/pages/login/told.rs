@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use quorate_app::LoginStory;
-use quorate_core::{ClientId, Reason, State, Token, Verdict};
+use quorate_app::{FactorOutcome, LoginStory};
+use quorate_core::{ClientId, ClientKind, Reason, State, Token, Verdict};
 
 use crate::prelude::*;
 use crate::words;
@@ -65,6 +65,11 @@ fn detail(visit: &Visit, story: &LoginStory, reason: Reason) -> Option<Text> {
     if login.after_restore {
         return Some(t("After a restore, codes count as used for a few minutes."));
     }
+    if (reason == Reason::Locked || reason.is_wrong_code()) && has_passwordless_lock(visit, story) {
+        return Some(t(
+            "Pages that ask for no password have a lock of their own. Anyone who knows the user name can cause it.",
+        ));
+    }
     let rule = state.rule(login.rule.filter(|_| reason == Reason::RefusedByRule)?)?;
     Some(t("It is the rule “{rule}”.").with("rule", &rule.name))
 }
@@ -73,7 +78,7 @@ fn detail(visit: &Visit, story: &LoginStory, reason: Reason) -> Option<Text> {
 fn present_remedy(visit: &Visit, story: &LoginStory, reason: Reason) -> Option<(Text, Text)> {
     let state = visit.state();
     let user = state.user(story.login.user?)?;
-    let is_locked = user.locked_at(visit.reader.now_ms);
+    let is_locked = user.locked_at(visit.reader.now_ms) || has_passwordless_lock(visit, story);
     if is_locked && reason.is_wrong_code() {
         let locked = words::reason(Reason::Locked);
         return Some((locked.remedy, locked.who));
@@ -91,6 +96,15 @@ fn present_remedy(visit: &Visit, story: &LoginStory, reason: Reason) -> Option<(
         _ => false,
     };
     has_passed.then(|| (t("This no longer applies. Log in again."), t("The person")))
+}
+
+/// Whether the login was on a page that asked for no password, and such pages are locked for the user now.
+fn has_passwordless_lock(visit: &Visit, story: &LoginStory) -> bool {
+    let (state, login) = (visit.state(), &story.login);
+    let user = login.user.and_then(|id| state.user(id));
+    user.is_some_and(|user| user.passwordless_lock_at(visit.reader.now_ms).is_some())
+        && state.client_kind(login.client).is_some_and(ClientKind::has_pages)
+        && story.password(&state) == FactorOutcome::NotAsked
 }
 
 /// Hour and minute, and the day unless it is today.

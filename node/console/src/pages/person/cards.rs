@@ -87,7 +87,15 @@ pub(super) fn account(visit: &Visit, user: &User) -> Card {
         .with(t("Manager"), user.manager(&state).map(|manager| manager.name.text()))
         .with(t("Enrolment deadline"), deadline_ms.map(Text::Time))
         .with(t("Groups"), (!groups.is_empty()).then(|| Text::list(groups)));
-    Card::new(t("Account")).part(facts)
+    let waits_until_ms = user
+        .address_wait_until_ms
+        .filter(|until_ms| visit.reader.now_ms < *until_ms);
+    let rare = [
+        (t("Changed address waits until"), waits_until_ms.map(Text::Time)),
+        (t("Has had a factor"), user.had_factor.then(|| true.text())),
+    ];
+    let known = rare.into_iter().filter(|fact| fact.1.is_some());
+    Card::new(t("Account")).part(known.fold(facts, |facts, (label, value)| facts.with(label, value)))
 }
 
 fn password(visit: &Visit, user: &User) -> Text {

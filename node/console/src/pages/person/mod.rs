@@ -17,6 +17,11 @@ pub(crate) fn routes(routes: Routes) -> Routes {
         .page("/people/{id}", Permission::ReadUsers, show)
         .change("/people/{id}/disable", Permission::DisableUsers, disable)
         .dangerous("/people/{id}/enable", Permission::ManageUsers, enable)
+        .dangerous(
+            "/people/{id}/allow-enrolment",
+            Permission::ManageTokens,
+            allow_enrolment,
+        )
         .dangerous("/people/{id}/delete", Permission::ManageUsers, delete)
         .change("/people/{id}/revoke", Permission::RevokeDevices, revoke)
 }
@@ -33,6 +38,7 @@ async fn show(visit: Visit) -> Outcome {
         .lead(details(&visit, &user))
         .action(actions(&visit, &user))
         .part(disowned)
+        .part(Html::all(blocked_enrolment(&visit, &user)))
         .part(desk)
         .part(tokens)
         .part(Html::all(logins).and(cards::account(&visit, &user)).within("columns"))
@@ -55,6 +61,28 @@ fn actions(visit: &Visit, user: &User) -> Html {
         (!user.enabled && may(Permission::ManageUsers)).then(|| enable.html()),
     ];
     Html::all(offered.into_iter().flatten())
+}
+
+fn blocked_enrolment(visit: &Visit, user: &User) -> Option<Notice> {
+    quorate_app::needs_enrolment_allowed(&visit.state(), user).then(|| {
+        let allow = Action::new(t("Allow enrolment"), format!("{}/allow-enrolment", address(user.id)))
+            .with("revision", user.revision.0)
+            .confirmed(t("Verify the user’s identity first. The user will be treated as someone who never had a factor."));
+        Notice::warning(t(
+            "The directory has removed this user’s factor. Invitations work again after an administrator allows enrolment.",
+        ))
+        .part(Html::all(may(visit, Permission::ManageTokens, user.id).then_some(allow)))
+    })
+}
+
+async fn allow_enrolment(visit: Visit) -> Outcome {
+    visit
+        .api(ALLOW_ENROLMENT)
+        .at(visit.segment(0))
+        .on_form_terms()
+        .call()
+        .await?;
+    back(&visit, t("The user can be invited and can enrol again."))
 }
 
 async fn disable(visit: Visit) -> Outcome {

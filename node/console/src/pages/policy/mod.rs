@@ -18,7 +18,7 @@ async fn policy(visit: Visit) -> Outcome {
     let page = Page::new(t("Policy")).lead(t(
         "What holds for all logins, unless an application makes an exception.",
     ));
-    edit(&visit, page, fields(), &policy, Target::of(CHANGE_POLICY)).await
+    edit(&visit, page, fields(&policy), &policy, Target::of(CHANGE_POLICY)).await
 }
 
 /// Shows, previews or saves a part of the policy, as the request says.
@@ -63,7 +63,32 @@ pub(crate) fn code_fields() -> Vec<Field> {
     ]
 }
 
-fn fields() -> Vec<Field> {
+/// The choice of whether a password alone may enrol a first factor. Once it is made, it cannot be left open again.
+pub(crate) fn password_enrolment_field(may_stay_open: bool) -> Field {
+    let open = may_stay_open.then(|| ("", t("Not set: each application decides")));
+    let choices = [
+        ("false", t("No, require an invitation")),
+        ("true", t("Yes, where the application allows it")),
+    ];
+    let label = t("A password alone may enrol a first factor");
+    Field::choice("password_enrolment", label, open.into_iter().chain(choices)).hint(t(
+        "Without an invitation, anyone who steals a new user’s password can enrol their own phone.",
+    ))
+}
+
+/// The warning for a portal or an application that enrols by password, while the policy has not decided that.
+pub(crate) fn password_enrolment_warning(visit: &Visit) -> Option<Notice> {
+    visit.state().policy().password_enrolment.is_none().then(|| {
+        let advice = t("To require an invitation or to allow this, set “{setting}” in the policy.");
+        Notice::warning(t(
+            "People who never had a factor can enrol one with their password alone.",
+        ))
+        .part(advice.with("setting", t("A password alone may enrol a first factor")))
+        .part(Link::new(t("Policy"), "/policy"))
+    })
+}
+
+fn fields(policy: &Value) -> Vec<Field> {
     let pins = [
         ("off", t("No one")),
         ("if_set", t("Those who have a PIN")),
@@ -93,7 +118,16 @@ fn fields() -> Vec<Field> {
             .hint(t("What authenticator apps show above the codes.")),
         Field::list("local_domain.aliases", t("Domains that local people may type")).hint(t("One per line.")),
     ];
+    let factors = vec![
+        password_enrolment_field(policy["password_enrolment"].is_null()),
+        Field::duration("address_wait_ms", t("Waiting period for changed addresses"))
+            .if_empty(0)
+            .hint(t(
+                "A phone number or email address that changes in a directory receives no codes for this long.",
+            )),
+    ];
     vec![
+        Field::group(t("New factors"), factors),
         Field::group(t("Codes"), codes),
         Field::group(t("Sent codes"), sent),
         Field::group(t("Local passwords"), Field::all_under("passwords", passwords)),

@@ -4,13 +4,13 @@ mod geo;
 mod syslog;
 
 use quorate_app::AuditFilter;
-use quorate_core::{CodeKind, Enrolment, Portal, PortalSettings};
+use quorate_core::{CodeKind, Portal, PortalSettings};
 use serde_json::{Value, json};
 
 pub(crate) use self::geo::credit;
 use crate::api::Target;
 use crate::objects::{Care, Endpoints, Kind, names, text};
-use crate::pages::{audit::Events, home};
+use crate::pages::{audit::Events, home, policy};
 use crate::prelude::*;
 use crate::{limits, words};
 
@@ -52,7 +52,7 @@ fn fields(visit: &Visit, portal: Option<&Value>) -> Vec<Field> {
     let syslog = state.syslog_profiles().map(|one| (one.id.to_string(), one.name.text()));
     let new = portal
         .is_none()
-        .then(|| (String::new(), t("A new one that asks for the password")));
+        .then(|| (String::new(), t("A new one, no weaker than the existing portals")));
     let entry = vec![
         Field::choice(
             "application",
@@ -108,11 +108,7 @@ async fn overview(visit: &Visit, portal: &Value) -> Result<Html, Refused> {
         .console
         .administrator
         .find_application(text(&portal["application"]))?;
-    let warning = (!application.asks_for_code() || application.enrolment == Enrolment::ByPassword).then(|| {
-        Notice::warning(t(
-            "People who never had a factor can enrol one with their password alone.",
-        ))
-    });
+    let warning = policy::password_enrolment_warning(visit).filter(|_| application.enrols_by_password());
     let card = Card::new(t("Portal")).part(Link::new(url, url)).part(facts);
     Ok(card.part(Html::all(warning)).html().and(Html::all(events)))
 }

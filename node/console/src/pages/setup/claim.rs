@@ -2,12 +2,12 @@
 
 use std::sync::Arc;
 
-use quorate_app::{AccessChange, NewUser, TokenSpec, limits};
-use quorate_core::{Actor, Role, TokenKind, User};
+use quorate_app::{AccessChange, AdminError, NewUser, TokenSpec, limits};
+use quorate_core::{Actor, Level, Policy, Role, TokenKind, User};
 use zeroize::Zeroizing;
 
 use super::{Machine, NEXT, START, Step, gate, machine, name};
-use crate::pages::{sign_in, trouble};
+use crate::pages::{policy, sign_in, trouble};
 use crate::prelude::*;
 use crate::protect::{self, redirect};
 
@@ -40,19 +40,20 @@ async fn guarded(console: &Console, browser: &Browser) -> Outcome {
 
 async fn administrator(console: &Console, machine: &dyn Machine, browser: &Browser, url: &str) -> Outcome {
     let typed = |field| browser.form.get(field);
-    let form = Form::new(
-        browser,
-        START,
-        t("Create the administrator"),
-        vec![
-            Field::line("name", t("User name"))
-                .required()
-                .focused()
-                .autocomplete("username"),
-            Field::secret("password", t("Password")).required(),
-            Field::secret("again", t("Password again")).required(),
-        ],
-    );
+    let state = console.administrator.state();
+    let mut fields = vec![
+        Field::line("name", t("User name"))
+            .required()
+            .focused()
+            .autocomplete("username"),
+        Field::secret("password", t("Password")).required(),
+        Field::secret("again", t("Password again")).required(),
+    ];
+    if state.level() >= Level::THIRD {
+        let choice = policy::password_enrolment_field(false).initially(state.policy().password_enrolment == Some(true));
+        fields.push(Field::group(t("Enrolment of users"), vec![choice]));
+    }
+    let form = Form::new(browser, START, t("Create the administrator"), fields);
     let form = match browser.is_post {
         false => form,
         true if typed("password") != typed("again") => form.error("again", t("The two passwords differ.")),
@@ -60,11 +61,14 @@ async fn administrator(console: &Console, machine: &dyn Machine, browser: &Brows
             let root = Actor::Root {
                 uid: machine.installation().uid,
             };
-            match console
-                .administrator
-                .create_user(root, first(typed("name"), typed("password")))
-                .await
-            {
+            let created = async {
+                decide_enrolment(console, root, typed("password_enrolment") == "true").await?;
+                console
+                    .administrator
+                    .create_user(root, first(typed("name"), typed("password")))
+                    .await
+            };
+            match created.await {
                 Ok((user, enrolment)) => {
                     let mut response = browser.show(sheet(&user, url, &enrolment.unwrap_or_default().codes));
                     // Whatever fails from here on, the sheet is shown: it is the way in.
@@ -88,6 +92,23 @@ async fn administrator(console: &Console, machine: &dyn Machine, browser: &Brows
         "This account may do everything, and works even when your directory is down.",
     ));
     Ok(browser.show(page.part(Html::all(elsewhere(machine, browser, url))).part(form)))
+}
+
+/// Records the choice in the policy. A cluster that an earlier release has founded may not know the setting yet.
+async fn decide_enrolment(console: &Console, root: Actor, is_password_enough: bool) -> Result<(), AdminError> {
+    let state = console.administrator.state();
+    if state.level() < Level::THIRD {
+        return Ok(());
+    }
+    let policy = Policy {
+        password_enrolment: Some(is_password_enough),
+        ..state.policy().clone()
+    };
+    console
+        .administrator
+        .set_policy(root, Some(policy.revision), policy)
+        .await
+        .map(drop)
 }
 
 /// The recovery codes come with the account, so that a browser that closes before the passkey locks no one out.

@@ -31,6 +31,7 @@ pub(crate) fn routes(routes: Routes) -> Routes {
             ManageTokens,
             does(ENABLE_TOKEN, t("The token is no longer blocked.")),
         )
+        .dangerous("/tokens/{id}/end-wait", Permission::ManageTokens, end_wait)
         .dangerous("/tokens/{id}/delete", ManageTokens, delete)
 }
 
@@ -123,6 +124,13 @@ fn actions(visit: &Visit, token: &Token) -> Html {
             SendCodes,
             (!is_blocked && token.kind.channel().is_some()).then(|| button(t("Send a code"), "send")),
         ),
+        (
+            ManageTokens,
+            token
+                .valid_from_ms
+                .is_some_and(|from_ms| visit.reader.now_ms < from_ms)
+                .then(|| button(t("End the wait"), "end-wait")),
+        ),
         (ManageTokens, is_blocked.then(|| button(t("Enable"), "enable"))),
         (
             WithdrawTokens,
@@ -142,6 +150,12 @@ fn actions(visit: &Visit, token: &Token) -> Html {
 async fn act(visit: Visit, endpoint: Endpoint<Nothing, quorate_api::Token>, said: Text) -> Outcome {
     let token = visit.api(endpoint).at(visit.segment(0)).on_form_terms().call().await?;
     visit.done(&format!("/tokens/{}", token.id), said)
+}
+
+async fn end_wait(visit: Visit) -> Outcome {
+    let call = visit.api(CHANGE_TOKEN).at(visit.segment(0)).on_form_terms();
+    let token = call.json(&serde_json::json!({"valid_from_ms": 0})).await?;
+    visit.done(&format!("/tokens/{}", token.id), t("Saved."))
 }
 
 async fn delete(visit: Visit) -> Outcome {

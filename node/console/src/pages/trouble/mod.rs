@@ -2,7 +2,7 @@
 
 use axum::http::{StatusCode, Uri};
 use axum::response::IntoResponse;
-use quorate_api::FieldProblem;
+use quorate_api::{ABOVE_ROLE, FieldProblem};
 
 use crate::layout::FORM_TOKEN;
 use crate::prelude::*;
@@ -68,6 +68,9 @@ pub(crate) fn sentence(refused: &Refused) -> Text {
     match refused.kind {
         _ if !refused.errors.is_empty() => t("Nothing was changed. Correct what is wrong, then try again."),
         NotFound | MethodNotAllowed => t("This does not exist, or no longer. The search above may find what you want."),
+        Forbidden if refused.detail.as_deref() == Some(ABOVE_ROLE) => t(
+            "Your role does not allow this, because it affects accounts with a higher role. Only a super admin can change the clients of the console and of password resets, their applications, rules that name them, and the connection of a directory that has a super admin.",
+        ),
         Forbidden | Unauthorized => t("Your role does not allow this. Ask an administrator with a higher role."),
         Stale => t("Someone else has changed this in the meantime. Look at it again first."),
         TooLarge => t("This is too large. Go back and send less."),

@@ -1,0 +1,145 @@
+//! What happens when a directory changes or removes an address.
+
+use std::sync::Arc;
+
+use quorate_core::{Channel, Policy, TokenKind, User};
+
+use super::{AdminError, Fate, InvitationRound, SyncOrder, TokenSpec};
+use crate::limits;
+use crate::ports::{Message, Occasion, Person};
+use crate::testing::{CONNECTION, ROOT, World, directory};
+
+const NUMBER: &str = "+491711111111";
+const WAIT_MS: u64 = 60_000;
+
+/// A cluster whose directory has alice, and whose policy makes changed addresses wait.
+async fn office(alice: impl FnOnce(&mut Person)) -> World {
+    let world = World::founded();
+    world.raise_level();
+    let policy = Policy {
+        address_wait_ms: Some(WAIT_MS),
+        ..world.admin.state().policy().clone()
+    };
+    world.admin.set_policy(ROOT, None, policy).await.unwrap();
+    let settings = directory("office", "example.org");
+    world.admin.create_directory(ROOT, settings, CONNECTION).await.unwrap();
+    world.directories.put("alice", "password", None);
+    change(&world, alice).await;
+    world
+}
+
+async fn change(world: &World, alice: impl FnOnce(&mut Person)) -> Arc<User> {
+    world.directories.change("alice", alice);
+    let office = world.admin.find_directory("office").unwrap();
+    world.admin.sync_directory(&office, SyncOrder::default()).await.unwrap();
+    world.admin.find_user("alice@example.org").unwrap()
+}
+
+fn number(number: &str) -> impl FnOnce(&mut Person) {
+    move |person| {
+        person.mobile = number.replace("+49", "0");
+        person.addresses = Vec::from_iter((!number.is_empty()).then(|| (Channel::Sms, number.to_owned())));
+    }
+}
+
+fn email(address: &str) -> impl FnOnce(&mut Person) {
+    move |person| person.mail = address.to_owned()
+}
+
+/// The messages that are sent until the queue of notices is empty.
+async fn sent(world: &World) -> Vec<Message> {
+    let mut all = Vec::new();
+    loop {
+        let next = world.letters.take().await;
+        tokio::time::advance(limits::NOTICE_PAUSE).await;
+        if next.is_empty() {
+            return all;
+        }
+        all.extend(next);
+    }
+}
+
+async fn invite(world: &World, user: &User) -> Fate {
+    let round = InvitationRound {
+        users: vec![user.id],
+        group: None,
+        is_reminder: false,
+        is_preview: true,
+        after: None,
+    };
+    world.admin.invite(ROOT, round).await.unwrap().0.rows[0].fate
+}
+
+#[tokio::test(start_paused = true)]
+async fn only_the_previous_address_is_notified_once() {
+    let world = office(number(NUMBER)).await;
+    change(&world, |alice| alice.language = "de".into()).await;
+    assert!(sent(&world).await.is_empty());
+    change(&world, number("+491712222222")).await;
+    change(&world, |_| ()).await;
+    let [notice] = &sent(&world).await[..] else {
+        panic!("one notice is expected");
+    };
+    assert_eq!(notice.occasion, Occasion::AddressChanged);
+    assert_eq!(
+        (notice.address.as_str(), notice.code.as_str(), &*notice.language),
+        (NUMBER, "", "de")
+    );
+    change(&world, number(NUMBER)).await;
+    assert!(sent(&world).await.is_empty(), "a waiting number gets no message");
+}
+
+#[tokio::test(start_paused = true)]
+async fn notices_beyond_the_limit_are_dropped() {
+    let world = office(email("first@example.org")).await;
+    for round in 0..limits::NOTICES_WAITING + 10 {
+        change(&world, email(&format!("{round}@example.org"))).await;
+    }
+    // The first notice does not wait.
+    let count = sent(&world).await.len();
+    assert!(
+        (limits::NOTICES_WAITING..=limits::NOTICES_WAITING + 1).contains(&count),
+        "{count}"
+    );
+}
+
+#[tokio::test]
+async fn an_administrator_ends_the_wait_of_a_token() {
+    let world = office(number(NUMBER)).await;
+    let alice = change(&world, number("+491712222222")).await;
+    let (admin, token) = (&world.admin, alice.tokens[0]);
+    assert!(admin.state().token(token).unwrap().waits_at(admin.clock.now_ms()));
+    let changed = admin.change_token(ROOT, token, None, String::new(), None, None).await;
+    assert!(changed.unwrap().active_at(admin.clock.now_ms()));
+}
+
+#[tokio::test]
+async fn an_invitation_is_not_sent_to_a_waiting_address() {
+    let world = office(email("first@example.org")).await;
+    let alice = change(&world, email("second@example.org")).await;
+    assert_eq!(invite(&world, &alice).await, Fate::AddressWaiting);
+    world.clock.advance_ms(2 * WAIT_MS);
+    assert_eq!(invite(&world, &alice).await, Fate::NoGateway);
+}
+
+#[tokio::test]
+async fn a_user_whose_number_was_removed_is_invited_after_enrolment_is_allowed() {
+    let world = office(number(NUMBER)).await;
+    let alice = change(&world, number("")).await;
+    assert_eq!(invite(&world, &alice).await, Fate::HadFactor);
+    let code = TokenSpec {
+        kind: TokenKind::Registration,
+        ..TokenSpec::default()
+    };
+    let refused = world.admin.create_token(ROOT, Some(alice.id), code).await;
+    assert!(matches!(refused, Err(AdminError::Invalid(errors)) if errors[0].hint.contains("allow-enrolment")));
+    assert!(
+        !world
+            .admin
+            .allow_enrolment(ROOT, alice.id, None)
+            .await
+            .unwrap()
+            .had_factor
+    );
+    assert_eq!(invite(&world, &alice).await, Fate::NoAddress);
+}

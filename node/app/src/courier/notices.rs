@@ -1,0 +1,142 @@
+//! Notices to the previous address when a directory changes or removes a user's email address or mobile number.
+//!
+//! Every command that synchronises users is proposed here, because the previous address is known only before the change.
+//! Notices are sent one at a time in the background, so that a mass change leaves the gateways free for login codes.
+//!
+//! Caveat: notices wait in memory and are lost if the node stops. Two nodes that make the same change at the same
+//! moment may both send one. The audit records the change in any case.
+
+use std::sync::Arc;
+
+use quorate_core::change::SyncPerson;
+use quorate_core::{Change, Channel, CodeId, Command, Outcome, Report, State, User};
+use tokio::sync::{Mutex, Semaphore};
+use tokio::time::{Instant, sleep};
+use zeroize::Zeroizing;
+
+use super::Courier;
+use crate::ports::{Message, Occasion, ProposeError, Proposed, random_id};
+use crate::propose::propose_until_known;
+use crate::{address, limits};
+
+/// The notices that wait to be sent.
+pub(super) struct Queue {
+    places: Arc<Semaphore>,
+    turn: Mutex<()>,
+}
+
+impl Default for Queue {
+    fn default() -> Self {
+        Self {
+            places: Arc::new(Semaphore::new(limits::NOTICES_WAITING)),
+            turn: Mutex::default(),
+        }
+    }
+}
+
+impl Courier {
+    /// Proposes a command until its outcome is known. If it is accepted, notifies the addresses that it has replaced.
+    ///
+    /// # Errors
+    /// As [`propose_until_known`].
+    pub(crate) async fn propose_and_notify(
+        &self,
+        command: &Command,
+        deadline: Instant,
+    ) -> Result<Proposed, ProposeError> {
+        let notices = self.notices_for(command);
+        let proposed = propose_until_known(&*self.replica, command, deadline).await;
+        match proposed.as_ref().map(|proposed| &proposed.outcome) {
+            Ok(Outcome::Done { .. }) => notices.into_iter().for_each(|notice| self.enqueue(notice)),
+            Err(ProposeError::Unknown) => {
+                for notice in &notices {
+                    log_unsent(notice, "the cluster did not confirm the change in time");
+                }
+            }
+            Ok(_) | Err(_) => {}
+        }
+        proposed
+    }
+
+    fn notices_for(&self, command: &Command) -> Vec<Message> {
+        let Command::Administer(administer) = command else {
+            return Vec::new();
+        };
+        let (state, mut notices) = (self.replica.state(), Vec::new());
+        for change in &administer.changes {
+            if let Change::SyncPerson(sync) = change
+                && sync.changes_address(&state)
+            {
+                notices.extend([Channel::Email, Channel::Sms].map(|channel| self.notice(&state, sync, channel)));
+            }
+        }
+        notices.into_iter().flatten().collect()
+    }
+
+    fn notice(&self, state: &State, sync: &SyncPerson, channel: Channel) -> Option<Message> {
+        let user = sync.user(state)?;
+        let listed = user.origin.as_ref()?.address(channel);
+        if listed.is_empty() || listed == sync.origin.address(channel) {
+            return None;
+        }
+        let Some(address) = self.previous_address(state, user, channel, listed) else {
+            tracing::warn!(
+                user = %user.name, channel = channel.label(),
+                "the notice of a changed address was not sent: the previous address is invalid or was still waiting"
+            );
+            return None;
+        };
+        Some(Message {
+            id: CodeId(random_id(&*self.entropy)),
+            channel,
+            address,
+            code: Zeroizing::default(),
+            lifetime_ms: 0,
+            user: user.name.to_string(),
+            occasion: Occasion::AddressChanged,
+            application: String::new(),
+            client: String::new(),
+            language: user.language().to_owned(),
+        })
+    }
+
+    /// Prefers the address in the directory's token, which has the country code that a listed number may lack.
+    fn previous_address(
+        &self,
+        state: &State,
+        user: &User,
+        channel: Channel,
+        listed: &str,
+    ) -> Option<Zeroizing<String>> {
+        let is_same_address = |other: Channel| (other == Channel::Email) == (channel == Channel::Email);
+        let mut tokens = state.tokens_of(user.id);
+        match tokens.find(|token| token.of_directory && token.kind.channel().is_some_and(is_same_address)) {
+            Some(token) if token.waits_at(self.now_ms()) => None,
+            Some(token) => Some(self.draft(token, channel).ok()?.message.address),
+            None => address::normal(channel, listed).map(Zeroizing::new),
+        }
+    }
+
+    fn enqueue(&self, notice: Message) {
+        let Ok(place) = self.notices.places.clone().try_acquire_owned() else {
+            return log_unsent(&notice, "too many notices are waiting");
+        };
+        let courier = self.clone();
+        tokio::spawn(async move {
+            let _turn = courier.notices.turn.lock().await;
+            if !matches!(courier.clone().invite(notice.clone()).await, Report::Sent { .. }) {
+                log_unsent(&notice, "no gateway confirmed it");
+            }
+            drop(place);
+            sleep(limits::NOTICE_PAUSE).await;
+        });
+    }
+}
+
+fn log_unsent(notice: &Message, why: &str) {
+    tracing::warn!(
+        user = notice.user,
+        channel = notice.channel.label(),
+        "the notice of a changed address was not sent: {why}"
+    );
+}

@@ -1,0 +1,87 @@
+//! The notice to a previous address that a directory has changed or removed. It has no code, no link and not the new
+//! address, because the previous address may belong to someone else by now.
+
+use quorate_core::Channel;
+use quorate_delivery::Rendered;
+
+/// Language; text for SMS; subject and text for email. English comes first, as the last resort.
+const BUILT_IN: [(&str, &str, &str, &str); 6] = [
+    (
+        "en",
+        "This number was removed from the account {user}. If you did not expect this, contact your helpdesk.",
+        "The email address of your account has changed",
+        "Hello,\n\nthis email address was removed from the account {user} or replaced by another one.\n\n\
+         If you did not expect this, contact your helpdesk immediately.\n",
+    ),
+    (
+        "de",
+        "Diese Nummer wurde aus dem Konto {user} entfernt. Falls das unerwartet ist, informieren Sie Ihren Helpdesk.",
+        "Die E-Mail-Adresse Ihres Kontos wurde geändert",
+        "Guten Tag,\n\ndiese E-Mail-Adresse wurde aus dem Konto {user} entfernt oder durch eine andere ersetzt.\n\n\
+         Falls Sie das nicht erwartet haben, informieren Sie sofort Ihren Helpdesk.\n",
+    ),
+    (
+        "fr",
+        "Ce numéro a été retiré du compte {user}. Si c'est inattendu, contactez votre assistance.",
+        "L'adresse e-mail de votre compte a changé",
+        "Bonjour,\n\ncette adresse e-mail a été retirée du compte {user} ou remplacée par une autre.\n\n\
+         Si vous ne vous y attendiez pas, contactez immédiatement votre assistance.\n",
+    ),
+    (
+        "it",
+        "Questo numero è stato rimosso dall'account {user}. Se non se lo aspettava, contatti l'assistenza.",
+        "L'indirizzo e-mail del suo account è cambiato",
+        "Buongiorno,\n\nquesto indirizzo e-mail è stato rimosso dall'account {user} o sostituito con un altro.\n\n\
+         Se non se lo aspettava, contatti subito l'assistenza.\n",
+    ),
+    (
+        "es",
+        "Este número se ha quitado de la cuenta {user}. Si no lo esperaba, avise al soporte técnico.",
+        "La dirección de correo de su cuenta ha cambiado",
+        "Hola:\n\nesta dirección de correo se ha quitado de la cuenta {user} o se ha sustituido por otra.\n\n\
+         Si no lo esperaba, avise de inmediato al soporte técnico.\n",
+    ),
+    (
+        "tr",
+        "Bu numara {user} hesabından kaldırıldı. Bunu beklemiyorsanız yardım masasına bildirin.",
+        "Hesabınızın e-posta adresi değişti",
+        "Merhaba,\n\nbu e-posta adresi {user} hesabından kaldırıldı veya başka bir adresle değiştirildi.\n\n\
+         Bunu beklemiyorsanız hemen yardım masasına bildirin.\n",
+    ),
+];
+
+/// The notice in the first of these languages that has one. Regions, as in `de-AT`, are ignored.
+pub fn render(channel: Channel, user: &str, languages: [&str; 2]) -> Rendered {
+    let find = |tag: &str| {
+        let language = tag.split(['-', '_']).next()?;
+        BUILT_IN.into_iter().find(|text| text.0.eq_ignore_ascii_case(language))
+    };
+    let (language, sms, subject, email) = languages.into_iter().find_map(find).unwrap_or(BUILT_IN[0]);
+    let (subject, text) = match channel {
+        Channel::Email => (subject, email),
+        Channel::Sms | Channel::Voice => ("", sms),
+    };
+    Rendered {
+        language: language.to_owned(),
+        subject: subject.to_owned(),
+        text: text.replace("{user}", user).into(),
+        segments: None,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_notice_is_in_the_language_of_the_user_or_the_default_one() {
+        for (languages, expected) in [(["de-AT", "fr"], "de"), (["pt", "fr"], "fr"), (["", ""], "en")] {
+            for channel in [Channel::Email, Channel::Sms] {
+                let notice = render(channel, "alice", languages);
+                assert_eq!(notice.language, expected);
+                assert!(notice.text.contains("alice"));
+                assert_eq!(notice.subject.is_empty(), channel == Channel::Sms);
+            }
+        }
+    }
+}
