@@ -6,6 +6,7 @@
 mod appearance;
 mod appliance;
 mod audit;
+mod enrolment;
 mod forms;
 mod gateway_secrets;
 mod harness;
@@ -48,6 +49,7 @@ fn scenarios() {
         key::SCENARIOS,
         invitations::SCENARIOS,
         lists::SCENARIOS,
+        enrolment::SCENARIOS,
     ]);
 }
 

@@ -348,6 +348,7 @@ fn create_administrator(browser: &Browser) -> Result<String> {
     browser.fill("User name", ADMINISTRATOR)?;
     browser.fill("Password", OWN_PASSWORD)?;
     browser.fill("Password again", OWN_PASSWORD)?;
+    ensure!(browser.value("A password alone may enrol a first factor")? == "false");
     browser.click("Create the administrator")?;
     browser.see("Your recovery sheet")?;
     shown(browser)

@@ -50,6 +50,8 @@ impl Venue for Portal {
             balancer: None,
             played: 0,
         };
+        // Scenarios add portals of their own, whatever the earlier ones have restricted.
+        portal.quorate(&["policy", "change", "--password-enrolment", "true"])?;
         portal.quorate(&["portal", "create", "register", "--url", &portal.url])?;
         Ok(portal)
     }
