@@ -345,6 +345,9 @@ endpoints! {
         "showPolicy" "Policy" "Show the policy";
     CHANGE_POLICY: ChangePolicy => Previewed<Policy> = Patch "/policy"
         "changePolicy" "Policy" "Change the policy".conditional().query::<CareQuery>();
+    LIST_WEAKEST_WAYS: Nothing => WaysIn = Get "/policy/weakest"
+        "listWeakestWays" "Policy" "List the weakest ways into each client, and the settings that close them"
+        .query::<WaysInQuery>();
 
     LIST_ROLES: Nothing => Page<RoleRule> = Get "/roles"
         "listRoles" "Policy" "List the roles with their permissions and policy settings";

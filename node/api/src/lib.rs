@@ -64,6 +64,7 @@ pub mod tokens;
 pub mod upgrade;
 pub mod users;
 pub mod vitals;
+pub mod weakest;
 
 pub use api_tokens::{ApiToken, CreateApiToken, CreatedApiToken};
 pub use applications::{Application, ApplicationSettings, Approval, Enrolment, Factor, OwnRules, ReplyTexts, Way};
@@ -132,3 +133,4 @@ pub use tokens::{
 pub use upgrade::{EndRestartTurn, NodeRelease, RestartTurn, UpgradeStatus};
 pub use users::{ChangeOwnPassword, ChangeUser, CreateUser, SetPassword, SetPin, User, UserQuery};
 pub use vitals::{CertificateExpiry, NodeVitals, RecentFailure, Vitals};
+pub use weakest::{WEAKENED_HEADER, WayAction, WayFix, WayIn, WaySetting, WayStep, WayThing, WaysIn, WaysInQuery};

@@ -7,6 +7,7 @@ use utoipa::openapi::schema::OneOfBuilder;
 use utoipa::openapi::{Ref, RefOr, Schema};
 use utoipa::{IntoParams, PartialSchema, ToSchema};
 
+use crate::WaysIn;
 use crate::endpoint::{Nothing, Schemas, Shape};
 
 /// How to handle a change that could lock out users. By default it is refused if it would.
@@ -14,7 +15,7 @@ use crate::endpoint::{Nothing, Schemas, Shape};
 #[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 pub struct CareQuery {
-    /// `1`: change nothing; return the users whom the change would lock out.
+    /// `1`: change nothing; return the users whom the change would lock out, and the ways in that it would weaken.
     #[serde(default, deserialize_with = "flag", skip_serializing_if = "std::ops::Not::not")]
     #[param(value_type = Option<u8>)]
     pub preview: bool,
@@ -45,6 +46,10 @@ pub struct Lockouts {
     pub would_lock_out: u64,
     /// The first of them, by name.
     pub first: Vec<Lockout>,
+    /// In a preview: the ways in that the change would open, and that are weaker than those that exist. Absent if there
+    /// are none, or without the permission `read_configuration`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub weakened: Option<WaysIn>,
 }
 
 /// A user who would be locked out.

@@ -512,3 +512,20 @@ pub const NOTICES_WAITING: usize = 500;
 
 /// The pause after each such notice. Providers commonly accept one message per second, and login codes need their share.
 pub const NOTICE_PAUSE: Duration = Duration::from_secs(3);
+
+/// How long the report of the weakest ways in is reused if no administrator changes anything. Enrolments by users and
+/// the passing of time change the answer too, but not the state's revision.
+pub const WEAKEST_REPORT_AGE: Duration = Duration::from_secs(60);
+
+/// How long a request for that report waits: enough for a few searches over a million users, and less than the command
+/// line waits for an answer.
+pub const WEAKEST_REPORT_WAIT: Duration = Duration::from_secs(30);
+
+/// How long the dashboard waits for that report before it shows the previous one: too short to notice.
+pub const WEAKEST_DASHBOARD_WAIT: Duration = Duration::from_millis(200);
+
+/// How long a preview waits for the ways in that a change would weaken: enough for one search over a million users.
+pub const WEAKEST_PREVIEW_WAIT: Duration = Duration::from_secs(10);
+
+/// How long the answer to a change waits for the same. The change is already made, and scripts make many in a row.
+pub const WEAKEST_CHANGE_WAIT: Duration = Duration::from_secs(1);

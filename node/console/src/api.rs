@@ -5,7 +5,7 @@ use std::{marker::PhantomData, ops::Deref};
 use axum::body::Body;
 use axum::http::{Request, header};
 use quorate_api::endpoint::{ROOT, escape};
-use quorate_api::{Endpoint, Method, Page, Problem, ProblemKind, limits::PAGE_MAX};
+use quorate_api::{Endpoint, Method, Page, Problem, ProblemKind, WEAKENED_HEADER, limits::PAGE_MAX};
 use quorate_app::AdminError;
 use serde::{Serialize, de::DeserializeOwned};
 use serde_json::Value;
@@ -82,6 +82,11 @@ impl<'a, Req, Res> Call<'a, Req, Res> {
             untyped,
             types: PhantomData,
         }
+    }
+
+    /// Who makes the call.
+    pub(crate) fn visit(&self) -> &'a Visit {
+        self.untyped.visit
     }
 
     /// Fills in the next `{placeholder}` of the path, if there is one.
@@ -163,17 +168,19 @@ impl Untyped<'_> {
             .method(self.method.as_str())
             .uri(self.query.at(&self.path))
             .header(header::CONTENT_TYPE, "application/json")
+            .header(WEAKENED_HEADER, "1")
             .header(
                 header::IF_MATCH,
                 self.revision.map_or("*".into(), |revision| format!("\"{revision}\"")),
             )
             .body(Body::from(body.to_string()))
             .map_err(|_| ProblemKind::Malformed)?;
-        self.visit
-            .console
-            .api
-            .call(self.visit.actor(), request)
-            .await
-            .map_err(Refused)
+        let response = self.visit.console.api.call(self.visit.actor(), request).await;
+        let response = response.map_err(Refused)?;
+        let weakened = response.headers().get(WEAKENED_HEADER);
+        if let Some(weakened) = weakened.and_then(|json| serde_json::from_slice(json.as_bytes()).ok()) {
+            self.visit.weakened.get_or_init(|| weakened);
+        }
+        Ok(response.into_body())
     }
 }

@@ -119,3 +119,6 @@ pub(crate) const KEPT_SIGN_IN_BYTES: usize = 4_000;
 
 /// How long that cookie is kept, in seconds: longer than any link works, so that a late one still leads back.
 pub(crate) const KEPT_SIGN_IN_S: u32 = 3_600;
+
+/// Ways in on one page: those of about a dozen clients.
+pub(crate) const WAYS_PER_PAGE: u64 = 100;

@@ -1,8 +1,11 @@
 //! A request of someone who is signed in.
 
-use std::{ops::Deref, sync::Arc};
+use std::{
+    ops::Deref,
+    sync::{Arc, OnceLock},
+};
 
-use quorate_api::Endpoint;
+use quorate_api::{Endpoint, WaysIn};
 use quorate_app::Session;
 use quorate_core::{Actor, Permission, State};
 
@@ -16,6 +19,8 @@ pub(crate) struct Visit {
     pub(crate) console: Arc<Console>,
     pub(crate) session: Arc<Session>,
     pub(crate) browser: Arc<Browser>,
+    /// The ways in that a change of this request has weakened. The response warns of them.
+    pub(crate) weakened: Arc<OnceLock<WaysIn>>,
 }
 
 impl Visit {
@@ -24,6 +29,7 @@ impl Visit {
             console,
             session: session.into(),
             browser: browser.into(),
+            weakened: Arc::default(),
         }
     }
 

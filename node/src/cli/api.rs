@@ -13,7 +13,7 @@ use clap::Args;
 use hyper::{Request, body::Bytes, header};
 use quorate_api::{
     Binary, Endpoint, Method, Nothing, Page, PageQuery, PendingChange, Previewed, Problem, ProblemKind,
-    endpoint::escape, endpoints, limits::PAGE_MAX,
+    WEAKENED_HEADER, endpoint::escape, endpoints, limits::PAGE_MAX,
 };
 use quorate_outbound::{
     Authorities, BoxStream, Patience, Tls, TlsError, Trust, authority,
@@ -28,11 +28,11 @@ use super::{
     Context,
     admin::{
         care::{self, Care},
-        pending,
+        pending, weakest,
     },
     exit::{Done, Exit, Failure},
     limits,
-    output::Format,
+    output::{Format, remark},
 };
 
 /// Which node to talk to; by default the local one, over its socket.
@@ -340,6 +340,7 @@ impl Api {
             .method(method.as_str())
             .uri(path)
             .header(header::ACCEPT, "application/json")
+            .header(WEAKENED_HEADER, "1")
             .header(header::CONNECTION, "close");
         request = match &self.target {
             Target::Socket(_) => request.header(header::HOST, "localhost"),
@@ -388,6 +389,10 @@ impl Target {
 
 async fn read_answer(response: Response) -> Done<(u16, Bytes)> {
     let status = response.status().as_u16();
+    let weakened = response.head().headers.get(WEAKENED_HEADER);
+    if let Some(weakened) = weakened.and_then(|json| serde_json::from_slice(json.as_bytes()).ok()) {
+        remark(weakest::warning(&weakened));
+    }
     let body = response.read(limits::ANSWER_MAX_BYTES).await;
     match body.cut {
         None => Ok((status, body.bytes.into())),

@@ -16,12 +16,14 @@ use axum::body::{Body, Bytes, HttpBody};
 use axum::extract::{FromRequestParts, RawPathParams, Request};
 use axum::http::{HeaderMap, HeaderValue, StatusCode, header, request::Parts};
 use axum::response::{IntoResponse, Response};
-use quorate_api::{Binary, Endpoint, ProblemKind, limits as contract};
+use quorate_api::{Binary, Endpoint, ProblemKind, WEAKENED_HEADER, limits as contract};
+use quorate_app::watch_weakening;
 use quorate_core::{Actor, Permission, Revision};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use tokio::time::Instant;
 
+use crate::admin::weakest;
 use crate::failure::Failure;
 use crate::guard;
 use crate::limits;
@@ -97,6 +99,8 @@ pub(crate) struct Reply<Res> {
     revision: Option<u64>,
     /// Replaces the endpoint's usual status.
     status: Option<StatusCode>,
+    /// The value of [`WEAKENED_HEADER`].
+    weakened: Option<HeaderValue>,
 }
 
 impl<Res> Reply<Res> {
@@ -107,6 +111,7 @@ impl<Res> Reply<Res> {
             file: None,
             revision: None,
             status: None,
+            weakened: None,
         }
     }
 
@@ -145,6 +150,7 @@ impl<Res> Reply<Res> {
             file: self.file,
             revision: self.revision,
             status: self.status,
+            weakened: self.weakened,
         }
     }
 }
@@ -224,14 +230,27 @@ impl<C: Unparsed> Handler<C> {
         }
     }
 
-    /// Runs the handler to its end, even if the client disconnects, so that no work is left half done.
-    async fn run(&self, call: C) -> Result<Response, Failure> {
-        let running = (self.start)(call)?;
+    /// Runs the handler to its end, even if the client disconnects, so that no work is left half done. With a
+    /// `watcher`, the response reports to that actor which ways in the handler has weakened.
+    async fn run(&self, call: C, watcher: Option<(Site, Actor)>) -> Result<Response, Failure> {
+        let mut running = (self.start)(call)?;
+        if let Some((site, actor)) = watcher {
+            running = Box::pin(report_weakening(running, site, actor));
+        }
         match tokio::spawn(running).await {
             Ok(answer) => Ok(write(self.success, answer?)),
             Err(error) => Err(Failure::new(ProblemKind::Internal).because(error.to_string())),
         }
     }
+}
+
+/// Adds the ways in that a handler has weakened to its reply.
+async fn report_weakening(running: Running, site: Site, actor: Actor) -> Answer<Response> {
+    let (answer, weakened) = watch_weakening(running).await;
+    Ok(Reply {
+        weakened: weakened.and_then(|ways| weakest::header(&site.replica.state(), actor, &ways)),
+        ..answer?
+    })
 }
 
 /// Checks the permission and runs the handler.
@@ -242,7 +261,13 @@ pub(crate) async fn run(
     request: Request,
 ) -> Response {
     let actor = request.extensions().get::<Actor>().copied();
-    let answer = async { handler.run(read_call(request, site, actor, permission).await?).await };
+    let is_watched = request.headers().contains_key(WEAKENED_HEADER);
+    let watcher = actor.filter(|_| is_watched).map(|actor| (site.clone(), actor));
+    let answer = async {
+        handler
+            .run(read_call(request, site, actor, permission).await?, watcher)
+            .await
+    };
     let mut response = answer.await.into_response();
     // For the log line, which an outer layer writes.
     if let Some(actor) = actor {
@@ -269,7 +294,7 @@ pub(crate) async fn run_open(
         body: read(&parts.headers, body, limits::OPEN_BODY_BYTES).await?,
         site,
     };
-    handler.run(call).await
+    handler.run(call, None).await
 }
 
 async fn read_call(
@@ -440,6 +465,9 @@ fn write(status: u16, reply: Reply<Response>) -> Response {
         .and_then(|revision| HeaderValue::from_str(&format!("\"{revision}\"")).ok());
     if let Some(etag) = etag {
         response.headers_mut().insert(header::ETAG, etag);
+    }
+    if let Some(weakened) = reply.weakened {
+        response.headers_mut().insert(WEAKENED_HEADER, weakened);
     }
     response
 }

@@ -1,6 +1,6 @@
 //! The administrators' endpoints for callers in this process, who have authenticated their user in another way.
 
-use axum::{Router, body::Body, extract::Request};
+use axum::{Router, extract::Request, response::Response};
 use hyper::service::Service;
 use hyper_util::service::TowerToHyperService;
 use quorate_api::{AuditQuery, Problem};
@@ -20,16 +20,16 @@ impl Web {
 }
 
 impl Inside {
-    /// Makes a request as this actor, and returns the body of the response.
+    /// Makes a request as this actor.
     ///
     /// # Errors
     /// What a client of the API would be told.
-    pub async fn call(&self, actor: Actor, mut request: Request) -> Result<Body, Box<Problem>> {
+    pub async fn call(&self, actor: Actor, mut request: Request) -> Result<Response, Box<Problem>> {
         request.extensions_mut().insert(actor);
         let Ok(mut response) = self.0.call(request).await;
         match response.extensions_mut().remove() {
             Some(failure) => Err(told(failure)),
-            None => Ok(response.into_body()),
+            None => Ok(response),
         }
     }
 }

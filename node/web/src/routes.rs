@@ -34,7 +34,7 @@ use crate::admin::keys;
 use crate::admin::{
     api_tokens, applications, audit, authority, backups, captchas, clients, cluster, console, devices, directories,
     drain, exports, gateways, helpdesk, imports, invitations, join_tokens, logins, pending, plans, policy, replies,
-    restart_turn, roles, rules, statistics, texts, tokens, upgrade, users, vitals,
+    restart_turn, roles, rules, statistics, texts, tokens, upgrade, users, vitals, weakest,
 };
 use crate::admin::{portal_profiles, portals, records, reset_profiles};
 use crate::call::{self, Answer, Call, Handler, OpenCall};
@@ -176,6 +176,7 @@ fn administrators() -> Table {
         .at(ManageApplications, ENABLE_APPLICATION, applications::enable)
         .at(ReadConfiguration, SHOW_POLICY, policy::show)
         .at(ManagePolicy, CHANGE_POLICY, policy::change)
+        .at(ReadConfiguration, LIST_WEAKEST_WAYS, weakest::list)
         .at(ReadConfiguration, LIST_ROLES, roles::list)
         .at(ManagePolicy, CHANGE_ROLE, roles::change)
         .at(ReadConfiguration, LIST_PENDING_CHANGES, pending::list)

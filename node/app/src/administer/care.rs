@@ -13,7 +13,7 @@ pub enum Care {
     AllowLockout,
     /// Refuse the change if a user who can log in now could no longer do so.
     Careful,
-    /// Change nothing and report who would be locked out.
+    /// Change nothing and report who would be locked out, and which ways in would be weaker.
     Preview,
 }
 
@@ -35,7 +35,11 @@ impl Administrator {
                 found if found.users > 0 => Err(AdminError::WouldLockOut(found)),
                 _ => Ok(()),
             },
-            Care::Preview => Err(AdminError::Previewed(self.lockouts(actor, changes).await?)),
+            Care::Preview => {
+                let lockouts = self.lockouts(actor, changes).await?;
+                let weakened = self.weakened_by(self.state(), actor, changes.to_vec(), limits::WEAKEST_PREVIEW_WAIT);
+                Err(AdminError::Previewed(lockouts, weakened.await))
+            }
         }
     }
 

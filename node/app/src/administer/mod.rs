@@ -76,6 +76,7 @@ mod upgrade;
 #[cfg(test)]
 mod upgrade_tests;
 mod users;
+mod weakest;
 
 use std::sync::Arc;
 
@@ -115,6 +116,7 @@ pub use self::texts::TextInUse;
 pub use self::token_spec::{Enrolment, Material, TokenSpec};
 pub use self::upgrade::{Holdouts, LevelKeeper, common_level};
 pub use self::users::{NewUser, UserChange};
+pub use self::weakest::watch_weakening;
 use crate::courier::Courier;
 use crate::hash_queue::HashQueue;
 use crate::ports::{Clock, Deps, Directories, Entropy, Notifier, Replica, random, random_id};
@@ -140,6 +142,7 @@ pub struct Administrator {
     /// What to do with changes that would lock out users.
     care: Care,
     imports: Arc<staging::Imports>,
+    searches: Arc<weakest::Searches>,
 }
 
 impl Administrator {
@@ -148,6 +151,7 @@ impl Administrator {
         Self {
             courier: Courier::new(&deps),
             imports: Arc::default(),
+            searches: Arc::default(),
             replica: deps.replica,
             keys: deps.keys,
             hashes: deps.hashes,

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use quorate_core::command::{Administer, TryChange};
+use quorate_core::weakest::Ways;
 use quorate_core::{
     Actor, Change, Command, Field, Fingerprint, Lockouts, Outcome, PendingId, Permission, Refusal, Revision,
     limits as core_limits,
@@ -56,12 +57,12 @@ pub enum AdminError {
     /// Users who can log in now would no longer be able to. Nothing was changed.
     #[error("the change would lock out {} who can log in now; nothing was changed", counted(.0.users, "user"))]
     WouldLockOut(Lockouts),
-    /// The result of a preview: the users who would be locked out. Nothing was changed.
+    /// The result of a preview: the users who would be locked out, and the weaker ways in. Nothing was changed.
     #[error(
         "preview only, nothing was changed: the change would lock out {} who can log in now",
         counted(.0.users, "user")
     )]
-    Previewed(Lockouts),
+    Previewed(Lockouts, Option<Ways>),
     /// Without this user or token, no one would have all permissions. Nothing was changed.
     #[error("it is the last super admin; create another one first")]
     LastSuperAdmin,
@@ -184,12 +185,18 @@ impl Administrator {
     /// Makes these changes as one atomic command and waits until they can be read here. Returns their new revision.
     pub(super) async fn administer(&self, actor: Actor, changes: Vec<Change>) -> Result<Revision, AdminError> {
         self.check_lockouts(actor, &changes).await?;
+        let watched = self.watched(&changes);
         let command = match self.within_ms {
             None => Command::Administer(self.atomic_command(actor, changes)),
             Some(within_ms) => self.pending_command(actor, changes, within_ms)?,
         };
         match self.submit(&command, limits::ADMINISTRATION_DEADLINE).await {
-            Ok(Outcome::Done { revision }) => Ok(revision),
+            Ok(Outcome::Done { revision }) => {
+                if let Some((before, changes)) = watched {
+                    self.report_weakening(before, actor, changes).await;
+                }
+                Ok(revision)
+            }
             Ok(other) => Err(unexpected(other)),
             Err(AdminError::InUse(_)) => Err(AdminError::InUse(self.referrers(&command))),
             Err(error) => Err(error),

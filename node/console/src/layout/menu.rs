@@ -32,6 +32,7 @@ pub(super) fn of(visit: &Visit) -> Vec<(Option<Text>, Vec<Item>)> {
             item(t("Rules"),           "/rules",        "branch",   ReadConfiguration),
             item(t("Reply rules"),     "/reply-rules",  "reply",    ReadConfiguration),
             item(t("Policy"),          "/policy",       "sliders",  ReadConfiguration),
+            item(t("Weakest ways in"), "/weakest",      "shield",   ReadConfiguration),
             item(t("Pending changes"), "/pending",      "clock",    ReadConfiguration),
         ]),
         (Some(t("Self-service")), vec![

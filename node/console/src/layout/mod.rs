@@ -9,7 +9,7 @@ use axum::http::StatusCode;
 use axum::response::IntoResponse;
 use data_encoding::BASE64URL_NOPAD;
 
-use crate::pages::{appearance, passkeys};
+use crate::pages::{appearance, passkeys, weakest};
 use crate::parts::{FormToken, Icon};
 use crate::prelude::*;
 use crate::text::{Language, Reader};
@@ -20,6 +20,9 @@ pub(crate) const FORM_TOKEN: &str = "form_token";
 
 /// The cookie that carries a sentence across a redirect.
 const NOTICE: &str = "notice";
+
+/// The cookie that carries the warning about a weakened way in across a redirect.
+const WEAKENED: &str = "weakened";
 
 /// A page without its frame.
 #[must_use]
@@ -123,8 +126,15 @@ struct Layout<'a> {
 
 impl Layout<'_> {
     fn respond(mut page: Page, browser: &Browser, visit: Option<&Visit>) -> Response {
-        let carried = browser.cookie(NOTICE).filter(|_| !browser.is_live());
-        let sentence = carried.and_then(|text| String::from_utf8(BASE64URL_NOPAD.decode(text.as_bytes()).ok()?).ok());
+        let carried = |name| browser.cookie(name).filter(|_| !browser.is_live());
+        let read = |name| String::from_utf8(BASE64URL_NOPAD.decode(carried(name)?.as_bytes()).ok()?).ok();
+        let (sentence, weakened) = (
+            read(NOTICE),
+            visit.and_then(|visit| visit.weakening().or_else(|| read(WEAKENED))),
+        );
+        if let Some(weakened) = weakened {
+            page.parts.insert(0, weakest::warning(weakened));
+        }
         let allowed = std::mem::take(&mut page.allowed);
         let (status, notice) = (page.status, sentence.map(Notice::good));
         let mut response = Context::new(browser, visit).respond(
@@ -139,8 +149,8 @@ impl Layout<'_> {
         for (directive, source) in allowed {
             protect::allow(&mut response, directive, source);
         }
-        if carried.is_some() {
-            protect::set_cookie(&mut response, NOTICE, "", Some(0));
+        for name in [NOTICE, WEAKENED].into_iter().filter(|name| carried(name).is_some()) {
+            protect::set_cookie(&mut response, name, "", Some(0));
         }
         response
     }
@@ -176,15 +186,28 @@ impl Visit {
 
     /// After a change: goes to a page, which says what was done.
     pub(crate) fn done(&self, to: &str, sentence: Text) -> Outcome {
-        Ok(Browser::done(self, to, sentence))
+        let mut response = Browser::done(self, to, sentence);
+        if let Some(warning) = self.weakening() {
+            carry_in(&mut response, WEAKENED, &warning);
+        }
+        Ok(response)
+    }
+
+    /// What to say if this request has weakened a way in.
+    fn weakening(&self) -> Option<String> {
+        Some(weakest::weakened(self.weakened.get()?).read_by(&self.reader))
     }
 }
 
 /// Has the next page say a sentence.
 pub(crate) fn carry(response: &mut Response, sentence: &str) {
+    carry_in(response, NOTICE, sentence);
+}
+
+fn carry_in(response: &mut Response, cookie: &str, sentence: &str) {
     protect::set_cookie(
         response,
-        NOTICE,
+        cookie,
         &BASE64URL_NOPAD.encode(sentence.as_bytes()),
         Some(limits::NOTICE_S),
     );

@@ -169,7 +169,7 @@ impl Kind {
 
     async fn effect(&self, visit: &Visit, form: &Form, target: Target) -> Result<Html, Refused> {
         let request = self.read(visit, form)?;
-        let lockouts = whom(call(visit, target), &request).await?.html();
+        let lockouts = whom(call(visit, target), &request).await?;
         match self.care {
             Care::Trial => Ok(lockouts.and(crate::pages::rules::trial(visit, request).await?)),
             _ => Ok(lockouts),
@@ -286,10 +286,16 @@ pub(crate) async fn send(call: Call<'_, Value, Value>, mut request: Value) -> Re
         .await
 }
 
-/// Whom such a change would lock out.
-pub(crate) async fn whom(call: Call<'_, Value, Value>, request: &Value) -> Result<Notice, Refused> {
+/// Whom such a change would lock out, and which ways in it would weaken.
+pub(crate) async fn whom(call: Call<'_, Value, Value>, request: &Value) -> Result<Html, Refused> {
+    let visit = call.visit();
     let previewed = send(call.query("allow_lockout", "").query("preview", 1), request.clone()).await?;
-    Ok(form::locked_out(&typed::<Lockouts>(&previewed)?))
+    let lockouts = typed::<Lockouts>(&previewed)?;
+    let weakened = lockouts
+        .weakened
+        .as_ref()
+        .map(|ways| crate::pages::weakest::preview(visit, ways));
+    Ok(Html::all(weakened).and(form::locked_out(&lockouts)))
 }
 
 pub(crate) fn undo_field(initial_ms: Option<u64>) -> Field {

@@ -40,6 +40,7 @@ pub(crate) mod sign_in;
 pub(crate) mod texts;
 pub(crate) mod token;
 pub(crate) mod trouble;
+pub(crate) mod weakest;
 
 use crate::routes::Routes;
 
@@ -59,6 +60,7 @@ pub(crate) fn routes() -> Routes {
     routes = gateways::routes(routes);
     routes = pending::routes(routes);
     routes = policy::routes(routes);
+    routes = weakest::routes(routes);
     routes = portals::routes(routes);
     routes = reply_rules::routes(routes);
     routes = reset_profiles::routes(routes);

@@ -4,12 +4,12 @@ use clap::Args;
 use quorate_api::{CareQuery, Lockouts};
 use quorate_app::counted;
 
-use crate::cli::output::Table;
+use crate::cli::{admin::weakest, output::Table};
 
 /// How to handle a change that could lock out users. By default it is refused if it would.
 #[derive(Debug, Args)]
 pub struct Care {
-    /// Change nothing; show the users whom the change would lock out
+    /// Change nothing; show the users whom the change would lock out, and the ways in that it would weaken
     #[arg(long, global = true, conflicts_with = "allow_lockout")]
     preview: bool,
     /// Make the change even if it locks out users
@@ -34,8 +34,15 @@ impl Care {
     }
 }
 
-/// The users whom a change would lock out.
+/// The users whom a change would lock out, and the ways in that it would weaken.
 pub fn text(found: &Lockouts) -> String {
+    match &found.weakened {
+        Some(weakened) => format!("{}\n\n{}", locked_out(found), weakest::preview(weakened)),
+        None => locked_out(found),
+    }
+}
+
+fn locked_out(found: &Lockouts) -> String {
     if found.would_lock_out == 0 {
         return "The change would lock out no one.".to_owned();
     }

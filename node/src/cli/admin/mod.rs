@@ -37,6 +37,7 @@ pub mod text;
 pub mod token;
 pub mod upgrade;
 pub mod user;
+pub mod weakest;
 
 use clap::Args;
 use quorate_api::{Endpoint, ExaminedStep, Nothing, Page, PageQuery};

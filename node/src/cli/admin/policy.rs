@@ -10,7 +10,7 @@ use crate::cli::{
         care::Care,
         password_rules::{self, RuleOptions},
         pending::Within,
-        plan,
+        plan, weakest,
     },
     api::{Api, Connection},
     exit::Done,
@@ -31,7 +31,8 @@ Examples:
   # CORP\\alice and alice@corp.example then refer to the local user alice:
   quorate policy change --local-domain CORP --local-domain corp.example
   quorate policy explain --user alice --client vpn --source 198.51.100.7
-  quorate policy whatif --since 7d --rules draft.toml")]
+  quorate policy whatif --since 7d --rules draft.toml
+  quorate policy weakest --client vpn")]
 pub struct PolicyCommand {
     #[command(flatten)]
     at: Connection,
@@ -96,6 +97,8 @@ enum Action {
     Explain(plan::ExplainArgs),
     /// Test a draft of the rules against past logins
     Whatif(plan::WhatIfArgs),
+    /// List the smallest sets of things that let an intruder into each client, and the settings that prevent it
+    Weakest(weakest::WeakestArgs),
 }
 
 /// Who has to type a PIN.
@@ -153,6 +156,7 @@ impl PolicyCommand {
         let policy = match self.action {
             Action::Explain(explain) => return explain.perform(&api, context).await,
             Action::Whatif(what_if) => return what_if.perform(&api, context).await,
+            Action::Weakest(weakest) => return weakest.perform(&api, context).await,
             Action::Show => api.ask(endpoints::SHOW_POLICY, &[]).await?,
             Action::Change {
                 max_code_failures,

@@ -4,6 +4,7 @@ mod finding;
 mod machine;
 mod members;
 mod network;
+mod weakest;
 
 use clap::Args;
 use quorate_api::{Check, Method, Readiness};
@@ -20,7 +21,7 @@ use crate::config::Config;
 /// Check this machine and its node, and suggest fixes
 ///
 /// Checks permissions, flush speed, clock, ports, UDP buffers, DNS, the MTU between nodes, balancers, the node and its
-/// cluster. Changes nothing.
+/// cluster, and whether one thing alone is enough to log in. Changes nothing.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Examples:
@@ -62,6 +63,7 @@ pub async fn examine(config: &Config) -> Vec<Finding> {
                 Err(e) => findings.push(bad("cluster", e.message, "quorate status")),
             }
             buffer_bytes = receive_buffer_bytes(&api).await;
+            findings.push(weakest::check(&api).await);
         }
     }
     let is_running = !answer.is_err_and(|failure| failure.exit == Exit::Unavailable);

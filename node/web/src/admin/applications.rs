@@ -46,7 +46,7 @@ pub(crate) async fn change(call: Call<ApplicationSettings>) -> Answer<Previewed<
     let changed = administrator
         .change_application(call.actor, former.id, expected, draft)
         .await;
-    care::reply(&administrator, changed, |one| reply(&one))
+    care::reply(&administrator, call.actor, changed, |one| reply(&one))
 }
 
 /// The settings of an application with the requested changes.

@@ -1,9 +1,10 @@
 //! Changes that could lock out users: whether to preview, refuse or force them, and the matching response.
 
-use quorate_api::{CareQuery, Lockout, Lockouts, Previewed};
+use quorate_api::{CareQuery, Lockout, Lockouts, Previewed, limits::PAGE_DEFAULT};
 use quorate_app::{AdminError, Administrator, Care};
-use quorate_core::State;
+use quorate_core::{Actor, State};
 
+use super::weakest;
 use crate::call::{Answer, Call, Reply};
 use crate::failure::Failure;
 
@@ -32,15 +33,20 @@ pub(super) fn administrator<Req>(call: &Call<Req>) -> Result<Administrator, Fail
 /// The object with its revision, or the names of the users whom the change would lock out.
 pub(super) fn reply<T, Res>(
     administrator: &Administrator,
+    actor: Actor,
     made: Result<T, AdminError>,
     show: impl FnOnce(T) -> Reply<Res>,
 ) -> Answer<Previewed<Res>> {
     match made {
         Ok(made) => Ok(show(made).map(Previewed::Made)),
-        Err(AdminError::Previewed(found)) => Ok(Reply::previewed(Previewed::Preview(shape(
-            &administrator.state(),
-            &found,
-        )))),
+        Err(AdminError::Previewed(found, weakened)) => {
+            let state = administrator.state();
+            let weakened = weakened.map(|ways| weakest::shape(&state, actor, &ways, 0, PAGE_DEFAULT as usize));
+            Ok(Reply::previewed(Previewed::Preview(Lockouts {
+                weakened,
+                ..shape(&state, &found)
+            })))
+        }
         Err(AdminError::WouldLockOut(found)) => {
             let lockouts = shape(&administrator.state(), &found);
             let mut failure = Failure::from(AdminError::WouldLockOut(found));
@@ -64,5 +70,6 @@ fn shape(state: &State, found: &quorate_core::Lockouts) -> Lockouts {
     Lockouts {
         would_lock_out: found.users,
         first: first.collect(),
+        weakened: None,
     }
 }

@@ -76,7 +76,7 @@ pub(crate) async fn change(call: Call<ClientSettings>) -> Answer<Previewed<Clien
     // Omitted fields were filled in from the current revision, so the change is always conditional on it.
     let expected = call.expected.or(Some(former.revision));
     let changed = administrator.change_client(call.actor, former.id, expected, draft, SecretChange::Keep);
-    care::reply(&administrator, changed.await, |client| reply(&client))
+    care::reply(&administrator, call.actor, changed.await, |client| reply(&client))
 }
 
 /// The settings of a client with the requested changes.

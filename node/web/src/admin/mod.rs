@@ -44,6 +44,7 @@ pub(crate) mod tokens;
 pub(crate) mod upgrade;
 pub(crate) mod users;
 pub(crate) mod vitals;
+pub(crate) mod weakest;
 
 use quorate_api::{Examination, ExaminedStep, FieldProblem, ProblemKind};
 use quorate_app::{AdminError, FieldError, counted};
@@ -85,7 +86,7 @@ impl From<AdminError> for Failure {
                 Failure::new(ProblemKind::WouldLockOut).detail(detail)
             }
             // Only handlers that support previews can return one.
-            AdminError::Previewed(_) => Failure::new(ProblemKind::Internal).because(said),
+            AdminError::Previewed(..) => Failure::new(ProblemKind::Internal).because(said),
             AdminError::LastSuperAdmin => {
                 Failure::new(ProblemKind::Conflict).detail("It is the last super admin; create another one first.")
             }

@@ -53,7 +53,7 @@ pub(crate) async fn change(call: Call<ChangePolicy>) -> Answer<Previewed<Policy>
         errors,
     };
     let changed = administrator.set_policy(call.actor, expected, draft).await;
-    care::reply(&administrator, changed, |policy| reply(&policy))
+    care::reply(&administrator, call.actor, changed, |policy| reply(&policy))
 }
 
 const fn core_pins(pins: Pins) -> quorate_core::Pins {

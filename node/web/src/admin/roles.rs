@@ -30,7 +30,7 @@ pub(crate) async fn change(call: Call<ChangeRole>) -> Answer<Previewed<RoleRule>
     // Omitted fields were filled in from the current revision, so the change is always conditional on it.
     let expected = call.expected.or(Some(policy.revision));
     let changed = administrator.set_role_rule(call.actor, role, expected, rule).await;
-    care::reply(&administrator, changed, |policy| {
+    care::reply(&administrator, call.actor, changed, |policy| {
         Reply::revised(shape(&policy, role), policy.revision.0)
     })
 }
@@ -54,7 +54,9 @@ pub(crate) async fn change_access(call: Call<ChangeAccess>) -> Answer<Previewed<
     let changed = administrator
         .change_access(call.actor, user, call.expected, change)
         .await;
-    care::reply(&administrator, changed, |user| users::reply(&call.site, &user))
+    care::reply(&administrator, call.actor, changed, |user| {
+        users::reply(&call.site, &user)
+    })
 }
 
 /// Converts a role to the core's type.

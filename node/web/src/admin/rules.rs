@@ -40,7 +40,7 @@ pub(crate) async fn create(call: Call<RuleSettings>) -> Answer<Previewed<Rule>> 
     let administrator = care::administrator(&call)?;
     let draft = read(&call.site, call.body, administrator.new_rule());
     let created = administrator.create_rule(call.actor, draft).await;
-    care::reply(&administrator, created, |rule| reply(&rule))
+    care::reply(&administrator, call.actor, created, |rule| reply(&rule))
 }
 
 pub(crate) async fn show(call: Call<Nothing>) -> Answer<Rule> {
@@ -54,28 +54,28 @@ pub(crate) async fn change(call: Call<RuleSettings>) -> Answer<Previewed<Rule>> 
     // Omitted fields were filled in from the current revision, so the change is always conditional on it.
     let expected = call.expected.or(Some(former.revision));
     let changed = administrator.change_rule(call.actor, former.id, expected, draft).await;
-    care::reply(&administrator, changed, |rule| reply(&rule))
+    care::reply(&administrator, call.actor, changed, |rule| reply(&rule))
 }
 
 pub(crate) async fn delete(call: Call<Nothing>) -> Answer<Previewed<Nothing>> {
     let administrator = care::administrator(&call)?;
     let rule = call.site.administrator.find_rule(call.name())?.id;
     let deleted = administrator.delete_rule(call.actor, rule, call.expected).await;
-    care::reply(&administrator, deleted, |()| Reply::plain(Nothing))
+    care::reply(&administrator, call.actor, deleted, |()| Reply::plain(Nothing))
 }
 
 pub(crate) async fn disable(call: Call<Nothing>) -> Answer<Previewed<Rule>> {
     let administrator = care::administrator(&call)?;
     let rule = call.site.administrator.find_rule(call.name())?.id;
     let changed = administrator.disable_rule(call.actor, rule, call.expected).await;
-    care::reply(&administrator, changed, |rule| reply(&rule))
+    care::reply(&administrator, call.actor, changed, |rule| reply(&rule))
 }
 
 pub(crate) async fn enable(call: Call<Nothing>) -> Answer<Previewed<Rule>> {
     let administrator = care::administrator(&call)?;
     let rule = call.site.administrator.find_rule(call.name())?.id;
     let changed = administrator.enable_rule(call.actor, rule, call.expected).await;
-    care::reply(&administrator, changed, |rule| reply(&rule))
+    care::reply(&administrator, call.actor, changed, |rule| reply(&rule))
 }
 
 /// The settings of a rule with the requested changes.

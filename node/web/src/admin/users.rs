@@ -125,7 +125,7 @@ pub(crate) async fn change(call: Call<ChangeUser>) -> Answer<Previewed<User>> {
         },
     };
     let changed = administrator.change_user(call.actor, user, call.expected, change).await;
-    care::reply(&administrator, changed, |user| reply(&call.site, &user))
+    care::reply(&administrator, call.actor, changed, |user| reply(&call.site, &user))
 }
 
 pub(crate) async fn delete(call: Call<Nothing>) -> Answer<Nothing> {
@@ -145,7 +145,7 @@ pub(crate) async fn set_password(call: Call<SetPassword>) -> Answer<Previewed<Us
     let changed = administrator
         .set_password(call.actor, user, call.expected, password, must_change)
         .await;
-    care::reply(&administrator, changed, |user| reply(&call.site, &user))
+    care::reply(&administrator, call.actor, changed, |user| reply(&call.site, &user))
 }
 
 pub(crate) async fn set_pin(call: Call<SetPin>) -> Answer<Previewed<User>> {
@@ -153,7 +153,7 @@ pub(crate) async fn set_pin(call: Call<SetPin>) -> Answer<Previewed<User>> {
     let user = call.site.administrator.find_user(call.name())?.id;
     let pin = call.body.pin.as_ref().map(clear);
     let changed = administrator.set_pin(call.actor, user, call.expected, pin).await;
-    care::reply(&administrator, changed, |user| reply(&call.site, &user))
+    care::reply(&administrator, call.actor, changed, |user| reply(&call.site, &user))
 }
 
 pub(crate) async fn change_own_password(call: Call<ChangeOwnPassword>) -> Answer<User> {

@@ -5,7 +5,7 @@ use std::cmp::Reverse;
 use quorate_app::nodes::{Heads, Health, JobState, Survey};
 
 use super::services;
-use crate::pages::cluster::words;
+use crate::pages::{cluster::words, weakest};
 use crate::prelude::*;
 
 pub(super) struct Finding {
@@ -46,6 +46,17 @@ pub(super) fn of(visit: &Visit, survey: &Survey, rise: Option<Finding>) -> (Find
     };
     found.extend(of_upkeep(survey));
     (first, found)
+}
+
+/// A warning if one thing alone is enough to log in somewhere.
+pub(super) async fn of_ways_in(visit: &Visit) -> Option<Finding> {
+    let found = visit.console.administrator.known_weakest_ways(visit.actor()).await?;
+    let count = found.ways.iter().filter(|way| way.is_single_factor()).count();
+    let (what, remedy) = (
+        weakest::single_factor(count as u64),
+        t("See which settings close them."),
+    );
+    (count > 0).then(|| Finding::new(Tone::Warning, what, remedy, weakest::PATH))
 }
 
 fn of_nodes(survey: &Survey) -> Vec<Finding> {

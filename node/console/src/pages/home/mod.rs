@@ -70,16 +70,18 @@ async fn show(visit: Visit) -> Outcome {
                 .part(people.within("home-tiles")),
         );
     }
-    let (survey, people, logins, rise, events) = tokio::join!(
+    let (survey, people, logins, rise, events, ways_in) = tokio::join!(
         visit.console.nodes.survey(visit.actor()),
         people(&visit),
         logins::cards(&visit),
         logins::rise(&visit),
         last_events(&visit),
+        findings::of_ways_in(&visit),
     );
     let (survey, (people, invite)) = (survey?, people?);
     let (rising, rise) = rise.unwrap_or_else(|refused| (None, unreadable(refused)));
-    let (first, others) = findings::of(&visit, &survey, rising);
+    let (first, mut others) = findings::of(&visit, &survey, rising);
+    others.extend(ways_in);
     let symbol = first.tone.name();
     let page = page
         .part(Html::of(Headline {

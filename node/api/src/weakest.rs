@@ -1,0 +1,161 @@
+//! The weakest ways in: the smallest sets of things with which an intruder can log in to each client.
+
+use serde::{Deserialize, Serialize};
+use utoipa::{IntoParams, ToSchema};
+
+use crate::Role;
+
+/// The header that reports a change that made a way in weaker.
+///
+/// A request that has it, with any value, asks the node to check its changes to the configuration. If they make a way
+/// in weaker, or the check is incomplete, the response has the header too: [`WaysIn`] as JSON, with only the weakest
+/// way.
+pub const WEAKENED_HEADER: &str = "quorate-weakened";
+
+/// Which ways in to list.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, IntoParams)]
+#[serde(deny_unknown_fields)]
+#[into_params(parameter_in = Query)]
+pub struct WaysInQuery {
+    /// Only the ways into this client, by ID or name.
+    pub client: Option<String>,
+    /// Only the ways in as users with this role.
+    #[param(inline)]
+    pub role: Option<Role>,
+    /// Only the ways in as this user, by ID or name. Needs the permission `read_users`.
+    pub user: Option<String>,
+    /// How many ways to list: 1 to 1000. Default: 100.
+    pub limit: Option<u32>,
+    /// How many ways to skip.
+    pub offset: Option<u32>,
+}
+
+/// Ways in, the weakest first.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct WaysIn {
+    /// The listed ways. There may be more; see `total`.
+    pub ways: Vec<WayIn>,
+    /// How many ways were found, including those that are not listed.
+    pub total: u64,
+    /// For how many of all found ways one thing alone is enough.
+    pub single_factor: u64,
+    /// How many users were not examined, because the search reached its limit. There may be weaker ways in as them.
+    pub unexamined_users: u64,
+}
+
+/// A set of things that opens a client for some users of a role. For those users, no part of the set is enough.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct WayIn {
+    /// The client's name.
+    pub client: String,
+    pub client_id: String,
+    pub role: Role,
+    /// What the intruder needs.
+    pub things: Vec<WayThing>,
+    /// Whether one thing alone is enough. A passkey counts as two, because it verifies its user.
+    pub single_factor: bool,
+    /// For how many users it works. 0 means that it would work for a new user.
+    pub users: u64,
+    /// The name of one of these users. Absent without the permission `read_users`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub example: Option<String>,
+    /// The things and steps in words, such as `mailbox → reset at staff → password → enrolment at staff → vpn`.
+    pub chain: String,
+    /// What the intruder does, in order.
+    pub steps: Vec<WayStep>,
+    /// The first setting that breaks the chain. Absent for an ordinary login with two factors.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub fix: Option<WayFix>,
+}
+
+/// Something that an intruder has taken from a user, or has access to.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum WayThing {
+    Password,
+    Mailbox,
+    PhoneNumber,
+    TrustedBrowser,
+    /// An address in a network that a client, a rule or a geographic profile names.
+    Network,
+    HelpdeskRole,
+    /// The user's apps, hardware tokens and written codes.
+    Token,
+    Passkey,
+    /// The PIN in front of the user's codes.
+    Pin,
+    /// The consent of the approvers.
+    Approval,
+}
+
+/// One step of a chain.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct WayStep {
+    pub action: WayAction,
+    /// The name of the client or reset profile. Absent for actions of the helpdesk.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub at: Option<String>,
+    /// The network that the intruder has to be in.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub network: Option<String>,
+    /// The setting that prevents this step.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub fix: Option<WayFix>,
+}
+
+/// What an intruder does in one step.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum WayAction {
+    LogIn,
+    /// Logs in, and enrols a factor.
+    Enrol,
+    /// Resets the password.
+    Reset,
+    /// Gives the user a temporary code, as the helpdesk.
+    GiveTemporaryCode,
+    /// Gives the user a registration code, as the helpdesk.
+    Invite,
+    /// Reports a token lost and replaces it, as the helpdesk.
+    ReplaceToken,
+}
+
+/// A setting that breaks a chain.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct WayFix {
+    pub setting: WaySetting,
+    /// The ID of the application, client, rule or reset profile that has the setting.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub id: Option<String>,
+    /// The name of that object.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub name: Option<String>,
+    /// What to change, in words.
+    pub advice: String,
+    /// A command that changes the setting.
+    pub command: String,
+}
+
+/// The kinds of settings that break chains.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum WaySetting {
+    /// The factors of an application.
+    Factors,
+    /// The period in which an application accepts users without a token.
+    Migration,
+    /// Whether an application accepts trusted browsers.
+    Trust,
+    /// The trusted networks of a client.
+    TrustedNetworks,
+    /// A rule that chooses the application.
+    Rule,
+    /// Whether the policy lets a password alone enrol a first factor.
+    PasswordEnrolment,
+    /// Whether a reset profile requires a factor.
+    RequireFactor,
+    /// Whether a reset profile is enabled.
+    ResetProfile,
+    /// Who has the helpdesk role.
+    HelpdeskRole,
+}

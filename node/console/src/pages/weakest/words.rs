@@ -1,0 +1,68 @@
+//! The words for the things, steps and fixes of a way in.
+
+use quorate_api::{WayAction, WayFix, WayIn, WaySetting, WayStep, WayThing};
+use quorate_core::Role;
+
+use crate::prelude::*;
+
+pub(super) fn role(way: &WayIn) -> Text {
+    crate::words::role(match way.role {
+        quorate_api::Role::User => Role::User,
+        quorate_api::Role::Helpdesk => Role::Helpdesk,
+        quorate_api::Role::Auditor => Role::Auditor,
+        quorate_api::Role::Admin => Role::Admin,
+        quorate_api::Role::SuperAdmin => Role::SuperAdmin,
+    })
+}
+
+pub(super) fn things(way: &WayIn) -> Vec<Text> {
+    let things = way.things.iter().map(|thing| match thing {
+        WayThing::Password => t("Password"),
+        WayThing::Mailbox => t("Mailbox"),
+        WayThing::PhoneNumber => t("Phone number"),
+        WayThing::TrustedBrowser => t("Trusted browser"),
+        WayThing::Network => t("Network"),
+        WayThing::HelpdeskRole => t("Helpdesk role"),
+        WayThing::Token => t("Token"),
+        WayThing::Passkey => t("Passkey"),
+        WayThing::Pin => t("PIN"),
+        WayThing::Approval => t("Approval"),
+    });
+    match way.things.is_empty() {
+        true => vec![t("Only a user name")],
+        false => things.collect(),
+    }
+}
+
+pub(super) fn step(step: &WayStep) -> Text {
+    let action = match step.action {
+        WayAction::LogIn => t("Log in to {name}"),
+        WayAction::Enrol => t("Enrol a factor at {name}"),
+        WayAction::Reset => t("Reset the password at {name}"),
+        WayAction::GiveTemporaryCode => t("Issue a temporary code"),
+        WayAction::Invite => t("Issue an invitation"),
+        WayAction::ReplaceToken => t("Replace a token"),
+    };
+    let action = action.with("name", &step.at);
+    match &step.network {
+        Some(network) => t("{step} from {network}").with("step", action).with("network", network),
+        None => action,
+    }
+}
+
+/// A link to the page that has the setting.
+pub(super) fn fix(fix: &WayFix) -> Link {
+    let (label, page) = match fix.setting {
+        WaySetting::Factors => (t("Require stronger factors in {name}"), "/applications/"),
+        WaySetting::Migration => (t("End the migration period of {name}"), "/applications/"),
+        WaySetting::Trust => (t("Refuse trusted browsers in {name}"), "/applications/"),
+        WaySetting::TrustedNetworks => (t("Remove the trusted networks of {name}"), "/clients/"),
+        WaySetting::Rule => (t("Change the rule {name}"), "/rules/"),
+        WaySetting::PasswordEnrolment => (t("Require an invitation to enrol"), "/policy"),
+        WaySetting::RequireFactor => (t("Require a factor for resets at {name}"), "/reset-profiles/"),
+        WaySetting::ResetProfile => (t("Disable the reset profile {name}"), "/reset-profiles/"),
+        WaySetting::HelpdeskRole => (t("Review who has the helpdesk role"), "/people?role=helpdesk"),
+    };
+    let id = fix.id.as_deref().unwrap_or_default();
+    Link::new(label.with("name", &fix.name), format!("{page}{id}"))
+}

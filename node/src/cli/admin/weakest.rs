@@ -1,0 +1,173 @@
+//! `quorate policy weakest`, and the warnings about changes that make a way in weaker.
+
+use clap::Args;
+use quorate_api::{Role, WayFix, WayIn, WaysIn, WaysInQuery, endpoints};
+use quorate_app::counted;
+
+use crate::cli::{Context, admin::role::RoleArg, api::Api, exit::Done, output::Table};
+
+#[derive(Debug, Args)]
+#[command(after_help = "\
+Examples:
+  quorate policy weakest
+  quorate policy weakest --client vpn --role admin
+  quorate policy weakest --user alice
+  quorate policy weakest --json | jq '.ways[] | select(.single_factor)'")]
+pub struct WeakestArgs {
+    /// Only the ways into this client
+    #[arg(long)]
+    client: Option<String>,
+    /// Only the ways in as users with this role
+    #[arg(long, value_enum)]
+    role: Option<RoleArg>,
+    /// Only the ways in as this user
+    #[arg(long)]
+    user: Option<String>,
+    /// How many ways to list, up to 1000 [default: 100]
+    #[arg(long, value_name = "N")]
+    limit: Option<u32>,
+    /// How many ways to skip
+    #[arg(long, value_name = "N")]
+    offset: Option<u32>,
+}
+
+impl WeakestArgs {
+    pub async fn perform(self, api: &Api, context: &Context) -> Done {
+        let query = WaysInQuery {
+            client: self.client,
+            role: self.role.map(Role::from),
+            user: self.user,
+            limit: self.limit,
+            offset: self.offset,
+        };
+        let found = api.ask_with(endpoints::LIST_WEAKEST_WAYS, &[], &query).await?;
+        context
+            .format
+            .show(&found, |found| report(found, query.offset.unwrap_or(0).into()));
+        Ok(())
+    }
+}
+
+fn report(found: &WaysIn, offset: u64) -> String {
+    let mut fixes: Vec<&WayFix> = Vec::new();
+    let mut table = Table::new(&["", "CLIENT", "ROLE", "USERS", "FIX", "WAY IN"]);
+    for way in &found.ways {
+        let number = way.fix.as_ref().map(|fix| {
+            let known = fixes.iter().position(|known| *known == fix);
+            fixes.extend(known.is_none().then_some(fix));
+            known.map_or(fixes.len(), |place| place + 1).to_string()
+        });
+        table.row(vec![
+            if way.single_factor { "!" } else { "" }.to_owned(),
+            way.client.clone(),
+            role(way),
+            users(way),
+            number.unwrap_or_else(|| "-".to_owned()),
+            way.chain.clone(),
+        ]);
+    }
+    let mut parts = vec![table.render("No ways in to list.")];
+    let listed = offset + found.ways.len() as u64;
+    if listed < found.total {
+        parts.push(format!(
+            "… and {} more; to list them, add --offset {listed}",
+            found.total - listed
+        ));
+    }
+    if found.single_factor > 0 {
+        let count = counted(found.single_factor, "way");
+        parts.push(format!("! One thing alone is enough for {count} in."));
+    }
+    let advice = fixes.iter().zip(1..);
+    parts.extend(advice.map(|(fix, number)| format!("Fix {number}: {}\n  {}", fix.advice, fix.command)));
+    parts.extend(unexamined(found));
+    parts.join("\n\n")
+}
+
+/// What a preview says about the ways in that the change would weaken.
+pub fn preview(found: &WaysIn) -> String {
+    let mut table = Table::new(&["CLIENT", "ROLE", "USERS", "WAY IN"]);
+    for way in &found.ways {
+        table.row(vec![way.client.clone(), role(way), users(way), way.chain.clone()]);
+    }
+    let mut lines = Vec::new();
+    if found.total > 0 {
+        lines.push(format!(
+            "The change would open {} in:",
+            counted(found.total, "weaker way")
+        ));
+        lines.push(table.render(""));
+    }
+    let rest = found.total.saturating_sub(found.ways.len() as u64);
+    lines.extend((rest > 0).then(|| format!("… and {rest} more")));
+    lines.extend(unexamined(found));
+    lines.join("\n")
+}
+
+/// The warning after a change that has weakened these ways in.
+pub fn warning(found: &WaysIn) -> String {
+    let what = match found.ways.first() {
+        Some(way) => {
+            let count = counted(found.total, "weaker way");
+            format!("this change opened {count} in. The weakest is: {}", way.chain)
+        }
+        None => format!(
+            "{} could not be checked for weaker ways in after this change",
+            counted(found.unexamined_users, "user")
+        ),
+    };
+    format!("warning: {what}\n  for details, run: quorate policy weakest")
+}
+
+fn unexamined(found: &WaysIn) -> Option<String> {
+    let users = counted(found.unexamined_users, "user");
+    (found.unexamined_users > 0)
+        .then(|| format!("The search reached its limit and left out {users}. There may be weaker ways in as them."))
+}
+
+fn role(way: &WayIn) -> String {
+    let label = serde_json::to_value(way.role).unwrap_or_default();
+    label.as_str().unwrap_or_default().to_owned()
+}
+
+fn users(way: &WayIn) -> String {
+    match (way.users, &way.example) {
+        (0, _) => "a new user".to_owned(),
+        (users, None) => users.to_string(),
+        (1, Some(example)) => format!("1 ({example})"),
+        (users, Some(example)) => format!("{users} ({example}, …)"),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn the_report_names_each_fix_once_and_says_what_is_left_out() {
+        let way = |client: &str, users: u64| {
+            json!({
+                "client": client, "client_id": "c-1", "role": "user", "things": ["password"], "single_factor": true,
+                "users": users, "example": "alice", "chain": format!("password → {client}"), "steps": [],
+                "fix": {"setting": "rule", "advice": "Disable the rule.", "command": "quorate rule disable office"},
+            })
+        };
+        let found =
+            json!({"ways": [way("vpn", 2), way("wifi", 0)], "total": 7, "single_factor": 3, "unexamined_users": 4});
+        let text = report(&serde_json::from_value(found).unwrap(), 1);
+        for part in [
+            "2 (alice, …)",
+            "a new user",
+            "password → wifi",
+            "4 more",
+            "--offset 3",
+            "3 ways in",
+            "4 users",
+        ] {
+            assert!(text.contains(part), "{part}: {text}");
+        }
+        assert_eq!(text.matches("quorate rule disable office").count(), 1);
+    }
+}

@@ -1,0 +1,56 @@
+//! Whether one thing alone is enough to log in somewhere. This never fails the check, because it may be intended.
+
+use quorate_api::{WaysIn, WaysInQuery, endpoints};
+use quorate_app::counted;
+
+use super::finding::{Finding, good, warning};
+use crate::cli::api::Api;
+
+const CHECK: &str = "ways in";
+const ADVICE: &str = "to list them with their fixes: quorate policy weakest";
+
+pub async fn check(api: &Api) -> Finding {
+    let query = WaysInQuery {
+        limit: Some(1),
+        ..WaysInQuery::default()
+    };
+    match api.ask_with(endpoints::LIST_WEAKEST_WAYS, &[], &query).await {
+        Ok(found) => finding(&found),
+        Err(failure) => warning(CHECK, format!("not checked: {}", failure.message), ADVICE),
+    }
+}
+
+fn finding(found: &WaysIn) -> Finding {
+    match (found.ways.iter().find(|way| way.single_factor), found.unexamined_users) {
+        (Some(way), _) => {
+            let count = counted(found.single_factor, "way");
+            warning(
+                CHECK,
+                format!("one thing alone is enough for {count} in, such as {}", way.chain),
+                ADVICE,
+            )
+        }
+        (None, 0) => good(CHECK, "no single thing is enough to log in"),
+        (None, users) => warning(CHECK, format!("the search left out {}", counted(users, "user")), ADVICE),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn a_single_factor_or_an_incomplete_search_is_a_warning_and_no_failure() {
+        let way = json!({
+            "client": "vpn", "client_id": "c-1", "role": "user", "things": ["password"], "single_factor": true,
+            "users": 1, "chain": "password → vpn", "steps": [],
+        });
+        for (ways, unexamined_users, warns) in [(vec![way], 0, true), (vec![], 5, true), (vec![], 0, false)] {
+            let found = json!({"ways": ways, "total": 1, "single_factor": 1, "unexamined_users": unexamined_users});
+            let finding = finding(&serde_json::from_value(found).unwrap());
+            assert_eq!((finding.ok, finding.warning), (true, warns));
+        }
+    }
+}

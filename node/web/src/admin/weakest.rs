@@ -1,0 +1,243 @@
+//! The weakest ways in, with names and in words.
+
+use axum::http::HeaderValue;
+use quorate_api::{Nothing, WayAction, WayFix, WayIn, WaySetting, WayStep, WayThing, WaysIn, WaysInQuery};
+use quorate_core::weakest::{Action, Fix, Step, Thing, Way, Ways};
+use quorate_core::{Actor, ApplicationId, ClientId, Permission, ResetProfileId, State};
+
+use super::{paging, roles};
+use crate::call::{Answer, Call, Reply};
+use crate::guard;
+
+pub(crate) async fn list(call: Call<Nothing>) -> Answer<WaysIn> {
+    let (administrator, query) = (&call.site.administrator, call.query::<WaysInQuery>()?);
+    let limit = paging::limit(query.limit, "limit")?;
+    if query.user.is_some() {
+        // Checked before the lookup, which would reveal whether the user exists.
+        guard::permit(&call.site, call.actor, Permission::ReadUsers)?;
+    }
+    let user = query.user.map(|user| administrator.find_user(&user)).transpose()?;
+    let client = query
+        .client
+        .map(|client| administrator.find_client(&client))
+        .transpose()?;
+    let found = administrator.weakest_ways(call.actor, user.map(|user| user.id)).await?;
+    let is_wanted = |way: &&Way| {
+        client.as_ref().is_none_or(|client| client.id == way.client)
+            && query.role.is_none_or(|role| roles::role(role) == way.role)
+    };
+    let wanted = Ways {
+        ways: found.ways.iter().filter(is_wanted).cloned().collect(),
+        unexamined_users: found.unexamined_users,
+    };
+    let offset = query.offset.unwrap_or(0) as usize;
+    Ok(Reply::plain(shape(
+        &administrator.state(),
+        call.actor,
+        &wanted,
+        offset,
+        limit,
+    )))
+}
+
+/// The value of [`quorate_api::WEAKENED_HEADER`].
+pub(crate) fn header(state: &State, actor: Actor, weakened: &Ways) -> Option<HeaderValue> {
+    let json = serde_json::to_vec(&shape(state, actor, weakened, 0, 1)).ok()?;
+    HeaderValue::from_bytes(&json).ok()
+}
+
+/// At most `limit` of the ways, with the counts of all of them.
+pub(super) fn shape(state: &State, actor: Actor, found: &Ways, offset: usize, limit: usize) -> WaysIn {
+    let names_users = actor.permit(state, Permission::ReadUsers).is_ok();
+    let listed = found.ways.iter().skip(offset).take(limit);
+    WaysIn {
+        ways: listed.map(|way| way_in(state, way, names_users)).collect(),
+        total: found.ways.len() as u64,
+        single_factor: found.ways.iter().filter(|way| way.is_single_factor()).count() as u64,
+        unexamined_users: found.unexamined_users,
+    }
+}
+
+fn way_in(state: &State, way: &Way, names_users: bool) -> WayIn {
+    let steps = Vec::from_iter(way.steps.iter().map(|one| step(state, one)));
+    let example = way.example.filter(|_| names_users).and_then(|id| state.user(id));
+    WayIn {
+        client: Named::client(state, way.client).name,
+        client_id: way.client.to_string(),
+        role: roles::shown(way.role),
+        things: way.things.iter().map(thing).collect(),
+        single_factor: way.is_single_factor(),
+        users: way.users,
+        example: example.map(|user| user.name.to_string()),
+        chain: chain(way, &steps),
+        steps,
+        fix: way.fix().map(|one| fix(state, one)),
+    }
+}
+
+fn thing(thing: Thing) -> WayThing {
+    match thing {
+        Thing::Password => WayThing::Password,
+        Thing::Mailbox => WayThing::Mailbox,
+        Thing::PhoneNumber => WayThing::PhoneNumber,
+        Thing::TrustedBrowser => WayThing::TrustedBrowser,
+        Thing::Network => WayThing::Network,
+        Thing::Helpdesk => WayThing::HelpdeskRole,
+        Thing::Token => WayThing::Token,
+        Thing::Passkey => WayThing::Passkey,
+        Thing::Pin => WayThing::Pin,
+        Thing::Approval => WayThing::Approval,
+    }
+}
+
+fn step(state: &State, step: &Step) -> WayStep {
+    let (action, at) = match step.action {
+        Action::LogIn(client) => (WayAction::LogIn, Some(Named::client(state, client))),
+        Action::Enrol(client) => (WayAction::Enrol, Some(Named::client(state, client))),
+        Action::Reset(profile) => (WayAction::Reset, Some(Named::reset_profile(state, profile))),
+        Action::GiveTemporaryCode => (WayAction::GiveTemporaryCode, None),
+        Action::Invite => (WayAction::Invite, None),
+        Action::ReplaceToken => (WayAction::ReplaceToken, None),
+    };
+    WayStep {
+        action,
+        at: at.map(|at| at.name),
+        network: step.network.map(|network| network.to_string()),
+        fix: step.fix.map(|one| fix(state, one)),
+    }
+}
+
+fn chain(way: &Way, steps: &[WayStep]) -> String {
+    let things = Vec::from_iter(way.things.iter().map(|thing| thing.label().replace('_', " ")));
+    let start = match things.is_empty() {
+        true => "nothing".to_owned(),
+        false => things.join(" + "),
+    };
+    let words = steps.iter().map(|step| {
+        let at = step.at.as_deref().unwrap_or_default();
+        let from = step.network.as_ref().map(|network| format!(" from {network}"));
+        let from = from.unwrap_or_default();
+        match step.action {
+            WayAction::LogIn => format!("{at}{from}"),
+            WayAction::Enrol => format!("enrolment at {at}{from}"),
+            WayAction::Reset => format!("reset at {at}{from} → password"),
+            WayAction::GiveTemporaryCode => "temporary code".to_owned(),
+            WayAction::Invite => "invitation".to_owned(),
+            WayAction::ReplaceToken => "replacement token".to_owned(),
+        }
+    });
+    Vec::from_iter(std::iter::once(start).chain(words)).join(" → ")
+}
+
+fn fix(state: &State, fix: Fix) -> WayFix {
+    let application = |id| Some(Named::application(state, id));
+    let profile = |id| Some(Named::reset_profile(state, id));
+    let (setting, object, advice, command) = match fix {
+        Fix::Factors(id) if state.application(id).is_some_and(|it| it.factors.len() < 2) => (
+            WaySetting::Factors,
+            application(id),
+            "Require two factors in the application {}.",
+            "application change {} --factor password --factor code",
+        ),
+        Fix::Factors(id) => (
+            WaySetting::Factors,
+            application(id),
+            "Require a password and a code that is not sent by email or phone in the application {}.",
+            "application change {} --factor password --factor totp",
+        ),
+        Fix::Migration(id) => (
+            WaySetting::Migration,
+            application(id),
+            "End the period in which the application {} accepts users without a token.",
+            "application change {} --passthru-until never",
+        ),
+        Fix::Trust(id) => (
+            WaySetting::Trust,
+            application(id),
+            "Refuse trusted browsers in the application {}.",
+            "application change {} --refuses-trust true",
+        ),
+        Fix::TrustedNetworks(id) => (
+            WaySetting::TrustedNetworks,
+            Some(Named::client(state, id)),
+            "Remove the trusted networks of the client {}.",
+            "client change {} --trusted-network ''",
+        ),
+        Fix::Rule(id) => (
+            WaySetting::Rule,
+            Some(Named::new(id, state.rule(id).map(|rule| &*rule.name))),
+            "Disable the rule {}, or give it a stronger application.",
+            "rule disable {}",
+        ),
+        Fix::PasswordEnrolment => (
+            WaySetting::PasswordEnrolment,
+            None,
+            "Require an invitation to enrol a first factor.",
+            "policy change --password-enrolment false",
+        ),
+        Fix::RequireFactor(id) => (
+            WaySetting::RequireFactor,
+            profile(id),
+            "Require a factor in the reset profile {}.",
+            "reset-profile change {} --require-factor true",
+        ),
+        Fix::ResetProfile(id) => (
+            WaySetting::ResetProfile,
+            profile(id),
+            "Disable the reset profile {}.",
+            "reset-profile disable {}",
+        ),
+        Fix::HelpdeskRole => (
+            WaySetting::HelpdeskRole,
+            None,
+            "Remove the helpdesk role from users who do not need it.",
+            "user access USER --role user",
+        ),
+    };
+    let name = object.as_ref().map_or("", |object| &object.name);
+    WayFix {
+        setting,
+        advice: advice.replace("{}", name),
+        command: format!(
+            "quorate {}",
+            command.replace("{}", object.as_ref().map_or("", Named::argument))
+        ),
+        id: object.as_ref().map(|object| object.id.clone()),
+        name: object.map(|object| object.name),
+    }
+}
+
+/// An object that a way refers to. One that a preview would create has only an ID.
+struct Named {
+    id: String,
+    name: String,
+}
+
+impl Named {
+    fn new(id: impl ToString, name: Option<&str>) -> Self {
+        let id = id.to_string();
+        let name = name.unwrap_or(&id).to_owned();
+        Self { id, name }
+    }
+
+    fn client(state: &State, id: ClientId) -> Self {
+        Self::new(id, state.client(id).map(|client| &*client.name))
+    }
+
+    fn application(state: &State, id: ApplicationId) -> Self {
+        Self::new(id, state.application(id).map(|application| &*application.name))
+    }
+
+    fn reset_profile(state: &State, id: ResetProfileId) -> Self {
+        Self::new(id, state.reset_profile(id).map(|profile| &*profile.name))
+    }
+
+    /// The name, or the ID if the name is not safe to paste into a shell.
+    fn argument(&self) -> &str {
+        let is_plain = self.name.chars().all(|c| c.is_alphanumeric() || "-_.".contains(c));
+        match is_plain && !self.name.starts_with('-') {
+            true => &self.name,
+            false => &self.id,
+        }
+    }
+}
