@@ -81,6 +81,35 @@ fn the_chapter_on_password_resets_works_as_it_is_written() {
 }
 
 #[test]
+fn the_chapter_on_the_weakest_way_in_works_as_it_is_written() {
+    let stage = Stage {
+        before: vec![
+            "application create vpn --factor password --factor code",
+            "client create vpn --network 192.0.2.1 --application vpn",
+            "portal create staff --url https://register.example.org",
+            "reset-profile create staff",
+            "user create alice --no-password",
+        ],
+        ..Stage::default()
+    };
+    with_cluster(1, |cluster| {
+        perform(cluster, "weakest-way-in", &stage)?;
+        let weaken = ["client", "change", "vpn", "--application", "staff"];
+        let changed = cluster.nodes[0].try_quorate(&weaken)?;
+        let warning = String::from_utf8_lossy(&changed.stderr);
+        ensure!(
+            changed.status.success() && warning.contains("password → vpn"),
+            "{warning}"
+        );
+        let doctor = cluster.nodes[0].try_quorate(&["doctor"])?;
+        let findings = String::from_utf8_lossy(&doctor.stdout);
+        let warns = |line: &str| line.starts_with("warn") && line.contains("one thing alone is enough");
+        ensure!(findings.lines().any(warns), "{findings}");
+        Ok(())
+    });
+}
+
+#[test]
 fn the_chapter_on_certificates_works_as_it_is_written() {
     with_cluster(1, |cluster| perform(cluster, "certificates", &Stage::default()));
 }

@@ -26,6 +26,7 @@ mod settings;
 mod setup;
 mod sign_in;
 mod tour;
+mod weakest;
 
 #[test]
 fn scenarios() {
@@ -49,6 +50,7 @@ fn scenarios() {
         key::SCENARIOS,
         invitations::SCENARIOS,
         lists::SCENARIOS,
+        weakest::SCENARIOS,
         enrolment::SCENARIOS,
     ]);
 }

@@ -23,3 +23,4 @@ mod request_log;
 mod rules;
 mod statistics;
 mod support;
+mod weakest;
