@@ -126,6 +126,12 @@ fn staff_codes(state: &State, user: &User, mut asked: Vec<CodeKinds>) -> Vec<Cod
         return asked;
     }
     let takes_held = asked.iter().any(|kinds| held.iter().any(|kind| kinds.suit(kind)));
+    // A passkey signs in alone, so it cannot be one of several codes.
+    let held = if asked.len() > 1 {
+        held.without(CodeKinds::PASSKEY)
+    } else {
+        held
+    };
     match &mut asked[..] {
         [only] if takes_held => *only = only.without(MAILED),
         [first, ..] if !takes_held => {

@@ -184,12 +184,20 @@ impl Search<'_> {
         by: &Approach,
         question: &Question<'_>,
     ) -> Option<()> {
-        let (plan, client) = (self.plan(state, question)?, question.client.id);
+        let (mut plan, client) = (self.plan(state, question)?, question.client.id);
         if question.device.is_some() && plan.device.is_none() {
             return Some(());
         }
-        for login in logins(state, &plan, question, &at.gains) {
-            let fix = login.fix(&plan, question);
+        // A passkey logs in without the enrolment that any other login would lead to.
+        let by_passkey = (plan.enrols && plan.takes_passkey).then(|| plan.clone().by_passkey());
+        plan.takes_passkey &= by_passkey.is_none();
+        let with_logins = |plan| {
+            logins(state, plan, question, &at.gains)
+                .into_iter()
+                .map(move |login| (plan, login))
+        };
+        for (plan, login) in [&plan].into_iter().chain(&by_passkey).flat_map(with_logins) {
+            let fix = login.fix(plan, question);
             let after = |action| at.after(action, by, fix, login.things);
             let entered = after(if plan.enrols {
                 Action::Enrol(client)
@@ -201,7 +209,7 @@ impl Search<'_> {
                 found.retain(|(more, _)| !more.includes(entered.things));
                 found.push((entered.things, entered.steps));
             }
-            for kinds in enrollable(state, &plan, question, &login) {
+            for kinds in enrollable(state, plan, question, &login) {
                 let mut next = after(Action::Enrol(client));
                 let copies = if plan.enrols { 1 } else { self.copies };
                 // An enrolment in a login uses its invitation up, and one at a portal makes all of them unnecessary.

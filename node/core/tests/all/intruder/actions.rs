@@ -275,8 +275,8 @@ impl Intruder {
             .tokens
             .iter()
             .filter(|token| token.kind == kind && token.thing.is_none());
-        // A site asks for two codes only if one of them is an app's, so one token of each kind is enough.
-        if own.count() > 0 {
+        // Only temporary codes can be asked for twice in one login.
+        if own.count() >= if kind == CodeKind::Temporary { CODES } else { 1 } {
             return None;
         }
         let mut next = self.clone();
