@@ -1,6 +1,6 @@
 //! What only the nodes know about answers and passes: their times, lost commands, and nodes that are behind.
 
-use quorate_core::{ClientSettings, Factor, NodeId, PortalSettings};
+use quorate_core::{ClientSettings, Factor, NodeId, PortalSettings, RuleSettings, Then};
 
 use super::*;
 use crate::testing::{Fault, ROOT, World, secret};
@@ -142,6 +142,35 @@ async fn a_node_that_is_behind_refuses_what_an_ended_session_gave() {
     }));
     assert!(wiki.sessions.check_pass(wiki.to, &pass).await.is_err());
     assert!(wiki.redeem(&answer).await.is_none());
+}
+
+#[tokio::test]
+async fn a_password_stops_being_enough_where_a_code_is_required() {
+    let wiki = Wiki::new().await;
+    let (pass, admin, sessions) = (wiki.pass().await, &wiki.world.admin, &wiki.sessions);
+    let strict = wiki
+        .world
+        .application("strict", &[Factor::Password, Factor::ANY_CODE])
+        .await;
+    let require_code_from = async |name: &str, network: &str| {
+        let mut rule = RuleSettings {
+            name: name.into(),
+            then: Then::Application(strict),
+            ..RuleSettings::after(0)
+        };
+        rule.when.networks = [network.parse().unwrap()].into();
+        admin.create_rule(ROOT, rule).await.unwrap();
+    };
+    let (cookie, abroad) = (&wiki.session.cookie, [192, 0, 2, 1].into());
+
+    require_code_from("abroad", "192.0.2.0/24").await;
+    assert!(sessions.resume(wiki.to.client, cookie, HOME).await.is_ok());
+    assert!(sessions.resume(wiki.to.client, cookie, abroad).await.is_err());
+    assert_eq!(wiki.answer(VERIFIER, abroad), None);
+
+    require_code_from("home", "198.51.100.0/24").await;
+    assert!(sessions.resume(wiki.to.client, cookie, HOME).await.is_err());
+    assert!(sessions.check_pass(wiki.to, &pass).await.is_err());
 }
 
 #[tokio::test]

@@ -148,6 +148,35 @@ fn the_tables_of_the_second_level_keep_their_bytes() {
     assert!(State::from_rows(state.rows()).unwrap() == state);
 }
 
+/// Proofs in a session, a trusted browser and their offers, and the new fields of users, applications and the policy.
+#[test]
+fn the_image_of_the_third_level_keeps_its_bytes() {
+    let mut world = World::at(Level::THIRD);
+    let pages = "secrets=none networks=none modes=two";
+    for line in [
+        "genesis",
+        "admin set-policy password-enrols=no address-wait=60s ; create-directory hq domain=corp",
+        &format!("admin create-application app ; create-client home {pages} ; create-portal home"),
+        &format!("admin create-application bare factors=code trust=no ; create-client bare application=bare {pages}"),
+        "admin create-portal bare ; create-user alice password=pw ; create-token app user=alice",
+        "sync hq hal mobile=4171 sends=sms",
+        "sync hq hal",
+        "login home alice pw save=first",
+        "login home alice {app} state=first browser=yes request=first",
+        "session begin alice/desk first",
+        "trust laptop after=first",
+        "login home alice pw save=second",
+        "login home alice {app+1} state=second browser=yes",
+        "login bare alice {!app}",
+    ] {
+        world.run_line(line);
+    }
+    assert!(world.last_words().contains("wrong_code"), "{}", world.last_words());
+    let now = Vec::from_iter(world.state.rows().map(|(key, value)| (hex(&key), value)));
+    let frozen = thaw("image_3.txt", &now);
+    assert!(State::from_rows(frozen.iter().map(|(key, value)| (bytes(key), value))).unwrap() == world.state);
+}
+
 #[test]
 fn a_login_that_waits_for_approval_is_in_the_image_and_found_by_its_approver() {
     let mut world = crate::script::World::at(Level::SECOND);
