@@ -5,7 +5,13 @@ use cluster_tests::{limits::READY, rsyslog::Rsyslog, wait};
 
 use super::{Portal, Scenario};
 
-pub const SCENARIOS: &[Scenario] = &[("entrance: made in the console, open to one network", restricted)];
+pub const SCENARIOS: &[Scenario] = &[
+    ("entrance: made in the console, open to one network", restricted),
+    (
+        "entrance: the helpdesk explains and ends a passwordless lock",
+        passwordless_lock,
+    ),
+];
 
 fn restricted(portal: &mut Portal) -> Result<()> {
     portal.open_at(0, "/sign-in")?;
@@ -80,4 +86,33 @@ fn restricted(portal: &mut Portal) -> Result<()> {
     portal.look("portal-closed")?;
     portal.quorate(&["portal", "delete", "visitors"])?;
     portal.quorate(&["syslog-profile", "delete", "soc"]).map(drop)
+}
+
+fn passwordless_lock(portal: &mut Portal) -> Result<()> {
+    let (url, user) = (portal.url_for("workshop"), portal.person("vera.stein")?);
+    portal.quorate(&["application", "create", "workshop", "--factor", "totp"])?;
+    portal.quorate(&[
+        "portal",
+        "create",
+        "workshop",
+        "--url",
+        &url,
+        "--application",
+        "workshop",
+    ])?;
+    portal.cluster.converged()?;
+    for attempt in 0..5 {
+        portal.open(&format!("{url}/sign-in"))?;
+        portal.fill("User name", &user.name)?;
+        portal.fill("Code", &user.wrong_code(attempt))?;
+        portal.click("Sign in")?;
+    }
+    let console = portal.second("helpdesk")?;
+    console.open("/people/vera.stein")?;
+    console.see("Sign-in without a password is locked until")?;
+    console.see("have a lock of their own")?;
+    console.inspect("passwordless-lock")?;
+    console.click("Unlock")?;
+    console.see("Not locked.")?;
+    console.finish()
 }

@@ -203,3 +203,23 @@ async fn a_passkey_needs_the_origin_of_a_portal_and_an_answer_that_can_be_read()
     let login = json!({"user": "", "typed": "", "passkey": {"ceremony": "", "credential": "{}"}});
     assert_eq!(judge(&node, &shop, login).await.wrong_fields(), ["passkey.credential"]);
 }
+
+#[tokio::test]
+async fn the_lock_of_pages_without_a_password_is_shown_and_unlocked() {
+    let (node, shop) = shop().await;
+    node.must("POST", "/api/v1/upgrade/finalize", None).await;
+    let portal = json!({"name": "door", "url": "https://door.test"});
+    node.must("POST", "/api/v1/portals", Some(portal)).await;
+    let page = json!({"return_urls": ["https://shop.test/back"]});
+    node.must("PATCH", "/api/v1/clients/shop", Some(page)).await;
+    let code_only = json!({"factors": [["totp"]]});
+    node.must("PATCH", "/api/v1/applications/web", Some(code_only)).await;
+    for wrong in 100..105 {
+        judge(&node, &shop, json!({"user": "alice", "typed": code(wrong)})).await;
+    }
+    let alice = node.must("GET", "/api/v1/users/alice", None).await;
+    assert!(alice["passwordless_locked_until_ms"].is_u64(), "{alice}");
+    assert!(alice["locked_until_ms"].is_null());
+    let alice = node.must("POST", "/api/v1/users/alice/unlock", None).await;
+    assert!(alice["passwordless_locked_until_ms"].is_null());
+}
