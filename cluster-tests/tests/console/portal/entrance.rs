@@ -107,6 +107,7 @@ fn passwordless_lock(portal: &mut Portal) -> Result<()> {
         portal.fill("Code", &user.wrong_code(attempt))?;
         portal.click("Sign in")?;
     }
+    portal.open_at(0, "/sign-in")?;
     let console = portal.second("helpdesk")?;
     console.open("/people/vera.stein")?;
     console.see("Sign-in without a password is locked until")?;
