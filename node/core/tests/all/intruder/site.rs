@@ -241,12 +241,14 @@ impl Site {
         }
     }
 
+    /// Each client that has pages, from each place.
+    fn pages(&self) -> Vec<(&'static str, &'static str)> {
+        let clients = self.clients.iter().filter(|client| **client != "vpn");
+        clients.flat_map(|client| PLACES.map(|from| (*client, from))).collect()
+    }
+
     fn start_sessions(&mut self) {
-        for (client, from) in self.clients[1..]
-            .to_vec()
-            .into_iter()
-            .flat_map(|client| PLACES.map(|from| (client, from)))
-        {
+        for (client, from) in self.pages() {
             let things = Things::from_iter([Thing::Password]).with((from == OFFICE).then_some(Thing::Network));
             let logins = Intruder::new(self, things).logins(client, from, "");
             if let Some(mut login) = logins
@@ -279,11 +281,7 @@ impl Site {
 
     /// The victim trusts a browser after every login that allows it.
     fn trust_browsers(&mut self) {
-        for (client, from) in self.clients[1..]
-            .to_vec()
-            .into_iter()
-            .flat_map(|client| PLACES.map(|from| (client, from)))
-        {
+        for (client, from) in self.pages() {
             // Each of these logins starts from the same state, so they are repeated until none is new.
             loop {
                 let name = format!("browser{}", self.browsers.len());
