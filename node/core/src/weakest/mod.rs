@@ -22,7 +22,8 @@ use std::collections::{BTreeMap, BTreeSet};
 pub use self::things::{Thing, Things};
 use self::{cohort::Cohort, door::Door};
 use crate::{
-    command::Administer,
+    command::{Administer, Command},
+    decide::apply_decoded,
     ids::{ApplicationId, ClientId, ResetProfileId, RuleId, UserId},
     limits,
     lockout::{affected_users, state_after},
@@ -122,7 +123,7 @@ impl Way {
 
 /// The weakest ways into every client: as any user, or only as this one.
 pub fn weakest(state: &State, user: Option<UserId>, now_ms: u64) -> Ways {
-    let (state, doors) = (cohort::with_new_users(state, now_ms), door::doors(state));
+    let (state, doors) = prepared(state, now_ms);
     let only = user.map(|user| BTreeSet::from([user]));
     collect(cohort::cohorts(&[&state], only.as_ref(), now_ms), |user, budget| {
         intruder::ways(&state, &doors, user, now_ms, budget)
@@ -136,7 +137,7 @@ pub fn weakest(state: &State, user: Option<UserId>, now_ms: u64) -> Ways {
 pub fn weakened(state: &State, command: &Administer, now_ms: u64) -> Result<Ways, Refusal> {
     let after = state_after(state, command)?;
     let affected = affected_users(state, &command.changes);
-    let [before, after] = [state, &after].map(|state| (cohort::with_new_users(state, now_ms), door::doors(state)));
+    let [before, after] = [state, &after].map(|state| prepared(state, now_ms));
     let cohorts = cohort::cohorts(&[&after.0, &before.0], affected.as_ref(), now_ms);
     Ok(collect(cohorts, |user, budget| {
         let mut ways_in = |(state, doors): &(State, Vec<Door>)| intruder::ways(state, doors, user, now_ms, budget);
@@ -148,6 +149,15 @@ pub fn weakened(state: &State, command: &Administer, now_ms: u64) -> Result<Ways
         ways.retain(|way| is_weaker(way, known.get(&way.client).map_or(&[], Vec::as_slice)));
         Some(ways)
     }))
+}
+
+/// The state to search in, with its doors. It has the console, which anyone's first attempt to sign in would create.
+fn prepared(state: &State, now_ms: u64) -> (State, Vec<Door>) {
+    let mut state = cohort::with_new_users(state, now_ms);
+    let stamp = state.stamp();
+    apply_decoded(&mut state, stamp, &Command::OpenConsole);
+    let doors = door::doors(&state);
+    (state, doors)
 }
 
 /// Whether a way is weaker than those that a user had into the same client. Access that is new is meant, unless it has

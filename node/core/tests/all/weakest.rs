@@ -85,6 +85,15 @@ fn users_and_clients_that_look_alike_are_all_counted() {
 }
 
 #[test]
+fn the_console_is_listed_before_anyone_has_signed_in() {
+    let world = site(&["admin create-user ann password=pw ; set-access ann role=admin ; create-token a user=ann"]);
+    assert_eq!(
+        listed(&weakest(&world.state, None, world.now_ms), "console"),
+        ["password+token 1"]
+    );
+}
+
+#[test]
 fn a_rule_for_an_attribute_or_for_every_address_needs_no_network() {
     let world = site(&[
         "admin create-application easy factors=password ; create-client wifi ; create-client lab ; create-user ann password=pw",

@@ -9,6 +9,9 @@ use super::{paging, roles};
 use crate::call::{Answer, Call, Reply};
 use crate::guard;
 
+/// The name that the console's client and application get at the first sign-in.
+const CONSOLE: &str = "console";
+
 pub(crate) async fn list(call: Call<Nothing>) -> Answer<WaysIn> {
     let (administrator, query) = (&call.site.administrator, call.query::<WaysInQuery>()?);
     let limit = paging::limit(query.limit, "limit")?;
@@ -221,11 +224,23 @@ impl Named {
     }
 
     fn client(state: &State, id: ClientId) -> Self {
-        Self::new(id, state.client(id).map(|client| &*client.name))
+        Self::new(
+            id,
+            state
+                .client(id)
+                .map(|client| &*client.name)
+                .or((id == ClientId::CONSOLE).then_some(CONSOLE)),
+        )
     }
 
     fn application(state: &State, id: ApplicationId) -> Self {
-        Self::new(id, state.application(id).map(|application| &*application.name))
+        Self::new(
+            id,
+            state
+                .application(id)
+                .map(|application| &*application.name)
+                .or((id == ApplicationId::CONSOLE).then_some(CONSOLE)),
+        )
     }
 
     fn reset_profile(state: &State, id: ResetProfileId) -> Self {
