@@ -46,8 +46,8 @@ pub struct Lockouts {
     pub would_lock_out: u64,
     /// The first of them, by name.
     pub first: Vec<Lockout>,
-    /// In a preview: the ways in that the change would open, and that are weaker than those that exist. Absent if there
-    /// are none, or without the permission `read_configuration`.
+    /// In a preview that was requested with the header `Quorate-Weakened`: the ways in that the change would open, and
+    /// that are weaker than those that exist. Absent if there are none, or without the permission `read_configuration`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub weakened: Option<WaysIn>,
 }

@@ -116,8 +116,9 @@ impl<Res> Reply<Res> {
     }
 
     /// The preview of a change; nothing was changed.
-    pub(crate) fn previewed(body: Res) -> Self {
+    pub(crate) fn previewed(body: Res, weakened: Option<HeaderValue>) -> Self {
         Self {
+            weakened,
             status: Some(StatusCode::OK),
             ..Self::plain(body)
         }

@@ -116,7 +116,7 @@ pub use self::texts::TextInUse;
 pub use self::token_spec::{Enrolment, Material, TokenSpec};
 pub use self::upgrade::{Holdouts, LevelKeeper, common_level};
 pub use self::users::{NewUser, UserChange};
-pub use self::weakest::watch_weakening;
+pub use self::weakest::{is_weakening_watched, watch_weakening};
 use crate::courier::Courier;
 use crate::hash_queue::HashQueue;
 use crate::ports::{Clock, Deps, Directories, Entropy, Notifier, Replica, random, random_id};

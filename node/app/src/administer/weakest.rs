@@ -41,6 +41,12 @@ pub async fn watch_weakening<T>(use_case: impl Future<Output = T>) -> (T, Option
     WEAKENED.scope(Cell::new(None), watched).await
 }
 
+/// Whether this use case runs within [`watch_weakening`].
+#[must_use]
+pub fn is_weakening_watched() -> bool {
+    WEAKENED.try_with(|_| ()).is_ok()
+}
+
 impl Administrator {
     /// The weakest ways in, as any user or only as this one. Those with a single factor come first.
     ///
@@ -112,7 +118,7 @@ impl Administrator {
 
     /// The current state and a copy of the changes, if [`watch_weakening`] has to hear of them.
     pub(super) fn watched(&self, changes: &[Change]) -> Option<(Arc<State>, Vec<Change>)> {
-        let is_watched = WEAKENED.try_with(|_| ()).is_ok() && changes.iter().any(is_checked);
+        let is_watched = is_weakening_watched() && changes.iter().any(is_checked);
         is_watched.then(|| (self.state(), changes.to_vec()))
     }
 

@@ -1,7 +1,7 @@
 //! Changes that could lock out users: whether to preview, refuse or force them, and the matching response.
 
 use quorate_api::{CareQuery, Lockout, Lockouts, Previewed, limits::PAGE_DEFAULT};
-use quorate_app::{AdminError, Administrator, Care};
+use quorate_app::{AdminError, Administrator, Care, is_weakening_watched};
 use quorate_core::{Actor, State};
 
 use super::weakest;
@@ -41,11 +41,17 @@ pub(super) fn reply<T, Res>(
         Ok(made) => Ok(show(made).map(Previewed::Made)),
         Err(AdminError::Previewed(found, weakened)) => {
             let state = administrator.state();
-            let weakened = weakened.map(|ways| weakest::shape(&state, actor, &ways, 0, PAGE_DEFAULT as usize));
-            Ok(Reply::previewed(Previewed::Preview(Lockouts {
-                weakened,
-                ..shape(&state, &found)
-            })))
+            let mut lockouts = shape(&state, &found);
+            // Released clients reject a preview with a field that they do not know, so only those who ask get it.
+            let header = match is_weakening_watched() {
+                true => {
+                    lockouts.weakened =
+                        weakened.map(|ways| weakest::shape(&state, actor, &ways, 0, PAGE_DEFAULT as usize));
+                    None
+                }
+                false => weakened.and_then(|ways| weakest::header(&state, actor, &ways)),
+            };
+            Ok(Reply::previewed(Previewed::Preview(lockouts), header))
         }
         Err(AdminError::WouldLockOut(found)) => {
             let lockouts = shape(&administrator.state(), &found);

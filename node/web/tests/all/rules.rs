@@ -397,8 +397,8 @@ async fn rules_and_clients_that_lock_somebody_out_say_whom_before_they_are_made(
     node.must("PATCH", "/api/v1/clients/gate", Some(strict)).await;
     node.must("PATCH", "/api/v1/clients/gate", Some(light)).await;
     let off = node.must("POST", "/api/v1/rules/all/disable?preview=1", None).await;
-    assert_eq!(off["would_lock_out"], 0, "it locks no one out");
-    assert_eq!(off["weakened"]["ways"][0]["chain"], "password → gate");
+    let nobody = json!({"would_lock_out": 0, "first": []});
+    assert_eq!(off, nobody, "it locks no one out");
     node.must("POST", "/api/v1/rules/all/disable", None).await;
     assert_eq!(node.root("POST", "/api/v1/rules/all/enable", None).await.status, 409);
     let on = node.must("POST", "/api/v1/rules/all/enable?preview=1", None).await;

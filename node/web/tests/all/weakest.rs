@@ -194,9 +194,12 @@ async fn giving_a_radius_client_the_application_of_a_portal_is_previewed_and_rep
     create(&node, "users/alice/tokens", json!({"kind": "recovery"})).await;
     open_portal(&node).await;
     let weak = json!({"application": "staff"});
-    let preview = node
-        .must("PATCH", "/api/v1/clients/vpn?preview=1", Some(weak.clone()))
-        .await;
+    let asking = || request("PATCH", "/api/v1/clients/vpn?preview=1", Some(weak.clone()));
+    let plain = node.send(asking(), Peer::Unix { uid: 0 }).await;
+    assert!(plain.headers.contains_key(WEAKENED_HEADER) && plain.body.get("weakened").is_none());
+    let mut request = asking();
+    request.headers_mut().insert(WEAKENED_HEADER, 1.into());
+    let preview = node.send(request, Peer::Unix { uid: 0 }).await.body;
     let way = &preview["weakened"]["ways"][0];
     assert_eq!(
         (&way["chain"], &way["example"]),
