@@ -45,7 +45,7 @@ impl Authenticator {
             (_, None) => record.refused_by.is_some(),
             (Failure::WrongPassword, Some(_)) => true,
             // Guesses for a locked factor are not counted.
-            (Failure::WrongCode, Some(user)) => !user.locked_at(state.stamp().ms),
+            (Failure::WrongCode, Some(user)) => !record.meets_lock(state, user, state.stamp().ms),
             (_, Some(_)) => false,
         };
         let within_budget = self

@@ -623,6 +623,40 @@ async fn an_unknown_user_takes_the_same_port_calls_as_a_known_one() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_stranger_at_a_page_without_a_password_neither_locks_other_logins_nor_fills_the_log() {
+    let gateway = Gateway::new(PASSCODE_ONLY).await;
+    let (world, wrong) = (&gateway.world, gateway.wrong_code());
+    world.raise_level();
+    let portal = quorate_core::PortalSettings {
+        name: "bare".into(),
+        url: "https://bare.example.org".into(),
+        ..Default::default()
+    };
+    let application = world.application("bare", &[Factor::ANY_CODE]).await;
+    let portal = world
+        .admin
+        .create_portal(ROOT, portal.into(), Some(application))
+        .await
+        .unwrap();
+    let sessions = world.sessions_at(NodeId(1));
+    let mut reasons = Vec::new();
+    for _ in 0..=limits::REJECT_BURST {
+        let entry = crate::SignIn {
+            user_name: "alice",
+            typed: &wrong,
+            ..crate::SignIn::at(portal.client, OTHER)
+        };
+        let crate::SignInStep::Rejected(reason) = sessions.sign_in(entry).await else {
+            panic!("not rejected")
+        };
+        reasons.push(reason);
+    }
+    reasons.dedup();
+    assert_eq!(reasons, [Reason::WrongCode, Reason::Locked, Reason::OverBudget]);
+    assert_eq!(gateway.ask("alice", &gateway.code(0)).await, Decision::Accept);
+}
+
+#[tokio::test(start_paused = true)]
 async fn rejects_over_budget_are_summarised_and_guesses_still_counted() {
     let gateway = Gateway::new(PASSCODE_ONLY).await;
     let burst = u64::from(limits::REJECT_BURST);

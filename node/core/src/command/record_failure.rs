@@ -260,6 +260,17 @@ impl RecordFailure {
         }
     }
 
+    /// Whether a lock keeps this wrong code from being counted.
+    pub fn meets_lock(&self, state: &State, user: &User, now_ms: u64) -> bool {
+        user.locked_at(now_ms) || (user.passwordless_lock_at(now_ms).is_some() && self.is_open_guess(state))
+    }
+
+    /// As [`crate::plan::Plan::is_open_to_guesses`], where the login's plan is not at hand.
+    fn is_open_guess(&self, state: &State) -> bool {
+        let has_pages = state.client_kind(self.judged.client).is_some_and(ClientKind::has_pages);
+        has_pages && self.judged.password_revision.is_none() && state.level() >= Level::THIRD
+    }
+
     /// Adds to the audit how far the phone's clock is off, if that is why the login failed.
     fn with_clock(&self, state: &State, mut decided: Decided) -> Decided {
         let Some(ClockOff { token, steps }) = self.clock else {
@@ -276,19 +287,17 @@ impl RecordFailure {
     /// too.
     fn count_late(&self, state: &State, now_ms: u64, mut decided: Decided) -> Decided {
         let user = self.judged.user.and_then(|(id, _)| state.user(id));
-        let has_pages = state.client_kind(self.judged.client).is_some_and(ClientKind::has_pages);
-        let is_guess = has_pages && self.judged.password_revision.is_none() && state.level() >= Level::THIRD;
-        let is_locked =
-            |user: &User| user.locked_at(now_ms) || (is_guess && user.passwordless_lock_at(now_ms).is_some());
-        let count = if is_guess { guessed } else { counted };
+        let count = if self.is_open_guess(state) { guessed } else { counted };
         let event = match self.failure {
-            Failure::WrongCode => user.filter(|user| user.enabled && !is_locked(user)).map(|user| {
-                count(
-                    user,
-                    &state.policy_in(self.judged.client, self.judged.application, user),
-                    now_ms,
-                )
-            }),
+            Failure::WrongCode => user
+                .filter(|user| user.enabled && !self.meets_lock(state, user, now_ms))
+                .map(|user| {
+                    count(
+                        user,
+                        &state.policy_in(self.judged.client, self.judged.application, user),
+                        now_ms,
+                    )
+                }),
             Failure::WrongPassword => user.map(|user| wrong_password(state, user, &self.judged, now_ms)),
             Failure::UnknownUser => self.count_for_name(state, now_ms),
             _ => None,

@@ -46,18 +46,6 @@ impl State {
 }
 
 impl ClientKind {
-    /// A stable label for the API and the command line.
-    pub fn label(self) -> &'static str {
-        match self {
-            Radius => "radius",
-            Api => "api",
-            LoginPage => "login_page",
-            Portal => "portal",
-            Console => "console",
-            Reset => "reset",
-        }
-    }
-
     /// Whether users sign in on Quorate's own pages, with no device or application in front of them.
     pub fn has_pages(self) -> bool {
         match self {

@@ -80,8 +80,11 @@ pub fn of_record(state: &State, record: &AuditRecord) -> Vec<Fact> {
 /// Whether this wrong code locked its user: if so, the lock ends exactly one lock time of the policy after the record.
 fn locks(state: &State, record: &AuditRecord, login: &LoginEntry) -> bool {
     let wrong = matches!(login.verdict, Verdict::Reject(reason) if reason.is_wrong_code());
-    let until_ms = login.user.and_then(|user| state.user(user)?.locked_until_ms);
-    wrong && until_ms == Some(record.at_ms.saturating_add(state.policy().lock_ms))
+    let user = login.user.and_then(|user| state.user(user));
+    let mut ends = user
+        .iter()
+        .flat_map(|user| [user.locked_until_ms, user.passwordless_lock_at(record.at_ms)]);
+    wrong && ends.any(|until_ms| until_ms == Some(record.at_ms.saturating_add(state.policy().lock_ms)))
 }
 
 /// The certificates that this node presents.
