@@ -202,8 +202,7 @@ impl Sessions {
     fn admitted(&self, state: &State, to: Recipient<'_>, (user, session): (UserId, SessionId)) -> Option<Admitted> {
         let now_ms = self.now_ms();
         let (client, record) = (state.client(to.client)?, state.session_at(user, session, now_ms)?);
-        // A session with a proof has just been checked against its plan.
-        let holds = record.proof.is_some() || state.session_holds(record, record.source, now_ms);
+        let holds = state.session_holds(record, record.source, now_ms);
         let is_theirs = record.client == client.id && client.returns().any(|url| url == to.return_url);
         (holds && is_theirs).then_some(Admitted {
             user: state.user(user)?.clone(),

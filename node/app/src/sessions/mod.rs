@@ -216,10 +216,14 @@ impl Sessions {
         source: IpAddr,
     ) -> Result<Session, SessionRefused> {
         let (settings, now_ms) = (state.console(), self.now_ms());
-        // A cookie can be taken to another network, where more may be required.
-        let holds_here =
-            |record: &&SessionRecord| record.source == source || state.session_holds(record, source, now_ms);
-        let lasting = state.session_at(user, session, now_ms).filter(holds_here);
+        // A cookie can be taken to another network, where more may be required. A user who is barred stays signed in,
+        // so that the login page can say why there is no access.
+        let counts = |record: &&SessionRecord| {
+            let counts_at =
+                |from| state.session_holds(record, from, now_ms) || state.is_session_barred(record, from, now_ms);
+            counts_at(source) && (record.source == source || counts_at(record.source))
+        };
+        let lasting = state.session_at(user, session, now_ms).filter(counts);
         let (record, owner) = lasting.zip(state.user(user)).ok_or(SessionRefused::Ended)?;
         // Installing an app takes a while, and the invitation that a newcomer came with cannot be proven twice.
         let is_at_portal = state.client_kind(record.client) == Some(ClientKind::Portal);

@@ -12,20 +12,26 @@ use crate::{
 impl State {
     /// Whether a session is enough for what a login from this address would be asked for now.
     pub fn session_holds(&self, session: &SessionRecord, source: IpAddr, now_ms: u64) -> bool {
-        let plan = || self.plan_on_page(session.client, session.user, Some(source), now_ms);
         #[cfg(feature = "mutants")]
         if quorate_mutants::is_planted(quorate_mutants::Mutant::SessionOutlivesItsPlan) {
             return true;
         }
         match &session.proof {
-            Some(proof) => plan().is_some_and(|plan| plan.is_satisfied_by(self, proof)),
-            // Before proofs are stored, only a login that would be refused anyway is known not to be enough.
-            None if self.client_kind(session.client) == Some(ClientKind::LoginPage) => {
-                let bars = |why| matches!(why, Refused::NetworkBlocked | Refused::ByRule | Refused::NotInGroups);
-                plan().is_some_and(|plan| plan.application.enabled && !plan.refused.is_some_and(bars))
+            Some(proof) => {
+                let plan = self.plan_on_page(session.client, session.user, Some(source), now_ms);
+                plan.is_some_and(|plan| plan.is_satisfied_by(self, proof))
             }
-            None => true,
+            None => !self.is_session_barred(session, source, now_ms),
         }
+    }
+
+    /// Whether a session is at a login page that would refuse its user from this address, whatever was proven. Signing
+    /// in again would not help.
+    pub fn is_session_barred(&self, session: &SessionRecord, source: IpAddr, now_ms: u64) -> bool {
+        let bars = |why| matches!(why, Refused::NetworkBlocked | Refused::ByRule | Refused::NotInGroups);
+        let plan = || self.plan_on_page(session.client, session.user, Some(source), now_ms);
+        self.client_kind(session.client) == Some(ClientKind::LoginPage)
+            && plan().is_none_or(|plan| !plan.application.enabled || plan.refused.is_some_and(bars))
     }
 
     /// What a trusted browser stands for. Earlier releases did not record the token. It is one of those that the user

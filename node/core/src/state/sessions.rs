@@ -21,17 +21,19 @@ impl State {
         self.session_at(user, id, self.stamp.ms)
     }
 
-    /// A session that has not ended at this time, and whose proof is still enough at the address where it started.
+    /// A session that has not ended at this time. One that can change accounts must also have a proof that is still
+    /// enough. One at a login page can only sign out until [`State::session_holds`] is asked for an answer or a pass.
     pub fn session_at(&self, user: UserId, id: SessionId, now_ms: u64) -> Option<&SessionRecord> {
         let (session, now_ms) = (self.memory.sessions.find(&(user, id))?, now_ms.max(self.stamp.ms));
         let is_current = |client: &Arc<Client>| client.enabled && client.epoch == session.epoch;
-        let is_open = match self.client_kind(session.client)? {
+        let kind = self.client_kind(session.client)?;
+        let is_open = match kind {
             // A link opens the console whatever has become of its client, so that the client can be repaired.
             ClientKind::Console => true,
-            kind => kind.has_sessions() && self.client(session.client).is_some_and(is_current),
+            _ => kind.has_sessions() && self.client(session.client).is_some_and(is_current),
         };
         let is_trusted = session.device.is_none_or(|device| self.device(device).is_some());
-        let holds = || session.proof.is_none() || self.session_holds(session, session.source, now_ms);
+        let holds = || !kind.controls_accounts() || self.session_holds(session, session.source, now_ms);
         (is_open && is_trusted && now_ms < session.ends_ms(&self.console) && holds()).then_some(session)
     }
 

@@ -105,7 +105,9 @@ impl Intruder {
             }
             reached.has_own_token |= at.tokens.iter().any(|token| token.thing.is_none());
             for (session, client) in &at.sessions {
-                if at.world.state.session(victim(), SessionId(id(session))).is_some() {
+                let (state, now_ms) = (&at.world.state, at.world.now_ms);
+                let record = state.session(victim(), SessionId(id(session)));
+                if record.is_some_and(|record| state.session_holds(record, record.source, now_ms)) {
                     reached.clients.insert(client);
                     open.extend(at.enrolments(session));
                 }
