@@ -3,7 +3,8 @@
 use crate::{
     codec::Undecodable,
     command::{Command, open_console},
-    event::{Event, evolve},
+    event::Event,
+    evolve::evolve,
     ids::{Revision, Stamp},
     level::Level,
     outcome::{Outcome, Refusal, Verdict},

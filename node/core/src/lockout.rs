@@ -14,7 +14,7 @@ use crate::{
     change::Change,
     command::{Administer, Command},
     decide::decide,
-    event::evolve,
+    evolve::evolve,
     ids::{ApplicationId, ClientId, UserId},
     method,
     outcome::{Outcome, Refusal},

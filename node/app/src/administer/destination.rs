@@ -73,7 +73,7 @@ impl Administrator {
         }
     }
 
-    /// Super admins can export secrets anyway. Below the third level, scripts written for earlier releases keep working.
+    /// Super admins can export secrets anyway. Below level 3, scripts for earlier releases keep working.
     fn may_redirect(&self, actor: Actor) -> bool {
         let state = self.state();
         state.level() < Level::THIRD || actor.role(&state) == Some(Role::SuperAdmin)

@@ -1,6 +1,6 @@
 //! Notices to the previous address when a directory changes or removes a user's email address or mobile number.
 //!
-//! Every command that synchronises users is proposed here, because the previous address is known only before the change.
+//! Every command that synchronises users is proposed here: the previous address is known only before the change.
 //! Notices are sent one at a time in the background, so that a mass change leaves the gateways free for login codes.
 //!
 //! Caveat: notices wait in memory and are lost if the node stops. Two nodes that make the same change at the same

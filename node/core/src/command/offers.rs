@@ -8,7 +8,7 @@ use crate::{
     limits,
     outcome::Verdict,
     plan::{Grounds, Waiver},
-    records::{ClientKind, Proof, ProvenCode, SessionOffer, User},
+    records::{ClientKind, Proof, SessionOffer, User},
 };
 
 impl Subject<'_> {
@@ -55,19 +55,13 @@ impl Subject<'_> {
 
     /// None below the level that stores proofs.
     fn proof(&self, tokens: &[TokenId], grounds: &Grounds) -> Option<Proof> {
-        let trusted = grounds.device.and_then(|id| self.state.device(id));
-        let proven = tokens.iter().filter_map(|id| self.state.token(*id));
         // After an approval, the plan is a later one than that of the login. The grounds are the login's.
         let is_password_waived = grounds.waiver == Some(Waiver::TrustedNetwork) && !tokens.is_empty();
         (self.state.level() >= Level::THIRD).then(|| Proof {
             at_ms: self.now_ms,
             has_password: self.asks_for_password() && !is_password_waived,
-            codes: match trusted {
-                Some(device) => self.state.proof_of(device).codes,
-                None => proven.map(|token| ProvenCode::of(token)).collect(),
-            },
-            is_from_trust: trusted.is_some(),
             is_approved: grounds.approvers[0].is_some(),
+            ..self.state.proof_of_codes(tokens, grounds.device)
         })
     }
 }

@@ -34,7 +34,8 @@ pub use self::since::{Since, Survival};
 use crate::{
     audit::{ChangeEntry, ChangeKind, Entry, RestoreEntry},
     command::Genesis,
-    event::{Event, evolve},
+    event::Event,
+    evolve::evolve,
     ids::{ApplicationId, NodeId, Stamp, TokenId},
     level::Level,
     limits,

@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::{
     audit::{AuditRecord, ChangeEntry, ChangeKind, Entry, Meaning, Object},
     change::{Change, DeleteApiToken, Disable, DisableToken, DisableUser, LoseToken},
-    event::evolve,
+    evolve::evolve,
     ids::{TokenId, UserId},
     state::State,
 };

@@ -1,7 +1,7 @@
 //! The state: everything the cluster has agreed on, in memory, as persistent maps.
 //!
 //! A clone costs a few reference counts, so every reader keeps a complete, immutable snapshot while the next batch is
-//! applied. Only [`crate::evolve`] and [`crate::advance`] write; the functions that they use are private to the crate.
+//! applied. Only [`crate::evolve()`] and [`crate::advance`] write; the functions they use are private to the crate.
 //!
 //! Tables of objects hold `Arc`s, so a write copies pointers along its path and not users. Indexes (names, networks)
 //! are derived, not stored in the image, and maintained by the few functions that put and drop objects.

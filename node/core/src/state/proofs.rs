@@ -58,6 +58,18 @@ impl State {
         }
     }
 
+    /// The codes of a login with these tokens, or with a trusted browser in their place.
+    pub(crate) fn proof_of_codes(&self, tokens: &[TokenId], device: Option<DeviceId>) -> Proof {
+        if let Some(device) = device.and_then(|id| self.device(id)) {
+            return self.proof_of(device);
+        }
+        let proven = tokens.iter().filter_map(|id| self.token(*id));
+        Proof {
+            codes: proven.map(|token| ProvenCode::of(token)).collect(),
+            ..Proof::default()
+        }
+    }
+
     /// Gives a proof to each session, and each offer of one, when the level rises that stores them.
     pub(crate) fn infer_proofs(&mut self) {
         let before = self.clone();
@@ -91,17 +103,11 @@ impl State {
         if client == ClientId::CONSOLE && tokens.is_empty() && !takes_password_alone {
             return None;
         }
-        let trusted = device.and_then(|id| self.device(id));
-        let proven = tokens.iter().filter_map(|id| self.token(*id));
         Some(Proof {
             at_ms,
             has_password: tokens.is_empty() || asks(Plan::asks_for_password),
-            codes: match trusted {
-                Some(device) => self.proof_of(device).codes,
-                None => proven.map(|token| ProvenCode::of(token)).collect(),
-            },
-            is_from_trust: trusted.is_some(),
             is_approved: asks(|plan| plan.application.approval.is_some()),
+            ..self.proof_of_codes(tokens, device)
         })
     }
 

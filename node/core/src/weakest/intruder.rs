@@ -6,7 +6,7 @@ use std::{collections::BTreeMap, net::Ipv4Addr, sync::Arc};
 use crate::{
     change::{Change, CreateToken, LoseToken, ReplaceToken},
     command::{Actor, is_enough_to_enrol},
-    event::evolve,
+    evolve::evolve,
     ids::{ApiTokenId, DeviceId, ResetId, Revision, Sealed, TokenId, UserId},
     limits, method,
     plan::{Plan, Question, plan},

@@ -42,8 +42,10 @@ fn preview(world: &mut World, changes: &str, client: &str) -> Vec<String> {
 #[test]
 fn a_chain_from_a_mailbox_to_the_vpn_names_each_setting_that_breaks_it() {
     let world = site(&[
-        "admin create-application open factors=password ; create-client home application=open PAGES ; create-portal home",
-        "admin create-application password-reset factors=code ; create-client password-reset application=password-reset PAGES",
+        "admin create-application open factors=password ; create-client home application=open PAGES",
+        "admin create-portal home",
+        "admin create-application password-reset factors=code",
+        "admin create-client password-reset application=password-reset PAGES",
         "admin create-directory hq domain=corp ; create-reset-profile forgot directory=hq",
         "sync hq hal mail=hal@example.org",
     ]);
@@ -70,8 +72,10 @@ fn a_chain_from_a_mailbox_to_the_vpn_names_each_setting_that_breaks_it() {
 fn users_and_clients_that_look_alike_are_all_counted() {
     let world = site(&[
         "admin create-client wifi ; create-client lab required=lab",
-        "admin create-user ann password=pw ; create-user bob password=pw ; create-user cem password=pw ; create-user dan password=pw",
-        "admin create-token a user=ann ; create-token b user=bob ; create-token c user=cem kind=sms ; create-token d user=dan",
+        "admin create-user ann password=pw ; create-user bob password=pw",
+        "admin create-user cem password=pw ; create-user dan password=pw",
+        "admin create-token a user=ann ; create-token b user=bob",
+        "admin create-token c user=cem kind=sms ; create-token d user=dan",
         "admin set-local bob groups=Lab ; disable-user dan ; set-pin cem pin=1234",
     ]);
     let found = weakest(&world.state, None, world.now_ms);
@@ -96,8 +100,10 @@ fn the_console_is_listed_before_anyone_has_signed_in() {
 #[test]
 fn a_rule_for_an_attribute_or_for_every_address_needs_no_network() {
     let world = site(&[
-        "admin create-application easy factors=password ; create-client wifi ; create-client lab ; create-user ann password=pw",
-        "admin create-rule air client=wifi with=NAS-IP-Address:10.* then=easy ; create-rule all client=lab from=::/0 then=easy",
+        "admin create-application easy factors=password ; create-client wifi",
+        "admin create-client lab ; create-user ann password=pw",
+        "admin create-rule air client=wifi with=NAS-IP-Address:10.* then=easy",
+        "admin create-rule all client=lab from=::/0 then=easy",
         "admin create-rule office client=vpn from=10.0.0.0/8 then=easy",
     ]);
     let found = weakest(&world.state, Some(UserId(id("ann"))), world.now_ms);
@@ -110,7 +116,8 @@ fn a_rule_for_an_attribute_or_for_every_address_needs_no_network() {
 fn a_portal_that_admits_only_a_network_needs_that_network() {
     let world = site(&[
         "admin create-application open factors=password ; create-client home application=open PAGES",
-        "admin create-geo-profile inside allow=10.0.0.0/8 ; create-portal home geo=inside ; create-user ann password=pw",
+        "admin create-geo-profile inside allow=10.0.0.0/8 ; create-portal home geo=inside",
+        "admin create-user ann password=pw",
     ]);
     let found = weakest(&world.state, Some(UserId(id("ann"))), world.now_ms);
     assert_eq!(listed(&found, "vpn"), ["password+network 1"]);

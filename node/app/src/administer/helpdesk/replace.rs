@@ -8,7 +8,7 @@ use quorate_core::{Actor, Change, CodeKind, Revision, Standing, Token, TokenId, 
 use crate::administer::{AdminError, Administrator, Enrolment, TokenSpec};
 
 impl Administrator {
-    /// What whoever finds the user's phone could log in with: apps, passkeys, and codes that are sent to a number.
+    /// What anyone who finds the phone could log in with: apps, passkeys, and codes that are sent to a number.
     /// Time-based hardware tokens and security keys are included, because nothing that is stored distinguishes them
     /// from an app or a passkey on the phone.
     #[must_use]

@@ -42,7 +42,7 @@ fn an_intruder_reaches_what_is_listed_and_nothing_else() {
     assert_covers_every_chain(&listed);
 }
 
-/// More things never open fewer clients. So it is enough to try the listed sets, and the largest sets that include none.
+/// More things never open fewer clients. So the listed sets are tried, and the largest sets that include none.
 fn compare(site: &Site, ways: &[Way]) -> Result<(), String> {
     let is_listed = |client: &str, things: Things| {
         let mut of_client = ways.iter().filter(|way| way.client == ClientId(id(client)));

@@ -176,7 +176,8 @@ impl Site {
         };
         let position = self.roll(100);
         self.run(format!(
-            "admin create-application {name} {settings} ; create-rule {name} position={position} {client} {condition} then={then}"
+            "admin create-application {name} {settings} ; \
+             create-rule {name} position={position} {client} {condition} then={then}"
         ));
         self.general_rules.extend(client.is_empty().then(|| name.to_owned()));
     }
