@@ -8,7 +8,7 @@ use crate::{
     ids::ClientId,
     level::Level,
     plan::{Plan, Question, Waiver, choice::both, is_newcomer, plan},
-    records::{CodeKind, CodeKinds, Enrolment, Factor, Role, Standing, TokenKind, User},
+    records::{Application, CodeKind, CodeKinds, Enrolment, Factor, Role, Standing, TokenKind, User},
     state::State,
 };
 
@@ -35,11 +35,18 @@ impl Plan {
         }
     }
 
-    pub(super) fn ask_as_portal(&mut self, state: &State, question: &Question<'_>) {
+    pub(super) fn ask_as_portal(&mut self, state: &State, question: &Question<'_>, base: Option<&Application>) {
         let Some(user) = question.user else {
             return;
         };
-        let asked = self.application.codes();
+        let mut asked = self.application.codes();
+        // Without the rule, this user would have to prove a token that they hold. The rule must not offer a way around.
+        if base.is_some_and(|base| !base.codes().iter().any(is_held))
+            && is_held(&had(state, user))
+            && let Some(kinds) = asked.iter_mut().find(|kinds| is_held(kinds))
+        {
+            *kinds = kinds.iter().filter(|kind| HELD.contains(kind.of_token())).collect();
+        }
         let (needs_password, at_console) = match user.role {
             Role::User => (false, Vec::new()),
             _ => asked_at_console(state, question),
@@ -96,10 +103,13 @@ fn had(state: &State, user: &User) -> CodeKinds {
     had.map(|token| token.kind.code_kind()).collect()
 }
 
+fn is_held(kinds: &CodeKinds) -> bool {
+    HELD.iter().any(|kind| kinds.suit(kind))
+}
+
 /// The codes that a portal asks of a user who has had a factor.
 fn own_codes(state: &State, user: &User, asked: Vec<CodeKinds>) -> Vec<CodeKinds> {
     let had = had(state, user);
-    let is_held = |kinds: &CodeKinds| HELD.iter().any(|kind| kinds.suit(kind));
     let only = match asked[..] {
         _ if is_held(&had) && !asked.iter().any(is_held) => HELD,
         [] => had,

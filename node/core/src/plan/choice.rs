@@ -19,6 +19,8 @@ pub(super) struct Choice {
     pub rule: Option<Arc<Rule>>,
     pub passed: Vec<(RuleId, Mismatch)>,
     pub application: Arc<Application>,
+    /// The application that a rule without a client has tightened, if one has.
+    pub base: Option<Arc<Application>>,
 }
 
 pub(super) fn choose<'a>(
@@ -43,17 +45,23 @@ pub(super) fn choose<'a>(
     let only_tightens = is_general && kind.controls_accounts() && state.level() >= Level::THIRD;
     #[cfg(feature = "mutants")]
     let only_tightens = only_tightens && !quorate_mutants::is_planted(quorate_mutants::Mutant::GeneralRuleReplaces);
-    let (rule, application) = match only_tightens {
-        false => (first, application_of(first)?.clone()),
+    let (rule, application, base) = match only_tightens {
+        false => (first, application_of(first)?.clone(), None),
         true => {
             let own = rules.filter(|rule| rule.when.client.is_some()).find(matches);
-            (own.or(first), tightened(application_of(own)?, application_of(first)?))
+            let base = application_of(own)?;
+            (
+                own.or(first),
+                tightened(base, application_of(first)?),
+                Some(base.clone()),
+            )
         }
     };
     Some(Choice {
         rule: rule.cloned(),
         passed,
         application,
+        base,
     })
 }
 

@@ -269,6 +269,7 @@ pub fn plan_by<'a>(
         rule,
         passed,
         application,
+        base,
     } = choice::choose(state, rules, kind, question)?;
     let may_trust = question.user.is_some_and(|user| user.may_trust(state.policy()));
     let mut plan = Plan {
@@ -288,7 +289,7 @@ pub fn plan_by<'a>(
         is_open_to_guesses: false,
         device: None,
     };
-    let is_multi_factor = plan.apply_kind(state, question);
+    let is_multi_factor = plan.apply_kind(state, question, base.as_deref());
     plan.guard(state, question, is_multi_factor);
     Some(plan)
 }

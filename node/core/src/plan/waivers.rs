@@ -4,13 +4,16 @@
 use crate::{
     level::Level,
     plan::{Plan, Question, Refused, Waiver, has_never_enrolled, has_passkey, is_newcomer},
-    records::{ClientKind, CodeKinds, Enrolment, Factor, FactorKind, Proof, Role, TokenKind, Trusted, is_multi_factor},
+    records::{
+        Application, ClientKind, CodeKinds, Enrolment, Factor, FactorKind, Proof, Role, TokenKind, Trusted,
+        is_multi_factor,
+    },
     state::State,
 };
 
 impl Plan {
     /// Returns whether the login counts as more than one factor.
-    pub(super) fn apply_kind(&mut self, state: &State, question: &Question<'_>) -> bool {
+    pub(super) fn apply_kind(&mut self, state: &State, question: &Question<'_>, base: Option<&Application>) -> bool {
         let (is_multi_factor, may_enrol) = match self.kind {
             ClientKind::Radius | ClientKind::Api | ClientKind::LoginPage => {
                 (self.waive_as_configured(state, question), true)
@@ -20,7 +23,7 @@ impl Plan {
                 (self.waive_as_configured(state, question), true)
             }
             ClientKind::Portal => {
-                self.ask_as_portal(state, question);
+                self.ask_as_portal(state, question, base);
                 // A newcomer is here to get a second factor.
                 let is_new = question.user.is_some_and(|user| is_newcomer(state, user));
                 (self.factors.len() > 1 || is_new, false)

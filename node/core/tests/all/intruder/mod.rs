@@ -22,6 +22,9 @@ use crate::script::words::id;
 
 const SEEDS: u64 = 120;
 
+/// Rare sites, such as one where a rule adds a code to a portal that asks for none.
+const RARE_SEEDS: [u64; 2] = [1252, 1357];
+
 #[test]
 fn an_intruder_reaches_what_is_listed_and_nothing_else() {
     #[cfg(feature = "mutants")]
@@ -31,7 +34,7 @@ fn an_intruder_reaches_what_is_listed_and_nothing_else() {
     }
     let seeds = std::env::var("QUORATE_SEEDS").map_or(SEEDS, |seeds| seeds.parse().unwrap());
     let mut listed = Vec::new();
-    for seed in 1..=seeds {
+    for seed in (1..=seeds).chain(RARE_SEEDS) {
         let site = Site::random(seed);
         let ways = weakest(&site.world.state, Some(site::victim()), site.world.now_ms).ways;
         if let Err(violation) = promises::check(&site).and_then(|()| compare(&site, &ways)) {
