@@ -1,15 +1,17 @@
 //! The audit chain over several segments, and every way to tamper with it.
 
-use crate::script;
 use std::sync::Arc;
 
 use quorate_core::{
+    Level,
     audit::{ChainFault, Checkpoint, Located, Segment, slots, verify},
     limits::RECORDS_PER_SEGMENT,
 };
-use script::World;
 use sha2::{Digest, Sha256};
 
+use crate::script::World;
+
+#[derive(Clone)]
 struct Archive {
     segments: Vec<Segment>,
     open: Vec<Arc<[u8]>>,
@@ -19,8 +21,7 @@ struct Archive {
 impl Archive {
     /// A little more than three segments.
     fn new() -> Self {
-        let mut world = World::new();
-        world.run_line("genesis");
+        let mut world = World::founded(Level::FIRST);
         let mut segments = Vec::new();
         for round in 0..RECORDS_PER_SEGMENT * 3 + 10 {
             // Requests are remembered for two minutes, so time has to pass.
@@ -29,12 +30,10 @@ impl Archive {
             segments.extend(world.state.take_closed_segments());
         }
         let audit = world.state.audit();
+        // Decoded from their bytes, as they are on disk.
+        let reread = |segment: &Arc<Segment>| Segment::from_bytes(&segment.to_bytes()).unwrap();
         Archive {
-            // Decoded from their bytes, as they are on disk.
-            segments: segments
-                .iter()
-                .map(|segment| Segment::from_bytes(&segment.to_bytes()).unwrap())
-                .collect(),
+            segments: segments.iter().map(reread).collect(),
             open: audit.open_records().map(|(_, record)| record.clone()).collect(),
             head: audit.head(),
         }
@@ -50,16 +49,12 @@ impl Archive {
 
     /// A copy with a segment's bytes changed by someone who knows how to repair its checks.
     fn tampered(&self, which: usize, tamper: impl FnOnce(&mut Vec<u8>)) -> Self {
-        let mut segments = self.segments.clone();
-        let mut bytes = segments[which].to_bytes();
+        let mut copy = self.clone();
+        let mut bytes = copy.segments[which].to_bytes();
         tamper(&mut bytes);
         make_checks_fit(&mut bytes);
-        segments[which] = Segment::from_bytes(&bytes).expect("the tests change values, not the structure");
-        Archive {
-            segments,
-            open: self.open.clone(),
-            head: self.head,
-        }
+        copy.segments[which] = Segment::from_bytes(&bytes).expect("the tests change values, not the structure");
+        copy
     }
 }
 
@@ -75,6 +70,10 @@ fn make_checks_fit(bytes: &mut [u8]) {
         bytes[slot + 4..slot + 8].copy_from_slice(&digest[..4]);
         begin = end;
     }
+}
+
+fn missing(expected: u64, found: u64) -> ChainFault {
+    ChainFault::MissingSegment { expected, found }
 }
 
 fn find(bytes: &[u8], wanted: &[u8]) -> usize {
@@ -105,32 +104,20 @@ fn segments_close_at_the_same_record_and_every_tampering_is_found() {
         bytes[place..place + first.len()].copy_from_slice(&second);
         bytes[next..next + first.len()].copy_from_slice(&first);
     });
-    assert_eq!(
-        swapped.check(),
-        Err(ChainFault::MisplacedRecord {
-            seq: RECORDS_PER_SEGMENT
-        })
-    );
+    let misplaced = |segment: u64| {
+        let seq = segment * RECORDS_PER_SEGMENT;
+        Err(ChainFault::MisplacedRecord { seq })
+    };
+    assert_eq!(swapped.check(), misplaced(1));
 
     // A segment that is deleted, duplicated, or from another chain.
     let without = |which: usize| {
-        let segments = archive.segments.iter().enumerate().filter(|(place, _)| *place != which);
-        Archive {
-            segments: segments.map(|(_, segment)| segment.clone()).collect(),
-            open: archive.open.clone(),
-            head: archive.head,
-        }
+        let mut copy = archive.clone();
+        copy.segments.remove(which);
+        copy
     };
-    assert_eq!(
-        without(1).check(),
-        Err(ChainFault::MissingSegment { expected: 1, found: 2 })
-    );
-    assert_eq!(
-        without(2).check(),
-        Err(ChainFault::MisplacedRecord {
-            seq: RECORDS_PER_SEGMENT * 2
-        })
-    );
+    assert_eq!(without(1).check(), Err(missing(1, 2)));
+    assert_eq!(without(2).check(), misplaced(2));
     let base = archive.segments[2].base();
     let forked = archive.tampered(2, |bytes| {
         let place = find(bytes, &base);
@@ -139,22 +126,14 @@ fn segments_close_at_the_same_record_and_every_tampering_is_found() {
     assert_eq!(forked.check(), Err(ChainFault::BrokenLink { segment: 2 }));
 
     // The end is cut off: the chain is consistent, but its head is not the exported one.
-    let mut cut = without(usize::MAX);
+    let mut cut = archive.clone();
     cut.open.pop();
     assert_eq!(cut.check(), Err(ChainFault::UnexpectedHead));
     cut.open.remove(0);
-    assert_eq!(
-        cut.check(),
-        Err(ChainFault::MisplacedRecord {
-            seq: RECORDS_PER_SEGMENT * 3
-        })
-    );
+    assert_eq!(cut.check(), misplaced(3));
 
     // Without its first segment the audit is broken, unless a checkpoint says that a rule has dropped it.
-    assert_eq!(
-        without(0).check(),
-        Err(ChainFault::MissingSegment { expected: 0, found: 1 })
-    );
+    assert_eq!(without(0).check(), Err(missing(0, 1)));
     let checkpoint = Checkpoint {
         segment: 1,
         head: archive.segments[0].head(),
@@ -174,19 +153,15 @@ fn segments_close_at_the_same_record_and_every_tampering_is_found() {
 fn a_segment_is_known_by_its_heads_and_damage_does_not_even_decode() {
     let archive = Archive::new();
     let (former, segment) = (&archive.segments[0], &archive.segments[1]);
-    assert_eq!(segment.is_genuine(1, former.head(), segment.head()), Ok(()));
-    assert_eq!(
-        segment.is_genuine(1, [0; 32], segment.head()),
-        Err(ChainFault::BrokenLink { segment: 1 })
-    );
-    assert_eq!(
-        segment.is_genuine(2, former.head(), segment.head()),
-        Err(ChainFault::MissingSegment { expected: 2, found: 1 })
-    );
-    assert_eq!(
-        segment.is_genuine(1, former.head(), [0; 32]),
-        Err(ChainFault::UnexpectedHead)
-    );
+    let (base, head) = (former.head(), segment.head());
+    assert_eq!(segment.is_genuine(1, base, head), Ok(()));
+    for (number, base, head, fault) in [
+        (1, [0; 32], head, ChainFault::BrokenLink { segment: 1 }),
+        (2, base, head, missing(2, 1)),
+        (1, base, [0; 32], ChainFault::UnexpectedHead),
+    ] {
+        assert_eq!(segment.is_genuine(number, base, head), Err(fault));
+    }
     // Another history of the same length, consistent in itself.
     let first = segment.records()[0].clone();
     let rewritten = archive.tampered(1, |bytes| {
@@ -199,10 +174,8 @@ fn a_segment_is_known_by_its_heads_and_damage_does_not_even_decode() {
     );
 
     let sound = segment.to_bytes();
-    for at in (0..sound.len())
-        .step_by(997)
-        .chain([7, 75, SLOTS, RECORDS - 1, RECORDS])
-    {
+    let edges = [7, 75, SLOTS, RECORDS - 1, RECORDS];
+    for at in (0..sound.len()).step_by(997).chain(edges) {
         let mut damaged = sound.clone();
         damaged[at] ^= 0x10;
         let read = Segment::from_bytes(&damaged);
@@ -241,11 +214,8 @@ fn one_record_is_read_without_the_others_and_not_if_it_is_damaged() {
             };
             let range = located.range.start as usize..located.range.end as usize;
             let unused = (4..8).contains(&byte);
-            assert_eq!(
-                damaged.get(range).is_some_and(|bytes| located.holds(bytes)),
-                unused,
-                "{byte}.{bit}"
-            );
+            let holds = damaged.get(range).is_some_and(|bytes| located.holds(bytes));
+            assert_eq!(holds, unused, "{byte}.{bit}");
         }
     }
 }

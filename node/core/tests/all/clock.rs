@@ -4,12 +4,12 @@ use std::collections::BTreeSet;
 
 use proptest::{collection::vec, prelude::*};
 use quorate_core::{
-    CodeProof, Command, Former, NodeId, Outcome, PendingId, Stamp, State, TokenId, Verdict, apply,
-    command::TakeBackOverdue, limits, method::Use,
+    CodeProof, Command, Former, NodeId, PendingId, Stamp, State, TokenId, apply, command::TakeBackOverdue, limits,
+    method::Use,
 };
 
 use crate::{
-    properties::{founded, run},
+    properties::{FIRST_ACCEPT, founded, run},
     script::time::{leap, turn_back},
 };
 
@@ -23,11 +23,7 @@ struct Accepted {
 impl Accepted {
     fn run(&mut self, state: &mut State, bytes: &[u8]) {
         run(state, bytes, &mut |command, outcome, state| {
-            let first_accept = Outcome::Verdict {
-                verdict: Verdict::Accept,
-                replayed: false,
-            };
-            if let (Command::ConsumeCode(consume), true) = (command, *outcome == first_accept) {
+            if let (Command::ConsumeCode(consume), &FIRST_ACCEPT) = (command, outcome) {
                 for proof in consume.codes.iter().filter(|proof| proof.used != Use::Once) {
                     if !self.codes.insert((proof.token, proof.used)) {
                         self.again.push(*proof);

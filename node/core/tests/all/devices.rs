@@ -5,13 +5,15 @@ use std::collections::BTreeMap;
 use proptest::{collection::vec, prelude::*};
 use quorate_core::{
     Change, Command, DeviceDigest, DeviceId, Fingerprint, Judged, Mfa, Outcome, Revision, Role, State, Trust, UserId,
-    Verdict,
-    audit::{AuditRecord, Entry, LoginEntry},
     command::{Administer, TrustDevice},
     limits,
 };
 
-use crate::properties::{founded, run};
+use crate::{
+    properties::{FIRST_ACCEPT, founded, run},
+    random::seeded_bytes,
+    script::last_login,
+};
 
 /// What was proven when a device was trusted, and by which user.
 struct Trusted {
@@ -41,13 +43,7 @@ impl Model {
         match (command, outcome) {
             (Command::Administer(administer), Outcome::Done { .. }) if is_new => self.administered(administer),
             (Command::TrustDevice(trust), Outcome::Done { .. }) if is_new => self.trusted(trust, state),
-            (
-                Command::ConsumeCode(consume),
-                Outcome::Verdict {
-                    verdict: Verdict::Accept,
-                    replayed: false,
-                },
-            ) => {
+            (Command::ConsumeCode(consume), &FIRST_ACCEPT) => {
                 self.accepted(&consume.judged, state);
                 if consume.judged.browser.is_some() {
                     let user = consume.judged.user.unwrap().0;
@@ -56,15 +52,7 @@ impl Model {
                     self.logins.insert(consume.judged.fingerprint, login);
                 }
             }
-            (
-                Command::AcceptSingleFactor(accept),
-                Outcome::Verdict {
-                    verdict: Verdict::Accept,
-                    replayed: false,
-                },
-            ) => {
-                self.accepted(&accept.judged, state);
-            }
+            (Command::AcceptSingleFactor(accept), &FIRST_ACCEPT) => self.accepted(&accept.judged, state),
             _ => (),
         }
     }
@@ -101,11 +89,8 @@ impl Model {
             if !is_evicted(&former) {
                 self.faults.push("two users trust one browser".into());
             }
-            if self
-                .devices
-                .get(&former.device)
-                .is_some_and(|device| device.digest == former.digest)
-            {
+            let known = self.devices.get(&former.device);
+            if known.is_some_and(|device| device.digest == former.digest) {
                 self.devices.remove(&former.device);
             }
         }
@@ -123,7 +108,8 @@ impl Model {
     /// A login that is accepted with a device needs one that this user has trusted, with the user unchanged since, and
     /// the password.
     fn accepted(&mut self, judged: &Judged, state: &State) {
-        let Some(id) = last_login(state).device else { return };
+        let login = last_login(state).expect("an accept is the last record");
+        let Some(id) = login.device else { return };
         self.by_device += 1;
         let user = state.user(judged.user.unwrap().0).unwrap();
         let shown = judged.browser.and_then(|browser| browser.device);
@@ -137,14 +123,6 @@ impl Model {
         if !is_good || !user.enabled || !user.may_trust(state.policy()) || judged.password_revision.is_none() {
             self.faults.push(format!("accepted with device {id}"));
         }
-    }
-}
-
-fn last_login(state: &State) -> LoginEntry {
-    let (_, bytes) = state.audit().open_records().last().unwrap();
-    match AuditRecord::from_bytes(bytes).unwrap().entry {
-        Entry::Login(login) => login,
-        other => panic!("an accept is the last record: {other:?}"),
     }
 }
 
@@ -175,10 +153,6 @@ proptest! {
 /// The property proves nothing if no login uses a device.
 #[test]
 fn random_commands_come_to_accepts_by_devices() {
-    let bytes = |seed: u64| -> Vec<u8> {
-        let byte = |place: u64| (crate::script::words::id(&format!("{seed} {place}")) >> 16) as u8;
-        (0..4_000).map(byte).collect()
-    };
-    let by_device: usize = (0..300).map(|seed| seen(&bytes(seed)).by_device).sum();
+    let by_device: usize = (0..300).map(|seed| seen(&seeded_bytes(seed, 4_000)).by_device).sum();
     assert!(by_device > 5, "{by_device}");
 }

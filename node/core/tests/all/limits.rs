@@ -1,14 +1,13 @@
 //! Bounded tables refuse an entry beyond their limit, and accept the one before it.
 
-use crate::script;
 use quorate_core::{
-    Actor, Change, Channel, Command, NodeId, Outcome, Refusal, change::UnlockUser, command::Administer, limits,
+    Actor, Change, Channel, Command, Level, NodeId, Outcome, Refusal, change::UnlockUser, command::Administer, limits,
 };
-use script::{World, words};
+
+use crate::script::{World, words};
 
 fn founded() -> World {
-    let mut world = World::new();
-    world.run_line("genesis");
+    let mut world = World::founded(Level::FIRST);
     world.run_line("admin create-application app ; create-client vpn");
     world.run_line("admin create-user alice password=pw");
     world
@@ -82,12 +81,8 @@ fn a_flood_is_forgotten_while_it_goes_on() {
         world.run_line("fail vpn mallory UnknownUser");
     }
     // 1,200 are more recent than 120 s.
-    assert!(
-        world.state.fingerprint_count() <= 1_200,
-        "{}",
-        world.state.fingerprint_count()
-    );
-    assert!(world.state.fingerprint_count() >= 1_199);
+    let remembered = world.state.fingerprint_count();
+    assert!((1_199..=1_200).contains(&remembered), "{remembered}");
 }
 
 #[test]
@@ -99,18 +94,9 @@ fn there_are_so_many_texts_of_so_many_bytes_and_no_more() {
     assert_eq!(world.state.texts().count(), limits::TEXTS);
     let revision = |world: &World| world.state.text(Channel::Sms, "de-0").map(|text| text.revision);
     let first = revision(&world);
-    world.run_line(&format!(
-        "admin set-text sms de-0 text={}",
-        "x".repeat(limits::TEXT_BYTES + 1)
-    ));
-    assert_eq!(
-        revision(&world),
-        first,
-        "one that is there is changed within the bounds alone"
-    );
-    world.run_line(&format!(
-        "admin set-text sms de-0 text={}",
-        "x".repeat(limits::TEXT_BYTES)
-    ));
+    let longest = "x".repeat(limits::TEXT_BYTES);
+    world.run_line(&format!("admin set-text sms de-0 text={longest}x"));
+    assert_eq!(revision(&world), first, "the limit also applies to an existing text");
+    world.run_line(&format!("admin set-text sms de-0 text={longest}"));
     assert_ne!(revision(&world), first);
 }

@@ -1,16 +1,17 @@
 //! Compares the lockout preview with real logins before and after a change.
 
-use crate::script;
 use std::collections::BTreeSet;
 
 use quorate_core::{
-    Actor, ApplicationId, Change, Command, Fingerprint, Lockouts, NodeId, Refusal, Role, RoleRule, UserName, Verdict,
+    Actor, ApplicationId, Change, Command, Configured, Fingerprint, Level, Lockouts, NodeId, Policy, Refusal, Role,
+    RoleRule, UserName, Verdict,
     audit::{AuditRecord, Entry},
-    change::{Disable, DisableToken, SetPolicy, SetRoleRule},
+    change::{DisableToken, SetPolicy, SetRoleRule},
     command::Administer,
     lockouts,
 };
-use script::{World, words::id};
+
+use crate::script::{World, words::id};
 
 const USERS: [&str; 8] = ["ann", "ben", "cat", "dan", "eve", "fay", "gus", "hal"];
 const DOORS: [(&str, &str); 5] = [
@@ -23,9 +24,8 @@ const DOORS: [(&str, &str); 5] = [
 
 /// Users with and without passwords, tokens and privileges, and a client for each way to log in.
 fn world() -> World {
-    let mut world = World::new();
-    for line in [
-        "genesis",
+    let mut world = World::founded(Level::FIRST);
+    world.run_lines(&[
         "admin create-application mail factors=password ; create-application door factors=code ; \
          create-application vpn factors=password,code ; create-application nas factors=code ; \
          create-application pair factors=totp,totp",
@@ -42,9 +42,7 @@ fn world() -> World {
         "admin create-user fay password=pw ; create-token fay.a user=fay ; set-access fay mfa=required",
         "admin create-user gus password=pw ; create-token gus.a user=gus ; disable-token gus.a",
         "admin create-user hal password=pw ; create-token hal.a user=hal ; set-access hal mfa=exempt",
-    ] {
-        world.run_line(line);
-    }
+    ]);
     world
 }
 
@@ -54,12 +52,7 @@ fn admitted(world: &mut World) -> BTreeSet<(&'static str, &'static str)> {
     for name in USERS {
         for (door, typed) in DOORS {
             world.run_line("wait 90s");
-            let has = |suffix: &str| {
-                world
-                    .state
-                    .token(quorate_core::TokenId(id(&format!("{name}.{suffix}"))))
-                    .is_some()
-            };
+            let has = |suffix: &str| world.holds(&format!("{name}.{suffix}"));
             let missing = (typed.contains(".a}") && !has("a")) || (typed.contains(".b}") && !has("b"));
             let typed = match (missing, typed.starts_with("pw")) {
                 (false, _) => typed,
@@ -125,12 +118,7 @@ fn who_is_said_to_get_in_is_who_gets_in() {
         world.run_line(&format!("admin set-role-rule user trust=yes {rule}"));
         let mut said = BTreeSet::new();
         for (door, _) in DOORS {
-            let application = ApplicationId(id(door));
-            let change = Change::DisableApplication(Disable {
-                id: application,
-                expected: None,
-            });
-            let found = ask(&world, change).unwrap();
+            let found = ask(&world, ApplicationId(id(door)).disable(None)).unwrap();
             said.extend(names(&world, &found).into_iter().map(|name| (name, door)));
         }
         assert_eq!(said, admitted(&mut world), "{rule}");
@@ -173,13 +161,11 @@ fn whatever_the_change_is_about_who_is_named_is_who_is_lost() {
     ];
     for change in changes {
         let mut world = world();
-        for line in [
+        world.run_lines(&[
             "admin set-local ann groups=staff ; set-local ben groups=staff",
             "admin create-rule first position=1 then=mail user=dan client=mail",
             "admin change-application vpn factors=password,code passthru=100000s",
-        ] {
-            world.run_line(line);
-        }
+        ]);
         let before = admitted(&mut world);
         let Command::Administer(command) = world.changes(change) else {
             panic!("{change} is no change");
@@ -197,22 +183,8 @@ fn whatever_the_change_is_about_who_is_named_is_who_is_lost() {
 fn a_refused_change_is_refused_and_names_are_bounded() {
     let world = world();
     let stale = Change::SetPolicy(SetPolicy {
-        password_enrolment: None,
-        address_wait_ms: None,
-        default_country: None,
-        issuer: None,
-        expected: None,
         max_code_failures: 0,
-        lock_ms: 1,
-        totp_window: 1,
-        challenge_ms: 1,
-        hotp_look_ahead: 1,
-        sent_code_ms: 300_000,
-        sends_per_user: 1,
-        sends_per_prefix: 1,
-        pins: quorate_core::Pins::IfSet,
-        passwords: quorate_core::PasswordRules::default(),
-        local_domains: quorate_core::LocalDomains::default(),
+        ..SetPolicy::to(&Policy::default(), None)
     });
     assert!(matches!(ask(&world, stale), Err(Refusal::Invalid(_))));
     let one = Change::DisableToken(DisableToken {

@@ -1,13 +1,13 @@
 //! Properties of every login dialogue, for any input.
 
-use crate::script;
 use proptest::{collection::vec, prelude::*};
 use quorate_core::{
     ClientId, Level, NodeId, Outcome, ProofDigest, Reason, State, UserName, Verdict,
     login::{self, Credential, Decision, OpenedState, Request, Step},
 };
-use script::{START_MS, World, words};
 use zeroize::Zeroizing;
+
+use crate::script::{START_MS, World, words};
 
 const CLIENTS: [&str; 4] = ["one", "two", "both", "passcode"];
 
@@ -15,8 +15,7 @@ const ORDERS: [&str; 2] = ["password,code", "code,password"];
 
 /// A client for each mode. alice has a password and a token; no user is called mallory.
 fn state(order: &str) -> State {
-    let mut world = World::new();
-    world.run_line("genesis");
+    let mut world = World::founded(Level::FIRST);
     world.run_line(&format!("admin create-application app factors={order}"));
     for (place, client) in CLIENTS.iter().enumerate() {
         let modes = if *client == "both" { "one,two" } else { client };
@@ -28,7 +27,7 @@ fn state(order: &str) -> State {
     world.state
 }
 
-fn request(client: &str, user: &str, field: &[u8]) -> Request {
+pub fn request(client: &str, user: &str, field: &[u8]) -> Request {
     Request {
         client: ClientId(words::id(client)),
         user: Some(UserName::new("", user)),
@@ -99,8 +98,7 @@ fn all_wrong(state: &State, first: Request, second: Request) -> (Vec<String>, De
 
 /// Sends four wrong passwords for a directory name that no user has.
 fn after_guesses(level: Level) -> World {
-    let mut world = World::at(level);
-    world.run_line("genesis");
+    let mut world = World::founded(level);
     world.run_line("admin create-application app factors=password ; create-client vpn");
     world.run_line("admin create-directory hq domain=example.org");
     for _ in 0..4 {

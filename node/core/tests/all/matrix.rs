@@ -3,10 +3,11 @@
 //!
 //! `QUORATE_GOLDEN=write cargo test -p quorate-core --test all matrix` rewrites the table; review the difference.
 
-use crate::script;
 use std::fmt::Write;
 
-use script::World;
+use quorate_core::Level;
+
+use crate::{golden, script::World};
 
 const KINDS: [&str; 13] = [
     "totp",
@@ -79,6 +80,18 @@ struct Situation {
     login: Login,
 }
 
+impl Situation {
+    fn prepare(&self, world: &mut World) {
+        for line in self.before {
+            match *line {
+                "unverified" => {}
+                "lock" => (0..10).for_each(|_| world.run_line("fail gate alice WrongCode")),
+                line => world.run_line(line),
+            }
+        }
+    }
+}
+
 #[derive(Clone, Copy, PartialEq)]
 enum Login {
     Plain,
@@ -138,20 +151,11 @@ fn every_kind_of_code_in_every_way_and_situation_is_answered_as_the_table_says()
         writeln!(table, "\n## passkey, {way_name}").unwrap();
         // A passkey is in use from the moment that it is made.
         for situation in SITUATIONS.iter().filter(|situation| situation.before != ["unverified"]) {
-            writeln!(
-                table,
-                "{:<26}{}",
-                situation.name,
-                answer_to_passkey(is_alone, situation)
-            )
-            .unwrap();
+            let answer = answer_to_passkey(is_alone, situation);
+            writeln!(table, "{:<26}{answer}", situation.name).unwrap();
         }
     }
-    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/matrix/logins.txt");
-    if std::env::var("QUORATE_GOLDEN").is_ok_and(|mode| mode == "write") {
-        std::fs::write(path, &table).unwrap();
-    }
-    let said = std::fs::read_to_string(path).unwrap();
+    let said = golden::expected("matrix/logins.txt", &table);
     let differs = said.lines().zip(table.lines()).find(|(said, came)| said != came);
     assert!(said == table, "expected and actual lines: {differs:#?}");
 }
@@ -187,7 +191,7 @@ fn answer(kind: &str, way: Way, situation: &Situation) -> String {
         "approval" => ("totp", "approvers=chiefs"),
         kind => (kind, ""),
     };
-    let mut world = World::new();
+    let mut world = World::founded(Level::FIRST);
     let (modes, factors) = match way {
         Way::Passcode => ("passcode", kind.to_owned()),
         Way::OneStep => ("one", format!("password,{kind}")),
@@ -199,7 +203,6 @@ fn answer(kind: &str, way: Way, situation: &Situation) -> String {
         true => "verified=no",
         false => "verified=yes",
     };
-    world.run_line("genesis");
     let is_scanned = kind == "qr";
     if is_scanned {
         world.run_line("raise to=2");
@@ -240,69 +243,36 @@ fn answer(kind: &str, way: Way, situation: &Situation) -> String {
             world.run_line(&created);
         }
     }
-    for line in situation.before {
-        match *line {
-            "unverified" => {}
-            "lock" => (0..10).for_each(|_| world.run_line("fail gate alice WrongCode")),
-            line => world.run_line(line),
-        }
-    }
-    match situation.login {
-        Login::Plain => log_in(&mut world, kind, way, &Packet::of("alice", "key")),
-        Login::WrongCode => log_in(
-            &mut world,
-            kind,
-            way,
-            &Packet {
-                code: "{!key}",
-                ..Packet::of("alice", "key")
-            },
-        ),
-        Login::WrongPassword => log_in(
-            &mut world,
-            kind,
-            way,
-            &Packet {
-                password: "no",
-                ..Packet::of("alice", "key")
-            },
-        ),
-        Login::OfAnother => log_in(
-            &mut world,
-            kind,
-            way,
-            &Packet {
-                code: others_typed,
-                ..Packet::of("alice", "other")
-            },
-        ),
-        Login::Stranger => log_in(&mut world, kind, way, &Packet::of("nobody", "key")),
-        Login::Twice | Login::Repeated => {
-            let fields = log_in(&mut world, kind, way, &Packet::of("alice", "key"));
-            // Not even the first login got as far as its code.
-            if fields.is_empty() {
-                return short(world.last_words());
-            }
-            let (again, request) = match situation.login {
-                Login::Repeated => (&fields[fields.len() - 1..], "request=last node=2"),
-                _ => (&fields[..], "request=another"),
-            };
-            let conversation = match situation.login {
-                Login::Repeated => "asked",
-                _ => "again",
-            };
-            if let [first, _] = again {
-                world.run_line(&format!("login gate alice \"{first}\" save=again"));
-            }
-            let state = match way.is_two_step() {
-                true => format!("state={conversation}"),
-                false => String::new(),
-            };
-            let last = &again[again.len() - 1];
-            world.run_line(&format!("login gate alice \"{last}\" {state} {request}"));
-            fields
-        }
+    situation.prepare(&mut world);
+    let mut packet = Packet {
+        user: "alice",
+        password: "pw",
+        code: "{key}",
+        token: "key",
     };
+    match situation.login {
+        Login::Plain | Login::Twice | Login::Repeated => {}
+        Login::WrongCode => packet.code = "{!key}",
+        Login::WrongPassword => packet.password = "no",
+        Login::OfAnother => (packet.token, packet.code) = ("other", others_typed),
+        Login::Stranger => packet.user = "nobody",
+    }
+    let fields = log_in(&mut world, kind, way, &packet);
+    // If there is no last field, not even the first login got as far as its code.
+    if let (Login::Twice | Login::Repeated, Some(last)) = (situation.login, fields.last()) {
+        let (conversation, request) = match situation.login {
+            Login::Repeated => ("asked", "request=last node=2"),
+            _ => ("again", "request=another"),
+        };
+        if let (Login::Twice, [first, _]) = (situation.login, &fields[..]) {
+            world.run_line(&format!("login gate alice \"{first}\" save=again"));
+        }
+        let state = match way.is_two_step() {
+            true => format!("state={conversation}"),
+            false => String::new(),
+        };
+        world.run_line(&format!("login gate alice \"{last}\" {state} {request}"));
+    }
     short(world.last_words())
 }
 
@@ -315,26 +285,13 @@ struct Packet<'a> {
     token: &'a str,
 }
 
-impl<'a> Packet<'a> {
-    fn of(user: &'a str, token: &'a str) -> Self {
-        let code = "{key}";
-        Packet {
-            user,
-            password: "pw",
-            code,
-            token,
-        }
-    }
+fn is_challenged(world: &World) -> bool {
+    world.last_words().starts_with("=> Access-Challenge")
 }
 
 /// Logs in, and returns the input of each packet.
 fn log_in(world: &mut World, kind: &str, way: Way, packet: &Packet<'_>) -> Vec<String> {
-    let Packet {
-        user,
-        password,
-        code,
-        token,
-    } = packet;
+    let (user, password, token) = (packet.user, packet.password, packet.token);
     if matches!(kind, "push" | "link") {
         return log_in_by_phone(world, if kind == "link" { "mail" } else { kind }, way, packet);
     }
@@ -342,28 +299,27 @@ fn log_in(world: &mut World, kind: &str, way: Way, packet: &Packet<'_>) -> Vec<S
         return log_in_by_scan(world, packet);
     }
     let is_sent = matches!(kind, "sms" | "email" | "voice");
-    let challenged = |world: &World| world.last_words().starts_with("=> Access-Challenge");
     // Requested before the code, because the code may be sent then.
     let is_asked = matches!(way, Way::TwoStep);
     if is_asked {
         world.run_line(&format!("login gate {user} {password} save=asked"));
-        if !challenged(world) {
+        if !is_challenged(world) {
             return Vec::new();
         }
     }
-    if is_sent && (!is_asked || *token == "other") {
+    if is_sent && (!is_asked || token == "other") {
         world.run_line(&format!("send-code {token}"));
     }
     let known = world.holds(token) && (!is_sent || world.has_sent(token));
     let code = match known {
-        true => world.fill_in_codes(code),
+        true => world.fill_in_codes(packet.code),
         // A user without a token guesses.
         false => "123456".to_owned(),
     };
     let fields = way.fields(password, &code);
     if let ([first, _], false) = (&fields[..], is_asked) {
         world.run_line(&format!("login gate {user} \"{first}\" save=asked"));
-        if !challenged(world) {
+        if !is_challenged(world) {
             return Vec::new();
         }
     }
@@ -391,7 +347,7 @@ fn log_in_by_phone(world: &mut World, keyword: &str, way: Way, packet: &Packet<'
     let fields = way.fields(password, if matches!(way, Way::TwoStep) { "ok" } else { keyword });
     if let [first, _] = &fields[..] {
         world.run_line(&format!("login gate {user} \"{first}\" save=asked"));
-        if !world.last_words().starts_with("=> Access-Challenge") {
+        if !is_challenged(world) {
             return Vec::new();
         }
     }
@@ -400,7 +356,7 @@ fn log_in_by_phone(world: &mut World, keyword: &str, way: Way, packet: &Packet<'
     world.run_line(&format!(
         "login gate {user} \"{last}\" {state} save=number request=last {phone}"
     ));
-    if matches!(way, Way::PasswordLast) && world.last_words().starts_with("=> Access-Challenge") {
+    if matches!(way, Way::PasswordLast) && is_challenged(world) {
         world.run_line(&format!("login gate {user} ok state=number {phone}"));
     }
     fields
@@ -408,8 +364,7 @@ fn log_in_by_phone(world: &mut World, keyword: &str, way: Way, packet: &Packet<'
 
 /// A wrong code corresponds to a wrong signature. A passkey alone is not asked for a password.
 fn answer_to_passkey(is_alone: bool, situation: &Situation) -> String {
-    let mut world = World::new();
-    world.run_line("genesis");
+    let mut world = World::founded(Level::FIRST);
     world.run_line("raise to=2");
     world.run_line("admin create-application app factors=password,passkey ; create-client gate modes=two secrets=none");
     for (user, token) in [("alice", "key"), ("bob", "other")] {
@@ -419,12 +374,7 @@ fn answer_to_passkey(is_alone: bool, situation: &Situation) -> String {
         world.run_line(&format!("passkey add {token} by={user}"));
     }
     world.run_line("admin change-token key lasts=86400s");
-    for line in situation.before {
-        match *line {
-            "lock" => (0..10).for_each(|_| world.run_line("fail gate alice WrongCode")),
-            line => world.run_line(line),
-        }
-    }
+    situation.prepare(&mut world);
     let (user, password, passkey) = match situation.login {
         Login::Plain | Login::Twice | Login::Repeated => ("alice", "pw", "key"),
         Login::WrongCode => ("alice", "pw", "key forged=yes"),
@@ -434,7 +384,7 @@ fn answer_to_passkey(is_alone: bool, situation: &Situation) -> String {
     };
     if !is_alone {
         world.run_line(&format!("login gate {user} {password} save=asked"));
-        if !world.last_words().starts_with("=> Access-Challenge") {
+        if !is_challenged(&world) {
             return short(world.last_words());
         }
     }
@@ -468,9 +418,9 @@ fn short(said: &str) -> String {
         return said.trim_start_matches("=> ").to_owned();
     };
     let (verb, rest) = decision.split_once(' ').unwrap_or((decision, ""));
-    let reason = rest
-        .rsplit_once('(')
-        .map_or("", |(_, reason)| reason.trim_end_matches(')'));
-    let reason = if verb == "Challenge" { "" } else { reason };
+    let reason = match rest.rsplit_once('(') {
+        Some((_, reason)) if verb != "Challenge" => reason.trim_end_matches(')'),
+        _ => "",
+    };
     format!("{} {reason}", verb.to_lowercase()).trim_end().to_owned()
 }

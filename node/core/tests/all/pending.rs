@@ -1,48 +1,43 @@
 //! Taking a change back restores what was there before, whatever was done meanwhile.
 
-use crate::{random, samples, script};
 use std::collections::{BTreeMap, BTreeSet};
 
 use proptest::{collection::vec, prelude::*};
 use quorate_core::{
-    Command, Level, NodeId, Outcome, PendingId, Refusal, Revision, Stamp, State, Then, apply,
-    audit::{AuditRecord, Entry},
+    Command, Configured, Directory, Level, NodeId, Outcome, PendingId, Record, Refusal, Revision, Stamp, State, Then,
+    apply,
+    audit::Entry,
     command::{Actor, Administer, TakeBackOverdue},
 };
-use random::Dice;
-use script::{START_MS, World};
+
+use crate::{
+    properties::populated,
+    random::{self, Dice},
+    script::{START_MS, World, last_entry},
+};
 
 /// Every object whose changes can be pending, by name, with everything that an administrator can see and a login is
 /// judged by.
 fn configuration(state: &State) -> BTreeMap<String, String> {
-    let none = Revision(0);
-    let mut all = BTreeMap::new();
     let mut policy = state.policy().clone();
-    policy.revision = none;
-    all.insert("policy".to_owned(), format!("{policy:?}"));
-    for rule in state.rules() {
-        let mut rule = quorate_core::Rule::clone(rule);
-        rule.revision = none;
-        all.insert(rule.id.to_string(), format!("{rule:?}"));
-    }
-    for client in state.clients() {
-        let mut client = quorate_core::Client::clone(client);
-        (client.revision, client.epoch) = (none, 0);
-        all.insert(client.id.to_string(), format!("{client:?}"));
-    }
-    for application in state.applications() {
-        let mut application = quorate_core::Application::clone(application);
-        application.revision = none;
-        all.insert(application.id.to_string(), format!("{application:?}"));
-    }
-    for directory in state.directories() {
-        let mut directory = quorate_core::Directory::clone(directory);
-        directory.revision = none;
+    policy.revision = Revision(0);
+    let mut all = BTreeMap::from([("policy".to_owned(), format!("{policy:?}"))]);
+    all.extend(state.rules().map(|rule| described(rule)));
+    all.extend(state.clients().map(|client| described(client)));
+    all.extend(state.applications().map(|application| described(application)));
+    all.extend(state.directories().map(|directory| {
+        let mut directory = Directory::clone(directory);
         // Forgotten passwords stay forgotten.
         directory.settings.memory.forgotten_ms = 0;
-        all.insert(directory.id.to_string(), format!("{directory:?}"));
-    }
+        described(&directory)
+    }));
     all
+}
+
+/// Leaves out the revision and the epoch, which never go back.
+fn described<Id: Configured>(record: &Record<Id, Id::Settings>) -> (String, String) {
+    let visible = (record.enabled, &record.settings);
+    (record.id.to_string(), format!("{visible:?}"))
 }
 
 /// What no sequence of commands may leave behind: dangling references and duplicate names.
@@ -72,10 +67,8 @@ fn unsound(state: &State) -> Vec<String> {
     let directories = twice(state.directories().map(|directory| &*directory.name).collect());
     let domains = twice(state.directories().map(|directory| &*directory.domain).collect());
     let local = &state.policy().local_domains;
-    if state
-        .directories()
-        .any(|directory| local.iter().any(|name| directory.is_called(name)))
-    {
+    let is_local = |directory: &Directory| local.iter().any(|name| directory.is_called(name));
+    if state.directories().any(|directory| is_local(directory)) {
         faults.push("a domain is local and a directory's".to_owned());
     }
     if rules || applications || directories || domains {
@@ -108,13 +101,8 @@ struct Model {
 
 impl Model {
     fn new() -> Self {
-        let mut world = World::at(Level::CURRENT);
-        world.run_line("genesis");
-        let mut state = world.state;
-        let administer = samples::several(random::objects());
-        apply(&mut state, Stamp { ms: START_MS }, &administer.to_bytes()).unwrap();
         Model {
-            state,
+            state: populated(),
             formers: Formers::new(),
             counts: Counts::default(),
             faults: Vec::new(),
@@ -124,12 +112,8 @@ impl Model {
     /// Applies one command, and compares the result with what it has to be.
     fn apply(&mut self, command: &Command, now_ms: u64) {
         let (before, waiting) = (configuration(&self.state), self.waiting());
-        let overdue: Vec<PendingId> = self
-            .state
-            .pending()
-            .filter(|pending| now_ms >= pending.until_ms)
-            .map(|pending| pending.id)
-            .collect();
+        let overdue = self.state.pending().filter(|pending| now_ms >= pending.until_ms);
+        let overdue = Vec::from_iter(overdue.map(|pending| pending.id));
         let bytes = command.to_bytes();
         let outcome = apply(&mut self.state, Stamp { ms: now_ms }, &bytes).unwrap();
         let (after, now_waiting) = (configuration(&self.state), self.waiting());
@@ -205,7 +189,7 @@ impl Model {
         let mut dice = Dice::new(bytes);
         let mut now_ms = START_MS;
         while !dice.is_empty() {
-            now_ms += [0, 0, 50, 1_000, 30_000, 200_000][dice.roll(6) as usize];
+            now_ms += dice.pick(&[0, 0, 50, 1_000, 30_000, 200_000]);
             let command = match dice.roll(3) {
                 0 => Command::Administer(Administer {
                     request: quorate_core::Fingerprint(now_ms.to_be_bytes().repeat(2).try_into().unwrap()),
@@ -247,18 +231,10 @@ proptest! {
 fn random_changes_wait_and_are_settled_every_way() {
     let mut counts = Counts::default();
     for seed in 0..120u64 {
-        let bytes: Vec<u8> = (0..3_000u64)
-            .map(|place| (script::words::id(&format!("{seed} {place}")) >> 16) as u8)
-            .collect();
-        let mut model = Model::new();
-        model.run(&bytes);
+        let mut model = Model { counts, ..Model::new() };
+        model.run(&random::seeded_bytes(seed, 3_000));
         assert_eq!(model.faults, Vec::<String>::new());
-        counts.tried += model.counts.tried;
-        counts.confirmed += model.counts.confirmed;
-        counts.taken_back += model.counts.taken_back;
-        counts.overdue += model.counts.overdue;
-        counts.stood_aside += model.counts.stood_aside;
-        counts.changed_meanwhile += model.counts.changed_meanwhile;
+        counts = model.counts;
     }
     println!("{counts:?}");
     assert!(counts.tried > 200 && counts.confirmed > 50 && counts.taken_back > 100 && counts.overdue > 50);
@@ -268,18 +244,14 @@ fn random_changes_wait_and_are_settled_every_way() {
 /// The audit says who made the change, and that no one confirmed it.
 #[test]
 fn the_audit_names_who_let_the_time_pass() {
-    let mut world = World::new();
-    for line in [
-        "genesis",
+    let mut world = World::founded(Level::FIRST);
+    world.run_lines(&[
         "admin create-application app ; create-api-token script",
         "try new 60s create-rule blocked then=refuse by=script",
         "wait 60s",
         "overdue new",
-    ] {
-        world.run_line(line);
-    }
-    let (_, bytes) = world.state.audit().open_records().last().unwrap();
-    let Entry::Changed(entry) = AuditRecord::from_bytes(bytes).unwrap().entry else {
+    ]);
+    let Some(Entry::Changed(entry)) = last_entry(&world.state) else {
         panic!("the last record is of another kind");
     };
     assert_eq!(entry.kind.into_str(), "change_not_confirmed");

@@ -1,11 +1,11 @@
 //! The table of permissions, as text for review, and the rules that it must follow.
 
-use std::{collections::BTreeSet, fmt::Write, fs};
+use std::{collections::BTreeSet, fmt::Write};
 
 use quorate_core::{Permission, Role};
 use strum::IntoEnumIterator;
 
-const TABLE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/permissions.txt");
+use crate::golden;
 
 fn table() -> String {
     let mut text = format!("{:<22}", "permission");
@@ -25,14 +25,8 @@ fn table() -> String {
 #[test]
 fn the_table_is_the_one_that_was_reviewed() {
     let now = table();
-    if std::env::var("QUORATE_GOLDEN").is_ok_and(|mode| mode == "write") {
-        fs::write(TABLE, &now).unwrap();
-    }
-    let reviewed = fs::read_to_string(TABLE).unwrap();
-    assert_eq!(
-        reviewed, now,
-        "QUORATE_GOLDEN=write writes it; then review the difference"
-    );
+    let reviewed = golden::expected("permissions.txt", &now);
+    assert_eq!(reviewed, now, "QUORATE_GOLDEN=write updates the file");
 }
 
 fn of(role: Role) -> BTreeSet<&'static str> {
@@ -47,11 +41,10 @@ fn roles_grow_only_as_stated() {
         (Role::Auditor, Role::Admin),
         (Role::Admin, Role::SuperAdmin),
     ] {
-        let missing: Vec<_> = of(lesser).difference(&of(greater)).copied().collect();
-        assert_eq!(
-            missing,
-            Vec::<&str>::new(),
-            "{lesser:?} has permissions that {greater:?} lacks"
+        let missing = &of(lesser) - &of(greater);
+        assert!(
+            missing.is_empty(),
+            "{lesser:?} has {missing:?}, which {greater:?} lacks"
         );
     }
     assert_eq!(
@@ -59,10 +52,7 @@ fn roles_grow_only_as_stated() {
         Permission::iter().len(),
         "every permission has a role, except judging logins, which is only for clients"
     );
-    let writing: Vec<_> = Role::Auditor
-        .permissions()
-        .filter(|permission| !permission.is_reading())
-        .collect();
+    let writing = Vec::from_iter(Role::Auditor.permissions().filter(|it| !it.is_reading()));
     assert_eq!(writing, Vec::new(), "an auditor changes nothing");
     let unread: Vec<_> = Permission::iter()
         .filter(|permission| permission.is_reading() && !Role::Auditor.has(*permission))

@@ -1,20 +1,21 @@
 //! Properties of every login dialogue under any rules, groups and networks: only what is in the packet's plan is asked
 //! for, and an accept has proven all of it.
 
-use crate::script;
 use std::collections::BTreeSet;
 
 use proptest::{collection::vec, prelude::*};
 use quorate_core::{
-    Browser, ClientId, CodeKind, Factor, NodeId, ProofDigest, TokenId, UserName, Verdict,
-    audit::{AuditRecord, Entry},
-    login::{self, Conversation, Credential, Decision, OpenedState, Request, Step},
+    Browser, CodeKind, Factor, Level, ProofDigest, TokenId, Verdict,
+    login::{self, Conversation, Decision, OpenedState, Request, Step},
     method::Use,
     otp,
     plan::{LoginContext, Plan, Refused, plan},
 };
-use script::{World, devices, enrolling, words};
-use zeroize::Zeroizing;
+
+use crate::{
+    random::{Dice, seeded_bytes},
+    script::{World, devices, enrolling, last_login, words},
+};
 
 const STATIONS: [Option<&str>; 4] = [None, Some("10.1.2.3"), Some("203.0.113.9"), Some("aa-bb-cc")];
 
@@ -49,9 +50,8 @@ const SETTINGS: [&str; 26] = [
 ];
 
 fn world() -> World {
-    let mut world = World::new();
-    for line in [
-        "genesis",
+    let mut world = World::founded(Level::FIRST);
+    world.run_lines(&[
         "admin create-application app factors=password,totp ; create-application light factors=password",
         "admin create-application strict factors=password,totp,totp",
         "admin create-client vpn",
@@ -59,9 +59,7 @@ fn world() -> World {
         "admin create-user bob password=pw",
         "consume vpn alice phone request=entered browser=yes",
         "trust laptop after=entered",
-    ] {
-        world.run_line(line);
-    }
+    ]);
     world
 }
 
@@ -77,7 +75,7 @@ struct Dialogue {
 
 struct Run<'a> {
     world: World,
-    bytes: &'a [u8],
+    dice: Dice<'a>,
     packets: u64,
     faults: Vec<String>,
     accepts: usize,
@@ -86,21 +84,13 @@ struct Run<'a> {
 }
 
 impl Run<'_> {
-    fn roll(&mut self, sides: usize) -> usize {
-        let Some((first, rest)) = self.bytes.split_first() else {
-            return 0;
-        };
-        self.bytes = rest;
-        usize::from(*first) % sides
-    }
-
     fn all(&mut self) {
-        while !self.bytes.is_empty() {
-            for _ in 0..self.roll(3) {
+        while !self.dice.is_empty() {
+            for _ in 0..self.dice.roll(3) {
                 self.change();
             }
             let mut dialogue = Dialogue {
-                user: ["alice", "bob", "nobody"][self.roll(3)],
+                user: self.dice.pick(&["alice", "bob", "nobody"]),
                 password: false,
                 codes: BTreeSet::new(),
                 enrolled: false,
@@ -109,7 +99,7 @@ impl Run<'_> {
             // Codes are valid once, so each dialogue has its own timesteps.
             self.world.now_ms += 30_000;
             while self.packet(&mut dialogue) {
-                if self.roll(4) == 0 {
+                if self.dice.roll(4) == 0 {
                     self.change();
                 }
             }
@@ -117,41 +107,30 @@ impl Run<'_> {
     }
 
     fn change(&mut self) {
-        let line = SETTINGS[self.roll(SETTINGS.len())];
+        let line = self.dice.pick(&SETTINGS);
         self.world.run_line(&format!("admin {line}"));
     }
 
     fn request(&mut self, user: &str) -> Request {
         self.packets += 1;
-        let station = STATIONS[self.roll(STATIONS.len())];
+        let station = self.dice.pick(&STATIONS);
+        let first_code = enrolling::first_code(self.world.now_ms);
+        let fields = ["123456", "pw123456", "pw", "pw123456123456", &first_code];
+        let field = self.dice.pick(&fields);
         Request {
-            client: ClientId(words::id("vpn")),
-            user: Some(UserName::new("", user)),
-            user_name: user.as_bytes().into(),
-            credential: Credential::Typed(Zeroizing::new(match self.roll(5) {
-                0 => b"123456".to_vec(),
-                1 => b"pw123456".to_vec(),
-                2 => b"pw".to_vec(),
-                3 => b"pw123456123456".to_vec(),
-                _ => enrolling::first_code(self.world.now_ms).into_bytes(),
-            })),
             fingerprint: words::fingerprint(&self.packets.to_string()),
             proof: ProofDigest(words::digest(&self.packets.to_string())),
-            login: None,
-            begun: None,
             received_ms: self.world.now_ms,
-            node: NodeId(1),
             source: "192.0.2.1".parse().unwrap(),
             calling_station_id: station.map(|station| station.as_bytes().into()),
-            nas_identifier: None,
-            attributes: Box::default(),
             browser: self.browser(),
+            ..crate::login::request("vpn", user, field.as_bytes())
         }
     }
 
     /// Mostly none; otherwise alice's laptop, someone who only knows its name, or a browser that is not a device yet.
     fn browser(&mut self) -> Option<Browser> {
-        let device = match self.roll(4) {
+        let device = match self.dice.roll(4) {
             0 => Some(devices::proof("laptop", "laptop")),
             1 => Some(devices::proof("laptop", "guessed")),
             2 => None,
@@ -169,20 +148,16 @@ impl Run<'_> {
         loop {
             step = match step {
                 Step::CheckPassword(check) => {
-                    self.note(
-                        plan.asks_for_password() && !is_blocked(&plan),
-                        "a password is asked for that is not in the plan",
-                    );
-                    let right = self.roll(4) > 0 && check.verifier().is_some();
+                    let is_planned = plan.asks_for_password() && !is_blocked(&plan);
+                    self.note(is_planned, "a password is asked for that is not in the plan");
+                    let right = self.dice.roll(4) > 0 && check.verifier().is_some();
                     dialogue.password |= right;
                     check.answer(right)
                 }
                 Step::MatchCode(code) => {
-                    self.note(
-                        plan.asks_for_code() && !is_blocked(&plan),
-                        "a code is asked for that is not in the plan",
-                    );
-                    let token = code.candidates().first().filter(|_| self.roll(4) > 0).cloned();
+                    let is_planned = plan.asks_for_code() && !is_blocked(&plan);
+                    self.note(is_planned, "a code is asked for that is not in the plan");
+                    let token = code.candidates().first().filter(|_| self.dice.roll(4) > 0).cloned();
                     dialogue.codes.extend(token.iter().map(|token| token.id));
                     let now = otp::timestep(self.world.now_ms, 30);
                     let used = |kind| match kind {
@@ -212,14 +187,10 @@ impl Run<'_> {
                 Step::SealState(seal) => {
                     // While codes are entered before the password, nothing is known about the user.
                     let is_early = plan.typed_before > 0 && !dialogue.password && !is_blocked(&plan);
-                    self.note(
-                        plan.refused.is_none() || is_early,
-                        "a challenge for a login that is refused",
-                    );
+                    self.note(plan.refused.is_none() || is_early, "a refused login got a challenge");
                     let bytes = seal.conversation().to_bytes();
-                    dialogue.opened = Some(OpenedState::Conversation(
-                        Conversation::from_bytes(&bytes).unwrap().into(),
-                    ));
+                    let conversation = Conversation::from_bytes(&bytes).unwrap();
+                    dialogue.opened = Some(OpenedState::Conversation(conversation.into()));
                     seal.answer(bytes.to_vec())
                 }
                 Step::JudgeAgain => {
@@ -258,37 +229,18 @@ impl Run<'_> {
     }
 
     fn judge(&mut self, plan: &Plan, dialogue: &Dialogue) {
-        let codes = plan
-            .factors
-            .iter()
-            .filter(|factor| **factor != Factor::Password)
-            .count();
+        let codes = plan.factors.iter().filter(|it| **it != Factor::Password).count();
         self.note(plan.refused.is_none(), "a refused login was accepted");
         self.note(!plan.factors.is_empty(), "an accept without any factor");
         self.by_device += usize::from(plan.device.is_some());
-        self.note(
-            !plan.asks_for_password() || dialogue.password,
-            "accepted without the password",
-        );
-        self.note(
-            dialogue.codes.len() == codes,
-            "accepted with other codes than the plan's",
-        );
-        self.note(
-            plan.enrols == dialogue.enrolled,
-            "accepted without the first token, or with one too many",
-        );
-        let (_, bytes) = self.world.state.audit().open_records().last().unwrap();
-        let Entry::Login(login) = AuditRecord::from_bytes(bytes).unwrap().entry else {
-            panic!("an accept is the last record");
-        };
+        let has_password = !plan.asks_for_password() || dialogue.password;
+        self.note(has_password, "accepted without the password");
+        self.note(dialogue.codes.len() == codes, "accepted with unplanned codes");
+        self.note(plan.enrols == dialogue.enrolled, "enrolment differs from the plan");
+        let login = last_login(&self.world.state).expect("an accept is the last record");
+        let rule = plan.rule.as_ref().map(|rule| rule.id);
         let says = (login.verdict, login.application, login.rule, login.device)
-            == (
-                Verdict::Accept,
-                plan.application.id,
-                plan.rule.as_ref().map(|rule| rule.id),
-                plan.device,
-            );
+            == (Verdict::Accept, plan.application.id, rule, plan.device);
         self.note(says, "the audit records another plan");
     }
 
@@ -307,7 +259,7 @@ fn is_blocked(plan: &Plan) -> bool {
 fn run(bytes: &[u8]) -> (Vec<String>, usize, usize) {
     let mut run = Run {
         world: world(),
-        bytes,
+        dice: Dice::new(bytes),
         packets: 0,
         faults: Vec::new(),
         accepts: 0,
@@ -330,11 +282,7 @@ proptest! {
 /// Random dialogues prove nothing if no one can ever log in.
 #[test]
 fn random_dialogues_let_somebody_in() {
-    let bytes = |seed: u64| -> Vec<u8> {
-        let place = |place: u64| (words::id(&format!("{seed} {place}")) >> 16) as u8;
-        (0..400).map(place).collect()
-    };
-    let runs: Vec<_> = (0..150).map(|seed| run(&bytes(seed))).collect();
+    let runs: Vec<_> = (0..150).map(|seed| run(&seeded_bytes(seed, 400))).collect();
     let accepts: usize = runs.iter().map(|run| run.1).sum();
     let by_device: usize = runs.iter().map(|run| run.2).sum();
     assert!(accepts > 50 && by_device > 5, "{accepts}, {by_device} by a device");

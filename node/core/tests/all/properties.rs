@@ -1,6 +1,5 @@
 //! Properties that hold for any content of the log. `PROPTEST_CASES=20000` tries more cases.
 
-use crate::{random, samples, script};
 use std::{
     collections::{BTreeMap, BTreeSet},
     sync::LazyLock,
@@ -10,22 +9,34 @@ use proptest::{collection::vec, prelude::*};
 use quorate_core::{
     Actor, CodeId, CodeProof, Command, Factor, Fingerprint, Judged, Level, Outcome, PhoneAnswer, Reason, Role, Stamp,
     State, TokenId, Verdict, apply,
-    audit::{AuditRecord, Entry, LoginEntry, Segment},
+    audit::{AuditRecord, Segment},
     limits,
     login::Conversation,
     method::Use,
     plan::{LoginContext, groups_of, plan},
 };
-use random::Dice;
-use script::{START_MS, World};
+
+use crate::{
+    random::{self, Dice},
+    samples,
+    script::{START_MS, World, last_login},
+};
+
+pub const FIRST_ACCEPT: Outcome = Outcome::Verdict {
+    verdict: Verdict::Accept,
+    replayed: false,
+};
 
 /// A founded cluster at the latest level, with objects under the IDs that random commands use.
+pub fn populated() -> State {
+    let mut world = World::founded(Level::CURRENT);
+    world.apply(&samples::several(random::objects()));
+    world.state
+}
+
+/// The same, with the phone enrolled.
 pub fn founded() -> State {
-    let mut world = World::at(Level::CURRENT);
-    world.run_line("genesis");
-    let mut state = world.state;
-    let administer = samples::several(random::objects());
-    apply(&mut state, Stamp { ms: START_MS }, &administer.to_bytes()).unwrap();
+    let mut state = populated();
     let enrolment = random::enrolment(&state).to_bytes();
     apply(&mut state, Stamp { ms: START_MS }, &enrolment).unwrap();
     assert!(state.user_count() == 3 && state.token_count() == 5 && state.client_count() == 3);
@@ -37,16 +48,11 @@ pub fn run(state: &mut State, bytes: &[u8], tell: &mut impl FnMut(&Command, &Out
     let mut dice = Dice::new(bytes);
     let mut now_ms = START_MS.max(state.stamp().ms);
     while !dice.is_empty() {
-        now_ms = now_ms.saturating_add([0, 0, 50, 1_000, 30_000, 200_000][dice.roll(6) as usize]);
+        now_ms = now_ms.saturating_add(dice.pick(&[0, 0, 50, 1_000, 30_000, 200_000]));
         let command = dice.command(state, now_ms);
         let outcome = apply(state, Stamp { ms: now_ms }, &command.to_bytes()).unwrap();
         tell(&command, &outcome, state);
     }
-}
-
-/// The rows as a store would keep them.
-fn stored(state: &State) -> BTreeMap<Vec<u8>, Vec<u8>> {
-    state.rows().collect()
 }
 
 /// Built once, because that takes much longer than a case.
@@ -96,7 +102,7 @@ proptest! {
     fn the_image_round_trips(first in vec(any::<u8>(), 0..3_000), then in vec(any::<u8>(), 0..1_000)) {
         let mut state = founded();
         run(&mut state, &first, &mut |_, _, _| ());
-        let image = stored(&state);
+        let image = BTreeMap::from_iter(state.rows());
         prop_assert!(state.rows().is_sorted());
 
         let mut read = State::from_rows(image.iter().rev()).unwrap();
@@ -230,7 +236,7 @@ proptest! {
                 {
                     faults.push("another code for the same request".into());
                 }
-                (Command::ConsumeCode(consume), Outcome::Verdict { verdict: Verdict::Accept, replayed: false }) => {
+                (Command::ConsumeCode(consume), &FIRST_ACCEPT) => {
                     for proof in &consume.codes {
                         if let Use::Pending(code) = proof.used
                             && newest.remove(&proof.token) != Some(code)
@@ -262,9 +268,7 @@ fn random_commands_reach_every_kind_of_outcome() {
     let (mut by_rule, mut waived, mut refused) = (0, 0, 0);
     let (mut trusted, mut by_device) = (0, 0);
     for seed in 0..900u64 {
-        let bytes: Vec<u8> = (0..4_000u64)
-            .map(|place| (script::words::id(&format!("{seed} {place}")) >> 16) as u8)
-            .collect();
+        let bytes = random::seeded_bytes(seed, 4_000);
         run(&mut founded(), &bytes, &mut |command, outcome, state| match outcome {
             Outcome::Verdict { replayed: true, .. } => replays += 1,
             Outcome::Verdict {
@@ -272,12 +276,9 @@ fn random_commands_reach_every_kind_of_outcome() {
                 ..
             } => {
                 accepts += 1;
-                let is_sent = |proof: &CodeProof| matches!(proof.used, Use::Pending(_));
-                by_sent +=
-                    usize::from(matches!(command, Command::ConsumeCode(consume) if consume.codes.iter().any(is_sent)));
-                let is_phone = |proof: &CodeProof| proof.token == random::PHONE;
-                by_phone +=
-                    usize::from(matches!(command, Command::ConsumeCode(consume) if consume.codes.iter().any(is_phone)));
+                let codes = accepted(command).map_or(&[][..], |(_, codes)| codes);
+                by_sent += usize::from(codes.iter().any(|proof| matches!(proof.used, Use::Pending(_))));
+                by_phone += usize::from(codes.iter().any(|proof| proof.token == random::PHONE));
                 if let Some(login) = last_login(state) {
                     by_rule += usize::from(login.rule.is_some());
                     waived += usize::from(login.waiver.is_some());
@@ -325,7 +326,7 @@ proptest! {
         let mut faults = Vec::new();
         run(&mut state, &bytes, &mut |command, outcome, state| {
             if let Some(accepted) = accepted(command)
-                && let Outcome::Verdict { verdict: Verdict::Accept, replayed: false } = outcome
+                && *outcome == FIRST_ACCEPT
             {
                 faults.extend(unproven(&before, state.stamp().ms, accepted));
             }
@@ -355,10 +356,8 @@ fn unproven(state: &State, now_ms: u64, (judged, codes): (&Judged, &[CodeProof])
     let plan = plan(state, &question).unwrap();
     let mut faults = Vec::new();
     let blocked = &client.entrance.blocked;
-    if question
-        .address(state.level())
-        .is_some_and(|address| blocked.iter().any(|network| network.contains(address)))
-    {
+    let address = question.address(state.level());
+    if address.is_some_and(|address| blocked.iter().any(|network| network.contains(address))) {
         faults.push("accepted from a blocked network".to_owned());
     }
     let required = &client.entrance.required_groups;
@@ -373,9 +372,8 @@ fn unproven(state: &State, now_ms: u64, (judged, codes): (&Judged, &[CodeProof])
         faults.push("accepted without the password".to_owned());
     }
     let asked: Vec<_> = plan.factors.iter().filter_map(|factor| factor.code_kinds()).collect();
-    let kinds = codes
-        .iter()
-        .map(|code| state.token(code.token).unwrap().kind.code_kind());
+    let kind = |code: &CodeProof| state.token(code.token).unwrap().kind.code_kind();
+    let kinds = codes.iter().map(kind);
     if asked.len() != codes.len() || !asked.iter().zip(kinds).all(|(asked, kind)| asked.contains(kind)) {
         faults.push(format!("{} codes for {asked:?}", codes.len()));
     }
@@ -384,12 +382,4 @@ fn unproven(state: &State, now_ms: u64, (judged, codes): (&Judged, &[CodeProof])
         faults.push(format!("a factor is missing: {plan:?}"));
     }
     faults
-}
-
-fn last_login(state: &State) -> Option<LoginEntry> {
-    let (_, bytes) = state.audit().open_records().last()?;
-    match AuditRecord::from_bytes(bytes).unwrap().entry {
-        Entry::Login(login) => Some(login),
-        _ => None,
-    }
 }

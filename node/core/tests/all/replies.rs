@@ -4,7 +4,8 @@ use std::{collections::BTreeSet, sync::Arc};
 
 use proptest::{collection::vec, prelude::*};
 use quorate_core::{
-    ClientId, ReplyAttribute, ReplyRule, ReplyRuleId, ReplyRuleSettings, Revision, Settings, State, UserId, limits,
+    ClientId, Level, ReplyAttribute, ReplyRule, ReplyRuleId, ReplyRuleSettings, Revision, Settings, State, UserId,
+    limits,
     reply::{
         Login, ReplyKind,
         dictionary::{self, Definition, Kind},
@@ -15,15 +16,12 @@ use quorate_core::{
 use crate::script::{World, replies::attribute, words::id};
 
 fn state() -> State {
-    let mut world = World::at(quorate_core::Level::SECOND);
-    for line in [
-        "genesis",
+    let mut world = World::founded(Level::SECOND);
+    world.run_lines(&[
         "admin create-application app",
         "admin create-client vpn",
         "admin create-user alice password=pw ; set-local alice groups=staff,vpn",
-    ] {
-        world.run_line(line);
-    }
+    ]);
     world.state
 }
 
@@ -39,12 +37,8 @@ fn rule(attributes: &[&str]) -> ReplyRuleSettings {
 fn mistake(text: &str) -> String {
     let found = rule(&[text]).check(&state()).into_iter();
     let said = found.map(|one| {
-        format!(
-            "{} {}: {}",
-            one.path,
-            one.problem,
-            one.hint.as_deref().unwrap_or_default()
-        )
+        let hint = one.hint.as_deref().unwrap_or_default();
+        format!("{} {}: {hint}", one.path, one.problem)
     });
     said.collect::<Vec<_>>().join("\n")
 }

@@ -1,9 +1,9 @@
 //! A code that was used after a backup is refused for good after the restore, whenever the two happened.
 
 use proptest::{collection::vec, prelude::*};
-use quorate_core::{Enrolment, Standing, TokenId};
+use quorate_core::{Enrolment, Level, Standing};
 
-use crate::script::{World, words::id};
+use crate::script::World;
 
 /// The tokens in use: an authenticator whose clock is off by some seconds, and devices and written codes that run out.
 const TOKENS: [&str; 5] = ["phone", "fob", "key", "sheet", "visitor"];
@@ -21,20 +21,17 @@ struct Scenario {
 impl Scenario {
     /// `window` is the application's own value, in timesteps.
     fn new(ahead_ms: i64, window: u8) -> Scenario {
-        let mut world = World::new();
-        world.run_line("genesis");
+        let mut world = World::founded(Level::FIRST);
         world.run_line(&format!(
             "admin create-application app window={window} ; create-client vpn modes=passcode"
         ));
-        for line in [
+        world.run_lines(&[
             "admin create-user alice ; create-token phone user=alice",
             "admin create-user bob ; create-token fob kind=hotp user=bob",
             "admin create-user carol ; create-token key kind=yubikey user=carol",
             "admin create-user dan ; create-token sheet kind=recovery user=dan",
             "admin create-user eve ; create-token visitor kind=temporary uses=3 lasts=172800s user=eve",
-        ] {
-            world.run_line(line);
-        }
+        ]);
         Scenario {
             world,
             ahead_ms,
@@ -116,18 +113,15 @@ proptest! {
 /// A user who enrolled a first token after the backup has none again. The password alone must not give anyone access.
 #[test]
 fn a_password_alone_is_not_enough_after_a_restore() {
-    let mut world = World::new();
-    for line in [
-        "genesis",
+    let mut world = World::founded(Level::FIRST);
+    world.run_lines(&[
         "admin create-application passing factors=password,totp passthru=86400s",
         "admin create-application giving factors=password,totp enrol=password",
         "admin create-application over factors=password,totp passthru=10s",
         "wait 60s",
         "back-up",
         "restore",
-    ] {
-        world.run_line(line);
-    }
+    ]);
     assert_eq!(world.last_words(), "no more by password alone: giving passing");
     let application = |name: &str| world.state.application_by_name(name).unwrap();
     assert_eq!(application("passing").passthru_until_ms, None);
@@ -146,7 +140,7 @@ fn devices_work_again() {
         .collect();
     scenario.use_one("fob");
     scenario.world.run_line("restore");
-    let standing = |scenario: &Scenario, token: &str| scenario.world.state.token(TokenId(id(token))).unwrap().standing;
+    let standing = |scenario: &Scenario, token: &str| scenario.world.token(token).unwrap().standing;
     assert_eq!(standing(&scenario, "fob"), Standing::Suspended);
     assert!(!scenario.is_accepted("fob", &presses[1]));
     scenario.world.run_line("admin verify-token fob use=3");

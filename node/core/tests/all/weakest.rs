@@ -51,11 +51,8 @@ fn a_chain_from_a_mailbox_to_the_vpn_names_each_setting_that_breaks_it() {
     ]);
     let found = weakest(&world.state, None, world.now_ms);
     let (vpn, home, forgot) = (ClientId(id("vpn")), ClientId(id("home")), ResetProfileId(id("forgot")));
-    let way = found
-        .ways
-        .iter()
-        .find(|way| way.client == vpn && things(way) == "mailbox")
-        .unwrap();
+    let mut ways = found.ways.iter();
+    let way = ways.find(|way| way.client == vpn && things(way) == "mailbox").unwrap();
     assert!(way.is_single_factor());
     assert_eq!((way.users, way.example), (1, Some(UserId(id("hal")))));
     assert_eq!(
@@ -128,18 +125,13 @@ fn a_preview_lists_only_what_a_change_makes_weaker() {
     let mut world = site(&[
         "admin create-application open factors=password ; create-user ann password=pw ; create-token a user=ann",
     ]);
-    assert_eq!(
-        preview(&mut world, "change-client vpn application=open", "vpn"),
-        ["password 1"]
-    );
-    assert_eq!(
-        preview(&mut world, "create-client wifi application=open", "wifi"),
-        ["password 1"]
-    );
-    assert_eq!(
-        preview(&mut world, "create-token b user=ann kind=email", "vpn"),
-        ["password+mailbox 1"]
-    );
+    for (change, client, weaker) in [
+        ("change-client vpn application=open", "vpn", "password 1"),
+        ("create-client wifi application=open", "wifi", "password 1"),
+        ("create-token b user=ann kind=email", "vpn", "password+mailbox 1"),
+    ] {
+        assert_eq!(preview(&mut world, change, client), [weaker]);
+    }
     assert!(preview(&mut world, "create-client wifi", "wifi").is_empty());
     assert!(preview(&mut world, "change-application app factors=password,totp", "vpn").is_empty());
 

@@ -147,15 +147,10 @@ impl Intruder {
 
     /// Every login that a client accepts at once, from any place and with any browser.
     pub fn entries(&self, client: &str) -> Vec<(Login, &'static str)> {
-        let browsers = self
-            .browsers
-            .iter()
-            .filter(|_| client != "vpn")
-            .map(|name| format!("device={name}"));
-        let browsers = Vec::from_iter(browsers.chain([String::new()]));
-        let tries = self
-            .places()
-            .flat_map(|from| browsers.iter().map(move |browser| (from, browser)));
+        let browsers = self.browsers.iter().filter(|_| client != "vpn");
+        let browsers = Vec::from_iter(browsers.map(|name| format!("device={name}")).chain([String::new()]));
+        let with_each_browser = |from| browsers.iter().map(move |browser| (from, browser));
+        let tries = self.places().flat_map(with_each_browser);
         let logins =
             |(from, browser): (_, &String)| self.logins(client, from, browser).into_iter().map(move |it| (it, from));
         tries.flat_map(logins).collect()
@@ -163,13 +158,8 @@ impl Intruder {
 
     /// Every login that is accepted, one for each set of tokens.
     pub fn logins(&self, client: &str, from: &str, more: &str) -> Vec<Login> {
-        let mut found = Vec::new();
-        self.converse(
-            client,
-            &format!("station={from} {more}"),
-            &Dialogue::default(),
-            &mut found,
-        );
+        let (more, mut found) = (format!("station={from} {more}"), Vec::new());
+        self.converse(client, &more, &Dialogue::default(), &mut found);
         found
     }
 
@@ -209,21 +199,17 @@ impl Intruder {
         };
         let mut inputs = Vec::new();
         if self.has_password && !so_far.has_typed_password && so_far.tokens.is_empty() {
-            inputs.push((
-                "pw".into(),
-                Dialogue {
-                    has_typed_password: true,
-                    ..next.clone()
-                },
-            ));
+            let typed = Dialogue {
+                has_typed_password: true,
+                ..next.clone()
+            };
+            inputs.push(("pw".into(), typed));
         }
         if self.world.last_words().contains("Add this key") {
             return vec![("{enrol}".into(), next)];
         }
-        let unused = self
-            .tokens
-            .iter()
-            .filter(|it| self.world.holds(&it.name) && !so_far.tokens.contains(&it.id()));
+        let is_unused = |it: &&Held| self.world.holds(&it.name) && !so_far.tokens.contains(&it.id());
+        let unused = self.tokens.iter().filter(is_unused);
         for token in unused.filter(|_| so_far.tokens.len() < CODES) {
             let code = match token.kind {
                 CodeKind::Passkey if client == "vpn" => None,
@@ -233,29 +219,21 @@ impl Intruder {
                 }
                 _ => Some(format!("{{{}}}", token.name)),
             };
-            let tokens = so_far.tokens.iter().copied().chain([token.id()]).collect();
-            inputs.extend(code.map(|code| {
-                (
-                    code,
-                    Dialogue {
-                        tokens,
-                        has_asked_for_code: false,
-                        ..next.clone()
-                    },
-                )
-            }));
+            let typed = Dialogue {
+                tokens: so_far.tokens.iter().copied().chain([token.id()]).collect(),
+                has_asked_for_code: false,
+                ..next.clone()
+            };
+            inputs.extend(code.map(|code| (code, typed)));
             if let Some(keyword) = token.kind.keyword().filter(|_| !so_far.has_asked_for_code) {
                 let asked = Dialogue {
                     has_asked_for_code: true,
                     ..next.clone()
                 };
                 // A keyword chooses the first address of its kind. A number from the list chooses any.
-                let is_first = self
-                    .world
-                    .state
-                    .tokens_of(victim())
-                    .find(|it| it.kind.code_kind() == token.kind);
-                match is_first.is_some_and(|first| first.id == token.id()) {
+                let mut tokens = self.world.state.tokens_of(victim());
+                let first = tokens.find(|it| it.kind.code_kind() == token.kind);
+                match first.is_some_and(|first| first.id == token.id()) {
                     true => inputs.push((keyword.into(), asked)),
                     false if so_far.is_challenged => {
                         inputs.extend(["1", "2", "3", "4"].map(|it| (it.into(), asked.clone())))
@@ -273,10 +251,7 @@ impl Intruder {
 
     /// The intruder after these lines, in which `NEW` stands for the name of a token that it then holds.
     fn gain(&self, kind: CodeKind, lines: &[&str]) -> Option<Intruder> {
-        let own = self
-            .tokens
-            .iter()
-            .filter(|token| token.kind == kind && token.thing.is_none());
+        let own = self.tokens.iter().filter(|it| it.kind == kind && it.thing.is_none());
         // Only temporary codes can be asked for twice in one login.
         if own.count() >= if kind == CodeKind::Temporary { CODES } else { 1 } {
             return None;
@@ -284,14 +259,12 @@ impl Intruder {
         let mut next = self.clone();
         let name = next.unique("own");
         for line in lines {
-            let line = line
-                .replace("NEW", &name)
-                .replace("SENT", &next.world.codes_made.to_string());
-            next.world.answer(&line);
+            let sent = next.world.codes_made.to_string();
+            next.world.answer(&line.replace("NEW", &name).replace("SENT", &sent));
         }
         next.world.answer("wait 30s");
         next.tokens.push(Held::new(&name, kind, None));
-        let token = next.world.state.token(TokenId(id(&name)))?;
+        let token = next.world.token(&name)?;
         (token.standing == Standing::Enabled).then_some(next)
     }
 
@@ -348,11 +321,8 @@ impl Intruder {
         next.world
             .answer("reset it begin:forgot send:victim enter:pin choose enter:code");
         if stage(&next) == Some(ResetStage::Factor) {
-            let mut logins = self
-                .places()
-                .flat_map(|from| next.logins("password-reset", from, "reset=it"));
-            let first = logins.next()?;
-            drop(logins);
+            let log_in = |from| next.logins("password-reset", from, "reset=it");
+            let first = self.places().flat_map(log_in).next()?;
             next = first.intruder;
         }
         next.world.answer("reset it set:pw order written");

@@ -95,11 +95,8 @@ fn compare(site: &Site, ways: &[Way]) -> Result<(), String> {
             let mut others = site.things.iter().filter(|thing| !things.contains(*thing));
             others.all(|thing| is_listed(client, things.with([thing])))
         };
-        sets.extend(
-            site.things
-                .subsets()
-                .filter(|things| !is_listed(client, *things) && cannot_grow(*things)),
-        );
+        let subsets = site.things.subsets();
+        sets.extend(subsets.filter(|things| !is_listed(client, *things) && cannot_grow(*things)));
     }
     for things in sets {
         let listed = BTreeSet::from_iter(site.clients.iter().copied().filter(|client| is_listed(client, things)));

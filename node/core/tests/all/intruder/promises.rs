@@ -23,10 +23,8 @@ fn enters(intruder: &Intruder, client: &str) -> bool {
 }
 
 fn account_clients(site: &Site) -> impl Iterator<Item = &'static str> {
-    site.clients
-        .iter()
-        .copied()
-        .filter(|client| !matches!(*client, "vpn" | "shop"))
+    let clients = site.clients.iter().copied();
+    clients.filter(|client| !matches!(*client, "vpn" | "shop"))
 }
 
 fn ensure(holds: bool, otherwise: impl FnOnce() -> String) -> Result<(), String> {
@@ -38,9 +36,8 @@ fn trust_replaces_only_what_was_proven(site: &Site) -> Result<(), String> {
         let mut by_browser = with(site, &[Thing::Password, Thing::Network]);
         let mut by_tokens = by_browser.clone();
         by_browser.browsers.push(browser.clone());
-        by_tokens
-            .tokens
-            .extend(site.tokens.iter().filter(|token| proven.contains(&token.id())).cloned());
+        let tokens = site.tokens.iter().filter(|token| proven.contains(&token.id()));
+        by_tokens.tokens.extend(tokens.cloned());
         for client in &site.clients {
             ensure(!enters(&by_browser, client) || enters(&by_tokens, client), || {
                 format!("{browser} opens {client}, which the tokens that were proven in it do not")
@@ -75,10 +72,8 @@ fn general_rules_only_tighten(site: &Site) -> Result<(), String> {
 }
 
 fn a_mailbox_replaces_no_token(site: &Site) -> Result<(), String> {
-    let holds_token = site
-        .tokens
-        .iter()
-        .any(|it| matches!(it.kind, CodeKind::Totp | CodeKind::Yubikey | CodeKind::Passkey));
+    let mut tokens = site.tokens.iter();
+    let holds_token = tokens.any(|it| matches!(it.kind, CodeKind::Totp | CodeKind::Yubikey | CodeKind::Passkey));
     let intruder = with(site, &[Thing::Password, Thing::Mailbox, Thing::Network]);
     for client in account_clients(site).filter(|_| holds_token) {
         ensure(!enters(&intruder, client), || {

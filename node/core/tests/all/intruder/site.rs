@@ -6,7 +6,7 @@ use quorate_core::{
     weakest::{Thing, Things},
 };
 
-use super::actions::{Held, Intruder, OFFICE, PLACES};
+use super::actions::{Held, Intruder, Login, OFFICE, PLACES};
 use crate::script::{World, words::id};
 
 pub fn victim() -> UserId {
@@ -152,6 +152,12 @@ impl Site {
         ));
     }
 
+    /// Gives the victim a token whose codes need this thing.
+    fn hold(&mut self, name: &str, kind: CodeKind, thing: Thing) {
+        self.tokens.push(Held::new(name, kind, Some(thing)));
+        self.things = self.things.with([thing]);
+    }
+
     fn add_rule(&mut self, name: &str) {
         if self.roll(3) == 0 {
             return;
@@ -189,8 +195,7 @@ impl Site {
             self.run(format!("sync hq victim mail=victim@example.org mobile=4171 {sends}"));
             self.things = self.things.with([Thing::Mailbox, Thing::PhoneNumber]);
             if !sends.is_empty() {
-                self.tokens
-                    .push(Held::new("victim-sms-4171", CodeKind::Sms, Some(Thing::PhoneNumber)));
+                self.hold("victim-sms-4171", CodeKind::Sms, Thing::PhoneNumber);
             }
         } else {
             self.run("admin create-user victim password=pw".into());
@@ -218,27 +223,18 @@ impl Site {
             ),
         ];
         // Many victims have no token of their own yet.
-        let most = if self.tokens.is_empty() {
-            self.roll(3)
-        } else {
-            self.roll(3) / 2
-        };
+        let most = self.roll(3) / if self.tokens.is_empty() { 1 } else { 2 };
         for (name, kind, thing, settings) in tokens {
             if self.roll(4) < most {
-                self.run(format!(
-                    "admin create-token {name} user=victim kind={} {settings}",
-                    kind.into_str()
-                ));
-                self.tokens.push(Held::new(name, kind, Some(thing)));
-                self.things = self.things.with([thing]);
+                let label = kind.into_str();
+                self.run(format!("admin create-token {name} user=victim kind={label} {settings}"));
+                self.hold(name, kind, thing);
             }
         }
         // A sign-in link lets staff register a passkey.
         if !access.starts_with("user") && self.roll(3) == 0 {
             self.run("passkey add laptop by=victim".into());
-            self.tokens
-                .push(Held::new("laptop", CodeKind::Passkey, Some(Thing::Passkey)));
-            self.things = self.things.with([Thing::Passkey]);
+            self.hold("laptop", CodeKind::Passkey, Thing::Passkey);
         }
     }
 
@@ -252,10 +248,8 @@ impl Site {
         for (client, from) in self.pages() {
             let things = Things::from_iter([Thing::Password]).with((from == OFFICE).then_some(Thing::Network));
             let logins = Intruder::new(self, things).logins(client, from, "");
-            if let Some(mut login) = logins
-                .into_iter()
-                .find(|login| login.tokens.is_empty() && !login.has_enrolled)
-            {
+            let by_password = |login: &Login| login.tokens.is_empty() && !login.has_enrolled;
+            if let Some(mut login) = logins.into_iter().find(by_password) {
                 self.sessions.push((login.start_session(from), client, things));
                 self.world = login.intruder.world;
                 self.history

@@ -6,31 +6,24 @@ use super::{Dice, FOB, MOBILE, SHEET};
 
 impl Dice<'_> {
     pub fn change(&mut self) -> Change {
-        let expected = if self.roll(4) == 0 {
-            Some(Revision(self.number()))
-        } else {
-            None
-        };
+        let expected = (self.roll(4) == 0).then(|| Revision(self.number()));
         let (user, token) = (UserId(self.roll(4)), TokenId(self.roll(5)));
         let (client, application) = (ClientId(self.roll(3)), ApplicationId(self.roll(2)));
-        let name = UserName::new(["", "d"][self.roll(2) as usize], &self.text());
+        let name = UserName::new(self.pick(&["", "d"]), &self.text());
         let mut which = self.roll(34);
         if [3, 6, 9, 11, 14, 16, 19, 21].contains(&which) && self.roll(8) > 0 {
             // Disables and deletes are rarer than what undoes them, or no one could ever log in.
-            which = [4, 10, 15, 20][self.roll(4) as usize];
+            which = self.pick(&[4, 10, 15, 20]);
         }
         match which {
-            0 => {
-                let (display_name, password) = (self.text(), self.maybe(Self::sealed));
-                Change::CreateUser(CreateUser {
-                    id: user,
-                    name,
-                    display_name,
-                    password,
-                    must_change_password: self.roll(8) == 0,
-                    foreign_password: self.roll(4) == 0,
-                })
-            }
+            0 => Change::CreateUser(CreateUser {
+                id: user,
+                name,
+                display_name: self.text(),
+                password: self.maybe(Self::sealed),
+                must_change_password: self.roll(8) == 0,
+                foreign_password: self.roll(4) == 0,
+            }),
             1 => Change::ChangeUser(ChangeUser {
                 user,
                 expected,
@@ -96,46 +89,18 @@ impl Dice<'_> {
             9 => Change::DisableToken(DisableToken { token, expected }),
             10 => Change::EnableToken(EnableToken { token, expected }),
             11 => Change::DeleteToken(DeleteToken { token, expected }),
-            12 | 23 => Change::CreateClient(Create {
-                id: client,
-                settings: self.settings(),
-            }),
-            13 => Change::ChangeClient(Configure {
-                id: client,
-                expected,
-                settings: self.settings(),
-            }),
-            14 => Change::DisableClient(Disable { id: client, expected }),
-            15 => Change::EnableClient(Enable { id: client, expected }),
-            16 => Change::DeleteClient(Delete { id: client, expected }),
-            17 => Change::CreateApplication(Create {
-                id: application,
-                settings: self.application_settings(),
-            }),
-            18 => Change::ChangeApplication(Configure {
-                id: application,
-                expected,
-                settings: self.application_settings(),
-            }),
-            19 => Change::DisableApplication(Disable {
-                id: application,
-                expected,
-            }),
-            20 => Change::EnableApplication(Enable {
-                id: application,
-                expected,
-            }),
-            21 => Change::DeleteApplication(Delete {
-                id: application,
-                expected,
-            }),
+            12 | 23 => client.create(self.settings()),
+            13 => client.configure(expected, self.settings()),
+            14 => client.disable(expected),
+            15 => client.enable(expected),
+            16 => client.delete(expected),
+            17 => application.create(self.application_settings()),
+            18 => application.configure(expected, self.application_settings()),
+            19 => application.disable(expected),
+            20 => application.enable(expected),
+            21 => application.delete(expected),
             24 => match self.roll(11) {
                 0 => Change::SetPolicy(SetPolicy {
-                    password_enrolment: None,
-                    address_wait_ms: None,
-                    default_country: None,
-                    issuer: None,
-                    expected,
                     max_code_failures: self.number() as u32,
                     lock_ms: self.number(),
                     totp_window: self.number() as u8,
@@ -144,13 +109,13 @@ impl Dice<'_> {
                     sent_code_ms: self.number().saturating_mul(30_000),
                     sends_per_user: self.number() as u32,
                     sends_per_prefix: self.number() as u32,
-                    pins: [Pins::IfSet, Pins::Off, Pins::Required][self.roll(3) as usize],
+                    pins: self.pick(&[Pins::IfSet, Pins::Off, Pins::Required]),
                     passwords: PasswordRules {
                         history: self.roll(4) as u8,
                         max_age_days: self.maybe(|dice| dice.number() as u16),
                         ..PasswordRules::default()
                     },
-                    local_domains: LocalDomains::default(),
+                    ..SetPolicy::to(&Policy::default(), expected)
                 }),
                 1 => {
                     let (name, verifier) = (self.text(), self.sealed());
@@ -166,23 +131,16 @@ impl Dice<'_> {
                 4 => {
                     let (name, adapter) = (self.text(), self.sealed());
                     let at_once = 1 + adapter.as_bytes().len() as u16 / 20;
-                    Change::CreateGateway(Create {
-                        id: GatewayId(self.roll(2)),
-                        settings: GatewaySettings {
-                            name,
-                            channels: vec![Channel::Sms; self.roll(3) as usize].into(),
-                            priority: self.number() as u16,
-                            adapter,
-                            at_once: Some(at_once),
-                            adapter_level: None,
-                            outline: None,
-                        },
+                    GatewayId(self.roll(2)).create(GatewaySettings {
+                        name,
+                        channels: vec![Channel::Sms; self.roll(3) as usize].into(),
+                        priority: self.number() as u16,
+                        adapter,
+                        at_once: Some(at_once),
+                        ..GatewaySettings::default()
                     })
                 }
-                5 => Change::DeleteGateway(Delete {
-                    id: GatewayId(self.roll(2)),
-                    expected,
-                }),
+                5 => GatewayId(self.roll(2)).delete(expected),
                 6 => Change::SetUserAccess(SetUserAccess {
                     user,
                     expected,
@@ -201,19 +159,19 @@ impl Dice<'_> {
                 }),
                 8 => Change::SetText(SetText {
                     channel: self.variant::<Channel>(),
-                    language: ["de", "en", "EN", ""][self.roll(4) as usize].into(),
+                    language: self.pick(&["de", "en", "EN", ""]).into(),
                     expected,
-                    subject: ["", "code"][self.roll(2) as usize].into(),
+                    subject: self.pick(&["", "code"]).into(),
                     text: self.text(),
                 }),
                 9 => Change::RemoveText(RemoveText {
                     channel: self.variant::<Channel>(),
-                    language: ["de", "en"][self.roll(2) as usize].into(),
+                    language: self.pick(&["de", "en"]).into(),
                     expected,
                 }),
                 10 => Change::SetDefaultLanguage(SetDefaultLanguage {
                     expected,
-                    language: ["de", ""][self.roll(2) as usize].into(),
+                    language: self.pick(&["de", ""]).into(),
                 }),
                 2 => Change::SetRetention(SetRetention {
                     expected,
@@ -265,43 +223,37 @@ impl Dice<'_> {
             networks: self.networks(),
             nas_identifier: self.maybe(Self::text),
             secrets: (0..self.roll(3) + 1).map(|_| Sealed::from(vec![1; 8])).collect(),
-            modes: [
-                (true, true, false),
-                (false, true, false),
-                (false, false, true),
-                (true, false, true),
-            ]
-            .map(|(one_step, two_step, passcode_only)| Modes {
-                one_step,
-                two_step,
-                passcode_only,
-            })[self.roll(4) as usize],
-            require_message_authenticator: true,
+            modes: self.modes(),
             application: ApplicationId(self.roll(2)),
             retry_timeout_ms: self.number() as u32,
             retry_tries: self.number() as u8,
-            cut: [Cut::ByToken, Cut::At(b','), Cut::Length(6)][self.roll(3) as usize],
+            cut: self.pick(&[Cut::ByToken, Cut::At(b','), Cut::Length(6)]),
             entrance: if self.roll(3) > 0 {
                 Entrance::default()
             } else {
                 self.entrance()
             },
             note: Some("rack 4".into()),
-            return_urls: None,
-            portal: None,
+            ..ClientSettings::default()
+        }
+    }
+
+    fn modes(&mut self) -> Modes {
+        let which = self.roll(4);
+        Modes {
+            one_step: which == 0 || which == 3,
+            two_step: which < 2,
+            passcode_only: which >= 2,
         }
     }
 
     pub(super) fn application_settings(&mut self) -> ApplicationSettings {
         ApplicationSettings {
-            refuses_trust: false,
             name: self.text(),
             factors: self.factors(),
             passthru_until_ms: self.soon(),
-            approval: None,
-            enrolment: [Enrolment::Off, Enrolment::ByPassword, Enrolment::ByRegistrationCode][self.roll(3) as usize],
-            own: OwnRules::default(),
-            replies: ReplyTexts::default(),
+            enrolment: self.pick(&[Enrolment::Off, Enrolment::ByPassword, Enrolment::ByRegistrationCode]),
+            ..ApplicationSettings::default()
         }
     }
 
@@ -313,6 +265,6 @@ impl Dice<'_> {
             &[Factor::Password],
             &[],
         ];
-        all[self.roll(5) as usize].into()
+        self.pick(&all).into()
     }
 }

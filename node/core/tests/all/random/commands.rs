@@ -54,7 +54,7 @@ impl Dice<'_> {
                     Failure::UnknownUser,
                     Failure::Locked,
                 ];
-                let failure = all[self.roll(4) as usize];
+                let failure = self.pick(&all);
                 let clock = (self.roll(4) == 0).then(|| ClockOff {
                     token: TokenId(self.roll(6)),
                     steps: self.number() as i8,
@@ -119,15 +119,12 @@ impl Dice<'_> {
                     key_digest: [self.roll(3) as u8; 32],
                     witness: false,
                 }),
-                _ => {
-                    let actor = self.actor();
-                    Command::RemoveNode(RemoveNode {
-                        request,
-                        actor,
-                        node,
-                        removed: NodeId(self.roll(5)),
-                    })
-                }
+                _ => Command::RemoveNode(RemoveNode {
+                    request,
+                    actor: self.actor(),
+                    node,
+                    removed: NodeId(self.roll(5)),
+                }),
             },
             other => unreachable!("{other}"),
         }
@@ -136,18 +133,20 @@ impl Dice<'_> {
     /// By the user: during a login, or outside of one.
     fn password_change(&mut self, state: &State, now_ms: u64) -> Command {
         let (request, judged) = (Fingerprint(self.digest(40)), self.judged(state, now_ms));
+        let user = judged.user.map_or(UserId(0), |(user, _)| user);
+        let password_revision = judged.password_revision.unwrap_or_default();
         if self.roll(6) == 0 {
             return Command::RehashPassword(RehashPassword {
-                user: judged.user.map_or(UserId(0), |(user, _)| user),
-                password_revision: judged.password_revision.unwrap_or(Revision(0)),
+                user,
+                password_revision,
                 verifier: self.sealed(),
             });
         }
         if self.roll(4) == 0 {
             let directory = DirectoryId(self.roll(5));
             return Command::RememberPassword(RememberPassword {
-                user: judged.user.map_or(UserId(0), |(user, _)| user),
-                password_revision: judged.password_revision.unwrap_or(Revision(0)),
+                user,
+                password_revision,
                 directory,
                 directory_revision: state.directory(directory).map_or(Revision(0), |found| found.revision),
                 verifier: self.sealed(),
@@ -156,7 +155,7 @@ impl Dice<'_> {
         if self.roll(2) == 0 {
             let what = match self.roll(4) {
                 0 => Renewed::Ordered(request),
-                1 => Renewed::Concluded([AskStage::Ordered, AskStage::Done, AskStage::Refused][self.roll(3) as usize]),
+                1 => Renewed::Concluded(self.pick(&[AskStage::Ordered, AskStage::Done, AskStage::Refused])),
                 2 => Renewed::Concluded(AskStage::Unknown),
                 _ => Renewed::Here(self.sealed()),
             };
@@ -164,16 +163,14 @@ impl Dice<'_> {
         }
         Command::ChangeOwnPassword(ChangeOwnPassword {
             request,
-            user: judged.user.map_or(UserId(0), |(user, _)| user),
-            password_revision: judged.password_revision.unwrap_or(Revision(0)),
+            user,
+            password_revision,
             source: self.address(),
             node: NodeId(self.roll(3)),
             what: match self.roll(4) {
                 0 => OwnPassword::Wrong,
                 1 => OwnPassword::InDirectory(AskStage::Ordered),
-                2 => OwnPassword::InDirectory(
-                    [AskStage::Done, AskStage::Refused, AskStage::Unknown][self.roll(3) as usize],
-                ),
+                2 => OwnPassword::InDirectory(self.pick(&[AskStage::Done, AskStage::Refused, AskStage::Unknown])),
                 _ => OwnPassword::Here(self.sealed()),
             },
         })
@@ -195,7 +192,7 @@ impl Dice<'_> {
                 request,
                 code: state.dispatch(request).map_or(CodeId(0), |dispatch| dispatch.code),
                 node,
-                report: [Report::Sent { gateway: None }, Report::Failed, Report::Unknown][self.roll(3) as usize],
+                report: self.pick(&[Report::Sent { gateway: None }, Report::Failed, Report::Unknown]),
                 attempts: self.number() as u8,
             });
         }
@@ -229,11 +226,7 @@ impl Dice<'_> {
             request,
             asker,
             token,
-            token_revision: if self.roll(16) == 0 {
-                Revision(self.number())
-            } else {
-                revision
-            },
+            token_revision: Revision(if self.roll(16) == 0 { self.number() } else { revision.0 }),
             code: CodeId(u64::from_be_bytes(std::array::from_fn(|_| self.roll(256) as u8))),
             verifier: Sealed::from(vec![1; self.roll(16) as usize]),
             prefix: self.maybe(|dice| dice.digest(2)),
@@ -267,16 +260,8 @@ impl Dice<'_> {
         let answers = [PhoneAnswer::Approved, PhoneAnswer::Denied, PhoneAnswer::WrongNumber];
         Command::AnswerQuestion(AnswerQuestion {
             token: PHONE,
-            token_revision: if self.roll(16) > 0 {
-                revision
-            } else {
-                Revision(self.number())
-            },
-            code: if self.roll(16) > 0 {
-                asked
-            } else {
-                CodeId(self.number())
-            },
+            token_revision: Revision(if self.roll(16) > 0 { revision.0 } else { self.number() }),
+            code: CodeId(if self.roll(16) > 0 { asked.0 } else { self.number() }),
             answer: answers[(self.roll(6) / 4 + self.roll(8) / 7) as usize],
             node,
         })

@@ -20,15 +20,10 @@ impl Dice<'_> {
         };
         let counted = || {
             let user = judged.user.and_then(|(user, _)| state.user(user)).map(|user| &**user);
+            let (client, name) = (state.client(judged.client)?, user.map(|user| &user.name));
             let question = LoginContext {
                 device: shown,
-                ..LoginContext::of_facts(
-                    state.client(judged.client)?,
-                    user,
-                    user.map(|user| &user.name),
-                    &judged.facts,
-                    now_ms,
-                )
+                ..LoginContext::of_facts(client, user, name, &judged.facts, now_ms)
             };
             plan(state, &question)?.device
         };
@@ -77,10 +72,8 @@ impl Dice<'_> {
 
     /// Mostly after the last accepted login.
     fn trusting(&mut self, state: &State) -> Command {
-        let mut records = state
-            .audit()
-            .open_records()
-            .map(|(_, bytes)| AuditRecord::from_bytes(bytes).unwrap());
+        let records = state.audit().open_records();
+        let mut records = records.map(|(_, bytes)| AuditRecord::from_bytes(bytes).unwrap());
         let last =
             records.rfind(|record| matches!(&record.entry, Entry::Login(login) if login.verdict == Verdict::Accept));
         let login = match last.map(|record| record.entry) {

@@ -39,11 +39,7 @@ impl Dice<'_> {
             application_revision: revision(state.application(application).map(|found| found.revision), self),
             policy_revision: revision(Some(state.policy().revision), self),
             user: user.map(|user| (user, revision(user_now.as_ref().map(|found| found.revision), self))),
-            absent: if honest {
-                None
-            } else {
-                Some(UserName::new("", &self.text()))
-            },
+            absent: (!honest).then(|| UserName::new("", &self.text())),
             password_revision: user_now.map(|found| found.password_revision),
             received_ms: if honest { now_ms } else { self.number() },
             retention_ms: self.number(),
@@ -62,7 +58,7 @@ impl Dice<'_> {
         LoginFacts {
             user_name: vec![b'a'; self.roll(256) as usize].into(),
             source: self.address(),
-            calling_station_id: self.maybe(|dice| addresses[dice.roll(4) as usize].as_bytes().into()),
+            calling_station_id: self.maybe(|dice| dice.pick(&addresses).as_bytes().into()),
             nas_identifier: None,
             node: NodeId(self.roll(4)),
             method: Method::TwoStep,

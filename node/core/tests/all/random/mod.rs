@@ -26,6 +26,12 @@ const MOBILE: TokenKind = TokenKind::Sent { channel: Channel::Sms };
 
 const SHEET: TokenKind = TokenKind::Recovery { codes: 10 };
 
+/// Bytes for [`Dice`] that are the same in every run.
+pub fn seeded_bytes(seed: u64, count: usize) -> Vec<u8> {
+    let byte = |place| (crate::script::words::id(&format!("{seed} {place}")) >> 16) as u8;
+    (0..count).map(byte).collect()
+}
+
 /// Derives small numbers from bytes; zeros when none are left, so that shorter inputs are simpler.
 pub struct Dice<'a> {
     bytes: &'a [u8],
@@ -48,6 +54,10 @@ impl<'a> Dice<'a> {
         u64::from(*first) % sides
     }
 
+    pub fn pick<T: Copy>(&mut self, choices: &[T]) -> T {
+        choices[self.roll(choices.len() as u64) as usize]
+    }
+
     fn variant<T: IntoEnumIterator>(&mut self) -> T {
         let place = self.roll(T::iter().len() as _);
         T::iter().nth(place as usize).unwrap()
@@ -67,7 +77,7 @@ impl<'a> Dice<'a> {
     }
 
     fn text(&mut self) -> Box<str> {
-        ["a", "b", "c", "", "B", "a\n"][self.roll(6) as usize].into()
+        self.pick(&["a", "b", "c", "", "B", "a\n"]).into()
     }
 
     fn sealed(&mut self) -> Sealed {
@@ -79,15 +89,14 @@ impl<'a> Dice<'a> {
     }
 
     fn address(&mut self) -> std::net::IpAddr {
-        ["192.0.2.1", "10.1.2.3", "2001:db8::1", "::ffff:10.1.2.3"][self.roll(4) as usize]
-            .parse()
-            .unwrap()
+        let all = ["192.0.2.1", "10.1.2.3", "2001:db8::1", "::ffff:10.1.2.3"];
+        self.pick(&all).parse().unwrap()
     }
 
     fn networks(&mut self) -> Box<[Cidr]> {
         let all = ["0.0.0.0/0", "10.0.0.0/8", "10.1.2.3/32", "::/0", "2001:db8::/32"];
         (0..self.roll(3) + 1)
-            .map(|_| all[self.roll(5) as usize].parse().unwrap())
+            .map(|_| self.pick(&all).parse().unwrap())
             .collect()
     }
 

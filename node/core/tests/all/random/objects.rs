@@ -12,19 +12,10 @@ pub fn objects() -> Vec<Change> {
         (0, vec![Factor::Password, Factor::ANY_CODE]),
         (1, vec![Factor::Password]),
     ] {
-        let name = format!("application {id}").into();
-        changes.push(Change::CreateApplication(Create {
-            id: ApplicationId(id),
-            settings: ApplicationSettings {
-                refuses_trust: false,
-                own: OwnRules::default(),
-                replies: ReplyTexts::default(),
-                name,
-                factors: factors.into(),
-                passthru_until_ms: None,
-                approval: None,
-                enrolment: Enrolment::Off,
-            },
+        changes.push(ApplicationId(id).create(ApplicationSettings {
+            name: format!("application {id}").into(),
+            factors: factors.into(),
+            ..ApplicationSettings::default()
         }));
     }
     for id in 0..3 {
@@ -44,10 +35,7 @@ pub fn objects() -> Vec<Change> {
             cut: Cut::default(),
             ..dice.settings()
         };
-        changes.push(Change::CreateClient(Create {
-            id: ClientId(id),
-            settings,
-        }));
+        changes.push(ClientId(id).create(settings));
     }
     for id in 1..4 {
         let name = UserName::new("", &format!("user {id}"));
@@ -61,50 +49,37 @@ pub fn objects() -> Vec<Change> {
             foreign_password: id == 0,
         }));
         let kind = [TokenKind::DEFAULT, FOB, SHEET][id as usize - 1];
-        changes.push(Change::CreateToken(CreateToken {
-            id: TokenId(id),
-            user: UserId(id),
-            name: "".into(),
-            kind,
-            secret: Sealed::from(vec![1; 8]),
-            verified: true,
-            counter: 0,
-            expires_ms: None,
-            valid_from_ms: None,
-            hint: "".into(),
-            drift: None,
-        }));
+        changes.push(Change::CreateToken(token(TokenId(id), UserId(id), kind)));
     }
     changes.extend(rules::objects());
     // Otherwise no login with a phone would be accepted.
     changes.push(Change::CreateToken(CreateToken {
-        id: TokenId(4),
-        user: UserId(1),
+        hint: "67".into(),
+        ..token(TokenId(4), UserId(1), MOBILE)
+    }));
+    // This phone is enrolled by `enrolment`.
+    changes.push(Change::CreateToken(CreateToken {
+        verified: false,
+        expires_ms: Some(crate::script::START_MS + 3_600_000),
+        ..token(PHONE, UserId(2), TokenKind::Push)
+    }));
+    changes
+}
+
+fn token(id: TokenId, user: UserId, kind: TokenKind) -> CreateToken {
+    CreateToken {
+        id,
+        user,
         name: "".into(),
-        kind: MOBILE,
+        kind,
         secret: Sealed::from(vec![1; 8]),
         verified: true,
         counter: 0,
         expires_ms: None,
         valid_from_ms: None,
-        hint: "67".into(),
-        drift: None,
-    }));
-    // This phone is enrolled by `enrolment`.
-    changes.push(Change::CreateToken(CreateToken {
-        id: PHONE,
-        user: UserId(2),
-        name: "".into(),
-        kind: TokenKind::Push,
-        secret: Sealed::from(vec![1; 8]),
-        verified: false,
-        counter: 0,
-        expires_ms: Some(crate::script::START_MS + 3_600_000),
-        valid_from_ms: None,
         hint: "".into(),
         drift: None,
-    }));
-    changes
+    }
 }
 
 /// The phone of user 2.

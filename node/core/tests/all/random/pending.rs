@@ -34,16 +34,31 @@ impl Dice<'_> {
                 node,
                 change: self.configuration(),
                 pending: PendingId(self.roll(32)),
-                within_ms: [1_000, 60_000, 600_000, 0][self.roll(4) as usize],
+                within_ms: self.pick(&[1_000, 60_000, 600_000, 0]),
             }),
         }
     }
 
     fn naming(&mut self) -> Naming {
-        let alias = ["corp", "one", "lan"][self.roll(3) as usize];
+        let alias = self.pick(&["corp", "one", "lan"]);
         Naming {
             aliases: self.maybe(|_| alias.into()).into_iter().collect(),
             is_default: self.roll(3) == 0,
+        }
+    }
+
+    /// Only a new directory has a domain.
+    fn directory(&mut self, is_new: bool) -> DirectorySettings {
+        DirectorySettings {
+            name: self.text(),
+            domain: if is_new { self.pick(&["one", "two"]) } else { "" }.into(),
+            adapter: Sealed::from(vec![if is_new { 1 } else { 2 }; 8]),
+            naming: self.naming(),
+            memory: PasswordMemory {
+                hours: self.roll(2) as u16,
+                forgotten_ms: 0,
+            },
+            ..DirectorySettings::default()
         }
     }
 
@@ -51,76 +66,26 @@ impl Dice<'_> {
     pub fn configuration(&mut self) -> Change {
         let (directory, expected) = (DirectoryId(1 + self.roll(2)), None);
         match self.roll(12) {
-            0 => Change::CreateDirectory(Create {
-                id: directory,
-                settings: DirectorySettings {
-                    name: self.text(),
-                    domain: ["one", "two"][self.roll(2) as usize].into(),
-                    adapter: Sealed::from(vec![1; 8]),
-                    naming: self.naming(),
-                    memory: PasswordMemory {
-                        hours: self.roll(2) as u16,
-                        forgotten_ms: 0,
-                    },
-                    ..DirectorySettings::default()
-                },
-            }),
-            1 => Change::ChangeDirectory(Configure {
-                id: directory,
-                expected,
-                settings: DirectorySettings {
-                    name: self.text(),
-                    domain: "".into(),
-                    adapter: Sealed::from(vec![2; 8]),
-                    naming: self.naming(),
-                    memory: PasswordMemory {
-                        hours: self.roll(2) as u16,
-                        forgotten_ms: 0,
-                    },
-                    ..DirectorySettings::default()
-                },
-            }),
-            2 => Change::DisableDirectory(Disable {
-                id: directory,
-                expected,
-            }),
-            3 => Change::DeleteDirectory(Delete {
-                id: directory,
-                expected,
-            }),
+            0 => directory.create(self.directory(true)),
+            1 => directory.configure(expected, self.directory(false)),
+            2 => directory.disable(expected),
+            3 => directory.delete(expected),
             4 => Change::SetPolicy(SetPolicy {
-                password_enrolment: None,
-                address_wait_ms: None,
-                default_country: None,
-                issuer: None,
-                expected,
                 max_code_failures: 1 + self.roll(9) as u32,
                 lock_ms: 60_000,
-                totp_window: 1,
                 challenge_ms: 60_000,
-                hotp_look_ahead: 10,
                 sent_code_ms: 60_000,
                 sends_per_user: 10,
                 sends_per_prefix: 10,
-                pins: Pins::IfSet,
-                passwords: PasswordRules::default(),
                 local_domains: match self.roll(4) {
                     0 => self.naming().aliases.into(),
                     _ => LocalDomains::default(),
                 },
+                ..SetPolicy::to(&Policy::default(), expected)
             }),
-            5 => Change::DeleteClient(Delete {
-                id: ClientId(self.roll(3)),
-                expected,
-            }),
-            6 => Change::DeleteApplication(Delete {
-                id: ApplicationId(self.roll(4)),
-                expected,
-            }),
-            7 => Change::CreateApplication(Create {
-                id: ApplicationId(self.roll(4)),
-                settings: self.application_settings(),
-            }),
+            5 => ClientId(self.roll(3)).delete(expected),
+            6 => ApplicationId(self.roll(4)).delete(expected),
+            7 => ApplicationId(self.roll(4)).create(self.application_settings()),
             8 | 9 => self.rule_change(UserId(1), expected),
             _ => self.change(),
         }

@@ -37,17 +37,14 @@ pub(super) fn objects() -> Vec<Change> {
             kind: AttributeKind::NasPortType,
             value: port.into(),
         };
-        Change::CreateRule(Create {
-            id: RuleId(id),
-            settings: RuleSettings {
-                name: format!("rule {id}").into(),
-                position: id as u32,
-                when: When {
-                    attributes: vec![test].into(),
-                    ..When::default()
-                },
-                then,
+        RuleId(id).create(RuleSettings {
+            name: format!("rule {id}").into(),
+            position: id as u32,
+            when: When {
+                attributes: vec![test].into(),
+                ..When::default()
             },
+            then,
         })
     };
     vec![
@@ -58,18 +55,16 @@ pub(super) fn objects() -> Vec<Change> {
             expected: None,
             local: Local {
                 groups: vec!["STAFF".into()].into(),
-                enrol_by_ms: None,
-                manager: None,
-                language: "".into(),
+                ..Local::default()
             },
         }),
     ]
 }
 
 impl Dice<'_> {
-    fn groups(&mut self) -> Box<[quorate_core::Group]> {
-        let mut groups: Vec<quorate_core::Group> = (0..self.roll(3))
-            .map(|_| ["admins", "staff", "VPN", ""][self.roll(4) as usize].into())
+    fn groups(&mut self) -> Box<[Group]> {
+        let mut groups: Vec<Group> = (0..self.roll(3))
+            .map(|_| self.pick(&["admins", "staff", "VPN", ""]).into())
             .collect();
         groups.sort();
         groups.into()
@@ -83,37 +78,27 @@ impl Dice<'_> {
     }
 
     pub(super) fn entrance(&mut self) -> Entrance {
-        let waives = [FactorKind::Password, FactorKind::Code][self.roll(2) as usize];
-        let trusted = self.some_networks();
+        let waives = self.pick(&[FactorKind::Password, FactorKind::Code]);
+        let trusted = self.some_networks().into_iter();
         Entrance {
             required_groups: self.groups(),
             blocked: self.some_networks(),
-            trusted: trusted
-                .iter()
-                .map(|network| Trusted {
-                    network: *network,
-                    waives,
-                })
-                .collect(),
+            trusted: trusted.map(|network| Trusted { network, waives }).collect(),
         }
     }
 
     /// None, half a minute after the start of a run, or practically never.
     pub(super) fn soon(&mut self) -> Option<u64> {
-        self.maybe(|dice| [crate::script::START_MS + 30_000, u64::MAX][dice.roll(2) as usize])
+        self.maybe(|dice| dice.pick(&[crate::script::START_MS + 30_000, u64::MAX]))
     }
 
     pub(super) fn rule_change(&mut self, user: UserId, expected: Option<Revision>) -> Change {
         let rule = RuleId(self.roll(3));
         match self.roll(10) {
-            0 => Change::DisableRule(Disable { id: rule, expected }),
-            1 => Change::EnableRule(Enable { id: rule, expected }),
-            2 => Change::DeleteRule(Delete { id: rule, expected }),
-            3 => Change::ChangeRule(Configure {
-                id: rule,
-                expected,
-                settings: self.rule(),
-            }),
+            0 => rule.disable(expected),
+            1 => rule.enable(expected),
+            2 => rule.delete(expected),
+            3 => rule.configure(expected, self.rule()),
             4 | 5 => Change::SetLocal(SetLocal {
                 user,
                 expected,
@@ -121,13 +106,10 @@ impl Dice<'_> {
                     groups: self.groups(),
                     enrol_by_ms: self.soon(),
                     manager: None,
-                    language: ["", "de", "DE"][self.roll(3) as usize].into(),
+                    language: self.pick(&["", "de", "DE"]).into(),
                 },
             }),
-            6 | 7 => Change::CreateRule(Create {
-                id: rule,
-                settings: self.rule(),
-            }),
+            6 | 7 => rule.create(self.rule()),
             _ => self.reply_rule_change(user, expected),
         }
     }
@@ -135,18 +117,11 @@ impl Dice<'_> {
     fn reply_rule_change(&mut self, user: UserId, expected: Option<Revision>) -> Change {
         let id = ReplyRuleId(self.roll(3));
         match self.roll(6) {
-            0 => Change::DisableReplyRule(Disable { id, expected }),
-            1 => Change::EnableReplyRule(Enable { id, expected }),
-            2 => Change::DeleteReplyRule(Delete { id, expected }),
-            3 => Change::ChangeReplyRule(Configure {
-                id,
-                expected,
-                settings: self.reply_rule(user),
-            }),
-            _ => Change::CreateReplyRule(Create {
-                id,
-                settings: self.reply_rule(user),
-            }),
+            0 => id.disable(expected),
+            1 => id.enable(expected),
+            2 => id.delete(expected),
+            3 => id.configure(expected, self.reply_rule(user)),
+            _ => id.create(self.reply_rule(user)),
         }
     }
 
@@ -177,7 +152,7 @@ impl Dice<'_> {
         let attributes = match self.roll(4) {
             0 => vec![AttributeTest {
                 kind: AttributeKind::NasPortType,
-                value: ["1", "2", "*", ""][self.roll(4) as usize].into(),
+                value: self.pick(&["1", "2", "*", ""]).into(),
             }],
             _ => Vec::new(),
         };
@@ -187,7 +162,7 @@ impl Dice<'_> {
             when: When {
                 client: self.maybe(|dice| ClientId(dice.roll(3))),
                 groups: self.groups(),
-                user: self.maybe(|dice| ["*", "user ?", "*2", "x@*"][dice.roll(4) as usize].into()),
+                user: self.maybe(|dice| dice.pick(&["*", "user ?", "*2", "x@*"]).into()),
                 networks: self.some_networks(),
                 attributes: attributes.into(),
             },

@@ -7,7 +7,7 @@ pub fn changes() -> Vec<Change> {
     let (user, token, client, application) = (UserId(1), TokenId(2), ClientId(3), ApplicationId(4));
     let directory = DirectoryId(6);
     let gateway = GatewayId(5);
-    let reset = quorate_core::ResetProfileId(6);
+    let reset = ResetProfileId(6);
     let (rule, reply_rule) = (RuleId(7), ReplyRuleId(8));
     let password = Some(Sealed::from(vec![9; 6]));
     let kind = TokenKind::Totp {
@@ -72,63 +72,32 @@ pub fn changes() -> Vec<Change> {
         Change::DisableToken(DisableToken { token, expected }),
         Change::EnableToken(EnableToken { token, expected }),
         Change::DeleteToken(DeleteToken { token, expected }),
-        Change::CreateClient(Create {
-            id: client,
-            settings: settings(),
+        client.create(settings()),
+        client.configure(expected, settings()),
+        client.disable(expected),
+        client.enable(expected),
+        client.delete(expected),
+        application.create(ApplicationSettings {
+            name: "vpn".into(),
+            factors: vec![Factor::Password, Factor::ANY_CODE].into(),
+            passthru_until_ms: Some(1_760_011_200_000),
+            enrolment: Enrolment::ByPassword,
+            ..ApplicationSettings::default()
         }),
-        Change::ChangeClient(Configure {
-            id: client,
+        application.configure(
             expected,
-            settings: settings(),
-        }),
-        Change::DisableClient(Disable { id: client, expected }),
-        Change::EnableClient(Enable { id: client, expected }),
-        Change::DeleteClient(Delete { id: client, expected }),
-        Change::CreateApplication(Create {
-            id: application,
-            settings: ApplicationSettings {
-                refuses_trust: false,
-                own: OwnRules::default(),
-                replies: ReplyTexts::default(),
-                name: "vpn".into(),
-                factors: vec![Factor::Password, Factor::ANY_CODE].into(),
-                passthru_until_ms: Some(1_760_011_200_000),
-                approval: None,
-                enrolment: Enrolment::ByPassword,
-            },
-        }),
-        Change::ChangeApplication(Configure {
-            id: application,
-            expected,
-            settings: ApplicationSettings {
-                refuses_trust: false,
-                own: OwnRules::default(),
-                replies: ReplyTexts::default(),
+            ApplicationSettings {
                 name: "vpn".into(),
                 factors: vec![Factor::Code([CodeKind::Totp].into_iter().collect())].into(),
                 passthru_until_ms: None,
-                approval: None,
                 enrolment: Enrolment::ByRegistrationCode,
+                ..ApplicationSettings::default()
             },
-        }),
-        Change::DisableApplication(Disable {
-            id: application,
-            expected,
-        }),
-        Change::EnableApplication(Enable {
-            id: application,
-            expected,
-        }),
-        Change::DeleteApplication(Delete {
-            id: application,
-            expected,
-        }),
+        ),
+        application.disable(expected),
+        application.enable(expected),
+        application.delete(expected),
         Change::SetPolicy(SetPolicy {
-            password_enrolment: None,
-            address_wait_ms: None,
-            default_country: None,
-            issuer: None,
-            expected,
             max_code_failures: 5,
             lock_ms: 900_000,
             totp_window: 1,
@@ -142,7 +111,7 @@ pub fn changes() -> Vec<Change> {
                 max_age_days: Some(90),
                 ..PasswordRules::default()
             },
-            local_domains: LocalDomains::default(),
+            ..SetPolicy::to(&Policy::default(), expected)
         }),
         Change::CreateApiToken(CreateApiToken {
             id: ApiTokenId(5),
@@ -156,27 +125,11 @@ pub fn changes() -> Vec<Change> {
             token: ApiTokenId(5),
             expected,
         }),
-        Change::CreateCaptcha(Create {
-            id: CaptchaId(9),
-            settings: CaptchaSettings::default(),
-        }),
-        Change::ChangeCaptcha(Configure {
-            id: CaptchaId(9),
-            expected,
-            settings: CaptchaSettings::default(),
-        }),
-        Change::DisableCaptcha(Disable {
-            id: CaptchaId(9),
-            expected,
-        }),
-        Change::EnableCaptcha(Enable {
-            id: CaptchaId(9),
-            expected,
-        }),
-        Change::DeleteCaptcha(Delete {
-            id: CaptchaId(9),
-            expected,
-        }),
+        CaptchaId(9).create(CaptchaSettings::default()),
+        CaptchaId(9).configure(expected, CaptchaSettings::default()),
+        CaptchaId(9).disable(expected),
+        CaptchaId(9).enable(expected),
+        CaptchaId(9).delete(expected),
         Change::SetConsole(SetConsole {
             expected,
             settings: ConsoleSettings {
@@ -232,47 +185,11 @@ pub fn changes() -> Vec<Change> {
             }),
         }),
         Change::AssignToken(AssignToken { token, expected, user }),
-        Change::CreateDirectory(Create {
-            id: directory,
-            settings: DirectorySettings {
-                name: "head office".into(),
-                domain: "example.org".into(),
-                adapter: Sealed::from(vec![5; 10]),
-                naming: naming(),
-                memory: PasswordMemory {
-                    hours: 24,
-                    forgotten_ms: 0,
-                },
-                ..DirectorySettings::default()
-            },
-        }),
-        Change::ChangeDirectory(Configure {
-            id: directory,
-            expected,
-            settings: DirectorySettings {
-                name: "head office".into(),
-                domain: "".into(),
-                adapter: Sealed::from(vec![6; 10]),
-                naming: naming(),
-                memory: PasswordMemory {
-                    hours: 24,
-                    forgotten_ms: 0,
-                },
-                ..DirectorySettings::default()
-            },
-        }),
-        Change::DisableDirectory(Disable {
-            id: directory,
-            expected,
-        }),
-        Change::EnableDirectory(Enable {
-            id: directory,
-            expected,
-        }),
-        Change::DeleteDirectory(Delete {
-            id: directory,
-            expected,
-        }),
+        directory.create(directory_settings("example.org", 5)),
+        directory.configure(expected, directory_settings("", 6)),
+        directory.disable(expected),
+        directory.enable(expected),
+        directory.delete(expected),
         Change::SyncPerson(SyncPerson {
             id: user,
             name: UserName::new("example.org", "alice"),
@@ -310,30 +227,16 @@ pub fn changes() -> Vec<Change> {
             what: AskedOfDirectory::Contact,
             stage: AskStage::Unknown,
         }),
-        Change::CreateResetProfile(Create {
-            id: reset,
-            settings: Default::default(),
-        }),
-        Change::ChangeResetProfile(Configure {
-            id: reset,
-            expected,
-            settings: Default::default(),
-        }),
-        Change::DisableResetProfile(Disable { id: reset, expected }),
-        Change::EnableResetProfile(Enable { id: reset, expected }),
-        Change::DeleteResetProfile(Delete { id: reset, expected }),
-        Change::CreateGateway(Create {
-            id: gateway,
-            settings: gateway_settings(),
-        }),
-        Change::ChangeGateway(Configure {
-            id: gateway,
-            expected,
-            settings: gateway_settings(),
-        }),
-        Change::DisableGateway(Disable { id: gateway, expected }),
-        Change::EnableGateway(Enable { id: gateway, expected }),
-        Change::DeleteGateway(Delete { id: gateway, expected }),
+        reset.create(Default::default()),
+        reset.configure(expected, Default::default()),
+        reset.disable(expected),
+        reset.enable(expected),
+        reset.delete(expected),
+        gateway.create(gateway_settings()),
+        gateway.configure(expected, gateway_settings()),
+        gateway.disable(expected),
+        gateway.enable(expected),
+        gateway.delete(expected),
         Change::SetUserAccess(SetUserAccess {
             user,
             expected,
@@ -355,21 +258,17 @@ pub fn changes() -> Vec<Change> {
             expected,
             required: true,
         }),
-        Change::CreateRule(Create {
-            id: rule,
-            settings: rule_settings(),
-        }),
-        Change::ChangeRule(Configure {
-            id: rule,
+        rule.create(rule_settings()),
+        rule.configure(
             expected,
-            settings: RuleSettings {
+            RuleSettings {
                 then: Then::Refuse,
                 ..rule_settings()
             },
-        }),
-        Change::DisableRule(Disable { id: rule, expected }),
-        Change::EnableRule(Enable { id: rule, expected }),
-        Change::DeleteRule(Delete { id: rule, expected }),
+        ),
+        rule.disable(expected),
+        rule.enable(expected),
+        rule.delete(expected),
         Change::SetLocal(SetLocal {
             user,
             expected,
@@ -415,37 +314,31 @@ pub fn changes() -> Vec<Change> {
             expected,
             language: "tr".into(),
         }),
-        Change::CreateReplyRule(Create {
-            id: reply_rule,
-            settings: reply_rule_settings(),
-        }),
-        Change::ChangeReplyRule(Configure {
-            id: reply_rule,
-            expected,
-            settings: reply_rule_settings(),
-        }),
-        Change::DisableReplyRule(Disable {
-            id: reply_rule,
-            expected,
-        }),
-        Change::EnableReplyRule(Enable {
-            id: reply_rule,
-            expected,
-        }),
-        Change::DeleteReplyRule(Delete {
-            id: reply_rule,
-            expected,
-        }),
+        reply_rule.create(reply_rule_settings()),
+        reply_rule.configure(expected, reply_rule_settings()),
+        reply_rule.disable(expected),
+        reply_rule.enable(expected),
+        reply_rule.delete(expected),
     ]
     .into_iter()
     .chain(crate::script::portals::samples())
     .collect()
 }
 
-fn naming() -> Naming {
-    Naming {
-        aliases: Box::new(["corp".into(), "corp.local".into()]),
-        is_default: true,
+fn directory_settings(domain: &str, adapter: u8) -> DirectorySettings {
+    DirectorySettings {
+        name: "head office".into(),
+        domain: domain.into(),
+        adapter: Sealed::from(vec![adapter; 10]),
+        naming: Naming {
+            aliases: Box::new(["corp".into(), "corp.local".into()]),
+            is_default: true,
+        },
+        memory: PasswordMemory {
+            hours: 24,
+            forgotten_ms: 0,
+        },
+        ..DirectorySettings::default()
     }
 }
 
@@ -499,9 +392,7 @@ fn gateway_settings() -> GatewaySettings {
         channels: vec![Channel::Sms, Channel::Voice].into(),
         priority: 300,
         adapter: Sealed::from(vec![6; 10]),
-        at_once: None,
-        adapter_level: None,
-        outline: None,
+        ..GatewaySettings::default()
     }
 }
 

@@ -1,6 +1,6 @@
 //! A sample of every command.
 
-use quorate_core::{change::*, command::*, method::Use, *};
+use quorate_core::{command::*, method::Use, *};
 
 use super::judged;
 
@@ -93,7 +93,7 @@ pub fn commands() -> Vec<Command> {
             node,
             known: 1,
             step: AuthorityStep::Prepare(
-                quorate_core::NextAuthority {
+                NextAuthority {
                     certificate: vec![2; 3].into(),
                     key_at: 2,
                 },
@@ -209,12 +209,12 @@ pub fn commands() -> Vec<Command> {
             }),
             voids_proofs: true,
         }),
-        Command::KeepKey(quorate_core::command::KeepKey {
+        Command::KeepKey(KeepKey {
             node: NodeId(1),
             key: 2,
-            step: quorate_core::command::KeyStep::Reseal(
-                [quorate_core::command::Resealed {
-                    place: quorate_core::SealedPlace::Token(TokenId(3)),
+            step: KeyStep::Reseal(
+                [Resealed {
+                    place: SealedPlace::Token(TokenId(3)),
                     former: [4; 16],
                     sealed: Sealed::from(vec![5; 4]),
                 }]
@@ -230,10 +230,7 @@ pub fn commands() -> Vec<Command> {
             request,
             actor: actor(),
             node,
-            change: Change::DisableRule(Disable {
-                id: RuleId(7),
-                expected: None,
-            }),
+            change: RuleId(7).disable(None),
             pending: PendingId(20),
             within_ms: 600_000,
         }),
@@ -289,13 +286,13 @@ pub fn commands() -> Vec<Command> {
             }),
         }),
         Command::OpenConsole,
-        Command::ResetPassword(quorate_core::command::ResetPassword {
-            reset: quorate_core::ResetId(3),
+        Command::ResetPassword(ResetPassword {
+            reset: ResetId(3),
             request: 4,
             name: "alice".into(),
             source: [192, 0, 2, 9].into(),
             node: NodeId(2),
-            step: quorate_core::command::ResetStep::Enter(ProofDigest([5; 16])),
+            step: ResetStep::Enter(ProofDigest([5; 16])),
         }),
         Command::IssueSignInLink(IssueSignInLink {
             digest: request,

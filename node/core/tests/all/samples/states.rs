@@ -2,11 +2,12 @@
 
 use quorate_core::{Level, State};
 
+use crate::script::World;
+
 /// A state with something in every table that the second level has added.
 pub fn state_of_second_level() -> State {
-    let mut world = crate::script::World::at(Level::SECOND);
-    for line in [
-        "genesis",
+    let mut world = World::founded(Level::SECOND);
+    world.run_lines(&[
         "admin create-reply-rule staff groups=staff set=Tunnel-Private-Group-Id:1=20 accept=Welcome",
         "admin create-user ada ; set-access ada role=admin ; set-console url=https://mfa.example.org",
         "session link ada used",
@@ -15,17 +16,14 @@ pub fn state_of_second_level() -> State {
         "session link ada unused",
         "admin create-application door ; create-client web application=door secrets=none networks=none",
         "admin create-geo-profile home allow=CH ; create-syslog-profile soc ; create-portal web geo=home syslog=soc",
-    ] {
-        world.run_line(line);
-    }
+    ]);
     world.state
 }
 
 /// A state with something in every table of the first level.
 pub fn state() -> State {
-    let mut world = crate::script::World::new();
-    for line in [
-        "genesis",
+    let mut world = World::founded(Level::FIRST);
+    world.run_lines(&[
         "fill 8192 step=130000",
         "sign 1",
         "admin set-retention age=86400s",
@@ -65,8 +63,6 @@ pub fn state() -> State {
         "try elsewhere 600s change-client vpn networks=10.0.0.0/8",
         "try less 600s change-application app factors=password",
         "try down 600s disable-directory hq",
-    ] {
-        world.run_line(line);
-    }
+    ]);
     world.state
 }

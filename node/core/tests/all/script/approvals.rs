@@ -1,7 +1,7 @@
 //! Approvals in scripts: what an application demands, the approvers' answers, and logins that wait for them.
 
 use quorate_core::{
-    Approval, ClientId, CodeId, Command, NodeId, TokenId, UserId,
+    Approval, Approver, ClientId, CodeId, Command, NodeId, UserId,
     command::{AdvanceApproval, ApprovalStep},
     login::{HearApprovers, Step},
 };
@@ -26,13 +26,8 @@ impl World {
     /// `approver boss approves vpn alice [phone=key] [former=yes]`, or `denies`.
     pub fn approver(&mut self, words: &Words) {
         let (client, user) = (ClientId(id(&words.plain[2])), UserId(id(&words.plain[3])));
-        let waiting = self
-            .state
-            .waiting_login(user, client)
-            .filter(|_| words.key("former").is_none());
-        let phone = words
-            .key("phone")
-            .map(|name| self.state.token(TokenId(id(name))).unwrap());
+        let waiting = self.state.waiting_login(user, client).filter(|_| !words.has("former"));
+        let phone = words.key("phone").map(|name| self.token(name).unwrap());
         let step = ApprovalStep::Answer {
             approver: UserId(id(&words.plain[0])),
             approves: words.plain[1] == "approves",
@@ -47,12 +42,8 @@ impl World {
             node,
             step,
         }));
-        self.say(format_args!(
-            "{} {}: {}",
-            words.plain[0],
-            words.plain[1],
-            show::outcome(&outcome)
-        ));
+        let (approver, answer) = (words.word(0), words.word(1));
+        self.say(format_args!("{approver} {answer}: {}", show::outcome(&outcome)));
     }
 
     /// What a node does: tells the approvers and waits. With `approves=boss` or `denies=boss`, one answers meanwhile.
@@ -61,18 +52,14 @@ impl World {
         if waiting.announced.is_none() {
             let claim = AdvanceApproval::new(waiting, NodeId(1), ApprovalStep::Announce(CodeId(1)));
             self.apply(&Command::AdvanceApproval(claim));
-            let names = waiting
-                .approvers
-                .iter()
-                .map(|one| self.state.user(one.user).unwrap().name.to_string());
-            self.say(format!("tell {}", Vec::from_iter(names).join(", ")));
+            let name = |one: &Approver| self.state.user(one.user).unwrap().name.to_string();
+            let names = Vec::from_iter(waiting.approvers.iter().map(name));
+            self.say(format_args!("tell {}", names.join(", ")));
         }
         for word in ["approves", "denies"] {
             if let Some(who) = words.key(word).filter(|_| hear.waits()) {
-                self.approver(&Words::parse(&format!(
-                    "{who} {word} {} {}",
-                    words.plain[0], words.plain[1]
-                )));
+                let line = format!("{who} {word} {} {}", words.word(0), words.word(1));
+                self.approver(&Words::parse(&line));
             }
         }
         hear.answer(&self.state)

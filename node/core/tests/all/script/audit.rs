@@ -15,7 +15,7 @@ use super::{
 impl World {
     pub fn audit(&mut self, verb: &str, words: &Words) {
         let count: u64 = words.plain[0].parse().unwrap();
-        let node = NodeId(words.number("node", 1));
+        let node = words.node();
         match verb {
             "fill" => (0..count).for_each(|_| self.fill(words.number("step", 20))),
             // Signs the head after this many segments.

@@ -1,21 +1,16 @@
 //! CAPTCHA profiles and tickets in scripts.
 
-use quorate_core::{
-    CaptchaId, CaptchaKind, CaptchaSettings, Change, Command, Revision,
-    change::{Configure, Create, Delete, Disable, Enable},
-    command::SpendTicket,
-};
+use quorate_core::{CaptchaKind, CaptchaSettings, Command, command::SpendTicket};
 
 use super::{
     World,
     words::{Words, duration_ms, fingerprint, id, sealed},
 };
 
-/// `create-captcha NAME [effort=N] [site=KEY] [secret=KEY] [url=…]`, and `change-…`, `disable-…`, …
-pub fn change(words: &Words, expected: Option<Revision>) -> Change {
-    let id = CaptchaId(id(&words.plain[1]));
-    let settings = CaptchaSettings {
-        name: words.plain[1].as_str().into(),
+/// `[effort=N] [site=KEY] [secret=KEY] [url=URL]`.
+pub fn settings(words: &Words, name: &str) -> CaptchaSettings {
+    CaptchaSettings {
+        name: name.into(),
         kind: words
             .key("site")
             .map_or(CaptchaKind::BuiltIn, |_| CaptchaKind::RecaptchaV3),
@@ -24,14 +19,6 @@ pub fn change(words: &Words, expected: Option<Revision>) -> Change {
         secret_key: words.key("secret").map(sealed).unwrap_or_default(),
         service_url: words.or("url", "https://captcha.test").into(),
         ..CaptchaSettings::default()
-    };
-    match words.plain[0].as_str() {
-        "create-captcha" => Change::CreateCaptcha(Create { id, settings }),
-        "change-captcha" => Change::ChangeCaptcha(Configure { id, expected, settings }),
-        "disable-captcha" => Change::DisableCaptcha(Disable { id, expected }),
-        "enable-captcha" => Change::EnableCaptcha(Enable { id, expected }),
-        "delete-captcha" => Change::DeleteCaptcha(Delete { id, expected }),
-        other => panic!("no such change in golden scripts: {other}"),
     }
 }
 

@@ -22,10 +22,8 @@ impl World {
         let mut names = std::iter::once("first".to_owned()).chain((2..).map(|number| format!("first{number}")));
         let free = |name: &String| self.state.token(TokenId(id(name))).is_none();
         let token = TokenId(id(&names.find(free).unwrap()));
-        self.say(format_args!(
-            "enrol token: {}",
-            if enrol.is_right() { "right" } else { "wrong" }
-        ));
+        let verdict = if enrol.is_right() { "right" } else { "wrong" };
+        self.say(format_args!("enrol token: {verdict}"));
         let key = Sealed::from(enrol.key().to_vec());
         enrol.right(token, key)
     }

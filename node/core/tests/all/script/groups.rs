@@ -14,13 +14,11 @@ impl World {
     pub fn fold_groups(&mut self, words: &Words) {
         let group = |name: &String| {
             let folded = Some(name.to_lowercase().into());
-            Group::new(
-                name.as_str(),
-                GroupKeys {
-                    folded,
-                    ..GroupKeys::default()
-                },
-            )
+            let keys = GroupKeys {
+                folded,
+                ..GroupKeys::default()
+            };
+            Group::new(name.as_str(), keys)
         };
         let groups = words.plain.iter().map(group).collect();
         self.apply_and_say(&Command::FoldGroups(FoldGroups { groups }));

@@ -40,11 +40,8 @@ impl World {
         let Some(keys) = self.state.keys() else { return };
         let left = self.state.not_sealed_by(keys.current);
         let left = Vec::from_iter(left.map(|(_, sealed)| String::from_utf8_lossy(sealed.as_bytes())));
-        let line = format!(
-            "rotating: {}, clean nodes: {}, left: {left:?}",
-            keys.is_rotating(),
-            keys.clean.len()
-        );
+        let (rotating, clean) = (keys.is_rotating(), keys.clean.len());
+        let line = format!("rotating: {rotating}, clean nodes: {clean}, left: {left:?}");
         self.say(line);
     }
 }

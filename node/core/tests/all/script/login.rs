@@ -1,7 +1,7 @@
 //! Login dialogues in scripts: a shell that performs the steps, with passwords and seeds in clear text.
 
 use quorate_core::{
-    ClientId, Command, Failure, LoginDigest, NodeId, ProofDigest, TokenId, Used, UserName, limits,
+    ClientId, Command, Failure, LoginDigest, Outcome, ProofDigest, TokenId, Used, UserName, limits,
     login::{self, Credential, Decision, DirectorySays, OpenedState, Opening, Request, Step},
     method::Use,
 };
@@ -9,7 +9,7 @@ use zeroize::Zeroizing;
 
 use super::{
     World, devices, enrolling, rules, show, tokens,
-    words::{Words, digest, duration_ms, fingerprint, id},
+    words::{Words, digest, duration_ms, id},
 };
 
 impl World {
@@ -27,7 +27,7 @@ impl World {
             step = match step {
                 // In scripts, a directory accepts the password "pw". A name that ends in `locked`, `old` or `due` gets
                 // that state as its answer.
-                Step::CheckPassword(check) if words.key("down").is_some() && check.directory().is_some() => {
+                Step::CheckPassword(check) if words.has("down") && check.directory().is_some() => {
                     let name = check.name().to_owned();
                     let Some(remembered) = check.recalled() else {
                         self.say(format_args!("ask directory about {name}: it is down"));
@@ -53,28 +53,17 @@ impl World {
                         (b"pw", _) => DirectorySays::Right,
                         _ => DirectorySays::Wrong,
                     };
-                    let known = if check.user().is_some() {
-                        ""
-                    } else {
-                        ", who is nobody here"
-                    };
+                    let known = check.user().map_or(", who is nobody here", |_| "");
                     self.say(format_args!("ask directory about {name}{known}: {said:?}"));
                     check.answer_of_directory(said)
                 }
                 Step::CheckPassword(check) => {
-                    let right = check
-                        .verifier()
-                        .is_some_and(|verifier| verifier.as_bytes() == check.candidate());
-                    let stand_in = if check.verifier().is_none() {
-                        " by a stand-in"
-                    } else {
-                        ""
-                    };
-                    let typed = String::from_utf8_lossy(check.candidate()).into_owned();
-                    self.say(format_args!(
-                        "check password {typed:?}{stand_in}: {}",
-                        if right { "right" } else { "wrong" }
-                    ));
+                    let verifier = check.verifier();
+                    let right = verifier.is_some_and(|verifier| verifier.as_bytes() == check.candidate());
+                    let stand_in = verifier.map_or(" by a stand-in", |_| "");
+                    let typed = String::from_utf8_lossy(check.candidate());
+                    let verdict = if right { "right" } else { "wrong" };
+                    self.say(format_args!("check password {typed:?}{stand_in}: {verdict}"));
                     check.answer(right)
                 }
                 Step::MatchCode(mut code) => {
@@ -88,24 +77,17 @@ impl World {
                         Some(Zeroizing::new(secret.to_vec()))
                     };
                     let matched = code.matching(open);
-                    let stand_in = if code.candidates().is_empty() {
-                        " by a stand-in"
-                    } else {
-                        ""
-                    };
+                    let stand_in = code.candidates().first().map_or(" by a stand-in", |_| "");
                     let found = matched.map_or("no match".into(), |(token, used)| self.found(token, used));
                     self.say(format_args!("match code{stand_in}: {found}"));
                     // Below the second level there is nothing to see, so only some scripts look.
-                    if words.key("clocks").is_some() {
+                    if words.has("clocks") {
                         let mut opened = 0;
-                        code.look_at_clocks(
-                            matched,
-                            || true,
-                            |opening| {
-                                opened += 1;
-                                open(opening)
-                            },
-                        );
+                        let count_and_open = |opening: Opening<'_>| {
+                            opened += 1;
+                            open(opening)
+                        };
+                        code.look_at_clocks(matched, || true, count_and_open);
                         self.say(format_args!("compare the code with {opened} clocks"));
                     }
                     code.answer(matched)
@@ -139,9 +121,7 @@ impl World {
                     };
                     self.say(format_args!("propose {proposed}: {}", show::outcome(&outcome)));
                     match propose.answer(&outcome) {
-                        Step::JudgeAgain if matches!(outcome, quorate_core::Outcome::Queued { .. }) => {
-                            begin(&self.state)
-                        }
+                        Step::JudgeAgain if matches!(outcome, Outcome::Queued { .. }) => begin(&self.state),
                         step => step,
                     }
                 }
@@ -167,8 +147,7 @@ impl World {
     }
 
     fn request(&mut self, words: &Words) -> Request {
-        let next = self.next_request();
-        let field = self.fill_in_codes(&words.plain.get(2).cloned().unwrap_or_default());
+        let field = self.fill_in_codes(words.word(2));
         let user = &words.plain[1];
         Request {
             client: ClientId(id(&words.plain[0])),
@@ -179,7 +158,7 @@ impl World {
             user_name: words.or("typed", user).as_bytes().into(),
             proof: ProofDigest(digest(&field)),
             credential: match words.key("by") {
-                None if words.key("passkey").is_some() => Credential::Passkey {
+                None if words.has("passkey") => Credential::Passkey {
                     answer: super::passkeys::answer(words),
                     signature: field.as_bytes().into(),
                 },
@@ -191,9 +170,9 @@ impl World {
             },
             login: words.key("same").map(|name| LoginDigest(digest(name))),
             begun: None,
-            fingerprint: fingerprint(words.key("request").unwrap_or(&next)),
+            fingerprint: self.fingerprint(words),
             received_ms: self.now_ms - words.key("age").map_or(0, duration_ms),
-            node: NodeId(words.number("node", 1)),
+            node: words.node(),
             source: "192.0.2.1".parse().unwrap(),
             calling_station_id: words.key("station").map(|station| station.as_bytes().into()),
             nas_identifier: super::resets::named(words).or(words.key("nas").map(|nas| nas.as_bytes().into())),
@@ -219,7 +198,7 @@ impl World {
             Some(place) => inside.split_at(place),
             None => (inside, ""),
         };
-        let token = self.state.token(TokenId(id(name))).unwrap();
+        let token = self.token(name).unwrap();
         let mut code = tokens::code(self, token, name, offset);
         if wrong {
             let last = code.pop().unwrap();

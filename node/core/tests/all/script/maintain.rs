@@ -1,7 +1,7 @@
 //! The turn to restart, and upgrades of machines.
 
 use quorate_core::{
-    Command, NodeId,
+    Command,
     command::{Maintain, Maintenance},
 };
 
@@ -15,7 +15,7 @@ impl World {
             "end" => Maintenance::EndTurn(words.number("turn", 1)),
             _ => Maintenance::Upgrade([7; 32]),
         };
-        let (actor, node) = (self.actor(words), NodeId(words.number("node", 1)));
+        let (actor, node) = (self.actor(words), words.node());
         self.apply_and_say(&Command::Maintain(Maintain { actor, node, step }));
     }
 }

@@ -8,6 +8,7 @@ mod admin;
 mod approvals;
 mod audit;
 mod captchas;
+mod configured;
 pub mod devices;
 pub mod enrolling;
 mod groups;
@@ -34,11 +35,22 @@ mod tokens;
 mod verdict;
 pub mod words;
 
-use std::{collections::BTreeSet, fmt::Write, fs, path::Path};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    fmt::Write,
+    fs,
+    path::Path,
+    sync::Arc,
+};
 
-use quorate_core::{Command, Level, Outcome, Stamp, State, apply};
+use quorate_core::{
+    Command, Fingerprint, Level, Outcome, Revision, Stamp, State, Token, TokenId, apply,
+    audit::{AuditRecord, Entry, LoginEntry},
+    login::{OpenedState, QrOffer},
+};
 
 use self::words::Words;
+use crate::golden::is_rewriting;
 
 /// 2025-10-09T12:00:00Z: the first millisecond of a timestep, so that it is easy to count from `now`.
 pub const START_MS: u64 = 1_760_011_200_000;
@@ -49,13 +61,13 @@ pub struct World {
     pub state: State,
     pub now_ms: u64,
     pub used: BTreeSet<&'static str>,
-    pub conversations: std::collections::BTreeMap<String, quorate_core::login::OpenedState>,
+    pub conversations: BTreeMap<String, OpenedState>,
     /// Every code that was sent, by token, the newest last.
-    pub sent: std::collections::BTreeMap<quorate_core::TokenId, Vec<String>>,
+    pub sent: BTreeMap<TokenId, Vec<String>>,
     /// How many codes were generated, sent or not.
     pub codes_made: u64,
     /// The QR code that was shown last.
-    pub qr: Option<quorate_core::login::QrOffer>,
+    pub qr: Option<QrOffer>,
     /// The state at the time of the last backup.
     pub backup: Option<State>,
     requests: u64,
@@ -83,7 +95,19 @@ impl World {
         }
     }
 
-    /// A unique fingerprint for every request that does not name one.
+    /// A cluster of this level that has just been founded.
+    pub fn founded(level: Level) -> Self {
+        let mut world = World::at(level);
+        world.run_line("genesis");
+        world
+    }
+
+    /// The fingerprint of `request=NAME`, or a unique one.
+    pub fn fingerprint(&mut self, words: &Words) -> Fingerprint {
+        words::fingerprint(&words.or("request", &self.next_request()))
+    }
+
+    /// A unique name for a request.
     pub fn next_request(&mut self) -> String {
         self.requests += 1;
         format!("request {}", self.requests)
@@ -114,14 +138,22 @@ impl World {
         self.out.lines().last().unwrap_or_default()
     }
 
+    pub fn token(&self, name: &str) -> Option<&Arc<Token>> {
+        self.state.token(TokenId(words::id(name)))
+    }
+
+    fn token_revision(&self, token: TokenId) -> Revision {
+        self.state.token(token).map_or(Revision(0), |token| token.revision)
+    }
+
     /// Whether a token of this name exists.
     pub fn holds(&self, token: &str) -> bool {
-        self.state.token(quorate_core::TokenId(words::id(token))).is_some()
+        self.token(token).is_some()
     }
 
     /// Whether a code was sent to the address of a token.
     pub fn has_sent(&self, token: &str) -> bool {
-        self.sent.contains_key(&quorate_core::TokenId(words::id(token)))
+        self.sent.contains_key(&TokenId(words::id(token)))
     }
 
     pub fn apply_and_say(&mut self, command: &Command) {
@@ -129,58 +161,64 @@ impl World {
         self.say(show::outcome(&outcome));
     }
 
+    pub fn run_lines(&mut self, lines: &[&str]) {
+        lines.iter().for_each(|line| self.run_line(line));
+    }
+
     pub fn run_line(&mut self, line: &str) {
         let (verb, rest) = line.split_once(' ').unwrap_or((line, ""));
+        let words = &Words::parse(rest);
         match verb {
             "wait" => self.now_ms += words::duration_ms(rest),
             "back" => self.now_ms -= words::duration_ms(rest),
-            "genesis"
-            | "admin"
-            | "delete-join-token"
-            | "join-token"
-            | "spend"
-            | "remove-node"
-            | "summarize"
-            | "admit-successor"
-            | "sync"
-            | "authority"
-            | "leave"
-            | "replace-dead"
-            | "complete-replacement" => self.administer(verb, rest),
-            "fill" | "sign" | "prune" => self.audit(verb, &Words::parse(rest)),
-            "consume" | "accept" | "fail" => self.verdict(verb, &Words::parse(rest)),
+            "fill" | "sign" | "prune" => self.audit(verb, words),
+            "consume" | "accept" | "fail" => self.verdict(verb, words),
             "login" => self.login(rest),
-            "own" => self.own_password(&Words::parse(rest)),
-            "reset" => self.reset(&Words::parse(rest)),
-            "password-changed" => self.password_changed(&Words::parse(rest)),
-            "remember" => self.remember(&Words::parse(rest)),
-            "key" => self.key(&Words::parse(rest)),
-            "rehash" => self.rehash(&Words::parse(rest)),
-            "send-code" | "ask-caller" | "queue" | "report" => self.sending(verb, &Words::parse(rest)),
-            "maintain" => self.maintain(&Words::parse(rest)),
-            "turn" => self.turn(&Words::parse(rest)),
-            "fold-groups" => self.fold_groups(&Words::parse(rest)),
-            "note-sync" => self.note_sync(&Words::parse(rest)),
-            "approver" => self.approver(&Words::parse(rest)),
-            "phone" => self.phone(&Words::parse(rest)),
-            "enrol-phone" => self.enrol_phone(&Words::parse(rest)),
-            "scan" => self.scan(&Words::parse(rest)),
-            "wake-up" => self.set_wake_up(&Words::parse(rest)),
-            "my" => self.change_own(&Words::parse(rest)),
-            "passkey" => self.passkey(&Words::parse(rest)),
-            "trust" => self.trust(&Words::parse(rest)),
-            "session" => self.session(&Words::parse(rest)),
-            "back-up" => self.back_up(&Words::parse(rest)),
-            "restore" => self.restore(&Words::parse(rest)),
-            "plan" => self.plan(&Words::parse(rest)),
-            "reply" => self.reply(&Words::parse(rest)),
-            "ticket" => self.ticket(&Words::parse(rest)),
+            "own" => self.own_password(words),
+            "reset" => self.reset(words),
+            "password-changed" => self.password_changed(words),
+            "remember" => self.remember(words),
+            "key" => self.key(words),
+            "rehash" => self.rehash(words),
+            "send-code" | "ask-caller" | "queue" | "report" => self.sending(verb, words),
+            "maintain" => self.maintain(words),
+            "turn" => self.turn(words),
+            "fold-groups" => self.fold_groups(words),
+            "note-sync" => self.note_sync(words),
+            "approver" => self.approver(words),
+            "phone" => self.phone(words),
+            "enrol-phone" => self.enrol_phone(words),
+            "scan" => self.scan(words),
+            "wake-up" => self.set_wake_up(words),
+            "my" => self.change_own(words),
+            "passkey" => self.passkey(words),
+            "trust" => self.trust(words),
+            "session" => self.session(words),
+            "back-up" => self.back_up(words),
+            "restore" => self.restore(words),
+            "plan" => self.plan(words),
+            "reply" => self.reply(words),
+            "ticket" => self.ticket(words),
             "try" | "confirm" | "take-back" | "overdue" => self.pending(verb, rest),
-            "raise" => self.raise(&Words::parse(rest)),
-            "turn-back" => self.turn_back(&Words::parse(rest)),
+            "raise" => self.raise(words),
+            "turn-back" => self.turn_back(words),
             "show" => self.show(rest),
-            other => panic!("no such command in golden scripts: {other}"),
+            _ => self.administer(verb, rest),
         }
+    }
+}
+
+/// The newest record of the audit log.
+pub fn last_entry(state: &State) -> Option<Entry> {
+    let (_, bytes) = state.audit().open_records().last()?;
+    Some(AuditRecord::from_bytes(bytes).unwrap().entry)
+}
+
+/// The newest record of the audit log, if it is a login.
+pub fn last_login(state: &State) -> Option<LoginEntry> {
+    match last_entry(state)? {
+        Entry::Login(login) => Some(login),
+        _ => None,
     }
 }
 
@@ -212,22 +250,15 @@ fn run(path: &Path, script: &str, level: Level, is_first: bool) -> BTreeSet<&'st
             result.push_str(&world.out);
         }
     }
-    if std::env::var("QUORATE_GOLDEN").is_ok_and(|mode| mode == "write") && is_first {
+    if is_rewriting() && is_first {
         fs::write(path, &result).unwrap();
     }
     let differs = script.lines().zip(result.lines()).find(|(said, came)| said != came);
     let same_length = script.lines().count() == result.lines().count();
     if std::env::var("QUORATE_GOLDEN").is_err() {
-        assert!(
-            differs.is_none(),
-            "{} at level {level}: expected and actual lines: {differs:#?}",
-            path.display()
-        );
-        assert!(
-            same_length,
-            "{} at level {level}: the number of result lines differs from the script:\n{result}",
-            path.display()
-        );
+        let place = format!("{} at level {level}", path.display());
+        assert!(differs.is_none(), "{place}: expected and actual lines: {differs:#?}");
+        assert!(same_length, "{place}: the number of lines differs:\n{result}");
     }
     world.used
 }

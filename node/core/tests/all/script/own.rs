@@ -3,7 +3,7 @@
 //! `times=N` repeats it and shows the last result.
 
 use quorate_core::{
-    Channel, CodeId, Command, DeviceId, NodeId, TokenId, TokenKind,
+    Channel, CodeId, Command, DeviceId, NodeId, Token, TokenId, TokenKind,
     command::{ChangeOwn, NewFactor, Own, Owner},
     method::{self, Use},
     otp,
@@ -11,7 +11,7 @@ use quorate_core::{
 
 use super::{
     World, sessions, show,
-    words::{Words, fingerprint, id, sealed},
+    words::{Words, id, sealed},
 };
 
 impl World {
@@ -19,16 +19,14 @@ impl World {
         let (actor, node) = (sessions::actor(&words.plain[0]), NodeId(1));
         if words.plain[1] == "tokens" {
             let listed = Owner::of(&self.state, actor, node, self.now_ms).map(|owner| {
-                let tokens = owner
-                    .tokens()
-                    .map(|token| format!("{} {}", token.name, token.standing.into_str()));
-                Vec::from_iter(tokens).join(", ")
+                let line = |token: &Token| format!("{} {}", token.name, token.standing.into_str());
+                Vec::from_iter(owner.tokens().map(line)).join(", ")
             });
             return self.say(listed.as_deref().unwrap_or("signed out"));
         }
         let mut said = String::new();
         for _ in 0..words.number("times", 1) {
-            let (request, change) = (fingerprint(&words.or("request", &self.next_request())), self.own(words));
+            let (request, change) = (self.fingerprint(words), self.own(words));
             said = show::outcome(&self.apply(&Command::ChangeOwn(ChangeOwn {
                 request,
                 actor,
@@ -40,11 +38,9 @@ impl World {
     }
 
     fn own(&self, words: &Words) -> Own {
-        let name = words.plain.get(2).map_or("", String::as_str);
-        let (token, timestep) = (
-            TokenId(id(name)),
-            otp::timestep(self.now_ms, 30) + words.number("ahead", 0),
-        );
+        let name = words.word(2);
+        let token = TokenId(id(name));
+        let timestep = otp::timestep(self.now_ms, 30) + words.number("ahead", 0);
         match &*words.plain[1] {
             "add" => Own::Add(NewFactor {
                 token,
@@ -62,7 +58,7 @@ impl World {
                 hint: "".into(),
                 replaces: words.key("replaces").map(|old| TokenId(id(old))),
             }),
-            "confirm" if words.key("wrong").is_some() => Own::Confirm(token, None),
+            "confirm" if words.has("wrong") => Own::Confirm(token, None),
             "confirm" => {
                 let sent = words.key("code").map(|_| Use::Pending(CodeId(words.number("code", 0))));
                 Own::Confirm(token, sent.or(Some(Use::Counter(timestep))))

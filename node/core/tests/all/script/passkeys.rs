@@ -14,7 +14,7 @@ use super::{
 
 impl World {
     pub fn passkey(&mut self, words: &Words) {
-        let (next, name) = (self.next_request(), &words.plain[1]);
+        let (request, name) = (self.fingerprint(words), &words.plain[1]);
         let actor = match words.or("by", "alice") {
             session if session.contains('/') => super::sessions::actor(&session),
             user => self.signed_in(UserId(id(&user))),
@@ -32,7 +32,6 @@ impl World {
             "rename" => Own::Rename(token, words.or("to", "").into()),
             _ => Own::Remove(token),
         };
-        let request = fingerprint(&words.or("request", &next));
         self.apply_and_say(&Command::ChangeOwn(ChangeOwn {
             request,
             actor,

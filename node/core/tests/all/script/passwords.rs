@@ -18,7 +18,7 @@ pub fn rules(words: &Words) -> PasswordRules {
     PasswordRules {
         min_chars: words.number("min", 8) as u8,
         history: words.number("history", 5) as u8,
-        max_age_days: words.key("age").map(|days| days.parse().unwrap()),
+        max_age_days: words.parsed("age"),
         ..PasswordRules::default()
     }
 }
@@ -28,21 +28,16 @@ impl World {
     pub fn judge_new_password(&mut self, judge: JudgeNewPassword) -> Step {
         let user = judge.user().unwrap();
         let typed = String::from_utf8(judge.candidate().to_vec()).unwrap();
-        let used = user
-            .password
-            .iter()
-            .chain(&user.former_passwords)
-            .any(|verifier| *verifier == sealed(&typed));
+        let mut verifiers = user.password.iter().chain(&user.former_passwords);
+        let used = verifiers.any(|verifier| *verifier == sealed(&typed));
         let wrong = match (&*typed, used) {
             ("weak", _) => Some("Use at least 8 characters.".to_owned()),
             ("long", _) => Some("ü".repeat(300)),
             (_, true) => Some("This password was used before.".to_owned()),
             (_, false) => None,
         };
-        self.say(format_args!(
-            "judge new password {typed:?}: {}",
-            if wrong.is_some() { "wrong" } else { "good" }
-        ));
+        let verdict = if wrong.is_some() { "wrong" } else { "good" };
+        self.say(format_args!("judge new password {typed:?}: {verdict}"));
         judge.answer(Vec::from_iter(wrong.map(Message::verbatim)))
     }
 
@@ -62,10 +57,8 @@ impl World {
     fn set_in_directory(&mut self, set: SetNewPassword, former: &str, typed: &str) -> Step {
         let request = fingerprint(&self.next_request());
         let outcome = self.apply(&set.order(request));
-        self.say(format_args!(
-            "order {typed:?} in place of {former:?}: {}",
-            show::outcome(&outcome)
-        ));
+        let said = show::outcome(&outcome);
+        self.say(format_args!("order {typed:?} in place of {former:?}: {said}"));
         if !matches!(outcome, Outcome::Done { .. }) {
             return set.answer(&outcome);
         }
@@ -86,16 +79,12 @@ impl World {
 
     /// `own alice new=pw2`, `own alice wrong`: a user changes their own password, with a right or a wrong former one.
     pub fn own_password(&mut self, words: &Words) {
-        let next = self.next_request();
-        let user = UserId(id(&words.plain[0]));
-        let found = self.state.user(user);
-        let outcome: Outcome = self.apply(&Command::ChangeOwnPassword(ChangeOwnPassword {
-            request: fingerprint(words.key("request").unwrap_or(&next)),
+        let (request, user) = (self.fingerprint(words), UserId(id(&words.plain[0])));
+        let current = self.state.user(user).map(|found| found.password_revision);
+        self.apply_and_say(&Command::ChangeOwnPassword(ChangeOwnPassword {
+            request,
             user,
-            password_revision: match words.key("revision") {
-                Some(revision) => Revision(revision.parse().unwrap()),
-                None => found.map_or(Revision(0), |found| found.password_revision),
-            },
+            password_revision: words.revision("revision").or(current).unwrap_or_default(),
             source: words.or("from", "192.0.2.7").parse().unwrap(),
             node: NodeId(1),
             what: match (words.key("new"), words.key("in-directory")) {
@@ -107,20 +96,16 @@ impl World {
                 (None, _) => OwnPassword::Wrong,
             },
         }));
-        self.say(show::outcome(&outcome));
     }
 
     /// `rehash alice a1 [judged-at=REVISION]`: the password was right, and this is our own verifier of it.
     pub fn rehash(&mut self, words: &Words) {
         let user = UserId(id(&words.plain[0]));
         let found = self.state.user(user).map_or(Revision(0), |user| user.password_revision);
-        let judged_at = words
-            .key("judged-at")
-            .map(|revision| Revision(revision.parse().unwrap()));
         let command = Command::RehashPassword(RehashPassword {
             user,
-            password_revision: judged_at.unwrap_or(found),
-            verifier: sealed(words.plain.get(1).map_or("", String::as_str)),
+            password_revision: words.revision("judged-at").unwrap_or(found),
+            verifier: sealed(words.word(1)),
         });
         self.apply_and_say(&command);
     }

@@ -3,8 +3,8 @@
 use quorate_core::{Command, NodeId, PendingId, command::*};
 
 use super::{
-    World, admin,
-    words::{Words, duration_ms, fingerprint, id},
+    World, admin, show,
+    words::{Words, duration_ms, id},
 };
 
 impl World {
@@ -18,8 +18,7 @@ impl World {
             _ => ("0s", rest),
         };
         let words = Words::parse(line);
-        let next = self.next_request();
-        let request = fingerprint(words.key("request").unwrap_or(&next));
+        let request = self.fingerprint(&words);
         let actor = self.actor(&words);
         let command = match verb {
             "try" => Command::TryChange(TryChange {
@@ -51,28 +50,19 @@ impl World {
     pub fn show_pending(&self) -> Option<String> {
         let line = |pending: &quorate_core::Pending| {
             let left_ms = pending.until_ms as i64 - self.now_ms as i64;
-            format!(
-                "{} {} {}, {left_ms} ms left, by {:?}",
-                pending.kind.into_str(),
-                pending.object(),
-                pending.name,
-                pending.actor
-            )
+            let (kind, object, name) = (pending.kind.into_str(), pending.object(), &pending.name);
+            format!("{kind} {object} {name}, {left_ms} ms left, by {:?}", pending.actor)
         };
-        let lines: Vec<String> = self.state.pending().map(|pending| line(pending)).collect();
-        (!lines.is_empty()).then(|| lines.join("\n"))
+        show::joined(self.state.pending().map(|pending| line(pending)), "\n")
     }
 
     /// All rules, in their order.
     pub fn show_rules(&self) -> Option<String> {
         let line = |rule: &quorate_core::Rule| {
             let (name, position, enabled) = (&rule.name, rule.position, rule.enabled);
-            format!(
-                "{position} {name} enabled={enabled} {:?} revision={}",
-                rule.then, rule.revision
-            )
+            let (then, revision) = (&rule.then, rule.revision);
+            format!("{position} {name} enabled={enabled} {then:?} revision={revision}")
         };
-        let lines: Vec<String> = self.state.rules().map(|rule| line(rule)).collect();
-        (!lines.is_empty()).then(|| lines.join("\n"))
+        show::joined(self.state.rules().map(|rule| line(rule)), "\n")
     }
 }

@@ -8,19 +8,19 @@ use quorate_core::{
 
 use super::{
     World, show,
-    words::{Words, fingerprint, id},
+    words::{Words, id},
 };
 
 impl World {
     /// `enrol-phone key [request=NAME] [stale=yes]`.
     pub fn enrol_phone(&mut self, words: &Words) {
-        let (next, token) = (self.next_request(), TokenId(id(&words.plain[0])));
+        let (request, token) = (self.fingerprint(words), TokenId(id(&words.plain[0])));
         let command = Command::EnrolPhone(EnrolPhone {
-            request: fingerprint(words.key("request").unwrap_or(&next)),
+            request,
             token,
             token_revision: self.revision_of(token, words),
             key: Sealed::from(b"a point of the curve".to_vec()),
-            node: NodeId(words.number("node", 1)),
+            node: words.node(),
         });
         self.apply_and_say(&command);
     }
@@ -32,17 +32,14 @@ impl World {
         let command = Command::AnswerQuestion(AnswerQuestion {
             token,
             token_revision: self.revision_of(token, words),
-            code: match words.key("question") {
-                Some(number) => CodeId(number.parse().unwrap()),
-                None => asked,
-            },
+            code: words.parsed("question").map_or(asked, CodeId),
             answer: match words.plain[1].as_str() {
                 "approves" => PhoneAnswer::Approved,
                 "misreads" => PhoneAnswer::WrongNumber,
                 "reports" => PhoneAnswer::Reported,
                 _ => PhoneAnswer::Denied,
             },
-            node: NodeId(words.number("node", 1)),
+            node: words.node(),
         });
         let outcome = self.apply(&command);
         self.say(format_args!("phone {}: {}", words.plain[1], show::outcome(&outcome)));
@@ -87,8 +84,7 @@ impl World {
     }
 
     fn revision_of(&self, token: TokenId, words: &Words) -> Revision {
-        let now = self.state.token(token).map_or(Revision(0), |token| token.revision);
-        Revision(now.0 + u64::from(words.key("stale").is_some()))
+        Revision(self.token_revision(token).0 + u64::from(words.has("stale")))
     }
 
     /// What a node does: unseals the number, which consists of two digits derived from the question.

@@ -1,62 +1,19 @@
 //! Portals and their profiles in scripts.
 
-use quorate_core::{change::*, *};
+use quorate_core::{
+    Change, ClientId, CodeKind, CodeKinds, GeoProfileId, GeoProfileSettings, PortalSettings, SyslogProfileId,
+    SyslogProfileSettings, SyslogTransport,
+};
 
-use super::words::{Words, id};
+use super::{
+    World, configured,
+    words::{Words, id},
+};
 
-/// `create-portal staff client=web url=… methods=totp own-addresses=sms geo=home syslog=soc`,
-/// `create-geo-profile home allow=CH deny=CH-ZH`, `create-syslog-profile soc address=…`, and `change-…`, `disable-…`, …
-pub fn change(words: &Words, expected: Option<Revision>) -> Change {
-    let name = &words.plain[1];
-    let (verb, kind) = words.plain[0].split_once('-').unwrap();
-    match kind {
-        "portal" => {
-            let (id, settings) = (PortalId(id(name)), portal(words, name));
-            match verb {
-                "create" => Change::CreatePortal(Create { id, settings }),
-                "change" => Change::ChangePortal(Configure { id, expected, settings }),
-                "disable" => Change::DisablePortal(Disable { id, expected }),
-                "enable" => Change::EnablePortal(Enable { id, expected }),
-                "delete" => Change::DeletePortal(Delete { id, expected }),
-                other => panic!("no such verb: {other}"),
-            }
-        }
-        "geo-profile" => {
-            let (id, settings) = (GeoProfileId(id(name)), geo_profile(words, name));
-            match verb {
-                "create" => Change::CreateGeoProfile(Create { id, settings }),
-                "change" => Change::ChangeGeoProfile(Configure { id, expected, settings }),
-                "disable" => Change::DisableGeoProfile(Disable { id, expected }),
-                "enable" => Change::EnableGeoProfile(Enable { id, expected }),
-                "delete" => Change::DeleteGeoProfile(Delete { id, expected }),
-                other => panic!("no such verb: {other}"),
-            }
-        }
-        "syslog-profile" => {
-            let (id, settings) = (SyslogProfileId(id(name)), syslog_profile(words, name));
-            match verb {
-                "create" => Change::CreateSyslogProfile(Create { id, settings }),
-                "change" => Change::ChangeSyslogProfile(Configure { id, expected, settings }),
-                "disable" => Change::DisableSyslogProfile(Disable { id, expected }),
-                "enable" => Change::EnableSyslogProfile(Enable { id, expected }),
-                "delete" => Change::DeleteSyslogProfile(Delete { id, expected }),
-                other => panic!("no such verb: {other}"),
-            }
-        }
-        other => panic!("no such object: {other}"),
-    }
-}
-
-fn portal(words: &Words, name: &str) -> PortalSettings {
-    let kinds = |key| {
-        Some(
-            words
-                .key(key)?
-                .split(',')
-                .filter_map(CodeKind::of_label)
-                .collect::<CodeKinds>(),
-        )
-    };
+/// `client=web url=URL methods=totp own-addresses=sms geo=home syslog=soc`.
+pub fn portal(words: &Words, name: &str) -> PortalSettings {
+    let labelled = |labels: &str| CodeKinds::from_iter(labels.split(',').filter_map(CodeKind::of_label));
+    let kinds = |key| words.key(key).map(labelled);
     let usual = PortalSettings::default();
     PortalSettings {
         name: name.into(),
@@ -70,14 +27,9 @@ fn portal(words: &Words, name: &str) -> PortalSettings {
     }
 }
 
-fn geo_profile(words: &Words, name: &str) -> GeoProfileSettings {
-    let areas = |key| {
-        words
-            .or(key, "")
-            .split_terminator(',')
-            .map(|area| area.parse().unwrap())
-            .collect()
-    };
+/// `allow=CH deny=CH-ZH`.
+pub fn geo_profile(words: &Words, name: &str) -> GeoProfileSettings {
+    let areas = |key| words.list(key, |area| area.parse().unwrap());
     GeoProfileSettings {
         name: name.into(),
         allow: areas("allow"),
@@ -86,7 +38,7 @@ fn geo_profile(words: &Words, name: &str) -> GeoProfileSettings {
     }
 }
 
-fn syslog_profile(words: &Words, name: &str) -> SyslogProfileSettings {
+pub fn syslog_profile(words: &Words, name: &str) -> SyslogProfileSettings {
     SyslogProfileSettings {
         name: name.into(),
         address: words.or("address", "logs.example.org:6514").into(),
@@ -103,9 +55,6 @@ pub fn samples() -> Vec<Change> {
         "syslog-profile soc",
     ];
     let lines = |object| ["create", "change", "disable", "enable", "delete"].map(|verb| format!("{verb}-{object}"));
-    objects
-        .into_iter()
-        .flat_map(lines)
-        .map(|line| change(&Words::parse(&line), Some(Revision(300))))
-        .collect()
+    let change = |line| configured::change(&World::new(), &Words::parse(&format!("{line} expected=300")));
+    objects.into_iter().flat_map(lines).map(change).collect()
 }

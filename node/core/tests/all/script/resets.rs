@@ -1,38 +1,29 @@
 //! Password resets in scripts. Each step says what was recorded, and what the reset waits for afterwards.
 
 use quorate_core::{
-    Change, Channel, Command, DirectoryId, GatewayId, NodeId, Outcome, ProofDigest, ResetId, ResetProfileId,
-    ResetProfileSettings, Revision, State, UserId,
-    audit::AuditRecord,
-    change::{AskStage, Configure, Create, Delete, Disable, Enable},
+    Channel, Command, DirectoryId, GatewayId, NodeId, Outcome, ProofDigest, ResetId, ResetProfileId,
+    ResetProfileSettings, State, UserId,
+    change::AskStage,
     command::{ResetPassword, ResetStep},
 };
 
 use super::{
-    World, show,
+    World, last_entry, show,
     words::{Words, digest, id, sealed},
 };
 
-/// `create-reset-profile NAME [directory=…] [channel=sms] [gateway=…] [expiry=180] [factor=yes] [per-user=…] …`.
-pub fn change(words: &Words, expected: Option<Revision>) -> Change {
-    let settings = ResetProfileSettings {
-        name: words.plain[1].as_str().into(),
+/// `[directory=NAME] [channel=sms] [gateway=NAME] [expiry=180] [factor=yes] [per-user=N] [per-address=N]`.
+pub fn profile(words: &Words, name: &str) -> ResetProfileSettings {
+    ResetProfileSettings {
+        name: name.into(),
         directories: words.key("directory").map(id).map(DirectoryId).into_iter().collect(),
         channel: Channel::of_label(&words.or("channel", "email")).unwrap(),
         gateway: words.key("gateway").map(id).map(GatewayId),
         expiry_s: words.number("expiry", 180) as u32,
-        require_factor: words.key("factor").is_some(),
+        require_factor: words.has("factor"),
         per_user: words.number("per-user", 100) as u32,
         per_address: words.number("per-address", 100) as u32,
         ..ResetProfileSettings::default()
-    };
-    let id = ResetProfileId(id(&words.plain[1]));
-    match words.plain[0].trim_end_matches("-reset-profile") {
-        "create" => Change::CreateResetProfile(Create { id, settings }),
-        "change" => Change::ChangeResetProfile(Configure { id, expected, settings }),
-        "disable" => Change::DisableResetProfile(Disable { id, expected }),
-        "enable" => Change::EnableResetProfile(Enable { id, expected }),
-        _ => Change::DeleteResetProfile(Delete { id, expected }),
     }
 }
 
@@ -55,11 +46,8 @@ impl World {
                 node: NodeId(1),
                 step: step(word),
             }));
-            let audit = self.state.audit();
-            let record = audit.open_records().last().filter(|_| audit.next_seq() > seq);
-            let label = record.map_or("no record", |(_, bytes)| {
-                AuditRecord::from_bytes(bytes).unwrap().entry.label()
-            });
+            let entry = last_entry(&self.state).filter(|_| self.state.audit().next_seq() > seq);
+            let label = entry.map_or("no record", |entry| entry.label());
             let said = match (&outcome, self.state.reset(reset)) {
                 (Outcome::Done { .. }, Some((it, _))) => format!("{label}; {:?}, {} tries", it.stage, it.tries_left),
                 (Outcome::Done { .. }, None) => label.to_owned(),

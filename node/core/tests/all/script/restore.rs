@@ -9,7 +9,7 @@ use quorate_core::{
 };
 
 use super::{
-    World,
+    World, show,
     words::{Words, digest},
 };
 
@@ -27,10 +27,10 @@ impl World {
             Since::default().of_survivor(Survival {
                 gone: [gone.into()].into(),
                 first_segment: 0,
-                strict: words.key("strict").is_some(),
+                strict: words.has("strict"),
             })
         });
-        if words.key("audit").is_some() {
+        if words.has("audit") {
             let from = backup.audit().next_seq();
             let records = self.state.audit().open_records().filter(|(seq, _)| *seq >= from);
             records.for_each(|(_, record)| since.take(&AuditRecord::from_bytes(record).unwrap()));
@@ -45,48 +45,28 @@ impl World {
             key_digest: [2; 32],
         };
         let restored = restore::restore(backup, &founding, self.now_ms, &since).unwrap();
-        self.state = restored.state;
         let names = |tokens: &[TokenId]| {
-            let mut names: Vec<_> = tokens
-                .iter()
-                .map(|id| self.state.token(*id).unwrap().name.clone())
-                .collect();
+            let mut names = Vec::from_iter(tokens.iter().map(|id| &*restored.state.token(*id).unwrap().name));
             names.sort();
             names.join(" ")
         };
         let changes = |changes: &[ChangeEntry]| {
-            let mut said: Vec<_> = changes
-                .iter()
-                .map(|change| format!("{} {}", change.kind.into_str(), change.name))
-                .collect();
+            let line = |change: &ChangeEntry| format!("{} {}", change.kind.into_str(), change.name);
+            let mut said = Vec::from_iter(changes.iter().map(line));
             said.sort();
             said.join(", ")
         };
-        let narrowed: Vec<_> = restored
-            .narrowed
-            .iter()
-            .map(|id| &*self.state.application(*id).unwrap().name)
-            .collect();
-        let narrowed = format!("no more by password alone: {}", narrowed.join(" "));
-        let lines = [
-            format!(
-                "node {} of another cluster; taken back: {}",
-                founding.node, restored.taken_back
-            ),
-            format!(
-                "suspended: {}; used up: {}",
-                names(&restored.suspended),
-                names(&restored.used_up)
-            ),
-            format!(
-                "again: {}; undone: {}",
-                changes(&restored.withdrawn),
-                changes(&restored.undone)
-            ),
-        ];
-        lines.into_iter().for_each(|line| self.say(line));
-        if !restored.narrowed.is_empty() {
-            self.say(narrowed);
+        let (node, taken_back) = (founding.node, restored.taken_back);
+        self.say(format_args!("node {node} of another cluster; taken back: {taken_back}"));
+        let (suspended, used_up) = (names(&restored.suspended), names(&restored.used_up));
+        self.say(format_args!("suspended: {suspended}; used up: {used_up}"));
+        let (again, undone) = (changes(&restored.withdrawn), changes(&restored.undone));
+        self.say(format_args!("again: {again}; undone: {undone}"));
+        let narrowed = restored.narrowed.iter();
+        let narrowed = narrowed.map(|id| restored.state.application(*id).unwrap().name.to_string());
+        if let Some(names) = show::joined(narrowed, " ") {
+            self.say(format_args!("no more by password alone: {names}"));
         }
+        self.state = restored.state;
     }
 }

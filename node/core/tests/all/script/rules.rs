@@ -2,7 +2,7 @@
 
 use quorate_core::{
     ApplicationId, Attribute, AttributeKind, AttributeTest, Change, ClientId, Entrance, Factor, FactorKind, Local,
-    Revision, RuleId, RuleSettings, Then, Trusted, UserId, UserName, When,
+    Revision, RuleSettings, Then, Trusted, UserId, UserName, When,
     change::SetLocal,
     plan::{LoginContext, Mismatch, plan},
 };
@@ -23,10 +23,10 @@ pub fn settings(words: &Words, name: Box<str>) -> RuleSettings {
         position: words.number("position", 10) as u32,
         when: When {
             client: words.key("client").map(|name| ClientId(id(name))),
-            groups: list(words, "groups", |name| name.into()),
+            groups: words.list("groups", |name| name.into()),
             user: words.key("user").map(Into::into),
-            networks: list(words, "from", |text| text.parse().unwrap()),
-            attributes: list(words, "with", |text| test(attribute(text))),
+            networks: words.list("from", |text| text.parse().unwrap()),
+            attributes: words.list("with", |text| test(attribute(text))),
         },
         then: match &*words.or("then", "app") {
             "refuse" => Then::Refuse,
@@ -48,9 +48,9 @@ pub fn entrance(words: &Words) -> Entrance {
         }
     };
     Entrance {
-        required_groups: list(words, "required", |name| name.into()),
-        blocked: list(words, "blocked", |text| text.parse().unwrap()),
-        trusted: list(words, "trusted", trusted),
+        required_groups: words.list("required", |name| name.into()),
+        blocked: words.list("blocked", |text| text.parse().unwrap()),
+        trusted: words.list("trusted", trusted),
     }
 }
 
@@ -60,7 +60,7 @@ pub fn local(world: &World, words: &Words, user: UserId, expected: Option<Revisi
         user,
         expected,
         local: Local {
-            groups: list(words, "groups", |name| name.into()),
+            groups: words.list("groups", |name| name.into()),
             enrol_by_ms: words.key("enrol").map(|lasts| world.now_ms + duration_ms(lasts)),
             language: words.or("language", "").into(),
             manager: words.key("manager").map(|name| UserId(id(name))),
@@ -77,17 +77,12 @@ pub fn attributes(words: &Words) -> Box<[Attribute]> {
             value: kind.value(value).unwrap(),
         }
     };
-    list(words, "with", parsed)
+    words.list("with", parsed)
 }
 
 fn attribute(text: &str) -> (AttributeKind, &str) {
     let (name, value) = text.split_once(':').unwrap();
     (AttributeKind::of_label(name).unwrap(), value)
-}
-
-fn list<T>(words: &Words, key: &str, parse: impl Fn(&str) -> T) -> Box<[T]> {
-    let text = words.or(key, "");
-    text.split(',').filter(|part| !part.is_empty()).map(parse).collect()
 }
 
 impl World {
@@ -108,37 +103,22 @@ impl World {
             now_ms: self.now_ms,
         };
         let plan = plan(&self.state, &question).unwrap();
-        let name = |rule: RuleId| self.state.rule(rule).unwrap().name.to_string();
-        let passed: Vec<String> = plan
-            .passed
-            .iter()
-            .map(|(rule, why)| format!("{}: {}", name(*rule), mismatch(*why)))
-            .collect();
+        for (rule, why) in &plan.passed {
+            let name = self.state.rule(*rule).unwrap().name.clone();
+            self.say(format_args!("not {name}: {}", mismatch(*why)));
+        }
         let factor = |factor: &Factor| match factor {
             Factor::Password => "password".to_owned(),
             Factor::Code(_) if *factor == Factor::ANY_CODE => "code".to_owned(),
             Factor::Code(kinds) => kinds.iter().map(|kind| kind.into_str()).collect::<Vec<_>>().join("|"),
         };
         let factors: Vec<String> = plan.factors.iter().map(factor).collect();
-        let waived: Vec<String> = plan
-            .waived
-            .iter()
-            .map(|(left_out, why)| format!("{} ({})", factor(left_out), why.into_str()))
-            .collect();
-        let matched = plan
-            .rule
-            .as_ref()
-            .map_or_else(|| "no rule".to_owned(), |rule| format!("rule {}", rule.name));
-        for line in passed {
-            self.say(format_args!("not {line}"));
-        }
-        self.say(format_args!(
-            "{matched}: {} asks for {}",
-            plan.application.name,
-            factors.join(", ")
-        ));
-        for line in waived {
-            self.say(format_args!("not asked for: {line}"));
+        let rule = plan.rule.as_ref();
+        let matched = rule.map_or("no rule".to_owned(), |rule| format!("rule {}", rule.name));
+        let application = &plan.application.name;
+        self.say(format_args!("{matched}: {application} asks for {}", factors.join(", ")));
+        for (waived, why) in &plan.waived {
+            self.say(format_args!("not asked for: {} ({})", factor(waived), why.into_str()));
         }
         if plan.enrols {
             self.say("then a first token is given");

@@ -10,7 +10,7 @@ use quorate_core::{
 
 use super::{
     World, phones, show,
-    words::{Words, digest, duration_ms, fingerprint, id, sealed},
+    words::{Words, digest, duration_ms, id, sealed},
 };
 
 impl World {
@@ -26,12 +26,8 @@ impl World {
         }
         let (id, token, name) = (new.id, send.token().id, send.token().name.clone());
         let outcome = self.apply(&send.command(new));
-        let queued = show::outcome(&outcome);
-        self.say(format_args!(
-            "send a code to {name}: {queued}{}",
-            self.carried(id, token, &outcome)
-        ));
-        self.note(id, token, &outcome);
+        let said = self.deliver(id, token, &outcome);
+        self.say(format_args!("send a code to {name}: {said}"));
         send.answer(&outcome)
     }
 
@@ -41,39 +37,34 @@ impl World {
         let name = words.plain[if verb == "queue" { 2 } else { 0 }].clone();
         let token = TokenId(id(&name));
         if verb == "report" {
-            return self.report(token, &words.plain[1], NodeId(words.number("node", 1)));
+            return self.report(token, &words.plain[1], words.node());
         }
         let channel = self.state.token(token).and_then(|token| token.kind.channel());
         let new = self.make_code(channel);
-        let next = self.next_request();
-        let request = fingerprint(words.key("request").unwrap_or(&next));
+        let request = self.fingerprint(words);
         let asker = match verb {
             "queue" => Asker::Login {
                 judged: self.judged(words),
                 conversation: ConversationId(digest(&words.or("conversation", "conversation"))),
             },
             "ask-caller" => Asker::Helpdesk(self.actor(words)),
-            _ if words.key("owner").is_some() => Asker::Owner(super::sessions::actor(&words.or("owner", ""))),
+            _ if words.has("owner") => Asker::Owner(super::sessions::actor(&words.or("owner", ""))),
             _ => Asker::Administrator(Actor::Root { uid: 0 }),
         };
         let command = Command::QueueCode(QueueCode {
             request,
             asker,
             token,
-            token_revision: self
-                .state
-                .token(token)
-                .map_or(quorate_core::Revision(0), |token| token.revision),
+            token_revision: self.token_revision(token),
             code: new.id,
             verifier: new.verifier,
             prefix: words.key("prefix").map(digest).or(new.prefix),
             chosen: false,
-            node: NodeId(words.number("node", 1)),
+            node: words.node(),
         });
         let outcome = self.apply(&command);
-        let carried = self.carried(new.id, token, &outcome);
-        self.say(format_args!("{}{carried}", show::outcome(&outcome)));
-        self.note(new.id, token, &outcome);
+        let said = self.deliver(new.id, token, &outcome);
+        self.say(said);
     }
 
     fn report(&mut self, token: TokenId, report: &str, node: NodeId) {
@@ -97,7 +88,7 @@ impl World {
         self.apply_and_say(&Command::HoldTurn(HoldTurn {
             gateway: GatewayId(id(&words.plain[0])),
             turn: id(&words.plain[1]),
-            node: NodeId(words.number("node", 1)),
+            node: words.node(),
             lasts_ms: words.key("lasts").map_or(0, duration_ms),
         }));
     }
@@ -116,18 +107,14 @@ impl World {
         }
     }
 
-    fn carried(&self, id: CodeId, token: TokenId, outcome: &Outcome) -> String {
-        let before = self.sent.get(&token).map_or(0, Vec::len);
-        match *outcome == (Outcome::Queued { code: id }) {
-            true => format!(", message {} goes out", before + 1),
-            false => ", nothing goes out".into(),
+    /// Sends the code if it is the one that was queued, and describes the result.
+    fn deliver(&mut self, id: CodeId, token: TokenId, outcome: &Outcome) -> String {
+        if *outcome != (Outcome::Queued { code: id }) {
+            return format!("{}, nothing goes out", show::outcome(outcome));
         }
-    }
-
-    fn note(&mut self, id: CodeId, token: TokenId, outcome: &Outcome) {
-        if *outcome == (Outcome::Queued { code: id }) {
-            self.sent.entry(token).or_default().push(digits(id));
-        }
+        let sent = self.sent.entry(token).or_default();
+        sent.push(digits(id));
+        format!("{}, message {} goes out", show::outcome(outcome), sent.len())
     }
 }
 
@@ -137,17 +124,14 @@ pub fn digits(id: CodeId) -> String {
 
 /// `create-gateway provider channels=sms|voice priority=10`.
 pub fn gateway(words: &Words, name: Box<str>) -> GatewaySettings {
+    let channels = words.or("channels", "sms");
     GatewaySettings {
         name,
-        channels: words
-            .or("channels", "sms")
-            .split('|')
-            .filter_map(Channel::of_label)
-            .collect(),
+        channels: channels.split('|').filter_map(Channel::of_label).collect(),
         priority: words.number("priority", 10) as u16,
         adapter: sealed(&words.or("settings", "settings")),
-        at_once: words.key("at-once").map(|_| words.number("at-once", 0) as u16),
-        adapter_level: words.key("level").map(|_| Level(words.number("level", 0) as u16)),
+        at_once: words.parsed("at-once"),
+        adapter_level: words.parsed("level").map(Level),
         outline: None,
     }
 }

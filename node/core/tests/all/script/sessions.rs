@@ -43,7 +43,7 @@ impl World {
     /// by=…`, `session form alice/desk FORM REQUEST`, `session role|rights alice/desk`,
     /// `session holds alice/desk [from=ADDRESS]`.
     pub fn session(&mut self, words: &Words) {
-        let word = |place: usize| words.plain.get(place).map_or("", String::as_str);
+        let word = |place| words.word(place);
         let ((user, session), node) = (ids(word(1)), NodeId(1));
         let command = match word(0) {
             "open" => Command::OpenConsole,

@@ -1,11 +1,11 @@
 //! How scripts show the state.
 
 use quorate_core::{
-    ClientId, Outcome, TokenId, Used, UserId, Verdict,
+    ClientId, DefaultLanguage, Outcome, TokenId, Used, UserId, Verdict,
     audit::{AuditRecord, Entry},
 };
 
-use super::{World, words::id};
+use super::{World, last_entry, words::id};
 
 pub fn outcome(outcome: &Outcome) -> String {
     match outcome {
@@ -24,40 +24,38 @@ pub fn outcome(outcome: &Outcome) -> String {
     }
 }
 
+/// The parts as one text, unless there are none.
+pub fn joined(parts: impl Iterator<Item = String>, separator: &str) -> Option<String> {
+    parts.reduce(|text, part| text + separator + &part)
+}
+
 impl World {
     pub fn show(&mut self, what: &str) {
         let (kind, name) = what.split_once(' ').unwrap_or((what, ""));
+        let user = self.state.user(UserId(id(name)));
         let shown = match kind {
-            "user" => self.state.user(UserId(id(name))).map(|user| {
-                let locked = user
-                    .locked_until_ms
-                    .map(|until_ms| until_ms.saturating_sub(self.now_ms));
+            "user" => user.map(|user| {
+                let locked = user.locked_until_ms.map(|until| until.saturating_sub(self.now_ms));
                 let (enabled, tokens, failures) = (user.enabled, user.tokens.len(), user.code_failures);
+                let origin = user.origin.as_ref().map_or_else(String::new, |origin| {
+                    let (uid, active) = (&origin.unique_id, origin.active);
+                    let groups = Vec::from_iter(origin.groups.iter().map(ToString::to_string));
+                    format!(" from directory: uid={uid} groups={groups:?} active={active}")
+                });
                 format!(
                     "{} {:?} enabled={enabled} tokens={tokens} failures={failures} \
-                     locked_for_ms={locked:?} revision={}{}",
-                    user.name,
-                    user.display_name,
-                    user.revision,
-                    user.origin.as_ref().map_or_else(String::new, |origin| format!(
-                        " from directory: uid={} groups={:?} active={}",
-                        origin.unique_id,
-                        Vec::from_iter(origin.groups.iter().map(ToString::to_string)),
-                        origin.active
-                    ))
+                     locked_for_ms={locked:?} revision={}{origin}",
+                    user.name, user.display_name, user.revision,
                 )
             }),
-            "directory-passwords" => self.state.user(UserId(id(name))).map(|user| {
+            "directory-passwords" => user.map(|user| {
                 let recent = self.state.recent_password(user.id, self.now_ms);
                 let recent = recent.map(|recent| String::from_utf8_lossy(recent.verifier.as_bytes()));
                 let (remembered, revision) = (user.remembered.is_some(), user.password_revision);
                 format!("recent={recent:?} remembered={remembered} password_revision={revision}")
             }),
-            "views" => self
-                .state
-                .user(UserId(id(name)))
-                .map(|user| format!("{:?}", user.views)),
-            "token" => self.state.token(TokenId(id(name))).map(|token| {
+            "views" => user.map(|user| format!("{:?}", user.views)),
+            "token" => self.token(name).map(|token| {
                 let used = match token.used {
                     Used::Time {
                         last, drift, lean, off, ..
@@ -69,12 +67,8 @@ impl World {
                     other => format!("{other:?}"),
                 };
                 let owned = if token.user == UserId(0) { " nobody's" } else { "" };
-                format!(
-                    "{} {}{owned} {used} revision={}",
-                    token.name,
-                    token.standing.into_str(),
-                    token.revision
-                )
+                let (name, standing, revision) = (&token.name, token.standing.into_str(), token.revision);
+                format!("{name} {standing}{owned} {used} revision={revision}")
             }),
             "level" => Some(self.state.level().to_string()),
             "time" => Some(self.show_time()),
@@ -85,58 +79,42 @@ impl World {
                 )
             }),
             "candidates" => {
-                let names: Vec<_> = self
-                    .state
-                    .client_candidates(name.parse().unwrap())
-                    .map(|client| client.name.to_string())
-                    .collect();
-                (!names.is_empty()).then(|| names.join(" "))
+                let clients = self.state.client_candidates(name.parse().unwrap());
+                joined(clients.map(|client| client.name.to_string()), " ")
             }
-            "gateways" => Some(format!(
-                "{:?}",
-                self.state
-                    .gateways()
-                    .map(|gateway| format!(
+            "gateways" => {
+                let gateways = self.state.gateways().map(|gateway| {
+                    format!(
                         "{} {:?} enabled={} priority={} revision={}",
                         gateway.name, gateway.channels, gateway.enabled, gateway.priority, gateway.revision
-                    ))
-                    .collect::<Vec<_>>()
-            )),
-            "texts" => Some(format!(
-                "{:?} else {} (revision {})",
-                self.state
-                    .texts()
-                    .map(|text| format!(
-                        "{} {}: {} / {} revision={}",
-                        text.channel.into_str(),
-                        text.language,
-                        text.subject,
-                        text.text,
-                        text.revision
-                    ))
-                    .collect::<Vec<_>>(),
-                self.state.default_language().language,
-                self.state.default_language().revision
-            )),
-            "language" => self.state.user(UserId(id(name))).map(|user| user.language().to_owned()),
+                    )
+                });
+                Some(format!("{:?}", Vec::from_iter(gateways)))
+            }
+            "texts" => {
+                let texts = Vec::from_iter(self.state.texts().map(|text| {
+                    let (channel, language, subject) = (text.channel.into_str(), &text.language, &text.subject);
+                    format!(
+                        "{channel} {language}: {subject} / {} revision={}",
+                        text.text, text.revision
+                    )
+                }));
+                let DefaultLanguage { language, revision } = self.state.default_language();
+                Some(format!("{texts:?} else {language} (revision {revision})"))
+            }
+            "language" => user.map(|user| user.language().to_owned()),
             "sent" => self.state.sent_code(TokenId(id(name))).map(|sent| {
                 let left_ms = sent.expires_ms as i64 - self.now_ms as i64;
                 let report = self.state.dispatch(sent.request).and_then(|dispatch| dispatch.report);
-                format!(
-                    "one code of {name}, by node {}, {left_ms} ms left, {report:?}",
-                    sent.node
-                )
+                let node = sent.node;
+                format!("one code of {name}, by node {node}, {left_ms} ms left, {report:?}")
             }),
-            "access" => self.state.user(UserId(id(name))).map(|user| {
+            "access" => user.map(|user| {
                 let policy = self.state.policy();
-                format!(
-                    "{} mfa={} ({}) trust={} ({})",
-                    user.role.into_str(),
-                    user.mfa.into_str(),
-                    if user.needs_mfa(policy) { "needed" } else { "not needed" },
-                    user.trust.into_str(),
-                    if user.may_trust(policy) { "may" } else { "may not" }
-                )
+                let (role, mfa, trust) = (user.role.into_str(), user.mfa.into_str(), user.trust.into_str());
+                let needed = if user.needs_mfa(policy) { "needed" } else { "not needed" };
+                let may = if user.may_trust(policy) { "may" } else { "may not" };
+                format!("{role} mfa={mfa} ({needed}) trust={trust} ({may})")
             }),
             "devices" => self.show_devices(name),
             "password" => self.show_password(name),
@@ -144,14 +122,11 @@ impl World {
             "rules" => self.show_rules(),
             "reply-rules" => self.show_reply_rules(),
             "policy" => Some(format!("{:?}", self.state.policy())),
-            "nodes" => Some(format!(
-                "{:?} removed {:?}",
-                self.state
-                    .nodes()
-                    .map(|node| format!("{} {}", node.id, node.name))
-                    .collect::<Vec<_>>(),
-                self.state.cluster().map(|cluster| cluster.removed.clone())
-            )),
+            "nodes" => {
+                let nodes = Vec::from_iter(self.state.nodes().map(|node| format!("{} {}", node.id, node.name)));
+                let removed = self.state.cluster().map(|cluster| &cluster.removed);
+                Some(format!("{nodes:?} removed {removed:?}"))
+            }
             "remembered" => Some(format!("{} requests", self.state.fingerprint_count())),
             "audit" => return self.show_audit(name),
             "values" => self.last_values(),
@@ -165,8 +140,7 @@ impl World {
 
     /// Who made the last change of the audit, and its old and new values.
     fn last_values(&self) -> Option<String> {
-        let (_, bytes) = self.state.audit().open_records().last()?;
-        let Entry::Changed(change) = AuditRecord::from_bytes(bytes).unwrap().entry else {
+        let Entry::Changed(change) = last_entry(&self.state)? else {
             return None;
         };
         let mut lines = vec![format!("{} by {:?}", change.kind.into_str(), change.actor_name)];
@@ -177,24 +151,17 @@ impl World {
 
     /// Whose token the last record of the audit is about.
     fn last_owner(&self) -> Option<String> {
-        let (_, bytes) = self.state.audit().open_records().last()?;
-        match AuditRecord::from_bytes(bytes).unwrap().entry {
-            Entry::Changed(change) => change
-                .owner
-                .map(|(_, name)| format!("{} of {name}", change.kind.into_str())),
-            _ => None,
-        }
+        let Entry::Changed(change) = last_entry(&self.state)? else {
+            return None;
+        };
+        let (_, name) = change.owner?;
+        Some(format!("{} of {name}", change.kind.into_str()))
     }
 
     /// Shows the last records of the audit, as many as requested.
     fn show_audit(&mut self, count: &str) {
         let count = count.parse().unwrap_or(1);
-        let records: Vec<_> = self
-            .state
-            .audit()
-            .open_records()
-            .map(|(_, bytes)| bytes.clone())
-            .collect();
+        let records = Vec::from_iter(self.state.audit().open_records().map(|(_, bytes)| bytes.clone()));
         for bytes in &records[records.len().saturating_sub(count)..] {
             let record = AuditRecord::from_bytes(bytes).unwrap();
             let line = match &record.entry {
@@ -238,11 +205,8 @@ impl World {
                         (Some(actor), _) => format!("{actor:?}"),
                         (None, client) => format!("a login (client {client})"),
                     };
-                    format!(
-                        "code queued, by {}, at node {}, for {by}",
-                        entry.channel.map_or("phone", |channel| channel.into_str()),
-                        entry.node
-                    )
+                    let channel = entry.channel.map_or("phone", |channel| channel.into_str());
+                    format!("code queued, by {channel}, at node {}, for {by}", entry.node)
                 }
                 Entry::MessageReported(entry) => {
                     format!("message {} after {} attempts", entry.report.into_str(), entry.attempts)

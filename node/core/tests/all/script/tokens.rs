@@ -6,7 +6,7 @@ use aes::{
 };
 use quorate_core::{
     Change, Channel, CodeId, CodeKind, OtpAlgorithm, Sealed, Token, TokenId, TokenKind, UserId,
-    change::{AssignToken, CreateToken, IdentifyCaller, ResyncToken, VerifyToken},
+    change::{CreateToken, IdentifyCaller, ResyncToken, VerifyToken},
     method::{self, Use},
     otp,
 };
@@ -44,7 +44,7 @@ pub fn create(words: &Words, name: &str, now_ms: u64) -> CreateToken {
         "registration" => TokenKind::Registration,
         "temporary" => TokenKind::Temporary {
             uses: words.number("uses", 2) as u32,
-            suspends: words.key("suspends").is_some(),
+            suspends: words.has("suspends"),
         },
         channel => TokenKind::Sent {
             channel: Channel::of_label(channel).unwrap_or_else(|| panic!("no such kind: {channel}")),
@@ -52,7 +52,7 @@ pub fn create(words: &Words, name: &str, now_ms: u64) -> CreateToken {
     };
     CreateToken {
         id: TokenId(id(name)),
-        user: words.key("user").map_or(UserId(0), |user| UserId(id(user))),
+        user: owner(words),
         name: words.or("name", name).into(),
         kind,
         secret: match (words.key("seed"), words.key("code")) {
@@ -61,7 +61,7 @@ pub fn create(words: &Words, name: &str, now_ms: u64) -> CreateToken {
             (None, None) => secret(kind, name),
         },
         // A phone enrols itself, and soon.
-        verified: words.key("verified") != Some("no") && (kind != TokenKind::Push || words.key("verified").is_some()),
+        verified: words.key("verified") != Some("no") && (kind != TokenKind::Push || words.has("verified")),
         counter: words.number("counter", 0),
         expires_ms: match (words.key("lasts"), kind) {
             (None, TokenKind::Push) => Some(now_ms + 3_600_000),
@@ -69,7 +69,7 @@ pub fn create(words: &Words, name: &str, now_ms: u64) -> CreateToken {
         },
         hint: words.or("hint", "").into(),
         valid_from_ms: words.key("from").map(|from| now_ms + duration_ms(from)),
-        drift: words.key("drift").map(|drift| drift.parse().unwrap()),
+        drift: words.parsed("drift"),
     }
 }
 
@@ -102,20 +102,13 @@ pub fn resync(world: &World, words: &Words, token: TokenId) -> Change {
             last: Some(words.number("counter", 0)),
         },
     };
-    Change::ResyncToken(ResyncToken {
-        token,
-        expected: None,
-        used,
-    })
+    let expected = None;
+    Change::ResyncToken(ResyncToken { token, expected, used })
 }
 
-/// `assign-token fob user=alice`.
-pub fn assign(words: &Words, token: TokenId) -> Change {
-    Change::AssignToken(AssignToken {
-        token,
-        expected: None,
-        user: words.key("user").map_or(UserId(0), |user| UserId(id(user))),
-    })
+/// `user=alice`; without it, the token is unassigned.
+pub fn owner(words: &Words) -> UserId {
+    UserId(words.key("user").map_or(0, id))
 }
 
 /// `now-1` or `7` for a counter, `slot2`, `once`, `code3` for the third code that was generated.
@@ -131,11 +124,7 @@ pub fn used(world: &World, text: &str) -> Use {
 fn secret(kind: TokenKind, name: &str) -> Sealed {
     match kind.code_kind() {
         CodeKind::Totp | CodeKind::Hotp => sealed(name),
-        CodeKind::Yubikey => {
-            let mut secret = digest(name).to_vec();
-            secret.extend(private_id(name));
-            Sealed::from(secret)
-        }
+        CodeKind::Yubikey => Sealed::from([&digest(name)[..], &private_id(name)].concat()),
         CodeKind::Recovery => Sealed::from(sheet(name).1),
         CodeKind::Static => Sealed::from(method::verifiers(digest(name), [b"112233".as_slice()])),
         CodeKind::Temporary => Sealed::from(method::verifiers(digest(name), [b"11223344".as_slice()])),

@@ -7,7 +7,7 @@ use quorate_core::{
 
 use super::{
     World, tokens,
-    words::{Words, digest, duration_ms, fingerprint, id},
+    words::{Words, digest, duration_ms, id},
 };
 
 impl World {
@@ -15,7 +15,7 @@ impl World {
     /// `fail vpn alice WrongCode`.
     pub fn verdict(&mut self, verb: &str, words: &Words) {
         let judged = self.judged(words);
-        let third = words.plain.get(2).map_or("", String::as_str);
+        let third = words.word(2);
         let command = match verb {
             "consume" => {
                 let used = tokens::used(self, &words.or("step", "now"));
@@ -36,7 +36,7 @@ impl World {
 
     fn proof(&self, token: &str, used: Use) -> CodeProof {
         let token = TokenId(id(token));
-        let revision = self.state.token(token).map_or(Revision(0), |token| token.revision);
+        let revision = self.token_revision(token);
         CodeProof { token, revision, used }
     }
 
@@ -51,7 +51,7 @@ impl World {
     }
 
     pub fn judged(&mut self, words: &Words) -> Judged {
-        let next = self.next_request();
+        let fingerprint = self.fingerprint(words);
         let state = &self.state;
         let (client, user) = (&words.plain[0], &words.plain[1]);
         let stale = |what: &str| if words.key("stale") == Some(what) { 1_000 } else { 0 };
@@ -68,7 +68,7 @@ impl World {
         };
         Judged {
             recalled_ms: None,
-            fingerprint: fingerprint(words.key("request").unwrap_or(&next)),
+            fingerprint,
             conversation,
             proof: conversation.map(|_| ProofDigest(digest(&words.or("proof", "proof")))),
             client: client.map_or(ClientId(1), |client| client.id),

@@ -1,8 +1,8 @@
 //! The words of a script line: `name key=value key="two words" flag`.
 
-use std::collections::BTreeMap;
+use std::{collections::BTreeMap, fmt::Debug, str::FromStr};
 
-use quorate_core::{Fingerprint, Sealed};
+use quorate_core::{Fingerprint, NodeId, Revision, Sealed};
 
 /// FNV-1a: the ID of a name, always the same.
 pub fn id(name: &str) -> u64 {
@@ -60,6 +60,15 @@ impl Words {
         words
     }
 
+    /// The plain word at this place, or an empty one.
+    pub fn word(&self, place: usize) -> &str {
+        self.plain.get(place).map_or("", String::as_str)
+    }
+
+    pub fn has(&self, key: &str) -> bool {
+        self.keyed.contains_key(key)
+    }
+
     pub fn key(&self, key: &str) -> Option<&str> {
         self.keyed.get(key).map(String::as_str)
     }
@@ -69,7 +78,25 @@ impl Words {
     }
 
     pub fn number(&self, key: &str, default: u64) -> u64 {
-        self.key(key).map_or(default, |value| value.parse().unwrap())
+        self.parsed(key).unwrap_or(default)
+    }
+
+    pub fn parsed<T: FromStr<Err: Debug>>(&self, key: &str) -> Option<T> {
+        self.key(key).map(|value| value.parse().unwrap())
+    }
+
+    /// A value whose parts are separated by commas.
+    pub fn list<T>(&self, key: &str, parse: impl Fn(&str) -> T) -> Box<[T]> {
+        let parts = self.key(key).unwrap_or_default().split(',');
+        parts.filter(|part| !part.is_empty()).map(parse).collect()
+    }
+
+    pub fn revision(&self, key: &str) -> Option<Revision> {
+        self.parsed(key).map(Revision)
+    }
+
+    pub fn node(&self) -> NodeId {
+        NodeId(self.number("node", 1))
     }
 }
 

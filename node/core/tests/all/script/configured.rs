@@ -1,0 +1,137 @@
+//! Configured objects in scripts: `create-KIND NAME [SETTING=VALUE…]`, and `change-…`, `disable-…`, `enable-…` and
+//! `delete-…`.
+
+use quorate_core::{
+    ApplicationId, ApplicationSettings, CaptchaId, Change, ClientId, ClientSettings, CodeKind, CodeKinds, Configured,
+    Cut, DirectoryId, DirectorySettings, Enrolment, Factor, GatewayId, GeoProfileId, Modes, Naming, OwnRules,
+    PasswordMemory, PortalId, ReplyRuleId, ReplyTexts, ResetProfileId, RuleId, SyslogProfileId,
+};
+
+use super::{
+    World, captchas, portals, replies, resets, rules, sending,
+    words::{Words, duration_ms, id, sealed},
+};
+
+pub fn change(world: &World, words: &Words) -> Change {
+    let name = words.word(1);
+    let renamed = words.or("name", name).into();
+    match words.word(0).split_once('-').unwrap().1 {
+        "application" => change_of::<ApplicationId>(words, application(world, words, renamed)),
+        "captcha" => change_of::<CaptchaId>(words, captchas::settings(words, name)),
+        "client" => change_of::<ClientId>(words, client(words, renamed)),
+        "directory" => change_of::<DirectoryId>(words, directory(words, renamed)),
+        "gateway" => change_of::<GatewayId>(words, sending::gateway(words, renamed)),
+        "geo-profile" => change_of::<GeoProfileId>(words, portals::geo_profile(words, name)),
+        "portal" => change_of::<PortalId>(words, portals::portal(words, name)),
+        "reply-rule" => change_of::<ReplyRuleId>(words, replies::settings(words, name)),
+        "reset-profile" => change_of::<ResetProfileId>(words, resets::profile(words, name)),
+        "rule" => change_of::<RuleId>(words, rules::settings(words, renamed)),
+        "syslog-profile" => change_of::<SyslogProfileId>(words, portals::syslog_profile(words, name)),
+        _ => panic!("no such change in golden scripts: {}", words.word(0)),
+    }
+}
+
+fn change_of<Id: Configured>(words: &Words, settings: Id::Settings) -> Change {
+    let (object, expected) = (Id::from(id(words.word(1))), words.revision("expected"));
+    match words.word(0).split_once('-').unwrap().0 {
+        "create" => object.create(settings),
+        "change" => object.configure(expected, settings),
+        "disable" => object.disable(expected),
+        "enable" => object.enable(expected),
+        "delete" => object.delete(expected),
+        other => panic!("no such verb in golden scripts: {other}"),
+    }
+}
+
+/// `domain=corp aliases=corp,corp.local default=yes remember=24`.
+fn directory(words: &Words, name: Box<str>) -> DirectorySettings {
+    let (domain, adapter) = match words.word(0) {
+        "create-directory" => (words.or("domain", ""), "settings"),
+        _ => (String::new(), "other settings"),
+    };
+    DirectorySettings {
+        name,
+        domain: domain.into(),
+        adapter: sealed(adapter),
+        naming: Naming {
+            aliases: words.list("aliases", |name| name.into()),
+            is_default: words.key("default") == Some("yes"),
+        },
+        memory: PasswordMemory {
+            hours: words.number("remember", 0) as u16,
+            forgotten_ms: 0,
+        },
+        ..DirectorySettings::default()
+    }
+}
+
+/// `factors=password,code passthru=3600s enrol=password` or `enrol=code`;
+/// `failures=2 lock=60s window=0 ahead=5 challenge=60s asks=Text` are the application's own values.
+fn application(world: &World, words: &Words, name: Box<str>) -> ApplicationSettings {
+    ApplicationSettings {
+        name,
+        factors: factors(words),
+        approval: super::approvals::approval(words),
+        refuses_trust: words.key("trust") == Some("no"),
+        passthru_until_ms: words.key("passthru").map(|lasts| world.now_ms + duration_ms(lasts)),
+        enrolment: match words.key("enrol") {
+            None => Enrolment::Off,
+            Some("code") => Enrolment::ByRegistrationCode,
+            Some(_) => Enrolment::ByPassword,
+        },
+        own: OwnRules {
+            max_code_failures: words.parsed("failures"),
+            lock_ms: words.key("lock").map(duration_ms),
+            totp_window: words.parsed("window"),
+            hotp_look_ahead: words.parsed("ahead"),
+            challenge_ms: words.key("challenge").map(duration_ms),
+        },
+        replies: ReplyTexts {
+            challenge: words.key("asks").map(Into::into),
+            ..ReplyTexts::default()
+        },
+    }
+}
+
+fn factors(words: &Words) -> Box<[Factor]> {
+    let factor = |name: &str| match name {
+        "password" => Factor::Password,
+        "code" => Factor::ANY_CODE,
+        "nothing" => Factor::Code(CodeKinds::default()),
+        kinds => Factor::Code(kinds.split('|').map(|kind| CodeKind::of_label(kind).unwrap()).collect()),
+    };
+    let names = words.key("factors").unwrap_or("password,code").split(',');
+    names.filter(|name| !name.is_empty()).map(factor).collect()
+}
+
+fn client(words: &Words, name: Box<str>) -> ClientSettings {
+    let modes = words.or("modes", "two");
+    let has = |mode| modes.split(',').any(|word| word == mode);
+    let (networks, secrets) = (words.or("networks", "192.0.2.0/24"), words.or("secrets", "secret"));
+    let networks = networks.split(',').filter(|text| *text != "none");
+    ClientSettings {
+        name,
+        device_type: words.or("device", "vpn").into(),
+        networks: networks.map(|text| text.parse().unwrap()).collect(),
+        nas_identifier: words.key("nas").map(Into::into),
+        secrets: secrets.split(',').filter(|text| *text != "none").map(sealed).collect(),
+        modes: Modes {
+            one_step: has("one"),
+            two_step: has("two"),
+            passcode_only: has("passcode"),
+        },
+        require_message_authenticator: true,
+        application: ApplicationId(id(&words.or("application", "app"))),
+        retry_timeout_ms: words.number("timeout", 3_000) as u32,
+        retry_tries: words.number("tries", 3) as u8,
+        entrance: rules::entrance(words),
+        cut: match (words.key("at"), words.key("length")) {
+            (Some(character), _) => Cut::At(character.as_bytes()[0]),
+            (None, Some(length)) => Cut::Length(length.parse().unwrap()),
+            (None, None) => Cut::ByToken,
+        },
+        note: words.key("note").map(Into::into),
+        portal: words.key("portal").map(|name| PortalId(id(name))),
+        return_urls: words.has("return").then(|| words.list("return", |url| url.into())),
+    }
+}
