@@ -1,8 +1,10 @@
 //! The load: users who log in through any node, NASes that retry at another node, guessers, and an administrator.
 
-use quorate_app::{AccessRequest, Decision, fingerprint};
+use std::sync::Arc;
+
+use quorate_app::{AccessRequest, Clock, Decision, fingerprint};
 use quorate_core::login::Credential;
-use quorate_core::{Actor, ClientId, Fingerprint, OtpAlgorithm, TokenKind, UserId, otp};
+use quorate_core::{Actor, Client, ClientId, Fingerprint, OtpAlgorithm, TokenKind, UserId, otp};
 use tokio::time::Instant;
 use zeroize::Zeroizing;
 
@@ -40,7 +42,7 @@ pub fn kind_of(user: usize) -> TokenKind {
     }
 }
 
-/// The counter at which HOTP tokens start: high enough that the codes before the start exist too, although nobody types
+/// The counter at which HOTP tokens start: high enough that the codes before the start exist too, although no one types
 /// them.
 pub const FIRST_COUNTER: u64 = 10;
 
@@ -56,6 +58,32 @@ pub fn code_of(user: usize, timestep: u64) -> String {
 /// The timestep at a moment of the simulation.
 pub fn timestep_at(now_ms: u64) -> u64 {
     otp::timestep(BEGIN_MS + now_ms, 30)
+}
+
+/// A user's login as a node receives it now.
+pub fn access_request(
+    parts: &Parts,
+    client: Arc<Client>,
+    user: usize,
+    typed: Vec<u8>,
+    packet: Fingerprint,
+) -> AccessRequest {
+    AccessRequest {
+        client,
+        user_name: format!("u{user}").into_bytes(),
+        credential: Credential::Typed(Zeroizing::new(typed)),
+        state: None,
+        source: [192, 0, 2, 1].into(),
+        calling_station_id: None,
+        nas_identifier: None,
+        attributes: Vec::new(),
+        session: None,
+        nas: None,
+        fingerprint: packet,
+        received: Instant::now(),
+        received_ms: parts.clock.now_ms(),
+        browser: None,
+    }
 }
 
 /// The objects in the cluster that the clients use.
@@ -131,15 +159,7 @@ impl Clients {
     fn note(&mut self, world: &World, user: usize, payload: Payload) -> usize {
         let client = self.client_of(&payload);
         let packet = [self.dice.draw(), self.dice.draw()].map(u64::to_be_bytes).concat();
-        let login = Login {
-            user,
-            payload,
-            fingerprint: fingerprint(client, &packet),
-            begun_ms: world.now_ms(),
-            tries: 0,
-            next_try_ms: world.now_ms(),
-            heard: false,
-        };
+        let login = Login::new(user, payload, fingerprint(client, &packet), world.now_ms());
         let mut history = world.shared.history.lock();
         history.logins.push(login);
         history.logins.len() - 1
@@ -222,20 +242,8 @@ impl Clients {
                 Payload::Answer { state, code, .. } => (code.text.clone().into_bytes(), Some(state.clone())),
             };
             let access = AccessRequest {
-                client,
-                user_name: format!("u{}", login.user).into_bytes(),
-                credential: Credential::Typed(Zeroizing::new(password)),
                 state,
-                source: [192, 0, 2, 1].into(),
-                calling_station_id: None,
-                nas_identifier: None,
-                attributes: Vec::new(),
-                session: None,
-                nas: None,
-                fingerprint: login.fingerprint,
-                received: Instant::now(),
-                received_ms: quorate_app::Clock::now_ms(&parts.clock),
-                browser: None,
+                ..access_request(&parts, client, login.user, password, login.fingerprint)
             };
             let answer = parts.logins.authenticate(access).await;
             if let Decision::Silent(_) = answer.decision {
@@ -322,14 +330,7 @@ fn answer_challenge(shared: &SharedHistory, challenged: usize, state: &[u8], pac
             state: state.to_vec(),
             code,
         };
-        history.logins.push(Login {
-            user: login.user,
-            payload,
-            fingerprint,
-            begun_ms: shared.now_ms() + think_ms,
-            tries: 0,
-            next_try_ms: shared.now_ms() + think_ms,
-            heard: false,
-        });
+        let answer = Login::new(login.user, payload, fingerprint, shared.now_ms() + think_ms);
+        history.logins.push(answer);
     }
 }

@@ -18,6 +18,9 @@ use quorate_storage::{Done, Room, Vote};
 
 use crate::dice::Dice;
 
+/// How long a flush takes.
+const FLUSH_MS: Range<u64> = 0..9;
+
 /// The content of a log.
 #[derive(Debug, Clone, Default)]
 pub struct Content {
@@ -80,7 +83,6 @@ struct Inner {
     seen: Content,
     pending: VecDeque<Pending>,
     now_ms: u64,
-    flush_ms: Range<u64>,
     stalled_until_ms: u64,
     /// There is no space left at all.
     full: bool,
@@ -101,7 +103,6 @@ impl Disk {
             seen: Content::default(),
             pending: VecDeque::new(),
             now_ms: 0,
-            flush_ms: 0..9,
             stalled_until_ms: 0,
             full: false,
             short: false,
@@ -132,11 +133,8 @@ impl Disk {
             let mut inner = self.0.lock();
             inner.now_ms = now_ms;
             while inner.stalled_until_ms <= now_ms
-                && inner.pending.front().is_some_and(|write| write.durable_at_ms <= now_ms)
+                && let Some(Pending { write, done, .. }) = inner.pending.pop_front_if(|it| it.durable_at_ms <= now_ms)
             {
-                let Some(Pending { write, done, .. }) = inner.pending.pop_front() else {
-                    break;
-                };
                 inner.durable.perform(&write);
                 over.extend(done);
             }
@@ -191,35 +189,25 @@ impl Disk {
     }
 
     fn write(&self, write: Write, done: Option<Done>) -> io::Result<()> {
-        let refused = {
-            let mut inner = self.0.lock();
-            if inner.full && matches!(write, Write::Append(_) | Write::Vote(_)) {
-                inner.failed = true;
+        let mut inner = self.0.lock();
+        inner.failed |= inner.full && matches!(write, Write::Append(_) | Write::Vote(_));
+        if inner.failed {
+            // The callback may use the disk.
+            drop(inner);
+            if let Some(done) = done {
+                done(Err(no_room()));
             }
-            if inner.failed {
-                Some(done)
-            } else {
-                inner.seen.perform(&write);
-                let wait = inner.flush_ms.clone();
-                let last = inner.pending.back().map_or(0, |write| write.durable_at_ms);
-                let durable_at_ms = (inner.now_ms + inner.dice.of(wait)).max(last);
-                inner.pending.push_back(Pending {
-                    write,
-                    durable_at_ms,
-                    done,
-                });
-                None
-            }
-        };
-        match refused {
-            None => Ok(()),
-            Some(done) => {
-                if let Some(done) = done {
-                    done(Err(no_room()));
-                }
-                Err(no_room())
-            }
+            return Err(no_room());
         }
+        inner.seen.perform(&write);
+        let last = inner.pending.back().map_or(0, |write| write.durable_at_ms);
+        let durable_at_ms = (inner.now_ms + inner.dice.of(FLUSH_MS)).max(last);
+        inner.pending.push_back(Pending {
+            write,
+            durable_at_ms,
+            done,
+        });
+        Ok(())
     }
 }
 

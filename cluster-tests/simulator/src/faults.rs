@@ -182,9 +182,8 @@ impl Faults {
                 self.undo.push((until_ms, Undo::DiskShort(id)));
             }
             Kind::ClockSkew => {
-                let off_ms = *self
-                    .dice
-                    .pick(&[-3_600_000, -30_000, -7_000, -2_000, 2_000, 7_000, 30_000, 3_600_000]);
+                let offsets_ms = [-3_600_000, -30_000, -7_000, -2_000, 2_000, 7_000, 30_000, 3_600_000];
+                let off_ms = *self.dice.pick(&offsets_ms);
                 // The majority of clocks decides what time it is, so only a minority may be wrong.
                 let wrong = world.hosts.iter().filter(|host| host.clock.off_ms() != 0).count();
                 if (wrong + 1) * 2 >= world.hosts.len() {
@@ -260,11 +259,7 @@ impl Faults {
 
     fn end(&mut self, world: &mut World, all: bool) {
         let now_ms = world.now_ms();
-        let (over, rest) = std::mem::take(&mut self.undo)
-            .into_iter()
-            .partition(|(at_ms, _)| all || *at_ms <= now_ms);
-        self.undo = rest;
-        for (_, undo) in over {
+        for (_, undo) in self.undo.extract_if(.., |(at_ms, _)| all || *at_ms <= now_ms) {
             match undo {
                 Undo::Conditions(from, to) => world.net.set_conditions(from, to, Conditions::default()),
                 Undo::Crash(id) => world.crash((id - world.first_id()) as usize),

@@ -8,7 +8,8 @@ use quorate_app::{Credentials, Entropy, FoundingNode, Material, NewUser, Replica
 use quorate_core::change::SetPassword;
 use quorate_core::command::{Administer, RaiseLevel};
 use quorate_core::{
-    ApplicationSettings, Change, ClientSettings, Command, Factor, Fingerprint, Level, Modes, NodeId, TokenKind, UserId,
+    ApplicationId, ApplicationSettings, Change, ClientSettings, Command, Factor, Fingerprint, Level, Modes, NodeId,
+    TokenKind, UserId,
 };
 use quorate_seal::limits::{PASSWORD_HASH_LEN, SALT_LEN};
 use quorate_seal::{Aad, Field, KeyRing, NONCE_LEN};
@@ -66,16 +67,9 @@ pub fn genesis(cluster_id: [u8; 16], node: u64, keys: &KeyRing, entropy: &NodeEn
 /// # Errors
 /// If it is not admitted.
 pub async fn admit(parts: &Parts, id: u64) -> Result<()> {
-    let token = parts
-        .admin
-        .cluster
-        .issue_join_token(ROOT, Duration::from_secs(60))
-        .await?;
-    let admitted = parts
-        .admin
-        .cluster
-        .admit_node(token.id, &info(id).name, "", [id as u8; 32], false)
-        .await?;
+    let (cluster, name) = (&parts.admin.cluster, info(id).name);
+    let token = cluster.issue_join_token(ROOT, Duration::from_secs(60)).await?;
+    let admitted = cluster.admit_node(token.id, &name, "", [id as u8; 32], false).await?;
     anyhow::ensure!(admitted == NodeId(id), "node {id} was admitted as {admitted}");
     Ok(())
 }
@@ -100,44 +94,25 @@ pub async fn populate(parts: &Parts, count: usize) -> Result<Population> {
         factors: [Factor::Password, Factor::ANY_CODE].into(),
         ..ApplicationSettings::default()
     };
-    let application = parts
-        .admin
-        .configured
-        .create::<quorate_core::ApplicationId>(ROOT, settings)
-        .await?
-        .id;
-    let gateway = ClientSettings {
-        name: "gateway".into(),
-        networks: ["192.0.2.0/24".parse()?].into(),
-        application,
-        modes: Modes {
-            one_step: false,
-            two_step: false,
-            passcode_only: true,
-        },
-        ..ClientSettings::default()
+    let configured = &parts.admin.configured;
+    let application = configured.create::<ApplicationId>(ROOT, settings).await?.id;
+    let create_client = |name: &'static str, network: &'static str, passcode_only: bool| async move {
+        let settings = ClientSettings {
+            name: name.into(),
+            networks: [network.parse()?].into(),
+            application,
+            modes: Modes {
+                one_step: false,
+                two_step: !passcode_only,
+                passcode_only,
+            },
+            ..ClientSettings::default()
+        };
+        let (client, _) = configured.create_client(ROOT, settings, Credentials::default()).await?;
+        anyhow::Ok(client.id)
     };
-    let portal = ClientSettings {
-        name: "portal".into(),
-        networks: ["198.51.100.0/24".parse()?].into(),
-        application,
-        modes: Modes {
-            one_step: false,
-            two_step: true,
-            passcode_only: false,
-        },
-        ..ClientSettings::default()
-    };
-    let (gateway, _) = parts
-        .admin
-        .configured
-        .create_client(ROOT, gateway, Credentials::default())
-        .await?;
-    let (portal, _) = parts
-        .admin
-        .configured
-        .create_client(ROOT, portal, Credentials::default())
-        .await?;
+    let gateway = create_client("gateway", "192.0.2.0/24", true).await?;
+    let portal = create_client("portal", "198.51.100.0/24", false).await?;
     let mut users = Vec::new();
     for user in 0..count {
         let new = NewUser {
@@ -158,11 +133,7 @@ pub async fn populate(parts: &Parts, count: usize) -> Result<Population> {
         set_password(parts, user.id).await?;
         users.push(user.id);
     }
-    Ok(Population {
-        users,
-        gateway: gateway.id,
-        portal: portal.id,
-    })
+    Ok(Population { users, gateway, portal })
 }
 
 /// Sets the common password, with a verifier that costs next to nothing: a simulation has no time for Argon2id at full

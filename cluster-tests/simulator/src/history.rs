@@ -21,7 +21,7 @@ pub struct Code {
 pub enum Payload {
     /// A code; the client has already checked the password.
     Code(Code),
-    /// A password, to get a challenge. The challenge will be answered with these codes: two if somebody tries both.
+    /// A password, to get a challenge. The challenge will be answered with these codes: two if someone tries both.
     Password {
         right: bool,
         answers: Vec<Code>,
@@ -46,6 +46,19 @@ pub struct Login {
 }
 
 impl Login {
+    /// A login that is first sent at `begun_ms`.
+    pub fn new(user: usize, payload: Payload, fingerprint: Fingerprint, begun_ms: u64) -> Self {
+        Self {
+            user,
+            payload,
+            fingerprint,
+            begun_ms,
+            tries: 0,
+            next_try_ms: begun_ms,
+            heard: false,
+        }
+    }
+
     /// The code in the packet, if there is one.
     pub fn code(&self) -> Option<&Code> {
         match &self.payload {
@@ -108,10 +121,8 @@ impl History {
         } else {
             first.asked_ms.min(then.asked_ms)
         };
-        !self
-            .jumps
-            .iter()
-            .any(|jump_ms| (since_ms..=then.at_ms).contains(jump_ms))
+        let between = since_ms..=then.at_ms;
+        !self.jumps.iter().any(|jump_ms| between.contains(jump_ms))
     }
 
     /// What the login asks. Logins with the same question must get the same verdict.

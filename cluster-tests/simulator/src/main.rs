@@ -1,7 +1,6 @@
 //! `simulate`: runs seeds, each in its own process, and reports what was found.
 
 use std::collections::BTreeMap;
-use std::io::Write;
 use std::process::{Command, Stdio};
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::mpsc;
@@ -91,21 +90,13 @@ fn main() -> Result<()> {
     let begun = Instant::now();
     let reports = run_all(&arguments);
     summary(&reports, begun.elapsed());
-    let wrong: Vec<&Report> = reports.iter().filter(|report| report.violation.is_some()).collect();
-    for report in wrong.iter().take(10) {
-        println!(
-            "seed {}: {}",
-            report.seed,
-            report.violation.as_deref().unwrap_or_default()
-        );
+    let wrong = Vec::from_iter(reports.iter().filter_map(|it| Some((it.seed, it.violation.as_ref()?))));
+    for (seed, violation) in wrong.iter().take(10) {
+        println!("seed {seed}: {violation}");
     }
-    if let Some(report) = wrong.first() {
-        bail!(
-            "{} of {} runs failed; reproduce with: simulate --one {} --trace",
-            wrong.len(),
-            reports.len(),
-            report.seed
-        );
+    if let Some((seed, _)) = wrong.first() {
+        let (failed, runs) = (wrong.len(), reports.len());
+        bail!("{failed} of {runs} runs failed; reproduce with: simulate --one {seed} --trace");
     }
     if arguments.covered {
         check_coverage(&reports)?;
@@ -177,7 +168,6 @@ fn run_all(arguments: &Arguments) -> Vec<Report> {
             all.push(report);
             if all.len().is_multiple_of(100) {
                 eprintln!("{} runs", all.len());
-                let _ = std::io::stderr().flush();
             }
         }
         all.sort_by_key(|report| report.seed);
@@ -250,11 +240,11 @@ fn summary(reports: &[Report], took: Duration) {
     println!(
         "frames: {} sent, {} lost, {} blocked, {} duplicated, {} reordered; \
          crashes that lost writes {}, that tore a write {}, nodes that exited by themselves {}",
-        sum(|report| report.frames),
-        sum(|report| report.frames_lost),
-        sum(|report| report.frames_blocked),
-        sum(|report| report.frames_doubled),
-        sum(|report| report.frames_overtaken),
+        sum(|report| report.frames.sent),
+        sum(|report| report.frames.lost),
+        sum(|report| report.frames.blocked),
+        sum(|report| report.frames.doubled),
+        sum(|report| report.frames.overtaken),
         sum(|report| report.lost_writes),
         sum(|report| report.torn_writes),
         sum(|report| report.ended_by_itself),
@@ -286,9 +276,9 @@ fn check_coverage(reports: &[Report]) -> Result<()> {
     for (what, count) in [
         // A rotation is refused at level 1, and while a node is down.
         ("keys rotated", 8 * sum(|report| report.rotated.into())),
-        ("frames lost", sum(|report| report.frames_lost)),
-        ("frames duplicated", sum(|report| report.frames_doubled)),
-        ("frames reordered", sum(|report| report.frames_overtaken)),
+        ("frames lost", sum(|report| report.frames.lost)),
+        ("frames duplicated", sum(|report| report.frames.doubled)),
+        ("frames reordered", sum(|report| report.frames.overtaken)),
         ("crashes that lost writes", 8 * sum(|report| report.lost_writes)),
         ("repeated verdicts", sum(|report| report.replays)),
         ("accepts", sum(|report| report.accepts)),

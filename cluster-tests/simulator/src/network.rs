@@ -13,6 +13,7 @@ use bytes::Bytes;
 use parking_lot::Mutex;
 use quorate_raft::ports::{CallError, Link, Network};
 use quorate_storage::SnapshotFile;
+use serde::{Deserialize, Serialize};
 use tokio::sync::{oneshot, watch};
 
 use crate::dice::Dice;
@@ -41,7 +42,7 @@ impl Default for Conditions {
 }
 
 /// What happened to frames, for the report.
-#[derive(Debug, Clone, Copy, Default)]
+#[derive(Debug, Clone, Copy, Default, Serialize, Deserialize)]
 pub struct Counts {
     pub sent: u64,
     pub lost: u64,
@@ -136,13 +137,17 @@ impl Net {
         self.0.lock().conditions.get(&(from, to)).cloned().unwrap_or_default()
     }
 
-    pub fn clear_conditions(&self) {
-        self.0.lock().conditions.clear();
+    /// Blocks or unblocks the link from one node to another, which otherwise has no faults.
+    pub fn set_blocked(&self, from: u64, to: u64, blocked: bool) {
+        let conditions = Conditions {
+            blocked,
+            ..Conditions::default()
+        };
+        self.set_conditions(from, to, conditions);
     }
 
-    /// Whether frames get through in both directions.
-    pub fn connected(&self, a: u64, b: u64) -> bool {
-        !self.conditions(a, b).blocked && !self.conditions(b, a).blocked
+    pub fn clear_conditions(&self) {
+        self.0.lock().conditions.clear();
     }
 
     /// Sets which run of a node is up, if any.
@@ -208,9 +213,7 @@ impl Net {
 
 impl Inner {
     fn blocked(&self, from: u64, to: u64) -> bool {
-        self.conditions
-            .get(&(from, to))
-            .is_some_and(|conditions| conditions.blocked)
+        self.conditions.get(&(from, to)).is_some_and(|link| link.blocked)
     }
 
     fn send(&mut self, from: u64, to: u64, body: Body) {
@@ -346,11 +349,8 @@ impl Link for SimLink {
             let mut inner = self.net.0.lock();
             let (call, answered) = inner.call();
             let frame = Bytes::from(request.concat());
-            inner.send(
-                self.state.from,
-                self.state.to,
-                Body::Request(call, frame, self.state.life),
-            );
+            let LinkState { from, to, life, .. } = *self.state;
+            inner.send(from, to, Body::Request(call, frame, life));
             answered
         };
         tokio::select! {

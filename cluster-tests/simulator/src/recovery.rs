@@ -22,7 +22,6 @@ use crate::founding;
 use crate::history::History;
 use crate::host::info;
 use crate::keys::KeyFile;
-use crate::network::Conditions;
 use crate::world::World;
 
 const NEW_CLUSTER: [u8; 16] = [8; 16];
@@ -75,12 +74,8 @@ fn serve_until_lost(world: &mut World, clients: &mut Clients, dice: &mut Dice) {
     for ms in 0..LAST_LOGINS_MS {
         if cut_off_ms == Some(ms) {
             for other in world.hosts.iter().map(|host| host.id) {
-                let blocked = || Conditions {
-                    blocked: true,
-                    ..Conditions::default()
-                };
-                world.net.set_conditions(world.first_id(), other, blocked());
-                world.net.set_conditions(other, world.first_id(), blocked());
+                world.net.set_blocked(world.first_id(), other, true);
+                world.net.set_blocked(other, world.first_id(), true);
             }
         }
         clients.tick(world);
@@ -121,10 +116,8 @@ fn found_again(world: &mut World, dice: Dice) -> Result<Vec<TokenId>> {
 }
 
 fn accepted(history: &History) -> BTreeSet<UsersCode> {
-    let accepts = history
-        .answers
-        .iter()
-        .filter(|answer| answer.decision == Decision::Accept);
+    let answers = history.answers.iter();
+    let accepts = answers.filter(|answer| answer.decision == Decision::Accept);
     let logins = accepts.map(|answer| &history.logins[answer.login]);
     logins
         .filter_map(|login| Some((login.user, login.code()?.timestep?)))
@@ -183,16 +176,11 @@ fn resynchronise(world: &mut World, users: &[UserId], suspended: Vec<TokenId>) -
     world.finish(world.first_id(), move |parts| async move {
         for token in suspended {
             let owner = parts.published.state().token(token).map(|token| token.user);
-            let user = users
-                .iter()
-                .position(|user| Some(*user) == owner)
-                .context("a token has no owner")?;
+            let user = users.iter().position(|user| Some(*user) == owner);
+            let user = user.context("a token has no owner")?;
             let (older, newer) = (code_of(user, now - 1), code_of(user, now));
-            parts
-                .admin
-                .tokens
-                .resync_token(ROOT, token, None, [&older, &newer])
-                .await?;
+            let tokens = &parts.admin.tokens;
+            tokens.resync_token(ROOT, token, None, [&older, &newer]).await?;
         }
         Ok(())
     })

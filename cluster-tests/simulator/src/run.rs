@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 use crate::clients::{Clients, USERS, timestep_at};
 use crate::dice::Dice;
 use crate::faults::{Faults, RECOVER, UPGRADE};
-use crate::history::{Action, Payload};
+use crate::history::{Action, Answered, Payload};
 use crate::invariants::{self, Evidence, Watch};
 use crate::network::Counts;
 use crate::recovery;
@@ -47,11 +47,7 @@ pub struct Report {
     pub committed: u64,
     pub acts: u64,
     pub faults: BTreeMap<String, u64>,
-    pub frames: u64,
-    pub frames_lost: u64,
-    pub frames_blocked: u64,
-    pub frames_doubled: u64,
-    pub frames_overtaken: u64,
+    pub frames: Counts,
     pub lost_writes: u64,
     pub torn_writes: u64,
     /// Whether a rotation of the key has taken place, and was not just tried.
@@ -183,20 +179,15 @@ impl Run {
             self.tick()?;
             self.note_served(&mut served, end_ms - HEAL_MS);
         }
+        let not_recovered = |why: &str| Err(format!("not recovered: {why}; {}", self.describe()));
         if !served.iter().all(|served| *served) {
-            return Err(format!(
-                "not recovered: nodes that serve logins: {served:?}; {}",
-                self.describe()
-            ));
+            return not_recovered(&format!("nodes that serve logins: {served:?}"));
         }
         if !self.has_converged() {
-            return Err(format!(
-                "not recovered: not all nodes have caught up; {}",
-                self.describe()
-            ));
+            return not_recovered("not all nodes have caught up");
         }
         if self.witness_leads() {
-            return Err(format!("not recovered: the witness still leads; {}", self.describe()));
+            return not_recovered("the witness still leads");
         }
         invariants::rotation_ends::check(&self.world)?;
         if !self.is_upgraded() {
@@ -245,16 +236,12 @@ impl Run {
 
     fn note_served(&self, served: &mut [bool], since_ms: u64) {
         let history = self.world.shared.history.lock();
-        let recent = history
-            .answers
-            .iter()
-            .rev()
-            .take_while(|answer| answer.at_ms >= since_ms);
+        let newest_first = history.answers.iter().rev();
+        let recent = newest_first.take_while(|answer| answer.at_ms >= since_ms);
         for answer in recent.filter(|answer| answer.asked_ms >= since_ms) {
             // Refusing a used code requires a judgement, so it also shows that the node serves logins.
             let judged = matches!(answer.decision, Decision::Accept | Decision::Reject(_));
-            let index = self.world.hosts.iter().position(|host| host.id == answer.host);
-            if let Some(index) = index.filter(|_| judged) {
+            if let Some(index) = self.world.index_of(answer.host).filter(|_| judged) {
                 served[index] = true;
             }
         }
@@ -262,11 +249,8 @@ impl Run {
 
     /// Whether every member has applied the same index.
     fn has_converged(&self) -> bool {
-        let mut applied = self
-            .world
-            .hosts
-            .iter()
-            .map(|host| host.parts().and_then(|parts| parts.published.view().applied));
+        let hosts = self.world.hosts.iter();
+        let mut applied = hosts.map(|host| host.parts().and_then(|parts| parts.published.view().applied));
         let first = applied.next().flatten();
         first.is_some() && applied.all(|other| other == first)
     }
@@ -277,17 +261,10 @@ impl Run {
 
     fn report(&self, seed: u64, nodes: u64, faults: &Faults, violation: Option<String>) -> Report {
         let history = self.world.shared.history.lock();
-        let Counts {
-            sent,
-            lost,
-            blocked,
-            doubled,
-            overtaken,
-        } = self.world.net.counts();
-        let accepts = history
-            .answers
-            .iter()
-            .filter(|answer| answer.decision == Decision::Accept);
+        let answers =
+            |wanted: &dyn Fn(&Answered) -> bool| history.answers.iter().filter(|it| wanted(it)).count() as u64;
+        let is_accept = |answer: &Answered| answer.decision == Decision::Accept;
+        let is_second_step = |answer: &Answered| matches!(history.logins[answer.login].payload, Payload::Answer { .. });
         let trace = history.answers.iter().fold(self.watch.trace(), |sum, answer| {
             sum.rotate_left(7) ^ answer.at_ms ^ answer.host << 40
         });
@@ -298,24 +275,14 @@ impl Run {
             simulated_ms: self.world.now_ms() - self.world.skipped_ms,
             logins: history.logins.len() as u64,
             answers: history.answers.len() as u64,
-            accepts: accepts.clone().count() as u64,
-            challenges: history
-                .answers
-                .iter()
-                .filter(|answer| matches!(answer.decision, Decision::Challenge { .. }))
-                .count() as u64,
-            two_step: accepts
-                .filter(|answer| matches!(history.logins[answer.login].payload, Payload::Answer { .. }))
-                .count() as u64,
-            replays: history.answers.iter().filter(|answer| answer.replayed).count() as u64,
+            accepts: answers(&is_accept),
+            challenges: answers(&|answer| matches!(answer.decision, Decision::Challenge { .. })),
+            two_step: answers(&|answer| is_accept(answer) && is_second_step(answer)),
+            replays: answers(&|answer| answer.replayed),
             committed: self.watch.committed() as u64,
             acts: history.acts.len() as u64,
             faults: faults.counts().clone(),
-            frames: sent,
-            frames_lost: lost,
-            frames_blocked: blocked,
-            frames_doubled: doubled,
-            frames_overtaken: overtaken,
+            frames: self.world.net.counts(),
             lost_writes: self.world.lost_writes,
             rotated: self.world.applied().any(|(_, view, _)| view.state.keys().is_some()),
             torn_writes: self.world.torn_writes,

@@ -8,7 +8,7 @@ use std::path::Path;
 
 use anyhow::{Context, Result};
 use quorate_app::Decision;
-use quorate_raft::{Config, Role};
+use quorate_raft::Config;
 
 use crate::clients::{Clients, timestep_at};
 use crate::dice::Dice;
@@ -133,12 +133,8 @@ fn pass(world: &mut World, ms: u64) {
 
 fn leader_of(world: &mut World) -> Option<u64> {
     for _ in 0..20_000 {
-        let leads = world.hosts.iter().find(|host| {
-            host.parts()
-                .is_some_and(|parts| parts.raft.status().role == Role::Leader)
-        });
-        if let Some(host) = leads {
-            return Some(host.id);
+        if let Some(leader) = world.leader() {
+            return Some(leader);
         }
         world.tick();
     }
@@ -167,22 +163,12 @@ fn accepted_at(world: &World, login: usize) -> Option<u64> {
 /// accepts. Returns how long that took.
 fn gap(world: &mut World, clients: &mut Clients, user: usize) -> Result<u64> {
     let leader = leader_of(world).context("there is no leader")?;
-    let index = world
-        .hosts
-        .iter()
-        .position(|host| host.id == leader)
-        .context("the leader is not a host")?;
+    let index = world.index_of(leader).context("the leader is not a host")?;
     world.crash(index);
     let died_ms = world.now_ms();
     let login = clients.login(world, user, timestep_at(died_ms));
-    let mut others = world
-        .hosts
-        .iter()
-        .map(|host| host.id)
-        .filter(|id| *id != leader)
-        .collect::<Vec<_>>()
-        .into_iter()
-        .cycle();
+    let others = Vec::from_iter(world.hosts.iter().map(|host| host.id).filter(|id| *id != leader));
+    let mut others = others.into_iter().cycle();
     for waited_ms in 0..60_000 {
         if waited_ms % 25 == 0
             && let Some(other) = others.next()

@@ -9,7 +9,7 @@ use anyhow::{Context, Result, bail};
 use parking_lot::Mutex;
 use quorate_app::HashQueue;
 use quorate_core::Level;
-use quorate_raft::{Config, LogId, Role};
+use quorate_raft::{Config, LogId, RaftStatus, Role};
 use quorate_replica::View;
 use tokio::time::Instant;
 
@@ -68,15 +68,8 @@ impl World {
         for id in 1..=nodes {
             let home = folder.join(id.to_string());
             std::fs::create_dir_all(&home)?;
-            let host = Host::new(
-                id,
-                net.clone(),
-                home,
-                hashes.clone(),
-                config.clone(),
-                dice.fork(10 + id),
-            );
-            hosts.push(host);
+            let dice = dice.fork(10 + id);
+            hosts.push(Host::new(id, net.clone(), home, hashes.clone(), config.clone(), dice));
         }
         Ok(Self {
             hosts,
@@ -97,6 +90,11 @@ impl World {
     /// The node that founded the cluster. The others have the numbers that follow.
     pub fn first_id(&self) -> u64 {
         self.hosts[0].id
+    }
+
+    /// The place of a node in `hosts`.
+    pub fn index_of(&self, id: u64) -> Option<usize> {
+        self.hosts.iter().position(|host| host.id == id)
     }
 
     fn last_id(&self) -> u64 {
@@ -123,24 +121,20 @@ impl World {
 
     fn restart_exited(&mut self, now_ms: u64) {
         for index in 0..self.hosts.len() {
+            let id = self.hosts[index].id;
             if self.hosts[index].halted() {
-                self.failure
-                    .get_or_insert(format!("node {} halted", self.hosts[index].id));
+                self.failure.get_or_insert(format!("node {id} halted"));
             }
             if self.hosts[index].diverged() {
-                let id = self.hosts[index].id;
                 self.failure.get_or_insert(format!("node {id} has diverged"));
             }
             if self.hosts[index].fatal().is_some() {
                 self.ended_by_itself += 1;
                 self.crash(index);
-                self.restart.push((now_ms + RESTARTED_AFTER_MS, self.hosts[index].id));
+                self.restart.push((now_ms + RESTARTED_AFTER_MS, id));
             }
         }
-        let (due, rest) = std::mem::take(&mut self.restart)
-            .into_iter()
-            .partition(|(at_ms, _)| *at_ms <= now_ms);
-        self.restart = rest;
+        let due = Vec::from_iter(self.restart.extract_if(.., |(at_ms, _)| *at_ms <= now_ms));
         for (_, id) in due {
             self.start_id(id);
         }
@@ -172,14 +166,14 @@ impl World {
     }
 
     pub fn start_id(&mut self, id: u64) {
-        if let Some(index) = self.hosts.iter().position(|host| host.id == id) {
+        if let Some(index) = self.index_of(id) {
             self.start(index);
         }
     }
 
     /// Restarts a node that is shutting down, whether the shutdown is complete or not.
     pub fn restart_id(&mut self, id: u64) {
-        if let Some(index) = self.hosts.iter().position(|host| host.id == id) {
+        if let Some(index) = self.index_of(id) {
             self.crash(index);
             self.start(index);
         }
@@ -280,10 +274,15 @@ impl World {
         full.map(|host| host.id).collect()
     }
 
+    /// The status of each running node.
+    pub fn statuses(&self) -> impl Iterator<Item = RaftStatus> {
+        self.hosts.iter().filter_map(|host| Some(host.parts()?.raft.status()))
+    }
+
     /// A node that considers itself the leader.
     pub fn leader(&self) -> Option<u64> {
-        let mut seen = self.hosts.iter().filter_map(|host| Some(host.parts()?.raft.status()));
-        seen.find(|status| status.role == Role::Leader).map(|status| status.id)
+        let leader = self.statuses().find(|status| status.role == Role::Leader);
+        leader.map(|status| status.id)
     }
 
     /// The leader, if there is one, hands over its role.
@@ -359,10 +358,8 @@ impl World {
         if !self.voters().contains(&last) {
             self.spawn(last, |parts| async move {
                 let known = [(first, info(first))].into();
-                let _ = parts
-                    .raft
-                    .enter(known, Instant::now() + Duration::from_secs(3), &mut |_| {})
-                    .await;
+                let deadline = Instant::now() + Duration::from_secs(3);
+                let _ = parts.raft.enter(known, deadline, &mut |_| {}).await;
             });
         }
     }
@@ -378,10 +375,7 @@ impl World {
 
     /// The voters, according to the node that has applied most.
     pub fn voters(&self) -> Vec<u64> {
-        let running = self.hosts.iter().filter_map(|host| host.parts());
-        let status = running
-            .map(|parts| parts.raft.status())
-            .max_by_key(|status| status.applied);
+        let status = self.statuses().max_by_key(|status| status.applied);
         status.map(|status| status.voters).unwrap_or_default()
     }
 }

@@ -3,16 +3,15 @@
 #![allow(clippy::unwrap_used)]
 
 use std::collections::BTreeSet;
-use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::mpsc;
 use std::time::Duration;
 
-use parking_lot::Mutex;
 use quorate_app::{Decision, Replica, TimeAhead, TimeRemedy};
 use quorate_core::{Level, UserId};
 use quorate_raft::{RaftStatus, Rank, Role};
 use quorate_simulator::clients::{Clients, ROOT, timestep_at};
 use quorate_simulator::dice::Dice;
+use quorate_simulator::host::Parts;
 use quorate_simulator::network::Conditions;
 use quorate_simulator::world::World;
 use tempfile::TempDir;
@@ -58,12 +57,8 @@ impl Scenario {
 
     /// IDs and terms of the nodes that consider themselves the leader.
     fn leaders(&self) -> Vec<(u64, u64)> {
-        let running = self.world.hosts.iter().filter_map(|host| host.parts());
-        let status = running.map(|parts| parts.raft.status());
-        status
-            .filter(|status| status.role == Role::Leader)
-            .map(|status| (status.id, status.term))
-            .collect()
+        let leaders = self.world.statuses().filter(|status| status.role == Role::Leader);
+        leaders.map(|status| (status.id, status.term)).collect()
     }
 
     fn leader(&self) -> (u64, u64) {
@@ -90,11 +85,7 @@ impl Scenario {
     }
 
     fn cut(&self, from: u64, to: u64, cut: bool) {
-        let conditions = Conditions {
-            blocked: cut,
-            ..Conditions::default()
-        };
-        self.world.net.set_conditions(from, to, conditions);
+        self.world.net.set_blocked(from, to, cut);
     }
 
     fn cut_off(&self, node: u64, cut: bool) {
@@ -143,60 +134,54 @@ impl Scenario {
         answer.map(|answer| answer.decision.clone())
     }
 
+    /// Starts a task on a node, lets this much time pass, and returns the result if the task has finished.
+    fn ask<F>(&mut self, node: u64, wait_ms: u64, task: impl FnOnce(Parts) -> F) -> Option<F::Output>
+    where
+        F: Future<Output: Send> + Send + 'static,
+    {
+        let (sender, result) = mpsc::channel();
+        self.world.spawn(node, |parts| {
+            let work = task(parts);
+            async move { drop(sender.send(work.await)) }
+        });
+        self.pass(wait_ms);
+        result.try_recv().ok()
+    }
+
     /// What a node says about the log's time.
     fn time_ahead(&mut self, node: u64) -> Option<TimeAhead> {
-        let found = Arc::new(Mutex::new(None));
-        let slot = found.clone();
-        self.world.spawn(node, |parts| async move {
+        self.ask(node, 1, |parts| async move {
             let now_ms = quorate_app::Clock::now_ms(&parts.clock);
-            *slot.lock() = TimeAhead::of(&parts.replica.state(), &parts.replica.status(), now_ms);
-        });
-        self.pass(1);
-        found.lock().take()
+            TimeAhead::of(&parts.replica.state(), &parts.replica.status(), now_ms)
+        })?
     }
 
     /// Whether a read through the quorum succeeds at this node within two seconds, as `/readyz` requires.
     fn is_ready(&mut self, node: u64) -> bool {
-        let ready = Arc::new(AtomicBool::new(false));
-        let slot = ready.clone();
-        self.world.spawn(node, move |parts| async move {
-            let deadline = Instant::now() + Duration::from_secs(2);
-            slot.store(parts.replica.barrier(deadline).await.is_ok(), Ordering::Relaxed);
-        });
-        self.pass(2_100);
-        ready.load(Ordering::Relaxed)
+        let read = |parts: Parts| async move { parts.replica.barrier(Instant::now() + Duration::from_secs(2)).await };
+        matches!(self.ask(node, 2_100, read), Some(Ok(_)))
     }
 
     /// Whether a write through this node is acknowledged within three seconds.
     fn can_write(&mut self, node: u64) -> bool {
-        let done = Arc::new(AtomicBool::new(false));
-        let (slot, user) = (done.clone(), self.users[0]);
-        self.world.spawn(node, move |parts| async move {
-            let enabled = tokio::time::timeout(Duration::from_secs(3), parts.admin.users.enable_user(ROOT, user, None));
-            slot.store(matches!(enabled.await, Ok(Ok(_))), Ordering::Relaxed);
-        });
-        self.pass(3_100);
-        done.load(Ordering::Relaxed)
+        let user = self.users[0];
+        let write = |parts: Parts| async move {
+            tokio::time::timeout(Duration::from_secs(3), parts.admin.users.enable_user(ROOT, user, None)).await
+        };
+        matches!(self.ask(node, 3_100, write), Some(Ok(Ok(_))))
     }
 
     fn index(&self, node: u64) -> usize {
-        self.world.hosts.iter().position(|host| host.id == node).unwrap()
+        self.world.index_of(node).unwrap()
     }
 
     /// Asked on the node itself, because its clock is not ours.
     fn status(&mut self, node: u64) -> RaftStatus {
-        let found: Arc<Mutex<Option<RaftStatus>>> = Arc::default();
-        let slot = found.clone();
-        self.world
-            .spawn(node, |parts| async move { *slot.lock() = Some(parts.raft.status()) });
-        self.pass(1);
-        let status = found.lock().take();
-        status.unwrap()
+        self.ask(node, 1, |parts| async move { parts.raft.status() }).unwrap()
     }
 
     fn elections(&self) -> u64 {
-        let running = self.world.hosts.iter().filter_map(|host| host.parts());
-        running.map(|parts| parts.raft.status().counters.elections).sum()
+        self.world.statuses().map(|status| status.counters.elections).sum()
     }
 }
 
@@ -367,12 +352,8 @@ fn a_leader_whose_disk_stalls_steps_aside_and_comes_back() {
     let writer = scenario.followers()[0];
     assert!(scenario.can_write(writer));
     scenario.pass(6_000);
-    let others: Vec<u64> = scenario
-        .leaders()
-        .into_iter()
-        .map(|(id, _)| id)
-        .filter(|id| *id != sick)
-        .collect();
+    let leaders = scenario.leaders().into_iter().map(|(id, _)| id);
+    let others = Vec::from_iter(leaders.filter(|id| *id != sick));
     assert_eq!(others.len(), 1, "another node leads");
     assert!(scenario.is_ready(others[0]));
     let disk = scenario.status(sick).disk;

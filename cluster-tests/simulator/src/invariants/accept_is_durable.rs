@@ -21,19 +21,14 @@ impl Watch {
                 continue;
             }
             let fingerprint = history.logins[answer.login].fingerprint.0;
-            let views = world.hosts.iter().filter_map(|host| host.parts());
-            let applied = views.filter_map(|parts| parts.published.view().applied).max();
-            let holders: Vec<_> = world
-                .hosts
-                .iter()
-                .filter(|host| {
-                    let content = host.disk.durable();
-                    // A node that has purged beyond it has it in its snapshot.
-                    let purged = content.purged.map(|at| at.index) >= applied.map(|at| at.index);
-                    let mut newest_first = content.entries.values().rev();
-                    purged || newest_first.any(|(_, bytes)| bytes.windows(16).any(|window| window == fingerprint))
-                })
-                .collect();
+            let applied = world.applied().map(|(_, _, at)| at).max();
+            let holders = Vec::from_iter(world.hosts.iter().filter(|host| {
+                let content = host.disk.durable();
+                // A node that has purged beyond it has it in its snapshot.
+                let purged = content.purged.map(|at| at.index) >= applied.map(|at| at.index);
+                let mut newest_first = content.entries.values().rev();
+                purged || newest_first.any(|(_, bytes)| bytes.windows(16).any(|window| window == fingerprint))
+            }));
             // The list of voters is in the log too: a node without the entry may not know the latest voters.
             let mut views = holders.iter().filter_map(|host| host.parts()).peekable();
             let is_majority = |voters: &[u64]| {

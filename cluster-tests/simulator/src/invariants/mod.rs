@@ -51,9 +51,14 @@ const AT_THE_END: [(&str, Check); 5] = [
 /// The name of the violated invariant, and what was found.
 pub fn check_all(evidence: &Evidence<'_>) -> Result<(), String> {
     for (name, check) in AT_THE_END {
-        check(evidence).map_err(|found| format!("{name}: {found}"))?;
+        named(name, check(evidence))?;
     }
     Ok(())
+}
+
+/// Adds the name of an invariant to its violation.
+fn named<T>(invariant: &str, result: Result<T, String>) -> Result<T, String> {
+    result.map_err(|found| format!("{invariant}: {found}"))
 }
 
 /// Checks that run during the simulation.
@@ -82,30 +87,18 @@ impl Watch {
     /// # Errors
     /// The name of the first violated invariant, and what was found.
     pub fn check(&mut self, world: &World) -> Result<(), String> {
-        self.accept_is_durable
-            .check(world)
-            .map_err(|found| format!("accept_is_durable: {found}"))?;
+        named("accept_is_durable", self.accept_is_durable.check(world))?;
         if world.now_ms().is_multiple_of(20) {
-            self.committed
-                .check(world)
-                .map_err(|found| format!("committed_never_changes: {found}"))?;
-            self.leader
-                .check(world, &self.committed.ledger)
-                .map_err(|found| format!("leader_has_all: {found}"))?;
-            self.time
-                .check(world)
-                .map_err(|found| format!("time_never_falls: {found}"))?;
+            named("committed_never_changes", self.committed.check(world))?;
+            named("leader_has_all", self.leader.check(world, &self.committed.ledger))?;
+            named("time_never_falls", self.time.check(world))?;
             if !world.time_was_wrong {
-                time_is_true::check(world).map_err(|found| format!("time_is_true: {found}"))?;
+                named("time_is_true", time_is_true::check(world))?;
             }
-            self.terms
-                .check(world)
-                .map_err(|found| format!("terms_never_fall: {found}"))?;
+            named("terms_never_fall", self.terms.check(world))?;
         }
         if world.now_ms().is_multiple_of(200) {
-            self.state
-                .check(world)
-                .map_err(|found| format!("equal_state: {found}"))?;
+            named("equal_state", self.state.check(world))?;
         }
         Ok(())
     }
@@ -115,11 +108,9 @@ impl Watch {
     /// # Errors
     /// As for [`Watch::check`].
     pub fn at_rest(&mut self, world: &World) -> Result<Vec<AuditRecord>, String> {
-        self.state
-            .check(world)
-            .map_err(|found| format!("equal_state: {found}"))?;
-        time_is_true::check(world).map_err(|found| format!("time_is_true: {found}"))?;
-        audit_chain::check(world).map_err(|found| format!("audit_chain: {found}"))
+        named("equal_state", self.state.check(world))?;
+        named("time_is_true", time_is_true::check(world))?;
+        named("audit_chain", audit_chain::check(world))
     }
 
     /// The number of committed entries.
@@ -129,12 +120,10 @@ impl Watch {
 
     /// A number derived from everything that was committed.
     pub fn trace(&self) -> u64 {
-        self.committed
-            .ledger
-            .values()
-            .fold(0, |sum, Committed { id, hash, .. }| {
-                sum.rotate_left(5) ^ hash ^ id.term ^ id.index
-            })
+        let entries = self.committed.ledger.values();
+        entries.fold(0, |sum, Committed { id, hash, .. }| {
+            sum.rotate_left(5) ^ hash ^ id.term ^ id.index
+        })
     }
 }
 

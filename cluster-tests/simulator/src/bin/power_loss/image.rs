@@ -61,6 +61,7 @@ pub fn restore(ops: &[Op], node: &Path, to: &Path, loss: Loss, dice: &mut Dice) 
 }
 
 /// The operation up to which each file and directory is on disk.
+#[derive(Default)]
 struct Synced {
     files: BTreeMap<File, usize>,
     directories: BTreeMap<PathBuf, usize>,
@@ -80,11 +81,7 @@ impl Synced {
             _ => None,
         });
         let Some(chunk) = chunk else { return };
-        let begun = ops
-            .iter()
-            .enumerate()
-            .filter(|(_, op)| matches!(op, Op::Sync(file, _) if *file == chunk));
-        let begun: Vec<usize> = begun.map(|(at, _)| at).collect();
+        let begun = Vec::from_iter((0..ops.len()).filter(|at| matches!(ops[*at], Op::Sync(file, _) if file == chunk)));
         let upto = begun.len().checked_sub(flushes + 1).map_or(0, |kept| begun[kept]);
         self.files.insert(chunk, upto);
         self.lied.insert(chunk);
@@ -92,11 +89,7 @@ impl Synced {
 
     fn of(ops: &[Op]) -> Self {
         let mut begun: BTreeMap<u64, (usize, &Op)> = BTreeMap::new();
-        let mut synced = Synced {
-            files: BTreeMap::new(),
-            directories: BTreeMap::new(),
-            lied: BTreeSet::new(),
-        };
+        let mut synced = Synced::default();
         for (at, op) in ops.iter().enumerate() {
             match op {
                 Op::Sync(_, number) | Op::SyncDirectory(_, number) => drop(begun.insert(*number, (at, op))),
@@ -239,14 +232,10 @@ fn sectors(at: u64, bytes: &[u8]) -> Vec<(u64, &[u8])> {
 
 fn change(bytes: &mut Vec<u8>, op: &Op) {
     match op {
-        Op::Write(_, at, written) => {
+        Op::Write(_, at, written) if !written.is_empty() => {
             let end = *at as usize + written.len();
-            if !written.is_empty() && bytes.len() < end {
-                bytes.resize(end, 0);
-            }
-            if !written.is_empty() {
-                bytes[*at as usize..end].copy_from_slice(written);
-            }
+            bytes.resize(bytes.len().max(end), 0);
+            bytes[*at as usize..end].copy_from_slice(written);
         }
         Op::Truncate(_, length) => bytes.resize(*length as usize, 0),
         _ => {}

@@ -6,18 +6,16 @@ use std::time::Duration;
 
 use anyhow::{Context, Result, bail, ensure};
 use parking_lot::Mutex;
-use quorate_app::{AccessRequest, Clock, Decision, Replica, fingerprint};
+use quorate_app::{Clock, Decision, Replica, fingerprint};
 use quorate_core::audit::{AuditRecord, ChangeKind, Entry, Object};
-use quorate_core::login::Credential;
 use quorate_core::{ClientId, Fingerprint, Verdict};
 use quorate_raft::Role;
-use quorate_simulator::clients::{Population, ROOT, code_of, timestep_at};
+use quorate_simulator::clients::{Population, ROOT, access_request, code_of, timestep_at};
 use quorate_simulator::clock::NodeEntropy;
 use quorate_simulator::dice::Dice;
 use quorate_simulator::founding;
 use quorate_simulator::host::Parts;
 use tokio::time::Instant;
-use zeroize::Zeroizing;
 
 use super::cluster::{Cluster, Durable, Witness};
 use super::tape::{self, Op};
@@ -30,7 +28,7 @@ const AT_ONCE: usize = 6;
 /// How long a cluster may take to recover: far longer than it needs.
 const PATIENCE: Duration = Duration::from_secs(30);
 
-/// Something that was acknowledged to somebody.
+/// Something that was acknowledged to someone.
 #[derive(Debug, Clone)]
 pub enum Ack {
     Accept {
@@ -40,10 +38,7 @@ pub enum Ack {
         at_ms: u64,
     },
     /// A user was changed, for example disabled or enabled.
-    Change {
-        user: usize,
-        kind: ChangeKind,
-    },
+    Change(usize, ChangeKind),
     Durable(Durable),
 }
 
@@ -102,10 +97,7 @@ pub fn record(seed: u64) -> Result<Recording> {
         let population = founding::populate(first, USERS + LATE_USERS).await?;
         // Everything before this acknowledgement is present in every cut.
         let founded_at = acks.0.lock().len();
-        acks.add(Ack::Change {
-            user: USERS,
-            kind: ChangeKind::CreateUser,
-        });
+        acks.add(Ack::Change(USERS, ChangeKind::CreateUser));
         work(&cluster, &population, &acks, &mut dice).await?;
         anyhow::Ok((population, founded_at))
     })?;
@@ -150,15 +142,9 @@ async fn work(cluster: &Cluster, population: &Population, acks: &AckLog, dice: &
         if dice.once_in(4) {
             let id = population.users[begin];
             node.admin.users.disable_user(ROOT, id, None).await?;
-            acks.add(Ack::Change {
-                user: begin,
-                kind: ChangeKind::DisableUser,
-            });
+            acks.add(Ack::Change(begin, ChangeKind::DisableUser));
             node.admin.users.enable_user(ROOT, id, None).await?;
-            acks.add(Ack::Change {
-                user: begin,
-                kind: ChangeKind::EnableUser,
-            });
+            acks.add(Ack::Change(begin, ChangeKind::EnableUser));
         }
         if dice.once_in(5) {
             node.raft.snapshot().await;
@@ -189,22 +175,8 @@ async fn log_in(parts: &Parts, client: ClientId, user: usize, timestep: u64, pac
     loop {
         let state = parts.published.state();
         if let Some(client) = state.client(client) {
-            let access = AccessRequest {
-                client: client.clone(),
-                user_name: format!("u{user}").into_bytes(),
-                credential: Credential::Typed(Zeroizing::new(code_of(user, timestep).into_bytes())),
-                state: None,
-                source: [192, 0, 2, 1].into(),
-                calling_station_id: None,
-                nas_identifier: None,
-                attributes: Vec::new(),
-                session: None,
-                nas: None,
-                fingerprint: packet,
-                received: Instant::now(),
-                received_ms: parts.clock.now_ms(),
-                browser: None,
-            };
+            let code = code_of(user, timestep).into_bytes();
+            let access = access_request(parts, client.clone(), user, code, packet);
             let decision = parts.logins.authenticate(access).await.decision;
             if !matches!(decision, Decision::Silent(_)) {
                 return Ok(decision);
@@ -220,11 +192,8 @@ async fn log_in(parts: &Parts, client: ClientId, user: usize, timestep: u64, pac
 pub async fn check(cluster: &Cluster, recording: &Recording, acks: &[&Ack], dice: &mut Dice) -> Result<()> {
     let mut audits = Vec::new();
     for parts in &cluster.nodes {
-        parts
-            .replica
-            .barrier(Instant::now() + PATIENCE)
-            .await
-            .map_err(|error| anyhow::anyhow!("a node cannot read: {error}; {:?}", parts.raft.status()))?;
+        let read = parts.replica.barrier(Instant::now() + PATIENCE).await;
+        read.map_err(|error| anyhow::anyhow!("a node cannot read: {error}; {:?}", parts.raft.status()))?;
         audits.push(audit_of(parts)?);
     }
     let (mut accepts, mut acts) = (BTreeSet::new(), BTreeSet::new());
@@ -242,7 +211,7 @@ pub async fn check(cluster: &Cluster, recording: &Recording, acks: &[&Ack], dice
     for ack in acks {
         let known = match ack {
             Ack::Accept { packet, .. } => accepts.contains(packet),
-            Ack::Change { user, kind } => acts.contains(&(recording.population.users[*user], kind.into_str())),
+            Ack::Change(user, kind) => acts.contains(&(recording.population.users[*user], kind.into_str())),
             Ack::Durable(_) => true,
         };
         ensure!(known, "{ack:?} is lost");
@@ -257,14 +226,8 @@ pub async fn check(cluster: &Cluster, recording: &Recording, acks: &[&Ack], dice
         .collect();
     for replay in 0..used.len().min(3) as u64 {
         let (user, timestep) = *dice.pick(&used);
-        let again = log_in(
-            dice.pick(&cluster.nodes),
-            gateway,
-            user,
-            timestep,
-            packet_of(gateway, 10_000 + replay),
-        )
-        .await?;
+        let (parts, packet) = (dice.pick(&cluster.nodes), packet_of(gateway, 10_000 + replay));
+        let again = log_in(parts, gateway, user, timestep, packet).await?;
         ensure!(
             again != Decision::Accept,
             "user {user}'s used code of timestep {timestep} was answered with {again:?}"
@@ -272,14 +235,8 @@ pub async fn check(cluster: &Cluster, recording: &Recording, acks: &[&Ack], dice
     }
     let fresh = USERS + dice.of(0..LATE_USERS as u64) as usize;
     let parts = dice.pick(&cluster.nodes);
-    let decision = log_in(
-        parts,
-        gateway,
-        fresh,
-        timestep_at(now_ms(parts)),
-        packet_of(gateway, 20_000),
-    )
-    .await?;
+    let timestep = timestep_at(now_ms(parts));
+    let decision = log_in(parts, gateway, fresh, timestep, packet_of(gateway, 20_000)).await?;
     if decision != Decision::Accept {
         bail!("a user with an unused code was answered with {decision:?}");
     }
@@ -288,9 +245,6 @@ pub async fn check(cluster: &Cluster, recording: &Recording, acks: &[&Ack], dice
 
 fn audit_of(parts: &Parts) -> Result<Vec<AuditRecord>> {
     let state = parts.published.state();
-    let records = state
-        .audit()
-        .open_records()
-        .map(|(_, bytes)| AuditRecord::from_bytes(bytes));
-    Ok(records.collect::<Result<_, _>>()?)
+    let records = state.audit().open_records();
+    records.map(|(_, bytes)| Ok(AuditRecord::from_bytes(bytes)?)).collect()
 }

@@ -63,22 +63,15 @@ fn main() -> Result<()> {
     let begun = Instant::now();
     let recording = load::record(arguments.seed).context("recording failed")?;
     let count = |wanted: fn(&Op) -> bool| recording.ops.iter().filter(|op| wanted(op)).count();
+    let acks = |wanted: fn(&Ack) -> bool| recording.acks.iter().filter(|ack| wanted(ack)).count();
     println!(
         "recorded {} operations ({} writes, {} syncs, {} names): {} accepts and {} changes acknowledged",
         recording.ops.len(),
         count(|op| matches!(op, Op::Write(..))),
         count(|op| matches!(op, Op::Synced(_))),
         count(|op| matches!(op, Op::Create(..) | Op::Rename(..) | Op::Remove(_))),
-        recording
-            .acks
-            .iter()
-            .filter(|ack| matches!(ack, Ack::Accept { .. }))
-            .count(),
-        recording
-            .acks
-            .iter()
-            .filter(|ack| matches!(ack, Ack::Change { .. }))
-            .count(),
+        acks(|ack| matches!(ack, Ack::Accept { .. })),
+        acks(|ack| matches!(ack, Ack::Change(..))),
     );
     let (next, found, counts) = (AtomicU64::new(0), Mutex::new(Vec::new()), Counts::default());
     std::thread::scope(|scope| {
@@ -100,17 +93,9 @@ fn main() -> Result<()> {
             });
         }
     });
-    let named: Vec<String> = counts
-        .lock()
-        .iter()
-        .map(|(name, count)| format!("{name} {count}"))
-        .collect();
-    println!(
-        "{} cuts in {:.0} s: {}",
-        arguments.cuts,
-        begun.elapsed().as_secs_f64(),
-        named.join(", ")
-    );
+    let named = Vec::from_iter(counts.lock().iter().map(|(name, count)| format!("{name} {count}")));
+    let took_s = begun.elapsed().as_secs_f64();
+    println!("{} cuts in {took_s:.0} s: {}", arguments.cuts, named.join(", "));
     let found = found.into_inner();
     match found.first() {
         None => Ok(()),
@@ -129,11 +114,9 @@ fn cut_once(recording: &Recording, seed: u64, cut: u64, counts: &Counts) -> Resu
     let at = dice.of(recording.founded_at as u64..recording.ops.len() as u64 + 1) as usize;
     let ops = &recording.ops[..at];
     let root = tempfile::tempdir()?;
+    let count = |what| *counts.lock().entry(what).or_default() += 1;
     if dice.once_in(8) {
-        *counts
-            .lock()
-            .entry("all three disks had confirmed lost writes")
-            .or_default() += 1;
+        count("all three disks had confirmed lost writes");
         return nothing_is_thrown_away(ops, root.path(), &mut dice);
     }
     let all = dice.once_in(2);
@@ -145,19 +128,13 @@ fn cut_once(recording: &Recording, seed: u64, cut: u64, counts: &Counts) -> Resu
             (true, false) => Loss::Sectors,
         };
         image::restore(ops, &folder(node), &root.path().join(folder(node)), loss, &mut dice)?;
-        *counts
-            .lock()
-            .entry(match loss {
-                Loss::Nothing => "disks of killed processes",
-                Loss::Prefix => "disks cut in the middle of a write",
-                Loss::Sectors | Loss::Lies(_) => "disks with only some of the dirty sectors",
-            })
-            .or_default() += 1;
+        count(match loss {
+            Loss::Nothing => "disks of killed processes",
+            Loss::Prefix => "disks cut in the middle of a write",
+            Loss::Sectors | Loss::Lies(_) => "disks with only some of the dirty sectors",
+        });
     }
-    *counts
-        .lock()
-        .entry(if all { "all lost power" } else { "one lost power" })
-        .or_default() += 1;
+    count(if all { "all lost power" } else { "one lost power" });
     let acks: Vec<&Ack> = ops
         .iter()
         .filter_map(|op| match op {
@@ -172,7 +149,7 @@ fn cut_once(recording: &Recording, seed: u64, cut: u64, counts: &Counts) -> Resu
     cluster.run(load::check(&cluster, recording, &acks, &mut dice))
 }
 
-/// All three disks lost writes that they had confirmed. Nobody can know what is missing, so nothing may make it worse:
+/// All three disks lost writes that they had confirmed. No one can know what is missing, so nothing may make it worse:
 /// a log whose end contradicts its watermark is refused, and not a byte of it is changed.
 fn nothing_is_thrown_away(ops: &[Op], root: &Path, dice: &mut Dice) -> Result<()> {
     for node in NODES {

@@ -43,6 +43,7 @@ enum Open {
     Directory(PathBuf),
 }
 
+#[derive(Default)]
 struct Tape {
     root: PathBuf,
     ops: Vec<Op>,
@@ -64,11 +65,7 @@ thread_local! {
 pub fn begin(root: &Path) {
     let tape = Tape {
         root: root.to_owned(),
-        ops: Vec::new(),
-        names: BTreeMap::new(),
-        open: BTreeMap::new(),
-        files: 0,
-        syncs: 0,
+        ..Tape::default()
     };
     *TAPE.lock().expect("no panic with the tape") = Some(tape);
     RUNNING.store(true, Ordering::SeqCst);
