@@ -23,7 +23,7 @@ struct Keeper {
     membership: Vec<u8>,
 }
 
-struct Kept(Vec<Vec<u8>>);
+struct Kept(Vec<Bytes>);
 
 impl Frozen for Kept {
     fn write(self: Box<Self>, record: &mut dyn FnMut(&[u8]) -> io::Result<()>) -> io::Result<()> {
@@ -54,13 +54,7 @@ impl Machine for Keeper {
     }
 
     fn freeze(&self) -> Box<dyn Frozen> {
-        Box::new(Kept(
-            self.commands
-                .values()
-                .flatten()
-                .map(|command| command.to_vec())
-                .collect(),
-        ))
+        Box::new(Kept(self.commands.values().flatten().cloned().collect()))
     }
 
     fn install(
@@ -88,22 +82,15 @@ impl StoreBuilder<Types, LogStore, StateStore, TempDir> for OnDisk {
         let dir = tempfile::tempdir().unwrap();
         let log = DurableLog::open(&dir.path().join("log"), LogOptions::default()).unwrap();
         let snapshots = Arc::new(SnapshotStore::open(&dir.path().join("snapshots")).unwrap());
-        let machine = Driver::new(
-            0,
-            Box::<Keeper>::default(),
-            StateHook {
-                every: u64::MAX,
-                call: Box::new(|_, _| {}),
-            },
-            Waiting::OnThreads,
-        );
+        let hook = StateHook {
+            every: u64::MAX,
+            call: Box::new(|_, _| {}),
+        };
+        let machine = Driver::new(0, Box::<Keeper>::default(), hook, Waiting::OnThreads);
         let state = StateStore::open(machine, snapshots, Waiting::OnThreads).await;
         let state = state.map_err(|e| StorageIOError::read_state_machine(AnyError::new(&e)))?;
-        Ok((
-            dir,
-            LogStore::new(Arc::new(log), Waiting::OnThreads, Arc::default(), 0),
-            state,
-        ))
+        let log = LogStore::new(Arc::new(log), Waiting::OnThreads, Arc::default(), 0);
+        Ok((dir, log, state))
     }
 }
 

@@ -1,35 +1,24 @@
 //! A certificate that is no longer good ends the connections that were opened with it, in both directions.
 
-use std::time::{SystemTime, UNIX_EPOCH};
-
 use quorate_raft::Identity;
 use quorate_raft::pki::{ClusterCa, NodeKey, Validity};
 
-use crate::common::{Book, CLUSTER, Node, cluster, config, eventually};
+use crate::common::{Book, CLUSTER, Node, cluster, config, eventually, now_ms};
 
 const DAY_MS: u64 = 86_400_000;
 
-fn now_ms() -> u64 {
-    u64::try_from(SystemTime::now().duration_since(UNIX_EPOCH).unwrap().as_millis()).unwrap()
-}
-
 fn reissued(node: &Node, ca: &ClusterCa, validity: Validity) -> Identity {
-    let request = NodeKey::load(&node.identity.private_key_der)
-        .unwrap()
-        .csr_der()
-        .unwrap();
+    let key = NodeKey::load(&node.identity.private_key_der).unwrap();
     Identity {
-        certificate_der: ca.issue(node.id, &request, &[], validity).unwrap(),
+        certificate_der: ca.issue(node.id, &key.csr_der().unwrap(), &[], validity).unwrap(),
         ca_der: ca.certificate_der().to_vec(),
         ..node.identity.clone()
     }
 }
 
 async fn hear_each_other(nodes: &[Node], wanted: bool, what: &str) {
-    eventually(what, || {
-        nodes.iter().all(|node| node.status().peers_rtt_us.is_empty() != wanted)
-    })
-    .await;
+    let is_as_wanted = |node: &Node| node.status().peers_rtt_us.is_empty() != wanted;
+    eventually(what, || nodes.iter().all(is_as_wanted)).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

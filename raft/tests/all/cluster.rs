@@ -2,15 +2,14 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use crate::common::{Book, Node, cluster, config, eventually, leader_of, soon};
+use crate::common::{Book, Node, cluster, cluster_of, config, eventually, leader_of, soon};
 use bytes::Bytes;
 use quorate_raft::{ChangeError, Config, Entering, ProposeError, Standing};
 use tokio::time::Instant;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_command_proposed_at_any_node_is_applied_once_at_every_node() {
-    let book = Book::new();
-    let nodes = cluster(&book, 3, config()).await;
+    let nodes = cluster_of(3).await;
     for node in &nodes {
         let index = node.propose(&format!("from {}", node.id)).await.unwrap();
         for other in &nodes {
@@ -24,8 +23,7 @@ async fn a_command_proposed_at_any_node_is_applied_once_at_every_node() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn commands_that_wait_share_an_entry() {
-    let book = Book::new();
-    let nodes = cluster(&book, 3, config()).await;
+    let nodes = cluster_of(3).await;
     let mut proposals = tokio::task::JoinSet::new();
     for number in 0..3_000u32 {
         let raft = nodes[(number % 3) as usize].raft.clone();
@@ -48,24 +46,20 @@ async fn commands_that_wait_share_an_entry() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_others_go_on_when_the_leader_stops() {
-    let book = Book::new();
-    let mut nodes = cluster(&book, 3, config()).await;
+    let mut nodes = cluster_of(3).await;
     nodes[1].propose("before").await.unwrap();
     let leader = leader_of(&nodes).await;
     let stopped = nodes.remove(leader);
     // Dropped, not shut down, as if killed.
     drop(stopped.raft);
     nodes[0].propose_until_known("after").await;
-    eventually("both have both", || {
-        nodes.iter().all(|node| node.has("before") && node.has("after"))
-    })
-    .await;
+    let has_both = |node: &Node| node.has("before") && node.has("after");
+    eventually("both have both", || nodes.iter().all(has_both)).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn restarted_nodes_have_everything_and_vote_again() {
-    let book = Book::new();
-    let mut nodes = cluster(&book, 3, config()).await;
+    let mut nodes = cluster_of(3).await;
     for number in 0..50 {
         nodes[number % 3].propose(&format!("command {number}")).await.unwrap();
     }
@@ -85,24 +79,22 @@ async fn restarted_nodes_have_everything_and_vote_again() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_follower_whose_disk_lost_acknowledged_entries_gets_them_back() {
-    let book = Book::new();
-    let mut nodes = cluster(&book, 3, config()).await;
+    let mut nodes = cluster_of(3).await;
     let leader = leader_of(&nodes).await;
     let follower = nodes.remove((leader + 1) % 3);
     follower.propose("kept").await.unwrap();
-    let (stopped, earlier) = follower.stop_and_copy().await;
+    let stopped = follower.stop().await;
+    let earlier = stopped.copy_of_files();
     let follower = stopped.start();
     for number in 0..20 {
         follower.propose_until_known(&format!("lost {number}")).await;
     }
     // The disk silently loses everything since the copy.
-    let (mut stopped, _) = follower.stop_and_copy().await;
+    let mut stopped = follower.stop().await;
     stopped.dir = earlier;
     let follower = stopped.start();
-    eventually("all is back", || {
-        (0..20).all(|number| follower.has(&format!("lost {number}")))
-    })
-    .await;
+    let is_back = |number| follower.has(&format!("lost {number}"));
+    eventually("all is back", || (0..20).all(is_back)).await;
     eventually("it votes again", || follower.status().standing == Standing::Full).await;
     follower.propose_until_known("after").await;
     eventually("the others too", || nodes.iter().all(|node| node.has("after"))).await;
@@ -118,11 +110,8 @@ async fn a_new_node_learns_catches_up_and_votes_and_another_leaves() {
     let fourth = Node::start(book.identity(4), &book, config());
     let mut steps = Vec::new();
     let peers = BTreeMap::from([(2, nodes[1].info.clone())]);
-    fourth
-        .raft
-        .enter(peers, soon(), &mut |step| steps.push(step))
-        .await
-        .unwrap();
+    let progress = &mut |step| steps.push(step);
+    fourth.raft.enter(peers, soon(), progress).await.unwrap();
     assert_eq!(steps.first(), Some(&Entering::Asked));
     assert_eq!(steps.last(), Some(&Entering::Voter));
     assert!(fourth.has("command 0") && fourth.has("command 199"));
@@ -139,10 +128,8 @@ async fn a_new_node_learns_catches_up_and_votes_and_another_leaves() {
     }
     // Fenced off: its requests are no longer answered.
     book.removed.lock().insert(leaving.id);
-    let outcome = leaving
-        .raft
-        .propose(Bytes::from_static(b"ghost"), Instant::now() + Duration::from_secs(2))
-        .await;
+    let deadline = Instant::now() + Duration::from_secs(2);
+    let outcome = leaving.raft.propose(Bytes::from_static(b"ghost"), deadline).await;
     assert!(outcome.is_err());
     nodes[0].propose("without it").await.unwrap();
     assert!(nodes.iter().all(|node| !node.has("ghost")));
@@ -161,14 +148,11 @@ async fn a_node_far_behind_gets_a_snapshot() {
     }
     for node in &nodes {
         node.raft.snapshot().await;
-        eventually("the log is purged", || {
-            node.status().purged.is_some_and(|at| at.index > 300)
-        })
-        .await;
+        let is_purged = || node.status().purged.is_some_and(|at| at.index > 300);
+        eventually("the log is purged", is_purged).await;
     }
     let third = Node::start(book.identity(3), &book, small);
-    let peers = BTreeMap::from([(1, nodes[0].info.clone())]);
-    third.raft.enter(peers, soon(), &mut |_| {}).await.unwrap();
+    third.enter(&nodes[0]).await;
     assert_eq!(third.seen.lock().len(), 600);
     assert_eq!(third.status().counters.snapshots_received, 1);
 
@@ -180,8 +164,7 @@ async fn a_node_far_behind_gets_a_snapshot() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn leadership_is_handed_over_and_nothing_is_lost_meanwhile() {
-    let book = Book::new();
-    let nodes = cluster(&book, 3, config()).await;
+    let nodes = cluster_of(3).await;
     let leader = leader_of(&nodes).await;
     let mut load = tokio::task::JoinSet::new();
     for number in 0..300 {
@@ -204,8 +187,7 @@ async fn leadership_is_handed_over_and_nothing_is_lost_meanwhile() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_barrier_at_any_node_shows_what_was_written_before_at_another() {
-    let book = Book::new();
-    let nodes = cluster(&book, 3, config()).await;
+    let nodes = cluster_of(3).await;
     for round in 0..10 {
         let written = format!("round {round}");
         nodes[round % 3].propose(&written).await.unwrap();
@@ -217,8 +199,7 @@ async fn a_barrier_at_any_node_shows_what_was_written_before_at_another() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn without_a_quorum_nothing_is_committed_and_nobody_campaigns() {
-    let book = Book::new();
-    let mut nodes = cluster(&book, 3, config()).await;
+    let mut nodes = cluster_of(3).await;
     nodes[0].propose("before").await.unwrap();
     let lonely = nodes.remove(leader_of(&nodes).await);
     nodes.clear();
@@ -247,8 +228,7 @@ async fn a_node_whose_state_is_another_is_found_and_stops() {
     };
     let mut nodes = cluster(&book, 2, often.clone()).await;
     let third = Node::start_misreading(book.identity(3), &book, often, Some("command 7"));
-    let peers = BTreeMap::from([(1, nodes[0].info.clone())]);
-    third.raft.enter(peers, soon(), &mut |_| {}).await.unwrap();
+    third.enter(&nodes[0]).await;
     nodes.push(third);
     for number in 0..64 {
         nodes[number % 2]
@@ -268,14 +248,10 @@ async fn a_node_whose_state_is_another_is_found_and_stops() {
 async fn the_last_voter_cannot_be_removed_and_strangers_cannot_be_promoted() {
     let book = Book::new();
     let nodes = cluster(&book, 1, config()).await;
-    assert!(matches!(
-        nodes[0].raft.remove(1, soon()).await,
-        Err(ChangeError::Refused(_))
-    ));
-    assert!(matches!(
-        nodes[0].raft.promote(77, soon()).await,
-        Err(ChangeError::Refused(_))
-    ));
+    let last = nodes[0].raft.remove(1, soon()).await;
+    assert!(matches!(last, Err(ChangeError::Refused(_))));
+    let stranger = nodes[0].raft.promote(77, soon()).await;
+    assert!(matches!(stranger, Err(ChangeError::Refused(_))));
     book.removed.lock().insert(5);
     let removed = nodes[0].raft.add_learner(5, nodes[0].info.clone(), soon()).await;
     assert!(matches!(removed, Err(ChangeError::Refused(_))));
@@ -283,8 +259,7 @@ async fn the_last_voter_cannot_be_removed_and_strangers_cannot_be_promoted() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_command_too_large_is_refused_and_the_largest_is_not() {
-    let book = Book::new();
-    let nodes = cluster(&book, 3, config()).await;
+    let nodes = cluster_of(3).await;
     let largest = quorate_raft::limits::MAX_COMMAND_BYTES;
     let refused = nodes[1].raft.propose(Bytes::from(vec![1; largest + 1]), soon()).await;
     assert_eq!(refused, Err(ProposeError::TooLarge));
@@ -295,8 +270,7 @@ async fn a_command_too_large_is_refused_and_the_largest_is_not() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn applications_ask_each_other() {
-    let book = Book::new();
-    let nodes = cluster(&book, 2, config()).await;
+    let nodes = cluster_of(2).await;
     let answer = nodes[0].raft.ask(2, Bytes::from_static(b"ping"), soon()).await.unwrap();
     assert_eq!(answer, [&1u64.to_be_bytes()[..], b"ping"].concat());
 }

@@ -3,28 +3,18 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use quorate_raft::Identity;
 use quorate_raft::former::FormerCluster;
-use quorate_raft::pki::{ClusterCa, NodeKey, Validity};
+use quorate_raft::pki::{ClusterCa, Validity};
 use quorate_raft::recovery::{Presence, call_roll};
-use quorate_raft::{Identity, Trust};
 
-use crate::common::{Book, CLUSTER, Node, cluster, config, eventually};
+use crate::common::{CLUSTER, Node, cluster_of, eventually, identity_in};
 
 const FORMER: [u8; 16] = [0xf0; 16];
 
 /// A node of the former cluster, as far as its name goes, whose certificate is from `ca`.
 fn former_node(ca: &ClusterCa, node_id: u64) -> Identity {
-    let key = NodeKey::generate().unwrap();
-    Identity {
-        cluster_id: FORMER,
-        node_id,
-        certificate_der: ca
-            .issue(node_id, &key.csr_der().unwrap(), &[], Validity::Centuries)
-            .unwrap(),
-        private_key_der: key.private_key_der(),
-        ca_der: ca.certificate_der().to_vec(),
-        trust: Trust::default(),
-    }
+    identity_in(FORMER, ca, node_id, Validity::Centuries)
 }
 
 /// Has the node say that it was number 1 of the cluster with this authority.
@@ -47,7 +37,7 @@ fn told_of_the_recovery() -> Presence {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn only_a_certificate_of_the_former_authority_raises_the_alarm() {
-    let node = cluster(&Book::new(), 1, config()).await.remove(0);
+    let node = cluster_of(1).await.remove(0);
     let ca = ClusterCa::generate(FORMER).unwrap();
     let former = recovered(&node, &ca);
 
@@ -69,7 +59,7 @@ async fn only_a_certificate_of_the_former_authority_raises_the_alarm() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_recovery_is_believed_only_with_a_certificate_of_the_own_authority() {
-    let node = cluster(&Book::new(), 1, config()).await.remove(0);
+    let node = cluster_of(1).await.remove(0);
     let ca = ClusterCa::generate(FORMER).unwrap();
     let mut claimed = former_node(&ClusterCa::generate(FORMER).unwrap(), 1);
     claimed.trust.other_ca_der = Some(ca.certificate_der().to_vec());

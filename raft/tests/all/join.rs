@@ -5,17 +5,18 @@ use std::time::Duration;
 use crate::common::{Book, CLUSTER, Node, cluster, config, eventually, identity, soon};
 use bytes::Bytes;
 use quorate_raft::pki::ClusterCa;
-use quorate_raft::{ChangeError, JoinError, NodeInfo, Token, join};
+use quorate_raft::{ChangeError, JoinError, Joined, NodeInfo, Token, join};
 use tokio::time::Instant;
 use zeroize::Zeroizing;
 
 const NOW_MS: u64 = 1_700_000_000_000;
 
-fn newcomer() -> NodeInfo {
-    NodeInfo {
+async fn join_at(member: &Node, token: &Token) -> Result<Joined, JoinError> {
+    let newcomer = NodeInfo {
         name: "newcomer".into(),
         ..NodeInfo::default()
-    }
+    };
+    join(&member.info.cluster, token, newcomer, b"test", NOW_MS).await
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -24,9 +25,7 @@ async fn a_token_lets_one_node_in_and_it_becomes_a_voter() {
     let nodes = cluster(&book, 1, config()).await;
     nodes[0].propose("before").await.unwrap();
     let token = Token::parse(&book.token(1).to_text()).unwrap();
-    let joined = join(&nodes[0].info.cluster, &token, newcomer(), b"test", NOW_MS)
-        .await
-        .unwrap();
+    let joined = join_at(&nodes[0], &token).await.unwrap();
     assert_eq!(joined.secrets.as_slice(), b"the key ring");
     assert_eq!(joined.identity.cluster_id, CLUSTER);
     assert_eq!(joined.peers.keys().collect::<Vec<_>>(), [&1]);
@@ -43,11 +42,7 @@ async fn a_token_is_spent_once_even_when_used_twice_at_once() {
     let book = Book::new();
     let nodes = cluster(&book, 1, config()).await;
     let token = book.token(2);
-    let address = &nodes[0].info.cluster;
-    let (first, second) = tokio::join!(
-        join(address, &token, newcomer(), b"test", NOW_MS),
-        join(address, &token, newcomer(), b"test", NOW_MS),
-    );
+    let (first, second) = tokio::join!(join_at(&nodes[0], &token), join_at(&nodes[0], &token),);
     assert_eq!(usize::from(first.is_ok()) + usize::from(second.is_ok()), 1);
     let refused = [first, second].into_iter().find_map(Result::err).unwrap();
     assert!(matches!(refused, JoinError::Refused(reason) if reason.contains("already used")));
@@ -57,7 +52,7 @@ async fn a_token_is_spent_once_even_when_used_twice_at_once() {
 async fn a_joiner_refuses_a_cluster_with_another_authority() {
     let (book, impostor) = (Book::new(), Book::new());
     let nodes = cluster(&impostor, 1, config()).await;
-    let outcome = join(&nodes[0].info.cluster, &book.token(1), newcomer(), b"test", NOW_MS).await;
+    let outcome = join_at(&nodes[0], &book.token(1)).await;
     assert!(matches!(outcome, Err(JoinError::WrongCluster { .. })));
     assert!(impostor.spent.lock().is_empty());
 }
@@ -66,7 +61,6 @@ async fn a_joiner_refuses_a_cluster_with_another_authority() {
 async fn wrong_unknown_and_expired_tokens_are_refused_and_spend_nothing() {
     let book = Book::new();
     let nodes = cluster(&book, 1, config()).await;
-    let address = &nodes[0].info.cluster;
     let forged = Token {
         secret: Zeroizing::new([0; 32]),
         ..book.token(1)
@@ -74,7 +68,7 @@ async fn wrong_unknown_and_expired_tokens_are_refused_and_spend_nothing() {
     let unknown = book.token(55);
     let mut reasons = Vec::new();
     for token in [forged, unknown] {
-        match join(address, &token, newcomer(), b"test", NOW_MS).await {
+        match join_at(&nodes[0], &token).await {
             Err(JoinError::Refused(reason)) => reasons.push(reason),
             other => panic!("expected a refusal, got {:?}", other.map(|_| ())),
         }
@@ -87,10 +81,7 @@ async fn wrong_unknown_and_expired_tokens_are_refused_and_spend_nothing() {
         expires_ms: NOW_MS,
         ..book.token(1)
     };
-    assert!(matches!(
-        join(address, &expired, newcomer(), b"test", NOW_MS).await,
-        Err(JoinError::Expired)
-    ));
+    assert!(matches!(join_at(&nodes[0], &expired).await, Err(JoinError::Expired)));
     assert!(book.spent.lock().is_empty());
 }
 

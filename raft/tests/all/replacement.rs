@@ -23,15 +23,8 @@ impl Damaged {
     }
 
     async fn ask(&self, peers: &BTreeMap<u64, NodeInfo>) -> Result<Successor, ReplacementError> {
-        let anywhere = "127.0.0.1:0".parse().unwrap();
-        ask(
-            &self.identity,
-            &self.key.csr_der().unwrap(),
-            &self.info,
-            anywhere,
-            peers,
-        )
-        .await
+        let (anywhere, request) = ("127.0.0.1:0".parse().unwrap(), self.key.csr_der().unwrap());
+        ask(&self.identity, &request, &self.info, anywhere, peers).await
     }
 
     async fn ask_until_granted(&self, peers: &BTreeMap<u64, NodeInfo>) -> Successor {
@@ -87,12 +80,7 @@ async fn a_node_that_runs_is_not_replaced() {
     let book = Book::new();
     let nodes = cluster(&book, 3, config()).await;
     let leader = leader_of(&nodes).await;
-    for node in nodes
-        .iter()
-        .enumerate()
-        .filter(|(at, _)| *at != leader)
-        .map(|(_, node)| node)
-    {
+    for node in nodes.iter().filter(|node| node.id != nodes[leader].id) {
         let refused = Damaged::of(node).ask(&addresses(&nodes)).await.unwrap_err();
         assert!(matches!(&refused, ReplacementError::NotNow(_)), "{refused}");
         assert!(

@@ -20,16 +20,11 @@ async fn commands_per_second_over_three_nodes() {
 }
 
 async fn measure(pipeline: usize) {
-    let book = Book::new();
-    let nodes = cluster(
-        &book,
-        3,
-        Config {
-            pipeline,
-            ..Config::default()
-        },
-    )
-    .await;
+    let config = Config {
+        pipeline,
+        ..Config::default()
+    };
+    let nodes = cluster(&Book::new(), 3, config).await;
     let done = Arc::new(AtomicU64::new(0));
     let micros = Arc::new(AtomicU64::new(0));
     let before = cpu_seconds();

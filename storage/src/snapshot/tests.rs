@@ -12,6 +12,16 @@ fn at(index: u64) -> Option<LogId> {
     })
 }
 
+fn new_store() -> (tempfile::TempDir, SnapshotStore) {
+    let dir = tempfile::tempdir().unwrap();
+    let store = SnapshotStore::open(dir.path()).unwrap();
+    (dir, store)
+}
+
+fn latest_after_restart(dir: &Path) -> Option<Arc<SnapshotFile>> {
+    SnapshotStore::open(dir).unwrap().latest().unwrap()
+}
+
 fn records(count: usize) -> Vec<Vec<u8>> {
     (0..count).map(|number| vec![number as u8; number % 70]).collect()
 }
@@ -43,13 +53,13 @@ fn names(dir: &Path) -> Vec<String> {
 #[test]
 fn a_snapshot_is_found_again_after_a_restart() {
     let dir = tempfile::tempdir().unwrap();
-    assert!(SnapshotStore::open(dir.path()).unwrap().latest().unwrap().is_none());
+    assert!(latest_after_restart(dir.path()).is_none());
     // Records of all sizes, some over several blocks.
     let mut content = records(500);
     content.push(vec![9; 3 * limits::SNAPSHOT_BLOCK_BYTES + 1]);
     write(&SnapshotStore::open(dir.path()).unwrap(), at(41), &content);
 
-    let found = SnapshotStore::open(dir.path()).unwrap().latest().unwrap().unwrap();
+    let found = latest_after_restart(dir.path()).unwrap();
     assert_eq!((found.last(), found.meta()), (at(41), b"members".as_slice()));
     assert_eq!(read(&found).unwrap(), content);
 }
@@ -63,8 +73,7 @@ fn an_empty_state_is_a_snapshot_too() {
 
 #[test]
 fn the_newest_supersedes_but_a_file_in_use_stays() {
-    let dir = tempfile::tempdir().unwrap();
-    let store = SnapshotStore::open(dir.path()).unwrap();
+    let (dir, store) = new_store();
     let old = write(&store, at(10), &records(5));
     let new = write(&store, at(20), &records(6));
     assert_eq!(names(dir.path()).len(), 2);
@@ -79,22 +88,13 @@ fn the_newest_supersedes_but_a_file_in_use_stays() {
     assert_eq!(read(&late).unwrap(), records(7));
     drop(late);
     drop(new);
-    assert_eq!(
-        SnapshotStore::open(dir.path())
-            .unwrap()
-            .latest()
-            .unwrap()
-            .unwrap()
-            .last(),
-        at(20)
-    );
+    assert_eq!(latest_after_restart(dir.path()).unwrap().last(), at(20));
     assert_eq!(names(dir.path()).len(), 1);
 }
 
 #[test]
 fn what_is_unfinished_leaves_nothing() {
-    let dir = tempfile::tempdir().unwrap();
-    let store = SnapshotStore::open(dir.path()).unwrap();
+    let (dir, store) = new_store();
     let mut writer = store.create(at(1), b"").unwrap();
     writer.record(b"half").unwrap();
     drop(writer);
@@ -120,15 +120,7 @@ fn a_received_snapshot_is_the_same_snapshot() {
     let adopted = incoming.adopt().unwrap();
     assert_eq!((adopted.last(), adopted.meta()), (sent.last(), sent.meta()));
     assert_eq!(read(&adopted).unwrap(), records(900));
-    assert_eq!(
-        SnapshotStore::open(there.path())
-            .unwrap()
-            .latest()
-            .unwrap()
-            .unwrap()
-            .last(),
-        at(77)
-    );
+    assert_eq!(latest_after_restart(there.path()).unwrap().last(), at(77));
 }
 
 #[test]
@@ -166,8 +158,7 @@ fn any_flipped_byte_is_found_on_opening_on_reading_and_on_receiving() {
 
 #[test]
 fn any_cut_is_found() {
-    let dir = tempfile::tempdir().unwrap();
-    let store = SnapshotStore::open(dir.path()).unwrap();
+    let (dir, store) = new_store();
     let held = write(&store, at(9), &records(40));
     let sound = raw(&held);
     for length in 0..sound.len() {
@@ -181,8 +172,7 @@ fn any_cut_is_found() {
 
 #[test]
 fn a_damaged_snapshot_is_left_alone_and_the_one_before_it_used() {
-    let dir = tempfile::tempdir().unwrap();
-    let store = SnapshotStore::open(dir.path()).unwrap();
+    let (dir, store) = new_store();
     let old = write(&store, at(10), &records(5));
     let new = write(&store, at(20), &records(5));
     let mut damaged = raw(&new);
@@ -195,8 +185,7 @@ fn a_damaged_snapshot_is_left_alone_and_the_one_before_it_used() {
 
 #[test]
 fn blocks_of_another_snapshot_do_not_fit() {
-    let dir = tempfile::tempdir().unwrap();
-    let store = SnapshotStore::open(dir.path()).unwrap();
+    let (_dir, store) = new_store();
     let big = vec![vec![1; 1000]; 200];
     let (one, two) = (raw(&write(&store, at(10), &big)), raw(&write(&store, at(11), &big)));
     assert_eq!(one.len(), two.len());

@@ -43,10 +43,8 @@ fn a_creation_that_was_cut_short_is_repeated() {
     let dir = created();
     fs::rename(dir.path().join("identity"), dir.path().join("identity.tmp")).unwrap();
     let (error, text) = sentence(DataDir::open(dir.path()));
-    assert!(
-        matches!(error, DataDirError::Missing { .. }) && text.contains("quorate init"),
-        "{text}"
-    );
+    assert!(matches!(error, DataDirError::Missing { .. }), "{text}");
+    assert!(text.contains("quorate init"), "{text}");
     DataDir::create(dir.path(), HERE).unwrap();
     DataDir::open_as(dir.path(), HERE).unwrap();
 }
@@ -54,30 +52,18 @@ fn a_creation_that_was_cut_short_is_repeated() {
 #[test]
 fn another_cluster_and_another_node_are_refused() {
     let dir = created();
-    let (error, text) = sentence(DataDir::open_as(
-        dir.path(),
-        Identity {
-            cluster_id: [1; 16],
-            ..HERE
-        },
-    ));
+    let cluster_id = [1; 16];
+    let (error, text) = sentence(DataDir::open_as(dir.path(), Identity { cluster_id, ..HERE }));
     assert!(matches!(error, DataDirError::OtherCluster { .. }), "{text}");
     assert!(
         text.contains(&"ab".repeat(16)) && text.contains(&"01".repeat(16)),
         "{text}"
     );
     let (error, text) = sentence(DataDir::open_as(dir.path(), Identity { node_id: 4, ..HERE }));
-    assert!(
-        matches!(
-            error,
-            DataDirError::OtherNode {
-                found: 3,
-                expected: 4,
-                ..
-            }
-        ),
-        "{text}"
-    );
+    let DataDirError::OtherNode { found, expected, .. } = error else {
+        panic!("{text}")
+    };
+    assert_eq!((found, expected), (3, 4));
 }
 
 #[test]
@@ -89,10 +75,8 @@ fn a_newer_format_is_refused_whatever_else_it_says() {
         .replace("quorate-format 1", "quorate-format 2");
     fs::write(&file, text + "and much that we do not know\n").unwrap();
     let (error, text) = sentence(DataDir::open(dir.path()));
-    assert!(
-        matches!(error, DataDirError::NewerFormat { found: 2, .. }) && text.contains("install"),
-        "{text}"
-    );
+    assert!(matches!(error, DataDirError::NewerFormat { found: 2, .. }), "{text}");
+    assert!(text.contains("install"), "{text}");
 }
 
 #[test]
@@ -128,10 +112,8 @@ fn a_directory_of_somebody_else_is_left_alone() {
     let dir = tempfile::tempdir().unwrap();
     fs::write(dir.path().join("thesis.tex"), b"years of work").unwrap();
     let (error, text) = sentence(DataDir::create(dir.path(), HERE));
-    assert!(
-        matches!(error, DataDirError::NotEmpty { .. }) && text.contains("thesis.tex"),
-        "{text}"
-    );
+    assert!(matches!(error, DataDirError::NotEmpty { .. }), "{text}");
+    assert!(text.contains("thesis.tex"), "{text}");
     assert_eq!(fs::read_dir(dir.path()).unwrap().count(), 1);
 }
 
@@ -155,11 +137,11 @@ const SUCCESSOR: Identity = Identity { node_id: 9, ..HERE };
 /// A damaged node with something in every place, and its successor, ready to take over.
 fn damaged() -> (tempfile::TempDir, DataDir, DataDir) {
     let dir = created();
-    let damaged = DataDir::open(dir.path()).expect("a directory of ours");
-    damaged.mark_diverged("another digest").expect("a directory of ours");
-    let successor = damaged.begin_successor(SUCCESSOR).expect("a directory of ours");
+    let damaged = DataDir::open(dir.path()).unwrap();
+    damaged.mark_diverged("another digest").unwrap();
+    let successor = damaged.begin_successor(SUCCESSOR).unwrap();
     for (of, what) in [(&damaged, "old"), (&successor, "new")] {
-        fs::create_dir_all(DataDir::certificates_in(of.root())).expect("a directory of ours");
+        fs::create_dir_all(DataDir::certificates_in(of.root())).unwrap();
         for folder in [
             of.log_dir(),
             of.snapshots_dir(),
@@ -167,24 +149,21 @@ fn damaged() -> (tempfile::TempDir, DataDir, DataDir) {
             of.index_dir(),
             DataDir::certificates_in(of.root()),
         ] {
-            fs::write(folder.join("file"), what).expect("a directory of ours");
+            fs::write(folder.join("file"), what).unwrap();
         }
     }
     (dir, damaged, successor)
 }
 
 fn is_succeeded(root: &Path) {
-    let opened = DataDir::open_as(root, SUCCESSOR).expect("a directory of ours");
-    assert_eq!(opened.diverged().expect("a directory of ours"), None);
+    let opened = DataDir::open_as(root, SUCCESSOR).unwrap();
+    assert_eq!(opened.diverged().unwrap(), None);
     let aside = root.join("damaged-3");
     for folder in ["log", "snapshots", "segments", "index", "certificates"] {
-        let read = |path: &Path| fs::read_to_string(path.join(folder).join("file")).expect("a directory of ours");
+        let read = |path: &Path| fs::read_to_string(path.join(folder).join("file")).unwrap();
         assert_eq!((read(root).as_str(), read(&aside).as_str()), ("new", "old"), "{folder}");
     }
-    assert_eq!(
-        fs::read_to_string(aside.join("diverged")).expect("a directory of ours"),
-        "another digest"
-    );
+    assert_eq!(fs::read_to_string(aside.join("diverged")).unwrap(), "another digest");
     assert!(aside.join("identity").exists() && !root.join("successor").exists());
 }
 

@@ -5,7 +5,7 @@
 
 use std::env;
 use std::fs;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::sync::mpsc;
 use std::time::Duration;
@@ -13,6 +13,11 @@ use std::time::Duration;
 use quorate_storage::{DataDir, DurableLog, Identity, LogId, LogOptions, SegmentStore, SnapshotStore, Vote};
 
 const INSIDE: &str = "QUORATE_TEST_SMALL_DISK";
+
+const NODE: Identity = Identity {
+    cluster_id: [1; 16],
+    node_id: 1,
+};
 
 /// Runs `test` on a file system of `kilobytes`; returns its root when inside.
 fn on_small_disk(test: &str, kilobytes: u32) -> Option<PathBuf> {
@@ -45,6 +50,12 @@ fn on_small_disk(test: &str, kilobytes: u32) -> Option<PathBuf> {
     None
 }
 
+fn remount(root: &Path, option: &str) {
+    let options = format!("remount,{option}");
+    let status = Command::new("mount").args(["-o", &options]).arg(root).status();
+    assert!(status.unwrap().success());
+}
+
 fn append(log: &DurableLog, index: u64) -> std::io::Result<()> {
     let (sender, receiver) = mpsc::channel();
     let id = LogId {
@@ -75,14 +86,12 @@ fn a_log_on_a_full_disk_answers_every_append_and_keeps_what_it_acknowledged() {
     // The log has failed for good: no append, no vote.
     let later = append(&log, acknowledged + 1).unwrap_err().to_string();
     assert!(later.contains("has failed"), "{later}");
-    assert!(
-        log.save_vote(Vote {
-            term: 9,
-            node: 9,
-            committed: false
-        })
-        .is_err()
-    );
+    let vote = Vote {
+        term: 9,
+        node: 9,
+        committed: false,
+    };
+    assert!(log.save_vote(vote).is_err());
     drop(log);
 
     // A restart while the disk is still full loses nothing, whether or not the log can be opened.
@@ -90,14 +99,7 @@ fn a_log_on_a_full_disk_answers_every_append_and_keeps_what_it_acknowledged() {
         assert!(!error.is_quarantine(), "{error}");
     }
     // With free space again, everything that was acknowledged is there, and the log continues.
-    assert!(
-        Command::new("mount")
-            .args(["-o", "remount,size=4m"])
-            .arg(&root)
-            .status()
-            .unwrap()
-            .success()
-    );
+    remount(&root, "size=4m");
     let log = DurableLog::open(&root.join("log"), options()).unwrap();
     assert!(log.read(0..u64::MAX, usize::MAX).unwrap().len() as u64 >= acknowledged);
     append(&log, log.last().unwrap().index + 1).unwrap();
@@ -127,15 +129,7 @@ fn everything_else_says_that_the_disk_is_full_and_leaves_nothing_half_done() {
     segments.write(1, &vec![1; 100_000]).unwrap();
 
     fs::write(root.join("ballast"), vec![0; 1_000_000]).unwrap_err();
-    let full = DataDir::create(
-        &root.join("node"),
-        Identity {
-            cluster_id: [1; 16],
-            node_id: 1,
-        },
-    )
-    .unwrap_err()
-    .to_string();
+    let full = DataDir::create(&root.join("node"), NODE).unwrap_err().to_string();
     assert!(full.contains(advice), "{full}");
     let Err(full) = DurableLog::open(&root.join("log"), LogOptions::default()) else {
         panic!("no room for a log")
@@ -149,34 +143,10 @@ fn a_read_only_disk_is_a_sentence() {
         return;
     };
     let path = root.join("node");
-    DataDir::create(
-        &path,
-        Identity {
-            cluster_id: [1; 16],
-            node_id: 1,
-        },
-    )
-    .unwrap();
-    assert!(
-        Command::new("mount")
-            .args(["-o", "remount,ro"])
-            .arg(&root)
-            .status()
-            .unwrap()
-            .success()
-    );
+    DataDir::create(&path, NODE).unwrap();
+    remount(&root, "ro");
     let refused = DataDir::open(&path).unwrap_err().to_string();
     assert!(refused.contains("make the data directory writable"), "{refused}");
-    let refused = DataDir::create(
-        &root.join("other"),
-        Identity {
-            cluster_id: [1; 16],
-            node_id: 1,
-        },
-    )
-    .unwrap_err();
-    assert!(
-        refused.to_string().contains("make the data directory writable"),
-        "{refused}"
-    );
+    let refused = DataDir::create(&root.join("other"), NODE).unwrap_err().to_string();
+    assert!(refused.contains("make the data directory writable"), "{refused}");
 }

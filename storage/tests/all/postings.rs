@@ -12,15 +12,24 @@ type Model = BTreeMap<u64, Vec<u64>>;
 
 const PART: u64 = 10_000;
 
+fn new_store() -> (tempfile::TempDir, PostingStore) {
+    let dir = tempfile::tempdir().unwrap();
+    let store = PostingStore::open(dir.path(), 1).unwrap();
+    (dir, store)
+}
+
+/// The records of a span that have this key.
+fn records_of(model: &Model, key: u64, span: Span) -> Vec<u64> {
+    let all = model.get(&key).into_iter().flatten().copied();
+    all.filter(|record| (span.first..span.end()).contains(record)).collect()
+}
+
 fn write(store: &PostingStore, span: Span, model: &Model) {
     let mut writer = store.create(span).unwrap();
-    for (key, records) in model {
-        let own = records
-            .iter()
-            .filter(|record| (span.first..span.end()).contains(record));
-        writer
-            .add(*key, own.map(|record| (record - span.first) as u32))
-            .unwrap();
+    for key in model.keys() {
+        let own = records_of(model, *key, span).into_iter();
+        let offsets = own.map(|record| (record - span.first) as u32);
+        writer.add(*key, offsets).unwrap();
     }
     writer.finish().unwrap();
 }
@@ -47,14 +56,7 @@ fn model(parts: u64) -> Model {
 }
 
 fn check(store: &PostingStore, span: Span, model: &Model, key: u64, bound: u64) {
-    let none = Vec::new();
-    let own: Vec<u64> = model
-        .get(&key)
-        .unwrap_or(&none)
-        .iter()
-        .copied()
-        .filter(|record| (span.first..span.end()).contains(record))
-        .collect();
+    let own = records_of(model, key, span);
     let postings = store.read(span).unwrap();
     let mut list = postings.list(key);
     let below = own.iter().rev().find(|record| **record <= bound).copied();
@@ -65,8 +67,7 @@ fn check(store: &PostingStore, span: Span, model: &Model, key: u64, bound: u64) 
 
 #[test]
 fn every_posting_is_found_from_either_end_before_and_after_merging() {
-    let dir = tempfile::tempdir().unwrap();
-    let store = PostingStore::open(dir.path(), 1).unwrap();
+    let (_dir, store) = new_store();
     let model = model(4);
     let parts: Vec<Span> = (0..4).map(part).collect();
     parts.iter().for_each(|part| write(&store, *part, &model));
@@ -88,13 +89,7 @@ fn every_posting_is_found_from_either_end_before_and_after_merging() {
                 bound = record.checked_sub(1);
             }
             down.reverse();
-            let own: Vec<u64> = model
-                .get(&key)
-                .into_iter()
-                .flatten()
-                .copied()
-                .filter(|record| (span.first..span.end()).contains(record))
-                .collect();
+            let own = records_of(&model, key, *span);
             assert_eq!(up, own, "key {key} upwards in {span:?}");
             assert_eq!(down, own, "key {key} downwards in {span:?}");
         }
@@ -117,8 +112,7 @@ proptest! {
         bounds in proptest::collection::vec(0..2 * PART + 10, 20),
     ) {
         let model: Model = lists.into_iter().map(|(key, records)| (key, records.into_iter().collect())).collect();
-        let dir = tempfile::tempdir().unwrap();
-        let store = PostingStore::open(dir.path(), 1).unwrap();
+        let (_dir, store) = new_store();
         let parts = [part(0), part(1)];
         parts.iter().for_each(|part| write(&store, *part, &model));
         let whole = store.merge(&parts).unwrap();
@@ -133,8 +127,7 @@ proptest! {
 
 #[test]
 fn a_search_finds_what_all_keys_have_in_common_from_either_end() {
-    let dir = tempfile::tempdir().unwrap();
-    let store = PostingStore::open(dir.path(), 1).unwrap();
+    let (_dir, store) = new_store();
     let model = model(2);
     let parts = [part(0), part(1)];
     parts.iter().for_each(|part| write(&store, *part, &model));
@@ -155,31 +148,18 @@ fn a_search_finds_what_all_keys_have_in_common_from_either_end() {
                 common.retain(|record| own.binary_search(record).is_ok());
             }
             for ascending in [true, false] {
-                let (mut all, mut three) = (Vec::new(), Vec::new());
-                let mut take_all = |record| {
-                    all.push(record);
-                    true
+                let search = |most: usize| {
+                    let mut found = Vec::new();
+                    let mut take = |record| {
+                        found.push(record);
+                        found.len() < most
+                    };
+                    postings.search(range.clone(), keys, ascending, &mut take).unwrap();
+                    found
                 };
-                postings.search(range.clone(), keys, ascending, &mut take_all).unwrap();
-                let mut take_three = |record| {
-                    three.push(record);
-                    three.len() < 3
-                };
-                postings
-                    .search(range.clone(), keys, ascending, &mut take_three)
-                    .unwrap();
-                if !ascending {
-                    all.reverse();
-                    three.reverse();
-                }
-                assert_eq!(all, common, "{keys:?} in {range:?}");
-                let few = common.len().min(3);
-                let expected = if ascending {
-                    &common[..few]
-                } else {
-                    &common[common.len() - few..]
-                };
-                assert_eq!(three, expected);
+                assert_eq!(search(usize::MAX), common, "{keys:?} in {range:?}");
+                assert_eq!(search(3), common[..common.len().min(3)]);
+                common.reverse();
             }
         }
     }
@@ -187,8 +167,7 @@ fn a_search_finds_what_all_keys_have_in_common_from_either_end() {
 
 #[test]
 fn no_damage_goes_unnoticed_and_another_version_is_not_read() {
-    let dir = tempfile::tempdir().unwrap();
-    let store = PostingStore::open(dir.path(), 1).unwrap();
+    let (dir, store) = new_store();
     let model = model(1);
     write(&store, part(0), &model);
     let path = only_file(dir.path());
@@ -224,8 +203,7 @@ fn no_damage_goes_unnoticed_and_another_version_is_not_read() {
 
 #[test]
 fn what_a_crash_left_unfinished_is_removed() {
-    let dir = tempfile::tempdir().unwrap();
-    let store = PostingStore::open(dir.path(), 1).unwrap();
+    let (dir, store) = new_store();
     let mut writer = store.create(part(0)).unwrap();
     writer.add(1, [1, 2, 3]).unwrap();
     drop(writer);

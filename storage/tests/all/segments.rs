@@ -4,10 +4,15 @@ use std::fs;
 
 use quorate_storage::{SegmentError, SegmentStore};
 
-#[test]
-fn segments_are_read_back_and_listed_in_order() {
+fn new_store() -> (tempfile::TempDir, SegmentStore) {
     let dir = tempfile::tempdir().unwrap();
     let store = SegmentStore::open(dir.path()).unwrap();
+    (dir, store)
+}
+
+#[test]
+fn segments_are_read_back_and_listed_in_order() {
+    let (dir, store) = new_store();
     for seq in [3, 1, 20, 2] {
         store.write(seq, &vec![seq as u8; 1000]).unwrap();
     }
@@ -19,8 +24,7 @@ fn segments_are_read_back_and_listed_in_order() {
 
 #[test]
 fn writing_the_same_again_is_fine_and_writing_another_is_an_error() {
-    let dir = tempfile::tempdir().unwrap();
-    let store = SegmentStore::open(dir.path()).unwrap();
+    let (dir, store) = new_store();
     store.write(5, b"what happened").unwrap();
     store.write(5, b"what happened").unwrap();
     assert!(matches!(
@@ -33,8 +37,7 @@ fn writing_the_same_again_is_fine_and_writing_another_is_an_error() {
 
 #[test]
 fn any_flipped_byte_or_cut_is_found_and_a_good_copy_heals_it() {
-    let dir = tempfile::tempdir().unwrap();
-    let store = SegmentStore::open(dir.path()).unwrap();
+    let (dir, store) = new_store();
     let body = (0..=255).collect::<Vec<u8>>();
     store.write(9, &body).unwrap();
     let path = fs::read_dir(dir.path()).unwrap().next().unwrap().unwrap().path();
@@ -53,23 +56,17 @@ fn any_flipped_byte_or_cut_is_found_and_a_good_copy_heals_it() {
 
 #[test]
 fn a_segment_under_another_number_is_damaged() {
-    let dir = tempfile::tempdir().unwrap();
-    let store = SegmentStore::open(dir.path()).unwrap();
+    let (dir, store) = new_store();
     store.write(1, b"one").unwrap();
     let path = fs::read_dir(dir.path()).unwrap().next().unwrap().unwrap().path();
-    fs::rename(
-        &path,
-        dir.path()
-            .join(path.file_name().unwrap().to_str().unwrap().replace('1', "2")),
-    )
-    .unwrap();
+    let other_name = path.file_name().unwrap().to_str().unwrap().replace('1', "2");
+    fs::rename(&path, dir.path().join(other_name)).unwrap();
     assert!(matches!(store.read(2), Err(SegmentError::Damaged { .. })));
 }
 
 #[test]
 fn a_part_is_read_without_the_rest() {
-    let dir = tempfile::tempdir().unwrap();
-    let store = SegmentStore::open(dir.path()).unwrap();
+    let (_dir, store) = new_store();
     store.write(3, &(0..=255).collect::<Vec<u8>>()).unwrap();
     assert_eq!(store.read_range(3, 10..13).unwrap().unwrap(), [10, 11, 12]);
     assert_eq!(store.read_range(3, 250..300).unwrap(), None);
@@ -78,8 +75,7 @@ fn a_part_is_read_without_the_rest() {
 
 #[test]
 fn what_is_removed_is_gone_and_what_is_set_aside_is_kept_under_another_name() {
-    let dir = tempfile::tempdir().unwrap();
-    let store = SegmentStore::open(dir.path()).unwrap();
+    let (_dir, store) = new_store();
     store.write(1, b"one").unwrap();
     store.write(2, b"forged").unwrap();
     store.remove(1).unwrap();

@@ -7,21 +7,16 @@ use std::sync::atomic::Ordering;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use crate::house::{Harness, Nas, SECRET, client, vpn};
+use crate::house::{Harness, Nas, SECRET, ada, challenge, client, connected, vpn};
 use quorate_app::{Decision, Silence};
 use quorate_core::Reason;
 use quorate_core::login::Credential;
 use quorate_nas::{ReplyCode, Request, rfc2865, rfc2866, rfc2869};
 use quorate_net::Config;
 
-fn ada() -> Request {
-    Request::access(b"ada").password(b"correct horse")
-}
-
 #[tokio::test]
 async fn unauthenticated_packets_are_dropped_and_counted() {
-    let harness = Harness::open(vpn(), |_| Decision::Accept).await;
-    let nas = Nas::new(harness.address()).await;
+    let (harness, nas) = connected(|_| Decision::Accept).await;
     let stranger = Nas::with_secret(harness.address(), b"guessed").await;
     nas.send_raw(b"GET / HTTP/1.1").await;
     nas.send_raw(&[]).await;
@@ -33,9 +28,7 @@ async fn unauthenticated_packets_are_dropped_and_counted() {
         .await;
     stranger.send(&ada()).await;
     assert_eq!(nas.ask(&Request::status_server()).await.code, ReplyCode::Accept);
-    harness
-        .until(|harness| harness.drops("wrong_message_authenticator") == 1)
-        .await;
+    harness.until_dropped("wrong_message_authenticator", 1).await;
     assert_eq!(harness.drops("malformed"), 3);
     assert_eq!(harness.drops("missing_message_authenticator"), 2);
     assert_eq!(harness.drops("invalid_request"), 1);
@@ -49,11 +42,10 @@ async fn unauthenticated_packets_are_dropped_and_counted() {
 
 #[tokio::test]
 async fn an_address_without_a_client_gets_no_reply() {
-    let clients = vec![
+    let mut clients = vec![
         (client("elsewhere", "192.0.2.0/24"), vec![SECRET]),
         (client("here, by another name", "127.0.0.1"), vec![SECRET]),
     ];
-    let mut clients = clients;
     clients[1].0.settings.nas_identifier = Some("vpn-1".into());
     let harness = Harness::open(clients, |_| Decision::Accept).await;
     let nas = Nas::new(harness.address()).await;
@@ -78,7 +70,7 @@ async fn logins_over_the_limit_are_dropped_and_counted() {
     harness.until(|harness| harness.asked() == 2).await;
     assert_eq!(harness.metric("quorate_radius_logins_in_flight", ""), 2);
     let third = nas.send(&ada()).await;
-    harness.until(|harness| harness.drops("queue_full") == 1).await;
+    harness.until_dropped("queue_full", 1).await;
     assert_eq!(
         nas.ask(&Request::status_server()).await.code,
         ReplyCode::Accept,
@@ -101,15 +93,14 @@ async fn logins_over_the_limit_are_dropped_and_counted() {
 
 #[tokio::test]
 async fn without_a_verdict_nothing_is_sent_and_the_next_copy_is_processed_again() {
-    let harness = Harness::open(vpn(), |_| Decision::Silent(Silence::NoQuorum)).await;
-    let nas = Nas::new(harness.address()).await;
+    let (harness, nas) = connected(|_| Decision::Silent(Silence::NoQuorum)).await;
     let sent = nas.send(&ada()).await;
-    harness.until(|harness| harness.drops("no_verdict") == 1).await;
+    harness.until_dropped("no_verdict", 1).await;
     nas.send_raw(sent.datagram()).await;
-    harness.until(|harness| harness.drops("no_verdict") == 2).await;
+    harness.until_dropped("no_verdict", 2).await;
     harness.stub.serving.store(false, Ordering::SeqCst);
     nas.send(&Request::status_server()).await;
-    harness.until(|harness| harness.drops("not_serving") == 1).await;
+    harness.until_dropped("not_serving", 1).await;
     assert!(nas.socket.try_recv(&mut [0; 64]).is_err());
     assert_eq!(harness.metric("quorate_logins_total", "silent"), 2);
     assert_eq!(harness.metric("quorate_login_silences_total", "no_quorum"), 2);
@@ -121,20 +112,19 @@ async fn a_login_that_waits_for_a_person_is_answered_later() {
     let within = Duration::from_secs(60);
     let gaps = Arc::new(Mutex::new(Vec::new()));
     let notes = Arc::clone(&gaps);
-    let harness = Harness::open(vpn(), move |login| {
+    let (harness, nas) = connected(move |login| {
         let nas = login.nas.clone().unwrap();
         nas.hold_until(login.received + within);
         notes.lock().unwrap().push(nas);
         Decision::Accept
-    });
-    let harness = harness.await;
-    let nas = Nas::new(harness.address()).await;
+    })
+    .await;
     let hold = harness.stub.gate.acquire().await.unwrap();
     let sent = nas.send(&ada()).await;
     harness.until(|harness| harness.asked() == 1).await;
     tokio::time::sleep(within / 4).await;
     nas.send_raw(sent.datagram()).await;
-    harness.until(|harness| harness.drops("duplicate") == 1).await;
+    harness.until_dropped("duplicate", 1).await;
     let gap = gaps.lock().unwrap()[0].longest_gap();
     assert!(gap >= within / 4, "the copy shows how long the NAS waits: {gap:?}");
     drop(hold);
@@ -149,12 +139,11 @@ async fn a_login_that_waits_for_a_person_is_answered_later() {
 async fn logins_are_known_by_their_session() {
     let sessions = Arc::new(Mutex::new(Vec::new()));
     let notes = Arc::clone(&sessions);
-    let harness = Harness::open(vpn(), move |login| {
+    let (_harness, nas) = connected(move |login| {
         notes.lock().unwrap().push(login.session.clone());
         Decision::Accept
-    });
-    let harness = harness.await;
-    let nas = Nas::new(harness.address()).await;
+    })
+    .await;
     let at_port = || ada().attribute(rfc2865::NAS_PORT_TYPE, &[0, 0, 0, 7]);
     let from = |station: &[u8]| at_port().attribute(rfc2865::CALLING_STATION_ID_TYPE, station);
     let in_session = |id: &[u8]| from(b"192.0.2.7").attribute(rfc2866::ACCT_SESSION_ID_TYPE, id);
@@ -179,13 +168,12 @@ async fn logins_are_known_by_their_session() {
 /// The clock is tokio's and paused: it only jumps ahead when every task is idle.
 #[tokio::test(start_paused = true)]
 async fn nothing_leaves_ten_seconds_after_the_request_came() {
-    let harness = Harness::open(vpn(), |_| Decision::Accept).await;
-    let nas = Nas::new(harness.address()).await;
+    let (harness, nas) = connected(|_| Decision::Accept).await;
     let hold = harness.stub.gate.acquire().await.unwrap();
     let sent = nas.send(&ada()).await;
     harness.until(|harness| harness.asked() == 1).await;
     tokio::time::sleep(quorate_net::limits::REPLY_WITHIN).await;
-    harness.until(|harness| harness.drops("late") == 1).await;
+    harness.until_dropped("late", 1).await;
     drop(hold);
     nas.send_raw(sent.datagram()).await;
     harness.until(|harness| harness.asked() == 2).await;
@@ -198,28 +186,20 @@ async fn nothing_leaves_ten_seconds_after_the_request_came() {
 
 #[tokio::test]
 async fn a_reply_that_does_not_fit_is_counted() {
-    let harness = Harness::open(vpn(), |_| Decision::Challenge {
-        state: vec![0; 254],
-        prompt: "".into(),
-        is_secret: false,
-        asks: quorate_core::login::Asks::default(),
-    });
-    let harness = harness.await;
-    let nas = Nas::new(harness.address()).await;
+    let (harness, nas) = connected(|_| challenge(&[0; 254], "")).await;
     nas.send(&ada()).await;
-    harness.until(|harness| harness.drops("reply_too_long") == 1).await;
+    harness.until_dropped("reply_too_long", 1).await;
 }
 
 #[tokio::test]
 async fn other_protocols_than_pap_are_recognised_and_rejected_so_that_the_nas_stops() {
     let heard = Arc::new(Mutex::new(Vec::new()));
     let notes = Arc::clone(&heard);
-    let harness = Harness::open(vpn(), move |login| {
+    let (_harness, nas) = connected(move |login| {
         notes.lock().unwrap().push(discriminant(&login.credential));
         Decision::Reject(Reason::ChapUsed)
-    });
-    let harness = harness.await;
-    let nas = Nas::new(harness.address()).await;
+    })
+    .await;
     let ada = || Request::access(b"ada");
     let chap = ada().attribute(rfc2865::CHAP_PASSWORD_TYPE, &[1; 17]);
     let eap = ada().attribute(rfc2869::EAP_MESSAGE_TYPE, &[2, 1, 0, 5, 1]);
@@ -256,8 +236,7 @@ async fn other_protocols_than_pap_are_recognised_and_rejected_so_that_the_nas_st
 
 #[tokio::test]
 async fn a_flood_of_damaged_packets_leaves_the_server_serving() {
-    let harness = Harness::open(vpn(), |_| Decision::Reject(Reason::WrongPassword)).await;
-    let nas = Nas::new(harness.address()).await;
+    let (harness, nas) = connected(|_| Decision::Reject(Reason::WrongPassword)).await;
     let valid = ada().encode(1, [1; 16], SECRET).unwrap();
     let mut sent = 0_u64;
     for octet in 0..valid.datagram().len() {

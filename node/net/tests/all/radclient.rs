@@ -5,7 +5,7 @@
 
 use std::process::Stdio;
 
-use crate::house::{Harness, SECRET, vpn};
+use crate::house::{Harness, SECRET, accept_if, challenge, vpn};
 use quorate_app::{Decision, SessionKeys};
 use quorate_core::Reason;
 use tokio::io::AsyncWriteExt;
@@ -22,13 +22,9 @@ pub async fn radclient(harness: &Harness, command: &str, secret: &[u8], attribut
         .stderr(Stdio::piped())
         .spawn()
         .expect("radclient is missing: install freeradius-utils, or run ops/test");
-    radclient
-        .stdin
-        .take()
-        .unwrap()
-        .write_all(attributes.as_bytes())
-        .await
-        .unwrap();
+    // Waiting for the output closes the input.
+    let input = radclient.stdin.as_mut().unwrap();
+    input.write_all(attributes.as_bytes()).await.unwrap();
     let output = radclient.wait_with_output().await.unwrap();
     String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned()
 }
@@ -36,24 +32,14 @@ pub async fn radclient(harness: &Harness, command: &str, secret: &[u8], attribut
 #[tokio::test]
 async fn radclient_is_carried_through_a_challenge() {
     let harness = Harness::open(vpn(), |login| match login.state.as_deref() {
-        None => Decision::Challenge {
-            state: b"opaque".to_vec(),
-            prompt: "Code?".into(),
-            is_secret: false,
-            asks: quorate_core::login::Asks::default(),
-        },
+        None => challenge(b"opaque", "Code?"),
         Some(b"opaque") if login.credential.typed()[..] == *b"123456" => Decision::Accept,
         Some(_) => Decision::Reject(Reason::WrongCode),
-    });
-    let harness = harness.await;
-    let ada = "User-Name = ada, Message-Authenticator = 0x00";
-    let first = radclient(
-        &harness,
-        "auth",
-        SECRET,
-        &format!("{ada}, User-Password = \"correct horse\""),
-    )
+    })
     .await;
+    let ada = "User-Name = ada, Message-Authenticator = 0x00";
+    let first = format!("{ada}, User-Password = \"correct horse\"");
+    let first = radclient(&harness, "auth", SECRET, &first).await;
     assert!(first.contains("Received Access-Challenge"), "{first}");
     assert!(first.contains("State = 0x6f7061717565"), "{first}");
     assert!(first.contains("Reply-Message = \"Code?\""), "{first}");
@@ -72,12 +58,9 @@ async fn radclient_reads_the_longest_password_to_the_last_octet() {
     let password = "0123456789abcdef".repeat(8);
     let expected = password.clone();
     let harness = Harness::open(vpn(), move |login| {
-        match login.credential.typed()[..] == *expected.as_bytes() {
-            true => Decision::Accept,
-            false => Decision::Reject(Reason::WrongPassword),
-        }
-    });
-    let harness = harness.await;
+        accept_if(login.credential.typed() == expected.as_bytes())
+    })
+    .await;
     let request = format!("User-Name = ada, User-Password = {password}, Message-Authenticator = 0x00");
     let said = radclient(&harness, "auth", SECRET, &request).await;
     assert!(said.contains("Received Access-Accept"), "{said}");
@@ -95,11 +78,7 @@ async fn radclient_gets_an_answer_to_status_server_and_silence_with_a_wrong_secr
 
 #[tokio::test]
 async fn radclient_reveals_the_session_keys_of_an_accept_and_a_reject_has_none() {
-    let harness = Harness::open(vpn(), |login| match login.credential.typed() {
-        b"right" => Decision::Accept,
-        _ => Decision::Reject(Reason::WrongPassword),
-    });
-    let harness = harness.await;
+    let harness = Harness::open(vpn(), |login| accept_if(login.credential.typed() == b"right")).await;
     let ask = async |password: &str, octets: usize| {
         *harness.stub.keys.lock().unwrap() = Some(SessionKeys {
             send: vec![0x5e; octets].into(),

@@ -1,9 +1,10 @@
 //! Requests that are answered: over real sockets, with the client side of `quorate-radius` as the NAS.
 
 use std::net::{IpAddr, Ipv4Addr};
-use std::sync::Mutex;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Mutex};
 
-use crate::house::{Harness, Nas, SECRET, StubHandle, client, vpn};
+use crate::house::{Harness, Nas, SECRET, StubHandle, accept_if, ada, challenge, client, connected, vpn};
 use prometheus::Registry;
 use quorate_app::Decision;
 use quorate_core::Reason;
@@ -11,24 +12,14 @@ use quorate_nas::{ReplyCode, Request};
 use quorate_net::{BindError, Config, Metrics, RadiusServer};
 use quorate_radius::{Legibility, Packet, SharedSecret};
 
-fn ada() -> Request {
-    Request::access(b"ada").password(b"correct horse")
-}
-
 #[tokio::test]
 async fn a_login_in_two_steps_is_carried_through() {
-    let harness = Harness::open(vpn(), |login| match login.state.as_deref() {
-        None if login.credential.typed() == b"correct horse" => Decision::Challenge {
-            state: vec![7; 200],
-            prompt: "Code?".into(),
-            is_secret: false,
-            asks: quorate_core::login::Asks::default(),
-        },
+    let (harness, nas) = connected(|login| match login.state.as_deref() {
+        None if login.credential.typed() == b"correct horse" => challenge(&[7; 200], "Code?"),
         Some(state) if state == [7; 200] && login.credential.typed() == b"123456" => Decision::Accept,
         _ => Decision::Reject(Reason::WrongPassword),
-    });
-    let harness = harness.await;
-    let nas = Nas::new(harness.address()).await;
+    })
+    .await;
     let challenge = nas.ask(&ada()).await;
     assert_eq!(challenge.code, ReplyCode::Challenge);
     assert_eq!(challenge.messages, ["Code?"]);
@@ -50,12 +41,11 @@ async fn a_login_in_two_steps_is_carried_through() {
 
 #[tokio::test]
 async fn a_copy_gets_the_same_octets_without_a_second_judgement() {
-    let harness = Harness::open(vpn(), |_| Decision::Reject(Reason::WrongCode)).await;
-    let nas = Nas::new(harness.address()).await;
+    let (harness, nas) = connected(|_| Decision::Reject(Reason::WrongCode)).await;
     let hold = harness.stub.gate.acquire().await.unwrap();
     let sent = nas.send(&ada()).await;
     nas.send_raw(sent.datagram()).await;
-    harness.until(|harness| harness.drops("duplicate") == 1).await;
+    harness.until_dropped("duplicate", 1).await;
     drop(hold);
     let first = nas.receive().await;
     let mut padded = sent.datagram().to_vec();
@@ -79,14 +69,13 @@ async fn a_copy_gets_the_same_octets_without_a_second_judgement() {
 /// After a disable, a cached accept is void, and only the log knows.
 #[tokio::test]
 async fn an_accept_is_never_repeated_from_memory() {
-    let disabled = std::sync::Arc::new(std::sync::atomic::AtomicBool::new(false));
-    let seen = std::sync::Arc::clone(&disabled);
-    let harness = Harness::open(vpn(), move |_| match seen.load(std::sync::atomic::Ordering::SeqCst) {
+    let disabled = Arc::new(AtomicBool::new(false));
+    let seen = Arc::clone(&disabled);
+    let (harness, nas) = connected(move |_| match seen.load(Ordering::SeqCst) {
         false => Decision::Accept,
         true => Decision::Reject(Reason::Voided),
-    });
-    let harness = harness.await;
-    let nas = Nas::new(harness.address()).await;
+    })
+    .await;
     let sent = nas.send(&ada()).await;
     let first = nas.receive().await;
     nas.send_raw(sent.datagram()).await;
@@ -96,7 +85,7 @@ async fn an_accept_is_never_repeated_from_memory() {
         "processed again, with the same octets as result"
     );
     assert_eq!(harness.asked(), 2);
-    disabled.store(true, std::sync::atomic::Ordering::SeqCst);
+    disabled.store(true, Ordering::SeqCst);
     nas.send_raw(sent.datagram()).await;
     let answer = sent.verify(&nas.receive().await, SECRET).unwrap();
     assert_eq!(answer.code, ReplyCode::Reject);
@@ -115,13 +104,13 @@ async fn message_authenticator_decides_between_secrets_and_clients_of_one_addres
         (client("neighbour", "127.0.0.0/8"), vec![&b"neighbour"[..]]),
         (narrow, vec![&b"new secret"[..]]),
     ];
-    let heard = std::sync::Arc::new(Mutex::new(Vec::new()));
-    let notes = std::sync::Arc::clone(&heard);
+    let heard = Arc::new(Mutex::new(Vec::new()));
+    let notes = Arc::clone(&heard);
     let harness = Harness::open(clients, move |login| {
         notes.lock().unwrap().push(login.client.name.to_string());
         Decision::Accept
-    });
-    let harness = harness.await;
+    })
+    .await;
     for secret in [&b"old secret"[..], b"new secret", b"neighbour", b"for everybody"] {
         // `ask` verifies that the reply was signed with the secret of the request.
         let nas = Nas::with_secret(harness.address(), secret).await;
@@ -141,18 +130,15 @@ async fn an_unsigned_request_goes_to_the_most_specific_client_if_that_allows_it(
         (client("strict", "127.0.0.0/8"), vec![&b"other"[..]]),
         (lax, vec![SECRET]),
     ];
-    let harness = Harness::open(clients, |login| match &*login.client.name {
-        "lax" if login.credential.typed() == b"correct horse" => Decision::Accept,
-        _ => Decision::Reject(Reason::WrongPassword),
-    });
-    let harness = harness.await;
+    let harness = Harness::open(clients, |login| {
+        accept_if(&*login.client.name == "lax" && login.credential.typed() == b"correct horse")
+    })
+    .await;
     let nas = Nas::new(harness.address()).await;
     assert_eq!(nas.ask(&ada().unsigned()).await.code, ReplyCode::Accept);
     let wrong = Nas::with_secret(harness.address(), b"wrong").await;
     wrong.send(&ada()).await;
-    harness
-        .until(|harness| harness.drops("wrong_message_authenticator") == 1)
-        .await;
+    harness.until_dropped("wrong_message_authenticator", 1).await;
 }
 
 #[tokio::test]
@@ -167,12 +153,9 @@ async fn both_secrets_of_a_rotation_work_without_a_signature() {
         b"zu dichte T\xfcr, 492039",
     ];
     let harness = Harness::open(clients, move |login| {
-        match passwords.contains(&login.credential.typed()) {
-            true => Decision::Accept,
-            false => Decision::Reject(Reason::WrongPassword),
-        }
-    });
-    let harness = harness.await;
+        accept_if(passwords.contains(&login.credential.typed()))
+    })
+    .await;
     let mut asked = 0;
     for secret in [&b"old secret"[..], b"new secret"] {
         let nas = Nas::with_secret(harness.address(), secret).await;
@@ -192,13 +175,7 @@ async fn a_password_that_may_be_read_in_two_ways_is_judged_in_both() {
     rotating.settings.require_message_authenticator = false;
     let clients = vec![(rotating, vec![&b"old secret"[..], b"new secret"])];
     let password = b"T\xfcr";
-    let harness = Harness::open(clients, move |login| {
-        match login.credential.typed()[..] == password[..] {
-            true => Decision::Accept,
-            false => Decision::Reject(Reason::WrongPassword),
-        }
-    });
-    let harness = harness.await;
+    let harness = Harness::open(clients, move |login| accept_if(login.credential.typed() == password)).await;
     let nas = Nas::with_secret(harness.address(), b"new secret").await;
     let old = SharedSecret::new(b"old secret");
     let is_ambiguous = |datagram: &[u8]| {
@@ -224,13 +201,9 @@ async fn one_dual_stack_socket_serves_both_and_answers_from_the_address_that_was
     let harness = Harness::open_with(config, clients, |login| {
         let plain = login.source.to_canonical() == login.source;
         let right = (login.source == IpAddr::V4(Ipv4Addr::LOCALHOST)) == (&*login.client.name == "v4");
-        if plain && right {
-            Decision::Accept
-        } else {
-            Decision::Reject(Reason::UnknownUser)
-        }
-    });
-    let harness = harness.await;
+        accept_if(plain && right)
+    })
+    .await;
     let port = harness.address().port();
     // The sockets are connected, so a reply from another address would never arrive.
     for asked in ["127.0.0.1", "127.0.0.77", "::1"] {
@@ -293,7 +266,7 @@ async fn stopping_waits_for_the_login_in_hand_and_frees_the_port() {
     let harness = Harness::open(vpn(), |_| Decision::Accept).await;
     let address = harness.address();
     let nas = Nas::new(address).await;
-    let stub = std::sync::Arc::clone(&harness.stub);
+    let stub = Arc::clone(&harness.stub);
     let hold = stub.gate.acquire().await.unwrap();
     let sent = nas.send(&ada()).await;
     harness.until(|harness| harness.asked() == 1).await;
@@ -310,14 +283,13 @@ async fn stopping_waits_for_the_login_in_hand_and_frees_the_port() {
 
 #[tokio::test]
 async fn a_panic_costs_only_its_own_request_the_answer() {
-    let harness = Harness::open(vpn(), |login| {
+    let (harness, nas) = connected(|login| {
         assert_eq!(login.credential.typed(), b"correct horse", "a planted bug");
         Decision::Accept
-    });
-    let harness = harness.await;
-    let nas = Nas::new(harness.address()).await;
+    })
+    .await;
     // One in the socket's loop, and one in a login's task.
-    harness.stub.panics.store(true, std::sync::atomic::Ordering::SeqCst);
+    harness.stub.panics.store(true, Ordering::SeqCst);
     nas.send(&ada()).await;
     nas.send(&Request::access(b"ada").password(b"other")).await;
     assert_eq!(nas.ask(&ada()).await.code, ReplyCode::Accept);
@@ -326,8 +298,7 @@ async fn a_panic_costs_only_its_own_request_the_answer() {
 
 #[tokio::test]
 async fn every_reply_begins_with_message_authenticator() {
-    let harness = Harness::open(vpn(), |_| Decision::Reject(Reason::Locked)).await;
-    let nas = Nas::new(harness.address()).await;
+    let (_harness, nas) = connected(|_| Decision::Reject(Reason::Locked)).await;
     for request in [ada(), Request::status_server(), Request::access(b"ada")] {
         nas.send(&request).await;
         let datagram = nas.receive().await;

@@ -2,7 +2,6 @@
 
 use std::fs;
 use std::path::PathBuf;
-use std::sync::atomic::{AtomicBool, Ordering};
 
 use async_trait::async_trait;
 use bytes::Bytes;
@@ -42,20 +41,25 @@ impl History {
             site: "".into(),
             key_digest: [0; 32],
         }));
-        while (history.segments.len() as u64) < segments {
-            let n = history.state.audit().next_seq();
-            history.apply(&Command::SummarizeRejects(SummarizeRejects {
-                request: Fingerprint(u128::from(n).to_be_bytes()),
+        history.fill(segments, |seq| seq % 1_000);
+        history
+    }
+
+    /// Adds records until there are this many segments. `client` chooses a client for each record number.
+    fn fill(&mut self, segments: u64, client: fn(u64) -> u64) {
+        while (self.segments.len() as u64) < segments {
+            let seq = self.state.audit().next_seq();
+            self.apply(&Command::SummarizeRejects(SummarizeRejects {
+                request: Fingerprint(u128::from(seq).to_be_bytes()),
                 node: NodeId(1),
-                client: ClientId(n % 1_000),
+                client: ClientId(client(seq)),
                 source: [192, 0, 2, 1].into(),
                 from_ms: 0,
                 to_ms: 0,
-                rejects: n,
+                rejects: seq,
                 refused_place: None,
             }));
         }
-        history
     }
 
     fn apply(&mut self, command: &Command) {
@@ -89,10 +93,9 @@ impl Node {
     /// A node with all segments, as if it had been there from the beginning.
     fn with(history: &History) -> Self {
         let node = Self::empty();
-        history
-            .segments
-            .iter()
-            .for_each(|segment| node.archive.write(segment.clone()));
+        for segment in &history.segments {
+            node.archive.write(segment.clone());
+        }
         node.archive.flush().unwrap();
         node
     }
@@ -107,10 +110,8 @@ impl Node {
     }
 
     fn index_files(&self) -> Vec<PathBuf> {
-        let mut files: Vec<_> = fs::read_dir(self.folder.path().join("index"))
-            .unwrap()
-            .map(|entry| entry.unwrap().path())
-            .collect();
+        let entries = fs::read_dir(self.folder.path().join("index")).unwrap();
+        let mut files = Vec::from_iter(entries.map(|entry| entry.unwrap().path()));
         files.sort();
         files
     }
@@ -121,8 +122,10 @@ impl Node {
         fs::write(file, bytes).unwrap();
     }
 
-    fn maintenance(&self, history: &History, peers: impl SegmentPeers) -> ArchiveMaintenance {
-        ArchiveMaintenance::new(self.archive.clone(), history.published(), Arc::new(peers))
+    /// Runs the maintenance until there is nothing to do.
+    async fn maintain(&self, history: &History, peers: Others) {
+        let maintenance = ArchiveMaintenance::new(self.archive.clone(), history.published(), Arc::new(peers));
+        while maintenance.step().await {}
     }
 
     fn standing(&self, history: &History) -> ArchiveStanding {
@@ -135,23 +138,13 @@ fn open(folder: &std::path::Path) -> Arc<Archive> {
     Archive::start(SegmentStore::open(&folder.join("segments")).unwrap(), index).unwrap()
 }
 
-/// Works until there is nothing to do.
-async fn finish(maintenance: &ArchiveMaintenance) {
-    while maintenance.step().await {}
-}
-
-/// Other nodes: their archives, each of which may lie.
+/// Other nodes: their archives, and whether each one lies.
 #[derive(Default)]
-struct Others(Vec<(Arc<Archive>, AtomicBool)>);
+struct Others(Vec<(Arc<Archive>, bool)>);
 
 impl Others {
-    fn honest(nodes: &[&Node]) -> Self {
-        Others(
-            nodes
-                .iter()
-                .map(|node| (node.archive.clone(), AtomicBool::new(false)))
-                .collect(),
-        )
+    fn honest(node: &Node) -> Self {
+        Others(vec![(node.archive.clone(), false)])
     }
 }
 
@@ -164,7 +157,7 @@ impl SegmentPeers for Others {
     async fn ask(&self, node: u64, question: Bytes) -> Option<Bytes> {
         let (archive, lies) = &self.0[node as usize];
         let answer = SegmentService::new(archive.clone()).answer(&question).await;
-        if !lies.load(Ordering::Relaxed) || answer.is_empty() {
+        if !lies || answer.is_empty() {
             return Some(answer);
         }
         let mut altered = answer.to_vec();
@@ -191,12 +184,8 @@ fn search(archive: &Archive, range: Range<u64>, client: u64) -> io::Result<Vec<u
 async fn a_node_that_joins_fetches_segments_by_hash_and_believes_no_other_bytes() {
     let history = History::of(3);
     let (old, liar, new) = (Node::with(&history), Node::with(&history), Node::empty());
-    let peers = Others(vec![
-        (liar.archive.clone(), AtomicBool::new(true)),
-        (Node::empty().archive, AtomicBool::new(false)),
-    ]);
-    let maintenance = new.maintenance(&history, peers);
-    finish(&maintenance).await;
+    let peers = Others(vec![(liar.archive.clone(), true), (Node::empty().archive, false)]);
+    new.maintain(&history, peers).await;
     assert_eq!(
         new.standing(&history).missing,
         3,
@@ -204,11 +193,8 @@ async fn a_node_that_joins_fetches_segments_by_hash_and_believes_no_other_bytes(
     );
     assert!(!new.file(0).exists());
 
-    let peers = Others(vec![
-        (liar.archive.clone(), AtomicBool::new(true)),
-        (old.archive.clone(), AtomicBool::new(false)),
-    ]);
-    finish(&new.maintenance(&history, peers)).await;
+    let peers = Others(vec![(liar.archive.clone(), true), (old.archive.clone(), false)]);
+    new.maintain(&history, peers).await;
     let standing = new.standing(&history);
     assert_eq!((standing.missing, standing.checked, standing.indexed), (0, 3, 3));
     for number in 0..3 {
@@ -233,7 +219,7 @@ async fn a_peer_gives_a_segment_for_its_hash_only() {
 async fn whoever_reads_damage_gets_an_error_and_the_segment_is_fetched_again() {
     let history = History::of(2);
     let (whole, node) = (Node::with(&history), Node::with(&history));
-    finish(&node.maintenance(&history, Others::default())).await;
+    node.maintain(&history, Others::default()).await;
     let length = fs::read(node.file(1)).unwrap().len();
     let slot = 28 + 76 + 8 * 500 + 4;
     // The last record, then the slot of another; and later the whole file.
@@ -244,12 +230,12 @@ async fn whoever_reads_damage_gets_an_error_and_the_segment_is_fetched_again() {
         node.flip(&node.file(1), at);
         assert!(node.archive.record(seq).is_err());
         assert_eq!(node.standing(&history).missing, 1);
-        finish(&node.maintenance(&history, Others::honest(&[&whole]))).await;
+        node.maintain(&history, Others::honest(&whole)).await;
         assert_eq!(node.archive.record(seq).unwrap().seq, seq);
     }
     fs::remove_file(node.file(0)).unwrap();
     assert!(node.archive.segment(0).is_err());
-    finish(&node.maintenance(&history, Others::honest(&[&whole]))).await;
+    node.maintain(&history, Others::honest(&whole)).await;
     assert_eq!(node.standing(&history).missing, 0);
     assert_eq!(node.archive.segment(0).unwrap(), history.segments[0]);
 }
@@ -257,41 +243,16 @@ async fn whoever_reads_damage_gets_an_error_and_the_segment_is_fetched_again() {
 #[tokio::test]
 async fn damage_and_forgery_that_nobody_reads_are_found_after_a_start() {
     let history = History::of(2);
-    let another = {
-        let mut another = History::of(0);
-        another.apply(&Command::SummarizeRejects(SummarizeRejects {
-            request: Fingerprint([9; 16]),
-            node: NodeId(2),
-            client: ClientId(666),
-            source: [192, 0, 2, 2].into(),
-            from_ms: 0,
-            to_ms: 0,
-            rejects: 1,
-            refused_place: None,
-        }));
-        while another.segments.is_empty() {
-            let n = another.state.audit().next_seq();
-            another.apply(&Command::SummarizeRejects(SummarizeRejects {
-                request: Fingerprint(u128::from(n).to_be_bytes()),
-                node: NodeId(1),
-                client: ClientId(0),
-                source: [192, 0, 2, 1].into(),
-                from_ms: 0,
-                to_ms: 0,
-                rejects: n,
-                refused_place: None,
-            }));
-        }
-        another
-    };
+    let mut another = History::of(0);
+    another.fill(1, |_| 666);
     let (whole, mut node) = (Node::with(&history), Node::with(&history));
     // An intact file of another history, with a correct checksum; and a flipped bit.
     fs::copy(Node::with(&another).file(0), node.file(0)).unwrap();
     node.flip(&node.file(1), 40_000);
     node.restart();
-    finish(&node.maintenance(&history, Others::default())).await;
+    node.maintain(&history, Others::default()).await;
     assert_eq!(node.standing(&history).missing, 2);
-    finish(&node.maintenance(&history, Others::honest(&[&whole]))).await;
+    node.maintain(&history, Others::honest(&whole)).await;
     assert_eq!(node.standing(&history).missing, 0);
     for number in 0..2 {
         assert_eq!(node.archive.segment(number).unwrap(), history.segments[number as usize]);
@@ -315,7 +276,7 @@ async fn the_index_is_merged_survives_a_start_and_is_made_again_when_it_is_damag
             assert_eq!(search(&node.archive, span, 5).unwrap(), expected);
         }
     };
-    finish(&node.maintenance(&history, Others::default())).await;
+    node.maintain(&history, Others::default()).await;
     assert_eq!(node.standing(&history).indexed, segments);
     assert_eq!(node.index_files().len(), 3, "two merged files, and a single one");
     finds(&node);
@@ -342,7 +303,7 @@ async fn the_index_is_merged_survives_a_start_and_is_made_again_when_it_is_damag
             assert!(failed, "a damaged page is noticed when it is needed");
         }
         assert_eq!(node.standing(&history).indexed, segments - SEGMENTS_PER_MERGE);
-        finish(&node.maintenance(&history, Others::default())).await;
+        node.maintain(&history, Others::default()).await;
         assert_eq!(node.standing(&history).indexed, segments);
         finds(&node);
     }
@@ -358,7 +319,7 @@ async fn the_index_is_merged_survives_a_start_and_is_made_again_when_it_is_damag
 async fn what_a_rule_gives_up_is_removed_from_disk() {
     let mut history = History::of(3);
     let node = Node::with(&history);
-    finish(&node.maintenance(&history, Others::default())).await;
+    node.maintain(&history, Others::default()).await;
     let day_ms = 86_400_000;
     history.apply(&Command::Administer(Administer {
         request: Fingerprint([8; 16]),
@@ -379,17 +340,13 @@ async fn what_a_rule_gives_up_is_removed_from_disk() {
     });
     apply(&mut history.state, later, &prune.to_bytes()).unwrap();
     assert_eq!(history.state.audit().checkpoint().segment, 2);
-    finish(&node.maintenance(&history, Others::default())).await;
+    node.maintain(&history, Others::default()).await;
     assert!(!node.file(0).exists() && !node.file(1).exists() && node.file(2).exists());
     let standing = node.standing(&history);
     assert_eq!((standing.segments, standing.missing, standing.indexed), (1, 0, 1));
     // A merged file is removed once none of its records is kept.
-    assert!(
-        node.archive
-            .indexed()
-            .iter()
-            .all(|span| span.end > 2 * RECORDS_PER_SEGMENT)
-    );
+    let indexed = node.archive.indexed();
+    assert!(indexed.iter().all(|span| span.end > 2 * RECORDS_PER_SEGMENT));
     let head = history.segments[0].head();
     assert!(
         node.archive.bytes(0, head).is_err(),

@@ -9,6 +9,12 @@ use zeroize::Zeroizing;
 
 const NONCE: [u8; 24] = [7; 24];
 
+const BINDING: StateBinding = StateBinding {
+    cluster: [9; 16],
+    client: 5,
+    user_name: b"alice",
+};
+
 fn key(id: u32, byte: u8) -> Key {
     Key {
         id: KeyId(id),
@@ -77,45 +83,32 @@ fn an_old_key_opens_and_only_the_current_one_seals() {
 
 #[test]
 fn a_state_opens_only_for_its_cluster_client_and_user_name() {
-    let binding = StateBinding {
-        cluster: [9; 16],
-        client: 5,
-        user_name: b"alice",
-    };
-    let sealed = ring().seal_state(NONCE, &binding, b"conversation").unwrap();
-    assert_eq!(&**ring().open_state(&binding, &sealed).unwrap(), b"conversation");
+    let sealed = ring().seal_state(NONCE, &BINDING, b"conversation").unwrap();
+    assert_eq!(&**ring().open_state(&BINDING, &sealed).unwrap(), b"conversation");
     for other in [
         StateBinding {
             cluster: [8; 16],
-            ..binding
+            ..BINDING
         },
-        StateBinding { client: 6, ..binding },
+        StateBinding { client: 6, ..BINDING },
         StateBinding {
             user_name: b"bob",
-            ..binding
+            ..BINDING
         },
     ] {
         assert_eq!(ring().open_state(&other, &sealed), Err(SealError::NotAuthentic));
     }
     // A field is sealed with another sub-key, so it can never pass for a State.
-    assert!(
-        ring()
-            .open_state(&binding, &ring().seal(NONCE, seed_of(5), b"x"))
-            .is_err()
-    );
+    let field = ring().seal(NONCE, seed_of(5), b"x");
+    assert!(ring().open_state(&BINDING, &field).is_err());
 }
 
 #[test]
 fn a_state_that_would_not_fit_one_attribute_is_refused() {
-    let binding = StateBinding {
-        cluster: [9; 16],
-        client: 5,
-        user_name: b"alice",
-    };
     let fits = limits::MAX_STATE_ATTRIBUTE_LEN - SEAL_OVERHEAD;
-    assert_eq!(ring().seal_state(NONCE, &binding, &vec![0; fits]).unwrap().len(), 253);
+    assert_eq!(ring().seal_state(NONCE, &BINDING, &vec![0; fits]).unwrap().len(), 253);
     assert_eq!(
-        ring().seal_state(NONCE, &binding, &vec![0; fits + 1]),
+        ring().seal_state(NONCE, &BINDING, &vec![0; fits + 1]),
         Err(SealError::TooLong { len: 254, max: 253 })
     );
 }
@@ -140,15 +133,13 @@ fn a_key_file_round_trips_and_errors_name_the_line() {
     assert_eq!(&**read.open(seed_of(1), &sealed).unwrap(), b"seed");
 
     let mistyped = text.replacen("abab", "abac", 1);
-    assert_eq!(
-        KeyRing::from_text(&mistyped).err(),
-        Some(KeyTextError::Checksum { line: 2 })
-    );
-    assert_eq!(
-        KeyRing::from_text("hello").err(),
-        Some(KeyTextError::NotAKey { line: 1 })
-    );
-    assert_eq!(KeyRing::from_text("# nothing\n").err(), Some(KeyTextError::NoKeys));
+    for (text, error) in [
+        (&*mistyped, KeyTextError::Checksum { line: 2 }),
+        ("hello", KeyTextError::NotAKey { line: 1 }),
+        ("# nothing\n", KeyTextError::NoKeys),
+    ] {
+        assert_eq!(KeyRing::from_text(text).err(), Some(error));
+    }
 }
 
 #[test]

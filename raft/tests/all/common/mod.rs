@@ -24,8 +24,9 @@ pub const CLUSTER: [u8; 16] = [7; 16];
 pub type Seen = Arc<Mutex<Vec<Bytes>>>;
 
 /// Remembers every command and answers with its ordinal number.
-pub struct Journal {
-    pub seen: Seen,
+#[derive(Default)]
+struct Journal {
+    seen: Seen,
     /// A command that this machine misreads.
     misreads: Option<&'static str>,
     applied: Option<LogId>,
@@ -33,15 +34,6 @@ pub struct Journal {
 }
 
 impl Journal {
-    pub fn new(seen: Seen) -> Self {
-        Self {
-            seen,
-            misreads: None,
-            applied: None,
-            membership: Vec::new(),
-        }
-    }
-
     fn read(&self, command: &Bytes) -> Bytes {
         match self.misreads {
             Some(misread) if command == misread.as_bytes() => Bytes::from_static(b"something else"),
@@ -108,8 +100,12 @@ struct SystemClock;
 
 impl WallClock for SystemClock {
     fn now_ms(&self) -> u64 {
-        u64::try_from(SystemTime::now().duration_since(UNIX_EPOCH).unwrap().as_millis()).unwrap()
+        now_ms()
     }
+}
+
+pub fn now_ms() -> u64 {
+    u64::try_from(SystemTime::now().duration_since(UNIX_EPOCH).unwrap().as_millis()).unwrap()
 }
 
 /// Admission without a replicated state: one book for the whole cluster.
@@ -148,21 +144,26 @@ impl Book {
     pub fn identity(&self, node_id: u64) -> Identity {
         identity(&self.ca, node_id)
     }
+
+    /// The next node ID, and its certificate.
+    fn certify_next(&self, csr_der: &[u8]) -> (u64, Vec<u8>) {
+        let mut next_id = self.next_id.lock();
+        *next_id += 1;
+        let certificate = self.ca.issue(*next_id, csr_der, &[], Validity::IssuedAt(now_ms()));
+        (*next_id, certificate.unwrap())
+    }
 }
 
 pub fn identity(ca: &ClusterCa, node_id: u64) -> Identity {
+    identity_in(CLUSTER, ca, node_id, Validity::IssuedAt(now_ms()))
+}
+
+pub fn identity_in(cluster_id: [u8; 16], ca: &ClusterCa, node_id: u64, validity: Validity) -> Identity {
     let key = NodeKey::generate().unwrap();
     Identity {
-        cluster_id: CLUSTER,
+        cluster_id,
         node_id,
-        certificate_der: ca
-            .issue(
-                node_id,
-                &key.csr_der().unwrap(),
-                &[],
-                Validity::IssuedAt(SystemClock.now_ms()),
-            )
-            .unwrap(),
+        certificate_der: ca.issue(node_id, &key.csr_der().unwrap(), &[], validity).unwrap(),
         private_key_der: key.private_key_der(),
         ca_der: ca.certificate_der().to_vec(),
         trust: quorate_raft::Trust::default(),
@@ -186,14 +187,10 @@ impl Admission for Book {
         if !self.spent.lock().insert(token_id) {
             return Err(AdmissionError::Spent);
         }
-        let mut next_id = self.next_id.lock();
-        *next_id += 1;
+        let (node_id, certificate_der) = self.certify_next(csr_der);
         Ok(Admitted {
-            node_id: *next_id,
-            certificate_der: self
-                .ca
-                .issue(*next_id, csr_der, &[], Validity::IssuedAt(SystemClock.now_ms()))
-                .unwrap(),
+            node_id,
+            certificate_der,
             ca_der: self.ca.certificate_der().to_vec(),
             cluster_id: CLUSTER,
             secrets: Zeroizing::new(b"the key ring".to_vec()),
@@ -201,15 +198,11 @@ impl Admission for Book {
     }
 
     async fn succeed(&self, damaged: u64, csr_der: &[u8], _node: &NodeInfo) -> Result<Successor, AdmissionError> {
-        let mut next_id = self.next_id.lock();
-        *next_id += 1;
-        self.places.lock().insert(*next_id, damaged);
+        let (node_id, certificate_der) = self.certify_next(csr_der);
+        self.places.lock().insert(node_id, damaged);
         Ok(Successor {
-            node_id: *next_id,
-            certificate_der: self
-                .ca
-                .issue(*next_id, csr_der, &[], Validity::IssuedAt(SystemClock.now_ms()))
-                .unwrap(),
+            node_id,
+            certificate_der,
         })
     }
 
@@ -298,8 +291,11 @@ impl Node {
         misreads: Option<&'static str>,
     ) -> Self {
         let seen = Seen::default();
-        let mut machine = Journal::new(seen.clone());
-        machine.misreads = misreads;
+        let machine = Journal {
+            seen: seen.clone(),
+            misreads,
+            ..Journal::default()
+        };
         let deps = Deps {
             log: Arc::new(DurableLog::open(&dir.path().join("log"), LogOptions::default()).unwrap()),
             snapshots: SnapshotStore::open(&dir.path().join("snapshots")).unwrap(),
@@ -324,47 +320,27 @@ impl Node {
         }
     }
 
-    /// Stops in order and starts again from the files.
-    pub async fn restart(self) -> Self {
+    /// Shuts down cleanly.
+    pub async fn stop(self) -> Stopped {
         self.raft.shutdown().await;
-        let Self {
-            raft,
-            dir,
-            identity,
-            info,
-            book,
-            config,
-            ..
-        } = self;
-        drop(raft);
-        Self::start_in(dir, identity, info, &book, config, None)
+        Stopped {
+            dir: self.dir,
+            identity: self.identity,
+            info: self.info,
+            book: self.book,
+            config: self.config,
+        }
     }
 
-    /// Stops in order, and keeps a copy of the files as they are then.
-    pub async fn stop_and_copy(self) -> (Stopped, TempDir) {
-        self.raft.shutdown().await;
-        let Self {
-            raft,
-            dir,
-            identity,
-            info,
-            book,
-            config,
-            ..
-        } = self;
-        drop(raft);
-        let copy = tempfile::tempdir().unwrap();
-        copy_all(dir.path(), copy.path());
-        (
-            Stopped {
-                dir,
-                identity,
-                info,
-                book,
-                config,
-            },
-            copy,
-        )
+    /// Shuts down cleanly and starts again from the files.
+    pub async fn restart(self) -> Self {
+        self.stop().await.start()
+    }
+
+    /// Joins the cluster of `member`, and waits until this node votes.
+    pub async fn enter(&self, member: &Node) {
+        let peers = BTreeMap::from([(member.id, member.info.clone())]);
+        self.raft.enter(peers, soon(), &mut |_| {}).await.unwrap();
     }
 
     pub fn status(&self) -> RaftStatus {
@@ -390,15 +366,12 @@ impl Node {
     }
 
     pub fn has(&self, command: &str) -> bool {
-        self.seen.lock().iter().any(|seen| seen == command.as_bytes())
+        self.count(command) > 0
     }
 
     pub fn count(&self, command: &str) -> usize {
-        self.seen
-            .lock()
-            .iter()
-            .filter(|seen| *seen == command.as_bytes())
-            .count()
+        let seen = self.seen.lock();
+        seen.iter().filter(|seen| *seen == command.as_bytes()).count()
     }
 }
 
@@ -412,6 +385,12 @@ pub struct Stopped {
 }
 
 impl Stopped {
+    pub fn copy_of_files(&self) -> TempDir {
+        let copy = tempfile::tempdir().unwrap();
+        copy_all(self.dir.path(), copy.path());
+        copy
+    }
+
     pub fn start(self) -> Node {
         Node::start_in(self.dir, self.identity, self.info, &self.book, self.config, None)
     }
@@ -450,11 +429,15 @@ pub async fn cluster(book: &Arc<Book>, count: u64, config: Config) -> Vec<Node> 
     nodes[0].raft.bootstrap().await.unwrap();
     for id in 2..=count {
         let node = Node::start(book.identity(id), book, config.clone());
-        let peers = BTreeMap::from([(1, nodes[0].info.clone())]);
-        node.raft.enter(peers, soon(), &mut |_| {}).await.unwrap();
+        node.enter(&nodes[0]).await;
         nodes.push(node);
     }
     nodes
+}
+
+/// The same with the usual configuration, for a test that does not need the book.
+pub async fn cluster_of(count: u64) -> Vec<Node> {
+    cluster(&Book::new(), count, config()).await
 }
 
 pub async fn leader_of(nodes: &[Node]) -> usize {

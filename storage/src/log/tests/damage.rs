@@ -13,27 +13,28 @@ struct Acknowledged {
     purged: Option<LogId>,
 }
 
+impl Acknowledged {
+    fn by(log: &DurableLog) -> Self {
+        Acknowledged {
+            entries: all(log),
+            vote: log.vote(),
+            purged: log.purged(),
+        }
+    }
+}
+
 /// A log with a bit of everything: votes, several chunks, a truncation, a purge, commits.
-fn busy_log(dir: &Path) -> (DurableLog, Acknowledged) {
-    let log = open(dir);
+fn busy_log() -> (tempfile::TempDir, DurableLog, Acknowledged) {
+    let (dir, log) = new_log();
     append(&log, entries(1, 0..30)).unwrap();
-    log.save_vote(Vote {
-        term: 2,
-        node: 7,
-        committed: true,
-    })
-    .unwrap();
+    log.save_vote(vote(2, 7, true)).unwrap();
     log.truncate_from(26).unwrap();
     append(&log, entries(2, 26..50)).unwrap();
     log.save_committed(Some(id(2, 40))).unwrap();
     log.purge_upto(id(1, 14)).unwrap();
     append(&log, entries(2, 50..58)).unwrap();
-    let acknowledged = Acknowledged {
-        entries: all(&log),
-        vote: log.vote(),
-        purged: log.purged(),
-    };
-    (log, acknowledged)
+    let acknowledged = Acknowledged::by(&log);
+    (dir, log, acknowledged)
 }
 
 fn refused(dir: &Path) -> LogOpenError {
@@ -79,8 +80,7 @@ fn for_each_flip_from(path: &Path, first: u64, mut check: impl FnMut(u64)) {
 
 #[test]
 fn any_flipped_byte_of_a_closed_log_is_found_and_no_file_touched() {
-    let dir = tempfile::tempdir().unwrap();
-    let (log, acknowledged) = busy_log(dir.path());
+    let (dir, log, acknowledged) = busy_log();
     log.close().unwrap();
     let chunks = chunk_files(dir.path());
     assert!(chunks.len() >= 3, "closed chunks and an open one");
@@ -92,8 +92,7 @@ fn any_flipped_byte_of_a_closed_log_is_found_and_no_file_touched() {
 
 #[test]
 fn any_flipped_byte_of_a_running_log_is_found_once_the_watermark_has_followed() {
-    let dir = tempfile::tempdir().unwrap();
-    let (_log, acknowledged) = busy_log(dir.path());
+    let (dir, _log, acknowledged) = busy_log();
     wait_for_watermark(dir.path());
     let image = crash_image(dir.path());
     for chunk in chunk_files(image.path()) {
@@ -112,8 +111,7 @@ fn lagging_image(new: u64) -> (tempfile::TempDir, Acknowledged, u64) {
 
 /// The same, with these numbers of entries in the flushes.
 fn lagging_image_of(flushes: &[u64]) -> (tempfile::TempDir, Acknowledged, u64) {
-    let dir = tempfile::tempdir().unwrap();
-    let (log, _) = busy_log(dir.path());
+    let (dir, log, _) = busy_log();
     log.close().unwrap();
     let log = DurableLog::open(dir.path(), LogOptions::default()).unwrap();
     wait_for_watermark(dir.path());
@@ -126,11 +124,7 @@ fn lagging_image_of(flushes: &[u64]) -> (tempfile::TempDir, Acknowledged, u64) {
     }
     let image = crash_image(dir.path());
     fs::write(image.path().join("watermark"), behind).unwrap();
-    let acknowledged = Acknowledged {
-        entries: all(&log),
-        vote: log.vote(),
-        purged: log.purged(),
-    };
+    let acknowledged = Acknowledged::by(&log);
     (image, acknowledged, mark)
 }
 
@@ -255,8 +249,7 @@ fn a_new_chunk_that_was_never_written_is_cut_off() {
 
 #[test]
 fn a_missing_chunk_is_noticed() {
-    let dir = tempfile::tempdir().unwrap();
-    let (log, acknowledged) = busy_log(dir.path());
+    let (dir, log, acknowledged) = busy_log();
     log.close().unwrap();
     for chunk in chunk_files(dir.path()) {
         let aside = chunk.with_extension("aside");
@@ -266,23 +259,16 @@ fn a_missing_chunk_is_noticed() {
     }
     let chunks = dir.path().join("chunks");
     fs::rename(&chunks, dir.path().join("aside")).unwrap();
-    assert!(matches!(refused_without_chunks(dir.path()), LogOpenError::Short { .. }));
+    let emptied = DurableLog::open(dir.path(), small());
+    assert!(matches!(emptied, Err(LogOpenError::Short { .. })));
     fs::remove_dir(&chunks).unwrap();
     fs::rename(dir.path().join("aside"), &chunks).unwrap();
     serves_all(dir.path(), &acknowledged);
 }
 
-fn refused_without_chunks(dir: &Path) -> LogOpenError {
-    match DurableLog::open(dir, small()) {
-        Err(error) => error,
-        Ok(_) => panic!("an emptied log was opened"),
-    }
-}
-
 #[test]
 fn a_log_that_was_set_back_to_an_older_copy_is_refused() {
-    let dir = tempfile::tempdir().unwrap();
-    let log = open(dir.path());
+    let (dir, log) = new_log();
     append(&log, entries(1, 0..10)).unwrap();
     let older = crash_image(dir.path());
     append(&log, entries(1, 10..11)).unwrap();
@@ -293,8 +279,7 @@ fn a_log_that_was_set_back_to_an_older_copy_is_refused() {
 
 #[test]
 fn either_slot_of_the_watermark_may_be_lost_but_not_both() {
-    let dir = tempfile::tempdir().unwrap();
-    let (log, acknowledged) = busy_log(dir.path());
+    let (dir, log, acknowledged) = busy_log();
     log.close().unwrap();
     let path = dir.path().join("watermark");
     let slot = limits::WATERMARK_SLOT_BYTES as usize;
@@ -329,8 +314,7 @@ fn flip(path: &Path, at: u64) {
 
 #[test]
 fn a_byte_flipped_under_a_running_log_is_never_served() {
-    let dir = tempfile::tempdir().unwrap();
-    let (log, acknowledged) = busy_log(dir.path());
+    let (dir, log, acknowledged) = busy_log();
     log.close().unwrap();
     let log = open(dir.path());
     let chunks = chunk_files(dir.path());

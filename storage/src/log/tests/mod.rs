@@ -28,6 +28,17 @@ fn open(dir: &Path) -> DurableLog {
     DurableLog::open(dir, small()).expect("a sound log opens")
 }
 
+/// An empty log in its own directory.
+fn new_log() -> (tempfile::TempDir, DurableLog) {
+    let dir = tempfile::tempdir().unwrap();
+    let log = open(dir.path());
+    (dir, log)
+}
+
+fn vote(term: u64, node: u64, committed: bool) -> Vote {
+    Vote { term, node, committed }
+}
+
 fn id(term: u64, index: u64) -> LogId {
     LogId { term, node: 7, index }
 }

@@ -102,11 +102,7 @@ impl Model {
             }
             Step::Vote => {
                 self.votes += 1;
-                self.vote = Some(Vote {
-                    term: self.votes,
-                    node: 7,
-                    committed: false,
-                });
+                self.vote = Some(vote(self.votes, 7, false));
                 log.save_vote(self.vote.unwrap()).unwrap();
             }
             Step::Restart | Step::Crash => {}
@@ -119,8 +115,7 @@ proptest! {
 
     #[test]
     fn a_log_is_what_was_done_to_it(steps in prop::collection::vec(step(), 1..60)) {
-        let mut dir = tempfile::tempdir().unwrap();
-        let mut log = open(dir.path());
+        let (mut dir, mut log) = new_log();
         let mut model = Model { term: 1, entries: Vec::new(), purged: None, vote: None, votes: 0, committed: None };
         for step in &steps {
             model.take(step, &log);

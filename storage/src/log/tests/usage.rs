@@ -6,18 +6,12 @@ use super::*;
 
 #[test]
 fn what_was_appended_is_read_back_after_a_restart() {
-    let dir = tempfile::tempdir().unwrap();
-    let log = open(dir.path());
+    let (dir, log) = new_log();
     assert_eq!(
         (log.last(), log.vote(), log.purged(), log.committed()),
         (None, None, None, None)
     );
-    log.save_vote(Vote {
-        term: 3,
-        node: 7,
-        committed: true,
-    })
-    .unwrap();
+    log.save_vote(vote(3, 7, true)).unwrap();
     append(&log, entries(3, 0..60)).unwrap();
     log.save_committed(Some(id(3, 50))).unwrap();
     same(&all(&log), &entries(3, 0..60));
@@ -27,29 +21,16 @@ fn what_was_appended_is_read_back_after_a_restart() {
     same(&all(&log), &entries(3, 0..60));
     assert_eq!(log.last(), Some(id(3, 59)));
     assert_eq!(log.committed(), Some(id(3, 50)));
-    assert_eq!(
-        log.vote(),
-        Some(Vote {
-            term: 3,
-            node: 7,
-            committed: true
-        })
-    );
+    assert_eq!(log.vote(), Some(vote(3, 7, true)));
     assert!(chunk_files(dir.path()).len() > 3, "the entries fill several chunks");
 }
 
 #[test]
 fn a_crash_loses_nothing_that_was_acknowledged() {
-    let dir = tempfile::tempdir().unwrap();
-    let log = open(dir.path());
+    let (dir, log) = new_log();
     for index in 0..40 {
         append(&log, entries(1, index..index + 1)).unwrap();
-        log.save_vote(Vote {
-            term: index + 1,
-            node: 7,
-            committed: false,
-        })
-        .unwrap();
+        log.save_vote(vote(index + 1, 7, false)).unwrap();
         let image = crash_image(dir.path());
         let survivor = open(image.path());
         same(&all(&survivor), &entries(1, 0..index + 1));
@@ -75,8 +56,7 @@ fn a_log_goes_on_after_a_crash_and_after_a_clean_stop() {
 
 #[test]
 fn reading_is_bounded_by_bytes_but_returns_at_least_one() {
-    let dir = tempfile::tempdir().unwrap();
-    let log = open(dir.path());
+    let (_dir, log) = new_log();
     append(&log, entries(1, 0..30)).unwrap();
     assert_eq!(log.read(4..30, 0).unwrap(), entries(1, 4..5));
     let two = entry(1, 4).1.len() + entry(1, 5).1.len();
@@ -89,8 +69,7 @@ fn reading_is_bounded_by_bytes_but_returns_at_least_one() {
 
 #[test]
 fn truncating_makes_room_for_another_leaders_entries() {
-    let dir = tempfile::tempdir().unwrap();
-    let log = open(dir.path());
+    let (dir, log) = new_log();
     append(&log, entries(1, 0..30)).unwrap();
     log.truncate_from(30).unwrap();
     log.truncate_from(12).unwrap();
@@ -103,8 +82,7 @@ fn truncating_makes_room_for_another_leaders_entries() {
 
 #[test]
 fn purging_gives_space_back_and_survives_restarts() {
-    let dir = tempfile::tempdir().unwrap();
-    let log = open(dir.path());
+    let (dir, log) = new_log();
     append(&log, entries(1, 0..100)).unwrap();
     let (bytes, files) = (log.bytes(), chunk_files(dir.path()).len());
     log.purge_upto(id(1, 79)).unwrap();
@@ -122,8 +100,7 @@ fn purging_gives_space_back_and_survives_restarts() {
 
 #[test]
 fn purging_past_the_end_moves_the_log_to_an_installed_snapshot() {
-    let dir = tempfile::tempdir().unwrap();
-    let log = open(dir.path());
+    let (dir, log) = new_log();
     append(&log, entries(1, 0..20)).unwrap();
     log.purge_upto(id(4, 500)).unwrap();
     assert_eq!((log.purged(), log.last()), (Some(id(4, 500)), Some(id(4, 500))));
@@ -135,8 +112,7 @@ fn purging_past_the_end_moves_the_log_to_an_installed_snapshot() {
 
 #[test]
 fn a_snapshot_of_another_history_leaves_none_of_ours_readable() {
-    let dir = tempfile::tempdir().unwrap();
-    let log = open(dir.path());
+    let (dir, log) = new_log();
     append(&log, entries(1, 0..20)).unwrap();
     log.purge_upto(id(2, 10)).unwrap();
     assert_eq!((log.last(), all(&log)), (Some(id(2, 10)), Vec::new()));
@@ -147,25 +123,15 @@ fn a_snapshot_of_another_history_leaves_none_of_ours_readable() {
 
 #[test]
 fn what_does_not_follow_is_refused_and_harms_nothing() {
-    let dir = tempfile::tempdir().unwrap();
-    let log = open(dir.path());
+    let (dir, log) = new_log();
     append(&log, entries(2, 0..5)).unwrap();
-    log.save_vote(Vote {
-        term: 5,
-        node: 1,
-        committed: false,
-    })
-    .unwrap();
+    log.save_vote(vote(5, 1, false)).unwrap();
     log.save_committed(Some(id(2, 3))).unwrap();
     let gap = [entries(2, 5..7), entries(2, 9..10)].concat();
     for wrong in [entries(2, 6..8), entries(1, 5..6), gap] {
         assert_eq!(append(&log, wrong).unwrap_err().kind(), io::ErrorKind::InvalidInput);
     }
-    let lower = Vote {
-        term: 4,
-        node: 9,
-        committed: true,
-    };
+    let lower = vote(4, 9, true);
     assert_eq!(log.save_vote(lower).unwrap_err().kind(), io::ErrorKind::InvalidInput);
     assert_eq!(log.truncate_from(2).unwrap_err().kind(), io::ErrorKind::InvalidInput);
     log.save_committed(Some(id(2, 1))).unwrap();
@@ -197,8 +163,7 @@ fn the_observer_sees_each_append_once() {
 
 #[test]
 fn a_closed_log_refuses_and_answers_every_append() {
-    let dir = tempfile::tempdir().unwrap();
-    let log = open(dir.path());
+    let (_dir, log) = new_log();
     append(&log, entries(1, 0..3)).unwrap();
     log.close().unwrap();
     log.close().unwrap();
@@ -210,8 +175,7 @@ fn a_closed_log_refuses_and_answers_every_append() {
 
 #[test]
 fn a_log_is_opened_once_at_a_time() {
-    let dir = tempfile::tempdir().unwrap();
-    let log = open(dir.path());
+    let (dir, log) = new_log();
     let second = DurableLog::open(dir.path(), small());
     assert!(matches!(second, Err(LogOpenError::Locked { .. })));
     drop(log);
@@ -220,8 +184,7 @@ fn a_log_is_opened_once_at_a_time() {
 
 #[test]
 fn many_threads_append_in_turn_and_all_are_answered_in_order() {
-    let dir = tempfile::tempdir().unwrap();
-    let log = open(dir.path());
+    let (_dir, log) = new_log();
     let (sender, receiver) = mpsc::channel();
     for index in 0..500_u64 {
         let sender = sender.clone();

@@ -7,8 +7,9 @@ use std::time::Duration;
 
 use prometheus::Registry;
 use quorate_app::{AccessRequest, Decision, SessionKeys};
+use quorate_core::login::Asks;
 use quorate_core::reply::Reply;
-use quorate_core::{ApplicationId, Client, ClientId, ClientSettings, Revision};
+use quorate_core::{ApplicationId, Client, ClientId, ClientSettings, Reason, Revision};
 use quorate_nas::{Answer, Request, Sent};
 use quorate_net::{Candidate, Config, Logins, Metrics, RadiusServer};
 use quorate_radius::SharedSecret;
@@ -131,20 +132,19 @@ impl Harness {
     /// The sum over all series of a metric that have this label value; over all series if it is empty.
     pub fn metric(&self, name: &str, label: &str) -> u64 {
         let families = self.registry.gather();
-        let family = families
-            .iter()
-            .find(|family| family.name() == name)
-            .expect("no such metric");
-        let matching = family
-            .get_metric()
-            .iter()
-            .filter(|metric| label.is_empty() || metric.get_label().iter().any(|pair| pair.value() == label));
+        let family = families.iter().find(|family| family.name() == name);
+        let series = family.expect("no such metric").get_metric().iter();
+        let matching = series.filter(|it| label.is_empty() || it.get_label().iter().any(|pair| pair.value() == label));
         let value = |it: &prometheus::proto::Metric| it.get_counter().get_value() + it.get_gauge().get_value();
         matching.map(value).sum::<f64>() as u64
     }
 
     pub fn drops(&self, reason: &str) -> u64 {
         self.metric("quorate_radius_drops_total", reason)
+    }
+
+    pub async fn until_dropped(&self, reason: &str, count: u64) {
+        self.until(|harness| harness.drops(reason) == count).await;
     }
 
     /// Waits until a condition on the harness is true.
@@ -178,6 +178,33 @@ pub fn client(name: &str, network: &str) -> Client {
 /// The usual client, on loopback.
 pub fn vpn() -> Vec<(Client, Vec<&'static [u8]>)> {
     vec![(client("vpn", "127.0.0.0/8"), vec![SECRET])]
+}
+
+/// A server with the usual client, and a NAS that is connected to it.
+pub async fn connected(verdict: impl Fn(&AccessRequest) -> Decision + Send + Sync + 'static) -> (Harness, Nas) {
+    let harness = Harness::open(vpn(), verdict).await;
+    let nas = Nas::new(harness.address()).await;
+    (harness, nas)
+}
+
+pub fn ada() -> Request {
+    Request::access(b"ada").password(b"correct horse")
+}
+
+pub fn accept_if(is_right: bool) -> Decision {
+    match is_right {
+        true => Decision::Accept,
+        false => Decision::Reject(Reason::WrongPassword),
+    }
+}
+
+pub fn challenge(state: &[u8], prompt: &'static str) -> Decision {
+    Decision::Challenge {
+        state: state.to_vec(),
+        prompt: prompt.into(),
+        is_secret: false,
+        asks: Asks::default(),
+    }
 }
 
 /// A NAS: one socket, and its shared secret.
