@@ -64,8 +64,13 @@ fn hunt_one(mutant: Mutant, arguments: &Arguments) -> (u64, Vec<(u64, String)>) 
             seed: arguments.seed + seeds,
             seeds: ROUND,
             minutes: None,
+            jobs: arguments.jobs,
+            covered: false,
+            one: None,
+            trace: false,
+            sites: false,
             mutant: Some(mutant.name()),
-            ..*arguments
+            mutants: false,
         };
         let reports = run_all(&round);
         seeds += ROUND;

@@ -80,21 +80,6 @@ pub enum DataDirError {
     /// Another process holds the lock.
     #[error("{path} is in use by {holder}; stop that process first, two nodes cannot share a directory")]
     Locked { path: PathBuf, holder: String },
-    /// The directory belongs to another cluster.
-    #[error(
-        "{path} belongs to cluster {found}, not to {expected}; \
-         choose the directory of this cluster, or join with an empty one"
-    )]
-    OtherCluster {
-        path: PathBuf,
-        found: String,
-        expected: String,
-    },
-    /// The directory belongs to another node of the same cluster.
-    #[error(
-        "{path} belongs to node {found}, not to node {expected}; a node cannot use the data directory of another node"
-    )]
-    OtherNode { path: PathBuf, found: u64, expected: u64 },
     /// Written by a newer version of Quorate.
     #[error(
         "{path} has format {found}, but this version reads only up to {FORMAT}; \
@@ -176,30 +161,6 @@ impl DataDir {
             identity,
             _lock: lock,
         })
-    }
-
-    /// Like [`DataDir::open`], for a caller that knows which node it is.
-    ///
-    /// # Errors
-    /// As for `open`, and [`DataDirError::OtherCluster`] or [`DataDirError::OtherNode`].
-    pub fn open_as(path: &Path, expected: Identity) -> Result<DataDir, DataDirError> {
-        let opened = DataDir::open(path)?;
-        let found = opened.identity;
-        if found.cluster_id != expected.cluster_id {
-            return Err(DataDirError::OtherCluster {
-                path: path.into(),
-                found: hex(&found.cluster_id),
-                expected: hex(&expected.cluster_id),
-            });
-        }
-        if found.node_id != expected.node_id {
-            return Err(DataDirError::OtherNode {
-                path: path.into(),
-                found: found.node_id,
-                expected: expected.node_id,
-            });
-        }
-        Ok(opened)
     }
 
     /// Whose data this is.

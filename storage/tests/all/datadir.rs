@@ -29,7 +29,8 @@ fn a_directory_is_made_once_and_opened_ever_after() {
     let made = DataDir::create(&path, HERE).unwrap();
     assert_eq!((made.identity(), made.root()), (HERE, path.as_path()));
     drop(made);
-    let opened = DataDir::open_as(&path, HERE).unwrap();
+    let opened = DataDir::open(&path).unwrap();
+    assert_eq!(opened.identity(), HERE);
     for folder in [opened.log_dir(), opened.snapshots_dir(), opened.segments_dir()] {
         assert!(folder.is_dir());
     }
@@ -46,24 +47,7 @@ fn a_creation_that_was_cut_short_is_repeated() {
     assert!(matches!(error, DataDirError::Missing { .. }), "{text}");
     assert!(text.contains("quorate init"), "{text}");
     DataDir::create(dir.path(), HERE).unwrap();
-    DataDir::open_as(dir.path(), HERE).unwrap();
-}
-
-#[test]
-fn another_cluster_and_another_node_are_refused() {
-    let dir = created();
-    let cluster_id = [1; 16];
-    let (error, text) = sentence(DataDir::open_as(dir.path(), Identity { cluster_id, ..HERE }));
-    assert!(matches!(error, DataDirError::OtherCluster { .. }), "{text}");
-    assert!(
-        text.contains(&"ab".repeat(16)) && text.contains(&"01".repeat(16)),
-        "{text}"
-    );
-    let (error, text) = sentence(DataDir::open_as(dir.path(), Identity { node_id: 4, ..HERE }));
-    let DataDirError::OtherNode { found, expected, .. } = error else {
-        panic!("{text}")
-    };
-    assert_eq!((found, expected), (3, 4));
+    assert_eq!(DataDir::open(dir.path()).unwrap().identity(), HERE);
 }
 
 #[test]
@@ -156,7 +140,8 @@ fn damaged() -> (tempfile::TempDir, DataDir, DataDir) {
 }
 
 fn is_succeeded(root: &Path) {
-    let opened = DataDir::open_as(root, SUCCESSOR).unwrap();
+    let opened = DataDir::open(root).unwrap();
+    assert_eq!(opened.identity(), SUCCESSOR);
     assert_eq!(opened.diverged().unwrap(), None);
     let aside = root.join("damaged-3");
     for folder in ["log", "snapshots", "segments", "index", "certificates"] {
@@ -178,7 +163,8 @@ fn a_damaged_node_gives_way_and_nothing_of_it_is_lost() {
 fn a_successor_that_was_interrupted_before_it_counted_is_begun_again() {
     let (dir, damaged, successor) = damaged();
     drop((damaged, successor));
-    let damaged = DataDir::open_as(dir.path(), HERE).unwrap();
+    let damaged = DataDir::open(dir.path()).unwrap();
+    assert_eq!(damaged.identity(), HERE);
     assert_eq!(damaged.diverged().unwrap().as_deref(), Some("another digest"));
     let successor = damaged.begin_successor(SUCCESSOR).unwrap();
     assert!(!successor.log_dir().join("file").exists());
