@@ -1,6 +1,7 @@
 //! A client for the admin socket: plain HTTP/1.1, one connection for each request. Bodies may appear in debug output,
 //! because all secrets in them belong to the test.
 
+use std::fmt;
 use std::{
     io::{Read, Write},
     os::unix::net::UnixStream,
@@ -26,6 +27,20 @@ pub struct Api {
 pub struct Answer {
     pub status: u16,
     pub body: Value,
+}
+
+impl Answer {
+    /// The names of the fields that were refused as invalid.
+    pub fn invalid_fields(&self) -> Vec<&str> {
+        let errors = self.body["errors"].as_array().into_iter().flatten();
+        errors.filter_map(|error| error["field"].as_str()).collect()
+    }
+}
+
+impl fmt::Display for Answer {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{} {}", self.status, self.body)
+    }
 }
 
 impl Api {
@@ -55,6 +70,11 @@ impl Api {
 
     pub fn patch(&self, path: &str, body: &Value) -> Result<Value> {
         self.expect_success("PATCH", path, Some(body))
+    }
+
+    /// The status of the response to a request without a body.
+    pub fn status(&self, method: &str, path: &str) -> Result<u16> {
+        Ok(self.ask(method, path, None)?.status)
     }
 
     fn expect_success(&self, method: &str, path: &str, body: Option<&Value>) -> Result<Value> {

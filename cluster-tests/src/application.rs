@@ -30,10 +30,8 @@ impl Application {
 
     pub fn with_token(cluster: &Cluster, name: &str, bearer: &str) -> Result<Self> {
         let headers = cluster.folder().join(format!("{name}.headers"));
-        fs::write(
-            &headers,
-            format!("authorization: Bearer {bearer}\ncontent-type: application/json\n"),
-        )?;
+        let lines = format!("authorization: Bearer {bearer}\ncontent-type: application/json\n");
+        fs::write(&headers, lines)?;
         let ca = cluster.nodes[0].data_dir().join("certificates/ca.pem");
         Ok(Self { headers, ca })
     }
@@ -44,23 +42,14 @@ impl Application {
     }
 
     fn send(&self, node: &Node, method: &str, path: &str, body: &Value) -> Result<Child> {
-        let mut curl = Command::new("curl")
-            .args(["--silent", "--show-error", "--max-time", "20", "--request", method])
+        let mut curl = Command::new("curl");
+        curl.args(["--silent", "--show-error", "--max-time", "20", "--request", method])
             .args(["--data", "@-", "--write-out", "\n%{http_code}", "--cacert"])
             .arg(&self.ca)
             .arg("--header")
             .arg(format!("@{}", self.headers.display()))
-            .arg(format!("https://{}/api/v1/{path}", node.https))
-            .stdin(Stdio::piped())
-            .stdout(Stdio::piped())
-            .stderr(Stdio::piped())
-            .spawn()
-            .context("cannot run curl")?;
-        curl.stdin
-            .take()
-            .context("curl has no standard input")?
-            .write_all(body.to_string().as_bytes())?;
-        Ok(curl)
+            .arg(format!("https://{}/api/v1/{path}", node.https));
+        process::spawn(&mut curl, Some(body.to_string().as_bytes()))
     }
 
     /// Sends a login to one node and returns the response, whatever its status.

@@ -1,5 +1,6 @@
 //! A cluster set up with the commands that an operator types, with a RADIUS client of each kind, and its faults.
 
+use crate::Person;
 use std::{
     collections::BTreeSet,
     fs,
@@ -68,6 +69,22 @@ pub struct Ground {
     pub program: Option<PathBuf>,
 }
 
+impl Ground {
+    pub fn with_sections(sections: impl Into<String>) -> Self {
+        Self {
+            sections: sections.into(),
+            ..Self::default()
+        }
+    }
+
+    pub fn with_clocks(which: Clocks) -> Self {
+        Self {
+            clocks: Some(which),
+            ..Self::default()
+        }
+    }
+}
+
 /// Runs `test` on a new cluster of `size` voters on loopback. If the test fails, prints the last output of the nodes.
 ///
 /// # Panics
@@ -83,14 +100,9 @@ pub fn with_cluster(size: usize, test: impl FnOnce(&mut Cluster) -> Result<()>) 
 pub fn with_cluster_on(ground: Ground, size: usize, test: impl FnOnce(&mut Cluster) -> Result<()>) {
     let mut cluster = Cluster::empty(Sources::LOOPBACK).expect("a folder for the cluster");
     cluster.ground = ground;
-    let result = cluster
-        .grow_to(size)
-        .context("cannot build the cluster")
-        .and_then(|()| test(&mut cluster));
-    if let Err(error) = result {
-        cluster.explain();
-        panic!("{error:?}");
-    }
+    let built = cluster.grow_to(size).context("cannot build the cluster");
+    let result = built.and_then(|()| test(&mut cluster));
+    cluster.conclude(result);
 }
 
 impl Cluster {
@@ -132,15 +144,11 @@ impl Cluster {
         self.nodes.push(node);
         self.nodes[0].ready()?;
         let api = self.nodes[0].api();
-        people::create_application(&api)?;
-        let Sources {
-            gateway,
-            other_gateway,
-            passcode,
-        } = self.sources;
-        people::create_client(&api, "gateway", gateway, SECRET, false)?;
-        people::create_client(&api, "other-gateway", other_gateway, SECRET, false)?;
-        people::create_client(&api, "passcode-only", passcode, SECRET, true)
+        api.add_application(people::APPLICATION, &["password", "code"])?;
+
+        people::create_client(&api, "gateway", self.sources.gateway, SECRET, false)?;
+        people::create_client(&api, "other-gateway", self.sources.other_gateway, SECRET, false)?;
+        people::create_client(&api, "passcode-only", self.sources.passcode, SECRET, true)
     }
 
     /// Runs `quorate join-token create` on a running node, then `quorate join` and `quorate run` on a new one. Waits
@@ -160,10 +168,7 @@ impl Cluster {
     /// Creates a join token on `member`.
     pub fn join_token(&self, member: usize) -> Result<String> {
         let made = self.nodes[member].json(&["join-token", "create", "--json"])?;
-        Ok(made["token"]
-            .as_str()
-            .context("join-token create --json returned no token")?
-            .to_owned())
+        Ok(made["token"].as_str().context("no join token")?.to_owned())
     }
 
     /// A new node that has a configuration, but has not joined yet.
@@ -199,6 +204,17 @@ impl Cluster {
                 Ok(())
             })
         })
+    }
+
+    /// Creates users like [`people::import`], and waits until every running node has them.
+    pub fn add_users(&self, stem: &str, count: usize) -> Result<Vec<Person>> {
+        let users = people::import(&self.api()?, stem, count)?;
+        self.converged()?;
+        Ok(users)
+    }
+
+    pub fn relay(&self) -> Result<&Relay> {
+        self.ground.relay.as_ref().context("the cluster has no relay")
     }
 
     /// Positions of the nodes whose process exists.
@@ -245,8 +261,7 @@ impl Cluster {
 
     /// Restarts a node that was killed, and waits until it is ready.
     pub fn restart(&mut self, node: usize) -> Result<()> {
-        self.nodes[node].start()?;
-        self.nodes[node].ready()
+        self.nodes[node].start_and_wait()
     }
 
     /// The API of any running node.
@@ -290,8 +305,18 @@ impl Cluster {
 
     /// Sends one request to one node; `None` if there is no answer.
     pub fn ask(&self, crowd: &mut Crowd<()>, node: usize, request: Request) -> Result<Option<Reply>> {
-        crowd.send((), Login::once(request, self.nodes[node].radius))?;
-        Ok(crowd.all_ended()?.pop().and_then(|ended| ended.reply))
+        crowd.ask(Login::once(request, self.nodes[node].radius))
+    }
+
+    /// Ends a test with its result.
+    ///
+    /// # Panics
+    /// If that is an error, after [`Cluster::explain`].
+    pub fn conclude(&mut self, result: Result<()>) {
+        if let Err(error) = result {
+            self.explain();
+            panic!("{error:?}");
+        }
     }
 
     /// Prints the last output of the nodes. With `QUORATE_TEST_KEEP` set, keeps their files.
@@ -319,13 +344,7 @@ pub fn audit_of(api: &Api, query: &str) -> Result<Vec<Value>> {
     let (mut records, mut after) = (Vec::new(), 0);
     loop {
         let page = api.get(&format!("/api/v1/audit?{query}&limit=1000&after={after}"))?;
-        records.extend(
-            page["items"]
-                .as_array()
-                .context("the audit page has no items")?
-                .iter()
-                .cloned(),
-        );
+        records.extend_from_slice(page["items"].as_array().context("the audit page has no items")?);
         if page["more"] != true {
             return Ok(records);
         }

@@ -3,6 +3,7 @@
 //! Every request in flight has its own socket, so identifiers never run out and a late reply cannot be mistaken for
 //! another's. Timeouts count only the time in which the machine let this process run ([`crate::pulse`]).
 
+use crate::codes::{Outcome, Use};
 use std::{
     net::{IpAddr, Ipv4Addr, SocketAddr, UdpSocket},
     time::{Duration, Instant},
@@ -57,6 +58,26 @@ pub struct Ended<Tag> {
     /// From the first datagram to the answer, or until giving up.
     pub took: Duration,
     pub at: Instant,
+}
+
+impl<Tag> Ended<Tag> {
+    pub fn is_accept(&self) -> bool {
+        self.reply.as_ref().is_some_and(Reply::is_accept)
+    }
+
+    /// The login as a use of the code of `timestep`.
+    pub fn as_use(&self, timestep: u64) -> Use {
+        let outcome = match &self.reply {
+            Some(reply) if reply.is_accept() => Outcome::Accepted(self.at),
+            Some(_) => Outcome::Rejected(self.at),
+            None => Outcome::Unknown,
+        };
+        Use {
+            timestep,
+            begun: self.at - self.took,
+            outcome,
+        }
+    }
 }
 
 struct Flight<Tag> {
@@ -128,13 +149,8 @@ impl<Tag> Crowd<Tag> {
             if !ended.is_empty() || now >= until || self.flights.is_empty() {
                 return Ok(ended);
             }
-            let next = self
-                .flights
-                .iter()
-                .map(|flight| flight.again_at)
-                .min()
-                .unwrap_or(until)
-                .min(until);
+            let retries = self.flights.iter().map(|flight| flight.again_at);
+            let next = retries.fold(until, Instant::min);
             self.sleep_until_readable(next.saturating_duration_since(now))?;
         }
     }
@@ -181,6 +197,14 @@ impl<Tag> Crowd<Tag> {
             });
         }
         ended
+    }
+}
+
+impl Crowd<()> {
+    /// Sends a login, and waits for its reply; `None` if no try is answered.
+    pub fn ask(&mut self, login: Login) -> Result<Option<Reply>> {
+        self.send((), login)?;
+        Ok(self.all_ended()?.pop().and_then(|ended| ended.reply))
     }
 }
 

@@ -14,19 +14,10 @@ pub fn percentile(sorted: &[Duration], part: f64) -> Duration {
 /// The longest time without an accept between `begun` and `window` later. If there are no accepts towards the end, only
 /// the time up to the last one counts. `accepts` need not be sorted.
 pub fn longest_gap(accepts: &[Instant], begun: Instant, window: Duration) -> Duration {
-    let mut seen: Vec<Instant> = accepts
-        .iter()
-        .copied()
-        .filter(|at| *at >= begun && *at <= begun + window)
-        .collect();
+    let within = accepts.iter().filter(|at| (begun..=begun + window).contains(*at));
+    let mut seen = Vec::from_iter(within.copied().chain([begun]));
     seen.sort_unstable();
-    let mut gap = Duration::ZERO;
-    let mut before = begun;
-    for at in seen {
-        gap = gap.max(at - before);
-        before = at;
-    }
-    gap
+    seen.windows(2).map(|pair| pair[1] - pair[0]).max().unwrap_or_default()
 }
 
 pub fn milliseconds(time: Duration) -> f64 {

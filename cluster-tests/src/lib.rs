@@ -18,16 +18,19 @@ pub mod application;
 pub mod chaos;
 pub mod cluster;
 pub mod codes;
+mod create;
 pub mod crowd;
 // Shared with the simulator, so that both draw random numbers in the same way.
 #[path = "../simulator/src/dice.rs"]
 pub mod dice;
 pub mod disk;
+mod expect;
 pub mod failover;
 pub mod faketime;
 pub mod figures;
 pub mod limits;
 pub mod load;
+mod logins;
 pub mod minio;
 pub mod namespaces;
 pub mod node;
@@ -47,6 +50,14 @@ pub mod trial;
 pub mod wait;
 pub mod wire;
 
+use std::path::{Path, PathBuf};
+
 pub use cluster::{Cluster, Ground, with_cluster, with_cluster_on};
+pub use expect::Expect;
 pub use node::Node;
 pub use people::Person;
+
+/// A file or folder of the repository, given by its path from the root.
+pub fn repository(path: &str) -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("..").join(path)
+}

@@ -6,6 +6,9 @@ use std::time::Duration;
 /// Between two checks of a condition: short compared with anything measured, long compared with the cost of a check.
 pub const POLL: Duration = Duration::from_millis(10);
 
+/// The same for a check that starts a process, which would otherwise take a whole core from the nodes.
+pub const COMMAND_POLL: Duration = Duration::from_millis(100);
+
 /// For a node to start after a clean or unclean stop, or for a cluster to elect a leader.
 pub const READY: Duration = Duration::from_secs(30);
 

@@ -153,6 +153,12 @@ impl Load {
         self.accepted.load(Ordering::Relaxed)
     }
 
+    /// Waits until this many more logins have been accepted.
+    pub fn wait_for_accepts(&self, count: u32) -> Result<()> {
+        let wanted = self.accepted() + u64::from(count);
+        wait::until_true("more logins", limits::READY, || Ok(self.accepted() >= wanted))
+    }
+
     /// The results so far.
     pub fn so_far(&self) -> Account {
         self.account.lock().expect("invariant: no holder panics").clone()
@@ -218,10 +224,7 @@ impl Sender {
 
     fn try_again(&mut self) -> Result<()> {
         let now = Instant::now();
-        while self.again.front().is_some_and(|again| again.due <= now) {
-            let Some(Again { person, timestep, .. }) = self.again.pop_front() else {
-                break;
-            };
+        while let Some(Again { person, timestep, .. }) = self.again.pop_front_if(|again| again.due <= now) {
             let code = otp::code(&self.people[person].seed, timestep);
             let role = Role::Again;
             self.begin(&code, person, Tag { person, timestep, role })?;
@@ -261,17 +264,15 @@ impl Sender {
             }
             // One of two rivals has to lose.
             _ if matches!(login.tag.role, Role::Rival | Role::Again) => {}
-            Some(reply) => {
-                let name = &self.people[login.tag.person].name;
-                account
-                    .lost
-                    .push(format!("{name} was answered with code {}", reply.code));
-            }
-            None => {
-                let name = &self.people[login.tag.person].name;
-                account
-                    .lost
-                    .push(format!("{name} was not answered in {:?}", login.took));
+            reply => {
+                let (name, code) = (
+                    &self.people[login.tag.person].name,
+                    reply.as_ref().map(|reply| reply.code),
+                );
+                account.lost.push(match code {
+                    Some(code) => format!("{name} was answered with code {code}"),
+                    None => format!("{name} was not answered in {:?}", login.took),
+                });
             }
         }
     }
@@ -280,20 +281,8 @@ impl Sender {
     /// one.
     fn remember(&mut self, login: &Ended<Tag>) {
         let Tag { person, timestep, role } = login.tag;
-        let accepted = login.reply.as_ref().map(|reply| reply.is_accept());
-        let outcome = match accepted {
-            Some(true) => Outcome::Accepted(login.at),
-            Some(false) => Outcome::Rejected(login.at),
-            None => Outcome::Unknown,
-        };
-        let begun = login.at - login.took;
-        let one = Use {
-            timestep,
-            begun,
-            outcome,
-        };
-        self.history.note(&self.people[person].name, one);
-        if accepted == Some(true) && role == Role::First {
+        self.history.note(&self.people[person].name, login.as_use(timestep));
+        if login.is_accept() && role == Role::First {
             let turn = self.sent;
             let again = Again {
                 due: Instant::now() + TRIED_AGAIN_AFTER[turn % TRIED_AGAIN_AFTER.len()],

@@ -17,7 +17,7 @@ pub const REGION: &str = "eu-test-1";
 /// Its process is killed when this is dropped.
 pub struct Minio {
     pub address: SocketAddr,
-    child: Child,
+    _process: Background,
     _folder: TempDir,
 }
 
@@ -25,20 +25,18 @@ impl Minio {
     /// Starts this program, and creates a bucket.
     pub fn with_bucket(program: &Path, name: &str) -> Result<Minio> {
         let (folder, address) = (TempDir::new()?, ports::free_for(Ipv4Addr::LOCALHOST.into()));
-        let child = Command::new(program)
+        let mut command = Command::new(program);
+        command
             .args(["server", "--quiet", "--address", &address.to_string()])
             .arg(folder.path().join("data"))
             .env_clear()
             .env("HOME", folder.path())
             .envs(["MINIO_UPDATE", "MINIO_CALLHOME_ENABLE", "MINIO_BROWSER"].map(|name| (name, "off")))
             .envs([("MINIO_ROOT_USER", KEY_ID), ("MINIO_ROOT_PASSWORD", SECRET)])
-            .env("MINIO_SITE_REGION", REGION)
-            .stdin(Stdio::null())
-            .spawn()
-            .context("cannot start MinIO")?;
+            .env("MINIO_SITE_REGION", REGION);
         let minio = Minio {
             address,
-            child,
+            _process: Background::start(&mut command)?,
             _folder: folder,
         };
         wait::until_ok("MinIO", limits::COMMAND, || minio.curl(name, &["-X", "PUT", "-d", ""]))?;
@@ -47,13 +45,7 @@ impl Minio {
 
     /// Temporary credentials, in the JSON that `aws configure export-credentials` prints.
     pub fn assume_role(&self) -> Result<Value> {
-        let mut curl = Command::new("curl");
-        curl.args(["--silent", "--show-error", "--fail-with-body", "--noproxy", "*"])
-            .args(["--aws-sigv4", &format!("aws:amz:{REGION}:sts")])
-            .args(["--user", &format!("{KEY_ID}:{SECRET}")])
-            .args(["--data", "Action=AssumeRole&Version=2011-06-15"])
-            .arg(format!("http://{}/", self.address));
-        let xml = process::succeed(curl)?;
+        let xml = self.signed("sts", "", &["--data", "Action=AssumeRole&Version=2011-06-15"])?;
         let mut credentials = json!({"Version": 1});
         for name in ["AccessKeyId", "SecretAccessKey", "SessionToken", "Expiration"] {
             let text = xml
@@ -66,20 +58,17 @@ impl Minio {
 
     /// A signed request for `BUCKET/KEY`, which must succeed.
     pub fn curl(&self, path: &str, options: &[&str]) -> Result<String> {
+        let header = ["--header", "x-amz-content-sha256: UNSIGNED-PAYLOAD"];
+        self.signed("s3", path, &[&header, options].concat())
+    }
+
+    fn signed(&self, service: &str, path: &str, options: &[&str]) -> Result<String> {
         let mut curl = Command::new("curl");
         curl.args(["--silent", "--show-error", "--fail-with-body", "--noproxy", "*"])
-            .args(["--aws-sigv4", &format!("aws:amz:{REGION}:s3")])
+            .args(["--aws-sigv4", &format!("aws:amz:{REGION}:{service}")])
             .args(["--user", &format!("{KEY_ID}:{SECRET}")])
-            .args(["--header", "x-amz-content-sha256: UNSIGNED-PAYLOAD"])
             .args(options)
             .arg(format!("http://{}/{path}", self.address));
         process::succeed(curl)
-    }
-}
-
-impl Drop for Minio {
-    fn drop(&mut self) {
-        let _ = self.child.kill();
-        let _ = self.child.wait();
     }
 }

@@ -59,58 +59,47 @@ impl Network {
     /// Also puts all machines on one Ethernet segment, as floating addresses need. There, machine `at` has the card
     /// `lan` with 192.0.2.`at + 1`, and the router has 192.0.2.254. It carries the clients' traffic.
     pub fn add_segment(&self) -> Result<()> {
-        let run = |line: String| ip(&line.split(' ').collect::<Vec<_>>());
         let router = &self.router;
-        run(format!("-n {router} link add name switch up type bridge"))?;
-        run(format!("-n {router} address add 192.0.2.254/24 dev switch"))?;
+        ip(&format!("-n {router} link add name switch up type bridge"))?;
+        ip(&format!("-n {router} address add 192.0.2.254/24 dev switch"))?;
         for (n, machine) in (1..).zip(&self.machines) {
-            run(format!(
+            ip(&format!(
                 "-n {router} link add port{n} type veth peer name lan netns {machine}"
             ))?;
-            run(format!("-n {router} link set port{n} master switch up"))?;
-            run(format!("-n {machine} address add 192.0.2.{n}/24 dev lan"))?;
-            run(format!("-n {machine} link set lan up"))?;
-            run(format!("-n {machine} route add 10.77.0.0/24 via 192.0.2.254"))?;
+            ip(&format!("-n {router} link set port{n} master switch up"))?;
+            ip(&format!("-n {machine} address add 192.0.2.{n}/24 dev lan"))?;
+            ip(&format!("-n {machine} link set lan up"))?;
+            ip(&format!("-n {machine} route add 10.77.0.0/24 via 192.0.2.254"))?;
         }
         Ok(())
     }
 
     /// Blocks all traffic between machine `at` and the other machines.
     pub fn cut_off(&self, at: usize) -> Result<()> {
-        let link = format!("to-m{at}");
-        self.nft(&["add", "rule", "inet", "cut", "forward", "iifname", &link, "drop"])?;
-        self.nft(&["add", "rule", "inet", "cut", "forward", "oifname", &link, "drop"])
+        self.nft(&format!("add rule inet cut forward iifname to-m{at} drop"))?;
+        self.nft(&format!("add rule inet cut forward oifname to-m{at} drop"))
     }
 
     /// Blocks traffic from one machine to another; the other direction stays open.
     pub fn cut_one_way(&self, from: usize, to: usize) -> Result<()> {
-        let (from, to) = (format!("to-m{from}"), format!("to-m{to}"));
-        self.nft(&[
-            "add", "rule", "inet", "cut", "forward", "iifname", &from, "oifname", &to, "drop",
-        ])
+        let link = format!("iifname to-m{from} oifname to-m{to}");
+        self.nft(&format!("add rule inet cut forward {link} drop"))
     }
 
     /// Blocks everything that machine `at` sends from this UDP port, even to the router.
     pub fn mute(&self, at: usize, port: u16) -> Result<()> {
-        let link = format!("to-m{at}");
-        self.nft(&[
-            "add",
-            "rule",
-            "inet",
-            "cut",
-            "input",
-            "iifname",
-            &link,
-            "udp",
-            "sport",
-            &port.to_string(),
-            "drop",
-        ])
+        let source = format!("iifname to-m{at} udp sport {port}");
+        self.nft(&format!("add rule inet cut input {source} drop"))
     }
 
     /// Removes all blocks.
     pub fn mend(&self) -> Result<()> {
-        self.nft(&["flush", "table", "inet", "cut"])
+        self.nft("flush table inet cut")
+    }
+
+    /// A command that runs a line of shell on machine `at`.
+    pub fn shell(&self, at: usize, line: &str) -> Command {
+        shell(&self.machines[at], line)
     }
 
     /// Runs `work` on the router, where the RADIUS clients are.
@@ -124,81 +113,46 @@ impl Network {
     }
 
     fn add_router(&self) -> Result<()> {
-        let router = &self.router;
-        ip(&["netns", "add", router]).context("network namespaces need root")?;
-        ip(&["-n", router, "link", "set", "lo", "up"])?;
-        for source in [
-            Self::SOURCES.gateway,
-            Self::SOURCES.other_gateway,
-            Self::SOURCES.passcode,
-        ] {
-            ip(&["-n", router, "address", "add", &format!("{source}/32"), "dev", "lo"])?;
+        let (router, sources) = (&self.router, Self::SOURCES);
+        ip(&format!("netns add {router}")).context("network namespaces need root")?;
+        ip(&format!("-n {router} link set lo up"))?;
+        for source in [sources.gateway, sources.other_gateway, sources.passcode] {
+            ip(&format!("-n {router} address add {source}/32 dev lo"))?;
         }
-        ip(&[
-            "netns",
-            "exec",
-            router,
-            "sh",
-            "-c",
-            "echo 1 >/proc/sys/net/ipv4/ip_forward",
-        ])?;
-        self.nft(&["add", "table", "inet", "cut"])?;
+        process::succeed(shell(router, "echo 1 >/proc/sys/net/ipv4/ip_forward"))?;
+        self.nft("add table inet cut")?;
         for hook in ["forward", "input"] {
             let chain = format!("{{ type filter hook {hook} priority 0 ; }}");
-            self.nft(&["add", "chain", "inet", "cut", hook, &chain])?;
+            self.nft(&format!("add chain inet cut {hook} {chain}"))?;
         }
         Ok(())
     }
 
     fn add_machine(&self, at: usize) -> Result<()> {
         let (router, machine, link) = (&self.router, &self.machines[at], format!("to-m{at}"));
-        ip(&["netns", "add", machine])?;
-        ip(&["-n", machine, "link", "set", "lo", "up"])?;
-        ip(&[
-            "-n", router, "link", "add", &link, "type", "veth", "peer", "name", "eth0", "netns", machine,
-        ])?;
-        ip(&[
-            "-n",
-            router,
-            "address",
-            "add",
-            &format!("{}/24", subnet(at, 254)),
-            "dev",
-            &link,
-        ])?;
-        ip(&[
-            "-n",
-            machine,
-            "address",
-            "add",
-            &format!("{}/24", subnet(at, 1)),
-            "dev",
-            "eth0",
-        ])?;
-        ip(&["-n", router, "link", "set", &link, "up"])?;
-        ip(&["-n", machine, "link", "set", "eth0", "up"])?;
-        ip(&[
-            "-n",
-            machine,
-            "route",
-            "add",
-            "default",
-            "via",
-            &subnet(at, 254).to_string(),
-        ])
+        let (gateway, address) = (subnet(at, 254), subnet(at, 1));
+        let lines = [
+            format!("netns add {machine}"),
+            format!("-n {machine} link set lo up"),
+            format!("-n {router} link add {link} type veth peer name eth0 netns {machine}"),
+            format!("-n {router} address add {gateway}/24 dev {link}"),
+            format!("-n {machine} address add {address}/24 dev eth0"),
+            format!("-n {router} link set {link} up"),
+            format!("-n {machine} link set eth0 up"),
+            format!("-n {machine} route add default via {gateway}"),
+        ];
+        lines.iter().try_for_each(|line| ip(line))
     }
 
-    fn nft(&self, arguments: &[&str]) -> Result<()> {
-        let mut all = vec!["netns", "exec", &self.router, "nft"];
-        all.extend(arguments);
-        ip(&all)
+    fn nft(&self, line: &str) -> Result<()> {
+        ip(&format!("netns exec {} nft {line}", self.router))
     }
 }
 
 impl Drop for Network {
     fn drop(&mut self) {
         for namespace in self.machines.iter().chain([&self.router]) {
-            let _ = ip(&["netns", "del", namespace]);
+            let _ = ip(&format!("netns del {namespace}"));
         }
     }
 }
@@ -221,8 +175,19 @@ fn subnet(at: usize, host: u8) -> IpAddr {
     Ipv4Addr::new(10, 77, machine, host).into()
 }
 
-fn ip(arguments: &[&str]) -> Result<()> {
+fn ip(line: &str) -> Result<()> {
+    process::succeed(ip_command(line)).map(drop)
+}
+
+fn shell(namespace: &str, line: &str) -> Command {
+    let mut command = ip_command(&format!("netns exec {namespace} sh -c"));
+    command.arg(line);
+    command
+}
+
+fn ip_command(line: &str) -> Command {
     let mut command = Command::new("ip");
-    command.args(arguments).env("PATH", "/usr/sbin:/usr/bin:/sbin:/bin");
-    process::succeed(command).map(drop)
+    command.env("PATH", "/usr/sbin:/usr/bin:/sbin:/bin");
+    command.args(line.split(' '));
+    command
 }

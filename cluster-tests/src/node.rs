@@ -1,5 +1,7 @@
 //! One node: its configuration, its process, and its faults.
 
+use crate::api::Answer;
+use crate::radclient;
 use std::{
     ffi::OsString,
     fs::{self, File},
@@ -71,23 +73,18 @@ impl Node {
         fs::write(self.config_file(), self.config()).context("cannot write a node's configuration")
     }
 
+    /// Writes the configuration with one text replaced by another.
+    pub fn write_config_with(&self, from: &str, to: &str) -> Result<()> {
+        Ok(fs::write(self.config_file(), self.config().replace(from, to))?)
+    }
+
     /// The content of its configuration file.
     pub fn config(&self) -> String {
         let home = self.home.display();
-        let Self {
-            name,
-            radius,
-            https,
-            cluster,
-            replace_damaged,
-            sections,
-            ..
-        } = self;
-        let site = self
-            .site
-            .as_ref()
-            .map_or_else(String::new, |site| format!("site = \"{site}\"\n"));
-        let dialled = self.advertise.unwrap_or(*cluster);
+        let (radius, https, cluster) = (self.radius, self.https, self.cluster);
+        let (name, replace_damaged, sections) = (&self.name, self.replace_damaged, &self.sections);
+        let site = String::from_iter(self.site.iter().map(|site| format!("site = \"{site}\"\n")));
+        let dialled = self.advertise.unwrap_or(cluster);
         // A simulated disk is in memory, and so is its reserve.
         let limits = self.disk.as_ref().map_or("", |_| "\n[limits]\ndisk_reserve_mib = 8\n");
         format!(
@@ -107,6 +104,24 @@ impl Node {
         self.home.join("data")
     }
 
+    /// The file with its application key.
+    pub fn key_file(&self) -> PathBuf {
+        self.home.join("application.key")
+    }
+
+    /// The certificate of its cluster's CA.
+    pub fn ca_file(&self) -> PathBuf {
+        self.data_dir().join("certificates/ca.pem")
+    }
+
+    pub fn disk(&self) -> Result<&Disk> {
+        self.disk.as_ref().context("the node has no simulated disk")
+    }
+
+    pub fn clock(&self) -> Result<&FakeClock> {
+        self.clock.as_ref().context("the node has no fake clock")
+    }
+
     pub fn api(&self) -> Api {
         Api::at(&self.home.join("quorate.sock"))
     }
@@ -124,11 +139,8 @@ impl Node {
         }
         if let Some(clock) = clock {
             words.push("env".into());
-            words.extend(
-                clock
-                    .environment()
-                    .map(|(name, value)| format!("{name}={value}").into()),
-            );
+            let variables = clock.environment();
+            words.extend(variables.map(|(name, value)| format!("{name}={value}").into()));
         }
         words.push(match &self.program {
             Some(program) => program.into(),
@@ -154,6 +166,35 @@ impl Node {
     pub fn json(&self, arguments: &[&str]) -> Result<Value> {
         let said = self.quorate(arguments)?;
         serde_json::from_str(&said).with_context(|| format!("{arguments:?} did not print JSON: {said}"))
+    }
+
+    /// Like [`Node::quorate`], with the arguments in one line. No argument can contain a space.
+    pub fn cli(&self, line: &str) -> Result<String> {
+        self.quorate(&Vec::from_iter(line.split_whitespace()))
+    }
+
+    /// The same with `--json`, parsed.
+    pub fn cli_json(&self, line: &str) -> Result<Value> {
+        self.json(&Vec::from_iter(line.split_whitespace().chain(["--json"])))
+    }
+
+    /// Checks that a command exits with this code, and prints these words.
+    pub fn exits_with(&self, code: i32, arguments: &[&str], words: &str) -> Result<()> {
+        let output = self.try_quorate(arguments)?;
+        let (status, said) = (output.status, process::words(&output));
+        ensure!(status.code() == Some(code), "{arguments:?}: {status}: {said}");
+        said.must_have([words])
+    }
+
+    /// Logs in with Debian's radclient. The node must answer.
+    pub fn radclient(&self, user: &str, typed: &str, state: Option<&str>) -> Result<radclient::Reply> {
+        radclient::ask(self.radius, user, typed, state)?.with_context(|| format!("{} did not answer", self.name))
+    }
+
+    /// Starts the node, and waits until it is ready.
+    pub fn start_and_wait(&mut self) -> Result<()> {
+        self.start()?;
+        self.ready()
     }
 
     /// Runs `quorate run`. Returns as soon as the process exists; [`Node::ready`] waits until it serves.
@@ -185,15 +226,24 @@ impl Node {
     /// The same with another time limit.
     pub fn ready_within(&self, limit: Duration) -> Result<()> {
         wait::until_ok(&format!("{} to be ready", self.name), limit, || {
-            let answer = self.api().ask("GET", "/readyz?verbose", None)?;
+            let answer = self.readiness()?;
             let is_fine = |check: &Value| check["ok"] == true || check["name"] == "witness";
             let checks = answer.body["checks"].as_array().filter(|_| self.is_witness());
-            if answer.status == 200 || checks.is_some_and(|checks| checks.iter().all(is_fine)) {
-                Ok(())
-            } else {
-                bail!("/readyz returned {}: {}", answer.status, answer.body)
-            }
+            let is_ready = answer.status == 200 || checks.is_some_and(|checks| checks.iter().all(is_fine));
+            ensure!(is_ready, "/readyz returned {answer}");
+            Ok(())
         })
+    }
+
+    /// The response to `/readyz`, with the result of each check.
+    pub fn readiness(&self) -> Result<Answer> {
+        self.api().ask("GET", "/readyz?verbose", None)
+    }
+
+    /// All metrics, in the text format of Prometheus.
+    pub fn metrics(&self) -> Result<String> {
+        let body = self.api().ask("GET", "/metrics", None)?.body;
+        Ok(body.as_str().context("the metrics are not text")?.to_owned())
     }
 
     /// The cluster as this node sees it.
@@ -203,12 +253,10 @@ impl Node {
 
     /// The current sum of a metric over all its labels.
     pub fn metric(&self, name: &str) -> Result<f64> {
-        let answer = self.api().ask("GET", "/metrics", None)?;
-        let text = answer.body.as_str().context("the metrics are not text")?;
+        let text = self.metrics()?;
         let of_this_name = |line: &&str| line.strip_prefix(name).is_some_and(|rest| rest.starts_with(['{', ' ']));
-        Ok(text
-            .lines()
-            .filter(of_this_name)
+        let samples = text.lines().filter(of_this_name);
+        Ok(samples
             .filter_map(|line| line.rsplit(' ').next()?.parse::<f64>().ok())
             .sum())
     }
@@ -244,18 +292,12 @@ impl Node {
     }
 
     pub fn pid(&self) -> Result<u32> {
-        self.child
-            .as_ref()
-            .map(Child::id)
-            .with_context(|| format!("{} is not running", self.name))
+        self.child.as_ref().map(Child::id).context("the node is not running")
     }
 
     /// Kills the process (kill -9) and waits for its end, after which its ports and files are free.
     pub fn kill(&mut self) -> Result<()> {
-        let mut child = self
-            .child
-            .take()
-            .with_context(|| format!("{} is not running", self.name))?;
+        let mut child = self.child.take().context("the node is not running")?;
         child.kill()?;
         if let Some(disk) = &self.disk {
             // A process that waits for its disk cannot even be killed.
@@ -273,23 +315,10 @@ impl Node {
 
     /// The same with another time limit.
     pub fn stop_within(&mut self, limit: Duration) -> Result<()> {
-        let mut child = self
-            .child
-            .take()
-            .with_context(|| format!("{} is not running", self.name))?;
-        process::signal(child.id(), Signal::TERM)?;
-        let ended = wait::until("quorate run to exit", limit, || child.try_wait().ok().flatten());
-        if ended.is_err() {
-            child.kill()?;
-            child.wait()?;
-        }
-        FakeClock::tidy(child.id());
-        let status = ended?;
-        if status.success() {
-            Ok(())
-        } else {
-            bail!("quorate run exited with {status} after SIGTERM")
-        }
+        process::signal(self.pid()?, Signal::TERM)?;
+        let status = self.exit_within(limit)?;
+        ensure!(status.success(), "quorate run exited with {status} after SIGTERM");
+        Ok(())
     }
 
     /// Waits for a process that exits by itself.
@@ -299,13 +328,13 @@ impl Node {
 
     /// The same, and returns how it has ended.
     pub fn exit_status(&mut self) -> Result<ExitStatus> {
-        let mut child = self
-            .child
-            .take()
-            .with_context(|| format!("{} is not running", self.name))?;
-        let ended = wait::until("quorate run to exit by itself", limits::STOP, || {
-            child.try_wait().ok().flatten()
-        });
+        self.exit_within(limits::STOP)
+    }
+
+    /// Kills the process if it does not exit in time.
+    fn exit_within(&mut self, limit: Duration) -> Result<ExitStatus> {
+        let mut child = self.child.take().context("the node is not running")?;
+        let ended = wait::until("quorate run to exit", limit, || child.try_wait().ok().flatten());
         if ended.is_err() {
             child.kill()?;
             child.wait()?;
@@ -335,6 +364,12 @@ impl Node {
     /// Whether its log contains `words`.
     pub fn has_logged(&self, words: &str) -> bool {
         fs::read_to_string(self.log_file()).is_ok_and(|log| log.contains(words))
+    }
+
+    /// Waits until it does.
+    pub fn wait_for_log(&self, words: &str) -> Result<()> {
+        let what = format!("{} to log {words:?}", self.name);
+        wait::until_true(&what, limits::READY, || Ok(self.has_logged(words)))
     }
 
     /// The end of its log, for a test that failed.

@@ -34,7 +34,7 @@ pub fn axe() -> Option<PathBuf> {
 
 /// The file at this path below `target`. If it is missing, records that the current test needs `what`.
 pub(crate) fn find(path: &str, what: &str) -> Option<PathBuf> {
-    let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("../target").join(path);
+    let file = repository("target").join(path);
     let found = file.canonicalize().ok();
     if found.is_none() {
         let test = thread::current();

@@ -63,14 +63,9 @@ pub fn yubikey(key: &[u8; 16], private_id: &[u8; 6], press: u8) -> Result<String
         })
     });
     block.extend(crc.to_le_bytes());
-    let mut openssl = Command::new("openssl")
-        .args(["enc", "-aes-128-ecb", "-nopad", "-K", &HEXLOWER.encode(key)])
-        .stdin(Stdio::piped())
-        .stdout(Stdio::piped())
-        .spawn()
-        .context("openssl is not installed (ops/test installs it)")?;
-    openssl.stdin.take().context("no pipe")?.write_all(&block)?;
-    let sealed = openssl.wait_with_output()?.stdout;
+    let mut openssl = Command::new("openssl");
+    openssl.args(["enc", "-aes-128-ecb", "-nopad", "-K", &HEXLOWER.encode(key)]);
+    let sealed = process::finish_with_input(openssl, Some(&block))?.stdout;
     ensure!(sealed.len() == 16, "openssl returned {} bytes", sealed.len());
     let hexadecimal = HEXLOWER.encode(&[[0, 0, 0, 0, 0, 2].as_slice(), &sealed].concat());
     let letter = |digit: char| b"cbdefghijklnrtuv"[digit.to_digit(16).unwrap_or(0) as usize];

@@ -41,11 +41,7 @@ impl Person {
     pub fn new(name: impl Into<String>) -> Self {
         let mut seed = [0; 20];
         getrandom::fill(&mut seed).expect("the kernel gives random bytes");
-        Self {
-            name: name.into(),
-            seed,
-            given: 0,
-        }
+        Self::with_seed(&name.into(), seed)
     }
 
     /// A person that already exists (in the demo's users.csv).
@@ -108,6 +104,13 @@ pub fn import(api: &Api, stem: &str, count: usize) -> Result<Vec<Person>> {
     Ok(people)
 }
 
+/// Creates one user, with [`PASSWORD`] and a token.
+pub fn create(api: &Api, name: &str) -> Result<Person> {
+    let user = Person::new(name);
+    import_all(api, std::slice::from_ref(&user))?;
+    Ok(user)
+}
+
 pub fn import_all(api: &Api, people: &[Person]) -> Result<()> {
     import_with(api, people, "totp")
 }
@@ -134,10 +137,8 @@ pub fn password_hash() -> Value {
 /// Imports users and tokens, given as the API's rows.
 pub fn import_rows(api: &Api, rows: impl Iterator<Item = Value>) -> Result<()> {
     let begun = api.ask("POST", "/api/v1/imports", None)?.body;
-    let path = format!(
-        "/api/v1/imports/{}",
-        begun["id"].as_str().context("the import has no ID")?
-    );
+    let id = begun["id"].as_str().context("the import has no ID")?;
+    let path = format!("/api/v1/imports/{id}");
     let mut all = rows.peekable();
     while all.peek().is_some() {
         let rows = Vec::from_iter(all.by_ref().take(CHUNK));
@@ -173,8 +174,3 @@ pub fn create_client(api: &Api, name: &str, address: IpAddr, secret: &str, passc
 
 /// The application of all clients here: a local password, then a code.
 pub const APPLICATION: &str = "gateway";
-
-pub fn create_application(api: &Api) -> Result<()> {
-    let body = json!({"name": APPLICATION, "factors": [["password"], ["code"]]});
-    api.post("/api/v1/applications", &body).map(drop)
-}

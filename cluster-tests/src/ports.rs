@@ -24,6 +24,11 @@ struct Claimed {
     locks: Vec<UnixDatagram>,
 }
 
+/// Like [`free_for`], on loopback.
+pub fn free() -> SocketAddr {
+    free_for(Ipv4Addr::LOCALHOST.into())
+}
+
 /// An address on `ip` whose port is free for UDP and TCP, and which no running test has been given before.
 pub fn free_for(ip: IpAddr) -> SocketAddr {
     static CLAIMED: Mutex<Claimed> = Mutex::new(Claimed {

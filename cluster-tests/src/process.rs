@@ -1,5 +1,11 @@
 //! The binary under test, its processes, and what the kernel knows about them.
 
+use std::fs::File;
+use std::io::Write;
+use std::path::Path;
+use std::process::Child;
+use std::process::ExitStatus;
+use std::sync::mpsc;
 use std::{
     fs,
     path::PathBuf,
@@ -28,23 +34,31 @@ pub fn quorate() -> Result<PathBuf> {
 }
 
 /// Runs `command` to its end, for at most [`limits::COMMAND`].
-pub fn finish(mut command: Command) -> Result<Output> {
-    let said = format!("{command:?}");
-    let child = command
-        .stdin(Stdio::null())
-        .stdout(Stdio::piped())
-        .stderr(Stdio::piped())
-        .spawn();
-    let child = child.with_context(|| format!("cannot run {said}"))?;
-    let pid = child.id();
-    let ended = std::thread::spawn(move || child.wait_with_output());
-    let waited = wait::until(&said, limits::COMMAND, || ended.is_finished().then_some(()));
-    if waited.is_err() {
-        signal(pid, Signal::KILL)?;
+pub fn finish(command: Command) -> Result<Output> {
+    finish_with_input(command, None)
+}
+
+/// The same, with bytes on its standard input. They must fit into a pipe's buffer.
+pub fn finish_with_input(mut command: Command, input: Option<&[u8]>) -> Result<Output> {
+    let child = spawn(&mut command, input)?;
+    let (pid, (sender, ended)) = (child.id(), mpsc::channel());
+    std::thread::spawn(move || sender.send(child.wait_with_output()));
+    if let Ok(output) = ended.recv_timeout(limits::COMMAND) {
+        return Ok(output?);
     }
-    let output = ended.join().expect("invariant: waiting does not panic")?;
-    waited.with_context(|| format!("its output: {}", text(&output)))?;
-    Ok(output)
+    signal(pid, Signal::KILL)?;
+    bail!("{command:?} timed out; its output: {}", text(&ended.recv()??))
+}
+
+/// Starts `command` with this input, and with pipes for its output.
+pub fn spawn(command: &mut Command, input: Option<&[u8]>) -> Result<Child> {
+    command.stdin(input.map_or_else(Stdio::null, |_| Stdio::piped()));
+    let child = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn();
+    let mut child = child.with_context(|| format!("cannot run {command:?}"))?;
+    if let Some((mut stdin, input)) = child.stdin.take().zip(input) {
+        stdin.write_all(input)?;
+    }
+    Ok(child)
 }
 
 /// Runs a command, which must succeed, and returns its standard output.
@@ -60,6 +74,44 @@ pub fn succeed(command: Command) -> Result<String> {
 /// Everything that a command printed.
 pub fn text(output: &Output) -> String {
     String::from_utf8_lossy(&output.stdout).into_owned() + &String::from_utf8_lossy(&output.stderr)
+}
+
+/// The same with single spaces, so that it does not matter where lines were wrapped.
+pub fn words(output: &Output) -> String {
+    Vec::from_iter(text(output).split_whitespace()).join(" ")
+}
+
+/// A process that runs beside a test. It is killed when this is dropped.
+pub struct Background(Child);
+
+impl Background {
+    pub fn start(command: &mut Command) -> Result<Self> {
+        let child = command.stdin(Stdio::null()).spawn();
+        Ok(Self(child.with_context(|| format!("cannot run {command:?}"))?))
+    }
+
+    /// Starts it with its output appended to the file `log`.
+    pub fn logging_to(log: &Path, command: &mut Command) -> Result<Self> {
+        let log = File::options().create(true).append(true).open(log)?;
+        Self::start(command.stdout(log.try_clone()?).stderr(log))
+    }
+
+    pub fn pid(&self) -> u32 {
+        self.0.id()
+    }
+
+    /// Sends SIGTERM, and waits until it has exited.
+    pub fn stop(mut self, limit: Duration) -> Result<ExitStatus> {
+        signal(self.pid(), Signal::TERM)?;
+        wait::until("the process to exit", limit, || self.0.try_wait().ok().flatten())
+    }
+}
+
+impl Drop for Background {
+    fn drop(&mut self) {
+        let _ = self.0.kill();
+        let _ = self.0.wait();
+    }
 }
 
 /// Sends `signal` to a process that this test started.
@@ -82,17 +134,10 @@ pub struct Usage {
 impl Usage {
     pub fn of(pid: u32) -> Result<Self> {
         let stat = fs::read_to_string(format!("/proc/{pid}/stat")).context("the process does not exist")?;
-        let fields: Vec<&str> = stat
-            .rsplit_once(')')
-            .context("/proc/PID/stat has no name")?
-            .1
-            .split_whitespace()
-            .collect();
-        let ticks = |at: usize| {
-            fields
-                .get(at)
-                .and_then(|field| field.parse::<u64>().ok())
-                .context("/proc/PID/stat is too short")
+        let (_, fields) = stat.rsplit_once(')').context("/proc/PID/stat has no name")?;
+        let ticks = |at: usize| -> Result<u64> {
+            let field = fields.split_whitespace().nth(at);
+            Ok(field.context("/proc/PID/stat is too short")?.parse()?)
         };
         let hertz = rustix::param::clock_ticks_per_second();
         let processor = Duration::from_millis((ticks(11)? + ticks(12)?) * 1000 / hertz);

@@ -19,6 +19,12 @@ pub struct Reply {
 }
 
 impl Reply {
+    /// The State of a challenge. Any other reply is an error.
+    pub fn state(&self) -> Result<&str> {
+        let state = self.attribute("State").filter(|_| self.code == wire::ACCESS_CHALLENGE);
+        state.with_context(|| format!("not a challenge: {self:?}"))
+    }
+
     pub fn attribute(&self, name: &str) -> Option<&str> {
         self.attributes
             .iter()
@@ -67,22 +73,11 @@ pub fn ask(server: SocketAddr, user: &str, password: &str, state: Option<&str>) 
 /// As [`ask`].
 pub fn send(server: SocketAddr, habits: Habits<'_>, attributes: &str) -> Result<Option<Reply>> {
     let (tries, timeout_s) = (habits.tries.to_string(), habits.timeout_s.to_string());
-    let mut child = Command::new("radclient")
-        .args(["-x", "-r", &tries, "-t", &timeout_s])
-        .args([&server.to_string(), "auth", habits.secret])
-        .stdin(Stdio::piped())
-        .stdout(Stdio::piped())
-        .stderr(Stdio::piped())
-        .spawn()
-        .context("radclient is not installed (ops/test installs it)")?;
-    child
-        .stdin
-        .take()
-        .context("radclient has no standard input")?
-        .write_all(attributes.as_bytes())?;
-    let output = child.wait_with_output()?;
-    let said = String::from_utf8_lossy(&output.stdout).into_owned() + &String::from_utf8_lossy(&output.stderr);
-    parse(&said)
+    let mut radclient = Command::new("radclient");
+    radclient.args(["-x", "-r", &tries, "-t", &timeout_s]);
+    radclient.args([&server.to_string(), "auth", habits.secret]);
+    let output = process::finish_with_input(radclient, Some(attributes.as_bytes()))?;
+    parse(&process::text(&output))
 }
 
 fn parse(said: &str) -> Result<Option<Reply>> {

@@ -357,12 +357,18 @@ mod tests {
         wait::until("a datagram", Duration::from_secs(5), || received(socket)).unwrap()
     }
 
-    #[test]
-    fn one_direction_can_die_while_the_other_lives() {
+    /// A relay, its two members, and the front of the second.
+    fn two_members() -> (Relay, UdpSocket, UdpSocket, SocketAddr) {
         let relay = Relay::start(2, LOCALHOST, 1).unwrap();
         let (a, b) = (open(LOCALHOST).unwrap(), open(LOCALHOST).unwrap());
         relay.front(0, a.local_addr().unwrap());
         let front = relay.front(1, b.local_addr().unwrap());
+        (relay, a, b, front)
+    }
+
+    #[test]
+    fn one_direction_can_die_while_the_other_lives() {
+        let (relay, a, b, front) = two_members();
         a.send_to(b"ask", front).unwrap();
         let (asked, pair) = next(&b);
         assert_eq!(asked, b"ask");
@@ -385,19 +391,13 @@ mod tests {
 
     #[test]
     fn datagrams_are_duplicated_and_reordered() {
-        let relay = Relay::start(2, LOCALHOST, 1).unwrap();
-        let (a, b) = (open(LOCALHOST).unwrap(), open(LOCALHOST).unwrap());
-        relay.front(0, a.local_addr().unwrap());
-        let front = relay.front(1, b.local_addr().unwrap());
-        relay.set(
-            0,
-            1,
-            Conditions {
-                duplicate_percent: 50,
-                reorder_percent: 50,
-                ..Conditions::default()
-            },
-        );
+        let (relay, a, b, front) = two_members();
+        let conditions = Conditions {
+            duplicate_percent: 50,
+            reorder_percent: 50,
+            ..Conditions::default()
+        };
+        relay.set(0, 1, conditions);
         let sent: Vec<u8> = (0..100).collect();
         for byte in &sent {
             a.send_to(&[*byte], front).unwrap();

@@ -30,17 +30,12 @@ pub fn with_machines(network: &Network, nodes: usize, test: impl FnOnce(&mut Clu
         }
         test(&mut cluster)
     });
-    if let Err(error) = result {
-        cluster.explain();
-        panic!("{error:?}");
-    }
+    cluster.conclude(result);
 }
 
 /// Enough people that their codes never run out.
 pub fn people(cluster: &Cluster) -> Result<Vec<Person>> {
-    let people = people::import(&cluster.api()?, "rolling", 30 * LOGINS_PER_SECOND as usize)?;
-    cluster.converged()?;
-    Ok(people)
+    cluster.add_users("rolling", 30 * LOGINS_PER_SECOND as usize)
 }
 
 /// Does `work` while a NAS sends logins to `servers`. Fails if one of them does.
@@ -60,20 +55,14 @@ pub fn under_radius_load(
 
 /// Prints the result of a load, and fails if a login did.
 pub fn none_failed(account: &Account) -> Result<()> {
-    let Account {
-        sent, latencies, lost, ..
-    } = account;
+    let (sent, latencies, lost) = (account.sent, &account.latencies, &account.lost);
     let slow = latencies.iter().filter(|took| **took >= limits::NAS_RETRY).count();
     let slowest = latencies.iter().max().copied().unwrap_or_default();
     println!(
         "{sent} logins, {} failed, {slow} took a second or more, the slowest {slowest:.2?}",
         lost.len()
     );
-    ensure!(
-        lost.is_empty(),
-        "logins failed, such as {:?}",
-        &lost[..lost.len().min(3)]
-    );
+    ensure!(lost.is_empty(), "failed: {:?}", &lost[..lost.len().min(3)]);
     Ok(())
 }
 

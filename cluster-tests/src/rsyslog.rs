@@ -20,8 +20,8 @@ use crate::{limits, ports, process, wait};
 /// An rsyslog for one test. Its process is killed when this is dropped.
 pub struct Rsyslog {
     pub address: SocketAddr,
+    process: Option<Background>,
     folder: TempDir,
-    child: Option<Child>,
 }
 
 /// Our name of each property, and rsyslog's.
@@ -36,15 +36,7 @@ const FIELDS: [(&str, &str); 5] = [
 impl Rsyslog {
     /// Starts one on a free port and waits until it listens.
     pub fn started() -> Result<Self> {
-        let folder = tempfile::Builder::new().prefix("quorate-rsyslog-").tempdir()?;
-        let mut rsyslog = Self {
-            address: ports::free_for(Ipv4Addr::LOCALHOST.into()),
-            folder,
-            child: None,
-        };
-        fs::write(rsyslog.folder.path().join("rsyslog.conf"), rsyslog.configuration())?;
-        rsyslog.start()?;
-        Ok(rsyslog)
+        Self::configured(&[], Self::configuration)
     }
 
     /// Starts one with a special configuration, generated for its folder and port, and with additional files in that
@@ -60,7 +52,7 @@ impl Rsyslog {
         let mut rsyslog = Self {
             address,
             folder,
-            child: None,
+            process: None,
         };
         rsyslog.start()?;
         Ok(rsyslog)
@@ -73,18 +65,10 @@ impl Rsyslog {
 
     pub fn start(&mut self) -> Result<()> {
         let folder = self.folder.path();
-        let log = File::options().create(true).append(true).open(folder.join("log"))?;
-        let child = Command::new("/usr/sbin/rsyslogd")
-            .arg("-n")
-            .arg("-f")
-            .arg(folder.join("rsyslog.conf"))
-            .arg("-i")
-            .arg(folder.join("pid"))
-            .stdin(Stdio::null())
-            .stdout(log.try_clone()?)
-            .stderr(log)
-            .spawn();
-        self.child = Some(child.context("cannot run rsyslogd (ops/test installs it)")?);
+        let mut command = Command::new("/usr/sbin/rsyslogd");
+        command.args(["-n", "-f"]).arg(folder.join("rsyslog.conf"));
+        command.arg("-i").arg(folder.join("pid"));
+        self.process = Some(Background::logging_to(&folder.join("log"), &mut command)?);
         wait::until_ok("rsyslog to listen", limits::READY, || {
             Ok(TcpStream::connect(self.address).map(drop)?)
         })
@@ -92,12 +76,8 @@ impl Rsyslog {
 
     /// Sends SIGTERM, as an operator would, and waits until it has exited.
     pub fn stop(&mut self) -> Result<()> {
-        let Some(mut child) = self.child.take() else {
-            bail!("rsyslog is not running")
-        };
-        process::signal(child.id(), Signal::TERM)?;
-        child.wait()?;
-        Ok(())
+        let process = self.process.take().context("rsyslog is not running")?;
+        process.stop(limits::COMMAND).map(drop)
     }
 
     /// All messages received so far, oldest first; `data` is an object.
@@ -114,9 +94,8 @@ impl Rsyslog {
         whole.lines().map(read).collect()
     }
 
-    fn configuration(&self) -> String {
-        let folder = self.folder.path().display();
-        let port = self.address.port();
+    fn configuration(folder: &Path, port: u16) -> String {
+        let folder = folder.display();
         let property =
             |(out, name): (&str, &str)| format!("  property(outname=\"{out}\" name=\"{name}\" format=\"jsonf\")\n");
         let fields: String = FIELDS.into_iter().map(property).collect();
@@ -131,14 +110,5 @@ impl Rsyslog {
              action(type=\"omfile\" file=\"{folder}/out\" template=\"fields\" asyncWriting=\"off\" \
              flushOnTXEnd=\"on\")\n"
         )
-    }
-}
-
-impl Drop for Rsyslog {
-    fn drop(&mut self) {
-        if let Some(mut child) = self.child.take() {
-            let _ = child.kill();
-            let _ = child.wait();
-        }
     }
 }

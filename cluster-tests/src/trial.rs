@@ -78,6 +78,17 @@ impl Verdict {
     }
 }
 
+/// Like [`under_load`], for a fault that must not cost a login. Prints a summary under this name.
+pub fn costs_no_login(
+    cluster: &mut Cluster,
+    name: &str,
+    fault: impl FnOnce(&mut Cluster, &Load) -> Result<()>,
+) -> Result<()> {
+    let verdict = under_load(cluster, fault)?;
+    verdict.print_summary(name);
+    verdict.lost_nothing()
+}
+
 /// Runs `fault` on a cluster under load, then checks everything.
 ///
 /// # Errors
@@ -89,10 +100,10 @@ pub fn under_load(cluster: &mut Cluster, fault: impl FnOnce(&mut Cluster, &Load)
     let seeds: BTreeMap<String, Person> = people.iter().map(|one| (one.name.clone(), one.clone())).collect();
     let load = Load::contested(cluster.servers(), cluster.sources.passcode, people, PER_SECOND);
     let registrar = Registrar::start(cluster);
-    wait_for_accepts(&load, PER_SECOND)?;
+    load.wait_for_accepts(PER_SECOND)?;
     fault(cluster, &load).context("during the fault")?;
     wait_for_recovery(cluster, &mut witnesses).context("after the fault")?;
-    wait_for_accepts(&load, PER_SECOND)?;
+    load.wait_for_accepts(PER_SECOND)?;
     let (account, mut history) = load.stop_with_history()?;
     let changes = registrar.stop()?;
     cluster.converged()?;
@@ -106,14 +117,6 @@ pub fn under_load(cluster: &mut Cluster, fault: impl FnOnce(&mut Cluster, &Load)
         account,
         history,
         changes,
-    })
-}
-
-/// Waits until this many more logins of the load have been accepted.
-pub fn wait_for_accepts(load: &Load, accepts: u32) -> Result<()> {
-    let wanted = load.accepted() + u64::from(accepts);
-    wait::until("the load to be served", limits::READY, || {
-        (load.accepted() >= wanted).then_some(())
     })
 }
 
@@ -131,12 +134,7 @@ pub fn wait_for_recovery(cluster: &mut Cluster, witnesses: &mut [Person]) -> Res
                 node.start()?;
             }
             let answer = node.api().ask("GET", "/readyz", None)?;
-            ensure!(
-                answer.status == 200,
-                "/readyz returned {}: {}",
-                answer.status,
-                answer.body
-            );
+            ensure!(answer.status == 200, "/readyz returned {answer}");
             Ok(())
         })?;
     }
@@ -146,8 +144,7 @@ pub fn wait_for_recovery(cluster: &mut Cluster, witnesses: &mut [Person]) -> Res
         let request = witness.login(client.secret());
         // With retries of the same datagram: a node that has just become ready may miss the first.
         let login = Login::with_retries(request, vec![cluster.nodes[at].radius]);
-        client.send((), login)?;
-        let reply = client.all_ended()?.pop().and_then(|ended| ended.reply);
+        let reply = client.ask(login)?;
         ensure!(
             reply.as_ref().is_some_and(|reply| reply.is_accept()),
             "{} answered a valid code with {reply:?}",
@@ -170,21 +167,8 @@ fn replay(cluster: &Cluster, people: &BTreeMap<String, Person>, history: &mut Hi
         }
     }
     for ended in client.all_ended()? {
-        let (name, timestep) = ended.tag;
-        let outcome = match ended.reply {
-            Some(reply) if reply.is_accept() => Outcome::Accepted(ended.at),
-            Some(_) => Outcome::Rejected(ended.at),
-            None => Outcome::Unknown,
-        };
-        let begun = ended.at - ended.took;
-        history.note(
-            &name,
-            Use {
-                timestep,
-                begun,
-                outcome,
-            },
-        );
+        let (name, timestep) = &ended.tag;
+        history.note(name, ended.as_use(*timestep));
     }
     Ok(())
 }

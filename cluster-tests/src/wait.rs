@@ -8,30 +8,31 @@ use crate::limits;
 
 /// Calls `probe` until it returns something, for at most `limit`. The error says what was expected.
 pub fn until<T>(what: &str, limit: Duration, mut probe: impl FnMut() -> Option<T>) -> Result<T> {
-    let deadline = Instant::now() + limit;
-    loop {
-        if let Some(found) = probe() {
-            return Ok(found);
-        }
-        if Instant::now() >= deadline {
-            bail!("timed out after {limit:?} waiting for {what}");
-        }
-        std::thread::sleep(limits::POLL);
-    }
+    until_ok(what, limit, || probe().context("not yet"))
 }
 
 /// The same for a probe that can fail. On a timeout, the error includes the last failure.
-pub fn until_ok<T>(what: &str, limit: Duration, mut probe: impl FnMut() -> Result<T>) -> Result<T> {
-    let mut last = None;
-    let found = until(what, limit, || match probe() {
-        Ok(found) => Some(found),
-        Err(error) => {
-            last = Some(error);
-            None
+pub fn until_ok<T>(what: &str, limit: Duration, probe: impl FnMut() -> Result<T>) -> Result<T> {
+    poll(what, limit, limits::POLL, probe)
+}
+
+/// The same for a condition.
+pub fn until_true(what: &str, limit: Duration, mut holds: impl FnMut() -> Result<bool>) -> Result<()> {
+    until_ok(what, limit, || holds()?.then_some(()).context("not yet"))
+}
+
+/// Like [`until_ok`], for a probe that starts a process and is therefore called less often.
+pub fn for_command<T>(what: &str, limit: Duration, probe: impl FnMut() -> Result<T>) -> Result<T> {
+    poll(what, limit, limits::COMMAND_POLL, probe)
+}
+
+fn poll<T>(what: &str, limit: Duration, pause: Duration, mut probe: impl FnMut() -> Result<T>) -> Result<T> {
+    let deadline = Instant::now() + limit;
+    loop {
+        let result = probe();
+        if result.is_ok() || Instant::now() >= deadline {
+            return result.with_context(|| format!("timed out after {limit:?} waiting for {what}"));
         }
-    });
-    found.map_err(|late| match last {
-        Some(error) => error.context(late.to_string()),
-        None => late,
-    })
+        std::thread::sleep(pause);
+    }
 }

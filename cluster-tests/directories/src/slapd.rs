@@ -1,6 +1,7 @@
 //! OpenLDAP's slapd with the overlays memberof and ppolicy, a service account and policies. Tests add the people and
 //! groups.
 
+use crate::authority::Authority;
 use std::{
     fmt::Write,
     fs,
@@ -61,6 +62,16 @@ impl Slapd {
         Err(last.context("no attempt was made")?)
     }
 
+    /// Starts a server for 127.0.0.1, and returns it with the new authority that signed its certificate.
+    ///
+    /// # Errors
+    /// As [`Slapd::start`].
+    pub fn with_authority() -> Result<(Authority, Self)> {
+        let authority = Authority::new("Example CA")?;
+        let slapd = Self::start(&authority.certify(&["127.0.0.1"])?)?;
+        Ok((authority, slapd))
+    }
+
     fn try_start(certified: &Certified) -> Result<Self> {
         let folder = tempfile::Builder::new().prefix("slapd-").tempdir()?;
         let at = |name: &str| folder.path().join(name);
@@ -86,12 +97,8 @@ impl Slapd {
     pub fn start_again(&mut self) -> Result<()> {
         let urls = format!("ldap://127.0.0.1:{}/ ldaps://127.0.0.1:{}/", self.port, self.tls_port);
         let mut command = Command::new(installed("slapd"));
-        command
-            .arg("-h")
-            .arg(urls)
-            .arg("-f")
-            .arg(self.file("slapd.conf"))
-            .args(["-d", "0"]);
+        command.args(["-h", &urls, "-d", "0", "-f"]);
+        command.arg(self.file("slapd.conf"));
         command
             .stdout(Stdio::null())
             .stderr(fs::File::create(self.file("log"))?);
@@ -160,15 +167,8 @@ impl Slapd {
 
     fn client(&self, command: &str, ldif: &str) -> Result<()> {
         let mut client = Command::new(installed(command));
-        client.args([
-            "-x",
-            "-H",
-            &format!("ldap://{}", self.address()),
-            "-D",
-            ROOT,
-            "-w",
-            ROOT_PASSWORD,
-        ]);
+        client.args(["-x", "-D", ROOT, "-w", ROOT_PASSWORD]);
+        client.args(["-H", &format!("ldap://{}", self.address())]);
         run(client, ldif).map(drop)
     }
 

@@ -42,18 +42,18 @@ pub struct Server {
 }
 
 impl Server {
-    fn start(interpreter: &[&str], script: &str, arguments: &[String]) -> Self {
+    fn start(interpreter: &[&str], script: &str, options: &[&str], certificates: Option<&Certificates>) -> Self {
         let folder = TempDir::new().expect("a temporary folder");
         let record = folder.path().join("record.jsonl");
         let file = folder.path().join("server");
         fs::write(&file, script).expect("a file");
         let mut command = Command::new(interpreter[0]);
-        command
-            .args(&interpreter[1..])
-            .arg(file)
-            .arg("--record")
-            .arg(&record)
-            .args(arguments);
+        command.args(&interpreter[1..]).arg(file);
+        command.arg("--record").arg(&record).args(options);
+        if let Some(Certificates { folder, .. }) = certificates {
+            command.arg("--certificate").arg(folder.path().join("server.pem"));
+            command.arg("--key").arg(folder.path().join("server.key"));
+        }
         let child = command.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn();
         let mut child = child.expect("the interpreter starts");
         let stdout = child.stdout.take().expect("a pipe");
@@ -120,81 +120,49 @@ impl Drop for Server {
 
 /// A mail server; `options` are those of `servers/smtp.py`.
 pub fn mail_server(options: &[&str], certificates: Option<&Certificates>) -> Server {
-    Server::start(
-        PYTHON,
-        include_str!("../servers/smtp.py"),
-        &with_certificates(options, certificates),
-    )
+    let script = include_str!("../servers/smtp.py");
+    Server::start(PYTHON, script, options, certificates)
 }
 
 /// A push service that checks VAPID: `servers/push.py`.
 pub fn push_server(certificates: &Certificates) -> Server {
-    Server::start(
-        PYTHON,
-        include_str!("../servers/push.py"),
-        &with_certificates(&[], Some(certificates)),
-    )
+    let script = include_str!("../servers/push.py");
+    Server::start(PYTHON, script, &[], Some(certificates))
 }
 
 /// An HTTP gateway with its token server and proxy; `options` are those of `servers/gateway.py`.
 pub fn http_server(options: &[&str], certificates: Option<&Certificates>) -> Server {
-    Server::start(
-        PYTHON,
-        include_str!("../servers/gateway.py"),
-        &with_certificates(options, certificates),
-    )
+    let script = include_str!("../servers/gateway.py");
+    Server::start(PYTHON, script, options, certificates)
 }
 
 /// A message centre that speaks SMPP; `options` are those of `servers/smpp.pl`.
 pub fn smpp_server(options: &[&str]) -> Server {
-    Server::start(
-        PERL,
-        include_str!("../servers/smpp.pl"),
-        &with_certificates(options, None),
-    )
+    let script = include_str!("../servers/smpp.pl");
+    Server::start(PERL, script, options, None)
 }
 
 /// A stand-in for reCAPTCHA, without TLS.
 pub fn recaptcha_server() -> Server {
-    Server::start(PYTHON, include_str!("../servers/recaptcha.py"), &[])
+    Server::start(PYTHON, include_str!("../servers/recaptcha.py"), &[], None)
 }
 
 /// Variants of an ACME server's directory, which is given as JSON, without TLS: `servers/acme.py`.
 pub fn acme_directories(directory: &str) -> Server {
-    Server::start(
-        PYTHON,
-        include_str!("../servers/acme.py"),
-        &["--directory".to_owned(), directory.to_owned()],
-    )
+    let script = include_str!("../servers/acme.py");
+    Server::start(PYTHON, script, &["--directory", directory], None)
 }
 
 /// Refuses requests with unsigned headers as AWS does, and passes the others on to the S3 server at `port`.
 pub fn aws_rules_in_front_of(port: u16) -> Server {
-    Server::start(
-        PYTHON,
-        include_str!("../servers/s3.py"),
-        &["--to".to_owned(), port.to_string()],
-    )
+    let script = include_str!("../servers/s3.py");
+    Server::start(PYTHON, script, &["--to", &port.to_string()], None)
 }
 
 /// Adds TLS, on the port `tls`, to the server at `port`.
 pub fn tls_in_front_of(port: u16, certificates: &Certificates) -> Server {
-    Server::start(
-        PYTHON,
-        include_str!("../servers/tls.py"),
-        &with_certificates(&["--to", &port.to_string()], Some(certificates)),
-    )
-}
-
-fn with_certificates(options: &[&str], certificates: Option<&Certificates>) -> Vec<String> {
-    let mut arguments: Vec<String> = options.iter().map(|option| (*option).to_owned()).collect();
-    if let Some(certificates) = certificates {
-        for (option, file) in [("--certificate", "server.pem"), ("--key", "server.key")] {
-            let file = certificates.folder.path().join(file);
-            arguments.extend([option.to_owned(), file.display().to_string()]);
-        }
-    }
-    arguments
+    let script = include_str!("../servers/tls.py");
+    Server::start(PYTHON, script, &["--to", &port.to_string()], Some(certificates))
 }
 
 /// A port that refuses connections: it is bound, so that nobody else gets it, and never listens.

@@ -107,29 +107,29 @@ impl Active {
                 return Ok(cut);
             }
             Kind::Mute => network.mute(self.node, node.cluster.port())?,
-            Kind::OneWay => relay(cluster)?.set(self.node, self.other, Conditions::DEAD),
-            Kind::Delay => relay(cluster)?.set(self.node, self.other, slow()),
-            Kind::Shuffle => relay(cluster)?.set_all(shuffled()),
-            Kind::Loss => relay(cluster)?.set_all(lossy()),
-            Kind::WallClock if dice.once_in(2) => clock(node)?.behind(by)?,
-            Kind::WallClock => clock(node)?.ahead(by)?,
+            Kind::OneWay => cluster.relay()?.set(self.node, self.other, Conditions::DEAD),
+            Kind::Delay => cluster.relay()?.set(self.node, self.other, slow()),
+            Kind::Shuffle => cluster.relay()?.set_all(shuffled()),
+            Kind::Loss => cluster.relay()?.set_all(lossy()),
+            Kind::WallClock if dice.once_in(2) => node.clock()?.behind(by)?,
+            Kind::WallClock => node.clock()?.ahead(by)?,
             _ if !node.is_running() => return Ok(false),
             Kind::Kill => node.kill()?,
             Kind::PowerCut => return cut_power(node),
             Kind::Pause => node.pause()?,
-            Kind::SlowDisk => disk(node)?.set(Health::Slow(Duration::from_millis(dice.of(5..200)))),
-            Kind::StalledDisk => disk(node)?.set(Health::Stalled),
-            Kind::FullDisk => disk(node)?.set(Health::Full),
-            Kind::FailingSync => disk(node)?.set(Health::FailsToSync),
-            Kind::FailingWrite => disk(node)?.set(Health::FailsToWrite),
+            Kind::SlowDisk => node.disk()?.set(Health::Slow(Duration::from_millis(dice.of(5..200)))),
+            Kind::StalledDisk => node.disk()?.set(Health::Stalled),
+            Kind::FullDisk => node.disk()?.set(Health::Full),
+            Kind::FailingSync => node.disk()?.set(Health::FailsToSync),
+            Kind::FailingWrite => node.disk()?.set(Health::FailsToWrite),
             Kind::FlippedBits => {
                 node.kill()?;
-                disk(node)?.set(Health::FlipsBits);
+                node.disk()?.set(Health::FlipsBits);
                 node.start()?;
             }
             // A monotonic clock never goes back, so this one can only jump ahead, and stays there until the process is
             // restarted.
-            Kind::AllClocks if clock(node)?.shifts(Clocks::All) => clock(node)?.ahead(by)?,
+            Kind::AllClocks if node.clock()?.shifts(Clocks::All) => node.clock()?.ahead(by)?,
             Kind::AllClocks => return Ok(false),
         }
         Ok(true)
@@ -140,8 +140,8 @@ impl Active {
         match self.kind {
             Kind::PowerCutOfAll => cluster.nodes.iter_mut().try_for_each(start_if_down)?,
             Kind::Mute => network.mend()?,
-            Kind::OneWay | Kind::Delay => relay(cluster)?.set(self.node, self.other, Conditions::default()),
-            Kind::Shuffle | Kind::Loss => relay(cluster)?.clear(),
+            Kind::OneWay | Kind::Delay => cluster.relay()?.set(self.node, self.other, Conditions::default()),
+            Kind::Shuffle | Kind::Loss => cluster.relay()?.clear(),
             Kind::Kill | Kind::PowerCut => start_if_down(&mut cluster.nodes[self.node])?,
             Kind::Pause => {
                 if cluster.nodes[self.node].is_running() {
@@ -155,7 +155,7 @@ impl Active {
             | Kind::FailingWrite
             | Kind::FlippedBits => {
                 let node = &mut cluster.nodes[self.node];
-                disk(node)?.set(Health::Well);
+                node.disk()?.set(Health::Well);
                 start_if_down(node)?;
             }
             Kind::WallClock | Kind::AllClocks => set_clock_right(&mut cluster.nodes[self.node])?,
@@ -167,9 +167,9 @@ impl Active {
 /// Ends all faults, and starts every process that is not running.
 pub fn end_all_faults(cluster: &mut Cluster, network: &Network) -> Result<()> {
     network.mend()?;
-    relay(cluster)?.clear();
+    cluster.relay()?.clear();
     for node in &mut cluster.nodes {
-        disk(node)?.set(Health::Well);
+        node.disk()?.set(Health::Well);
         set_clock_right(node)?;
         if node.is_running() {
             node.resume()?;
@@ -184,7 +184,7 @@ fn cut_power(node: &mut Node) -> Result<bool> {
         return Ok(false);
     }
     node.kill()?;
-    disk(node)?.cut_power();
+    node.disk()?.cut_power();
     Ok(true)
 }
 
@@ -197,13 +197,13 @@ fn start_if_down(node: &mut Node) -> Result<()> {
 
 /// A shifted monotonic clock can only be corrected by restarting the process.
 fn set_clock_right(node: &mut Node) -> Result<()> {
-    if clock(node)?.is_right() {
+    if node.clock()?.is_right() {
         return Ok(());
     }
-    if clock(node)?.shifts(Clocks::All) && node.is_running() {
+    if node.clock()?.shifts(Clocks::All) && node.is_running() {
         node.kill()?;
     }
-    clock(node)?.set_right()?;
+    node.clock()?.set_right()?;
     start_if_down(node)
 }
 
@@ -229,16 +229,4 @@ fn lossy() -> Conditions {
         loss_percent: 15,
         ..Conditions::default()
     }
-}
-
-fn relay(cluster: &Cluster) -> Result<&Relay> {
-    cluster.ground.relay.as_ref().context("the cluster has no relay")
-}
-
-fn disk(node: &Node) -> Result<&Disk> {
-    node.disk.as_ref().context("the node has no simulated disk")
-}
-
-fn clock(node: &Node) -> Result<&FakeClock> {
-    node.clock.as_ref().context("the node has no fake clock")
 }

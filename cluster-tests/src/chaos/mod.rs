@@ -172,7 +172,7 @@ impl Storms<'_> {
         fault::end_all_faults(cluster, self.network)?;
         self.summary.ended_by_themselves += trial::wait_for_recovery(cluster, witnesses).context("after a storm")?;
         self.summary.healed_in.push(calm.elapsed());
-        trial::wait_for_accepts(load, trial::PER_SECOND)?;
+        load.wait_for_accepts(trial::PER_SECOND)?;
         let gap = longest_gap(&load.so_far().accepts, begun, begun.elapsed());
         self.summary.gaps.push(gap);
         eprintln!(
