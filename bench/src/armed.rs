@@ -25,7 +25,7 @@ impl Armed {
         Self {
             cluster,
             people,
-            magazine: Magazine::default(),
+            magazine: Magazine::of(Vec::new()),
             secret: Secret::new(SECRET),
         }
     }

@@ -184,23 +184,15 @@ impl<'a> Flood<'a> {
     }
 
     fn receive(&mut self, wait: Duration) -> Result<()> {
-        let Self {
-            sockets,
-            flights,
-            secret,
-            free,
-            begun,
-            seconds,
-            ..
-        } = self;
-        sockets.receive(wait, |socket, datagram| {
+        let secret = self.secret;
+        self.sockets.receive(wait, |socket, datagram| {
             let [code, identifier, ..] = *datagram else { return };
             // A reply whose Response Authenticator does not hold is passed over.
             let is_its = |flight: &mut Flight| datagram.len() >= 20 && flight.request.is_answered_by(secret, datagram);
-            let place = &mut flights[socket][usize::from(identifier)];
+            let place = &mut self.flights[socket][usize::from(identifier)];
             let Some(flight) = place.take_if(is_its) else { return };
-            free.push_back((socket, identifier));
-            let second = second_of(seconds, *begun, flight.due);
+            self.free.push_back((socket, identifier));
+            let second = second_of(&mut self.seconds, self.begun, flight.due);
             if code == ACCESS_ACCEPT {
                 second.accepted += 1;
                 second.latencies.push(flight.due.elapsed());

@@ -2,7 +2,7 @@
 
 use anyhow::Result;
 use clap::Args;
-use cluster_tests::{Cluster, failover, figures::percentile, limits, load::Load, people, wait};
+use cluster_tests::{Cluster, failover, figures::percentile, load::Load};
 
 use crate::{ceilings, table::milliseconds};
 
@@ -19,12 +19,9 @@ pub struct Options {
 pub fn run(options: &Options) -> Result<()> {
     let ceilings = ceilings::run()?;
     let mut cluster = Cluster::on_loopback(3)?;
-    let people = people::import(&cluster.api()?, "u", options.rate as usize * 36)?;
-    cluster.converged()?;
+    let people = cluster.add_users("u", options.rate as usize * 36)?;
     let load = Load::start(cluster.servers(), cluster.sources.passcode, people, options.rate);
-    wait::until("the load to run", limits::READY, || {
-        (load.accepted() > u64::from(options.rate)).then_some(())
-    })?;
+    load.wait_for_accepts(options.rate + 1)?;
     let (mut gaps, mut elections) = (Vec::new(), Vec::new());
     for kill in 1..=options.kills {
         let failover = failover::kill_the_leader(&mut cluster, &load, options.rate)?;

@@ -181,21 +181,11 @@ impl<'a> Generator<'a> {
     }
 
     fn receive(&mut self, wait: Duration) -> Result<()> {
-        let Self {
-            sockets,
-            slots,
-            requests,
-            secret,
-            in_flight,
-            outcome,
-            ..
-        } = self;
-        sockets.receive(wait, |socket, datagram| {
-            let Some(flight) = answered(&mut slots[socket], requests, secret, datagram) else {
-                return;
-            };
-            *in_flight -= 1;
-            outcome.count(datagram[0], flight);
+        self.sockets.receive(wait, |socket, datagram| {
+            if let Some(flight) = answered(&mut self.slots[socket], self.requests, self.secret, datagram) {
+                self.in_flight -= 1;
+                self.outcome.count(datagram[0], flight);
+            }
         })
     }
 }

@@ -4,7 +4,7 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Result, ensure};
 use clap::Args;
-use cluster_tests::{Cluster, Person, people};
+use cluster_tests::{Cluster, Person, users};
 
 use crate::{
     armed::Armed,
@@ -49,7 +49,7 @@ pub fn run(options: &Options) -> Result<()> {
 fn measure(size: usize, options: &Options, ceilings: &Ceilings) -> Result<()> {
     let cluster = Cluster::on_loopback(size)?;
     let begun = Instant::now();
-    let people = people::import(&cluster.api()?, "u", options.users)?;
+    let people = users::import(&cluster.api()?, "u", options.users)?;
     let took = begun.elapsed().as_secs_f64();
     println!(
         "{size} node(s), {} users (imported at {}/s):",

@@ -19,15 +19,6 @@ pub struct Magazine {
     filled: Instant,
 }
 
-impl Default for Magazine {
-    fn default() -> Self {
-        Self {
-            requests: Vec::new(),
-            filled: Instant::now(),
-        }
-    }
-}
-
 impl Magazine {
     /// Requests that were signed elsewhere; the Identifier of number `n` has to be `n % 256`.
     pub fn of(requests: Vec<Request>) -> Self {

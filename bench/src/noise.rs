@@ -7,14 +7,12 @@ use std::time::{Duration, Instant};
 
 use anyhow::Result;
 use clap::Args;
+use cluster_tests::Cluster;
 use cluster_tests::wire::{Request, Secret};
-use cluster_tests::{Cluster, people};
 
-use crate::armed::Armed;
 use crate::generator::{Outcome, Pace};
-use crate::sockets::Sockets;
 use crate::table::{Table, whole};
-use crate::usage;
+use crate::{armed::Armed, sockets::Sockets, usage};
 
 const LASTS: Duration = Duration::from_secs(6);
 
@@ -40,8 +38,7 @@ pub fn run(options: &Options) -> Result<()> {
     ];
     let cluster = Cluster::on_loopback(3)?;
     let users = options.rate * LASTS.as_secs_f64() * floods.len() as f64;
-    let people = people::import(&cluster.api()?, "u", users as usize)?;
-    cluster.converged()?;
+    let people = cluster.add_users("u", users as usize)?;
     usage::until_idle(&usage::pids(&cluster)?)?;
     let mut armed = Armed::new(cluster, people);
 

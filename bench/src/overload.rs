@@ -5,15 +5,12 @@ use std::time::{Duration, Instant};
 
 use anyhow::Result;
 use clap::Args;
-use cluster_tests::{Cluster, cluster::SECRET, figures::percentile, people, wire::Secret};
+use cluster_tests::{Cluster, cluster::SECRET, figures::percentile, wire::Secret};
 
-use crate::{
-    armed::Armed,
-    flood::{Flood, Nas, Second},
-    generator::Pace,
-    table::{Table, milliseconds, whole},
-    usage::{self, Watch},
-};
+use crate::flood::{Flood, Nas, Second};
+use crate::table::{Table, milliseconds, whole};
+use crate::usage::{self, Watch};
+use crate::{armed::Armed, generator::Pace};
 
 /// What a NAS does by default: FreeRADIUS, Cisco and pam_radius wait for 3 to 5 s and send three times.
 const NAS: Nas = Nas {
@@ -40,8 +37,7 @@ pub struct Options {
 
 pub fn run(options: &Options) -> Result<()> {
     let cluster = Cluster::on_loopback(3)?;
-    let people = people::import(&cluster.api()?, "u", options.users)?;
-    cluster.converged()?;
+    let people = cluster.add_users("u", options.users)?;
     usage::until_idle(&usage::pids(&cluster)?)?;
     let mut armed = Armed::new(cluster, people);
     let lasts = Duration::from_secs(6);

@@ -6,7 +6,7 @@ use anyhow::Result;
 use cluster_tests::{
     Cluster, Person,
     crowd::{Crowd, Login},
-    people::PASSWORD,
+    users::PASSWORD,
     wire::Request,
 };
 

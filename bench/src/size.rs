@@ -11,7 +11,7 @@ use std::{
 use anyhow::{Result, ensure};
 use clap::Args;
 use cluster_tests::wire::{Request, Secret};
-use cluster_tests::{Cluster, Person, cluster::SECRET, figures::percentile, otp, people, process::Usage};
+use cluster_tests::{Cluster, Person, cluster::SECRET, figures::percentile, otp, process::Usage, users};
 
 use crate::generator::{self, Outcome, Pace};
 use crate::magazine::Magazine;
@@ -59,7 +59,7 @@ fn measure(users: usize) -> Result<Vec<String>> {
     let mut cluster = Cluster::on_loopback(1)?;
     let people = Vec::from_iter((0..users).map(|number| Person::new(format!("u{number:06}"))));
     let begun = Instant::now();
-    people::import_with(&cluster.api()?, &people, "hotp")?;
+    users::import_with(&cluster.api()?, &people, "hotp")?;
     let per_second = users as f64 / begun.elapsed().as_secs_f64();
     let grown = resident(&cluster)?;
     let begun = Instant::now();

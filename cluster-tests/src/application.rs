@@ -1,16 +1,12 @@
 //! An application that sends its logins over HTTPS, with curl, as a developer would try it first.
 
-use std::{
-    fs,
-    io::Write,
-    path::PathBuf,
-    process::{Child, Command, Stdio},
-};
+use std::process::{Child, Command};
+use std::{fs, path::PathBuf};
 
 use anyhow::{Context, Result, ensure};
 use serde_json::{Value, json};
 
-use crate::{Cluster, Node, api::Answer, limits, people::APPLICATION, wait};
+use crate::{Cluster, Node, api::Answer, limits, process, users::APPLICATION, wait};
 
 /// A client of the API, with its token.
 pub struct Application {
@@ -32,7 +28,7 @@ impl Application {
         let headers = cluster.folder().join(format!("{name}.headers"));
         let lines = format!("authorization: Bearer {bearer}\ncontent-type: application/json\n");
         fs::write(&headers, lines)?;
-        let ca = cluster.nodes[0].data_dir().join("certificates/ca.pem");
+        let ca = cluster.nodes[0].ca_file();
         Ok(Self { headers, ca })
     }
 
@@ -66,7 +62,7 @@ impl Application {
     pub fn judge(&self, node: &Node, login: &Value) -> Result<Value> {
         wait::until_ok("a verdict", limits::READY, || {
             let answer = self.ask(node, login)?;
-            ensure!(answer.status == 200, "{} {}", answer.status, answer.body);
+            ensure!(answer.status == 200, "{answer}");
             Ok(answer.body)
         })
     }

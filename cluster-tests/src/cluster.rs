@@ -1,29 +1,17 @@
 //! A cluster set up with the commands that an operator types, with a RADIUS client of each kind, and its faults.
 
-use crate::Person;
-use std::{
-    collections::BTreeSet,
-    fs,
-    net::{IpAddr, Ipv4Addr, SocketAddr},
-    path::{Path, PathBuf},
-};
+use std::net::{IpAddr, Ipv4Addr, SocketAddr};
+use std::path::{Path, PathBuf};
+use std::{collections::BTreeSet, fs};
 
 use anyhow::{Context, Result};
 use serde_json::Value;
 use tempfile::TempDir;
 
-use crate::{
-    api::Api,
-    crowd::{Crowd, Login},
-    disk::Disk,
-    faketime::{Clocks, FakeClock},
-    limits,
-    node::Node,
-    people,
-    relay::Relay,
-    wait,
-    wire::{Reply, Request},
-};
+use crate::crowd::{Crowd, Login};
+use crate::faketime::{Clocks, FakeClock};
+use crate::wire::{Reply, Request};
+use crate::{Person, api::Api, disk::Disk, limits, node::Node, relay::Relay, users, wait};
 
 /// The shared secret of every RADIUS client in the tests.
 pub const SECRET: &str = "testing the cluster 123";
@@ -144,11 +132,10 @@ impl Cluster {
         self.nodes.push(node);
         self.nodes[0].ready()?;
         let api = self.nodes[0].api();
-        api.add_application(people::APPLICATION, &["password", "code"])?;
-
-        people::create_client(&api, "gateway", self.sources.gateway, SECRET, false)?;
-        people::create_client(&api, "other-gateway", self.sources.other_gateway, SECRET, false)?;
-        people::create_client(&api, "passcode-only", self.sources.passcode, SECRET, true)
+        api.add_application(users::APPLICATION, &["password", "code"])?;
+        users::create_client(&api, "gateway", self.sources.gateway, SECRET, false)?;
+        users::create_client(&api, "other-gateway", self.sources.other_gateway, SECRET, false)?;
+        users::create_client(&api, "passcode-only", self.sources.passcode, SECRET, true)
     }
 
     /// Runs `quorate join-token create` on a running node, then `quorate join` and `quorate run` on a new one. Waits
@@ -206,11 +193,16 @@ impl Cluster {
         })
     }
 
-    /// Creates users like [`people::import`], and waits until every running node has them.
+    /// Creates users like [`users::import`], and waits until every running node has them.
     pub fn add_users(&self, stem: &str, count: usize) -> Result<Vec<Person>> {
-        let users = people::import(&self.api()?, stem, count)?;
+        let users = users::import(&self.api()?, stem, count)?;
         self.converged()?;
         Ok(users)
+    }
+
+    /// Whether the log of any node contains `words`.
+    pub fn has_logged(&self, words: &str) -> bool {
+        self.nodes.iter().any(|node| node.has_logged(words))
     }
 
     pub fn relay(&self) -> Result<&Relay> {

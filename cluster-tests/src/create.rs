@@ -3,7 +3,7 @@
 use anyhow::Result;
 use serde_json::{Value, json};
 
-use crate::{api::Api, otp, people::PASSWORD};
+use crate::{api::Api, otp, users::PASSWORD};
 
 impl Api {
     /// Creates a user with [`PASSWORD`] and no token.

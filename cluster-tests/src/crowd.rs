@@ -3,19 +3,15 @@
 //! Every request in flight has its own socket, so identifiers never run out and a late reply cannot be mistaken for
 //! another's. Timeouts count only the time in which the machine let this process run ([`crate::pulse`]).
 
-use crate::codes::{Outcome, Use};
-use std::{
-    net::{IpAddr, Ipv4Addr, SocketAddr, UdpSocket},
-    time::{Duration, Instant},
-};
+use std::net::{IpAddr, Ipv4Addr, SocketAddr, UdpSocket};
+use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result};
 use rustix::event::{PollFd, PollFlags, Timespec, poll};
 
-use crate::{
-    limits, pulse,
-    wire::{Reply, Request, Secret},
-};
+use crate::codes::{Outcome, Use};
+use crate::wire::{Reply, Request, Secret};
+use crate::{limits, pulse};
 
 /// What to send, to which servers, and how often.
 #[derive(Clone)]

@@ -25,12 +25,8 @@ pub fn kill_the_leader(cluster: &mut Cluster, load: &Load, per_second: u32) -> R
     let killed = Instant::now();
     cluster.nodes[leader].kill()?;
     wait::until("another node to lead", limits::READY, || {
-        let leads = |at: &usize| {
-            cluster.nodes[*at]
-                .metric("quorate_raft_is_leader")
-                .is_ok_and(|it| it > 0.0)
-        };
-        cluster.running().find(leads)
+        let leads = |at: usize| cluster.nodes[at].metric("quorate_raft_is_leader");
+        cluster.running().find(|at| leads(*at).is_ok_and(|gauge| gauge > 0.0))
     })?;
     let elected = killed.elapsed();
     served_again(load, killed, per_second)?;

@@ -36,7 +36,6 @@ pub mod namespaces;
 pub mod node;
 pub mod optional;
 pub mod otp;
-pub mod people;
 pub mod ports;
 pub mod process;
 pub mod pulse;
@@ -47,6 +46,7 @@ pub mod released;
 pub mod rolling;
 pub mod rsyslog;
 pub mod trial;
+pub mod users;
 pub mod wait;
 pub mod wire;
 
@@ -55,7 +55,7 @@ use std::path::{Path, PathBuf};
 pub use cluster::{Cluster, Ground, with_cluster, with_cluster_on};
 pub use expect::Expect;
 pub use node::Node;
-pub use people::Person;
+pub use users::Person;
 
 /// A file or folder of the repository, given by its path from the root.
 pub fn repository(path: &str) -> PathBuf {

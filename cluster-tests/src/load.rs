@@ -5,27 +5,18 @@
 //! server at the same time. Another fourth is tried again a little later once it has been accepted, or its predecessor
 //! is. The results of all of them are checked by the oracle ([`crate::codes`]).
 
-use std::{
-    collections::VecDeque,
-    net::{IpAddr, SocketAddr},
-    sync::{
-        Arc, Mutex,
-        atomic::{AtomicBool, AtomicU64, Ordering},
-    },
-    thread::JoinHandle,
-    time::{Duration, Instant},
+use std::net::{IpAddr, SocketAddr};
+use std::sync::{
+    Arc, Mutex,
+    atomic::{AtomicBool, AtomicU64, Ordering},
 };
+use std::time::{Duration, Instant};
+use std::{collections::VecDeque, thread::JoinHandle};
 
 use anyhow::{Context, Result};
 
-use crate::{
-    cluster::SECRET,
-    codes::{History, Outcome, Use},
-    crowd::{Crowd, Ended, Login},
-    limits, otp,
-    people::Person,
-    wire::Request,
-};
+use crate::crowd::{Crowd, Ended, Login};
+use crate::{cluster::SECRET, codes::History, limits, otp, users::Person, wait, wire::Request};
 
 /// The results of the logins.
 #[derive(Clone, Debug, Default)]
@@ -265,12 +256,9 @@ impl Sender {
             // One of two rivals has to lose.
             _ if matches!(login.tag.role, Role::Rival | Role::Again) => {}
             reply => {
-                let (name, code) = (
-                    &self.people[login.tag.person].name,
-                    reply.as_ref().map(|reply| reply.code),
-                );
-                account.lost.push(match code {
-                    Some(code) => format!("{name} was answered with code {code}"),
+                let name = &self.people[login.tag.person].name;
+                account.lost.push(match reply {
+                    Some(reply) => format!("{name} was answered with code {}", reply.code),
                     None => format!("{name} was not answered in {:?}", login.took),
                 });
             }

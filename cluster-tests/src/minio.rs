@@ -1,14 +1,13 @@
 //! MinIO as an S3 server on loopback, with curl as a client that shares nothing with ours.
 
-use std::net::{Ipv4Addr, SocketAddr};
-use std::path::Path;
-use std::process::{Child, Command, Stdio};
+use std::{net::SocketAddr, path::Path, process::Command};
 
 use anyhow::{Context, Result};
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
-use crate::{limits, ports, process, wait};
+use crate::process::{self, Background};
+use crate::{limits, ports, wait};
 
 pub const KEY_ID: &str = "quorate";
 pub const SECRET: &str = "only/for+this-test";
@@ -24,7 +23,7 @@ pub struct Minio {
 impl Minio {
     /// Starts this program, and creates a bucket.
     pub fn with_bucket(program: &Path, name: &str) -> Result<Minio> {
-        let (folder, address) = (TempDir::new()?, ports::free_for(Ipv4Addr::LOCALHOST.into()));
+        let (folder, address) = (TempDir::new()?, ports::free());
         let mut command = Command::new(program);
         command
             .args(["server", "--quiet", "--address", &address.to_string()])

@@ -93,7 +93,7 @@ impl Network {
     }
 
     /// Removes all blocks.
-    pub fn mend(&self) -> Result<()> {
+    pub fn reconnect(&self) -> Result<()> {
         self.nft("flush table inet cut")
     }
 

@@ -1,22 +1,17 @@
 //! One node: its configuration, its process, and its faults.
 
-use crate::api::Answer;
-use crate::radclient;
-use std::{
-    ffi::OsString,
-    fs::{self, File},
-    io::Write,
-    net::{IpAddr, SocketAddr},
-    path::{Path, PathBuf},
-    process::{Child, Command, ExitStatus, Output, Stdio},
-    time::Duration,
-};
+use std::fs::{self, File};
+use std::net::{IpAddr, SocketAddr};
+use std::path::{Path, PathBuf};
+use std::process::{Child, Command, ExitStatus, Output, Stdio};
+use std::{ffi::OsString, io::Write, time::Duration};
 
-use anyhow::{Context, Result, bail};
+use anyhow::{Context, Result, bail, ensure};
 use rustix::process::Signal;
 use serde_json::Value;
 
-use crate::{api::Api, disk::Disk, faketime::FakeClock, limits, ports, process, wait};
+use crate::api::{Answer, Api};
+use crate::{Expect, disk::Disk, faketime::FakeClock, limits, ports, process, radclient, wait};
 
 /// A node under test. Its process is killed when this is dropped.
 pub struct Node {
@@ -256,9 +251,8 @@ impl Node {
         let text = self.metrics()?;
         let of_this_name = |line: &&str| line.strip_prefix(name).is_some_and(|rest| rest.starts_with(['{', ' ']));
         let samples = text.lines().filter(of_this_name);
-        Ok(samples
-            .filter_map(|line| line.rsplit(' ').next()?.parse::<f64>().ok())
-            .sum())
+        let values = samples.filter_map(|line| line.rsplit(' ').next()?.parse::<f64>().ok());
+        Ok(values.sum())
     }
 
     /// The node's ID, assigned when it was created or joined.

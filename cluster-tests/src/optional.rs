@@ -3,13 +3,9 @@
 //! A test that needs a missing one skips that part and records it. `ops/test` lists what was skipped, and fails for it
 //! in CI.
 
-use std::{
-    env,
-    fs::OpenOptions,
-    io::Write,
-    path::{Path, PathBuf},
-    thread,
-};
+use std::{env, fs::OpenOptions, io::Write, path::PathBuf, thread};
+
+use crate::repository;
 
 /// The server for the tests of backups to S3.
 pub fn minio() -> Option<PathBuf> {

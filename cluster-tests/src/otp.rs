@@ -1,15 +1,14 @@
 //! One-time codes, computed by the library totp-rs and not by the product, because a shared mistake would go unnoticed.
 //! `tests/oathtool.rs` compares them with Debian's oathtool.
 
-use std::{
-    io::Write,
-    process::{Command, Stdio},
-    time::{SystemTime, UNIX_EPOCH},
-};
+use std::process::Command;
+use std::time::{SystemTime, UNIX_EPOCH};
 
-use anyhow::{Context, Result, ensure};
+use anyhow::{Result, ensure};
 use data_encoding::{BASE32_NOPAD, HEXLOWER};
 use totp_rs::Builder;
+
+use crate::process;
 
 /// Seconds in one timestep (RFC 6238, the default of every authenticator).
 pub const PERIOD_S: u64 = 30;

@@ -1,14 +1,10 @@
 //! Debian's radclient, a RADIUS client that is independent of us.
 
-use std::{
-    io::Write,
-    net::SocketAddr,
-    process::{Command, Stdio},
-};
+use std::{net::SocketAddr, process::Command};
 
 use anyhow::{Context, Result, bail};
 
-use crate::{cluster::SECRET, wire};
+use crate::{cluster::SECRET, process, wire};
 
 /// The reply as radclient understood it. It has checked the Response Authenticator and the Message-Authenticator.
 #[derive(Clone, Debug)]

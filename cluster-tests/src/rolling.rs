@@ -5,12 +5,8 @@ use std::net::SocketAddr;
 use anyhow::{Result, ensure};
 use serde_json::json;
 
-use crate::{
-    Cluster, Person, limits,
-    load::{Account, Load},
-    namespaces::Network,
-    people, wait,
-};
+use crate::load::{Account, Load};
+use crate::{Cluster, Person, limits, namespaces::Network, wait};
 
 pub const LOGINS_PER_SECOND: u32 = 200;
 

@@ -3,19 +3,14 @@
 //! It parses RFC 5424 itself, including structured data, and writes one line of JSON for each message, so a malformed
 //! message shows in its fields. Control characters would appear unchanged.
 
-use std::{
-    fs::{self, File},
-    net::{Ipv4Addr, SocketAddr, TcpStream},
-    path::Path,
-    process::{Child, Command, Stdio},
-};
+use std::net::{SocketAddr, TcpStream};
+use std::{fs, path::Path, process::Command};
 
-use anyhow::{Context, Result, bail};
-use rustix::process::Signal;
+use anyhow::{Context, Result};
 use serde_json::Value;
 use tempfile::TempDir;
 
-use crate::{limits, ports, process, wait};
+use crate::{limits, ports, process::Background, wait};
 
 /// An rsyslog for one test. Its process is killed when this is dropped.
 pub struct Rsyslog {
@@ -46,7 +41,7 @@ impl Rsyslog {
         for (name, text) in files {
             fs::write(folder.path().join(name), text)?;
         }
-        let address = ports::free_for(Ipv4Addr::LOCALHOST.into());
+        let address = ports::free();
         let text = configuration(folder.path(), address.port());
         fs::write(folder.path().join("rsyslog.conf"), text)?;
         let mut rsyslog = Self {

@@ -10,26 +10,17 @@
 //! * the audit contains every accept that a client saw, once, and no others except for logins without an answer;
 //! * the audit's chain is intact on every node and ends in the same head.
 
-use std::{
-    collections::{BTreeMap, BTreeSet},
-    time::Duration,
-};
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
 
 use anyhow::{Context, Result, ensure};
 
-use crate::{
-    Cluster,
-    cluster::{self, ACCEPTED},
-    codes::{History, Outcome, Use},
-    crowd::Login,
-    limits,
-    load::{Account, Load},
-    otp, people,
-    people::Person,
-    pulse,
-    registrar::{Changes, Registrar},
-    wait,
-};
+use crate::cluster::{self, ACCEPTED};
+use crate::codes::{History, Outcome};
+use crate::load::{Account, Load};
+use crate::registrar::{Changes, Registrar};
+use crate::users::{self, Person};
+use crate::{Cluster, crowd::Login, limits, otp, pulse, wait};
 
 /// Logins per second: enough to hit any moment, and few enough for three nodes in debug builds.
 pub const PER_SECOND: u32 = 40;
@@ -94,8 +85,8 @@ pub fn costs_no_login(
 /// # Errors
 /// If the fault cannot be injected, or a check fails.
 pub fn under_load(cluster: &mut Cluster, fault: impl FnOnce(&mut Cluster, &Load) -> Result<()>) -> Result<Verdict> {
-    let people = people::import(&cluster.api()?, "u", PEOPLE)?;
-    let mut witnesses = people::import(&cluster.api()?, "witness", cluster.nodes.len())?;
+    let people = users::import(&cluster.api()?, "u", PEOPLE)?;
+    let mut witnesses = users::import(&cluster.api()?, "witness", cluster.nodes.len())?;
     cluster.converged()?;
     let seeds: BTreeMap<String, Person> = people.iter().map(|one| (one.name.clone(), one.clone())).collect();
     let load = Load::contested(cluster.servers(), cluster.sources.passcode, people, PER_SECOND);

@@ -3,6 +3,7 @@
 //! It shares no code with the server's codec: a mistake made on both sides would hide itself. Debian's radclient says
 //! the same again in `radclient.rs`, slowly.
 
+use anyhow::{Context, Result};
 use quorate_nas::{ReplyCode, Sent, rfc2869};
 
 pub const ACCESS_ACCEPT: u8 = 2;
@@ -102,6 +103,11 @@ impl Reply {
 
     pub fn is_reject(&self) -> bool {
         self.code == ACCESS_REJECT
+    }
+
+    /// The State of a challenge. Any other reply is an error.
+    pub fn challenge(&self) -> Result<&[u8]> {
+        self.state().with_context(|| format!("not a challenge: {self:?}"))
     }
 
     /// The State of a challenge; `None` for other replies.

@@ -174,21 +174,20 @@ impl Writer<'_> {
             format!("nobody{}", self.roll(1_000))
         };
         let judged = self.judged(state, known.then_some(UserId(user)), &name, client);
-        match (accepted, known) {
-            (true, _) => Command::AcceptSingleFactor(AcceptSingleFactor { judged }),
-            (false, true) => Command::RecordFailure(RecordFailure {
-                judged,
-                failure: Failure::WrongPassword,
-                clock: None,
-                refused_by: None,
-            }),
-            (false, false) => Command::RecordFailure(RecordFailure {
-                judged,
-                failure: Failure::UnknownUser,
-                clock: None,
-                refused_by: None,
-            }),
+        if accepted {
+            return Command::AcceptSingleFactor(AcceptSingleFactor { judged });
         }
+        let failure = if known {
+            Failure::WrongPassword
+        } else {
+            Failure::UnknownUser
+        };
+        Command::RecordFailure(RecordFailure {
+            judged,
+            failure,
+            clock: None,
+            refused_by: None,
+        })
     }
 
     fn judged(&mut self, state: &State, user: Option<UserId>, name: &str, client: ClientId) -> Judged {

@@ -1,9 +1,8 @@
 //! What auditors and helpdesks ask, each with files in memory and with files that were dropped from it.
 
 use std::fs::{self, File};
-use std::path::Path;
-use std::sync::Arc;
 use std::time::{Duration, Instant};
+use std::{path::Path, sync::Arc};
 
 use anyhow::Result;
 use async_trait::async_trait;
@@ -27,7 +26,8 @@ const ASKED: u64 = 20;
 /// Records on a page of the console and of `quorate audit list`.
 const PAGE: usize = 50;
 
-type Ask = Box<dyn Fn(u64) -> AuditFilter>;
+/// Sets the fields of a filter for one round.
+type Ask = fn(&mut AuditFilter, Round);
 
 pub fn ask_all(archive: &Arc<Archive>, published: &Arc<Published>, history: &History, dir: &Path) -> Result<()> {
     let reader = reader(archive, published);
@@ -40,7 +40,7 @@ pub fn ask_all(archive: &Arc<Archive>, published: &Arc<Published>, history: &His
         "cold p50 ms",
         "cold max ms",
     ]);
-    for (what, ask) in questions(history) {
+    for (what, ask) in QUESTIONS {
         let mut found = 0;
         let mut times = |drop_first: bool| -> Result<Vec<Duration>> {
             let mut times = Vec::new();
@@ -48,8 +48,10 @@ pub fn ask_all(archive: &Arc<Archive>, published: &Arc<Published>, history: &His
                 if drop_first {
                     drop_from_memory(dir)?;
                 }
+                let mut filter = AuditFilter::default();
+                ask(&mut filter, Round::of(history, round));
                 let begun = Instant::now();
-                let page = runtime.block_on(reader.list(newest(ask(round))))?;
+                let page = runtime.block_on(reader.list(newest(filter)))?;
                 times.push(begun.elapsed());
                 found = found.max(page.records.len());
             }
@@ -84,133 +86,77 @@ fn newest(filter: AuditFilter) -> AuditQuery {
     }
 }
 
-fn questions(history: &History) -> Vec<(&'static str, Ask)> {
-    let (users, span_ms, first_ms) = (history.users, history.last_ms - history.first_ms, history.first_ms);
-    let rare = move |round: u64| users / 2 + round * 37;
-    let by_name = |name: String| Some(UserName::new("", &name));
-    let blank = AuditFilter::default;
-    vec![
-        (
-            "a user by name",
-            Box::new(move |round| AuditFilter {
-                user_name: by_name(name_of(rare(round))),
-                ..blank()
-            }),
-        ),
-        (
-            "a busy user by id",
-            Box::new(move |round| AuditFilter {
-                user: Some(UserId(1 + round)),
-                ..blank()
-            }),
-        ),
-        (
-            "a name that nobody used",
-            Box::new(move |round| AuditFilter {
-                user_name: by_name(format!("stranger{round}")),
-                ..blank()
-            }),
-        ),
-        (
-            "a user's rejects",
-            Box::new(move |round| AuditFilter {
-                user: Some(UserId(rare(round))),
-                result: Some(LoginResult::Rejected),
-                ..blank()
-            }),
-        ),
-        (
-            "a client",
-            Box::new(move |round| AuditFilter {
-                client: Some(ClientId(1 + round)),
-                ..blank()
-            }),
-        ),
-        (
-            "a client hardly used",
-            Box::new(move |_| AuditFilter {
-                client: Some(ClientId(CLIENTS)),
-                ..blank()
-            }),
-        ),
-        (
-            "rejected logins",
-            Box::new(move |_| AuditFilter {
-                result: Some(LoginResult::Rejected),
-                ..blank()
-            }),
-        ),
-        (
-            "a client's rejects",
-            Box::new(move |round| AuditFilter {
-                client: Some(ClientId(1 + round)),
-                result: Some(LoginResult::Rejected),
-                ..blank()
-            }),
-        ),
-        (
-            "accepted and unknown user (never both)",
-            Box::new(move |_| AuditFilter {
-                result: Some(LoginResult::Accepted),
-                reason: Some("unknown_user".into()),
-                ..blank()
-            }),
-        ),
-        (
-            "a client's accepts with a reason (never both)",
-            Box::new(move |round| AuditFilter {
-                client: Some(ClientId(1 + round)),
-                kind: Some("login_accepted".into()),
-                reason: Some("wrong_password".into()),
-                ..blank()
-            }),
-        ),
-        (
-            "an hour",
-            Box::new(move |round| within(first_ms + span_ms / 40 * (round + 10), blank())),
-        ),
-        (
-            "a client's rejects in an hour",
-            Box::new(move |round| {
-                within(
-                    first_ms + span_ms / 40 * (round + 10),
-                    AuditFilter {
-                        client: Some(ClientId(1 + round)),
-                        result: Some(LoginResult::Rejected),
-                        ..blank()
-                    },
-                )
-            }),
-        ),
-        (
-            "a user in an hour",
-            Box::new(move |round| {
-                within(
-                    first_ms + span_ms / 40 * (round + 10),
-                    AuditFilter {
-                        user: Some(UserId(1 + round)),
-                        ..blank()
-                    },
-                )
-            }),
-        ),
-        (
-            "changes by an administrator",
-            Box::new(move |_| AuditFilter {
-                kind: Some("create_application".into()),
-                ..blank()
-            }),
-        ),
-    ]
+/// Whom and when one round asks about.
+struct Round {
+    number: u64,
+    rare_user: u64,
+    busy_user: UserId,
+    client: ClientId,
+    since_ms: u64,
 }
 
-fn within(since_ms: u64, filter: AuditFilter) -> AuditFilter {
-    AuditFilter {
-        since_ms: Some(since_ms),
-        until_ms: Some(since_ms + 3_600_000),
-        ..filter
+impl Round {
+    fn of(history: &History, number: u64) -> Self {
+        Self {
+            number,
+            rare_user: history.users / 2 + number * 37,
+            busy_user: UserId(1 + number),
+            client: ClientId(1 + number),
+            since_ms: history.first_ms + (history.last_ms - history.first_ms) / 40 * (number + 10),
+        }
+    }
+
+    fn limit_to_hour(&self, filter: &mut AuditFilter) {
+        (filter.since_ms, filter.until_ms) = (Some(self.since_ms), Some(self.since_ms + 3_600_000));
     }
 }
+
+const QUESTIONS: [(&str, Ask); 14] = [
+    ("a user by name", |filter, round| {
+        filter.user_name = Some(UserName::new("", &name_of(round.rare_user)));
+    }),
+    ("a busy user by id", |filter, round| filter.user = Some(round.busy_user)),
+    ("a name that nobody used", |filter, round| {
+        filter.user_name = Some(UserName::new("", &format!("stranger{}", round.number)));
+    }),
+    ("a user's rejects", |filter, round| {
+        filter.user = Some(UserId(round.rare_user));
+        filter.result = Some(LoginResult::Rejected);
+    }),
+    ("a client", |filter, round| filter.client = Some(round.client)),
+    ("a client hardly used", |filter, _| {
+        filter.client = Some(ClientId(CLIENTS))
+    }),
+    ("rejected logins", |filter, _| {
+        filter.result = Some(LoginResult::Rejected)
+    }),
+    ("a client's rejects", |filter, round| {
+        filter.client = Some(round.client);
+        filter.result = Some(LoginResult::Rejected);
+    }),
+    ("accepted and unknown user (never both)", |filter, _| {
+        filter.result = Some(LoginResult::Accepted);
+        filter.reason = Some("unknown_user".into());
+    }),
+    ("a client's accepts with a reason (never both)", |filter, round| {
+        filter.client = Some(round.client);
+        filter.kind = Some("login_accepted".into());
+        filter.reason = Some("wrong_password".into());
+    }),
+    ("an hour", |filter, round| round.limit_to_hour(filter)),
+    ("a client's rejects in an hour", |filter, round| {
+        filter.client = Some(round.client);
+        filter.result = Some(LoginResult::Rejected);
+        round.limit_to_hour(filter);
+    }),
+    ("a user in an hour", |filter, round| {
+        filter.user = Some(round.busy_user);
+        round.limit_to_hour(filter);
+    }),
+    ("changes by an administrator", |filter, _| {
+        filter.kind = Some("create_application".into())
+    }),
+];
 
 /// Everything is on disk already, so the kernel may forget it.
 fn drop_from_memory(dir: &Path) -> Result<()> {

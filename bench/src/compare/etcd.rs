@@ -4,26 +4,18 @@
 //! The load goes to the leader, which spares etcd the forwarding; clients that look for a way round a dead node use
 //! all.
 
-use std::{
-    net::{Ipv4Addr, SocketAddr},
-    path::PathBuf,
-    process::Command,
-    sync::Arc,
-    time::Duration,
-};
+use std::{net::SocketAddr, path::PathBuf, process::Command, sync::Arc, time::Duration};
 
 use anyhow::{Context, Result, ensure};
 use cluster_tests::{limits, ports, wait};
 use tempfile::TempDir;
 
-use super::{
-    daemon::{self, Daemon},
-    http,
-    peer::{Codes, Roamer},
-    system::{Client, NODES, System},
-    txn::{Txn, USERS_AT_ONCE},
-    wire::{self, Code, Connection, Verdict},
-};
+use super::daemon::{self, Daemon};
+use super::http;
+use super::peer::{Codes, Roamer};
+use super::system::{Client, NODES, System};
+use super::txn::{Txn, USERS_AT_ONCE};
+use super::wire::{self, Code, Connection, Verdict};
 use crate::generator::Outcome;
 
 /// Connections that carry the load. One would do; eight let the server read on both processors.
@@ -52,8 +44,8 @@ impl Etcd {
         let folder = daemon::folder("etcd")?;
         let nodes = (1..=NODES).map(|n| Node {
             daemon: Daemon::new(folder.path().join(format!("n{n}.log"))),
-            client: ports::free_for(Ipv4Addr::LOCALHOST.into()),
-            peer: ports::free_for(Ipv4Addr::LOCALHOST.into()),
+            client: ports::free(),
+            peer: ports::free(),
         });
         let mut etcd = Self {
             program,
@@ -169,7 +161,8 @@ impl System for Etcd {
     }
 
     fn kill(&mut self, node: usize) -> Result<()> {
-        self.nodes[node].daemon.kill()
+        self.nodes[node].daemon.kill();
+        Ok(())
     }
 
     fn revive(&mut self, node: usize) -> Result<()> {

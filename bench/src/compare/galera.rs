@@ -8,25 +8,18 @@
 //! All writes go to one node, as its makers advise; that one is the primary here. A node that was killed first finds
 //! its position (`--wsrep-recover`, as Debian's service does) and then asks the group for what it missed.
 
-use std::{
-    net::{Ipv4Addr, SocketAddr},
-    path::{Path, PathBuf},
-    process::Command,
-    sync::Arc,
-    time::Duration,
-};
+use std::path::{Path, PathBuf};
+use std::{net::SocketAddr, process::Command, sync::Arc, time::Duration};
 
 use anyhow::{Context, Result, ensure};
 use cluster_tests::{ports, process, wait};
 use tempfile::TempDir;
 
-use super::{
-    daemon::{self, Daemon},
-    mysql::Mysql,
-    peer::{Codes, Roamer},
-    system::{Client, NODES, System},
-    wire::{self, Connection},
-};
+use super::daemon::{self, Daemon};
+use super::mysql::Mysql;
+use super::peer::{Codes, Roamer};
+use super::system::{Client, NODES, System};
+use super::wire::{self, Connection};
 use crate::generator::Outcome;
 
 const PROVIDER: &str = "/usr/lib/galera/libgalera_smm.so";
@@ -76,13 +69,13 @@ impl Galera {
             "galera-4 is not installed: run `ops/peers galera`"
         );
         let folder = daemon::folder("galera")?;
-        let port = || ports::free_for(Ipv4Addr::LOCALHOST.into());
+
         let nodes = (1..=NODES).map(|n| Node {
             daemon: Daemon::new(folder.path().join(format!("n{n}.log"))),
-            client: port(),
-            group: port(),
-            increments: port(),
-            states: port(),
+            client: ports::free(),
+            group: ports::free(),
+            increments: ports::free(),
+            states: ports::free(),
         });
         let mut galera = Self {
             programs,
@@ -133,13 +126,8 @@ impl Galera {
     }
 
     fn command(&self, node: usize) -> Command {
-        let Node {
-            client,
-            group,
-            increments,
-            states,
-            ..
-        } = &self.nodes[node];
+        let ports = &self.nodes[node];
+        let (client, group, increments, states) = (ports.client, ports.group, ports.increments, ports.states);
         let data = self.data(node);
         let mut command = Command::new(&self.programs.server);
         command
@@ -278,7 +266,8 @@ impl System for Galera {
     fn kill(&mut self, node: usize) -> Result<()> {
         self.connections.clear();
         self.primary = (node + 1) % NODES;
-        self.nodes[node].daemon.kill()
+        self.nodes[node].daemon.kill();
+        Ok(())
     }
 
     fn revive(&mut self, node: usize) -> Result<()> {

@@ -5,25 +5,17 @@
 //! primary of the three Galera nodes that were measured before. Tokens have no PIN, so that no password is hashed for
 //! nothing.
 
-use std::{
-    fs,
-    net::{Ipv4Addr, SocketAddr},
-    path::{Path, PathBuf},
-    process::Command,
-    sync::Mutex,
-    time::{Duration, Instant},
-};
+use std::path::{Path, PathBuf};
+use std::time::{Duration, Instant};
+use std::{fs, net::SocketAddr, process::Command, sync::Mutex};
 
 use anyhow::{Context, Result, ensure};
 use cluster_tests::{limits, otp, ports, process, wait};
 use serde_json::Value;
 use tempfile::TempDir;
 
-use super::{
-    daemon::{self, Daemon},
-    galera::Galera,
-    http,
-};
+use super::daemon::{self, Daemon};
+use super::{galera::Galera, http};
 use crate::generator::Outcome;
 
 const WORKERS: &str = "4";
@@ -65,17 +57,13 @@ impl PrivacyIdea {
         configure(folder.path(), galera.address())?;
         let manage = ["setup create_enckey", "setup create_audit_keys", "setup create_tables"];
         for arguments in manage {
-            process::succeed(pi_manage(
-                &bin,
-                folder.path(),
-                &arguments.split(' ').collect::<Vec<_>>(),
-            ))?;
+            process::succeed(pi_manage(&bin, folder.path(), &Vec::from_iter(arguments.split(' '))))?;
         }
         process::succeed(pi_manage(&bin, folder.path(), &["admin", "add", ADMIN, "-p", PASSWORD]))?;
 
         let mut privacyidea = Self {
             server: Daemon::new(folder.path().join("gunicorn.log")),
-            address: ports::free_for(Ipv4Addr::LOCALHOST.into()),
+            address: ports::free(),
             tokens: Vec::new(),
             _folder: folder,
         };
@@ -183,23 +171,18 @@ impl PrivacyIdea {
 
 fn configure(folder: &Path, database: SocketAddr) -> Result<()> {
     let home = folder.display();
-    fs::write(
-        folder.join("pi.cfg"),
-        format!(
-            "SQLALCHEMY_DATABASE_URI = 'mysql+pymysql://root@{database}/privacyidea?charset=utf8mb4'\n\
+    let settings = format!(
+        "SQLALCHEMY_DATABASE_URI = 'mysql+pymysql://root@{database}/privacyidea?charset=utf8mb4'\n\
              SECRET_KEY = 'used on loopback for one measurement'\nPI_PEPPER = 'pepper'\n\
              PI_ENCFILE = '{home}/enckey'\nPI_AUDIT_KEY_PRIVATE = '{home}/private.pem'\n\
              PI_AUDIT_KEY_PUBLIC = '{home}/public.pem'\nPI_LOGFILE = '{home}/privacyidea.log'\nPI_LOGLEVEL = 40\n"
-        ),
-    )?;
-    fs::write(
-        folder.join("app.py"),
-        format!(
-            "from privacyidea.app import create_app\n\
+    );
+    let program = format!(
+        "from privacyidea.app import create_app\n\
              application = create_app(config_name='production', config_file='{home}/pi.cfg')\n"
-        ),
-    )?;
-    Ok(())
+    );
+    fs::write(folder.join("pi.cfg"), settings)?;
+    Ok(fs::write(folder.join("app.py"), program)?)
 }
 
 fn pi_manage(bin: &Path, folder: &Path, arguments: &[&str]) -> Command {

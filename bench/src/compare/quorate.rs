@@ -3,30 +3,18 @@
 //! It does more than they do for the same word "consume": it checks a signature, opens a sealed seed, computes the
 //! codes of the window, counts wrong guesses, and writes an audit record in the same entry.
 
-use std::{
-    io::ErrorKind,
-    net::UdpSocket,
-    sync::{Arc, Mutex},
-    time::{Duration, Instant},
-};
+use std::sync::{Arc, Mutex};
+use std::time::{Duration, Instant};
+use std::{io::ErrorKind, net::UdpSocket};
 
 use anyhow::{Context, Result, bail};
-use cluster_tests::{
-    Cluster, Person,
-    cluster::SECRET,
-    people,
-    wire::{Request, Secret},
-};
+use cluster_tests::wire::{Request, Secret};
+use cluster_tests::{Cluster, Node, Person, cluster::SECRET, users};
 
-use super::{
-    system::{Client, System},
-    wire::Verdict,
-};
-use crate::{
-    armed::Armed,
-    generator::{Outcome, Pace},
-    usage,
-};
+use super::system::{Client, System};
+use super::wire::Verdict;
+use crate::generator::{Outcome, Pace};
+use crate::{armed::Armed, usage};
 
 /// No more logins a second than this can be done with so many in flight; so many are signed beforehand.
 fn at_most_per_second(in_flight: usize) -> f64 {
@@ -53,9 +41,8 @@ impl Quorate {
     /// Makes a cluster with `users` for the rates and others for the kills, and leaves it stopped.
     pub fn make(users: usize, per_second: u32) -> Result<Self> {
         let cluster = Cluster::on_loopback(super::system::NODES)?;
-        let people = people::import(&cluster.api()?, "u", users)?;
-        let reserve = people::import(&cluster.api()?, "k", per_second as usize * RESERVE_S)?;
-        cluster.converged()?;
+        let people = users::import(&cluster.api()?, "u", users)?;
+        let reserve = cluster.add_users("k", per_second as usize * RESERVE_S)?;
         let mut quorate = Self {
             armed: Armed::new(cluster, people),
             reserve: Arc::new(Mutex::new(Reserve {
@@ -75,19 +62,13 @@ impl System for Quorate {
 
     fn start(&mut self) -> Result<()> {
         let cluster = &mut self.armed.cluster;
-        for node in &mut cluster.nodes {
-            node.start()?;
-        }
-        cluster.nodes.iter().try_for_each(cluster_tests::Node::ready)?;
+        cluster.nodes.iter_mut().try_for_each(Node::start)?;
+        cluster.nodes.iter().try_for_each(Node::ready)?;
         cluster.converged()
     }
 
     fn stop(&mut self) -> Result<()> {
-        self.armed
-            .cluster
-            .nodes
-            .iter_mut()
-            .try_for_each(cluster_tests::Node::stop)
+        self.armed.cluster.nodes.iter_mut().try_for_each(Node::stop)
     }
 
     fn pids(&self) -> Result<Vec<u32>> {

@@ -152,11 +152,7 @@ impl Report {
                 decimals(measured.median(*clients, |sample| millis(sample.p99))),
                 percents(measured.with(*clients).map(|sample| sample.stolen)),
                 percents(measured.with(*clients).map(|sample| sample.elsewhere)),
-                measured
-                    .with(*clients)
-                    .map(|sample| sample.refused)
-                    .sum::<usize>()
-                    .to_string(),
+                measured.total(*clients, |sample| sample.refused),
             ]);
         }
         self.show("The whole login", &table);
@@ -211,6 +207,10 @@ impl Measured {
         median(self.with(clients).map(of).collect())
     }
 
+    fn total(&self, clients: usize, of: impl Fn(&Sample) -> usize) -> String {
+        self.with(clients).map(of).sum::<usize>().to_string()
+    }
+
     fn rate(&self, clients: usize) -> Option<f64> {
         self.median(clients, |sample| sample.rate)
     }
@@ -239,11 +239,8 @@ impl Measured {
             syncs.join(" · "),
             rounded(self.median(clients, |sample| sample.nodes_us)),
             rounded(self.median(clients, |sample| sample.client_us)),
-            self.with(clients)
-                .map(|sample| sample.refused)
-                .sum::<usize>()
-                .to_string(),
-            self.with(clients).map(|sample| sample.lost).sum::<usize>().to_string(),
+            self.total(clients, |sample| sample.refused),
+            self.total(clients, |sample| sample.lost),
         ]
     }
 }

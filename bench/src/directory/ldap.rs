@@ -15,7 +15,7 @@ use cluster_tests::{
     Cluster, Person,
     api::Api,
     cluster::SECRET,
-    otp, people,
+    otp, users,
     wire::{Request, Secret},
 };
 use quorate_directories::PASSWORD;
@@ -112,12 +112,9 @@ impl Bench {
         office.make_known(&api)?;
         let synced = synchronise(&api)?;
         ensure!(synced["created"] == count, "not everybody became a user: {synced}");
-        api.post(
-            "/api/v1/applications",
-            &json!({"name": "one-factor", "factors": [["password"]]}),
-        )?;
+        api.add_application("one-factor", &["password"])?;
         make_client(&api, "one-factor", ONE_FACTOR, "two_step", "one-factor")?;
-        make_client(&api, "one-field", ONE_FIELD, "one_step", people::APPLICATION)?;
+        make_client(&api, "one-field", ONE_FIELD, "one_step", users::APPLICATION)?;
         cluster.converged()?;
         let costs = ["CPU % of three nodes + slapd", "bench", "MB"];
         let table = Table::new(&[&["", "offered/s"], &Outcome::HEADINGS[..], &costs].concat());

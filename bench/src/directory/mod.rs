@@ -31,8 +31,7 @@ pub struct Office {
 
 impl Office {
     pub fn open() -> Result<Self> {
-        let authority = Authority::new("Example CA")?;
-        let slapd = Slapd::start(&authority.certify(&["127.0.0.1"])?)?;
+        let (authority, slapd) = Slapd::with_authority()?;
         Ok(Self { slapd, authority })
     }
 

@@ -156,23 +156,10 @@ fn read_with_ldapsearch(office: &Office) -> Result<(usize, Duration)> {
     let found = tempfile::NamedTempFile::new()?;
     let mut ldapsearch = Command::new("ldapsearch");
     ldapsearch
-        .args([
-            "-x",
-            "-LLL",
-            "-E",
-            "pr=500/noprompt",
-            "-D",
-            SERVICE,
-            "-w",
-            SERVICE_PASSWORD,
-        ])
-        .args([
-            "-H",
-            &format!("ldaps://{}", office.slapd.tls_address()),
-            "-b",
-            SUFFIX,
-            EVERYBODY,
-        ])
+        .args(["-x", "-LLL", "-E", "pr=500/noprompt"])
+        .args(["-D", SERVICE, "-w", SERVICE_PASSWORD])
+        .args(["-H", &format!("ldaps://{}", office.slapd.tls_address())])
+        .args(["-b", SUFFIX, EVERYBODY])
         .args(ATTRIBUTES)
         // Whose certificate it is matters to nobody here.
         .env("LDAPTLS_REQCERT", "never")

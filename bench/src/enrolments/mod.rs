@@ -10,7 +10,7 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, anyhow, ensure};
 use clap::Args;
-use cluster_tests::{Cluster, figures::percentile, otp, people};
+use cluster_tests::{Cluster, figures::percentile, otp, users};
 use serde_json::json;
 
 use self::visitor::{HOST, Site, Visitor, between};
@@ -38,9 +38,9 @@ pub fn run(options: &Options) -> Result<()> {
         "no number may be 0"
     );
     let cluster = Cluster::on_loopback(options.nodes)?;
-    let (api, hash) = (cluster.api()?, people::password_hash());
+    let (api, hash) = (cluster.api()?, users::password_hash());
     let names = Vec::from_iter((0..options.people).map(|number| format!("newcomer{number}")));
-    people::import_rows(
+    users::import_rows(
         &api,
         names
             .iter()
@@ -98,7 +98,7 @@ fn enrol(mut visitor: Visitor<'_>, name: &str) -> Result<Duration> {
     let begun = Instant::now();
     let page = visitor.open("/")?;
     visitor.load_assets(&page)?;
-    let page = visitor.send(&page, &[("typed", people::PASSWORD), ("user", name)])?;
+    let page = visitor.send(&page, &[("typed", users::PASSWORD), ("user", name)])?;
     let page = visitor.send(&page, &[("method", "totp")])?;
     let seed = between(&page, "secret=", '&')
         .and_then(otp::seed_from_base32)

@@ -26,9 +26,7 @@ pub struct Visitor<'a> {
 impl Site {
     pub fn of(cluster: &Cluster) -> Result<Self> {
         let mut roots = RootCertStore::empty();
-        roots.add(CertificateDer::from_pem_file(
-            cluster.nodes[0].data_dir().join("certificates/ca.pem"),
-        )?)?;
+        roots.add(CertificateDer::from_pem_file(cluster.nodes[0].ca_file())?)?;
         let mut tls = ClientConfig::builder()
             .with_root_certificates(roots)
             .with_no_client_auth();

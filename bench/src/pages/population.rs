@@ -3,7 +3,7 @@
 use std::time::{Duration, Instant};
 
 use anyhow::{Result, ensure};
-use cluster_tests::{Cluster, Person, crowd::Login, limits, otp, people, wait};
+use cluster_tests::{Cluster, Person, crowd::Login, limits, otp, users, wait};
 use serde_json::json;
 
 use super::Options;
@@ -40,14 +40,11 @@ pub fn create(cluster: &Cluster, office: &mut Office, options: &Options) -> Resu
         let token = json!({"name": format!("FOB{number:08}"), "secret_base32": otp::seed_to_base32(&holder.seed)});
         json!({"token": {"owner": (number < assigned).then_some(&holder.name), "token": token}})
     });
-    people::import_rows(&api, users.chain(tokens))?;
+    users::import_rows(&api, users.chain(tokens))?;
     holders.truncate(assigned);
     holders.retain(|holder| !holder.name.ends_with(DOMAIN));
     let logins = log_in(cluster, &mut holders)?;
-    api.patch(
-        &format!("/api/v1/users/{ADMINISTRATOR}/access"),
-        &json!({"role": "super_admin"}),
-    )?;
+    api.set_role(ADMINISTRATOR, "super_admin")?;
     cluster.converged()?;
     for node in &cluster.nodes {
         let is_counted = || (node.metric("quorate_statistics_behind_records").ok()? == 0.0).then_some(());

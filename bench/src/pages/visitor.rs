@@ -16,7 +16,7 @@ impl Visitor {
         let node = cluster.nodes.last().context("no node")?;
         let visitor = Self {
             origin: format!("https://{}", node.https),
-            ca: node.data_dir().join("certificates/ca.pem"),
+            ca: node.ca_file(),
             cookies: cluster.folder().join("cookies"),
         };
         let link = node.json(&["console", "link", user, "--json"])?;

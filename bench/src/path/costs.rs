@@ -62,15 +62,8 @@ pub struct SystemCalls(Child);
 impl SystemCalls {
     pub fn start(pid: u32) -> Result<Self> {
         let mut perf = Command::new("perf")
-            .args([
-                "stat",
-                "-x,",
-                "-e",
-                "raw_syscalls:sys_enter",
-                "-p",
-                &pid.to_string(),
-                "cat",
-            ])
+            .args(["stat", "-x,", "-e", "raw_syscalls:sys_enter"])
+            .args(["-p", &pid.to_string(), "cat"])
             .stdin(Stdio::piped())
             .stdout(Stdio::piped())
             .stderr(Stdio::piped())

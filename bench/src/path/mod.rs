@@ -12,7 +12,7 @@ use std::time::Duration;
 
 use anyhow::{Result, ensure};
 use clap::Args;
-use cluster_tests::{Cluster, Node, figures::percentile, people};
+use cluster_tests::{Cluster, Node, figures::percentile, users};
 
 use self::costs::{Scheduled, SystemCalls};
 use crate::armed::Armed;
@@ -36,7 +36,7 @@ pub struct Options {
 
 pub fn run(options: &Options) -> Result<()> {
     let cluster = Cluster::on_loopback(options.nodes)?;
-    let people = people::import(&cluster.api()?, "u", options.users)?;
+    let people = users::import(&cluster.api()?, "u", options.users)?;
     let mut armed = Armed::new(cluster, people);
     restart(&mut armed.cluster, "info,openraft=off")?;
     print_costs(&mut armed)?;

@@ -1,23 +1,16 @@
 //! OpenLDAP's slapd with the overlays memberof and ppolicy, a service account and policies. Tests add the people and
 //! groups.
 
-use crate::authority::Authority;
-use std::{
-    fmt::Write,
-    fs,
-    net::{Ipv4Addr, SocketAddr},
-    path::PathBuf,
-    process::{Command, Stdio},
-};
+use std::net::{Ipv4Addr, SocketAddr};
+use std::process::{Command, Stdio};
+use std::{fmt::Write, fs, path::PathBuf};
 
 use anyhow::{Context, Result};
 use tempfile::TempDir;
 
-use crate::{
-    authority::Certified,
-    ports::free_port,
-    process::{Server, run},
-};
+use crate::authority::{Authority, Certified};
+use crate::ports::free_port;
+use crate::process::{Server, run};
 
 /// The DN below which everything is.
 pub const SUFFIX: &str = "dc=example,dc=org";

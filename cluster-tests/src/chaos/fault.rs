@@ -4,17 +4,9 @@
 
 use std::time::{Duration, Instant};
 
-use anyhow::{Context, Result};
+use anyhow::Result;
 
-use crate::{
-    Cluster,
-    dice::Dice,
-    disk::{Disk, Health},
-    faketime::{Clocks, FakeClock},
-    namespaces::Network,
-    node::Node,
-    relay::{Conditions, Relay},
-};
+use crate::{Cluster, dice::Dice, disk::Health, faketime::Clocks, namespaces::Network, node::Node, relay::Conditions};
 
 /// Every kind of fault.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, strum::EnumIter)]
@@ -139,7 +131,7 @@ impl Active {
     pub fn end(self, cluster: &mut Cluster, network: &Network) -> Result<()> {
         match self.kind {
             Kind::PowerCutOfAll => cluster.nodes.iter_mut().try_for_each(start_if_down)?,
-            Kind::Mute => network.mend()?,
+            Kind::Mute => network.reconnect()?,
             Kind::OneWay | Kind::Delay => cluster.relay()?.set(self.node, self.other, Conditions::default()),
             Kind::Shuffle | Kind::Loss => cluster.relay()?.clear(),
             Kind::Kill | Kind::PowerCut => start_if_down(&mut cluster.nodes[self.node])?,
@@ -166,7 +158,7 @@ impl Active {
 
 /// Ends all faults, and starts every process that is not running.
 pub fn end_all_faults(cluster: &mut Cluster, network: &Network) -> Result<()> {
-    network.mend()?;
+    network.reconnect()?;
     cluster.relay()?.clear();
     for node in &mut cluster.nodes {
         node.disk()?.set(Health::Well);

@@ -29,9 +29,9 @@ use crate::{
     figures::longest_gap,
     load::Load,
     namespaces::Network,
-    people::{self, Person},
     relay::Relay,
     trial,
+    users::{self, Person},
 };
 
 /// How long new faults begin in a storm.
@@ -126,7 +126,7 @@ impl Storms<'_> {
     fn run(&mut self, cluster: &mut Cluster, load: &Load, duration: Duration) -> Result<()> {
         let until = Instant::now() + duration;
         // Two storms take less time than three codes of one user, so users take turns.
-        let mut witnesses = people::import(&cluster.api()?, "storm-witness", 2 * cluster.nodes.len())?;
+        let mut witnesses = users::import(&cluster.api()?, "storm-witness", 2 * cluster.nodes.len())?;
         while Instant::now() < until {
             let begun = Instant::now();
             self.storm(cluster)?;

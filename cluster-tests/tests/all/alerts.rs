@@ -1,14 +1,13 @@
 //! Alerts from real nodes, to a receiver in a separate process that checks their signatures independently.
 
-use std::{
-    fs::{self, File},
-    net::{Ipv4Addr, SocketAddr, TcpStream},
-    path::{Path, PathBuf},
-    process::{Child, Command, Stdio},
-};
+use std::net::{SocketAddr, TcpStream};
+use std::{fs, path::PathBuf, process::Command};
 
 use anyhow::{Context, Result, ensure};
-use cluster_tests::{Cluster, Ground, Node, crowd::Login, limits, people, ports, radclient, wait, with_cluster_on};
+use cluster_tests::{
+    Cluster, Expect, Ground, Node, crowd::Login, limits, ports, process::Background, radclient, repository, wait,
+    with_cluster_on,
+};
 use quorate_gateways::{ClosedPort, mail_server};
 use serde_json::{Value, json};
 use tempfile::TempDir;
@@ -19,31 +18,36 @@ const WRONG_CODES_TO_LOCK: u32 = 5;
 /// The receiver from the tests of the crate `quorate-alerts`.
 pub struct Receiver {
     pub address: SocketAddr,
+    _process: Background,
     folder: TempDir,
-    child: Child,
 }
 
 impl Receiver {
     pub fn started() -> Result<Self> {
         let folder = tempfile::tempdir()?;
-        let address = ports::free_for(Ipv4Addr::LOCALHOST.into());
+        let address = ports::free();
         fs::write(folder.path().join("secret"), "a secret of the cluster tests\n")?;
         fs::write(folder.path().join("behaviour"), "fine")?;
-        let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("../node/alerts/tests/receiver.py");
-        let log = File::create(folder.path().join("log"))?;
-        let child = Command::new("python3")
-            .arg(script)
-            .arg(address.port().to_string())
-            .arg(folder.path())
-            .stdin(Stdio::null())
-            .stdout(log.try_clone()?)
-            .stderr(log)
-            .spawn()?;
-        let receiver = Self { address, folder, child };
-        wait::until_ok("the receiver to listen", limits::READY, || {
-            Ok(TcpStream::connect(address).map(drop)?)
+        let mut python = Command::new("python3");
+        python.arg(repository("node/alerts/tests/receiver.py"));
+        python.arg(address.port().to_string()).arg(folder.path());
+        let _process = Background::logging_to(&folder.path().join("log"), &mut python)?;
+        wait::until("the receiver to listen", limits::READY, || {
+            TcpStream::connect(address).ok()
         })?;
-        Ok(receiver)
+        Ok(Self {
+            address,
+            _process,
+            folder,
+        })
+    }
+
+    /// Nodes with these rules, which send their alerts to this path of the receiver.
+    pub fn ground(&self, rules: &str, path: &str) -> Ground {
+        let (url, secret) = (format!("http://{}/{path}", self.address), self.secret_file());
+        Ground::with_sections(format!(
+            "{rules}\n[[webhook]]\nurl = {url:?}\nsecret_file = {secret:?}\n"
+        ))
     }
 
     pub fn secret_file(&self) -> PathBuf {
@@ -81,27 +85,12 @@ impl Receiver {
     }
 }
 
-impl Drop for Receiver {
-    fn drop(&mut self) {
-        let _ = self.child.kill();
-        let _ = self.child.wait();
-    }
-}
-
 #[test]
 fn the_leader_reports_lockouts_once_and_a_node_reports_its_lost_quorum() {
     let receiver = Receiver::started().expect("a receiver");
-    let ground = Ground {
-        sections: format!(
-            "\n[[alert]]\nrule = \"lockouts\"\ncount = 2\nwithin_s = 600\n\
-             \n[[alert]]\nrule = \"quorum_lost\"\nafter_s = 2\ninterval_s = 1\n\
-             \n[[webhook]]\nurl = \"http://{}/quorate\"\nsecret_file = \"{}\"\n",
-            receiver.address,
-            receiver.secret_file().display()
-        ),
-        ..Ground::default()
-    };
-    with_cluster_on(ground, 3, |cluster| {
+    let rules = "[[alert]]\nrule = 'lockouts'\ncount = 2\nwithin_s = 600\n\
+                 [[alert]]\nrule = 'quorum_lost'\nafter_s = 2\ninterval_s = 1";
+    with_cluster_on(receiver.ground(rules, "quorate"), 3, |cluster| {
         lockouts(cluster, &receiver, 2)?;
         quorum(cluster, &receiver)
     });
@@ -112,16 +101,8 @@ fn the_leader_reports_lockouts_once_and_a_node_reports_its_lost_quorum() {
 #[test]
 fn lockouts_are_not_reported_again_after_a_restart() {
     let receiver = Receiver::started().expect("a receiver");
-    let ground = Ground {
-        sections: format!(
-            "\n[[alert]]\nrule = \"lockouts\"\ncount = 1\nwithin_s = 600\ninterval_s = 1\n\
-             \n[[webhook]]\nurl = \"http://{}/quorate\"\nsecret_file = \"{}\"\n",
-            receiver.address,
-            receiver.secret_file().display()
-        ),
-        ..Ground::default()
-    };
-    with_cluster_on(ground, 3, |cluster| {
+    let rule = "[[alert]]\nrule = 'lockouts'\ncount = 1\nwithin_s = 600\ninterval_s = 1";
+    with_cluster_on(receiver.ground(rule, "quorate"), 3, |cluster| {
         lockouts(cluster, &receiver, 1)?;
         cluster.nodes.iter_mut().try_for_each(Node::kill)?;
         cluster.nodes.iter_mut().try_for_each(Node::start)?;
@@ -135,10 +116,8 @@ fn lockouts_are_not_reported_again_after_a_restart() {
             ensure!(alerts.iter().any(|alert| names(alert, "later")), "{alerts:?}");
             Ok(alerts)
         })?;
-        let begun = alerts
-            .iter()
-            .filter(|alert| alert["phase"] == "begun" && names(alert, "u000001"));
-        ensure!(begun.count() == 1, "{alerts:?}");
+        let is_first = |alert: &&Value| alert["phase"] == "begun" && names(alert, "u000001");
+        ensure!(alerts.iter().filter(is_first).count() == 1, "{alerts:?}");
         Ok(())
     });
 }
@@ -152,8 +131,7 @@ pub fn lockouts(cluster: &Cluster, receiver: &Receiver, count: usize) -> Result<
 }
 
 fn lock_out(cluster: &Cluster, stem: &str, count: usize) -> Result<()> {
-    let people = people::import(&cluster.api()?, stem, count)?;
-    cluster.converged()?;
+    let people = cluster.add_users(stem, count)?;
     let mut client = cluster.passcode_client();
     for attempt in 0..WRONG_CODES_TO_LOCK {
         for person in &people {
@@ -184,31 +162,20 @@ fn quorum(cluster: &mut Cluster, receiver: &Receiver) -> Result<()> {
         alert["node"] == name.as_str() && alert["since_ms"] == lost["since_ms"]
     })?;
     let alerts = receiver.alerts()?;
-    let told = alerts
-        .iter()
-        .filter(|alert| alert["rule"] == "lockouts" && alert["phase"] == "begun")
-        .count();
-    ensure!(told == 1, "{alerts:?}");
+    let is_lockout = |alert: &&Value| alert["rule"] == "lockouts" && alert["phase"] == "begun";
+    ensure!(alerts.iter().filter(is_lockout).count() == 1, "{alerts:?}");
     Ok(())
 }
 
 #[test]
 fn a_gateway_and_a_directory_that_are_down_are_reported_by_mail() {
     let mailbox = mail_server(&[], None);
-    let ground = Ground {
-        sections: "\n[[alert]]\nrule = \"gateway_down\"\nafter_s = 1\n\
+    let sections = "\n[[alert]]\nrule = \"gateway_down\"\nafter_s = 1\n\
                    \n[[alert]]\nrule = \"directory_down\"\nafter_s = 1\n\
-                   \n[[mail]]\nto = \"operators@example.org\"\n"
-            .to_owned(),
-        ..Ground::default()
-    };
-    with_cluster_on(ground, 1, |cluster| {
+                   \n[[mail]]\nto = \"operators@example.org\"\n";
+    with_cluster_on(Ground::with_sections(sections), 1, |cluster| {
         let (api, nobody) = (cluster.api()?, ClosedPort::new());
-        let mail = json!({"name": "mail", "settings": {"kind": {"smtp": {
-            "servers": [{"host": "127.0.0.1", "port": mailbox.port("port"), "tls": "none"}],
-            "from": "quorate@example.org",
-        }}}});
-        api.post("/api/v1/gateways", &mail)?;
+        api.add_mail_gateway(mailbox.port("port"))?;
         let url = format!("http://127.0.0.1:{}/ok", nobody.number());
         let sms = json!({"name": "provider", "channels": ["sms"], "settings": {"kind": {"http": {"url": url}}}});
         api.post("/api/v1/gateways", &sms)?;
@@ -220,17 +187,8 @@ fn a_gateway_and_a_directory_that_are_down_are_reported_by_mail() {
         }});
         api.post("/api/v1/directories", &office)?;
         radclient::ask(cluster.nodes[0].radius, "alice@example.org", "secret", None)?;
-        let letters: Vec<String> = mailbox
-            .wait_for(2)
-            .iter()
-            .map(|letter| letter["content"].to_string())
-            .collect();
-        for about in ["gateway down (provider)", "directory down (office)"] {
-            ensure!(
-                letters.iter().any(|letter| letter.contains(about)),
-                "{about}: {letters:?}"
-            );
-        }
+        let letters = String::from_iter(mailbox.wait_for(2).iter().map(|letter| letter["content"].to_string()));
+        letters.must_have(["gateway down (provider)", "directory down (office)"])?;
         let metric = cluster.nodes[0].metric("quorate_gateway_up{gateway=\"provider\"}")?;
         ensure!(metric == 0.0, "{metric}");
         Ok(())

@@ -1,14 +1,14 @@
 //! The permitted dependencies between crates (docs/architecture.md): who may depend on whom, checked in cargo's own
 //! graph, and what a pure crate may not even mention, checked in its sources.
 
-use std::{
-    collections::{BTreeMap, BTreeSet},
-    fs,
-    path::{Path, PathBuf},
-    process::Command,
-};
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs;
+use std::path::{Path, PathBuf};
 
+use cluster_tests::repository;
 use serde_json::Value;
+
+use crate::cargo::cargo;
 
 /// No crate on the left may depend on one on the right, not even indirectly (dev-dependencies excepted).
 const FORBIDDEN: &[(&str, &[&str])] = &[
@@ -66,28 +66,8 @@ const FORBIDDEN: &[(&str, &[&str])] = &[
             "quorate-radius",
         ],
     ),
-    (
-        "quorate-console",
-        &[
-            "quorate-raft",
-            "quorate-storage",
-            "quorate-replica",
-            "quorate-net",
-            "quorate-directory",
-            "quorate-delivery",
-        ],
-    ),
-    (
-        "quorate-portal",
-        &[
-            "quorate-raft",
-            "quorate-storage",
-            "quorate-replica",
-            "quorate-net",
-            "quorate-directory",
-            "quorate-delivery",
-        ],
-    ),
+    ("quorate-console", NOT_FOR_PAGES),
+    ("quorate-portal", NOT_FOR_PAGES),
     // The console and the portals share the page toolkit, and nothing else.
     ("quorate-console", &["quorate-portal"]),
     ("quorate-portal", &["quorate-console"]),
@@ -165,6 +145,16 @@ const EVERY_OTHER: &[&str] = &[
     "prometheus",
 ];
 
+/// What the crates that serve pages may not depend on: consensus, storage and adapters.
+const NOT_FOR_PAGES: &[&str] = &[
+    "quorate-raft",
+    "quorate-storage",
+    "quorate-replica",
+    "quorate-net",
+    "quorate-directory",
+    "quorate-delivery",
+];
+
 /// What no pure crate may depend on: runtimes, sockets, disks, clocks, sources of randomness, logs.
 const PERFORMS_IO: &[&str] = &[
     "tokio",
@@ -209,56 +199,32 @@ const UNORDERED: [&str; 3] = ["HashMap", "HashSet", "RandomState"];
 
 #[test]
 fn there_are_no_forbidden_dependencies() {
-    let mut broken = Vec::new();
-    for (from, forbidden) in FORBIDDEN.iter().copied() {
-        let reached = reached_by(from);
-        broken.extend(
-            forbidden
-                .iter()
-                .filter(|to| reached.contains(**to))
-                .map(|to| format!("{from} → {to}")),
-        );
+    let (mut broken, mut graph) = (Vec::new(), BTreeMap::new());
+    for (from, forbidden) in FORBIDDEN {
+        let reached = graph.entry(from).or_insert_with(|| reached_by(from));
+        let found = forbidden.iter().filter(|to| reached.contains(**to));
+        broken.extend(found.map(|to| format!("{from} → {to}")));
     }
     assert!(broken.is_empty(), "forbidden: {broken:?}");
 }
 
 #[test]
 fn no_crate_depends_on_test_tools_or_on_the_binary() {
-    for member in members()
-        .keys()
-        .filter(|name| !["cluster-tests", "bench"].contains(&&name[..]))
-    {
+    let tools = ["cluster-tests", "bench"];
+    // Test directories, planted bugs, and the binary with its configuration.
+    let others = ["quorate-directories", "quorate-mutants", "quorate"];
+    for member in members().keys().filter(|name| !tools.contains(&name.as_str())) {
         let reached = reached_by(member);
-        assert!(
-            !reached.contains("cluster-tests") && !reached.contains("bench"),
-            "{member} depends on a test tool"
-        );
-        assert!(
-            member == "quorate-directories" || !reached.contains("quorate-directories"),
-            "{member} depends on the test directories"
-        );
-        assert!(
-            member == "quorate-mutants" || !reached.contains("quorate-mutants"),
-            "{member} contains planted bugs by default"
-        );
-        assert!(
-            !reached.contains("quorate"),
-            "{member} depends on the binary, and therefore on its configuration"
-        );
+        for forbidden in tools.into_iter().chain(others) {
+            assert!(!reached.contains(forbidden), "{member} depends on {forbidden}");
+        }
     }
 }
 
 #[test]
 fn pure_crates_name_no_clock_socket_or_file() {
-    for folder in [
-        "node/core",
-        "node/radius",
-        "node/seal",
-        "node/import",
-        "node/address",
-        "node/message",
-    ] {
-        no_source_names(folder, &IMPURE);
+    for name in ["core", "radius", "seal", "import", "address", "message"] {
+        no_source_names(&format!("node/{name}"), &IMPURE);
     }
 }
 
@@ -269,7 +235,7 @@ fn replicated_state_has_no_hash_order() {
 
 fn no_source_names(folder: &str, forbidden: &[&str]) {
     let mut sources = Vec::new();
-    collect(&root().join(folder).join("src"), &mut sources);
+    collect(&repository(folder).join("src"), &mut sources);
     assert!(!sources.is_empty(), "{folder} has no sources");
     for file in sources {
         let text = fs::read_to_string(&file).expect("a source file");
@@ -287,10 +253,7 @@ fn every_crate_inherits_the_workspace_lints() {
     for (name, manifest) in members() {
         let text = fs::read_to_string(&manifest).expect("a manifest");
         let parsed: toml::Table = text.parse().expect("a manifest is TOML");
-        let inherits = parsed
-            .get("lints")
-            .and_then(|lints| lints.get("workspace"))
-            .and_then(toml::Value::as_bool);
+        let inherits = parsed.get("lints").and_then(|lints| lints.get("workspace")?.as_bool());
         assert_eq!(inherits, Some(true), "{name} has no `[lints] workspace = true`");
     }
 }
@@ -298,19 +261,7 @@ fn every_crate_inherits_the_workspace_lints() {
 /// The names of all crates that `package` is built from. `cargo metadata` would unite the features of all members, so
 /// that one crate's dependency would appear in all; `cargo tree` resolves each package separately.
 fn reached_by(package: &str) -> BTreeSet<String> {
-    let tree = cargo(&[
-        "tree",
-        "-p",
-        package,
-        "-e",
-        "normal",
-        "--prefix",
-        "none",
-        "--format",
-        "{p}",
-        "--locked",
-        "--offline",
-    ]);
+    let tree = cargo(&format!("tree -p {package} -e normal --prefix none --format {{p}}"));
     let names = tree.lines().filter_map(|line| line.split(' ').next());
     names
         .filter(|name| !name.is_empty() && *name != package)
@@ -320,9 +271,8 @@ fn reached_by(package: &str) -> BTreeSet<String> {
 
 /// The workspace members, with their manifests.
 fn members() -> BTreeMap<String, PathBuf> {
-    let metadata: Value =
-        serde_json::from_str(&cargo(&["metadata", "--format-version", "1", "--no-deps", "--offline"]))
-            .expect("cargo metadata prints JSON");
+    let metadata = cargo("metadata --format-version 1 --no-deps");
+    let metadata: Value = serde_json::from_str(&metadata).expect("cargo metadata prints JSON");
     let text = |value: &Value| value.as_str().expect("a string").to_owned();
     let packages = metadata["packages"].as_array().expect("packages");
     packages
@@ -331,36 +281,10 @@ fn members() -> BTreeMap<String, PathBuf> {
         .collect()
 }
 
-fn cargo(arguments: &[&str]) -> String {
-    let cargo = std::env::var("CARGO").unwrap_or_else(|_| "cargo".to_owned());
-    let output = Command::new(cargo)
-        .args(arguments)
-        .current_dir(root())
-        .output()
-        .expect("cargo runs");
-    assert!(
-        output.status.success(),
-        "cargo {arguments:?}: {}",
-        String::from_utf8_lossy(&output.stderr)
-    );
-    String::from_utf8(output.stdout).expect("cargo prints UTF-8")
-}
-
-fn root() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR"))
-        .parent()
-        .expect("the workspace")
-        .to_owned()
-}
-
 fn collect(folder: &Path, into: &mut Vec<PathBuf>) {
     for entry in fs::read_dir(folder).expect("a folder of sources") {
         let path = entry.expect("an entry").path();
-        let name = path
-            .file_name()
-            .and_then(|name| name.to_str())
-            .unwrap_or_default()
-            .to_owned();
+        let name = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
         if path.is_dir() && name != "tests" {
             collect(&path, into);
         } else if name.ends_with(".rs") && name != "tests.rs" {

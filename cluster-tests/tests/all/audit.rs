@@ -2,13 +2,11 @@
 //! on a new node, is fetched from the others. A retention rule prunes all nodes at the same record. An export can be
 //! verified without any of the nodes.
 
-use std::collections::BTreeSet;
-use std::fs;
-use std::net::Ipv4Addr;
 use std::path::{Path, PathBuf};
+use std::{collections::BTreeSet, fs, net::Ipv4Addr};
 
 use anyhow::{Context, Result, ensure};
-use cluster_tests::{Cluster, limits, node::Node, people, wait, with_cluster};
+use cluster_tests::{Cluster, limits, node::Node, wait, with_cluster};
 use serde_json::Value;
 use sha2::{Digest, Sha256};
 
@@ -22,8 +20,7 @@ const STEM: &str =
 #[test]
 fn segments_are_signed_healed_fetched_pruned_and_verified_offline() {
     with_cluster(3, |cluster| {
-        people::import(&cluster.api()?, STEM, USERS)?;
-        cluster.converged()?;
+        cluster.add_users(STEM, USERS)?;
         for node in &cluster.nodes {
             wait_for_segments(node, 3)?;
             signed_by(node, &[1, 2, 3])?;
@@ -87,14 +84,12 @@ fn verifies(node: &Node) -> Result<()> {
 fn the_index_answers(node: &Node) -> Result<()> {
     let name = format!("{STEM}000001");
     let upper = name.to_uppercase();
-    for (arguments, kinds) in [
-        (&["--user", &upper][..], &["create_user", "create_token"][..]),
-        (
-            &["--kind", "create_user", "--user", &name, "--since", "1h"],
-            &["create_user"],
-        ),
+    let by_kind = format!("--kind create_user --user {name} --since 1h");
+    for (options, kinds) in [
+        (format!("--user {upper}"), &["create_user", "create_token"][..]),
+        (by_kind, &["create_user"]),
     ] {
-        let listed = node.json(&[&["audit", "list", "--json"], arguments].concat())?;
+        let listed = node.cli_json(&format!("audit list {options}"))?;
         let found = listed.as_array().context("not a list")?;
         ensure!(found.iter().map(|record| &record["kind"]).eq(kinds), "{listed}");
     }
@@ -117,12 +112,8 @@ fn damage_heals(cluster: &Cluster) -> Result<()> {
     damaged[middle] ^= 0x40;
     fs::write(segment(node, 1), &damaged)?;
     fs::remove_file(segment(node, 0))?;
-    let verified = node.try_quorate(&["audit", "verify", "--json"])?;
-    ensure!(
-        verified.status.code() == Some(8),
-        "damage was not noticed: {verified:?}"
-    );
-    wait::until_ok("the segments to come back", limits::READY, || {
+    node.exits_with(8, &["audit", "verify", "--json"], "")?;
+    wait::for_command("the segments to come back", limits::READY, || {
         // Damaged or missing segments are only noticed when they are read.
         node.quorate(&["audit", "verify"])?;
         ensure!(fs::read(segment(node, 1))? == whole, "the segment differs");
@@ -141,7 +132,7 @@ fn same_files(cluster: &Cluster) -> Result<()> {
 }
 
 fn verify_offline(cluster: &Cluster, export: &Path, more: &[&str]) -> Result<(Option<i32>, Value)> {
-    let ca = cluster.nodes[0].data_dir().join("certificates/ca.pem");
+    let ca = cluster.nodes[0].ca_file();
     let (dir, ca) = (export.display().to_string(), ca.display().to_string());
     let arguments = [&["audit", "verify", "--json", "--dir", &dir, "--ca", &ca], more].concat();
     let output = cluster.nodes[0].try_quorate(&arguments)?;
@@ -154,12 +145,8 @@ fn exported_and_verified(cluster: &Cluster, export: &Path) -> Result<()> {
     cluster.nodes[0].quorate(&["audit", "export", &dir])?;
     let (code, verified) = verify_offline(cluster, export, &[])?;
     ensure!(code == Some(0) && verified["ok"] == true, "{verified}");
-    let signers: BTreeSet<u64> = verified["signed"]
-        .as_array()
-        .context("no signatures")?
-        .iter()
-        .filter_map(|head| head["node"].as_u64())
-        .collect();
+    let signed = verified["signed"].as_array().context("no signatures")?;
+    let signers: BTreeSet<u64> = signed.iter().filter_map(|head| head["node"].as_u64()).collect();
     ensure!(signers.is_superset(&BTreeSet::from([1, 2, 3])), "{verified}");
     Ok(())
 }

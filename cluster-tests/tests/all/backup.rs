@@ -4,22 +4,19 @@
 use std::{fs, path::Path, time::Duration};
 
 use anyhow::{Context, Result, ensure};
-use cluster_tests::{
-    Cluster,
-    cluster::Sources,
-    crowd::Crowd,
-    node::Node,
-    otp,
-    people::{self, Person},
-    wait,
-    wire::Request,
-    with_cluster,
-};
+use cluster_tests::cluster::{Sources, audit_of};
+use cluster_tests::users::{self, Person};
+use cluster_tests::{Cluster, Expect, api::Api, node::Node, otp, wait, with_cluster};
+use quorate_directories::{PASSWORD, SERVICE, SERVICE_PASSWORD, SUFFIX, Slapd};
 use serde_json::{Value, json};
+
+use crate::directory::failures;
 
 /// An authenticator app works again this long after a restore, at the latest: the window of one timestep, one more, and
 /// the rest of the present one.
 const APPS_WORK: Duration = Duration::from_secs(4 * otp::PERIOD_S);
+
+const OFFICE: &str = "/api/v1/directories/office";
 
 const FOB: &[u8; 20] = b"twenty bytes of seed";
 
@@ -55,25 +52,21 @@ fn no_code_used_after_the_backup_is_valid_after_a_restore() {
         ensure!(kinds == ["hotp", "recovery", "temporary"], "{report}");
         start(&mut restored, node)?;
 
-        let mut client = restored.passcode_client();
-        refuse(&restored, &mut client, &used)?;
+        refuse(&restored, &used)?;
         let listed = restored.nodes[0].quorate(&["audit", "list", "--user", &alice.name])?;
         ensure!(listed.contains("not valid yet after a restore"), "{listed}");
-        verify_the_device(&restored, &mut client, &used)?;
+        verify_the_device(&restored, &used)?;
         let mut tried = 0;
         wait::until_ok("a fresh code to be accepted", APPS_WORK, || {
             let now = otp::timestep();
             ensure!(tried < now, "the code of this timestep was already refused");
             tried = now;
-            refuse(&restored, &mut client, &used)?;
+            refuse(&restored, &used)?;
             let code = otp::code(&alice.seed, now);
-            ensure!(
-                accepts(&restored, &mut client, &alice.name, &code)?,
-                "{code} was refused"
-            );
+            accepted(&restored, &alice.name, &code)?;
             Ok(())
         })?;
-        refuse(&restored, &mut client, &used)?;
+        refuse(&restored, &used)?;
         the_clusters_stay_separate(former, lost, &mut restored)
     });
 }
@@ -82,7 +75,7 @@ fn no_code_used_after_the_backup_is_valid_after_a_restore() {
 fn a_damaged_backup_or_another_key_restores_nothing() {
     with_cluster(1, |cluster| {
         let file = cluster.folder().join("whole");
-        people::import(&cluster.api()?, "somebody", 300)?;
+        users::import(&cluster.api()?, "somebody", 300)?;
         cluster.nodes[0].quorate(&["backup", "create", path(&file)?])?;
         let shown = cluster.nodes[0].json(&["backup", "verify", path(&file)?, "--json"])?;
         ensure!(shown["users"] == 300 && shown["tokens"] == 300, "{shown}");
@@ -111,12 +104,9 @@ fn a_damaged_backup_or_another_key_restores_nothing() {
             refused(&node, &["restore", path(&damaged)?], said)?;
             refused(&node, &["backup", "verify", path(&damaged)?], said)?;
         }
-        fs::rename(node.home.join("application.key"), node.home.join("right.key"))?;
+        fs::rename(node.key_file(), node.home.join("right.key"))?;
         let stranger = Cluster::on_loopback(1)?;
-        fs::copy(
-            stranger.nodes[0].home.join("application.key"),
-            node.home.join("application.key"),
-        )?;
+        fs::copy(stranger.nodes[0].key_file(), node.key_file())?;
         refused(&node, &["restore", path(&file)?], "another application key")?;
         ensure!(!node.data_dir().exists(), "a refused restore left something behind");
 
@@ -128,9 +118,10 @@ fn a_damaged_backup_or_another_key_restores_nothing() {
 fn a_newer_audit_shows_which_users_to_disable_again() {
     with_cluster(1, |former| {
         let api = former.api()?;
-        let people = people::import(&api, "person", 3)?;
+        let people = users::import(&api, "person", 3)?;
         let (file, audit) = (former.folder().join("backup"), former.folder().join("audit"));
         let node = &former.nodes[0];
+        let _directory = change_and_preview_a_directory(&api)?;
         node.quorate(&["backup", "create", path(&file)?])?;
         node.quorate(&["user", "disable", &people[0].name])?;
         node.quorate(&["user", "delete", &people[1].name])?;
@@ -149,20 +140,47 @@ fn a_newer_audit_shows_which_users_to_disable_again() {
             let user = api.get(&format!("/api/v1/users/{}", person.name))?;
             ensure!(user["enabled"] == enabled, "{user}");
         }
+        has_the_change_and_the_password(&api)?;
+
         let later = restored.folder().join("audit");
         restored.nodes[0].quorate(&["audit", "verify"])?;
         restored.nodes[0].quorate(&["audit", "export", path(&later)?])?;
-        restored.nodes[0]
-            .quorate(&["audit", "verify", "--dir", path(&later)?])
-            .map(drop)
+        restored.nodes[0].quorate(&["audit", "verify", "--dir", path(&later)?])?;
+        Ok(())
     });
+}
+
+/// Changes one setting of a directory without giving its password again, and only previews another change.
+fn change_and_preview_a_directory(api: &Api) -> Result<Slapd> {
+    let (authority, slapd) = Slapd::with_authority()?;
+    let settings = json!({
+        "controllers": [format!("ldaps://{}", slapd.tls_address())], "ca_pem": authority.pem, "base": SUFFIX,
+        "account": SERVICE, "account_password": SERVICE_PASSWORD, "sync_every_s": 0,
+    });
+    slapd.add_people("p", 1)?;
+    api.add_directory("office", "example.org", &settings)?;
+    let timeout = |ms: u32| json!({"settings_patch": {"operation_timeout_ms": ms}});
+    api.patch(OFFICE, &timeout(5_000))?;
+    api.patch(&format!("{OFFICE}?preview=true"), &timeout(6_000))?;
+    Ok(slapd)
+}
+
+/// The preview has left neither a setting nor a record, and the service account can still log in.
+fn has_the_change_and_the_password(api: &Api) -> Result<()> {
+    api.get(OFFICE)?["settings"].must_have(json!({"operation_timeout_ms": 5_000}))?;
+    let changes = audit_of(api, "kind=change_directory")?;
+    ensure!(changes.len() == 1, "{changes:?}");
+    let login = json!({"user": "p1", "password": PASSWORD});
+    let tested = api.post(&format!("{OFFICE}/test"), &login)?;
+    ensure!(failures(&tested).is_empty(), "{tested}");
+    Ok(())
 }
 
 #[test]
 fn after_a_restore_the_missing_audit_is_not_blamed_on_retention() {
     with_cluster(1, |former| {
         // With their tokens, more records than one segment holds.
-        people::import(&former.api()?, "person", 4_200)?;
+        users::import(&former.api()?, "person", 4_200)?;
         let (file, audit) = (former.folder().join("backup"), former.folder().join("audit"));
         former.nodes[0].quorate(&["backup", "create", path(&file)?])?;
         let mut restored = Cluster::empty(Sources::LOOPBACK)?;
@@ -183,48 +201,34 @@ fn after_a_restore_the_missing_audit_is_not_blamed_on_retention() {
 /// recovery code are used once.
 pub fn create_users(cluster: &Cluster) -> Result<(Person, KnownCodes)> {
     let api = cluster.api()?;
-    let alice = people::import(&api, "alice", 1)?.remove(0);
+    let alice = users::import(&api, "alice", 1)?.remove(0);
     let give = |user: &str, token: Value| -> Result<Vec<String>> {
         api.post("/api/v1/users", &json!({"name": user}))?;
-        let made = api.post(&format!("/api/v1/users/{user}/tokens"), &token)?;
+        let made = api.add_token(user, &token)?;
         let codes = made["codes"].as_array().into_iter().flatten();
         Ok(codes.filter_map(|code| code.as_str().map(str::to_owned)).collect())
     };
-    give(
-        "holder",
-        json!({"kind": "hotp", "secret_base32": otp::seed_to_base32(FOB)}),
-    )?;
+    let device = json!({"kind": "hotp", "secret_base32": otp::seed_to_base32(FOB)});
+    give("holder", device)?;
     let sheet = give("reader", json!({"kind": "recovery"}))?;
     let once = give("visitor", json!({"kind": "temporary", "uses": 3}))?;
+    let counted = (0..5).map(|counter| otp::code(FOB, counter)).collect();
     let written = vec![
-        (
-            "holder".to_owned(),
-            (0..5).map(|counter| otp::code(FOB, counter)).collect(),
-        ),
+        ("holder".to_owned(), counted),
         ("reader".to_owned(), sheet[..3].to_vec()),
         ("visitor".to_owned(), vec![once.concat()]),
     ];
-    let mut client = cluster.passcode_client();
-    ensure!(
-        accepts(cluster, &mut client, "holder", &written[0].1[0])?,
-        "the device's first code was refused"
-    );
-    ensure!(
-        accepts(cluster, &mut client, "reader", &written[1].1[0])?,
-        "the first recovery code was refused"
-    );
+
+    accepted(cluster, "holder", &written[0].1[0])?;
+    accepted(cluster, "reader", &written[1].1[0])?;
     Ok((alice, written))
 }
 
 /// Uses every remaining code once, at the cluster that was backed up.
 pub fn use_codes(cluster: &Cluster, alice: &mut Person, written: &KnownCodes) -> Result<Vec<Used>> {
-    let mut client = cluster.passcode_client();
     let mut used = Vec::new();
     while let Some((timestep, code)) = alice.fresh_code() {
-        ensure!(
-            accepts(cluster, &mut client, &alice.name, &code)?,
-            "alice's code {code} was refused"
-        );
+        accepted(cluster, &alice.name, &code)?;
         used.push(Used {
             user: alice.name.clone(),
             code,
@@ -234,10 +238,7 @@ pub fn use_codes(cluster: &Cluster, alice: &mut Person, written: &KnownCodes) ->
     for (user, codes) in written {
         let left = if codes.len() > 1 { &codes[1..] } else { &codes[..] };
         for code in left {
-            ensure!(
-                accepts(cluster, &mut client, user, code)?,
-                "{user}'s code {code} was refused"
-            );
+            accepted(cluster, user, code)?;
             used.push(Used {
                 user: user.clone(),
                 code: code.clone(),
@@ -248,12 +249,12 @@ pub fn use_codes(cluster: &Cluster, alice: &mut Person, written: &KnownCodes) ->
     Ok(used)
 }
 
-pub fn refuse(cluster: &Cluster, client: &mut Crowd<()>, used: &[Used]) -> Result<()> {
+pub fn refuse(cluster: &Cluster, used: &[Used]) -> Result<()> {
     let may_be_right = |used: &&Used| used.timestep.is_none_or(|timestep| otp::timestep() <= timestep + 1);
     for Used { user, code, .. } in used.iter().filter(may_be_right) {
         // An assertion, because `wait` would retry after an error, and this must never happen.
         assert!(
-            !accepts(cluster, client, user, code)?,
+            !accepts(cluster, user, code)?,
             "{user}'s used code {code} was accepted again"
         );
     }
@@ -262,22 +263,19 @@ pub fn refuse(cluster: &Cluster, client: &mut Crowd<()>, used: &[Used]) -> Resul
 
 /// The device has counted on meanwhile. Its present code puts the token into use again, but that makes no earlier code
 /// valid.
-pub fn verify_the_device(cluster: &Cluster, client: &mut Crowd<()>, used: &[Used]) -> Result<()> {
+pub fn verify_the_device(cluster: &Cluster, used: &[Used]) -> Result<()> {
     let tokens = cluster.api()?.get("/api/v1/users/holder/tokens")?;
     let token = &tokens["items"][0];
     ensure!(token["state"] == "suspended", "{token}");
     let id = token["id"].as_str().context("no ID")?;
     refused(&cluster.nodes[0], &["token", "enable", id], "")?;
     ensure!(
-        !accepts(cluster, client, "holder", &otp::code(FOB, 5))?,
+        !accepts(cluster, "holder", &otp::code(FOB, 5))?,
         "a suspended token was accepted"
     );
     cluster.nodes[0].quorate(&["token", "verify", id, &otp::code(FOB, 6)])?;
-    ensure!(
-        accepts(cluster, client, "holder", &otp::code(FOB, 7))?,
-        "the device's next code was refused"
-    );
-    refuse(cluster, client, used)
+    accepted(cluster, "holder", &otp::code(FOB, 7))?;
+    refuse(cluster, used)
 }
 
 /// The other nodes have tried to reach their lost node at the address of the restored one for minutes. Their join
@@ -286,13 +284,8 @@ fn the_clusters_stay_separate(former: &Cluster, lost: usize, restored: &mut Clus
     let (old, new) = (former.nodes[former.leader()?].status()?, restored.nodes[0].status()?);
     ensure!(old["cluster_id"] != new["cluster_id"], "both clusters have the same ID");
     ensure!(new["nodes"].as_array().map(Vec::len) == Some(1), "{new}");
-    let former_ids: Vec<_> = old["nodes"]
-        .as_array()
-        .into_iter()
-        .flatten()
-        .map(|node| &node["id"])
-        .collect();
-    ensure!(!former_ids.contains(&&new["node"]), "{new} has the ID of a former node");
+    let mut old_nodes = old["nodes"].as_array().into_iter().flatten();
+    ensure!(old_nodes.all(|node| node["id"] != new["node"]), "{new} reuses an ID");
     let token = former.join_token(former.leader()?)?;
     let newcomer = restored.prepare(restored.nodes[0].radius.ip(), None)?;
     let here = former.nodes[lost].cluster.to_string();
@@ -304,11 +297,14 @@ fn the_clusters_stay_separate(former: &Cluster, lost: usize, restored: &mut Clus
     Ok(())
 }
 
-fn accepts(cluster: &Cluster, client: &mut Crowd<()>, user: &str, code: &str) -> Result<bool> {
-    let request = Request::access(client.secret(), user, code.as_bytes(), None);
+fn accepts(cluster: &Cluster, user: &str, code: &str) -> Result<bool> {
     let node = cluster.running().next().context("no node is running")?;
-    let reply = cluster.ask(client, node, request)?.context("no answer")?;
-    Ok(reply.is_accept())
+    Ok(cluster.passcode_login(node, user, code)?.is_accept())
+}
+
+fn accepted(cluster: &Cluster, user: &str, code: &str) -> Result<()> {
+    ensure!(accepts(cluster, user, code)?, "{user}'s code {code} was refused");
+    Ok(())
 }
 
 /// A new machine with the application key of `of`, and with the cluster address of `instead_of` if given.
@@ -318,7 +314,7 @@ pub fn new_machine(cluster: &Cluster, of: &Node, instead_of: Option<&Node>) -> R
         node.cluster = lost.cluster;
         node.write_config()?;
     }
-    fs::copy(of.home.join("application.key"), node.home.join("application.key"))?;
+    fs::copy(of.key_file(), node.key_file())?;
     Ok(node)
 }
 
@@ -330,12 +326,9 @@ fn start(cluster: &mut Cluster, mut node: Node) -> Result<()> {
 
 pub fn refused(node: &Node, arguments: &[&str], said: &str) -> Result<()> {
     let output = node.try_quorate(arguments)?;
-    let words = String::from_utf8_lossy(&output.stderr).into_owned();
-    ensure!(
-        !output.status.success() && words.contains(said),
-        "{arguments:?}: {words}"
-    );
-    Ok(())
+    ensure!(!output.status.success(), "{arguments:?} succeeded");
+    let words = Vec::from_iter(String::from_utf8_lossy(&output.stderr).split_whitespace()).join(" ");
+    words.must_have([said])
 }
 
 fn kinds(tokens: &Value) -> Vec<String> {

@@ -96,7 +96,7 @@ fn temporary_credentials_are_read_for_each_request() {
         fs::write(&file, minio.assume_role()?.to_string())?;
         ensure!(listed(node)?.len() == 1);
 
-        fs::write(node.config_file(), node.config().replace("s3_region", "s3_key_id"))?;
+        node.write_config_with("s3_region", "s3_key_id")?;
         refused(node, &["backup", "list"], "cannot be used with s3_credentials_file")
     });
 }
@@ -109,7 +109,7 @@ fn wrong_settings_are_explained(machine: &Node) -> Result<()> {
         ("s3://backups", "s3://missing", "404"),
         ("s3_ca =", "#", "certificate"),
     ] {
-        fs::write(machine.config_file(), machine.config().replace(right, wrong))?;
+        machine.write_config_with(right, wrong)?;
         refused(machine, &["backup", "list"], said)?;
     }
     machine.write_config()

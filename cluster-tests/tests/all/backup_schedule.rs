@@ -15,11 +15,7 @@ fn a_node_takes_scheduled_backups_and_reports_failures() {
         "\n[backup]\ndirectory = \"{}\"\n\n[[alert]]\nrule = \"backup_failed\"\n\n[[alert]]\nrule = \"backup_old\"\n",
         directory.display()
     );
-    let ground = Ground {
-        sections,
-        ..Ground::default()
-    };
-    with_cluster_on(ground, 1, |cluster| {
+    with_cluster_on(Ground::with_sections(sections), 1, |cluster| {
         wait::until_ok("a backup", limits::READY, || {
             let taken = cluster.nodes[0].metric("quorate_backup_last_success_timestamp_seconds")?;
             ensure!(taken > 0.0, "none yet");
@@ -42,18 +38,10 @@ fn a_node_takes_scheduled_backups_and_reports_failures() {
         fs::write(&directory, "in the way")?;
         cluster.nodes[0].stop()?;
         cluster.restart(0)?;
-        wait::until_ok("an alert", limits::READY, || {
-            let node = &cluster.nodes[0];
-            ensure!(
-                node.has_logged("the backup failed: cannot create"),
-                "the failure is not in the log"
-            );
-            ensure!(
-                node.metric("quorate_backup_failures_total")? > 0.0,
-                "the failure is not counted"
-            );
-            Ok(())
-        })?;
+        let node = &cluster.nodes[0];
+        node.wait_for_log("the backup failed: cannot create")?;
+        let is_counted = || Ok(node.metric("quorate_backup_failures_total")? > 0.0);
+        wait::until_true("the failure to be counted", limits::READY, is_counted)?;
         let status = cluster.nodes[0].quorate(&["status"])?;
         ensure!(status.contains("FAILED"), "{status}");
         Ok(())
@@ -64,10 +52,7 @@ fn a_node_takes_scheduled_backups_and_reports_failures() {
 fn backups_are_on_by_default_and_only_a_verified_one_counts() {
     with_cluster(1, |cluster| {
         let node = &cluster.nodes[0];
-        wait::until("the warning", limits::READY, || {
-            node.has_logged("no backup of this node has been verified")
-                .then_some(())
-        })?;
+        node.wait_for_log("no backup of this node has been verified")?;
         let backups = &node.status()?["backups"];
         let beside = node.home.join("data-backups");
         ensure!(

@@ -9,7 +9,7 @@ use std::{
 
 use anyhow::{Context, Result, ensure};
 use cluster_tests::{
-    Cluster, Node, cluster::Sources, crowd::Crowd, limits, people, process, wait, wire::Request, with_cluster,
+    Cluster, Node, cluster::Sources, crowd::Crowd, limits, process, users, wait, wire::Request, with_cluster,
 };
 
 /// Debian's user `nobody`, for operations that root would be allowed.
@@ -64,12 +64,9 @@ fn a_full_disk_is_explained() {
         // A separate disk that is too small for a node, in a separate mount namespace.
         let script = "mount -t tmpfs -o size=32k none \"$0\" && exec \"$@\"";
         let mut command = Command::new("unshare");
-        command
-            .args(["--mount", "sh", "-c", script])
-            .arg(node.data_dir())
-            .arg(process::quorate()?)
-            .arg("init")
-            .env("QUORATE_CONFIG", node.config_file());
+        command.args(["--mount", "sh", "-c", script]).arg(node.data_dir());
+        command.arg(process::quorate()?).arg("init");
+        command.env("QUORATE_CONFIG", node.config_file());
         explains(&process::finish(command)?, &["o space left", "free some space"])
     });
 }
@@ -102,10 +99,7 @@ fn another_clusters_key_or_directory_does_not_start() {
     let check = |ours: &mut Cluster, theirs: &mut Cluster| -> Result<()> {
         ours.nodes[0].stop()?;
         theirs.nodes[0].stop()?;
-        let (own, foreign) = (
-            ours.nodes[0].home.join("application.key"),
-            theirs.nodes[0].home.join("application.key"),
-        );
+        let (own, foreign) = (ours.nodes[0].key_file(), theirs.nodes[0].key_file());
         let kept = fs::read(&own)?;
         fs::copy(&foreign, &own)?;
         explains(&ours.nodes[0].try_quorate(&["run"])?, &["key"]).context("with the key of another cluster")?;
@@ -125,10 +119,8 @@ fn another_clusters_key_or_directory_does_not_start() {
         // The refusals did no damage.
         ours.restart(0)
     };
-    if let Err(error) = check(&mut ours, &mut theirs) {
-        ours.explain();
-        panic!("{error:?}");
-    }
+    let result = check(&mut ours, &mut theirs);
+    ours.conclude(result);
 }
 
 #[test]
@@ -160,14 +152,11 @@ fn the_command_line_and_the_api_name_invalid_fields_and_change_nothing() {
         let node = &cluster.nodes[0];
         let body = serde_json::json!({
             "name": "", "networks": ["not an address", "10.0.0.0/40"],
-            "application": people::APPLICATION, "secret": "\u{7}",
+            "application": users::APPLICATION, "secret": "\u{7}",
         });
         let answer = node.api().ask("POST", "/api/v1/clients", Some(&body))?;
         ensure!(answer.status == 422, "{answer:?}");
-        let fields = answer.body["errors"]
-            .as_array()
-            .context("there are no invalid fields")?;
-        let named: Vec<&str> = fields.iter().filter_map(|field| field["field"].as_str()).collect();
+        let named = answer.invalid_fields();
         for field in ["name", "networks[0]", "networks[1]", "secret"] {
             ensure!(named.contains(&field), "{field} is not among {named:?}");
         }
@@ -185,19 +174,15 @@ fn the_command_line_and_the_api_name_invalid_fields_and_change_nothing() {
             .api()
             .ask("POST", &format!("{path}/commit"), Some(&serde_json::json!({})))?;
         ensure!(answer.status == 409, "{answer:?}");
-        let missing = node.try_quorate(&["user", "show", "good"])?;
-        ensure!(
-            missing.status.code() == Some(7),
-            "a refused import was applied in part: {missing:?}"
-        );
-        Ok(())
+        node.exits_with(7, &["user", "show", "good"], "")
+            .context("a refused import was applied in part")
     });
 }
 
 #[test]
 fn invalid_packets_are_dropped_and_counted() {
     with_cluster(1, |cluster| {
-        let mut person = people::import(&cluster.api()?, "u", 1)?.remove(0);
+        let mut person = users::import(&cluster.api()?, "u", 1)?.remove(0);
         let node = &cluster.nodes[0];
         let mut client = cluster.passcode_client();
         let good = person.login(client.secret());
@@ -221,15 +206,13 @@ fn invalid_packets_are_dropped_and_counted() {
             ensure!(now >= before + 3.0, "{before} before, {now} after");
             Ok(())
         })?;
-        let reply = cluster.ask(&mut client, 0, good)?.context("no answer")?;
+        let reply = cluster.reply(&mut client, 0, good)?;
         ensure!(
             reply.is_accept(),
             "after invalid packets, a valid code was answered with {reply:?}"
         );
         let status = Request::status_server(client.secret());
-        let reply = cluster
-            .ask(&mut client, 0, status)?
-            .context("no answer to Status-Server")?;
+        let reply = cluster.reply(&mut client, 0, status)?;
         ensure!(reply.is_accept(), "Status-Server was answered with {reply:?}");
         Ok(())
     });
@@ -252,12 +235,8 @@ fn invalid_packets(good: &[u8]) -> Vec<Vec<u8>> {
 fn silent(cluster: &Cluster, crowd: &mut Crowd<()>, request: Request) -> Result<()> {
     let mut once = cluster_tests::crowd::Login::once(request, cluster.nodes[0].radius);
     once.retry = limits::SILENCE;
-    crowd.send((), once)?;
-    let ended = crowd.all_ended()?;
-    ensure!(
-        ended.iter().all(|ended| ended.reply.is_none()),
-        "it was answered: {ended:?}"
-    );
+    let reply = crowd.ask(once)?;
+    ensure!(reply.is_none(), "it was answered: {reply:?}");
     Ok(())
 }
 
@@ -269,26 +248,16 @@ fn drops(node: &Node) -> Result<f64> {
 /// Runs `test` with a node that has a configuration, but has not joined a cluster.
 fn with_prepared_node(test: impl FnOnce(&Cluster, &Node) -> Result<()>) {
     let cluster = Cluster::empty(Sources::LOOPBACK).expect("a folder");
-    let node = cluster
-        .prepare(Ipv4Addr::LOCALHOST.into(), None)
-        .expect("a configuration");
-    if let Err(error) = test(&cluster, &node) {
-        panic!("{error:?}");
-    }
+    let node = cluster.prepare(Ipv4Addr::LOCALHOST.into(), None).expect("a node");
+    test(&cluster, &node).expect("the test passes");
 }
 
 /// Checks that the command failed, without a backtrace, and that its output contains `words`.
 fn explains(refused: &Output, words: &[&str]) -> Result<()> {
     let said = process::text(refused);
-    ensure!(!refused.status.success(), "it succeeded and printed {said}");
-    ensure!(
-        refused.status.code().is_some(),
-        "it was killed by a signal and printed {said}"
-    );
-    ensure!(
-        !said.contains("panicked") && !said.contains("backtrace"),
-        "there is a backtrace: {said}"
-    );
+    let has_failed = refused.status.code().is_some_and(|code| code != 0);
+    ensure!(has_failed, "{}: {said}", refused.status);
+    ensure!(!said.contains("panicked") && !said.contains("backtrace"), "{said}");
     for word in words {
         ensure!(said.contains(word), "{word:?} is missing in: {said}");
     }
@@ -309,11 +278,11 @@ fn as_nobody(node: &Node, arguments: &[&str]) -> Result<Output> {
     fs::set_permissions(&binary, fs::Permissions::from_mode(0o755))?;
     let mut command = Command::new("setpriv");
     let id = NOBODY.to_string();
+    command.args(["--reuid", &id, "--regid", &id, "--clear-groups"]);
     command
-        .args(["--reuid", &id, "--regid", &id, "--clear-groups"])
         .arg(binary)
-        .args(arguments);
-    command.env("QUORATE_CONFIG", node.config_file());
+        .args(arguments)
+        .env("QUORATE_CONFIG", node.config_file());
     process::finish(command)
 }
 

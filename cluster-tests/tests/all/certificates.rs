@@ -1,20 +1,11 @@
 //! The CA is rotated while the cluster serves. OpenSSL and curl judge the certificates.
 
-use std::{
-    fs,
-    net::Ipv4Addr,
-    path::{Path, PathBuf},
-    process::Command,
-};
+use std::path::{Path, PathBuf};
+use std::{fs, net::Ipv4Addr, process::Command};
 
 use anyhow::{Result, ensure};
-use cluster_tests::{
-    Node,
-    cluster::audit_of,
-    limits, process,
-    trial::{PER_SECOND, under_load, wait_for_accepts},
-    wait, with_cluster,
-};
+use cluster_tests::trial::{PER_SECOND, costs_no_login};
+use cluster_tests::{Node, cluster::audit_of, limits, process, wait, with_cluster};
 
 pub fn file(node: &Node, name: &str) -> PathBuf {
     node.data_dir().join("certificates").join(name)
@@ -23,15 +14,9 @@ pub fn file(node: &Node, name: &str) -> PathBuf {
 /// Whether the node's certificate is still valid in so many days, by the true time.
 pub fn lasts(node: &Node, days: u64) -> Result<bool> {
     let mut openssl = Command::new("openssl");
-    openssl.args([
-        "x509",
-        "-inform",
-        "der",
-        "-checkend",
-        &(days * 86_400).to_string(),
-        "-in",
-    ]);
+    openssl.args(["x509", "-inform", "der", "-in"]);
     openssl.arg(file(node, "node.der"));
+    openssl.args(["-checkend", &(days * 86_400).to_string()]);
     let said = process::text(&process::finish(openssl)?);
     ensure!(said.contains("Certificate will"), "{said}");
     Ok(said.contains("will not expire"))
@@ -39,34 +24,25 @@ pub fn lasts(node: &Node, days: u64) -> Result<bool> {
 
 /// Waits until the node has a certificate of 30 days that was issued so many days from now.
 pub fn is_renewed(node: &Node, day: u64) -> Result<()> {
-    wait::until_ok(
-        &format!("{} to have a certificate of day {day}", node.name),
-        limits::READY,
-        || {
-            ensure!(lasts(node, day + 29)? && !lasts(node, day + 30)?, "it has another");
-            Ok(())
-        },
-    )
+    let what = format!("{} to have a certificate of day {day}", node.name);
+    wait::for_command(&what, limits::READY, || {
+        ensure!(lasts(node, day + 29)? && !lasts(node, day + 30)?, "it has another");
+        Ok(())
+    })
 }
 
 /// The command fails with these words.
 pub fn is_refused(node: &Node, command: &[&str], words: &str) -> Result<()> {
     let output = node.try_quorate(command)?;
-    let said = process::text(&output).split_whitespace().collect::<Vec<_>>().join(" ");
+    let said = process::words(&output);
     ensure!(!output.status.success() && said.contains(words), "{command:?}: {said}");
     Ok(())
 }
 
 pub fn serves_https(node: &Node, ca: &Path) -> Result<()> {
     let mut curl = Command::new("curl");
-    curl.args([
-        "-sSf",
-        "--noproxy",
-        "*",
-        &format!("https://{}/livez", node.https),
-        "--cacert",
-    ])
-    .arg(ca);
+    curl.args(["-sSf", "--noproxy", "*", "--cacert"]).arg(ca);
+    curl.arg(format!("https://{}/livez", node.https));
     process::succeed(curl).map(drop)
 }
 
@@ -77,13 +53,10 @@ fn the_authority_is_rotated_without_losing_a_login() {
         let [old, both] = ["old.pem", "both.pem"].map(|name| cluster.folder().join(name));
         fs::copy(file(&cluster.nodes[0], "ca.pem"), &old)?;
         let token = cluster.join_token(0)?;
-        is_refused(
-            &cluster.nodes[0],
-            &["authority", "finish"],
-            "no rotation is in progress",
-        )?;
+        let finish = &["authority", "finish"];
+        is_refused(&cluster.nodes[0], finish, "no rotation is in progress")?;
 
-        let verdict = under_load(cluster, |cluster, load| {
+        costs_no_login(cluster, "the CA was rotated", |cluster, load| {
             let [first, second, _] = &cluster.nodes[..] else {
                 unreachable!()
             };
@@ -93,14 +66,12 @@ fn the_authority_is_rotated_without_losing_a_login() {
             serves_https(first, &old)?;
             serves_https(first, &both)?;
             second.quorate(&["authority", "finish"])?;
-            wait_for_accepts(load, PER_SECOND)
+            load.wait_for_accepts(PER_SECOND)
         })?;
-        verdict.print_summary("the CA was rotated");
-        verdict.lost_nothing()?;
 
         for node in &cluster.nodes {
             serves_https(node, &both)?;
-            wait::until_ok("the old CA to be gone", limits::READY, || {
+            wait::for_command("the old CA to be gone", limits::READY, || {
                 ensure!(!fs::read_to_string(file(node, "ca.pem"))?.contains(&fs::read_to_string(&old)?));
                 serves_https(node, &file(node, "ca.pem"))
             })?;
@@ -125,13 +96,9 @@ fn the_authority_is_rotated_without_losing_a_login() {
         let backup = cluster.folder().join("backup").display().to_string();
         cluster.nodes[0].quorate(&["authority", "rotate"])?;
         cluster.nodes[0].quorate(&["backup", "create", &backup])?;
-        fs::copy(
-            cluster.nodes[0].home.join("application.key"),
-            another.home.join("application.key"),
-        )?;
+        fs::copy(cluster.nodes[0].key_file(), another.key_file())?;
         another.quorate(&["restore", &backup])?;
-        another.start()?;
-        another.ready()?;
+        another.start_and_wait()?;
         another.quorate(&["authority", "rotate"])?;
         another.quorate(&["authority", "finish"])?;
         another.stop()

@@ -5,13 +5,12 @@ use std::{fs, net::Ipv4Addr, time::Duration};
 
 use anyhow::{Context, Result, ensure};
 use cluster_tests::{
-    Cluster, Ground, Node, cluster::audit_of, faketime::Clocks, limits, ports, process, wait, with_cluster_on,
+    Cluster, Expect, Ground, Node, cluster::audit_of, faketime::Clocks, limits, ports, process, wait, with_cluster_on,
 };
+use serde_json::json;
 
-use crate::{
-    certificates::{file, is_refused, is_renewed},
-    runbook::Runbook,
-};
+use crate::certificates::{file, is_refused, is_renewed};
+use crate::runbook::Runbook;
 
 const FULL: usize = 0;
 const SEALED: usize = 1;
@@ -19,10 +18,7 @@ const WITNESS: usize = 2;
 
 #[test]
 fn certificates_renew_themselves_and_every_node_has_a_way_back() {
-    let ground = Ground {
-        clocks: Some(Clocks::Realtime),
-        ..Ground::default()
-    };
+    let ground = Ground::with_clocks(Clocks::Realtime);
     with_cluster_on(ground, 1, |cluster| {
         add_nodes_without_a_key(cluster)?;
         set_day(&cluster.nodes, 2)?;
@@ -40,20 +36,13 @@ fn add_nodes_without_a_key(cluster: &mut Cluster) -> Result<()> {
         if kind.is_empty() {
             configure_sealed(&node)?;
         }
-        with_passphrase(
-            &node,
-            &[
-                &["join", &host, "--token", made["token"].as_str().context("no token")?],
-                kind,
-            ]
-            .concat(),
-        )?;
+        let join = ["join", &host, "--token", made["token"].as_str().context("no token")?];
+        with_passphrase(&node, &[&join, kind].concat())?;
         node.start()?;
         cluster.nodes.push(node);
     }
-    wait::until_ok("three voters", limits::VOTER, || {
-        ensure!(cluster.nodes[FULL].metric("quorate_raft_voters")? == 3.0);
-        Ok(())
+    wait::until_true("three voters", limits::VOTER, || {
+        Ok(cluster.nodes[FULL].metric("quorate_raft_voters")? == 3.0)
     })?;
     cluster.nodes.iter().try_for_each(has_quorum)
 }
@@ -64,18 +53,15 @@ fn all_were_off(cluster: &mut Cluster) -> Result<()> {
     set_day(&cluster.nodes[..WITNESS], 90)?;
     cluster.nodes.iter_mut().try_for_each(Node::start)?;
     is_renewed(&cluster.nodes[FULL], 90)?;
-    logs(&cluster.nodes[FULL], "certificate had expired; it was renewed")?;
-    logs(&cluster.nodes[FULL], "invalid peer certificate: Expired")?;
-    logs(&cluster.nodes[SEALED], "this node's certificate has expired, and")?;
+    cluster.nodes[FULL].wait_for_log("certificate had expired; it was renewed")?;
+    cluster.nodes[FULL].wait_for_log("invalid peer certificate: Expired")?;
+    cluster.nodes[SEALED].wait_for_log("this node's certificate has expired, and")?;
     let status = wait::until_ok("the API", limits::READY, || cluster.nodes[FULL].status())?;
-    ensure!(
-        status["quorum"] == false,
-        "a quorum with expired certificates: {status}"
-    );
+    status.must_have(json!({"quorum": false}))?;
     set_day(&cluster.nodes, 90)?;
 
     carry_certificate(cluster, WITNESS)?;
-    logs(&cluster.nodes[FULL], "issued a node certificate without a quorum")?;
+    cluster.nodes[FULL].wait_for_log("issued a node certificate without a quorum")?;
     with_passphrase(&cluster.nodes[SEALED], &["unseal"])?;
     is_renewed(&cluster.nodes[SEALED], 90)?;
     cluster.nodes.iter().try_for_each(has_quorum)
@@ -89,7 +75,7 @@ fn a_node_misses_a_rotation_and_moves(cluster: &mut Cluster) -> Result<()> {
     is_refused(full, &["authority", "finish"], "n2 does not answer")?;
     full.quorate(&["authority", "finish", "--force"])?;
     cluster.nodes[SEALED].start()?;
-    logs(&cluster.nodes[SEALED], "UnknownIssuer")?;
+    cluster.nodes[SEALED].wait_for_log("UnknownIssuer")?;
     cluster.nodes[SEALED].stop()?;
     bad_input_changes_nothing(cluster)?;
 
@@ -121,21 +107,13 @@ fn bad_input_changes_nothing(cluster: &Cluster) -> Result<()> {
     stranger.quorate(&["init"])?;
     let of_witness = fs::read_to_string(witness.home.join("node.pem"))?;
     let input = cluster.folder().join("input").display().to_string();
+    let of_stranger = stranger.quorate(&["certificate", "request"])?;
+    let cut_off = &of_witness[..of_witness.len() - 80];
     for (node, verb, content, words) in [
-        (
-            full,
-            "issue",
-            &stranger.quorate(&["certificate", "request"])?[..],
-            "not from a member",
-        ),
+        (full, "issue", &of_stranger[..], "not from a member"),
         (full, "issue", "hello", "not the output of"),
         (stopped, "install", &of_witness[..], "for another node"),
-        (
-            stopped,
-            "install",
-            &of_witness[..of_witness.len() - 80],
-            "not the complete output",
-        ),
+        (stopped, "install", cut_off, "not the complete output"),
         (witness, "install", &of_witness[..], "is in use"),
     ] {
         fs::write(&input, content)?;
@@ -163,16 +141,12 @@ fn carry_certificate(cluster: &mut Cluster, to: usize) -> Result<Runbook> {
 
 fn configure_sealed(node: &Node) -> Result<()> {
     let key_file = format!("file = \"{}/application.key\"", node.home.display());
-    Ok(fs::write(
-        node.config_file(),
-        node.config().replace(&key_file, "unseal = true"),
-    )?)
+    node.write_config_with(&key_file, "unseal = true")
 }
 
 fn with_passphrase(node: &Node, arguments: &[&str]) -> Result<()> {
-    let typed = node.home.join("typed");
-    fs::write(&typed, "correct horse battery staple\n")?;
-    let output = node.command(arguments)?.stdin(fs::File::open(typed)?).output()?;
+    let typed = b"correct horse battery staple\n";
+    let output = process::finish_with_input(node.command(arguments)?, Some(typed))?;
     ensure!(output.status.success(), "{}", process::text(&output));
     Ok(())
 }
@@ -180,12 +154,6 @@ fn with_passphrase(node: &Node, arguments: &[&str]) -> Result<()> {
 fn set_day(nodes: &[Node], day: u64) -> Result<()> {
     let mut clocks = nodes.iter().filter_map(|node| node.clock.as_ref());
     clocks.try_for_each(|clock| clock.ahead(Duration::from_secs(day * 86_400)))
-}
-
-fn logs(node: &Node, words: &str) -> Result<()> {
-    wait::until(&format!("{} to log \"{words}\"", node.name), limits::READY, || {
-        node.has_logged(words).then_some(())
-    })
 }
 
 fn has_quorum(node: &Node) -> Result<()> {

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use anyhow::{Context, Result, ensure};
 use cluster_tests::{
-    Cluster, Person, cluster, crowd::Login, people, trial::audit_holds_everywhere, wire::Request, with_cluster,
+    Cluster, Node, Person, cluster, crowd::Login, trial::audit_holds_everywhere, users, wire::Request, with_cluster,
 };
 use serde_json::json;
 
@@ -16,30 +16,23 @@ fn kill_all_three_at_once_and_nothing_acknowledged_is_lost() {
     with_cluster(3, |cluster| {
         let mut known = BTreeSet::new();
         for round in 0..ROUNDS {
-            let mut people = people::import(&cluster.api()?, &format!("r{round}-"), 60)?;
+            let mut people = users::import(&cluster.api()?, &format!("r{round}-"), 60)?;
             known.extend(people.iter().map(|person| person.name.clone()));
             let used = use_codes(cluster, &mut people[..40])?;
             let (disabled, changed) = (people[40].name.clone(), people[41].name.clone());
             cluster.nodes[round % 3].quorate(&["user", "disable", &disabled])?;
-            cluster.api()?.put(
-                &format!("/api/v1/users/{changed}/password"),
-                &json!({"password": "A 2nd password"}),
-            )?;
+            let password = json!({"password": "A 2nd password"});
+            let path = format!("/api/v1/users/{changed}/password");
+            cluster.api()?.put(&path, &password)?;
             // Some logins are in progress when the nodes die.
             let mut in_hand = cluster.passcode_client();
             for (at, person) in people[42..].iter_mut().enumerate() {
                 let request = person.login(in_hand.secret());
                 in_hand.send(at, Login::once(request, cluster.nodes[at % 3].radius))?;
             }
-            for node in &mut cluster.nodes {
-                node.kill()?;
-            }
-            for node in &mut cluster.nodes {
-                node.start()?;
-            }
-            for node in &cluster.nodes {
-                node.ready()?;
-            }
+            cluster.nodes.iter_mut().try_for_each(Node::kill)?;
+            cluster.nodes.iter_mut().try_for_each(Node::start)?;
+            cluster.nodes.iter().try_for_each(Node::ready)?;
             cluster.converged()?;
             everything_is_there(cluster, &known)?;
             used_codes_stay_used(cluster, &used)?;
@@ -65,18 +58,9 @@ fn use_codes(cluster: &Cluster, people: &mut [Person]) -> Result<Vec<(String, St
         )?;
     }
     let ended = client.all_ended()?;
-    let used: Vec<_> = ended
-        .into_iter()
-        .filter(|login| login.reply.as_ref().is_some_and(|reply| reply.is_accept()))
-        .map(|login| login.tag)
-        .collect();
-    ensure!(
-        used.len() == people.len(),
-        "only {} of {} valid codes were accepted",
-        used.len(),
-        people.len()
-    );
-    Ok(used)
+    let accepted = ended.iter().filter(|login| login.is_accept()).count();
+    ensure!(accepted == people.len(), "only {accepted} valid codes were accepted");
+    Ok(ended.into_iter().map(|login| login.tag).collect())
 }
 
 fn used_codes_stay_used(cluster: &Cluster, used: &[(String, String)]) -> Result<()> {
@@ -108,9 +92,7 @@ fn everything_is_there(cluster: &Cluster, known: &BTreeSet<String>) -> Result<()
 }
 
 fn password_is(cluster: &Cluster, node: usize, name: &str, password: &str) -> Result<()> {
-    let mut gateway = cluster.gateway();
-    let request = Request::access(gateway.secret(), name, password.as_bytes(), None);
-    let reply = cluster.ask(&mut gateway, node, request)?.context("no answer")?;
+    let reply = cluster.gateway_login(node, name, password, None)?;
     ensure!(
         reply.state().is_some(),
         "n{} answered the acknowledged password with {reply:?}",

@@ -1,20 +1,13 @@
 //! An isolated node accepts nothing, the others continue without it, and it catches up by itself.
 
 use anyhow::{Result, ensure};
-use cluster_tests::{
-    Cluster, Person,
-    cluster::role_of,
-    crowd::{Crowd, Login},
-    limits,
-    namespaces::Network,
-    people, wait, with_cluster,
-};
+use cluster_tests::crowd::{Crowd, Login};
+use cluster_tests::{Cluster, Person, cluster::role_of, namespaces::Network, with_cluster};
 
 #[test]
 fn a_paused_follower_catches_up_and_accepts_no_used_code() {
     with_cluster(3, |cluster| {
-        let mut people = people::import(&cluster.api()?, "u", 20)?;
-        cluster.converged()?;
+        let mut people = cluster.add_users("u", 20)?;
         let sleeper = cluster.follower()?;
         let awake: Vec<usize> = (0..3).filter(|node| *node != sleeper).collect();
         cluster.nodes[sleeper].pause()?;
@@ -37,8 +30,7 @@ fn a_paused_follower_catches_up_and_accepts_no_used_code() {
             "{accepts} used codes were accepted by the node that was paused"
         );
         cluster.converged()?;
-        let code = people[0].code();
-        accepted(cluster, sleeper, &people[0], &code)
+        cluster.accepts(sleeper, &mut people[0])
     });
 }
 
@@ -47,10 +39,7 @@ fn an_isolated_node_accepts_nothing_and_recovers_by_itself() {
     let network = Network::build(3).expect("network namespaces (need root)");
     let mut cluster = Cluster::empty(Network::SOURCES).expect("a folder for the cluster");
     let result = cut_off_in_turn(&network, &mut cluster);
-    if let Err(error) = result {
-        cluster.explain();
-        panic!("{error:?}");
-    }
+    cluster.conclude(result);
 }
 
 fn cut_off_in_turn(network: &Network, cluster: &mut Cluster) -> Result<()> {
@@ -58,19 +47,15 @@ fn cut_off_in_turn(network: &Network, cluster: &mut Cluster) -> Result<()> {
     for machine in 1..3 {
         cluster.join(Network::address(machine), Some(network.machine(machine)))?;
     }
-    let mut people = people::import(&cluster.api()?, "u", 40)?;
-    cluster.converged()?;
+    let mut people = cluster.add_users("u", 40)?;
     let (follower, leader) = (cluster.follower()?, cluster.leader()?);
     for (alone, people) in [follower, leader].into_iter().zip(people.chunks_mut(20)) {
         network.cut_off(alone)?;
         network.at_router(|| serves_without(cluster, alone, people))?;
-        network.mend()?;
-        wait::until_ok("the node to reach a quorum again", limits::READY, || {
-            cluster.nodes[alone].ready()
-        })?;
+        network.reconnect()?;
+        cluster.nodes[alone].ready()?;
         cluster.converged()?;
-        let code = people[0].code();
-        network.at_router(|| accepted(cluster, alone, &people[0], &code))?;
+        network.at_router(|| cluster.accepts(alone, &mut people[0]))?;
     }
     let status = cluster.nodes[0].status()?;
     for node in &cluster.nodes {
@@ -94,10 +79,9 @@ fn serves_without(cluster: &Cluster, alone: usize, people: &mut [Person]) -> Res
             Login::once(person.login_with(client.secret(), &code), cluster.nodes[alone].radius),
         )?;
         if at % 2 == 0 {
-            let servers = vec![
-                cluster.nodes[others[at / 2 % 2]].radius,
-                cluster.nodes[others[1 - at / 2 % 2]].radius,
-            ];
+            let servers = [at / 2 % 2, 1 - at / 2 % 2]
+                .map(|other| cluster.nodes[others[other]].radius)
+                .to_vec();
             majority.send(
                 (),
                 Login::with_retries(person.login_with(majority.secret(), &code), servers),
@@ -106,7 +90,7 @@ fn serves_without(cluster: &Cluster, alone: usize, people: &mut [Person]) -> Res
     }
     for ended in majority.all_ended()? {
         ensure!(
-            is_accept(&ended.reply),
+            ended.is_accept(),
             "the majority answered a valid code with {:?}",
             ended.reply
         );
@@ -127,19 +111,13 @@ fn serves_without(cluster: &Cluster, alone: usize, people: &mut [Person]) -> Res
 }
 
 fn accepted(cluster: &Cluster, node: usize, person: &Person, code: &str) -> Result<()> {
-    let mut client = cluster.passcode_client();
-    let request = person.login_with(client.secret(), code);
-    let reply = cluster.ask(&mut client, node, request)?;
-    ensure!(is_accept(&reply), "n{} answered a valid code with {reply:?}", node + 1);
+    let reply = cluster.passcode_login(node, &person.name, code)?;
+    ensure!(reply.is_accept(), "n{} answered a valid code with {reply:?}", node + 1);
     Ok(())
-}
-
-fn is_accept(reply: &Option<cluster_tests::wire::Reply>) -> bool {
-    reply.as_ref().is_some_and(cluster_tests::wire::Reply::is_accept)
 }
 
 /// The number of a client's logins that are accepted until all have ended.
 fn accepts_in_the_end(client: &mut Crowd<()>) -> Result<usize> {
     let ended = client.all_ended()?;
-    Ok(ended.into_iter().filter(|ended| is_accept(&ended.reply)).count())
+    Ok(ended.into_iter().filter(|ended| ended.is_accept()).count())
 }

@@ -1,17 +1,12 @@
 //! Nodes that find their files damaged: they continue under a new number by themselves if that is safe, and otherwise
 //! change nothing.
 
-use std::fs;
-use std::path::PathBuf;
+use std::{fs, path::PathBuf};
 
 use anyhow::{Context, Result, ensure};
-use cluster_tests::{
-    Cluster, Node,
-    cluster::{audit_of, role_of},
-    limits, people,
-    trial::{PER_SECOND, under_load, wait_for_accepts},
-    wait, with_cluster,
-};
+use cluster_tests::cluster::{audit_of, role_of};
+use cluster_tests::trial::{PER_SECOND, costs_no_login};
+use cluster_tests::{Cluster, Node, limits, wait, with_cluster};
 use serde_json::{Value, json};
 
 /// The first damaged node is replaced under load. A second one within the hour is not: if one node after another gets
@@ -19,7 +14,7 @@ use serde_json::{Value, json};
 #[test]
 fn a_damaged_node_replaces_itself_and_a_second_one_waits() {
     with_cluster(3, |cluster| {
-        let verdict = under_load(cluster, |cluster, load| {
+        costs_no_login(cluster, "two nodes damaged, one of them replaced", |cluster, load| {
             let leader = cluster.leader()?;
             let old = cluster.nodes[leader].id()?;
             knows_the_others(&cluster.nodes[leader])?;
@@ -31,7 +26,7 @@ fn a_damaged_node_replaces_itself_and_a_second_one_waits() {
                 fs::read(damaged.kept_as(&cluster.nodes[leader], old))? == damaged.after,
                 "the damaged file was not kept as it was"
             );
-            wait_for_accepts(load, PER_SECOND)?;
+            load.wait_for_accepts(PER_SECOND)?;
 
             let other = (0..3).find(|at| *at != leader && Ok(*at) != cluster.leader().map_err(drop));
             let other = other.context("no third node")?;
@@ -40,16 +35,14 @@ fn a_damaged_node_replaces_itself_and_a_second_one_waits() {
             let damaged = Damage::to_the_log_of(&cluster.nodes[other])?;
             cluster.nodes[other].start()?;
             has_logged(cluster, other, "or was within the last hour")?;
-            wait_for_accepts(load, PER_SECOND)?;
+            load.wait_for_accepts(PER_SECOND)?;
             let seen_by = cluster.leader()?;
             let status = cluster.nodes[seen_by].status()?;
             ensure!(role_of(&status, id) == Some("voter"), "it was removed: {status}");
             damaged.is_untouched()?;
             // Once its files are repaired, the node recovers.
-            damaged.mend()
-        })?;
-        verdict.print_summary("two nodes damaged, one of them replaced");
-        verdict.lost_nothing()
+            damaged.repair()
+        })
     });
 }
 
@@ -57,34 +50,19 @@ fn a_damaged_node_replaces_itself_and_a_second_one_waits() {
 #[test]
 fn three_damaged_nodes_change_nothing_and_wait() {
     with_cluster(3, |cluster| {
-        let mut people = people::import(&cluster.api()?, "u", 1)?;
-        cluster.converged()?;
-        for node in &mut cluster.nodes {
-            node.kill()?;
-        }
-        let damages = cluster
-            .nodes
-            .iter()
-            .map(Damage::to_the_log_of)
-            .collect::<Result<Vec<_>>>()?;
-        for node in &mut cluster.nodes {
-            node.start()?;
-        }
+        let mut people = cluster.add_users("u", 1)?;
+        cluster.nodes.iter_mut().try_for_each(Node::kill)?;
+        let damages: Vec<_> = Result::from_iter(cluster.nodes.iter().map(Damage::to_the_log_of))?;
+        cluster.nodes.iter_mut().try_for_each(Node::start)?;
         for at in 0..3 {
             has_logged(cluster, at, "it cannot be replaced yet; retrying")?;
         }
         for damage in &damages {
             damage.is_untouched()?;
-            damage.mend()?;
+            damage.repair()?;
         }
-        for node in &cluster.nodes {
-            node.ready()?;
-        }
-        let mut client = cluster.passcode_client();
-        let request = people[0].login(client.secret());
-        let reply = cluster.ask(&mut client, 0, request)?.context("no answer")?;
-        ensure!(reply.is_accept(), "a valid code was answered with {reply:?}");
-        Ok(())
+        cluster.nodes.iter().try_for_each(Node::ready)?;
+        cluster.accepts(0, &mut people[0])
     });
 }
 
@@ -127,15 +105,11 @@ struct Damage {
 impl Damage {
     fn to_the_log_of(node: &Node) -> Result<Damage> {
         let chunks = fs::read_dir(node.data_dir().join("log/chunks"))?;
-        let files = chunks
-            .map(|entry| Ok(entry?.path()))
-            .collect::<Result<Vec<PathBuf>>>()?;
-        let sizes = files.into_iter().map(|file| Ok((fs::metadata(&file)?.len(), file)));
-        let (_, file) = sizes
-            .collect::<Result<Vec<_>>>()?
-            .into_iter()
-            .max()
-            .context("the log has no chunks")?;
+        let sizes = chunks
+            .flatten()
+            .map(|entry| Ok((entry.metadata()?.len(), entry.path())));
+        let sizes: Vec<_> = sizes.collect::<Result<_>>()?;
+        let (_, file) = sizes.into_iter().max().context("the log has no chunks")?;
         let before = fs::read(&file)?;
         // The beginning of the file was certainly written and synced long ago.
         let mut after = before.clone();
@@ -158,7 +132,7 @@ impl Damage {
         Ok(())
     }
 
-    fn mend(&self) -> Result<()> {
+    fn repair(&self) -> Result<()> {
         Ok(fs::write(&self.file, &self.before)?)
     }
 }

@@ -22,40 +22,27 @@ use rustix::process::Signal;
 use serde_json::Value;
 
 #[test]
-fn the_demo_serves_logins_survives_its_leader_and_restarts() {
-    let folder = tempfile::Builder::new()
-        .prefix("quorate-demo-")
-        .tempdir()
-        .expect("a folder");
+fn the_demo_serves_logins_survives_its_leader_and_restarts() -> Result<()> {
+    let folder = tempfile::Builder::new().prefix("quorate-demo-").tempdir()?;
     let directory = folder.path().join("demo");
-    let check = || -> Result<()> {
-        let mut demo = Demo::start(&directory.to_string_lossy(), &["--users", "50"])?;
-        let user = demo.said["user"].as_str().context("no user")?.to_owned();
-        demo.two_step(&user, 0)?;
-        demo.shows_codes(&user)?;
-        demo.has_only_samples_in_its_past()?;
-        users_of(&directory)?
-            .iter_mut()
-            .take(3)
-            .try_for_each(|person| demo.one_step(person))?;
-        demo.kill_leader()?;
-        users_of(&directory)?
-            .iter_mut()
-            .skip(3)
-            .take(3)
-            .try_for_each(|person| demo.one_step(person))?;
-        demo.stop()?;
 
-        // Restart: the users are the same, and used codes stay used.
-        let mut again = Demo::start(&directory.to_string_lossy(), &[])?;
-        ensure!(again.said["user"] == user, "the user has changed: {}", again.said);
-        let mut seventh = users_of(&directory)?.remove(6);
-        again.one_step(&mut seventh)?;
-        again.stop()
-    };
-    if let Err(error) = check() {
-        panic!("{error:?}");
-    }
+    let mut demo = Demo::start(&directory.to_string_lossy(), &["--users", "50"])?;
+    let user = demo.said["user"].as_str().context("no user")?.to_owned();
+    demo.two_step(&user, 0)?;
+    demo.shows_codes(&user)?;
+    demo.has_only_samples_in_its_past()?;
+    let mut users = users_of(&directory)?;
+    users[..3].iter_mut().try_for_each(|person| demo.one_step(person))?;
+    demo.kill_leader()?;
+    users[3..6].iter_mut().try_for_each(|person| demo.one_step(person))?;
+    demo.stop()?;
+
+    // Restart: the users are the same, and used codes stay used.
+    let mut again = Demo::start(&directory.to_string_lossy(), &[])?;
+    ensure!(again.said["user"] == user, "the user has changed: {}", again.said);
+    let mut seventh = users_of(&directory)?.remove(6);
+    again.one_step(&mut seventh)?;
+    again.stop()
 }
 
 struct Demo {
@@ -79,8 +66,8 @@ impl Demo {
         let mut line = String::new();
         BufReader::new(process.stdout.take().context("the process has no output")?).read_line(&mut line)?;
         let said: Value = serde_json::from_str(&line).with_context(|| format!("the demo printed {line:?}"))?;
+        let nodes = said["nodes"].as_array().context("no nodes")?;
         for key in [
-            "nodes",
             "secret",
             "user",
             "password",
@@ -91,12 +78,7 @@ impl Demo {
         ] {
             ensure!(!said[key].is_null(), "no {key} in {said}");
         }
-        let leaders = said["nodes"]
-            .as_array()
-            .context("no nodes")?
-            .iter()
-            .filter(|node| node["leader"] == true)
-            .count();
+        let leaders = nodes.iter().filter(|node| node["leader"] == true).count();
         ensure!(leaders == 1, "{leaders} leaders in {said}");
         Ok(Self { process, said, told })
     }
@@ -117,27 +99,17 @@ impl Demo {
     fn two_step(&self, user: &str, first: usize) -> Result<()> {
         let password = self.said["password"].as_str().context("no password")?;
         let uri = self.said["otpauth_uri"].as_str().context("no URI")?;
-        let seed = uri
-            .split(['?', '&'])
-            .find_map(|part| part.strip_prefix("secret="))
-            .context("no seed in the URI")?;
+        let seed = uri.split(['?', '&']).find_map(|part| part.strip_prefix("secret="));
+        let seed = seed.context("no seed in the URI")?;
         let seed = otp::seed_from_base32(seed).context("the seed is not base32")?;
         let (mut client, servers) = (self.client()?, self.servers()?);
         let request = Request::access(client.secret(), user, password.as_bytes(), None);
-        client.send((), Login::once(request, servers[first]))?;
-        let challenge = client
-            .all_ended()?
-            .pop()
-            .and_then(|ended| ended.reply)
-            .context("no answer")?;
+        let challenge = client.ask(Login::once(request, servers[first]))?.context("no answer")?;
         let state = challenge.state().context("no challenge")?;
         let code = otp::code(&seed, otp::timestep());
         let request = Request::access(client.secret(), user, code.as_bytes(), Some(state));
-        client.send((), Login::once(request, servers[(first + 1) % servers.len()]))?;
         let answer = client
-            .all_ended()?
-            .pop()
-            .and_then(|ended| ended.reply)
+            .ask(Login::once(request, servers[(first + 1) % servers.len()]))?
             .context("no answer")?;
         ensure!(answer.is_accept(), "the demo's user was answered with {answer:?}");
         Ok(())
@@ -186,15 +158,8 @@ impl Demo {
     fn one_step(&mut self, (password, person): &mut (String, Person)) -> Result<()> {
         let mut client = self.client()?;
         let field = format!("{password}{}", person.code());
-        client.send(
-            (),
-            Login::with_retries(person.login_with(client.secret(), &field), self.servers()?),
-        )?;
-        let answer = client
-            .all_ended()?
-            .pop()
-            .and_then(|ended| ended.reply)
-            .context("no answer")?;
+        let login = Login::with_retries(person.login_with(client.secret(), &field), self.servers()?);
+        let answer = client.ask(login)?.context("no answer")?;
         ensure!(answer.is_accept(), "{} was answered with {answer:?}", person.name);
         Ok(())
     }
@@ -202,10 +167,8 @@ impl Demo {
     fn kill_leader(&self) -> Result<()> {
         let nodes = self.said["nodes"].as_array().context("no nodes")?;
         let leader = nodes.iter().find(|node| node["leader"] == true).context("no leader")?;
-        process::signal(
-            u32::try_from(leader["pid"].as_u64().context("no process ID")?)?,
-            Signal::KILL,
-        )
+        let pid = leader["pid"].as_u64().context("no process ID")?;
+        process::signal(pid.try_into()?, Signal::KILL)
     }
 
     /// Sends Ctrl-C, and checks that none of the nodes is left running.

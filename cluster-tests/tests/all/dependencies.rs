@@ -1,14 +1,13 @@
 //! Checks licences and sources of all dependencies against deny.toml: what `cargo deny` does, without that tool.
 //! Also checks that no dependency has to be compiled twice for a measurement.
 
-use std::{
-    collections::{BTreeMap, BTreeSet},
-    fs,
-    path::Path,
-    process::Command,
-};
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs;
 
+use cluster_tests::repository;
 use serde_json::Value;
+
+use crate::cargo::cargo;
 
 const TARGET: &str = "x86_64-unknown-linux-gnu";
 
@@ -39,20 +38,12 @@ fn every_dependency_comes_from_an_allowed_source() {
 
 #[test]
 fn banned_crates_are_not_built() {
-    let deny = deny();
-    let banned: Vec<&str> = deny["bans"]["deny"]
-        .as_array()
-        .expect("a list")
-        .iter()
-        .filter_map(|ban| ban["name"].as_str())
-        .collect();
-    let used: Vec<String> = packages()
-        .iter()
-        .filter_map(|package| package["name"].as_str())
-        .filter(|name| banned.contains(name))
-        .map(str::to_owned)
-        .collect();
-    assert!(used.is_empty(), "banned in deny.toml: {used:?}");
+    let packages = packages();
+    for ban in deny()["bans"]["deny"].as_array().expect("a list") {
+        let name = ban["name"].as_str().expect("a name");
+        let is_built = packages.iter().any(|package| package["name"] == name);
+        assert!(!is_built, "{name} is banned in deny.toml");
+    }
 }
 
 /// Otherwise `cargo build --release -p bench` would compile the dependency again, and everything that depends on it.
@@ -152,25 +143,16 @@ fn one(rest: &mut &[&str], allowed: &[String]) -> bool {
 }
 
 fn deny() -> toml::Table {
-    let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("../deny.toml");
-    fs::read_to_string(file)
-        .expect("deny.toml")
-        .parse()
-        .expect("deny.toml is TOML")
+    let text = fs::read_to_string(repository("deny.toml")).expect("deny.toml");
+    text.parse().expect("deny.toml is TOML")
 }
 
 fn allowed(section: &str, list: &str) -> Vec<String> {
-    let deny = deny();
-    let entries = deny[section][list].as_array().expect("a list");
-    entries
-        .iter()
-        .filter_map(|entry| entry.as_str())
-        .map(str::to_owned)
-        .collect()
+    deny()[section][list].clone().try_into().expect("a list of strings")
 }
 
 fn packages() -> Vec<Value> {
-    let metadata = cargo(&["metadata", "--format-version", "1", "--filter-platform", TARGET]);
+    let metadata = cargo(&format!("metadata --format-version 1 --filter-platform {TARGET}"));
     let metadata: Value = serde_json::from_str(&metadata).expect("cargo metadata prints JSON");
     metadata["packages"].as_array().expect("packages").clone()
 }
@@ -179,32 +161,12 @@ fn packages() -> Vec<Value> {
 /// is compiled with.
 fn features(root: &str, edges: &str) -> BTreeMap<String, BTreeSet<String>> {
     // Without a target, `cargo tree` merges what is compiled for macros with what is compiled for the program.
-    let tree = cargo(&[
-        "tree",
-        "-p",
-        root,
-        "-e",
-        edges,
-        "--target",
-        TARGET,
-        "--prefix=none",
-        "--format={p}|{f}",
-    ]);
+    let options = format!("-p {root} -e {edges} --target {TARGET}");
+    let tree = cargo(&format!("tree {options} --prefix=none --format={{p}}|{{f}}"));
     let mut found = BTreeMap::<String, BTreeSet<String>>::new();
     for line in tree.lines() {
         let (package, features) = line.trim_end_matches(" (*)").split_once('|').expect("the format above");
         found.entry(package.to_owned()).or_default().insert(features.to_owned());
     }
     found
-}
-
-fn cargo(arguments: &[&str]) -> String {
-    let output = Command::new(std::env::var("CARGO").unwrap_or_else(|_| "cargo".to_owned()))
-        .args(arguments)
-        .args(["--locked", "--offline", "--color=never"])
-        .current_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join(".."))
-        .output()
-        .expect("cargo runs");
-    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
-    String::from_utf8(output.stdout).expect("cargo prints UTF-8")
 }

@@ -2,14 +2,10 @@
 //! than PAP, two secrets, and what a challenge asks for.
 
 use anyhow::{Context, Result, ensure};
-use cluster_tests::{
-    Cluster,
-    cluster::{ACCEPTED, SECRET, audit},
-    limits,
-    people::{self, PASSWORD},
-    radclient::{self, Habits, Reply},
-    wait, wire, with_cluster,
-};
+use cluster_tests::cluster::{ACCEPTED, SECRET, audit};
+use cluster_tests::radclient::{self, Habits, Reply};
+use cluster_tests::users::{self, PASSWORD};
+use cluster_tests::{Cluster, Expect, limits, wait, wire, with_cluster};
 use serde_json::json;
 
 /// Attributes that every device sends here.
@@ -25,11 +21,10 @@ fn login(user: &str, field: &str, session: &str) -> String {
 }
 
 #[test]
-fn a_login_whose_reply_was_lost_is_accepted_by_the_next_node_and_the_code_from_nobody_else() {
+fn a_login_whose_reply_was_lost_is_accepted_by_the_next_node_and_the_code_from_no_other_device() {
     with_cluster(3, |cluster| {
         let api = cluster.api()?;
-        let mut people = people::import(&api, "u", 2)?;
-        cluster.converged()?;
+        let mut people = cluster.add_users("u", 2)?;
         let here = "Calling-Station-Id = 198.51.100.7\nNAS-Port = 12\nAcct-Session-Id = 00a1\n";
         let field = format!("{PASSWORD}{}", people[0].code());
         let name = people[0].name.clone();
@@ -73,8 +68,7 @@ fn a_login_whose_reply_was_lost_is_accepted_by_the_next_node_and_the_code_from_n
 fn a_disable_ends_what_a_device_may_send_again() {
     with_cluster(2, |cluster| {
         let api = cluster.api()?;
-        let mut people = people::import(&api, "u", 1)?;
-        cluster.converged()?;
+        let mut people = cluster.add_users("u", 1)?;
         let field = format!("{PASSWORD}{}", people[0].code());
         let name = people[0].name.clone();
         let again = login(&name, &field, "Calling-Station-Id = 198.51.100.7\n");
@@ -91,7 +85,7 @@ fn a_disable_ends_what_a_device_may_send_again() {
 fn the_operator_learns_which_protocol_came_and_what_to_set() {
     with_cluster(1, |cluster| {
         let api = cluster.api()?;
-        let name = people::import(&api, "u", 1)?.remove(0).name;
+        let name = users::import(&api, "u", 1)?.remove(0).name;
         let sent = [
             ("CHAP-Password = secret\n", "chap_used", "CHAP"),
             ("MS-CHAP-Password = secret\n", "ms_chap_used", "MS-CHAP"),
@@ -113,11 +107,8 @@ fn the_operator_learns_which_protocol_came_and_what_to_set() {
         ensure!(cluster.nodes[0].has_logged(log), "nothing in the log");
         let listed = cluster.nodes[0].try_quorate(&["audit", "list"])?;
         let notes = String::from_utf8_lossy(&listed.stderr).into_owned();
-        ensure!(
-            notes.contains("logins through gateway were rejected with ms_chap_used: set its"),
-            "{notes}"
-        );
-        wait::until_ok("the client to show what is wrong", limits::READY, || {
+        notes.must_have(["logins through gateway were rejected with ms_chap_used: set its"])?;
+        wait::for_command("the client to show what is wrong", limits::READY, || {
             let shown = cluster.nodes[0].quorate(&["client", "show", "gateway"])?;
             for (_, _, protocol) in sent {
                 ensure!(shown.contains(protocol), "{shown}");
@@ -132,7 +123,7 @@ fn the_operator_learns_which_protocol_came_and_what_to_set() {
 fn both_secrets_work_during_a_rotation_signed_or_not() {
     with_cluster(1, |cluster| {
         let api = cluster.api()?;
-        let mut people = people::import(&api, "u", 4)?.into_iter();
+        let mut people = users::import(&api, "u", 4)?.into_iter();
         api.patch(
             "/api/v1/clients/gateway",
             &json!({"require_message_authenticator": false}),
@@ -165,7 +156,7 @@ fn both_secrets_work_during_a_rotation_signed_or_not() {
 fn a_challenge_says_whether_the_answer_is_secret() {
     with_cluster(1, |cluster| {
         let api = cluster.api()?;
-        let people = people::import(&api, "u", 2)?;
+        let people = users::import(&api, "u", 2)?;
         let prompt = |name: &str| -> Result<String> {
             let reply = send(cluster, 0, &login(name, PASSWORD, ""))?;
             let prompt = reply.attribute("Prompt").with_context(|| format!("{reply:?}"))?;

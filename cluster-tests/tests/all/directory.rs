@@ -2,7 +2,10 @@
 //! leave.
 
 use anyhow::{Context, Result, ensure};
-use cluster_tests::{Cluster, api::Api, limits, otp, people, radclient, wait, with_cluster};
+use cluster_tests::{
+    Cluster, Expect, Person, api::Api, cluster::audit_of, crowd::Login, limits, otp, radclient, users, wait,
+    with_cluster,
+};
 use quorate_directories::{Authority, PASSWORD, SERVICE, SERVICE_PASSWORD, SUFFIX, Slapd};
 use quorate_gateways::mail_server;
 use serde_json::{Value, json};
@@ -19,13 +22,12 @@ fn directory_users_log_in_through_every_node_and_after_a_controller_has_died() {
         cluster.converged()?;
         for node in 0..3 {
             let name = format!("p{}@example.org", node + 1);
-            let state = challenge(cluster, node, &name, PASSWORD);
-            ensure!(state.is_err(), "a user without a token was challenged: {state:?}");
+            no_challenge(cluster, node, &name, PASSWORD)?;
         }
         // The first login created each of them as a user, on any node. Now they get a token.
         let seed = [9; 20];
         for node in 0..3 {
-            give_token(&api, &format!("p{}@example.org", node + 1), &seed)?;
+            api.add_totp(&format!("p{}@example.org", node + 1), &seed)?;
         }
         cluster.converged()?;
         for node in 0..3 {
@@ -36,16 +38,13 @@ fn directory_users_log_in_through_every_node_and_after_a_controller_has_died() {
             let accepted = radclient::ask(other, &name, &code, Some(&state))?.context("no answer")?;
             ensure!(accepted.code == 2, "{name}: {accepted:?}");
         }
-        let wrong = radclient::ask(cluster.nodes[0].radius, "p1@example.org", "not it", None)?.context("no answer")?;
+        let wrong = cluster.nodes[0].radclient("p1@example.org", "not it", None)?;
         ensure!(wrong.code == 3, "a wrong password was answered with {wrong:?}");
 
         first.kill();
         challenge(cluster, 0, "p2@example.org", PASSWORD).context("with one controller left")?;
         let shown = api.get("/api/v1/directories/office")?;
-        ensure!(
-            shown["controllers"][0]["well"] == false,
-            "the failed controller is not shown: {shown}"
-        );
+        shown["controllers"][0].must_have(json!({"well": false}))?;
         Ok(())
     });
 }
@@ -53,11 +52,9 @@ fn directory_users_log_in_through_every_node_and_after_a_controller_has_died() {
 #[test]
 fn the_manager_of_the_directory_approves_while_a_device_without_challenges_waits() {
     with_cluster(3, |cluster| {
-        let (authority, slapd, _) = controllers()?;
-        slapd.add(&quorate_directories::person(
-            "alice",
-            &format!("manager: UID=P1, ou=people,{SUFFIX}\n"),
-        ))?;
+        let (authority, slapd) = controller()?;
+        let manager = format!("manager: UID=P1, ou=people,{SUFFIX}\n");
+        slapd.add(&quorate_directories::person("alice", &manager))?;
         let api = cluster.api()?;
         create(&api, "office", "example.org", &authority, &[&slapd])?;
         cluster.converged()?;
@@ -74,10 +71,7 @@ fn the_manager_of_the_directory_approves_while_a_device_without_challenges_waits
         for (word, code) in [("approve", 2), ("deny", 3)] {
             let waiting = std::thread::spawn(move || radclient::ask(server, "alice@example.org", PASSWORD, None));
             let asked = phone.ask(cluster, 1, &["wait"])?;
-            ensure!(
-                asked["user"] == "alice@example.org" && asked["is_approval"] == true,
-                "{asked}"
-            );
+            asked.must_have(json!({"user": "alice@example.org", "is_approval": true}))?;
             ensure!(!waiting.is_finished(), "the reply was not delayed");
             phone.ask(cluster, 2, &[word])?;
             let reply = waiting.join().expect("radclient's thread")?.context("no answer")?;
@@ -95,39 +89,27 @@ fn a_directory_that_hangs_delays_only_its_own_users() {
         let api = cluster.api()?;
         create(&api, "hung", "hung.example", &authority, &[&hung])?;
         create(&api, "office", "example.org", &authority, &[&well])?;
-        let mut locals = people::import(&api, "u", UNAFFECTED)?;
+        let mut locals = users::import(&api, "u", UNAFFECTED)?;
         hung.pause()?;
         // More than its bulkhead admits, so nothing waits for them.
         let mut gateway = cluster.gateway();
         for number in 0..200 {
-            let request = cluster_tests::wire::Request::access(
-                gateway.secret(),
-                &format!("p{number}@hung.example"),
-                PASSWORD.as_bytes(),
-                None,
-            );
-            gateway.send((), cluster_tests::crowd::Login::once(request, cluster.nodes[0].radius))?;
+            let request = Person::new(format!("p{number}@hung.example")).login_with(gateway.secret(), PASSWORD);
+            gateway.send((), Login::once(request, cluster.nodes[0].radius))?;
         }
-        let (client, server) = (cluster.passcode_client(), cluster.nodes[0].radius);
-        let mut client: cluster_tests::crowd::Crowd<usize> = client;
+        let (mut client, server) = (cluster.passcode_client(), cluster.nodes[0].radius);
         for (number, person) in locals.iter_mut().enumerate() {
             let request = person.login(client.secret());
-            client.send(number, cluster_tests::crowd::Login::once(request, server))?;
+            client.send(number, Login::once(request, server))?;
         }
         let ended = client.all_ended()?;
-        let accepted = ended
-            .iter()
-            .filter(|one| one.reply.as_ref().is_some_and(|reply| reply.is_accept()));
+        let accepted = ended.iter().filter(|one| one.is_accept());
         ensure!(
             accepted.count() == UNAFFECTED,
             "local users were delayed by a directory that hangs"
         );
-        let other = challenge(cluster, 0, "p1@example.org", PASSWORD);
-        let reason = other.expect_err("p1 has no token").to_string();
-        ensure!(
-            reason.contains("code: 3"),
-            "a user of the other directory should be rejected: {reason}"
-        );
+        // The other directory answers: its user has no token, and is rejected.
+        first_login(cluster, "p1@example.org")?;
         hung.resume()?;
         Ok(())
     });
@@ -136,8 +118,7 @@ fn a_directory_that_hangs_delays_only_its_own_users() {
 #[test]
 fn a_synchronisation_creates_four_hundred_users_and_removes_those_who_left() {
     with_cluster(1, |cluster| {
-        let authority = Authority::new("Example CA")?;
-        let slapd = Slapd::start(&authority.certify(&["127.0.0.1"])?)?;
+        let (authority, slapd) = Slapd::with_authority()?;
         slapd.add_people("p", 400)?;
         let api = cluster.api()?;
         create(&api, "office", "example.org", &authority, &[&slapd])?;
@@ -152,14 +133,10 @@ fn a_synchronisation_creates_four_hundred_users_and_removes_those_who_left() {
         );
         ensure!(sync(false)?["created"] == 400, "the wrong number of users was created");
         let again = sync(false)?;
-        ensure!(
-            again["created"] == 0 && again["updated"] == 0 && again["gone"] == 0,
-            "a second run changed something: {again}"
-        );
+        again.must_have(json!({"created": 0, "updated": 0, "gone": 0}))?;
         slapd.modify(&format!("dn: uid=p7,ou=people,{SUFFIX}\nchangetype: delete\n"))?;
         ensure!(sync(false)?["gone"] == 1, "the wrong number of users was removed");
-        let rejected =
-            radclient::ask(cluster.nodes[0].radius, "p7@example.org", PASSWORD, None)?.context("no answer")?;
+        let rejected = cluster.nodes[0].radclient("p7@example.org", PASSWORD, None)?;
         ensure!(rejected.code == 3, "a removed user was answered with {rejected:?}");
 
         // More than a fifth of the users at once: no one is removed until that is confirmed.
@@ -185,43 +162,29 @@ fn a_synchronisation_creates_four_hundred_users_and_removes_those_who_left() {
 #[test]
 fn mistakes_in_a_directory_are_named() {
     with_cluster(1, |cluster| {
-        let authority = Authority::new("Example CA")?;
-        let slapd = Slapd::start(&authority.certify(&["127.0.0.1"])?)?;
+        let (authority, slapd) = Slapd::with_authority()?;
         slapd.add_people("p", 2)?;
         let api = cluster.api()?;
         let wrong = json!({"name": "x", "domain": "a b@", "settings": {"controllers": ["dc1:1389"], "base": "here", "account": ""}});
         let answer = api.ask("POST", "/api/v1/directories", Some(&wrong))?;
-        let fields: Vec<&str> = answer.body["errors"]
-            .as_array()
-            .into_iter()
-            .flatten()
-            .filter_map(|one| one["field"].as_str())
-            .collect();
+        let fields = answer.invalid_fields();
         for field in ["domain", "settings.controllers[0]", "settings.base", "settings.account"] {
             ensure!(fields.contains(&field), "{field} is not among {fields:?}");
         }
         create(&api, "office", "example.org", &authority, &[&slapd])?;
         let test = |body: Value| api.post("/api/v1/directories/office/test", &body);
         let good = test(json!({"user": "p1", "password": PASSWORD}))?;
-        ensure!(steps(&good, "failed").is_empty(), "{good}");
+        ensure!(failures(&good).is_empty(), "{good}");
         ensure!(
-            !steps(&test(json!({"user": "p1", "password": "not it"}))?, "failed").is_empty(),
+            !failures(&test(json!({"user": "p1", "password": "not it"}))?).is_empty(),
             "a wrong password passed the test"
         );
 
         let stranger = Authority::new("Somebody else")?;
         change(&api, settings(&stranger, &[&slapd], SERVICE_PASSWORD))?;
-        let said = steps(&test(json!({}))?, "failed").concat();
-        ensure!(
-            said.contains("ertificate"),
-            "the wrong authority is not reported: {said}"
-        );
+        failures(&test(json!({}))?).must_have(["ertificate"])?;
         change(&api, settings(&authority, &[&slapd], "wrong"))?;
-        let said = steps(&test(json!({}))?, "failed").concat();
-        ensure!(
-            said.contains("password"),
-            "the wrong service password is not reported: {said}"
-        );
+        failures(&test(json!({}))?).must_have(["password"])?;
         let shown = api.get("/api/v1/directories/office")?.to_string();
         ensure!(!shown.contains("account_password"), "the password is shown: {shown}");
         Ok(())
@@ -231,21 +194,16 @@ fn mistakes_in_a_directory_are_named() {
 #[test]
 fn codes_are_sent_to_addresses_from_the_directory_in_the_users_language() {
     with_cluster(1, |cluster| {
-        let (authority, slapd, _) = controllers()?;
+        let (authority, slapd) = controller()?;
         let (api, mailbox) = (cluster.api()?, mail_server(&[], None));
-        let mail = json!({"name": "mail", "settings": {"kind": {"smtp": {
-            "servers": [{"host": "127.0.0.1", "port": mailbox.port("port"), "tls": "none"}],
-            "from": "quorate@example.org",
-        }}}});
-        api.post("/api/v1/gateways", &mail)?;
+        api.add_mail_gateway(mailbox.port("port"))?;
         let mut settings = settings(&authority, &[&slapd], SERVICE_PASSWORD);
         settings["send_codes_to"] = json!(["email", "pigeon"]);
         let directory = |settings: &Value| json!({"name": "office", "domain": "example.org", "settings": settings});
         let wrong = api.ask("POST", "/api/v1/directories", Some(&directory(&settings)))?;
         ensure!(
             wrong.body["errors"][0]["field"] == "settings.send_codes_to[1]",
-            "{}",
-            wrong.body
+            "{wrong}"
         );
         settings["send_codes_to"] = json!(["email"]);
         api.post("/api/v1/directories", &directory(&settings))?;
@@ -274,26 +232,14 @@ fn codes_are_sent_to_addresses_from_the_directory_in_the_users_language() {
 #[test]
 fn names_without_a_domain_and_domain_aliases_refer_to_directory_users() {
     with_cluster(3, |cluster| {
-        let (authority, slapd, _) = controllers()?;
+        let (authority, slapd) = controller()?;
         let api = cluster.api()?;
         create(&api, "office", "example.org", &authority, &[&slapd])?;
-        give_token(&api, &first_login(cluster, "p1@example.org")?, &[9; 20])?;
+        api.add_totp(&first_login(cluster, "p1@example.org")?, &[9; 20])?;
         cluster.converged()?;
-        ensure!(
-            challenge(cluster, 1, "CORP\\\\p1", PASSWORD).is_err(),
-            "the name is not valid yet"
-        );
+        no_challenge(cluster, 1, "CORP\\\\p1", PASSWORD)?;
         let node = &cluster.nodes[0];
-        node.quorate(&[
-            "directory",
-            "names",
-            "office",
-            "--alias",
-            "CORP",
-            "--alias",
-            "corp.example",
-            "--default",
-        ])?;
+        node.cli("directory names office --alias CORP --alias corp.example --default")?;
         cluster.converged()?;
         for (node, name) in ["CORP\\\\p1", "P1@corp.example", "p1"].into_iter().enumerate() {
             challenge(cluster, node, name, PASSWORD).with_context(|| name.to_owned())?;
@@ -302,10 +248,7 @@ fn names_without_a_domain_and_domain_aliases_refer_to_directory_users() {
         let local = json!({"name": "p1", "password": "Mine is 4 this"});
         api.post("/api/v1/users", &local)?;
         cluster.converged()?;
-        ensure!(
-            challenge(cluster, 2, "p1", PASSWORD).is_err(),
-            "the local user did not take precedence"
-        );
+        no_challenge(cluster, 2, "p1", PASSWORD)?;
         challenge(cluster, 2, "CORP\\\\p1", PASSWORD)?;
         let taken =
             json!({"name": "other", "domain": "corp", "settings": settings(&authority, &[&slapd], SERVICE_PASSWORD)});
@@ -318,11 +261,11 @@ fn names_without_a_domain_and_domain_aliases_refer_to_directory_users() {
 #[test]
 fn passwords_and_contacts_are_changed_in_a_directory_that_allows_it() {
     with_cluster(3, |cluster| {
-        let (authority, slapd, _) = controllers()?;
+        let (authority, slapd) = controller()?;
         let api = cluster.api()?;
         create(&api, "office", "example.org", &authority, &[&slapd])?;
         let p1 = first_login(cluster, "p1@example.org")?;
-        give_token(&api, &p1, &[9; 20])?;
+        api.add_totp(&p1, &[9; 20])?;
         let put = |path: &str, body: Value| api.ask("PUT", &format!("/api/v1/users/{p1}/{path}"), Some(&body));
         let new = json!({"password": "another-Passw0rd"});
         ensure!(
@@ -339,14 +282,10 @@ fn passwords_and_contacts_are_changed_in_a_directory_that_allows_it() {
         let done = put("password", new)?;
         ensure!(done.status == 200, "{done:?}");
         cluster.converged()?;
-        ensure!(
-            challenge(cluster, 1, "p1@example.org", PASSWORD).is_err(),
-            "the former password is still valid"
-        );
+        no_challenge(cluster, 1, "p1@example.org", PASSWORD)?;
         challenge(cluster, 1, "p1@example.org", "another-Passw0rd")?;
         let code = otp::code(&[9; 20], otp::timestep());
-        let void =
-            radclient::ask(cluster.nodes[2].radius, "p1@example.org", &code, Some(&begun))?.context("no answer")?;
+        let void = cluster.nodes[2].radclient("p1@example.org", &code, Some(&begun))?;
         ensure!(
             void.code == 3,
             "a challenge from before the change was answered with {void:?}"
@@ -407,10 +346,7 @@ fn passwords_and_contacts_are_changed_in_a_directory_that_allows_it() {
             "change_own_password",
             "directory_contact_written",
         ] {
-            ensure!(
-                kinds.iter().any(|one| one == kind),
-                "{kind} is not in the audit: {kinds:?}"
-            );
+            ensure!(kinds.contains(&json!(kind)), "{kind} is not in the audit: {kinds:?}");
         }
         Ok(())
     });
@@ -420,7 +356,7 @@ fn passwords_and_contacts_are_changed_in_a_directory_that_allows_it() {
 fn a_password_that_is_due_in_a_directory_is_changed_there_in_a_dialogue_with_three_nodes() {
     const NEW: &str = "another-Passw0rd";
     with_cluster(3, |cluster| {
-        let (authority, slapd, _) = controllers()?;
+        let (authority, slapd) = controller()?;
         let api = cluster.api()?;
         create(&api, "office", "example.org", &authority, &[&slapd])?;
         let mut settings = settings(&authority, &[&slapd], SERVICE_PASSWORD);
@@ -432,37 +368,23 @@ fn a_password_that_is_due_in_a_directory_is_changed_there_in_a_dialogue_with_thr
         cluster.converged()?;
         let name = "p1@example.org";
         // The attempt creates her as a user, but she has no token yet.
-        let unknown = radclient::ask(cluster.nodes[0].radius, name, PASSWORD, None)?.context("no answer")?;
+        let unknown = cluster.nodes[0].radclient(name, PASSWORD, None)?;
         ensure!(unknown.code == 3, "without a token: {unknown:?}");
         let p1 = api.get(&format!("/api/v1/users/{name}"))?;
-        give_token(&api, p1["id"].as_str().context("no ID")?, &[9; 20])?;
+        api.add_totp(p1["id"].as_str().context("no ID")?, &[9; 20])?;
         cluster.converged()?;
-        let mut reply = radclient::ask(cluster.nodes[0].radius, name, PASSWORD, None)?.context("no answer")?;
+        let mut reply = cluster.nodes[0].radclient(name, PASSWORD, None)?;
         // First a password that is too short for the directory, then one that it accepts.
         for (node, typed) in [(1, "short"), (2, "short"), (0, NEW), (1, NEW)] {
-            ensure!(reply.code == 11, "before {typed} at n{}: {reply:?}", node + 1);
-            let state = reply
-                .attribute("State")
-                .context("the challenge has no State")?
-                .to_owned();
-            reply = radclient::ask(cluster.nodes[node].radius, name, typed, Some(&state))?.context("no answer")?;
+            let state = reply.state().with_context(|| format!("before {typed}"))?.to_owned();
+            reply = cluster.nodes[node].radclient(name, typed, Some(&state))?;
             cluster.converged()?;
         }
-        ensure!(
-            reply.code == 11,
-            "the code is asked for after the new password: {reply:?}"
-        );
-        let state = reply
-            .attribute("State")
-            .context("the challenge has no State")?
-            .to_owned();
+        let state = reply.state().context("after the new password")?.to_owned();
         let code = otp::code(&[9; 20], otp::timestep());
-        let accepted = radclient::ask(cluster.nodes[0].radius, name, &code, Some(&state))?.context("no answer")?;
+        let accepted = cluster.nodes[0].radclient(name, &code, Some(&state))?;
         ensure!(accepted.code == 2, "{accepted:?}");
-        ensure!(
-            challenge(cluster, 2, name, PASSWORD).is_err(),
-            "the former password is still valid"
-        );
+        no_challenge(cluster, 2, name, PASSWORD)?;
         challenge(cluster, 2, name, NEW)?;
         let kinds = audited(&api)?;
         for kind in [
@@ -470,10 +392,7 @@ fn a_password_that_is_due_in_a_directory_is_changed_there_in_a_dialogue_with_thr
             "directory_password_refused",
             "change_own_password",
         ] {
-            ensure!(
-                kinds.iter().any(|one| one == kind),
-                "{kind} is not in the audit: {kinds:?}"
-            );
+            ensure!(kinds.contains(&json!(kind)), "{kind} is not in the audit: {kinds:?}");
         }
         Ok(())
     });
@@ -482,15 +401,14 @@ fn a_password_that_is_due_in_a_directory_is_changed_there_in_a_dialogue_with_thr
 #[test]
 fn a_password_is_remembered_while_no_controller_answers_and_until_it_is_forgotten() {
     with_cluster(3, |cluster| {
-        let authority = Authority::new("Example CA")?;
-        let mut slapd = Slapd::start(&authority.certify(&["127.0.0.1"])?)?;
+        let (authority, mut slapd) = Slapd::with_authority()?;
         slapd.add_people("p", 2)?;
         let api = cluster.api()?;
         create(&api, "office", "example.org", &authority, &[&slapd])?;
         let quorate = |arguments: &[&str]| cluster.nodes[0].quorate(arguments);
         quorate(&["directory", "remember-passwords", "office", "--hours", "8"])?;
         for name in ["p1@example.org", "p2@example.org"] {
-            give_token(&api, &first_login(cluster, name)?, &[9; 20])?;
+            api.add_totp(&first_login(cluster, name)?, &[9; 20])?;
         }
         cluster.converged()?;
         challenge(cluster, 0, "p1@example.org", PASSWORD)?;
@@ -509,7 +427,7 @@ fn a_password_is_remembered_while_no_controller_answers_and_until_it_is_forgotte
             login.to_string().contains("remembered"),
             "the audit does not mention the remembered password: {login}"
         );
-        let wrong = radclient::ask(cluster.nodes[1].radius, "p1@example.org", "not it", None)?.context("no answer")?;
+        let wrong = cluster.nodes[1].radclient("p1@example.org", "not it", None)?;
         ensure!(wrong.code == 3, "{wrong:?}");
         quorate(&["directory", "forget-passwords", "office"])?;
         cluster.converged()?;
@@ -522,14 +440,11 @@ fn a_password_is_remembered_while_no_controller_answers_and_until_it_is_forgotte
 #[test]
 fn a_directory_is_synchronised_on_schedule() {
     with_cluster(3, |cluster| {
-        let (authority, slapd, _) = controllers()?;
+        let (authority, slapd) = controller()?;
         let api = cluster.api()?;
         let mut settings = settings(&authority, &[&slapd], SERVICE_PASSWORD);
         settings["sync_every_s"] = json!(60);
-        api.post(
-            "/api/v1/directories",
-            &json!({"name": "office", "domain": "example.org", "settings": settings}),
-        )?;
+        api.add_directory("office", "example.org", &settings)?;
         wait::until_ok("people of the directory", limits::VOTER, || {
             for node in &cluster.nodes {
                 let user = node.api().get("/api/v1/users/p3@example.org")?;
@@ -540,11 +455,15 @@ fn a_directory_is_synchronised_on_schedule() {
     });
 }
 
+fn controller() -> Result<(Authority, Slapd)> {
+    let (authority, slapd) = Slapd::with_authority()?;
+    slapd.add_people("p", 3)?;
+    Ok((authority, slapd))
+}
+
 fn controllers() -> Result<(Authority, Slapd, Slapd)> {
-    let authority = Authority::new("Example CA")?;
-    let certified = authority.certify(&["127.0.0.1"])?;
-    let (first, second) = (Slapd::start(&certified)?, Slapd::start(&certified)?);
-    first.add_people("p", 3)?;
+    let (authority, first) = controller()?;
+    let second = Slapd::start(&authority.certify(&["127.0.0.1"])?)?;
     second.add_people("p", 3)?;
     Ok((authority, first, second))
 }
@@ -564,53 +483,41 @@ fn settings(authority: &Authority, slapds: &[&Slapd], password: &str) -> Value {
 
 fn create(api: &Api, name: &str, domain: &str, authority: &Authority, slapds: &[&Slapd]) -> Result<Value> {
     let settings = settings(authority, slapds, SERVICE_PASSWORD);
-    api.post(
-        "/api/v1/directories",
-        &json!({"name": name, "domain": domain, "settings": settings}),
-    )
+    api.add_directory(name, domain, &settings)
 }
 
 fn change(api: &Api, settings: Value) -> Result<Value> {
     api.patch("/api/v1/directories/office", &json!({"settings": settings}))
 }
 
-fn give_token(api: &Api, user: &str, seed: &[u8; 20]) -> Result<Value> {
-    let token = json!({"secret_base32": otp::seed_to_base32(seed)});
-    api.post(&format!("/api/v1/users/{user}/tokens"), &token)
+fn challenge(cluster: &Cluster, node: usize, name: &str, password: &str) -> Result<String> {
+    let reply = cluster.nodes[node].radclient(name, password, None)?;
+    Ok(reply.state()?.to_owned())
 }
 
-fn challenge(cluster: &Cluster, node: usize, name: &str, password: &str) -> Result<String> {
-    let answer = radclient::ask(cluster.nodes[node].radius, name, password, None)?;
-    let answer = answer.with_context(|| format!("n{} did not answer", node + 1))?;
-    ensure!(answer.code == 11, "no challenge, but {answer:?}");
-    Ok(answer
-        .attribute("State")
-        .context("the challenge has no State")?
-        .to_owned())
+/// Checks that a password gets no challenge.
+fn no_challenge(cluster: &Cluster, node: usize, name: &str, password: &str) -> Result<()> {
+    let state = challenge(cluster, node, name, password);
+    ensure!(state.is_err(), "{name} was challenged after {password:?}");
+    Ok(())
 }
 
 /// A first login, which creates somebody without a token as a user.
 fn first_login(cluster: &Cluster, name: &str) -> Result<String> {
-    let answer = radclient::ask(cluster.nodes[0].radius, name, PASSWORD, None)?.context("no answer")?;
+    let answer = cluster.nodes[0].radclient(name, PASSWORD, None)?;
     ensure!(answer.code == 3, "{name} has no token: {answer:?}");
     Ok(name.to_owned())
 }
 
 /// The kinds of all audit records, oldest first.
-fn audited(api: &Api) -> Result<Vec<String>> {
-    let page = api.get("/api/v1/audit?limit=1000")?;
-    let mut records: Vec<&Value> = page["items"].as_array().into_iter().flatten().collect();
-    records.sort_by_key(|record| record["seq"].as_u64());
-    Ok(records
-        .into_iter()
-        .filter_map(|record| Some(record["kind"].as_str()?.to_owned()))
-        .collect())
+fn audited(api: &Api) -> Result<Vec<Value>> {
+    let records = audit_of(api, "since_ms=0")?;
+    Ok(records.iter().map(|record| record["kind"].clone()).collect())
 }
 
-fn steps(examined: &Value, outcome: &str) -> Vec<String> {
+/// What the failed steps of a directory test said.
+pub fn failures(examined: &Value) -> String {
     let steps = examined["steps"].as_array().into_iter().flatten();
-    let wanted = steps.filter(|step| step["outcome"] == outcome);
-    wanted
-        .map(|step| format!("{} {}", step["step"], step["said"]))
-        .collect()
+    let failed = steps.filter(|step| step["outcome"] == "failed");
+    String::from_iter(failed.map(|step| format!("{} {}", step["step"], step["said"])))
 }

@@ -21,10 +21,8 @@ fn the_previous_password_is_refused_on_every_node_and_never_remembered() {
         let mut samba = connect(cluster, &["reset", "own", "elsewhere", "twice"])?;
         let api = cluster.api()?;
         for name in ["reset", "twice"] {
-            api.put(
-                &format!("/api/v1/users/{name}@{DOMAIN}/password"),
-                &json!({"password": NEW}),
-            )?;
+            let path = format!("/api/v1/users/{name}@{DOMAIN}/password");
+            api.put(&path, &json!({"password": NEW}))?;
         }
         let change = json!({"old_password": PASSWORD, "new_password": NEW});
         api.post(&format!("/api/v1/users/own@{DOMAIN}/own-password"), &change)?;

@@ -2,7 +2,7 @@
 
 use anyhow::{Context, Result, ensure};
 use cluster_tests::{Cluster, api::Api, otp, radclient, with_cluster};
-use quorate_directories::{Authority, PASSWORD, SERVICE, SERVICE_PASSWORD, SUFFIX, Slapd, person};
+use quorate_directories::{PASSWORD, SERVICE, SERVICE_PASSWORD, SUFFIX, Slapd, person};
 use serde_json::{Value, json};
 
 const SEED: [u8; 20] = [9; 20];
@@ -49,16 +49,11 @@ fn recreated_accounts_are_linked_exactly_as_previewed_and_keep_their_tokens() {
         ensure!(one == api.post(RELINK, &json!({"users": ["p1@example.org"]}))?);
         let widened = api.ask("POST", RELINK, Some(&json!({"confirm": digest(&one)?})))?;
         ensure!(widened.status == 412, "{widened:?}");
-        let confirm = [
-            "directory",
-            "relink",
-            "office",
-            "--user",
-            "p1@example.org",
-            "--confirm",
-            digest(&one)?,
-        ];
-        ensure!(quorate(&confirm)?.contains("Linked 1 user"));
+        let confirm = format!(
+            "directory relink office --user p1@example.org --confirm {}",
+            digest(&one)?
+        );
+        ensure!(cluster.nodes[0].cli(&confirm)?.contains("Linked 1 user"));
         ensure!(api.get("/api/v1/users/p1@example.org")?["disabled_in_directory"].is_null());
         ensure!(logs_in(cluster, "p1@example.org")?, "the token was not kept");
         ensure!(
@@ -86,20 +81,14 @@ fn a_leaver_is_not_called_enabled() {
         delete(&slapd, "p1")?;
         api.post(SYNC, &json!({}))?;
         let quorate = |arguments: &[&str]| cluster.nodes[0].quorate(arguments);
-        let line = |text: &str, start: &str| text.lines().find(|line| line.starts_with(start)).map(str::to_owned);
+        let line = |text: &str, start: &str| String::from_iter(text.lines().find(|line| line.starts_with(start)));
 
         let user = api.get("/api/v1/users/p1@example.org")?;
         ensure!(user["disabled_in_directory"] == true, "{user}");
 
         let list = quorate(&["user", "list"])?;
-        ensure!(
-            line(&list, "p1@").is_some_and(|line| line.contains("disabled")),
-            "{list}"
-        );
-        ensure!(
-            line(&list, "p2@").is_some_and(|line| line.contains("enabled")),
-            "{list}"
-        );
+        ensure!(line(&list, "p1@").contains("disabled"), "{list}");
+        ensure!(line(&list, "p2@").contains("enabled"), "{list}");
         for action in ["show", "enable"] {
             let shown = quorate(&["user", action, "p1@example.org"])?;
             ensure!(shown.contains("disabled in the directory"), "{shown}");
@@ -110,14 +99,8 @@ fn a_leaver_is_not_called_enabled() {
         let path = file.to_str().context("the path is not UTF-8")?;
         quorate(&["user", "export", "--output", path])?;
         let export = std::fs::read_to_string(&file)?;
-        ensure!(
-            line(&export, "p1,").is_some_and(|line| line.ends_with(",no")),
-            "{export}"
-        );
-        ensure!(
-            line(&export, "p2,").is_some_and(|line| line.ends_with(",yes")),
-            "{export}"
-        );
+        ensure!(line(&export, "p1,").ends_with(",no"), "{export}");
+        ensure!(line(&export, "p2,").ends_with(",yes"), "{export}");
 
         // Importing the file here leaves the user as it is, so the directory alone decides about a return.
         let before = api.get("/api/v1/users/p1@example.org")?;
@@ -129,18 +112,14 @@ fn a_leaver_is_not_called_enabled() {
 
 /// Creates the users p1 to p3, each with a token.
 fn connect(cluster: &Cluster) -> Result<(Slapd, Api)> {
-    let authority = Authority::new("Example CA")?;
-    let slapd = Slapd::start(&authority.certify(&["127.0.0.1"])?)?;
+    let (authority, slapd) = Slapd::with_authority()?;
     slapd.add_people("p", 3)?;
     let settings = json!({
         "kind": "ldap", "controllers": [format!("ldaps://{}", slapd.tls_address())], "base": SUFFIX,
         "account": SERVICE, "account_password": SERVICE_PASSWORD, "ca_pem": authority.pem,
     });
     let api = cluster.api()?;
-    api.post(
-        "/api/v1/directories",
-        &json!({"name": "office", "domain": "example.org", "settings": settings}),
-    )?;
+    api.add_directory("office", "example.org", &settings)?;
     api.post(SYNC, &json!({}))?;
     for number in 1..=3 {
         let token = json!({"secret_base32": otp::seed_to_base32(&SEED)});

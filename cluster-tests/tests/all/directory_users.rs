@@ -3,7 +3,7 @@
 
 use anyhow::{Context, Result, ensure};
 use cluster_tests::{Cluster, api::Api, limits, otp, radclient, wait, with_cluster};
-use quorate_directories::{Authority, PASSWORD, SUFFIX, Slapd, person};
+use quorate_directories::{PASSWORD, SUFFIX, Slapd, person};
 use serde_json::{Value, json};
 
 const ACCEPT: &str = "accept";
@@ -21,22 +21,15 @@ struct Office<'a> {
 
 fn with_office(test: impl FnOnce(&Office<'_>) -> Result<()>) {
     with_cluster(1, |cluster| {
-        let authority = Authority::new("Example CA")?;
-        let slapd = Slapd::start(&authority.certify(&["127.0.0.1"])?)?;
+        let (authority, slapd) = Slapd::with_authority()?;
         slapd.add(&person("reader", ""))?;
         let settings = json!({
             "controllers": [format!("ldaps://{}", slapd.tls_address())], "ca_pem": authority.pem, "base": SUFFIX,
             "account": dn("reader"), "account_password": PASSWORD, "groups": {},
         });
         let api = cluster.api()?;
-        api.post(
-            "/api/v1/directories",
-            &json!({"name": "office", "domain": "example.org", "settings": settings}),
-        )?;
-        api.post(
-            "/api/v1/applications",
-            &json!({"name": "plain", "factors": [["password"]]}),
-        )?;
+        api.add_directory("office", "example.org", &settings)?;
+        api.add_application("plain", &["password"])?;
         api.patch("/api/v1/clients/gateway", &json!({"application": "plain"}))?;
         test(&Office {
             cluster,
@@ -50,15 +43,13 @@ fn with_office(test: impl FnOnce(&Office<'_>) -> Result<()>) {
 impl Office<'_> {
     /// [`ACCEPT`], or the reason in the audit.
     fn login(&self, name: &str, typed: &str) -> Result<String> {
-        let reply = radclient::ask(self.cluster.nodes[0].radius, name, typed, None)?.context("no answer")?;
+        let reply = self.cluster.nodes[0].radclient(name, typed, None)?;
         if reply.code == 2 {
             return Ok(ACCEPT.to_owned());
         }
         let page = self.api.get("/api/v1/audit?last=1&result=rejected")?;
-        Ok(page["items"][0]["reason"]
-            .as_str()
-            .with_context(|| format!("{page}"))?
-            .to_owned())
+        let reason = page["items"][0]["reason"].as_str();
+        Ok(reason.with_context(|| format!("{page}"))?.to_owned())
     }
 
     fn expect(&self, name: &str, typed: &str, expected: &str) -> Result<()> {
@@ -93,14 +84,10 @@ impl Office<'_> {
 
     /// The last step of `directory test`.
     fn test(&self, name: &str) -> Result<Value> {
-        let examined = self.api.post(
-            "/api/v1/directories/office/test",
-            &json!({"user": name, "password": PASSWORD}),
-        )?;
-        examined["steps"]
-            .as_array()
-            .and_then(|steps| steps.last().cloned())
-            .context("no steps")
+        let login = json!({"user": name, "password": PASSWORD});
+        let examined = self.api.post("/api/v1/directories/office/test", &login)?;
+        let steps = examined["steps"].as_array().context("no steps")?;
+        steps.last().cloned().context("no steps")
     }
 }
 
@@ -118,15 +105,12 @@ fn a_login_without_a_password_uses_the_groups_of_the_last_sync_or_reads_them() {
         let (slapd, api) = (&office.slapd, &office.api);
         slapd.add(&person("alice", ""))?;
         slapd.add(&group("team", "groups", &dn("alice")))?;
-        let (team, vpn) = (
-            format!("cn=team,ou=groups,{SUFFIX}"),
-            format!("cn=vpn,ou=groups,{SUFFIX}"),
-        );
+        let [team, vpn] = ["team", "vpn"].map(|name| format!("cn={name},ou=groups,{SUFFIX}"));
         slapd.add(&group("vpn", "groups", &team))?;
         office.sync()?;
         let token = json!({"kind": "hotp", "secret_base32": otp::seed_to_base32(&[7; 20])});
-        api.post("/api/v1/users/alice@example.org/tokens", &token)?;
-        api.post("/api/v1/applications", &json!({"name": "code", "factors": [["hotp"]]}))?;
+        api.add_token("alice@example.org", &token)?;
+        api.add_application("code", &["hotp"])?;
         let modes = json!({"one_step": false, "two_step": false, "passcode_only": true});
         api.patch(GATEWAY, &json!({"application": "code", "modes": modes}))?;
         office.require("vpn")?;
@@ -163,10 +147,8 @@ fn every_group_counts_beyond_the_size_limit_of_the_server_and_beyond_our_own() {
         };
         office.slapd.add(&groups(0..600))?;
         office.sync()?;
-        let members = office.api.post(
-            "/api/v1/explain",
-            &json!({"user": "alice@example.org", "client": "gateway"}),
-        )?;
+        let login = json!({"user": "alice@example.org", "client": "gateway"});
+        let members = office.api.post("/api/v1/explain", &login)?;
         ensure!(members["groups"].as_array().map(Vec::len) == Some(600), "{members}");
 
         office.slapd.add(&groups(600..2_060))?;
@@ -184,10 +166,7 @@ fn a_rule_tells_groups_apart_by_entry_and_by_directory() {
         office.slapd.add(&person("alice", ""))?;
         office.slapd.add(&group("Élèves", "people", &dn("alice")))?;
         office.slapd.add(&group("Élèves", "groups", &dn("reader")))?;
-        office.api.post(
-            "/api/v1/directories",
-            &json!({"name": "other", "domain": "other.example", "settings": office.settings}),
-        )?;
+        office.api.add_directory("other", "other.example", &office.settings)?;
         for (required, expected) in [
             ("élèves", ACCEPT),
             ("CN=ÉLÈVES, OU=People, DC=example, DC=org", ACCEPT),
@@ -219,28 +198,18 @@ fn every_name_of_an_entry_leads_to_the_same_user() {
             let logins = api.get(&format!("/api/v1/audit?user={name}&result=accepted"))?;
             ensure!(logins["items"].as_array().map(Vec::len) == Some(3), "{name}: {logins}");
         }
-        let token = json!({"secret_base32": otp::seed_to_base32(&[7; 20])});
-        api.post("/api/v1/users/alice@example.org/tokens", &token)?;
-        api.post(
-            "/api/v1/applications",
-            &json!({"name": "both", "factors": [["password"], ["totp"]]}),
-        )?;
+        api.add_totp("alice@example.org", &[7; 20])?;
+        api.add_application("both", &["password", "totp"])?;
         let modes = json!({"one_step": true, "two_step": false, "passcode_only": false});
         api.patch(GATEWAY, &json!({"application": "both", "modes": modes}))?;
         // Five wrong codes lock a user. No name gets more than two.
         for (attempt, name) in (0..5).zip(names.iter().cycle()) {
-            office.expect(
-                name,
-                &format!("{PASSWORD}{}", otp::wrong_code(&[7; 20], attempt)),
-                "wrong_code",
-            )?;
+            let code = otp::wrong_code(&[7; 20], attempt);
+            office.expect(name, &format!("{PASSWORD}{code}"), "wrong_code")?;
         }
         for name in names {
-            office.expect(
-                name,
-                &format!("{PASSWORD}{}", otp::code(&[7; 20], otp::timestep())),
-                "locked",
-            )?;
+            let code = otp::code(&[7; 20], otp::timestep());
+            office.expect(name, &format!("{PASSWORD}{code}"), "locked")?;
         }
         Ok(())
     });
@@ -254,10 +223,8 @@ fn no_entry_takes_the_name_of_another() {
         let impostor = |name: &str, more: &str| slapd.add(&person(name, more).replace(PASSWORD, other));
         impostor("bob@example.org", "")?;
         impostor("bob@partner.example", "")?;
-        impostor(
-            "mallory",
-            "mail: ceo@example.org\nmail: root@example.org\nmail: shared@mail.example",
-        )?;
+        let addresses = "mail: ceo@example.org\nmail: root@example.org\nmail: shared@mail.example";
+        impostor("mallory", addresses)?;
         slapd.add(&person("bob", "mail: shared@mail.example"))?;
         slapd.add(&person("ceo", ""))?;
         api.patch("/api/v1/directories/office", &json!({"is_default": true}))?;
@@ -334,12 +301,8 @@ fn a_challenge_cannot_be_answered_under_the_name_of_another_entry() {
         office.slapd.add(&person("mallory", "mail: ceo@example.org"))?;
         office.sync()?;
         office.slapd.add(&person("ceo", ""))?;
-        let token = json!({"secret_base32": otp::seed_to_base32(&[7; 20])});
-        api.post("/api/v1/users/mallory@example.org/tokens", &token)?;
-        api.post(
-            "/api/v1/applications",
-            &json!({"name": "both", "factors": [["password"], ["totp"]]}),
-        )?;
+        api.add_totp("mallory@example.org", &[7; 20])?;
+        api.add_application("both", &["password", "totp"])?;
         api.patch(GATEWAY, &json!({"application": "both"}))?;
         let asked = radclient::ask(server, "mallory@example.org", PASSWORD, None)?.context("no answer")?;
         let (state, code) = (asked.attribute("State"), otp::code(&[7; 20], otp::timestep()));
@@ -358,10 +321,7 @@ fn an_address_that_two_directories_claim_leads_to_no_one() {
         office.expect("alice@mail.example", PASSWORD, ACCEPT)?;
         let mut settings = office.settings.clone();
         settings["member_filter"] = json!("(uid=reader)");
-        office.api.post(
-            "/api/v1/directories",
-            &json!({"name": "other", "domain": "other.example", "settings": settings}),
-        )?;
+        office.api.add_directory("other", "other.example", &settings)?;
         office.expect("alice@mail.example", PASSWORD, "unknown_user")?;
         office
             .api

@@ -1,31 +1,21 @@
 //! Once a disable is acknowledged, every node refuses the user, whatever it was doing meanwhile.
 
 use anyhow::{Context, Result, ensure};
-use cluster_tests::{
-    Cluster, Person,
-    crowd::Login,
-    people::{self, PASSWORD},
-    wire::Request,
-    with_cluster,
-};
+use cluster_tests::{Cluster, Person, crowd::Login, users::PASSWORD, with_cluster};
 
 #[test]
 fn a_disabled_user_is_refused_on_every_node_as_soon_as_the_disable_returns() {
     with_cluster(3, |cluster| {
-        let mut people = people::import(&cluster.api()?, "u", 24)?;
-        cluster.converged()?;
+        let mut people = cluster.add_users("u", 24)?;
         for (round, person) in people.iter_mut().enumerate() {
             // Through the command line, on a leader or a follower.
             cluster.nodes[round % 3].quorate(&["user", "disable", &person.name])?;
-            nobody_accepts(cluster, person)?;
+            no_node_accepts(cluster, person)?;
         }
         // Cross-check: when they are enabled again, the same people can log in.
         for person in people.iter_mut().take(3) {
             cluster.nodes[0].quorate(&["user", "enable", &person.name])?;
-            let mut client = cluster.passcode_client();
-            let request = person.login(client.secret());
-            let reply = cluster.ask(&mut client, 1, request)?.context("no answer")?;
-            ensure!(reply.is_accept(), "an enabled user was answered with {reply:?}");
+            cluster.accepts(1, person)?;
         }
         Ok(())
     });
@@ -34,8 +24,7 @@ fn a_disabled_user_is_refused_on_every_node_as_soon_as_the_disable_returns() {
 #[test]
 fn a_node_that_was_paused_during_the_disable_refuses_too() {
     with_cluster(3, |cluster| {
-        let mut people = people::import(&cluster.api()?, "u", 3)?;
-        cluster.converged()?;
+        let mut people = cluster.add_users("u", 3)?;
         for (round, person) in people.iter_mut().enumerate() {
             let sleeper = if round == 0 {
                 cluster.leader()?
@@ -52,12 +41,12 @@ fn a_node_that_was_paused_during_the_disable_refuses_too() {
             cluster.nodes[sleeper].resume()?;
             for ended in client.all_ended()? {
                 ensure!(
-                    !ended.reply.is_some_and(|reply| reply.is_accept()),
+                    !ended.is_accept(),
                     "n{} accepted a login from before its pause",
                     sleeper + 1
                 );
             }
-            nobody_accepts(cluster, person)?;
+            no_node_accepts(cluster, person)?;
             cluster.nodes[sleeper].ready()?;
         }
         Ok(())
@@ -67,11 +56,10 @@ fn a_node_that_was_paused_during_the_disable_refuses_too() {
 #[test]
 fn a_disable_voids_remembered_accepts() {
     with_cluster(3, |cluster| {
-        let mut people = people::import(&cluster.api()?, "u", 1)?;
-        cluster.converged()?;
+        let mut people = cluster.add_users("u", 1)?;
         let mut client = cluster.passcode_client();
         let request = people[0].login(client.secret());
-        let reply = cluster.ask(&mut client, 0, request.clone())?.context("no answer")?;
+        let reply = cluster.reply(&mut client, 0, request.clone())?;
         ensure!(reply.is_accept(), "a valid code was answered with {reply:?}");
         cluster.nodes[0].quorate(&["user", "disable", &people[0].name])?;
         for node in 0..3 {
@@ -87,23 +75,18 @@ fn a_disable_voids_remembered_accepts() {
 }
 
 /// Sends an unused code, and the password with that code, to every node at once.
-fn nobody_accepts(cluster: &Cluster, person: &mut Person) -> Result<()> {
+fn no_node_accepts(cluster: &Cluster, person: &mut Person) -> Result<()> {
     let (mut client, mut gateway) = (cluster.passcode_client(), cluster.gateway());
     let code = person.code();
     for node in 0..3 {
         let server = cluster.nodes[node].radius;
         let request = person.login_with(client.secret(), &code);
         client.send(node, Login::once(request, server))?;
-        let request = Request::access(
-            gateway.secret(),
-            &person.name,
-            format!("{PASSWORD}{code}").as_bytes(),
-            None,
-        );
+        let request = person.login_with(gateway.secret(), &format!("{PASSWORD}{code}"));
         gateway.send(node, Login::once(request, server))?;
     }
     for ended in client.all_ended()?.into_iter().chain(gateway.all_ended()?) {
-        let accepted = ended.reply.is_some_and(|reply| reply.is_accept());
+        let accepted = ended.is_accept();
         ensure!(
             !accepted,
             "n{} accepted {} after the disable was acknowledged",

@@ -3,7 +3,6 @@
 use std::fs::{self, Permissions};
 use std::net::UdpSocket;
 use std::os::unix::fs::{PermissionsExt, chown};
-use std::process::Command;
 
 use anyhow::{Result, ensure};
 use cluster_tests::{Cluster, Node, Person, limits, namespaces::Network, process, wait};
@@ -12,11 +11,7 @@ use serde_json::Value;
 #[test]
 fn every_fault_is_named_with_its_remedy() -> Result<()> {
     let network = Network::build(2)?;
-    let run = |machine: usize, line: &str| {
-        let mut command = Command::new("ip");
-        command.args(["netns", "exec", &network.machine(machine), "sh", "-ec", line]);
-        process::succeed(command)
-    };
+    let run = |machine: usize, line: &str| process::succeed(network.shell(machine, line));
     // A link that drops large packets and tells nobody.
     run(1, "ip link set eth0 mtu 1300")?;
     let mut cluster = Cluster::empty(Network::SOURCES)?;
@@ -33,12 +28,8 @@ fn every_fault_is_named_with_its_remedy() -> Result<()> {
         let request = Person::new("alice").login(client.secret());
         cluster.ask(&mut client, 0, request).map(drop)
     })?;
-    names(
-        &cluster.nodes[0],
-        "balancers",
-        &Network::address(1).to_string(),
-        "radius.proxies",
-    )?;
+    let balancer = Network::address(1).to_string();
+    names(&cluster.nodes[0], "balancers", &balancer, "radius.proxies")?;
 
     run(0, "ip link set eth0 mtu 1100")?;
     names(&cluster.nodes[0], "MTU", "nodes need 1228", "raise the MTU")?;
@@ -58,7 +49,7 @@ fn every_fault_is_named_with_its_remedy() -> Result<()> {
         node.config_file(),
         config.replace(&own, "advertise = \"n1.invalid:7443\""),
     )?;
-    fs::set_permissions(node.home.join("application.key"), Permissions::from_mode(0o644))?;
+    fs::set_permissions(node.key_file(), Permissions::from_mode(0o644))?;
     chown(node.data_dir().join("log"), Some(4_711), None)?;
     names(node, "RADIUS port", "in use", "ss -lnp")?;
     names(node, "UDP buffers", "of 262144 KiB", "net.core.rmem_max=268435456")?;
@@ -72,16 +63,14 @@ fn a_key_file_that_is_left_behind_after_sealing_is_found() -> Result<()> {
     let cluster = Cluster::empty(cluster_tests::cluster::Sources::LOOPBACK)?;
     let node = cluster.prepare([127, 0, 0, 1].into(), None)?;
     node.quorate(&["init"])?;
-    let (key, passphrase) = (node.home.join("application.key"), node.home.join("passphrase"));
+    let (key, passphrase) = (node.key_file(), node.home.join("passphrase"));
     let warning = format!("{} holds an unencrypted key", key.display());
     let warns = || anyhow::Ok(process::text(&node.try_quorate(&["doctor", "--json"])?).contains(&warning));
     ensure!(!warns()?, "the configured key file is no mistake");
 
     fs::write(&passphrase, "seven seals on a scroll")?;
-    let config = node
-        .config()
-        .replace(&format!("file = {key:?}"), &format!("passphrase_file = {passphrase:?}"));
-    fs::write(node.config_file(), config)?;
+    let sealed = format!("passphrase_file = {passphrase:?}");
+    node.write_config_with(&format!("file = {key:?}"), &sealed)?;
     node.quorate(&["key", "import", &key.to_string_lossy()])?;
     names(&node, "application key", &warning, "shred -u")?;
     fs::remove_file(&key)?;
@@ -91,7 +80,7 @@ fn a_key_file_that_is_left_behind_after_sealing_is_found() -> Result<()> {
 
 /// Waits for a finding with these words. Its remedy must be empty for `""`, and may be any for `"*"`.
 fn names(node: &Node, check: &str, found: &str, remedy: &str) -> Result<()> {
-    wait::until_ok(&format!("{check}: {found}"), limits::READY, || {
+    wait::for_command(&format!("{check}: {found}"), limits::READY, || {
         let findings: Vec<Value> = serde_json::from_slice(&node.try_quorate(&["doctor", "--json"])?.stdout)?;
         let advises = |advice: &Value| match remedy {
             "" => advice == "",

@@ -2,42 +2,30 @@
 //! how many nodes get the answer.
 
 use anyhow::{Context, Result, ensure};
-use cluster_tests::{
-    Cluster,
-    crowd::{Crowd, Login},
-    otp,
-    people::{APPLICATION, PASSWORD},
-    wire::{Reply, Request},
-    with_cluster,
-};
-use serde_json::json;
-
-/// Reply-Message (RFC 2865, section 5.18).
+use cluster_tests::users::{APPLICATION, PASSWORD};
+use cluster_tests::wire::{Reply, Request};
+use cluster_tests::{Cluster, crowd::Login, otp, with_cluster};
+use serde_json::{Value, json};
 
 #[test]
 fn a_first_token_is_shown_by_one_node_confirmed_at_another_and_created_once() {
     with_cluster(3, |cluster| {
         allow(cluster, "password")?;
-        cluster
-            .api()?
-            .post("/api/v1/users", &json!({"name": "alice", "password": PASSWORD}))?;
+        cluster.api()?.add_user("alice")?;
         cluster.converged()?;
         let mut gateway = cluster.gateway();
-        let shown = ask(cluster, &mut gateway, 0, "alice", PASSWORD, None)?;
-        let (seed, state) = (key(&shown)?, state(&shown)?);
+        let shown = cluster.gateway_login(0, "alice", PASSWORD, None)?;
+        let (seed, state) = (key(&shown)?, shown.challenge()?.to_vec());
         ensure!(
             tokens(cluster, "alice")?.is_empty(),
             "the token was created before its first code"
         );
-        let again = ask(
-            cluster,
-            &mut gateway,
-            1,
-            "alice",
-            &otp::wrong_code(&seed, 1),
-            Some(&state),
-        )?;
-        let state = self::state(&again).context("no new challenge after a wrong code")?;
+        let wrong = otp::wrong_code(&seed, 1);
+        let again = cluster.gateway_login(1, "alice", &wrong, Some(&state))?;
+        let state = again
+            .challenge()
+            .context("no new challenge after a wrong code")?
+            .to_vec();
 
         // The same answer to every node at once, each time in a new packet.
         let code = otp::code(&seed, otp::timestep());
@@ -53,12 +41,12 @@ fn a_first_token_is_shown_by_one_node_confirmed_at_another_and_created_once() {
         ensure!(tokens(cluster, "alice")?.len() == 1, "{:?}", tokens(cluster, "alice")?);
 
         // The code is used, and from now on the token works like any other.
-        let asked = ask(cluster, &mut gateway, 2, "alice", PASSWORD, None)?;
-        let used = ask(cluster, &mut gateway, 0, "alice", &code, Some(&self::state(&asked)?))?;
+        let asked = cluster.gateway_login(2, "alice", PASSWORD, None)?;
+        let used = cluster.gateway_login(0, "alice", &code, Some(asked.challenge()?))?;
         ensure!(used.is_reject(), "a used code was answered with {used:?}");
-        let asked = ask(cluster, &mut gateway, 2, "alice", PASSWORD, None)?;
+        let asked = cluster.gateway_login(2, "alice", PASSWORD, None)?;
         let next = otp::code(&seed, otp::timestep() + 1);
-        let accepted = ask(cluster, &mut gateway, 1, "alice", &next, Some(&self::state(&asked)?))?;
+        let accepted = cluster.gateway_login(1, "alice", &next, Some(asked.challenge()?))?;
         ensure!(accepted.is_accept(), "the next code was answered with {accepted:?}");
         Ok(())
     });
@@ -68,12 +56,10 @@ fn a_first_token_is_shown_by_one_node_confirmed_at_another_and_created_once() {
 fn a_registration_code_creates_one_token_no_matter_which_nodes_receive_it() {
     with_cluster(3, |cluster| {
         allow(cluster, "registration_code")?;
-        cluster
-            .api()?
-            .post("/api/v1/users", &json!({"name": "bob", "password": PASSWORD}))?;
+        cluster.api()?.add_user("bob")?;
         cluster.converged()?;
         let mut gateway = cluster.gateway();
-        let without = ask(cluster, &mut gateway, 0, "bob", PASSWORD, None)?;
+        let without = cluster.gateway_login(0, "bob", PASSWORD, None)?;
         ensure!(without.is_reject(), "without a registration code: {without:?}");
         let given = cluster.nodes[0].json(&["token", "create", "bob", "--kind", "registration", "--json"])?;
         let code = given["codes"][0]
@@ -84,15 +70,11 @@ fn a_registration_code_creates_one_token_no_matter_which_nodes_receive_it() {
         // Two concurrent logins are each shown a key, but only one of them gets a token.
         let mut answers = Vec::new();
         for node in 0..2 {
-            let asked = ask(cluster, &mut gateway, node, "bob", PASSWORD, None)?;
-            let shown = ask(cluster, &mut gateway, node + 1, "bob", code, Some(&state(&asked)?))?;
+            let asked = cluster.gateway_login(node, "bob", PASSWORD, None)?;
+            let shown = cluster.gateway_login(node + 1, "bob", code, Some(asked.challenge()?))?;
             let typed = otp::code(&key(&shown)?, otp::timestep());
-            answers.push(Request::access(
-                gateway.secret(),
-                "bob",
-                typed.as_bytes(),
-                Some(&state(&shown)?),
-            ));
+            let answer = Request::access(gateway.secret(), "bob", typed.as_bytes(), Some(shown.challenge()?));
+            answers.push(answer);
         }
         for (node, answer) in answers.into_iter().enumerate() {
             gateway.send((), Login::with_retries(answer, vec![cluster.nodes[node].radius]))?;
@@ -113,43 +95,17 @@ fn allow(cluster: &Cluster, enrolment: &str) -> Result<()> {
     cluster.api()?.patch(&path, &json!({"enrolment": enrolment})).map(drop)
 }
 
-fn ask(
-    cluster: &Cluster,
-    gateway: &mut Crowd<()>,
-    node: usize,
-    user: &str,
-    typed: &str,
-    state: Option<&[u8]>,
-) -> Result<Reply> {
-    let request = Request::access(gateway.secret(), user, typed.as_bytes(), state);
-    cluster.ask(gateway, node, request)?.context("no answer")
-}
-
-fn state(reply: &Reply) -> Result<Vec<u8>> {
-    Ok(reply
-        .state()
-        .with_context(|| format!("no challenge: {reply:?}"))?
-        .to_vec())
-}
-
 /// Extracts the key from the text of a challenge: eight groups of four base32 characters.
 fn key(reply: &Reply) -> Result<Vec<u8>> {
-    let is_four = |word: &&str| {
-        word.len() == 4
-            && word
-                .bytes()
-                .all(|byte| byte.is_ascii_uppercase() || byte.is_ascii_digit())
-    };
+    let is_base32 = |byte: u8| byte.is_ascii_uppercase() || byte.is_ascii_digit();
+    let is_four = |word: &&str| word.len() == 4 && word.bytes().all(is_base32);
     let message = &reply.message;
     let fours: String = message.split([' ', '.']).filter(is_four).collect();
     otp::seed_from_base32(&fours).with_context(|| format!("no key in {message:?}"))
 }
 
-fn tokens(cluster: &Cluster, user: &str) -> Result<Vec<String>> {
+fn tokens(cluster: &Cluster, user: &str) -> Result<Vec<Value>> {
     let listed = cluster.nodes[2].json(&["token", "list", user, "--json"])?;
     let listed = listed.as_array().context("not a list of tokens")?;
-    Ok(listed
-        .iter()
-        .map(|token| token["kind"].as_str().unwrap_or_default().to_owned())
-        .collect())
+    Ok(listed.iter().map(|token| token["kind"].clone()).collect())
 }

@@ -1,10 +1,9 @@
 //! The guide's page on configuration, of which the package makes its example file, explains every setting.
 
-use std::collections::BTreeSet;
-use std::{fs, path::Path, process::Command};
+use std::{collections::BTreeSet, fs, process::Command};
 
 use anyhow::{Context, Result, ensure};
-use cluster_tests::process;
+use cluster_tests::{process, repository};
 use serde_json::Value;
 
 #[test]
@@ -46,7 +45,7 @@ fn the_example_is_valid_and_is_shown_as_it_was_read() -> Result<()> {
 }
 
 fn example() -> Result<String> {
-    let page = fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/guide/configuration.md"))?;
+    let page = fs::read_to_string(repository("docs/guide/configuration.md"))?;
     Ok(page.split("```").filter_map(|part| part.strip_prefix("toml")).collect())
 }
 

@@ -1,27 +1,20 @@
 //! Disks that stall, fill up, fail, lie and flip bits.
 
-use anyhow::{Context, Result, ensure};
-use cluster_tests::{
-    Cluster, Ground,
-    disk::{Counts, Disk, Health},
-    limits,
-    load::Load,
-    trial::{PER_SECOND, under_load, wait_for_accepts},
-    wait, with_cluster_on,
-};
+use anyhow::{Result, ensure};
+use cluster_tests::disk::{Counts, Health};
+use cluster_tests::trial::{PER_SECOND, costs_no_login, under_load};
+use cluster_tests::{Cluster, Ground, Node, limits, load::Load, wait, with_cluster_on};
 
 #[test]
 fn a_leader_whose_disk_stalls_does_not_hold_up_the_others() {
     on_disks(|cluster| {
-        let verdict = under_load(cluster, |cluster, load| {
+        costs_no_login(cluster, "the leader's disk stalled", |cluster, load| {
             let leader = cluster.leader()?;
-            disk(cluster, leader)?.set(Health::Stalled);
-            wait_for_accepts(load, 4 * PER_SECOND)?;
-            disk(cluster, leader)?.set(Health::Well);
+            cluster.nodes[leader].disk()?.set(Health::Stalled);
+            load.wait_for_accepts(4 * PER_SECOND)?;
+            cluster.nodes[leader].disk()?.set(Health::Well);
             took_effect(cluster, leader, "a sync to be delayed", |counts| counts.held)
-        })?;
-        verdict.print_summary("the leader's disk stalled");
-        verdict.lost_nothing()
+        })
     });
 }
 
@@ -29,43 +22,39 @@ fn a_leader_whose_disk_stalls_does_not_hold_up_the_others() {
 #[test]
 fn a_full_disk_costs_no_login() {
     on_disks(|cluster| {
-        let verdict = under_load(cluster, |cluster, load| {
+        costs_no_login(cluster, "the leader's disk full", |cluster, load| {
             let leader = cluster.leader()?;
-            disk(cluster, leader)?.set(Health::Full);
-            wait_for_accepts(load, 4 * PER_SECOND)?;
+            cluster.nodes[leader].disk()?.set(Health::Full);
+            load.wait_for_accepts(4 * PER_SECOND)?;
             wait::until("the node to step aside", limits::READY, || {
                 (!is_ready(cluster, leader)).then_some(())
             })?;
-            wait_for_accepts(load, PER_SECOND)?;
+            load.wait_for_accepts(PER_SECOND)?;
             ensure!(
                 !cluster.nodes[leader].has_ended()?,
                 "it exited instead of stepping aside"
             );
-            disk(cluster, leader)?.set(Health::Well);
+            cluster.nodes[leader].disk()?.set(Health::Well);
             cluster.nodes[leader].ready()
-        })?;
-        verdict.print_summary("the leader's disk full");
-        verdict.lost_nothing()
+        })
     });
 }
 
 #[test]
 fn a_node_whose_sync_fails_exits_at_once_and_loses_nothing() {
     on_disks(|cluster| {
-        let verdict = under_load(cluster, |cluster, load| exits_after(Health::FailsToSync, cluster, load))?;
-        verdict.print_summary("the leader's disk failed to sync");
-        verdict.lost_nothing()
+        costs_no_login(cluster, "the leader's disk failed to sync", |cluster, load| {
+            exits_after(Health::FailsToSync, cluster, load)
+        })
     });
 }
 
 #[test]
 fn a_node_whose_write_fails_exits_at_once_and_loses_nothing() {
     on_disks(|cluster| {
-        let verdict = under_load(cluster, |cluster, load| {
+        costs_no_login(cluster, "the leader's disk failed to write", |cluster, load| {
             exits_after(Health::FailsToWrite, cluster, load)
-        })?;
-        verdict.print_summary("the leader's disk failed to write");
-        verdict.lost_nothing()
+        })
     });
 }
 
@@ -73,16 +62,16 @@ fn a_node_whose_write_fails_exits_at_once_and_loses_nothing() {
 /// and the next one would succeed. Then the power is cut, so that the lost data really is lost.
 fn exits_after(health: Health, cluster: &mut Cluster, load: &Load) -> Result<()> {
     let leader = cluster.leader()?;
-    disk(cluster, leader)?.set(health);
+    cluster.nodes[leader].disk()?.set(health);
     cluster.nodes[leader].ended()?;
     ensure!(
         cluster.nodes[leader].has_logged("error: this node has stopped because consensus has stopped:"),
         "it exited without an explanation"
     );
     took_effect(cluster, leader, "a request to fail", |counts| counts.failed)?;
-    wait_for_accepts(load, 2 * PER_SECOND)?;
-    disk(cluster, leader)?.set(Health::Well);
-    disk(cluster, leader)?.cut_power();
+    load.wait_for_accepts(2 * PER_SECOND)?;
+    cluster.nodes[leader].disk()?.set(Health::Well);
+    cluster.nodes[leader].disk()?.cut_power();
     cluster.nodes[leader].start()
 }
 
@@ -91,22 +80,24 @@ fn exits_after(health: Health, cluster: &mut Cluster, load: &Load) -> Result<()>
 #[test]
 fn data_that_a_failed_sync_left_in_the_page_cache_is_rewritten_before_it_is_trusted() {
     on_disks(|cluster| {
-        let verdict = under_load(cluster, |cluster, load| {
-            let leader = cluster.leader()?;
-            disk(cluster, leader)?.set(Health::FailsToSync);
-            cluster.nodes[leader].ended()?;
-            took_effect(cluster, leader, "a request to fail", |counts| counts.failed)?;
-            disk(cluster, leader)?.set(Health::Well);
-            cluster.restart(leader)?;
-            wait_for_accepts(load, PER_SECOND)?;
-            cluster.nodes[leader].kill()?;
-            disk(cluster, leader)?.cut_power();
-            cluster.nodes[leader].replace_damaged = false;
-            cluster.nodes[leader].write_config()?;
-            cluster.restart(leader)
-        })?;
-        verdict.print_summary("a failed sync, a restart, then a power cut");
-        verdict.lost_nothing()
+        costs_no_login(
+            cluster,
+            "a failed sync, a restart, then a power cut",
+            |cluster, load| {
+                let leader = cluster.leader()?;
+                cluster.nodes[leader].disk()?.set(Health::FailsToSync);
+                cluster.nodes[leader].ended()?;
+                took_effect(cluster, leader, "a request to fail", |counts| counts.failed)?;
+                cluster.nodes[leader].disk()?.set(Health::Well);
+                cluster.restart(leader)?;
+                load.wait_for_accepts(PER_SECOND)?;
+                cluster.nodes[leader].kill()?;
+                cluster.nodes[leader].disk()?.cut_power();
+                cluster.nodes[leader].replace_damaged = false;
+                cluster.nodes[leader].write_config()?;
+                cluster.restart(leader)
+            },
+        )
     });
 }
 
@@ -118,22 +109,20 @@ fn the_power_of_all_nodes_is_cut_at_once_and_nothing_acknowledged_is_lost() {
             for _ in 0..3 {
                 // Ensures that there is something to lose: writes are in progress, and their syncs have not returned.
                 for node in 0..3 {
-                    let held = disk(cluster, node)?.counts().held;
-                    disk(cluster, node)?.set(Health::Stalled);
+                    let held = cluster.nodes[node].disk()?.counts().held;
+                    cluster.nodes[node].disk()?.set(Health::Stalled);
                     took_effect(cluster, node, "a sync to be delayed", |counts| counts.held - held)?;
                 }
-                for node in &mut cluster.nodes {
-                    node.kill()?;
-                }
+                cluster.nodes.iter_mut().try_for_each(Node::kill)?;
                 for node in 0..3 {
-                    let disk = disk(cluster, node)?;
+                    let disk = cluster.nodes[node].disk()?;
                     let lost = disk.counts().lost;
                     disk.cut_power();
                     ensure!(disk.counts().lost > lost, "n{} had nothing to lose", node + 1);
                     disk.set(Health::Well);
                     cluster.nodes[node].start()?;
                 }
-                wait_for_accepts(load, PER_SECOND)?;
+                load.wait_for_accepts(PER_SECOND)?;
             }
             Ok(())
         })?;
@@ -145,22 +134,20 @@ fn the_power_of_all_nodes_is_cut_at_once_and_nothing_acknowledged_is_lost() {
 #[test]
 fn a_node_that_reads_flipped_bits_is_quarantined_and_serves_nothing() {
     on_disks(|cluster| {
-        let verdict = under_load(cluster, |cluster, load| {
+        costs_no_login(cluster, "the leader's disk flipped bits", |cluster, load| {
             let leader = cluster.leader()?;
             cluster.nodes[leader].kill()?;
             cluster.nodes[leader].replace_damaged = false;
             cluster.nodes[leader].write_config()?;
-            disk(cluster, leader)?.set(Health::FlipsBits);
+            cluster.nodes[leader].disk()?.set(Health::FlipsBits);
             cluster.nodes[leader].start()?;
             cluster.nodes[leader].ended()?;
             took_effect(cluster, leader, "a bit to be flipped", |counts| counts.flipped)?;
-            wait_for_accepts(load, PER_SECOND)?;
+            load.wait_for_accepts(PER_SECOND)?;
             // The stored data was correct all the time, and was not changed.
-            disk(cluster, leader)?.set(Health::Well);
+            cluster.nodes[leader].disk()?.set(Health::Well);
             cluster.nodes[leader].start()
-        })?;
-        verdict.print_summary("the leader's disk flipped bits");
-        verdict.lost_nothing()
+        })
     });
 }
 
@@ -172,16 +159,9 @@ fn on_disks(test: impl FnOnce(&mut Cluster) -> Result<()>) {
     with_cluster_on(ground, 3, test);
 }
 
-fn disk(cluster: &Cluster, node: usize) -> Result<&Disk> {
-    cluster.nodes[node]
-        .disk
-        .as_ref()
-        .context("the node has no simulated disk")
-}
-
 /// Waits until the fault has had an effect: otherwise the test would prove nothing.
 fn took_effect(cluster: &Cluster, node: usize, what: &str, count: impl Fn(Counts) -> u64) -> Result<()> {
-    let disk = disk(cluster, node)?;
+    let disk = cluster.nodes[node].disk()?;
     wait::until(what, limits::READY, || (count(disk.counts()) > 0).then_some(()))
 }
 

@@ -3,14 +3,9 @@
 use std::{net::Ipv4Addr, time::Duration};
 
 use anyhow::{Context, Result, ensure};
-use cluster_tests::{
-    Cluster, Ground,
-    load::Load,
-    namespaces::Network,
-    relay::{Conditions, Counts, Relay},
-    trial::{PER_SECOND, Verdict, under_load, wait_for_accepts},
-    with_cluster_on,
-};
+use cluster_tests::relay::{Conditions, Counts, Relay};
+use cluster_tests::trial::{PER_SECOND, costs_no_login};
+use cluster_tests::{Cluster, Ground, namespaces::Network, rolling::with_machines, with_cluster_on};
 
 #[test]
 fn slow_and_uneven_links_cost_no_login() {
@@ -19,9 +14,7 @@ fn slow_and_uneven_links_cost_no_login() {
         jitter: Duration::from_millis(10),
         ..Conditions::default()
     };
-    let (verdict, counts) = under_conditions("slow and uneven links", conditions);
-    assert!(counts.delayed > 1000, "{counts:?}");
-    verdict.lost_nothing().unwrap();
+    under_conditions("slow and uneven links", conditions, |counts| counts.delayed > 1000);
 }
 
 #[test]
@@ -31,9 +24,9 @@ fn duplicated_and_reordered_datagrams_cost_no_login() {
         reorder_percent: 25,
         ..Conditions::default()
     };
-    let (verdict, counts) = under_conditions("datagrams duplicated and reordered", conditions);
-    assert!(counts.duplicated > 100 && counts.reordered > 100, "{counts:?}");
-    verdict.lost_nothing().unwrap();
+    under_conditions("datagrams duplicated and reordered", conditions, |counts| {
+        counts.duplicated > 100 && counts.reordered > 100
+    });
 }
 
 #[test]
@@ -42,32 +35,32 @@ fn lost_datagrams_cost_no_login() {
         loss_percent: 5,
         ..Conditions::default()
     };
-    let (verdict, counts) = under_conditions("datagrams lost", conditions);
-    assert!(counts.lost > 100, "{counts:?}");
-    verdict.lost_nothing().unwrap();
+    under_conditions("datagrams lost", conditions, |counts| counts.lost > 100);
 }
 
 /// First no node hears the leader, then the leader hears no node.
 #[test]
 fn a_leader_cut_in_one_direction_is_replaced() {
     on_a_relay(|cluster| {
-        let verdict = under_load(cluster, |cluster, load| {
-            let mute = cluster.leader()?;
-            let relay = relay(cluster)?;
-            others(cluster, mute).for_each(|other| relay.set(mute, other, Conditions::DEAD));
-            wait_for_accepts(load, 3 * PER_SECOND)?;
-            relay.clear();
-            cluster.nodes[mute].ready()?;
+        costs_no_login(
+            cluster,
+            "a leader cut in one direction, then in the other",
+            |cluster, load| {
+                let mute = cluster.leader()?;
+                let relay = cluster.relay()?;
+                others(cluster, mute).for_each(|other| relay.set(mute, other, Conditions::DEAD));
+                load.wait_for_accepts(3 * PER_SECOND)?;
+                relay.clear();
+                cluster.nodes[mute].ready()?;
 
-            let deaf = cluster.leader()?;
-            others(cluster, deaf).for_each(|other| relay.set(other, deaf, Conditions::DEAD));
-            wait_for_accepts(load, 3 * PER_SECOND)?;
-            ensure!(relay.counts().lost > 0, "nothing was lost");
-            relay.clear();
-            Ok(())
-        })?;
-        verdict.print_summary("a leader cut in one direction, then in the other");
-        verdict.lost_nothing()
+                let deaf = cluster.leader()?;
+                others(cluster, deaf).for_each(|other| relay.set(other, deaf, Conditions::DEAD));
+                load.wait_for_accepts(3 * PER_SECOND)?;
+                ensure!(relay.counts().lost > 0, "nothing was lost");
+                relay.clear();
+                Ok(())
+            },
+        )
     });
 }
 
@@ -75,50 +68,30 @@ fn a_leader_cut_in_one_direction_is_replaced() {
 #[test]
 fn one_direction_between_two_machines_is_firewalled() {
     let network = Network::build(3).expect("network namespaces (need root)");
-    let result = network.at_router(|| {
-        let mut cluster = Cluster::empty(Network::SOURCES)?;
-        let tried = firewalled(&network, &mut cluster);
-        if tried.is_err() {
-            cluster.explain();
-        }
-        tried
+    with_machines(&network, 3, |cluster| {
+        costs_no_login(cluster, "one direction firewalled", |cluster, load| {
+            let leader = cluster.leader()?;
+            let follower = others(cluster, leader).next().context("no follower")?;
+            network.cut_one_way(leader, follower)?;
+            load.wait_for_accepts(4 * PER_SECOND)?;
+            network.reconnect()
+        })
     });
-    if let Err(error) = result {
-        panic!("{error:?}");
-    }
 }
 
-fn firewalled(network: &Network, cluster: &mut Cluster) -> Result<()> {
-    cluster.found(Network::address(0), Some(network.machine(0)))?;
-    for machine in 1..3 {
-        cluster.join(Network::address(machine), Some(network.machine(machine)))?;
-    }
-    let verdict = under_load(cluster, |cluster, load: &Load| {
-        let leader = cluster.leader()?;
-        let follower = others(cluster, leader).next().context("no follower")?;
-        network.cut_one_way(leader, follower)?;
-        wait_for_accepts(load, 4 * PER_SECOND)?;
-        network.mend()
-    })?;
-    verdict.print_summary("one direction between the leader and a follower firewalled");
-    verdict.lost_nothing()
-}
-
-fn under_conditions(words: &str, conditions: Conditions) -> (Verdict, Counts) {
-    let mut found = None;
+/// Checks that no login is lost under these conditions, and that the relay's counts show their effect.
+fn under_conditions(name: &str, conditions: Conditions, took_effect: fn(Counts) -> bool) {
     on_a_relay(|cluster| {
-        let verdict = under_load(cluster, |cluster, load| {
-            relay(cluster)?.set_all(conditions);
-            wait_for_accepts(load, 4 * PER_SECOND)?;
-            relay(cluster)?.clear();
+        costs_no_login(cluster, name, |cluster, load| {
+            cluster.relay()?.set_all(conditions);
+            load.wait_for_accepts(4 * PER_SECOND)?;
+            cluster.relay()?.clear();
             Ok(())
         })?;
-        let counts = relay(cluster)?.counts();
-        verdict.print_summary(&format!("{words} ({counts:?})"));
-        found = Some((verdict, counts));
+        let counts = cluster.relay()?.counts();
+        ensure!(took_effect(counts), "{counts:?}");
         Ok(())
     });
-    found.expect("the test did not fail")
 }
 
 fn on_a_relay(test: impl FnOnce(&mut Cluster) -> Result<()>) {
@@ -128,10 +101,6 @@ fn on_a_relay(test: impl FnOnce(&mut Cluster) -> Result<()>) {
         ..Ground::default()
     };
     with_cluster_on(ground, 3, test);
-}
-
-fn relay(cluster: &Cluster) -> Result<&Relay> {
-    cluster.ground.relay.as_ref().context("the cluster has no relay")
 }
 
 fn others(cluster: &Cluster, node: usize) -> impl Iterator<Item = usize> + use<> {

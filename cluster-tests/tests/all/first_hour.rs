@@ -1,18 +1,11 @@
 //! What the command line says to an operator who sets up a cluster: nothing that is not so, and what to do next.
 
-use std::{
-    fs,
-    io::Write,
-    process::{Command, Output, Stdio},
-};
+use std::fs;
+use std::process::{Command, Output};
 
 use anyhow::{Context, Result, ensure};
-use cluster_tests::{
-    Node,
-    otp::{self, timestep},
-    people::PASSWORD,
-    process, with_cluster,
-};
+use cluster_tests::otp::{self, timestep};
+use cluster_tests::{Expect, Node, process, users::PASSWORD, with_cluster};
 use serde_json::json;
 
 /// Where the requests of `quorate radius` come from.
@@ -22,21 +15,12 @@ const SOURCE: &str = "127.9.9.9";
 fn the_command_line_says_what_is_so_and_what_to_do_next() {
     with_cluster(1, |cluster| {
         let node = &cluster.nodes[0];
-        node.quorate(&[
-            "application",
-            "create",
-            "vpn",
-            "--factor",
-            "password",
-            "--factor",
-            "code",
-        ])?;
-        node.api()
-            .post("/api/v1/users", &json!({"name": "alice", "password": PASSWORD}))?;
+        node.cli("application create vpn --factor password --factor code")?;
+        node.api().add_user("alice")?;
         a_code_that_has_verified_a_token_is_used_up(node)?;
         a_phone_whose_clock_is_off_is_named_and_corrected(node)?;
         an_address_has_no_secret_to_show(node)?;
-        whoever_cannot_log_in_is_listed_and_told(node)?;
+        users_who_cannot_log_in_are_listed_with_the_reason(node)?;
         the_audit_has_names_and_a_first_record(node)?;
         deleting_asks_at_a_terminal_and_names_what_is_in_the_way(node)
     });
@@ -56,15 +40,8 @@ fn a_code_that_has_verified_a_token_is_used_up(node: &Node) -> Result<()> {
     let (secret, password) = (secret.display().to_string(), password.display().to_string());
     let server = node.radius.to_string();
     let there = ["--server", &server, "--source", SOURCE, "--secret-file", &secret];
-    let login = [
-        "--nas-identifier",
-        "west",
-        "--user",
-        "alice",
-        "--password-file",
-        &password,
-    ];
-    let test = [&["radius", "test"][..], &there, &login, &["--code", &code]].concat();
+    let login = ["--nas-identifier", "west", "--user", "alice", "--code", &code];
+    let test = [&["radius", "test", "--password-file", &password][..], &there, &login].concat();
     let refused = process::text(&node.try_quorate(&test)?);
     ensure!(refused.contains("use the next code"), "{refused}");
     // The client shares its address with none, but it answers only to its name.
@@ -86,32 +63,21 @@ fn a_phone_whose_clock_is_off_is_named_and_corrected(node: &Node) -> Result<()> 
 }
 
 fn an_address_has_no_secret_to_show(node: &Node) -> Result<()> {
-    let create = [
-        "token",
-        "create",
-        "bob",
-        "--kind",
-        "email",
-        "--address",
-        "bob@example.org",
-    ];
-    let created = node.quorate(&create)?;
+    let created = node.cli("token create bob --kind email --address bob@example.org")?;
+
     ensure!(!created.contains("only this once"), "{created}");
     ensure!(created.contains("quorate token send t-"), "{created}");
     Ok(())
 }
 
-fn whoever_cannot_log_in_is_listed_and_told(node: &Node) -> Result<()> {
+fn users_who_cannot_log_in_are_listed_with_the_reason(node: &Node) -> Result<()> {
     let without = || node.quorate(&["user", "list", "--without-token"]);
     ensure!(without()?.starts_with("Every user has"), "{}", without()?);
     let tokens = node.json(&["token", "list", "alice", "--json"])?;
     node.quorate(&["token", "lose", tokens[0]["id"].as_str().context("no token")?])?;
     ensure!(without()?.contains("alice"), "{}", without()?);
     let users = node.json(&["user", "list", "--json"])?;
-    ensure!(
-        users[0]["tokens"] == 1 && users[0]["usable_tokens"] == 0,
-        "a lost token counts: {users}"
-    );
+    users[0].must_have(json!({"tokens": 1, "usable_tokens": 0}))?;
     let explained = node.quorate(&["policy", "explain", "--user", "alice", "--client", "door"])?;
     ensure!(explained.ends_with("always rejected: no_token\n"), "{explained}");
     Ok(())
@@ -124,10 +90,7 @@ fn the_audit_has_names_and_a_first_record(node: &Node) -> Result<()> {
     ensure!(changed.contains("  vpn  "), "{changed}");
     let first = node.json(&["audit", "list", "--after", "0", "--last", "1", "--json"])?;
     ensure!(first[0]["kind"] == "cluster_founded", "{first}");
-    ensure!(
-        first[1]["seq"] == 1,
-        "a script would never get past the first page: {first}"
-    );
+    first[1].must_have(json!({"seq": 1}))?;
     let next = node.json(&["audit", "list", "--after", "1", "--last", "1", "--json"])?;
     ensure!(next[0]["seq"] == 2, "{next}");
     Ok(())
@@ -137,11 +100,8 @@ fn deleting_asks_at_a_terminal_and_names_what_is_in_the_way(node: &Node) -> Resu
     let refused = process::text(&node.try_quorate(&["application", "delete", "vpn"])?);
     ensure!(refused.contains("in use by client door"), "{refused}");
     let doubted = at_a_terminal(node, "client delete door", "no\n")?;
-    ensure!(
-        !doubted.status.success() && process::text(&doubted).contains("client door will be deleted."),
-        "{}",
-        process::text(&doubted)
-    );
+    ensure!(!doubted.status.success(), "{doubted:?}");
+    process::text(&doubted).must_have(["client door will be deleted."])?;
     node.quorate(&["client", "show", "door"])?;
     for (command, typed) in [
         ("client delete door", "yes\n"),
@@ -167,20 +127,8 @@ fn new_token(node: &Node, user: &str) -> Result<(String, Vec<u8>)> {
 /// Runs `quorate COMMAND` at a terminal (by util-linux's `script`) at which this is typed.
 fn at_a_terminal(node: &Node, command: &str, typed: &str) -> Result<Output> {
     let quorate = node.command(&[])?.get_program().to_string_lossy().into_owned();
-    let mut child = Command::new("script")
-        .args([
-            "--quiet",
-            "--return",
-            "--command",
-            &format!("{quorate} {command}"),
-            "/dev/null",
-        ])
-        .env("QUORATE_CONFIG", node.config_file())
-        .stdin(Stdio::piped())
-        .stdout(Stdio::piped())
-        .stderr(Stdio::piped())
-        .spawn()
-        .context("cannot run script (Debian's package bsdutils)")?;
-    child.stdin.take().context("no pipe")?.write_all(typed.as_bytes())?;
-    Ok(child.wait_with_output()?)
+    let mut script = Command::new("script");
+    script.args(["--quiet", "--return", "--command", &format!("{quorate} {command}")]);
+    script.arg("/dev/null").env("QUORATE_CONFIG", node.config_file());
+    process::finish_with_input(script, Some(typed.as_bytes()))
 }

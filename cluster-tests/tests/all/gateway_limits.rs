@@ -2,13 +2,8 @@
 //! account.
 
 use anyhow::{Context, ensure};
-use cluster_tests::{
-    cluster::audit_of,
-    crowd::{Crowd, Login},
-    people::PASSWORD,
-    wire::Request,
-    with_cluster,
-};
+use cluster_tests::crowd::{Crowd, Login};
+use cluster_tests::{Expect, cluster::audit_of, users::PASSWORD, wire::Request, with_cluster};
 use quorate_gateways::http_server;
 use serde_json::json;
 
@@ -29,7 +24,7 @@ fn a_provider_gets_no_more_messages_at_a_time_than_it_takes_even_while_a_node_di
             json!({"name": "provider", "channels": ["sms"], "at_once": at_once, "settings": settings})
         };
         let refused = api.ask("POST", "/api/v1/gateways", Some(&with_limit(1_001)))?;
-        ensure!(refused.body["errors"][0]["field"] == "at_once", "{}", refused.body);
+        ensure!(refused.body["errors"][0]["field"] == "at_once", "{refused}");
         let made = api.post("/api/v1/gateways", &with_limit(3))?;
         ensure!(made["at_once"] == 3, "{made}");
         (0..USERS).try_for_each(|number| user(&api, number))?;
@@ -68,33 +63,19 @@ fn a_message_refused_for_now_is_sent_again_and_a_provider_without_credit_is_down
         let api = cluster.api()?;
         let mut poor = settings(&provider, "/error-body");
         poor["kind"]["http"]["success"] = json!({"body": {"contains": "\"status\":\"0\""}});
-        api.post(
-            "/api/v1/gateways",
-            &json!({"name": "poor", "channels": ["sms"], "settings": poor}),
-        )?;
+        api.add_sms_gateway("poor", &poor)?;
         gateway(&api, "provider", &provider, "/second", 1)?;
         user(&api, 0)?;
-        let mut client = cluster.gateway();
-        let request = Request::access(client.secret(), &name(0), PASSWORD.as_bytes(), None);
-        let challenge = cluster.ask(&mut client, 0, request)?.context("no answer")?;
-        let state = challenge.state().context("the challenge has no State")?.to_vec();
+        let challenge = cluster.gateway_login(0, &name(0), PASSWORD, None)?;
+        let state = challenge.challenge()?;
 
         everything_reported(cluster, None)?;
         let reported = audit_of(&api, "kind=message_reported")?;
         let details = &reported[0]["details"];
-        ensure!(
-            details["gateway"] == "provider" && details["attempts"] == "4",
-            "both gateways were to be tried twice: {reported:?}"
-        );
+        details.must_have(json!({"gateway": "provider", "attempts": "4"}))?;
         let sent = provider.recorded();
         let code = sent.last().and_then(|message| message["body"]["code"].as_str());
-        let answer = Request::access(
-            client.secret(),
-            &name(0),
-            code.context("no code")?.as_bytes(),
-            Some(&state),
-        );
-        let accepted = cluster.ask(&mut client, 0, answer)?.context("no answer")?;
+        let accepted = cluster.gateway_login(0, &name(0), code.context("no code")?, Some(state))?;
         ensure!(accepted.is_accept(), "{accepted:?}");
 
         let standing = &api.get("/api/v1/gateways/poor")?["standing"];
@@ -114,9 +95,8 @@ fn a_message_refused_for_now_is_sent_again_and_a_provider_without_credit_is_down
 fn microsoft_365_has_its_limit_unless_another_one_is_set() {
     with_cluster(1, |cluster| {
         for (options, at_once) in [("a", Some(3)), ("b --at-once 2", Some(2)), ("c --at-once 0", None)] {
-            let line =
-                format!("gateway create {options} --smtp starttls://smtp.office365.com --from a@example.org --json");
-            let created = cluster.nodes[0].json(&line.split(' ').collect::<Vec<_>>())?;
+            let line = format!("gateway create {options} --smtp starttls://smtp.office365.com --from a@example.org");
+            let created = cluster.nodes[0].cli_json(&line)?;
             ensure!(created["at_once"].as_u64() == at_once, "{created}");
         }
         Ok(())
@@ -128,10 +108,10 @@ fn the_audit_has_old_and_new_values_of_a_connection() {
     with_cluster(1, |cluster| {
         let node = &cluster.nodes[0];
         for line in [
-            "gateway create mail --smtp starttls://old.example.org --from a@example.org --json",
-            "gateway change mail --smtp starttls://new.example.org --from a@example.org --json",
+            "gateway create mail --smtp starttls://old.example.org --from a@example.org",
+            "gateway change mail --smtp starttls://new.example.org --from a@example.org",
         ] {
-            node.json(&line.split(' ').collect::<Vec<_>>())?;
+            node.cli_json(line)?;
         }
         let records = audit_of(&cluster.api()?, "kind=change_gateway")?;
         let host = |side| &records[0]["details"][format!("{side}.connection.kind.smtp.servers.host")];

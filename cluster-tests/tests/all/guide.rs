@@ -4,7 +4,7 @@
 use std::{fs, path::Path, process::Command};
 
 use anyhow::{Context, Result, ensure};
-use cluster_tests::{Cluster, Person, otp, with_cluster};
+use cluster_tests::{Cluster, Node, Person, otp, process, repository, with_cluster};
 use quorate_directories::{Authority, SERVICE_PASSWORD, Slapd};
 use quorate_gateways::{Certificates, http_server, mail_server, smpp_server, tls_in_front_of};
 use serde_json::json;
@@ -13,11 +13,30 @@ use serde_json::json;
 #[derive(Default)]
 pub struct Stage {
     /// Commands whose results the chapter assumes.
-    pub before: Vec<&'static str>,
+    before: Vec<&'static str>,
     /// Files in the folder in which the chapter runs.
-    pub files: Vec<(&'static str, String)>,
+    files: Vec<(&'static str, String)>,
     /// Texts in the guide, and what replaces them here.
-    pub here: Vec<(&'static str, String)>,
+    here: Vec<(&'static str, String)>,
+}
+
+impl Stage {
+    fn after(commands: &[&'static str]) -> Self {
+        Self {
+            before: commands.to_vec(),
+            ..Self::default()
+        }
+    }
+
+    fn file(mut self, name: &'static str, content: impl Into<String>) -> Self {
+        self.files.push((name, content.into()));
+        self
+    }
+
+    pub fn replace(mut self, example: &'static str, value: impl Into<String>) -> Self {
+        self.here.push((example, value.into()));
+        self
+    }
 }
 
 #[test]
@@ -29,29 +48,25 @@ fn the_chapter_on_installing_works_as_it_is_written() {
              --password-file password --code \"$(quorate code --at $(($(date +%s) + 30)) - < seed)\"",
             cluster.nodes[0].radius
         );
-        let stage = Stage {
-            before: Vec::new(),
-            files: vec![("password", "Correct horse, 9\n".to_owned())],
-            here: vec![
-                (
-                    "--network 127.0.0.1 --application vpn",
-                    "--network 127.9.9.9 --application vpn --json | jq -r .secret > secret".to_owned(),
-                ),
-                (
-                    "quorate user create alice",
-                    "quorate user create alice --password-stdin < password".to_owned(),
-                ),
-                (
-                    "quorate token create alice",
-                    "quorate token create alice --json > token; jq -r .otpauth_uri token > seed".to_owned(),
-                ),
-                (
-                    "t-0123456789abcdef 492039",
-                    "$(jq -r .token.id token) $(quorate code - < seed)".to_owned(),
-                ),
-                ("quorate radius test --user alice", login),
-            ],
-        };
+        let stage = Stage::default()
+            .file("password", "Correct horse, 9\n")
+            .replace(
+                "--network 127.0.0.1 --application vpn",
+                "--network 127.9.9.9 --application vpn --json | jq -r .secret > secret",
+            )
+            .replace(
+                "quorate user create alice",
+                "quorate user create alice --password-stdin < password",
+            )
+            .replace(
+                "quorate token create alice",
+                "quorate token create alice --json > token; jq -r .otpauth_uri token > seed",
+            )
+            .replace(
+                "t-0123456789abcdef 492039",
+                "$(jq -r .token.id token) $(quorate code - < seed)",
+            )
+            .replace("quorate radius test --user alice", login);
         perform(cluster, "install", &stage)
     });
 }
@@ -82,16 +97,13 @@ fn the_chapter_on_password_resets_works_as_it_is_written() {
 
 #[test]
 fn the_chapter_on_the_weakest_way_in_works_as_it_is_written() {
-    let stage = Stage {
-        before: vec![
-            "application create vpn --factor password --factor code",
-            "client create vpn --network 192.0.2.1 --application vpn",
-            "portal create staff --url https://register.example.org",
-            "reset-profile create staff",
-            "user create alice --no-password",
-        ],
-        ..Stage::default()
-    };
+    let stage = Stage::after(&[
+        "application create vpn --factor password --factor code",
+        "client create vpn --network 192.0.2.1 --application vpn",
+        "portal create staff --url https://register.example.org",
+        "reset-profile create staff",
+        "user create alice --no-password",
+    ]);
     with_cluster(1, |cluster| {
         perform(cluster, "weakest-way-in", &stage)?;
         let weaken = ["client", "change", "vpn", "--application", "staff"];
@@ -121,23 +133,18 @@ fn the_chapter_on_signing_in_works_as_it_is_written() {
 
 #[test]
 fn the_chapter_on_portals_works_as_it_is_written() {
-    let nobody = cluster_tests::ports::free_for([127, 0, 0, 1].into());
-    let stage = Stage {
-        before: Vec::new(),
-        files: vec![("logs-ca.pem", Certificates::new().ca_pem.clone())],
-        here: vec![("logs.example.org:6514", nobody.to_string())],
-    };
+    let nobody = cluster_tests::ports::free();
+    let stage = Stage::default()
+        .file("logs-ca.pem", &Certificates::new().ca_pem)
+        .replace("logs.example.org:6514", nobody.to_string());
     with_cluster(1, |cluster| perform(cluster, "portals", &stage));
 }
 
 #[test]
 fn the_chapters_on_invitations_and_captchas_work_as_they_are_written() {
     with_cluster(1, |cluster| {
-        let stage = Stage {
-            before: vec!["portal create register --url https://register.example.org"],
-            files: vec![("secret-key", "private\n".to_owned())],
-            here: Vec::new(),
-        };
+        let stage = Stage::after(&["portal create register --url https://register.example.org"])
+            .file("secret-key", "private\n");
         perform(cluster, "captcha", &stage)?;
         cluster.api()?.post("/api/v1/users", &json!({"name": "bob"}))?;
         perform(cluster, "invitations", &Stage::default())
@@ -147,10 +154,8 @@ fn the_chapters_on_invitations_and_captchas_work_as_they_are_written() {
 #[test]
 fn the_chapter_on_gateways_works_as_it_is_written() {
     let certificates = Certificates::new();
-    let (mailbox, provider) = (
-        mail_server(&["--tls", "starttls"], Some(&certificates)),
-        http_server(&[], None),
-    );
+    let mailbox = mail_server(&["--tls", "starttls"], Some(&certificates));
+    let provider = http_server(&[], None);
     let centre = smpp_server(&["--system-id", "quorate", "--password", "secret"]);
     let before_the_centre = tls_in_front_of(centre.port("port"), &certificates);
     let settings = blocks("gateways", "json").expect("the examples of settings");
@@ -158,51 +163,37 @@ fn the_chapter_on_gateways_works_as_it_is_written() {
     let gmail = settings[1]
         .replace("smtp.gmail.com", "localhost")
         .replace("oauth2.googleapis.com", "localhost");
-    let stage = Stage {
-        before: Vec::new(),
-        files: vec![
-            ("mail-ca.pem", certificates.ca_pem.clone()),
-            ("smsc-ca.pem", certificates.ca_pem.clone()),
-            ("password", "secret\n".to_owned()),
-            ("mail.txt", "Olá {user},\n\no código é {code}.\n".to_owned()),
-            ("gateway.json", settings[0].clone()),
-            ("gmail.json", gmail),
-        ],
-        here: vec![
-            (
-                "starttls://mail.example.org",
-                format!("starttls://localhost:{}", mailbox.port("port")),
-            ),
-            (
-                "http://sms.example.org",
-                format!("http://127.0.0.1:{}", provider.port("port")),
-            ),
-            (
-                "tls://smsc.example.org:3550",
-                format!("tls://localhost:{}", before_the_centre.port("tls")),
-            ),
-        ],
-    };
+    let stage = Stage::default()
+        .file("mail-ca.pem", &certificates.ca_pem)
+        .file("smsc-ca.pem", &certificates.ca_pem)
+        .file("password", "secret\n")
+        .file("mail.txt", "Olá {user},\n\no código é {code}.\n")
+        .file("gateway.json", settings[0].clone())
+        .file("gmail.json", gmail)
+        .replace(
+            "starttls://mail.example.org",
+            format!("starttls://localhost:{}", mailbox.port("port")),
+        )
+        .replace(
+            "http://sms.example.org",
+            format!("http://127.0.0.1:{}", provider.port("port")),
+        )
+        .replace(
+            "tls://smsc.example.org:3550",
+            format!("tls://localhost:{}", before_the_centre.port("tls")),
+        );
     with_cluster(1, |cluster| perform(cluster, "gateways", &stage));
     let carried = centre.recorded();
-    assert_eq!(
-        carried.iter().filter(|one| one["command"] == "submit_sm").count(),
-        1,
-        "{carried:?}"
-    );
+    let submitted = carried.iter().filter(|one| one["command"] == "submit_sm");
+    assert_eq!(submitted.count(), 1, "{carried:?}");
 }
 
 #[test]
 fn the_chapter_on_tokens_works_as_it_is_written() {
-    let stage = Stage {
-        before: vec!["user create alice --no-password", "user create bob --no-password"],
-        files: vec![
-            ("seed.txt", "GEZDGNBVGY3TQOJQGEZDGNBVGY3TQOJQ\n".to_owned()),
-            ("pin.txt", "4711\n".to_owned()),
-            ("key.txt", "010203040506 000102030405060708090a0b0c0d0e0f\n".to_owned()),
-        ],
-        here: Vec::new(),
-    };
+    let stage = Stage::after(&["user create alice --no-password", "user create bob --no-password"])
+        .file("seed.txt", "GEZDGNBVGY3TQOJQGEZDGNBVGY3TQOJQ\n")
+        .file("pin.txt", "4711\n")
+        .file("key.txt", "010203040506 000102030405060708090a0b0c0d0e0f\n");
     with_cluster(1, |cluster| perform(cluster, "tokens", &stage));
 }
 
@@ -215,10 +206,7 @@ fn the_chapter_on_backups_works_as_it_is_written() {
         let key = "application.key";
         fs::copy(cluster.nodes[0].home.join(key), machine.home.join(key))?;
         let there = format!("quorate --config {} restore", machine.config_file().display());
-        let stage = Stage {
-            here: vec![("quorate restore", there)],
-            ..Stage::default()
-        };
+        let stage = Stage::default().replace("quorate restore", there);
         perform(cluster, "backup", &stage)?;
         ensure!(
             machine.data_dir().join("snapshots").is_dir(),
@@ -238,21 +226,12 @@ fn the_chapters_on_rules_replies_roles_and_passwords_work_as_they_are_written() 
         "client create gate-1 --network 198.51.100.1 --application vpn",
         "client create wifi --network 198.51.100.2 --application vpn",
     ];
-    let of_rules = Stage {
-        before: people.into_iter().chain(applications).collect(),
-        ..Stage::default()
-    };
-    let of_replies = Stage {
-        before: vec![
-            "client create vpn --network 198.51.100.3 --application light",
-            "client create switches --network 198.51.100.4 --application light",
-        ],
-        ..Stage::default()
-    };
-    let of_roles = Stage {
-        before: vec!["user create robot --no-password"],
-        ..Stage::default()
-    };
+    let of_rules = Stage::after(&[&people[..], &applications].concat());
+    let of_replies = Stage::after(&[
+        "client create vpn --network 198.51.100.3 --application light",
+        "client create switches --network 198.51.100.4 --application light",
+    ]);
+    let of_roles = Stage::after(&["user create robot --no-password"]);
     with_cluster(1, |cluster| {
         perform(cluster, "rules", &of_rules)?;
         perform(cluster, "replies", &of_replies)?;
@@ -263,13 +242,10 @@ fn the_chapters_on_rules_replies_roles_and_passwords_work_as_they_are_written() 
 
 #[test]
 fn the_chapter_on_lists_works_as_it_is_written() {
-    let stage = Stage {
-        before: vec![
-            "application create vpn --factor password --factor code",
-            "user create bob --no-password",
-        ],
-        ..Stage::default()
-    };
+    let stage = Stage::after(&[
+        "application create vpn --factor password --factor code",
+        "user create bob --no-password",
+    ]);
     with_cluster(1, |cluster| perform(cluster, "lists", &stage));
 }
 
@@ -282,18 +258,12 @@ fn the_chapter_on_directories_works_as_it_is_written() {
         for slapd in [&first, &second] {
             slapd.add_people("p", 3)?;
         }
-        let stage = Stage {
-            before: Vec::new(),
-            files: vec![
-                ("ca.pem", authority.pem.clone()),
-                ("password", format!("{SERVICE_PASSWORD}\n")),
-            ],
-            here: vec![
-                ("ldaps://ldap1.example.org", format!("ldaps://{}", first.tls_address())),
-                ("ldaps://ldap2.example.org", format!("ldaps://{}", second.tls_address())),
-                ("--user alice", "--user p1".to_owned()),
-            ],
-        };
+        let stage = Stage::default()
+            .file("ca.pem", &authority.pem)
+            .file("password", format!("{SERVICE_PASSWORD}\n"))
+            .replace("ldaps://ldap1.example.org", format!("ldaps://{}", first.tls_address()))
+            .replace("ldaps://ldap2.example.org", format!("ldaps://{}", second.tls_address()))
+            .replace("--user alice", "--user p1");
         perform(cluster, "directories", &stage)
     });
 }
@@ -308,26 +278,14 @@ fn the_chapter_on_the_api_works_as_it_is_written() {
             "/api/v1/users",
             &json!({"name": "alice", "password": "Correct horse, 9"}),
         )?;
-        api.post(
-            "/api/v1/users/alice/tokens",
-            &json!({"secret_base32": seed, "verified": true}),
-        )?;
-        let ca = cluster.nodes[0].data_dir().join("certificates/ca.pem");
-        let stage = Stage {
-            before: Vec::new(),
-            files: vec![("ca.pem", fs::read_to_string(ca)?)],
-            here: vec![
-                (
-                    "https://mfa-1.example.org",
-                    format!("https://{}", cluster.nodes[0].https),
-                ),
-                (
-                    "https://mfa-2.example.org",
-                    format!("https://{}", cluster.nodes[1].https),
-                ),
-                ("492039", format!("$(quorate code {seed})")),
-            ],
-        };
+        api.add_token("alice", &json!({"secret_base32": seed, "verified": true}))?;
+        let url = |node: usize| format!("https://{}", cluster.nodes[node].https);
+        let ca = cluster.nodes[0].ca_file();
+        let stage = Stage::default()
+            .file("ca.pem", fs::read_to_string(ca)?)
+            .replace("https://mfa-1.example.org", url(0))
+            .replace("https://mfa-2.example.org", url(1))
+            .replace("492039", format!("$(quorate code {seed})"));
         perform(cluster, "api", &stage)
     });
 }
@@ -335,29 +293,24 @@ fn the_chapter_on_the_api_works_as_it_is_written() {
 #[test]
 fn the_chapter_on_imports_works_as_it_is_written() {
     let fixture = |name: &str| {
-        let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../node/import/tests/fixtures");
+        let folder = repository("node/import/tests/fixtures");
         fs::read_to_string(folder.join(name)).expect("a fixture")
     };
-    let stage = Stage {
-        before: vec![
-            "user create alice@example --no-password",
-            "user create bob@example --no-password",
-        ],
-        files: vec![
-            ("users.csv", block("import", "csv").expect("the example of users")),
-            ("tokens.export", fixture("privacyidea.export")),
-            ("tokens.key", fixture("privacyidea.export.key")),
-            ("radius.sql", fixture("freeradius-complete.sql")),
-            ("vendor.pskc", fixture("python-pskc-aes128.pskc")),
-            ("vendor.key", "000102030405060708090a0b0c0d0e0f\n".to_owned()),
-            ("export.password", "correct horse battery staple\n".to_owned()),
-            (
-                "export.key",
-                "000102030405060708090a0b0c0d0e0f101112131415161718191a1b1c1d1e1f\n".to_owned(),
-            ),
-        ],
-        here: Vec::new(),
-    };
+    let stage = Stage::after(&[
+        "user create alice@example --no-password",
+        "user create bob@example --no-password",
+    ])
+    .file("users.csv", block("import", "csv").expect("the example of users"))
+    .file("tokens.export", fixture("privacyidea.export"))
+    .file("tokens.key", fixture("privacyidea.export.key"))
+    .file("radius.sql", fixture("freeradius-complete.sql"))
+    .file("vendor.pskc", fixture("python-pskc-aes128.pskc"))
+    .file("vendor.key", "000102030405060708090a0b0c0d0e0f\n")
+    .file("export.password", "correct horse battery staple\n")
+    .file(
+        "export.key",
+        "000102030405060708090a0b0c0d0e0f101112131415161718191a1b1c1d1e1f\n",
+    );
     with_cluster(1, |cluster| perform(cluster, "import", &stage));
 }
 
@@ -368,47 +321,39 @@ pub fn perform(cluster: &mut Cluster, chapter: &str, stage: &Stage) -> Result<()
         fs::write(folder.path().join(name), text)?;
     }
     for line in &stage.before {
-        cluster.nodes[0].quorate(&line.split(' ').collect::<Vec<_>>())?;
+        cluster.nodes[0].cli(line)?;
     }
     let blocks = blocks(chapter, "sh")?;
     ensure!(!blocks.is_empty(), "the chapter has no `sh` block");
     let node = &cluster.nodes[0];
-    let binary = node.command(&[])?.get_program().to_owned();
-    let here = Path::new(&binary)
-        .parent()
-        .context("the binary has no parent folder")?
-        .display()
-        .to_string();
     for block in blocks {
-        let placed = stage
-            .here
-            .iter()
-            .fold(block.clone(), |text, (there, here)| text.replace(there, here));
-        let ran = Command::new("bash")
-            .args(["-euo", "pipefail", "-c", &placed])
-            .current_dir(folder.path())
-            .env("PATH", format!("{here}:{}", std::env::var("PATH").unwrap_or_default()))
-            .env("QUORATE_CONFIG", node.config_file())
-            .output()?;
-        let (out, error) = (
-            String::from_utf8_lossy(&ran.stdout),
-            String::from_utf8_lossy(&ran.stderr),
-        );
-        ensure!(ran.status.success(), "{placed}\n--- output\n{out}\n{error}");
+        let place = |text: String, (example, value): &(&str, String)| text.replace(example, value);
+        shell(node, folder.path(), &stage.here.iter().fold(block, place))?;
     }
     Ok(())
 }
 
+/// Runs a script in `folder`, in which `quorate` is this node's. The first command that fails ends it.
+pub fn shell(node: &Node, folder: &Path, script: &str) -> Result<String> {
+    let binary = process::quorate()?;
+    let binaries = binary.parent().context("the binary has no folder")?.display();
+    let mut bash = Command::new("bash");
+    bash.args(["-euo", "pipefail", "-c", script]).current_dir(folder);
+    bash.env("PATH", format!("{binaries}:{}", std::env::var("PATH")?));
+    let output = bash.env("QUORATE_CONFIG", node.config_file()).output()?;
+    let said = process::text(&output);
+    ensure!(output.status.success(), "on {}:\n{script}\n{said}", node.name);
+    Ok(String::from_utf8_lossy(&output.stdout).into_owned())
+}
+
 pub fn block(chapter: &str, language: &str) -> Result<String> {
-    blocks(chapter, language)?
-        .into_iter()
-        .next()
-        .context("the chapter has no such block")
+    let first = blocks(chapter, language)?.into_iter().next();
+    first.context("the chapter has no such block")
 }
 
 /// The content of all fenced blocks in this language.
 pub fn blocks(chapter: &str, language: &str) -> Result<Vec<String>> {
-    let file = Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("../docs/guide/{chapter}.md"));
+    let file = repository(&format!("docs/guide/{chapter}.md"));
     let text = fs::read_to_string(&file).with_context(|| file.display().to_string())?;
     let mut blocks = Vec::new();
     let mut lines = text.lines();

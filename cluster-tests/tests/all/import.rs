@@ -1,15 +1,11 @@
 //! Users and tokens of other products are imported with the command that an operator types, and then log in.
 
-use std::{
-    fs,
-    os::unix::fs::PermissionsExt,
-    path::{Path, PathBuf},
-    process::{Command, Stdio},
-};
+use std::process::{Command, Stdio};
+use std::{fs, os::unix::fs::PermissionsExt};
 
-use anyhow::{Context, ensure};
-use cluster_tests::{otp, radclient, with_cluster};
-use serde_json::Value;
+use anyhow::{Context, Result, ensure};
+use cluster_tests::{Expect, Node, otp, repository, with_cluster};
+use serde_json::{Value, json};
 
 /// The seed of RFC 6238's test vectors, which all these files use.
 const SEED: &[u8; 20] = b"12345678901234567890";
@@ -19,49 +15,28 @@ fn freeradius_users_are_imported_and_log_in_with_password_and_code() {
     with_cluster(1, |cluster| {
         let node = &cluster.nodes[0];
         let file = fixture("freeradius.csv");
-        let look = node.try_quorate(&["import", "--dry-run", &file])?;
-        ensure!(
-            look.status.code() == Some(3),
-            "two of its rows should be refused: {look:?}"
-        );
+        // Two of its rows are refused.
+        node.exits_with(3, &["import", "--dry-run", &file], "")?;
         let nobody = node.try_quorate(&["user", "show", "alice"])?;
         ensure!(nobody.status.code() == Some(7), "a dry run changed something");
         // Some passwords from the old system violate the rules here. An operator who wants to import them anyway
         // relaxes the rules meanwhile.
-        node.quorate(&[
-            "policy",
-            "change",
-            "--password-upper",
-            "false",
-            "--password-digit",
-            "false",
-        ])?;
+        node.cli("policy change --password-upper false --password-digit false")?;
         let taken = node.json(&["import", "--json", "--partial", &file])?;
         ensure!(
             taken["users_created"].as_u64() > Some(5) && taken["tokens_created"] == 1,
             "{taken}"
         );
-        ensure!(
-            taken["passwords_left_out"] == 0,
-            "not all hashes were imported: {taken}"
-        );
+        taken.must_have(json!({"passwords_left_out": 0}))?;
         let again = node.json(&["import", "--json", "--partial", &file])?;
         ensure!(again["users_created"] == 0 && again["tokens_created"] == 0, "{again}");
         ensure!(again["users_there_before"] == taken["users_created"], "{again}");
         ensure!(again["tokens_there_before"] == 1, "{again}");
 
-        let challenge = radclient::ask(node.radius, "alice", "correct horse battery", None)?.context("no answer")?;
-        let state = challenge
-            .attribute("State")
-            .with_context(|| format!("no challenge: {challenge:?}"))?;
         let code = otp::code(SEED, otp::timestep());
-        let accepted = radclient::ask(node.radius, "alice", &code, Some(state))?.context("no answer")?;
-        ensure!(accepted.code == 2, "{accepted:?}");
+        ensure!(logs_in(node, "alice", "correct horse battery", &code)?);
         let disabled = node.json(&["user", "show", "frank", "--json"])?;
-        ensure!(
-            disabled["enabled"] == false,
-            "a user who was rejected there is not disabled here: {disabled}"
-        );
+        disabled.must_have(json!({"enabled": false}))?;
         Ok(())
     });
 }
@@ -74,10 +49,7 @@ fn one_invalid_row_prevents_the_import_unless_it_may_be_partial() {
         let refused = node.try_quorate(&["import", &file])?;
         let said = String::from_utf8_lossy(&refused.stdout).into_owned();
         ensure!(refused.status.code() == Some(3), "{refused:?}");
-        ensure!(
-            said.contains("OATH0004") && said.contains("INVALID"),
-            "the invalid row is not named: {said}"
-        );
+        said.must_have(["OATH0004", "INVALID"])?;
         ensure!(
             length(&node.json(&["token", "stock", "--json"])?) == 0,
             "a refused import wrote something"
@@ -149,10 +121,7 @@ fn an_invalid_row_50_001_is_named_and_nothing_is_written() {
         let taken = node.json(&["import", "--json", "--partial", &file])?;
         ensure!(taken["users_created"] == 50_999 && taken["rows_wrong"] == 1, "{taken}");
         let again = node.json(&["import", "--json", "--partial", &file])?;
-        ensure!(
-            again["users_created"] == 0 && again["users_there_before"] == 51_000,
-            "{again}"
-        );
+        again.must_have(json!({"users_created": 0, "users_there_before": 51_000}))?;
         Ok(())
     });
 }
@@ -163,15 +132,12 @@ fn exported_users_and_tokens_log_in_after_the_import() {
     let path = |name: &str| folder.path().join(name).to_string_lossy().into_owned();
     let (users, tokens, password) = (path("users.csv"), path("tokens.pskc"), path("password"));
     fs::write(&password, "correct horse battery staple\n").expect("a password");
-    fs::write(
-        path("people.csv"),
-        format!(
-            "name,password,mobile,groups,enabled,token_secret_hex,token_name\n\
+    let rows = format!(
+        "name,password,mobile,groups,enabled,token_secret_hex,token_name\n\
          alice,Correct 9 horse,+491712345667,staff;vpn,yes,{},phone\nbob,,,,no,,\n",
-            data_encoding::HEXLOWER.encode(SEED)
-        ),
-    )
-    .expect("people");
+        data_encoding::HEXLOWER.encode(SEED)
+    );
+    fs::write(path("people.csv"), rows).expect("people");
     with_cluster(1, |cluster| {
         let node = &cluster.nodes[0];
         node.quorate(&["import", &path("people.csv"), "--send-codes-to", "sms"])?;
@@ -185,16 +151,10 @@ fn exported_users_and_tokens_log_in_after_the_import() {
             "an existing file was overwritten"
         );
         let table = fs::read_to_string(&users)?;
-        ensure!(
-            table.contains("$argon2id$") && table.contains("+491712345667"),
-            "{table}"
-        );
+        table.must_have(["$argon2id$", "+491712345667"])?;
         ensure!(!table.contains("Correct 9 horse") && !fs::read_to_string(&tokens)?.contains("GEZDGNBVGY3TQOJQ"));
         let clear = node.quorate(&["token", "export", "--format", "otpauth", "--user", "alice"])?;
-        ensure!(
-            clear.contains("secret=GEZDGNBVGY3TQOJQ"),
-            "no secret was written to a pipe: {clear}"
-        );
+        clear.must_have(["secret=GEZDGNBVGY3TQOJQ"])?;
         let line = "quorate token export --format csv";
         let binary = node.command(&[])?.get_program().to_owned();
         let on_a_terminal = |line: &str| -> anyhow::Result<Option<i32>> {
@@ -228,11 +188,8 @@ fn exported_users_and_tokens_log_in_after_the_import() {
             "{alice}"
         );
         ensure!(node.json(&["user", "show", "bob", "--json"])?["enabled"] == false);
-        let challenge = radclient::ask(node.radius, "alice", "Correct 9 horse", None)?.context("no answer")?;
-        let state = challenge.attribute("State").with_context(|| format!("{challenge:?}"))?;
         let code = otp::code(SEED, otp::timestep());
-        let accepted = radclient::ask(node.radius, "alice", &code, Some(state))?.context("no answer")?;
-        ensure!(accepted.code == 2, "{accepted:?}");
+        ensure!(logs_in(node, "alice", "Correct 9 horse", &code)?);
         Ok(())
     });
 }
@@ -246,12 +203,7 @@ fn used_codes_of_an_exported_yubikey_are_refused_after_the_import() {
     fs::write(&password, "correct horse battery staple\n").expect("a password");
     let (key, private_id) = ([7u8; 16], [9u8; 6]);
     let typed = |press| otp::yubikey(&key, &private_id, press);
-    let is_let_in = |node: &cluster_tests::Node, code: &str| -> anyhow::Result<bool> {
-        let challenge = radclient::ask(node.radius, "toucher", "Correct 9 horse", None)?.context("no answer")?;
-        let state = challenge.attribute("State").with_context(|| format!("{challenge:?}"))?;
-        let answer = radclient::ask(node.radius, "toucher", code, Some(state))?.context("no answer")?;
-        Ok(answer.code == 2)
-    };
+    let is_accepted = |node: &Node, code: &str| logs_in(node, "toucher", "Correct 9 horse", code);
     let people = path("people.csv");
     fs::write(&people, "name,password\ntoucher,Correct 9 horse\n").expect("people");
     with_cluster(1, |cluster| {
@@ -261,8 +213,8 @@ fn used_codes_of_an_exported_yubikey_are_refused_after_the_import() {
             "kind": "yubikey", "public_id": "cccccccccccd",
             "aes_key": data_encoding::HEXLOWER.encode(&key), "private_id": data_encoding::HEXLOWER.encode(&private_id),
         });
-        cluster.api()?.post("/api/v1/users/toucher/tokens", &yubikey)?;
-        ensure!(is_let_in(node, &typed(5)?)?, "an unused code was refused");
+        cluster.api()?.add_token("toucher", &yubikey)?;
+        ensure!(is_accepted(node, &typed(5)?)?, "an unused code was refused");
         node.quorate(&["token", "export", "--password-file", &password, "--output", &tokens])?;
         Ok(())
     });
@@ -271,13 +223,19 @@ fn used_codes_of_an_exported_yubikey_are_refused_after_the_import() {
         node.quorate(&["import", &people])?;
         node.quorate(&["import", &tokens, "--key-file", &password])?;
         ensure!(
-            !is_let_in(node, &typed(5)?)?,
+            !is_accepted(node, &typed(5)?)?,
             "a code that was used before the export was accepted"
         );
-        ensure!(!is_let_in(node, &typed(4)?)?, "an even older code was accepted");
-        ensure!(is_let_in(node, &typed(6)?)?, "the next code was refused");
+        ensure!(!is_accepted(node, &typed(4)?)?, "an even older code was accepted");
+        ensure!(is_accepted(node, &typed(6)?)?, "the next code was refused");
         Ok(())
     });
+}
+
+/// Whether the code is accepted. The password must get a challenge.
+fn logs_in(node: &Node, user: &str, password: &str, code: &str) -> Result<bool> {
+    let challenge = node.radclient(user, password, None)?;
+    Ok(node.radclient(user, code, Some(challenge.state()?))?.code == 2)
 }
 
 fn length(listed: &Value) -> usize {
@@ -285,6 +243,6 @@ fn length(listed: &Value) -> usize {
 }
 
 fn fixture(name: &str) -> String {
-    let folder: PathBuf = Path::new(env!("CARGO_MANIFEST_DIR")).join("../node/import/tests/fixtures");
-    folder.join(name).to_string_lossy().into_owned()
+    let folder = repository("node/import/tests/fixtures");
+    folder.join(name).display().to_string()
 }

@@ -4,7 +4,7 @@
 use std::fs;
 
 use anyhow::{Context, Result, ensure};
-use cluster_tests::{cluster::Cluster, limits, otp, radclient, wait, with_cluster};
+use cluster_tests::{Expect, cluster::Cluster, limits, otp, wait, with_cluster};
 use serde_json::Value;
 
 /// The seed of RFC 6238's test vectors.
@@ -59,10 +59,7 @@ fn users_with_hashes_of_many_kinds_log_in_at_three_nodes_and_get_argon2id() {
     with_cluster(3, |cluster| {
         let node = &cluster.nodes[0];
         let look = node.quorate(&["import", "--dry-run", &file])?;
-        ensure!(
-            look.contains("Crypt-Password") && look.contains("NT-Password"),
-            "{look}"
-        );
+        look.must_have(["Crypt-Password", "NT-Password"])?;
         ensure!(look.matches("hash is weak").count() == 7, "{look}");
         let taken = node.json(&["import", "--json", &file])?;
         ensure!(taken["users_created"] == HASHES.len(), "{taken}");
@@ -107,25 +104,25 @@ fn log_in(cluster: &Cluster, number: usize) -> Result<()> {
     let user = format!("user{number}");
     let node = |offset: usize| &cluster.nodes[(number + offset) % cluster.nodes.len()];
     ensure!(shown(cluster, &user)?["foreign_password"] == true);
-    let wrong = radclient::ask(node(0).radius, &user, "Grün-7-Te", None)?.context("no answer")?;
+    let wrong = node(0).radclient(&user, "Grün-7-Te", None)?;
     ensure!(wrong.code == 3, "{wrong:?}");
     ensure!(
         shown(cluster, &user)?["foreign_password"] == true,
         "the hash was replaced after a wrong password"
     );
-    let challenge = radclient::ask(node(1).radius, &user, PASSWORD, None)?.context("no answer")?;
-    let state = challenge.attribute("State").with_context(|| format!("{challenge:?}"))?;
+    let challenge = node(1).radclient(&user, PASSWORD, None)?;
+    let state = challenge.state()?;
     let code = otp::code(SEED, otp::timestep());
-    let accepted = radclient::ask(node(1).radius, &user, &code, Some(state))?.context("no answer")?;
+    let accepted = node(1).radclient(&user, &code, Some(state))?;
     ensure!(accepted.code == 2, "{accepted:?}");
-    wait::until_ok("the hash to be replaced", limits::VOTER, || {
+    wait::for_command("the hash to be replaced", limits::VOTER, || {
         let shown = shown(cluster, &user)?;
         ensure!(shown["foreign_password"].is_null(), "{shown}");
         Ok(())
     })?;
-    let again = radclient::ask(node(2).radius, &user, PASSWORD, None)?.context("no answer")?;
+    let again = node(2).radclient(&user, PASSWORD, None)?;
     ensure!(again.attribute("State").is_some(), "{again:?}");
-    let wrong = radclient::ask(node(2).radius, &user, "Grün-7-Te", None)?.context("no answer")?;
+    let wrong = node(2).radclient(&user, "Grün-7-Te", None)?;
     ensure!(wrong.code == 3, "{wrong:?}");
     Ok(())
 }

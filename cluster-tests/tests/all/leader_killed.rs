@@ -1,13 +1,8 @@
 //! The leader is killed under load, repeatedly: how long no login is accepted, and that none is lost.
 
 use anyhow::ensure;
-use cluster_tests::{
-    failover,
-    figures::{milliseconds, percentile},
-    limits,
-    load::Load,
-    people, wait, with_cluster,
-};
+use cluster_tests::figures::{milliseconds, percentile};
+use cluster_tests::{failover, load::Load, with_cluster};
 
 const KILLS: usize = 20;
 const PER_SECOND: u32 = 200;
@@ -16,12 +11,9 @@ const PER_SECOND: u32 = 200;
 fn twenty_leaders_killed_under_load_lose_no_login() {
     with_cluster(3, |cluster| {
         // One code per person and 30 s, and a few more for the time around the change of a timestep.
-        let people = people::import(&cluster.api()?, "u", PER_SECOND as usize * 36)?;
-        cluster.converged()?;
+        let people = cluster.add_users("u", PER_SECOND as usize * 36)?;
         let load = Load::start(cluster.servers(), cluster.sources.passcode, people, PER_SECOND);
-        wait::until("the load to run", limits::READY, || {
-            (load.accepted() > u64::from(PER_SECOND)).then_some(())
-        })?;
+        load.wait_for_accepts(PER_SECOND + 1)?;
         let mut gaps = Vec::new();
         for _ in 0..KILLS {
             gaps.push(failover::kill_the_leader(cluster, &load, PER_SECOND)?.gap);

@@ -4,7 +4,7 @@ use std::{fs, net::UdpSocket, os::unix::net::UnixDatagram};
 
 use anyhow::{Context, Result, ensure};
 use cluster_tests::{
-    Cluster, Node, Person, limits, people, process, rsyslog::Rsyslog, wait, wire::Request, with_cluster,
+    Cluster, Node, Person, limits, process, rsyslog::Rsyslog, users, wait, wire::Request, with_cluster,
 };
 use rustix::process::Signal;
 use serde_json::json;
@@ -16,7 +16,7 @@ const DRAIN: &str = "/api/v1/cluster/drain";
 #[test]
 fn a_drain_fails_readiness_first_and_answers_logins_throughout() {
     with_cluster(3, |cluster| {
-        let mut people = people::import(&cluster.api()?, "u", 3)?;
+        let mut people = users::import(&cluster.api()?, "u", 3)?;
         let leader = cluster.leader()?;
         let node = &cluster.nodes[leader];
         ensure!(node.quorate(&["drain"])?.contains("is drained"));
@@ -52,7 +52,7 @@ fn drained_nodes_report_ready_while_no_other_node_does() {
     with_cluster(3, |cluster| {
         let reports = |node: &Node, status: u16| {
             wait::until_ok(&format!("{} to report {status}", node.name), limits::READY, || {
-                let readiness = node.api().ask("GET", "/readyz?verbose", None)?;
+                let readiness = node.readiness()?;
                 let is_about_the_drain = readiness.body.to_string().contains("drained");
                 ensure!(readiness.status == status && is_about_the_drain, "{readiness:?}");
                 Ok(())
@@ -77,18 +77,14 @@ fn drained_nodes_report_ready_while_no_other_node_does() {
 
 fn is_out_of_service_but_answers(cluster: &Cluster, at: usize, person: &mut Person) -> Result<()> {
     let (node, mut nas) = (&cluster.nodes[at], cluster.passcode_client());
-    let readiness = node.api().ask("GET", "/readyz?verbose", None)?;
+    let readiness = node.readiness()?;
     ensure!(
         readiness.status == 503 && readiness.body.to_string().contains("--undo"),
         "{readiness:?}"
     );
     let socket = UdpSocket::bind((cluster.sources.passcode, 0))?;
-    is_dropped(
-        node,
-        &socket,
-        Request::status_server(nas.secret()).datagram(),
-        "not_serving",
-    )?;
+    let status = Request::status_server(nas.secret());
+    is_dropped(node, &socket, status.datagram(), "not_serving")?;
     let login = person.login(nas.secret());
     ensure!(cluster.ask(&mut nas, at, login)?.is_some_and(|reply| reply.is_accept()));
     Ok(())
@@ -103,18 +99,14 @@ fn is_dropped(node: &Node, from: &UdpSocket, datagram: &[u8], reason: &str) -> R
 
 fn restart_with(node: &mut Node, section: &str, setting: &str) -> Result<()> {
     node.stop()?;
-    fs::write(
-        node.config_file(),
-        node.config().replace(section, &format!("{section}\n{setting}")),
-    )?;
-    node.start()?;
-    node.ready()
+    node.write_config_with(section, &format!("{section}\n{setting}"))?;
+    node.start_and_wait()
 }
 
 #[test]
 fn only_a_declared_balancer_names_the_client_and_it_must() {
     with_cluster(1, |cluster| {
-        let mut person = people::import(&cluster.api()?, "u", 1)?.remove(0);
+        let mut person = users::import(&cluster.api()?, "u", 1)?.remove(0);
         restart_with(&mut cluster.nodes[0], "[radius]", "proxies = ['127.0.0.9']")?;
         let (node, nas) = (&cluster.nodes[0], cluster.passcode_client::<()>());
         let (balancer, stranger) = (UdpSocket::bind("127.0.0.9:0")?, UdpSocket::bind("127.0.0.8:0")?);
@@ -135,11 +127,8 @@ fn only_a_declared_balancer_names_the_client_and_it_must() {
             balancer.send_to(&whole, node.radius)?;
             let mut reply = [0; 4096];
             let length = balancer.recv(&mut reply)?;
-            ensure!(
-                login
-                    .reply(nas.secret(), &reply[..length])
-                    .is_some_and(|reply| reply.is_accept())
-            );
+            let reply = login.reply(nas.secret(), &reply[..length]);
+            ensure!(reply.is_some_and(|reply| reply.is_accept()));
         }
         Ok(())
     });

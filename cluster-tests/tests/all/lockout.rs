@@ -3,12 +3,9 @@
 
 use std::{collections::BTreeMap, time::Duration};
 
-use anyhow::{Context, Result, ensure};
-use cluster_tests::{
-    Cluster, Person, cluster,
-    crowd::{Crowd, Login},
-    people, wait, with_cluster,
-};
+use anyhow::{Result, ensure};
+use cluster_tests::crowd::{Crowd, Login};
+use cluster_tests::{Cluster, Person, cluster, users, wait, with_cluster};
 
 const GUESSES: usize = 300;
 const K: u64 = 5;
@@ -16,7 +13,7 @@ const K: u64 = 5;
 #[test]
 fn three_hundred_parallel_guesses_over_three_nodes_are_judged_exactly_five_times() {
     with_cluster(3, |cluster| {
-        let mut people = people::import(&cluster.api()?, "u", 1)?;
+        let mut people = users::import(&cluster.api()?, "u", 1)?;
         let person = &mut people[0];
         cluster.converged()?;
         let mut client = cluster.passcode_client();
@@ -51,9 +48,9 @@ fn three_hundred_parallel_guesses_over_three_nodes_are_judged_exactly_five_times
 }
 
 #[test]
-fn three_hundred_wrong_passwords_lock_nobodys_second_factor() {
+fn three_hundred_wrong_passwords_do_not_lock_the_second_factor() {
     with_cluster(3, |cluster| {
-        let mut people = people::import(&cluster.api()?, "u", 1)?;
+        let mut people = users::import(&cluster.api()?, "u", 1)?;
         let person = &mut people[0];
         cluster.converged()?;
         let mut gateway = cluster.gateway();
@@ -78,14 +75,7 @@ fn three_hundred_wrong_passwords_lock_nobodys_second_factor() {
             );
             if at < 2 {
                 // The second factor still works: a gateway that has checked the password itself asks only for the code.
-                let mut client = cluster.passcode_client();
-                let request = person.login(client.secret());
-                let reply = cluster.ask(&mut client, at, request)?.context("no answer")?;
-                ensure!(
-                    reply.is_accept(),
-                    "the valid code at {} was answered with {reply:?}",
-                    node.name
-                );
+                cluster.accepts(at, person)?;
             }
         }
         Ok(())
@@ -100,12 +90,8 @@ fn a_lockout_expires_and_an_accept_resets_the_count() {
             "/api/v1/policy",
             &serde_json::json!({"max_code_failures": 3, "lock_ms": 2000}),
         )?;
-        let mut people = people::import(&api, "u", 2)?;
-        let mut client = cluster.passcode_client();
-        let mut ask = |person: &Person, code: &str| -> Result<bool> {
-            let request = person.login_with(client.secret(), code);
-            Ok(cluster.ask(&mut client, 0, request)?.context("no answer")?.is_accept())
-        };
+        let mut people = users::import(&api, "u", 2)?;
+        let ask = |user: &Person, code: &str| anyhow::Ok(cluster.passcode_login(0, &user.name, code)?.is_accept());
         // Two wrong, one valid, two wrong, one valid: never three wrong ones in a row.
         let patient = &mut people[0];
         for round in 0..2 {
@@ -138,7 +124,7 @@ fn right_code_is_refused_everywhere(cluster: &Cluster, client: &mut Crowd<()>, p
     let code = person.code();
     for node in 0..3 {
         let request = person.login_with(client.secret(), &code);
-        let reply = cluster.ask(client, node, request)?.context("no answer")?;
+        let reply = cluster.reply(client, node, request)?;
         ensure!(
             reply.is_reject(),
             "the valid code of a locked-out user at n{} was answered with {reply:?}",

@@ -1,13 +1,10 @@
 //! Logins of an application over HTTPS, at three nodes: the same verdicts as over RADIUS, under the same faults.
 
 use anyhow::{Context, Result, ensure};
-use cluster_tests::{
-    Cluster, Person,
-    application::{self, Application},
-    cluster::{self, ACCEPTED},
-    people::{self, PASSWORD},
-    with_cluster,
-};
+use cluster_tests::application::{self, Application};
+use cluster_tests::cluster::{self, ACCEPTED};
+use cluster_tests::users::{self, PASSWORD};
+use cluster_tests::{Cluster, Expect, Person, with_cluster};
 use serde_json::{Value, json};
 
 fn login(person: &Person, typed: &str) -> Value {
@@ -34,7 +31,7 @@ fn accepts(cluster: &Cluster, person: &Person) -> Result<usize> {
 #[test]
 fn a_password_at_one_node_and_the_code_at_another() {
     with_cluster(3, |cluster| {
-        let mut people = people::import(&cluster.api()?, "u", 7)?.into_iter();
+        let mut people = users::import(&cluster.api()?, "u", 7)?.into_iter();
         let shop = Application::create(cluster, "shop")?;
         cluster.converged()?;
         for (first, second) in [(0, 1), (1, 2), (2, 0), (0, 0)] {
@@ -58,17 +55,13 @@ fn a_password_at_one_node_and_the_code_at_another() {
 #[test]
 fn the_same_request_to_all_nodes_uses_one_code_while_the_leader_is_killed() {
     with_cluster(3, |cluster| {
-        let mut people = people::import(&cluster.api()?, "u", 6)?;
+        let mut people = users::import(&cluster.api()?, "u", 6)?;
         let shop = Application::create(cluster, "shop")?;
         cluster.converged()?;
         for (round, person) in people.iter_mut().enumerate() {
             let typed = format!("{PASSWORD}{}", person.code());
             let request = named(login(person, &typed), &format!("round-{round}"));
-            let asked: Vec<_> = cluster
-                .nodes
-                .iter()
-                .map(|node| shop.begin(node, &request))
-                .collect::<Result<_>>()?;
+            let asked: Vec<_> = Result::from_iter(cluster.nodes.iter().map(|node| shop.begin(node, &request)))?;
             let killed = if round == 2 { Some(cluster.leader()?) } else { None };
             if let Some(leader) = killed {
                 cluster.nodes[leader].kill()?;
@@ -77,7 +70,7 @@ fn the_same_request_to_all_nodes_uses_one_code_while_the_leader_is_killed() {
                 // The killed node does not answer; a node that reached no leader returns an error.
                 if let Ok(answer) = application::answer(curl) {
                     let accepted = answer.body["result"] == "accepted";
-                    ensure!(accepted || answer.status == 503, "{} {}", answer.status, answer.body);
+                    ensure!(accepted || answer.status == 503, "{answer}");
                 }
             }
             if let Some(leader) = killed {
@@ -91,10 +84,7 @@ fn the_same_request_to_all_nodes_uses_one_code_while_the_leader_is_killed() {
             ensure!(accepts(cluster, person)? == 1, "round {round}: not exactly one accept");
             let anew = named(login(person, &typed), &format!("other-{round}"));
             let refused = shop.judge(&cluster.nodes[round % 3], &anew)?;
-            ensure!(
-                refused["result"] == "rejected",
-                "a used code was answered with {refused}"
-            );
+            refused.must_have(json!({"result": "rejected"}))?;
         }
         Ok(())
     });
@@ -103,7 +93,7 @@ fn the_same_request_to_all_nodes_uses_one_code_while_the_leader_is_killed() {
 #[test]
 fn forty_guesses_over_three_nodes_are_judged_exactly_five_times() {
     with_cluster(3, |cluster| {
-        let mut people = people::import(&cluster.api()?, "u", 1)?;
+        let mut people = users::import(&cluster.api()?, "u", 1)?;
         let person = &mut people[0];
         let shop = Application::create(cluster, "shop")?;
         let api = cluster.api()?;
@@ -120,7 +110,7 @@ fn forty_guesses_over_three_nodes_are_judged_exactly_five_times() {
             .collect::<Result<_>>()?;
         for guess in guesses {
             let answer = application::answer(guess)?;
-            ensure!(answer.body["result"] == "rejected", "{} {}", answer.status, answer.body);
+            ensure!(answer.body["result"] == "rejected", "{answer}");
         }
         cluster.converged()?;
         let records = cluster::audit(&api, &person.name)?;
@@ -138,11 +128,9 @@ fn forty_guesses_over_three_nodes_are_judged_exactly_five_times() {
 #[test]
 fn a_disabled_user_a_disabled_client_and_a_revoked_token_are_refused_everywhere() {
     with_cluster(3, |cluster| {
-        let mut people = people::import(&cluster.api()?, "u", 3)?;
-        let (shop, till) = (
-            Application::create(cluster, "shop")?,
-            Application::create(cluster, "till")?,
-        );
+        let mut people = users::import(&cluster.api()?, "u", 3)?;
+        let shop = Application::create(cluster, "shop")?;
+        let till = Application::create(cluster, "till")?;
         cluster.converged()?;
         let typed = format!("{PASSWORD}{}", people[0].code());
         let request = named(login(&people[0], &typed), "before");
@@ -168,23 +156,12 @@ fn a_disabled_user_a_disabled_client_and_a_revoked_token_are_refused_everywhere(
             ("GET", "audit"),
         ] {
             let refused = till.try_path(&cluster.nodes[0], method, path)?;
-            ensure!(
-                refused.status == 403,
-                "{method} {path}: {} {}",
-                refused.status,
-                refused.body
-            );
+            ensure!(refused.status == 403, "{method} {path}: {refused}");
         }
         cluster.nodes[2].quorate(&["api-token", "delete", "till"])?;
         for node in &cluster.nodes {
             let refused = till.ask(node, &login(&people[1], &typed))?;
-            ensure!(
-                refused.status == 401,
-                "{} returned {} {}",
-                node.name,
-                refused.status,
-                refused.body
-            );
+            ensure!(refused.status == 401, "{} returned {refused}", node.name);
         }
         Ok(())
     });
@@ -193,7 +170,7 @@ fn a_disabled_user_a_disabled_client_and_a_revoked_token_are_refused_everywhere(
 #[test]
 fn a_trusted_device_is_known_to_every_node() {
     with_cluster(3, |cluster| {
-        let mut people = people::import(&cluster.api()?, "u", 2)?;
+        let mut people = users::import(&cluster.api()?, "u", 2)?;
         let [alice, bob] = &mut people[..] else {
             unreachable!("two people")
         };
@@ -206,6 +183,10 @@ fn a_trusted_device_is_known_to_every_node() {
             request["browser"] = json!({"device": secret});
             Ok(shop.judge(&cluster.nodes[node], &request)?["result"].clone())
         };
+        // A preview revokes no trust.
+        let preview = "/api/v1/clients/shop/disable?preview=true";
+        cluster.api()?.post(preview, &Value::Null)?;
+
         // At the other nodes, the password alone is enough, but only for this user.
         for node in [1, 2, 0] {
             ensure!(by_device(alice, node, &remembered)? == "accepted", "n{}", node + 1);

@@ -3,24 +3,21 @@
 
 use std::fs;
 
-use anyhow::{Context, Result, ensure};
-use cluster_tests::{Cluster, cluster::role_of, limits, load::Load, people, wait, with_cluster};
+use anyhow::{Result, ensure};
+use cluster_tests::{Cluster, Node, cluster::role_of, limits, load::Load, users, wait, with_cluster};
 
 const PER_SECOND: u32 = 50;
 
 #[test]
 fn nodes_join_leave_and_are_replaced_under_load() {
     with_cluster(3, |cluster| {
-        let people = people::import(&cluster.api()?, "u", PER_SECOND as usize * 36)?;
-        let mut apart = people::import(&cluster.api()?, "a", 4)?;
-        cluster.converged()?;
+        let people = users::import(&cluster.api()?, "u", PER_SECOND as usize * 36)?;
+        let mut apart = cluster.add_users("a", 4)?;
         let load = Load::start(cluster.servers(), cluster.sources.passcode, people, PER_SECOND);
-        wait::until("the load to run", limits::READY, || {
-            (load.accepted() > u64::from(PER_SECOND)).then_some(())
-        })?;
+        load.wait_for_accepts(PER_SECOND + 1)?;
 
         let fourth = cluster.join(std::net::Ipv4Addr::LOCALHOST.into(), None)?;
-        serves(cluster, fourth, &mut apart[0])?;
+        cluster.accepts(fourth, &mut apart[0])?;
 
         // The leader leaves, which is the hardest case.
         let leaver = cluster.leader()?;
@@ -34,20 +31,14 @@ fn nodes_join_leave_and_are_replaced_under_load() {
         // Another node loses its disk. It is removed, and its replacement joins as a new node.
         let lost = cluster.follower()?;
         let id = cluster.nodes[lost].id()?;
-        load.send_to(
-            cluster
-                .running()
-                .filter(|at| *at != lost)
-                .map(|at| cluster.nodes[at].radius)
-                .collect(),
-        );
+        load.send_to(others(cluster, lost));
         cluster.nodes[lost].kill()?;
         fs::remove_dir_all(cluster.nodes[lost].data_dir())?;
         let member = cluster.leader()?;
         cluster.nodes[member].quorate(&["remove", &id.to_string(), "--yes"])?;
         is_no_member(cluster, lost, id)?;
         let newest = cluster.join(std::net::Ipv4Addr::LOCALHOST.into(), None)?;
-        serves(cluster, newest, &mut apart[2])?;
+        cluster.accepts(newest, &mut apart[2])?;
         ensure!(cluster.nodes[newest].id()? > id.max(left), "an ID was reused");
 
         let account = load.stop()?;
@@ -67,12 +58,8 @@ fn a_join_token_works_once() {
         let (token, host) = (cluster.join_token(0)?, cluster.nodes[0].cluster.to_string());
         let first = cluster.prepare(std::net::Ipv4Addr::LOCALHOST.into(), None)?;
         first.quorate(&["join", &host, "--token", &token])?;
-        let second = cluster_tests::Node::prepare(
-            &cluster.folder().join("second"),
-            "second",
-            std::net::Ipv4Addr::LOCALHOST.into(),
-            None,
-        )?;
+        let home = cluster.folder().join("second");
+        let second = Node::prepare(&home, "second", first.radius.ip(), None)?;
         let refused = second.try_quorate(&["join", &host, "--token", &token])?;
         ensure!(!refused.status.success(), "a used token was accepted: {refused:?}");
         ensure!(!second.data_dir().join("log").exists(), "a refused join left a log");
@@ -101,16 +88,6 @@ fn is_no_member(cluster: &Cluster, node: usize, id: u64) -> Result<()> {
             Ok(())
         })?;
     }
-    Ok(())
-}
-
-fn serves(cluster: &Cluster, node: usize, person: &mut cluster_tests::Person) -> Result<()> {
-    let mut client = cluster.passcode_client();
-    let request = person.login(client.secret());
-    let reply = cluster
-        .ask(&mut client, node, request)?
-        .with_context(|| format!("n{} did not answer", node + 1))?;
-    ensure!(reply.is_accept(), "n{} answered a valid code with {reply:?}", node + 1);
     Ok(())
 }
 

@@ -58,11 +58,8 @@ fn every_kind_of_code_is_accepted_once_at_three_nodes_at_once() {
 fn codes(api: &Api) -> Result<Vec<Code>> {
     let mut all = Vec::new();
     let fob = *b"twenty bytes of seed";
-    make(
-        api,
-        "holder",
-        &json!({"kind": "hotp", "secret_base32": otp::seed_to_base32(&fob)}),
-    )?;
+    let token = json!({"kind": "hotp", "secret_base32": otp::seed_to_base32(&fob)});
+    make(api, "holder", &token)?;
     let (key, private_id) = ([7u8; 16], [9u8; 6]);
     let yubikey = json!({
         "kind": "yubikey", "public_id": "cccccccccccd",
@@ -77,30 +74,21 @@ fn codes(api: &Api) -> Result<Vec<Code>> {
             typed,
         };
         all.push(code("hotp", "holder", otp::code(&fob, round as u64)));
-        all.push(code(
-            "yubikey",
-            "toucher",
-            otp::yubikey(&key, &private_id, round as u8)?,
-        ));
+        let pressed = otp::yubikey(&key, &private_id, round as u8)?;
+        all.push(code("yubikey", "toucher", pressed));
         if sheet.is_empty() {
             sheet = shown(&make(api, &format!("reader{round}"), &json!({"kind": "recovery"}))?);
         }
         let reader = format!("reader{}", round - round % 10);
-        all.push(code(
-            "recovery",
-            &reader,
-            sheet.pop().context("the sheet has no code left")?,
-        ));
+        let printed = sheet.pop().context("the sheet has no code left")?;
+        all.push(code("recovery", &reader, printed));
         let visitor = format!("visitor{round}");
         let once = shown(&make(api, &visitor, &json!({"kind": "temporary", "uses": 1}))?);
         all.push(code("temporary", &visitor, once.concat()));
         let walker = format!("walker{round}");
         let seed = [round as u8; 20];
-        make(
-            api,
-            &walker,
-            &json!({"kind": "totp", "secret_base32": otp::seed_to_base32(&seed)}),
-        )?;
+        let token = json!({"kind": "totp", "secret_base32": otp::seed_to_base32(&seed)});
+        make(api, &walker, &token)?;
         all.push(code("totp", &walker, otp::code(&seed, otp::timestep())));
     }
     Ok(all)
@@ -108,7 +96,7 @@ fn codes(api: &Api) -> Result<Vec<Code>> {
 
 fn make(api: &Api, user: &str, token: &Value) -> Result<Value> {
     api.post("/api/v1/users", &json!({"name": user}))?;
-    api.post(&format!("/api/v1/users/{user}/tokens"), token)
+    api.add_token(user, token)
 }
 
 fn shown(created: &Value) -> Vec<String> {
@@ -146,10 +134,7 @@ fn judge(accepts: &BTreeMap<(&str, usize), u32>) -> Result<()> {
     }
     println!("accepted exactly once, of {ROUNDS} codes of each kind at three nodes: {once:?}");
     // The missing ones were lost with the leader.
-    let few: Vec<_> = once
-        .iter()
-        .filter(|(_, accepted)| **accepted * 10 < ROUNDS * 7)
-        .collect();
-    ensure!(once.len() == 5 && few.is_empty(), "too few were accepted: {once:?}");
+    let are_enough = once.values().all(|accepted| accepted * 10 >= ROUNDS * 7);
+    ensure!(once.len() == 5 && are_enough, "too few were accepted: {once:?}");
     Ok(())
 }

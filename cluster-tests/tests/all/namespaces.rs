@@ -30,7 +30,7 @@ fn a_cut_machine_hears_the_router_but_not_its_peers() -> Result<()> {
         received(&there).filter(|said| said == b"heard")
     })?;
     ensure!(received(&there).is_none(), "a datagram crossed the cut");
-    network.mend()?;
+    network.reconnect()?;
     passes(&here, second, &there)?;
     passes(&there, first, &here)
 }

@@ -48,7 +48,7 @@ fn refuses_to_run(node: &Node) -> Result<()> {
     let mut run = node.command(&["run"])?;
     run.env("RUST_LOG", "error");
     let output = process::finish(run)?;
-    let said = Vec::from_iter(process::text(&output).split_whitespace()).join(" ");
+    let said = process::words(&output);
     let sentence = format!(
         "error: this is data of cluster level {NEXT_LEVEL}, and this release knows levels up to {CURRENT_LEVEL}; \
          install the release that the other nodes run"

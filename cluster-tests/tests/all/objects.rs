@@ -84,10 +84,8 @@ fn single_settings_of_directories_and_gateways_change_without_the_others() {
     with_cluster(1, |cluster| {
         let node = &cluster.nodes[0];
         let options = "--account-password-stdin --groups --member-filter (ou=staff) --attribute mobile=pager";
-        let created = run(
-            node,
-            &format!("directory create office --domain example.org {options} {DIRECTORY}"),
-        )?;
+        let create = format!("directory create office --domain example.org {options} {DIRECTORY}");
+        let created = run(node, &create)?;
         let mut expected = created["settings"].clone();
 
         expected["operation_timeout_ms"] = json!(1_234);

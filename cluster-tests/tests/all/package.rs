@@ -1,9 +1,9 @@
 //! What can be said about the Debian package without installing it. `ops/debian/test` installs it.
 
-use std::{fs, os::unix::fs::chown, path::Path, process::Command};
+use std::{fs, os::unix::fs::chown, process::Command};
 
 use anyhow::{Result, ensure};
-use cluster_tests::{Cluster, cluster::Sources, process};
+use cluster_tests::{Cluster, cluster::Sources, process, repository};
 
 #[test]
 fn the_package_has_a_hardened_unit_and_manuals() -> Result<()> {
@@ -15,7 +15,7 @@ fn the_package_has_a_hardened_unit_and_manuals() -> Result<()> {
         zgrep -q 'quorate backup verify' usr/share/man/man1/quorate-backup.1.gz
         zgrep -q heartbeat_ms usr/share/man/man5/quorate.toml.5.gz
     "#;
-    let package = Path::new(env!("CARGO_MANIFEST_DIR")).join("../ops/package");
+    let package = repository("ops/package");
     let output = Command::new("sh")
         .args(["-exc", script])
         .args([package, process::quorate()?])
@@ -33,7 +33,7 @@ fn what_root_creates_belongs_to_the_owner_of_the_data_directory() -> Result<()> 
     chown(node.data_dir(), Some(65_534), Some(65_534))?;
     node.quorate(&["init"])?;
     let mut find = Command::new("find");
-    find.args([node.data_dir(), node.home.join("application.key")]);
+    find.args([node.data_dir(), node.key_file()]);
     find.args(["-uid", "0", "-o", "-gid", "0"]);
     let of_root = process::succeed(find)?;
     ensure!(of_root.is_empty(), "{of_root}");

@@ -3,14 +3,12 @@
 
 use std::fs::{self, Permissions};
 use std::net::{SocketAddr, TcpStream};
-use std::os::unix::fs::PermissionsExt;
-use std::path::PathBuf;
-use std::process::{Child, Command};
-use std::thread;
+use std::{os::unix::fs::PermissionsExt, path::PathBuf, process::Command, thread};
 
 use anyhow::{Context, Result, ensure};
-use cluster_tests::people::{self, PASSWORD};
-use cluster_tests::{Cluster, Person, cluster::audit_of, limits, otp, ports, process, wait, with_cluster};
+use cluster_tests::process::{self, Background};
+use cluster_tests::users::{self, PASSWORD};
+use cluster_tests::{Cluster, Person, cluster::audit_of, limits, otp, ports, wait, with_cluster};
 use serde_json::json;
 
 use crate::phones::Phone;
@@ -19,7 +17,7 @@ use crate::phones::Phone;
 fn sshd_and_sudo_ask_for_codes_and_wait_for_phones() {
     with_cluster(3, |cluster| {
         let (mut alice, mut carol) = (Person::new("alice"), Person::new("carol"));
-        people::import_all(&cluster.api()?, &[alice.clone(), carol.clone()])?;
+        users::import_all(&cluster.api()?, &[alice.clone(), carol.clone()])?;
         let phone = Phone::of(cluster, "bob", 1)?;
         let linux = Linux::start(cluster)?;
 
@@ -70,7 +68,7 @@ fn sshd_and_sudo_ask_for_codes_and_wait_for_phones() {
 fn sshd_keeps_roots_key_and_locks_out_no_one_whom_it_refuses() {
     with_cluster(1, |cluster| {
         let mut dave = Person::new("dave");
-        people::import_all(&cluster.api()?, &[Person::new("alice"), dave.clone()])?;
+        users::import_all(&cluster.api()?, &[Person::new("alice"), dave.clone()])?;
         let linux = Linux::start(cluster)?;
         ensure!(linux.ssh_with_key("root")? == "root\n");
         ensure!(linux.ssh_with_key("alice").is_err(), "a key alone was enough");
@@ -94,7 +92,7 @@ fn sshd_keeps_roots_key_and_locks_out_no_one_whom_it_refuses() {
             json!({"user": {"name": namesake.name, "foreign_hash": hash}}),
             json!({"token": {"owner": namesake.name, "token": token}}),
         ];
-        people::import_rows(&cluster.api()?, rows.into_iter())?;
+        users::import_rows(&cluster.api()?, rows.into_iter())?;
         let borrowed = linux.sudo("alice", &["\x08", &namesake.code()]);
         let accepted = audit_of(&cluster.api()?, "kind=login_accepted")?;
         ensure!(accepted.len() == 1 && borrowed.is_err(), "{accepted:?}: {borrowed:?}");
@@ -121,25 +119,22 @@ const ASKPASS: &str = "#!/bin/sh\necho \"$1\" >> prompts; head -n 1 answers; sed
 struct Linux {
     folder: PathBuf,
     address: SocketAddr,
-    sshd: Option<Child>,
+    sshd: Option<Background>,
 }
 
 impl Linux {
     fn start(cluster: &Cluster) -> Result<Linux> {
         let mut linux = Linux {
             folder: cluster.folder().join("linux"),
-            address: ports::free_for([127, 0, 0, 1].into()),
+            address: ports::free(),
             sshd: None,
         };
         fs::create_dir_all(linux.folder.join("pam.d"))?;
         linux.follow_the_guide(cluster)?;
         let users = (61_000..).zip(["alice", "bob", "carol"]);
         let users = users.map(|(uid, name)| format!("{name}:*:{uid}:65534::/:/bin/sh\n"));
-        linux.write(
-            "passwd",
-            &users.fold(fs::read_to_string("/etc/passwd")?, |all, user| all + &user),
-            0o644,
-        )?;
+        let passwd = users.fold(fs::read_to_string("/etc/passwd")?, |all, user| all + &user);
+        linux.write("passwd", &passwd, 0o644)?;
         let sudoers = "Defaults !fqdn, !lecture, !mailerpath, passwd_tries=1\nALL ALL=(root) /usr/bin/id\n";
         linux.write("sudoers", sudoers, 0o440)?;
         linux.write("askpass", ASKPASS, 0o700)?;
@@ -150,7 +145,7 @@ impl Linux {
              -o AuthorizedKeysFile=/etc/security/user-key.pub -o StrictModes=no",
             linux.address
         );
-        linux.sshd = Some(linux.command(&sshd).spawn()?);
+        linux.sshd = Some(Background::start(&mut linux.command(&sshd))?);
         wait::until("sshd", limits::READY, || TcpStream::connect(linux.address).ok())?;
         Ok(linux)
     }
@@ -204,10 +199,8 @@ impl Linux {
     }
 
     fn sudo(&self, user: &str, answers: &[&str]) -> Result<String> {
-        self.answering(
-            &format!("setpriv --reuid {user} sudo --stdin /usr/bin/id -un < answers"),
-            answers,
-        )
+        let sudo = format!("setpriv --reuid {user} sudo --stdin /usr/bin/id -un < answers");
+        self.answering(&sudo, answers)
     }
 
     fn answering(&self, line: &str, answers: &[&str]) -> Result<String> {
@@ -228,18 +221,7 @@ impl Linux {
     }
 
     fn chmod(&self, name: &str, mode: u32) -> Result<()> {
-        Ok(fs::set_permissions(
-            self.folder.join(name),
-            Permissions::from_mode(mode),
-        )?)
-    }
-}
-
-impl Drop for Linux {
-    fn drop(&mut self) {
-        if let Some(sshd) = &mut self.sshd {
-            let _ = sshd.kill();
-            let _ = sshd.wait();
-        }
+        let file = self.folder.join(name);
+        Ok(fs::set_permissions(file, Permissions::from_mode(mode))?)
     }
 }

@@ -1,7 +1,7 @@
 //! A change that is not confirmed in time is reverted on every node, whatever happens to the node that made it.
 
 use anyhow::{Context, Result, ensure};
-use cluster_tests::{Cluster, cluster::audit_of, limits, people::PASSWORD, radclient, wait, with_cluster};
+use cluster_tests::{Cluster, cluster::audit_of, limits, users::PASSWORD, wait, with_cluster};
 use serde_json::{Value, json};
 
 /// Access-Accept, Access-Reject (RFC 2865 section 4).
@@ -17,7 +17,7 @@ fn an_unconfirmed_change_is_reverted_even_if_the_leader_dies() {
         let api = cluster.api()?;
         let light = json!({"name": "light", "factors": [["password"]]});
         api.post("/api/v1/applications", &light)?;
-        api.post("/api/v1/users", &json!({"name": "guest-1", "password": PASSWORD}))?;
+        api.add_user("guest-1")?;
         let rule = json!({"name": "guests", "when": {"user": "guest-*"}, "application": "light"});
         let before = api.post("/api/v1/rules", &rule)?;
         let kept = api.post(
@@ -81,7 +81,7 @@ fn only_pending(listed: &Value) -> Result<String> {
 
 fn everywhere(cluster: &Cluster, code: u8) -> Result<()> {
     for node in &cluster.nodes {
-        let reply = radclient::ask(node.radius, "guest-1", PASSWORD, None)?.context("no answer")?;
+        let reply = node.radclient("guest-1", PASSWORD, None)?;
         ensure!(reply.code == code, "at {}: {reply:?}", node.name);
     }
     Ok(())

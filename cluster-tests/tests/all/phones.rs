@@ -4,18 +4,10 @@
 use std::{net::SocketAddr, path::PathBuf, thread};
 
 use anyhow::{Context, Result, ensure};
-use cluster_tests::{
-    Cluster,
-    api::Api,
-    cluster::audit_of,
-    crowd::{Crowd, Login},
-    limits,
-    people::PASSWORD,
-    radclient::{self, Habits},
-    wait,
-    wire::{self, Request},
-    with_cluster,
-};
+use cluster_tests::crowd::{Crowd, Login};
+use cluster_tests::radclient::{self, Habits};
+use cluster_tests::wire::{self, Request};
+use cluster_tests::{Cluster, Expect, api::Api, cluster::audit_of, limits, users::PASSWORD, wait, with_cluster};
 use serde_json::{Value, json};
 
 /// A user's phone, stored in a file.
@@ -29,7 +21,7 @@ impl Phone {
     /// Creates a user, with a phone that is enrolled at this node.
     pub fn of(cluster: &Cluster, user: &str, node: usize) -> Result<Self> {
         let api = cluster.api()?;
-        api.post("/api/v1/users", &json!({"name": user, "password": PASSWORD}))?;
+        api.add_user(user)?;
         Self::given_to(cluster, user, node)
     }
 
@@ -75,6 +67,13 @@ fn radclient_at(server: SocketAddr, user: &str) -> thread::JoinHandle<Result<Opt
     thread::spawn(move || radclient::ask(server, &user, PASSWORD, None))
 }
 
+/// Waits for radclient, and checks the code of its reply.
+fn ends_with(login: thread::JoinHandle<Result<Option<radclient::Reply>>>, code: u8) -> Result<()> {
+    let reply = login.join().expect("radclient's thread")?.context("no answer")?;
+    ensure!(reply.code == code, "{reply:?}");
+    Ok(())
+}
+
 #[test]
 fn a_login_at_one_node_waits_until_the_phone_approves_it_at_another() {
     with_cluster(3, |cluster| {
@@ -83,19 +82,12 @@ fn a_login_at_one_node_waits_until_the_phone_approves_it_at_another() {
         let phone = Phone::of(cluster, "alice", 1)?;
         let waiting = radclient_at(cluster.nodes[0].radius, "alice");
         let asked = phone.ask(cluster, 1, &["wait"])?;
-        ensure!(
-            asked["user"] == "alice" && asked["client"] == "gateway" && asked["is_numbered"] == false,
-            "{asked}"
-        );
+        asked.must_have(json!({"user": "alice", "client": "gateway", "is_numbered": false}))?;
         ensure!(!waiting.is_finished(), "the reply was not delayed");
-        let said = phone.ask(
-            cluster,
-            2,
-            &["approve", "--question", asked["id"].as_str().context("no ID")?],
-        )?;
+        let question = asked["id"].as_str().context("no ID")?;
+        let said = phone.ask(cluster, 2, &["approve", "--question", question])?;
         ensure!(said["outcome"] == "approved", "{said}");
-        let reply = waiting.join().expect("radclient's thread")?.context("no answer")?;
-        ensure!(reply.code == wire::ACCESS_ACCEPT, "{reply:?}");
+        ends_with(waiting, wire::ACCESS_ACCEPT)?;
 
         // The approval is used. Another login with the same password needs a new question, which the user denies.
         let thief = radclient_at(cluster.nodes[2].radius, "alice");
@@ -103,8 +95,7 @@ fn a_login_at_one_node_waits_until_the_phone_approves_it_at_another() {
         ensure!(other["id"] != asked["id"], "{other}");
         let said = phone.ask(cluster, 0, &["deny"])?;
         ensure!(said["outcome"] == "denied", "{said}");
-        let reply = thief.join().expect("radclient's thread")?.context("no answer")?;
-        ensure!(reply.code == wire::ACCESS_REJECT, "{reply:?}");
+        ends_with(thief, wire::ACCESS_REJECT)?;
         let denied = audit_of(&api, "kind=phone_denied")?;
         ensure!(denied.len() == 1 && denied[0]["user"] == "alice", "{denied:?}");
         let rejected = audit_of(&api, "kind=login_rejected")?;
@@ -151,8 +142,7 @@ fn a_name_alone_has_the_phone_asked() {
         let waiting = thread::spawn(move || radclient::send(server, Habits::default(), &name));
         phone.ask(cluster, 1, &["wait"])?;
         phone.ask(cluster, 1, &["approve"])?;
-        let reply = waiting.join().expect("radclient's thread")?.context("no answer")?;
-        ensure!(reply.code == wire::ACCESS_ACCEPT, "{reply:?}");
+        ends_with(waiting, wire::ACCESS_ACCEPT)?;
         Ok(())
     });
 }
@@ -180,15 +170,11 @@ fn a_phone_is_asked_once_when_the_device_fails_over() {
             ensure!(held == 1.0, "{held} logins");
             Ok(())
         })?;
-        let said = phone.ask(
-            cluster,
-            2,
-            &["approve", "--question", asked["id"].as_str().context("no ID")?],
-        )?;
+        let question = asked["id"].as_str().context("no ID")?;
+        let said = phone.ask(cluster, 2, &["approve", "--question", question])?;
         ensure!(said["outcome"] == "approved", "{said}");
         for waiting in [first, second] {
-            let reply = waiting.join().expect("radclient's thread")?.context("no answer")?;
-            ensure!(reply.code == wire::ACCESS_ACCEPT, "{reply:?}");
+            ends_with(waiting, wire::ACCESS_ACCEPT)?;
         }
         ensure!(phone.questions(&api)? == 1, "the phone was asked again");
         ensure!(audit_of(&api, "kind=login_accepted")?.len() == 1);
@@ -215,15 +201,11 @@ fn a_question_survives_the_death_of_the_node_that_waits_for_its_answer() {
         let again = phone.ask(cluster, second, &["wait"])?;
         ensure!(again == asked, "a new question was asked: {again} after {asked}");
         phone.ask(cluster, second, &["approve"])?;
-        let replies: Vec<_> = client
-            .all_ended()?
-            .into_iter()
-            .filter_map(|ended| ended.reply)
-            .collect();
+        let replies = Vec::from_iter(client.all_ended()?.into_iter().filter_map(|ended| ended.reply));
         ensure!(replies.len() == 1 && replies[0].is_accept(), "{replies:?}");
 
         // A late copy is accepted too, at any node; nothing is judged twice.
-        let late = cluster.ask(&mut client, second, request)?.context("no answer")?;
+        let late = cluster.reply(&mut client, second, request)?;
         ensure!(late.is_accept(), "{late:?}");
         let api = cluster.api()?;
         ensure!(phone.questions(&api)? == 1, "the phone was not asked exactly once");
@@ -240,14 +222,9 @@ fn the_number_of_a_challenge_is_entered_on_the_phone() {
     with_cluster(3, |cluster| {
         let phone = Phone::of(cluster, "alice", 2)?;
         let challenged = |node: usize| -> Result<(String, String)> {
-            let reply = radclient::ask(cluster.nodes[node].radius, "alice", PASSWORD, None)?.context("no answer")?;
-            ensure!(reply.code == wire::ACCESS_CHALLENGE, "{reply:?}");
-            let text = reply.attribute("Reply-Message").context("no text")?;
-            let (_, rest) = text
-                .split_once("on your phone with ")
-                .with_context(|| text.to_owned())?;
-            let number = rest.get(..2).context("no number")?.to_owned();
-            Ok((number, reply.attribute("State").context("no State")?.to_owned()))
+            let reply = cluster.nodes[node].radclient("alice", PASSWORD, None)?;
+            let number = number_in(reply.attribute("Reply-Message").context("no text")?)?;
+            Ok((number, reply.state()?.to_owned()))
         };
         let answered = |node: usize, state: &str| -> Result<u8> {
             let reply = radclient::ask(cluster.nodes[node].radius, "alice", "ok", Some(state))?;
@@ -302,7 +279,7 @@ fn an_approval_is_used_once_at_three_nodes_at_once() {
         }
         let mut accepts = [0; ROUNDS];
         for ended in everybody.all_ended()? {
-            accepts[ended.tag] += usize::from(ended.reply.is_some_and(|reply| reply.is_accept()));
+            accepts[ended.tag] += usize::from(ended.is_accept());
         }
         ensure!(accepts.iter().all(|accepts| *accepts <= 1), "used twice: {accepts:?}");
         let used: usize = accepts.iter().sum();
@@ -313,15 +290,15 @@ fn an_approval_is_used_once_at_three_nodes_at_once() {
 
 /// Returns the State of a challenge, and the number that it shows.
 fn challenged(cluster: &Cluster, node: usize, user: &str) -> Result<(Vec<u8>, String)> {
-    let mut client = cluster.gateway();
-    let request = Request::access(client.secret(), user, PASSWORD.as_bytes(), None);
-    let reply = cluster.ask(&mut client, node, request)?.context("no answer")?;
-    let (_, rest) = reply
-        .message
+    let reply = cluster.gateway_login(node, user, PASSWORD, None)?;
+    Ok((reply.challenge()?.to_vec(), number_in(&reply.message)?))
+}
+
+fn number_in(text: &str) -> Result<String> {
+    let number = text
         .split_once("on your phone with ")
-        .with_context(|| format!("{reply:?}"))?;
-    let number = rest.get(..2).context("no number")?.to_owned();
-    Ok((reply.state().context("no State")?.to_vec(), number))
+        .and_then(|(_, rest)| rest.get(..2));
+    Ok(number.with_context(|| format!("no number in {text:?}"))?.to_owned())
 }
 
 #[test]
@@ -343,16 +320,12 @@ fn a_disabled_user_cannot_use_an_approval() {
         ensure!(reply.is_reject(), "{reply:?}");
         api.post("/api/v1/users/alice/enable", &Value::Null)?;
         cluster.converged()?;
-        let refused = cluster.nodes[2].try_quorate(&[
-            "phone",
-            "approve",
-            "--question",
-            asked["id"].as_str().context("no ID")?,
-            "--key-file",
-            phone.key_file.to_str().context("the path is not UTF-8")?,
-        ])?;
+        let question = asked["id"].as_str().context("no ID")?;
+        let key_file = phone.key_file.display().to_string();
+        let approve = ["phone", "approve", "--question", question, "--key-file", &key_file];
+        let refused = cluster.nodes[2].try_quorate(&approve)?;
         ensure!(!refused.status.success(), "a void question could be answered");
-        let again = cluster.ask(&mut client, 2, request)?.context("no answer")?;
+        let again = cluster.reply(&mut client, 2, request)?;
         ensure!(again.is_reject(), "{again:?}");
         wait::until_ok("the audit record", limits::READY, || {
             let rejected = audit_of(&api, "kind=login_rejected")?;

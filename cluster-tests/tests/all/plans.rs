@@ -2,12 +2,7 @@
 //! expired password is changed in a dialogue with three nodes.
 
 use anyhow::{Context, Result, ensure};
-use cluster_tests::{
-    Cluster, otp,
-    people::PASSWORD,
-    radclient::{self, Reply},
-    with_cluster,
-};
+use cluster_tests::{Cluster, otp, radclient::Reply, users::PASSWORD, with_cluster};
 use serde_json::json;
 
 /// Access-Accept, Access-Reject, Access-Challenge (RFC 2865 section 4).
@@ -19,16 +14,12 @@ const CHALLENGE: u8 = 11;
 fn a_rule_holds_at_every_node_from_the_moment_it_is_acknowledged() {
     with_cluster(3, |cluster| {
         let api = cluster.api()?;
-        api.post(
-            "/api/v1/applications",
-            &json!({"name": "light", "factors": [["password"]]}),
-        )?;
+        api.add_application("light", &["password"])?;
         for name in ["guest-1", "alice"] {
-            api.post("/api/v1/users", &json!({"name": name, "password": PASSWORD}))?;
+            api.add_user(name)?;
         }
         let seed = [5; 20];
-        let token = json!({"secret_base32": otp::seed_to_base32(&seed)});
-        api.post("/api/v1/users/alice/tokens", &token)?;
+        api.add_totp("alice", &seed)?;
         cluster.converged()?;
         everywhere(cluster, "guest-1", REJECT).context("without a rule or a token")?;
         let rule = json!({"name": "guests", "when": {"user": "guest-*"}, "application": "light"});
@@ -49,28 +40,21 @@ fn every_node_sends_the_reply_texts_of_an_application() {
         let texts =
             json!({"accept": "Welcome.", "reject": "No entry. Help: extension 555", "challenge": "Code, please"});
         api.patch("/api/v1/applications/gateway", &json!({"replies": texts}))?;
-        api.post("/api/v1/users", &json!({"name": "alice", "password": PASSWORD}))?;
+        api.add_user("alice")?;
         let seed = [7; 20];
-        api.post(
-            "/api/v1/users/alice/tokens",
-            &json!({"secret_base32": otp::seed_to_base32(&seed)}),
-        )?;
+        api.add_totp("alice", &seed)?;
         cluster.converged()?;
         for node in 0..3 {
             let asked = ask(cluster, node, PASSWORD, None)?;
             said(&asked, "Code, please")?;
-            let state = asked.attribute("State").context("the challenge has no State")?;
-            said(
-                &ask(cluster, node, "000000", Some(state))?,
-                "No entry. Help: extension 555",
-            )?;
+            let state = asked.state()?;
+            let reply = ask(cluster, node, "000000", Some(state))?;
+            said(&reply, "No entry. Help: extension 555")?;
         }
         let asked = ask(cluster, 0, PASSWORD, None)?;
-        let state = asked.attribute("State").context("the challenge has no State")?;
-        said(
-            &ask(cluster, 1, &otp::code(&seed, otp::timestep()), Some(state))?,
-            "Welcome.",
-        )
+        let state = asked.state()?;
+        let reply = ask(cluster, 1, &otp::code(&seed, otp::timestep()), Some(state))?;
+        said(&reply, "Welcome.")
     });
 }
 
@@ -88,29 +72,15 @@ fn a_password_that_is_due_is_changed_in_a_dialogue_with_three_nodes() {
         let user = json!({"name": "alice", "password": PASSWORD, "must_change_password": true});
         api.post("/api/v1/users", &user)?;
         let seed = [6; 20];
-        api.post(
-            "/api/v1/users/alice/tokens",
-            &json!({"secret_base32": otp::seed_to_base32(&seed)}),
-        )?;
+        api.add_totp("alice", &seed)?;
         cluster.converged()?;
         let mut reply = ask(cluster, 0, PASSWORD, None)?;
         for (node, typed) in [(1, NEW), (2, NEW)] {
-            ensure!(reply.code == CHALLENGE, "before {typed} at n{}: {reply:?}", node + 1);
-            let state = reply
-                .attribute("State")
-                .context("the challenge has no State")?
-                .to_owned();
+            let state = reply.state().with_context(|| format!("before {typed}"))?.to_owned();
             reply = ask(cluster, node, typed, Some(&state))?;
             cluster.converged()?;
         }
-        ensure!(
-            reply.code == CHALLENGE,
-            "no challenge for the code after the new password: {reply:?}"
-        );
-        let state = reply
-            .attribute("State")
-            .context("the challenge has no State")?
-            .to_owned();
+        let state = reply.state().context("after the new password")?.to_owned();
         let accepted = ask(cluster, 0, &otp::code(&seed, otp::timestep()), Some(&state))?;
         ensure!(accepted.code == ACCEPT, "{accepted:?}");
         let former = ask(cluster, 1, PASSWORD, None)?;
@@ -134,23 +104,16 @@ fn a_code_typed_before_the_password_is_judged_after_it_and_locks_no_one_out() {
             "/api/v1/rules",
             &json!({"name": "all", "when": {}, "application": "code-first"}),
         )?;
-        api.post("/api/v1/users", &json!({"name": "alice", "password": PASSWORD}))?;
+        api.add_user("alice")?;
         let seed = [7; 20];
-        let token = json!({"secret_base32": otp::seed_to_base32(&seed)});
-        api.post("/api/v1/users/alice/tokens", &token)?;
+        api.add_totp("alice", &seed)?;
         cluster.converged()?;
-        let next = |reply: &Reply| -> Result<String> {
-            ensure!(reply.code == CHALLENGE, "no challenge for the password: {reply:?}");
-            Ok(reply
-                .attribute("State")
-                .context("the challenge has no State")?
-                .to_owned())
-        };
+
         // Fifteen wrong codes would lock a user out, but none of them is checked without the password.
         let code = otp::code(&seed, otp::timestep());
         let wrong = if code == "000000" { "111111" } else { "000000" };
         for guess in 0..15 {
-            let state = next(&ask(cluster, guess % 3, wrong, None)?)?;
+            let state = ask(cluster, guess % 3, wrong, None)?.state()?.to_owned();
             if guess == 0 {
                 let refused = ask(cluster, 1, "not the password", Some(&state))?;
                 ensure!(refused.code == REJECT, "{refused:?}");
@@ -159,7 +122,7 @@ fn a_code_typed_before_the_password_is_judged_after_it_and_locks_no_one_out() {
         cluster.converged()?;
         let shown = api.get("/api/v1/users/alice")?;
         ensure!(shown["code_failures"] == 0, "{shown}");
-        let state = next(&ask(cluster, 0, &code, None)?)?;
+        let state = ask(cluster, 0, &code, None)?.state()?.to_owned();
         let accepted = ask(cluster, 1, PASSWORD, Some(&state))?;
         ensure!(accepted.code == ACCEPT, "another node answered {accepted:?}");
         cluster.converged()?;
@@ -168,7 +131,7 @@ fn a_code_typed_before_the_password_is_judged_after_it_and_locks_no_one_out() {
             again.code == ACCEPT,
             "the third node answered the same request with {again:?}"
         );
-        let state = next(&ask(cluster, 0, &code, None)?)?;
+        let state = ask(cluster, 0, &code, None)?.state()?.to_owned();
         let used = ask(cluster, 2, PASSWORD, Some(&state))?;
         ensure!(used.code == REJECT, "a used code was answered with {used:?}");
         Ok(())
@@ -177,12 +140,12 @@ fn a_code_typed_before_the_password_is_judged_after_it_and_locks_no_one_out() {
 
 fn everywhere(cluster: &Cluster, user: &str, code: u8) -> Result<()> {
     for node in &cluster.nodes {
-        let reply = radclient::ask(node.radius, user, PASSWORD, None)?.context("no answer")?;
+        let reply = node.radclient(user, PASSWORD, None)?;
         ensure!(reply.code == code, "{user} at {}: {reply:?}", node.name);
     }
     Ok(())
 }
 
 fn ask(cluster: &Cluster, node: usize, typed: &str, state: Option<&str>) -> Result<Reply> {
-    radclient::ask(cluster.nodes[node].radius, "alice", typed, state)?.context("no answer")
+    cluster.nodes[node].radclient("alice", typed, state)
 }

@@ -2,12 +2,11 @@
 //! the dashboard and every selector of the rules finds data.
 
 use std::fs::{self, File};
-use std::net::{Ipv4Addr, SocketAddr};
-use std::path::{Path, PathBuf};
-use std::process::{Child, Command};
+use std::{net::SocketAddr, path::PathBuf, process::Command};
 
 use anyhow::{Context, Result, ensure};
-use cluster_tests::{Cluster, Node, limits, people, ports, process, wait, with_cluster};
+use cluster_tests::process::{self, Background};
+use cluster_tests::{Cluster, Node, limits, ports, repository, users, wait, with_cluster};
 use quorate_gateways::ClosedPort;
 use serde_json::Value;
 
@@ -48,7 +47,7 @@ fn every_query_finds_data_and_a_dead_member_raises_its_alert() {
         let prometheus = Prometheus::start(cluster, &token)?;
         // A rate needs a counter that grows between two scrapes.
         for query in queries()? {
-            wait::until_ok(&query, limits::VOTER, || {
+            wait::for_command(&query, limits::VOTER, || {
                 let found = prometheus.finds(&query);
                 if found.is_err() {
                     log_in(cluster, &shop)?;
@@ -58,7 +57,7 @@ fn every_query_finds_data_and_a_dead_member_raises_its_alert() {
         }
         cluster.nodes.iter().try_for_each(promtool_finds_nothing)?;
         cluster.nodes[1].kill()?;
-        wait::until_ok("the alert", limits::VOTER, || {
+        wait::for_command("the alert", limits::VOTER, || {
             prometheus.finds(r#"ALERTS{alertname="QuorateMemberDown", name="n2"}"#)
         })
     });
@@ -82,9 +81,9 @@ fn only_those_read_metrics_who_may(node: &Node, token: &str) -> Result<()> {
 fn connect_services(node: &Node, port: u16) -> Result<String> {
     for line in [
         format!("gateway create mail --smtp starttls://127.0.0.1:{port} --from quorate@example.org"),
-        format!("client create shop --api --application {}", people::APPLICATION),
+        format!("client create shop --api --application {}", users::APPLICATION),
     ] {
-        node.quorate(&Vec::from_iter(line.split(' ')))?;
+        node.cli(&line)?;
     }
     let directory = format!(
         "directory create office --domain office.test --controller ldaps://127.0.0.1:{port} --base dc=test \
@@ -95,7 +94,7 @@ fn connect_services(node: &Node, port: u16) -> Result<String> {
     let mut create = node.command(&Vec::from_iter(directory.split(' ')))?;
     let created = create.stdin(File::open(password)?).output()?;
     ensure!(created.status.success(), "{}", process::text(&created));
-    people::import_all(&node.api(), &[cluster_tests::Person::new("alice")])?;
+    users::import_all(&node.api(), &[cluster_tests::Person::new("alice")])?;
     bearer(node, "shop --client shop")
 }
 
@@ -126,8 +125,8 @@ fn queries() -> Result<Vec<String>> {
 }
 
 fn promtool_finds_nothing(node: &Node) -> Result<()> {
-    let (file, metrics) = (node.home.join("metrics"), node.api().ask("GET", "/metrics", None)?.body);
-    fs::write(&file, metrics.as_str().context("the metrics are not text")?)?;
+    let file = node.home.join("metrics");
+    fs::write(&file, node.metrics()?)?;
     let checked = Command::new("promtool")
         .args(["check", "metrics"])
         .stdin(File::open(file)?)
@@ -138,32 +137,25 @@ fn promtool_finds_nothing(node: &Node) -> Result<()> {
 
 struct Prometheus {
     address: SocketAddr,
-    child: Child,
+    _process: Background,
 }
 
 impl Prometheus {
     fn start(cluster: &Cluster, token: &str) -> Result<Self> {
-        let (folder, address) = (cluster.folder(), ports::free_for(Ipv4Addr::LOCALHOST.into()));
+        let (folder, address) = (cluster.folder(), ports::free());
         let example = fs::read_to_string(shipped("prometheus.yml"))?.replace(": 5s", ": 1s");
         let (settings, _) = example.split_once("targets:").context("no targets")?;
         let targets = Vec::from_iter(cluster.nodes.iter().map(|node| node.https.to_string()));
-        fs::write(
-            folder.join("prometheus.yml"),
-            format!("{settings}targets: {targets:?}\n"),
-        )?;
+        let settings = format!("{settings}targets: {targets:?}\n");
+        fs::write(folder.join("prometheus.yml"), settings)?;
         fs::write(folder.join("quorate.token"), token)?;
         fs::copy(shipped("rules.yml"), folder.join("rules.yml"))?;
-        fs::copy(ca_file(&cluster.nodes[0]), folder.join("quorate-ca.pem"))?;
-        let child = Command::new("prometheus")
-            .args([
-                "--config.file=prometheus.yml",
-                "--storage.tsdb.path=series",
-                "--log.level=warn",
-            ])
-            .arg(format!("--web.listen-address={address}"))
-            .current_dir(folder)
-            .spawn()?;
-        Ok(Self { address, child })
+        fs::copy(cluster.nodes[0].ca_file(), folder.join("quorate-ca.pem"))?;
+        let mut command = Command::new("prometheus");
+        command.args(["--config.file=prometheus.yml", "--storage.tsdb.path=series"]);
+        command.args(["--log.level=warn", &format!("--web.listen-address={address}")]);
+        let _process = Background::start(command.current_dir(folder))?;
+        Ok(Self { address, _process })
     }
 
     fn finds(&self, query: &str) -> Result<()> {
@@ -175,26 +167,15 @@ impl Prometheus {
     }
 }
 
-impl Drop for Prometheus {
-    fn drop(&mut self) {
-        let _ = self.child.kill();
-        let _ = self.child.wait();
-    }
-}
-
 fn bearer(node: &Node, options: &str) -> Result<String> {
-    let made = node.json(&Vec::from_iter(
-        "api-token create --json".split(' ').chain(options.split(' ')),
-    ))?;
+    let made = node.cli_json(&format!("api-token create {options}"))?;
     Ok(made["bearer"].as_str().context("no bearer token")?.to_owned())
 }
 
 /// The answer's body, and behind it its status.
 fn https(node: &Node, path: &str, options: &[&str]) -> Result<String> {
-    let (url, ca) = (
-        format!("https://{}{path}", node.https),
-        ca_file(node).display().to_string(),
-    );
+    let url = format!("https://{}{path}", node.https);
+    let ca = node.ca_file().display().to_string();
     curl(&[&[&url[..], "--cacert", &ca, "--write-out", "%{http_code}"], options].concat())
 }
 
@@ -205,12 +186,6 @@ fn curl(arguments: &[&str]) -> Result<String> {
     process::succeed(curl)
 }
 
-fn ca_file(node: &Node) -> PathBuf {
-    node.data_dir().join("certificates/ca.pem")
-}
-
 fn shipped(name: &str) -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR"))
-        .join("../ops/prometheus")
-        .join(name)
+    repository("ops/prometheus").join(name)
 }

@@ -3,18 +3,12 @@
 use std::fs;
 
 use anyhow::{Result, ensure};
-use cluster_tests::{
-    Cluster, Node,
-    cluster::{audit_of, user_names},
-    limits, people, released, wait, with_cluster,
-};
+use cluster_tests::cluster::{audit_of, user_names};
+use cluster_tests::{Cluster, Expect, Ground, Node, released, users, with_cluster};
 
-use crate::{
-    backup::{create_users, refuse, use_codes, verify_the_device},
-    log_files,
-    mending::{invite_and_join, refuses, serves},
-    runbook::Runbook,
-};
+use crate::backup::{create_users, refuse, use_codes, verify_the_device};
+use crate::repairs::{invite_and_join, serves};
+use crate::{log_files, runbook::Runbook};
 
 const RECOVER: [&str; 3] = ["recover", "--gone", "n2,n3"];
 
@@ -30,9 +24,9 @@ fn a_survivor_founds_a_new_cluster_in_which_used_codes_stay_used() {
         fill_the_audit(cluster)?;
         let users = user_names(&cluster.api()?)?;
         let former = identity(&cluster.nodes[0])?;
-        refuses(&cluster.nodes[0], &RECOVER, "this node is running")?;
+        cluster.nodes[0].exits_with(3, &RECOVER, "this node is running")?;
         cluster.nodes[0].kill()?;
-        refuses(&cluster.nodes[0], &RECOVER, "nothing to recover")?;
+        cluster.nodes[0].exits_with(3, &RECOVER, "nothing to recover")?;
 
         cluster.leader()?;
         serves(cluster, 1, "lost")?;
@@ -44,21 +38,15 @@ fn a_survivor_founds_a_new_cluster_in_which_used_codes_stay_used() {
         let mut book = Runbook::open("lost-majority")?;
         book.fill_in("mfa-2,mfa-3", "n2,n3");
         let shown = book.step(&mut cluster.nodes[0])?;
-        ensure!(
-            shown.contains("What may be lost") && shown.contains("--gone n2,n3"),
-            "{shown}"
-        );
+        shown.must_have(["What may be lost", "--gone n2,n3"])?;
         ensure!(identity(&cluster.nodes[0])? == former, "the node was changed");
         let shown = book.step(&mut cluster.nodes[0])?;
-        ensure!(
-            shown.contains("1 suspended") && shown.contains("2 no longer valid"),
-            "{shown}"
-        );
+        shown.must_have(["1 suspended", "2 no longer valid"])?;
         cluster.nodes[0].ready()?;
         is_on_record(&cluster.nodes[0], &former)?;
-        let mut client = cluster.passcode_client();
-        refuse(cluster, &mut client, &used)?;
-        verify_the_device(cluster, &mut client, &used)?;
+
+        refuse(cluster, &used)?;
+        verify_the_device(cluster, &used)?;
 
         former_nodes_are_stopped_and_reported(cluster)?;
         invite_and_join(&mut book, cluster, 0, 1)?;
@@ -73,7 +61,7 @@ fn a_survivor_founds_a_new_cluster_in_which_used_codes_stay_used() {
 fn fill_the_audit(cluster: &mut Cluster) -> Result<()> {
     let api = cluster.api()?;
     for number in 0..ENTRIES_FOR_A_SNAPSHOT {
-        people::import(&api, &format!("batch{number}-"), USERS_PER_ENTRY)?;
+        users::import(&api, &format!("batch{number}-"), USERS_PER_ENTRY)?;
     }
     cluster.nodes[0].stop()?;
     let mut snapshots = fs::read_dir(cluster.nodes[0].data_dir().join("snapshots"))?;
@@ -84,20 +72,20 @@ fn fill_the_audit(cluster: &mut Cluster) -> Result<()> {
 
 fn bad_input_is_refused(cluster: &Cluster) -> Result<()> {
     let survivor = &cluster.nodes[0];
-    refuses(survivor, &["recover", "--gone", "n2"], "a majority may still exist")?;
-    refuses(
-        survivor,
+    survivor.exits_with(3, &["recover", "--gone", "n2"], "a majority may still exist")?;
+    survivor.exits_with(
+        3,
         &["recover", "--gone", "n2,n3,n9"],
         "n9 is not one of the other members",
     )?;
 
     let other = cluster.prepare(survivor.radius.ip(), None)?;
     other.quorate(&["init"])?;
-    refuses(&other, &["recover"], "nothing to recover")?;
-    let key = survivor.home.join("application.key");
+    other.exits_with(3, &["recover"], "nothing to recover")?;
+    let key = survivor.key_file();
     let right = fs::read(&key)?;
-    fs::copy(other.home.join("application.key"), &key)?;
-    refuses(survivor, &RECOVER, "does not belong to this cluster")?;
+    fs::copy(other.key_file(), &key)?;
+    survivor.exits_with(3, &RECOVER, "does not belong to this cluster")?;
     Ok(fs::write(key, right)?)
 }
 
@@ -121,7 +109,7 @@ fn is_on_record(node: &Node, former: &str) -> Result<()> {
 /// The worst case: both come back, and would be a majority.
 fn former_nodes_are_stopped_and_reported(cluster: &mut Cluster) -> Result<()> {
     ensure!(cluster.nodes[0].metric("quorate_former_nodes")? == 0.0);
-    refuses(&cluster.nodes[1], &["recover", "--gone", "n1,n3"], "it was recovered")?;
+    cluster.nodes[1].exits_with(3, &["recover", "--gone", "n1,n3"], "it was recovered")?;
     cluster.nodes[1..].iter_mut().try_for_each(Node::start)?;
     for node in &mut cluster.nodes[1..] {
         let status = node.exit_status()?;
@@ -130,11 +118,7 @@ fn former_nodes_are_stopped_and_reported(cluster: &mut Cluster) -> Result<()> {
     let survivor = &cluster.nodes[0];
     ensure!(survivor.metric("quorate_former_nodes")? == 2.0);
     // No rule is configured.
-    wait::until("the alert", limits::READY, || {
-        survivor
-            .has_logged("rule=\"former_node\" phase=\"begun\" subject=\"n3\"")
-            .then_some(())
-    })?;
+    survivor.wait_for_log("rule=\"former_node\" phase=\"begun\" subject=\"n3\"")?;
     let status = survivor.status()?;
     ensure!(status["nodes"].as_array().map(Vec::len) == Some(1), "{status}");
     Ok(())
@@ -145,7 +129,7 @@ fn a_former_node_of_release_0_2_is_stopped_and_reported_too() {
     let Some(program) = released::V0_2.program() else {
         return;
     };
-    let ground = cluster_tests::Ground {
+    let ground = Ground {
         program: Some(program),
         ..Default::default()
     };
@@ -153,8 +137,7 @@ fn a_former_node_of_release_0_2_is_stopped_and_reported_too() {
         cluster.nodes.iter_mut().try_for_each(Node::kill)?;
         cluster.nodes[0].program = None;
         cluster.nodes[0].quorate(&["recover", "--gone", "n2"])?;
-        cluster.nodes[0].start()?;
-        cluster.nodes[0].ready()?;
+        cluster.restart(0)?;
         cluster.nodes[1].start()?;
         ensure!(cluster.nodes[1].exit_status()?.code() == Some(3));
         ensure!(cluster.nodes[0].metric("quorate_former_nodes")? == 1.0);
@@ -165,7 +148,7 @@ fn a_former_node_of_release_0_2_is_stopped_and_reported_too() {
 #[test]
 fn a_newer_audit_shows_whom_to_disable_again_even_if_the_survivor_has_records_of_its_own() {
     with_cluster(3, |cluster| {
-        let people = people::import(&cluster.api()?, "person", 3)?;
+        let people = users::import(&cluster.api()?, "person", 3)?;
         let export = |name: &str| cluster.folder().join(name).display().to_string();
         let (older, newer) = (export("older"), export("newer"));
         cluster.nodes[0].quorate(&["audit", "export", &older])?;
@@ -185,8 +168,7 @@ fn a_newer_audit_shows_whom_to_disable_again_even_if_the_survivor_has_records_of
         ensure!(stale.status.code() == Some(8), "{stale:?}");
         let report = survivor.json(&[&RECOVER[..], &["--audit", &newer, "--json"]].concat())?;
         ensure!(report["disabled_again"][0]["name"] == *people[0].name, "{report}");
-        cluster.nodes[0].start()?;
-        cluster.nodes[0].ready()?;
+        cluster.restart(0)?;
         for (person, enabled) in people.iter().zip([false, false, true]) {
             let user = cluster.nodes[0].api().get(&format!("/api/v1/users/{}", person.name))?;
             ensure!(user["enabled"] == enabled, "{user}");
@@ -201,11 +183,7 @@ fn a_witness_cannot_be_recovered(cluster: &Cluster) -> Result<()> {
     let made = member.json(&["join-token", "create", "--witness", "--json"])?;
     let command = made["command"].as_str().unwrap_or_default();
     witness.quorate(&Vec::from_iter(command.split(' ').skip(1)))?;
-    refuses(
-        &witness,
-        &["recover", "--gone", "n1,n2"],
-        "a witness has no application key",
-    )
+    witness.exits_with(3, &["recover", "--gone", "n1,n2"], "a witness has no application key")
 }
 
 fn identity(node: &Node) -> Result<String> {

@@ -1,91 +1,59 @@
 //! What accepted logins carry: rules as an operator types them, and what radclient prints, which knows every vendor.
 
-use std::{fs, path::Path, slice};
+use std::fs;
 
-use anyhow::{Context, Result, ensure};
-use cluster_tests::{
-    Cluster, Person,
-    cluster::SECRET,
-    people::{self, PASSWORD},
-    radclient::{self, Reply},
-    with_cluster,
-};
+use anyhow::{Result, ensure};
+use cluster_tests::users::{self, PASSWORD};
+use cluster_tests::{Cluster, Expect, Person, cluster::SECRET, radclient::Reply, repository, with_cluster};
+use serde_json::json;
 
-/// A VLAN, a VPN group or a role for the devices of every vendor: options of `quorate reply create`, and the names and
-/// values that radclient prints.
-const RULES: [(&str, &[(&str, &str)]); 15] = [
+/// What radclient prints for `--vlan 20`.
+const VLAN: [(&str, &str); 3] = [
+    ("Tunnel-Type:0", "VLAN"),
+    ("Tunnel-Medium-Type:0", "IEEE-802"),
+    ("Tunnel-Private-Group-Id:0", "20"),
+];
+
+/// A VPN group or a role for the devices of every vendor: the attributes of a rule, and the values that radclient
+/// prints for them.
+const RULES: [(&str, &[&str]); 14] = [
+    ("Class=OU={group};", &["0x4f553d73616c65733b"]),
+    ("Cisco-AVPair=shell:priv-lvl=15", &["shell:priv-lvl=15"]),
+    ("Airespace-Interface-Name={group}", &["sales"]),
+    ("Fortinet-Group-Name={group}", &["sales"]),
+    ("PaloAlto-User-Group={group}", &["sales"]),
+    ("Juniper-Local-User-Name=operators", &["operators"]),
+    ("MS-Primary-DNS-Server=192.0.2.53", &["192.0.2.53"]),
+    ("Aruba-User-Role={group}", &["sales"]),
+    ("Ruckus-VLAN-ID=20", &["20"]),
     (
-        "--vlan 20",
-        &[
-            ("Tunnel-Type:0", "VLAN"),
-            ("Tunnel-Medium-Type:0", "IEEE-802"),
-            ("Tunnel-Private-Group-Id:0", "20"),
-        ],
+        "F5-LTM-User-Role=Operator F5-LTM-User-Info-1={user}",
+        &["Operator", "alice"],
     ),
-    ("--attribute Class=OU={group};", &[("Class", "0x4f553d73616c65733b")]),
-    (
-        "--attribute Cisco-AVPair=shell:priv-lvl=15",
-        &[("Cisco-AVPair", "shell:priv-lvl=15")],
-    ),
-    (
-        "--attribute Airespace-Interface-Name={group}",
-        &[("Airespace-Interface-Name", "sales")],
-    ),
-    (
-        "--attribute Fortinet-Group-Name={group}",
-        &[("Fortinet-Group-Name", "sales")],
-    ),
-    (
-        "--attribute PaloAlto-User-Group={group}",
-        &[("PaloAlto-User-Group", "sales")],
-    ),
-    (
-        "--attribute Juniper-Local-User-Name=operators",
-        &[("Juniper-Local-User-Name", "operators")],
-    ),
-    (
-        "--attribute MS-Primary-DNS-Server=192.0.2.53",
-        &[("MS-Primary-DNS-Server", "192.0.2.53")],
-    ),
-    ("--attribute Aruba-User-Role={group}", &[("Aruba-User-Role", "sales")]),
-    ("--attribute Ruckus-VLAN-ID=20", &[("Ruckus-VLAN-ID", "20")]),
-    (
-        "--attribute F5-LTM-User-Role=Operator --attribute F5-LTM-User-Info-1={user}",
-        &[("F5-LTM-User-Role", "Operator"), ("F5-LTM-User-Info-1", "alice")],
-    ),
-    (
-        "--attribute Citrix-User-Groups={groups;}",
-        &[("Citrix-User-Groups", "sales")],
-    ),
-    (
-        "--attribute CP-Gaia-User-Role=monitorrole",
-        &[("CP-Gaia-User-Role", "monitorrole")],
-    ),
-    (
-        "--attribute SonicWall-User-Group={group}",
-        &[("SonicWall-User-Group", "sales")],
-    ),
-    (
-        "--attribute Mikrotik-Group=read --attribute Mikrotik-Rate-Limit=10M/50M",
-        &[("Mikrotik-Group", "read"), ("Mikrotik-Rate-Limit", "10M/50M")],
-    ),
+    ("Citrix-User-Groups={groups;}", &["sales"]),
+    ("CP-Gaia-User-Role=monitorrole", &["monitorrole"]),
+    ("SonicWall-User-Group={group}", &["sales"]),
+    ("Mikrotik-Group=read Mikrotik-Rate-Limit=10M/50M", &["read", "10M/50M"]),
 ];
 
 #[test]
 fn an_accept_carries_the_attributes_of_every_vendor_and_the_same_when_another_node_repeats_it() {
     with_cluster(3, |cluster| {
-        let mut alice = Person::new("alice");
-        people::import_all(&cluster.api()?, slice::from_ref(&alice))?;
+        let mut alice = users::create(&cluster.api()?, "alice")?;
         let node = &cluster.nodes[0];
         node.quorate(&["user", "change", "alice", "--group", "sales", "--group", "staff"])?;
-        for (number, (options, _)) in RULES.iter().enumerate() {
-            let line = format!("reply create rule-{number} --client gateway --group sales {options}");
-            node.quorate(&line.split(' ').collect::<Vec<_>>())?;
+        let conditions = "--client gateway --group sales";
+        node.cli(&format!("reply create rule-0 {conditions} --vlan 20"))?;
+        let mut expected = VLAN.to_vec();
+        for (number, (attributes, values)) in (1..).zip(RULES) {
+            let options = String::from_iter(attributes.split(' ').map(|one| format!(" --attribute {one}")));
+            node.cli(&format!("reply create rule-{number} {conditions} {options}"))?;
+            let names = attributes.split(' ').filter_map(|one| one.split('=').next());
+            expected.extend(names.zip(values.iter().copied()));
         }
-        let expected: Vec<(&str, &str)> = RULES.iter().flat_map(|(_, carried)| *carried).copied().collect();
 
         let challenge = ask(cluster, 0, PASSWORD, None)?;
-        let state = challenge.attribute("State").context("the challenge has no State")?;
+        let state = challenge.state()?;
         let code = alice.code();
         for answering in [1, 2] {
             let accepted = ask(cluster, answering, &code, Some(state))?;
@@ -105,21 +73,12 @@ fn an_accept_carries_the_attributes_of_every_vendor_and_the_same_when_another_no
             fs::write(&file, text)?;
             Ok(file.display().to_string())
         };
-        let tried = node.json(&[
-            "radius",
-            "test",
-            "--json",
-            "--server",
-            &node.radius.to_string(),
-            "--user",
-            "alice",
-            "--secret-file",
-            &file("secret", SECRET)?,
-            "--password-file",
-            &file("password", PASSWORD)?,
-            "--code",
-            &alice.code(),
-        ])?;
+        let (secret, password) = (file("secret", SECRET)?, file("password", PASSWORD)?);
+        let login = format!("--user alice --password-file {password} --code {}", alice.code());
+        let tried = node.cli_json(&format!(
+            "radius test --server {} --secret-file {secret} {login}",
+            node.radius
+        ))?;
         let last = tried["steps"].as_array().and_then(|steps| steps.last());
         ensure!(
             last.is_some_and(|step| named(&step["attributes"]) == names),
@@ -133,17 +92,13 @@ fn an_accept_carries_the_attributes_of_every_vendor_and_the_same_when_another_no
 fn the_reply_tables_of_freeradius_become_rules() {
     with_cluster(1, |cluster| {
         let node = &cluster.nodes[0];
-        people::import_all(&node.api(), &["alice", "bob"].map(Person::new))?;
-        let fixture =
-            Path::new(env!("CARGO_MANIFEST_DIR")).join("../node/import/tests/fixtures/freeradius-replies.sql");
+        users::import_all(&node.api(), &["alice", "bob"].map(Person::new))?;
+        let fixture = repository("node/import/tests/fixtures/freeradius-replies.sql");
         let line = ["import", "--json", "--partial", &fixture.display().to_string()];
         let taken = node.json(&line)?;
         ensure!(taken["reply_rules_created"] == 4, "{taken}");
         let again = node.json(&line)?;
-        ensure!(
-            again["reply_rules_created"] == 0 && again["reply_rules_there_before"] == 4,
-            "{again}"
-        );
+        again.must_have(json!({"reply_rules_created": 0, "reply_rules_there_before": 4}))?;
         // Users who exist stay as they are, so their groups are set here.
         node.quorate(&["user", "change", "alice", "--group", "staff", "--group", "guests"])?;
         node.quorate(&["user", "change", "bob", "--group", "guests"])?;
@@ -166,7 +121,7 @@ fn the_reply_tables_of_freeradius_become_rules() {
 }
 
 fn ask(cluster: &Cluster, node: usize, typed: &str, state: Option<&str>) -> Result<Reply> {
-    radclient::ask(cluster.nodes[node].radius, "alice", typed, state)?.context("no answer")
+    cluster.nodes[node].radclient("alice", typed, state)
 }
 
 /// What an accept carries besides its signature.

@@ -28,8 +28,7 @@ fn one_node_restarts_at_a_time_and_none_while_another_is_down() {
         // Neither a restart of its holder nor another node ends it.
         cluster.nodes[holder].kill()?;
         once_healthy(&cluster.nodes[other], END)?;
-        cluster.nodes[holder].start()?;
-        cluster.nodes[holder].ready()?;
+        cluster.restart(holder)?;
         is_refused(&cluster.nodes[other], &format!("{name} has the turn"))?;
         once_healthy(&cluster.nodes[holder], END)?;
 
@@ -54,12 +53,12 @@ fn one_node_restarts_at_a_time_and_none_while_another_is_down() {
 }
 
 fn once_healthy(node: &Node, command: &[&str]) -> Result<String> {
-    wait::until_ok("healthy nodes", limits::READY, || node.quorate(command))
+    wait::for_command("healthy nodes", limits::READY, || node.quorate(command))
 }
 
 /// During an election it may be refused for another reason, but it is never given.
 fn is_refused(node: &Node, why: &str) -> Result<()> {
-    let status = wait::until_ok(why, limits::READY, || {
+    let status = wait::for_command(why, limits::READY, || {
         let output = node.try_quorate(TAKE)?;
         let said = String::from_utf8_lossy(&output.stderr);
         ensure!(output.status.success() || said.contains(why), "{said}");

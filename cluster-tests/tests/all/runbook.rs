@@ -4,13 +4,13 @@
 //! Nodes under test have no service manager, no user of their own and other paths. So the harness carries out lines
 //! such as `systemctl stop quorate`, and the standard paths become those of the node.
 
-use std::{collections::VecDeque, path::Path, process::Command};
+use std::collections::VecDeque;
 
 use anyhow::{Context, Result, bail, ensure};
 use cluster_tests::{Node, process};
 use rustix::process::Signal;
 
-use crate::guide::blocks;
+use crate::guide::{blocks, shell};
 
 /// The `sh` blocks of a runbook that have not been run yet.
 pub struct Runbook {
@@ -39,13 +39,13 @@ impl Runbook {
         for line in self.place(&block, node).lines() {
             match line.split_whitespace().collect::<Vec<_>>()[..] {
                 ["systemctl", verb, "quorate", ..] | ["systemctl", verb, "--now", "quorate", ..] => {
-                    printed += &shell(node, &std::mem::take(&mut script))?;
+                    printed += &shell(node, &node.home, &std::mem::take(&mut script))?;
                     manage(node, verb)?;
                 }
                 _ => script.extend([line, "\n"]),
             }
         }
-        Ok(printed + &shell(node, &script)?)
+        Ok(printed + &shell(node, &node.home, &script)?)
     }
 
     /// Fails if the test has left out a block.
@@ -74,15 +74,4 @@ fn manage(node: &mut Node, verb: &str) -> Result<()> {
         "reload" => process::signal(node.pid()?, Signal::HUP),
         _ => bail!("the harness cannot {verb} a node"),
     }
-}
-
-fn shell(node: &Node, script: &str) -> Result<String> {
-    let binary = process::quorate()?;
-    let folder = binary.parent().unwrap_or(Path::new(".")).display();
-    let mut bash = Command::new("bash");
-    bash.args(["-euo", "pipefail", "-c", script])
-        .current_dir(&node.home)
-        .env("PATH", format!("{folder}:{}", std::env::var("PATH")?))
-        .env("QUORATE_CONFIG", node.config_file());
-    process::succeed(bash).with_context(|| format!("on {}", node.name))
 }

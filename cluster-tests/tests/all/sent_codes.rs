@@ -5,16 +5,9 @@
 use std::collections::BTreeSet;
 
 use anyhow::{Context, Result, bail, ensure};
+use cluster_tests::crowd::{Crowd, Login};
 use cluster_tests::{
-    Cluster,
-    api::Api,
-    cluster::audit_of,
-    crowd::{Crowd, Login},
-    limits,
-    people::PASSWORD,
-    wait,
-    wire::Request,
-    with_cluster,
+    Cluster, Expect, api::Api, cluster::audit_of, limits, users::PASSWORD, wait, wire::Request, with_cluster,
 };
 use quorate_gateways::{ClosedPort, Server, http_server, mail_server};
 use serde_json::{Value, json};
@@ -56,20 +49,15 @@ fn a_request_that_reaches_every_node_at_once_sends_one_message_and_its_code_logs
         let sent = provider.recorded();
         for (number, state) in states.into_iter().enumerate() {
             let state = state.context("the challenge has no State")?;
-            let messages = sent
-                .iter()
-                .filter(|message| message["body"]["to"] == number_of(number))
-                .count();
+            let messages = sent.iter().filter(|message| message["body"]["to"] == number_of(number));
             let node = cluster.follower()?;
             // If a user's message was lost with the node that died, the user asks for another code.
-            let (state, code) = match messages {
+            let (state, code) = match messages.count() {
                 0 => asked_again(cluster, node, number, &state, &provider)?,
                 1 => (state, code_to(&sent, number).context("the message has no code")?),
                 more => bail!("{more} messages to {}", name(number)),
             };
-            let mut client = cluster.gateway();
-            let answer = Request::access(client.secret(), &name(number), code.as_bytes(), Some(&state));
-            let reply = cluster.ask(&mut client, node, answer)?.context("no answer")?;
+            let reply = cluster.gateway_login(node, &name(number), &code, Some(&state))?;
             ensure!(reply.is_accept(), "the code of {}: {reply:?}", name(number));
         }
         Ok(())
@@ -88,22 +76,15 @@ fn a_node_that_dies_while_sending_leaves_one_valid_code_and_sends_nothing_twice(
         let leader = cluster.leader()?;
         let mut client = cluster.gateway();
         let request = Request::access(client.secret(), &name(0), PASSWORD.as_bytes(), None);
-        let challenge = cluster
-            .ask(&mut client, leader, request.clone())?
-            .context("no answer")?;
-        let state = challenge.state().context("the challenge has no State")?.to_vec();
+        let challenge = cluster.reply(&mut client, leader, request.clone())?;
+        let state = challenge.challenge()?.to_vec();
         let first = code_to(&provider.wait_for(1), 0).context("there is no message")?;
         cluster.nodes[leader].kill()?;
 
         // The NAS lost the reply and asks the other nodes. They send the same challenge, but no message.
         for other in (0..3).filter(|node| *node != leader) {
             let login = Login::with_retries(request.clone(), vec![cluster.nodes[other].radius]);
-            client.send((), login)?;
-            let again = client
-                .all_ended()?
-                .pop()
-                .and_then(|ended| ended.reply)
-                .context("no answer")?;
+            let again = client.ask(login)?.context("no answer")?;
             ensure!(
                 again.state().is_some(),
                 "no challenge for the same request at another node: {again:?}"
@@ -125,13 +106,11 @@ fn a_node_that_dies_while_sending_leaves_one_valid_code_and_sends_nothing_twice(
             "the same code twice, which happens once in a million runs"
         );
 
-        let stale = Request::access(client.secret(), &name(0), first.as_bytes(), Some(&state));
-        let refused = cluster.ask(&mut client, other, stale)?.context("no answer")?;
+        let refused = cluster.gateway_login(other, &name(0), &first, Some(&state))?;
         ensure!(refused.is_reject(), "the first code was answered with {refused:?}");
         // The wrong code ended the conversation, but the second code is still valid, together with the password.
         let both = format!("{PASSWORD}{second}");
-        let right = Request::access(client.secret(), &name(0), both.as_bytes(), None);
-        let accepted = cluster.ask(&mut client, other, right)?.context("no answer")?;
+        let accepted = cluster.gateway_login(other, &name(0), &both, None)?;
         ensure!(accepted.is_accept(), "the second code was answered with {accepted:?}");
         ensure!(
             provider.recorded().len() == 2,
@@ -152,38 +131,25 @@ fn a_dead_gateway_is_skipped_and_reported_and_mail_is_sent_by_smtp() {
         });
         api.post("/api/v1/gateways", &dead)?;
         gateway(&api, "provider", &provider, "/ok", 1)?;
-        let mail = json!({"name": "mail", "settings": {"kind": {"smtp": {
-            "servers": [{"host": "127.0.0.1", "port": mailbox.port("port"), "tls": "none"}],
-            "from": "quorate@example.org",
-        }}}});
-        let made = api.post("/api/v1/gateways", &mail)?;
+        let made = api.add_mail_gateway(mailbox.port("port"))?;
         ensure!(made["channels"] == json!(["email"]), "{made}");
         ensure!(
             !made["warnings"].as_array().context("no warnings")?.is_empty(),
             "no warning about missing TLS: {made}"
         );
         user(&api, 0)?;
-        let mut client = cluster.gateway();
-        let request = Request::access(client.secret(), &name(0), PASSWORD.as_bytes(), None);
-        let challenge = cluster.ask(&mut client, 0, request)?.context("no answer")?;
-        let state = challenge.state().context("the challenge has no State")?.to_vec();
+        let challenge = cluster.gateway_login(0, &name(0), PASSWORD, None)?;
+        let state = challenge.challenge()?.to_vec();
         let code = code_to(&provider.wait_for(1), 0).context("there is no message")?;
-        let answer = Request::access(client.secret(), &name(0), code.as_bytes(), Some(&state));
-        let accepted = cluster.ask(&mut client, 0, answer)?.context("no answer")?;
+        let accepted = cluster.gateway_login(0, &name(0), &code, Some(&state))?;
         ensure!(accepted.is_accept(), "{accepted:?}");
 
         everything_reported(cluster, None)?;
         let reported = audit_of(&api, "kind=message_reported")?;
         let details = &reported[0]["details"];
-        ensure!(
-            details["gateway"] == "provider" && details["attempts"] == "2",
-            "{reported:?}"
-        );
+        details.must_have(json!({"gateway": "provider", "attempts": "2"}))?;
         let (dead, well) = (api.get("/api/v1/gateways/dead")?, api.get("/api/v1/gateways/provider")?);
-        ensure!(
-            dead["standing"]["well"] == false && dead["standing"]["failed"] == 1,
-            "{dead}"
-        );
+        dead["standing"].must_have(json!({"well": false, "failed": 1}))?;
         ensure!(well["standing"]["sent"] == 1, "{well}");
         let status = api.get("/api/v1/cluster")?;
         let seen = |name: &str| {
@@ -192,13 +158,8 @@ fn a_dead_gateway_is_skipped_and_reported_and_mail_is_sent_by_smtp() {
             found.cloned().unwrap_or_default()
         };
         let (dead, well, mail) = (seen("dead"), seen("provider"), seen("mail"));
-        ensure!(
-            dead["state"] == "down"
-                && dead["kind"] == "http"
-                && dead["last_error_ms"].is_u64()
-                && dead["last_error"] != "",
-            "{status}"
-        );
+        dead.must_have(json!({"state": "down", "kind": "http"}))?;
+        ensure!(dead["last_error_ms"].is_u64() && dead["last_error"] != "", "{dead}");
         ensure!(well["state"] == "up" && well["last_error"].is_null(), "{status}");
         ensure!(mail["state"] == "unasked" && mail["kind"] == "smtp", "{status}");
         let shown = cluster.nodes[0].quorate(&["status"])?;
@@ -208,15 +169,13 @@ fn a_dead_gateway_is_skipped_and_reported_and_mail_is_sent_by_smtp() {
         let token = api.post(&format!("/api/v1/users/{}/tokens", name(0)), &address)?;
         let path = format!("/api/v1/tokens/{}", token["token"]["id"].as_str().context("no ID")?);
         api.post(&format!("{path}/send"), &Value::Null)?;
-        let letter = mailbox.wait_for(1)[0]["content"]
-            .as_str()
-            .context("no text")?
-            .to_owned();
+        let letters = mailbox.wait_for(1);
+        let letter = letters[0]["content"].as_str().context("no text")?;
         ensure!(
             letter.contains("An administrator sent you this code") && !letter.contains("sign in"),
             "the mail speaks of a login: {letter}"
         );
-        let digits = digits_in(&letter, "\r\n    ").with_context(|| letter.clone())?;
+        let digits = digits_in(letter, "\r\n    ").with_context(|| letter.to_owned())?;
         let verified = api.post(&format!("{path}/verify"), &json!({"code": digits}))?;
         ensure!(verified["state"] == "enabled", "{verified}");
         Ok(())
@@ -234,41 +193,24 @@ fn mistakes_in_a_gateway_are_named_and_nothing_is_created() {
                 .extend(more.as_object().expect("an object").clone());
             json!({"kind": {"http": http}})
         };
-        let cases = [
-            (
-                http(json!({"body": {"json": "{\"to\": \"{too}\"}"}})),
-                "settings.kind.http.body",
-            ),
+        let unknown_placeholder = http(json!({"body": {"json": "{\"to\": \"{too}\"}"}}));
+        let unknown_field = json!({"preset": "twilio_sms", "fields": {"colour": "red"}});
+        let wrong_sender = json!({"kind": {"smtp": {"servers": [], "from": "not an address"}}});
+        let wrong_country = json!({"kind": "console", "country_codes": ["0171"]});
+        for (settings, field) in [
+            (unknown_placeholder, "settings.kind.http.body"),
             (http(json!({"url": "ftp://sms.example"})), "settings.kind.http.url"),
             (json!({"preset": "no_such", "fields": {}}), "settings.preset"),
-            (
-                json!({"preset": "twilio_sms", "fields": {"colour": "red"}}),
-                "settings.fields.colour",
-            ),
-            (
-                json!({"kind": {"smtp": {"servers": [], "from": "not an address"}}}),
-                "settings.kind.smtp.from",
-            ),
-            (
-                json!({"kind": "console", "country_codes": ["0171"]}),
-                "settings.country_codes[0]",
-            ),
+            (unknown_field, "settings.fields.colour"),
+            (wrong_sender, "settings.kind.smtp.from"),
+            (wrong_country, "settings.country_codes[0]"),
             (json!({"kind": "console", "name": "twice"}), "settings.name"),
             (json!({"kind": "pigeon"}), "settings"),
-        ];
-        for (settings, field) in cases {
+        ] {
             let asked = json!({"name": "wrong", "settings": settings});
             let answer = api.ask("POST", "/api/v1/gateways", Some(&asked))?;
-            let fields: Vec<_> = answer.body["errors"].as_array().into_iter().flatten().collect();
-            let named = fields
-                .iter()
-                .any(|one| one["field"].as_str().is_some_and(|name| name.starts_with(field)));
-            ensure!(
-                answer.status == 422 && named,
-                "{settings}: {} {}",
-                answer.status,
-                answer.body
-            );
+            let named = answer.invalid_fields().iter().any(|name| name.starts_with(field));
+            ensure!(answer.status == 422 && named, "{settings}: {answer}");
         }
         ensure!(
             api.get("/api/v1/gateways")?["items"] == json!([]),
@@ -292,8 +234,7 @@ fn mistakes_in_a_gateway_are_named_and_nothing_is_created() {
         let answer = api.ask("POST", "/api/v1/users/alice/tokens", Some(&wrong))?;
         ensure!(
             answer.status == 422 && answer.body.to_string().contains("address"),
-            "{}",
-            answer.body
+            "{answer}"
         );
         Ok(())
     });
@@ -309,18 +250,13 @@ fn asked_again(
 ) -> Result<(Vec<u8>, String)> {
     let (mut client, before) = (cluster.gateway(), provider.recorded().len());
     let more = Request::access(client.secret(), &name(number), b"sms", Some(state));
-    client.send((), Login::with_retries(more, vec![cluster.nodes[node].radius]))?;
     let asked = client
-        .all_ended()?
-        .pop()
-        .and_then(|ended| ended.reply)
+        .ask(Login::with_retries(more, vec![cluster.nodes[node].radius]))?
         .context("no answer")?;
     let state = asked.state().with_context(|| format!("no new challenge: {asked:?}"))?;
     let sent = provider.wait_for(before + 1);
-    Ok((
-        state.to_vec(),
-        code_to(&sent, number).context("there is no other message")?,
-    ))
+    let code = code_to(&sent, number).context("there is no other message")?;
+    Ok((state.to_vec(), code))
 }
 
 pub fn name(number: usize) -> String {
@@ -333,7 +269,7 @@ pub fn number_of(number: usize) -> String {
 
 /// Creates a user with a password and a phone number.
 pub fn user(api: &Api, number: usize) -> Result<()> {
-    api.post("/api/v1/users", &json!({"name": name(number), "password": PASSWORD}))?;
+    api.add_user(&name(number))?;
     let token = json!({"kind": "sms", "address": number_of(number), "verified": true});
     api.post(&format!("/api/v1/users/{}/tokens", name(number)), &token)?;
     Ok(())
@@ -358,8 +294,7 @@ pub fn settings(provider: &Server, path: &str) -> Value {
 fn code_to(sent: &[Value], number: usize) -> Option<String> {
     let to = sent
         .iter()
-        .rev()
-        .find(|message| message["body"]["to"] == number_of(number))?;
+        .rfind(|message| message["body"]["to"] == number_of(number))?;
     to["body"]["code"].as_str().map(str::to_owned)
 }
 

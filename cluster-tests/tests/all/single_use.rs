@@ -1,16 +1,11 @@
 //! A code is accepted once in the whole cluster, no matter how many nodes it is sent to or which of them die.
 
-use std::{
-    collections::BTreeMap,
-    time::{Duration, Instant},
-};
+use std::collections::BTreeMap;
+use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, ensure};
-use cluster_tests::{
-    Cluster, Person,
-    crowd::{Crowd, Ended, Login},
-    limits, people, with_cluster,
-};
+use cluster_tests::crowd::{Crowd, Ended, Login};
+use cluster_tests::{Cluster, Person, limits, with_cluster};
 
 const ROUNDS: usize = 500;
 const KILLS: usize = 5;
@@ -25,8 +20,7 @@ type Code = (String, u64);
 fn the_same_code_at_three_nodes_at_once_is_accepted_at_most_once_while_leaders_die() {
     with_cluster(3, |cluster| {
         // Each round uses one code at all nodes, and another user's code at one node.
-        let mut people = people::import(&cluster.api()?, "u", ROUNDS * 2)?;
-        cluster.converged()?;
+        let mut people = cluster.add_users("u", ROUNDS * 2)?;
         let mut oracle = Oracle::default();
         let mut client = cluster.passcode_client();
         let mut dead: Option<(usize, usize)> = None;

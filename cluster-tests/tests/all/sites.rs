@@ -1,10 +1,10 @@
 //! The layouts in `ops/sites`, built from one node as their pages say, on machines of their own. No login fails while
 //! each site is cut off and each node is restarted.
 
-use std::{fs, net::SocketAddr, path::Path};
+use std::{fs, net::SocketAddr};
 
-use anyhow::{Context, Result, ensure};
-use cluster_tests::{Cluster, Node, limits, namespaces::Network, rolling, wait};
+use anyhow::{Context, Result};
+use cluster_tests::{Cluster, Expect, Node, limits, namespaces::Network, repository, rolling, wait};
 
 use crate::runbook::Runbook;
 
@@ -31,14 +31,8 @@ fn survives(page: &str, layout: &str, third: &str) -> Result<()> {
             let printed = page.step(&mut cluster.nodes[0])?;
             let token = printed.split_whitespace().skip_while(|word| *word != "--token").nth(1);
             let token = token.context("no join line")?;
-            page.fill_in(
-                if token.starts_with("qw1-") {
-                    "qw1-…"
-                } else {
-                    "qj1-…"
-                },
-                token,
-            );
+            let is_witness = token.starts_with("qw1-");
+            page.fill_in(if is_witness { "qw1-…" } else { "qj1-…" }, token);
             let mut node = cluster.prepare(Network::address(at), Some(network.machine(at)))?;
             supply(&mut node, layout, file)?;
             page.step(&mut node)?;
@@ -46,10 +40,7 @@ fn survives(page: &str, layout: &str, third: &str) -> Result<()> {
             cluster.until_voter(at)?;
         }
         let status = page.step(&mut cluster.nodes[0])?;
-        ensure!(
-            ["ankara-1", "izmir-1", third].iter().all(|name| status.contains(name)),
-            "{status}"
-        );
+        status.must_have(["ankara-1", "izmir-1", third])?;
         page.finish()?;
 
         let full = cluster.nodes.iter().filter(|node| !node.is_witness());
@@ -59,7 +50,7 @@ fn survives(page: &str, layout: &str, third: &str) -> Result<()> {
                 network.cut_off(lost)?;
                 notice_loss(cluster, lost)?;
                 rolling::more_logins(accepted)?;
-                network.mend()?;
+                network.reconnect()?;
                 cluster.until_voter(lost)?;
                 rolling::retries_pass(accepted)?;
             }
@@ -75,7 +66,7 @@ fn survives(page: &str, layout: &str, third: &str) -> Result<()> {
 
 /// Puts a file of the layout into the node's home, with the paths and the subnets of the test.
 fn supply(node: &mut Node, layout: &str, name: &str) -> Result<()> {
-    let file = Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("../ops/sites/{layout}/{name}.toml"));
+    let file = repository(&format!("ops/sites/{layout}/{name}.toml"));
     let home = node.home.display();
     let paths = format!(
         "[key]\nfile = \"{home}/application.key\"\n[api]\nsocket = \"{home}/quorate.sock\"\n\

@@ -46,7 +46,7 @@ impl Specimen {
         let home = self.folder.path().join(name);
         let node = Node::prepare(&home, name, Ipv4Addr::LOCALHOST.into(), None)?;
         let mut config = fs::read_to_string(self.folder.path().join("quorate.toml"))?;
-        let nobody = ports::free_for(Ipv4Addr::LOCALHOST.into()).port().to_string();
+        let nobody = ports::free().port().to_string();
         for (placeholder, value) in [
             ("@FOLDER@", files.display().to_string()),
             ("@HOME@/admin.sock", home.join("quorate.sock").display().to_string()),
@@ -114,8 +114,7 @@ fn log_in(node: &Node, mut client: Crowd<()>, user: &str, steps: &[String]) -> R
             break;
         }
         let request = Request::access(client.secret(), user, step.as_bytes(), state.as_deref());
-        client.send((), Login::with_retries(request, vec![node.radius]))?;
-        reply = client.all_ended()?.pop().and_then(|ended| ended.reply);
+        reply = client.ask(Login::with_retries(request, vec![node.radius]))?;
         ensure!(reply.is_some(), "no answer for {user}");
     }
     reply.context("nothing was typed")
@@ -131,10 +130,9 @@ fn typed(steps: &Value) -> Option<Vec<String>> {
             && totp["ahead"].is_null();
         match part["text"].as_str() {
             Some(text) => Some(text.to_owned()),
-            None if is_usual => Some(otp::code(
-                &otp::seed_from_base32(totp["seed"].as_str()?)?,
-                otp::timestep(),
-            )),
+            None if is_usual => {
+                otp::seed_from_base32(totp["seed"].as_str()?).map(|seed| otp::code(&seed, otp::timestep()))
+            }
             None => None,
         }
     };
@@ -181,9 +179,8 @@ fn what_release_0_2_has_stored_opens_works_and_restores() -> Result<()> {
 fn opens_works_and_restores(release: Release) -> Result<()> {
     let specimen = Specimen::unpack(release)?;
     let mut node = specimen.node("old", specimen.folder.path())?;
-    node.start()?;
-    node.ready()?;
-    wait::until_ok("unconfirmed changes to be reverted", limits::READY, || {
+    node.start_and_wait()?;
+    wait::for_command("unconfirmed changes to be reverted", limits::READY, || {
         let pending = node.json(&["pending", "list", "--json"])?;
         let is_over = |change: &Value| change["until_ms"].as_u64().is_some_and(|ms| ms < otp::now_s() * 1_000);
         ensure!(
@@ -221,8 +218,7 @@ fn opens_works_and_restores(release: Release) -> Result<()> {
     let mut node = specimen.node("new", &files)?;
     let backup = specimen.folder.path().join("quorate.backup");
     node.quorate(&["restore", &backup.display().to_string()])?;
-    node.start()?;
-    node.ready()?;
+    node.start_and_wait()?;
     let users = node.json(&["user", "list", "--json"])?;
     ensure!(users.as_array().is_some_and(|users| users.len() > 60), "{users}");
     let door = Crowd::new("secret 1 of door", "127.0.1.6".parse()?);

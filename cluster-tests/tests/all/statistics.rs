@@ -1,23 +1,14 @@
 //! Statistics of three nodes: every count equals the audit's list under the same filter, whatever happens to the store.
 
-use std::{
-    collections::BTreeMap,
-    fs::{self, File},
-    path::PathBuf,
-};
+use std::fs::{self, File};
+use std::{collections::BTreeMap, path::PathBuf};
 
 use anyhow::{Context, Result, ensure};
+use cluster_tests::cluster::{ACCEPTED, audit_of};
 use cluster_tests::{
-    Cluster, Node, Person,
-    cluster::{ACCEPTED, audit_of},
-    crowd::Login,
-    limits,
-    people::{self, PASSWORD},
-    wait,
-    wire::Request,
-    with_cluster,
+    Cluster, Expect, Node, Person, crowd::Login, limits, users::PASSWORD, wait, wire::Request, with_cluster,
 };
-use serde_json::Value;
+use serde_json::{Value, json};
 
 /// More rejects of one client and source than the audit lists one by one: 500 at once and 10 a second.
 const FLOOD: usize = 700;
@@ -25,10 +16,10 @@ const FLOOD: usize = 700;
 #[test]
 fn counts_equal_the_audit_and_survive_crashes_and_damage() {
     with_cluster(3, |cluster| {
-        let mut people = people::import(&cluster.api()?, "u", 12)?;
-        cluster.converged()?;
+        let mut people = cluster.add_users("u", 12)?;
         logins(cluster, &mut people)?;
-        flood(cluster)?;
+        send_flood(cluster)?;
+        flood_is_audited(cluster)?;
         for node in &cluster.nodes {
             equals_the_audit(node)?;
             last_uses(node, &people)?;
@@ -44,34 +35,20 @@ fn counts_equal_the_audit_and_survive_crashes_and_damage() {
 
 /// Every kind of login, accepted and rejected, at every node.
 fn logins(cluster: &Cluster, people: &mut [Person]) -> Result<()> {
-    let mut gateway = cluster.gateway();
-    let mut passcode = cluster.passcode_client();
     for (at, person) in people.iter_mut().enumerate() {
-        let node = at % cluster.nodes.len();
-        let mut ask = |request| cluster.ask(&mut gateway, node, request)?.context("no answer");
-        let secret = cluster.gateway::<()>().secret().clone();
+        let (node, name) = (at % cluster.nodes.len(), person.name.clone());
+        let ask = |typed: &str, state: Option<&[u8]>| cluster.gateway_login(node, &name, typed, state);
         match at % 4 {
             0 => {
-                let challenge = ask(person.login_with(&secret, PASSWORD))?;
-                let state = challenge.state().context("no challenge")?.to_vec();
-                let code = person.code();
-                let answer = ask(Request::access(&secret, &person.name, code.as_bytes(), Some(&state)))?;
-                ensure!(answer.is_accept(), "{answer:?}");
+                let asked = ask(PASSWORD, None)?;
+                ensure!(ask(&person.code(), Some(asked.challenge()?))?.is_accept());
             }
-            1 => {
-                let code = person.code();
-                ensure!(ask(person.login_with(&secret, &format!("{PASSWORD}{code}")))?.is_accept());
-            }
+            1 => ensure!(ask(&format!("{PASSWORD}{}", person.code()), None)?.is_accept()),
             2 => {
-                let wrong = person.wrong_code(0);
-                ensure!(ask(person.login_with(&secret, &format!("{PASSWORD}{wrong}")))?.is_reject());
-                ensure!(ask(person.login_with(&secret, "not the password"))?.is_reject());
+                ensure!(ask(&format!("{PASSWORD}{}", person.wrong_code(0)), None)?.is_reject());
+                ensure!(ask("not the password", None)?.is_reject());
             }
-            _ => {
-                let request = person.login(passcode.secret());
-                let reply = cluster.ask(&mut passcode, node, request)?.context("no answer")?;
-                ensure!(reply.is_accept(), "{reply:?}");
-            }
+            _ => cluster.accepts(node, person)?,
         }
     }
     Ok(())
@@ -82,15 +59,9 @@ fn a_clean_stop_summarises_the_last_rejects() {
     with_cluster(1, |cluster| {
         send_flood(cluster)?;
         cluster.nodes[0].stop()?;
-        cluster.nodes[0].start()?;
-        cluster.nodes[0].ready()?;
+        cluster.restart(0)?;
         flood_is_audited(cluster)
     });
-}
-
-fn flood(cluster: &Cluster) -> Result<()> {
-    send_flood(cluster)?;
-    flood_is_audited(cluster)
 }
 
 fn send_flood(cluster: &Cluster) -> Result<()> {
@@ -135,10 +106,7 @@ fn counts(node: &Node) -> Result<Vec<Value>> {
     wait::until_ok("the audit to be counted", limits::VOTER, || {
         let path = "/api/v1/statistics?by=hour,client,method,result,reason";
         let counted = node.api().get(path)?;
-        ensure!(
-            counted["behind"] == 0 && counted["complete_from_ms"].is_null(),
-            "{counted}"
-        );
+        counted.must_have(json!({"behind": 0, "complete_from_ms": null}))?;
         Ok(counted["items"].as_array().context("counts")?.clone())
     })
 }

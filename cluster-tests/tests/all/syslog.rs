@@ -5,20 +5,16 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use anyhow::{Context, Result, ensure};
 use cluster_tests::{
-    Cluster, Ground, Person, cluster::audit_of, crowd::Login, limits, people, rsyslog::Rsyslog, wait, with_cluster_on,
+    Cluster, Ground, Person, cluster::audit_of, crowd::Login, limits, rsyslog::Rsyslog, wait, with_cluster_on,
 };
 use serde_json::Value;
 
 #[test]
 fn every_record_arrives_despite_dead_nodes_and_restarts() {
     let mut rsyslog = Rsyslog::started().expect("rsyslog");
-    let ground = Ground {
-        sections: format!("\n[[syslog]]\naddress = \"{}\"\ntransport = \"tcp\"\n", rsyslog.address),
-        ..Ground::default()
-    };
-    with_cluster_on(ground, 3, |cluster| {
-        let mut people = people::import(&cluster.api()?, "u", 30)?;
-        cluster.converged()?;
+    let sections = format!("\n[[syslog]]\naddress = \"{}\"\ntransport = \"tcp\"\n", rsyslog.address);
+    with_cluster_on(Ground::with_sections(sections), 3, |cluster| {
+        let mut people = cluster.add_users("u", 30)?;
         logins(cluster, &mut people[..6])?;
         hostile_login(cluster)?;
         all_arrive(cluster, &rsyslog)?;
@@ -55,12 +51,9 @@ fn logins(cluster: &Cluster, people: &mut [Person]) -> Result<()> {
         let right = person.login(client.secret());
         for request in [wrong, right] {
             let servers = cluster.servers_from(running[at % running.len()]);
-            client.send((), Login::with_retries(request, servers))?;
-            let ended = client.all_ended()?;
-            ensure!(
-                ended.iter().all(|ended| ended.reply.is_some()),
-                "a login was not answered"
-            );
+            client
+                .ask(Login::with_retries(request, servers))?
+                .context("no answer")?;
         }
     }
     Ok(())
@@ -68,11 +61,8 @@ fn logins(cluster: &Cluster, people: &mut [Person]) -> Result<()> {
 
 /// Tries to forge a log entry through the user name.
 fn hostile_login(cluster: &Cluster) -> Result<()> {
-    let mallory = Person::new("mallory\" forged=\"1\"]\n<86>1 - forged - - - -");
-    let mut client = cluster.passcode_client();
-    let request = mallory.login_with(client.secret(), "123456");
-    let reply = cluster.ask(&mut client, 1, request)?.context("no answer")?;
-    ensure!(reply.is_reject());
+    let mallory = "mallory\" forged=\"1\"]\n<86>1 - forged - - - -";
+    ensure!(cluster.passcode_login(1, mallory, "123456")?.is_reject());
     Ok(())
 }
 
@@ -106,20 +96,11 @@ fn all_arrive(cluster: &Cluster, rsyslog: &Rsyslog) -> Result<()> {
     wait::until_ok("every record to arrive at rsyslog", limits::VOTER, || {
         let arrived: BTreeSet<u64> = arrivals(rsyslog)?.into_keys().collect();
         let missing: Vec<&u64> = expected.difference(&arrived).collect();
-        ensure!(
-            missing.is_empty(),
-            "{} of {} are missing: {missing:?}",
-            missing.len(),
-            expected.len()
-        );
+        ensure!(missing.is_empty(), "these records are missing: {missing:?}");
         Ok(())
     })?;
-    let arrivals = arrivals(rsyslog)?;
-    println!(
-        "{} records, {} arrivals",
-        expected.len(),
-        arrivals.values().sum::<usize>()
-    );
+    let arrivals: usize = arrivals(rsyslog)?.values().sum();
+    println!("{} records, {arrivals} arrivals", expected.len());
     Ok(())
 }
 
@@ -185,19 +166,10 @@ fn messages_match_the_audit(cluster: &Cluster, rsyslog: &Rsyslog) -> Result<()> 
 fn metrics_are_right(cluster: &Cluster) -> Result<()> {
     for node in &cluster.nodes {
         let metric = |name: &str| node.metric(&format!("quorate_syslog_{name}"));
-        ensure!(
-            metric("connected")? == 1.0 && metric("lost_total")? == 0.0,
-            "{}",
-            node.name
-        );
-        ensure!(
-            metric("sent_total")? > 0.0 && metric("repeated_total")? == 0.0,
-            "{}",
-            node.name
-        );
-        wait::until_ok("all records to be delivered", limits::VOTER, || {
-            ensure!(metric("behind_records")? == 0.0 && metric("queued")? == 0.0);
-            Ok(())
+        ensure!(metric("connected")? == 1.0 && metric("lost_total")? == 0.0);
+        ensure!(metric("sent_total")? > 0.0 && metric("repeated_total")? == 0.0);
+        wait::until_true("all records to be delivered", limits::VOTER, || {
+            Ok(metric("behind_records")? == 0.0 && metric("queued")? == 0.0)
         })?;
     }
     Ok(())
@@ -222,11 +194,8 @@ fn the_records_of_a_removed_node_are_sent_again(
     rsyslog.stop()?;
     let gone = cluster.follower()?;
     let id = cluster.nodes[gone].id()?;
-    let mut client = cluster.passcode_client();
     for person in people {
-        let request = person.login(client.secret());
-        let reply = cluster.ask(&mut client, gone, request)?.context("no answer")?;
-        ensure!(reply.is_accept());
+        cluster.accepts(gone, person)?;
     }
     cluster.nodes[gone].kill()?;
     let remover = cluster.leader()?;

@@ -2,34 +2,23 @@
 //! they are removed.
 
 use anyhow::{Context, Result, ensure};
-use cluster_tests::{
-    Cluster,
-    api::Api,
-    cluster::audit_of,
-    people::{APPLICATION, PASSWORD},
-    wire::Request,
-    with_cluster,
-};
+use cluster_tests::users::{APPLICATION, PASSWORD};
+use cluster_tests::{Cluster, Expect, api::Api, cluster::audit_of, with_cluster};
 use quorate_gateways::{Server, http_server, mail_server};
 use serde_json::{Value, json};
+
+use crate::sent_codes::gateway;
 
 #[test]
 fn every_node_sends_an_operators_text_until_it_is_removed() {
     with_cluster(3, |cluster| {
         let provider = http_server(&[], None);
         let api = cluster.api()?;
-        gateway(&api, &provider)?;
+        gateway(&api, "provider", &provider, "/ok", 0)?;
         user(&api, "anna", "+491700000101")?;
         user(&api, "bela", "+491700000102")?;
-        let follower = cluster.follower()?;
-        cluster.nodes[follower].quorate(&[
-            "text",
-            "set",
-            "sms",
-            "de",
-            "--text",
-            "<%TOKEN%>: {application} von {user}",
-        ])?;
+        let (follower, template) = (cluster.follower()?, "<%TOKEN%>: {application} von {user}");
+        cluster.nodes[follower].quorate(&["text", "set", "sms", "de", "--text", template])?;
         let shown = cluster.nodes[follower].quorate(&["user", "change", "anna", "--language", "de-AT"])?;
         ensure!(shown.contains("de-at"), "{shown}");
         cluster.converged()?;
@@ -76,29 +65,20 @@ fn a_mail_has_the_subject_and_the_text_that_an_operator_wrote() {
     with_cluster(1, |cluster| {
         let mailbox = mail_server(&[], None);
         let api = cluster.api()?;
-        let mail = json!({"name": "mail", "settings": {"kind": {"smtp": {
-            "servers": [{"host": "127.0.0.1", "port": mailbox.port("port"), "tls": "none"}],
-            "from": "quorate@example.org",
-        }}}});
-        api.post("/api/v1/gateways", &mail)?;
-        api.post("/api/v1/users", &json!({"name": "anna", "password": PASSWORD}))?;
+        api.add_mail_gateway(mailbox.port("port"))?;
+        api.add_user("anna")?;
         let token = json!({"kind": "email", "address": "anna@example.org", "verified": true});
-        let token = api.post("/api/v1/users/anna/tokens", &token)?["token"]["id"].clone();
+        let token = api.add_token("anna", &token)?["token"]["id"].clone();
         let text = json!({"subject": "Anmeldung von {user}", "text": "Guten Tag {user},\n\nCode=<%TOKEN%>\n"});
         let set = api.ask("PUT", "/api/v1/texts/email/de", Some(&text))?;
         ensure!(set.status == 200 && set.body["built_in"] == false, "{set:?}");
         api.patch("/api/v1/users/anna", &json!({"language": "de"}))?;
         let path = format!("/api/v1/tokens/{}/send", token.as_str().context("no ID")?);
         api.post(&path, &Value::Null)?;
-        let letter = mailbox.wait_for(1)[0]["content"]
-            .as_str()
-            .context("no text")?
-            .to_owned();
+        let letters = mailbox.wait_for(1);
+        let letter = letters[0]["content"].as_str().context("no text")?;
         ensure!(letter.contains("Subject: Anmeldung von anna\r\n"), "{letter}");
-        let digits = letter
-            .split_once("Guten Tag anna,\r\n\r\nCode=")
-            .context("the text is missing")?
-            .1;
+        let (_, digits) = letter.split_once("Guten Tag anna,\r\n\r\nCode=").context("no text")?;
         ensure!(digits[..6].bytes().all(|byte| byte.is_ascii_digit()), "{letter}");
         Ok(())
     });
@@ -125,15 +105,11 @@ fn mistakes_in_a_text_are_named_and_nothing_is_changed() {
             ),
         ] {
             let refused = api.ask("PUT", &format!("/api/v1/texts/{path}"), Some(&text))?;
-            let errors = refused.body["errors"].as_array().cloned().unwrap_or_default();
-            let fields: Vec<_> = errors.iter().filter_map(|one| one["field"].as_str()).collect();
+            let fields = refused.invalid_fields();
             ensure!(refused.status == 422 && fields == wanted, "{path} {text}: {refused:?}");
         }
-        let nobody = api.ask(
-            "PUT",
-            "/api/v1/texts/default-language",
-            Some(&json!({"language": "pt"})),
-        )?;
+        let unknown = json!({"language": "pt"});
+        let nobody = api.ask("PUT", "/api/v1/texts/default-language", Some(&unknown))?;
         ensure!(nobody.status == 422, "{nobody:?}");
         ensure!(api.get("/api/v1/texts")? == before, "a refused text was set");
 
@@ -144,10 +120,7 @@ fn mistakes_in_a_text_are_named_and_nothing_is_changed() {
             "{shown}"
         );
         let sample = api.post("/api/v1/texts/preview", &json!({"channel": "sms", "language": "de-CH"}))?;
-        ensure!(
-            sample["text"] == "Ihr Anmeldecode ist 123456. Er gilt 5 Minuten." && sample["language"] == "de",
-            "{sample}"
-        );
+        sample.must_have(json!({"text": "Ihr Anmeldecode ist 123456. Er gilt 5 Minuten.", "language": "de"}))?;
         Ok(())
     });
 }
@@ -155,9 +128,7 @@ fn mistakes_in_a_text_are_named_and_nothing_is_changed() {
 /// The text and the code of the message caused by a login at a node.
 fn message_of(cluster: &Cluster, node: usize, provider: &Server, name: &str) -> Result<(String, String)> {
     let before = provider.recorded().len();
-    let mut client = cluster.gateway();
-    let request = Request::access(client.secret(), name, PASSWORD.as_bytes(), None);
-    let challenge = cluster.ask(&mut client, node, request)?.context("no answer")?;
+    let challenge = cluster.gateway_login(node, name, PASSWORD, None)?;
     ensure!(challenge.state().is_some(), "{name} at {node}: {challenge:?}");
     let sent = provider.wait_for(before + 1);
     let body = &sent[before]["body"];
@@ -165,20 +136,9 @@ fn message_of(cluster: &Cluster, node: usize, provider: &Server, name: &str) -> 
     Ok((said("text")?, said("code")?))
 }
 
-fn gateway(api: &Api, provider: &Server) -> Result<Value> {
-    let settings = json!({"kind": {"http": {
-        "url": format!("http://127.0.0.1:{}/ok", provider.port("port")),
-        "body": {"json": "{\"to\": \"{to}\", \"code\": \"{code}\", \"text\": \"{text}\"}"},
-    }}});
-    api.post(
-        "/api/v1/gateways",
-        &json!({"name": "provider", "channels": ["sms"], "settings": settings}),
-    )
-}
-
 fn user(api: &Api, name: &str, number: &str) -> Result<()> {
-    api.post("/api/v1/users", &json!({"name": name, "password": PASSWORD}))?;
+    api.add_user(name)?;
     let token = json!({"kind": "sms", "address": number, "verified": true});
-    api.post(&format!("/api/v1/users/{name}/tokens"), &token)?;
+    api.add_token(name, &token)?;
     Ok(())
 }

@@ -3,8 +3,8 @@
 use std::fs;
 
 use anyhow::{Context, Result, ensure};
-use cluster_tests::{otp, people::PASSWORD, wire::Request, with_cluster};
-use quorate_directories::{Authority, SERVICE, SERVICE_PASSWORD, SUFFIX, Slapd};
+use cluster_tests::{Expect, otp, users::PASSWORD, with_cluster};
+use quorate_directories::{SERVICE, SERVICE_PASSWORD, SUFFIX, Slapd};
 use quorate_gateways::{Server, http_server, mail_server};
 use serde_json::{Value, json};
 
@@ -66,30 +66,18 @@ fn a_pasted_server_sender_and_recipient_reach_a_mail_server_in_ascii() {
         api.post("/api/v1/gateways", &json!({"name": "mail", "settings": settings}))?;
         api.post("/api/v1/users", &json!({"name": "sean"}))?;
         let token = json!({"kind": "email", "address": "Seán O’Brien <o’brien@Örnek.example>"});
-        let created = api.post("/api/v1/users/sean/tokens", &token)?;
+        let created = api.add_token("sean", &token)?;
         let sent = send_code(&api, &created["token"], &mailbox, 1)?;
         ensure!(sent["to"] == json!(["o'brien@xn--rnek-4qa.example"]), "{sent}");
         let content = sent["content"].as_str().unwrap_or_default();
-        ensure!(
-            content.contains("From: Example Bank <mfa@xn--bcher-kva.example>"),
-            "{content}"
-        );
+        content.must_have(["From: Example Bank <mfa@xn--bcher-kva.example>"])?;
 
         for (typed, port, tls) in [
             ("127.0.0.1:465", 465, "implicit"),
             ("SMTP://127.0.0.1/", 587, "starttls"),
         ] {
-            let change = [
-                "gateway",
-                "change",
-                "mail",
-                "--smtp",
-                typed,
-                "--from",
-                "a@example.org",
-                "--json",
-            ];
-            let shown = cluster.nodes[0].json(&change)?;
+            let shown =
+                cluster.nodes[0].cli_json(&format!("gateway change mail --smtp {typed} --from a@example.org"))?;
             let servers = &shown["settings"]["kind"]["smtp"]["servers"];
             ensure!(
                 *servers == json!([{"host": "127.0.0.1", "port": port, "tls": tls}]),
@@ -103,8 +91,7 @@ fn a_pasted_server_sender_and_recipient_reach_a_mail_server_in_ascii() {
 #[test]
 fn pasted_controllers_connect_and_the_directorys_country_completes_its_users_numbers() {
     with_cluster(1, |cluster| {
-        let authority = Authority::new("Example CA")?;
-        let slapd = Slapd::start(&authority.certify(&["127.0.0.1"])?)?;
+        let (authority, slapd) = Slapd::with_authority()?;
         slapd.add_people("p", 1)?;
         let (api, provider) = (cluster.api()?, http_server(&[], None));
         gateway(&api, "provider", &provider, "/ok", 0)?;
@@ -114,13 +101,12 @@ fn pasted_controllers_connect_and_the_directorys_country_completes_its_users_num
             "controllers": [format!("LDAPS://{tls}/"), format!("ldap://{plain}")], "base": SUFFIX, "account": SERVICE,
             "account_password": SERVICE_PASSWORD, "ca_pem": authority.pem, "default_country": "0049",
         });
-        let directory = json!({"name": "office", "domain": "example.org", "settings": settings});
-        let shown = api.post("/api/v1/directories", &directory)?;
+        let shown = api.add_directory("office", "example.org", &settings)?;
         let stored = json!([format!("ldaps://{tls}"), format!("starttls://{plain}")]);
         ensure!(shown["settings"]["controllers"] == stored, "{shown}");
         api.post("/api/v1/directories/office/sync", &json!({}))?;
         let token = json!({"kind": "sms", "address": "0171 2345667"});
-        let created = api.post("/api/v1/users/p1@example.org/tokens", &token)?;
+        let created = api.add_token("p1@example.org", &token)?;
         let sent = send_code(&api, &created["token"], &provider, 1)?;
         ensure!(sent["body"]["to"] == NUMBER, "{sent}");
         Ok(())
@@ -131,16 +117,11 @@ fn pasted_controllers_connect_and_the_directorys_country_completes_its_users_num
 fn a_name_with_a_curly_apostrophe_logs_in() {
     with_cluster(1, |cluster| {
         let (api, seed) = (cluster.api()?, [7; 20]);
-        api.post("/api/v1/users", &json!({"name": "o'brien", "password": PASSWORD}))?;
-        let token = json!({"secret_base32": otp::seed_to_base32(&seed)});
-        api.post("/api/v1/users/o'brien/tokens", &token)?;
-        let mut client = cluster.gateway();
-        let request = Request::access(client.secret(), "O’Brien", PASSWORD.as_bytes(), None);
-        let challenge = cluster.ask(&mut client, 0, request)?.context("no answer")?;
-        let state = challenge.state().context("no challenge")?.to_vec();
+        api.add_user("o'brien")?;
+        api.add_totp("o'brien", &seed)?;
+        let asked = cluster.gateway_login(0, "O’Brien", PASSWORD, None)?;
         let code = otp::code(&seed, otp::timestep());
-        let answer = Request::access(client.secret(), "O’Brien", code.as_bytes(), Some(&state));
-        let accepted = cluster.ask(&mut client, 0, answer)?.context("no answer")?;
+        let accepted = cluster.gateway_login(0, "O’Brien", &code, Some(asked.challenge()?))?;
         ensure!(accepted.is_accept(), "{accepted:?}");
         Ok(())
     });

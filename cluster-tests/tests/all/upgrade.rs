@@ -3,19 +3,13 @@
 use std::{collections::BTreeSet, fs, net::Ipv4Addr, path::PathBuf, time::Duration};
 
 use anyhow::{Context, Result, ensure};
+use cluster_tests::cluster::{ACCEPTED, Ground, audit};
+use cluster_tests::radclient::{self, Habits};
+use cluster_tests::released::{self, CURRENT_LEVEL, Release};
+use cluster_tests::trial::{PER_SECOND, costs_no_login};
+use cluster_tests::users::{self, PASSWORD};
 use cluster_tests::{
-    Cluster, Node, Person,
-    cluster::{ACCEPTED, Ground, audit},
-    faketime::Clocks,
-    limits,
-    load::Load,
-    otp,
-    people::{self, PASSWORD},
-    process,
-    radclient::{self, Habits},
-    released::{self, CURRENT_LEVEL, Release},
-    trial::{PER_SECOND, under_load, wait_for_accepts},
-    wait, wire, with_cluster_on,
+    Cluster, Expect, Node, Person, faketime::Clocks, limits, load::Load, otp, process, wait, wire, with_cluster_on,
 };
 use serde_json::json;
 
@@ -46,7 +40,7 @@ fn exchange_all(cluster: &mut Cluster, load: &Load, program: Option<&PathBuf>) -
         for _ in 0..2 {
             let leader = cluster.leader()?;
             drain(&cluster.nodes[leader])?;
-            wait_for_accepts(load, PER_SECOND)?;
+            load.wait_for_accepts(PER_SECOND)?;
         }
     }
     Ok(())
@@ -121,46 +115,44 @@ fn upgrade_under_load(release: Release) {
         ..Ground::default()
     };
     with_cluster_on(ground, 3, |cluster| {
-        let verdict = under_load(cluster, |cluster, load| {
-            exchange(cluster, 0, None)?;
-            let why = refused(cluster, 0)?;
-            ensure!(
-                why.contains(&format!("n2 still runs version {}", release.version)),
-                "{why}"
-            );
-            exchange_all(cluster, load, None)?;
-            ensure!(level(cluster, 0)? == release.level, "the level rose by itself");
-            ensure!(
-                release.level > 1 || lasts(&cluster.nodes[0], 3_650)?,
-                "release 0.1 could not renew this certificate"
-            );
-            exchange_all(cluster, load, Some(&former))?;
-            exchange_all(cluster, load, None)?;
-
-            cluster.nodes[2].kill()?;
-            let why = wait::until("the cluster to notice a dead node", limits::READY, || {
-                refused(cluster, 0)
-                    .ok()
-                    .filter(|why| why.contains("n3 does not answer"))
-            })?;
-            ensure!(why.contains("start it, or remove it"), "{why}");
-            cluster.restart(2)?;
-            wait::until_ok("the upgrade to be finalized", limits::READY, || {
-                cluster.nodes[0].quorate(&["upgrade", "finalize"])
-            })?;
-            cluster.converged()?;
-            for at in 0..3 {
+        costs_no_login(
+            cluster,
+            "upgraded, taken back, upgraded and finalized",
+            |cluster, load| {
+                exchange(cluster, 0, None)?;
+                let why = refused(cluster, 0)?;
+                why.must_have([&format!("n2 still runs version {}", release.version)])?;
+                exchange_all(cluster, load, None)?;
+                ensure!(level(cluster, 0)? == release.level, "the level rose by itself");
                 ensure!(
-                    level(cluster, at)? == CURRENT_LEVEL,
-                    "n{} is not at level {CURRENT_LEVEL}",
-                    at + 1
+                    release.level > 1 || lasts(&cluster.nodes[0], 3_650)?,
+                    "release 0.1 could not renew this certificate"
                 );
-                is_renewed(&cluster.nodes[at], 0)?;
-            }
-            wait_for_accepts(load, PER_SECOND)
-        })?;
-        verdict.print_summary("upgraded, taken back, upgraded and finalized");
-        verdict.lost_nothing()?;
+                exchange_all(cluster, load, Some(&former))?;
+                exchange_all(cluster, load, None)?;
+
+                cluster.nodes[2].kill()?;
+                let why = wait::for_command("the cluster to notice a dead node", limits::READY, || {
+                    let why = refused(cluster, 0)?;
+                    why.must_have(["n3 does not answer"]).map(|()| why)
+                })?;
+                ensure!(why.contains("start it, or remove it"), "{why}");
+                cluster.restart(2)?;
+                wait::for_command("the upgrade to be finalized", limits::READY, || {
+                    cluster.nodes[0].quorate(&["upgrade", "finalize"])
+                })?;
+                cluster.converged()?;
+                for at in 0..3 {
+                    ensure!(
+                        level(cluster, at)? == CURRENT_LEVEL,
+                        "n{} is not at level {CURRENT_LEVEL}",
+                        at + 1
+                    );
+                    is_renewed(&cluster.nodes[at], 0)?;
+                }
+                load.wait_for_accepts(PER_SECOND)
+            },
+        )?;
         states_are_equal(cluster)?;
 
         // The former program cannot go on from here, and says why; nothing is lost by the attempt.
@@ -237,7 +229,7 @@ fn side_by_side(release: Release, third: Newcomer) {
         let snapshot_index = |cluster: &Cluster| cluster.nodes[0].metric("quorate_raft_snapshot_index");
         let before = snapshot_index(cluster)?;
         // More than a MiB of log.
-        let mut people = people::import(&cluster.api()?, "u", 4_000)?;
+        let mut people = users::import(&cluster.api()?, "u", 4_000)?;
         wait::until("a snapshot", limits::READY, || {
             snapshot_index(cluster).ok().filter(|now| *now > before)
         })?;
@@ -268,18 +260,12 @@ fn log_in_as_levels_differ(cluster: &Cluster, person: &mut Person, at: usize, ot
     };
     let typed = |code: &str| format!("User-Password = \"{PASSWORD}{code}\"");
     let challenge = send(at, typed(""), wire::ACCESS_CHALLENGE)?;
-    let state = challenge.attribute("State").context("no State")?;
-    send(
-        other,
-        format!("User-Password = {}\nState = {state}", person.code()),
-        wire::ACCESS_ACCEPT,
-    )?;
+    let state = challenge.state()?;
+    let answer = format!("User-Password = {}\nState = {state}", person.code());
+    send(other, answer, wire::ACCESS_ACCEPT)?;
     send(at, typed(&person.code()), wire::ACCESS_ACCEPT)?;
-    send(
-        at,
-        typed(&otp::code(&person.seed, otp::timestep() + 20)),
-        wire::ACCESS_REJECT,
-    )?;
+    let ahead = otp::code(&person.seed, otp::timestep() + 20);
+    send(at, typed(&ahead), wire::ACCESS_REJECT)?;
     send(at, "CHAP-Password = secret".to_owned(), wire::ACCESS_REJECT)?;
     send(at, "User-Password = wrong".to_owned(), wire::ACCESS_REJECT).map(drop)
 }
@@ -287,16 +273,13 @@ fn log_in_as_levels_differ(cluster: &Cluster, person: &mut Person, at: usize, ot
 /// A node whose clock is wrong has another one judge its logins.
 fn forwards_a_login(cluster: &Cluster, person: &mut Person) -> Result<()> {
     let third = &cluster.nodes[2];
-    let clock = third.clock.as_ref().context("no fake clock")?;
+    let clock = third.clock()?;
     clock.behind(Duration::from_secs(600))?;
-    wait::until("n3 to notice that its clock is wrong", limits::READY, || {
-        third
-            .metric("quorate_clock_in_time")
-            .ok()
-            .filter(|in_time| *in_time == 0.0)
+    wait::until_true("n3 to notice that its clock is wrong", limits::READY, || {
+        Ok(third.metric("quorate_clock_in_time")? == 0.0)
     })?;
     let field = format!("{PASSWORD}{}", person.code());
-    let reply = radclient::ask(third.radius, &person.name, &field, None)?.context("no answer")?;
+    let reply = third.radclient(&person.name, &field, None)?;
     ensure!(reply.code == wire::ACCESS_ACCEPT, "{reply:?}");
     clock.set_right()?;
     cluster.converged()?;

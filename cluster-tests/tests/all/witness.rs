@@ -3,56 +3,47 @@
 use std::{fs, net::Ipv4Addr, process::Command};
 
 use anyhow::{Context, Result, ensure};
-use cluster_tests::{
-    Cluster, Node,
-    cluster::{audit_of, role_of},
-    limits, people, process, wait, with_cluster,
-};
+use cluster_tests::cluster::{audit_of, role_of};
+use cluster_tests::{Cluster, Node, limits, process, users, wait, with_cluster};
 use serde_json::json;
+
+use crate::backup::refused;
 
 const SENTENCE: &str = "this node is a witness";
 
 #[test]
-fn a_witness_gets_no_key_and_serves_nobody() {
+fn a_witness_gets_no_key_and_serves_no_one() {
     with_cluster(1, |cluster| {
         join(cluster, "", &["--witness"])?;
         cluster.until_voter(1)?;
         let (full, witness) = (&cluster.nodes[0], &cluster.nodes[1]);
         ensure!(full.status()?["nodes"][1]["witness"] == true);
-        refuses(
-            full,
-            &["remove", "n1", "--yes"],
-            "the last voter with the application key",
-        )?;
-        refuses(witness, &["join-token", "create"], SENTENCE)?;
+        let remove = &["remove", "n1", "--yes"];
+        refused(full, remove, "the last voter with the application key")?;
+        refused(witness, &["join-token", "create"], SENTENCE)?;
         ensure!(witness.metric("quorate_sealed")? == 0.0, "it would raise an alert");
 
         let login = json!({"user": "alice", "password": "123456"});
         let answer = witness.api().ask("POST", "/api/v1/logins", Some(&login))?;
         ensure!(
             answer.status == 503 && answer.body.to_string().contains(SENTENCE),
-            "{}",
-            answer.body
+            "{answer}"
         );
-        let mut alice = people::import(&full.api(), "u", 1)?.remove(0);
+        let mut alice = users::import(&full.api(), "u", 1)?.remove(0);
         let mut client = cluster.passcode_client();
         let request = alice.login(client.secret());
         ensure!(
             cluster.ask(&mut client, 1, request.clone())?.is_none(),
             "it answered over RADIUS"
         );
-        ensure!(
-            cluster
-                .ask(&mut client, 0, request)?
-                .is_some_and(|reply| reply.is_accept())
-        );
+        ensure!(cluster.reply(&mut client, 0, request)?.is_accept());
 
         full.quorate(&["key", "rotate", "--grace", "0"])?;
         wait::until("the rotation to end", limits::VOTER, || {
             (witness.metric("quorate_key_id").ok()? == 2.0 && full.metric("quorate_key_rotating").ok()? == 0.0)
                 .then_some(())
         })?;
-        let keys = fs::read_to_string(full.home.join("application.key"))?;
+        let keys = fs::read_to_string(full.key_file())?;
         let keys = Vec::from_iter(keys.split_whitespace().filter(|word| word.len() > 40));
         ensure!(keys.len() == 2, "the key file has another form");
         for key in keys {
@@ -65,7 +56,7 @@ fn a_witness_gets_no_key_and_serves_nobody() {
         let third = cluster.prepare(Ipv4Addr::LOCALHOST.into(), None)?;
         let host = full.cluster.to_string();
         third.quorate(&["join", &host, "--token", token])?;
-        ensure!(third.is_witness() && !third.home.join("application.key").exists());
+        ensure!(third.is_witness() && !third.key_file().exists());
         Ok(())
     });
 }
@@ -104,20 +95,10 @@ fn a_spare_takes_the_place_of_a_dead_voter() {
 fn join(cluster: &mut Cluster, settings: &str, options: &[&str]) -> Result<()> {
     let (token, host) = (cluster.join_token(0)?, cluster.nodes[0].cluster.to_string());
     let mut node = cluster.prepare(Ipv4Addr::LOCALHOST.into(), None)?;
-    fs::write(
-        node.config_file(),
-        node.config().replace("[cluster]\n", &format!("[cluster]\n{settings}")),
-    )?;
+    node.write_config_with("[cluster]\n", &format!("[cluster]\n{settings}"))?;
     node.quorate(&[&["join", &host, "--token", &token][..], options].concat())?;
     node.start()?;
     cluster.nodes.push(node);
-    Ok(())
-}
-
-fn refuses(node: &Node, command: &[&str], why: &str) -> Result<()> {
-    let output = node.try_quorate(command)?;
-    let said = Vec::from_iter(String::from_utf8_lossy(&output.stderr).split_whitespace()).join(" ");
-    ensure!(!output.status.success() && said.contains(why), "{command:?}: {said}");
     Ok(())
 }
 

@@ -12,8 +12,7 @@ pub const SCENARIOS: &[Scenario] = &[("appearance: checked, and shown by every n
 const LOGO: &[u8] = include_bytes!("logo.png");
 
 fn branding(stage: &mut Stage) -> Result<()> {
-    stage.sign_in("super_admin")?;
-    stage.open("/appearance")?;
+    stage.open_as("super_admin", "/appearance")?;
     stage.fill("Name", "Lake & Hill Bank")?;
     stage.fill("Accent colour", "#ffd400")?;
     save_with_logo(stage, &[LOGO, &vec![0; 200_000]].concat())?;

@@ -35,8 +35,7 @@ fn upgrade(stage: &mut Stage) -> Result<()> {
     wait::until_ok("the turn", limits::READY, || node.quorate(&["restart-turn", "take"]))?;
     stage.open_at(1, "/cluster?paused=1")?;
     stage.see("holds the restart lock")?;
-    stage.click("Release the lock")?;
-    stage.click("Yes, continue")?;
+    stage.click_and_confirm("Release the lock")?;
     stage.see("Restart lock released")?;
     ensure!(node.quorate(&["restart-turn", "show"])?.starts_with("No node"));
     Ok(())

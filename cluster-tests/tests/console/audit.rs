@@ -4,8 +4,8 @@ use std::process::Command;
 
 use anyhow::{Context, Result};
 use cluster_tests::{
-    people::{self, PASSWORD},
     process,
+    users::{self, PASSWORD},
 };
 use quorate_gateways::ClosedPort;
 use serde_json::json;
@@ -34,8 +34,7 @@ fn filters_and_export(stage: &mut Stage) -> Result<()> {
     }
     assert!(!stage.radius("=cmd()", "wrong123456")?);
     stage.scripts_off()?;
-    stage.sign_in("auditor")?;
-    stage.open("/audit")?;
+    stage.open_as("auditor", "/audit")?;
     stage.fill("User", "often.renamed")?;
     stage.choose("Event", "User changed")?;
     stage.fill("Since", "2020-01-01T00:00")?;
@@ -106,7 +105,7 @@ fn old_and_new(stage: &mut Stage) -> Result<()> {
     stage.see(&format!("Source {user}"))?;
 
     let api = stage.api()?;
-    people::create_client(
+    users::create_client(
         &api,
         "branch-firewall",
         [192, 0, 2, 71].into(),
@@ -133,10 +132,7 @@ fn old_and_new(stage: &mut Stage) -> Result<()> {
 fn sealed(stage: &mut Stage) -> Result<()> {
     let (api, nobody) = (stage.api()?, ClosedPort::new());
     let at = |path| json!({"kind": {"http": {"url": format!("http://127.0.0.1:{}/{path}", nobody.number())}}});
-    api.post(
-        "/api/v1/gateways",
-        &json!({"name": "sealed", "channels": ["sms"], "settings": at("old")}),
-    )?;
+    api.add_sms_gateway("sealed", &at("old"))?;
     api.patch("/api/v1/gateways/sealed", &json!({"priority": 7}))?;
     api.patch(
         "/api/v1/gateways/sealed",
@@ -151,8 +147,7 @@ fn sealed(stage: &mut Stage) -> Result<()> {
 }
 
 fn live(stage: &mut Stage) -> Result<()> {
-    let mut person = cluster_tests::Person::new("livia.roth");
-    people::import_all(&stage.api()?, std::slice::from_ref(&person))?;
+    let mut person = users::create(&stage.api()?, "livia.roth")?;
     stage.sign_in("auditor")?;
     stage.open_at(1, "/audit?user=livia.roth&method=one_step")?;
     stage.see("0 records")?;
@@ -171,8 +166,7 @@ fn live(stage: &mut Stage) -> Result<()> {
 }
 
 fn verification(stage: &mut Stage) -> Result<()> {
-    stage.sign_in("auditor")?;
-    stage.open("/audit/integrity")?;
+    stage.open_as("auditor", "/audit/integrity")?;
     stage.click("Verify the audit log")?;
     stage.see("records are intact")?;
     stage.fill("Expected head", &"0".repeat(64))?;
@@ -185,9 +179,7 @@ fn verification(stage: &mut Stage) -> Result<()> {
     tar.args(["xf", "audit.tar"]).current_dir(folder);
     process::succeed(tar)?;
     let mut verify = node.command(&["audit", "verify", "--dir", "audit", "--ca"])?;
-    verify
-        .arg(node.data_dir().join("certificates/ca.pem"))
-        .current_dir(folder);
+    verify.arg(node.ca_file()).current_dir(folder);
     process::succeed(verify).context("the download does not verify")?;
     assert!(
         stage

@@ -1,23 +1,20 @@
 //! The tour of the README, as a new user follows it: each step with the commands and links that the demo prints for it.
 
-use std::{
-    fs,
-    io::{BufRead, BufReader},
-    path::Path,
-    process::{Child, Command, Stdio},
-};
+use std::io::{BufRead, BufReader};
+use std::process::{Child, Command, Stdio};
+use std::{fs, path::Path};
 
 use anyhow::{Context, Result, ensure};
-use cluster_tests::{limits, otp, process, wait};
+use cluster_tests::{Expect, limits, otp, process, repository, wait};
 use rustix::process::Signal;
 use serde_json::json;
 
-use crate::harness::{Browser, repository, servers::certificate};
+use crate::harness::{Browser, servers::certificate};
 use crate::sign_in::enter;
 
 #[test]
 fn the_tour_of_the_readme() -> Result<()> {
-    let readme = fs::read_to_string(repository().join("README.md"))?;
+    let readme = fs::read_to_string(repository("README.md"))?;
     let home = tempfile::tempdir()?;
     let demo = Demo::start(&readme, home.path())?;
     let steps = steps_of(&readme);
@@ -62,10 +59,7 @@ fn dashboard(browser: &Browser) -> Result<()> {
     wait::until_ok("the statistics", limits::READY, || {
         browser.open("/")?;
         let text = browser.text()?;
-        ensure!(
-            text.contains("Wrong password") && text.contains("Password, then code"),
-            "{text}"
-        );
+        text.must_have(["Wrong password", "Password, then code"])?;
         Ok(())
     })?;
     browser.inspect("demo-dashboard")?;

@@ -1,7 +1,7 @@
 //! Who can enrol a first factor, and what administrators see when a directory changes an address.
 
 use anyhow::{Context, Result, ensure};
-use quorate_directories::{Authority, SERVICE, SERVICE_PASSWORD, SUFFIX, Slapd};
+use quorate_directories::{SERVICE, SERVICE_PASSWORD, SUFFIX, Slapd};
 use quorate_gateways::mail_server;
 use serde_json::json;
 
@@ -19,8 +19,7 @@ fn warnings(stage: &mut Stage) -> Result<()> {
     ensure!(created.status.success() && String::from_utf8(created.stderr)?.contains("--password-enrolment"));
     node.quorate(&["reset-profile", "create", "guarded"])?;
     stage.cluster.converged()?;
-    stage.sign_in("admin")?;
-    stage.open("/applications/open")?;
+    stage.open_as("admin", "/applications/open")?;
     stage.see("To require an invitation or explicitly allow this")?;
     stage.inspect("enrolment-warning")?;
     stage.tolerate("403");
@@ -28,19 +27,12 @@ fn warnings(stage: &mut Stage) -> Result<()> {
     stage.click("Save")?;
     stage.see("Only a super admin can change")?;
     stage.inspect("guarded-application")?;
-    ensure!(
-        stage
-            .api()?
-            .ask("DELETE", "/api/v1/reset-profiles/guarded", None)?
-            .status
-            < 300
-    );
+    ensure!(stage.api()?.status("DELETE", "/api/v1/reset-profiles/guarded")? < 300);
     Ok(())
 }
 
 fn changed_address(stage: &mut Stage) -> Result<()> {
-    let authority = Authority::new("Example CA")?;
-    let slapd = Slapd::start(&authority.certify(&["127.0.0.1"])?)?;
+    let (authority, slapd) = Slapd::with_authority()?;
     slapd.add_people("p", 2)?;
     let (api, mailbox) = (stage.cluster.nodes[0].api(), mail_server(&[], None));
     let server = json!({"host": "127.0.0.1", "port": mailbox.port("port"), "tls": "none"});
@@ -54,10 +46,7 @@ fn changed_address(stage: &mut Stage) -> Result<()> {
         "account": SERVICE, "account_password": SERVICE_PASSWORD, "send_codes_to": ["email"],
         "kind": "ldap", "user_filter": "(&(objectClass=inetOrgPerson)(uid={name}))",
     });
-    api.post(
-        "/api/v1/directories",
-        &json!({"name": "branch", "domain": "branch.example", "settings": settings}),
-    )?;
+    api.add_directory("branch", "branch.example", &settings)?;
     let sync = |stage: &Stage| {
         stage.cluster.nodes[0].quorate(&["directory", "sync", "branch"])?;
         stage.cluster.converged()
@@ -73,9 +62,7 @@ fn changed_address(stage: &mut Stage) -> Result<()> {
     sync(stage)?;
     let notice = mailbox.wait_for(1)[0].clone();
     ensure!(notice["to"] == json!(["p1@example.org"]), "{notice}");
-
-    stage.sign_in("admin")?;
-    stage.open("/policy")?;
+    stage.open_as("admin", "/policy")?;
     stage.inspect("policy")?;
     let tokens = api.get("/api/v1/users/p1@branch.example/tokens")?;
     stage.open(&format!(
@@ -92,8 +79,7 @@ fn changed_address(stage: &mut Stage) -> Result<()> {
     stage.open("/people/p1@branch.example")?;
     stage.see("New address usable from")?;
     stage.inspect("removed-factor")?;
-    stage.click("Allow enrolment")?;
-    stage.click("Yes, continue")?;
+    stage.click_and_confirm("Allow enrolment")?;
     stage.see("The user can be invited")?;
     stage.lacks("Allow enrolment")?;
     api.patch("/api/v1/policy", &json!({"address_wait_ms": 0})).map(drop)

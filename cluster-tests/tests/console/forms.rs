@@ -1,7 +1,7 @@
 //! What holds for every form: nothing typed is lost, nothing is done twice, and no other site can send one.
 
 use anyhow::{Context, Result, ensure};
-use cluster_tests::people::APPLICATION;
+use cluster_tests::{Expect, users::APPLICATION};
 use serde_json::{Value, json};
 
 use crate::harness::{Scenario, Stage};
@@ -18,8 +18,7 @@ pub const SCENARIOS: &[Scenario] = &[
 ];
 
 fn errors(stage: &mut Stage) -> Result<()> {
-    stage.sign_in("admin")?;
-    stage.open("/clients/new")?;
+    stage.open_as("admin", "/clients/new")?;
     stage.fill("Name", "\"><i>lab")?;
     stage.fill("Addresses", "192.0.2.1-9\n\n192.0.2.77/24")?;
     stage.fill("Shared secret", "a-secret-that-took-long-to-type")?;
@@ -77,8 +76,7 @@ fn two_administrators(stage: &mut Stage) -> Result<()> {
     other.click("core-switch")?;
     stage.tolerate("404");
     stage.fill("Note", "rack 5")?;
-    other.click("Delete")?;
-    other.click("Yes, continue")?;
+    other.click_and_confirm("Delete")?;
     other.see("core-switch was deleted.")?;
     stage.click("Save")?;
     stage.see("Someone else deleted this")?;
@@ -93,8 +91,7 @@ fn typed(stage: &Stage) -> Result<String> {
 }
 
 fn doubled_and_expired(stage: &mut Stage) -> Result<()> {
-    stage.sign_in("admin")?;
-    stage.open("/applications/new")?;
+    stage.open_as("admin", "/applications/new")?;
     stage.fill("Name", "wiki")?;
     let first = ["-H", "Sec-Fetch-Site: same-origin", "--data", &typed(stage)?];
     ensure!(stage.http(&(stage.origin_of(1) + "/applications/new"), &first)?.status == 303);
@@ -137,8 +134,7 @@ fn node_dies(stage: &mut Stage) -> Result<()> {
 
 fn no_quorum(stage: &mut Stage) -> Result<()> {
     stage.tolerate("503");
-    stage.sign_in("admin")?;
-    stage.open("/applications/new")?;
+    stage.open_as("admin", "/applications/new")?;
     stage.fill("Name", "warehouse")?;
     stage.cluster.nodes[1..].iter_mut().try_for_each(|node| node.kill())?;
     stage.click("Add")?;
@@ -151,8 +147,7 @@ fn no_quorum(stage: &mut Stage) -> Result<()> {
 }
 
 fn other_sites(stage: &mut Stage) -> Result<()> {
-    stage.sign_in("admin")?;
-    stage.open("/applications/new")?;
+    stage.open_as("admin", "/applications/new")?;
     stage.fill("Name", "planted")?;
     for origin in [
         "Sec-Fetch-Site: cross-site",
@@ -171,12 +166,8 @@ fn other_sites(stage: &mut Stage) -> Result<()> {
         ("name", "planted"),
         ("factors[0]", "password"),
     ];
-    ensure!(
-        stage
-            .post("/applications/new", &without_token)?
-            .body
-            .contains("This form has expired")
-    );
+    let page = stage.post("/applications/new", &without_token)?;
+    page.body.must_have(["This form has expired"])?;
     ensure!(stored(stage, "/applications/planted").is_err());
     ensure!(stage.get("/api/v1/users")?.status == 401, "the API takes the cookie");
 
@@ -236,8 +227,7 @@ fn preview(stage: &mut Stage) -> Result<()> {
         .post("/api/v1/captchas", &json!({"name": "previewed", "effort": 1_000}))?;
     let page = format!("/captchas/{}", made["id"].as_str().context("no ID")?);
     let before = stored(stage, &page)?;
-    stage.sign_in("super_admin")?;
-    stage.open(&page)?;
+    stage.open_as("super_admin", &page)?;
     stage.fill("Difficulty", "2000")?;
     stage.click("Preview impact")?;
     stage.see("No users would be locked out.")?;
@@ -256,6 +246,6 @@ fn preview(stage: &mut Stage) -> Result<()> {
     stage.click("Allow all others")?;
     stage.click("Preview impact")?;
     stage.see("No users would be locked out.")?;
-    ensure!(stage.api()?.ask("GET", "/api/v1/geo-profiles/previewed", None)?.status == 404);
+    ensure!(stage.api()?.status("GET", "/api/v1/geo-profiles/previewed")? == 404);
     Ok(())
 }

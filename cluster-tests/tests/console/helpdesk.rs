@@ -3,7 +3,7 @@
 use anyhow::{Context, Result, ensure};
 use cluster_tests::{
     Person, otp,
-    people::{self, PASSWORD},
+    users::{self, PASSWORD},
 };
 use serde_json::json;
 
@@ -112,9 +112,7 @@ fn namesakes(stage: &mut Stage) -> Result<()> {
 
 fn by_phone(stage: &mut Stage) -> Result<()> {
     let name = caller(stage, "noor.haddad", "Noor Haddad")?.name;
-    let created = stage
-        .api()?
-        .post(&format!("/api/v1/users/{name}/tokens"), &json!({"kind": "push"}))?;
+    let created = stage.api()?.add_token(&name, &json!({"kind": "push"}))?;
     let node = &stage.cluster.nodes[0];
     let key_file = node.config_file().with_file_name("caller.phone").display().to_string();
     let phone = |words: &[&str]| node.json(&[&["phone"], words, &["--key-file", &key_file, "--json"]].concat());
@@ -134,7 +132,7 @@ fn by_phone(stage: &mut Stage) -> Result<()> {
 fn sees_nothing_else(stage: &mut Stage) -> Result<()> {
     let (api, admin) = (stage.api()?, stage.user("admin")?);
     let colleague = caller(stage, "colleague", "A Colleague")?.name;
-    api.patch("/api/v1/users/colleague/access", &json!({"role": "helpdesk"}))?;
+    api.set_role("colleague", "helpdesk")?;
     let (own, above) = (last_login(stage, &colleague)?, last_login(stage, &admin)?);
     let id = api.get("/api/v1/users/colleague")?["id"]
         .as_str()
@@ -189,9 +187,7 @@ fn last_login(stage: &Stage, name: &str) -> Result<u64> {
 fn markup(stage: &mut Stage) -> Result<()> {
     const NAME: &str = "\"><marquee>Mallory</marquee> {name}";
     let person = caller(stage, "mallory.markup", NAME)?;
-    stage
-        .api()?
-        .post("/api/v1/users/mallory.markup/tokens", &json!({"name": NAME}))?;
+    stage.api()?.add_token("mallory.markup", &json!({"name": NAME}))?;
     last_login(stage, &person.name)?;
     stage.scripts_off()?;
     stage.sign_in("helpdesk")?;
@@ -205,8 +201,8 @@ fn markup(stage: &mut Stage) -> Result<()> {
 }
 
 fn caller(stage: &Stage, name: &str, display_name: &str) -> Result<Person> {
-    let (api, person) = (stage.api()?, Person::new(name));
-    people::import_all(&api, std::slice::from_ref(&person))?;
+    let api = stage.api()?;
+    let person = users::create(&api, name)?;
     api.patch(&format!("/api/v1/users/{name}"), &json!({"display_name": display_name}))?;
     stage.cluster.converged()?;
     Ok(person)

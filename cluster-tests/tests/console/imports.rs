@@ -17,8 +17,7 @@ pub const SCENARIOS: &[Scenario] = &[
 ];
 
 fn across_nodes(stage: &mut Stage) -> Result<()> {
-    stage.sign_in("admin")?;
-    stage.open("/imports")?;
+    stage.open_as("admin", "/imports")?;
     stage.click("SMS")?;
     let file = format!(
         "name,password,mobile\nines.moreau,{PASSWORD},+491712345601\nivo.petrov,,+491712345602\nida.lund,Ab1!,\n"
@@ -38,14 +37,12 @@ fn across_nodes(stage: &mut Stage) -> Result<()> {
     ensure!(exists(stage, "ines.moreau")? && !exists(stage, "ida.lund")?);
     ensure!(stage.api()?.get("/api/v1/users/ivo.petrov/tokens")?["items"][0]["kind"] == "sms");
     stage.forget_cookies()?;
-    stage.sign_in("super_admin")?;
-    stage.open(&path)?;
+    stage.open_as("super_admin", &path)?;
     stage.see("This import has expired")
 }
 
 fn wrong_files(stage: &mut Stage) -> Result<()> {
-    stage.sign_in("admin")?;
-    stage.open("/imports")?;
+    stage.open_as("admin", "/imports")?;
     stage.click("Start the dry run")?;
     wrong_at(stage, "file", "Choose a file.")?;
     dry_run(stage, "huge.csv", vec![b'a'; (64 << 20) + 1])?;
@@ -79,8 +76,7 @@ fn wrong_files(stage: &mut Stage) -> Result<()> {
 
 /// On most machines the passwords take long enough for the page to show its progress. It must end by itself.
 fn long(stage: &mut Stage) -> Result<()> {
-    stage.sign_in("admin")?;
-    stage.open("/imports")?;
+    stage.open_as("admin", "/imports")?;
     let names: Vec<String> = (1..=101).map(|number| format!("zz.imported{number}")).collect();
     let rows: Vec<String> = names.iter().map(|name| format!("{name},{PASSWORD}\n")).collect();
     dry_run(stage, "many.csv", format!("name,password\n{}", rows.concat()))?;
@@ -94,7 +90,7 @@ fn long(stage: &mut Stage) -> Result<()> {
     let api = stage.api()?;
     for name in names {
         ensure!(
-            api.ask("DELETE", &format!("/api/v1/users/{name}"), None)?.status == 204,
+            api.status("DELETE", &format!("/api/v1/users/{name}"))? == 204,
             "{name} is missing"
         );
     }
@@ -103,8 +99,7 @@ fn long(stage: &mut Stage) -> Result<()> {
 
 fn node_dies(stage: &mut Stage) -> Result<()> {
     stage.scripts_off()?;
-    stage.sign_in("admin")?;
-    stage.open("/imports")?;
+    stage.open_as("admin", "/imports")?;
     dry_run(stage, "late.csv", "name\nimre.nagy\n")?;
     let path = stage.path()?;
     stage.cluster.nodes[0].kill()?;
@@ -147,5 +142,5 @@ fn wrong_at(stage: &Stage, field: &str, words: &str) -> Result<()> {
 }
 
 fn exists(stage: &Stage, user: &str) -> Result<bool> {
-    Ok(stage.api()?.ask("GET", &format!("/api/v1/users/{user}"), None)?.status == 200)
+    Ok(stage.api()?.status("GET", &format!("/api/v1/users/{user}"))? == 200)
 }

@@ -1,11 +1,7 @@
 //! Inviting everybody who has no factor, with a real mail server.
 
 use anyhow::{Context, Result, ensure};
-use cluster_tests::{
-    crowd::Login,
-    limits, people,
-    wire::{Reply, Request},
-};
+use cluster_tests::{users, wire::Reply};
 use data_encoding::BASE64_MIME;
 use quorate_gateways::{Server, mail_server};
 use serde_json::json;
@@ -35,7 +31,7 @@ fn with_mail(stage: &Stage, options: &[&str], scenario: fn(&Stage, &Server) -> R
         "/api/v1/gateways",
         &json!({"name": "invitations", "priority": 0, "settings": settings}),
     )?;
-    let application = format!("/api/v1/applications/{}?allow_lockout=1", people::APPLICATION);
+    let application = format!("/api/v1/applications/{}?allow_lockout=1", users::APPLICATION);
     api.patch(&application, &json!({"enrolment": "registration_code"}))?;
     let result = scenario(stage, &server);
     api.patch(&application, &json!({"enrolment": "off"}))?;
@@ -46,7 +42,7 @@ fn with_mail(stage: &Stage, options: &[&str], scenario: fn(&Stage, &Server) -> R
 /// Somebody with a password, and perhaps an address that is not verified.
 fn newcomer(stage: &Stage, name: &str, address: Option<&str>) -> Result<()> {
     let api = stage.api()?;
-    let user = api.post("/api/v1/users", &json!({"name": name, "password": people::PASSWORD}))?;
+    let user = api.add_user(name)?;
     let path = format!("/api/v1/users/{}", user["id"].as_str().context("no ID")?);
     api.patch(&path, &json!({"language": "de"}))?;
     if let Some(address) = address {
@@ -57,22 +53,10 @@ fn newcomer(stage: &Stage, name: &str, address: Option<&str>) -> Result<()> {
 
 /// The last reply of a RADIUS login in which these inputs follow each other.
 pub fn log_in(stage: &Stage, user: &str, inputs: &[&str]) -> Result<Reply> {
-    let (mut gateway, mut reply) = (stage.cluster.gateway(), None);
+    let mut reply = None;
     for input in inputs {
-        let request = Request::access(
-            gateway.secret(),
-            user,
-            input.as_bytes(),
-            reply.as_ref().and_then(Reply::state),
-        );
-        gateway.send(
-            (),
-            Login {
-                retry: limits::LAST_REPLY,
-                ..Login::once(request, stage.cluster.nodes[0].radius)
-            },
-        )?;
-        reply = gateway.all_ended()?.pop().and_then(|ended| ended.reply);
+        let state = reply.as_ref().and_then(Reply::state);
+        reply = Some(stage.cluster.gateway_login(0, user, input, state)?);
     }
     reply.context("no reply")
 }
@@ -117,7 +101,7 @@ fn everybody(stage: &Stage, server: &Server) -> Result<()> {
     ensure!(!file.contains(mailed), "a mailed code is for its recipient only");
     let handed = code_in(file.lines().find(|line| line.contains("ivo.novak")).context("no row")?)?;
     for (user, code) in [(odd, mailed), ("ivo.novak", handed)] {
-        let reply = log_in(stage, user, &[people::PASSWORD, code])?;
+        let reply = log_in(stage, user, &[users::PASSWORD, code])?;
         ensure!(reply.message.contains("Add this key"), "{}", reply.message);
         ensure!(log_in(stage, user, &[code])?.is_reject());
     }
@@ -153,7 +137,7 @@ fn in_steps(stage: &Stage, _: &Server) -> Result<()> {
     let codes = stage.texts("td code")?;
     ensure!(codes.len() == 9, "{codes:?}");
     ensure!(
-        log_in(stage, "trainee1", &[people::PASSWORD, &codes[0]])?
+        log_in(stage, "trainee1", &[users::PASSWORD, &codes[0]])?
             .message
             .contains("Add this key")
     );

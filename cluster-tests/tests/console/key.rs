@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use anyhow::{Context, Result, ensure};
+use anyhow::{Context, Result};
 use cluster_tests::{Cluster, Node, limits, wait};
 
 use crate::harness::{Scenario, Stage};
@@ -40,9 +40,8 @@ fn unseal_and_rotate(stage: &mut Stage) -> Result<()> {
 
     stage.fill("Accept the previous key for", "0")?;
     stage.click("Rotate the key")?;
-    wait::until_ok("the former keys to be retired", limits::READY, || {
-        ensure!(node.metric("quorate_key_rotating")? == 0.0);
-        Ok(())
+    wait::until_true("the former keys to be retired", limits::READY, || {
+        Ok(node.metric("quorate_key_rotating")? == 0.0)
     })?;
     stage.open(&url("key"))?;
     stage.see("Sign in")?;
@@ -52,13 +51,9 @@ fn unseal_and_rotate(stage: &mut Stage) -> Result<()> {
 pub fn seal(node: &mut Node) -> Result<()> {
     node.stop()?;
     let [key, passphrase] = ["application.key", "passphrase"].map(|name| node.home.join(name).display().to_string());
+    let in_file = format!("file = {key:?}");
     let with_file = fs::read_to_string(node.config_file())?;
-    let configure = |source: &str| {
-        fs::write(
-            node.config_file(),
-            with_file.replace(&format!("file = {key:?}"), source),
-        )
-    };
+    let configure = |source: &str| fs::write(node.config_file(), with_file.replace(&in_file, source));
     fs::write(&passphrase, PASSPHRASE)?;
     configure(&format!("passphrase_file = {passphrase:?}"))?;
     node.quorate(&["key", "import", &key])?;

@@ -1,7 +1,7 @@
 //! Lists, their exports and views, and bulk actions.
 
 use anyhow::{Context, Result, ensure};
-use cluster_tests::{Person, cluster::audit_of, people};
+use cluster_tests::{Person, cluster::audit_of, users};
 use serde_json::json;
 
 use crate::harness::{Scenario, Stage};
@@ -31,10 +31,8 @@ pub fn download(stage: &Stage, label: &str) -> Result<String> {
         return [button.getAttribute('formaction') ?? button.form.action, [...new FormData(button.form, button)]]";
     let (address, fields): (String, Vec<(String, String)>) =
         serde_json::from_value(stage.script(script, json!([label]))?)?;
-    let response = stage.post(
-        &address,
-        &Vec::from_iter(fields.iter().map(|(name, value)| (&**name, &**value))),
-    )?;
+    let fields = Vec::from_iter(fields.iter().map(|(name, value)| (&**name, &**value)));
+    let response = stage.post(&address, &fields)?;
     ensure!(
         response.status == 200 && !response.body.contains("<html"),
         "no file: {}",
@@ -45,11 +43,10 @@ pub fn download(stage: &Stage, label: &str) -> Result<String> {
 
 fn export(stage: &mut Stage) -> Result<()> {
     let api = stage.api()?;
-    people::import(&api, "teller", 56)?;
+    users::import(&api, "teller", 56)?;
     api.post("/api/v1/users/teller000007/disable", &json!(null))?;
     api.patch("/api/v1/users/teller000056", &json!({"display_name": "=1+1 <b>"}))?;
-    stage.sign_in("admin")?;
-    stage.open("/people")?;
+    stage.open_as("admin", "/people")?;
     stage.fill("Name contains", "TELLER0")?;
     stage.choose("Status", "Active")?;
     stage.click("Filter")?;
@@ -68,44 +65,31 @@ fn export(stage: &mut Stage) -> Result<()> {
     );
     stage.cluster.converged()?;
     let records = audit_of(&api, "kind=export_user")?;
-    ensure!(
-        records
-            .iter()
-            .filter(|record| record.to_string().contains("teller0"))
-            .count()
-            == 55
-    );
+    let of_tellers = records.iter().filter(|record| record.to_string().contains("teller0"));
+    ensure!(of_tellers.count() == 55);
 
     stage.open("/people?directory=closed")?;
     stage.see("filters by “closed”")?;
     ensure!(stage.texts("#count")? == ["0 users"]);
-
-    stage.sign_in("auditor")?;
-    stage.open("/people")?;
+    stage.open_as("auditor", "/people")?;
     stage.lacks("Export as CSV")?;
     stage.lacks("Preview for")?;
     for path in ["/people/export", "/people/bulk", "/tokens/job"] {
-        ensure!(
-            stage
-                .post(path, &[("form_token", &hidden(stage, "form_token")?)])?
-                .status
-                == 403
-        );
+        let token = hidden(stage, "form_token")?;
+        ensure!(stage.post(path, &[("form_token", &token)])?.status == 403);
     }
     Ok(())
 }
 
 fn views(stage: &mut Stage) -> Result<()> {
     stage.scripts_off()?;
-    stage.sign_in("auditor")?;
-    stage.open("/people?role=auditor&sort=-name")?;
+    stage.open_as("auditor", "/people?role=auditor&sort=-name")?;
     stage.click("Save this view")?;
     stage.see("View name:")?;
     stage.fill("View name", "Checkers <i>")?;
     stage.click("Save this view")?;
     stage.see("The view was saved.")?;
-    stage.sign_in("admin")?;
-    stage.open("/people")?;
+    stage.open_as("admin", "/people")?;
     stage.lacks("Checkers")?;
     stage.sign_in("auditor")?;
     stage.open_at(2, "/people")?;
@@ -127,14 +111,13 @@ fn bulk(stage: &mut Stage) -> Result<()> {
     ];
     let names = staff.map(|name| name.to_lowercase().replace(' ', ".") + "@lisbon");
     let path = |place: usize, more: &str| format!("/api/v1/users/{}{more}", names[place]);
-    people::import_all(&api, &names.each_ref().map(Person::new))?;
+    users::import_all(&api, &names.each_ref().map(Person::new))?;
     for (place, name) in staff.iter().enumerate() {
         api.patch(&path(place, ""), &json!({"display_name": name}))?;
     }
     api.post(&path(1, "/disable"), &json!(null))?;
     api.patch(&path(2, "/access"), &json!({"role": "super_admin"}))?;
-    stage.sign_in("admin")?;
-    stage.open("/people?q=@lisbon")?;
+    stage.open_as("admin", "/people?q=@lisbon")?;
     stage.picture("people")?;
     stage.choose("Bulk action", "Disable")?;
     stage.click("Preview for all matches")?;
@@ -165,8 +148,7 @@ fn tokens(stage: &mut Stage) -> Result<()> {
         stage.api()?.post("/api/v1/tokens", &json!({"name": serial}))?;
     }
     stage.scripts_off()?;
-    stage.sign_in("admin")?;
-    stage.open("/tokens?q=crate&owner=stock")?;
+    stage.open_as("admin", "/tokens?q=crate&owner=stock")?;
     stage.click_in("CRATE-1", "Select")?;
     stage.click_in("CRATE-3", "Select")?;
     stage.click("Preview for selected rows")?;
@@ -181,8 +163,8 @@ fn tokens(stage: &mut Stage) -> Result<()> {
 }
 
 fn reports(stage: &mut Stage) -> Result<()> {
-    let mut clerks = people::import(&stage.api()?, "clerk", 2)?;
-    let field = people::PASSWORD.to_owned() + &clerks[0].code();
+    let mut clerks = users::import(&stage.api()?, "clerk", 2)?;
+    let field = users::PASSWORD.to_owned() + &clerks[0].code();
     ensure!(stage.radius(&clerks[0].name, &field)?);
     stage.sign_in("super_admin")?;
     cluster_tests::wait::until_ok("the login to be counted", cluster_tests::limits::READY, || {
@@ -213,7 +195,7 @@ fn reports(stage: &mut Stage) -> Result<()> {
     stage.click("Export tokens")?;
     stage.see("Enter a password for the file.")?;
     stage.inspect("exports-wrong")?;
-    stage.fill("File password or key", people::PASSWORD)?;
+    stage.fill("File password or key", users::PASSWORD)?;
     let file = download(stage, "Export tokens")?;
     ensure!(
         file.matches("<KeyPackage>").count() == 1 && file.contains("EncryptedValue"),

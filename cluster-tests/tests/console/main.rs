@@ -1,7 +1,7 @@
 //! The console in a real browser, against real nodes.
 //!
 //! Starting a cluster and a browser takes longer than most scenarios, so all scenarios share one of each.
-//! `QUORATE_SCENARIO=audit,people` runs only those whose name contains one of these words.
+//! `QUORATE_SCENARIO=audit,forms` runs only those whose name contains one of these words.
 
 mod appearance;
 mod appliance;
@@ -20,13 +20,13 @@ mod key;
 mod lists;
 mod operations;
 mod passkeys;
-mod person;
 mod portal;
 mod sessions;
 mod settings;
 mod setup;
 mod sign_in;
 mod tour;
+mod user;
 mod weakest;
 
 #[test]
@@ -38,7 +38,7 @@ fn scenarios() {
         sessions::SCENARIOS,
         audit::SCENARIOS,
         helpdesk::SCENARIOS,
-        person::SCENARIOS,
+        user::SCENARIOS,
         forms::SCENARIOS,
         settings::SCENARIOS,
         passkeys::SCENARIOS,

@@ -1,7 +1,7 @@
 //! Passkeys, with Chromium's virtual authenticator.
 
 use anyhow::{Result, ensure};
-use cluster_tests::{cluster::audit_of, limits, people, wait};
+use cluster_tests::{Expect, cluster::audit_of, limits, users, wait};
 use serde_json::{Value, json};
 
 use crate::harness::{Scenario, Stage};
@@ -40,7 +40,7 @@ fn life(stage: &mut Stage) -> Result<()> {
     remove_first(stage)?;
     stage.see("you could not sign in without it")?;
     stage.inspect("passkeys-last")?;
-    ensure!(!stage.radius("paula.keller", people::PASSWORD)?);
+    ensure!(!stage.radius("paula.keller", users::PASSWORD)?);
 
     stage.forget_cookies()?;
     stage.open_at(1, PAGE)?;
@@ -117,8 +117,7 @@ fn ceremonies(stage: &mut Stage) -> Result<()> {
     stage.cluster.nodes[0].kill()?;
     send(stage, 1, PAGE, &made)?;
     stage.see("The passkey was saved.")?;
-    stage.cluster.nodes[0].start()?;
-    stage.cluster.nodes[0].ready()?;
+    stage.cluster.restart(0)?;
 
     stage.forget_cookies()?;
     stage.open_at(1, PAGE)?;
@@ -144,20 +143,13 @@ fn step_up(stage: &mut Stage) -> Result<()> {
     stage.click("Add a passkey")?;
     stage.see("Create recovery codes")?;
     let api = stage.api()?;
-    api.post(
-        "/api/v1/users/petra.lind/tokens",
-        &json!({"kind": "recovery", "count": 3}),
-    )?;
+    api.add_token("petra.lind", &json!({"kind": "recovery", "count": 3}))?;
     api.patch(SETTINGS, &json!({"step_up_ms": 2_000}))?;
     stage.reload()?;
     stage.see("You have 3 recovery codes left.")?;
     wait::until_ok("the session to be no longer fresh", limits::PAGE, || {
-        ensure!(
-            stage
-                .post("/account/recovery-codes", &[])?
-                .body
-                .contains("Confirm your identity")
-        );
+        let page = stage.post("/account/recovery-codes", &[])?;
+        page.body.must_have(["Confirm your identity"])?;
         Ok(())
     })?;
     stage.click("Create recovery codes")?;
@@ -184,19 +176,15 @@ fn with_addresses(stage: &mut Stage, scenario: fn(&mut Stage) -> Result<()>) -> 
 /// Shows the account of a new user who has only a password. Returns the ID of the user's authenticator.
 fn newcomer(stage: &Stage, name: &str, role: &str) -> Result<String> {
     let api = stage.api()?;
-    api.post("/api/v1/users", &json!({"name": name, "password": people::PASSWORD}))?;
-    api.patch(
-        &format!("/api/v1/users/{name}/access?allow_lockout=1"),
-        &json!({"role": role}),
-    )?;
+    api.add_user(name)?;
+    api.force_role(name, role)?;
     stage.sign_in_as(name)?;
     stage.open("/account")?;
     stage.authenticator()
 }
 
 fn remove_first(stage: &Stage) -> Result<()> {
-    stage.click("Remove")?;
-    stage.click("Yes, continue")
+    stage.click_and_confirm("Remove")
 }
 
 /// The fields that a passkey's button would have sent.

@@ -3,13 +3,8 @@
 use std::time::Duration;
 
 use anyhow::{Context, Result, ensure};
-use cluster_tests::{
-    cluster::audit_of,
-    faketime::{Clocks, FakeClock},
-    limits,
-    people::PASSWORD,
-    wait,
-};
+use cluster_tests::faketime::{Clocks, FakeClock};
+use cluster_tests::{Expect, cluster::audit_of, limits, users::PASSWORD, wait};
 use serde_json::json;
 
 use crate::harness::{Scenario, Stage};
@@ -81,9 +76,8 @@ fn wrong_clock(stage: &mut Stage) -> Result<()> {
     let clock = stage.cluster.nodes[late].clock.take().context("no clock")?;
     clock.behind(Duration::from_secs(1_800))?;
     let mut sign_in = || {
-        wait::until_ok("the node to notice", limits::READY, || {
-            ensure!(stage.cluster.nodes[late].metric("quorate_clock_in_time")? == 0.0);
-            Ok(())
+        wait::until_true("the node to notice", limits::READY, || {
+            Ok(stage.cluster.nodes[late].metric("quorate_clock_in_time")? == 0.0)
         })?;
         stage.open_at(late, "/account")?;
         enter(stage, &emre.name, PASSWORD)?;
@@ -143,12 +137,8 @@ fn step_up(stage: &mut Stage) -> Result<()> {
     begin(stage, &vera.name)?;
     with_short(stage, "step_up_ms", || {
         wait::until_ok("the proof to grow old", limits::PAGE, || {
-            ensure!(
-                stage
-                    .post("/access/console", &[("form", "")])?
-                    .body
-                    .contains("Confirm your identity")
-            );
+            let page = stage.post("/access/console", &[("form", "")])?;
+            page.body.must_have(["Confirm your identity"])?;
             stage.reload()
         })
     })?;
@@ -174,10 +164,7 @@ fn limits_end_it(stage: &mut Stage) -> Result<()> {
         begin(stage, &ida.name)?;
         stage.open("/access/console")?;
         with_short(stage, limit, || {
-            wait::until_ok(limit, limits::PAGE, || {
-                ensure!(admitting(stage)? == 0);
-                Ok(())
-            })
+            wait::until_true(limit, limits::PAGE, || Ok(admitting(stage)? == 0))
         })?;
     }
     stage.fill("Public addresses", "not an address")?;

@@ -2,8 +2,8 @@
 
 use anyhow::{Context, Result, ensure};
 use cluster_tests::radclient::{self, Habits, Reply};
-use cluster_tests::{Person, limits, people, wait};
-use quorate_directories::{Authority, PASSWORD, SERVICE, SERVICE_PASSWORD, SUFFIX, Slapd};
+use cluster_tests::{Person, limits, users, wait};
+use quorate_directories::{PASSWORD, SERVICE, SERVICE_PASSWORD, SUFFIX, Slapd};
 use quorate_gateways::mail_server;
 use serde_json::json;
 
@@ -36,15 +36,8 @@ pub const SCENARIOS: &[Scenario] = &[
     ("settings: an API token is shown once and revoked", api_token),
 ];
 
-fn person(stage: &Stage, name: &str) -> Result<Person> {
-    let person = Person::new(name);
-    people::import_all(&stage.api()?, std::slice::from_ref(&person))?;
-    stage.cluster.converged()?;
-    Ok(person)
-}
-
 fn factors(person: &mut Person) -> String {
-    format!("{}{}", people::PASSWORD, person.code())
+    format!("{}{}", users::PASSWORD, person.code())
 }
 
 /// A login at another node than the browser's.
@@ -57,7 +50,7 @@ fn from_device(stage: &Stage, address: &str, habits: Habits<'_>, user: &str, fie
 }
 
 fn first_login(stage: &Stage, name: &str, address: &str) -> Result<()> {
-    let mut user = person(stage, &format!("tester-of-{name}"))?;
+    let mut user = stage.person(&format!("tester-of-{name}"))?;
     stage.sign_in("admin")?;
     stage.click_in("Reply rules", "Clients")?;
     stage.click("Add a client")?;
@@ -77,13 +70,11 @@ fn first_login(stage: &Stage, name: &str, address: &str) -> Result<()> {
     stage.see("A request arrived, but the shared secret is wrong.")?;
     stage.picture("client-live-test")?;
 
-    let (right, field) = (
-        Habits {
-            secret: &secret,
-            ..Habits::default()
-        },
-        factors(&mut user),
-    );
+    let right = Habits {
+        secret: &secret,
+        ..Habits::default()
+    };
+    let field = factors(&mut user);
     let reply = from_device(stage, address, right, &user.name, &field)?.context("no reply")?;
     ensure!(reply.code == 2, "{reply:?}");
     stage.see(&format!("It works: {} logged in.", user.name))?;
@@ -93,11 +84,8 @@ fn first_login(stage: &Stage, name: &str, address: &str) -> Result<()> {
 
 fn rule(stage: &Stage, name: &str) -> Result<()> {
     let api = stage.api()?;
-    let (mut user, application) = (person(stage, name)?, format!("{name}-wifi"));
-    api.post(
-        "/api/v1/applications",
-        &json!({"name": application, "factors": [["code"]]}),
-    )?;
+    let (mut user, application) = (stage.person(name)?, format!("{name}-wifi"));
+    api.add_application(&application, &["code"])?;
     ensure!(stage.radius(name, &factors(&mut user))?);
     stage.sign_in("admin")?;
     // A menu path is one step.
@@ -117,16 +105,15 @@ fn rule(stage: &Stage, name: &str) -> Result<()> {
     stage.click("Undo")?;
     stage.see("No pending changes")?;
     let login = json!({"client": "gateway", "user": name});
-    ensure!(stage.cluster.nodes[0].api().post("/api/v1/explain", &login)?["application"] == people::APPLICATION);
+    ensure!(stage.cluster.nodes[0].api().post("/api/v1/explain", &login)?["application"] == users::APPLICATION);
     Ok(())
 }
 
 fn rule_without_scripts(stage: &mut Stage) -> Result<()> {
-    let mut user = person(stage, "leaver")?;
+    let mut user = stage.person("leaver")?;
     ensure!(stage.radius("leaver", &factors(&mut user))?);
     stage.scripts_off()?;
-    stage.sign_in("admin")?;
-    stage.open("/rules/new")?;
+    stage.open_as("admin", "/rules/new")?;
     stage.fill("Name", "leavers")?;
     stage.fill("User name pattern", "leaver")?;
     stage.choose("Application", "Reject the login")?;
@@ -139,18 +126,15 @@ fn rule_without_scripts(stage: &mut Stage) -> Result<()> {
     stage.click("Lock out these users")?;
     stage.click("Apply")?;
     stage.see("The change is in effect.")?;
-    wait::until_ok("the rule to be undone", limits::PAGE, || {
-        ensure!(stage.api()?.ask("GET", "/api/v1/rules/leavers", None)?.status == 404);
-        Ok(())
+    wait::until_true("the rule to be undone", limits::PAGE, || {
+        Ok(stage.api()?.status("GET", "/api/v1/rules/leavers")? == 404)
     })
 }
 
 fn directory(stage: &mut Stage) -> Result<()> {
-    let authority = Authority::new("Example CA")?;
-    let slapd = Slapd::start(&authority.certify(&["127.0.0.1"])?)?;
+    let (authority, slapd) = Slapd::with_authority()?;
     slapd.add_people("p", 3)?;
-    stage.sign_in("admin")?;
-    stage.open("/directories/new")?;
+    stage.open_as("admin", "/directories/new")?;
     stage.fill("Name", "head-office")?;
     stage.fill("Domain", "head.example")?;
     stage.fill("Servers", &format!("ldaps://{}", slapd.tls_address()))?;
@@ -186,14 +170,8 @@ fn directory(stage: &mut Stage) -> Result<()> {
     stage.click("head-office")?;
     stage.click("Preview synchronisation")?;
     stage.see("What would change")?;
-    let status = || {
-        Ok::<_, anyhow::Error>(
-            stage.cluster.nodes[0]
-                .api()
-                .ask("GET", "/api/v1/users/p2@head.example", None)?
-                .status,
-        )
-    };
+    let api = stage.cluster.nodes[0].api();
+    let status = || api.status("GET", "/api/v1/users/p2@head.example");
     ensure!(status()? == 404, "the preview has changed something");
     stage.click("Synchronise now")?;
     stage.see("What was changed")?;
@@ -206,18 +184,14 @@ fn directory(stage: &mut Stage) -> Result<()> {
     }
     stage.click("Find recreated accounts")?;
     stage.see("Only a super admin can relink users.")?;
-    stage.sign_in("super_admin")?;
-    stage.open("/directories")?;
+    stage.open_as("super_admin", "/directories")?;
     stage.click("head-office")?;
     stage.click("Find recreated accounts")?;
     stage.inspect("directory-relink")?;
     stage.click_in("p1@head.example", "Exclude")?;
-    stage.click("Link these users")?;
-    stage.click("Yes, continue")?;
+    stage.click_and_confirm("Link these users")?;
     stage.see("Users relinked: 1.")?;
-    let left = stage.cluster.nodes[0]
-        .api()
-        .post("/api/v1/directories/head-office/relink", &serde_json::json!({}))?;
+    let left = api.post("/api/v1/directories/head-office/relink", &serde_json::json!({}))?;
     ensure!(
         left["users"][0]["name"] == "p1@head.example" && left["users"][1].is_null(),
         "{left}"
@@ -228,15 +202,13 @@ fn directory(stage: &mut Stage) -> Result<()> {
 
 /// The server behind the object ends with its scenario.
 fn disable(stage: &Stage) -> Result<()> {
-    stage.click("Disable")?;
-    stage.click("Yes, continue")?;
+    stage.click_and_confirm("Disable")?;
     stage.see("was disabled.")
 }
 
 fn gateway(stage: &mut Stage) -> Result<()> {
     let mailbox = mail_server(&[], None);
-    stage.sign_in("admin")?;
-    stage.open("/gateways/new")?;
+    stage.open_as("admin", "/gateways/new")?;
     stage.fill("Name", "post-room")?;
     stage.fill("Host", "127.0.0.1")?;
     stage.fill("Port", &mailbox.port("port").to_string())?;
@@ -252,8 +224,7 @@ fn gateway(stage: &mut Stage) -> Result<()> {
 }
 
 fn preset(stage: &mut Stage) -> Result<()> {
-    stage.sign_in("admin")?;
-    stage.open("/gateways/new")?;
+    stage.open_as("admin", "/gateways/new")?;
     stage.fill("Name", "modem")?;
     stage.click("Kannel")?;
     for (field, value) in [
@@ -276,7 +247,7 @@ fn many_clients(stage: &mut Stage) -> Result<()> {
         let (name, networks) = (format!("ward-{number}"), [format!("198.51.100.{number}")]);
         api.post(
             "/api/v1/clients",
-            &json!({"name": name, "networks": networks, "application": people::APPLICATION, "note": "=1+1"}),
+            &json!({"name": name, "networks": networks, "application": users::APPLICATION, "note": "=1+1"}),
         )?;
     }
     stage.sign_in("admin")?;
@@ -304,8 +275,7 @@ fn many_clients(stage: &mut Stage) -> Result<()> {
 }
 
 fn text(stage: &mut Stage) -> Result<()> {
-    stage.sign_in("admin")?;
-    stage.open("/texts")?;
+    stage.open_as("admin", "/texts")?;
     stage.fill("Language tag", "nl")?;
     stage.click("Add a template")?;
     stage.fill("Text", "<b>Uw code</b> is {code}")?;
@@ -320,14 +290,12 @@ fn text(stage: &mut Stage) -> Result<()> {
     stage.click("Save")?;
     stage.see("Saved.")?;
     ensure!(stage.cluster.nodes[0].api().get("/api/v1/texts/sms/nl")?["text"] == "<b>Uw code</b> is {code}");
-    stage.click("Delete")?;
-    stage.click("Yes, continue")?;
+    stage.click_and_confirm("Delete")?;
     stage.see("Your template was deleted.")
 }
 
 fn api_token(stage: &mut Stage) -> Result<()> {
-    stage.sign_in("super_admin")?;
-    stage.open("/access")?;
+    stage.open_as("super_admin", "/access")?;
     stage.click("Create an API token")?;
     stage.fill("Name", "monitoring")?;
     stage.choose("Permissions", "Auditor")?;

@@ -1,21 +1,12 @@
 //! The first start, on machines of its own.
 
-use std::{
-    fs::{self, File, Permissions},
-    net::Ipv4Addr,
-    os::unix::fs::PermissionsExt,
-};
+use std::fs::{self, File, Permissions};
+use std::{net::Ipv4Addr, os::unix::fs::PermissionsExt};
 
 use anyhow::{Context, Result, ensure};
-use cluster_tests::{
-    Cluster, Person,
-    cluster::{SECRET, Sources},
-    limits,
-    node::Node,
-    otp,
-    people::{self, PASSWORD},
-    process, radclient, wait, wire,
-};
+use cluster_tests::cluster::{SECRET, Sources};
+use cluster_tests::users::{self, PASSWORD};
+use cluster_tests::{Cluster, Expect, limits, node::Node, otp, process, wait, wire};
 
 use crate::harness::{Browser, Scenario, Stage};
 
@@ -75,12 +66,8 @@ fn whole(stage: &Stage, machines: &mut Cluster) -> Result<()> {
         "the node has another certificate than the setup"
     );
     stage.click("Continue")?;
-    ensure!(
-        stage
-            .post(&format!("https://{name}/setup"), &[("code", &used)])?
-            .body
-            .contains("already used")
-    );
+    let page = stage.post(&format!("https://{name}/setup"), &[("code", &used)])?;
+    page.body.must_have(["already used"])?;
     stage.click("Continue at localhost")?;
     stage.click("Continue")?;
     inspect(stage, "setup-administrator")?;
@@ -101,12 +88,9 @@ fn prove_key(stage: &Stage, node: &Node) -> Result<()> {
     inspect(stage, "setup-key")?;
     stage.click("Show the key")?;
     let key = shown(stage)?;
-    ensure!(fs::read_to_string(node.home.join("application.key"))?.contains(&key));
+    ensure!(fs::read_to_string(node.key_file())?.contains(&key));
     stage.click("I have saved the key")?;
-    stage.fill(
-        "Your copy",
-        &fs::read_to_string(stage.cluster.nodes[0].home.join("application.key"))?,
-    )?;
+    stage.fill("Your copy", &fs::read_to_string(stage.cluster.nodes[0].key_file())?)?;
     stage.click("Check the copy")?;
     stage.see("This is not the key of this cluster")?;
     stage.fill("Your copy", &key)?;
@@ -118,8 +102,7 @@ fn first_login(stage: &Stage, node: &Node) -> Result<()> {
     inspect(stage, "setup-people")?;
     stage.click("Connect a directory")?;
     stage.see("Step 7 of 10")?;
-    let mut alice = Person::new("alice");
-    people::import_all(&node.api(), std::slice::from_ref(&alice))?;
+    let mut alice = users::create(&node.api(), "alice")?;
     stage.click("Continue setup")?;
     inspect(stage, "setup-mail")?;
     stage.click("Connect an email server")?;
@@ -131,13 +114,7 @@ fn first_login(stage: &Stage, node: &Node) -> Result<()> {
     stage.fill("Addresses", "127.0.0.1")?;
     stage.fill("Shared secret", SECRET)?;
     stage.click("Add")?;
-    let log_in = |field: &str| {
-        anyhow::Ok(
-            radclient::ask(node.radius, "alice", field, None)?
-                .context("no reply")?
-                .code,
-        )
-    };
+    let log_in = |field: &str| anyhow::Ok(node.radclient("alice", field, None)?.code);
     ensure!(log_in(&format!("{PASSWORD}{}", alice.wrong_code(0)))? != wire::ACCESS_ACCEPT);
     stage.click("Continue setup")?;
     stage.click("Test office-vpn")?;
@@ -175,12 +152,8 @@ fn more_nodes(stage: &Stage, machines: &mut Cluster) -> Result<()> {
     stage.click("Finish setup")?;
     stage.see("Setup is complete.")?;
     stage.lacks("Continue setup")?;
-    ensure!(
-        machines
-            .nodes
-            .iter()
-            .all(|node| !node.data_dir().join("setup").exists())
-    );
+    let is_set_up = |node: &Node| !node.data_dir().join("setup").exists();
+    ensure!(machines.nodes.iter().all(is_set_up));
     Ok(())
 }
 
@@ -227,11 +200,11 @@ fn restore(stage: &Stage, machines: &mut Cluster) -> Result<()> {
     let (former, backup) = (&stage.cluster.nodes[0], machines.folder().join("quorate.backup"));
     let user = stage.user("super_admin")?;
     former.quorate(&["backup", "create", &backup.to_string_lossy()])?;
-    let key = fs::read_to_string(former.home.join("application.key"))?;
+    let key = fs::read_to_string(former.key_file())?;
     let node = switch_on(machines)?;
     stage.open(&at(node, "/"))?;
     enter(stage, node)?;
-    let key_file = node.home.join("application.key");
+    let key_file = node.key_file();
     fs::write(&key_file, &key)?;
     stage.click("Create a new cluster")?;
     stage.see("This machine has a key but no data.")?;
@@ -258,11 +231,8 @@ fn closed(stage: &Stage, machines: &mut Cluster) -> Result<()> {
     let mut node = machines.prepare(Ipv4Addr::LOCALHOST.into(), None)?;
     File::create(node.log_file())?.set_permissions(Permissions::from_mode(0o644))?;
     node.quorate(&["init"])?;
-    node.start()?;
-    node.ready()?;
-    wait::until("the place of the code", limits::READY, || {
-        node.has_logged("setup/code").then_some(())
-    })?;
+    node.start_and_wait()?;
+    node.wait_for_log("setup/code")?;
     let code = fs::read_to_string(node.data_dir().join("setup/code"))?;
     ensure!(
         !node.has_logged(code.trim()),

@@ -1,13 +1,8 @@
 //! Signing in, with every challenge that a login can have.
 
 use anyhow::{Context, Result, ensure};
-use cluster_tests::{
-    Person,
-    cluster::audit,
-    limits, otp,
-    people::{self, PASSWORD},
-    wait,
-};
+use cluster_tests::users::{self, PASSWORD};
+use cluster_tests::{Expect, Person, cluster::audit, limits, otp, wait};
 use serde_json::{Value, json};
 
 use crate::harness::{Browser, Scenario, Stage};
@@ -25,12 +20,9 @@ pub const NEW_PASSWORD: &str = "Seven blue lanterns, 4";
 
 /// A new user with a password, a token and this role.
 pub fn person(stage: &Stage, name: &str, role: &str) -> Result<Person> {
-    let (api, person) = (stage.api()?, Person::new(name));
-    people::import_all(&api, std::slice::from_ref(&person))?;
-    api.patch(
-        &format!("/api/v1/users/{name}/access?allow_lockout=1"),
-        &json!({"role": role}),
-    )?;
+    let api = stage.api()?;
+    let person = users::create(&api, name)?;
+    api.force_role(name, role)?;
     Ok(person)
 }
 
@@ -54,12 +46,8 @@ fn password_and_code(stage: &mut Stage) -> Result<()> {
     let mut ines = person(stage, "ines.duarte", "admin")?;
     stage.open("/account")?;
     stage.inspect("sign-in")?;
-    ensure!(
-        stage
-            .texts("[autocomplete=username], [autocomplete=current-password]")?
-            .len()
-            == 2
-    );
+    let fields = stage.texts("[autocomplete=username], [autocomplete=current-password]")?;
+    ensure!(fields.len() == 2);
     stage.keyboard_only();
     enter(stage, &ines.name, PASSWORD)?;
     ensure!(stage.texts("[autocomplete=one-time-code]")?.len() == 1);
@@ -69,10 +57,7 @@ fn password_and_code(stage: &mut Stage) -> Result<()> {
     answer(stage, "Code", &code)?;
     stage.see("Signed in as ines.duarte")?;
     let record = last_record(stage, &ines.name)?;
-    ensure!(
-        record["kind"] == "login_accepted" && record["client"] == "console",
-        "{record}"
-    );
+    record.must_have(json!({"kind": "login_accepted", "client": "console"}))?;
     stage.click("Sign out")?;
     stage.open_at(1, "/account")?;
     enter(stage, &ines.name, PASSWORD)?;
@@ -144,17 +129,9 @@ fn newcomer(stage: &mut Stage) -> Result<()> {
 
 fn phone_and_message(stage: &mut Stage) -> Result<()> {
     let (name, node) = (person(stage, "omar.haddad", "admin")?.name, &stage.cluster.nodes[0]);
-    node.json(&[
-        "token",
-        "create",
-        &name,
-        "--kind",
-        "sms",
-        "--address",
-        "+491712345667",
-        "--verified",
-        "--json",
-    ])?;
+    node.cli_json(&format!(
+        "token create {name} --kind sms --address +491712345667 --verified"
+    ))?;
     let made = node.json(&["token", "create", &name, "--kind", "push", "--json"])?;
     let key_file = stage.cluster.folder().join("omar.phone").display().to_string();
     let phone = |words: &[&str]| node.json(&[&["phone"], words, &["--key-file", &key_file, "--json"]].concat());

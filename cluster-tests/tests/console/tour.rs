@@ -7,10 +7,7 @@
 use std::{collections::BTreeSet, env, sync::LazyLock};
 
 use anyhow::{Result, ensure};
-use cluster_tests::{
-    Person,
-    people::{self, PASSWORD},
-};
+use cluster_tests::users::{self, PASSWORD};
 use quorate_gateways::ClosedPort;
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use serde_json::{Value, json};
@@ -54,16 +51,9 @@ fn roles(stage: &mut Stage) -> Result<()> {
     let (mut everything, mut findings) = (Vec::<Stop>::new(), Vec::new());
     for role in ["super_admin", "admin", "auditor", "helpdesk"] {
         let offered = crawl(stage, role, SAMPLES)?;
-        for Stop {
-            method,
-            kind,
-            address,
-            from,
-            status,
-            ..
-        } in &offered
-        {
-            let section = kind.split('/').nth(1).unwrap_or_default();
+        for stop in &offered {
+            let (method, address, from, status) = (&stop.method, &stop.address, &stop.from, &stop.status);
+            let section = stop.kind.split('/').nth(1).unwrap_or_default();
             if *status >= 400 || (role == "helpdesk" && !OF_THE_HELPDESK.contains(&section)) {
                 findings.push(format!(
                     "{role}: {from} offers {method} {address}, which answers {status}"
@@ -157,28 +147,21 @@ fn call<T: DeserializeOwned>(stage: &Stage, function: &str, arguments: Value) ->
 /// Makes sure that there is an object of each kind, so that its page is found.
 fn furnish(stage: &Stage) -> Result<()> {
     let api = stage.api()?;
-    if api.ask("GET", &format!("/api/v1/users/{GUEST}"), None)?.status == 200 {
+    if api.status("GET", &format!("/api/v1/users/{GUEST}"))? == 200 {
         return Ok(());
     }
-    let mut guest = Person::new(GUEST);
-    people::import_all(&api, std::slice::from_ref(&guest))?;
+    let mut guest = users::create(&api, GUEST)?;
     for code in [guest.code(), guest.wrong_code(1)] {
         stage.radius(GUEST, &format!("{PASSWORD}{code}"))?;
     }
     let server = format!("127.0.0.1:{}", NOBODY.number());
     let settings = json!({"kind": {"http": {"url": format!("http://{server}/send")}}});
-    api.post(
-        "/api/v1/gateways",
-        &json!({"name": "tour-sms", "channels": ["sms"], "settings": settings}),
-    )?;
+    api.add_sms_gateway("tour-sms", &settings)?;
     let settings = json!({
         "controllers": [format!("plain://{server}")], "base": "dc=tour,dc=example",
         "account": "cn=quorate", "account_password": "secret",
     });
-    api.post(
-        "/api/v1/directories",
-        &json!({"name": "tour-office", "domain": "tour.example", "settings": settings}),
-    )?;
+    api.add_directory("tour-office", "tour.example", &settings)?;
     let node = &stage.cluster.nodes[0];
     node.quorate(&["rule", "create", "tour-guests", "--user", "tour-*", "--refuse"])?;
     node.quorate(&["reply", "create", "tour-vlan", "--group", "tour", "--vlan", "20"])?;

@@ -1,7 +1,7 @@
 //! The weakest ways in, and the warnings about changes that weaken them.
 
 use anyhow::Result;
-use cluster_tests::{Person, limits, people, wait};
+use cluster_tests::{Person, limits, users, wait};
 use serde_json::json;
 
 use crate::harness::{Scenario, Stage};
@@ -10,7 +10,7 @@ pub const SCENARIOS: &[Scenario] = &[("weakest: a client is weakened, and the pa
 
 fn weakened(stage: &mut Stage) -> Result<()> {
     let api = stage.api()?;
-    people::import_all(&api, &[Person::new("traveller")])?;
+    users::import_all(&api, &[Person::new("traveller")])?;
     for (name, factors) in [
         ("remote", json!([["password"], ["code"]])),
         ("kiosk", json!([["password"]])),
@@ -20,9 +20,7 @@ fn weakened(stage: &mut Stage) -> Result<()> {
     let client = json!({"name": "remote-vpn", "networks": ["192.0.2.77"], "application": "remote"});
     api.post("/api/v1/clients", &client)?;
     stage.cluster.converged()?;
-
-    stage.sign_in("admin")?;
-    stage.open("/clients/remote-vpn")?;
+    stage.open_as("admin", "/clients/remote-vpn")?;
     stage.choose("Application", "kiosk")?;
     stage.click("Preview impact")?;
     stage.see("This would open")?;

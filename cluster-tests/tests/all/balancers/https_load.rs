@@ -46,28 +46,16 @@ impl Shop {
     pub fn create(cluster: &Cluster, server: SocketAddr, certificate: &Path) -> Result<Self> {
         let node = &cluster.nodes[0];
         node.quorate(&["application", "create", "web", "--factor", "code"])?;
-        node.quorate(&[
-            "client",
-            "create",
-            "shop",
-            "--api",
-            "--application",
-            "web",
-            "--network",
-            "192.0.2.254",
-        ])?;
+        node.cli("client create shop --api --application web --network 192.0.2.254")?;
         let made = node.json(&["api-token", "create", "shop", "--client", "shop", "--json"])?;
         let mut roots = RootCertStore::empty();
         roots.add(CertificateDer::from_pem_file(certificate)?)?;
+        let tls = ClientConfig::builder().with_root_certificates(roots);
         Ok(Self {
             idle: Mutex::new((0..CONNECTIONS).map(|_| None).collect()),
             returned: Condvar::new(),
             server,
-            tls: Arc::new(
-                ClientConfig::builder()
-                    .with_root_certificates(roots)
-                    .with_no_client_auth(),
-            ),
+            tls: Arc::new(tls.with_no_client_auth()),
             bearer: made["bearer"].as_str().context("no bearer token")?.to_owned(),
         })
     }

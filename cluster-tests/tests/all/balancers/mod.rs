@@ -25,10 +25,7 @@ const SHARED_ADDRESS: &str = "192.0.2.100:1812";
 #[test]
 fn haproxy_loses_no_login_over_https() {
     with_site("haproxy", |site, cluster| {
-        fs::copy(
-            cluster.nodes[0].data_dir().join("certificates/ca.pem"),
-            site.folder.join("quorate-ca.pem"),
-        )?;
+        fs::copy(cluster.nodes[0].ca_file(), site.folder.join("quorate-ca.pem"))?;
         site.run(
             BALANCER,
             "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=mfa \
@@ -36,11 +33,8 @@ fn haproxy_loses_no_login_over_https() {
              -out mfa.example.org.pem -keyout mfa.example.org.pem.key",
         )?;
         site.start(BALANCER, "haproxy -db -f haproxy.cfg")?;
-        let shop = https_load::Shop::create(
-            cluster,
-            "192.0.2.4:443".parse()?,
-            &site.folder.join("mfa.example.org.pem"),
-        )?;
+        let certificate = site.folder.join("mfa.example.org.pem");
+        let shop = https_load::Shop::create(cluster, "192.0.2.4:443".parse()?, &certificate)?;
         shop.under_load(rolling::people(cluster)?, |accepted| maintain(cluster, accepted, NODES))
     });
 }
@@ -59,10 +53,8 @@ fn a_floating_address_loses_no_login() {
     with_site("keepalived", |site, cluster| {
         for at in 0..NODES {
             let files = format!("--use-file $PWD/keepalived.conf --pid $PWD/{at}.pid --vrrp_pid $PWD/{at}.vrrp");
-            site.start(
-                at,
-                &format!("keepalived --dont-fork --vrrp --log-console --no-syslog {files}"),
-            )?;
+            let line = format!("keepalived --dont-fork --vrrp --log-console --no-syslog {files}");
+            site.start(at, &line)?;
         }
         maintain_behind(cluster, SHARED_ADDRESS, 1)
     });
@@ -95,11 +87,9 @@ fn maintain_behind(cluster: &mut Cluster, address: &str, at_work: usize) -> Resu
     let (servers, people) = (vec![address.parse()?], rolling::people(cluster)?);
     let mut nas = cluster.passcode_client();
     wait::until_ok("an answer through the balancer", limits::BOOT, || {
-        nas.send(
-            (),
-            Login::with_retries(Request::status_server(nas.secret()), servers.clone()),
-        )?;
-        nas.all_ended()?.pop().and_then(|ended| ended.reply).context("silence")
+        let status = Request::status_server(nas.secret());
+        nas.ask(Login::with_retries(status, servers.clone()))?
+            .context("silence")
     })?;
     rolling::under_radius_load(cluster, servers, people, |cluster, accepted| {
         maintain(cluster, accepted, at_work)
@@ -114,9 +104,8 @@ fn maintain(cluster: &mut Cluster, accepted: Accepted<'_>, at_work: usize) -> Re
         Ok(busy[0])
     })?;
     cluster.nodes[drained].quorate(&["drain"])?;
-    wait::until_ok("logins to avoid the drained node", limits::READY, || {
-        ensure!(!busy_nodes(cluster, accepted)?.contains(&drained));
-        Ok(())
+    wait::until_true("logins to avoid the drained node", limits::READY, || {
+        Ok(!busy_nodes(cluster, accepted)?.contains(&drained))
     })?;
     rolling::restart_in_turn(cluster, accepted)
 }

@@ -1,16 +1,13 @@
 //! The machines that the examples assume: nodes at 192.0.2.1 to 3 on the usual ports, and a balancer at 192.0.2.4.
 //! Only paths and the name of the network card are changed in the examples' files.
 
-use std::{
-    fs::{self, File},
-    net::Ipv4Addr,
-    os::unix::process::CommandExt,
-    path::{Path, PathBuf},
-    process::{Child, Command, Stdio},
-};
+use std::fs::{self, File};
+use std::path::{Path, PathBuf};
+use std::process::{Child, Command, Stdio};
+use std::{net::Ipv4Addr, os::unix::process::CommandExt};
 
 use anyhow::{Context, Result};
-use cluster_tests::{Cluster, Node, namespaces::Network, process, rolling};
+use cluster_tests::{Cluster, Node, namespaces::Network, process, repository, rolling};
 use rustix::process::{Pid, Signal, kill_process_group};
 
 pub const NODES: usize = 3;
@@ -49,7 +46,7 @@ pub fn with_site(example: &str, test: impl FnOnce(&mut Site<'_>, &mut Cluster) -
 
 fn install(example: &str, folder: &Path) -> Result<()> {
     fs::create_dir(folder)?;
-    for file in fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join("../ops").join(example))? {
+    for file in fs::read_dir(repository("ops").join(example))? {
         let file = file?;
         let mut text = fs::read_to_string(file.path())?.replace("interface eth0", "interface lan");
         for path in ["/run/", "/etc/haproxy/", "/etc/nginx/", "/var/log/nginx/"] {
@@ -83,27 +80,18 @@ impl Site<'_> {
 
     /// Starts a program on machine `at`.
     pub fn start(&mut self, at: usize, line: &str) -> Result<()> {
-        let log = File::options()
-            .create(true)
-            .append(true)
-            .open(self.folder.join("error.log"))?;
+        let log = self.folder.join("error.log");
+        let log = File::options().create(true).append(true).open(log)?;
         let mut command = self.command(at, &format!("exec {line}"));
-        command
-            .process_group(0)
-            .stdin(Stdio::null())
-            .stdout(log.try_clone()?)
-            .stderr(log);
+        command.process_group(0).stdin(Stdio::null());
+        command.stdout(log.try_clone()?).stderr(log);
         self.programs.push(command.spawn()?);
         Ok(())
     }
 
     fn command(&self, at: usize, line: &str) -> Command {
-        let mut command = Command::new("ip");
-        command.args(["netns", "exec", &self.network.machine(at), "sh", "-c", line]);
-        command
-            .current_dir(&self.folder)
-            .env("PATH", "/usr/sbin:/usr/bin:/sbin:/bin")
-            .env("no_proxy", "*");
+        let mut command = self.network.shell(at, line);
+        command.current_dir(&self.folder).env("no_proxy", "*");
         command
     }
 }

@@ -8,17 +8,13 @@ mod sources;
 use std::process::{Command, Output};
 
 use anyhow::{Context, Result, ensure};
-use cluster_tests::crowd::Login;
-use cluster_tests::{Cluster, Node, Person, cluster::Ground, limits, process, wait};
+use cluster_tests::{Cluster, Expect, Node, Person, cluster::Ground, crowd::Login, limits, process, wait};
 
 const ROTATE: [&str; 4] = ["key", "rotate", "--grace", "0"];
 
 /// Nodes whose files are small enough to be read to their ends.
 fn ground() -> Ground {
-    Ground {
-        sections: "\n[limits]\ndisk_reserve_mib = 1\n".to_owned(),
-        ..Ground::default()
-    }
+    Ground::with_sections("\n[limits]\ndisk_reserve_mib = 1\n")
 }
 
 /// Runs a command with these lines on its standard input.
@@ -31,13 +27,9 @@ fn typing(node: &Node, lines: &str, arguments: &[&str]) -> Result<Output> {
 
 /// The command has ended with this exit code, and said these words.
 fn says(output: &Output, code: i32, words: &str) -> Result<()> {
-    let said = Vec::from_iter(process::text(output).split_whitespace()).join(" ");
-    ensure!(
-        output.status.code() == Some(code) && said.contains(words),
-        "{}, but not `{words}`: {said}",
-        output.status
-    );
-    Ok(())
+    let said = process::words(output);
+    ensure!(output.status.code() == Some(code), "{}: {said}", output.status);
+    said.must_have([words])
 }
 
 /// Waits for a phase of the rotation, and for every running node's answer.
@@ -54,8 +46,7 @@ fn reaches(node: &Node, phase: &str, answering: usize) -> Result<()> {
 fn logs_in(cluster: &Cluster, node: usize, person: &mut Person) -> Result<()> {
     let mut client = cluster.passcode_client();
     let request = person.login(client.secret());
-    client.send((), Login::with_retries(request, vec![cluster.nodes[node].radius]))?;
-    let reply = client.all_ended()?.pop().and_then(|ended| ended.reply);
+    let reply = client.ask(Login::with_retries(request, vec![cluster.nodes[node].radius]))?;
     ensure!(
         reply.as_ref().is_some_and(|reply| reply.is_accept()),
         "node {node}: {reply:?}"

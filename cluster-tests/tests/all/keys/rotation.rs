@@ -3,29 +3,23 @@
 use std::{fs, net::Ipv4Addr};
 
 use anyhow::{Context, Result, ensure};
-use cluster_tests::people::{self, PASSWORD};
-use cluster_tests::{Cluster, Person, application::Application, cluster::with_cluster_on, limits, load::Load, wait};
+use cluster_tests::users::{self, PASSWORD};
+use cluster_tests::{Cluster, Person, application::Application, cluster::with_cluster_on, load::Load};
 use serde_json::{Value, json};
 
-use super::scan::Needles;
-use super::{ROTATE, ground, logs_in, reaches, says};
+use super::{ROTATE, ground, logs_in, reaches, scan::Needles};
 
 #[test]
 fn a_rotation_under_load_survives_its_leader_and_loses_no_login() {
     with_cluster_on(ground(), 3, |cluster| {
-        let mut people = people::import(&cluster.api()?, "u", 730)?;
+        let mut people = users::import(&cluster.api()?, "u", 730)?;
         let mut few = people.split_off(720);
         cluster.converged()?;
         let former = Needles::sealed_by_first_key(&cluster.nodes[0].data_dir())?;
-        let stolen = fs::read(cluster.nodes[0].home.join("application.key"))?;
+        let stolen = fs::read(cluster.nodes[0].key_file())?;
         let load = Load::start(cluster.servers(), cluster.sources.passcode, people, 20);
-        let more_logins = || {
-            let enough = load.accepted() + 20;
-            wait::until("more logins", limits::READY, || {
-                (load.accepted() >= enough).then_some(())
-            })
-        };
-        more_logins()?;
+
+        load.wait_for_accepts(20)?;
         let late = logins_span_a_switch(cluster, &mut few[..3])?;
 
         let (leader, other) = (cluster.leader()?, cluster.follower()?);
@@ -34,15 +28,11 @@ fn a_rotation_under_load_survives_its_leader_and_loses_no_login() {
             .post("/api/v1/key/rotate", &json!({"grace_ms": 0}))?;
         cluster.nodes[leader].kill()?;
         reaches(&cluster.nodes[other], "cleaning", 2)?;
-        let name = &cluster.nodes[leader].name;
-        says(
-            &cluster.nodes[other].try_quorate(&ROTATE)?,
-            3,
-            &format!("{name} does not answer"),
-        )?;
+        let why = format!("{} does not answer", cluster.nodes[leader].name);
+        cluster.nodes[other].exits_with(3, &ROTATE, &why)?;
         cluster.restart(leader)?;
         reaches(&cluster.nodes[other], "settled", 3)?;
-        more_logins()?;
+        load.wait_for_accepts(20)?;
         let account = load.stop()?;
         ensure!(account.lost.is_empty(), "lost: {:?}", account.lost);
         println!("{} logins during two rotations, none lost", account.sent);
@@ -61,12 +51,11 @@ fn a_rotation_under_load_survives_its_leader_and_loses_no_login() {
             ensure!(node.metric("quorate_key_id")? == 3.0);
             node.kill()?;
         }
-        cluster
-            .nodes
-            .iter()
-            .try_for_each(|node| former.are_not_in(&node.home))?;
-        fs::write(cluster.nodes[0].home.join("application.key"), stolen)?;
-        says(&cluster.nodes[0].try_quorate(&["run"])?, 3, "lacks application key 3")
+        for node in &cluster.nodes {
+            former.are_not_in(&node.home)?;
+        }
+        fs::write(cluster.nodes[0].key_file(), stolen)?;
+        cluster.nodes[0].exits_with(3, &["run"], "lacks application key 3")
     });
 }
 

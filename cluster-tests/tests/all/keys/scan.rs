@@ -1,5 +1,6 @@
 //! Reads every byte of a node and of its backups, as a thief would.
 
+use anyhow::bail;
 use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -63,12 +64,9 @@ impl Needles {
             for at in 0..bytes.len().saturating_sub(1) {
                 let rest = &bytes[at..];
                 for needle in &by_start[start(rest)] {
-                    ensure!(
-                        !rest.starts_with(needle),
-                        "{} holds {} at {at}",
-                        file.display(),
-                        needle.escape_ascii()
-                    );
+                    if rest.starts_with(needle) {
+                        bail!("{} holds {} at {at}", file.display(), needle.escape_ascii());
+                    }
                 }
             }
         }
@@ -127,9 +125,8 @@ fn no_file_holds_a_secret_nor_after_a_rotation_anything_that_the_former_key_open
     fs::copy(&key, path("stolen.key"))?;
 
     let mut node = specimen.node("old", folder)?;
-    node.start()?;
-    node.ready()?;
-    says(&node.try_quorate(&ROTATE)?, 3, "quorate upgrade finalize")?;
+    node.start_and_wait()?;
+    node.exits_with(3, &ROTATE, "quorate upgrade finalize")?;
     node.quorate(&["upgrade", "finalize"])?;
     let (password, shared) = ("Set by this release, 1", "a shared secret that will be undone");
     node.api()
@@ -148,20 +145,14 @@ fn no_file_holds_a_secret_nor_after_a_rotation_anything_that_the_former_key_open
     let former = Needles::sealed_by_first_key(&data)?;
     ensure!(former.0.len() > 250 && former.are_not_in(&data).is_err());
 
-    node.start()?;
-    node.ready()?;
+    node.start_and_wait()?;
     node.quorate(&ROTATE)?;
     let pending = node.json(&["pending", "list", "--json"])?;
-    let change = pending
-        .as_array()
-        .into_iter()
-        .flatten()
-        .find(|change| change["name"] == "codes");
-    node.quorate(&[
-        "pending",
-        "undo",
-        change.and_then(|change| change["id"].as_str()).context("not pending")?,
-    ])?;
+    let mut changes = pending.as_array().into_iter().flatten();
+    let change = changes
+        .find(|change| change["name"] == "codes")
+        .context("not pending")?;
+    node.quorate(&["pending", "undo", change["id"].as_str().context("no ID")?])?;
     ensure!(specimen.logins(&node)? > 20);
     node.quorate(&["audit", "verify"])?;
     node.quorate(&["backup", "create", &path("later.backup")])?;
@@ -170,12 +161,8 @@ fn no_file_holds_a_secret_nor_after_a_rotation_anything_that_the_former_key_open
     node.stop()?;
     secrets.add_keys(&key)?;
     secrets.0.extend(former.0);
-    for place in [
-        &data,
-        &node.home,
-        &folder.join("later.backup"),
-        &folder.join("quorate.backup"),
-    ] {
+    let [later, earlier] = ["later.backup", "quorate.backup"].map(|name| folder.join(name));
+    for place in [&data, &node.home, &later, &earlier] {
         secrets.are_not_in(place)?;
     }
 
@@ -187,8 +174,7 @@ fn no_file_holds_a_secret_nor_after_a_rotation_anything_that_the_former_key_open
     }
     let mut node = specimen.node("new", &files)?;
     node.quorate(&["restore", &path("quorate.backup")])?;
-    node.start()?;
-    node.ready()?;
+    node.start_and_wait()?;
     reaches(&node, "settled", 1)?;
     node.stop()?;
     secrets.are_not_in(&files.join("data"))

@@ -5,7 +5,7 @@ use std::{fs, net::Ipv4Addr, process::Command};
 
 use anyhow::{Result, ensure};
 use cluster_tests::cluster::{audit_of, with_cluster_on};
-use cluster_tests::{Node, application::Application, limits, people, process, wait};
+use cluster_tests::{Node, application::Application, limits, process, users, wait};
 use serde_json::json;
 
 use super::scan::Needles;
@@ -16,7 +16,7 @@ const NEXT: &str = "an eighth that nobody knew";
 
 fn configure(node: &Node, source: &str) -> Result<()> {
     let file = format!("file = \"{}/application.key\"", node.home.display());
-    Ok(fs::write(node.config_file(), node.config().replace(&file, source))?)
+    node.write_config_with(&file, source)
 }
 
 /// With its headers, for a visitor who reads German.
@@ -28,7 +28,7 @@ fn portal_page(node: &Node) -> Result<String> {
 }
 
 #[test]
-fn a_sealed_node_votes_and_lets_nobody_in_until_it_has_its_passphrase() {
+fn a_sealed_node_votes_and_accepts_no_login_until_it_has_its_passphrase() {
     with_cluster_on(ground(), 1, |cluster| {
         let mut node = cluster.prepare(Ipv4Addr::LOCALHOST.into(), None)?;
         configure(&node, "unseal = true")?;
@@ -39,13 +39,12 @@ fn a_sealed_node_votes_and_lets_nobody_in_until_it_has_its_passphrase() {
         node.start()?;
         cluster.nodes.push(node);
         let (open, sealed) = (&cluster.nodes[0], &cluster.nodes[1]);
-        wait::until_ok("the sealed node to vote", limits::VOTER, || {
-            ensure!(cluster_tests::cluster::role_of(&sealed.status()?, 2) == Some("voter"));
-            Ok(())
+        wait::until_true("the sealed node to vote", limits::VOTER, || {
+            Ok(cluster_tests::cluster::role_of(&sealed.status()?, 2) == Some("voter"))
         })?;
 
         // Of two voters, both are needed for every entry.
-        let mut people = people::import(&open.api(), "u", 4)?;
+        let mut people = users::import(&open.api(), "u", 4)?;
         let shop = Application::create(cluster, "shop")?;
         logs_in(cluster, 0, &mut people[0])?;
         let mut client = cluster.passcode_client();
@@ -54,16 +53,11 @@ fn a_sealed_node_votes_and_lets_nobody_in_until_it_has_its_passphrase() {
             cluster.ask(&mut client, 1, request)?.is_none(),
             "a sealed node has answered"
         );
-        let login = shop.ask(sealed, &json!({"user": people[1].name, "typed": people::PASSWORD}))?;
-        for answer in [
-            login,
-            shop.try_path(sealed, "GET", "users")?,
-            sealed.api().ask("GET", "/readyz?verbose", None)?,
-        ] {
+        let login = shop.ask(sealed, &json!({"user": people[1].name, "typed": users::PASSWORD}))?;
+        for answer in [login, shop.try_path(sealed, "GET", "users")?, sealed.readiness()?] {
             ensure!(
                 answer.status == 503 && answer.body.to_string().contains("is sealed"),
-                "{}",
-                answer.body
+                "{answer}"
             );
         }
         open.quorate(&["portal", "create", "register", "--url", "https://register.example.org"])?;
@@ -73,8 +67,8 @@ fn a_sealed_node_votes_and_lets_nobody_in_until_it_has_its_passphrase() {
             page.starts_with("HTTP/1.1 503") && page.contains("<html lang=\"de\"") && !page.contains("sealed"),
             "{page}"
         );
-        says(&sealed.try_quorate(&["join-token", "create"])?, 4, "is sealed")?;
-        says(&open.try_quorate(&ROTATE)?, 3, "n2 is sealed")?;
+        sealed.exits_with(4, &["join-token", "create"], "is sealed")?;
+        open.exits_with(3, &ROTATE, "n2 is sealed")?;
         says(&typing(sealed, NEXT, &["unseal"])?, 3, "passphrase is wrong")?;
         ensure!(sealed.metric("quorate_sealed")? == 1.0 && open.metric("quorate_sealed")? == 0.0);
 
@@ -91,11 +85,8 @@ fn a_sealed_node_votes_and_lets_nobody_in_until_it_has_its_passphrase() {
         let node = &mut cluster.nodes[1];
         let file = node.data_dir().join("certificates/keys.sealed");
         let import = ["key", "import", &file.to_string_lossy()];
-        says(
-            &typing(node, &format!("{NEXT}\n{NEXT}"), &import)?,
-            1,
-            "wrong passphrase",
-        )?;
+        let refused = typing(node, &format!("{NEXT}\n{NEXT}"), &import)?;
+        says(&refused, 1, "wrong passphrase")?;
         says(&typing(node, &format!("{PASSPHRASE}\n{NEXT}"), &import)?, 0, "stored")?;
         node.start()?;
         wait::until_ok("the node to listen", limits::READY, || node.status())?;
@@ -111,7 +102,7 @@ fn a_sealed_node_votes_and_lets_nobody_in_until_it_has_its_passphrase() {
             "the former passphrase still opens a file"
         );
         let mut secrets = Needles::default();
-        secrets.add_keys(&cluster.nodes[0].home.join("application.key"))?;
+        secrets.add_keys(&cluster.nodes[0].key_file())?;
         secrets.add(PASSPHRASE.as_bytes());
         secrets.add(NEXT.as_bytes());
         secrets.are_not_in(&cluster.nodes[1].home)
@@ -121,35 +112,31 @@ fn a_sealed_node_votes_and_lets_nobody_in_until_it_has_its_passphrase() {
 #[test]
 fn a_credential_is_rotated_to_the_key_that_the_operator_has_added() {
     with_cluster_on(ground(), 1, |cluster| {
-        let mut people = people::import(&cluster.api()?, "u", 1)?;
+        let mut people = users::import(&cluster.api()?, "u", 1)?;
         let node = &mut cluster.nodes[0];
         node.stop()?;
         configure(node, "credential = \"application.key\"")?;
-        says(&node.try_quorate(&["run"])?, 1, "LoadCredential=application.key")?;
+        node.exits_with(1, &["run"], "LoadCredential=application.key")?;
         // What systemd does for `LoadCredential=`.
-        let (service, credential) = (node.home.join("service"), node.home.join("application.key"));
+        let (service, credential) = (node.home.join("service"), node.key_file());
         let (folder, program) = (node.home.display(), process::quorate()?);
-        fs::write(
-            &service,
-            format!(
-                "#!/bin/sh\nCREDENTIALS_DIRECTORY={folder} exec {} \"$@\"\n",
-                program.display()
-            ),
-        )?;
+        let script = format!(
+            "#!/bin/sh\nCREDENTIALS_DIRECTORY={folder} exec {} \"$@\"\n",
+            program.display()
+        );
+        fs::write(&service, script)?;
         fs::set_permissions(&service, fs::Permissions::from_mode(0o700))?;
         node.program = Some(service);
-        node.start()?;
-        node.ready()?;
-        says(&node.try_quorate(&ROTATE)?, 3, "quorate key generate")?;
+        node.start_and_wait()?;
+        node.exits_with(3, &ROTATE, "quorate key generate")?;
 
         let new = node.quorate(&["key", "generate"])?;
         fs::write(&credential, fs::read_to_string(&credential)? + &new)?;
         node.stop()?;
-        node.start()?;
-        node.ready()?;
+        node.start_and_wait()?;
         ensure!(node.metric("quorate_key_id")? == 1.0);
         node.quorate(&ROTATE)?;
-        says(&node.try_quorate(&ROTATE)?, 3, "quorate key generate")?;
+        node.exits_with(3, &ROTATE, "quorate key generate")?;
 
         // The former key is no longer needed.
         node.kill()?;

@@ -2,15 +2,14 @@
 
 mod recording;
 
-use anyhow::{Context, Result, ensure};
+use anyhow::{Result, ensure};
 use cluster_tests::{
-    Cluster, Ground, Node, Person, crowd::Login, disk::Disk, limits, people, process, wait, wire::Request,
-    with_cluster, with_cluster_on,
+    Cluster, Ground, Node, Person, crowd::Login, limits, process, users, wait, wire::Request, with_cluster,
+    with_cluster_on,
 };
 
 use self::recording::Recording;
-use crate::mending::serves;
-use crate::runbook::Runbook;
+use crate::{repairs::serves, runbook::Runbook};
 
 /// Just under a quarter of the reserve of 8 MiB, at which a disk counts as full.
 const NEARLY_NOTHING_BYTES: u64 = 1_900 << 10;
@@ -18,7 +17,7 @@ const NEARLY_NOTHING_BYTES: u64 = 1_900 << 10;
 #[test]
 fn a_lone_leader_reports_its_lost_quorum_and_nothing_else() {
     with_cluster(3, |cluster| {
-        let mut alice = people::import(&cluster.api()?, "alice", 1)?.remove(0);
+        let mut alice = users::import(&cluster.api()?, "alice", 1)?.remove(0);
         let (leader, mut recording) = (cluster.leader()?, Recording::default());
         recording.expect(cluster, &[])?;
         let [first, second] = [1, 2].map(|step| (leader + step) % 3);
@@ -66,7 +65,7 @@ fn a_lone_leader_reports_its_lost_quorum_and_nothing_else() {
 #[test]
 fn a_node_with_a_full_disk_says_so_and_shows_no_stale_state() {
     on_disks(|cluster| {
-        let alice = people::import(&cluster.api()?, "alice", 1)?.remove(0);
+        let alice = users::import(&cluster.api()?, "alice", 1)?.remove(0);
         fill_the_audit(cluster)?;
         let (full, leader) = (cluster.follower()?, cluster.leader()?);
         fill(&cluster.nodes[full])?;
@@ -107,7 +106,7 @@ fn a_node_with_a_full_disk_says_so_and_shows_no_stale_state() {
 #[test]
 fn the_audit_is_announced_before_it_fills_all_disks_and_the_runbook_frees_them() {
     on_disks(|cluster| {
-        let alice = people::import(&cluster.api()?, "alice", 1)?.remove(0);
+        let alice = users::import(&cluster.api()?, "alice", 1)?.remove(0);
         fill_the_audit(cluster)?;
         let mut recording = Recording::default();
         recording.expect(cluster, &[])?;
@@ -116,16 +115,11 @@ fn the_audit_is_announced_before_it_fills_all_disks_and_the_runbook_frees_them()
 
         cluster.nodes.iter().try_for_each(fill)?;
         // An operator may well try a restart first, after which a leader has to be elected on the reserves.
-        for node in &mut cluster.nodes {
-            node.kill()?;
-        }
+        cluster.nodes.iter_mut().try_for_each(Node::kill)?;
         cluster.nodes.iter_mut().try_for_each(Node::start)?;
         let mut alerts = vec![("NoNodeReady", "")];
         for node in &cluster.nodes {
-            wait::until_ok("a leader", limits::READY, || {
-                ensure!(node.status()?["leader"].is_u64());
-                Ok(())
-            })?;
+            wait::until_true("a leader", limits::READY, || Ok(node.status()?["leader"].is_u64()))?;
             refuses_as_full(node, &["status"])?;
             refuses_as_full(node, &["user", "disable", &alice.name])?;
             alerts.extend([("DiskFailing", node.name.as_str()), ("DiskFilling", &node.name)]);
@@ -149,11 +143,8 @@ fn the_audit_is_announced_before_it_fills_all_disks_and_the_runbook_frees_them()
 }
 
 fn warns_weeks_ahead(node: &Node) -> Result<()> {
-    disk(node)?.leave_free(100 << 20);
-    wait::until("the alert", limits::READY, || {
-        node.has_logged("the audit log will fill this node's disk")
-            .then_some(())
-    })?;
+    node.disk()?.leave_free(100 << 20);
+    node.wait_for_log("the audit log will fill this node's disk")?;
     let findings: Vec<serde_json::Value> = serde_json::from_slice(&node.try_quorate(&["doctor", "--json"])?.stdout)?;
     let warns = findings
         .iter()
@@ -173,28 +164,20 @@ fn on_disks(test: impl FnOnce(&mut Cluster) -> Result<()>) {
 
 /// Closes five segments, which take more than a node needs to get its reserve back, and waits until they are indexed.
 fn fill_the_audit(cluster: &Cluster) -> Result<()> {
-    people::import(&cluster.api()?, &"long-name-".repeat(10), 20_500)?;
-    cluster.converged()?;
+    cluster.add_users(&"long-name-".repeat(10), 20_500)?;
     let indexed = |node| gauge_becomes(node, "quorate_audit_segments_indexed", 5.0);
     cluster.nodes.iter().try_for_each(indexed)
 }
 
 fn fill(node: &Node) -> Result<()> {
-    disk(node)?.leave_free(NEARLY_NOTHING_BYTES);
-    wait::until("the alert", limits::READY, || {
-        node.has_logged("this node's disk is full, so the node is not answering logins")
-            .then_some(())
-    })
-}
-
-fn disk(node: &Node) -> Result<&Disk> {
-    node.disk.as_ref().context("the node has no simulated disk")
+    node.disk()?.leave_free(NEARLY_NOTHING_BYTES);
+    node.wait_for_log("this node's disk is full, so the node is not answering logins")
 }
 
 /// Wrong passwords cannot be counted, so a challenge would let anyone guess without a limit.
 fn right_password_gets_silence(cluster: &Cluster, node: usize, user: &Person) -> Result<()> {
     let (mut gateway, node) = (cluster.gateway(), &cluster.nodes[node]);
-    let request = Request::access(gateway.secret(), &user.name, people::PASSWORD.as_bytes(), None);
+    let request = Request::access(gateway.secret(), &user.name, users::PASSWORD.as_bytes(), None);
     gateway.send((), Login::once(request, node.radius))?;
     only_silence_is(node, "disk_full")
 }
@@ -202,7 +185,7 @@ fn right_password_gets_silence(cluster: &Cluster, node: usize, user: &Person) ->
 /// The command exits as unavailable, and names the disk. Returns what it printed.
 fn refuses_as_full(node: &Node, arguments: &[&str]) -> Result<String> {
     let output = node.try_quorate(arguments)?;
-    let said = Vec::from_iter(process::text(&output).split_whitespace()).join(" ");
+    let said = process::words(&output);
     ensure!(
         output.status.code() == Some(4) && said.contains("is full") && !blames_the_quorum(&said),
         "{arguments:?} ended with {}: {said}",
@@ -219,8 +202,8 @@ fn blames_the_quorum(said: &str) -> bool {
 
 fn only_silence_is(node: &Node, cause: &str) -> Result<()> {
     gauge_becomes(node, "quorate_login_silences_total", 1.0)?;
-    let metrics = node.api().ask("GET", "/metrics", None)?.body;
-    let lines = metrics.as_str().context("the metrics are not text")?.lines();
+    let metrics = node.metrics()?;
+    let lines = metrics.lines();
     let counted = lines.filter(|line| line.starts_with("quorate_login_silences_total{") && !line.ends_with(" 0"));
     let counted = Vec::from_iter(counted);
     ensure!(
@@ -231,13 +214,10 @@ fn only_silence_is(node: &Node, cause: &str) -> Result<()> {
 }
 
 fn gauge_becomes(node: &Node, name: &str, wanted: f64) -> Result<()> {
-    wait::until_ok(
-        &format!("{name} of {} to be {wanted}", node.name),
-        limits::READY,
-        || {
-            let found = node.metric(name)?;
-            ensure!(found == wanted, "it is {found}");
-            Ok(())
-        },
-    )
+    let what = format!("{name} of {} to be {wanted}", node.name);
+    wait::until_ok(&what, limits::READY, || {
+        let found = node.metric(name)?;
+        ensure!(found == wanted, "it is {found}");
+        Ok(())
+    })
 }

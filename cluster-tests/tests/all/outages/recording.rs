@@ -1,12 +1,9 @@
 //! Records the metrics of real nodes, and has `promtool` evaluate the shipped rules against them.
 
-use std::collections::BTreeMap;
-use std::fs;
-use std::path::Path;
-use std::process::Command;
+use std::{collections::BTreeMap, fs, process::Command};
 
 use anyhow::{Context, Result};
-use cluster_tests::{Cluster, process};
+use cluster_tests::{Cluster, process, repository};
 use serde_json::{Value, json};
 
 /// How long each scrape is taken to last, in minutes: longer than any rule waits before it fires.
@@ -55,7 +52,7 @@ impl Recording {
             );
         }
         let test = json!({
-            "rule_files": [Path::new(env!("CARGO_MANIFEST_DIR")).join("../ops/prometheus/rules.yml")],
+            "rule_files": [repository("ops/prometheus/rules.yml")],
             "tests": [{
                 "interval": "1m",
                 "input_series": Vec::from_iter(series.into_values()),
@@ -80,8 +77,8 @@ fn scrape(cluster: &Cluster) -> Result<BTreeMap<String, String>> {
         if !node.is_running() {
             continue;
         }
-        let metrics = node.api().ask("GET", "/metrics", None)?.body;
-        let lines = metrics.as_str().context("the metrics are not text")?.lines();
+        let metrics = node.metrics()?;
+        let lines = metrics.lines();
         for line in lines.filter(|line| !line.starts_with('#') && !line.contains("_bucket{")) {
             let (series, value) = line.rsplit_once(' ').context("a sample has no value")?;
             let series = match series.split_once('{') {

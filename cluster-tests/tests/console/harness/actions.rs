@@ -35,7 +35,13 @@ impl Browser {
         self.click_in("", label)
     }
 
-    /// The same for the one that is nearest to the text `near`, such as the name in a row.
+    /// Clicks a button that asks for confirmation, and confirms. These are two steps.
+    pub fn click_and_confirm(&self, label: &str) -> Result<()> {
+        self.click(label)?;
+        self.click("Yes, continue")
+    }
+
+    /// Clicks the control that is nearest to the text `near`, such as the name in a row.
     pub fn click_in(&self, near: &str, label: &str) -> Result<()> {
         let control = self.step_to(CONTROLS, label, near)?;
         if self.keyboard_only.get() {

@@ -35,14 +35,7 @@ impl Browser {
     pub fn post(&self, place: &str, fields: &[(&str, &str)]) -> Result<Response> {
         let origin = format!("origin: {}", origin(&self.url_of(place)));
         let fields: Vec<String> = fields.iter().map(|(name, value)| format!("{name}={value}")).collect();
-        let mut options = vec![
-            "--header",
-            &origin,
-            "--header",
-            "sec-fetch-site: same-origin",
-            "--data",
-            "",
-        ];
+        let mut options = vec!["-H", &origin, "-H", "sec-fetch-site: same-origin", "--data", ""];
         options.extend(fields.iter().flat_map(|field| ["--data-urlencode", field.as_str()]));
         self.http(place, &options)
     }
@@ -56,24 +49,10 @@ impl Browser {
             cookies.push(format!("{}={}", string(&cookie["name"])?, string(&cookie["value"])?));
         }
         let mut curl = Command::new("curl");
-        curl.args([
-            "--silent",
-            "--show-error",
-            "--dump-header",
-            "-",
-            "--insecure",
-            "--globoff",
-            "--noproxy",
-            "*",
-        ])
-        .args([
-            "--header",
-            "expect:",
-            "--header",
-            &format!("cookie: {}", cookies.join("; ")),
-        ])
-        .args(options)
-        .arg(url);
+        curl.args(["--silent", "--show-error", "--dump-header", "-"]);
+        curl.args(["--insecure", "--globoff", "--noproxy", "*", "-H", "expect:"]);
+        curl.args(["-H", &format!("cookie: {}", cookies.join("; "))]);
+        curl.args(options).arg(url);
         let said = process::succeed(curl)?;
         let (head, body) = said.split_once("\r\n\r\n").context("not an HTTP response")?;
         Ok(Response {

@@ -4,11 +4,11 @@
 use std::{env, fs, path::Path};
 
 use anyhow::{Result, ensure};
-use cluster_tests::optional;
+use cluster_tests::{optional, repository};
 use data_encoding::BASE64;
 use serde_json::{Value, json};
 
-use super::{Browser, repository, webdriver::string};
+use super::{Browser, webdriver::string};
 
 const WCAG_22_AA: &[&str] = &["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa"];
 /// The rules whose result depends on colours.
@@ -84,7 +84,7 @@ impl Browser {
     /// The same, cut off at this height.
     pub fn picture_of_top(&self, name: &str, limit_px: u64) -> Result<()> {
         if env::var("QUORATE_GOLDEN").is_ok_and(|mode| mode == "write") {
-            self.capture(&repository().join("docs/guide/pictures"), name, limit_px)?;
+            self.capture(&repository("docs/guide/pictures"), name, limit_px)?;
         }
         self.screenshot(name)
     }

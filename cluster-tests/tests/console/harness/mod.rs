@@ -13,8 +13,6 @@ pub mod servers;
 mod stage;
 mod webdriver;
 
-use std::{env, path::PathBuf};
-
 pub use self::{
     actions::{ENTER, TAB},
     browser::Browser,
@@ -22,8 +20,3 @@ pub use self::{
     play::{Scenario, Venue, play},
     stage::Stage,
 };
-
-/// The root of the repository.
-pub fn repository() -> PathBuf {
-    PathBuf::from(env::var_os("CARGO_MANIFEST_DIR").expect("cargo runs the tests")).join("..")
-}

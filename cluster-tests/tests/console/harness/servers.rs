@@ -1,14 +1,12 @@
 //! Real servers around a cluster, all on loopback, and what a client sees of it.
 
-use std::{
-    fs::{self, File},
-    net::{IpAddr, Ipv4Addr, SocketAddr, TcpStream},
-    path::Path,
-    process::{Child, Command},
-};
+use std::fs::{self, File};
+use std::net::{SocketAddr, TcpStream};
+use std::{path::Path, process::Command};
 
 use anyhow::{Context, Result};
-use cluster_tests::{Cluster, Node, limits, ports, process, wait};
+use cluster_tests::process::{self, Background};
+use cluster_tests::{Cluster, Node, limits, ports::free, wait};
 
 /// Where a balancer's connections to the nodes come from.
 pub const BALANCER: &str = "127.0.0.9";
@@ -16,21 +14,18 @@ pub const BALANCER: &str = "127.0.0.9";
 /// A process that listens. It is killed when this is dropped.
 pub struct Server {
     pub address: SocketAddr,
-    child: Child,
+    _process: Background,
 }
 
 impl Server {
     /// Runs a command line in `folder`, with its output in the file `log` there.
     pub fn start(folder: &Path, line: &str, log: &str, address: SocketAddr) -> Result<Self> {
-        let output = File::create(folder.join(log))?;
-        let child = command(folder, line)
-            .stdout(output.try_clone()?)
-            .stderr(output)
-            .spawn()?;
-        let server = Self { address, child };
+        // The file may be left from an earlier server.
+        File::create(folder.join(log))?;
+        let _process = Background::logging_to(&folder.join(log), &mut command(folder, line))?;
         wait::until_ok(line, limits::READY, || Ok(TcpStream::connect(address)?))
             .with_context(|| fs::read_to_string(folder.join(log)).unwrap_or_default())?;
-        Ok(server)
+        Ok(Self { address, _process })
     }
 
     /// HAProxy that ends TLS and sends each request to the next node.
@@ -64,25 +59,11 @@ impl Server {
     }
 }
 
-impl Drop for Server {
-    fn drop(&mut self) {
-        let _ = self.child.kill();
-        let _ = self.child.wait();
-    }
-}
-
-pub fn free() -> SocketAddr {
-    ports::free_for(IpAddr::V4(Ipv4Addr::LOCALHOST))
-}
-
 /// Restarts the nodes with these lines at the end of `[https]`, which may begin further sections.
 pub fn configure(nodes: &mut [Node], lines: &str) -> Result<()> {
     for node in nodes.iter_mut() {
         node.kill()?;
-        fs::write(
-            node.config_file(),
-            node.config().replace("[cluster]", &format!("{lines}\n[cluster]")),
-        )?;
+        node.write_config_with("[cluster]", &format!("{lines}\n[cluster]"))?;
         node.start()?;
     }
     nodes.iter().try_for_each(Node::ready)
@@ -103,10 +84,8 @@ pub fn curl(folder: &Path, options: &str) -> Result<String> {
 
 /// The certificates that `server` presents for `name`, if the authority in the file `ca` vouches for them.
 pub fn certificate(folder: &Path, server: SocketAddr, name: &str, ca: &str) -> Result<String> {
-    curl(
-        folder,
-        &format!("--fail -w %{{certs}} --cacert {ca} --connect-to ::{server} https://{name}/livez"),
-    )
+    let options = format!("--fail -w %{{certs}} --cacert {ca} --connect-to ::{server} https://{name}/livez");
+    curl(folder, &options)
 }
 
 /// The words of a line, which may begin with variables for the environment.

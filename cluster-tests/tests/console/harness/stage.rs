@@ -6,7 +6,7 @@
 use std::ops::Deref;
 
 use anyhow::{Context, Result, bail, ensure};
-use cluster_tests::{Cluster, Person, api::Api, crowd::Login, limits, people, wait, wire::Request};
+use cluster_tests::{Cluster, Person, api::Api, limits, users, wait};
 use serde_json::json;
 
 use super::{Browser, Venue, browser::origin, webdriver::string};
@@ -57,6 +57,12 @@ impl Stage {
         Ok(user)
     }
 
+    /// Signs in as the user with this role, and opens a page.
+    pub fn open_as(&self, role: &str, place: &str) -> Result<()> {
+        self.sign_in(role)?;
+        self.open(place)
+    }
+
     pub fn sign_in_as(&self, user: &str) -> Result<()> {
         self.admit(&self.browser, user)
     }
@@ -78,11 +84,18 @@ impl Stage {
             _ => bail!("{role} is not a role of the console"),
         };
         let (api, path) = (self.api()?, format!("/api/v1/users/{name}"));
-        if api.ask("GET", &path, None)?.status == 404 {
-            people::import_all(&api, &[Person::new(name)])?;
+        if api.status("GET", &path)? == 404 {
+            users::import_all(&api, &[Person::new(name)])?;
             api.patch(&format!("{path}/access"), &json!({"role": role}))?;
         }
         Ok(name.to_owned())
+    }
+
+    /// Creates a user with a password and an authenticator app, and waits until every node has the user.
+    pub fn person(&self, name: &str) -> Result<Person> {
+        let person = users::create(&self.api()?, name)?;
+        self.cluster.converged()?;
+        Ok(person)
     }
 
     /// The path of a one-time sign-in link.
@@ -94,17 +107,10 @@ impl Stage {
 
     /// Logs in through the client `gateway`, and says whether that was accepted.
     pub fn radius(&self, user: &str, field: &str) -> Result<bool> {
-        let mut gateway = self.cluster.gateway();
-        let request = Request::access(gateway.secret(), user, field.as_bytes(), None);
-        let login = Login {
-            retry: limits::LAST_REPLY,
-            ..Login::once(request, self.cluster.nodes[self.running()?].radius)
-        };
-        gateway.send((), login)?;
-        let reply = gateway.all_ended()?.pop().and_then(|ended| ended.reply);
+        let reply = self.cluster.gateway_login(self.running()?, user, field, None);
         // A follower may answer before it has applied the verdict.
         self.cluster.converged()?;
-        Ok(reply.context("no reply to the login")?.is_accept())
+        Ok(reply?.is_accept())
     }
 
     fn running(&self) -> Result<usize> {

@@ -1,13 +1,11 @@
 //! A process of chromedriver with one session (W3C WebDriver).
 
-use std::{
-    io::{BufRead, BufReader, Read, Write},
-    net::{Ipv4Addr, SocketAddr, TcpStream},
-    process::{Child, Command, Stdio},
-};
+use std::io::{BufRead, BufReader, Read, Write};
+use std::net::{SocketAddr, TcpStream};
+use std::process::{Command, Stdio};
 
 use anyhow::{Context, Result, ensure};
-use cluster_tests::{limits, ports, wait};
+use cluster_tests::{limits, ports, process::Background, wait};
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
@@ -33,7 +31,7 @@ const SWITCHES: &[&str] = &[
 ];
 
 pub struct Driver {
-    process: Child,
+    _process: Background,
     address: SocketAddr,
     session: String,
     _home: TempDir,
@@ -41,17 +39,14 @@ pub struct Driver {
 
 impl Driver {
     pub fn start(preferences: Value) -> Result<Self> {
-        let address = ports::free_for(Ipv4Addr::LOCALHOST.into());
+        let address = ports::free();
         let home = tempfile::Builder::new().prefix("browser-").tempdir()?;
-        let process = Command::new("chromedriver")
-            .arg(format!("--port={}", address.port()))
-            .envs([("HOME", home.path()), ("TMPDIR", home.path())])
-            .stdout(Stdio::null())
-            .stderr(Stdio::null())
-            .spawn()
-            .context("cannot run chromedriver: install the package chromium-driver")?;
+        let mut command = Command::new("chromedriver");
+        command.arg(format!("--port={}", address.port()));
+        command.envs([("HOME", home.path()), ("TMPDIR", home.path())]);
+        command.stdout(Stdio::null()).stderr(Stdio::null());
         let mut driver = Self {
-            process,
+            _process: Background::start(&mut command).context("install the package chromium-driver")?,
             address,
             session: String::new(),
             _home: home,
@@ -115,14 +110,10 @@ impl Driver {
 impl Drop for Driver {
     fn drop(&mut self) {
         let _ = self.delete("");
-        let _ = self.process.kill();
-        let _ = self.process.wait();
     }
 }
 
 pub fn string(value: &Value) -> Result<String> {
-    value
-        .as_str()
-        .map(str::to_owned)
-        .with_context(|| format!("{value} is not a string"))
+    let text = value.as_str().with_context(|| format!("{value} is not a string"))?;
+    Ok(text.to_owned())
 }

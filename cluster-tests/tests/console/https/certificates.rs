@@ -3,11 +3,11 @@
 use std::{fs, net::SocketAddr, path::Path};
 
 use anyhow::{Context, Result, ensure};
-use cluster_tests::{Cluster, Node, limits::READY, wait, with_cluster};
+use cluster_tests::{Node, limits::READY, ports::free, wait, with_cluster};
 use quorate_gateways::{Certificates, acme_directories, tls_in_front_of};
 use serde_json::json;
 
-use crate::harness::servers::{BALANCER, Server, certificate, configure, curl, free, self_signed};
+use crate::harness::servers::{BALANCER, Server, certificate, configure, curl, self_signed};
 
 const CLUSTER_CA: &str = "n1/data/certificates/ca.pem";
 
@@ -22,7 +22,7 @@ fn files_are_read_again_and_half_a_pair_changes_nothing() {
         configure(&mut cluster.nodes, &format!("certificate = {chain:?}\nkey = {key:?}"))?;
         let node = &cluster.nodes[0];
         fs::copy(folder.join("new.pem"), &chain)?;
-        logged(cluster, "the key belongs to another certificate")?;
+        cluster.nodes[0].wait_for_log("the key belongs to another certificate")?;
         certificate(folder, node.https, "old.test", "old.pem")?;
         fs::copy(folder.join("new.pem.key"), &key)?;
         awaited(folder, node.https, "new.test", "new.pem").map(drop)
@@ -39,14 +39,7 @@ fn the_clusters_own_certificate_has_the_names_that_are_set() {
         cluster.nodes[0].quorate(&["portal", "create", "staff", "--url", "https://staff.test"])?;
         awaited(folder, server, "staff.test", CLUSTER_CA)?;
         ensure!(certificate(folder, server, "console.test", CLUSTER_CA).is_err());
-        cluster.nodes[0].quorate(&[
-            "console",
-            "change",
-            "--url",
-            "https://console.test:8443",
-            "--url",
-            "https://n.quorate.internal",
-        ])?;
+        cluster.nodes[0].cli("console change --url https://console.test:8443 --url https://n.quorate.internal")?;
         let issued = awaited(folder, server, "console.test", CLUSTER_CA)?;
         ensure!(
             !issued.contains("quorate.internal") && !issued.contains("Client Authentication"),
@@ -119,8 +112,9 @@ fn a_certificate_from_acme_is_renewed() {
         let first = awaited(folder, server, "mfa.test", "root.pem")?;
         ensure!(is_strict(folder, server, "mfa.test", "127.0.0.1")?);
         ensure!(!is_strict(folder, server, "localhost", "127.0.0.1")?);
-        wait::until("the renewal", READY, || {
-            (certificate(folder, server, "mfa.test", "root.pem").ok()? != first).then_some(())
+        wait::for_command("the renewal", READY, || {
+            ensure!(certificate(folder, server, "mfa.test", "root.pem")? != first);
+            Ok(())
         })
     });
 }
@@ -133,7 +127,7 @@ fn a_failed_validation_is_explained_and_the_clusters_certificate_stays() {
         let balancer = Server::http_balancer(cluster)?;
         let (_authority, settings) = pebble(folder, balancer.address, 3_600)?;
         configure(&mut cluster.nodes, &settings)?;
-        logged(cluster, "must reach a node, with TLS passed through")?;
+        cluster.nodes[0].wait_for_log("must reach a node, with TLS passed through")?;
         awaited(folder, server, "mfa.test", CLUSTER_CA).map(drop)
     });
 }
@@ -145,13 +139,9 @@ fn all_nodes_wait_as_long_as_the_acme_authority_asks() {
         let (_authority, settings) = pebble(folder, cluster.nodes[0].https, 3_600)?;
         let ([directories, _tls], settings) = with_directory(folder, &settings, "limited")?;
         configure(&mut cluster.nodes, &settings)?;
-        wait::until("both nodes to wait", READY, || {
-            cluster
-                .nodes
-                .iter()
-                .all(|node| node.has_logged("retry_s=3600"))
-                .then_some(())
-        })?;
+        for node in &cluster.nodes {
+            node.wait_for_log("retry_s=3600")?;
+        }
         let mut orders = directories.recorded();
         orders.retain(|request| request["path"] == "/order");
         ensure!(orders.len() == 1, "{orders:?}");
@@ -239,7 +229,7 @@ fn pebble(folder: &Path, target: SocketAddr, lifetime_s: u32) -> Result<([Server
 }
 
 fn awaited(folder: &Path, server: SocketAddr, name: &str, ca: &str) -> Result<String> {
-    wait::until_ok(&format!("a certificate for {name}"), READY, || {
+    wait::for_command(&format!("a certificate for {name}"), READY, || {
         certificate(folder, server, name, ca)
     })
 }
@@ -248,8 +238,4 @@ fn awaited(folder: &Path, server: SocketAddr, name: &str, ca: &str) -> Result<St
 fn is_strict(folder: &Path, server: SocketAddr, name: &str, from: &str) -> Result<bool> {
     let options = format!("--insecure --include --interface {from} --connect-to ::{server} https://{name}/livez");
     Ok(curl(folder, &options)?.contains("strict-transport-security: max-age=15552000\r\n"))
-}
-
-fn logged(cluster: &Cluster, words: &str) -> Result<()> {
-    wait::until(words, READY, || cluster.nodes[0].has_logged(words).then_some(()))
 }

@@ -6,10 +6,12 @@ mod portals;
 use std::{collections::BTreeSet, fs, mem, net::SocketAddr};
 
 use anyhow::{Context, Result, ensure};
-use cluster_tests::{Cluster, cluster::audit_of, with_cluster};
+use cluster_tests::{Cluster, cluster::audit_of, ports::free, with_cluster};
 
-use crate::harness::servers::{BALANCER, Server, configure, curl, free};
-use crate::harness::{Scenario, Stage};
+use crate::harness::{
+    Scenario, Stage,
+    servers::{BALANCER, Server, configure, curl},
+};
 
 pub const SCENARIOS: &[Scenario] = &[("https: through a balancer without stickiness", balanced)];
 
@@ -91,7 +93,7 @@ fn the_console_can_have_an_address_of_its_own() {
             ensure!(status(cluster, "127.0.0.1", console, path)? == at_console, "{path}");
             ensure!(status(cluster, "127.0.0.1", api, path)? == at_api, "{path}");
         }
-        ensure!(cluster.api()?.ask("GET", "/assets/console.css", None)?.status == 404);
+        ensure!(cluster.api()?.status("GET", "/assets/console.css")? == 404);
         Ok(())
     });
 }

@@ -3,10 +3,10 @@
 use std::{fs, net::SocketAddr};
 
 use anyhow::{Result, ensure};
-use cluster_tests::{Cluster, cluster::audit_of, limits::READY, rsyslog::Rsyslog, wait, with_cluster};
+use cluster_tests::{Cluster, cluster::audit_of, limits::READY, ports::free, rsyslog::Rsyslog, wait, with_cluster};
 use quorate_gateways::{Certificates, tls_in_front_of};
 
-use crate::harness::servers::{configure, curl, free};
+use crate::harness::servers::{configure, curl};
 
 /// Addresses in Switzerland and in the United States. They only ever stand in a header.
 const SWISS: &str = "129.132.0.1";
@@ -119,12 +119,8 @@ fn regions_come_from_the_operators_file_and_a_missing_one_lets_no_one_in() {
                 (visit(cluster, "a.test", SWISS).ok()? == expected).then_some(())
             })?;
         }
-        ensure!(
-            run(cluster, "geo-profile test most 192.0.2.1")?
-                .matches("US-CA")
-                .count()
-                == 2
-        );
+        let tested = run(cluster, "geo-profile test most 192.0.2.1")?;
+        ensure!(tested.matches("US-CA").count() == 2, "{tested}");
         Ok(())
     });
 }
@@ -144,7 +140,7 @@ fn everyone_in(region: &str) -> Vec<u8> {
 }
 
 fn run(cluster: &Cluster, line: &str) -> Result<String> {
-    cluster.nodes[0].quorate(&Vec::from_iter(line.split(' ')))
+    cluster.nodes[0].cli(line)
 }
 
 fn visit(cluster: &Cluster, host: &str, from: &str) -> Result<u16> {

@@ -5,8 +5,7 @@ use anyhow::{Result, ensure};
 use crate::harness::Stage;
 
 pub fn is_rotated(stage: &mut Stage) -> Result<()> {
-    stage.sign_in("super_admin")?;
-    stage.open("/cluster/certificates")?;
+    stage.open_as("super_admin", "/cluster/certificates")?;
     stage.lacks("Expires soon")?;
     let file = stage.href("Download the CA certificate")?;
     let old = stage.get(&file)?.body;
@@ -14,8 +13,7 @@ pub fn is_rotated(stage: &mut Stage) -> Result<()> {
     stage.see("A rotation is in progress")?;
     stage.inspect("rotation")?;
     let both = stage.get(&file)?.body;
-    stage.click("Finish the rotation")?;
-    stage.click("Yes, continue")?;
+    stage.click_and_confirm("Finish the rotation")?;
     stage.see("Old CA retired")?;
     ensure!(both == old + &stage.get(&file)?.body, "{both}");
 

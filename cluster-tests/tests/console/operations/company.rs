@@ -5,7 +5,7 @@ use std::{env, fs, net::Ipv4Addr, time::Duration};
 use anyhow::{Context, Result, ensure};
 use cluster_tests::cluster::{SECRET, Sources};
 use cluster_tests::faketime::{Clocks, FakeClock};
-use cluster_tests::{Cluster, Node, Person, crowd::Login, otp, people, process};
+use cluster_tests::{Cluster, Node, Person, crowd::Login, otp, process, users};
 use quorate_directories::{Authority, SERVICE, SERVICE_PASSWORD, SUFFIX, Slapd};
 use quorate_gateways::{Server, http_server};
 use serde_json::json;
@@ -44,10 +44,8 @@ impl Company {
         };
         company.live_through_a_month().context("the past")?;
         for site in &SITES[1..] {
-            let (token, host) = (
-                company.cluster.join_token(0)?,
-                company.cluster.nodes[0].cluster.to_string(),
-            );
+            let token = company.cluster.join_token(0)?;
+            let host = company.cluster.nodes[0].cluster.to_string();
             company.join(site, &["join", &host, "--token", &token])?;
         }
         company.connect()?;
@@ -81,8 +79,7 @@ impl Company {
             _ => self.cluster.gateway(),
         };
         let request = person.login_with(device.secret(), &format!("{password}{code}"));
-        device.send((), Login::with_retries(request, vec![self.cluster.nodes[0].radius]))?;
-        let reply = device.all_ended()?.pop().and_then(|ended| ended.reply);
+        let reply = device.ask(Login::with_retries(request, vec![self.cluster.nodes[0].radius]))?;
         Ok(reply.context("no reply to the login")?.is_accept())
     }
 
@@ -128,16 +125,12 @@ impl Company {
 
     fn hire(&self) -> Result<()> {
         let (api, sources) = (self.cluster.api()?, self.cluster.sources);
-        people::create_application(&api)?;
-        people::create_client(&api, "office-vpn", sources.gateway, SECRET, false)?;
-        people::create_client(&api, "remote-desktop", sources.passcode, SECRET, true)?;
-        people::import_all(&api, &self.people)?;
-        people::import_all(&api, &[Person::new(ADMINISTRATOR)])?;
-        api.patch(
-            &format!("/api/v1/users/{ADMINISTRATOR}/access"),
-            &json!({"role": "super_admin"}),
-        )
-        .map(drop)
+        api.add_application(users::APPLICATION, &["password", "code"])?;
+        users::create_client(&api, "office-vpn", sources.gateway, SECRET, false)?;
+        users::create_client(&api, "remote-desktop", sources.passcode, SECRET, true)?;
+        users::import_all(&api, &self.people)?;
+        users::import_all(&api, &[Person::new(ADMINISTRATOR)])?;
+        api.set_role(ADMINISTRATOR, "super_admin").map(drop)
     }
 
     /// The logins of one day: fewer on weekends, and some after a mistake.
@@ -157,10 +150,10 @@ impl Company {
             if number == 3 && days_ago.is_multiple_of(2) {
                 rejected += usize::from(!self.login(person, "mistyped", &code)?);
             }
-            let password = if number.is_multiple_of(4) { people::PASSWORD } else { "" };
+            let password = if number.is_multiple_of(4) { users::PASSWORD } else { "" };
             ensure!(self.login(person, password, &code)?, "{} is rejected", person.name);
             if number == 5 && days_ago.is_multiple_of(5) {
-                rejected += usize::from(!self.login(person, people::PASSWORD, &code)?);
+                rejected += usize::from(!self.login(person, users::PASSWORD, &code)?);
             }
         }
         self.rejected.push((day, rejected));
@@ -176,32 +169,23 @@ impl Company {
             "account": SERVICE, "account_password": SERVICE_PASSWORD, "ca_pem": self.authority.pem,
             "user_filter": "(&(objectClass=inetOrgPerson)(uid={name}))",
         });
-        api.post(
-            "/api/v1/directories",
-            &json!({"name": "staff", "domain": "example.org", "settings": settings}),
-        )?;
+        api.add_directory("staff", "example.org", &settings)?;
         api.post("/api/v1/directories/staff/sync", &json!({}))?;
-        api.post(
-            "/api/v1/users/p1@example.org/tokens",
-            &json!({"secret_base32": otp::seed_to_base32(&[9; 20])}),
-        )?;
+        api.add_totp("p1@example.org", &[9; 20])?;
         let url = format!("http://127.0.0.1:{}/ok", self.provider.port("port"));
         let kind = json!({"http": {"url": url, "body": {"json": r#"{"to": "{to}", "text": "{text}"}"#}}});
         for (name, countries) in [("sms-germany", json!(["49"])), ("sms-worldwide", json!([]))] {
             let settings = json!({"country_codes": countries, "kind": kind});
-            api.post(
-                "/api/v1/gateways",
-                &json!({"name": name, "channels": ["sms"], "settings": settings}),
-            )?;
+            api.add_sms_gateway(name, &settings)?;
             api.post(
                 &format!("/api/v1/gateways/{name}/test"),
                 &json!({"address": "+491712345678"}),
             )?;
         }
         for (name, number) in [("jonas.berlin", "+491712345678"), ("lucia.roma", "+393123456789")] {
-            api.post("/api/v1/users", &json!({"name": name, "password": people::PASSWORD}))?;
+            api.add_user(name)?;
             let token = json!({"kind": "sms", "address": number, "verified": true});
-            api.post(&format!("/api/v1/users/{name}/tokens"), &token)?;
+            api.add_token(name, &token)?;
         }
         Ok(())
     }

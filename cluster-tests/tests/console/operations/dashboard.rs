@@ -8,8 +8,7 @@ use super::{Company, comes_to_show};
 use crate::harness::{Browser, Stage};
 
 pub fn of_the_helpdesk(stage: &mut Stage) -> Result<()> {
-    stage.sign_in("helpdesk")?;
-    stage.open("/")?;
+    stage.open_as("helpdesk", "/")?;
     stage.see("Find a user")?;
     stage.lacks("Recent events")?;
     for path in ["/cluster", "/cluster/live", "/outages", "/backups", "/alerts"] {
@@ -93,10 +92,7 @@ pub fn outages_name_the_stranded(browser: &Browser, _: &mut Company) -> Result<(
 
 pub fn a_rise_names_the_change_before_it(browser: &Browser, company: &mut Company) -> Result<()> {
     let api = company.cluster.api()?;
-    api.post(
-        "/api/v1/applications",
-        &json!({"name": "hardware", "factors": [["yubikey"]]}),
-    )?;
+    api.add_application("hardware", &["yubikey"])?;
     let rule = json!({"name": "hardware-only", "when": {"client": "remote-desktop"}, "application": "hardware"});
     api.post("/api/v1/rules?allow_lockout=true", &rule)?;
     for person in &company.people {
@@ -105,10 +101,7 @@ pub fn a_rise_names_the_change_before_it(browser: &Browser, company: &mut Compan
             "the rule does nothing"
         );
     }
-    api.post(
-        "/api/v1/applications",
-        &json!({"name": "afterwards", "factors": [["password"]]}),
-    )?;
+    api.add_application("afterwards", &["password"])?;
     comes_to_show(browser, "/", "More logins are failing than usual")?;
     let changes = browser.texts(".home-rise tbody tr")?;
     ensure!(

@@ -4,7 +4,7 @@ use std::fs;
 
 use anyhow::{Result, ensure};
 use cluster_tests::load::Load;
-use cluster_tests::{limits, people, wait};
+use cluster_tests::{limits, users, wait};
 use serde_json::json;
 
 use super::{Company, comes_to_show, dashboard};
@@ -12,19 +12,14 @@ use crate::harness::Browser;
 
 pub fn a_follower_has_the_leader_hand_over(browser: &Browser, company: &mut Company) -> Result<()> {
     let cluster = &company.cluster;
-    let guests = people::import(&cluster.api()?, "guest", 200)?;
+    let guests = users::import(&cluster.api()?, "guest", 200)?;
     let (leader, term) = (cluster.leader()?, cluster.nodes[0].status()?["term"].as_u64());
     browser.open(&company.url((leader + 1) % 3, "/cluster"))?;
     browser.see(&format!("{} is the leader", cluster.nodes[leader].name))?;
     cluster.converged()?;
     let load = Load::start(cluster.servers(), cluster.sources.passcode, guests, 5);
-    let more_logins = || {
-        let enough = load.accepted() + 5;
-        wait::until("more logins", limits::READY, || {
-            (load.accepted() >= enough).then_some(())
-        })
-    };
-    more_logins()?;
+
+    load.wait_for_accepts(5)?;
     browser.click("Transfer leadership")?;
     browser.see(&format!("{} has transferred leadership.", cluster.nodes[leader].name))?;
     let successor = &cluster.nodes[cluster.leader()?];
@@ -32,7 +27,7 @@ pub fn a_follower_has_the_leader_hand_over(browser: &Browser, company: &mut Comp
     browser.see(&format!("{} is the leader", successor.name))?;
 
     // Without a reload, the page comes to show later logins, and that all nodes have their records.
-    more_logins()?;
+    load.wait_for_accepts(5)?;
     let lost = load.stop()?.lost;
     ensure!(lost.is_empty(), "lost: {lost:?}");
     cluster.converged()?;
@@ -91,7 +86,7 @@ pub fn a_node_is_drained_from_another_and_returns(browser: &Browser, company: &m
     )?;
     browser.click("Drain")?;
     browser.see("Node mfa-2 is out of service")?;
-    ensure!(node.api().ask("GET", "/readyz", None)?.status == 503);
+    ensure!(node.api().status("GET", "/readyz")? == 503);
     browser.click("Return to service")?;
     browser.see("mfa-2 is back in service.")?;
     node.ready()
@@ -100,8 +95,7 @@ pub fn a_node_is_drained_from_another_and_returns(browser: &Browser, company: &m
 fn restart(browser: &Browser, node: &str) -> Result<()> {
     browser.open("/cluster?paused=1")?;
     browser.click(node)?;
-    browser.click("Restart")?;
-    browser.click("Yes, continue")
+    browser.click_and_confirm("Restart")
 }
 
 pub fn a_restart_reads_the_configuration_again(browser: &Browser, company: &mut Company) -> Result<()> {
@@ -167,8 +161,7 @@ pub fn a_dead_node_is_named_and_takes_the_green_mark(browser: &Browser, company:
 pub fn a_node_is_removed_and_another_joins(browser: &Browser, company: &mut Company) -> Result<()> {
     company.sign_in(browser)?;
     browser.click("mfa-3")?;
-    browser.click("Remove from the cluster")?;
-    browser.click("Yes, continue")?;
+    browser.click_and_confirm("Remove from the cluster")?;
     browser.see("mfa-3 was removed.")?;
     company.cluster.join_token(0)?;
     browser.open("/cluster")?;

@@ -1,8 +1,7 @@
 //! Mail links and approved logins: in a browser, over RADIUS and on a phone.
 
 use anyhow::{Context, Result, ensure};
-use cluster_tests::radclient::{self, Reply};
-use cluster_tests::{cluster::audit_of, limits, people::PASSWORD, wait, wire};
+use cluster_tests::{Expect, cluster::audit_of, limits, radclient::Reply, users::PASSWORD, wait, wire};
 
 use super::{Portal, Scenario};
 
@@ -28,7 +27,7 @@ pub const SCENARIOS: &[Scenario] = &[
 
 fn link_in_browser(portal: &mut Portal) -> Result<()> {
     route(portal, "lena", "--factor password --factor link")?;
-    begin(portal, "lena")?;
+    portal.enter_as_newcomer("lena")?;
     portal.see("Check your email")?;
     portal.look("link-sent")?;
     let link = link_of(portal, "lena")?;
@@ -84,10 +83,10 @@ fn manager(portal: &mut Portal) -> Result<()> {
         "--factor password --factor email --manager-approves true",
     )?;
     mailbox(portal, "marek")?;
-    run(portal, "user change mona --manager marek")?;
+    portal.cli("user change mona --manager marek")?;
     let approver = portal.other_browser()?;
     let ask = |portal: &Portal| {
-        begin(portal, "mona")?;
+        portal.enter_as_newcomer("mona")?;
         portal.fill("Code", &portal.inbox.next("mona@example.org")?.code()?)?;
         portal.click("Continue")?;
         portal.see("Waiting for approval")?;
@@ -123,17 +122,14 @@ fn two_of_a_group(portal: &mut Portal) -> Result<()> {
     portal.newcomer("gita-too")?;
     portal.reach_at("gita-too", "gita@example.org")?;
     for name in ["gita", "gita-too", "gerd", "gwen"] {
-        run(portal, &format!("user change {name} --group duty --language de"))?;
+        portal.cli(&format!("user change {name} --group duty --language de"))?;
     }
     let phone = portal.phone_of("gwen")?;
 
     let asked = radius(portal, "gita", None)?;
     let mail = portal.inbox.next("gerd@example.org")?;
-    ensure!(
-        mail.text
-            .contains("gita möchte sich über gateway bei gita-app anmelden"),
-        "{mail:?}"
-    );
+    mail.text
+        .must_have(["gita möchte sich über gateway bei gita-app anmelden"])?;
     portal.open(&mail.link()?)?;
     portal.click("Approve")?;
     portal.see("One more approval is needed")?;
@@ -167,20 +163,17 @@ fn in_the_console(portal: &mut Portal) -> Result<()> {
     portal.click("Add")?;
     portal.see("Saved.")?;
     portal.cluster.converged()?;
-    let shown = run(portal, "application show treasury")?;
+    let shown = portal.cli("application show treasury")?;
     ensure!(shown.contains("by the group treasurers: 2 approvers"), "{shown}");
-    let shown = run(portal, "application change treasury --approver-group=")?;
+    let shown = portal.cli("application change treasury --approver-group=")?;
     ensure!(shown.contains("not needed"), "{shown}");
     Ok(())
 }
 
 /// Creates a user, and a rule that gives all of the user's logins an application with these options.
 fn route(portal: &Portal, user: &str, options: &str) -> Result<()> {
-    run(portal, &format!("application create {user}-app {options}"))?;
-    run(
-        portal,
-        &format!("rule create {user} --user {user} --application {user}-app"),
-    )?;
+    portal.cli(&format!("application create {user}-app {options}"))?;
+    portal.cli(&format!("rule create {user} --user {user} --application {user}-app"))?;
     mailbox(portal, user)
 }
 
@@ -191,17 +184,6 @@ fn mailbox(portal: &Portal, user: &str) -> Result<()> {
 
 fn link_of(portal: &Portal, user: &str) -> Result<String> {
     portal.inbox.next(&format!("{user}@example.org"))?.link()
-}
-
-fn run(portal: &Portal, line: &str) -> Result<String> {
-    portal.quorate(&Vec::from_iter(line.split(' ')))
-}
-
-fn begin(portal: &Portal, user: &str) -> Result<()> {
-    portal.open("/sign-in")?;
-    portal.fill("User name", user)?;
-    portal.fill("Password", PASSWORD)?;
-    portal.click("Sign in")
 }
 
 fn confirm(portal: &Portal, number: &str, result: &str) -> Result<()> {
@@ -215,13 +197,7 @@ fn confirm(portal: &Portal, number: &str, result: &str) -> Result<()> {
 fn radius(portal: &Portal, user: &str, challenge: Option<&Reply>) -> Result<Reply> {
     portal.cluster.converged()?;
     let running = Vec::from_iter(portal.cluster.running());
-    let (node, typed, state) = match challenge {
-        Some(challenge) => (
-            running[1],
-            "ok",
-            Some(challenge.attribute("State").context("no challenge")?),
-        ),
-        None => (running[0], PASSWORD, None),
-    };
-    radclient::ask(portal.cluster.nodes[node].radius, user, typed, state)?.context("no reply")
+    let state = challenge.map(Reply::state).transpose()?;
+    let (node, typed) = state.map_or((running[0], PASSWORD), |_| (running[1], "ok"));
+    portal.cluster.nodes[node].radclient(user, typed, state)
 }

@@ -1,7 +1,7 @@
 //! The authenticator, in a second browser: approvals, push fatigue, Web Push, and codes without a network.
 
 use anyhow::{Context, Result, ensure};
-use cluster_tests::{Person, cluster::audit_of, limits, otp, people::PASSWORD, wait, wire::Request};
+use cluster_tests::{Person, cluster::audit_of, limits, otp, users::PASSWORD, wait, wire::Request};
 use serde_json::json;
 
 use super::{Portal, Scenario};
@@ -30,9 +30,7 @@ impl Portal {
     }
 
     pub fn phone_link(&self, user: &str) -> Result<String> {
-        let made = self
-            .api()?
-            .post(&format!("/api/v1/users/{user}/tokens"), &json!({"kind": "push"}))?;
+        let made = self.api()?.add_token(user, &json!({"kind": "push"}))?;
         let uri = made["phone_uri"].as_str().context("no link")?;
         Ok(format!("{}/app#{uri}", self.url))
     }
@@ -197,9 +195,8 @@ fn is_woken(portal: &mut Portal) -> Result<()> {
     ask_at_all_nodes(portal, "wanda")?;
     let script = "return Promise.all([import('/assets/app-store.js'), import('/assets/app-api.js')])
         .then(async ([store, api]) => (await api.listen((await store.phones())[0], true)).is_woken)";
-    wait::until_ok("the end of the subscription", limits::PAGE, || {
-        ensure!(phone.script(script, json!([]))? == false);
-        Ok(())
+    wait::until_true("the end of the subscription", limits::PAGE, || {
+        Ok(phone.script(script, json!([]))? == false)
     })?;
     phone.open("/app")?;
     phone.click("Not now")?;
@@ -217,10 +214,7 @@ fn ask_at_all_nodes(portal: &Portal, user: &str) -> Result<()> {
     let mut gateway = portal.cluster.gateway();
     let request = Request::access(gateway.secret(), user, PASSWORD.as_bytes(), None);
     for node in portal.cluster.running() {
-        let reply = portal
-            .cluster
-            .ask(&mut gateway, node, request.clone())?
-            .context("no answer")?;
+        let reply = portal.cluster.reply(&mut gateway, node, request.clone())?;
         ensure!(reply.message.contains("on your phone"), "{reply:?}");
     }
     Ok(())

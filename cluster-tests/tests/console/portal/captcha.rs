@@ -3,12 +3,12 @@
 use std::fs;
 
 use anyhow::{Context, Result, ensure};
-use cluster_tests::{cluster::audit_of, people::PASSWORD, with_cluster};
+use cluster_tests::{Expect, cluster::audit_of, users::PASSWORD, with_cluster};
 use quorate_gateways::{Certificates, http_server, recaptcha_server, tls_in_front_of};
 use serde_json::json;
 
 use super::{Portal, Scenario};
-use crate::harness::servers::curl;
+use crate::{harness::servers::curl, sign_in::enter};
 
 pub const SCENARIOS: &[Scenario] = &[
     ("captcha: work costs no step and counts once", work),
@@ -33,9 +33,7 @@ fn open_guarded(portal: &Portal, name: &str) -> Result<()> {
 }
 
 fn send(portal: &Portal, user: &str, expected: &str) -> Result<()> {
-    portal.fill("User name", user)?;
-    portal.fill("Password", PASSWORD)?;
-    portal.click("Sign in")?;
+    enter(portal, user, PASSWORD)?;
     portal.see(expected)
 }
 
@@ -85,12 +83,8 @@ fn console(portal: &Portal) -> Result<()> {
     portal.click("Save")?;
     portal.see("The settings were saved.")?;
     portal.forget_cookies()?;
-    ensure!(
-        portal
-            .post("/sign-in", &[("user", &user), ("typed", PASSWORD)])?
-            .body
-            .contains(FAILED)
-    );
+    let page = portal.post("/sign-in", &[("user", &user), ("typed", PASSWORD)])?;
+    page.body.must_have([FAILED])?;
     portal.open("/sign-in")?;
     send(portal, &user, PASSED)
 }
@@ -106,15 +100,7 @@ fn a_made_up_passkey_does_not_skip_the_captcha() {
         )?;
         node.quorate(&["captcha", "create", "work"])?;
         node.quorate(&["console", "change", "--captcha", "work"])?;
-        node.quorate(&[
-            "portal",
-            "create",
-            "staff",
-            "--url",
-            "https://staff.test",
-            "--captcha",
-            "work",
-        ])?;
+        node.cli("portal create staff --url https://staff.test --captcha work")?;
         // {"type":"a","challenge":"a","origin":"a"}
         let client_data = "eyJ0eXBlIjoiYSIsImNoYWxsZW5nZSI6ImEiLCJvcmlnaW4iOiJhIn0";
         let response = json!({"clientDataJSON": client_data, "authenticatorData": "AA", "signature": "AA"});
@@ -164,13 +150,7 @@ fn recaptcha(portal: &mut Portal) -> Result<()> {
         send(portal, "score", expected)?;
     }
     ensure!(service.recorded().len() == 7);
-    ensure!(
-        portal
-            .cluster
-            .nodes
-            .iter()
-            .any(|node| node.has_logged("Over free quota."))
-    );
+    ensure!(portal.cluster.has_logged("Over free quota."));
     let guarded = portal.get("/sign-in")?;
     let policy = guarded.header("content-security-policy").context("no policy")?;
     ensure!(policy.contains("https://www.gstatic.cn/recaptcha/"), "{policy}");
@@ -183,15 +163,7 @@ fn recaptcha(portal: &mut Portal) -> Result<()> {
     );
 
     let through = format!("127.0.0.1:{}", proxy.port("proxy"));
-    portal.quorate(&[
-        "captcha",
-        "change",
-        "score",
-        "--kind",
-        "recaptcha_v2",
-        "--proxy",
-        &through,
-    ])?;
+    portal.cli(&format!("captcha change score --kind recaptcha_v2 --proxy {through}"))?;
     portal.open("/sign-in")?;
     send(portal, "score", FAILED)?;
     portal.click("I am not a robot")?;

@@ -1,7 +1,7 @@
 //! People register factors. Each one is then tried over RADIUS, where it has to work.
 
 use anyhow::{Context, Result, ensure};
-use cluster_tests::{otp, people::PASSWORD};
+use cluster_tests::{otp, users::PASSWORD};
 use serde_json::json;
 
 use super::{Portal, Scenario};
@@ -62,8 +62,7 @@ fn recovery_codes(portal: &Portal, name: &str) -> Result<()> {
     portal.reload()?;
     portal.see("You have 3 recovery codes left. Get new codes")?;
     portal.look("my-few-codes")?;
-    portal.click("Create new codes")?;
-    portal.click("Yes, continue")?;
+    portal.click_and_confirm("Create new codes")?;
     let new = portal.texts(".recovery-sheet code")?;
     ensure!(!accepts(portal, name, &old[7])? && accepts(portal, name, &new[7])?);
     Ok(())

@@ -73,7 +73,7 @@ fn restricted(portal: &mut Portal) -> Result<()> {
     portal.click("Go to the home page")?;
     ensure!(portal.path()?.starts_with("/sign-in"));
     portal.newcomer("vera.visitor")?;
-    crate::sign_in::enter(portal, "vera.visitor", cluster_tests::people::PASSWORD)?;
+    crate::sign_in::enter(portal, "vera.visitor", cluster_tests::users::PASSWORD)?;
     wait::until("the sign-in at the syslog server", READY, || {
         logs.arrived()
             .ok()?
@@ -91,15 +91,7 @@ fn restricted(portal: &mut Portal) -> Result<()> {
 fn passwordless_lock(portal: &mut Portal) -> Result<()> {
     let (url, user) = (portal.url_for("workshop"), portal.person("vera.stein")?);
     portal.quorate(&["application", "create", "workshop", "--factor", "totp"])?;
-    portal.quorate(&[
-        "portal",
-        "create",
-        "workshop",
-        "--url",
-        &url,
-        "--application",
-        "workshop",
-    ])?;
+    portal.cli(&format!("portal create workshop --url {url} --application workshop"))?;
     portal.cluster.converged()?;
     for attempt in 0..5 {
         portal.open(&format!("{url}/sign-in"))?;

@@ -26,16 +26,11 @@ impl Inbox {
     /// Starts the servers, and creates the gateways `mail` and `sms` for them. The latter serves only +49.
     pub fn behind(api: &Api) -> Result<Self> {
         let (mail, sms) = (mail_server(&[], None), http_server(&[], None));
-        let servers = [json!({"host": "127.0.0.1", "port": mail.port("port"), "tls": "none"})];
-        let settings = json!({"kind": {"smtp": {"servers": servers, "from": "quorate@example.org"}}});
-        api.post("/api/v1/gateways", &json!({"name": "mail", "settings": settings}))?;
+        api.add_mail_gateway(mail.port("port"))?;
         let url = format!("http://127.0.0.1:{}/ok", sms.port("port"));
         let kind = json!({"http": {"url": url, "body": {"json": r#"{"to": "{to}", "text": "{text}"}"#}}});
         let settings = json!({"country_codes": ["49"], "kind": kind});
-        api.post(
-            "/api/v1/gateways",
-            &json!({"name": "sms", "channels": ["sms"], "settings": settings}),
-        )?;
+        api.add_sms_gateway("sms", &settings)?;
         Ok(Self {
             mail,
             sms,

@@ -14,7 +14,7 @@ fn each_page(portal: &mut Portal) -> Result<()> {
     in_each_language(portal, &["/sign-in", "/reset", "/app", "/logins/reported", "/nowhere"])?;
     let mut person = portal.person("polyglot")?;
     portal.open("/sign-in")?;
-    enter(portal, &person.name, cluster_tests::people::PASSWORD)?;
+    enter(portal, &person.name, cluster_tests::users::PASSWORD)?;
     answer(portal, "Code", &person.code())?;
     let factor = portal.href("Authenticator app")?;
     portal.click("Move to a new phone")?;

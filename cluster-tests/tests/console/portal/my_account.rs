@@ -1,7 +1,7 @@
 //! A user's own page: devices, trusted browsers, last logins.
 
 use anyhow::{Result, ensure};
-use cluster_tests::{limits, people::PASSWORD, wait};
+use cluster_tests::{limits, users::PASSWORD, wait};
 
 use super::enrol::{accepts, code, confirm, key};
 use super::{Portal, Scenario};
@@ -36,8 +36,7 @@ fn devices(portal: &mut Portal) -> Result<()> {
     portal.click("Revoke")?;
     portal.see("No trusted browsers")?;
     portal.click("Tablet <home>")?;
-    portal.click("Remove")?;
-    portal.click("Yes, continue")?;
+    portal.click_and_confirm("Remove")?;
     portal.see("The sign-in method was removed")?;
     ensure!(!accepts(portal, "nadia", &code(&seed, 1))? && accepts(portal, "nadia", &person.code())?);
     Ok(())
@@ -52,23 +51,15 @@ fn not_me(portal: &mut Portal) -> Result<()> {
     intruder.see("Recent sign-ins")?;
     portal.enter(&mut person)?;
     portal.kill_a_node()?;
-    portal.click("This was not me")?;
-    portal.click("Yes, continue")?;
+    portal.click_and_confirm("This was not me")?;
     portal.see("Your helpdesk has been notified")?;
     portal.look("my-not-me")?;
     intruder.reload()?;
     enter(&intruder, "oskar", PASSWORD)?;
     intruder.see("Trust this browser")?;
     intruder.finish()?;
-    wait::until_ok("the alert", limits::PAGE, || {
-        ensure!(
-            portal
-                .cluster
-                .nodes
-                .iter()
-                .any(|node| node.has_logged("oskar reported a login by someone else"))
-        );
-        Ok(())
+    wait::until_true("the alert", limits::PAGE, || {
+        Ok(portal.cluster.has_logged("oskar reported a login by someone else"))
     })?;
     portal.open_at(portal.cluster.leader()?, "/sign-in")?;
     portal.sign_in("helpdesk")?;

@@ -1,7 +1,7 @@
 //! Passkeys and security keys that were made at a portal: on its pages, and over the API.
 
 use anyhow::{Context, Result, ensure};
-use cluster_tests::people::PASSWORD;
+use cluster_tests::users::PASSWORD;
 use serde_json::{Value, json};
 
 use super::sign_in::is_signed_in;
@@ -34,10 +34,7 @@ fn alone(portal: &mut Portal) -> Result<()> {
 /// Each request goes to another node than the one before.
 fn over_the_api(portal: &Portal, name: &str) -> Result<()> {
     let api = portal.api()?;
-    api.post(
-        "/api/v1/applications",
-        &json!({"name": "till", "factors": [["password"], ["passkey"]]}),
-    )?;
+    api.add_application("till", &["password", "passkey"])?;
     api.post(
         "/api/v1/clients",
         &json!({"name": "till", "api": true, "application": "till"}),

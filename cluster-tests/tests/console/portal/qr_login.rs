@@ -78,14 +78,7 @@ fn without_a_name(portal: &mut Portal) -> Result<()> {
 /// One approval, presented at three nodes at once, is one accept.
 fn over_the_api(portal: &Portal, phone: &Phone) -> Result<()> {
     let (till, nodes) = (Application::create(&portal.cluster, "qr-till")?, &portal.cluster.nodes);
-    portal.quorate(&[
-        "client",
-        "change",
-        "qr-till",
-        "--application",
-        "terminal",
-        "--allow-lockout",
-    ])?;
+    portal.cli("client change qr-till --application terminal --allow-lockout")?;
     let shown = till.judge(&nodes[0], &json!({"user": "", "typed": "qr", "address": "192.0.2.7"}))?;
     let mut login = json!({"user": "", "typed": "qr", "state": shown["state"]});
     ensure!(till.judge(&nodes[1], &login)?["qr"].is_string());
@@ -109,7 +102,7 @@ fn after_the_password(portal: &mut Portal) -> Result<()> {
     let phone = phone_of_both(portal, "sina", "neighbour")?;
     open(portal, "scanned", &["--factor", "password", "--factor", "qr+totp"])?;
     portal.lacks("Use a QR code")?;
-    crate::sign_in::enter(portal, "sina", cluster_tests::people::PASSWORD)?;
+    crate::sign_in::enter(portal, "sina", cluster_tests::users::PASSWORD)?;
     portal.click("Use a QR code")?;
     // As the phone's own camera would, with a link to the portal that the app is from.
     let link = portal.href("Open on this device")?.replace("//scanned.", "//register.");

@@ -1,8 +1,8 @@
 //! Resetting a forgotten password. Each scenario has a portal and a profile of its own, with the same name.
 
 use anyhow::{Result, ensure};
-use cluster_tests::{limits, people, wait};
-use quorate_directories::{Authority, SERVICE, SERVICE_PASSWORD, SUFFIX, Slapd};
+use cluster_tests::{Expect, limits, users, wait};
+use quorate_directories::{SERVICE, SERVICE_PASSWORD, SUFFIX, Slapd};
 use serde_json::json;
 
 use super::{Portal, Scenario};
@@ -89,7 +89,7 @@ fn four_steps(portal: &mut Portal) -> Result<()> {
     ensure!(portal.get(&my_page)?.status == 303, "her session goes on");
     ensure!(portal.get("/")?.status == 303, "the reset has given a session");
     portal.click("Sign in")?;
-    crate::sign_in::enter(portal, "rosalind", people::PASSWORD)?;
+    crate::sign_in::enter(portal, "rosalind", users::PASSWORD)?;
     portal.lacks("Enter your code")?;
     crate::sign_in::enter(portal, "rosalind", NEW)?;
     portal.see("Enter your code")?;
@@ -99,18 +99,9 @@ fn four_steps(portal: &mut Portal) -> Result<()> {
 fn slips(portal: &mut Portal) -> Result<()> {
     let (mut rui, number) = (portal.person("ruiz")?, "+491715550152");
     portal.reach_at("ruiz", number)?;
-    offer(
-        portal,
-        "reset-sms",
-        &[
-            "--channel",
-            "sms",
-            "--gateway",
-            "sms",
-            "--message",
-            "Bank PIN <%TOKEN%>",
-        ],
-    )?;
+    let message = "Bank PIN <%TOKEN%>";
+    let options = ["--channel", "sms", "--gateway", "sms", "--message", message];
+    offer(portal, "reset-sms", &options)?;
     ask(portal, "ruiz")?;
     let former = portal.inbox.next(number)?;
     ensure!(former.text.starts_with("Bank PIN "), "{former:?}");
@@ -136,7 +127,7 @@ fn slips(portal: &mut Portal) -> Result<()> {
     answer(portal, "New password", "P@ssw0rd1!")?;
     portal.see("The password is too common")?;
     // That this is his password is told only to someone who has his factor.
-    answer(portal, "New password", people::PASSWORD)?;
+    answer(portal, "New password", users::PASSWORD)?;
     answer(portal, "Code", &rui.wrong_code(1))?;
     portal.see("Attempts left: 2")?;
     portal.open("/reset/next")?;
@@ -149,16 +140,14 @@ fn slips(portal: &mut Portal) -> Result<()> {
 }
 
 fn national_number(portal: &mut Portal) -> Result<()> {
-    let authority = Authority::new("Example CA")?;
-    let slapd = Slapd::start(&authority.certify(&["127.0.0.1"])?)?;
+    let (authority, slapd) = Slapd::with_authority()?;
     slapd.add(&quorate_directories::person("nadia", "").replace("+49 170 5", "(0171) 555 0177"))?;
     let settings = json!({
         "controllers": [format!("ldaps://{}", slapd.tls_address())], "base": SUFFIX, "account": SERVICE,
         "account_password": SERVICE_PASSWORD, "ca_pem": authority.pem, "reset_passwords": true,
         "default_country": "49",
     });
-    let directory = json!({"name": "national", "domain": "national.test", "settings": settings});
-    portal.api()?.post("/api/v1/directories", &directory)?;
+    portal.api()?.add_directory("national", "national.test", &settings)?;
     offer(
         portal,
         "reset-national",
@@ -197,12 +186,8 @@ fn strangers(portal: &mut Portal) -> Result<()> {
     ensure!(mail.headers.contains("Subject: From the bank"), "{mail:?}");
     answer(portal, "PIN", &mail.code()?)?;
     portal.see("Ask your helpdesk for a temporary code")?;
-    ensure!(
-        portal
-            .post("/reset/next", &[("password", NEW)])?
-            .body
-            .contains("temporary code")
-    );
+    let page = portal.post("/reset/next", &[("password", NEW)])?;
+    page.body.must_have(["temporary code"])?;
 
     // Counts begin anew at midnight, which can come once.
     ask(portal, "anybody")?;
@@ -220,7 +205,7 @@ fn by_passkey(portal: &mut Portal) -> Result<()> {
     portal.quorate(&["reset-profile", "create", "Partners", "--portal", "reset-key"])?;
     portal.authenticator()?;
     portal.open("/sign-in")?;
-    crate::sign_in::enter(portal, "remy", people::PASSWORD)?;
+    crate::sign_in::enter(portal, "remy", users::PASSWORD)?;
     portal.click("Add a passkey")?;
     portal.see("Setup complete")?;
     portal.reach_at("remy", "remy@example.org")?;

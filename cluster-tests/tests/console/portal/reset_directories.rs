@@ -97,10 +97,7 @@ fn connect(portal: &Portal) -> Result<(Slapd, Samba)> {
         settings["controllers"] = json!([format!("ldaps://{address}")]);
         settings["ca_pem"] = json!(authority.pem);
         let api = portal.api()?;
-        api.post(
-            "/api/v1/directories",
-            &json!({"name": name, "domain": domain, "settings": settings}),
-        )?;
+        api.add_directory(name, domain, &settings)?;
         let profile = json!({"name": "early", "directories": [name]});
         let refused = api.ask("POST", "/api/v1/reset-profiles", Some(&profile))?.body;
         ensure!(

@@ -1,7 +1,7 @@
 //! Signing in to a portal: each turn of the conversation, trusted browsers, and what goes wrong on the way.
 
 use anyhow::{Context, Result, ensure};
-use cluster_tests::{Person, limits, otp, people::PASSWORD, wait};
+use cluster_tests::{Expect, Person, limits, otp, users::PASSWORD, wait};
 use serde_json::json;
 
 use super::{Portal, Scenario};
@@ -29,7 +29,7 @@ fn password_and_clock(portal: &mut Portal) -> Result<()> {
         &json!({"name": name, "password": PASSWORD, "must_change_password": true}),
     )?;
     let token = json!({"secret_base32": otp::seed_to_base32(seed), "verified": true});
-    api.post(&format!("/api/v1/users/{name}/tokens"), &token)?;
+    api.add_token(name, &token)?;
     portal.open("/")?;
     portal.look("portal-sign-in")?;
     enter(portal, name, PASSWORD)?;
@@ -77,21 +77,12 @@ fn silent_number(portal: &mut Portal) -> Result<()> {
 }
 
 fn phone(portal: &mut Portal) -> Result<()> {
-    let (name, key_file) = (
-        "sara.conti",
-        portal.cluster.folder().join("sara.phone").display().to_string(),
-    );
+    let name = "sara.conti";
+    let key_file = portal.cluster.folder().join("sara.phone").display().to_string();
     portal.newcomer(name)?;
-    let made = portal
-        .api()?
-        .post(&format!("/api/v1/users/{name}/tokens"), &json!({"kind": "push"}))?;
-    portal.quorate(&[
-        "phone",
-        "enrol",
-        made["phone_uri"].as_str().context("no URI")?,
-        "--key-file",
-        &key_file,
-    ])?;
+    let made = portal.api()?.add_token(name, &json!({"kind": "push"}))?;
+    let uri = made["phone_uri"].as_str().context("no URI")?;
+    portal.quorate(&["phone", "enrol", uri, "--key-file", &key_file])?;
     portal.enter_as_newcomer(name)?;
     portal.look("portal-sign-in-phone")?;
     let number = portal.texts(".phone-number")?.concat();
@@ -101,10 +92,7 @@ fn phone(portal: &mut Portal) -> Result<()> {
     portal.kill_a_node()?;
     portal.quorate(&["phone", "approve", &number, "--key-file", &key_file])?;
     portal.come_from("198.19.0.7")?;
-    wait::until_ok("the page to go on", limits::PAGE, || {
-        ensure!(portal.path()? == "/");
-        Ok(())
-    })
+    wait::until_true("the page to go on", limits::PAGE, || Ok(portal.path()? == "/"))
 }
 
 fn trust(portal: &mut Portal) -> Result<()> {
@@ -138,12 +126,8 @@ fn trust(portal: &mut Portal) -> Result<()> {
     ensure!(is_signed_in(portal)?);
 
     // A change of factors asks for the code all the same.
-    ensure!(
-        portal
-            .post("/account/passkeys", &[])?
-            .body
-            .contains("Confirm your identity")
-    );
+    let page = portal.post("/account/passkeys", &[])?;
+    page.body.must_have(["Confirm your identity"])?;
     let step_up = portal
         .post("/sign-in", &[("step_up", &tara.name), ("typed", PASSWORD)])?
         .body;

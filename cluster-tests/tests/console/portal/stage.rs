@@ -3,19 +3,18 @@
 //! Each scenario comes from an address of its own, so that limits per address do not reach from one into the next.
 //! None uses a mouse.
 
-use std::{
-    net::SocketAddr,
-    ops::{Deref, DerefMut},
-};
+use std::net::SocketAddr;
+use std::ops::{Deref, DerefMut};
 
 use anyhow::Result;
-use cluster_tests::{Person, people};
+use cluster_tests::{Person, ports::free, users};
 use serde_json::json;
 
-use super::inbox::Inbox;
-use super::push_service::PushService;
-use crate::harness::servers::{BALANCER, Server, configure, free, self_signed};
-use crate::harness::{Browser, Stage, Venue};
+use super::{inbox::Inbox, push_service::PushService};
+use crate::harness::{
+    Browser, Stage, Venue,
+    servers::{BALANCER, Server, configure, self_signed},
+};
 
 pub struct Portal {
     stage: Stage,
@@ -94,19 +93,15 @@ impl Portal {
         Ok(said)
     }
 
-    /// Creates someone who has a password and no factor.
-    pub fn newcomer(&self, name: &str) -> Result<()> {
-        self.api()?
-            .post("/api/v1/users", &json!({"name": name, "password": people::PASSWORD}))?;
-        self.cluster.converged()
+    /// The same, with the arguments in one line. No argument can contain a space.
+    pub fn cli(&self, line: &str) -> Result<String> {
+        self.quorate(&Vec::from_iter(line.split(' ')))
     }
 
-    /// Creates someone who has a password and an authenticator app.
-    pub fn person(&self, name: &str) -> Result<Person> {
-        let person = Person::new(name);
-        people::import_all(&self.api()?, std::slice::from_ref(&person))?;
-        self.cluster.converged()?;
-        Ok(person)
+    /// Creates someone who has a password and no factor.
+    pub fn newcomer(&self, name: &str) -> Result<()> {
+        self.api()?.add_user(name)?;
+        self.cluster.converged()
     }
 
     /// Signs in to the portal with password and code.
@@ -118,14 +113,14 @@ impl Portal {
     /// Signs in to the portal with the password alone.
     pub fn enter_as_newcomer(&self, name: &str) -> Result<()> {
         self.open(&format!("{}/sign-in", self.url))?;
-        crate::sign_in::enter(self, name, people::PASSWORD)
+        crate::sign_in::enter(self, name, users::PASSWORD)
     }
 
     /// Gives a user a verified mail address or phone number.
     pub fn reach_at(&self, user: &str, address: &str) -> Result<()> {
         let kind = if address.contains('@') { "email" } else { "sms" };
         let token = json!({"kind": kind, "address": address, "verified": true});
-        self.api()?.post(&format!("/api/v1/users/{user}/tokens"), &token)?;
+        self.api()?.add_token(user, &token)?;
         self.cluster.converged()
     }
 

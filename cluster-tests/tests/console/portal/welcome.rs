@@ -1,7 +1,7 @@
 //! How people without a factor find the portal: by the link in a RADIUS challenge, or in an invitation.
 
 use anyhow::{Context, Result, ensure};
-use cluster_tests::{otp, people::PASSWORD, wire::Request};
+use cluster_tests::{otp, users::PASSWORD, wire::Request};
 use serde_json::json;
 
 use super::{Portal, Scenario};
@@ -70,14 +70,8 @@ fn invited(portal: &mut Portal) -> Result<()> {
     let (user, address, api) = ("wim.roos", "wim.roos@example.org", portal.api()?);
     portal.newcomer(user)?;
     api.patch(&format!("/api/v1/users/{user}"), &json!({"groups": ["weavers"]}))?;
-    api.patch(
-        &format!("/api/v1/users/{user}/access?allow_lockout=1"),
-        &json!({"role": "helpdesk"}),
-    )?;
-    api.post(
-        &format!("/api/v1/users/{user}/tokens"),
-        &json!({"kind": "email", "address": address}),
-    )?;
+    api.force_role(user, "helpdesk")?;
+    api.add_token(user, &json!({"kind": "email", "address": address}))?;
     portal.quorate(&["invitation", "send", "--group", "weavers"])?;
     let first = portal.inbox.next(address)?.link()?;
     ensure!(portal.quorate(&["invitation", "list"])?.contains(user));
@@ -94,8 +88,7 @@ fn invited(portal: &mut Portal) -> Result<()> {
     give_password(portal, PASSWORD, "Registration code")?;
 
     portal.as_phone_at(&portal.origin_of(0))?;
-    portal.sign_in("admin")?;
-    portal.open("/people?factor=awaited&group=weavers")?;
+    portal.open_as("admin", "/people?factor=awaited&group=weavers")?;
     portal.inspect("welcome-awaited")?;
     portal.steps();
     portal.click("Send reminders")?;

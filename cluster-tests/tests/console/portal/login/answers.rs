@@ -3,7 +3,7 @@
 use std::{fs, path::Path, process::Command, thread};
 
 use anyhow::{Context, Result, ensure};
-use cluster_tests::{people::PASSWORD, process};
+use cluster_tests::{process, users::PASSWORD};
 use data_encoding::BASE64URL_NOPAD;
 use serde_json::{Value, json};
 
@@ -128,21 +128,14 @@ pub fn refusals(portal: &mut Portal) -> Result<()> {
             "{wrong}: {page:?}"
         );
     }
-    ensure!(portal.api()?.ask("DELETE", "/api/v1/portals/visitors", None)?.status < 300);
+    ensure!(portal.api()?.status("DELETE", "/api/v1/portals/visitors")? < 300);
     portal.tolerate("status of 40");
     portal.open(&login.replace("%2Freturn", ""))?;
     portal.see("is not registered")?;
     portal.look("login-bad-link")?;
     let unused = way_back(portal, &login)?;
 
-    portal.quorate(&[
-        "client",
-        "change",
-        "archive",
-        "--required-group",
-        "archivists",
-        "--allow-lockout",
-    ])?;
+    portal.cli("client change archive --required-group archivists --allow-lockout")?;
     portal.open(&wiki.url)?;
     portal.see("wolf.adler has no access to archive.localhost")?;
     portal.look("login-no-access")?;
@@ -165,8 +158,7 @@ pub fn refusals(portal: &mut Portal) -> Result<()> {
 
 pub fn console(portal: &mut Portal) -> Result<()> {
     portal.open_at(0, "/sign-in")?;
-    portal.sign_in("admin")?;
-    portal.open("/clients/new")?;
+    portal.open_as("admin", "/clients/new")?;
     portal.fill("Name", "intranet")?;
     portal.click("Login page")?;
     portal.choose("Portal", "register")?;

@@ -1,7 +1,7 @@
 //! Every kind of conversation, from a page behind nginx and back to it. A node dies in the middle of each.
 
 use anyhow::{Context, Result, ensure};
-use cluster_tests::{otp, people::PASSWORD};
+use cluster_tests::{otp, users::PASSWORD};
 use serde_json::json;
 
 use super::arrives;
@@ -10,12 +10,8 @@ use crate::portal::Portal;
 use crate::sign_in::{NEW_PASSWORD, answer, enter};
 
 pub fn ten_tabs(portal: &mut Portal) -> Result<()> {
-    let wiki = Wiki::behind(
-        Proxy::Nginx,
-        portal,
-        "wiki",
-        json!({"factors": [["password"], ["totp"]]}),
-    )?;
+    let application = json!({"factors": [["password"], ["totp"]]});
+    let wiki = Wiki::behind(Proxy::Nginx, portal, "wiki", application)?;
     let (mut wanda, first) = (portal.person("wanda.krol")?, portal.tab()?);
     let mut tabs = Vec::new();
     for number in 0..10 {
@@ -86,9 +82,7 @@ pub fn choice(portal: &mut Portal) -> Result<()> {
     let wiki = Wiki::behind(Proxy::Nginx, portal, "tickets", application)?;
     portal.newcomer(name)?;
     portal.reach_at(name, number)?;
-    let made = portal
-        .api()?
-        .post(&format!("/api/v1/users/{name}/tokens"), &json!({"kind": "push"}))?;
+    let made = portal.api()?.add_token(name, &json!({"kind": "push"}))?;
     portal.cluster.converged()?;
     let key_file = portal.cluster.folder().join("walid.phone").display().to_string();
     let uri = made["phone_uri"].as_str().context("no URI")?;
@@ -133,12 +127,8 @@ pub fn passkey(portal: &mut Portal) -> Result<()> {
 }
 
 pub fn answered_elsewhere(portal: &mut Portal) -> Result<()> {
-    let wiki = Wiki::behind(
-        Proxy::Nginx,
-        portal,
-        "vault",
-        json!({"factors": [["password"], ["link"]]}),
-    )?;
+    let application = json!({"factors": [["password"], ["link"]]});
+    let wiki = Wiki::behind(Proxy::Nginx, portal, "vault", application)?;
     portal.quorate(&["application", "change", "vault", "--manager-approves", "true"])?;
     for name in ["wren", "wulf"] {
         portal.newcomer(name)?;

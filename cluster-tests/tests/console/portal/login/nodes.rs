@@ -3,7 +3,7 @@
 use std::{fs, path::Path, process::Command};
 
 use anyhow::{Result, ensure};
-use cluster_tests::{limits, people::PASSWORD, process, wait};
+use cluster_tests::{limits, process, users::PASSWORD, wait};
 
 use super::wiki::{Proxy, Wiki};
 use super::{arrives, only_a_password};
@@ -52,9 +52,8 @@ fn long_chain_and_sealed_node(portal: &mut Portal) -> Result<()> {
     let node = &mut portal.cluster.nodes[sealed];
     crate::key::seal(node)?;
     let direct = format!("https://register.localhost:{}/login/nginx/forward", node.https.port());
-    wait::until_ok("the sealed node", limits::READY, || {
-        ensure!(portal.get(&direct)?.status == 503);
-        Ok(())
+    wait::until_true("the sealed node", limits::READY, || {
+        Ok(portal.get(&direct)?.status == 503)
     })?;
     // Each proxy asks the nodes in turn.
     for wiki in &wikis {

@@ -1,7 +1,7 @@
 //! What has to hold behind every proxy.
 
 use anyhow::{Context, Result, ensure};
-use cluster_tests::people::PASSWORD;
+use cluster_tests::users::PASSWORD;
 use serde_json::json;
 
 use super::wiki::{Proxy, Wiki};
@@ -10,10 +10,8 @@ use crate::portal::{Portal, enrol::confirm};
 use crate::sign_in::enter;
 
 pub fn guards(portal: &mut Portal, proxy: Proxy, name: &str) -> Result<()> {
-    let (wiki, user) = (
-        Wiki::behind(proxy, portal, name, only_a_password())?,
-        format!("{name}.reader"),
-    );
+    let wiki = Wiki::behind(proxy, portal, name, only_a_password())?;
+    let user = format!("{name}.reader");
     portal.newcomer(&user)?;
     ensure!(
         portal

@@ -1,7 +1,7 @@
 //! After signing in, a visitor is on the page that they asked for, and never on another site.
 
 use anyhow::{Result, ensure};
-use cluster_tests::people::PASSWORD;
+use cluster_tests::users::PASSWORD;
 use serde_json::json;
 
 use super::proxies::location;

@@ -1,19 +1,14 @@
 //! A web application that shows whom it takes its visitor for, behind a real proxy with the configuration in `ops`.
 
-use std::{
-    fs,
-    io::{self, BufRead, BufReader, Write},
-    net::{SocketAddr, TcpListener, TcpStream},
-    path::Path,
-    thread,
-};
+use std::io::{self, BufRead, BufReader, Write};
+use std::net::{SocketAddr, TcpListener, TcpStream};
+use std::{fs, path::Path, thread};
 
 use anyhow::{Context, Result, ensure};
-use cluster_tests::{limits, optional, wait};
+use cluster_tests::{limits, optional, ports::free, repository, wait};
 use serde_json::{Value, json};
 
-use crate::harness::repository;
-use crate::harness::servers::{Server, free, self_signed};
+use crate::harness::servers::{Server, self_signed};
 use crate::portal::Portal;
 
 #[derive(Clone, Copy)]
@@ -122,7 +117,7 @@ fn configure(portal: &Portal, folder: &Path, name: &str, front: SocketAddr) -> R
     ];
     let folders = ["/etc/nginx", "/etc/traefik", "/etc/caddy", "/etc/haproxy"];
     changes.extend(folders.map(|usual| (usual, folder.display().to_string())));
-    for file in fs::read_dir(repository().join("ops/proxies"))? {
+    for file in fs::read_dir(repository("ops/proxies"))? {
         let file = file?;
         let shipped = fs::read_to_string(file.path())?;
         let text = changes.iter().fold(shipped, |text, (old, new)| text.replace(old, new));

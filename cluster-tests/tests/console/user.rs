@@ -1,21 +1,20 @@
-//! An administrator's work on one person and their tokens.
+//! An administrator's work on one user and their tokens.
 
 use anyhow::{Result, ensure};
-use cluster_tests::{otp, people::PASSWORD};
+use cluster_tests::{otp, users::PASSWORD};
 use serde_json::json;
 
 use crate::harness::{Scenario, Stage};
 use crate::helpdesk::{enter, owner_of_shown_key};
 
 pub const SCENARIOS: &[Scenario] = &[
-    ("person: from a new account and a token in stock to its end", life),
-    ("person: tokens of every kind", kinds),
+    ("user: from a new account and a token in stock to its end", life),
+    ("user: tokens of every kind", kinds),
 ];
 
 fn life(stage: &mut Stage) -> Result<()> {
     let (api, path) = (stage.cluster.nodes[0].api(), "/api/v1/users/lena.fischer");
-    stage.sign_in("admin")?;
-    stage.open("/people/new")?;
+    stage.open_as("admin", "/people/new")?;
     stage.fill("User name", "lena.fischer")?;
     enter(stage, "Password", "short", "Nothing was changed")?;
     enter(stage, "Password", PASSWORD, "The account was created")?;
@@ -53,8 +52,7 @@ fn life(stage: &mut Stage) -> Result<()> {
     stage.click_in("Role and exceptions", "Save")?;
     stage.click("Edit")?;
     enter(stage, "New PIN", "740291", "The account was saved")?;
-    stage.click("Disable")?;
-    stage.click("Yes, continue")?;
+    stage.click_and_confirm("Disable")?;
     let user = api.get(path)?;
     let stored = json!(["display_name", "role", "mfa", "has_pin", "enabled"].map(|field| &user[field]));
     ensure!(
@@ -65,7 +63,7 @@ fn life(stage: &mut Stage) -> Result<()> {
     for label in ["Enable", "Edit", "Delete", "Yes, continue"] {
         stage.click(label)?;
     }
-    ensure!(api.ask("GET", path, None)?.status == 404, "the account still exists");
+    ensure!(api.status("GET", path)? == 404, "the account still exists");
     Ok(())
 }
 

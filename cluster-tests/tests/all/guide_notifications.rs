@@ -3,14 +3,12 @@
 
 use std::{fs, path::Path, process::Command};
 
-use anyhow::{Context, Result, ensure};
-use cluster_tests::{Cluster, limits, rsyslog::Rsyslog, wait, with_cluster};
+use anyhow::{Result, ensure};
+use cluster_tests::{Cluster, limits, process, rsyslog::Rsyslog, wait, with_cluster};
 use quorate_directories::Authority;
 
-use crate::{
-    alerts::{self, Receiver},
-    guide::{Stage, block, blocks, perform},
-};
+use crate::alerts::{self, Receiver};
+use crate::guide::{Stage, block, blocks, perform};
 
 #[test]
 fn the_chapter_on_syslog_works_as_it_is_written() {
@@ -83,15 +81,10 @@ fn the_example_of_a_receiver_verifies_signatures(receiver: &Receiver) -> Result<
          assert not genuine(header, body, b'another secret'), 'another secret was accepted'\n",
         block("alerts", "python")?
     );
-    let ran = Command::new("python3")
-        .arg("-c")
-        .arg(program)
-        .arg(receiver.file())
-        .arg(receiver.secret_file())
-        .output()
-        .context("cannot run python3")?;
-    ensure!(ran.status.success(), "{}", String::from_utf8_lossy(&ran.stderr));
-    Ok(())
+    let mut python = Command::new("python3");
+    python.args(["-c", &program]);
+    python.args([receiver.file(), receiver.secret_file()]);
+    process::succeed(python).map(drop)
 }
 
 fn path(file: &Path) -> String {

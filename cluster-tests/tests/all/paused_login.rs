@@ -4,17 +4,10 @@
 use std::time::Duration;
 
 use anyhow::{Context, Result, ensure};
-use cluster_tests::{
-    Cluster, Person,
-    cluster::ACCEPTED,
-    crowd::{Crowd, Login},
-    limits, otp,
-    people::{self, PASSWORD},
-    wait,
-    wire::Request,
-    with_cluster,
-};
-use serde_json::json;
+use cluster_tests::crowd::{Crowd, Login};
+use cluster_tests::users::{self, PASSWORD};
+use cluster_tests::{Cluster, cluster::ACCEPTED, limits, otp, wait, wire::Request, with_cluster};
+use serde_json::{Value, json};
 
 /// Enough rounds for the pause to fall before, into and after the hashing of the password.
 const ROUNDS: usize = 12;
@@ -22,16 +15,13 @@ const ROUNDS: usize = 12;
 #[test]
 fn a_password_reset_during_the_pause_refuses_the_old_password() {
     with_cluster(3, |cluster| {
-        let mut people = people::import(&cluster.api()?, "u", ROUNDS)?;
-        cluster.converged()?;
+        let mut people = cluster.add_users("u", ROUNDS)?;
         let mut judged_late = 0;
         for (round, person) in people.iter_mut().enumerate() {
             let (sleeper, awake) = choose_nodes(cluster, round)?;
             let mut gateway = cluster.gateway();
-            let request = person.login_with(
-                gateway.secret(),
-                &format!("{PASSWORD}{}", otp::code(&person.seed, otp::timestep())),
-            );
+            let code = otp::code(&person.seed, otp::timestep());
+            let request = person.login_with(gateway.secret(), &format!("{PASSWORD}{code}"));
             if pause_with(cluster, &mut gateway, sleeper, request, round)? {
                 let reset = json!({"password": "The 2nd password"});
                 cluster.nodes[awake]
@@ -53,8 +43,7 @@ fn a_password_reset_during_the_pause_refuses_the_old_password() {
 #[test]
 fn a_policy_tightened_during_the_pause_refuses_what_the_old_one_allowed() {
     with_cluster(3, |cluster| {
-        let people = people::import(&cluster.api()?, "u", ROUNDS)?;
-        cluster.converged()?;
+        let people = cluster.add_users("u", ROUNDS)?;
         let mut judged_late = 0;
         for (round, person) in people.iter().enumerate() {
             let (sleeper, awake) = choose_nodes(cluster, round)?;
@@ -80,12 +69,9 @@ fn a_policy_tightened_during_the_pause_refuses_what_the_old_one_allowed() {
             "only {judged_late} of {ROUNDS} logins were in progress during the pause"
         );
         // Cross-check: with the old policy, such a code is valid, so it was the policy that refused it.
-        let mut client = cluster.passcode_client();
-        let late = Person::new("late");
-        people::import_all(&cluster.api()?, std::slice::from_ref(&late))?;
+        let late = users::create(&cluster.api()?, "late")?;
         cluster.converged()?;
-        let request = late.login_with(client.secret(), &otp::code(&late.seed, otp::timestep() + 1));
-        let reply = cluster.ask(&mut client, 0, request)?.context("no answer")?;
+        let reply = cluster.passcode_login(0, &late.name, &otp::code(&late.seed, otp::timestep() + 1))?;
         ensure!(
             reply.is_accept(),
             "with a window of 1, a code of the next timestep was answered with {reply:?}"
@@ -134,18 +120,15 @@ fn pause_with(
 /// proves.
 fn judged_after_the_change(cluster: &Cluster, crowd: &mut Crowd<()>, awake: usize, name: &str) -> Result<usize> {
     let ended = crowd.all_ended()?.pop().context("no login has ended")?;
-    if !ended.reply.is_some_and(|reply| reply.is_accept()) {
+    if !ended.is_accept() {
         return Ok(1);
     }
     let latest = cluster.nodes[awake].api().get("/api/v1/audit?last=50")?;
     let records = latest["items"].as_array().context("no audit records")?;
-    let accepted = records
-        .iter()
-        .rposition(|record| record["kind"] == ACCEPTED && record["user"] == name);
-    let changed = records
-        .iter()
-        .rposition(|record| !record["actor"].is_null())
-        .context("the change is not in the audit")?;
+    let is_accept = |record: &Value| record["kind"] == ACCEPTED && record["user"] == name;
+    let accepted = records.iter().rposition(is_accept);
+    let changed = records.iter().rposition(|record| !record["actor"].is_null());
+    let changed = changed.context("the change is not in the audit")?;
     let accepted = accepted.with_context(|| format!("no accept of {name} in {latest}"))?;
     ensure!(
         accepted < changed,

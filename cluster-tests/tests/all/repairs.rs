@@ -8,13 +8,13 @@ use cluster_tests::{
     cluster::{audit_of, user_names},
     disk::Health,
     faketime::Clocks,
-    limits, people, process, wait, with_cluster, with_cluster_on,
+    limits, process, users, wait, with_cluster, with_cluster_on,
 };
 
 use crate::runbook::Runbook;
 
 #[test]
-fn a_cluster_is_mended_after_losing_a_disk_a_node_a_join_token_and_everything() {
+fn a_cluster_is_repaired_after_losing_a_disk_a_node_a_join_token_and_everything() {
     with_cluster(3, |cluster| {
         a_disk_is_lost(cluster)?;
         a_node_is_dead(cluster)?;
@@ -24,7 +24,7 @@ fn a_cluster_is_mended_after_losing_a_disk_a_node_a_join_token_and_everything() 
 }
 
 #[test]
-fn a_node_is_mended_after_a_wrong_clock_and_a_full_disk() {
+fn a_node_is_repaired_after_a_wrong_clock_and_a_full_disk() {
     let ground = Ground {
         disks: true,
         clocks: Some(Clocks::Realtime),
@@ -79,7 +79,7 @@ fn a_join_token_has_leaked(cluster: &mut Cluster) -> Result<()> {
     );
     book.fill_in("j-00c0ffee00c0ffee", &id);
     book.step(&mut cluster.nodes[0])?;
-    refuses(&cluster.nodes[stranger], &["join", &host, "--token", &token], "token")?;
+    cluster.nodes[stranger].exits_with(3, &["join", &host, "--token", &token], "token")?;
     let records = audit_of(&cluster.api()?, "kind=join_token_deleted")?;
     ensure!(
         records.len() == 1 && records[0]["details"]["join_token"] == id,
@@ -88,11 +88,7 @@ fn a_join_token_has_leaked(cluster: &mut Cluster) -> Result<()> {
 
     let (id, token) = join_token(&cluster.nodes[0])?;
     let joined = cluster.nodes[stranger].json(&["join", &host, "--token", &token, "--json"])?;
-    refuses(
-        &cluster.nodes[0],
-        &["join-token", "delete", &id],
-        "has already been used by a node",
-    )?;
+    cluster.nodes[0].exits_with(3, &["join-token", "delete", &id], "has already been used by a node")?;
     let number = joined["node_id"].to_string();
     book.fill_in("remove 4", format!("remove {number}"));
     book.step(&mut cluster.nodes[0])?;
@@ -109,7 +105,7 @@ fn only_a_backup_is_left(cluster: &mut Cluster) -> Result<()> {
     let (first, second) = (new_machine(cluster)?, new_machine(cluster)?);
     let (former, home) = (&cluster.nodes[0], &cluster.nodes[first].home);
     former.quorate(&["backup", "create", &home.join("quorate.backup").to_string_lossy()])?;
-    fs::copy(former.home.join("application.key"), home.join("saved.key"))?;
+    fs::copy(former.key_file(), home.join("saved.key"))?;
     let users = user_names(&former.api())?;
     for node in Vec::from_iter(cluster.running()) {
         cluster.nodes[node].kill()?;
@@ -125,14 +121,11 @@ fn only_a_backup_is_left(cluster: &mut Cluster) -> Result<()> {
 fn a_clock_is_wrong(cluster: &mut Cluster) -> Result<()> {
     let mut book = Runbook::open("wrong-clock")?;
     let node = &mut cluster.nodes[2];
-    node.clock
-        .as_ref()
-        .context("no fake clock")?
-        .ahead(Duration::from_secs(600))?;
+    node.clock()?.ahead(Duration::from_secs(600))?;
     steps_aside(node, "clock")?;
     let status = book.step(node)?;
     ensure!(status.contains("WRONG"), "{status}");
-    node.clock.as_ref().context("no fake clock")?.set_right()?;
+    node.clock()?.set_right()?;
     node.ready()?;
     let status = book.step(node)?;
     ensure!(!status.contains("WRONG"), "{status}");
@@ -145,12 +138,12 @@ fn a_clock_is_wrong(cluster: &mut Cluster) -> Result<()> {
 fn a_disk_is_full(cluster: &mut Cluster) -> Result<()> {
     let mut book = Runbook::open("full-disk")?;
     let node = &mut cluster.nodes[2];
-    node.disk.as_ref().context("no simulated disk")?.set(Health::Full);
+    node.disk()?.set(Health::Full);
     steps_aside(node, "disk")?;
     let status = process::text(&node.try_quorate(&["status"])?);
     ensure!(status.contains("FULL"), "{status}");
     book.step(node)?;
-    node.disk.as_ref().context("no simulated disk")?.set(Health::Well);
+    node.disk()?.set(Health::Well);
     node.ready()?;
     book.fill_in("/mnt/audit", "export");
     book.step(node)?;
@@ -176,29 +169,13 @@ pub fn invite_and_join(book: &mut Runbook, cluster: &mut Cluster, member: usize,
 /// A new user logs in at this node.
 pub fn serves(cluster: &Cluster, node: usize, stem: &str) -> Result<()> {
     cluster.nodes[node].ready()?;
-    let mut person = people::import(&cluster.nodes[node].api(), stem, 1)?.remove(0);
-    let mut client = cluster.passcode_client();
-    let request = person.login(client.secret());
-    let reply = cluster.ask(&mut client, node, request)?.context("no answer")?;
-    ensure!(reply.is_accept(), "{} was rejected", person.name);
-    Ok(())
-}
-
-/// The command exits as refused, with these words.
-pub fn refuses(node: &Node, arguments: &[&str], words: &str) -> Result<()> {
-    let output = node.try_quorate(arguments)?;
-    let said = Vec::from_iter(process::text(&output).split_whitespace()).join(" ");
-    ensure!(
-        output.status.code() == Some(3) && said.contains(words),
-        "{arguments:?}: {}: {said}",
-        output.status
-    );
-    Ok(())
+    let mut person = users::import(&cluster.nodes[node].api(), stem, 1)?.remove(0);
+    cluster.accepts(node, &mut person)
 }
 
 fn steps_aside(node: &Node, check: &str) -> Result<()> {
     wait::until_ok("the node to step aside", limits::READY, || {
-        let readiness = node.api().ask("GET", "/readyz?verbose", None)?.body;
+        let readiness = node.readiness()?.body;
         let mut checks = readiness["checks"].as_array().into_iter().flatten();
         ensure!(checks.any(|it| it["name"] == check && it["ok"] == false), "{readiness}");
         Ok(())
