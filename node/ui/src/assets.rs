@@ -43,9 +43,6 @@ pub(crate) async fn serve(
         true => "public, max-age=31536000, immutable",
         false => "no-store",
     };
-    (
-        [(header::CONTENT_TYPE, kind), (header::CACHE_CONTROL, caching)],
-        *content,
-    )
-        .into_response()
+    let headers = [(header::CONTENT_TYPE, kind), (header::CACHE_CONTROL, caching)];
+    (headers, *content).into_response()
 }

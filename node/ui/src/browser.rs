@@ -13,10 +13,10 @@ use tokio::time::timeout;
 use url::{Position, Url};
 use zeroize::Zeroizing;
 
-use crate::{
-    Bundle, Frame, Refused, limits, protect,
-    text::{Language, Reader},
-};
+use crate::limits::{self, UPLOAD_EXCESS_BYTES};
+use crate::parts::HiddenFields;
+use crate::text::{Language, Reader};
+use crate::{Bundle, Frame, Refused, protect};
 
 /// What a browser asks for.
 pub struct Browser {
@@ -91,9 +91,8 @@ impl Browser {
                 }
             }
         };
-        Ok(timeout(patience, reading)
-            .await
-            .map_err(|_| ProblemKind::RequestTimeout)??)
+        let read = timeout(patience, reading).await;
+        Ok(read.map_err(|_| ProblemKind::RequestTimeout)??)
     }
 
     async fn read_parts(&mut self, body: Body, boundary: String, upload_bytes: usize) -> Result<(), ProblemKind> {
@@ -102,11 +101,7 @@ impl Browser {
             _ => ProblemKind::Malformed,
         };
         let mut room = limits::FORM_BYTES + upload_bytes;
-        let excess = if upload_bytes > 0 {
-            limits::UPLOAD_EXCESS_BYTES
-        } else {
-            0
-        };
+        let excess = if upload_bytes > 0 { UPLOAD_EXCESS_BYTES } else { 0 };
         let size = multer::SizeLimit::new().whole_stream((room + excess) as u64);
         let constraints = multer::Constraints::new().size_limit(size);
         let mut parts = multer::Multipart::with_constraints(body.into_data_stream(), boundary, constraints);
@@ -145,18 +140,13 @@ impl Browser {
     }
 
     pub fn upload(&self, field: &str) -> Option<&Upload> {
-        self.uploads
-            .iter()
-            .find(|(name, _)| name == field)
-            .map(|(_, upload)| upload)
+        let found = self.uploads.iter().find(|(name, _)| name == field);
+        found.map(|(_, upload)| upload)
     }
 
     /// A header; empty if there is none.
     pub fn header(&self, name: &str) -> &str {
-        self.headers
-            .get(name)
-            .and_then(|value| value.to_str().ok())
-            .unwrap_or_default()
+        protect::header_text(&self.headers, name)
     }
 
     /// In lower case.
@@ -189,7 +179,7 @@ impl Browser {
 }
 
 fn referrer(headers: &HeaderMap) -> Option<Url> {
-    let url = Url::parse(headers.get(header::REFERER)?.to_str().ok()?).ok()?;
+    let url = Url::parse(protect::header_text(headers, "referer")).ok()?;
     (url.scheme() == "https").then_some(url)
 }
 
@@ -200,11 +190,8 @@ pub struct Values(Vec<(String, Zeroizing<String>)>);
 impl Values {
     pub fn parse(encoded: &[u8]) -> Self {
         let pairs = form_urlencoded::parse(encoded).take(limits::FIELDS);
-        Self(
-            pairs
-                .map(|(name, value)| (name.into(), value.into_owned().into()))
-                .collect(),
-        )
+        let pairs = pairs.map(|(name, value)| (name.into(), value.into_owned().into()));
+        Self(pairs.collect())
     }
 
     pub fn encoded(&self) -> String {
@@ -219,7 +206,12 @@ impl Values {
     }
 
     pub fn has(&self, name: &str) -> bool {
-        !self.get(name).trim().is_empty()
+        self.filled(name).is_some()
+    }
+
+    /// The first value without spaces at its ends, unless nothing else is left.
+    pub fn filled(&self, name: &str) -> Option<&str> {
+        Some(self.get(name).trim()).filter(|value| !value.is_empty())
     }
 
     pub fn all<'a>(&'a self, name: &str) -> impl Iterator<Item = &'a str> {
@@ -240,10 +232,15 @@ impl Values {
     pub fn with(&self, name: &str, value: impl ToString) -> Self {
         let (mut changed, value) = (self.clone(), value.to_string());
         changed.0.retain(|(other, _)| other != name);
+        if !value.is_empty() {
+            changed.0.push((name.to_owned(), value.into()));
+        }
         changed
-            .0
-            .extend((!value.is_empty()).then(|| (name.to_owned(), value.into())));
-        changed
+    }
+
+    /// The same as hidden fields of a form.
+    pub fn hidden_fields(&self) -> HiddenFields<'_> {
+        HiddenFields(self)
     }
 
     /// The address of a page with these as its query.

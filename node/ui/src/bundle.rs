@@ -37,10 +37,8 @@ impl Bundle {
     /// Changes whenever any asset does, so that browsers can cache assets permanently.
     pub(crate) fn version(&self) -> &str {
         self.version.get_or_init(|| {
-            let digest = self
-                .assets
-                .iter()
-                .fold(Sha256::new(), |all, (_, one)| all.chain_update(one));
+            let contents = self.assets.iter().map(|(_, content)| content);
+            let digest = contents.fold(Sha256::new(), Sha256::chain_update);
             HEXLOWER.encode(&digest.finalize()[..6])
         })
     }

@@ -5,5 +5,5 @@ use crate::prelude::*;
 /// What the licence of the built-in countries asks of a page that uses them.
 pub fn credit(services: &Services) -> Html {
     let link = Link::new(t("IP geolocation by DB-IP"), "https://db-ip.com").class("small muted");
-    Html::all(services.administrator.geo.geography().is_built_in().then_some(link))
+    link.only_if(services.administrator.geo.geography().is_built_in())
 }

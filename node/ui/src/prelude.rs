@@ -3,11 +3,8 @@
 pub use askama::Template;
 pub use axum::response::Response;
 pub use quorate_api::ProblemKind;
-
 pub use quorate_core::Permission;
 
-pub use crate::Refused;
-pub use crate::Services;
 pub use crate::browser::{Browser, Values};
 pub use crate::form::{Field, Form};
 pub use crate::layout::{InTemplates, Page};
@@ -15,3 +12,4 @@ pub use crate::parts::{Action, Badge, Card, Facts, Html, IntoHtml, Link, Notice,
 pub use crate::routes::{Outcome, Routes};
 pub use crate::text::{Text, ToText, t};
 pub use crate::visit::Visit;
+pub use crate::{Refused, Services, cells};

@@ -52,28 +52,21 @@ fn with_headers(mut response: Response) -> Response {
     for (name, value) in HEADERS {
         headers.insert(name, HeaderValue::from_static(value));
     }
-    headers
-        .entry(header::CONTENT_SECURITY_POLICY)
-        .or_insert(HeaderValue::from_static(POLICY));
-    headers
-        .entry(header::CACHE_CONTROL)
-        .or_insert(HeaderValue::from_static("no-store"));
+    for (name, usual) in [("content-security-policy", POLICY), ("cache-control", "no-store")] {
+        headers.entry(name).or_insert(HeaderValue::from_static(usual));
+    }
     response
 }
 
 /// Adds one source to a directive of this response's Content-Security-Policy. A text that is more than that adds none.
 pub fn allow(response: &mut Response, directive: &'static str, source: impl AsRef<str>) {
     let (headers, source) = (response.headers_mut(), source.as_ref());
-    if !source
-        .bytes()
-        .all(|byte| byte.is_ascii_graphic() && !b";,".contains(&byte))
-    {
+    let is_plain = |byte: u8| byte.is_ascii_graphic() && !b";,".contains(&byte);
+    if !source.bytes().all(is_plain) {
         return;
     }
-    let former = headers
-        .get(header::CONTENT_SECURITY_POLICY)
-        .and_then(|policy| policy.to_str().ok());
-    let mut parts = Vec::from_iter(former.unwrap_or(POLICY).split("; ").map(str::to_owned));
+    let own = Some(header_text(headers, "content-security-policy")).filter(|policy| !policy.is_empty());
+    let mut parts = Vec::from_iter(own.unwrap_or(POLICY).split("; ").map(str::to_owned));
     match parts.iter_mut().find(|part| part.split(' ').next() == Some(directive)) {
         Some(part) => *part = format!("{part} {source}"),
         None => parts.push(format!("{directive} {source}")),
@@ -93,17 +86,19 @@ fn is_from_here(headers: &HeaderMap) -> bool {
     }
 }
 
+/// A header; empty if there is none.
+pub(crate) fn header_text<'a>(headers: &'a HeaderMap, name: &str) -> &'a str {
+    headers.get(name).and_then(|value| value.to_str().ok()).unwrap_or("")
+}
+
 /// The value of a cookie. By its prefix, browsers let no other host set it.
 pub fn cookie<'a>(headers: &'a HeaderMap, name: &str) -> Option<&'a str> {
     // Split as bytes: the cookie of another application in the same domain need not be ASCII.
     let lines = headers.get_all(header::COOKIE).into_iter();
     let pairs = lines.flat_map(|line| line.as_bytes().split(|byte| *byte == b';'));
-    pairs.filter_map(|pair| str::from_utf8(pair).ok()).find_map(|pair| {
-        pair.trim()
-            .strip_prefix("__Host-")?
-            .strip_prefix(name)?
-            .strip_prefix('=')
-    })
+    let start = format!("__Host-{name}=");
+    let mut pairs = pairs.filter_map(|pair| str::from_utf8(pair).ok());
+    pairs.find_map(|pair| pair.trim().strip_prefix(&start))
 }
 
 /// Sets a cookie, unless the response already does. Without a lifetime it ends with the browser; 0 removes it.
@@ -114,9 +109,7 @@ pub fn set_cookie(response: &mut Response, name: &str, value: &str, lifetime_s: 
     if lines.any(|line| line.as_bytes().starts_with(start.as_bytes())) || value.contains(';') {
         return;
     }
-    let lifetime = lifetime_s
-        .map(|seconds| format!("; Max-Age={seconds}"))
-        .unwrap_or_default();
+    let lifetime = lifetime_s.map_or(String::new(), |seconds| format!("; Max-Age={seconds}"));
     // Lax, so that a link in a mail or a ticket opens its page; no GET changes anything.
     if let Ok(line) = format!("{start}{value}; Path=/; Secure; HttpOnly; SameSite=Lax{lifetime}").parse() {
         response.headers_mut().append(header::SET_COOKIE, line);
@@ -158,6 +151,11 @@ pub fn away(url: &str) -> Response {
 /// The same after a form: browsers would hold every redirect that follows it to this page's `form-action`.
 pub fn leaving_for(page: Response, url: &str) -> Response {
     ([(header::REFRESH, format!("0; url={url}"))], page).into_response()
+}
+
+/// A response for a script.
+pub(crate) fn json(body: &serde_json::Value) -> Response {
+    ([(header::CONTENT_TYPE, "application/json")], body.to_string()).into_response()
 }
 
 /// A file to save.

@@ -7,12 +7,10 @@ use crate::prelude::*;
 /// On all of the visitor's sheets together; none without a sheet.
 pub fn recovery_codes_left(visit: &Visit) -> Option<u32> {
     let state = visit.state();
-    let active = state
-        .tokens_of(visit.session.user.id)
-        .filter(|token| token.active_at(visit.reader.now_ms));
-    active
-        .filter_map(|token| unused_codes(token))
-        .reduce(u32::saturating_add)
+    let tokens = state.tokens_of(visit.session.user.id);
+    let active = tokens.filter(|token| token.active_at(visit.reader.now_ms));
+    let unused = active.filter_map(|token| unused_codes(token));
+    unused.reduce(u32::saturating_add)
 }
 
 pub fn unused_codes(sheet: &Token) -> Option<u32> {

@@ -108,15 +108,13 @@ impl Routes {
     }
 
     fn own(self, path: &str, effect: Effect, handler: Box<dyn Handler>) -> Self {
-        self.gated(
-            path,
-            Gate {
-                effect,
-                permission: None,
-                upload_bytes: 0,
-                handler,
-            },
-        )
+        let gate = Gate {
+            effect,
+            permission: None,
+            upload_bytes: 0,
+            handler,
+        };
+        self.gated(path, gate)
     }
 
     pub fn gated(self, path: &str, gate: Gate) -> Self {
@@ -174,9 +172,8 @@ impl Gate {
         if is_permitted && let Some(caller) = parts.extensions.get::<Arc<Caller>>() {
             caller.has_authenticated();
         }
-        let read = browser
-            .read(body, if is_permitted { self.upload_bytes } else { 0 })
-            .await;
+        let upload_bytes = if is_permitted { self.upload_bytes } else { 0 };
+        let read = browser.read(body, upload_bytes).await;
         let session = match session {
             Ok(session) => session,
             Err(refused) => return without_session(&services, &browser, refused),
@@ -224,9 +221,8 @@ pub async fn resume(services: &Services, browser: &Browser) -> Result<Session, S
 
 /// The same at another client than that of the console or portal that is asked.
 pub async fn resume_at(services: &Services, browser: &Browser, client: ClientId) -> Result<Session, SessionRefused> {
-    let cookie = browser
-        .cookie(&protect::session_cookie(client))
-        .ok_or(SessionRefused::Ended)?;
+    let name = protect::session_cookie(client);
+    let cookie = browser.cookie(&name).ok_or(SessionRefused::Ended)?;
     services.sessions.resume(client, cookie, browser.source).await
 }
 
@@ -239,7 +235,7 @@ fn without_session(services: &Services, browser: &Browser, refused: SessionRefus
     }
 }
 
-/// Goes on even if the browser leaves, so that no work is left half done.
+/// Continues even if the browser leaves, so that no work is left half done.
 async fn to_its_end(work: Pin<Box<dyn Future<Output = Response> + Send>>) -> Response {
     let ended = tokio::spawn(work).await;
     ended.unwrap_or_else(|_| StatusCode::INTERNAL_SERVER_ERROR.into_response())

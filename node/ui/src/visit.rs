@@ -1,9 +1,7 @@
 //! A request of someone who is signed in.
 
-use std::{
-    ops::Deref,
-    sync::{Arc, OnceLock},
-};
+use std::ops::Deref;
+use std::sync::{Arc, OnceLock};
 
 use quorate_app::Session;
 use quorate_core::{Actor, Permission, State};

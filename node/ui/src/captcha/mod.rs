@@ -3,13 +3,14 @@
 
 use std::sync::Arc;
 
-use axum::http::{StatusCode, header, uri::Authority};
+use axum::http::{StatusCode, uri::Authority};
 use axum::response::IntoResponse;
 use quorate_app::{CaptchaAnswer, CaptchaRefused, RecaptchaVerdict, limits};
 use quorate_core::{Captcha, CaptchaId, CaptchaKind};
 use serde_json::json;
 
 use crate::prelude::*;
+use crate::protect;
 
 #[derive(Template)]
 #[template(path = "captcha/widget.html")]
@@ -82,16 +83,12 @@ async fn puzzle(services: Arc<Services>, browser: Browser) -> Response {
         "text": puzzle.text,
         "effort": puzzle.effort,
         "rounds": limits::PUZZLE_ROUNDS,
-        "lifetime_ms": limits::PUZZLE_MS,
+        "lifetime_ms": limits::PUZZLE_MS
     });
-    ([(header::CONTENT_TYPE, "application/json")], body.to_string()).into_response()
+    protect::json(&body)
 }
 
 fn in_force(services: &Services, id: Option<CaptchaId>) -> Option<Arc<Captcha>> {
-    services
-        .administrator
-        .state()
-        .captcha(id?)
-        .filter(|captcha| captcha.enabled)
-        .cloned()
+    let state = services.administrator.state();
+    state.captcha(id?).filter(|captcha| captcha.enabled).cloned()
 }

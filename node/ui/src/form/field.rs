@@ -5,7 +5,7 @@ use serde_json::Value;
 use crate::limits;
 use crate::prelude::*;
 
-#[derive(Clone)]
+#[derive(Clone, Default)]
 #[must_use]
 pub struct Field {
     /// The path in the request: `name`, `modes.one_step`, `factors[1]`.
@@ -27,8 +27,9 @@ pub struct Field {
 /// Values with their labels.
 pub(super) type Options = Vec<(String, Text)>;
 
-#[derive(Clone)]
+#[derive(Clone, Default)]
 pub(super) enum Kind {
+    #[default]
     Line,
     Verbatim,
     Area,
@@ -69,15 +70,8 @@ impl Field {
             name: name.to_owned(),
             label,
             kind,
-            hint: None,
-            example: String::new(),
-            initial: Value::Null,
-            if_empty: Value::Null,
-            is_required: false,
-            has_focus: false,
-            is_of_digits: false,
             autocomplete: "off",
-            suggestions: Vec::new(),
+            ..Self::default()
         }
     }
 
@@ -105,7 +99,7 @@ impl Field {
         Self::new(name, "".text(), Kind::Hidden).initially(value.to_string())
     }
 
-    /// Something between the fields that is none itself.
+    /// Something other than a field, shown between the fields.
     pub fn part(part: impl IntoHtml) -> Self {
         Self::new("", "".text(), Kind::Part(part.html()))
     }
@@ -137,16 +131,8 @@ impl Field {
 
     /// One of several ways, each with fields of its own: `"way"`, or `{"way": {fields}}`.
     pub fn variants(name: &str, label: Text, of: Vec<(&'static str, Text, Vec<Field>)>) -> Self {
-        Self::new(
-            "",
-            label,
-            Kind::Variants(
-                of.into_iter()
-                    .map(|(way, label, fields)| (way, label, Self::all_under(way, fields)))
-                    .collect(),
-            ),
-        )
-        .under(name)
+        let nested = |(way, label, fields)| (way, label, Self::all_under(way, fields));
+        Self::new("", label, Kind::Variants(of.into_iter().map(nested).collect())).under(name)
     }
 
     /// An object with these fields, or none.
@@ -159,62 +145,56 @@ impl Field {
         Self::new("", heading, Kind::Group(fields))
     }
 
-    /// Fields that few need. They unfold on a click, or if one is wrong.
+    /// Rarely needed fields. They are expanded on a click, or if one of them has an error.
     pub fn folded(heading: Text, fields: Vec<Field>) -> Self {
         Self::new("", heading, Kind::Folded(fields))
     }
 
-    pub fn hint(self, hint: Text) -> Self {
-        Self {
-            hint: Some(hint),
-            ..self
+    /// Gives a choice a first option that stands for no value.
+    pub fn or_none(mut self, label: Text) -> Self {
+        if let Kind::Choice(options) = &mut self.kind {
+            options.insert(0, (String::new(), label));
         }
+        self
+    }
+
+    pub fn hint(mut self, hint: Text) -> Self {
+        self.hint = Some(hint);
+        self
     }
 
     /// What the field shows, in grey, while it is empty.
-    pub fn example(self, example: impl ToString) -> Self {
-        Self {
-            example: example.to_string(),
-            ..self
-        }
+    pub fn example(mut self, example: impl ToString) -> Self {
+        self.example = example.to_string();
+        self
     }
 
     /// Its value where the object has none.
-    pub fn initially(self, value: impl Into<Value>) -> Self {
-        Self {
-            initial: value.into(),
-            ..self
-        }
+    pub fn initially(mut self, value: impl Into<Value>) -> Self {
+        self.initial = value.into();
+        self
     }
 
-    /// What to send if it is empty, where leaving it out would keep the former value.
-    pub fn if_empty(self, value: impl Into<Value>) -> Self {
-        Self {
-            if_empty: value.into(),
-            ..self
-        }
+    /// What to send if it is empty, where leaving it out would keep the previous value.
+    pub fn if_empty(mut self, value: impl Into<Value>) -> Self {
+        self.if_empty = value.into();
+        self
     }
 
-    pub fn required(self) -> Self {
-        Self {
-            is_required: true,
-            ..self
-        }
+    pub fn required(mut self) -> Self {
+        self.is_required = true;
+        self
     }
 
-    /// Has phones show their keypad.
-    pub fn of_digits(self) -> Self {
-        Self {
-            is_of_digits: true,
-            ..self
-        }
+    /// Makes phones show their numeric keypad.
+    pub fn of_digits(mut self) -> Self {
+        self.is_of_digits = true;
+        self
     }
 
-    pub fn focused(self) -> Self {
-        Self {
-            has_focus: true,
-            ..self
-        }
+    pub fn focused(mut self) -> Self {
+        self.has_focus = true;
+        self
     }
 
     /// What browsers and password managers may fill in: `username`, `current-password`, `one-time-code`.
@@ -222,11 +202,9 @@ impl Field {
         Self { autocomplete, ..self }
     }
 
-    pub fn suggesting(self, values: impl IntoIterator<Item = impl ToString>) -> Self {
-        Self {
-            suggestions: values.into_iter().map(|value| value.to_string()).collect(),
-            ..self
-        }
+    pub fn suggesting(mut self, values: impl IntoIterator<Item = impl ToString>) -> Self {
+        self.suggestions = values.into_iter().map(|value| value.to_string()).collect();
+        self
     }
 
     /// The label of the field that has this path, among these fields and those that they contain.

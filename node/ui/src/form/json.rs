@@ -75,10 +75,8 @@ fn show_into(values: &mut Values, fields: &[Field], object: &Value, reader: &Rea
             }
             (Kind::Duration(own_ms), Some(count @ 1..)) => {
                 let ms = count.saturating_mul(*own_ms);
-                let unit_ms = units()
-                    .into_iter()
-                    .find(|unit| ms.is_multiple_of(unit.0))
-                    .map_or(1, |unit| unit.0);
+                let exact = units().into_iter().find(|unit| ms.is_multiple_of(unit.0));
+                let unit_ms = exact.map_or(1, |unit| unit.0);
                 values.add(name, ms / unit_ms);
                 values.add(&unit_name(field), unit_ms);
             }
@@ -103,11 +101,10 @@ pub(super) fn read(fields: &[Field], values: &Values, reader: &Reader) -> Result
         match read_one(&field, values, reader) {
             Ok(Value::Null) => {}
             Ok(value) => *steps(&field.name).fold(&mut request, step_into) = value,
-            Err(problem) => errors.push(FieldProblem::new(
-                field.name,
-                Message::verbatim(problem.read_by(reader)),
-                None,
-            )),
+            Err(problem) => {
+                let translated = Message::verbatim(problem.read_by(reader));
+                errors.push(FieldProblem::new(field.name, translated, None));
+            }
         }
     }
     close_gaps(&mut request);
@@ -132,11 +129,8 @@ fn read_one(field: &Field, values: &Values, reader: &Reader) -> Result<Value, Te
         Kind::Number => json!(text.parse::<i64>().map_err(no_number)?),
         Kind::Choices(_) => values.all(&field.name).collect(),
         Kind::Moment => {
-            let exact = values
-                .get(&exact_name(field))
-                .parse()
-                .ok()
-                .filter(|ms| reader.format(*ms, MOMENT) == text);
+            let exact = values.get(&exact_name(field)).parse().ok();
+            let exact = exact.filter(|ms| reader.format(*ms, MOMENT) == text);
             json!(exact.or(reader.parse_ms(text)).ok_or(t("must be a date and time"))?)
         }
         Kind::Optional(_) => json!({}),
@@ -207,16 +201,13 @@ mod tests {
             ("none", label(), vec![]),
             ("basic", label(), vec![Field::line("user", label())]),
         ];
+        let server = vec![Field::line("host", label()), Field::switch("tls", label())];
         vec![
             Field::duration("own.every_s", label()),
             Field::moment("until_ms", label()).if_empty(0),
             Field::list("groups", label()),
             Field::pairs("attributes", label()),
-            Field::rows(
-                "servers",
-                label(),
-                vec![Field::line("host", label()), Field::switch("tls", label())],
-            ),
+            Field::rows("servers", label(), server),
             Field::variants("way", label(), ways),
             Field::optional("rate", label(), vec![Field::number("burst", label())]),
         ]

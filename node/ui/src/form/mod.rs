@@ -160,9 +160,8 @@ impl Form {
     }
 
     fn has_files(&self) -> bool {
-        field::in_use(&self.fields, &self.values)
-            .iter()
-            .any(|field| matches!(field.kind, field::Kind::File))
+        let shown = field::in_use(&self.fields, &self.values);
+        shown.iter().any(|field| matches!(field.kind, field::Kind::File))
     }
 }
 
@@ -172,9 +171,6 @@ pub fn locked_out(lockouts: &Lockouts) -> Notice {
         return Notice::good(t("No users would be locked out."));
     }
     let sentence = t("This would lock out {n} user.|This would lock out {n} users.");
-    let rows = lockouts
-        .first
-        .iter()
-        .map(|one| [(&one.user).html(), (&one.application).html()]);
+    let rows = lockouts.first.iter().map(|one| cells![&one.user, &one.application]);
     Notice::warning(sentence.with("n", lockouts.would_lock_out)).part(Table::new([t("User"), t("Application")], rows))
 }

@@ -21,12 +21,8 @@ impl HtmlSafe for FieldView<'_> {}
 
 impl<'a> FieldView<'a> {
     pub(super) fn new(form: &'a Form, field: Field) -> Self {
-        let errors = form
-            .errors
-            .iter()
-            .filter(|error| error.0 == field.name)
-            .map(|error| &error.1)
-            .collect();
+        let own = form.errors.iter().filter(|error| error.0 == field.name);
+        let errors = own.map(|error| &error.1).collect();
         let id = format!("f{}-{}", form.action, field.name).replace(|c: char| !c.is_ascii_alphanumeric(), "-");
         Self {
             form,
@@ -49,18 +45,14 @@ impl<'a> FieldView<'a> {
     }
 
     fn has_focus(&self) -> bool {
-        self.form
-            .errors
-            .first()
-            .map_or(self.field.has_focus, |error| error.0 == self.field.name)
+        let first_error = self.form.errors.first();
+        first_error.map_or(self.field.has_focus, |error| error.0 == self.field.name)
     }
 
     fn has_errors_within(&self) -> bool {
         let inner = field::in_use(std::slice::from_ref(&self.field), &self.form.values);
-        self.form
-            .errors
-            .iter()
-            .any(|error| inner.iter().any(|field| field.name == error.0))
+        let is_within = |name: &String| inner.iter().any(|field| field.name == *name);
+        self.form.errors.iter().any(|error| is_within(&error.0))
     }
 
     fn is_wide(&self) -> bool {
@@ -86,22 +78,15 @@ impl<'a> FieldView<'a> {
 
     /// The units that the API can express, and whether each is chosen.
     fn units(&self, own_ms: &u64) -> Vec<(u64, Text, bool)> {
-        let chosen = self
-            .form
-            .values
-            .get(&json::unit_name(&self.field))
-            .parse()
-            .unwrap_or(60_000.max(*own_ms));
+        let chosen = self.form.values.get(&json::unit_name(&self.field));
+        let chosen = chosen.parse().unwrap_or(60_000.max(*own_ms));
         let units = json::units().into_iter().filter(|unit| unit.0 >= *own_ms);
         units.map(|(ms, label)| (ms, label, ms == chosen)).collect()
     }
 
     fn rows(&self, columns: &[Field]) -> Vec<Vec<Self>> {
-        let filled = self
-            .field
-            .filled_rows(columns, &self.form.values)
-            .last()
-            .map_or(0, |last| last + 1);
+        let filled = self.field.filled_rows(columns, &self.form.values);
+        let filled = filled.last().map_or(0, |last| last + 1);
         (0..filled + limits::SPARE_ROWS)
             .map(|place| self.form.views(&self.field.row(columns, place)))
             .collect()
@@ -114,12 +99,9 @@ pub(super) fn differences(fields: &[Field], theirs: &Values, yours: &Values) -> 
     let mut more = field::in_use(fields, theirs);
     more.retain(|field| both.iter().all(|known| known.name != field.name));
     both.extend(more);
-    let rows = both
-        .iter()
-        .map(|field| [field.label.clone(), in_words(field, theirs), in_words(field, yours)]);
-    let rows = rows
-        .filter(|[_, theirs, yours]| theirs != yours)
-        .map(|row| row.map(IntoHtml::html));
+    let row = |field: &Field| [field.label.clone(), in_words(field, theirs), in_words(field, yours)];
+    let rows = both.iter().map(row).filter(|[_, theirs, yours]| theirs != yours);
+    let rows = rows.map(|row| row.map(IntoHtml::html));
     Table::new([t("Setting"), t("Their version"), t("Your version")], rows)
         .or(t("There are no differences in this form’s fields."))
 }
@@ -134,16 +116,11 @@ fn in_words(field: &Field, values: &Values) -> Text {
         Kind::Choice(of) | Kind::Choices(of) => Text::list(of.iter().filter(|one| is_chosen(&one.0)).map(|one| &one.1)),
         Kind::Variants(of) => Text::list(of.iter().filter(|one| is_chosen(one.0)).map(|one| &one.1)),
         Kind::Duration(_) => {
-            let unit = json::units()
-                .into_iter()
-                .find(|unit| values.get(&json::unit_name(field)).parse() == Ok(unit.0));
-            Text::Joined(
-                [text.text()]
-                    .into_iter()
-                    .chain(unit.filter(|_| text != "0").map(|unit| unit.1))
-                    .collect(),
-                " ",
-            )
+            let chosen = values.get(&json::unit_name(field)).parse();
+            match json::units().into_iter().find(|unit| chosen == Ok(unit.0)) {
+                Some((_, unit)) if text != "0" => Text::Joined(vec![text.text(), unit], " "),
+                _ => text.text(),
+            }
         }
         _ => Text::list(text.lines()),
     }

@@ -119,12 +119,8 @@ pub fn carry(response: &mut Response, sentence: &str) {
 }
 
 fn carry_in(response: &mut Response, cookie: &str, sentence: &str) {
-    protect::set_cookie(
-        response,
-        cookie,
-        &BASE64URL_NOPAD.encode(sentence.as_bytes()),
-        Some(limits::NOTICE_S),
-    );
+    let encoded = BASE64URL_NOPAD.encode(sentence.as_bytes());
+    protect::set_cookie(response, cookie, &encoded, Some(limits::NOTICE_S));
 }
 
 /// What every template can know while it is written.

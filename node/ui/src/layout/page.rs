@@ -5,6 +5,7 @@ use axum::http::StatusCode;
 use crate::prelude::*;
 
 /// A page without its frame.
+#[derive(Default)]
 #[must_use]
 pub struct Page {
     pub title: Text,
@@ -24,16 +25,7 @@ impl Page {
     pub fn new(title: impl ToText) -> Self {
         Self {
             title: title.text(),
-            lead: None,
-            parent: None,
-            badges: Vec::new(),
-            actions: Vec::new(),
-            parts: Vec::new(),
-            scripts: Vec::new(),
-            head: Vec::new(),
-            allowed: Vec::new(),
-            symbol: None,
-            status: StatusCode::OK,
+            ..Self::default()
         }
     }
 

@@ -42,7 +42,7 @@ impl Notice {
 }
 
 /// A section of a page, with a heading.
-#[derive(Template)]
+#[derive(Default, Template)]
 #[template(path = "parts/card.html")]
 pub struct Card {
     title: Text,
@@ -55,17 +55,13 @@ impl Card {
     pub fn new(title: impl ToText) -> Self {
         Self {
             title: title.text(),
-            lead: None,
-            actions: Html::default(),
-            parts: Html::default(),
+            ..Self::default()
         }
     }
 
-    pub fn lead(self, lead: Text) -> Self {
-        Self {
-            lead: Some(lead),
-            ..self
-        }
+    pub fn lead(mut self, lead: Text) -> Self {
+        self.lead = Some(lead);
+        self
     }
 
     pub fn action(mut self, action: impl IntoHtml) -> Self {
@@ -89,14 +85,10 @@ pub struct Table {
 }
 
 impl Table {
-    pub fn new<Row>(columns: impl Into<Vec<Text>>, rows: impl IntoIterator<Item = Row>) -> Self
-    where
-        Row: Into<Vec<Html>>,
-    {
-        let rows = rows.into_iter().map(Into::into).collect();
+    pub fn new(columns: impl Into<Vec<Text>>, rows: impl IntoIterator<Item: Into<Vec<Html>>>) -> Self {
         Self {
             columns: columns.into(),
-            rows,
+            rows: rows.into_iter().map(Into::into).collect(),
             empty: t("No entries yet."),
         }
     }
@@ -115,6 +107,12 @@ pub struct Facts(Vec<(Text, Html)>);
 impl Facts {
     pub fn with(mut self, label: impl ToText, value: impl IntoHtml) -> Self {
         self.0.push((label.text(), value.html()));
+        self
+    }
+
+    /// Leaves the line out if there is no value.
+    pub fn optional(mut self, label: Text, value: Option<impl IntoHtml>) -> Self {
+        self.0.extend(value.map(|value| (label, value.html())));
         self
     }
 }

@@ -4,7 +4,8 @@ use crate::layout::Context;
 use crate::prelude::*;
 
 /// How things stand. Colour never says it alone.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, strum::IntoStaticStr)]
+#[strum(serialize_all = "lowercase")]
 pub enum Tone {
     Neutral,
     Good,
@@ -15,12 +16,7 @@ pub enum Tone {
 impl Tone {
     /// The class in the style sheet, and the name of the icon.
     pub fn name(self) -> &'static str {
-        match self {
-            Self::Neutral => "neutral",
-            Self::Good => "good",
-            Self::Warning => "warning",
-            Self::Bad => "bad",
-        }
+        self.into()
     }
 }
 
@@ -39,6 +35,10 @@ pub struct Icon(pub &'static str);
 #[derive(Template)]
 #[template(path = "parts/form_token.html")]
 pub struct FormToken;
+
+#[derive(Template)]
+#[template(path = "parts/hidden_fields.html")]
+pub struct HiddenFields<'a>(pub &'a Values);
 
 #[derive(Clone, Template)]
 #[template(
@@ -67,7 +67,7 @@ impl Link {
 }
 
 /// A button that sends a form of its own.
-#[derive(Clone, Template)]
+#[derive(Clone, Default, Template)]
 #[template(path = "parts/action.html")]
 pub struct Action {
     label: Text,
@@ -83,10 +83,7 @@ impl Action {
         Self {
             label,
             address: address.into(),
-            class: "",
-            values: Values::default(),
-            question: None,
-            trial: None,
+            ..Self::default()
         }
     }
 
@@ -102,11 +99,9 @@ impl Action {
     }
 
     /// Says what will happen, and asks for a second click.
-    pub fn confirmed(self, question: Text) -> Self {
-        Self {
-            question: Some(question),
-            ..self
-        }
+    pub fn confirmed(mut self, question: Text) -> Self {
+        self.question = Some(question);
+        self
     }
 
     /// Lets the question also offer to undo the change after this time, unless it is confirmed.

@@ -10,7 +10,7 @@ use askama::{FastWritable, Template, filters::HtmlSafe};
 
 pub use self::blocks::{Card, Facts, Notice, QrCode, Shown, Table};
 pub use self::chart::{Chart, Column};
-pub use self::inline::{Action, Badge, FormToken, Icon, Link, Tone};
+pub use self::inline::{Action, Badge, FormToken, HiddenFields, Icon, Link, Tone};
 use crate::form::Form;
 use crate::text::{Text, ToText};
 
@@ -32,12 +32,6 @@ impl Html {
     pub fn and(mut self, part: impl IntoHtml) -> Self {
         self.0.extend(part.html().0);
         self
-    }
-
-    /// The same in a block with these classes of the style sheet, such as `row`, `columns` or `muted`.
-    #[must_use]
-    pub fn within(self, class: &'static str) -> Self {
-        Self::of(Block(class, self))
     }
 }
 
@@ -64,8 +58,28 @@ impl fmt::Display for Html {
 impl HtmlSafe for Html {}
 
 /// A text or a part. A page's own template becomes one by [`Html::of`].
-pub trait IntoHtml {
+pub trait IntoHtml: Sized {
     fn html(self) -> Html;
+
+    /// The same in a block with these classes of the style sheet, such as `row`, `columns` or `muted`.
+    #[must_use]
+    fn within(self, class: &'static str) -> Html {
+        Html::of(Block(class, self.html()))
+    }
+
+    /// The same, or nothing.
+    #[must_use]
+    fn only_if(self, is_shown: bool) -> Html {
+        Html::all(is_shown.then_some(self))
+    }
+}
+
+/// A row of a table, from texts and parts of different types.
+#[macro_export]
+macro_rules! cells {
+    ($($cell:expr),+ $(,)?) => {
+        [$($crate::parts::IntoHtml::html($cell)),+]
+    };
 }
 
 impl IntoHtml for Html {
@@ -95,3 +109,5 @@ macro_rules! parts {
 parts!(
     Action, Badge, Card, Facts, Form, FormToken, Icon, Link, Notice, QrCode, Shown, Table
 );
+
+impl HtmlSafe for HiddenFields<'_> {}

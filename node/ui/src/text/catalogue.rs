@@ -11,10 +11,8 @@ pub(super) fn own(english: &'static str, reader: &Reader) -> &'static str {
 
 /// A message stays English if it has no code, or a code that only a later release knows.
 pub(super) fn message(message: &Message, reader: &Reader) -> String {
-    let Some(text) = message
-        .code()
-        .and_then(|code| find(reader.bundle.messages, code, reader))
-    else {
+    let translated = |code| find(reader.bundle.messages, code, reader);
+    let Some(text) = message.code().and_then(translated) else {
         return message.to_string();
     };
     fill(text, |name| {

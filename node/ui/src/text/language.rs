@@ -1,6 +1,6 @@
 //! The languages of the console, and how each writes numbers and days.
 
-use axum::http::{HeaderMap, header};
+use axum::http::HeaderMap;
 use quorate_core::Appearance;
 use strum::IntoEnumIterator;
 
@@ -65,18 +65,12 @@ impl Language {
 
     /// As [`Self::asked_by`], among the languages that are offered.
     pub fn among(headers: &HeaderMap, appearance: &Appearance) -> Self {
-        let listed = headers
-            .get(header::ACCEPT_LANGUAGE)
-            .and_then(|value| value.to_str().ok());
-        let listed = listed
-            .unwrap_or_default()
-            .split(',')
-            .filter_map(|one| one.trim().split(['-', ';']).next());
+        let listed = protect::header_text(headers, "accept-language").split(',');
+        let listed = listed.filter_map(|one| one.trim().split(['-', ';']).next());
         let tags = protect::cookie(headers, "language").into_iter().chain(listed);
         let mut known = tags.chain([appearance.fallback_language()]).filter_map(Self::of_tag);
-        known
-            .find(|language| appearance.offers(language.tag()))
-            .unwrap_or(Self::English)
+        let offered = known.find(|language| appearance.offers(language.tag()));
+        offered.unwrap_or(Self::English)
     }
 
     /// Its place among the translations of a text.

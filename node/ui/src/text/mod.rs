@@ -51,12 +51,7 @@ impl Reader {
     /// For texts without times, as they stand in the source.
     pub(crate) fn english() -> Self {
         static UNTRANSLATED: Bundle = Bundle::new(&[], &[], &[]);
-        Self {
-            language: Language::English,
-            zone: TimeZone::UTC,
-            now_ms: 0,
-            bundle: &UNTRANSLATED,
-        }
+        Self::of(&UNTRANSLATED, &HeaderMap::new(), 0)
     }
 }
 
@@ -85,6 +80,12 @@ pub enum Text {
     Joined(Vec<Text>, &'static str),
 }
 
+impl Default for Text {
+    fn default() -> Self {
+        Self::Plain(String::new())
+    }
+}
+
 impl Text {
     /// Fills in a placeholder. A number as `n` also chooses between singular and plural.
     #[must_use]
@@ -110,9 +111,8 @@ impl Text {
                     (Some((_, many)), _) => many,
                     (None, _) => forms,
                 };
-                reader
-                    .language
-                    .finish(catalogue::fill(form, |name| Some(value(name)?.read_by(reader))))
+                let filled = catalogue::fill(form, |name| Some(value(name)?.read_by(reader)));
+                reader.language.finish(filled)
             }
             Self::Plain(text) => text.clone(),
             Self::Message(message) => catalogue::message(message, reader),

@@ -11,13 +11,8 @@ const DAY_MS: u64 = 24 * HOUR_MS;
 impl Reader {
     /// A time in the reader's zone, in a format of `strftime`.
     pub fn format(&self, ms: u64, format: &str) -> String {
-        let at = i64::try_from(ms)
-            .ok()
-            .and_then(|ms| Timestamp::from_millisecond(ms).ok());
-        at.unwrap_or(Timestamp::MAX)
-            .to_zoned_datetime(self.zone.clone())
-            .strftime(format)
-            .to_string()
+        let at = Timestamp::from_millisecond(ms.try_into().unwrap_or(i64::MAX)).unwrap_or(Timestamp::MAX);
+        at.to_zoned_datetime(self.zone.clone()).strftime(format).to_string()
     }
 
     /// Reads `2026-12-25T09:14`, or only the day, in the reader's zone.

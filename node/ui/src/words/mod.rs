@@ -21,12 +21,11 @@ pub struct Rejection {
 }
 
 pub fn reason(reason: Reason) -> Rejection {
-    let ((name, sentence), (who, remedy)) = (reasons::of(reason), remedies::of(reason));
     Rejection {
-        name,
-        sentence,
-        remedy,
-        who: who.text(),
+        name: reasons::name(reason),
+        sentence: reasons::sentence(reason),
+        remedy: remedies::remedy(reason),
+        who: remedies::who(reason),
     }
 }
 

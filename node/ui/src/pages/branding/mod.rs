@@ -43,9 +43,8 @@ pub fn colour(accent: [u8; 3]) -> String {
 }
 
 fn style(appearance: &Appearance) -> Response {
-    let rule = appearance
-        .accent
-        .map(|accent| format!(":root {{ --brand: {}; }}", colour(accent)));
+    let rule = |accent| format!(":root {{ --brand: {}; }}", colour(accent));
+    let rule = appearance.accent.map(rule);
     ([(header::CONTENT_TYPE, "text/css")], rule.unwrap_or_default()).into_response()
 }
 
@@ -54,10 +53,7 @@ fn logo(browser: &Browser) -> Response {
         return StatusCode::NOT_FOUND.into_response();
     };
     // The page may have come from a node that is a moment ahead of this one.
-    let caching = if browser.address == browser.logo_address() {
-        "max-age=86400"
-    } else {
-        "no-store"
-    };
+    let is_current = browser.address == browser.logo_address();
+    let caching = if is_current { "max-age=86400" } else { "no-store" };
     ([(header::CONTENT_TYPE, kind), (header::CACHE_CONTROL, caching)], logo).into_response()
 }

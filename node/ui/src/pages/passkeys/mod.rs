@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use axum::http::{StatusCode, header};
+use axum::http::StatusCode;
 use axum::response::IntoResponse;
 use data_encoding::BASE64URL_NOPAD;
 use quorate_app::{Challenge, PasskeyChallenge, PasskeyProof, passkey_json as json, relying_party_of};
@@ -35,23 +35,16 @@ struct Button {
 
 impl Button {
     fn problems() -> [(&'static str, Notice); 4] {
+        let device =
+            t("Your device did not provide a passkey. Try again. The browser must trust this site’s certificate.");
+        let known = t("You already have a passkey on this device. Use another device or a security key.");
+        let node = t("The request could not be started. Reload the page, then try again.");
+        let browser = t("This browser does not support passkeys. Update it, or use another browser.");
         [
-            (
-                "device",
-                t("Your device did not provide a passkey. Try again. The browser must trust this site’s certificate."),
-            ),
-            (
-                "known",
-                t("You already have a passkey on this device. Use another device or a security key."),
-            ),
-            (
-                "node",
-                t("The request could not be started. Reload the page, then try again."),
-            ),
-            (
-                "browser",
-                t("This browser does not support passkeys. Update it, or use another browser."),
-            ),
+            ("device", device),
+            ("known", known),
+            ("node", node),
+            ("browser", browser),
         ]
         .map(|(problem, sentence)| (problem, Notice::bad(sentence)))
     }
@@ -71,11 +64,10 @@ pub fn registration(visit: &Visit, next: &str) -> Html {
         return Notice::warning(t("Passkeys work only at {address}.").with("address", &portal.url)).html();
     }
     let why = t("Passkeys require a host name that is one of the console’s addresses. {address} is not one of them.");
-    let settings = visit
-        .may(Permission::ManagePolicy)
-        .then(|| Link::new(t("Set the console’s addresses"), "/access/console"));
+    let settings = Link::new(t("Set the console’s addresses"), "/access/console");
+    let settings = settings.only_if(visit.may(Permission::ManagePolicy));
     Notice::warning(why.with("address", origin(visit)))
-        .part(Html::all(settings))
+        .part(settings)
         .html()
 }
 
@@ -120,35 +112,22 @@ async fn begin_adding(services: Arc<Services>, browser: Browser) -> Response {
 pub async fn add(visit: Visit) -> Outcome {
     // After a sign-in link, the console may have no client yet, and no guard would see the passkey as a way in.
     if visit.portal.is_none() {
-        visit
-            .services
-            .sessions
-            .client()
-            .await
-            .map_err(|_| ProblemKind::NoQuorum)?;
+        let client = visit.services.sessions.client().await;
+        client.map_err(|_| ProblemKind::NoQuorum)?;
     }
     let answer = json::attestation(visit.form.get("passkey")).ok_or(ProblemKind::Malformed)?;
     let (name, sealed) = (first_name(&visit), sealed(&visit, ADDING));
-    visit
-        .services
-        .administrator
-        .own_account
-        .add_passkey(&visit.session, &name, &sealed, &answer)
-        .await?;
-    visit.done(
-        visit.form.get("next"),
-        t("The passkey was saved. You can now use it to sign in."),
-    )
+    let account = &visit.services.administrator.own_account;
+    account.add_passkey(&visit.session, &name, &sealed, &answer).await?;
+    let sentence = t("The passkey was saved. You can now use it to sign in.");
+    visit.done(visit.form.get("next"), sentence)
 }
 
 /// A name that none of the visitor's tokens has.
 fn first_name(visit: &Visit) -> String {
     let (state, word) = (visit.state(), t("Passkey").read_by(&visit.reader));
-    let is_free = |name: &String| {
-        state
-            .tokens_of(visit.session.user.id)
-            .all(|token| *token.name != **name)
-    };
+    let user = visit.session.user.id;
+    let is_free = |name: &String| state.tokens_of(user).all(|token| *token.name != **name);
     (1..=quorate_core::limits::TOKENS_PER_USER)
         .map(|number| format!("{word} {number}"))
         .find(is_free)
@@ -184,17 +163,12 @@ fn challenge(
     let Some(begun) = begun.filter(|_| browser.is_post) else {
         return StatusCode::BAD_REQUEST.into_response();
     };
-    let mut response = (
-        [(header::CONTENT_TYPE, "application/json")],
-        options(&begun).to_string(),
-    )
-        .into_response();
+    let mut response = protect::json(&options(&begun));
     protect::set_cookie(&mut response, cookie, &BASE64URL_NOPAD.encode(&begun.sealed), None);
     response
 }
 
 fn sealed(browser: &Browser, cookie: &str) -> Vec<u8> {
-    BASE64URL_NOPAD
-        .decode(browser.cookie(cookie).unwrap_or_default().as_bytes())
-        .unwrap_or_default()
+    let encoded = browser.cookie(cookie).unwrap_or_default();
+    BASE64URL_NOPAD.decode(encoded.as_bytes()).unwrap_or_default()
 }

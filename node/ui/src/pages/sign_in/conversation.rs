@@ -172,11 +172,8 @@ async fn pass_captcha(services: &Services, browser: &Browser, door: &Door) -> Re
     let (Err(_), Some(passkey)) = (&verified, &passkey) else {
         return verified;
     };
-    match services
-        .sessions
-        .is_signed(door.client, door.current.as_ref(), passkey)
-        .await
-    {
+    let current = door.current.as_ref();
+    match services.sessions.is_signed(door.client, current, passkey).await {
         Ok(true) => Ok(()),
         Ok(false) => Err(words::passkey_rejected()),
         Err(_) => Err(words::unanswered(browser, Silence::NoQuorum)),
@@ -215,14 +212,12 @@ async fn judge(
     };
     let step = match (services.sessions.sign_in(entered).await, &door.invitation) {
         (SignInStep::Asks(asked), Some(code)) if asked.asks == Asks::RegistrationCode => {
-            services
-                .sessions
-                .sign_in(SignIn {
-                    typed: code,
-                    challenge: Some(&asked),
-                    ..entry()
-                })
-                .await
+            let invited = SignIn {
+                typed: code,
+                challenge: Some(&asked),
+                ..entry()
+            };
+            services.sessions.sign_in(invited).await
         }
         (step, _) => step,
     };
@@ -246,12 +241,8 @@ async fn judge(
         (SignInStep::Unanswered(silence), None) => again(words::unanswered(browser, silence)),
         (SignInStep::Rejected(reason), asked) => {
             let is_known = asked.is_some() || view::begins_with_password(services, door);
-            again(words::rejected(
-                browser,
-                reason,
-                asked.as_ref().map(|asked| &asked.asks),
-                is_known,
-            ))
+            let asks = asked.as_ref().map(|asked| &asked.asks);
+            again(words::rejected(browser, reason, asks, is_known))
         }
     })
 }

@@ -17,13 +17,9 @@ use quorate_app::{Session, SessionRefused};
 use quorate_core::ClientId;
 
 pub use self::agent::browser_name;
-pub use self::conversation::{Door, SignedIn, converse, enter, first};
+pub use self::conversation::{Door, SignedIn, aside, converse, enter, first, typed};
 use self::onward::Onward;
-pub use self::{
-    conversation::{aside, typed},
-    view::challenge,
-    words::unanswered,
-};
+pub use self::{view::challenge, words::unanswered};
 use crate::pages::trouble;
 use crate::prelude::*;
 use crate::{protect, routes::resume};
@@ -44,28 +40,22 @@ pub fn ask(services: &Services, browser: &Browser) -> Response {
     if !browser.is_post {
         return protect::redirect(&onward.values.at("/sign-in"));
     }
-    let notice = Notice::warning(t(
-        "Your session has ended. Sign in again to continue. Your input has been kept.",
-    ));
-    first(services, browser, &onward.door(browser), Some(notice))
+    let why = t("Your session has ended. Sign in again to continue. Your input has been kept.");
+    first(services, browser, &onward.door(browser), Some(Notice::warning(why)))
 }
 
 /// The answer to a dangerous change, if the factor was proven too long ago.
 pub fn step_up(visit: &Visit) -> Outcome {
-    Ok(first(
-        &visit.services,
-        visit,
-        &Onward::stepping_up(visit).door(visit),
-        None,
-    ))
+    let door = Onward::stepping_up(visit).door(visit);
+    Ok(first(&visit.services, visit, &door, None))
 }
 
-/// Begins a sign-in anew, and says why.
+/// Starts a sign-in again, and says why.
 pub fn again(services: &Services, browser: &Browser, why: Notice) -> Response {
     first(services, browser, &Onward::of(browser).door(browser), Some(why))
 }
 
-/// Gives the browser its session, and goes on with what was interrupted.
+/// Gives the browser its session, and continues with what was interrupted.
 fn finish(services: Arc<Services>, browser: Browser, signed_in: &SignedIn) -> Response {
     let visit = Visit::new(services, signed_in.session.clone(), browser);
     let mut response = Onward::of(&visit).follow(&visit);
@@ -104,26 +94,18 @@ pub fn is_done_by(services: &Services, browser: &Browser, session: &Session) -> 
 
 /// A one-time link. Only its form uses it up, so that a preview of the link does not.
 pub async fn link(services: Arc<Services>, browser: Browser) -> Response {
-    let button = |code: &str| {
-        Action::new(t("Sign in"), "/sign-in/link")
-            .with("code", code)
-            .with(PROBE, 1)
-    };
+    let sign_in = Action::new(t("Sign in"), "/sign-in/link");
+    let button = |code: &str| sign_in.clone().with("code", code).with(PROBE, 1);
     let (page, code) = (Page::new(t("Sign in")), browser.form.get("code"));
     if !browser.is_post {
-        return show(
-            &browser,
-            page.part(button(browser.query.get("code")).class("primary at-once")),
-        );
+        let button = button(browser.query.get("code")).class("primary at-once");
+        return show(&browser, page.part(button));
     }
     if let Some(notice) = without_cookies(&browser) {
         return show(&browser, page.part(notice).part(button(code).class("primary")));
     }
-    match services
-        .sessions
-        .redeem_link(code, browser.source, &browser_name(&browser))
-        .await
-    {
+    let name = browser_name(&browser);
+    match services.sessions.redeem_link(code, browser.source, &name).await {
         Ok(session) => finish(services, browser, &session.into()),
         Err(SessionRefused::Ended) => again(
             &services,

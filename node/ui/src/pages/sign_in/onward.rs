@@ -30,11 +30,9 @@ impl Onward {
     }
 
     pub(super) fn stepping_up(visit: &Visit) -> Self {
-        Self {
-            values: Self::interrupted(visit)
-                .values
-                .with("step_up", &visit.session.user.name),
-        }
+        let Self { values } = Self::interrupted(visit);
+        let values = values.with("step_up", &visit.session.user.name);
+        Self { values }
     }
 
     /// What a request of the sign-in carries. A link, which anyone can make, names a page and never a form.
@@ -80,8 +78,7 @@ impl Onward {
             values: values.with(FORM_TOKEN, ""),
             back: self.page().to_owned(),
         };
-        visit.render(held.page(Notice::warning(t(
-            "You are signed in again. Your form has not been submitted yet.",
-        ))))
+        let why = t("You are signed in again. Your form has not been submitted yet.");
+        visit.render(held.page(Notice::warning(why)))
     }
 }

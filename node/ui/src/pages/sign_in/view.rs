@@ -31,7 +31,7 @@ struct PromptView {
     /// Whether there is no other way than to wait.
     must_wait: bool,
     offers_qr: bool,
-    /// Whether it goes on in the tab that a mail link opens, and not here.
+    /// Whether the sign-in continues in the tab that an email link opens, and not here.
     moves: bool,
     choices: Vec<Text>,
     /// The offer to trust the browser, and whether it is taken.
@@ -61,11 +61,9 @@ enum Help {
 pub(super) fn first(services: &Services, browser: &Browser, door: &Door, notice: Option<Notice>) -> Page {
     let state = services.administrator.state();
     if state.level() < Level::SECOND {
-        return Page::new(t("Sign in"))
-            .part(Notice::warning(t(
-                "The console will be available once the cluster upgrade is finalised.",
-            )))
-            .part(Shown::new(t("Run this on a node"), "quorate upgrade finalize"));
+        let why = t("The console will be available once the cluster upgrade is finalised.");
+        let remedy = Shown::new(t("Run this on a node"), "quorate upgrade finalize");
+        return Page::new(t("Sign in")).part(Notice::warning(why)).part(remedy);
     }
     // The form that was interrupted may have a field of the same name.
     let is_named = door.user.is_some() || browser.form.has(PROBE);
@@ -100,7 +98,7 @@ pub(super) fn first(services: &Services, browser: &Browser, door: &Door, notice:
     let links = links.and(browser.frame.sign_in_links(&state, browser));
     page.part(Html::all(notice))
         .part(Html::all(door.user.clone().map(Who).map(Html::of)))
-        .part(Html::all((!door.is_for_newcomer).then_some(ways)))
+        .part(ways.only_if(!door.is_for_newcomer))
         .part(Html::of(question))
         .part(links)
 }
@@ -108,16 +106,15 @@ pub(super) fn first(services: &Services, browser: &Browser, door: &Door, notice:
 /// By the client's own application, because the user is not known yet. A portal asks for the password first, if at all.
 pub(super) fn begins_with_password(services: &Services, door: &Door) -> bool {
     let state = services.administrator.state();
-    let application = state
-        .client(door.client)
-        .and_then(|client| state.application(client.application));
+    let client = state.client(door.client);
+    let application = client.and_then(|client| state.application(client.application));
     application.is_none_or(|application| match state.portal_of(door.client) {
         Some(_) => application.asks_for_password(),
         None => application.factors.first() == Some(&Factor::Password),
     })
 }
 
-/// Whether anybody could sign in here with a passkey alone.
+/// Whether anyone could sign in here with a passkey alone.
 fn may_take_passkey(services: &Services, browser: &Browser, door: &Door) -> bool {
     let state = services.administrator.state();
     let rules = state
@@ -150,6 +147,7 @@ pub fn challenge(
         trusts: browser.form.has("trust"),
         ..PromptView::default()
     };
+    let new_password = || Page::new(t("Choose a new password"));
     let (page, label, autocomplete) = match &challenge.asks {
         Asks::Password => (Page::new(t("Sign in")), t("Password"), PASSWORD),
         Asks::RegistrationCode => (Page::new(t("Enter your code")), t("Registration code"), CODE),
@@ -157,11 +155,8 @@ pub fn challenge(
         Asks::Code(asked) => return for_code(services, browser, door, asked, question, fault),
         Asks::Approval(asked) => {
             // After a passkey, no name was typed.
-            let name = services
-                .administrator
-                .state()
-                .user(asked.user)
-                .map(|user| user.name.to_string());
+            let state = services.administrator.state();
+            let name = state.user(asked.user).map(|user| user.name.to_string());
             (question.user, question.waits, question.must_wait) = (name.unwrap_or_default(), true, true);
             let page = super::waiting::for_approval(services, door, *asked).script("phone.js");
             return page.part(Html::all(fault)).part(Html::of(question));
@@ -171,22 +166,13 @@ pub fn challenge(
                 Some(sentences) => Text::Joined(sentences.iter().map(ToText::text).collect(), " "),
                 None => english.text(),
             });
-            (
-                Page::new(t("Choose a new password")).part(why),
-                t("New password"),
-                NEW_PASSWORD,
-            )
+            (new_password().part(why), t("New password"), NEW_PASSWORD)
         }
-        Asks::NewPasswordAgain => (
-            Page::new(t("Choose a new password")),
-            t("Repeat the new password"),
-            NEW_PASSWORD,
-        ),
-        Asks::FirstCode { is_again } => (
-            enrolment(services.sessions.first_key(challenge, user), *is_again),
-            t("Code"),
-            CODE,
-        ),
+        Asks::NewPasswordAgain => (new_password(), t("Repeat the new password"), NEW_PASSWORD),
+        Asks::FirstCode { is_again } => {
+            let key = services.sessions.first_key(challenge, user);
+            (enrolment(key, *is_again), t("Code"), CODE)
+        }
     };
     question.field = Some((label, autocomplete));
     page.part(Html::all(fault))
@@ -224,18 +210,16 @@ fn for_code(
     }
     let only_chooses = asked.lacks_code && (asked.takes_passkey || !asked.choices.is_empty());
     let has_field = by_code || asked.sent_to.is_some() || !only_chooses;
-    let label = if asked.has_pin {
-        t("PIN followed by the code")
-    } else {
-        t("Code")
+    let label = match asked.has_pin {
+        true => t("PIN followed by the code"),
+        false => t("Code"),
     };
     question.field = has_field.then_some((label, CODE));
     question.takes_two_codes = asked.takes_two_codes && asked.sent_to.is_none();
     question.choices = asked.choices.iter().map(|one| choice(one, asked.mails_links)).collect();
-    let page = Page::new(if has_field {
-        t("Enter your code")
-    } else {
-        t("Confirm your identity")
+    let page = Page::new(match has_field {
+        true => t("Enter your code"),
+        false => t("Confirm your identity"),
     });
     let (lead, help) = match asked.sent_to.as_ref().filter(|_| asked.link.is_none()) {
         Some(address) => (t("We sent it to {address}.").with("address", address), Help::Message),
@@ -260,12 +244,9 @@ fn for_code(
 
 /// The page above the spinner, if the answer is given elsewhere.
 fn waiting(asked: &CodeAsked) -> Option<Page> {
-    let number = asked.number.as_ref()?.text().html().within("phone-number");
-    Some(
-        Page::new(t("Approve on your phone"))
-            .lead(t("Enter this number on your phone."))
-            .part(number),
-    )
+    let number = asked.number.as_ref()?.text().within("phone-number");
+    let lead = t("Enter this number on your phone.");
+    Some(Page::new(t("Approve on your phone")).lead(lead).part(number))
 }
 
 fn choice((channel, address): &(Option<Channel>, Box<str>), is_link: bool) -> Text {
@@ -289,7 +270,7 @@ fn enrolment(key: Option<FirstKey>, is_again: bool) -> Page {
     Page::new(t("Set up an authenticator app"))
         .lead(t("Scan this with the app, then enter the code that it shows."))
         .part(Html::all(shown))
-        .part(Html::all(is_again.then_some(wrong)))
+        .part(wrong.only_if(is_again))
 }
 
 #[derive(Template)]

@@ -9,7 +9,7 @@ use quorate_core::{Approver, Reason};
 
 use super::{Door, PROBE};
 use crate::prelude::*;
-use crate::{limits, protect};
+use crate::{limits, protect, words};
 
 /// The cookie with the form that waits for a link, and its field with the form's address.
 const KEPT: &str = "kept-sign-in";
@@ -34,7 +34,7 @@ pub(super) fn for_link(browser: &Browser, asked: &CodeAsked) -> Option<Page> {
         Some(_) => page.lead(t("We sent a link to {address}. Open it in this browser.").with("address", address)),
         None => page
             .lead(t("We sent a link to {address}. Open the link and enter this number.").with("address", address))
-            .part(asked.number.as_ref()?.text().html().within("phone-number")),
+            .part(asked.number.as_ref()?.text().within("phone-number")),
     })
 }
 
@@ -51,21 +51,14 @@ pub(super) fn keep(
     }
     let sealed = services.sessions.seal_challenge(challenge);
     let kept = |carried: &Values, action: &str| {
-        carried
-            .with(ACTION, action)
-            .with("user", door.user_name(browser))
-            .with("challenge", &sealed)
-            .encoded()
+        let form = carried.with(ACTION, action).with("user", door.user_name(browser));
+        form.with("challenge", &sealed).encoded()
     };
     // Neither the entries of an interrupted form nor an application's long `state` are worth a cookie that the browser
     // refuses. The tab that began the sign-in still has both.
     let whole = Some(kept(&door.carried, &door.path)).filter(|whole| whole.len() <= limits::KEPT_SIGN_IN_BYTES);
-    protect::set_cookie(
-        response,
-        KEPT,
-        &whole.unwrap_or_else(|| kept(&Values::default(), &without_state(&door.path))),
-        Some(limits::KEPT_SIGN_IN_S),
-    );
+    let kept = whole.unwrap_or_else(|| kept(&Values::default(), &without_state(&door.path)));
+    protect::set_cookie(response, KEPT, &kept, Some(limits::KEPT_SIGN_IN_S));
 }
 
 fn without_state(address: &str) -> String {
@@ -80,10 +73,8 @@ fn kept(browser: &Browser) -> Option<Values> {
 /// The form that waits for this link, if it waits in this browser.
 pub fn reopen(services: &Services, browser: &Browser, link: &OwnLink) -> Option<Html> {
     let kept = kept(browser)?;
-    let challenge = services
-        .sessions
-        .open_challenge(kept.get("challenge"))
-        .filter(|it| link.belongs_to(it))?;
+    let challenge = services.sessions.open_challenge(kept.get("challenge"));
+    let challenge = challenge.filter(|it| link.belongs_to(it))?;
     let trust_ms = services.sessions.trust_ms(&challenge, None);
     Some(Html::of(Reopened {
         action: protect::local(kept.get(ACTION)).to_owned(),
@@ -105,41 +96,26 @@ pub(super) async fn confirm(
 ) -> Result<(), SessionRefused> {
     if browser.form.has(KEY) {
         let link = services.sessions.own_link(browser.form.get(KEY)).await?;
-        services
-            .sessions
-            .answer_own_link(&link, LinkProof::Browser(challenge))
-            .await?;
+        let proof = LinkProof::Browser(challenge);
+        services.sessions.answer_own_link(&link, proof).await?;
     }
     Ok(())
 }
 
 /// The page above the spinner while approvers are asked. The user has proven every factor, and may know whom to call.
 pub(super) fn for_approval(services: &Services, door: &Door, asked: ApprovalAsked) -> Page {
-    let (page, state) = (
-        Page::new(t("Waiting for approval")).symbol("people"),
-        services.administrator.state(),
-    );
-    let Some(waiting) = state
-        .waiting_login(asked.user, door.client)
-        .filter(|it| it.id == asked.login)
-    else {
+    let page = Page::new(t("Waiting for approval")).symbol("people");
+    let state = services.administrator.state();
+    let waiting = state.waiting_login(asked.user, door.client);
+    let Some(waiting) = waiting.filter(|it| it.id == asked.login) else {
         return page;
     };
-    let name = |approver: &Approver| {
-        let user = state.user(approver.user)?;
-        Some(if user.display_name.is_empty() {
-            user.name.text()
-        } else {
-            user.display_name.text()
-        })
-    };
+    let name = |approver: &Approver| Some(words::person(state.user(approver.user)?));
     let facts = Facts::default()
         .with(t("Approvers"), Text::list(waiting.approvers.iter().filter_map(name)))
         .with(t("Deadline"), Text::Time(waiting.expires_ms));
-    page.lead(
-        t("Your sign-in needs {n} approval.|Your sign-in needs {n} approvals.").with("n", u32::from(waiting.needed)),
-    )
-    .part(facts)
+    let lead = t("Your sign-in needs {n} approval.|Your sign-in needs {n} approvals.");
+    page.lead(lead.with("n", u32::from(waiting.needed))).part(facts)
 }
 
 /// What is said about a sign-in that has failed at its link or its approval.

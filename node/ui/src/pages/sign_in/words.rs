@@ -1,5 +1,5 @@
-//! What a sign-in says when it does not go on. The exact reason is in the audit: strangers must not learn from a page
-//! who exists, or what was right.
+//! What a sign-in says when it fails. The exact reason is only in the audit log, because a page must not tell strangers
+//! which users exist or which factor was correct.
 
 use quorate_app::{SignedIn, Silence};
 use quorate_core::Reason;
@@ -28,6 +28,7 @@ pub fn rejected(browser: &Browser, reason: Reason, asked: Option<&Asks>, is_know
     if let Some(notice) = super::waiting::rejected(reason) {
         return notice;
     }
+    let wrong_code = |advice: Text| Notice::bad(t("The code was not accepted.")).part(advice);
     match (reason, asked) {
         _ if browser.form.has("passkey") => passkey_rejected(),
         (Reason::ConversationExpired | Reason::ConversationSpent, _) => expired(),
@@ -37,18 +38,15 @@ pub fn rejected(browser: &Browser, reason: Reason, asked: Option<&Asks>, is_know
         )),
         (Reason::SendLimit, _) if is_known => Notice::bad(t("No more messages can be sent to you for now."))
             .part(t("Try again later, or ask your helpdesk for a temporary code.")),
-        (_, Some(Asks::Code(code))) if code.sent_to.is_some() => Notice::bad(t("The code was not accepted.")).part(t(
+        (_, Some(Asks::Code(code))) if code.sent_to.is_some() => wrong_code(t(
             "Only the latest code works, and only for a few minutes. Sign in again to get a new one.",
         )),
         // The time helps only in the zone of its reader.
-        (_, Some(Asks::Code(code))) if code.takes_two_codes && browser.cookie("zone").is_some() => Notice::bad(t(
-            "The code was not accepted.",
-        ))
-        .part(
+        (_, Some(Asks::Code(code))) if code.takes_two_codes && browser.cookie("zone").is_some() => wrong_code(
             t("It is now {time}. If your phone shows a different time, sign in again and open “My codes do not work”.")
                 .with("time", Text::Clock(browser.reader.now_ms)),
         ),
-        (_, Some(Asks::Code(_) | Asks::FirstCode { .. })) => Notice::bad(t("The code was not accepted.")).part(t(
+        (_, Some(Asks::Code(_) | Asks::FirstCode { .. })) => wrong_code(t(
             "Each code works only once. Use the next code, and check your phone’s clock.",
         )),
         _ => Notice::bad(t("The sign-in failed.")).part(match browser.portal {
@@ -77,23 +75,15 @@ pub fn unanswered(browser: &Browser, silence: Silence) -> Notice {
 /// What else a sign-in has done, or could not do.
 pub(super) fn news(services: &Services, browser: &Browser, done: &SignedIn) -> Option<Text> {
     let ahead_s = services.sessions.clock_ahead_s(&done.session);
-    let clock = ahead_s
-        .filter(|ahead_s| browser.form.has("next_code") && ahead_s.abs() >= 60)
-        .map(|ahead_s| {
-            let sentence = match ahead_s > 0 {
-                true => {
-                    t("Your phone’s clock is about {duration} fast. We adjusted for this, so your codes work again.")
-                }
-                false => {
-                    t("Your phone’s clock is about {duration} slow. We adjusted for this, so your codes work again.")
-                }
-            };
-            sentence.with(
-                "duration",
-                Text::duration(u64::from(ahead_s.unsigned_abs() / 60) * 60_000),
-            )
-        });
-    let is_refused = browser.form.has("trust") && done.trusted.is_none();
-    clock.or(is_refused
-        .then(|| t("You are signed in. This browser could not be trusted, so you will be asked for a code next time.")))
+    if let Some(ahead_s) = ahead_s.filter(|ahead_s| browser.form.has("next_code") && ahead_s.abs() >= 60) {
+        let sentence = match ahead_s > 0 {
+            true => t("Your phone’s clock is about {duration} fast. We adjusted for this, so your codes work again."),
+            false => t("Your phone’s clock is about {duration} slow. We adjusted for this, so your codes work again."),
+        };
+        let minutes = u64::from(ahead_s.unsigned_abs() / 60);
+        return Some(sentence.with("duration", Text::duration(minutes * 60_000)));
+    }
+    let sentence =
+        t("You are signed in. This browser could not be trusted, so you will be asked for a code next time.");
+    (browser.form.has("trust") && done.trusted.is_none()).then_some(sentence)
 }

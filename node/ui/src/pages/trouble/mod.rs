@@ -1,4 +1,4 @@
-//! When a request is not carried out: what happened, and a way on that loses nothing.
+//! The page for a request that failed: what happened, and how to continue without losing any input.
 
 use axum::http::{StatusCode, Uri};
 use axum::response::IntoResponse;
@@ -57,10 +57,8 @@ pub fn page(refused: &Refused, browser: &Browser) -> Page {
         ProblemKind::Forbidden | ProblemKind::Unauthorized => t("Not allowed"),
         _ => t("The action failed"),
     };
-    Page::new(title)
-        .status(status)
-        .part(notice)
-        .part(way_on.class("button primary").html().within("row"))
+    let way_on = way_on.class("button primary").within("row");
+    Page::new(title).status(status).part(notice).part(way_on)
 }
 
 /// Why the cluster could not confirm or record something.
@@ -88,11 +86,17 @@ pub fn sentence(refused: &Refused) -> Text {
             t("The disk is full on this node or on too many others. Use another node, or free up space.")
         }
         NoQuorum | NoVerdict => t("This node cannot reach a majority of the cluster. Try again, or use another node."),
-
         Overloaded => t("This node is overloaded, so nothing was changed. Try again in a moment."),
         OutcomeUnknown => t("The cluster did not answer in time. Check whether the change was made before you retry."),
         Internal => t("This node had an internal error. See its log for details, or try another node."),
-        Conflict | WouldLockOut | Invalid | TooManyRequests | Sealed => Text::Message(refused.message()),
+        Conflict | WouldLockOut | Invalid | TooManyRequests | Sealed if refused.detail.is_some() => {
+            Text::Message(refused.message())
+        }
+        Conflict => t("The change conflicts with the current state."),
+        WouldLockOut => t("The change would lock out users."),
+        Invalid => t("Some fields are invalid."),
+        TooManyRequests => t("Too many requests."),
+        Sealed => t("This node has no application key; use another node."),
     }
 }
 
