@@ -121,15 +121,13 @@ impl Untyped<'_> {
     }
 
     async fn call(&self, body: &Value) -> Result<Body, Refused> {
+        let revision = self.revision.map_or("*".into(), |revision| format!("\"{revision}\""));
         let request = Request::builder()
             .method(self.method.as_str())
             .uri(self.query.at(&self.path))
             .header(header::CONTENT_TYPE, "application/json")
             .header(WEAKENED_HEADER, "1")
-            .header(
-                header::IF_MATCH,
-                self.revision.map_or("*".into(), |revision| format!("\"{revision}\"")),
-            )
+            .header(header::IF_MATCH, revision)
             .body(Body::from(body.to_string()))
             .map_err(|_| ProblemKind::Malformed)?;
         let response = self.visit.console.api.call(self.visit.actor(), request).await;

@@ -1,9 +1,22 @@
 //! Lists as files for spreadsheets (RFC 4180), in which users' text stays text.
 
-/// The start of a file. Without it, Excel reads UTF-8 as the system's code page.
-pub(crate) const BEGIN: &str = "\u{feff}";
+use quorate_ui::{protect, text::Reader};
+
+use crate::prelude::*;
 
 pub(crate) const MEDIA_TYPE: &str = "text/csv; charset=utf-8";
+
+/// The start of a file, with the names of its columns.
+pub(crate) fn begin(columns: impl IntoIterator<Item = impl ToText>, reader: &Reader) -> String {
+    // Without this mark, Excel reads UTF-8 as the system's code page.
+    let mut file = "\u{feff}".to_owned();
+    translated_line(&mut file, columns, reader);
+    file
+}
+
+pub(crate) fn translated_line(into: &mut String, cells: impl IntoIterator<Item = impl ToText>, reader: &Reader) {
+    line(into, cells.into_iter().map(|cell| cell.text().read_by(reader)));
+}
 
 /// Appends one line.
 pub(crate) fn line(into: &mut String, cells: impl IntoIterator<Item = impl AsRef<str>>) {
@@ -13,6 +26,10 @@ pub(crate) fn line(into: &mut String, cells: impl IntoIterator<Item = impl AsRef
         into.push('"');
     }
     into.push_str("\r\n");
+}
+
+pub(crate) fn download(name: &str, file: String) -> Response {
+    protect::download(&format!("{name}.csv"), MEDIA_TYPE, file)
 }
 
 #[cfg(test)]

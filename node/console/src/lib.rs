@@ -6,8 +6,8 @@
 //! ```
 //!
 //! Start with `pages/mod.rs`, which lists all pages; nothing outside `pages` imports one. A page is a folder with its
-//! handlers, templates and texts. It has no rules of its own: it calls the API's handlers in this process, as its
-//! visitor, or a use case that checks the visitor's permission.
+//! handlers, templates and texts, and imports between pages form no cycle. A page has no rules of its own: it calls the
+//! API's handlers in this process, as its visitor, or a use case that checks the visitor's permission.
 //!
 //! Caveat: what outside servers answer, such as the error of a directory, is shown as it came.
 
@@ -21,6 +21,7 @@ mod objects;
 mod pages;
 mod prelude;
 mod routes;
+mod users;
 mod visit;
 mod ways_in;
 

@@ -4,7 +4,7 @@
 
 use std::sync::Arc;
 
-use quorate_ui::routes::{Effect, Gate, Handler, Routes as Shared, Running};
+use quorate_ui::routes::{Effect, Gate, Handler, Routes as Shared};
 
 use crate::frame::menu::Menu;
 use crate::prelude::*;
@@ -16,22 +16,7 @@ pub(crate) struct Routes {
     menu: &'static Menu,
 }
 
-/// Gives a handler the console's [`Visit`] in place of the toolkit's.
-struct InConsole {
-    console: Arc<Console>,
-    menu: &'static Menu,
-    handler: Box<dyn Handler<Visit>>,
-}
-
-impl Handler for InConsole {
-    fn run(&self, base: quorate_ui::Visit) -> Running {
-        self.handler.run(Visit {
-            base,
-            console: self.console.clone(),
-            menu: self.menu,
-        })
-    }
-}
+type Boxed = Box<dyn Handler<Visit>>;
 
 impl Routes {
     pub(crate) fn new(console: &Arc<Console>, menu: &'static Menu) -> Self {
@@ -67,14 +52,8 @@ impl Routes {
     }
 
     /// A change with files of at most this size.
-    pub(crate) fn upload(
-        self,
-        path: &str,
-        permission: Permission,
-        upload_bytes: usize,
-        handler: impl Handler<Visit>,
-    ) -> Self {
-        self.gated(path, Effect::Changes, permission, upload_bytes, Box::new(handler))
+    pub(crate) fn upload(self, path: &str, permission: Permission, bytes: usize, handler: impl Handler<Visit>) -> Self {
+        self.gated(path, Effect::Changes, permission, bytes, Box::new(handler))
     }
 
     /// A change that decides who can log in, gives out secrets, or cannot be undone.
@@ -108,29 +87,17 @@ impl Routes {
         self.table.otherwise(gate)
     }
 
-    fn gated(
-        self,
-        path: &str,
-        effect: Effect,
-        permission: Permission,
-        upload_bytes: usize,
-        handler: Box<dyn Handler<Visit>>,
-    ) -> Self {
+    fn gated(self, path: &str, effect: Effect, permission: Permission, upload_bytes: usize, handler: Boxed) -> Self {
         let gate = self.gate(effect, permission, upload_bytes, handler);
         self.shared(|table| table.gated(path, gate))
     }
 
-    fn gate(
-        &self,
-        effect: Effect,
-        permission: Permission,
-        upload_bytes: usize,
-        handler: Box<dyn Handler<Visit>>,
-    ) -> Gate {
-        let handler = Box::new(InConsole {
-            console: self.console.clone(),
-            menu: self.menu,
-            handler,
+    /// Gives the handler the console's [`Visit`] in place of the toolkit's.
+    fn gate(&self, effect: Effect, permission: Permission, upload_bytes: usize, handler: Boxed) -> Gate {
+        let (console, menu) = (self.console.clone(), self.menu);
+        let handler = Box::new(move |base: quorate_ui::Visit| {
+            let console = console.clone();
+            handler.run(Visit { base, console, menu })
         });
         Gate {
             effect,

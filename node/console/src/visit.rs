@@ -3,6 +3,8 @@
 use std::{ops::Deref, sync::Arc};
 
 use quorate_api::Endpoint;
+use quorate_app::nodes::Survey;
+use quorate_ui::Refused;
 
 use crate::Console;
 use crate::api::Call;
@@ -20,6 +22,16 @@ impl Visit {
     /// Starts a call of the API as this visitor.
     pub(crate) fn api<Req, Res>(&self, endpoint: Endpoint<Req, Res>) -> Call<'_, Req, Res> {
         Call::new(self, endpoint)
+    }
+
+    /// The same for the object that the first placeholder in the page's address names.
+    pub(crate) fn api_here<Req, Res>(&self, endpoint: Endpoint<Req, Res>) -> Call<'_, Req, Res> {
+        self.api(endpoint).at(self.segment(0))
+    }
+
+    /// What all nodes report now.
+    pub(crate) async fn survey(&self) -> Result<Survey, Refused> {
+        Ok(self.console.nodes.survey(self.actor()).await?)
     }
 }
 

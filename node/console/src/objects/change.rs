@@ -28,9 +28,8 @@ pub(crate) async fn preview<Req, Res: DeserializeOwned>(
     endpoint: Endpoint<Req, Previewed<Res>>,
     mut request: Value,
 ) -> Result<Html, Refused> {
-    let call = call(visit, endpoint, &mut request)
-        .query("allow_lockout", "")
-        .query("preview", 1);
+    let call = call(visit, endpoint, &mut request);
+    let call = call.query("allow_lockout", "").query("preview", 1);
     let Previewed::Preview(lockouts) = call.json(&request).await? else {
         return Err(Refused::internal("a change was made in place of its preview"));
     };
@@ -41,7 +40,7 @@ pub(crate) async fn preview<Req, Res: DeserializeOwned>(
 /// A call about the object that the address names, in the revision that the form showed.
 fn call<'a, Req, Res>(visit: &'a Visit, endpoint: Endpoint<Req, Res>, request: &mut Value) -> Call<'a, Req, Res> {
     let within_ms = take(request, CONFIRM_WITHIN).as_u64().map(|ms| ms.to_string());
-    let call = visit.api(endpoint).at(visit.segment(0)).on_form_terms();
+    let call = visit.api_here(endpoint).on_form_terms();
     call.query(CONFIRM_WITHIN, within_ms.unwrap_or_default())
 }
 
@@ -51,10 +50,13 @@ pub(super) fn can_be_undone<Req, Res>(endpoint: Endpoint<Req, Res>) -> bool {
 
 pub(crate) fn undo_field(initial_ms: Option<u64>) -> Field {
     let hint = t("The change is undone unless you confirm it in time. Leave empty to apply it permanently.");
-    let field = Field::duration(CONFIRM_WITHIN, t("Undo after"))
-        .initially(initial_ms)
-        .hint(hint);
-    Field::group(t("Automatic undo"), vec![field])
+    let field = Field::duration(CONFIRM_WITHIN, t("Undo after")).initially(initial_ms);
+    Field::group(t("Automatic undo"), vec![field.hint(hint)])
+}
+
+/// The hint for a stored secret.
+pub(crate) fn kept_secret() -> Text {
+    t("Leave a secret empty to keep it. Enter it again if you change an address, the encryption or the CAs.")
 }
 
 /// Goes to this address after a change, or to the pending changes if it has to be confirmed.
@@ -70,8 +72,6 @@ pub(crate) fn saved(visit: &Visit, address: &str) -> Outcome {
 
 /// Removes a field that the API does not know from a request.
 pub(crate) fn take(request: &mut Value, name: &str) -> Value {
-    request
-        .as_object_mut()
-        .and_then(|members| members.remove(name))
-        .unwrap_or_default()
+    let taken = request.as_object_mut().and_then(|members| members.remove(name));
+    taken.unwrap_or_default()
 }

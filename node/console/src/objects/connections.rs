@@ -1,14 +1,14 @@
-//! What directories and gateways share: how each node gets on with them, and tests that show every step.
+//! What directories and gateways share: the state of each node's connections, and tests that show every step.
 
 use quorate_api::{CodedMessage, Examination, ExaminedStep};
 use quorate_app::nodes::{Connection, Health, NodeReport};
-use quorate_message::{Message, msg};
+use quorate_message::msg;
 
 use crate::prelude::*;
 
 /// The connections of every node, as `pick` finds them in its report.
 pub(crate) async fn card(visit: &Visit, pick: impl Fn(&NodeReport) -> Vec<&Connection>) -> Result<Card, Refused> {
-    let survey = visit.console.nodes.survey(visit.actor()).await?;
+    let survey = visit.survey().await?;
     let rows = survey.nodes.iter().map(|node| {
         let connections = match &node.report {
             Some(report) => Html::all(pick(report).into_iter().map(line)),
@@ -21,7 +21,7 @@ pub(crate) async fn card(visit: &Visit, pick: impl Fn(&NodeReport) -> Vec<&Conne
 
 fn line(connection: &Connection) -> Html {
     let badge = health(connection.health);
-    let problem = (&connection.problem).html().within("muted");
+    let problem = (&connection.problem).within("muted");
     badge.html().and(&connection.name).within("row").and(problem)
 }
 
@@ -45,7 +45,13 @@ fn server_and_name(step: &ExaminedStep) -> (&str, Text) {
         "token" => msg::step_token(),
         "authenticate" => msg::step_authenticate(),
         "send" => msg::step_send(),
-        other => Message::verbatim(other.replace("tls", "TLS")),
+        "proxy" => return (server, t("Proxy")),
+        "settings" => return (server, t("Settings")),
+        "message" => return (server, t("Message")),
+        "user" => return (server, t("User")),
+        "tls" | "TLS" => return (server, "TLS".text()),
+        // A test that fails before its first step names only the server.
+        host => return (server, host.text()),
     };
     (server, name.text())
 }
@@ -65,12 +71,11 @@ pub(crate) fn tested(page: Page, form: Form, result: Result<Examination, Refused
         Some(Tone::Warning) => Notice::warning(t("The test passed with warnings.")),
         _ => Notice::good(t("The test passed.")),
     };
-    let servers = steps
-        .chunk_by(|a, b| server_and_name(a).0 == server_and_name(b).0)
-        .map(|steps| {
-            let server = server_and_name(&steps[0]).0;
-            Card::new(if server.is_empty() { t("Steps") } else { server.text() }).part(Html::of(Steps(steps.to_vec())))
-        });
+    let by_server = steps.chunk_by(|a, b| server_and_name(a).0 == server_and_name(b).0);
+    let servers = by_server.map(|steps| {
+        let server = server_and_name(&steps[0]).0;
+        Card::new(if server.is_empty() { t("Steps") } else { server.text() }).part(Html::of(Steps(steps.to_vec())))
+    });
     page.part(verdict).part(Html::all(servers).within("columns")).part(form)
 }
 

@@ -33,8 +33,8 @@ impl<K: ConfiguredObject> Kind<K> {
 
     async fn show(&self, visit: Visit) -> Outcome {
         let object = self.find(&visit).await?;
-        self.respond(&visit, Some(&object), self.form(&visit, Some(&object)))
-            .await
+        let form = self.form(&visit, Some(&object));
+        self.respond(&visit, Some(&object), form).await
     }
 
     async fn create(&self, visit: Visit) -> Outcome {
@@ -56,18 +56,16 @@ impl<K: ConfiguredObject> Kind<K> {
         match sent.await {
             Ok(_) => change::saved(&visit, &address::<K>(object.id())),
             Err(refused) => {
-                self.respond(&visit, Some(&object), form.refused_beside(&refused, &object))
-                    .await
+                let form = form.refused_beside(&refused, &object);
+                self.respond(&visit, Some(&object), form).await
             }
         }
     }
 
     async fn add_again(&self, visit: &Visit) -> Outcome {
-        let why = Notice::warning(t(
-            "Someone else deleted this while you were editing. You can add it again.",
-        ));
-        let form = self.form(visit, None).typed(visit.form.with("revision", "")).part(why);
-        self.respond(visit, None, form).await
+        let why = t("Someone else deleted this while you were editing. You can add it again.");
+        let form = self.form(visit, None).typed(visit.form.with("revision", ""));
+        self.respond(visit, None, form.part(Notice::warning(why))).await
     }
 
     /// Says whom the form would affect, and changes nothing.
@@ -100,24 +98,14 @@ impl<K: ConfiguredObject> Kind<K> {
 
     async fn switch(&self, visit: Visit, endpoint: Endpoint<Nothing, Previewed<K>>, done: Text) -> Outcome {
         let object = self.find(&visit).await?;
-        act(
-            &visit,
-            endpoint,
-            &address::<K>(object.id()),
-            done.with("name", object.name()),
-        )
-        .await
+        let done = done.with("name", object.name());
+        act(&visit, endpoint, &address::<K>(object.id()), done).await
     }
 
     async fn delete(&self, visit: Visit) -> Outcome {
         let object = self.find(&visit).await?;
-        act(
-            &visit,
-            K::DELETE,
-            K::LIST.path,
-            t("{name} was deleted.").with("name", object.name()),
-        )
-        .await
+        let done = t("{name} was deleted.").with("name", object.name());
+        act(&visit, K::DELETE, K::LIST.path, done).await
     }
 
     fn request(&self, visit: &Visit, form: &Form) -> Result<Value, Refused> {
@@ -134,10 +122,9 @@ async fn act<Res: DeserializeOwned>(
     next: &str,
     done: Text,
 ) -> Outcome {
-    let call = visit.api(endpoint).at(visit.segment(0)).on_form_terms();
-    call.query(CONFIRM_WITHIN, visit.form.get(CONFIRM_WITHIN))
-        .call()
-        .await?;
+    let call = visit.api_here(endpoint).on_form_terms();
+    let call = call.query(CONFIRM_WITHIN, visit.form.get(CONFIRM_WITHIN));
+    call.call().await?;
     match visit.form.has(CONFIRM_WITHIN) {
         true => change::saved(visit, next),
         false => visit.done(next, done),

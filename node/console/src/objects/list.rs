@@ -1,7 +1,5 @@
 //! The list of one kind of object. Filter, order and page are in its address.
 
-use quorate_ui::protect;
-
 use super::{AnyKind, Kind, NEW, address, state};
 use crate::prelude::*;
 use crate::{csv, limits};
@@ -38,10 +36,8 @@ struct Row {
 impl Row {
     fn of<K: ConfiguredObject>(kind: &Kind<K>, visit: &Visit, object: &K) -> Self {
         let own = kind.columns.iter().map(|column| column.1(visit, object));
-        let cells = [object.name().text()]
-            .into_iter()
-            .chain(own)
-            .chain([state(object.is_enabled()).1]);
+        let (name, state) = (object.name().text(), state(object.is_enabled()).1);
+        let cells = [name].into_iter().chain(own).chain([state]);
         Self {
             address: address::<K>(object.id()),
             is_enabled: object.is_enabled(),
@@ -52,11 +48,8 @@ impl Row {
     fn html(&self) -> Vec<Html> {
         let name = Link::new(&self.cells[0], &self.address).html();
         let own = self.cells[1..self.cells.len() - 1].iter().map(IntoHtml::html);
-        [name]
-            .into_iter()
-            .chain(own)
-            .chain([state(self.is_enabled).html()])
-            .collect()
+        let state = state(self.is_enabled).html();
+        [name].into_iter().chain(own).chain([state]).collect()
     }
 }
 
@@ -72,10 +65,9 @@ fn respond(kind: &dyn AnyKind, visit: &Visit, columns: Vec<Text>, all: Vec<Row>)
     let (path, titles, is_empty) = (kind.path(), kind.titles(), all.is_empty());
     let rows = matching(visit, all);
     if visit.query.has("csv") {
-        let mut file = csv::BEGIN.to_owned();
-        csv::line(&mut file, columns.iter().map(|column| column.read_by(&visit.reader)));
+        let mut file = csv::begin(&columns, &visit.reader);
         rows.iter().for_each(|row| csv::line(&mut file, &row.cells));
-        return Ok(protect::download(&format!("{}.csv", &path[1..]), csv::MEDIA_TYPE, file));
+        return Ok(csv::download(&path[1..], file));
     }
     let last_page = rows.len().div_ceil(limits::OBJECTS_PER_PAGE).max(1);
     let page = visit.query.get("page").parse().unwrap_or(1).clamp(1, last_page);
@@ -92,15 +84,9 @@ fn respond(kind: &dyn AnyKind, visit: &Visit, columns: Vec<Text>, all: Vec<Row>)
             page,
         }),
     };
-    let add = visit
-        .may(kind.stored().permission())
-        .then(|| Link::new(&titles.add, format!("{path}/{NEW}")).class("button primary"));
-    visit.show(
-        Page::new(&titles.list)
-            .lead(&titles.lead)
-            .action(Html::all(add))
-            .part(list),
-    )
+    let add = Link::new(&titles.add, format!("{path}/{NEW}")).class("button primary");
+    let add = add.only_if(visit.may(kind.stored().permission()));
+    visit.show(Page::new(&titles.list).lead(&titles.lead).action(add).part(list))
 }
 
 fn matching(visit: &Visit, mut rows: Vec<Row>) -> Vec<Row> {
@@ -114,14 +100,8 @@ fn matching(visit: &Visit, mut rows: Vec<Row>) -> Vec<Row> {
 
 /// A key by which `switch-9` comes before `switch-10`.
 fn natural_order(cell: &str) -> Vec<(usize, Vec<u8>)> {
-    let runs = cell
-        .as_bytes()
-        .chunk_by(|a, b| a.is_ascii_digit() == b.is_ascii_digit());
-    runs.map(|run| {
-        (
-            if run[0].is_ascii_digit() { run.len() } else { 0 },
-            run.to_ascii_lowercase(),
-        )
-    })
-    .collect()
+    let digits = |run: &[u8]| if run[0].is_ascii_digit() { run.len() } else { 0 };
+    let is_same_run = |a: &u8, b: &u8| a.is_ascii_digit() == b.is_ascii_digit();
+    let runs = cell.as_bytes().chunk_by(is_same_run);
+    runs.map(|run| (digits(run), run.to_ascii_lowercase())).collect()
 }

@@ -91,7 +91,7 @@ impl<K: ConfiguredObject> Kind<K> {
 
     /// The object that the address names.
     pub(crate) async fn find(&self, visit: &Visit) -> Result<K, Refused> {
-        visit.api(K::SHOW).at(visit.segment(0)).call().await
+        visit.api_here(K::SHOW).call().await
     }
 
     /// The address of something that can be done with this object.

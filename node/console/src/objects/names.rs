@@ -7,18 +7,8 @@ pub(crate) fn of(visit: &Visit, id: &str) -> Option<String> {
     let state = visit.state();
     let client = || Some(state.client(id.parse().ok()?)?.name.to_string());
     let application = || Some(state.application(id.parse().ok()?)?.name.to_string());
-    client()
-        .or_else(application)
-        .or_else(|| Some(state.user(id.parse().ok()?)?.name.to_string()))
-}
-
-/// All clients, to choose from.
-pub(crate) fn clients(visit: &Visit) -> Vec<(String, Text)> {
-    visit
-        .state()
-        .clients()
-        .map(|client| (client.id.to_string(), client.name.text()))
-        .collect()
+    let user = || Some(state.user(id.parse().ok()?)?.name.to_string());
+    client().or_else(application).or_else(user)
 }
 
 /// All applications, to choose from. Those with the most factors come first, as the safe choice.

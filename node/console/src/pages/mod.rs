@@ -4,7 +4,6 @@ mod access;
 mod account;
 mod alerts;
 mod appearance;
-mod appliance;
 mod applications;
 mod audit;
 mod backups;
@@ -35,6 +34,8 @@ mod reset_profiles;
 mod rules;
 mod search;
 pub mod setup;
+#[cfg(test)]
+mod tests;
 mod texts;
 mod token;
 mod unknown;
@@ -103,20 +104,15 @@ pub(crate) fn router(console: &Arc<Console>) -> Router {
         services: console.services.clone(),
         frame: Arc::new(frame),
     };
-    protect::around(
-        host.services.bundle,
-        routes(console).otherwise(unknown::show).finish(&host),
-    )
+    let pages = routes(console).otherwise(unknown::show).finish(&host);
+    protect::around(host.services.bundle, pages)
 }
 
 fn routes(console: &Arc<Console>) -> Routes {
     let mut routes = Routes::new(console, MENU)
         .open("/sign-in", sign_in_or_setup)
-        .shared(|shared| {
-            shared
-                .open("/sign-in/link", sign_in::link)
-                .open("/sign-out", sign_in::sign_out)
-        })
+        .shared(|shared| shared.open("/sign-in/link", sign_in::link))
+        .shared(|shared| shared.open("/sign-out", sign_in::sign_out))
         .shared(captcha::routes)
         .shared(language::routes);
     for kind in menu::kinds(MENU) {
@@ -126,7 +122,6 @@ fn routes(console: &Arc<Console>) -> Routes {
     routes = account::routes(routes);
     routes = alerts::routes(routes);
     routes = appearance::routes(routes);
-    routes = appliance::routes(routes);
     routes = audit::routes(routes);
     routes = backups::routes(routes);
     routes = bulk::routes(routes);
@@ -158,32 +153,5 @@ async fn sign_in_or_setup(console: Arc<Console>, browser: Browser) -> Response {
     match setup::instead_of_sign_in(&console) {
         Some(to_setup) => to_setup,
         None => sign_in::sign_in(console.services.clone(), browser).await,
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use quorate_core::ConfiguredKind;
-    use quorate_core::audit::ChangeKind;
-    use strum::IntoEnumIterator;
-
-    use super::*;
-
-    #[test]
-    fn every_kind_of_object_is_in_the_menu_once() {
-        for stored in ConfiguredKind::iter() {
-            assert_eq!(
-                menu::kinds(MENU).filter(|kind| kind.stored() == stored).count(),
-                1,
-                "{stored:?}"
-            );
-        }
-    }
-
-    #[test]
-    fn every_change_has_a_title_in_the_audit() {
-        for change in ChangeKind::iter() {
-            assert!(matches!(audit::change_words(MENU, change), Text::Own(..)), "{change:?}");
-        }
     }
 }

@@ -19,14 +19,12 @@ struct Chain {
 /// What a preview says about the ways in that the change would weaken.
 pub(crate) fn preview(visit: &Visit, found: &WaysIn) -> Html {
     let sentence = t("This would open {n} weaker way in.|This would open {n} weaker ways in.").with("n", found.total);
-    let rows = found
-        .ways
-        .iter()
-        .map(|way| [chain(way), words::role(way).html(), users(visit, way)]);
+    let row = |way| cells![chain(way), words::role(way), users(visit, way)];
+    let rows = found.ways.iter().map(row);
     let notice = Notice::warning(sentence)
         .part(Table::new([t("Way in"), t("Role"), t("Users")], rows))
         .part(rest(found.total.saturating_sub(found.ways.len() as u64)));
-    Html::all((found.total > 0).then_some(notice)).and(unexamined(found))
+    notice.only_if(found.total > 0).and(unexamined(found))
 }
 
 /// What to say after a change that has weakened these ways in.
@@ -41,9 +39,8 @@ pub(crate) fn weakened(found: &WaysIn) -> Text {
 
 /// The notice with that sentence.
 pub(crate) fn warning(sentence: String) -> Html {
-    Notice::warning(sentence)
-        .part(Link::new(t("Show the weakest ways in"), PATH))
-        .html()
+    let link = Link::new(t("Show the weakest ways in"), PATH);
+    Notice::warning(sentence).part(link).html()
 }
 
 /// The sentence for this many ways with a single factor.
@@ -60,10 +57,9 @@ fn left_out(found: &WaysIn) -> Text {
 }
 
 pub(crate) fn chain(way: &WayIn) -> Html {
-    let tone = if way.single_factor {
-        Tone::Warning
-    } else {
-        Tone::Neutral
+    let tone = match way.single_factor {
+        true => Tone::Warning,
+        false => Tone::Neutral,
     };
     Html::of(Chain {
         things: words::things(way).into_iter().map(|thing| Badge(tone, thing)).collect(),
@@ -72,10 +68,8 @@ pub(crate) fn chain(way: &WayIn) -> Html {
 }
 
 pub(crate) fn users(visit: &Visit, way: &WayIn) -> Html {
-    let example = way
-        .example
-        .as_ref()
-        .and_then(|name| visit.services.administrator.users.find_user(name).ok());
+    let find = |name: &String| visit.services.administrator.users.find_user(name).ok();
+    let example = way.example.as_ref().and_then(find);
     let link = example.map(|user| Link::new(&user.name, format!("/people/{}", user.id)));
     match (way.users, link) {
         (0, _) => t("A new user").html(),
@@ -87,5 +81,5 @@ pub(crate) fn users(visit: &Visit, way: &WayIn) -> Html {
 
 pub(crate) fn rest(count: u64) -> Html {
     let sentence = t("Additional ways in, not shown here: {count}.").with("count", count);
-    Html::all((count > 0).then(|| sentence.html().within("muted")))
+    Html::all((count > 0).then(|| sentence.within("muted")))
 }

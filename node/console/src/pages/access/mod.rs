@@ -34,11 +34,8 @@ async fn show(visit: Visit) -> Outcome {
     let tokens = visit.api(LIST_API_TOKENS).all().await?;
     let page = Page::new(t("Access")).lead(t("The users and scripts that can administer Quorate."));
     let page = page.action(Link::new(t("Console settings"), "/access/console").class("button"));
-    visit.show(
-        page.part(administrators(&visit))
-            .part(roles)
-            .part(api_tokens(&visit, &tokens)),
-    )
+    let cards = [administrators(&visit), roles, api_tokens(&visit, &tokens)];
+    visit.show(page.part(Html::all(cards)))
 }
 
 fn administrators(visit: &Visit) -> Card {
@@ -46,30 +43,20 @@ fn administrators(visit: &Visit) -> Card {
     let people = state.users_after(None).filter(|user| user.role != Role::User);
     let rows = people.take(limits::OBJECTS_PER_PAGE).map(|user| {
         let name = Link::new(&user.name, format!("/people/{}", user.id));
-        [
-            name.html(),
-            words::role(user.role).html(),
-            user.needs_mfa(state.policy()).html(),
-        ]
+        cells![name, words::role(user.role), user.needs_mfa(state.policy())]
     });
+    let columns = [t("User"), t("Role"), t("Always requires two factors")];
     Card::new(t("Administrators"))
         .lead(t("To assign a role, open the user’s page."))
         .action(Link::new(t("Show all"), "/people?role=privileged").class("button small"))
-        .part(Table::new(
-            [t("User"), t("Role"), t("Always requires two factors")],
-            rows,
-        ))
+        .part(Table::new(columns, rows))
 }
 
 fn role_row(rule: &RoleRule) -> [Html; 3] {
     let role = core_role(rule.role);
     let name = Link::new(words::role(role), format!("/access/roles/{}", role.into_str()));
-    let trust = if rule.may_trust {
-        Text::duration(rule.trust_ms)
-    } else {
-        false.text()
-    };
-    [name.html(), rule.mfa_required.html(), trust.html()]
+    let trust = rule.may_trust.then(|| Text::duration(rule.trust_ms));
+    cells![name, rule.mfa_required, trust.unwrap_or(t("No"))]
 }
 
 fn api_tokens(visit: &Visit, tokens: &[ApiToken]) -> Card {
@@ -80,20 +67,16 @@ fn api_tokens(visit: &Visit, tokens: &[ApiToken]) -> Card {
             None if token.metrics => t("Metrics only"),
             None => words::role(core_role(token.role)),
         };
-        let question =
-            t("Revoke {name}? Anything that uses it will stop working immediately.").with("name", &token.name);
-        let revoke = Action::new(t("Revoke"), "/access/revoke")
-            .with("id", &token.id)
-            .class("small danger");
-        [(&token.name).html(), rights.html(), revoke.confirmed(question).html()]
+        let question = t("Revoke {name}? Anything that uses it will stop working immediately.");
+        let revoke = Action::new(t("Revoke"), "/access/revoke").with("id", &token.id);
+        let revoke = revoke.confirmed(question.with("name", &token.name));
+        cells![&token.name, rights, revoke.class("small danger")]
     });
-    let columns = [t("Name"), t("Permissions")]
-        .into_iter()
-        .chain(may.then_some(t("Actions")));
-    let create = may.then(|| Link::new(t("Create an API token"), NEW_TOKEN).class("button small"));
-    Card::new(t("API tokens"))
-        .action(Html::all(create))
-        .part(Table::new(Vec::from_iter(columns), rows))
+    let mut columns = vec![t("Name"), t("Permissions")];
+    columns.extend(may.then_some(t("Actions")));
+    let create = Link::new(t("Create an API token"), NEW_TOKEN).class("button small");
+    let card = Card::new(t("API tokens")).action(create.only_if(may));
+    card.part(Table::new(columns, rows))
 }
 
 fn of_client(name: impl ToText) -> Text {
@@ -102,23 +85,18 @@ fn of_client(name: impl ToText) -> Text {
 
 async fn role(visit: Visit) -> Outcome {
     let rules = visit.api(LIST_ROLES).call().await?.items;
-    let rule = rules
-        .iter()
-        .find(|rule| core_role(rule.role).into_str() == visit.segment(0))
-        .ok_or(ProblemKind::NotFound)?;
+    let is_named = |rule: &&RoleRule| core_role(rule.role).into_str() == visit.segment(0);
+    let rule = rules.iter().find(is_named).ok_or(ProblemKind::NotFound)?;
     let role = core_role(rule.role);
-    let badges = role
-        .permissions()
-        .map(|permission| Badge(Tone::Neutral, permissions::name(permission)));
-    let rights = (role != Role::User).then(|| Card::new(t("Permissions")).part(Html::all(badges).within("row")));
+    let badge = |permission| Badge(Tone::Neutral, permissions::name(permission));
+    let rights = Card::new(t("Permissions")).part(Html::all(role.permissions().map(badge)).within("row"));
     let fields = vec![
         Field::switch("mfa_required", t("Always requires two factors")),
         Field::switch("may_trust", t("Can trust browsers")),
         Field::duration("trust_ms", t("Trust browsers for")),
     ];
-    let page = Page::new(words::role(role))
-        .under(t("Access"), "/access")
-        .part(Html::all(rights));
+    let page = Page::new(words::role(role)).under(t("Access"), "/access");
+    let page = page.part(rights.only_if(role != Role::User));
     policy::edit(&visit, page, fields, rule, CHANGE_ROLE).await
 }
 

@@ -38,16 +38,13 @@ fn sessions(visit: &Visit) -> Card {
     let (state, sessions) = (visit.state(), visit.services.sessions.list(&visit.session));
     let end = |label| Action::new(label, "/account/end-sessions");
     let row = |session: &SessionRecord| {
-        [
-            Some(&*session.browser).filter(|name| !name.is_empty()).html(),
-            session.source.to_canonical().html(),
-            Text::Time(session.begun_ms).html(),
-            Text::Time(session.ends_ms(state.console())).html(),
-            match session.id == visit.session.id {
-                true => Badge(Tone::Good, t("This session")).html(),
-                false => end(t("End session")).with("session", session.id).class("small").html(),
-            },
-        ]
+        let browser = Some(&*session.browser).filter(|name| !name.is_empty());
+        let [begun, ends] = [session.begun_ms, session.ends_ms(state.console())].map(Text::Time);
+        let ending = match session.id == visit.session.id {
+            true => Badge(Tone::Good, t("This session")).html(),
+            false => end(t("End session")).with("session", session.id).class("small").html(),
+        };
+        cells![browser, session.source.to_canonical(), begun, ends, ending]
     };
     let columns = [
         t("Browser"),
@@ -59,9 +56,7 @@ fn sessions(visit: &Visit) -> Card {
     let lead = t("Sessions also end after {duration} of inactivity.");
     Card::new(t("Sessions"))
         .lead(lead.with("duration", Text::duration(state.console().idle_ms)))
-        .action(Html::all(
-            (sessions.len() > 1).then(|| end(t("End all other sessions"))),
-        ))
+        .action(end(t("End all other sessions")).only_if(sessions.len() > 1))
         .part(Table::new(columns, sessions.iter().map(row)))
 }
 
@@ -71,18 +66,14 @@ async fn end_sessions(visit: Visit) -> Outcome {
     let mut ending = sessions.list(&visit.session);
     ending.retain(|session| session.id != visit.session.id && (named.is_empty() || named.parse() == Ok(session.id)));
     for session in &ending {
-        sessions
-            .end(&visit.session, session.id)
-            .await
-            .map_err(|refused| match refused {
-                SessionRefused::Ended => ProblemKind::Unauthorized,
-                SessionRefused::NoQuorum => ProblemKind::NoQuorum,
-            })?;
+        let ended = sessions.end(&visit.session, session.id).await;
+        ended.map_err(|refused| match refused {
+            SessionRefused::Ended => ProblemKind::Unauthorized,
+            SessionRefused::NoQuorum => ProblemKind::NoQuorum,
+        })?;
     }
-    visit.done(
-        "/account",
-        t("{n} session was ended.|{n} sessions were ended.").with("n", ending.len()),
-    )
+    let sentence = t("{n} session was ended.|{n} sessions were ended.");
+    visit.done("/account", sentence.with("n", ending.len()))
 }
 
 fn password_form(visit: &Visit) -> Form {

@@ -5,7 +5,6 @@ use std::collections::BTreeMap;
 
 use quorate_app::nodes::Survey;
 
-use crate::objects::connections;
 use crate::pages::cluster::words;
 use crate::prelude::*;
 
@@ -16,10 +15,9 @@ pub(super) fn routes(routes: Routes) -> Routes {
 }
 
 async fn show(visit: Visit) -> Outcome {
-    let survey = visit.console.nodes.survey(visit.actor()).await?;
-    let page = Page::new(t("Alerts")).lead(t(
-        "Each node reports problems that need attention by webhook, email and syslog.",
-    ));
+    let survey = visit.survey().await?;
+    let lead = t("Each node reports problems that need attention by webhook, email and syslog.");
+    let page = Page::new(t("Alerts")).lead(lead);
     let cards = [active(&survey), rules(&survey), receivers(&survey)];
     visit.show(page.part(words::unreported(&survey)).part(Html::all(cards)))
 }
@@ -50,7 +48,7 @@ fn rules(survey: &Survey) -> Card {
             true => Badge(Tone::Good, t("All nodes")),
             false => Badge(Tone::Warning, t("Only on {nodes}").with("nodes", Text::list(names))),
         };
-        [rule(label).html(), settings.html().within("muted"), nodes.html()]
+        [rule(label).html(), settings.within("muted"), nodes.html()]
     });
     let table = Table::new([t("Rule"), t("Settings"), t("Nodes")], rows);
     let how = t("To add a rule or receiver, add lines like these to each node’s configuration and restart the node");
@@ -61,18 +59,12 @@ fn rules(survey: &Survey) -> Card {
 
 fn receivers(survey: &Survey) -> Card {
     let rows = survey.reports().flat_map(|(member, report)| {
-        report.alerts.targets.iter().chain(&report.syslog).map(move |to| {
-            [
-                (&to.name).html(),
-                words::link(member),
-                words::because(connections::health(to.health), &to.problem),
-            ]
-        })
+        let receivers = report.alerts.targets.iter().chain(&report.syslog);
+        receivers.map(move |to| cells![&to.name, words::link(member), words::connection(to)])
     });
     let table = Table::new([t("Receiver"), t("Node"), t("Status")], rows);
-    Card::new(t("Receivers")).part(table.or(t(
-        "No receivers are configured. Alerts appear only here and in the nodes’ logs.",
-    )))
+    let none = t("No receivers are configured. Alerts appear only here and in the nodes’ logs.");
+    Card::new(t("Receivers")).part(table.or(none))
 }
 
 fn rule(label: &str) -> Text {

@@ -32,9 +32,8 @@ async fn show(visit: Visit) -> Outcome {
 }
 
 fn page(visit: &Visit, form: Form) -> Outcome {
-    let page = Page::new(t("Appearance")).lead(t(
-        "These settings apply to every page on all nodes, and are kept after upgrades.",
-    ));
+    let lead = t("These settings apply to every page on all nodes, and are kept after upgrades.");
+    let page = Page::new(t("Appearance")).lead(lead);
     let preview = Card::new(t("Light and dark mode")).part(Html::of(Preview(visit.browser.clone())));
     visit.show(page.part(preview).part(Card::new(t("Settings")).part(form)))
 }
@@ -48,13 +47,9 @@ fn form(visit: &Visit) -> Form {
             .hint(t("Used for buttons and links. Dark mode uses a lighter shade.")),
         Field::file("logo", t("Logo")).hint(t("PNG, JPEG or WebP, up to {n} KiB.").with("n", LOGO_BYTES / 1024)),
     ];
-    fields.extend(
-        visit
-            .appearance
-            .logo
-            .is_some()
-            .then(|| Field::switch("without_logo", t("Remove the logo"))),
-    );
+    if visit.appearance.logo.is_some() {
+        fields.push(Field::switch("without_logo", t("Remove the logo")));
+    }
     fields.extend([
         Field::choices("languages", t("Available languages"), languages()),
         Field::choice("default_language", t("Default language"), languages())
@@ -74,49 +69,37 @@ fn shown(appearance: &Appearance) -> Value {
 }
 
 async fn save(visit: Visit) -> Outcome {
+    let settings = &visit.services.administrator.settings;
     let saved = match read(&visit) {
-        Ok(appearance) => {
-            visit
-                .services
-                .administrator
-                .settings
-                .set_appearance(visit.actor(), appearance)
-                .await
-        }
+        Ok(appearance) => settings.set_appearance(visit.actor(), appearance).await,
         Err(error) => Err(AdminError::Invalid(vec![error])),
     };
-    match saved {
-        Ok(()) => visit.done(PAGE, t("The appearance was saved.")),
-        Err(error) => page(
-            &visit,
-            form(&visit).refused_beside(&error.into(), &shown(visit.state().appearance())),
-        ),
-    }
+    let Err(error) = saved else {
+        return visit.done(PAGE, t("The appearance was saved."));
+    };
+    let current = shown(visit.state().appearance());
+    page(&visit, form(&visit).refused_beside(&error.into(), &current))
 }
 
 fn read(visit: &Visit) -> Result<Appearance, FieldError> {
     let form = &visit.form;
-    let text = |name: &str| form.has(name).then(|| form.get(name).trim());
     let too_large = || FieldError::new("logo", msg::is_too_large(), msg::use_at_most_kib(LOGO_BYTES / 1024));
     let languages: Box<[Box<str>]> = form.all("languages").map(Into::into).collect();
     Ok(Appearance {
-        name: text("name").map(Into::into),
+        name: form.filled("name").map(Into::into),
         logo: match visit.upload("logo") {
             Some(upload) => Some(upload.content.as_ref().ok_or_else(too_large)?.as_slice().into()),
             None => visit.appearance.logo.clone().filter(|_| !form.has("without_logo")),
         },
-        accent: text("accent").map(read_colour).transpose()?,
+        accent: form.filled("accent").map(read_colour).transpose()?,
         languages: (languages.len() != Language::iter().len()).then_some(languages),
-        default_language: text("default_language").map(Into::into),
+        default_language: form.filled("default_language").map(Into::into),
         revision: Revision(form.get("revision").parse().unwrap_or(0)),
     })
 }
 
 fn read_colour(text: &str) -> Result<[u8; 3], FieldError> {
-    let bytes = HEXLOWER_PERMISSIVE
-        .decode(text.trim_start_matches('#').as_bytes())
-        .unwrap_or_default();
-    bytes
-        .try_into()
-        .map_err(|_| FieldError::new("accent", msg::has_invalid_format(), msg::use_hexadecimal_digits(6)))
+    let bytes = HEXLOWER_PERMISSIVE.decode(text.trim_start_matches('#').as_bytes());
+    let invalid = |_| FieldError::new("accent", msg::has_invalid_format(), msg::use_hexadecimal_digits(6));
+    bytes.unwrap_or_default().try_into().map_err(invalid)
 }

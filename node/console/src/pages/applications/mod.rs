@@ -8,7 +8,7 @@ use strum::IntoEnumIterator;
 
 use crate::limits;
 use crate::objects::{Hooks, Kind, Titles};
-use crate::pages::{policy, reply_rules};
+use crate::pages::policy;
 use crate::prelude::*;
 
 pub(super) static APPLICATIONS: Kind<Application> = Kind {
@@ -42,9 +42,8 @@ pub(super) static APPLICATIONS: Kind<Application> = Kind {
 fn ways() -> impl Iterator<Item = (&'static str, Text)> {
     let kinds = CodeKind::iter().filter(|kind| *kind != CodeKind::Registration);
     let kinds = kinds.map(|kind| (kind.into_str(), words::kind(kind)));
-    [("password", t("Password")), ("code", t("Any code"))]
-        .into_iter()
-        .chain(kinds)
+    let general = [("password", t("Password")), ("code", t("Any code"))];
+    general.into_iter().chain(kinds)
 }
 
 /// A factor, given the names of its ways.
@@ -76,10 +75,8 @@ pub(crate) fn way(way: Way) -> Text {
 }
 
 fn factors(application: &Application) -> Text {
-    let factors = application
-        .factors
-        .iter()
-        .map(|ways| Text::Joined(ways.iter().copied().map(way).collect(), " / "));
+    let factor = |ways: &Vec<Way>| Text::Joined(ways.iter().copied().map(way).collect(), " / ");
+    let factors = application.factors.iter().map(factor);
     let approval = application.approval.as_ref().map(|_| t("Approval by other users"));
     Text::Joined(factors.chain(approval).collect(), " + ")
 }
@@ -120,8 +117,19 @@ fn fields(_: &Visit, application: Option<&Application>) -> Vec<Field> {
         Field::folded(t("Users without a token"), newcomers),
         Field::folded(t("Policy exceptions"), Field::all_under("own", policy::code_fields()))
             .hint(t("Leave a field empty to use the policy.")),
-        reply_rules::message_fields("replies"),
+        message_fields("replies"),
     ]
+}
+
+/// The texts of replies, which an application and a reply rule can both set.
+pub(crate) fn message_fields(path: &str) -> Field {
+    let message = |name, label| Field::line(name, label).if_empty("");
+    let fields = vec![
+        message("accept", t("When a login is accepted")),
+        message("reject", t("When a login is rejected")),
+        message("challenge", t("When a code is requested")),
+    ];
+    Field::folded(t("Messages shown to users"), Field::all_under(path, fields))
 }
 
 /// Whom it affects: the clients and rules that lead to it.
@@ -129,11 +137,7 @@ async fn overview(visit: &Visit, application: &Application) -> Result<Html, Refu
     let (state, id) = (visit.state(), application.id.as_str());
     let clients = Vec::from_iter(state.clients().filter(|client| client.application.to_string() == id));
     let clients = match clients.len() {
-        ..=limits::OBJECTS_PER_PAGE => links(
-            clients
-                .iter()
-                .map(|one| Link::new(&one.name, format!("/clients/{}", one.id))),
-        ),
+        ..=limits::OBJECTS_PER_PAGE => links("/clients", clients.iter().map(|one| (&*one.name, one.id))),
         many => many.html(),
     };
     let rules = visit.api(quorate_api::Rule::LIST).all().await?;
@@ -141,16 +145,15 @@ async fn overview(visit: &Visit, application: &Application) -> Result<Html, Refu
     let facts = Facts::default()
         .with(t("Factors"), factors(application))
         .with(t("Clients"), clients)
-        .with(
-            t("Rules"),
-            links(rules.map(|rule| Link::new(&rule.name, format!("/rules/{}", rule.id)))),
-        );
+        .with(t("Rules"), links("/rules", rules.map(|rule| (&*rule.name, &rule.id))));
     let warning = policy::password_enrolment_warning(visit).filter(|_| application.enrolment == Enrolment::Password);
     Ok(Html::all(warning).and(Card::new(t("Factors and usage")).part(facts)))
 }
 
-fn links(links: impl Iterator<Item = Link>) -> Html {
-    let mut links = links.peekable();
+/// Links to objects, given their list and the name and ID of each.
+fn links<'a>(list: &str, objects: impl Iterator<Item = (&'a str, impl std::fmt::Display)>) -> Html {
+    let link = |(name, id)| Link::new(name, format!("{list}/{id}"));
+    let mut links = objects.map(link).peekable();
     match links.peek() {
         Some(_) => Html::all(links).within("row"),
         None => "–".html(),

@@ -1,11 +1,10 @@
 //! Records in a few words each: what happened, to whom, and where it came from.
 
-use quorate_ui::words;
-
 use askama::filters::HtmlSafe;
-use quorate_core::audit::{AuditRecord, ChangeEntry, Entry, Object};
+use quorate_core::audit::{AuditRecord, ChangeEntry, Difference, Entry, Object};
 use quorate_core::command::AuthorityAct;
 use quorate_core::{Actor, ClientId, KeyAct, NodeId, PhoneAnswer, Report, State, UserId, Verdict};
+use quorate_ui::words;
 
 use super::{kinds, settings};
 use crate::limits;
@@ -22,6 +21,12 @@ impl Events {
     pub(crate) fn new(visit: &Visit, records: &[AuditRecord]) -> Self {
         let state = visit.state();
         Self(records.iter().map(|record| Event::of(visit, &state, record)).collect())
+    }
+
+    /// The card with these records, and a link to the list that has more of them.
+    pub(crate) fn card(self, list: impl Into<String>) -> Card {
+        let all = Link::new(t("Show all"), list).class("button small");
+        Card::new(t("Recent events")).action(all).part(Html::of(self))
     }
 }
 
@@ -43,11 +48,9 @@ pub(super) struct Event {
 impl Event {
     pub(super) fn of(visit: &Visit, state: &State, record: &AuditRecord) -> Self {
         let (entry, told) = (&record.entry, quorate_web::audit_record(state, record));
-        let section = if matches!(entry, Entry::Login(_)) {
-            "logins"
-        } else {
-            "audit"
-        };
+        let is_login = matches!(entry, Entry::Login(_));
+        let section = if is_login { "logins" } else { "audit" };
+        let day = Text::Date(record.at_ms).read_by(&visit.reader);
         let node = told.node.map(|id| node(state, NodeId(id))).text();
         let (tone, symbol) = look(entry);
         Self {
@@ -55,11 +58,7 @@ impl Event {
             address: format!("/{section}/{}", record.seq),
             tone,
             symbol,
-            time: format!(
-                "{} {}",
-                Text::Date(record.at_ms).read_by(&visit.reader),
-                visit.reader.format(record.at_ms, "%T")
-            ),
+            time: format!("{day} {}", visit.reader.format(record.at_ms, "%T")),
             title: kinds::of(visit.menu, entry),
             note: note(visit, state, entry),
             subject: subject(state, entry).or(told.user.map(Text::Plain)),
@@ -120,11 +119,7 @@ fn changed(change: &ChangeEntry) -> Option<Text> {
 
 fn origin(state: &State, entry: &Entry, actor_name: Option<String>) -> Option<Text> {
     let by = |actor: Actor| named(actor, actor_name);
-    let client = |id: ClientId| {
-        state
-            .client(id)
-            .map_or(t("Deleted client"), |client| client.name.text())
-    };
+    let client = |id: ClientId| state.client(id).map_or(t("Deleted client"), |it| it.name.text());
     match entry {
         Entry::Login(login) => Some(client(login.client)),
         Entry::RejectsSummarized(rejects) => Some(client(rejects.client)),
@@ -150,15 +145,9 @@ fn note(visit: &Visit, state: &State, entry: &Entry) -> Option<Text> {
             Verdict::Reject(reason) => words::reason(reason).name,
         },
         Entry::Changed(change) => {
-            let differences = change
-                .differences
-                .as_ref()
-                .filter(|all| all.len() <= limits::AUDIT_SETTINGS_NAMED)?;
-            Text::list(
-                differences
-                    .iter()
-                    .map(|difference| settings::name(visit, change.object, &difference.setting)),
-            )
+            let is_short = |all: &&[Difference]| all.len() <= limits::AUDIT_SETTINGS_NAMED;
+            let differences = change.differences.as_deref().filter(is_short)?.iter();
+            Text::list(differences.map(|it| settings::name(visit, change.object, &it.setting)))
         }
         Entry::Key { act, .. } => match *act {
             KeyAct::Rotated(key) | KeyAct::Retired(key) => t("Key {number} is in use").with("number", key),

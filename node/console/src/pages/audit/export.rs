@@ -5,8 +5,6 @@
 
 use std::{io, ops::Range};
 
-use quorate_ui::{protect, routes};
-
 use axum::body::Bytes;
 use data_encoding::BASE64;
 use quorate_api::AuditHeads;
@@ -14,6 +12,7 @@ use quorate_app::AuditFilter;
 use quorate_core::State;
 use quorate_core::audit::{AuditRecord, Difference, Entry, Value};
 use quorate_core::limits::RECORDS_PER_SEGMENT;
+use quorate_ui::{protect, routes};
 use tokio::sync::mpsc::{Sender, channel};
 
 use super::{events::Event, filters::Filters, newest, settings};
@@ -26,29 +25,23 @@ const BLOCK_BYTES: usize = 512;
 pub(super) async fn list(visit: Visit) -> Outcome {
     let filter = Filters::of(&visit).read(&visit)?;
     let end = visit.query.get("before").parse().unwrap_or(u64::MAX);
-    Ok(stream("audit.csv", csv::MEDIA_TYPE, |to| {
-        write_list(visit, filter, 0..end, to)
-    }))
+    let write = |to| write_list(visit, filter, 0..end, to);
+    Ok(stream("audit.csv", csv::MEDIA_TYPE, write))
 }
 
 pub(super) async fn heads(visit: Visit) -> Outcome {
-    Ok(protect::download(
-        "heads.json",
-        "application/json",
-        visit.api(AUDIT_HEADS).file().await?,
-    ))
+    let file = visit.api(AUDIT_HEADS).file().await?;
+    Ok(protect::download("heads.json", "application/json", file))
 }
 
 /// The files of `quorate audit export`.
 pub(super) async fn archive(visit: Visit) -> Outcome {
     let heads = visit.api(AUDIT_HEADS).call().await?;
-    Ok(stream("audit.tar", "application/x-tar", |to| {
-        write_archive(visit, heads, to)
-    }))
+    let write = |to| write_archive(visit, heads, to);
+    Ok(stream("audit.tar", "application/x-tar", write))
 }
 
 async fn write_list(visit: Visit, filter: AuditFilter, mut left: Range<u64>, to: Download) -> Result<(), Refused> {
-    let mut lines = String::from(csv::BEGIN);
     let columns = [
         t("Record"),
         t("Time"),
@@ -59,7 +52,7 @@ async fn write_list(visit: Visit, filter: AuditFilter, mut left: Range<u64>, to:
         t("Node"),
         t("Details"),
     ];
-    csv::line(&mut lines, columns.map(|column| column.read_by(&visit.reader)));
+    let mut lines = csv::begin(columns, &visit.reader);
     loop {
         let found = newest(&visit, &filter, left, limits::AUDIT_EXPORT_ROWS).await?;
         if found.unavailable > 0 {
@@ -74,9 +67,8 @@ async fn write_list(visit: Visit, filter: AuditFilter, mut left: Range<u64>, to:
         if left.is_empty() {
             return Ok(());
         }
-        routes::resume(&visit.services, &visit)
-            .await
-            .map_err(|_| ProblemKind::Unauthorized)?;
+        let session = routes::resume(&visit.services, &visit).await;
+        session.map_err(|_| ProblemKind::Unauthorized)?;
     }
 }
 
@@ -85,12 +77,8 @@ fn cells(visit: &Visit, state: &State, record: &AuditRecord) -> [String; 8] {
     let read = |text: Text| text.read_by(reader);
     let value = |value: &Option<Value>| read(value.as_ref().map(settings::value).text());
     let changed = |object, one: &Difference| {
-        format!(
-            "{}: {} → {}",
-            read(settings::name(visit, object, &one.setting)),
-            value(&one.old),
-            value(&one.new)
-        )
+        let name = read(settings::name(visit, object, &one.setting));
+        format!("{name}: {} → {}", value(&one.old), value(&one.new))
     };
     let details = match &record.entry {
         Entry::Changed(change) => {
@@ -144,10 +132,8 @@ struct Download(Sender<io::Result<Bytes>>);
 
 impl Download {
     async fn send(&self, piece: impl Into<Bytes>) -> Result<(), Refused> {
-        self.0
-            .send(Ok(piece.into()))
-            .await
-            .map_err(|_| ProblemKind::RequestTimeout.into())
+        let sent = self.0.send(Ok(piece.into())).await;
+        sent.map_err(|_| ProblemKind::RequestTimeout.into())
     }
 }
 

@@ -9,7 +9,7 @@ use strum::IntoEnumIterator;
 use super::kinds;
 use crate::prelude::*;
 
-#[derive(Template)]
+#[derive(Default, Template)]
 #[template(path = "pages/audit/filters.html")]
 pub(super) struct Filters {
     /// The filters that are set, and nothing else.
@@ -33,11 +33,7 @@ enum Input {
 
 impl Filters {
     pub(super) fn of(visit: &Visit) -> Self {
-        let mut filters = Self {
-            query: Values::default(),
-            fields: Vec::new(),
-            problems: Vec::new(),
-        };
+        let mut filters = Self::default();
         let state = visit.state();
         let clients = state.clients().map(|client| (&*client.name, client.name.text()));
         let results = [("accepted", t("Accepted")), ("rejected", t("Rejected"))];
@@ -91,7 +87,7 @@ impl Filters {
     ) {
         let mut options = Vec::from_iter(of.into_iter().map(|(value, label)| (value.to_owned(), label)));
         options.sort_by_cached_key(|(_, label)| label.read_by(&visit.reader).to_lowercase());
-        // An address may name what is not offered, such as a deleted client. No filter may be in force unseen.
+        // An address may name what is not offered, such as a deleted client. Every active filter must be visible.
         let chosen = visit.query.get(name).trim();
         if !chosen.is_empty() && options.iter().all(|(value, _)| value != chosen) {
             options.push((chosen.to_owned(), chosen.text()));
@@ -106,11 +102,8 @@ impl Filters {
             Some(at_ms) => self.query.with(&name_ms, at_ms),
             None => self.query.with(&name_ms, visit.query.get(&name_ms)),
         };
-        let value = self
-            .query
-            .get(&name_ms)
-            .parse()
-            .map(|at_ms| visit.reader.format(at_ms, "%Y-%m-%dT%H:%M"));
+        let at_ms = self.query.get(&name_ms).parse();
+        let value = at_ms.map(|at_ms| visit.reader.format(at_ms, "%Y-%m-%dT%H:%M"));
         self.fields.push(Filter {
             name,
             label,

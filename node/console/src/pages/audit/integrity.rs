@@ -17,10 +17,8 @@ pub(super) async fn show(visit: Visit) -> Outcome {
 }
 
 pub(super) async fn verify(visit: Visit) -> Outcome {
-    let call = visit
-        .api(VERIFY_AUDIT)
-        .query("expected_head", visit.form.get("expected_head").trim());
-    let form = match call.call().await {
+    let head = visit.form.get("expected_head").trim();
+    let form = match visit.api(VERIFY_AUDIT).query("expected_head", head).call().await {
         Ok(verified) => verification(&visit).part(finding(verified)),
         Err(refused) => verification(&visit).refused(&refused),
     };
@@ -42,45 +40,32 @@ pub(super) async fn retain(visit: Visit) -> Outcome {
         return visit.done("/audit/integrity", t("The retention settings were saved."));
     };
     let current = visit.api(AUDIT_STATUS).call().await?.retention;
-    page(
-        &visit,
-        verification(&visit),
-        form.refused_beside(&refused, &as_typed(&current)),
-    )
-    .await
+    let form = form.refused_beside(&refused, &as_typed(&current));
+    page(&visit, verification(&visit), form).await
 }
 
 async fn page(visit: &Visit, verification: Form, retention: Form) -> Outcome {
     let status = visit.api(AUDIT_STATUS).call().await?;
-    let verify = Card::new(t("Verification"))
-        .lead(t(
-            "Reads every record on this node and verifies the hash chain and signatures.",
-        ))
-        .part(verification);
+    let lead = t("Reads every record on this node and verifies the hash chain and signatures.");
+    let verify = Card::new(t("Verification")).lead(lead).part(verification);
     let downloads = [
         Link::new(t("Download the full audit log"), "/audit/export.tar"),
         Link::new(t("Download the signed heads"), "/audit/heads.json"),
     ];
+    let lead = t("An export can be verified without a node. Store the heads where no node can write.");
+    let commands = "tar xf audit.tar\nquorate audit verify --dir audit \\\n  --ca ca.pem";
     let export = Card::new(t("Evidence for auditors"))
-        .lead(t(
-            "An export can be verified without a node. Store the heads where no node can write.",
-        ))
-        .part(Shown::new(
-            t("To verify an export"),
-            "tar xf audit.tar\nquorate audit verify --dir audit \\\n  --ca ca.pem",
-        ))
+        .lead(lead)
+        .part(Shown::new(t("To verify an export"), commands))
         .part(Html::all(downloads.map(|link| link.class("button"))).within("row"));
-    let retain = Card::new(t("Retention"))
-        .lead(t(
-            "When either limit is exceeded, the oldest records are permanently deleted. Export them first.",
-        ))
-        .part(retention.showing(&as_typed(&status.retention)));
+    let lead = t("When either limit is exceeded, the oldest records are permanently deleted. Export them first.");
+    let retention = retention.showing(&as_typed(&status.retention));
+    let retain = Card::new(t("Retention")).lead(lead).part(retention);
+    let lead = t("Each record is hashed together with the previous one, so any tampering can be detected.");
     let page = Page::new(t("Integrity and retention"))
         .under(t("Audit log"), "/audit")
-        .lead(t(
-            "Each record is hashed together with the previous one, so any tampering can be detected.",
-        ))
-        .part(Html::all((status.missing > 0).then(gap)))
+        .lead(lead)
+        .part(gap().only_if(status.missing > 0))
         .part(chain(visit, &status));
     visit.show(page.part(verify.html().and(export).within("columns")).part(retain))
 }
@@ -91,20 +76,15 @@ fn chain(visit: &Visit, status: &AuditStatus) -> Html {
     let valid = || status.signed.iter().filter(|signed| signed.good);
     let signed = match valid().map(|signed| signed.records).max() {
         Some(records) => {
-            let signers = valid()
-                .filter(|signed| signed.records == records)
-                .map(|signed| node(signed.node));
-            t("{n} records, signed by {nodes}")
-                .with("n", records)
-                .with("nodes", Text::list(signers))
+            let signers = valid().filter(|signed| signed.records == records);
+            let sentence = t("{n} records, signed by {nodes}").with("n", records);
+            sentence.with("nodes", Text::list(signers.map(|signed| node(signed.node))))
         }
         None => t("Every {n} records").with("n", quorate_core::limits::RECORDS_PER_SEGMENT),
     };
+    let percent = 100 * status.indexed / status.segments.max(1);
     let index = match status.index_building {
-        true => Badge(
-            Tone::Warning,
-            t("Building: {n}%").with("n", 100 * status.indexed / status.segments.max(1)),
-        ),
+        true => Badge(Tone::Warning, t("Building: {n}%").with("n", percent)),
         false => Badge(Tone::Good, t("Up to date")),
     };
     let facts = Facts::default()
@@ -112,16 +92,13 @@ fn chain(visit: &Visit, status: &AuditStatus) -> Html {
         .with(t("Signatures"), signed)
         .with(t("Search index"), index)
         .with(t("Node"), node(status.node));
-    facts
-        .html()
-        .and(Shown::new(t("Head (hash of all records)"), &status.head))
-        .within("card")
+    let head = Shown::new(t("Head (hash of all records)"), &status.head);
+    facts.html().and(head).within("card")
 }
 
 fn verification(visit: &Visit) -> Form {
-    let head = Field::line("expected_head", t("Expected head")).hint(t(
-        "Optional: the head of another node. It matches only until the next record is added.",
-    ));
+    let hint = t("Optional: the head of another node. It matches only until the next record is added.");
+    let head = Field::line("expected_head", t("Expected head")).hint(hint);
     Form::new(visit, "/audit/integrity/verify", t("Verify the audit log"), vec![head])
 }
 

@@ -8,18 +8,17 @@ mod kinds;
 mod record;
 mod settings;
 
-use std::ops::Range;
+use std::{ops::Range, time::Duration};
 
 use axum::{http::StatusCode, response::IntoResponse};
 use quorate_app::{AuditFilter, AuditPage, AuditQuery, Order};
+use quorate_core::audit::AuditRecord;
 use quorate_ui::protect;
 use tokio::time::Instant;
 
+pub(crate) use self::events::{Events, actor_words};
 use self::filters::Filters;
-pub(crate) use self::{
-    events::{Events, actor_words},
-    kinds::change_words,
-};
+pub(crate) use self::kinds::change_words;
 use crate::limits;
 use crate::prelude::*;
 
@@ -85,15 +84,13 @@ impl List {
 
         let button = |label, query: &Values, path| Link::new(label, query.at(path)).class("button small");
         let following = query.with("live", 1);
-        let (heading, switch) = match is_live {
-            true => (
-                t("New records appear as they arrive"),
-                button(t("Stop live updates"), query, "/audit"),
-            ),
-            false => (
-                count(visit, filter, end).await?,
-                button(t("Start live updates"), &following, "/audit"),
-            ),
+        let heading = match is_live {
+            true => t("New records appear as they arrive"),
+            false => count(visit, filter, end).await?,
+        };
+        let switch = match is_live {
+            true => button(t("Stop live updates"), query, "/audit"),
+            false => button(t("Start live updates"), &following, "/audit"),
         };
         let export = button(t("Export as CSV"), &query.with("before", end), "/audit/export.csv");
         let paging = [
@@ -112,11 +109,8 @@ impl List {
 }
 
 async fn count(visit: &Visit, filter: AuditFilter, end: u64) -> Result<Text, Refused> {
-    let counted = visit
-        .services
-        .audit
-        .count(filter, end, Instant::now() + limits::AUDIT_SEARCH)
-        .await;
+    let deadline = Instant::now() + limits::AUDIT_SEARCH;
+    let counted = visit.services.audit.count(filter, end, deadline).await;
     let count = counted.map_err(Refused::internal)?;
     let words = match count.is_complete {
         true => t("{n} record|{n} records"),
@@ -125,13 +119,32 @@ async fn count(visit: &Visit, filter: AuditFilter, end: u64) -> Result<Text, Ref
     Ok(words.with("n", count.records))
 }
 
+/// The last records that match, newest first. Empty for a visitor who may not read the audit log.
+pub(crate) async fn recent(visit: &Visit, filter: AuditFilter, limit: usize) -> Result<Vec<AuditRecord>, Refused> {
+    if !visit.may(Permission::ReadAudit) {
+        return Ok(Vec::new());
+    }
+    let found = search(visit, filter, 0..u64::MAX, limit, quorate_app::limits::AUDIT_LOOK).await?;
+    Ok(found.records)
+}
+
 async fn newest(visit: &Visit, filter: &AuditFilter, range: Range<u64>, limit: usize) -> Result<AuditPage, Refused> {
+    search(visit, filter.clone(), range, limit, limits::AUDIT_SEARCH).await
+}
+
+async fn search(
+    visit: &Visit,
+    filter: AuditFilter,
+    range: Range<u64>,
+    limit: usize,
+    patience: Duration,
+) -> Result<AuditPage, Refused> {
     let query = AuditQuery {
-        filter: filter.clone(),
+        filter,
         range,
         order: Order::NewestFirst,
         limit,
-        deadline: Instant::now() + limits::AUDIT_SEARCH,
+        deadline: Instant::now() + patience,
     };
     visit.services.audit.list(query).await.map_err(Refused::internal)
 }

@@ -18,45 +18,38 @@ pub(super) async fn show(visit: Visit) -> Outcome {
     let state = visit.state();
     let (address, differences) = match &record.entry {
         Entry::Login(_) => (Some(format!("/logins/{seq}")), None),
-        Entry::Changed(change) => (
-            page_of(&visit, &state, change.object),
-            change
-                .differences
-                .as_deref()
-                .map(|all| values(&visit, change.object, all)),
-        ),
+        Entry::Changed(change) => {
+            let card = |all| values(&visit, change.object, all);
+            let differences = change.differences.as_deref().map(card);
+            (page_of(&visit, &state, change.object), differences)
+        }
         _ => (None, None),
     };
     let event = Event::of(&visit, &state, record);
-    let mut facts = Facts::default();
-    if let Some(subject) = &event.subject {
-        let link = address.map(|address| Link::new(subject, address).html());
-        facts = facts.with(t("Target"), link.unwrap_or_else(|| subject.html()));
-    }
-    facts = facts.with(t("Source"), event.origin).with(t("Node"), event.node);
-    if let Some(source) = event.source {
-        facts = facts.with(t("Address"), source);
-    }
-    if let (Some(note), None) = (event.note, &differences) {
-        facts = facts.with(t("Details"), note);
-    }
+    let target = event.subject.map(|subject| match address {
+        Some(address) => Link::new(subject, address).html(),
+        None => subject.html(),
+    });
+    let facts = Facts::default()
+        .optional(t("Target"), target)
+        .with(t("Source"), event.origin)
+        .with(t("Node"), event.node)
+        .optional(t("Address"), event.source)
+        .optional(t("Details"), event.note.filter(|_| differences.is_none()));
     let page = Page::new(event.title)
         .under(t("Audit log"), "/audit")
         .lead(t("Record {n}, {time}").with("n", seq).with("time", event.time));
-    visit.show(page.part(facts.html().within("card")).part(Html::all(differences)))
+    visit.show(page.part(facts.within("card")).part(Html::all(differences)))
 }
 
 fn values(visit: &Visit, object: Object, differences: &[Difference]) -> Card {
     let cell = |value: &Option<Value>, class| match value {
-        Some(value) => settings::value(value).html().within(class),
-        None => t("Not set").html().within("muted"),
+        Some(value) => settings::value(value).within(class),
+        None => t("Not set").within("muted"),
     };
     let rows = differences.iter().map(|Difference { setting, old, new }| {
-        [
-            settings::name(visit, object, setting).html(),
-            cell(old, "old-value"),
-            cell(new, "new-value"),
-        ]
+        let name = settings::name(visit, object, setting);
+        cells![name, cell(old, "old-value"), cell(new, "new-value")]
     });
     Card::new(t("What changed")).part(Table::new([t("Setting"), t("Old value"), t("New value")], rows))
 }
@@ -68,9 +61,8 @@ fn page_of(visit: &Visit, state: &State, object: Object) -> Option<String> {
         Object::Token(id) => state.token(id).map(|_| format!("/tokens/{id}")),
         _ => {
             let kind = objects::kind(visit.menu, object.configured()?)?;
-            object
-                .configured_name(state)
-                .map(|_| format!("{}/{object}", kind.path()))
+            let exists = object.configured_name(state).is_some();
+            exists.then(|| format!("{}/{object}", kind.path()))
         }
     }
 }

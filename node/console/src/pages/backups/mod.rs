@@ -5,17 +5,15 @@ use quorate_app::{AuditFilter, Member};
 use quorate_ui::protect;
 
 use crate::limits;
-use crate::pages::{audit::Events, cluster::words, home};
+use crate::pages::audit::{self, Events};
+use crate::pages::cluster::words;
 use crate::prelude::*;
 
 const EXAMPLE: &str = "[backup]\nenabled = true";
 
 pub(super) fn routes(routes: Routes) -> Routes {
-    routes.page("/backups", Permission::ReadCluster, show).reveal(
-        "/backups/download",
-        Permission::TakeBackups,
-        download,
-    )
+    let routes = routes.page("/backups", Permission::ReadCluster, show);
+    routes.reveal("/backups/download", Permission::TakeBackups, download)
 }
 
 /// The number of rows of `?due=1`.
@@ -24,40 +22,36 @@ pub(super) fn due(survey: &Survey, now_ms: u64) -> usize {
 }
 
 async fn show(visit: Visit) -> Outcome {
-    let survey = visit.console.nodes.survey(visit.actor()).await?;
+    let survey = visit.survey().await?;
     let taken = AuditFilter {
         kind: Some("backup_taken".to_owned()),
         ..AuditFilter::default()
     };
-    let taken = home::newest(&visit, taken, limits::LAST_EVENTS).await?;
+    let taken = audit::recent(&visit, taken, limits::LAST_EVENTS).await?;
     let only_due = visit.query.has("due");
     let columns = [t("Node"), t("Status"), t("Last backup"), t("Schedule")];
     let table = Table::new(columns, rows(&survey, visit.reader.now_ms, only_due));
     let how = t("To schedule backups, add this to the configuration of one or two nodes and restart them");
-    let scheduled = Card::new(if only_due {
-        t("Backups that need attention")
-    } else {
-        t("Scheduled backups")
-    })
-    .action(Html::all(
-        only_due.then(|| Link::new(t("Show all"), "/backups").class("button small")),
-    ))
-    .part(table.or(t("All scheduled backups are up to date.")))
-    .part(Html::all(
-        schedules(&survey).is_empty().then(|| Shown::new(how, EXAMPLE)),
-    ));
+    let title = match only_due {
+        true => t("Backups that need attention"),
+        false => t("Scheduled backups"),
+    };
+    let all = Link::new(t("Show all"), "/backups").class("button small");
+    let scheduled = Card::new(title)
+        .action(all.only_if(only_due))
+        .part(table.or(t("All scheduled backups are up to date.")))
+        .part(Shown::new(how, EXAMPLE).only_if(schedules(&survey).is_empty()));
     let history = Card::new(t("Recent events"))
         .lead(t("A backup is recorded when it starts, even if it fails later."))
         .part(Html::of(Events::new(&visit, &taken)));
     let download = Action::new(t("Download a backup"), "/backups/download").class("primary");
+    let lead = t("Backups can be decrypted only with the application key. Store the key separately.");
     let page = Page::new(t("Backups"))
-        .lead(t(
-            "Backups can be decrypted only with the application key. Store the key separately.",
-        ))
-        .action(Html::all(visit.may(Permission::TakeBackups).then_some(download)))
+        .lead(lead)
+        .action(download.only_if(visit.may(Permission::TakeBackups)))
         .part(words::unreported(&survey))
         .part(scheduled);
-    visit.show(page.part(Html::all((!only_due && !taken.is_empty()).then_some(history))))
+    visit.show(page.part(history.only_if(!only_due && !taken.is_empty())))
 }
 
 fn schedules(survey: &Survey) -> Vec<(&Member, &Backups)> {
@@ -67,7 +61,7 @@ fn schedules(survey: &Survey) -> Vec<(&Member, &Backups)> {
         .collect()
 }
 
-/// One row per schedule. That there is none needs a person, too.
+/// One row per schedule, or one warning if there is no schedule.
 fn rows(survey: &Survey, now_ms: u64, only_due: bool) -> Vec<[Html; 4]> {
     let mut schedules = schedules(survey);
     if schedules.is_empty() {
@@ -76,17 +70,15 @@ fn rows(survey: &Survey, now_ms: u64, only_due: bool) -> Vec<[Html; 4]> {
     }
     schedules.retain(|(_, backups)| !only_due || standing(backups, now_ms).0 > Tone::Good);
     let row = |(member, backups): (&Member, &Backups)| {
-        let last = backups
-            .last
-            .map(|(at_ms, bytes)| Text::list([Text::Time(at_ms), words::size(bytes)]));
+        let last = |(at_ms, bytes)| Text::list([Text::Time(at_ms), words::size(bytes)]);
         let plan = t("Interval: {time}; backups kept: {count}")
             .with("time", Text::duration(every_ms(backups)))
             .with("count", backups.keep);
         [
             words::link(member),
             words::because(standing(backups, now_ms), backups.failed.as_deref().unwrap_or_default()),
-            last.html(),
-            plan.html().and((&backups.directory).html().within("muted")),
+            backups.last.map(last).html(),
+            plan.html().and((&backups.directory).within("muted")),
         ]
     };
     schedules.into_iter().map(row).collect()

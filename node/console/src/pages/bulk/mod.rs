@@ -3,94 +3,70 @@
 //! The [`BulkJob`] travels sealed in the form. A step may be sent any number of times and to any node, so it does not
 //! use up its form token. With scripts, each step sends the next; without, the visitor does.
 
-mod offers;
 mod view;
 
-use std::collections::BTreeSet;
-
 use quorate_app::{BulkAction, BulkJob, PeopleAction, limits::BULK_JOB_BYTES};
-use quorate_ui::{protect, sign_in, trouble};
+use quorate_ui::{sign_in, trouble};
+use strum::IntoEnumIterator;
 
-pub(super) use self::offers::offered;
-use crate::csv;
-use crate::pages::lists::{self, Extent, List};
+use crate::pages::lists::{self, Extent, List, offers};
 use crate::prelude::*;
 
 const INVITE: BulkAction = BulkAction::People(PeopleAction::Invite);
 
 pub(super) fn routes(routes: Routes) -> Routes {
-    routes
-        .page("/people/invite", Permission::ManageUsers, |visit| {
-            invite(visit, PeopleAction::Invite, "none")
-        })
-        .page("/people/remind", Permission::ManageUsers, |visit| {
-            invite(visit, PeopleAction::Remind, "awaited")
-        })
-        .ask("/people/bulk", Permission::ManageUsers, |visit| {
-            choose(visit, List::People)
-        })
-        .ask("/tokens/bulk", Permission::ManageTokens, |visit| {
-            choose(visit, List::Tokens)
-        })
-        .ask_large("/people/job", Permission::ManageUsers, BULK_JOB_BYTES, |visit| {
-            step(visit, List::People)
-        })
-        .ask_large("/tokens/job", Permission::ManageTokens, BULK_JOB_BYTES, |visit| {
-            step(visit, List::Tokens)
-        })
+    let invite_all = |visit| invite(visit, PeopleAction::Invite, "none");
+    let remind_all = |visit| invite(visit, PeopleAction::Remind, "awaited");
+    let routes = routes.page("/people/invite", Permission::ManageUsers, invite_all);
+    let routes = routes.page("/people/remind", Permission::ManageUsers, remind_all);
+    List::iter().fold(routes, |routes, list| {
+        let (choose, step) = (move |visit| choose(visit, list), move |visit| step(visit, list));
+        let routes = routes.ask(&list.below("bulk"), list.permission(), choose);
+        routes.ask_large(&list.below("job"), list.permission(), BULK_JOB_BYTES, step)
+    })
 }
 
-/// Everybody who has no factor, or has not come, within the other filters of the query.
+/// All users who have no factor, or have not enrolled yet, within the other filters of the query.
 async fn invite(visit: Visit, action: PeopleAction, factor: &str) -> Outcome {
-    let sheet = List::People
-        .sheet(&visit, &visit.query.with("factor", factor), Extent::Whole)
-        .await?;
+    let query = visit.query.with("factor", factor);
+    let sheet = List::People.sheet(&visit, &query, Extent::Whole).await?;
     preview(&visit, BulkAction::People(action), sheet.ids().await?).await
 }
 
 async fn choose(visit: Visit, list: List) -> Outcome {
-    let Some(offer) = offered(list).find(|offer| offer.key == visit.form.get("do")) else {
+    let Some(action) = offers::offered(list).find(|action| offers::name(*action).0 == visit.form.get("do")) else {
         return lists::show_with(&visit, list, Some(Notice::bad(t("Choose a bulk action first.")))).await;
     };
     // Already here, because the form of a large job does not fit into that of the sign-in.
-    if offer.action.withdraws() && !visit.session.is_fresh {
+    if action.withdraws() && !visit.session.is_fresh {
         return sign_in::step_up(&visit);
     }
     let ids = match visit.form.has("all") {
         true => list.sheet(&visit, &visit.query, Extent::Whole).await?.ids().await?,
         false => lists::selected(&visit),
     };
-    preview(&visit, offer.action, ids).await
+    preview(&visit, action, ids).await
 }
 
 async fn preview(visit: &Visit, action: BulkAction, ids: Vec<u64>) -> Outcome {
-    let job = visit
-        .services
-        .administrator
-        .bulk
-        .preview_bulk(visit.actor(), visit.session.user.id, action, ids)
-        .await?;
+    let (bulk, user) = (&visit.services.administrator.bulk, visit.session.user.id);
+    let job = bulk.preview_bulk(visit.actor(), user, action, ids).await?;
     visit.show(view::page(visit, &job, None))
 }
 
-/// Goes on with a job, or only shows other rows of it.
+/// Continues a job, or only shows other rows of it.
 async fn step(visit: Visit, list: List) -> Outcome {
-    let administrator = &visit.services.administrator;
-    let Some(mut job) = administrator
-        .bulk
-        .open_bulk(visit.session.user.id, visit.form.get("job"))
-    else {
-        let notice = Notice::warning(t(
-            "This bulk action has expired. Start it again for the remaining rows.",
-        ));
-        return lists::show_with(&visit, list, Some(notice)).await;
+    let bulk = &visit.services.administrator.bulk;
+    let Some(mut job) = bulk.open_bulk(visit.session.user.id, visit.form.get("job")) else {
+        let why = t("This bulk action has expired. Start it again for the remaining rows.");
+        return lists::show_with(&visit, list, Some(Notice::warning(why))).await;
     };
     let refused = match visit.form.get("do") {
         "download" => return download(&visit, job).await,
         "apply" if job.finished == 0 && job.action.withdraws() && !visit.session.is_fresh => {
             return sign_in::step_up(&visit);
         }
-        "apply" => administrator.bulk.continue_bulk(visit.actor(), &mut job).await.err(),
+        "apply" => bulk.continue_bulk(visit.actor(), &mut job).await.err(),
         _ => None,
     };
     let notice = refused.map(|error| Notice::bad(trouble::sentence(&error.into())));
@@ -98,24 +74,14 @@ async fn step(visit: Visit, list: List) -> Outcome {
 }
 
 async fn download(visit: &Visit, job: BulkJob) -> Outcome {
-    let (state, reader) = (visit.state(), visit.reader.clone());
-    let write = move || {
-        let (mut file, mut people, columns) = (csv::BEGIN.to_owned(), BTreeSet::new(), view::columns(&job));
-        csv::line(&mut file, columns.iter().map(|column| column.read_by(&reader)));
-        for line in (0..job.rows.len()).map(|place| view::Line::of(&state, &job, place)) {
-            let (name, fate) = (line.name.read_by(&reader), line.fate.1.read_by(&reader));
-            let cells = [name.as_str(), &fate, line.code.as_deref().map_or("", String::as_str)];
-            csv::line(&mut file, &cells[..columns.len()]);
-            people.extend(line.person);
-        }
-        (file, people)
-    };
-    let (file, people) = tokio::task::spawn_blocking(write).await.map_err(Refused::internal)?;
-    visit
-        .services
-        .administrator
-        .listings
-        .export_list(visit.actor(), people)
-        .await?;
-    Ok(protect::download("bulk-action.csv", csv::MEDIA_TYPE, file))
+    let (state, columns) = (visit.state(), view::columns(&job));
+    let width = columns.len();
+    let rows = (0..job.rows.len()).map(move |place| {
+        let line = view::Line::of(&state, &job, place);
+        let code = line.code.as_deref().map_or("", String::as_str).text();
+        let mut cells = vec![line.name, line.fate.1, code];
+        cells.truncate(width);
+        (cells, line.person)
+    });
+    lists::download(visit, "bulk-action", columns, rows).await
 }

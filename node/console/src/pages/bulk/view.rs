@@ -2,21 +2,21 @@
 
 use std::collections::BTreeMap;
 
-use quorate_app::{BulkAction, BulkJob, takes_registration_codes};
+use quorate_app::{BulkAction, BulkJob, Fate, takes_registration_codes};
 use quorate_core::{State, TokenId, UserId};
 use quorate_ui::words;
 use zeroize::Zeroizing;
 
-use super::{INVITE, offers};
+use super::INVITE;
 use crate::limits;
-use crate::pages::lists::List;
+use crate::pages::lists::{List, offers};
 use crate::prelude::*;
 
 #[derive(PartialEq)]
 enum Phase {
     Preview,
     Running,
-    /// A step has failed, and the visitor decides when to go on.
+    /// A step has failed, and the visitor decides when to continue.
     Paused,
     Finished,
 }
@@ -49,7 +49,7 @@ pub(super) struct Line {
 }
 
 pub(super) fn page(visit: &Visit, job: &BulkJob, failure: Option<Notice>) -> Page {
-    let (list, offer, state) = (List::of(job.action), offers::offer(job.action), visit.state());
+    let (list, label, state) = (List::of(job.action), offers::name(job.action).1, visit.state());
     let phase = match job.finished {
         0 => Phase::Preview,
         _ if job.is_finished() => Phase::Finished,
@@ -57,25 +57,18 @@ pub(super) fn page(visit: &Visit, job: &BulkJob, failure: Option<Notice>) -> Pag
         _ => Phase::Paused,
     };
     let affected = job.rows.iter().filter(|row| row.fate.takes_effect()).count();
-    let start = Text::Joined(vec![offer.label.clone(), list.count(affected)], ": ");
+    let start = Text::Joined(vec![label.clone(), list.count(affected)], ": ");
     let (total, back) = (job.rows.len(), visit.query.at(list.path()));
     let pages = total.div_ceil(limits::LIST_ROWS).max(1);
     let page = visit.form.get("page").parse().unwrap_or(1).clamp(1, pages);
     // Rows that need attention come first: codes to hand over, then those that were skipped.
     let mut places = Vec::from_iter(0..total);
-    places[..job.finished].sort_by_key(|place| {
-        (
-            !job.rows[*place].fate.is_handed_over(),
-            job.rows[*place].fate.takes_effect(),
-        )
-    });
-    let places = places
-        .into_iter()
-        .skip((page - 1) * limits::LIST_ROWS)
-        .take(limits::LIST_ROWS);
-    Page::new(offer.label)
+    let urgency = |fate: Fate| (!fate.is_handed_over(), fate.takes_effect());
+    places[..job.finished].sort_by_key(|place| urgency(job.rows[*place].fate));
+    let places = places.chunks(limits::LIST_ROWS).nth(page - 1).unwrap_or_default();
+    Page::new(label)
         .under(list.title(), &back)
-        .lead(offer.consequence)
+        .lead(offers::consequence(job.action))
         .part(Html::all(failure.into_iter().chain(warnings(&state, job))))
         .part(Html::of(Job {
             phase,
@@ -88,7 +81,7 @@ pub(super) fn page(visit: &Visit, job: &BulkJob, failure: Option<Notice>) -> Pag
             total,
             sums: sums(job),
             columns: columns(job),
-            lines: places.map(|place| Line::of(&state, job, place)).collect(),
+            lines: places.iter().map(|place| Line::of(&state, job, *place)).collect(),
             page,
             pages,
         }))
@@ -106,14 +99,12 @@ fn warnings(state: &State, job: &BulkJob) -> Vec<Notice> {
     }
     if job.left_out > 0 {
         let sentence = t("There are too many rows for one bulk action. Rows left for a second run: {rows}.");
-        warnings.push(Notice::warning(
-            sentence.with("rows", List::of(job.action).count(job.left_out)),
-        ));
+        let rows = List::of(job.action).count(job.left_out);
+        warnings.push(Notice::warning(sentence.with("rows", rows)));
     }
     if job.is_finished() && has_codes(job) {
-        warnings.push(Notice::warning(t(
-            "The codes are shown only here. Distribute or export them before you leave this page.",
-        )));
+        let sentence = t("The codes are shown only here. Distribute or export them before you leave this page.");
+        warnings.push(Notice::warning(sentence));
     }
     warnings
 }
@@ -125,29 +116,21 @@ fn has_codes(job: &BulkJob) -> bool {
 /// How many rows have each fate: all in a preview, later those with a result.
 fn sums(job: &BulkJob) -> Vec<(Text, Badge)> {
     let (mut counts, has_begun) = (BTreeMap::new(), job.finished > 0);
-    for row in if has_begun {
-        &job.rows[..job.finished]
-    } else {
-        &job.rows
-    } {
+    let counted = if has_begun { job.finished } else { job.rows.len() };
+    for row in &job.rows[..counted] {
         *counts.entry(row.fate).or_insert(0_usize) += 1;
     }
-    counts
-        .into_iter()
-        .map(|(fate, count)| (count.text(), offers::fate(job.action, fate, has_begun)))
-        .collect()
+    let sum = |(fate, count): (Fate, usize)| (count.text(), offers::fate(job.action, fate, has_begun));
+    counts.into_iter().map(sum).collect()
 }
 
 pub(super) fn columns(job: &BulkJob) -> Vec<Text> {
-    let fate = if job.finished > 0 {
-        t("Result")
-    } else {
-        t("What will happen")
+    let mut columns = match job.finished {
+        0 => vec![t("Name"), t("What will happen")],
+        _ => vec![t("Name"), t("Result")],
     };
-    [t("Name"), fate]
-        .into_iter()
-        .chain(has_codes(job).then(|| t("Registration code")))
-        .collect()
+    columns.extend(has_codes(job).then(|| t("Registration code")));
+    columns
 }
 
 impl Line {
@@ -156,26 +139,20 @@ impl Line {
         let (person, detail) = match job.action {
             BulkAction::People(_) => {
                 let user = state.user(UserId(row.id));
-                (
-                    user,
-                    user.filter(|user| !user.display_name.is_empty())
-                        .map(|user| user.display_name.text()),
-                )
+                let name = user.map(|user| &user.display_name).filter(|name| !name.is_empty());
+                (user, name.map(ToText::text))
             }
             BulkAction::Tokens(_) => {
                 let token = state.token(TokenId(row.id));
-                (
-                    token.and_then(|token| state.user(token.user)),
-                    token.map(|token| words::token(token)),
-                )
+                let owner = token.and_then(|token| state.user(token.user));
+                (owner, token.map(|token| words::token(token)))
             }
         };
         let parts = Vec::from_iter(person.map(|user| user.name.text()).into_iter().chain(detail));
         Line {
-            name: if parts.is_empty() {
-                job.names.get(place).text()
-            } else {
-                Text::Joined(parts, " – ")
+            name: match parts.is_empty() {
+                true => job.names.get(place).text(),
+                false => Text::Joined(parts, " – "),
             },
             person: person.map(|user| user.id),
             fate: offers::fate(job.action, row.fate, place < job.finished),

@@ -4,7 +4,7 @@ use quorate_api::Captcha;
 use quorate_core::{CaptchaKind, CaptchaSettings, ConfiguredKind};
 use strum::IntoEnumIterator;
 
-use crate::objects::{Hooks, Kind, Titles};
+use crate::objects::{Hooks, Kind, Titles, change};
 use crate::prelude::*;
 
 pub(super) static CAPTCHAS: Kind<Captcha> = Kind {
@@ -30,12 +30,8 @@ pub(super) static CAPTCHAS: Kind<Captcha> = Kind {
 pub(crate) fn field(visit: &Visit) -> Field {
     let state = visit.state();
     let profiles = state.captchas().map(|one| (&*one.name, one.name.to_string().text()));
-    Field::choice(
-        "captcha",
-        t("CAPTCHA"),
-        [("", t("No CAPTCHA"))].into_iter().chain(profiles),
-    )
-    .if_empty("")
+    let field = Field::choice("captcha", t("CAPTCHA"), profiles);
+    field.or_none(t("No CAPTCHA")).if_empty("")
 }
 
 fn kinds() -> impl Iterator<Item = (&'static str, Text)> {
@@ -51,14 +47,11 @@ fn kinds() -> impl Iterator<Item = (&'static str, Text)> {
 
 fn fields(_: &Visit, _: Option<&Captcha>) -> Vec<Field> {
     let default = CaptchaSettings::default();
+    let warning = t("Google’s script will run on the page where users enter their password.");
     let recaptcha = vec![
-        Field::part(Notice::warning(t(
-            "Google’s script will run on the page where users enter their password.",
-        ))),
+        Field::part(Notice::warning(warning)),
         Field::line("site_key", t("Site key")),
-        Field::secret("secret_key", t("Secret key")).hint(t(
-            "Leave a secret empty to keep it. Enter it again if you change an address, the encryption or the CAs.",
-        )),
+        Field::secret("secret_key", t("Secret key")).hint(change::kept_secret()),
         Field::number("min_score_percent", t("Minimum score in percent")).initially(default.min_score_percent),
         Field::line("service_url", t("Service URL")).initially(&*default.service_url),
         Field::line("proxy", t("Proxy"))

@@ -1,4 +1,4 @@
-//! The live test: the last request of a client at any node, whether it was judged or dropped.
+//! The live test: the last request of a client at any node, whether it was evaluated or dropped.
 
 use axum::http::StatusCode;
 use axum::response::IntoResponse;
@@ -23,18 +23,14 @@ struct Live {
 }
 
 pub(super) async fn card(visit: &Visit, client: &Client, since_ms: u64) -> Result<Card, Refused> {
-    let logins = Link::new(
-        t("View all logins"),
-        Values::default().with("client", &client.name).at("/audit"),
-    );
+    let logins = Values::default().with("client", &client.name).at("/audit");
+    let logins = Link::new(t("View all logins"), logins).class("button small");
     let live = look(visit, client, since_ms).await?;
-    Ok(Card::new(t("Live test"))
-        .action(logins.class("button small"))
-        .part(Html::of(live)))
+    Ok(Card::new(t("Live test")).action(logins).part(Html::of(live)))
 }
 
 pub(super) async fn update(visit: Visit) -> Outcome {
-    let client = visit.api(Client::SHOW).at(visit.segment(0)).call().await?;
+    let client = visit.api_here(Client::SHOW).call().await?;
     let live = look(&visit, &client, visit.query.get("since_ms").parse().unwrap_or(0)).await?;
     match visit.query.get("seen_ms").parse() == Ok(live.seen_ms) {
         true => Ok(StatusCode::NO_CONTENT.into_response()),
@@ -45,26 +41,12 @@ pub(super) async fn update(visit: Visit) -> Outcome {
 async fn look(visit: &Visit, client: &Client, since_ms: u64) -> Result<Live, Refused> {
     let mut seen = Vec::new();
     for result in ["accepted", "rejected"] {
-        let logins = visit
-            .api(LIST_AUDIT)
-            .query("client", &client.id)
-            .query("result", result)
-            .query("last", 1);
-        seen.extend(
-            logins
-                .call()
-                .await?
-                .items
-                .iter()
-                .map(|login| (login.at_ms, judged(login))),
-        );
+        let call = visit.api(LIST_AUDIT).query("client", &client.id);
+        let logins = call.query("result", result).query("last", 1).call().await?.items;
+        seen.extend(logins.iter().map(|login| (login.at_ms, judged(login))));
     }
-    let survey = visit.console.nodes.survey(visit.actor()).await?;
-    let networks: Vec<Cidr> = client
-        .networks
-        .iter()
-        .filter_map(|network| network.parse().ok())
-        .collect();
+    let survey = visit.survey().await?;
+    let networks: Vec<Cidr> = client.networks.iter().filter_map(|it| it.parse().ok()).collect();
     let drops = survey
         .reports()
         .flat_map(|(member, report)| report.drops.iter().map(|drop| (&member.name, drop)));
@@ -83,10 +65,9 @@ async fn look(visit: &Visit, client: &Client, since_ms: u64) -> Result<Live, Ref
         Some(_) => t("Waiting for the next request from {sender}…"),
         None => t("Waiting for the first request from {sender}…"),
     };
-    let sender = if client.api {
-        client.name.text()
-    } else {
-        Text::list(client.networks.iter().map(|network| super::address(network)))
+    let sender = match client.api {
+        true => client.name.text(),
+        false => super::addresses(client),
     };
     Ok(Live {
         client: client.id.clone(),
@@ -139,10 +120,7 @@ fn dropped(node: &str, drop: &Dropped) -> Notice {
             t("Check the cluster status."),
         ),
     };
-    let facts = t("From {address} to {node}, {time}")
-        .with("address", drop.source)
-        .with("node", node);
-    Notice::bad(what)
-        .part(remedy)
-        .part(facts.with("time", Text::Time(drop.at_ms)).html().within("muted small"))
+    let facts = t("From {address} to {node}, {time}").with("address", drop.source);
+    let facts = facts.with("node", node).with("time", Text::Time(drop.at_ms));
+    Notice::bad(what).part(remedy).part(facts.within("muted small"))
 }

@@ -23,9 +23,7 @@ pub(super) static CLIENTS: Kind<Client> = Kind {
         deleted: t("Client deleted"),
     },
     columns: &[
-        (t("Addresses"), |_, client| {
-            Text::list(client.networks.iter().map(|network| address(network)))
-        }),
+        (t("Addresses"), |_, client| addresses(client)),
         (t("Application"), |visit, client| {
             names::of(visit, &client.application).text()
         }),
@@ -54,10 +52,8 @@ fn fields(visit: &Visit, client: Option<&Client>) -> Vec<Field> {
     let mut applications = names::applications(visit);
     applications.retain(|(id, _)| is_console || *id != ApplicationId::CONSOLE.to_string());
     let lacks_application = applications.is_empty().then(|| {
-        let notice = Notice::warning(t(
-            "A client needs an application, which defines the factors that users must prove.",
-        ));
-        Field::part(notice.part(Link::new(t("Add an application"), "/applications/new")))
+        let why = t("A client needs an application, which defines the factors that users must prove.");
+        Field::part(Notice::warning(why).part(Link::new(t("Add an application"), "/applications/new")))
     });
     let mut fields = Vec::from_iter(lacks_application);
     fields.extend([
@@ -72,18 +68,17 @@ fn fields(visit: &Visit, client: Option<&Client>) -> Vec<Field> {
         Field::line("note", t("Note")).if_empty(""),
     ]);
     if client.is_none() {
-        fields.extend([
-            secret_field(),
-            Field::switch("api", t("Uses the API instead of RADIUS")),
-        ]);
+        fields.push(secret_field());
+        fields.push(Field::switch("api", t("Uses the API instead of RADIUS")));
     }
     fields.extend([login_page::fields(visit), modes(&usual), entrance(), radius(&usual)]);
     fields
 }
 
 /// A network of one address is written as that address.
-fn address(network: &str) -> &str {
-    network.trim_end_matches(if network.contains(':') { "/128" } else { "/32" })
+fn addresses(client: &Client) -> Text {
+    let networks = client.networks.iter();
+    Text::list(networks.map(|it| it.trim_end_matches(if it.contains(':') { "/128" } else { "/32" })))
 }
 
 fn secret_field() -> Field {
@@ -104,13 +99,10 @@ fn modes(usual: &ClientSettings) -> Field {
 }
 
 fn entrance() -> Field {
+    let factors = [("code", t("Code")), ("password", t("Password"))];
     let trusted = vec![
         Field::line("network", t("Network")).example("10.0.0.0/8"),
-        Field::choice(
-            "waives",
-            t("Not required"),
-            [("code", t("Code")), ("password", t("Password"))],
-        ),
+        Field::choice("waives", t("Not required"), factors),
     ];
     let fields = vec![
         Field::list("required_groups", t("Required groups")).hint(t("One per line. Any one match is enough.")),
@@ -135,10 +127,7 @@ fn radius(usual: &ClientSettings) -> Field {
 }
 
 async fn overview(visit: &Visit, client: &Client) -> Result<Html, Refused> {
-    let problems = client
-        .problems
-        .iter()
-        .filter_map(|problem| live::rejection(&problem.reason));
+    let problems = client.problems.iter().filter_map(|it| live::rejection(&it.reason));
     let secret = (!client.api && visit.may(Permission::ManageClients)).then(|| {
         let lead = match client.secrets {
             1 => t("The secret is stored encrypted and cannot be shown again."),
@@ -156,31 +145,19 @@ async fn overview(visit: &Visit, client: &Client) -> Result<Html, Refused> {
 
 fn secret_form(visit: &Visit, client: &Client) -> Form {
     let keep = Field::switch("keep_current", t("Also keep the current secret valid")).initially(client.secrets == 1);
-    let form = Form::new(
-        visit,
-        CLIENTS.action(client, "secret"),
-        t("Replace the secret"),
-        vec![secret_field(), keep],
-    );
-    form.showing(client)
+    let (action, fields) = (CLIENTS.action(client, "secret"), vec![secret_field(), keep]);
+    Form::new(visit, action, t("Replace the secret"), fields).showing(client)
 }
 
 async fn rotate(visit: Visit) -> Outcome {
     let client = CLIENTS.find(&visit).await?;
     let form = secret_form(&visit, &client);
-    match visit
-        .api(ROTATE_SECRET)
-        .at(visit.segment(0))
-        .on_form_terms()
-        .form(&form)
-        .await
-    {
+    match visit.api_here(ROTATE_SECRET).on_form_terms().form(&form).await {
         Ok(shown) => connect(&visit, shown).await,
-        Err(refused) => visit.show(
-            CLIENTS
-                .subpage(&client, t("Shared secret"))
-                .part(form.refused_beside(&refused, &client)),
-        ),
+        Err(refused) => {
+            let page = CLIENTS.subpage(&client, t("Shared secret"));
+            visit.show(page.part(form.refused_beside(&refused, &client)))
+        }
     }
 }
 
@@ -190,30 +167,20 @@ async fn connect(visit: &Visit, ShownClient { client, secret }: ShownClient) -> 
         return visit.done(&format!("/clients/{}", client.id), t("Saved."));
     }
     if client.api {
-        return visit.done(
-            "/access",
-            t("{name} was added. Next, create an API token for it.").with("name", &client.name),
-        );
+        let sentence = t("{name} was added. Next, create an API token for it.");
+        return visit.done("/access", sentence.with("name", &client.name));
     }
     // Whatever else fails, the secret has to be shown.
-    let survey = visit.console.nodes.survey(visit.actor()).await;
-    let servers = survey
-        .iter()
-        .flat_map(|survey| &survey.nodes)
-        .map(|node| node.member.radius.as_str());
-    let servers = Vec::from_iter(servers).join("\n");
+    let survey = visit.survey().await;
+    let nodes = survey.iter().flat_map(|survey| &survey.nodes);
+    let servers = Vec::from_iter(nodes.map(|node| node.member.radius.as_str())).join("\n");
     let secret = secret.map(|secret| Shown::new(t("Shared secret (shown only once)"), secret.expose()));
+    let lead = t("Choose PAP as the authentication method, and turn on Message-Authenticator.");
     let device = Card::new(t("Enter these settings on the device"))
-        .lead(t(
-            "Choose PAP as the authentication method, and turn on Message-Authenticator.",
-        ))
+        .lead(lead)
         .part(Html::all(secret))
         .part(Shown::new(t("RADIUS servers"), &servers));
     let live = live::card(visit, &client, visit.reader.now_ms).await;
-    visit.show(
-        CLIENTS
-            .subpage(&client, t("Connect the device"))
-            .part(device)
-            .part(Html::all(live)),
-    )
+    let page = CLIENTS.subpage(&client, t("Connect the device"));
+    visit.show(page.part(device).part(Html::all(live)))
 }

@@ -48,11 +48,8 @@ pub(super) fn card(visit: &Visit, status: &AuthorityStatus) -> Card {
 }
 
 async fn trusted(visit: Visit) -> Outcome {
-    Ok(download(
-        "quorate-ca.pem",
-        PEM,
-        visit.api(SHOW_AUTHORITY).call().await?.ca_pem,
-    ))
+    let status = visit.api(SHOW_AUTHORITY).call().await?;
+    Ok(download("quorate-ca.pem", PEM, status.ca_pem))
 }
 
 async fn rotate(visit: Visit) -> Outcome {
@@ -68,16 +65,11 @@ async fn finish(visit: Visit) -> Outcome {
 
 async fn certify(visit: Visit) -> Outcome {
     let page = Page::new(t("Issue a node certificate")).under(t("Certificates"), CERTIFICATES);
-    let page = page.lead(t(
-        "Use this for a node that was offline too long to renew its certificate automatically.",
-    ));
+    let lead = t("Use this for a node that was offline too long to renew its certificate automatically.");
+    let page = page.lead(lead);
     let label = t("Output of {command} on that node").with("command", "quorate certificate request");
-    let form = Form::new(
-        &visit,
-        CERTIFY,
-        t("Issue a node certificate"),
-        vec![Field::area("request", label).required()],
-    );
+    let fields = vec![Field::area("request", label).required()];
+    let form = Form::new(&visit, CERTIFY, t("Issue a node certificate"), fields);
     if !visit.is_post {
         return visit.show(page.part(form));
     }

@@ -7,7 +7,7 @@ use super::{authority, words};
 use crate::limits;
 use crate::prelude::*;
 
-/// From when a certificate needs a person. Those of a node and from ACME renew themselves, and may be short-lived.
+/// When a certificate starts to need attention. Node and ACME certificates renew themselves, and may be short-lived.
 fn due_ms(report: &NodeReport, purpose: CertificateUse, until_ms: u64) -> u64 {
     let usually_ms = until_ms.saturating_sub(limits::RENEW_WITHIN_MS);
     match purpose {
@@ -20,10 +20,8 @@ fn due_ms(report: &NodeReport, purpose: CertificateUse, until_ms: u64) -> u64 {
 /// Those that are due at this time, the earliest first: when each expires, and since when it is due.
 fn expiring(survey: &Survey, at_ms: u64) -> Vec<(u64, u64, &Member, CertificateUse)> {
     let all = survey.reports().flat_map(|(member, report)| {
-        report
-            .certificates
-            .iter()
-            .map(move |&(purpose, until_ms)| (until_ms, due_ms(report, purpose, until_ms), member, purpose))
+        let certificates = report.certificates.iter();
+        certificates.map(move |&(purpose, until_ms)| (until_ms, due_ms(report, purpose, until_ms), member, purpose))
     });
     let mut found = Vec::from_iter(all.filter(|(_, due_ms, ..)| *due_ms < at_ms));
     found.sort_by_key(|(until_ms, ..)| *until_ms);
@@ -43,23 +41,17 @@ pub(super) fn card(visit: &Visit, survey: &Survey) -> Card {
 }
 
 pub(super) async fn show(visit: Visit) -> Outcome {
-    let survey = visit.console.nodes.survey(visit.actor()).await?;
+    let survey = visit.survey().await?;
     let status = visit.api(SHOW_AUTHORITY).call().await?;
     let only_due = visit.query.has("due");
-    let page = Page::new(if only_due {
-        t("Certificates to renew")
-    } else {
-        t("Certificates")
-    })
-    .under(t("Cluster"), "/cluster")
-    .lead(t(
-        "To renew an HTTPS certificate, replace its files. You do not need to restart the node.",
-    ));
-    visit.show(
-        page.part(words::unreported(&survey))
-            .part(table(&visit, &survey, only_due))
-            .part(authority::card(&visit, &status)),
-    )
+    let title = match only_due {
+        true => t("Certificates to renew"),
+        false => t("Certificates"),
+    };
+    let lead = t("To renew an HTTPS certificate, replace its files. You do not need to restart the node.");
+    let page = Page::new(title).under(t("Cluster"), "/cluster").lead(lead);
+    let (table, authority) = (table(&visit, &survey, only_due), authority::card(&visit, &status));
+    visit.show(page.part(words::unreported(&survey)).part(table).part(authority))
 }
 
 fn table(visit: &Visit, survey: &Survey, only_due: bool) -> Table {
@@ -76,12 +68,7 @@ fn table(visit: &Visit, survey: &Survey, only_due: bool) -> Table {
             _ if due_ms < now_ms => Badge(Tone::Warning, t("Expires soon")),
             _ => Badge(Tone::Good, t("Valid")),
         };
-        [
-            words::link(member),
-            name.html(),
-            Text::Date(until_ms).html(),
-            standing.html(),
-        ]
+        cells![words::link(member), name, Text::Date(until_ms), standing]
     });
     Table::new([t("Node"), t("Certificate"), t("Valid until"), t("Status")], rows).or(t("No certificates expire soon."))
 }

@@ -12,7 +12,7 @@ use quorate_ui::parts::{Chart, Column};
 
 use super::words;
 use crate::limits;
-use crate::pages::home;
+use crate::pages::audit;
 use crate::prelude::*;
 
 #[derive(Template)]
@@ -42,16 +42,14 @@ struct Spot {
 }
 
 pub(super) async fn update(visit: Visit) -> Outcome {
-    let survey = visit.console.nodes.survey(visit.actor()).await?;
+    let survey = visit.survey().await?;
     visit.fragment(part(&visit, &survey).await?)
 }
 
 pub(super) async fn part(visit: &Visit, survey: &Survey) -> Result<Html, Refused> {
     let pulse = pulse(visit).await?;
-    let leader = survey
-        .nodes
-        .iter()
-        .position(|node| Some(node.member.id) == survey.status.leader);
+    let leads = |node: &Surveyed| Some(node.member.id) == survey.status.leader;
+    let leader = survey.nodes.iter().position(leads);
     Ok(Html::of(Live {
         address: (!visit.query.has("paused")).then(|| visit.query.at("/cluster/live")),
         title: match leader {
@@ -65,7 +63,7 @@ pub(super) async fn part(visit: &Visit, survey: &Survey) -> Result<Html, Refused
     }))
 }
 
-/// On a ring, where each node keeps its place whoever leads.
+/// On a ring, where each node keeps its place when the leader changes.
 fn spots(survey: &Survey, leader: Option<usize>) -> Vec<Spot> {
     let count = survey.nodes.len();
     let position = |place: usize| match count {
@@ -107,7 +105,7 @@ async fn pulse(visit: &Visit) -> Result<Card, Refused> {
         since_ms: Some(since_ms),
         ..AuditFilter::default()
     };
-    let records = home::newest(visit, filter, AUDIT_PAGE_MAX).await?;
+    let records = audit::recent(visit, filter, AUDIT_PAGE_MAX).await?;
     let (since_ms, end_ms) = match records.get(AUDIT_PAGE_MAX - 1) {
         Some(oldest) => (oldest.at_ms, records[0].at_ms + 1),
         None => (since_ms, end_ms),
@@ -133,37 +131,25 @@ async fn pulse(visit: &Visit) -> Result<Card, Refused> {
         .with("accepted", sum(|it| it.accepted))
         .with("rejected", sum(|it| it.rejected));
     let handed = visit.query.get("handed_ms").parse().ok().and_then(place);
-    let legend = handed.map(|_| {
-        t("The dashed line marks the leadership transfer.")
-            .html()
-            .within("muted small")
-    });
-    let chart = Chart::new(totals.clone(), &columns).marked(handed);
-    Ok(Card::new(t("Live logins"))
-        .lead(totals)
-        .part(Html::of(chart))
-        .part(Html::all(legend)))
+    let legend = t("The dashed line marks the leadership transfer.").within("muted small");
+    let chart = Html::of(Chart::new(totals.clone(), &columns).marked(handed));
+    let card = Card::new(t("Live logins")).lead(totals);
+    Ok(card.part(chart).part(legend.only_if(handed.is_some())))
 }
 
 fn nodes(survey: &Survey) -> Card {
     let rows = survey.nodes.iter().map(|node| {
-        let head = node
-            .head
-            .map(|head| HEXLOWER.encode(&head[..6]))
-            .html()
-            .within("cluster-head");
+        let head = node.head.map(|head| HEXLOWER.encode(&head[..6])).within("cluster-head");
         let mut cells = vec![words::name(survey, &node.member), words::standing(node).html()];
         cells.extend(vitals(node).map(IntoHtml::html).into_iter().chain([head]));
         cells
     });
-    let columns = [t("Node"), t("Status")]
-        .into_iter()
-        .chain(vital_names())
-        .chain([t("Audit log head")]);
+    let mut columns = vec![t("Node"), t("Status")];
+    columns.extend(vital_names().into_iter().chain([t("Audit log head")]));
     let (tone, verdict, meaning) = words::heads(survey);
     Card::new(t("Nodes"))
-        .part(Table::new(Vec::from_iter(columns), rows))
-        .part(Notice::new(tone, verdict).part(meaning.html().within("muted small")))
+        .part(Table::new(columns, rows))
+        .part(Notice::new(tone, verdict).part(meaning.within("muted small")))
 }
 
 pub(super) fn vital_names() -> [Text; 4] {
@@ -172,13 +158,11 @@ pub(super) fn vital_names() -> [Text; 4] {
 
 pub(super) fn vitals(node: &Surveyed) -> [Text; 4] {
     let (member, report) = (&node.member, node.report.as_ref());
+    let ahead_ms = report.and_then(|it| it.clock_ahead_ms);
     [
         member.release.as_ref().map(|release| &release.version).text(),
         member.lag.map(|lag| t("{n} entry|{n} entries").with("n", lag)).text(),
-        report
-            .and_then(|it| it.clock_ahead_ms)
-            .map(|ms| format!("{ms:+}\u{a0}ms"))
-            .text(),
+        ahead_ms.map(|ms| format!("{ms:+}\u{a0}ms")).text(),
         report.and_then(|it| it.disk_free_bytes).map(words::size).text(),
     ]
 }

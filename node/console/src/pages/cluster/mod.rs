@@ -1,80 +1,74 @@
 //! The cluster: its nodes as they are now, leadership, new nodes, and upgrades.
 
+mod appliance;
 mod authority;
 pub(crate) mod certificates;
 mod live;
 pub(crate) mod node;
 pub(crate) mod words;
 
+use std::sync::Arc;
+
 use quorate_api::{JoinToken, UpgradeStatus};
-use quorate_app::nodes::OrderError;
-use quorate_core::NodeId;
+use quorate_app::common_level;
+use quorate_app::nodes::{OrderError, Survey};
+use quorate_core::{Node, NodeId};
 use quorate_message::Message;
 
 use crate::prelude::*;
 
 const JOIN: &str = "/cluster/join";
+const ABOUT_JOIN: Text = t("A join token lets one new node join the cluster and receive all data.");
 
 pub(super) fn routes(routes: Routes) -> Routes {
-    authority::routes(routes)
-        .page("/cluster", Permission::ReadCluster, show)
-        .page("/cluster/live", Permission::ReadCluster, live::update)
-        .page("/cluster/certificates", Permission::ReadCluster, certificates::show)
-        .page("/cluster/nodes/{node}", Permission::ReadCluster, node::show)
-        .change("/cluster/nodes/{node}/hand-over", Permission::ManageCluster, hand_over)
-        .dangerous(
-            "/cluster/nodes/{node}/restart",
-            Permission::ManageCluster,
-            node::restart,
-        )
-        .dangerous("/cluster/nodes/{node}/drain", Permission::ManageCluster, node::drain)
-        .change(
-            "/cluster/nodes/{node}/undo-drain",
-            Permission::ManageCluster,
-            node::undo_drain,
-        )
-        .dangerous("/cluster/nodes/{node}/remove", Permission::ManageCluster, node::remove)
-        .change(
-            "/cluster/join-tokens/{token}/delete",
-            Permission::ManageCluster,
-            delete_join_token,
-        )
-        .page(JOIN, Permission::ManageCluster, join)
-        .dangerous(JOIN, Permission::ManageCluster, join)
-        .dangerous("/cluster/upgrade", Permission::ManageCluster, finalize)
+    let (read, manage) = (Permission::ReadCluster, Permission::ManageCluster);
+    appliance::routes(authority::routes(routes))
+        .page("/cluster", read, show)
+        .page("/cluster/live", read, live::update)
+        .page("/cluster/certificates", read, certificates::show)
+        .page("/cluster/nodes/{node}", read, node::show)
+        .change("/cluster/nodes/{node}/hand-over", manage, hand_over)
+        .dangerous("/cluster/nodes/{node}/restart", manage, node::restart)
+        .dangerous("/cluster/nodes/{node}/drain", manage, node::drain)
+        .change("/cluster/nodes/{node}/undo-drain", manage, node::undo_drain)
+        .dangerous("/cluster/nodes/{node}/remove", manage, node::remove)
+        .change("/cluster/join-tokens/{token}/delete", manage, delete_join_token)
+        .page(JOIN, manage, join)
+        .dangerous(JOIN, manage, join)
+        .dangerous("/cluster/upgrade", manage, finalize)
+}
+
+/// The node whose number is in the path.
+fn named(visit: &Visit) -> Result<Arc<Node>, Refused> {
+    let id = visit.segment(0).parse().map_err(|_| ProblemKind::NotFound)?;
+    Ok(visit.state().node(NodeId(id)).ok_or(ProblemKind::NotFound)?.clone())
 }
 
 async fn show(visit: Visit) -> Outcome {
-    let survey = visit.console.nodes.survey(visit.actor()).await?;
+    let survey = visit.survey().await?;
     let tokens = visit.api(LIST_JOIN_TOKENS).all().await?;
     let upgrade = visit.api(SHOW_UPGRADE).call().await?;
     let live = live::part(&visit, &survey).await?;
     let may = visit.may(Permission::ManageCluster) && survey.nodes.len() > 1;
     let hand_over = survey.status.leader.filter(|_| may).map(|leader| {
-        Action::new(
-            t("Transfer leadership"),
-            format!("/cluster/nodes/{}/hand-over", leader.0),
-        )
-        .class("primary")
+        let address = format!("/cluster/nodes/{}/hand-over", leader.0);
+        Action::new(t("Transfer leadership"), address).class("primary")
     });
     let pause = match visit.query.has("paused") {
         true => Link::new(t("Resume updates"), "/cluster"),
         false => Link::new(t("Pause updates"), "/cluster?paused=1"),
     };
-    let cards = [certificates::card(&visit, &survey), upgrade_card(&visit, &upgrade)];
+    let upgrade = upgrade_card(&visit, &survey, &upgrade);
+    let cards = Html::all([certificates::card(&visit, &survey), upgrade]).within("columns");
     let page = Page::new(t("Cluster"))
         .action(pause.class("button quiet scripted"))
         .action(Link::new(t("Simulate an outage"), "/outages").class("button"))
         .action(Html::all(hand_over));
-    visit.show(
-        page.part(live)
-            .part(Html::all(cards).within("columns"))
-            .part(join_tokens(&visit, &tokens)),
-    )
+    visit.show(page.part(live).part(cards).part(join_tokens(&visit, &tokens)))
 }
 
 async fn hand_over(visit: Visit) -> Outcome {
-    let leader = node::named(&visit)?;
+    let leader = named(&visit)?;
     match visit.console.nodes.hand_over(visit.actor(), leader.id).await {
         Ok(()) => {
             let sentence = t("{node} has transferred leadership.").with("node", &leader.name);
@@ -97,11 +91,8 @@ fn not_carried_out(visit: &Visit, error: OrderError) -> Outcome {
                 .with("why", message.unwrap_or_else(|| Message::verbatim(english)))
         }
     };
-    visit.show(
-        Page::new(t("The action failed"))
-            .under(t("Cluster"), "/cluster")
-            .part(Notice::bad(sentence)),
-    )
+    let page = Page::new(t("The action failed")).under(t("Cluster"), "/cluster");
+    visit.show(page.part(Notice::bad(sentence)))
 }
 
 fn join_tokens(visit: &Visit, tokens: &[JoinToken]) -> Card {
@@ -112,38 +103,26 @@ fn join_tokens(visit: &Visit, tokens: &[JoinToken]) -> Card {
             None if token.expires_ms <= visit.reader.now_ms => Badge(Tone::Neutral, t("Expired")),
             None => Badge(Tone::Warning, t("Waiting for a node")),
         };
-        let node = token.spent_by.and_then(|id| state.node(NodeId(id)));
+        let node = token.spent_by.and_then(|id| Some(&state.node(NodeId(id))?.name));
         let may_delete = token.spent_by.is_none() && visit.may(Permission::ManageCluster);
         let delete = Action::new(t("Delete"), format!("/cluster/join-tokens/{}/delete", token.id));
-        [
-            standing.html(),
-            node.map(|node| &node.name).html(),
-            Text::Time(token.expires_ms).html(),
-            Html::all(may_delete.then(|| delete.class("small"))),
-        ]
+        let delete = delete.class("small").only_if(may_delete);
+        cells![standing, node, Text::Time(token.expires_ms), delete]
     });
-    let add = visit
-        .may(Permission::ManageCluster)
-        .then(|| Link::new(t("Add a node"), JOIN).class("button small"));
+    let add = Link::new(t("Add a node"), JOIN).class("button small");
+    let add = add.only_if(visit.may(Permission::ManageCluster));
     let table = Table::new([t("Status"), t("Node"), t("Valid until"), t("Actions")], rows);
-    Card::new(t("Join tokens"))
-        .lead(t(
-            "A join token lets one new node join the cluster and receive all data.",
-        ))
-        .action(Html::all(add))
-        .part(table)
+    Card::new(t("Join tokens")).lead(ABOUT_JOIN).action(add).part(table)
 }
 
 async fn delete_join_token(visit: Visit) -> Outcome {
-    visit.api(DELETE_JOIN_TOKEN).at(visit.segment(0)).call().await?;
+    visit.api_here(DELETE_JOIN_TOKEN).call().await?;
     visit.done("/cluster", t("The join token was deleted. No node had used it."))
 }
 
 async fn join(visit: Visit) -> Outcome {
     let page = Page::new(t("Add a node")).under(t("Cluster"), "/cluster");
-    let page = page.lead(t(
-        "A join token lets one new node join the cluster and receive all data.",
-    ));
+    let page = page.lead(ABOUT_JOIN);
     let fields = vec![
         Field::duration("lifetime_s", t("Valid for")).hint(t("The default is one hour.")),
         Field::line("address", t("Address to connect to"))
@@ -167,16 +146,24 @@ async fn join(visit: Visit) -> Outcome {
     }
 }
 
-fn upgrade_card(visit: &Visit, upgrade: &UpgradeStatus) -> Card {
+fn upgrade_card(visit: &Visit, survey: &Survey, upgrade: &UpgradeStatus) -> Card {
     let card = Card::new(t("Upgrade")).lead(t("Install the new version and restart, one node at a time."));
     let card = card.part(Facts::default().with(t("Cluster level"), upgrade.level));
-    let card = card.part(Html::all(super::appliance::turn(visit)));
-    match (upgrade.next, &upgrade.held_back) {
+    let card = card.part(Html::all(appliance::turn(visit)));
+    match (upgrade.next, common_level(&survey.status, visit.state().level())) {
         (Some(_), _) if visit.may(Permission::ManageCluster) => {
             let question = t("New features become available. After this, no node can return to an earlier version.");
             card.part(Action::new(t("Finish the upgrade"), "/cluster/upgrade").confirmed(question))
         }
-        (_, Some(why)) => card.part(Notice::warning(Text::Plain(why.clone()))),
+        (_, Err(holdouts)) => {
+            let outdated = holdouts.outdated.iter().map(|(node, version)| {
+                let sentence = t("{node} still runs version {version}: upgrade it");
+                sentence.with("node", node).with("version", version)
+            });
+            let silent = |node| t("{node} does not answer: start it, or remove it from the cluster").with("node", node);
+            let reasons = outdated.chain(holdouts.silent.iter().map(silent));
+            card.part(Notice::warning(Text::Joined(reasons.collect(), "; ")))
+        }
         _ => card,
     }
 }

@@ -1,27 +1,15 @@
 //! One node: its services and jobs, its restart, and its removal.
 
-use std::sync::Arc;
-
 use quorate_app::nodes::{JobState, NodeReport, Survey, Surveyed};
-use quorate_core::{Node, NodeId};
+use quorate_core::Node;
 
-use super::{live, words};
-use crate::pages::appliance;
+use super::{appliance, live, named, words};
 use crate::prelude::*;
 
-/// The node whose number is in the path.
-pub(crate) fn named(visit: &Visit) -> Result<Arc<Node>, Refused> {
-    let id = visit.segment(0).parse().map_err(|_| ProblemKind::NotFound)?;
-    Ok(visit.state().node(NodeId(id)).ok_or(ProblemKind::NotFound)?.clone())
-}
-
 pub(super) async fn show(visit: Visit) -> Outcome {
-    let survey = visit.console.nodes.survey(visit.actor()).await?;
-    let node = survey
-        .nodes
-        .iter()
-        .find(|node| visit.segment(0).parse() == Ok(node.member.id.0));
-    let node = node.ok_or(ProblemKind::NotFound)?;
+    let survey = visit.survey().await?;
+    let is_named = |node: &&Surveyed| visit.segment(0).parse() == Ok(node.member.id.0);
+    let node = survey.nodes.iter().find(is_named).ok_or(ProblemKind::NotFound)?;
     let upgrade = appliance::link(&visit, node).await;
     let (member, report) = (&node.member, node.report.as_ref());
     let vitals = live::vital_names().into_iter().zip(live::vitals(node));
@@ -47,10 +35,9 @@ pub(super) async fn show(visit: Visit) -> Outcome {
 
 fn jobs(report: &NodeReport) -> Card {
     let rows = report.jobs.iter().map(|(job, state)| {
-        let why = if let JobState::Failed(why) = state {
-            why.as_str()
-        } else {
-            ""
+        let why = match state {
+            JobState::Failed(why) => why.as_str(),
+            _ => "",
         };
         [words::job(*job).html(), words::because(words::job_state(state), why)]
     });
@@ -67,7 +54,7 @@ pub(crate) fn restart_button(visit: &Visit, survey: &Survey, node: &Surveyed) ->
     is_offered.then(|| button.confirmed(question.with("node", &node.member.name)))
 }
 
-/// Not for the last node in service: behind a balancer, nobody could reach the console to undo it.
+/// Not for the last node in service: behind a balancer, no one could reach the console to undo it.
 fn drain_button(visit: &Visit, survey: &Survey, node: &Surveyed) -> Option<Action> {
     let report = node.report.as_ref().filter(|_| visit.may(Permission::ManageCluster))?;
     let address = words::address(&node.member);
@@ -88,11 +75,9 @@ pub(super) async fn undo_drain(visit: Visit) -> Outcome {
 
 async fn set_draining(visit: Visit, draining: bool, sentence: Text) -> Outcome {
     let node = named(&visit)?;
+    let address = format!("/cluster/nodes/{}", node.id.0);
     match visit.console.nodes.set_draining(visit.actor(), node.id, draining).await {
-        Ok(()) => visit.done(
-            &format!("/cluster/nodes/{}", node.id.0),
-            sentence.with("node", &node.name),
-        ),
+        Ok(()) => visit.done(&address, sentence.with("node", &node.name)),
         Err(error) => super::not_carried_out(&visit, error),
     }
 }
@@ -115,23 +100,17 @@ pub(super) async fn restart(visit: Visit) -> Outcome {
 
 pub(super) async fn remove(visit: Visit) -> Outcome {
     let node = named(&visit)?;
-    visit.api(REMOVE_NODE).at(visit.segment(0)).call().await?;
-    gone(
-        &visit,
-        &node,
-        t("{node} was removed. Remove its address from your devices and load balancers."),
-    )
+    visit.api_here(REMOVE_NODE).call().await?;
+    let sentence = t("{node} was removed. Remove its address from your devices and load balancers.");
+    gone(&visit, &node, sentence)
 }
 
 /// If it is this node that goes away, it could not answer after a redirect.
 fn gone(visit: &Visit, node: &Node, sentence: Text) -> Outcome {
     let sentence = sentence.with("node", &node.name);
+    let page = Page::new(&node.name).under(t("Cluster"), "/cluster");
     match node.id == visit.console.node {
-        true => visit.show(
-            Page::new(&node.name)
-                .under(t("Cluster"), "/cluster")
-                .part(Notice::good(sentence)),
-        ),
+        true => visit.show(page.part(Notice::good(sentence))),
         false => visit.done("/cluster", sentence),
     }
 }

@@ -1,8 +1,9 @@
 //! How nodes and what they report are named, on every page alike.
 
-use quorate_app::nodes::{Heads, Job, JobState, Survey, Surveyed};
+use quorate_app::nodes::{Connection, Heads, Job, JobState, Survey, Surveyed};
 use quorate_app::{Member, MemberKind};
 
+use crate::objects::connections;
 use crate::prelude::*;
 
 pub(crate) fn address(member: &Member) -> String {
@@ -15,7 +16,7 @@ pub(crate) fn link(member: &Member) -> Html {
 
 /// A link to the node, with its role and site below.
 pub(crate) fn name(survey: &Survey, member: &Member) -> Html {
-    link(member).and(place(survey, member).html().within("muted"))
+    link(member).and(place(survey, member).within("muted"))
 }
 
 pub(super) fn place(survey: &Survey, member: &Member) -> Text {
@@ -81,15 +82,10 @@ pub(crate) fn trouble(node: &Surveyed) -> Option<(Text, Text)> {
 
 /// How many more nodes may fail.
 pub(crate) fn margin(survey: &Survey) -> Text {
-    let voters = || {
-        survey
-            .status
-            .members
-            .iter()
-            .filter(|member| member.kind == MemberKind::Voter)
-    };
-    let answering = voters().filter(|member| member.release.is_some()).count();
-    match answering.saturating_sub(voters().count() / 2 + 1) {
+    let members = survey.status.members.iter();
+    let voters = Vec::from_iter(members.filter(|member| member.kind == MemberKind::Voter));
+    let answering = voters.iter().filter(|member| member.release.is_some()).count();
+    match answering.saturating_sub(voters.len() / 2 + 1) {
         0 => t("One more node failure will stop logins."),
         spare => t("Logins continue if {n} node fails.|Logins continue if {n} nodes fail.").with("n", spare),
     }
@@ -138,15 +134,16 @@ pub(crate) fn job_state(state: &JobState) -> Badge {
 
 /// A state, with what the node has said about it below.
 pub(crate) fn because(badge: Badge, why: impl ToText) -> Html {
-    badge.html().and(why.text().html().within("muted cluster-why"))
+    badge.html().and(why.text().within("muted cluster-why"))
+}
+
+pub(crate) fn connection(to: &Connection) -> Html {
+    because(connections::health(to.health), &to.problem)
 }
 
 pub(crate) fn size(bytes: u64) -> Text {
-    let units = [(30, "GiB"), (20, "MiB")];
-    let (bits, unit) = units
-        .into_iter()
-        .find(|(bits, _)| bytes >> bits >= 10)
-        .unwrap_or((10, "KiB"));
+    let mut units = [(30, "GiB"), (20, "MiB")].into_iter();
+    let (bits, unit) = units.find(|(bits, _)| bytes >> bits >= 10).unwrap_or((10, "KiB"));
     Text::Joined(vec![bytes.div_ceil(1 << bits).text(), unit.text()], "\u{a0}")
 }
 
@@ -154,7 +151,6 @@ pub(crate) fn size(bytes: u64) -> Text {
 pub(crate) fn unreported(survey: &Survey) -> Html {
     let silent = survey.nodes.iter().filter(|node| node.report.is_none());
     let names = Vec::from_iter(silent.map(|node| &node.member.name));
-    let sentence =
-        t("This list may be incomplete. These nodes did not report: {nodes}.").with("nodes", Text::list(&names));
-    Html::all((!names.is_empty()).then(|| Notice::warning(sentence)))
+    let sentence = t("This list may be incomplete. These nodes did not report: {nodes}.");
+    Notice::warning(sentence.with("nodes", Text::list(&names))).only_if(!names.is_empty())
 }

@@ -19,7 +19,7 @@ async fn show(visit: Visit) -> Outcome {
 
 async fn save(visit: Visit) -> Outcome {
     let form = form(&visit);
-    let saved = async { visit.api(CHANGE_CONSOLE).on_form_terms().json(&form.read()?).await }.await;
+    let saved = visit.api(CHANGE_CONSOLE).on_form_terms().form(&form).await;
     let Err(refused) = saved else {
         return visit.done(PATH, t("The settings were saved."));
     };
@@ -28,29 +28,16 @@ async fn save(visit: Visit) -> Outcome {
 }
 
 fn form(visit: &Visit) -> Form {
-    let limit = |name, label, hint| Field::duration(name, label).hint(hint).required();
+    let limit = |name, label| Field::duration(name, label).required();
+    let step_up = t("After this time, administrators must verify their identity again for dangerous changes.");
     let limits = vec![
-        limit(
-            "idle_ms",
-            t("Idle timeout"),
-            t("Sessions end after this much inactivity."),
-        ),
-        limit(
-            "absolute_ms",
-            t("Maximum session length"),
-            t("Sessions end this long after sign-in."),
-        ),
-        limit(
-            "step_up_ms",
-            t("Require step-up after"),
-            t("After this time, administrators must verify their identity again for dangerous changes."),
-        ),
+        limit("idle_ms", t("Idle timeout")).hint(t("Sessions end after this much inactivity.")),
+        limit("absolute_ms", t("Maximum session length")).hint(t("Sessions end this long after sign-in.")),
+        limit("step_up_ms", t("Require step-up after")).hint(step_up),
     ];
-    let urls = Field::list("urls", t("Public addresses"))
-        .example(format!("https://{}", visit.header("host")))
-        .hint(t(
-            "One per line. Links use the first address. Passkeys stop working if their host name is removed.",
-        ));
+    let hint = t("One per line. Links use the first address. Passkeys stop working if their host name is removed.");
+    let urls = Field::list("urls", t("Public addresses")).hint(hint);
+    let urls = urls.example(format!("https://{}", visit.header("host")));
     let fields = vec![urls, super::captchas::field(visit), Field::group(t("Sessions"), limits)];
     Form::new(visit, PATH, t("Save"), fields).editable(visit.may(Permission::ManagePolicy))
 }
@@ -62,15 +49,9 @@ fn page(visit: &Visit, form: Form) -> Outcome {
         let entrance = Link::new(t("Networks and groups"), format!("/clients/{}", client.id));
         Html::all([factors, entrance].map(|link| link.class("button")))
     });
-    let sign_in = Card::new(t("Who can sign in"))
-        .lead(t(
-            "Anyone with a role higher than User. The console has its own client and application, and rules apply.",
-        ))
-        .action(Html::all(links).within("row"));
-    visit.show(
-        Page::new(t("Console"))
-            .under(t("Access"), "/access")
-            .part(form)
-            .part(sign_in),
-    )
+    let lead =
+        t("Anyone with a role higher than User. The console has its own client and application, and rules apply.");
+    let sign_in = Card::new(t("Who can sign in")).lead(lead);
+    let page = Page::new(t("Console")).under(t("Access"), "/access");
+    visit.show(page.part(form).part(sign_in.action(Html::all(links).within("row"))))
 }

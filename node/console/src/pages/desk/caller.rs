@@ -1,14 +1,13 @@
-//! Is the caller who they say?
+//! Verifying the identity of a caller.
 
 use axum::{http::StatusCode, response::IntoResponse};
-use quorate_api::{CallerOutcome, Identification};
-use quorate_core::{Channel, Token, User, UserId};
+use quorate_api::{CallerOutcome, Identification, IdentifyCaller};
+use quorate_core::{Channel, Token, User, UserId, method};
 use quorate_ui::words;
-use serde_json::json;
 
 use super::{Desk, Job};
-use crate::pages::person;
 use crate::prelude::*;
+use crate::users;
 
 pub(super) fn routes(routes: Routes) -> Routes {
     routes
@@ -34,25 +33,14 @@ struct Waiting {
 
 pub(super) fn job(visit: &Visit, user: &User) -> Job {
     let state = visit.state();
-    let tokens: Vec<_> = state
-        .tokens_of(user.id)
-        .filter(|token| token.identifies_at(visit.reader.now_ms))
-        .collect();
+    let now_ms = visit.reader.now_ms;
+    let tokens = Vec::from_iter(state.tokens_of(user.id).filter(|token| token.identifies_at(now_ms)));
     // A phone that approves has no code to read out, and neither has a passkey.
     let has_codes = tokens
         .iter()
-        .any(|token| !quorate_core::method::of_token(token).lengths(token.kind).is_empty());
-    let field = has_codes.then(|| {
-        Html::of(CodeField {
-            user: user.id,
-            has_focus: false,
-        })
-    });
-    let buttons: Vec<_> = tokens
-        .iter()
-        .filter(|token| token.kind.is_on_request())
-        .map(|token| asking(token))
-        .collect();
+        .any(|it| !method::of_token(it).lengths(it.kind).is_empty());
+    let on_request = tokens.iter().filter(|token| token.kind.is_on_request());
+    let buttons = Vec::from_iter(on_request.map(|token| asking(token)));
     Job {
         symbol: "shield",
         title: t("Identify the caller"),
@@ -61,8 +49,12 @@ pub(super) fn job(visit: &Visit, user: &User) -> Job {
             (false, false) => t("The caller approves a request on their phone."),
             (false, true) => t("This user has no token that can identify a caller."),
         },
-        controls: Html::all(field).and(Html::all(buttons)),
+        controls: code_field(user.id, false).only_if(has_codes).and(Html::all(buttons)),
     }
+}
+
+fn code_field(user: UserId, has_focus: bool) -> Html {
+    Html::of(CodeField { user, has_focus })
 }
 
 fn asking(token: &Token) -> Action {
@@ -77,7 +69,7 @@ fn asking(token: &Token) -> Action {
 async fn ask(visit: Visit) -> Outcome {
     let token = visit.services.administrator.tokens.find_token(visit.segment(0))?;
     let user = visit.state().user(token.user).cloned().ok_or(ProblemKind::NotFound)?;
-    let asked = visit.api(ASK_CALLER).at(visit.segment(0)).call().await?;
+    let asked = visit.api_here(ASK_CALLER).call().await?;
     let next = match asked.number {
         Some(number) => Html::of(Waiting {
             user: user.id,
@@ -86,28 +78,31 @@ async fn ask(visit: Visit) -> Outcome {
         }),
         None => Card::new(t("A code is on its way to {address}.").with("address", &token.hint))
             .lead(t("Ask the caller to read it out."))
-            .part(Html::of(CodeField {
-                user: user.id,
-                has_focus: true,
-            }))
+            .part(code_field(user.id, true))
             .html(),
     };
     show(&visit, &user, next)
 }
 
 async fn check_code(visit: Visit) -> Outcome {
-    let call = visit.api(IDENTIFY_CALLER).at(visit.segment(0));
-    let known = call.json(&json!({"code": visit.form.get("code")})).await?;
-    let user = person::of_path(&visit)?;
+    let asked = IdentifyCaller {
+        code: Some(visit.form.get("code").into()),
+        question: None,
+    };
+    let known = visit.api_here(IDENTIFY_CALLER).send(&asked).await?;
+    let user = users::of_path(&visit)?;
     let said = result(&visit, &user, &known)?;
     show(&visit, &user, said)
 }
 
 async fn hear_phone(visit: Visit) -> Outcome {
     let [question, number] = ["question", "number"].map(|name| visit.form.get(name).to_owned());
-    let call = visit.api(IDENTIFY_CALLER).at(visit.segment(0));
-    let known = call.json(&json!({"question": question})).await?;
-    let user = person::of_path(&visit)?;
+    let asked = IdentifyCaller {
+        code: None,
+        question: Some(question.clone()),
+    };
+    let known = visit.api_here(IDENTIFY_CALLER).send(&asked).await?;
+    let user = users::of_path(&visit)?;
     let said = match known.outcome {
         CallerOutcome::Waiting if visit.is_live() => return Ok(StatusCode::NO_CONTENT.into_response()),
         CallerOutcome::Waiting => Html::of(Waiting {
@@ -126,11 +121,8 @@ fn result(visit: &Visit, user: &User, known: &Identification) -> Result<Html, Re
     let not = |why: Text| Notice::bad(t("The caller could not be identified.")).part(why);
     let notice = match known.outcome {
         CallerOutcome::Identified => {
-            let token = visit
-                .services
-                .administrator
-                .tokens
-                .find_token(known.token.as_deref().unwrap_or_default())?;
+            let id = known.token.as_deref().unwrap_or_default();
+            let token = visit.services.administrator.tokens.find_token(id)?;
             Notice::good(t("The caller was identified as {name}.").with("name", words::person(user)))
                 .part(t("Verified with: {token}. This proof cannot be used again.").with("token", words::token(&token)))
         }
@@ -151,6 +143,6 @@ fn result(visit: &Visit, user: &User, known: &Identification) -> Result<Html, Re
 fn show(visit: &Visit, user: &User, part: Html) -> Outcome {
     match visit.is_live() {
         true => visit.fragment(part),
-        false => visit.show(person::page_under(user, t("Identify the caller")).part(part)),
+        false => visit.show(users::page_under(user, t("Identify the caller")).part(part)),
     }
 }

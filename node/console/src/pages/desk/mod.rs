@@ -2,12 +2,13 @@
 
 mod caller;
 
-use quorate_api::{CreateToken, ReplaceTokens, TokenKind};
-use quorate_core::{Role, Token, User};
+use quorate_api::{ReplaceTokens, TokenKind};
+use quorate_core::{Role, User};
 use quorate_ui::{sign_in, words};
 
-use crate::pages::{login, person, token};
+use crate::pages::{login, token};
 use crate::prelude::*;
+use crate::users;
 
 pub(crate) fn routes(routes: Routes) -> Routes {
     caller::routes(routes)
@@ -42,7 +43,7 @@ impl Desk {
             (Permission::ReplaceTokens, lost(visit, user)),
             (Permission::UnlockUsers, locked(visit, user)),
         ];
-        let may = |permission| person::may(visit, permission, user.id);
+        let may = |permission| users::may(visit, permission, user.id);
         Self {
             header: None,
             last_login: Html::default(),
@@ -53,9 +54,9 @@ impl Desk {
 
     /// With the person's name above it.
     pub(crate) fn named(visit: &Visit, user: &User) -> Self {
-        let badges = Html::all(person::badges(visit, user));
+        let badges = Html::all(users::badges(visit, user));
         Self {
-            header: Some((person::link(user), badges, person::details(visit, user))),
+            header: Some((users::link(user), badges, users::details(visit, user))),
             ..Self::of(visit, user)
         }
     }
@@ -69,15 +70,12 @@ impl Desk {
 
 fn forgotten(user: &User) -> Job {
     let lifetime = Text::duration(quorate_app::limits::TEMPORARY_LIFETIME.as_secs() * 1_000);
+    let address = format!("/people/{}/temporary-code", user.id);
     Job {
         symbol: "clock",
         title: t("Forgotten phone"),
         note: t("A code to read out to the user, valid for {duration}.").with("duration", lifetime),
-        controls: Action::new(
-            t("Issue a temporary code"),
-            format!("/people/{}/temporary-code", user.id),
-        )
-        .html(),
+        controls: Action::new(t("Issue a temporary code"), address).html(),
     }
 }
 
@@ -89,7 +87,7 @@ fn lost(visit: &Visit, user: &User) -> Job {
         false => (
             t("Ends all sessions and blocks these tokens: {tokens}. An administrator can enable them again.")
                 .with("tokens", names),
-            replacement(user, None).html(),
+            token::replacement(user, None).html(),
         ),
     };
     Job {
@@ -100,32 +98,16 @@ fn lost(visit: &Visit, user: &User) -> Job {
     }
 }
 
-/// The button that replaces one token, or all that are on the phone.
-pub(crate) fn replacement(user: &User, lost: Option<&Token>) -> Action {
-    Action::new(t("Block and replace"), format!("/people/{}/replace", user.id))
-        .class("danger")
-        .with("revision", user.revision.0)
-        .with("lost", lost.map(|token| token.id.to_string()).unwrap_or_default())
-}
-
 fn locked(visit: &Visit, user: &User) -> Job {
     let button = Action::new(t("Unlock"), format!("/people/{}/unlock", user.id));
     let now_ms = visit.reader.now_ms;
     let locked_until_ms = user.locked_until_ms.filter(|_| user.locked_at(now_ms));
-    let (note, button) = match (locked_until_ms, user.passwordless_lock_at(now_ms)) {
-        (Some(until_ms), _) => (
-            t("Locked until {time}.").with("time", Text::Time(until_ms)),
-            button.class("primary"),
-        ),
-        (None, Some(until_ms)) => (
-            t("Passwordless sign-in is locked until {time}.").with("time", Text::Time(until_ms)),
-            button.class("primary"),
-        ),
-        (None, None) => (
-            t("Not locked. Unlocking also clears the delay after wrong passwords."),
-            button,
-        ),
+    let note = match (locked_until_ms, user.passwordless_lock_at(now_ms)) {
+        (Some(ms), _) => Some(t("Locked until {time}.").with("time", Text::Time(ms))),
+        (None, ms) => ms.map(|ms| t("Passwordless sign-in is locked until {time}.").with("time", Text::Time(ms))),
     };
+    let button = button.class(if note.is_some() { "primary" } else { "" });
+    let note = note.unwrap_or(t("Not locked. Unlocking also clears the delay after wrong passwords."));
     Job {
         symbol: "lock",
         title: t("Too many attempts"),
@@ -140,49 +122,41 @@ fn is_dangerous_now(visit: &Visit, user: &User) -> bool {
 }
 
 async fn give_code(visit: Visit) -> Outcome {
-    let user = person::of_path(&visit)?;
+    let user = users::of_path(&visit)?;
     if is_dangerous_now(&visit, &user) {
         return sign_in::step_up(&visit);
     }
-    let temporary = CreateToken {
-        kind: TokenKind::Temporary,
-        ..CreateToken::default()
-    };
-    let created = visit.api(CREATE_TOKEN).at(visit.segment(0)).send(&temporary).await?;
-    visit.show(person::page_under(&user, t("Temporary code")).part(token::handover(&visit, &created)))
+    let temporary = token::of_kind(TokenKind::Temporary);
+    let created = visit.api_here(CREATE_TOKEN).send(&temporary).await?;
+    visit.show(users::page_under(&user, t("Temporary code")).part(token::handover(&visit, &created)))
 }
 
 async fn replace(visit: Visit) -> Outcome {
-    let user = person::of_path(&visit)?;
+    let user = users::of_path(&visit)?;
     if is_dangerous_now(&visit, &user) {
         return sign_in::step_up(&visit);
     }
     let lost = visit.form.has("lost").then(|| visit.form.get("lost").to_owned());
-    let call = visit.api(REPLACE_TOKENS).at(visit.segment(0)).on_form_terms();
+    let call = visit.api_here(REPLACE_TOKENS).on_form_terms();
     let created = call.send(&ReplaceTokens { lost }).await?;
-    let blocked = Notice::good(t(
-        "The lost tokens are blocked on all nodes. Sessions have ended, and trusted browsers were revoked.",
-    ));
-    visit.show(
-        person::page_under(&user, t("Replacement"))
-            .part(blocked.part(Html::all(still_valid(&visit, &user))))
-            .part(token::handover(&visit, &created)),
-    )
+    let blocked =
+        t("The lost tokens are blocked on all nodes. Sessions have ended, and trusted browsers were revoked.");
+    let blocked = Notice::good(blocked).part(Html::all(still_valid(&visit, &user)));
+    let page = users::page_under(&user, t("Replacement")).part(blocked);
+    visit.show(page.part(token::handover(&visit, &created)))
 }
 
 /// A mailbox or recovery codes may be on the lost phone too, which only the caller knows.
 fn still_valid(visit: &Visit, user: &User) -> Option<Text> {
-    let state = visit.state();
-    let active = state
-        .tokens_of(user.id)
-        .filter(|token| token.active_at(visit.reader.now_ms));
+    let (state, now_ms) = (visit.state(), visit.reader.now_ms);
+    let active = state.tokens_of(user.id).filter(|token| token.active_at(now_ms));
     let names: Vec<_> = active.map(|token| words::token(token)).collect();
     let sentence = t("Still valid: {tokens}. Ask whether any of these were also lost.");
     (!names.is_empty()).then(|| sentence.with("tokens", Text::list(names)))
 }
 
 async fn unlock(visit: Visit) -> Outcome {
-    let user = person::of_path(&visit)?;
-    visit.api(UNLOCK_USER).at(visit.segment(0)).call().await?;
-    visit.done(&person::address(user.id), t("The account was unlocked."))
+    let user = users::of_path(&visit)?;
+    visit.api_here(UNLOCK_USER).call().await?;
+    visit.done(&users::address(user.id), t("The account was unlocked."))
 }

@@ -2,6 +2,7 @@
 
 use quorate_api::{Directory, DirectoryAttributes};
 
+use crate::objects::change;
 use crate::pages::gateways;
 use crate::prelude::*;
 
@@ -19,10 +20,8 @@ pub(super) fn all(_: &Visit, directory: Option<&Directory>) -> Vec<Field> {
         Field::list("aliases", t("Domain aliases")).hint(t("One per line.")),
         Field::switch("is_default", t("Use this directory for names without a domain")),
     ]);
-    fields.extend(Field::all_under(
-        "settings",
-        vec![connection(directory.is_some()), trust(), search(), rights()],
-    ));
+    let settings = vec![connection(directory.is_some()), trust(), search(), rights()];
+    fields.extend(Field::all_under("settings", settings));
     fields.extend([attributes(directory), limits()]);
     fields
 }
@@ -39,12 +38,9 @@ fn connection(exists: bool) -> Field {
         Field::line("account", t("Service account"))
             .example("cn=quorate,dc=example,dc=org")
             .if_empty(""),
-        if exists {
-            password.hint(t(
-                "Leave a secret empty to keep it. Enter it again if you change an address, the encryption or the CAs.",
-            ))
-        } else {
-            password
+        match exists {
+            true => password.hint(change::kept_secret()),
+            false => password,
         },
     ];
     Field::group(t("Connection"), fields)
@@ -83,19 +79,14 @@ fn search() -> Field {
 }
 
 fn rights() -> Field {
+    let send_codes = t("Send codes to the addresses in the directory");
+    let write_contacts = t("Administrators can change phone numbers and email addresses");
     let fields = vec![
-        Field::choices(
-            "send_codes_to",
-            t("Send codes to the addresses in the directory"),
-            gateways::channels(),
-        ),
+        Field::choices("send_codes_to", send_codes, gateways::channels()),
         Field::line("default_country", t("Default country code")).example("49"),
         Field::switch("change_passwords", t("Users can change their password")),
         Field::switch("reset_passwords", t("Administrators can set passwords")),
-        Field::switch(
-            "write_contacts",
-            t("Administrators can change phone numbers and email addresses"),
-        ),
+        Field::switch("write_contacts", write_contacts),
     ];
     Field::folded(t("Passwords and addresses"), fields)
 }
@@ -119,10 +110,8 @@ fn attributes(directory: Option<&Directory>) -> Field {
     let lacking = Vec::from_iter(lacking.map(|one| one.0));
     let all = all.map(|(name, label, _)| (name, label));
     let lacking = Field::choices("lacking", t("Attributes not in the directory"), all.clone()).initially(lacking);
-    let mut fields = Field::all_under(
-        "settings.attributes",
-        all.map(|(name, label)| Field::line(name, label)).into(),
-    );
+    let fields = all.map(|(name, label)| Field::line(name, label));
+    let mut fields = Field::all_under("settings.attributes", fields.into());
     fields.push(lacking);
     Field::folded(t("Attribute names"), fields).hint(t("Leave a field empty to use the default."))
 }

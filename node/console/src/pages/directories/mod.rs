@@ -3,7 +3,7 @@
 mod fields;
 mod relink;
 
-use quorate_api::{Directory, DirectorySync};
+use quorate_api::{Directory, DirectorySync, SyncDirectory};
 use quorate_core::ConfiguredKind;
 
 use crate::objects::{Hooks, Kind, Titles, change::take, connections};
@@ -54,32 +54,23 @@ fn routes(routes: Routes) -> Routes {
 async fn overview(visit: &Visit, directory: &Directory) -> Result<Html, Refused> {
     let at = |path| Values::default().with("directory", &directory.name).at(path);
     let health = connections::card(visit, |report| {
-        let own = report
-            .directories
-            .iter()
-            .filter(|one| directory.id == one.0.to_string());
-        own.flat_map(|one| &one.1).collect()
+        let own = report.directories.iter().filter(|it| directory.id == it.0.to_string());
+        own.flat_map(|it| &it.1).collect()
     });
-    let health = health
-        .await?
-        .action(Link::new(t("Simulate an outage"), at("/outages")).class("button small"));
+    let outage = Link::new(t("Simulate an outage"), at("/outages")).class("button small");
+    let health = health.await?.action(outage);
     let people = Link::new(t("View users"), at("/people")).class("button").html();
     if !visit.may(DIRECTORIES.permission()) {
         return Ok(health.part(people.within("row")).html());
     }
-    let compare = Action::new(t("Preview synchronisation"), DIRECTORIES.action(directory, "compare"));
-    let relink = Action::new(
-        t("Find recreated accounts"),
-        DIRECTORIES.action(directory, "relink-preview"),
-    );
-    let forget = Action::new(t("Clear cached passwords"), DIRECTORIES.action(directory, "forget"));
-    let forget = Html::all((directory.remember_passwords_h != 0).then_some(forget));
-    let health = health.part(people.and(compare).and(relink).and(forget).within("row"));
+    let button = |label, verb| Action::new(label, DIRECTORIES.action(directory, verb));
+    let buttons = people
+        .and(button(t("Preview synchronisation"), "compare"))
+        .and(button(t("Find recreated accounts"), "relink-preview"))
+        .and(button(t("Clear cached passwords"), "forget").only_if(directory.remember_passwords_h != 0));
+    let health = health.part(buttons.within("row"));
     let test = Card::new(t("Test")).lead(t("Enter a user name and password to test a complete login."));
-    Ok(health
-        .html()
-        .and(test.part(test_form(visit, directory)))
-        .within("columns"))
+    Ok(Html::all([health, test.part(test_form(visit, directory))]).within("columns"))
 }
 
 fn test_form(visit: &Visit, directory: &Directory) -> Form {
@@ -91,19 +82,19 @@ fn test_form(visit: &Visit, directory: &Directory) -> Form {
 async fn test(visit: Visit) -> Outcome {
     let directory = DIRECTORIES.find(&visit).await?;
     let form = test_form(&visit, &directory);
-    let result = visit.api(EXAMINE_DIRECTORY).at(visit.segment(0)).form(&form).await;
-    visit.show(connections::tested(
-        DIRECTORIES.subpage(&directory, t("Test")),
-        form,
-        result,
-    ))
+    let result = visit.api_here(EXAMINE_DIRECTORY).form(&form).await;
+    let page = DIRECTORIES.subpage(&directory, t("Test"));
+    visit.show(connections::tested(page, form, result))
 }
 
 async fn compare(visit: Visit) -> Outcome {
     let directory = DIRECTORIES.find(&visit).await?;
-    let dry_run = serde_json::json!({"dry_run": true});
-    let found = visit.api(SYNC_DIRECTORY).at(visit.segment(0)).json(&dry_run).await?;
-    // No more lose access than the administrator has seen, or than may anyway.
+    let dry_run = SyncDirectory {
+        dry_run: true,
+        allow_leavers: None,
+    };
+    let found = visit.api_here(SYNC_DIRECTORY).send(&dry_run).await?;
+    // Allow only as many users to lose access as the administrator has seen here.
     let apply = Action::new(t("Synchronise now"), DIRECTORIES.action(&directory, "sync")).class("primary");
     let apply = match found.gone > found.gone_allowed {
         true => apply
@@ -117,13 +108,13 @@ async fn compare(visit: Visit) -> Outcome {
 
 async fn synchronise(visit: Visit) -> Outcome {
     let directory = DIRECTORIES.find(&visit).await?;
-    let order = serde_json::json!({"allow_leavers": visit.form.get("allow_leavers").parse::<u64>().ok()});
-    let done = visit.api(SYNC_DIRECTORY).at(visit.segment(0)).json(&order).await?;
-    visit.show(
-        DIRECTORIES
-            .subpage(&directory, t("Synchronisation"))
-            .part(report(t("What was changed"), &done)),
-    )
+    let order = SyncDirectory {
+        dry_run: false,
+        allow_leavers: visit.form.get("allow_leavers").parse().ok(),
+    };
+    let done = visit.api_here(SYNC_DIRECTORY).send(&order).await?;
+    let page = DIRECTORIES.subpage(&directory, t("Synchronisation"));
+    visit.show(page.part(report(t("What was changed"), &done)))
 }
 
 fn report(title: Text, sync: &DirectorySync) -> Card {
@@ -132,27 +123,16 @@ fn report(title: Text, sync: &DirectorySync) -> Card {
         .with(t("New"), sync.created)
         .with(t("Updated"), sync.updated)
         .with(t("Losing access"), sync.gone);
-    let rows = sync
-        .refused
-        .iter()
-        .map(|[name, why]| [name.html(), Text::Plain(why.clone()).html()]);
-    let refused = (!sync.refused.is_empty()).then(|| Table::new([t("Excluded"), t("Reason")], rows));
+    let rows = sync.refused.iter().map(|[name, why]| cells![name, why]);
+    let refused = Table::new([t("Excluded"), t("Reason")], rows).only_if(!sync.refused.is_empty());
     let unlisted = sync.refused_count.saturating_sub(sync.refused.len() as u64);
-    let more = (unlisted > 0).then(|| {
-        t("{count} more were excluded.")
-            .with("count", unlisted.to_string())
-            .html()
-    });
-    Card::new(title)
-        .part(facts)
-        .part(Html::all(refused))
-        .part(Html::all(more))
+    let more = t("{count} more were excluded.").with("count", unlisted.to_string());
+    let card = Card::new(title).part(facts).part(refused);
+    card.part(more.only_if(unlisted > 0))
 }
 
 async fn forget(visit: Visit) -> Outcome {
-    let directory = visit.api(FORGET_PASSWORDS).at(visit.segment(0)).call().await?;
-    visit.done(
-        &format!("/directories/{}", directory.id),
-        t("The cached passwords were deleted."),
-    )
+    let directory = visit.api_here(FORGET_PASSWORDS).call().await?;
+    let address = format!("/directories/{}", directory.id);
+    visit.done(&address, t("The cached passwords were deleted."))
 }

@@ -8,11 +8,7 @@ use crate::prelude::*;
 
 pub(super) async fn preview(visit: Visit) -> Outcome {
     let directory = DIRECTORIES.find(&visit).await?;
-    let found = visit
-        .api(RELINK_USERS)
-        .at(visit.segment(0))
-        .send(&selection(&visit))
-        .await?;
+    let found = visit.api_here(RELINK_USERS).send(&selection(&visit)).await?;
     let card = Card::new(t("Users to relink"));
     let card = match found.users.is_empty() {
         true => card.lead(t("No users need to be relinked.")),
@@ -33,7 +29,7 @@ pub(super) async fn confirm(visit: Visit) -> Outcome {
         confirm: Some(visit.form.get("digest").to_owned()),
         ..selection(&visit)
     };
-    let done = visit.api(RELINK_USERS).at(visit.segment(0)).send(&order).await?;
+    let done = visit.api_here(RELINK_USERS).send(&order).await?;
     let linked = Notice::good(t("Users relinked: {n}.").with("n", done.users.len() as u64));
     let page = DIRECTORIES.subpage(&directory, t("Recreated accounts"));
     visit.show(page.part(linked).part(remaining(&done)))
@@ -53,27 +49,18 @@ fn table(visit: &Visit, directory: &Directory, found: &RelinkedUsers) -> Table {
         let leave_out = Action::new(t("Exclude"), DIRECTORIES.action(directory, "relink-preview"))
             .with("except", format!("{} {}", visit.form.get("except"), user.id))
             .class("small");
-        let role = user.id.parse().ok().and_then(|id| state.user(id)).map(|user| user.role);
-        [
-            user.name.as_str().html(),
-            Html::all(role.map(quorate_ui::words::role)),
-            user.new.unique_id.as_str().html(),
-            differences(user),
-            leave_out.html(),
-        ]
+        let stored = user.id.parse().ok().and_then(|id| state.user(id));
+        let role = Html::all(stored.map(|user| quorate_ui::words::role(user.role)));
+        cells![&user.name, role, &user.new.unique_id, differences(user), leave_out]
     };
     let headings = [t("User"), t("Role"), t("New unique ID"), t("Differences"), t("Actions")];
     Table::new(headings, found.users.iter().map(row))
 }
 
 fn differences(user: &RelinkedUser) -> Html {
-    let changed = user
-        .differences()
-        .map(|(previous, new)| format!("“{previous}” → “{new}”"));
-    let disabled = user
-        .disabled_in_directory
-        .then(|| Badge(Tone::Bad, t("Disabled in the directory")));
-    Vec::from_iter(changed).join(", ").html().and(Html::all(disabled))
+    let changed = user.differences().map(|(old, new)| format!("“{old}” → “{new}”"));
+    let disabled = Badge(Tone::Bad, t("Disabled in the directory")).only_if(user.disabled_in_directory);
+    Vec::from_iter(changed).join(", ").html().and(disabled)
 }
 
 fn remaining(found: &RelinkedUsers) -> Html {

@@ -7,24 +7,21 @@ use quorate_ui::words;
 use serde_json::json;
 
 use crate::limits;
-use crate::pages::{applications, login, person};
+use crate::pages::{applications, login};
 use crate::prelude::*;
+use crate::users;
 
 pub(crate) fn routes(routes: Routes) -> Routes {
-    routes.page("/people/{id}/explain", Permission::ReadLogins, show).ask(
-        "/people/{id}/explain",
-        Permission::ReadLogins,
-        show,
-    )
+    let (path, permission) = ("/people/{id}/explain", Permission::ReadLogins);
+    routes.page(path, permission, show).ask(path, permission, show)
 }
 
 async fn show(visit: Visit) -> Outcome {
-    let user = person::of_path(&visit)?;
+    let user = users::of_path(&visit)?;
     let recent = login::recent(&visit, user.id, None, limits::LOGINS_PER_PAGE).await?;
     let form = form(&visit, &user, &recent);
-    let page = person::page_under(&user, t("Explain a login")).lead(t(
-        "See what would happen to a login now. No one is logged in, and no code is used up.",
-    ));
+    let lead = t("See what would happen to a login now. No one is logged in, and no code is used up.");
+    let page = users::page_under(&user, t("Explain a login")).lead(lead);
     let explained = visit.api(EXPLAIN).form(&form).await;
     visit.show(match explained {
         Ok(explanation) => page.part(form).part(answer(&explanation)),
@@ -37,10 +34,7 @@ fn form(visit: &Visit, user: &User, recent: &RecentLogins) -> Form {
     let state = visit.state();
     let is_known =
         |id| visit.may(Permission::ReadConfiguration) || recent.stories.iter().any(|it| it.login.client == id);
-    let clients = state
-        .clients()
-        .filter(|client| is_known(client.id))
-        .map(|client| &client.name);
+    let clients = state.clients().filter(|it| is_known(it.id)).map(|it| &it.name);
     let more = vec![
         Field::line("nas_identifier", "NAS-Identifier".text()),
         Field::pairs("attributes", t("RADIUS attributes")).example("NAS-Port-Type = 5"),
@@ -63,11 +57,8 @@ fn form(visit: &Visit, user: &User, recent: &RecentLogins) -> Form {
 }
 
 fn answer(explanation: &Explanation) -> Html {
-    let reasons = explanation
-        .refusals
-        .iter()
-        .filter_map(|label| words::reason_of(label))
-        .map(words::reason);
+    let reasons = explanation.refusals.iter().filter_map(|label| words::reason_of(label));
+    let reasons = reasons.map(words::reason);
     let rejections = reasons
         .map(|why| Notice::bad(t("This login would be rejected: {reason}").with("reason", why.name)).part(why.remedy));
     let verdict = match explanation.refusals.is_empty() {
@@ -80,18 +71,14 @@ fn answer(explanation: &Explanation) -> Html {
     };
     let rules = Table::new([t("Rule"), t("Result")], explanation.rules.iter().map(rule));
     let rules = Card::new(t("Rules")).part(rules.or(t("There are no rules, so the client’s own application applies.")));
-    let factors = Card::new(t("Application {name}").with("name", &explanation.application)).part(Table::new(
-        [t("Factor"), t("Status")],
-        explanation.factors.iter().map(factor),
-    ));
+    let factors = Table::new([t("Factor"), t("Status")], explanation.factors.iter().map(factor));
+    let factors = Card::new(t("Application {name}").with("name", &explanation.application)).part(factors);
     let attributes = &explanation.reply.attributes;
-    let rows = attributes
-        .iter()
-        .map(|it| [&it.name, &it.value, &it.rule].map(IntoHtml::html));
+    let rows = attributes.iter().map(|it| cells![&it.name, &it.value, &it.rule]);
     let reply = Card::new(t("Reply contents")).part(Table::new([t("Attribute"), t("Value"), t("Reply rule")], rows));
     verdict
         .and(Html::all([rules, factors]).within("columns"))
-        .and(Html::all((!attributes.is_empty()).then_some(reply)))
+        .and(reply.only_if(!attributes.is_empty()))
 }
 
 fn rule(rule: &AskedRule) -> [Html; 2] {

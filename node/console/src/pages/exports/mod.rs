@@ -25,23 +25,14 @@ async fn show(visit: Visit) -> Outcome {
 }
 
 fn page(visit: &Visit, users: Form, tokens: Form) -> Outcome {
-    let users = Card::new(t("Users"))
-        .lead(t(
-            "Includes addresses and groups, exactly as stored. For a spreadsheet, export the user list instead.",
-        ))
-        .part(users);
-    let tokens = Card::new(t("Tokens with their secrets"))
-        .lead(t(
-            "An encrypted PSKC file with all TOTP, HOTP and YubiKey tokens, except suspended ones.",
-        ))
-        .part(tokens);
-    visit.show(
-        Page::new(t("Export for another system"))
-            .under(t("Reports"), "/reports")
-            .lead(t("The audit log records every exported user, password and token."))
-            .part(users)
-            .part(Html::all(visit.may(Permission::ExportSecrets).then_some(tokens))),
-    )
+    let lead = t("Includes addresses and groups, exactly as stored. For a spreadsheet, export the user list instead.");
+    let users = Card::new(t("Users")).lead(lead).part(users);
+    let lead = t("An encrypted PSKC file with all TOTP, HOTP and YubiKey tokens, except suspended ones.");
+    let tokens = Card::new(t("Tokens with their secrets")).lead(lead).part(tokens);
+    let page = Page::new(t("Export for another system")).under(t("Reports"), "/reports");
+    let page = page.lead(t("The audit log records every exported user, password and token."));
+    let tokens = tokens.only_if(visit.may(Permission::ExportSecrets));
+    visit.show(page.part(users).part(tokens))
 }
 
 fn users_form(visit: &Visit) -> Form {
@@ -49,20 +40,10 @@ fn users_form(visit: &Visit) -> Form {
     let base = Field::line("base", t("Base DN"))
         .example("dc=example,dc=org")
         .required();
-    let formats = vec![
-        (
-            "csv",
-            "CSV".text(),
-            Vec::from_iter(visit.may(Permission::ExportSecrets).then_some(hashes)),
-        ),
-        ("ldif", "LDIF".text(), vec![base]),
-    ];
-    Form::new(
-        visit,
-        USERS,
-        t("Export users"),
-        vec![Field::variants("format", t("Format"), formats).initially("csv")],
-    )
+    let hashes = Vec::from_iter(visit.may(Permission::ExportSecrets).then_some(hashes));
+    let formats = vec![("csv", "CSV".text(), hashes), ("ldif", "LDIF".text(), vec![base])];
+    let format = Field::variants("format", t("Format"), formats).initially("csv");
+    Form::new(visit, USERS, t("Export users"), vec![format])
 }
 
 fn tokens_form(visit: &Visit) -> Form {
@@ -84,31 +65,25 @@ async fn users(visit: Visit) -> Outcome {
     let password_hashes = base.is_none() && visit.form.has("format.csv.hashes");
     let (mut users, mut after) = (Vec::new(), None);
     loop {
-        let said = visit
-            .api(EXPORT_USERS)
-            .send(&ExportUsers { after, password_hashes })
-            .await?;
+        let asked = ExportUsers { after, password_hashes };
+        let said = visit.api(EXPORT_USERS).send(&asked).await?;
         users.extend(said.users.iter().map(exported::user));
         after = said.next;
         if after.is_none() {
             break;
         }
     }
-    let hashes = if password_hashes {
-        Hashes::Written
-    } else {
-        Hashes::LeftOut
+    let hashes = match password_hashes {
+        true => Hashes::Written,
+        false => Hashes::LeftOut,
     };
     let write = move || match base {
         Some(base) => ("users.ldif", Zeroizing::new(ldif(&users, &base))),
         None => ("users.csv", users_csv(&users, hashes)),
     };
     let (name, file) = tokio::task::spawn_blocking(write).await.map_err(Refused::internal)?;
-    Ok(protect::download(
-        name,
-        "text/plain; charset=utf-8",
-        axum::body::Bytes::from_owner(file),
-    ))
+    let file = axum::body::Bytes::from_owner(file);
+    Ok(protect::download(name, "text/plain; charset=utf-8", file))
 }
 
 async fn tokens(visit: Visit) -> Outcome {
@@ -116,10 +91,8 @@ async fn tokens(visit: Visit) -> Outcome {
     let secret = Zeroizing::new(visit.form.get("secret").to_owned());
     let key = (visit.form.get("protection") == "key").then(|| shared_key(secret.trim().as_bytes()));
     let Ok(key) = key.transpose() else {
-        return wrong(
-            "secret",
-            t("An AES key has 16, 24 or 32 bytes, in hexadecimal or Base64."),
-        );
+        let why = t("An AES key has 16, 24 or 32 bytes, in hexadecimal or Base64.");
+        return wrong("secret", why);
     };
     if secret.is_empty() {
         return wrong("secret", t("Enter a password for the file."));

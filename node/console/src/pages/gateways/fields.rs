@@ -4,6 +4,7 @@ use quorate_api::Gateway;
 use serde_json::json;
 
 use super::{Preset, PresetField, channel, channels};
+use crate::objects::change;
 use crate::prelude::*;
 
 const PLACEHOLDERS: &str = "{to} {to_digits} {text} {subject} {code} {reference} {parameter.NAME} {secret.NAME}";
@@ -24,9 +25,7 @@ pub(super) fn all(visit: &Visit, gateway: Option<&Gateway>) -> Vec<Field> {
         Field::line("name", t("Name")).required(),
         Field::number("priority", t("Priority")).hint(t("Lower numbers come first.")),
         match gateway {
-            Some(_) => kind.hint(t(
-                "Leave a secret empty to keep it. Enter it again if you change an address, the encryption or the CAs.",
-            )),
+            Some(_) => kind.hint(change::kept_secret()),
             None => kind,
         },
         reach(),
@@ -57,9 +56,8 @@ fn reach() -> Field {
             .example("example.org")
             .hint(t("One per line.")),
     ];
-    Field::folded(t("Message routing"), fields).hint(t(
-        "If you select nothing, this message gateway is used for all messages.",
-    ))
+    let hint = t("If you select nothing, this message gateway is used for all messages.");
+    Field::folded(t("Message routing"), fields).hint(hint)
 }
 
 fn limits(exists: bool) -> Field {
@@ -67,15 +65,13 @@ fn limits(exists: bool) -> Field {
         Field::number("per_minute", t("Messages per minute")).required(),
         Field::number("burst", t("Burst size")).required(),
     ];
+    let retry = t("Retry even if the message may have been delivered");
     let fields = vec![
         Field::number("at_once", t("Concurrent messages across all nodes")).if_empty(exists.then_some(0)),
         Field::number("settings.retries", t("Retries when unreachable")),
         Field::duration("settings.connect_timeout_ms", t("Connection timeout")),
         Field::duration("settings.timeout_ms", t("Response timeout")),
-        Field::switch(
-            "settings.retry_unknown",
-            t("Retry even if the message may have been delivered"),
-        ),
+        Field::switch("settings.retry_unknown", retry),
         Field::optional("settings.rate", t("Rate limit"), rate),
     ];
     Field::folded(t("Limits and failures"), fields).hint(t("Leave a field empty to use the default."))
@@ -139,11 +135,9 @@ fn smpp() -> Vec<Field> {
         Field::number("sessions", t("Sessions per node")),
         in_clear(),
     ];
+    let encryption = [(true, "TLS".text()), (false, t("None"))];
     vec![
-        servers(
-            2775,
-            Field::choice("tls", t("Encryption"), [(true, "TLS".text()), (false, t("None"))]),
-        ),
+        servers(2775, Field::choice("tls", t("Encryption"), encryption)),
         Field::line("system_id", "system_id".text()).required(),
         secret("password", t("Password")),
         Field::line("sender.address", t("Sender address")),
@@ -213,12 +207,9 @@ fn oauth() -> Vec<Field> {
         ("client_credentials", "client_credentials".text(), Vec::new()),
         ("refresh_token", "refresh_token".text(), vec![secret("", t("Value"))]),
     ];
+    let places = [("header", t("Headers")), ("body", t("Body"))];
     let more = vec![
-        Field::choice(
-            "client.sent_in",
-            t("Send credentials in"),
-            [("header", t("Headers")), ("body", t("Body"))],
-        ),
+        Field::choice("client.sent_in", t("Send credentials in"), places),
         Field::pairs("parameters", t("Parameters")).example("audience = …"),
         proxy(),
     ];
@@ -234,11 +225,8 @@ fn oauth() -> Vec<Field> {
 
 fn servers(port: u16, encryption: Field) -> Field {
     let port = Field::number("port", t("Port")).example(port).if_empty(port);
-    Field::rows(
-        "servers",
-        t("Servers"),
-        vec![Field::line("host", t("Host")), port, encryption],
-    )
+    let columns = vec![Field::line("host", t("Host")), port, encryption];
+    Field::rows("servers", t("Servers"), columns)
 }
 
 fn proxy() -> Field {
@@ -262,10 +250,8 @@ fn secret(name: &str, label: Text) -> Field {
 }
 
 fn in_clear() -> Field {
-    Field::switch(
-        "allow_clear_authentication",
-        t("Allow sending the password without TLS"),
-    )
+    let label = t("Allow sending the password without TLS");
+    Field::switch("allow_clear_authentication", label)
 }
 
 fn terms(name: &str, label: Text, terms: &[&str]) -> Field {

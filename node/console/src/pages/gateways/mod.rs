@@ -70,10 +70,8 @@ pub(crate) fn channels() -> [(&'static str, Text); 3] {
 }
 
 pub(crate) fn channel(name: &str) -> Text {
-    channels()
-        .into_iter()
-        .find(|channel| channel.0 == name)
-        .map_or(name.text(), |channel| channel.1)
+    let known = channels().into_iter().find(|channel| channel.0 == name);
+    known.map_or(name.text(), |channel| channel.1)
 }
 
 async fn overview(visit: &Visit, gateway: &Gateway) -> Result<Html, Refused> {
@@ -81,29 +79,20 @@ async fn overview(visit: &Visit, gateway: &Gateway) -> Result<Html, Refused> {
         let own = report.gateways.iter().filter(|one| one.0.to_string() == gateway.id);
         own.map(|one| &one.1).collect()
     });
-    let outage = Link::new(
-        t("Simulate an outage"),
-        Values::default().with("gateway", &gateway.name).at("/outages"),
-    );
+    let outage = Values::default().with("gateway", &gateway.name).at("/outages");
+    let outage = Link::new(t("Simulate an outage"), outage);
     let health = health.await?.action(outage.class("button small"));
     let test = Card::new(t("Test")).lead(t("Sends a test message, without a code, through every server."));
-    let test = visit
-        .may(GATEWAYS.permission())
-        .then(|| test.part(test_form(visit, gateway)));
-    let warnings = gateway
-        .warnings
-        .iter()
-        .map(|warning| Notice::warning(trouble::about(t("Warning"), warning)));
-    Ok(Html::all(warnings).and(health.html().and(Html::all(test)).within("columns")))
+    let test = test.part(test_form(visit, gateway));
+    let test = test.only_if(visit.may(GATEWAYS.permission()));
+    let warning = |warning| Notice::warning(trouble::about(t("Warning"), warning));
+    Ok(Html::all(gateway.warnings.iter().map(warning)).and(health.html().and(test).within("columns")))
 }
 
 fn test_form(visit: &Visit, gateway: &Gateway) -> Form {
+    let channels = gateway.channels.iter().map(|name| (name, channel(name)));
     let fields = vec![
-        Field::choice(
-            "channel",
-            t("Channel"),
-            gateway.channels.iter().map(|name| (name, channel(name))),
-        ),
+        Field::choice("channel", t("Channel"), channels),
         Field::line("address", t("Send to")).required(),
     ];
     Form::new(visit, GATEWAYS.action(gateway, "test"), t("Run the test"), fields)
@@ -112,6 +101,6 @@ fn test_form(visit: &Visit, gateway: &Gateway) -> Form {
 async fn test(visit: Visit) -> Outcome {
     let gateway = GATEWAYS.find(&visit).await?;
     let form = test_form(&visit, &gateway);
-    let result = visit.api(TEST_GATEWAY).at(visit.segment(0)).form(&form).await;
+    let result = visit.api_here(TEST_GATEWAY).form(&form).await;
     visit.show(connections::tested(GATEWAYS.subpage(&gateway, t("Test")), form, result))
 }

@@ -2,7 +2,7 @@
 
 use std::cmp::Reverse;
 
-use quorate_app::nodes::{Heads, Health, JobState, Survey};
+use quorate_app::nodes::{Connection, Heads, Health, JobState, Survey};
 
 use super::services;
 use crate::pages::cluster::words;
@@ -36,13 +36,9 @@ pub(super) fn of(visit: &Visit, survey: &Survey, failure_spike: Option<Finding>)
     found.extend(of_connections(visit, survey));
     found.extend(failure_spike);
     found.sort_by_key(|finding| Reverse(finding.tone));
+    let works = t("Logins work at all sites");
     let first = match found.is_empty() {
-        true => Finding::new(
-            Tone::Good,
-            t("Logins work at all sites"),
-            words::margin(survey),
-            "/cluster",
-        ),
+        true => Finding::new(Tone::Good, works, words::margin(survey), "/cluster"),
         false => found.remove(0),
     };
     found.extend(of_upkeep(survey));
@@ -51,12 +47,8 @@ pub(super) fn of(visit: &Visit, survey: &Survey, failure_spike: Option<Finding>)
 
 /// A warning if one thing alone is enough to log in somewhere.
 pub(super) async fn of_ways_in(visit: &Visit) -> Option<Finding> {
-    let found = visit
-        .services
-        .administrator
-        .analysis
-        .known_weakest_ways(visit.actor())
-        .await?;
+    let analysis = &visit.services.administrator.analysis;
+    let found = analysis.known_weakest_ways(visit.actor()).await?;
     let count = found.ways.iter().filter(|way| way.is_single_factor()).count();
     let (what, remedy) = (ways_in::single_factor(count as u64), t("See which settings fix this."));
     (count > 0).then(|| Finding::new(Tone::Warning, what, remedy, ways_in::PATH))
@@ -72,16 +64,10 @@ fn of_nodes(survey: &Survey) -> Vec<Finding> {
         let Some((what, remedy)) = words::trouble(node) else {
             continue;
         };
-        let site = &node.member.site;
-        let is_served = survey
-            .reports()
-            .any(|(member, report)| member.site == *site && report.serves);
+        let mut at_site = survey.reports().filter(|(member, _)| member.site == node.member.site);
         let is_only_late = node.report.is_none() && node.member.release.is_some();
-        let tone = if is_served || is_only_late {
-            Tone::Warning
-        } else {
-            Tone::Bad
-        };
+        let is_minor = is_only_late || at_site.any(|(_, report)| report.serves);
+        let tone = if is_minor { Tone::Warning } else { Tone::Bad };
         found.push(Finding::new(tone, what, remedy, words::address(&node.member)));
     }
     found
@@ -89,46 +75,32 @@ fn of_nodes(survey: &Survey) -> Vec<Finding> {
 
 fn of_connections(visit: &Visit, survey: &Survey) -> Vec<Finding> {
     let (state, mut found) = (visit.state(), Vec::new());
-    let remedy = || t("Run its test to see which step fails.");
+    let mut note = |tone, what: Text, name: &str, address: String| {
+        let remedy = t("Run its test to see which step fails.");
+        found.push(Finding::new(tone, what.with("name", name), remedy, address));
+    };
+    let is_down = |one: &Connection| one.health == Health::Down;
     for directory in state.directories() {
         let views = services::controllers(survey, directory.id);
-        let (tone, what) = if views
-            .iter()
-            .any(|view| view.iter().all(|one| one.health == Health::Down))
-        {
+        let (tone, what) = if views.iter().any(|view| view.iter().all(is_down)) {
             (Tone::Bad, t("The directory {name} is not responding"))
-        } else if views
-            .iter()
-            .any(|view| view.iter().any(|one| one.health == Health::Down))
-        {
+        } else if views.iter().any(|view| view.iter().any(is_down)) {
             (Tone::Warning, t("A server of the directory {name} is not responding"))
         } else {
             continue;
         };
-        let address = format!("/directories/{}", directory.id);
-        found.push(Finding::new(
-            tone,
-            what.with("name", &directory.name),
-            remedy(),
-            address,
-        ));
+        note(tone, what, &directory.name, format!("/directories/{}", directory.id));
     }
-    for gateway in state
-        .gateways()
-        .filter(|it| services::gateway(survey, it.id) == Health::Down)
-    {
-        let what = t("The message gateway {name} is not delivering").with("name", &gateway.name);
-        found.push(Finding::new(
-            Tone::Warning,
-            what,
-            remedy(),
-            format!("/gateways/{}", gateway.id),
-        ));
+    for gateway in state.gateways() {
+        if services::gateway(survey, gateway.id) == Health::Down {
+            let what = t("The message gateway {name} is not delivering");
+            note(Tone::Warning, what, &gateway.name, format!("/gateways/{}", gateway.id));
+        }
     }
     found
 }
 
-/// What needs a person although logins work.
+/// What needs attention although logins work.
 fn of_upkeep(survey: &Survey) -> Vec<Finding> {
     let mut found = Vec::new();
     let mut note = |what, remedy, address: &str| found.push(Finding::new(Tone::Warning, what, remedy, address));
@@ -142,19 +114,13 @@ fn of_upkeep(survey: &Survey) -> Vec<Finding> {
         .reports()
         .flat_map(|(_, it)| it.syslog.iter().chain(&it.alerts.targets));
     if receivers.any(|receiver| receiver.health == Health::Down) {
-        note(
-            t("Alerts or syslog messages are not being delivered"),
-            t("Check the receivers."),
-            "/alerts",
-        );
+        let what = t("Alerts or syslog messages are not being delivered");
+        note(what, t("Check the receivers."), "/alerts");
     }
     let firing: usize = survey.reports().map(|(_, report)| report.alerts.firing.len()).sum();
     if firing > 0 {
-        note(
-            t("{n} alert is active|{n} alerts are active").with("n", firing),
-            "".text(),
-            "/alerts",
-        );
+        let what = t("{n} alert is active|{n} alerts are active").with("n", firing);
+        note(what, "".text(), "/alerts");
     }
     found
 }

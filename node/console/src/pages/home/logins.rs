@@ -60,7 +60,7 @@ pub(super) async fn cards(visit: &Visit) -> Result<Html, Refused> {
     let counted = call.query("by", "day,method,result,reason").call().await?;
     let (counts, floods): (Vec<_>, Vec<_>) = counted.items.into_iter().partition(|count| count.method.is_some());
     let until_ms = uncounted_since_ms(visit).unwrap_or_else(|| visit.services.clock.now_ms());
-    let filter = Values::default().with("since_ms", from_ms).with("until_ms", until_ms);
+    let filter = between(from_ms, until_ms);
     let period = Period { counts, filter };
     let mut notes = Vec::new();
     if !floods.is_empty() {
@@ -71,11 +71,8 @@ pub(super) async fn cards(visit: &Visit) -> Result<Html, Refused> {
         notes.push(t("This node is still counting. The most recent logins are not included yet.").html());
     }
     if let Some(ms) = counted.complete_from_ms {
-        notes.push(
-            t("Counts before {time} are incomplete.")
-                .with("time", Text::Time(ms))
-                .html(),
-        );
+        let sentence = t("Counts before {time} are incomplete.");
+        notes.push(sentence.with("time", Text::Time(ms)).html());
     }
     let each_day = Vec::from_iter((0..days).map(|day| period.day(from_ms + day * DAY_MS, until_ms)));
     let logins = Logins {
@@ -94,29 +91,24 @@ pub(super) async fn cards(visit: &Visit) -> Result<Html, Refused> {
     Ok(Html::of(logins).and(Html::all(cards).within("columns")))
 }
 
+/// The audit log's filter for this time.
+fn between(since_ms: u64, until_ms: u64) -> Values {
+    Values::default().with("since_ms", since_ms).with("until_ms", until_ms)
+}
+
 /// The statistics follow the audit by a second or two. The lists must end where they do.
 fn uncounted_since_ms(visit: &Visit) -> Option<u64> {
-    let state = visit.state();
-    let first = state
-        .audit()
-        .next_seq()
-        .checked_sub(visit.services.statistics.standing().behind)?;
+    let (state, behind) = (visit.state(), visit.services.statistics.standing().behind);
+    let first = state.audit().next_seq().checked_sub(behind)?;
     Some(AuditRecord::from_bytes(state.audit().open_record(first)?).ok()?.at_ms)
 }
 
 impl Period {
     /// The name and the totals of a day in UTC. Its noon has the same date in nearly every zone.
     fn day(&self, from_ms: u64, until_ms: u64) -> (Text, [Share; 2]) {
-        let counts = self
-            .counts
-            .iter()
-            .filter(|count| count.at_ms == Some(from_ms))
-            .cloned()
-            .collect();
-        let filter = self
-            .filter
-            .with("since_ms", from_ms)
-            .with("until_ms", until_ms.min(from_ms + DAY_MS));
+        let of_day = self.counts.iter().filter(|count| count.at_ms == Some(from_ms));
+        let counts = of_day.cloned().collect();
+        let filter = between(from_ms, until_ms.min(from_ms + DAY_MS));
         (Text::Date(from_ms + DAY_MS / 2), Self { counts, filter }.totals())
     }
 
@@ -176,18 +168,14 @@ fn chart(days: &[(Text, [Share; 2])]) -> Html {
 
 fn table(days: &[(Text, [Share; 2])]) -> Table {
     let link = |share: &Share| Link::new(share.count, &share.address).html();
-    let rows = days
-        .iter()
-        .rev()
-        .map(|(day, [accepted, rejected])| [day.html(), link(accepted), link(rejected)]);
+    let rows = days.iter().rev();
+    let rows = rows.map(|(day, [accepted, rejected])| cells![day, link(accepted), link(rejected)]);
     Table::new([t("Day"), t("Accepted"), t("Rejected")], rows)
 }
 
 fn method(label: &str) -> Text {
-    Method::iter()
-        .find(|method| method.into_str() == label)
-        .map(words::method)
-        .text()
+    let method = Method::iter().find(|method| method.into_str() == label);
+    method.map(words::method).text()
 }
 
 /// Only the summaries of floods have no reason of their own.
@@ -197,18 +185,12 @@ fn reason(label: &str) -> Text {
 
 /// A rise in failures with the changes before it, and a sentence for the top while it lasts.
 pub(super) async fn failure_spike(visit: &Visit) -> Result<(Option<Finding>, Html), Refused> {
-    let (console, now_ms) = (&visit.console, visit.reader.now_ms);
-    let found = console
-        .services
-        .audit
-        .failure_spike(console.services.statistics.clone(), now_ms)
-        .await;
+    let (services, now_ms) = (&visit.services, visit.reader.now_ms);
+    let found = services.audit.failure_spike(services.statistics.clone(), now_ms).await;
     let Some(failure_spike) = found.map_err(Refused::internal)? else {
         return Ok((None, Html::default()));
     };
-    let during = Values::default()
-        .with("since_ms", failure_spike.during_ms.start)
-        .with("until_ms", failure_spike.during_ms.end);
+    let during = between(failure_spike.during_ms.start, failure_spike.during_ms.end);
     let address = during.with("result", "rejected").at("/audit");
     let mostly = t("Most frequent reason: {reason}.").with("reason", reason(failure_spike.reason));
     let shares = t("{from} to {until}: {percent}% of logins failed, compared with the usual {usual}%.")
@@ -228,5 +210,5 @@ pub(super) async fn failure_spike(visit: &Visit) -> Result<(Option<Finding>, Htm
         let remedy = t("Check the reason and the changes below.");
         Finding::new(Tone::Warning, t("More logins are failing than usual"), remedy, address)
     });
-    Ok((finding, card.part(changes).html().within("home-rise")))
+    Ok((finding, card.part(changes).within("home-rise")))
 }

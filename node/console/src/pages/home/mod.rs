@@ -1,4 +1,4 @@
-//! The dashboard: whether logins work, how many there were, and what needs a person.
+//! The dashboard: whether logins work, how many there were, and what needs attention.
 //!
 //! Each count is a link to the list that it counts. The search box is that of the frame, drawn larger here.
 
@@ -6,15 +6,13 @@ mod findings;
 mod logins;
 mod services;
 
+use quorate_app::AuditFilter;
 use quorate_app::lists::PeopleFilter;
 use quorate_app::nodes::Survey;
-use quorate_app::{AuditFilter, AuditQuery, Order};
-use quorate_core::audit::AuditRecord;
-use tokio::time::Instant;
 
 use self::findings::Finding;
 use crate::limits;
-use crate::pages::audit::Events;
+use crate::pages::audit::{self, Events};
 use crate::pages::{backups, cluster};
 use crate::prelude::*;
 
@@ -32,7 +30,7 @@ struct Headline {
     invite: Option<Link>,
 }
 
-/// A count of things that need a person.
+/// A count of things that need attention.
 #[derive(Template)]
 #[template(path = "pages/home/tile.html")]
 struct Tile {
@@ -66,14 +64,11 @@ async fn show(visit: Visit) -> Outcome {
             invite: None,
         };
         let (people, _) = people(&visit).await?;
-        return visit.show(
-            page.part(Html::of(headline))
-                .part(disowned)
-                .part(people.within("home-tiles")),
-        );
+        let page = page.part(Html::of(headline)).part(disowned);
+        return visit.show(page.part(people.within("home-tiles")));
     }
     let (survey, people, logins, failure_spike, events, ways_in) = tokio::join!(
-        visit.console.nodes.survey(visit.actor()),
+        visit.survey(),
         people(&visit),
         logins::cards(&visit),
         logins::failure_spike(&visit),
@@ -107,67 +102,30 @@ fn unreadable(refused: Refused) -> Html {
 
 /// Their tiles, and the link to invite those without a factor.
 async fn people(visit: &Visit) -> Result<(Html, Option<Link>), Refused> {
-    let (administrator, actor) = (&visit.services.administrator, visit.actor());
-    let (locked, without) = tokio::try_join!(
-        administrator.listings.count_people(actor, PeopleFilter::locked()),
-        administrator
-            .listings
-            .count_people(actor, PeopleFilter::without_factor()),
-    )?;
+    let listings = &visit.services.administrator.listings;
+    let count = |filter| listings.count_people(visit.actor(), filter);
+    let (locked, without) = tokio::try_join!(count(PeopleFilter::locked()), count(PeopleFilter::without_factor()))?;
     let tiles = Html::all([
         tile("lock", t("Locked users"), locked, "/people?state=locked"),
         tile("key", t("Without a factor"), without, "/people?factor=none"),
     ]);
     let invite = Link::new(t("Invite all users without a factor"), "/people/invite").class("button");
-    Ok((
-        tiles,
-        (without > 0 && visit.may(Permission::ManageUsers)).then_some(invite),
-    ))
+    let can_invite = without > 0 && visit.may(Permission::ManageUsers);
+    Ok((tiles, can_invite.then_some(invite)))
 }
 
 fn chores(visit: &Visit, survey: &Survey) -> Html {
     let certificates = cluster::certificates::due(survey, visit.reader.now_ms);
     let backups = backups::due(survey, visit.reader.now_ms);
+    let (pending, to_renew) = (visit.state().pending().count(), "/cluster/certificates?due=1");
     Html::all([
-        tile(
-            "clock",
-            t("Pending changes"),
-            visit.state().pending().count(),
-            "/pending",
-        ),
-        tile(
-            "shield",
-            t("Certificates to renew"),
-            certificates,
-            "/cluster/certificates?due=1",
-        ),
+        tile("clock", t("Pending changes"), pending, "/pending"),
+        tile("shield", t("Certificates to renew"), certificates, to_renew),
         tile("archive", t("Backups that need attention"), backups, "/backups?due=1"),
     ])
 }
 
 async fn last_events(visit: &Visit) -> Result<Html, Refused> {
-    let records = newest(visit, AuditFilter::default(), limits::LAST_EVENTS).await?;
-    let card = Card::new(t("Recent events")).action(Link::new(t("Show all"), "/audit").class("button small"));
-    Ok(card.part(Html::of(Events::new(visit, &records))).html())
-}
-
-/// The last audit records that match, newest first.
-pub(super) async fn newest(visit: &Visit, filter: AuditFilter, limit: usize) -> Result<Vec<AuditRecord>, Refused> {
-    if !visit.may(Permission::ReadAudit) {
-        return Ok(Vec::new());
-    }
-    let query = AuditQuery {
-        filter,
-        range: 0..u64::MAX,
-        order: Order::NewestFirst,
-        limit,
-        deadline: Instant::now() + quorate_app::limits::AUDIT_LOOK,
-    };
-    Ok(visit
-        .services
-        .audit
-        .list(query)
-        .await
-        .map_err(Refused::internal)?
-        .records)
+    let records = audit::recent(visit, AuditFilter::default(), limits::LAST_EVENTS).await?;
+    Ok(Events::new(visit, &records).card("/audit").html())
 }

@@ -1,4 +1,4 @@
-//! Nodes, background jobs, directories and gateways, each as the node sees it that has the worst to say.
+//! Nodes, background jobs, directories and gateways, each in the worst state that any node reports.
 
 use std::collections::BTreeMap;
 
@@ -23,22 +23,20 @@ pub(super) fn cards(visit: &Visit, survey: &Survey) -> Html {
 
 fn card(title: Text, lines: Vec<Html>) -> Card {
     Card::new(title).part(match lines.is_empty() {
-        true => t("None in use.").html().within("muted"),
+        true => t("None in use.").within("muted"),
         false => Html::all(lines).within("home-lines"),
     })
 }
 
 fn line(name: impl IntoHtml, standing: impl IntoHtml) -> Html {
-    name.html().within("home-name").and(standing).within("row")
+    name.within("home-name").and(standing).within("row")
 }
 
 fn nodes(visit: &Visit, survey: &Survey) -> Vec<Html> {
     let lines = survey.nodes.iter().map(|one| {
         let restart = node::restart_button(visit, survey, one).map(|button| button.class("small"));
-        line(
-            words::name(survey, &one.member),
-            words::standing(one).html().and(Html::all(restart)),
-        )
+        let standing = words::standing(one).html().and(Html::all(restart));
+        line(words::name(survey, &one.member), standing)
     });
     lines.collect()
 }
@@ -49,10 +47,8 @@ fn jobs(survey: &Survey) -> Vec<Html> {
         let so_far = worst.entry(*job).or_insert(state);
         *so_far = state.max(*so_far);
     }
-    worst
-        .into_iter()
-        .map(|(job, state)| line(words::job(job), words::job_state(state)))
-        .collect()
+    let line = |(job, state)| line(words::job(job), words::job_state(state));
+    worst.into_iter().map(line).collect()
 }
 
 fn directories(state: &State, survey: &Survey) -> Vec<Html> {
@@ -65,10 +61,8 @@ fn directories(state: &State, survey: &Survey) -> Vec<Html> {
         }
         let link = Link::new(&directory.name, format!("/directories/{}", directory.id)).html();
         for (name, health) in worst {
-            lines.push(line(
-                link.clone().and(name.html().within("muted")),
-                connections::health(health),
-            ));
+            let name = link.clone().and(name.within("muted"));
+            lines.push(line(name, connections::health(health)));
         }
     }
     lines

@@ -71,7 +71,7 @@ pub(super) struct Line {
     pub(super) coded: Vec<CodedMessage>,
 }
 
-/// What needs a person comes first.
+/// What needs attention comes first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub(super) enum Verdict {
     Invalid,
@@ -98,7 +98,7 @@ impl Job {
         excerpt(&self.state.borrow(), from)
     }
 
-    /// Goes on to `next` if it waits for a decision, and returns how it was before. The first decision counts.
+    /// Moves to `next` if it waits for a decision, and returns the previous state. The first decision counts.
     pub(super) fn decide(&self, next: Stage) -> Snapshot {
         let mut before = excerpt(&self.state.borrow(), 0);
         self.state.send_modify(|state| {
@@ -134,17 +134,12 @@ impl Job {
 }
 
 fn excerpt(whole: &Snapshot, from: usize) -> Snapshot {
+    let lines = whole.lines.iter().skip(from).take(limits::IMPORT_LINES);
     Snapshot {
         file: whole.file.clone(),
         stage: whole.stage.clone(),
         summary: whole.summary.clone(),
-        lines: whole
-            .lines
-            .iter()
-            .skip(from)
-            .take(limits::IMPORT_LINES)
-            .cloned()
-            .collect(),
+        lines: lines.cloned().collect(),
     }
 }
 
@@ -154,6 +149,7 @@ fn line(row: &RowReport) -> Line {
         RowOutcome::Wrong { field, sentence } => (Verdict::Invalid, field.into_owned(), sentence),
         RowOutcome::Skipped { reason } => (Verdict::Skipped, String::new(), reason),
     };
+    let messages = row.notes.iter().chain([&sentence]);
     Line {
         number: row.line,
         subject: row.subject.clone(),
@@ -161,12 +157,7 @@ fn line(row: &RowReport) -> Line {
         field,
         sentence: sentence.to_string(),
         notes: row.notes.iter().map(Message::to_string).collect(),
-        coded: row
-            .notes
-            .iter()
-            .chain([&sentence])
-            .filter_map(CodedMessage::of)
-            .collect(),
+        coded: messages.filter_map(CodedMessage::of).collect(),
     }
 }
 
@@ -178,10 +169,8 @@ pub(super) struct Runner {
 
 impl Runner {
     pub(super) async fn run(self, plan: Plan, _place: OwnedSemaphorePermit) {
-        let end = self
-            .carry_out(plan)
-            .await
-            .unwrap_or_else(|refused| Stage::Stopped(refused.0));
+        let end = self.carry_out(plan).await;
+        let end = end.unwrap_or_else(|refused| Stage::Stopped(refused.0));
         self.job.state.send_modify(|state| state.stage = end);
     }
 
@@ -231,8 +220,7 @@ impl Destination for Runner {
     }
 
     fn progress(&self, phase: Phase, done: usize, of: usize) {
-        self.job
-            .state
-            .send_modify(|state| state.stage = Stage::Working { phase, done, of });
+        let stage = Stage::Working { phase, done, of };
+        self.job.state.send_modify(|state| state.stage = stage);
     }
 }

@@ -1,7 +1,7 @@
 //! The imports that this node holds, and how other nodes reach them.
 //!
 //! A file is too large for a form and full of secrets, so it stays in the memory of the node that received it. The
-//! page's address names that node, and the others pass their visitors' wishes on to it.
+//! page's address names that node, and the others forward their visitors' requests to it.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -87,18 +87,12 @@ impl Imports {
 
     /// A place for this user's next file, for which their previous dry run makes room.
     pub(super) async fn place_for(&self, user: u64) -> Option<OwnedSemaphorePermit> {
-        let previous = self
-            .jobs
-            .lock()
-            .get(&user)
-            .map(|job| job.decide(Stage::Discarded).stage);
-        if let Some(Stage::Working { .. }) = previous {
+        let previous = self.jobs.lock().get(&user).cloned();
+        if let Some(Stage::Working { .. }) = previous.map(|job| job.decide(Stage::Discarded).stage) {
             return None;
         }
-        tokio::time::timeout(limits::IMPORT_WAIT, self.places.clone().acquire_owned())
-            .await
-            .ok()?
-            .ok()
+        let place = self.places.clone().acquire_owned();
+        tokio::time::timeout(limits::IMPORT_WAIT, place).await.ok()?.ok()
     }
 
     pub(super) fn keep(&self, user: u64, job: Arc<Job>) {

@@ -25,10 +25,8 @@ pub(super) async fn take(visit: Visit) -> Outcome {
         return wrong("file", t("Choose a file."));
     };
     let Some(place) = console.imports.place_for(user).await else {
-        return wrong(
-            "file",
-            t("Another import is in progress. Try again when it has finished."),
-        );
+        let why = t("Another import is in progress. Try again when it has finished.");
+        return wrong("file", why);
     };
     let now_ms = console.services.clock.now_ms();
     let runner = Runner {
@@ -49,12 +47,11 @@ pub(super) async fn take(visit: Visit) -> Outcome {
 
 fn page(visit: &Visit, form: Form) -> Outcome {
     let lead = t("Import users and tokens from another product. You can review a dry run before anything changes.");
-    visit.show(Page::new(t("Import")).lead(lead).part(form.html().within("card")))
+    visit.show(Page::new(t("Import")).lead(lead).part(form.within("card")))
 }
 
 fn form(visit: &Visit) -> Form {
     let formats = Format::iter().map(|format| (format.name(), format_name(format)));
-    let formats = [("", t("Detect automatically"))].into_iter().chain(formats);
     let products = "CSV, LDIF, privacyIDEA, FreeRADIUS, PSKC, SafeNet, Yubico, otpauth";
     let hint = t("Drop a file here or choose one: {formats}. Up to {size} MiB.");
     let key = vec![
@@ -62,19 +59,15 @@ fn form(visit: &Visit) -> Form {
         Field::file("key_file", t("Key file")),
     ];
     let reading = vec![
-        Field::choice("format", t("Format"), formats),
+        Field::choice("format", t("Format"), formats).or_none(t("Detect automatically")),
         Field::line("encoding", t("Encoding"))
             .example("windows-1252")
             .hint(t("Needed only if the file is not UTF-8 or UTF-16.")),
     ];
+    let channels = channels().map(|(name, label, _)| (name, label));
     let fields = vec![
         Field::file("file", t("File")).hint(hint.with("formats", products).with("size", limits::IMPORT_BYTES >> 20)),
-        Field::choices(
-            "channels",
-            t("Send codes by"),
-            channels().map(|(name, label, _)| (name, label)),
-        )
-        .hint(t(
+        Field::choices("channels", t("Send codes by"), channels).hint(t(
             "Phone numbers and email addresses in the file become factors only for the channels that you select.",
         )),
         Field::folded(t("If the file is encrypted"), key),
@@ -115,10 +108,11 @@ fn plan(browser: &Browser, rules: &PasswordRules, now_ms: u64) -> Result<Plan, M
         .into_iter()
         .filter(|one| browser.form.all("channels").any(|name| name == one.0));
     let plan = Plan::new(import, rules, &Vec::from_iter(chosen.map(|one| one.2)), now_ms);
-    match plan.rows.len() <= IMPORT_ROWS {
-        true => Ok(plan),
-        false => Err(too_many_rows()),
+    if plan.rows.len() > IMPORT_ROWS {
+        let why = t("An import is limited to {most} users and tokens in total. Split the file.");
+        return Err(("file", why.with("most", IMPORT_ROWS)));
     }
+    Ok(plan)
 }
 
 fn options(browser: &Browser, now_ms: u64) -> Result<Options, Mistake> {
@@ -140,47 +134,31 @@ fn options(browser: &Browser, now_ms: u64) -> Result<Options, Mistake> {
 }
 
 fn mistake(browser: &Browser, error: ImportError) -> Mistake {
-    let key = browser.upload("key_file").map_or("password", |_| "key_file");
-    match error {
-        ImportError::TooLarge => {
-            let sentence = t("The file is larger than {size} MiB. Split it, or use quorate import.");
-            ("file", sentence.with("size", limits::IMPORT_BYTES >> 20))
+    let field = match error {
+        ImportError::NotUtf8 { .. } | ImportError::NotInCharset { .. } => "encoding",
+        ImportError::KeyMissing { .. } | ImportError::WrongKey | ImportError::KeyForm(_) => {
+            browser.upload("key_file").map_or("password", |_| "key_file")
         }
+        _ => "file",
+    };
+    let sentence = match error {
+        ImportError::TooLarge => t("The file is larger than {size} MiB. Split it, or use quorate import.")
+            .with("size", limits::IMPORT_BYTES >> 20),
         ImportError::TooManyRows { .. } => {
-            let sentence = t("The file has more than {most} rows. Split it.");
-            ("file", sentence.with("most", quorate_import::limits::ROWS))
+            t("The file has more than {most} rows. Split it.").with("most", quorate_import::limits::ROWS)
         }
-        ImportError::UnknownFormat => (
-            "file",
-            t("The file format was not recognised. Check the file, or select its format."),
-        ),
-        ImportError::NotUtf8 { line } | ImportError::NotInCharset { line, .. } => (
-            "encoding",
-            t("Line {line} uses a different encoding. Enter the encoding and choose the file again.")
-                .with("line", line),
-        ),
-        ImportError::KeyMissing { .. } => (
-            key,
-            t("The file is encrypted. Choose it again, and provide its password or key file."),
-        ),
-        ImportError::WrongKey => (
-            key,
-            t("The file could not be decrypted. Check the password or key, and choose the file again."),
-        ),
-        ImportError::KeyForm(why) => (
-            key,
-            t("The key cannot be used: {why}.").with("why", Text::Plain(why.into())),
-        ),
-        other => (
-            "file",
-            t("This cannot be imported: {why}.").with("why", other.message()),
-        ),
-    }
-}
-
-fn too_many_rows() -> Mistake {
-    (
-        "file",
-        t("An import is limited to {most} users and tokens in total. Split the file.").with("most", IMPORT_ROWS),
-    )
+        ImportError::UnknownFormat => t("The file format was not recognised. Check the file, or select its format."),
+        ImportError::NotUtf8 { line } | ImportError::NotInCharset { line, .. } => {
+            t("Line {line} uses a different encoding. Enter the encoding and choose the file again.").with("line", line)
+        }
+        ImportError::KeyMissing { .. } => {
+            t("The file is encrypted. Choose it again, and provide its password or key file.")
+        }
+        ImportError::WrongKey => {
+            t("The file could not be decrypted. Check the password or key, and choose the file again.")
+        }
+        ImportError::KeyForm(why) => t("The key cannot be used: {why}.").with("why", why),
+        other => t("This cannot be imported: {why}.").with("why", other.message()),
+    };
+    (field, sentence)
 }

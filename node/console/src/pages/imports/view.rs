@@ -62,7 +62,7 @@ fn gone() -> Html {
 fn again(why: Notice) -> Html {
     let remedy = t("Import the same file again to continue. Imported rows are kept, and no duplicates are created.");
     let link = Link::new(t("Import a file"), "/imports").class("button primary");
-    why.part(remedy).html().and(link.html().within("row"))
+    why.part(remedy).html().and(link.within("row"))
 }
 
 fn decision(address: &str, summary: &Summary) -> Card {
@@ -82,47 +82,29 @@ fn decision(address: &str, summary: &Summary) -> Card {
         label.map(|label| Action::new(label.with("n", summary.valid), format!("{address}/apply")).class("primary"));
     let omitted = t("Users whose phone number or email address is skipped because no codes are sent to it: {count}");
     let omitted = (summary.addresses_omitted > 0).then(|| omitted.with("count", summary.addresses_omitted));
-    let notes = summary
-        .notes
-        .iter()
-        .map(|note| translated(note, &summary.coded))
-        .chain(omitted);
+    let notes = summary.notes.iter().map(|note| translated(note, &summary.coded));
     let format = summary.format.parse().ok().map(format_name);
+    let discard = Action::new(t("Discard"), format!("{address}/discard"));
     Card::new(t("Dry run"))
         .lead(t("Format: {format}. Nothing has changed yet.").with("format", format))
         .part(verdict)
-        .part(Html::all(notes.map(|note| note.html().within("muted"))))
-        .part(
-            Html::all(apply)
-                .and(Action::new(t("Discard"), format!("{address}/discard")))
-                .within("row"),
-        )
+        .part(Html::all(notes.chain(omitted).map(|note| note.within("muted"))))
+        .part(Html::all(apply).and(discard).within("row"))
 }
 
 fn lines(visit: &Visit, Snapshot { summary, lines, .. }: Snapshot, from: usize) -> Card {
     let link = |label: Text, from: usize| Link::new(label, format!("{}?from={from}", visit.path())).class("button");
-    let Summary {
-        valid,
-        invalid,
-        skipped,
-        ..
-    } = summary;
+    let (valid, invalid, skipped) = (summary.valid, summary.invalid, summary.skipped);
     let end = from.saturating_add(IMPORT_LINES);
     let previous = (from > 0).then(|| link(t("Previous"), from.saturating_sub(IMPORT_LINES)));
     let next = (end < valid + invalid + skipped).then(|| link(t("Next"), end));
     let counts = t("Valid: {valid} · Invalid: {invalid} · Skipped: {skipped}");
+    let counts = counts.with("valid", valid).with("invalid", invalid);
+    let columns = [t("Name"), t("Line"), t("Result"), t("Details")];
     Card::new(t("Rows"))
-        .lead(
-            counts
-                .with("valid", valid)
-                .with("invalid", invalid)
-                .with("skipped", skipped),
-        )
+        .lead(counts.with("skipped", skipped))
         .action(Html::all(previous.into_iter().chain(next)))
-        .part(Table::new(
-            [t("Name"), t("Line"), t("Result"), t("Details")],
-            lines.into_iter().map(line),
-        ))
+        .part(Table::new(columns, lines.into_iter().map(line)))
 }
 
 fn translated(english: &str, coded: &[quorate_api::CodedMessage]) -> Text {
@@ -139,16 +121,9 @@ fn line(line: Line) -> [Html; 4] {
         Verdict::Skipped => (Badge(Tone::Neutral, t("Skipped")), said),
         Verdict::Valid => (Badge(Tone::Good, t("Valid")), said),
     };
-    let notes = line
-        .notes
-        .into_iter()
-        .map(|note| translated(&note, &line.coded).html().within("muted"));
-    [
-        line.subject.html(),
-        line.number.html(),
-        badge.html(),
-        said.html().and(Html::all(notes)),
-    ]
+    let notes = line.notes.iter().map(|note| translated(note, &line.coded));
+    let said = said.html().and(Html::all(notes.map(|note| note.within("muted"))));
+    cells![line.subject, line.number, badge, said]
 }
 
 fn finished(result: &ImportResult) -> Html {
@@ -161,30 +136,20 @@ fn finished(result: &ImportResult) -> Html {
         let sentence = t("Users who need a new password because their hash is not supported: {count}");
         verdict = verdict.part(sentence.with("count", result.passwords_left_out));
     }
+    let row = |label: Text, list: &str, [new, old]: [u64; 2]| cells![Link::new(label, list), new, old];
+    let users = [result.users_created, result.users_there_before];
+    let tokens = [result.tokens_created, result.tokens_there_before];
+    let rules = [result.reply_rules_created, result.reply_rules_there_before];
     let kinds = [
-        (t("Users"), "/people", result.users_created, result.users_there_before),
-        (
-            t("Tokens"),
-            "/tokens",
-            result.tokens_created,
-            result.tokens_there_before,
-        ),
-        (
-            t("Reply rules"),
-            "/reply-rules",
-            result.reply_rules_created,
-            result.reply_rules_there_before,
-        ),
+        row(t("Users"), "/people", users),
+        row(t("Tokens"), "/tokens", tokens),
+        row(t("Reply rules"), "/reply-rules", rules),
     ];
-    let kinds = kinds.map(|(label, list, new, old)| [Link::new(label, list).html(), new.html(), old.html()]);
     let mut card = Card::new(t("Result"))
         .action(Link::new(t("Import a file"), "/imports").class("button"))
         .part(Table::new([t("Kind"), t("Newly created"), t("Already present")], kinds));
     if result.left_out > 0 {
-        let rows = result
-            .first_left_out
-            .iter()
-            .map(|(name, why)| [name.html(), Text::Plain(why.clone()).html()]);
+        let rows = result.first_left_out.iter().map(|(name, why)| cells![name, why]);
         card = card.part(Table::new([t("Not imported"), t("Details")], rows));
     }
     verdict.html().and(card)

@@ -19,16 +19,15 @@ async fn show(visit: Visit) -> Outcome {
         Some(_) => unseal_card(unseal_form(&visit, &status)),
         None => rotate_card(rotate_form(&visit)),
     };
-    visit.show(page(&status).part(Html::all(may.then_some(card))))
+    visit.show(page(&status).part(card.only_if(may)))
 }
 
 async fn rotate(visit: Visit) -> Outcome {
     let form = rotate_form(&visit);
     let Err(refused) = visit.api(ROTATE_KEY).form(&form).await else {
-        return visit.done(
-            "/key",
-            t("A new key is in use. Copy it from a node to a safe place. You need it to restore new backups."),
-        );
+        let sentence =
+            t("A new key is in use. Copy it from a node to a safe place. You need it to restore new backups.");
+        return visit.done("/key", sentence);
     };
     let status = visit.api(SHOW_KEY).call().await?;
     visit.show(page(&status).part(rotate_card(form.refused(&refused))))
@@ -72,18 +71,14 @@ fn sealed(status: &KeyStatus) -> impl Iterator<Item = &NodeKey> {
 }
 
 fn rotate_form(visit: &Visit) -> Form {
-    let grace = Field::duration("grace_ms", t("Accept the previous key for")).hint(t(
-        "Leave empty so that logins in progress can finish. Enter 0 if the key was stolen.",
-    ));
+    let hint = t("Leave empty so that logins in progress can finish. Enter 0 if the key was stolen.");
+    let grace = Field::duration("grace_ms", t("Accept the previous key for")).hint(hint);
     Form::new(visit, "/key/rotate", t("Rotate the key"), vec![grace])
 }
 
 fn rotate_card(form: Form) -> Card {
-    Card::new(t("Key rotation"))
-        .lead(t(
-            "All secrets are re-encrypted without interrupting logins. Then all console sessions end.",
-        ))
-        .part(form)
+    let lead = t("All secrets are re-encrypted without interrupting logins. Then all console sessions end.");
+    Card::new(t("Key rotation")).lead(lead).part(form)
 }
 
 fn unseal_form(visit: &Visit, status: &KeyStatus) -> Form {

@@ -3,6 +3,7 @@
 //! Filters, order and page are the query of the address, so a list is a link. The page, its export and a bulk action on
 //! all matches get their rows from the same [`Sheet`], so they cannot differ.
 
+pub(super) mod offers;
 mod people;
 mod query;
 mod sheet;
@@ -12,26 +13,22 @@ mod views;
 use std::collections::BTreeSet;
 
 use quorate_app::BulkAction;
-use quorate_ui::protect;
+use quorate_core::UserId;
 use strum::IntoEnumIterator;
 
 use self::query::Query;
 use self::sheet::{Cell, Column, Row};
 pub(super) use self::sheet::{Extent, Sheet};
-use crate::pages::bulk;
 use crate::prelude::*;
 use crate::{csv, limits};
 
 pub(super) fn routes(routes: Routes) -> Routes {
     List::iter().fold(routes, |routes, list| {
+        let (export, set_view) = (move |visit| export(visit, list), move |visit| views::set(visit, list));
         routes
             .page(list.path(), Permission::ReadUsers, move |visit| show(visit, list))
-            .ask(&list.below("export"), Permission::ExportUsers, move |visit| {
-                export(visit, list)
-            })
-            .change(&list.below("views"), Permission::ReadUsers, move |visit| {
-                views::set(visit, list)
-            })
+            .ask(&list.below("export"), Permission::ExportUsers, export)
+            .change(&list.below("views"), Permission::ReadUsers, set_view)
     })
 }
 
@@ -68,6 +65,14 @@ impl List {
         match self {
             List::People => t("Users"),
             List::Tokens => t("Tokens"),
+        }
+    }
+
+    /// What adding a row and the bulk actions need.
+    pub(super) fn permission(self) -> Permission {
+        match self {
+            List::People => Permission::ManageUsers,
+            List::Tokens => Permission::ManageTokens,
         }
     }
 
@@ -138,10 +143,8 @@ impl Shape {
     /// The same list sorted by this column, or the other way round if it is already.
     fn sorted_by(&self, column: &Column) -> String {
         let sign = if column.sorted == Some("ascending") { "-" } else { "" };
-        self.query
-            .understood
-            .with("sort", format!("{sign}{}", column.key))
-            .at(self.list.path())
+        let sorted = self.query.understood.with("sort", format!("{sign}{}", column.key));
+        sorted.at(self.list.path())
     }
 }
 
@@ -152,12 +155,12 @@ async fn show(visit: Visit, list: List) -> Outcome {
 /// The list, with what was wrong with a form on it.
 pub(super) async fn show_with(visit: &Visit, list: List, notice: Option<Notice>) -> Outcome {
     let sheet = list.sheet(visit, &visit.query, Extent::Page(limits::LIST_ROWS)).await?;
-    let (permission, add) = match list {
-        List::People => (Permission::ManageUsers, t("Add a user")),
-        List::Tokens => (Permission::ManageTokens, t("Add a token")),
+    let add = match list {
+        List::People => t("Add a user"),
+        List::Tokens => t("Add a token"),
     };
     let mut page = Page::new(list.title());
-    if visit.may(permission) {
+    if visit.may(list.permission()) {
         let invite = people::invitation(&sheet.query.understood).filter(|_| list == List::People && sheet.total > 0);
         page = page
             .action(Html::all(invite))
@@ -167,14 +170,14 @@ pub(super) async fn show_with(visit: &Visit, list: List, notice: Option<Notice>)
     let page = page
         .part(Html::all(notice.into_iter().chain(sheet.notice)))
         .part(views::of(visit, list, &sheet.query.understood));
-    let actions = bulk::offered(list).filter(|offer| visit.may(offer.action.permission()));
+    let actions = offers::offered(list).filter(|action| visit.may(action.permission()));
     visit.show(page.part(Html::of(Shape {
         list,
         query: sheet.query,
         rows: sheet.rows.collect(),
         total: sheet.total,
         page: sheet.page,
-        actions: actions.map(|offer| (offer.key, offer.label)).collect(),
+        actions: actions.map(offers::name).collect(),
         may_export: visit.may(Permission::ExportUsers),
         selected: selected(visit),
     })))
@@ -187,35 +190,30 @@ pub(super) fn selected(visit: &Visit) -> Vec<u64> {
 }
 
 async fn export(visit: Visit, list: List) -> Outcome {
-    let (sheet, reader) = (
-        list.sheet(&visit, &visit.query, Extent::Whole).await?,
-        visit.reader.clone(),
-    );
+    let sheet = list.sheet(&visit, &visit.query, Extent::Whole).await?;
+    let columns = sheet.query.columns.into_iter().map(|column| column.label).collect();
+    let texts = |row: Row| (row.cells.iter().map(Cell::text).cloned().collect(), row.person);
+    download(&visit, list.name(), columns, sheet.rows.map(texts)).await
+}
+
+/// Sends rows as a file, and records in the audit log which users they name.
+pub(super) async fn download(
+    visit: &Visit,
+    name: &str,
+    columns: Vec<Text>,
+    rows: impl Iterator<Item = (Vec<Text>, Option<UserId>)> + Send + 'static,
+) -> Outcome {
+    let reader = visit.reader.clone();
     let write = move || {
-        let (mut file, mut people) = (csv::BEGIN.to_owned(), BTreeSet::new());
-        csv::line(
-            &mut file,
-            sheet.query.columns.iter().map(|column| column.label.read_by(&reader)),
-        );
-        for row in sheet.rows {
-            csv::line(
-                &mut file,
-                row.cells.iter().map(Cell::text).map(|text| text.read_by(&reader)),
-            );
-            people.extend(row.person);
+        let (mut file, mut users) = (csv::begin(columns, &reader), BTreeSet::new());
+        for (cells, user) in rows {
+            csv::translated_line(&mut file, cells, &reader);
+            users.extend(user);
         }
-        (file, people)
+        (file, users)
     };
-    let (file, people) = tokio::task::spawn_blocking(write).await.map_err(Refused::internal)?;
-    visit
-        .services
-        .administrator
-        .listings
-        .export_list(visit.actor(), people)
-        .await?;
-    Ok(protect::download(
-        &format!("{}.csv", list.name()),
-        csv::MEDIA_TYPE,
-        file,
-    ))
+    let (file, users) = tokio::task::spawn_blocking(write).await.map_err(Refused::internal)?;
+    let listings = &visit.services.administrator.listings;
+    listings.export_list(visit.actor(), users).await?;
+    Ok(csv::download(name, file))
 }

@@ -20,12 +20,8 @@ pub(super) async fn sheet(visit: &Visit, mut query: Query) -> Result<Sheet, Refu
         (t("Role"), Some(("role", PeopleOrder::Role))),
         (t("Directory"), None),
     ]);
-    let listed = visit
-        .services
-        .administrator
-        .listings
-        .list_people(visit.actor(), filter, window)
-        .await?;
+    let listings = &visit.services.administrator.listings;
+    let listed = listings.list_people(visit.actor(), filter, window).await?;
     Ok(Sheet::new(query, listed, row))
 }
 
@@ -52,37 +48,25 @@ fn filter(state: &State, query: &mut Query) -> PeopleFilter {
         ("awaited", t("Invited, not enrolled"), FactorState::Awaited),
         ("some", t("At least one"), FactorState::Present),
     ];
-    let kinds = CodeKind::iter().filter(|kind| {
-        !matches!(
-            kind,
-            CodeKind::Registration | CodeKind::Passkey | CodeKind::Qr | CodeKind::Link
-        )
-    });
+    let hidden = [CodeKind::Registration, CodeKind::Passkey, CodeKind::Qr, CodeKind::Link];
+    let kinds = CodeKind::iter().filter(|kind| !hidden.contains(kind));
     let roles = Role::iter().map(|role| (role.into_str(), words::role(role), Roles::Only(role)));
     let roles = roles.chain([("privileged", t("Privileged users"), Roles::Privileged)]);
-    let directories = state
-        .directories()
-        .map(|one| (&*one.name, one.name.text(), Some(one.id)));
+    let directories = state.directories().map(|it| (&*it.name, it.name.text(), Some(it.id)));
+    let directories = directories.chain([("-", t("Local"), None)]);
     PeopleFilter {
         text: query.line("q", t("Name contains")).unwrap_or_default(),
         state: query.choice("state", t("Status"), states),
         factor: query.choice("factor", t("Factors"), factors),
         kind: query.kind(t("Kind of factor"), kinds),
         roles: query.choice("role", t("Role"), roles),
-        directory: query.choice(
-            "directory",
-            t("Directory"),
-            directories.chain([("-", t("Local"), None)]),
-        ),
+        directory: query.choice("directory", t("Directory"), directories),
         group: query.line("group", t("Group")),
     }
 }
 
 fn row(state: &State, user: &Arc<User>, now_ms: u64) -> Row {
-    let directory = user
-        .origin
-        .as_ref()
-        .and_then(|origin| state.directory(origin.directory));
+    let directory = user.origin.as_ref().and_then(|it| state.directory(it.directory));
     Row {
         id: user.id.0,
         name: user.name.text(),

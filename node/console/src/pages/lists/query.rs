@@ -7,6 +7,7 @@ use quorate_ui::words;
 use super::{Column, Extent};
 use crate::prelude::*;
 
+#[derive(Default)]
 pub(super) struct Query {
     asked: Values,
     extent: Extent,
@@ -31,10 +32,7 @@ impl Query {
         Self {
             asked: asked.clone(),
             extent,
-            understood: Values::default(),
-            filters: Vec::new(),
-            columns: Vec::new(),
-            unknown: None,
+            ..Self::default()
         }
     }
 
@@ -60,11 +58,8 @@ impl Query {
     }
 
     pub(super) fn kind(&mut self, label: Text, of: impl IntoIterator<Item = CodeKind>) -> Option<CodeKind> {
-        self.choice(
-            "kind",
-            label,
-            of.into_iter().map(|kind| (kind.into_str(), words::kind(kind), kind)),
-        )
+        let kinds = of.into_iter().map(|kind| (kind.into_str(), words::kind(kind), kind));
+        self.choice("kind", label, kinds)
     }
 
     /// Takes the columns, each with its key and order if it can be sorted by. `sort=-key` is descending.

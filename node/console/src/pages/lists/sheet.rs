@@ -6,10 +6,11 @@ use quorate_core::{State, UserId};
 use super::Query;
 use crate::prelude::*;
 
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, Default)]
 pub(crate) enum Extent {
     /// The page that the query names, of so many rows.
     Page(usize),
+    #[default]
     Whole,
 }
 
@@ -50,27 +51,18 @@ impl Sheet {
     /// A filter that is not understood matches nothing: ignoring it would widen a bulk action.
     pub(super) fn new<T: Send + 'static>(query: Query, mut listed: Listed<T>, row: fn(&State, &T, u64) -> Row) -> Self {
         let sentence = t("This link filters by “{value}”, which was not found. Choose other filters.");
-        let notice = query
-            .unknown
-            .as_ref()
-            .map(|value| Notice::warning(sentence.with("value", value)));
+        let warning = |value| Notice::warning(sentence.with("value", value));
+        let notice = query.unknown.as_ref().map(warning);
         if notice.is_some() {
             (listed.rows, listed.total) = (Vec::new(), 0);
         }
-        let Listed {
-            rows,
-            total,
-            page,
-            state,
-            now_ms,
-        } = listed;
-        let rows = Box::new(rows.into_iter().map(move |one| row(&state, &one, now_ms)));
+        let row = move |one: T| row(&listed.state, &one, listed.now_ms);
         Self {
-            total,
+            total: listed.total,
             notice,
             query,
-            page,
-            rows,
+            page: listed.page,
+            rows: Box::new(listed.rows.into_iter().map(row)),
         }
     }
 
@@ -82,10 +74,8 @@ impl Sheet {
     /// The rows without anything to sort or select by.
     pub(crate) fn table(self) -> Table {
         let columns = Vec::from_iter(self.query.columns.into_iter().map(|column| column.label));
-        Table::new(
-            columns,
-            self.rows.map(|row| Vec::from_iter(row.cells.iter().map(Cell::shown))),
-        )
+        let rows = self.rows.map(|row| Vec::from_iter(row.cells.iter().map(Cell::shown)));
+        Table::new(columns, rows)
     }
 }
 

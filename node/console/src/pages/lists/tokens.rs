@@ -21,18 +21,13 @@ pub(super) async fn sheet(visit: &Visit, mut query: Query) -> Result<Sheet, Refu
         (t("Status"), Some(("state", TokenOrder::State))),
         (t("Last login"), Some(("used", TokenOrder::LastUse))),
     ]);
-    let (doubt, console) = (filter.unused_ms.and_then(|ms| doubt(visit, ms)), &visit.console);
-    let listed = console
-        .services
-        .administrator
-        .listings
-        .list_tokens(visit.actor(), console.services.statistics.clone(), filter, window)
-        .await?;
-    let sheet = Sheet::new(query, listed, row);
-    Ok(Sheet {
-        notice: sheet.notice.or(doubt),
-        ..sheet
-    })
+    let doubt = filter.unused_ms.and_then(|ms| doubt(visit, ms));
+    let listings = &visit.services.administrator.listings;
+    let statistics = visit.services.statistics.clone();
+    let listed = listings.list_tokens(visit.actor(), statistics, filter, window).await?;
+    let mut sheet = Sheet::new(query, listed, row);
+    sheet.notice = sheet.notice.or(doubt);
+    Ok(sheet)
 }
 
 fn filter(query: &mut Query) -> TokenFilter {
@@ -49,19 +44,17 @@ fn filter(query: &mut Query) -> TokenFilter {
     let owners = [("person", t("Assigned"), false), ("stock", t("Unassigned"), true)];
     let spans = [("30", 30), ("90", 90), ("180", 180), ("365", 365)];
     let spans = spans.map(|(key, days)| (key, Text::duration(days * DAY_MS), days * DAY_MS));
+    let kinds = CodeKind::iter().filter(|kind| !matches!(kind, CodeKind::Qr | CodeKind::Link));
     TokenFilter {
         text: query.line("q", t("Serial or owner contains")).unwrap_or_default(),
-        kind: query.kind(
-            t("Kind"),
-            CodeKind::iter().filter(|kind| !matches!(kind, CodeKind::Qr | CodeKind::Link)),
-        ),
+        kind: query.kind(t("Kind"), kinds),
         state: query.choice("state", t("Status"), states),
         in_stock: query.choice("owner", t("Owner"), owners),
         unused_ms: query.choice("unused", t("Unused for"), spans),
     }
 }
 
-/// Nobody should delete tokens that only look unused.
+/// No one should delete tokens that only look unused.
 fn doubt(visit: &Visit, unused_ms: u64) -> Option<Notice> {
     let standing = visit.services.statistics.standing();
     let has_gap = standing.complete_from_ms > visit.reader.now_ms.saturating_sub(unused_ms);

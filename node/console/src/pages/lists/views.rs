@@ -34,25 +34,16 @@ pub(super) fn of(visit: &Visit, list: List, query: &Values) -> Html {
         ],
     };
     let address = |query: &str| Values::parse(query.as_bytes()).at(list.path());
-    let own = || {
-        visit
-            .session
-            .user
-            .views
-            .iter()
-            .flatten()
-            .filter(|view| *view.list == *list.name())
-    };
-    let views = built_in
-        .into_iter()
-        .chain(own().map(|view| (view.name.text(), &*view.query)));
+    let saved = visit.session.user.views.iter().flatten();
+    let own = Vec::from_iter(saved.filter(|view| *view.list == *list.name()));
+    let named = own.iter().map(|view| (view.name.text(), &*view.query));
+    let views = built_in.into_iter().chain(named);
     let views = Vec::from_iter(views.map(|(name, query)| (name, address(query))));
     let current = query.at(list.path());
+    let saved = own.iter().find(|view| address(&view.query) == current);
     Html::of(Views {
         action: query.at(&list.below("views")),
-        saved: own()
-            .find(|view| address(&view.query) == current)
-            .map(|view| view.name.to_string()),
+        saved: saved.map(|view| view.name.to_string()),
         can_save: views.iter().all(|view| view.1 != current),
         typed: visit.form.get("name").to_owned(),
         views,
@@ -71,13 +62,8 @@ pub(super) async fn set(visit: Visit, list: List) -> Outcome {
         name: visit.form.get("name").trim().into(),
         query,
     };
-    let why = match visit
-        .services
-        .administrator
-        .listings
-        .set_view(visit.actor(), view)
-        .await
-    {
+    let listings = &visit.services.administrator.listings;
+    let why = match listings.set_view(visit.actor(), view).await {
         Ok(()) => return visit.done(&visit.query.at(list.path()), sentence),
         Err(AdminError::Refused(Refusal::LimitReached)) => {
             t("You can save up to {n} views. Remove one first.").with("n", VIEWS_PER_USER)

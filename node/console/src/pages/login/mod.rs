@@ -11,8 +11,8 @@ use quorate_ui::words;
 pub(crate) use self::disowned::disowned;
 pub(crate) use self::told::Told;
 use crate::limits;
-use crate::pages::person;
 use crate::prelude::*;
+use crate::users;
 
 pub(crate) fn routes(routes: Routes) -> Routes {
     routes
@@ -21,15 +21,11 @@ pub(crate) fn routes(routes: Routes) -> Routes {
 }
 
 async fn show(visit: Visit) -> Outcome {
-    let (console, state) = (&visit.console, visit.state());
+    let (helpdesk, audit) = (&visit.services.administrator.helpdesk, &visit.services.audit);
     let seq = visit.segment(0).parse().map_err(|_| ProblemKind::NotFound)?;
     let whose = visit.query.get("person").parse().ok();
-    let story = console
-        .services
-        .administrator
-        .helpdesk
-        .login_story(visit.actor(), &console.services.audit, seq, whose)
-        .await?;
+    let story = helpdesk.login_story(visit.actor(), audit, seq, whose).await?;
+    let state = visit.state();
     let user = story.login.user.and_then(|user| state.user(user));
     let name = user.map_or_else(|| received(&story.login.facts.user_name), |user| words::person(user));
     let mut page = Page::new(t("Login by {name}").with("name", &name))
@@ -39,7 +35,7 @@ async fn show(visit: Visit) -> Outcome {
         .part(Card::new(t("Step by step")).part(steps::of(&visit, &story)))
         .part(Card::new(t("What the client sent")).part(facts(&story)));
     if let Some(user) = user {
-        page = page.under(name, person::address(user.id));
+        page = page.under(name, users::address(user.id));
     }
     if let Some(earlier) = story.earlier.filter(|earlier| earlier.client.is_some()) {
         page = page.action(Link::new(t("Previous login"), address(earlier.seq, story.login.user)).class("button"));
@@ -52,13 +48,11 @@ async fn show(visit: Visit) -> Outcome {
 
 fn facts(story: &LoginStory) -> Facts {
     let facts = &story.login.facts;
+    let station = facts.calling_station_id.as_deref().map(received);
     Facts::default()
         .with(t("Name as entered"), received(&facts.user_name))
         .with(t("Method"), words::method(facts.method))
-        .with(
-            t("User’s IP address"),
-            facts.calling_station_id.as_deref().map(received),
-        )
+        .with(t("User’s IP address"), station)
         .with("NAS-Identifier", facts.nas_identifier.as_deref().map(received))
 }
 
@@ -67,17 +61,15 @@ fn received(bytes: &[u8]) -> Text {
 }
 
 fn address(seq: u64, whose: Option<UserId>) -> String {
-    whose.map_or_else(
-        || format!("/logins/{seq}"),
-        |user| format!("/logins/{seq}?person={user}"),
-    )
+    let query = whose.map_or(String::new(), |user| format!("?person={user}"));
+    format!("/logins/{seq}{query}")
 }
 
 async fn list(visit: Visit) -> Outcome {
-    let user = person::of_path(&visit)?;
+    let user = users::of_path(&visit)?;
     let before = visit.query.get("before").parse().ok();
     let logins = recent(&visit, user.id, before, limits::LOGINS_PER_PAGE).await?;
-    let page = person::page_under(&user, t("Logins"));
+    let page = users::page_under(&user, t("Logins"));
     visit.show(page.part(history(&visit, user.id, &logins).within("card")))
 }
 
@@ -87,13 +79,9 @@ pub(crate) async fn recent(
     before: Option<u64>,
     limit: usize,
 ) -> Result<RecentLogins, Refused> {
-    let console = &visit.console;
-    Ok(console
-        .services
-        .administrator
-        .helpdesk
-        .recent_logins(visit.actor(), &console.services.audit, user, before, limit)
-        .await?)
+    let (helpdesk, audit) = (&visit.services.administrator.helpdesk, &visit.services.audit);
+    let logins = helpdesk.recent_logins(visit.actor(), audit, user, before, limit);
+    Ok(logins.await?)
 }
 
 /// The last login of a person, or why there is none to tell.
@@ -118,9 +106,7 @@ struct History {
 pub(crate) fn history(visit: &Visit, user: UserId, logins: &RecentLogins) -> Html {
     Html::of(History {
         logins: logins.stories.iter().map(|story| Told::of(visit, story)).collect(),
-        older: logins
-            .before
-            .map(|before| format!("/people/{user}/logins?before={before}")),
+        older: logins.before.map(|seq| format!("/people/{user}/logins?before={seq}")),
         has_gaps: logins.unavailable > 0,
     })
 }

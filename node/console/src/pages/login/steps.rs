@@ -43,13 +43,8 @@ pub(super) fn of(visit: &Visit, story: &LoginStory) -> Html {
 
 fn client(visit: &Visit, login: &LoginEntry) -> Step {
     let name = visit.state().client(login.client).map(|client| client.name.text());
-    let is_cause = |reason: Reason| {
-        reason.advice().is_some()
-            || matches!(
-                reason,
-                Reason::ClientDisabled | Reason::NetworkBlocked | Reason::NotInGroups
-            )
-    };
+    let causes = [Reason::ClientDisabled, Reason::NetworkBlocked, Reason::NotInGroups];
+    let is_cause = |reason: Reason| reason.advice().is_some() || causes.contains(&reason);
     Step {
         symbol: "server",
         label: t("Client"),
@@ -73,9 +68,7 @@ fn node(visit: &Visit, login: &LoginEntry) -> Step {
 
 fn application(visit: &Visit, login: &LoginEntry) -> Step {
     let state = visit.state();
-    let name = state
-        .application(login.application)
-        .map(|application| application.name.text());
+    let name = state.application(login.application).map(|it| it.name.text());
     let is_cause = |reason| {
         matches!(
             reason,

@@ -63,9 +63,8 @@ fn detail(visit: &Visit, story: &LoginStory, reason: Reason) -> Option<Text> {
         return Some(words::clock_off(ahead_s));
     }
     if login.after_restore {
-        return Some(t(
-            "After a restore, codes are treated as already used for a few minutes.",
-        ));
+        let sentence = t("After a restore, codes are treated as already used for a few minutes.");
+        return Some(sentence);
     }
     if (reason == Reason::Locked || reason.is_wrong_code()) && has_passwordless_lock(visit, story) {
         return Some(t(
@@ -76,7 +75,7 @@ fn detail(visit: &Visit, story: &LoginStory, reason: Reason) -> Option<Text> {
     Some(t("The rule is “{rule}”.").with("rule", &rule.name))
 }
 
-/// The remedy by how the account stands now, so that nobody is told to unlock someone who is not locked.
+/// The remedy for the account's current state, so that no one is told to unlock someone who is not locked.
 fn present_remedy(visit: &Visit, story: &LoginStory, reason: Reason) -> Option<(Text, Text)> {
     let state = visit.state();
     let user = state.user(story.login.user?)?;
@@ -87,10 +86,8 @@ fn present_remedy(visit: &Visit, story: &LoginStory, reason: Reason) -> Option<(
     }
     let is_unverified = |token: &Arc<Token>| token.standing.waits_for_code() && token.kind.is_device();
     if reason == Reason::NoToken && state.tokens_of(user.id).any(is_unverified) {
-        return Some((
-            t("Open the user’s new token and verify it with its current code."),
-            t("The helpdesk"),
-        ));
+        let remedy = t("Open the user’s new token and verify it with its current code.");
+        return Some((remedy, t("The helpdesk")));
     }
     let has_passed = match reason {
         Reason::Locked => !is_locked,
@@ -119,7 +116,6 @@ fn moment(visit: &Visit, at_ms: u64) -> Text {
 }
 
 fn client_name(state: &State, client: ClientId) -> Text {
-    state
-        .client(client)
-        .map_or(t("a deleted client"), |client| client.name.text())
+    let name = state.client(client).map(|client| client.name.text());
+    name.unwrap_or(t("a deleted client"))
 }

@@ -4,7 +4,6 @@ use std::collections::BTreeSet;
 
 use quorate_app::{ClusterStatus, Outage};
 use quorate_core::{Lockouts, State};
-use quorate_ui::protect;
 
 use crate::prelude::*;
 use crate::{csv, limits};
@@ -48,32 +47,23 @@ impl Choice {
 }
 
 async fn show(visit: Visit) -> Outcome {
-    let status = visit.console.nodes.survey(visit.actor()).await?.status;
+    let status = visit.survey().await?.status;
     let choices = choices(&visit, &status);
     let result = match choices.iter().find(|choice| choice.is_chosen) {
-        None => t("Choose an outage to simulate.").html().within("empty"),
+        None => t("Choose an outage to simulate.").within("empty"),
         Some(choice) => {
-            let stranded = visit
-                .services
-                .administrator
-                .analysis
-                .stranded_by(visit.actor(), choice.outage.clone())
-                .await?;
+            let analysis = &visit.services.administrator.analysis;
+            let stranded = analysis.stranded_by(visit.actor(), choice.outage.clone()).await?;
             if visit.query.has("export") {
-                return Ok(export(&visit.state(), &stranded));
+                return Ok(export(&visit, &stranded));
             }
             result(&visit.state(), &status, choice, &stranded).html()
         }
     };
-    let page = Page::new(t("Simulate an outage"))
-        .under(t("Cluster"), "/cluster")
-        .lead(t(
-            "See who could not log in if a site, directory or message gateway failed. Nothing is turned off.",
-        ));
-    visit.show(
-        page.part(Html::all(choices.into_iter().map(Html::of)).within("outage-choices"))
-            .part(result),
-    )
+    let lead = t("See who could not log in if a site, directory or message gateway failed. Nothing is turned off.");
+    let page = Page::new(t("Simulate an outage")).under(t("Cluster"), "/cluster");
+    let choices = Html::all(choices.into_iter().map(Html::of)).within("outage-choices");
+    visit.show(page.lead(lead).part(choices).part(result))
 }
 
 fn choices(visit: &Visit, status: &ClusterStatus) -> Vec<Choice> {
@@ -91,25 +81,18 @@ fn result(state: &State, status: &ClusterStatus, choice: &Choice, stranded: &Loc
     if stranded.users == 0 {
         return card.part(Notice::good(t("No users would be locked out.")).part(advice));
     }
-    let rows = stranded
-        .first
-        .iter()
-        .take(limits::STRANDED_SHOWN)
-        .filter_map(|(user, application)| {
-            let person = Link::new(&state.user(*user)?.name, format!("/people/{user}"));
-            Some([person.html(), (&state.application(*application)?.name).html()])
-        });
+    let shown = stranded.first.iter().take(limits::STRANDED_SHOWN);
+    let rows = shown.filter_map(|(user, application)| {
+        let person = Link::new(&state.user(*user)?.name, format!("/people/{user}"));
+        Some([person.html(), (&state.application(*application)?.name).html()])
+    });
     let sentence =
         t("{n} user would be unable to log in.|{n} users would be unable to log in.").with("n", stranded.users);
-    let more = t("Only the first users are shown. The export includes all of them.")
-        .html()
-        .within("muted");
+    let more = t("Only the first users are shown. The export includes all of them.").within("muted");
     card.action(Link::new(t("Export"), choice.query.with("export", 1).at("/outages")).class("button small"))
         .part(Notice::warning(sentence).part(advice))
         .part(Table::new([t("User"), t("Application")], rows))
-        .part(Html::all(
-            (stranded.first.len() > limits::STRANDED_SHOWN).then_some(more),
-        ))
+        .part(more.only_if(stranded.first.len() > limits::STRANDED_SHOWN))
 }
 
 fn advice(status: &ClusterStatus, outage: &Outage) -> Text {
@@ -121,10 +104,8 @@ fn advice(status: &ClusterStatus, outage: &Outage) -> Text {
             t("Users can log in if another message gateway serves their address, or with another token.")
         }
         Outage::Site(site) if status.survives(|member| member.site == *site) => {
-            let left = status
-                .members
-                .iter()
-                .filter(|member| member.site != *site && member.release.is_some());
+            let answering = status.members.iter().filter(|member| member.release.is_some());
+            let left = answering.filter(|member| member.site != *site);
             t("The other sites keep a quorum. Each device must be configured with one of these addresses: {addresses}.")
                 .with("addresses", Text::list(left.map(|member| &member.radius)))
         }
@@ -132,13 +113,12 @@ fn advice(status: &ClusterStatus, outage: &Outage) -> Text {
     }
 }
 
-fn export(state: &State, stranded: &Lockouts) -> Response {
-    let mut file = csv::BEGIN.to_owned();
-    csv::line(&mut file, ["user", "application"]);
+fn export(visit: &Visit, stranded: &Lockouts) -> Response {
+    let (state, mut file) = (visit.state(), csv::begin(["user", "application"], &visit.reader));
     for (user, application) in &stranded.first {
         if let (Some(user), Some(application)) = (state.user(*user), state.application(*application)) {
             csv::line(&mut file, [user.name.to_string(), application.name.to_string()]);
         }
     }
-    protect::download("outage.csv", csv::MEDIA_TYPE, file)
+    csv::download("outage", file)
 }

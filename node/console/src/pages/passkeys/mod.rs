@@ -8,6 +8,7 @@ use quorate_ui::limits;
 use quorate_ui::passkeys::{self, PAGE, registration};
 use quorate_ui::recovery_codes::{codes_left, recovery_codes_left};
 
+use crate::pages::token;
 use crate::prelude::*;
 
 const RECOVERY: &str = "/account/recovery-codes";
@@ -34,40 +35,24 @@ async fn page(visit: &Visit, problem: Option<Notice>) -> Outcome {
     let (passkeys, statistics) = (passkeys(visit), visit.services.statistics.clone());
     let with_use = move |token: Arc<Token>| (statistics.token_used_ms(token.id).ok().flatten(), token);
     let read = tokio::task::spawn_blocking(move || Vec::from_iter(passkeys.into_iter().map(with_use))).await;
-    let rows = read
-        .map_err(Refused::internal)?
-        .into_iter()
-        .map(|(used_ms, token)| row(visit, token, used_ms));
+    let read = read.map_err(Refused::internal)?;
+    let rows = read.into_iter().map(|(used_ms, token)| row(visit, token, used_ms));
     let table = Table::new([t("Name"), t("Last used"), t("Actions")], rows).or(t("No passkeys yet"));
-    let page = Page::new(t("Passkeys"))
-        .under(t("My account"), "/account")
-        .lead(purpose());
-    let card = Card::new(t("Your passkeys"))
-        .part(table)
-        .part(registration(visit, PAGE));
-    visit.show(
-        page.part(Html::all(problem))
-            .part(Html::all(second_way(visit)))
-            .part(card),
-    )
+    let page = Page::new(t("Passkeys")).under(t("My account"), "/account");
+    let notices = Html::all(problem.into_iter().chain(second_way(visit)));
+    let card = Card::new(t("Your passkeys")).part(table.html().and(registration(visit, PAGE)));
+    visit.show(page.lead(purpose()).part(notices).part(card))
 }
 
 fn row(visit: &Visit, token: Arc<Token>, used_ms: Option<u64>) -> [Html; 3] {
     let used = used_ms.map(Text::Ago).html();
     if !token.active_at(visit.reader.now_ms) {
-        return [
-            token.name.text().html(),
-            used,
-            Badge(Tone::Bad, t("Blocked by an administrator")).html(),
-        ];
+        return cells![&token.name, used, Badge(Tone::Bad, t("Blocked by an administrator"))];
     }
     let question = t("Remove “{name}”? Sessions that were started with it will end.").with("name", &token.name);
     let remove = Action::new(t("Remove"), format!("{PAGE}/{}/remove", token.id));
-    [
-        Html::of(Rename(token)),
-        used,
-        remove.class("small danger").confirmed(question).html(),
-    ]
+    let remove = remove.class("small danger").confirmed(question);
+    cells![Html::of(Rename(token)), used, remove]
 }
 
 /// For the account's page.
@@ -88,11 +73,8 @@ fn purpose() -> Text {
 
 fn passkeys(visit: &Visit) -> Vec<Arc<Token>> {
     let state = visit.state();
-    state
-        .tokens_of(visit.session.user.id)
-        .filter(|token| token.kind == TokenKind::Passkey)
-        .cloned()
-        .collect()
+    let own = state.tokens_of(visit.session.user.id);
+    own.filter(|token| token.kind == TokenKind::Passkey).cloned().collect()
 }
 
 fn chosen(visit: &Visit) -> Result<TokenId, ProblemKind> {
@@ -101,23 +83,14 @@ fn chosen(visit: &Visit) -> Result<TokenId, ProblemKind> {
 
 async fn rename(visit: Visit) -> Outcome {
     let (token, name) = (chosen(&visit)?, visit.form.get("name").trim());
-    visit
-        .services
-        .administrator
-        .own_account
-        .rename_own_factor(&visit.session, token, name)
-        .await?;
+    let account = &visit.services.administrator.own_account;
+    account.rename_own_factor(&visit.session, token, name).await?;
     visit.done(PAGE, t("The passkey was renamed."))
 }
 
 async fn remove(visit: Visit) -> Outcome {
-    match visit
-        .services
-        .administrator
-        .own_account
-        .remove_passkey(&visit.session, chosen(&visit)?)
-        .await
-    {
+    let account = &visit.services.administrator.own_account;
+    match account.remove_passkey(&visit.session, chosen(&visit)?).await {
         Ok(()) => visit.done(PAGE, t("The passkey was removed. Delete it from your device too.")),
         Err(AdminError::WouldLockOut(_)) => {
             let why = t("The passkey was not removed, because you could not sign in without it.");
@@ -159,11 +132,10 @@ fn way_to_codes(visit: &Visit) -> Html {
 
 async fn create_recovery_codes(visit: Visit) -> Outcome {
     let call = visit.api(CREATE_TOKEN).at(&visit.session.user.id.to_string());
-    let made = call.json(&serde_json::json!({ "kind": "recovery" })).await?;
+    let made = call.send(&token::of_kind(quorate_api::TokenKind::Recovery)).await?;
     let codes = zeroize::Zeroizing::new(Vec::from_iter(made.codes.iter().map(|code| code.expose())).join("\n"));
     let page = Page::new(t("Recovery codes")).under(t("My account"), "/account");
-    let page = page.lead(t(
-        "Each code works once, together with your password. Store them separately from your devices.",
-    ));
-    visit.show(page.part(Shown::new(t("The codes are shown only once."), &codes)))
+    let lead = t("Each code works once, together with your password. Store them separately from your devices.");
+    let codes = Shown::new(t("The codes are shown only once."), &codes);
+    visit.show(page.lead(lead).part(codes))
 }

@@ -17,51 +17,36 @@ async fn list(visit: Visit) -> Outcome {
     let changes = visit.api(LIST_PENDING_CHANGES).call().await?.items;
     let columns = [t("Change"), t("Changed by"), t("Undo at"), t("Actions")];
     let table = Table::new(columns, changes.iter().filter_map(|change| row(&visit, change)));
-    let page = Page::new(t("Pending changes")).lead(t(
-        "These changes are in effect now, and will be undone unless they are confirmed.",
-    ));
+    let lead = t("These changes are in effect now, and will be undone unless they are confirmed.");
+    let page = Page::new(t("Pending changes")).lead(lead);
     visit.show(page.part(table.or(t("No pending changes"))))
 }
 
 fn row(visit: &Visit, change: &PendingChange) -> Option<[Html; 4]> {
     let state = visit.state();
     let pending = state.pending_change(change.id.parse().ok()?)?;
-    let what = (&change.name)
-        .html()
-        .and(audit::change_words(visit.menu, pending.kind).html().within("muted"));
+    let kind = audit::change_words(visit.menu, pending.kind).within("muted");
     let left = Text::duration(change.until_ms.saturating_sub(visit.reader.now_ms));
-    let until = Text::Time(change.until_ms)
-        .html()
-        .and(t("Time left: {time}").with("time", left).html().within("muted"));
-    let buttons = visit.may(pending.former.permission()).then(|| {
-        let confirm = Action::new(t("Confirm"), "/pending/confirm")
-            .with("id", &change.id)
-            .class("primary small");
-        let undo = Action::new(t("Undo"), "/pending/undo")
-            .with("id", &change.id)
-            .class("small");
-        confirm.html().and(undo).within("row")
-    });
+    let left = t("Time left: {time}").with("time", left).within("muted");
+    let button = |label, address, class| Action::new(label, address).with("id", &change.id).class(class);
+    let confirm = button(t("Confirm"), "/pending/confirm", "primary small");
+    let buttons = Html::all([confirm, button(t("Undo"), "/pending/undo", "small")]).within("row");
     Some([
-        what,
+        (&change.name).html().and(kind),
         audit::actor_words(&state, &pending.actor).html(),
-        until,
-        Html::all(buttons),
+        Text::Time(change.until_ms).html().and(left),
+        buttons.only_if(visit.may(pending.former.permission())),
     ])
 }
 
 async fn confirm(visit: Visit) -> Outcome {
     let change = visit.api(CONFIRM_CHANGE).at(visit.form.get("id")).call().await?;
-    visit.done(
-        "/pending",
-        t("The change to {name} was confirmed.").with("name", change.name),
-    )
+    let sentence = t("The change to {name} was confirmed.");
+    visit.done("/pending", sentence.with("name", change.name))
 }
 
 async fn undo(visit: Visit) -> Outcome {
     let change = visit.api(TAKE_BACK_CHANGE).at(visit.form.get("id")).call().await?;
-    visit.done(
-        "/pending",
-        t("The change to {name} was undone.").with("name", change.name),
-    )
+    let sentence = t("The change to {name} was undone.");
+    visit.done("/pending", sentence.with("name", change.name))
 }

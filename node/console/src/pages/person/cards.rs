@@ -3,10 +3,10 @@
 use quorate_core::{User, plan::groups_of};
 use quorate_ui::words;
 
-use super::may;
 use crate::limits;
 use crate::pages::{login, token};
 use crate::prelude::*;
+use crate::users::may;
 
 pub(super) async fn logins(visit: &Visit, user: &User) -> Result<Option<Card>, Refused> {
     if visit.actor().may_read_logins(&visit.state(), user.id).is_err() {
@@ -14,25 +14,16 @@ pub(super) async fn logins(visit: &Visit, user: &User) -> Result<Option<Card>, R
     }
     let recent = login::recent(visit, user.id, None, limits::LAST_LOGINS).await?;
     let explain = Link::new(t("Explain a login"), format!("/people/{}/explain", user.id)).class("button small");
-    Ok(Some(
-        Card::new(t("Recent logins"))
-            .action(explain)
-            .part(login::history(visit, user.id, &recent)),
-    ))
+    let history = login::history(visit, user.id, &recent);
+    Ok(Some(Card::new(t("Recent logins")).action(explain).part(history)))
 }
 
 pub(super) async fn tokens(visit: &Visit, user: &User) -> Result<Card, Refused> {
     let listed = visit.api(LIST_TOKENS).at(&user.id.to_string()).all().await?;
     let rows = listed.iter().rev().filter_map(|shown| {
         let stored = visit.services.administrator.tokens.find_token(&shown.id).ok()?;
-        let name = token::link(&stored)
-            .html()
-            .and(token::remarks(shown).html().within("muted"));
-        Some([
-            name,
-            words::state(shown.state).html(),
-            token::last_use(visit, &stored).html(),
-        ])
+        let name = token::link(&stored).html().and(token::remarks(shown).within("muted"));
+        Some(cells![name, words::state(shown.state), token::last_use(visit, &stored)])
     });
     let table = Table::new([t("Token"), t("Status"), t("Last login")], rows).or(t("No tokens yet"));
     let add = Link::new(t("Add a token"), format!("/tokens/new?user={}", user.id)).class("button small");
@@ -51,20 +42,16 @@ pub(super) async fn devices(visit: &Visit, user: &User) -> Result<Card, Refused>
         Html::all(may(visit, Permission::RevokeDevices, user.id).then(|| button.class("small")))
     };
     let rows = devices.iter().map(|device| {
-        let name = if device.name.is_empty() {
-            t("Browser")
-        } else {
-            device.name.text()
+        let name = match device.name.is_empty() {
+            true => t("Browser"),
+            false => device.name.text(),
         };
-        let suspended = device.suspended.then(|| Badge(Tone::Warning, t("Suspended")));
-        [
-            name.html().and(Html::all(suspended)).within("row"),
-            device.used_ms.map(Text::Ago).html(),
-            Text::Date(device.expires_ms)
-                .html()
-                .and(revoke(t("Revoke"), &device.id))
-                .within("row"),
-        ]
+        let suspended = Badge(Tone::Warning, t("Suspended")).only_if(device.suspended);
+        let name = name.html().and(suspended).within("row");
+        let end = Text::Date(device.expires_ms)
+            .html()
+            .and(revoke(t("Revoke"), &device.id));
+        cells![name, device.used_ms.map(Text::Ago), end.within("row")]
     });
     let table = Table::new([t("Browser"), t("Last login"), t("Valid until")], rows);
     Ok(card.action(revoke(t("Revoke all"), "")).part(table))
@@ -74,6 +61,8 @@ pub(super) fn account(visit: &Visit, user: &User) -> Card {
     let state = visit.state();
     let groups: Vec<_> = groups_of(user).collect();
     let deadline_ms = user.local.as_ref().and_then(|local| local.enrol_by_ms);
+    let language = Some(user.language()).filter(|tag| !tag.is_empty());
+    let waits_until_ms = user.address_wait_at(visit.reader.now_ms);
     let facts = Facts::default()
         .with(t("Role"), words::role(user.role))
         .with(t("Password"), password(visit, user))
@@ -81,20 +70,13 @@ pub(super) fn account(visit: &Visit, user: &User) -> Card {
         .with(t("Can trust browsers"), user.may_trust(state.policy()))
         .with("PIN", user.pin.is_some())
         .with(t("Consecutive wrong codes"), user.code_failures)
-        .with(
-            t("Message language"),
-            Some(user.language()).filter(|tag| !tag.is_empty()),
-        )
+        .with(t("Message language"), language)
         .with(t("Manager"), user.manager(&state).map(|manager| manager.name.text()))
         .with(t("Enrolment deadline"), deadline_ms.map(Text::Time))
-        .with(t("Groups"), (!groups.is_empty()).then(|| Text::list(groups)));
-    let waits_until_ms = user.address_wait_at(visit.reader.now_ms);
-    let rare = [
-        (t("New address usable from"), waits_until_ms.map(Text::Time)),
-        (t("Has had a factor"), user.had_factor.then(|| true.text())),
-    ];
-    let known = rare.into_iter().filter(|fact| fact.1.is_some());
-    Card::new(t("Account")).part(known.fold(facts, |facts, (label, value)| facts.with(label, value)))
+        .with(t("Groups"), (!groups.is_empty()).then(|| Text::list(groups)))
+        .optional(t("New address usable from"), waits_until_ms.map(Text::Time))
+        .optional(t("Has had a factor"), user.had_factor.then_some(true));
+    Card::new(t("Account")).part(facts)
 }
 
 fn password(visit: &Visit, user: &User) -> Text {

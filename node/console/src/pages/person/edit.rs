@@ -6,8 +6,9 @@ use serde::Serialize;
 use serde_json::{Value, json};
 use strum::IntoEnumIterator;
 
-use super::{address, may, must_change_field, of_path, page_under, role_field};
+use super::{must_change_field, role_field};
 use crate::prelude::*;
+use crate::users::{address, may, of_path, page_under};
 
 #[derive(Clone, Copy, PartialEq, strum::EnumIter)]
 enum Section {
@@ -20,18 +21,15 @@ enum Section {
 pub(super) fn routes(routes: Routes) -> Routes {
     let routes = Section::iter().fold(routes, |routes, section| {
         let (name, permission, _) = section.row();
-        routes.dangerous(&format!("/people/{{id}}/edit/{name}"), permission, move |visit| {
-            save(visit, section)
-        })
+        let path = format!("/people/{{id}}/edit/{name}");
+        routes.dangerous(&path, permission, move |visit| save(visit, section))
     });
+    let remove = |section| move |visit| remove(visit, section);
+    let (password, pin) = (remove(Section::Password), remove(Section::Pin));
     routes
         .page("/people/{id}/edit", Permission::ManageUsers, |visit| show(visit, None))
-        .dangerous("/people/{id}/edit/no-password", Permission::ManageUsers, |visit| {
-            remove(visit, Section::Password)
-        })
-        .dangerous("/people/{id}/edit/no-pin", Permission::ManageTokens, |visit| {
-            remove(visit, Section::Pin)
-        })
+        .dangerous("/people/{id}/edit/no-password", Permission::ManageUsers, password)
+        .dangerous("/people/{id}/edit/no-pin", Permission::ManageTokens, pin)
 }
 
 async fn show(visit: Visit, refused: Option<Refused>) -> Outcome {
@@ -47,22 +45,16 @@ async fn show(visit: Visit, refused: Option<Refused>) -> Outcome {
             // What was refused stands alone, where it cannot be overlooked.
             Some(_) => return None,
         };
-        Some(
-            Card::new(section.row().2)
-                .action(Html::all(section.removal(&user)))
-                .part(form),
-        )
+        let removal = Html::all(section.removal(&user));
+        Some(Card::new(section.row().2).action(removal).part(form))
     });
     let warning = t("{name} and all their tokens will be deleted. This cannot be undone.");
     let delete = Action::new(t("Delete"), format!("/people/{}/delete", user.id))
         .class("danger")
         .with("revision", user.revision.0)
         .confirmed(warning.with("name", words::person(&user)));
-    visit.show(
-        page_under(&user, t("Edit the account"))
-            .action(delete)
-            .part(Html::all(cards)),
-    )
+    let page = page_under(&user, t("Edit the account")).action(delete);
+    visit.show(page.part(Html::all(cards)))
 }
 
 async fn save(visit: Visit, section: Section) -> Outcome {
@@ -97,12 +89,10 @@ struct Account {
 }
 
 async fn current(visit: &Visit) -> Result<Account, Refused> {
-    let user = visit.api(SHOW_USER).at(visit.segment(0)).call().await?;
-    let (mail, mobile) = of_path(visit)?
-        .origin
-        .as_ref()
-        .map(|origin| (origin.mail.clone(), origin.mobile.clone()))
-        .unzip();
+    let user = visit.api_here(SHOW_USER).call().await?;
+    let stored = of_path(visit)?;
+    let origin = stored.origin.as_ref();
+    let (mail, mobile) = origin.map(|it| (it.mail.clone(), it.mobile.clone())).unzip();
     Ok(Account { user, mail, mobile })
 }
 
@@ -129,27 +119,18 @@ impl Section {
         let (button, fields) = match self {
             Self::Details => (t("Save"), details(user)),
             Self::Access => (t("Save"), access(visit)),
-            Self::Password => (
-                t("Set the password"),
-                vec![
-                    Field::secret("password", t("New password")).required(),
-                    must_change_field(),
-                ],
-            ),
+            Self::Password => {
+                let password = Field::secret("password", t("New password")).required();
+                (t("Set the password"), vec![password, must_change_field()])
+            }
             Self::Pin => {
                 let hint = t("4 to 12 digits, entered before every code if the policy requires it.");
-                (
-                    t("Set the PIN"),
-                    vec![Field::secret("pin", t("New PIN")).required().hint(hint)],
-                )
+                let pin = Field::secret("pin", t("New PIN")).required().hint(hint);
+                (t("Set the PIN"), vec![pin])
             }
         };
-        Form::new(
-            visit,
-            format!("/people/{}/edit/{}", user.id, self.row().0),
-            button,
-            fields,
-        )
+        let action = format!("/people/{}/edit/{}", user.id, self.row().0);
+        Form::new(visit, action, button, fields)
     }
 
     fn removal(self, user: &User) -> Option<Action> {
@@ -159,11 +140,8 @@ impl Section {
             _ => return None,
         };
         let button = Action::new(label, format!("/people/{}/edit/no-{}", user.id, self.row().0));
-        Some(
-            button
-                .class("small danger")
-                .confirmed(t("Logins that require it will be rejected.")),
-        )
+        let question = t("Logins that require it will be rejected.");
+        Some(button.class("small danger").confirmed(question))
     }
 
     async fn send(self, visit: &Visit, body: &Value) -> Result<(), Refused> {
@@ -179,11 +157,8 @@ impl Section {
 }
 
 fn details(user: &User) -> Vec<Field> {
-    let written = |name, label| {
-        Field::line(name, label)
-            .if_empty("")
-            .hint(t("Changes are written to the directory."))
-    };
+    let hint = t("Changes are written to the directory.");
+    let written = |name, label| Field::line(name, label).if_empty("").hint(hint.clone());
     let mut fields = match user.origin {
         Some(_) => vec![
             written("mail", t("Email address")),
@@ -212,13 +187,8 @@ fn details(user: &User) -> Vec<Field> {
 }
 
 fn access(visit: &Visit) -> Vec<Field> {
-    let rule = |yes, no| {
-        [
-            ("by_role", t("Use the policy for the role")),
-            (yes, t("Yes")),
-            (no, t("No")),
-        ]
-    };
+    let by_role = || ("by_role", t("Use the policy for the role"));
+    let rule = |yes, no| [by_role(), (yes, t("Yes")), (no, t("No"))];
     let hint = || t("Only a super admin can relax the policy.");
     vec![
         role_field(visit),

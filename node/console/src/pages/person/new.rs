@@ -14,11 +14,9 @@ async fn show(visit: Visit) -> Outcome {
 
 async fn create(visit: Visit) -> Outcome {
     let form = form(&visit);
+    let sentence = t("The account was created. Next, add a token.");
     match visit.api(CREATE_USER).form(&form).await {
-        Ok(user) => visit.done(
-            &format!("/people/{}", user.id),
-            t("The account was created. Next, add a token."),
-        ),
+        Ok(user) => visit.done(&format!("/people/{}", user.id), sentence),
         Err(refused) => visit.show(page(form.refused(&refused))),
     }
 }

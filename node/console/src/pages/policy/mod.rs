@@ -15,9 +15,8 @@ pub(super) fn routes(routes: Routes) -> Routes {
 
 async fn policy(visit: Visit) -> Outcome {
     let policy = visit.api(SHOW_POLICY).call().await?;
-    let page = Page::new(t("Policy")).lead(t(
-        "These settings apply to all logins, unless an application overrides them.",
-    ));
+    let lead = t("These settings apply to all logins, unless an application overrides them.");
+    let page = Page::new(t("Policy")).lead(lead);
     edit(&visit, page, fields(&policy), &policy, CHANGE_POLICY).await
 }
 
@@ -69,20 +68,18 @@ pub(crate) fn password_enrolment_field(may_stay_open: bool) -> Field {
         ("true", t("Yes, where the application allows it")),
     ];
     let label = t("Allow enrolling a first factor with only a password");
-    Field::choice("password_enrolment", label, open.into_iter().chain(choices)).hint(t(
-        "Without an invitation, anyone who steals a new user’s password can enrol their own phone.",
-    ))
+    let hint = t("Without an invitation, anyone who steals a new user’s password can enrol their own phone.");
+    Field::choice("password_enrolment", label, open.into_iter().chain(choices)).hint(hint)
 }
 
 /// The warning for a portal or an application that enrols by password, while the policy has not decided that.
 pub(crate) fn password_enrolment_warning(visit: &Visit) -> Option<Notice> {
     visit.state().policy().password_enrolment.is_none().then(|| {
         let advice = t("To require an invitation or explicitly allow this, set “{setting}” in the policy.");
-        Notice::warning(t(
-            "Users who have never had a factor can enrol one with only their password.",
-        ))
-        .part(advice.with("setting", t("Allow enrolling a first factor with only a password")))
-        .part(Link::new(t("Policy"), "/policy"))
+        let risk = t("Users who have never had a factor can enrol one with only their password.");
+        Notice::warning(risk)
+            .part(advice.with("setting", t("Allow enrolling a first factor with only a password")))
+            .part(Link::new(t("Policy"), "/policy"))
     })
 }
 

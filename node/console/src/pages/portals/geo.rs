@@ -32,9 +32,7 @@ pub(crate) static GEO_PROFILES: Kind<GeoProfile> = Kind {
 
 #[derive(Template)]
 #[template(path = "pages/portals/test.html")]
-struct Test {
-    address: String,
-}
+struct Test(String);
 
 fn fields(_: &Visit, _: Option<&GeoProfile>) -> Vec<Field> {
     let areas = vec![
@@ -57,37 +55,25 @@ fn fields(_: &Visit, _: Option<&GeoProfile>) -> Vec<Field> {
 async fn overview(visit: &Visit, shown: &GeoProfile) -> Result<Html, Refused> {
     let administrator = &visit.services.administrator;
     let profile = administrator.configured.find::<GeoProfileId>(&shown.id)?;
-    let has_regions = profile
-        .allow
-        .iter()
-        .chain(&profile.deny)
-        .any(|area| matches!(area, Area::Region(_)));
-    let warning = (has_regions && administrator.geo.geography().is_built_in()).then(|| {
-        Notice::warning(t(
-            "Regions require a geo_file on each node. Without one, denying a region denies its whole country.",
-        ))
-    });
+    let mut areas = profile.allow.iter().chain(&profile.deny);
+    let has_regions = areas.any(|area| matches!(area, Area::Region(_)));
+    let warning = t("Regions require a geo_file on each node. Without one, denying a region denies its whole country.");
+    let warning = Notice::warning(warning).only_if(has_regions && administrator.geo.geography().is_built_in());
     let address = match visit.query.get("address").trim() {
         "" => visit.source.to_canonical().to_string(),
         typed => typed.to_owned(),
     };
     let test = Card::new(t("Test an address"))
-        .part(Html::of(Test {
-            address: address.clone(),
-        }))
+        .part(Html::of(Test(address.clone())))
         .part(verdict(visit, address).await?)
         .part(credit(&visit.services));
     let portals = super::users_of(visit, |portal| portal.geo_profile == Some(profile.id));
-    Ok(Html::all(warning).and(Html::all([test, portals]).within("columns")))
+    Ok(warning.and(Html::all([test, portals]).within("columns")))
 }
 
 async fn verdict(visit: &Visit, address: String) -> Result<Notice, Refused> {
-    let found = match visit
-        .api(TEST_GEO_PROFILE)
-        .at(visit.segment(0))
-        .send(&TestGeoProfile { address })
-        .await
-    {
+    let asked = TestGeoProfile { address };
+    let found = match visit.api_here(TEST_GEO_PROFILE).send(&asked).await {
         Err(refused) if refused.kind == ProblemKind::Invalid => {
             return Ok(Notice::warning(t("Enter an IPv4 or IPv6 address.")));
         }

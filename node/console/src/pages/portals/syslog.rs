@@ -4,7 +4,7 @@ use quorate_api::SyslogProfile;
 use quorate_core::{ConfiguredKind, SyslogProfileId, SyslogTransport};
 use strum::IntoEnumIterator;
 
-use crate::objects::{Hooks, Kind, Titles, connections};
+use crate::objects::{Hooks, Kind, Titles};
 use crate::pages::cluster::words;
 use crate::prelude::*;
 
@@ -46,14 +46,11 @@ async fn overview(visit: &Visit, profile: &SyslogProfile) -> Result<Html, Refuse
     let id = profile.id.parse::<SyslogProfileId>().ok();
     let mut cards = vec![super::users_of(visit, |portal| portal.syslog_profile == id)];
     if visit.may(Permission::ReadCluster) && profile.enabled {
-        let survey = visit.console.nodes.survey(visit.actor()).await?;
+        let survey = visit.survey().await?;
         let name = format!("profile:{}", profile.name);
         let rows = survey.reports().filter_map(|(member, report)| {
             let to = report.syslog.iter().find(|to| to.name == name)?;
-            Some([
-                words::link(member),
-                words::because(connections::health(to.health), &to.problem),
-            ])
+            Some([words::link(member), words::connection(to)])
         });
         let table = Table::new([t("Node"), t("Status")], rows).or(t("The nodes are connecting. Reload the page."));
         cards.push(Card::new(t("Connections")).part(table));

@@ -5,7 +5,7 @@ use quorate_core::ConfiguredKind;
 use quorate_core::reply::dictionary;
 
 use crate::objects::{Hooks, Kind, Titles, change::take, names};
-use crate::pages::rules;
+use crate::pages::{applications, rules};
 use crate::prelude::*;
 
 const PLACEHOLDERS: &str =
@@ -50,11 +50,8 @@ fn conditions(visit: &Visit, ReplyRule { when, .. }: &ReplyRule) -> Text {
 }
 
 fn attributes(rule: &ReplyRule) -> Text {
-    Text::list(
-        rule.attributes
-            .iter()
-            .map(|one| format!("{} = {}", one.name, one.value)),
-    )
+    let attributes = rule.attributes.iter();
+    Text::list(attributes.map(|one| format!("{} = {}", one.name, one.value)))
 }
 
 fn fields(visit: &Visit, rule: Option<&ReplyRule>) -> Vec<Field> {
@@ -93,18 +90,8 @@ fn fields(visit: &Visit, rule: Option<&ReplyRule>) -> Vec<Field> {
         rules::position_field(),
         Field::group(t("If"), conditions).hint(t("All conditions that you specify must match.")),
         Field::group(t("Then"), reply),
-        message_fields("messages"),
+        applications::message_fields("messages"),
     ]
-}
-
-pub(crate) fn message_fields(path: &str) -> Field {
-    let texts = [
-        ("accept", t("When a login is accepted")),
-        ("reject", t("When a login is rejected")),
-        ("challenge", t("When a code is requested")),
-    ];
-    let fields = texts.map(|(name, label)| Field::line(name, label).if_empty(""));
-    Field::folded(t("Messages shown to users"), Field::all_under(path, fields.into()))
 }
 
 /// The rules that can add to the replies to this client, apart from those for single people.
@@ -112,18 +99,11 @@ pub(crate) async fn of_client(visit: &Visit, client: &Client) -> Result<Card, Re
     let mut rules = visit.api(ReplyRule::LIST).all().await?;
     rules.retain(|rule| rule.enabled && rule.when.user.is_none());
     rules.retain(|rule| rule.when.clients.is_empty() || rule.when.clients.contains(&client.id));
-    let rows = rules.iter().map(|rule| {
-        [
-            Link::new(&rule.name, format!("/reply-rules/{}", rule.id)).html(),
-            attributes(rule).html(),
-        ]
-    });
+    let link = |rule: &ReplyRule| Link::new(&rule.name, format!("/reply-rules/{}", rule.id));
+    let rows = rules.iter().map(|rule| cells![link(rule), attributes(rule)]);
     let table = Table::new([t("Name"), t("RADIUS attributes")], rows).or(t("No reply rules apply to this client."));
-    let add = Link::new(
-        &REPLY_RULES.titles.add,
-        format!("/reply-rules/new?client={}", client.id),
-    )
-    .class("button small");
-    let add = visit.may(REPLY_RULES.permission()).then_some(add);
-    Ok(Card::new(&REPLY_RULES.titles.list).action(Html::all(add)).part(table))
+    let address = format!("/reply-rules/new?client={}", client.id);
+    let add = Link::new(&REPLY_RULES.titles.add, address).class("button small");
+    let add = add.only_if(visit.may(REPLY_RULES.permission()));
+    Ok(Card::new(&REPLY_RULES.titles.list).action(add).part(table))
 }

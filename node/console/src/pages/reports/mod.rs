@@ -20,13 +20,11 @@ async fn show(visit: Visit) -> Outcome {
     let invite = Link::new(t("Send invitations"), "/people/invite").class("button small primary");
     let without = Card::new(t("Users without a factor"))
         .lead(t("These users have no token that they can log in with."))
-        .action(Html::all(visit.may(Permission::ManageUsers).then_some(invite)));
+        .action(invite.only_if(visit.may(Permission::ManageUsers)));
     let remind = Link::new(t("Send reminders"), "/people/remind").class("button small");
-    let awaited =
-        Card::new(t("Invited, not enrolled")).action(Html::all(visit.may(Permission::ManageUsers).then_some(remind)));
-    let unused = Card::new(t("Unused tokens")).lead(t(
-        "Not used for 90 days, or never used. Excludes unassigned tokens and recovery codes.",
-    ));
+    let awaited = Card::new(t("Invited, not enrolled")).action(remind.only_if(visit.may(Permission::ManageUsers)));
+    let lead = t("Not used for 90 days, or never used. Excludes unassigned tokens and recovery codes.");
+    let unused = Card::new(t("Unused tokens")).lead(lead);
     let privileged =
         Card::new(t("Privileged users")).lead(t("These users have a role that lets them sign in to this console."));
     let (without, awaited, unused, privileged) = tokio::try_join!(
@@ -36,7 +34,7 @@ async fn show(visit: Visit) -> Outcome {
         report(&visit, privileged, List::People, "role=privileged&sort=-role"),
     )?;
     let exports = Link::new(t("Export for another system"), "/reports/exports").class("button");
-    let page = Page::new(t("Reports")).action(Html::all(visit.may(Permission::ExportUsers).then_some(exports)));
+    let page = Page::new(t("Reports")).action(exports.only_if(visit.may(Permission::ExportUsers)));
     visit.show(page.part(without).part(awaited).part(unused).part(privileged))
 }
 
@@ -58,6 +56,6 @@ async fn report(visit: &Visit, card: Card, list: List, query: &str) -> Result<Ca
     let export = Action::new(t("Export as CSV"), query.at(&list.below("export"))).class("small");
     Ok(card
         .action(Link::new(t("Show all"), query.at(list.path())).class("button small"))
-        .action(Html::all(visit.may(Permission::ExportUsers).then_some(export)))
+        .action(export.only_if(visit.may(Permission::ExportUsers)))
         .part(sheet.table()))
 }

@@ -30,11 +30,8 @@ pub(super) static RESET_PROFILES: Kind<ResetProfile> = Kind {
 
 fn people(_: &Visit, profile: &ResetProfile) -> Text {
     let local = profile.local_users.then_some(t("Local users"));
-    Text::list(
-        local
-            .into_iter()
-            .chain(profile.directories.iter().map(|name| name.text())),
-    )
+    let directories = profile.directories.iter().map(ToText::text);
+    Text::list(local.into_iter().chain(directories))
 }
 
 fn channel(_: &Visit, profile: &ResetProfile) -> Text {
@@ -58,7 +55,8 @@ fn fields(visit: &Visit, _: Option<&ResetProfile>) -> Vec<Field> {
     let (state, usual) = (visit.state(), ResetProfileSettings::default());
     let named = |name: &str| (name.to_owned(), name.text());
     let channels = [Channel::Email, Channel::Sms].map(|it| (it.into_str(), words::kind(it.code_kind())));
-    let gateways = std::iter::once((String::new(), t("All"))).chain(state.gateways().map(|it| named(&it.name)));
+    let gateways = state.gateways().map(|it| named(&it.name));
+    let gateway = Field::choice("gateway", t("Message gateway"), gateways).or_none(t("All"));
     let people = vec![
         Field::switch("local_users", t("Local users")).initially(usual.local_users),
         Field::list("directories", t("Directories")).hint(t(
@@ -74,7 +72,7 @@ fn fields(visit: &Visit, _: Option<&ResetProfile>) -> Vec<Field> {
     ];
     let message = vec![
         Field::choice("channel", t("Channel"), channels),
-        Field::choice("gateway", t("Message gateway"), gateways).if_empty(""),
+        gateway.if_empty(""),
         Field::line("subject", t("Subject")).if_empty(""),
         Field::area("message", t("Text")).if_empty("").hint(t(
             "<%TOKEN%> is replaced by the code. Leave empty to use a message in each user’s language.",

@@ -55,26 +55,21 @@ fn conditions(visit: &Visit, Rule { when, .. }: &Rule) -> Text {
         (t("Name"), when.user.as_slice()),
         (t("Networks"), &when.networks),
     ];
-    let attributes = when
-        .attributes
-        .iter()
-        .map(|(name, value)| (name.text(), std::slice::from_ref(value)));
+    let attributes = when.attributes.iter();
+    let attributes = attributes.map(|(name, value)| (name.text(), std::slice::from_ref(value)));
     in_one_line(visit, own.into_iter().chain(attributes))
 }
 
 /// The conditions of a rule or a reply rule, each with its label. A condition without values is not set.
 pub(crate) fn in_one_line<'a>(visit: &Visit, conditions: impl IntoIterator<Item = (Text, &'a [String])>) -> Text {
     let set = conditions.into_iter().filter(|(_, values)| !values.is_empty());
-    let lines = Vec::from_iter(set.map(|(label, values)| {
-        let values = values
-            .iter()
-            .map(|one| names::of(visit, one).unwrap_or_else(|| one.clone()));
-        Text::Joined(vec![label, Text::list(values)], ": ")
-    }));
-    if lines.is_empty() {
-        t("Every login")
-    } else {
-        Text::Joined(lines, " · ")
+    let name = |id: &String| names::of(visit, id).unwrap_or_else(|| id.clone());
+    let line =
+        |(label, values): (Text, &[String])| Text::Joined(vec![label, Text::list(values.iter().map(name))], ": ");
+    let lines = Vec::from_iter(set.map(line));
+    match lines.is_empty() {
+        true => t("Every login"),
+        false => Text::Joined(lines, " · "),
     }
 }
 
@@ -91,31 +86,24 @@ fn fields(visit: &Visit, rule: Option<&Rule>) -> Vec<Field> {
     let free_name = (1..)
         .map(|number| format!("rule-{number}"))
         .find(|name| state.rule_by_name(name).is_none());
-    let clients = [(String::new(), t("Any client"))]
-        .into_iter()
-        .chain(names::clients(visit));
+    let clients = state.clients().map(|client| (client.id, client.name.text()));
     let conditions = vec![
-        Field::choice("when.client", t("Client"), clients),
+        Field::choice("when.client", t("Client"), clients).or_none(t("Any client")),
         Field::line("when.user", t("User name pattern")).example("adm-*"),
         groups_field(),
         Field::list("when.networks", t("Networks")).hint(t("Compared with the user’s own IP address.")),
         Field::pairs("when.attributes", t("RADIUS attributes")).example("NAS-Port-Type = 19"),
     ];
     let mut outcomes = names::applications(visit);
-    // A new rule must not begin as one that refuses everybody.
-    let usual = outcomes
-        .first()
-        .filter(|_| rule.is_none())
-        .map(|outcome| outcome.0.clone());
+    // A new rule must not start as one that rejects everyone.
+    let usual = outcomes.first().filter(|_| rule.is_none()).map(|it| it.0.clone());
     outcomes.push((String::new(), t("Reject the login")));
+    let outcome = Field::choice("application", t("Application"), outcomes).initially(usual);
     vec![
         Field::line("name", t("Name")).initially(free_name).required(),
         position_field(),
         Field::group(t("If"), conditions).hint(t("All conditions that you specify must match.")),
-        Field::group(
-            t("Then"),
-            vec![Field::choice("application", t("Application"), outcomes).initially(usual)],
-        ),
+        Field::group(t("Then"), vec![outcome]),
     ]
 }
 
@@ -133,19 +121,16 @@ async fn trial(visit: &Visit, mut request: Value) -> Result<Html, Refused> {
         since_ms: Some(visit.reader.now_ms.saturating_sub(WEEK_MS)),
         ..WhatIf::default()
     };
-    let deadline = Instant::now()
-        + if visit.is_live() {
-            limits::LIVE_TRIAL
-        } else {
-            limits::TRIAL
-        };
+    let deadline = match visit.is_live() {
+        true => Instant::now() + limits::LIVE_TRIAL,
+        false => Instant::now() + limits::TRIAL,
+    };
     let (mut changes, mut logins, mut unavailable) = (BTreeMap::<_, u64>::new(), 0, 0);
     loop {
         let answer = visit.api(WHAT_IF).send(&question).await?;
         for change in answer.changes {
-            *changes
-                .entry([change.user, change.client, change.from, change.to])
-                .or_default() += change.logins;
+            let key = [change.user, change.client, change.from, change.to];
+            *changes.entry(key).or_default() += change.logins;
         }
         (logins, unavailable, question.after) = (logins + answer.logins, unavailable + answer.unavailable, answer.next);
         if answer.next.is_none() || Instant::now() > deadline {
@@ -159,53 +144,32 @@ async fn trial(visit: &Visit, mut request: Value) -> Result<Html, Refused> {
 
 /// The rules in force, with the draft in place of the one that it changes.
 fn with_draft(rules: Vec<Rule>, id: &str, mut draft: RuleSettings) -> Vec<RuleSettings> {
-    draft.position = draft
-        .position
-        .or(rules.iter().find(|rule| rule.id == id).map(|rule| rule.position));
-    let others = rules
-        .into_iter()
-        .filter(|rule| rule.enabled && rule.id != id)
-        .map(|rule| RuleSettings {
-            name: Some(rule.name),
-            position: Some(rule.position),
-            when: Some(rule.when),
-            application: rule.application,
-            refuse: rule.refuse,
-        });
+    let changed = rules.iter().find(|rule| rule.id == id);
+    draft.position = draft.position.or(changed.map(|rule| rule.position));
+    let others = rules.into_iter().filter(|rule| rule.enabled && rule.id != id);
+    let others = others.map(|rule| RuleSettings {
+        name: Some(rule.name),
+        position: Some(rule.position),
+        when: Some(rule.when),
+        application: rule.application,
+        refuse: rule.refuse,
+    });
     others.chain([draft]).collect()
 }
 
 fn changed(changes: BTreeMap<[String; 4], u64>, logins: u64) -> Notice {
     let sentence = t("Logins from last week that would be handled differently: {changed} of {all}.");
-    let notice = Notice::new(
-        Tone::Neutral,
-        sentence
-            .with("changed", changes.values().sum::<u64>())
-            .with("all", logins),
-    );
+    let sentence = sentence.with("changed", changes.values().sum::<u64>());
+    let notice = Notice::new(Tone::Neutral, sentence.with("all", logins));
     let mut changes = Vec::from_iter(changes);
     changes.sort_by_key(|(_, logins)| std::cmp::Reverse(*logins));
-    let rows = changes
-        .iter()
-        .take(limits::OBJECTS_PER_PAGE)
-        .map(|([user, client, from, to], logins)| {
-            [
-                user.html(),
-                client.html(),
-                plan(from).html(),
-                plan(to).html(),
-                logins.html(),
-            ]
-        });
-    let table = Table::new(
-        [t("User"), t("Client"), t("Current"), t("With this rule"), t("Logins")],
-        rows,
-    );
+    let shown = changes.iter().take(limits::OBJECTS_PER_PAGE);
+    let rows = shown.map(|([user, client, from, to], logins)| cells![user, client, plan(from), plan(to), logins]);
+    let columns = [t("User"), t("Client"), t("Current"), t("With this rule"), t("Logins")];
+    let table = Table::new(columns, rows).only_if(!changes.is_empty());
     let more = changes.len().saturating_sub(limits::OBJECTS_PER_PAGE);
-    let more = (more > 0).then(|| t("… and {n} more").with("n", more));
-    notice
-        .part(Html::all((!changes.is_empty()).then_some(table)))
-        .part(Html::all(more))
+    let more = t("… and {n} more").with("n", more).only_if(more > 0);
+    notice.part(table).part(more)
 }
 
 /// The API writes a plan as a reason, or as an application with its factors in brackets.

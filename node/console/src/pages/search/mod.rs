@@ -4,25 +4,22 @@ use quorate_app::{Findings, FoundBy};
 use quorate_core::User;
 use quorate_ui::words;
 
-use crate::pages::{desk::Desk, login, person, token};
+use crate::pages::{desk::Desk, login, token};
 use crate::prelude::*;
+use crate::users;
 
 pub(crate) fn routes(routes: Routes) -> Routes {
     routes.page("/search", Permission::ReadUsers, show)
 }
 
 async fn show(visit: Visit) -> Outcome {
-    let (console, text) = (&visit.console, visit.query.get("q").trim());
+    let text = visit.query.get("q").trim();
     let advice = t("Enter part of a name or serial number, or a full email address, phone number or IP address.");
     if text.is_empty() {
-        return visit.show(Page::new(t("Search")).part(advice.html().within("empty")));
+        return visit.show(Page::new(t("Search")).part(advice.within("empty")));
     }
-    let found = console
-        .services
-        .administrator
-        .helpdesk
-        .search(visit.actor(), &console.services.audit, text)
-        .await?;
+    let helpdesk = &visit.services.administrator.helpdesk;
+    let found = helpdesk.search(visit.actor(), &visit.services.audit, text).await?;
     let mut page = Page::new(t("Results for “{text}”").with("text", text));
     if found.people.is_empty() && found.tokens.is_empty() && found.clients.is_empty() {
         return visit.show(page.part(Notice::new(Tone::Neutral, t("No results found.")).part(advice)));
@@ -32,9 +29,8 @@ async fn show(visit: Visit) -> Outcome {
         page = page.part(Desk::named(&visit, user).with_last_login(&visit, user).await?);
     }
     let people = people(&visit, &found, meant.is_some()).await?;
-    visit.show(page.part(Html::all(
-        [people, tokens(&visit, &found), clients(&found)].into_iter().flatten(),
-    )))
+    let cards = Html::all(people).and(tokens(&visit, &found)).and(clients(&found));
+    visit.show(page.part(cards))
 }
 
 /// The one person who is meant. Buttons that act at once are not offered for a guess.
@@ -50,14 +46,14 @@ async fn people(visit: &Visit, found: &Findings, is_first_shown: bool) -> Result
     let mut rows = Vec::new();
     for (user, _) in found.people.iter().skip(is_first_shown.into()) {
         let state = Html::all(words::person_state(user, visit.reader.now_ms));
-        let name = person::link(user).html().and(state).within("row");
+        let name = users::link(user).html().and(state).within("row");
         let last = match login::last(visit, user.id).await? {
             Ok(told) => Link::new(told.sentence, told.address)
                 .html()
-                .and(told.place.html().within("muted")),
-            Err(why) => why.html().within("muted"),
+                .and(told.place.within("muted")),
+            Err(why) => why.within("muted"),
         };
-        rows.push([name.and(person::details(visit, user).html().within("muted")), last]);
+        rows.push([name.and(users::details(visit, user).within("muted")), last]);
     }
     if rows.is_empty() {
         return Ok(None);
@@ -65,33 +61,24 @@ async fn people(visit: &Visit, found: &Findings, is_first_shown: bool) -> Result
     let title = if is_first_shown { t("Other users") } else { t("Users") };
     let card = Card::new(title).part(Table::new([t("User"), t("Last login")], rows));
     let more = t("{count} users match. Type more to narrow the search.").with("count", found.people_count);
-    Ok(Some(if found.people_count > found.people.len() {
-        card.lead(more)
-    } else {
-        card
-    }))
+    let has_more = found.people_count > found.people.len();
+    Ok(Some(if has_more { card.lead(more) } else { card }))
 }
 
-fn tokens(visit: &Visit, found: &Findings) -> Option<Card> {
+fn tokens(visit: &Visit, found: &Findings) -> Html {
     let rows = found.tokens.iter().map(|it| {
-        [
-            token::link(it).html(),
-            token::owner(visit, it),
-            words::token_state(it, visit.reader.now_ms).html(),
-        ]
+        let state = words::token_state(it, visit.reader.now_ms);
+        cells![token::link(it), token::owner(visit, it), state]
     });
     let table = Table::new([t("Token"), t("Owner"), t("Status")], rows);
-    (!found.tokens.is_empty()).then(|| Card::new(t("Tokens")).part(table))
+    Card::new(t("Tokens")).part(table).only_if(!found.tokens.is_empty())
 }
 
-fn clients(found: &Findings) -> Option<Card> {
+fn clients(found: &Findings) -> Html {
     let rows = found.clients.iter().map(|client| {
         let networks = Text::list(client.networks.iter().map(ToString::to_string));
-        [
-            Link::new(&client.name, format!("/clients/{}", client.id)).html(),
-            networks.html(),
-        ]
+        cells![Link::new(&client.name, format!("/clients/{}", client.id)), networks]
     });
     let table = Table::new([t("Client"), t("Networks")], rows);
-    (!found.clients.is_empty()).then(|| Card::new(t("Clients")).part(table))
+    Card::new(t("Clients")).part(table).only_if(!found.clients.is_empty())
 }

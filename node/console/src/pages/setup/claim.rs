@@ -1,4 +1,4 @@
-//! From a cluster without an administrator to its first one. Whoever had the code acts as root would on the socket.
+//! From a cluster without an administrator to its first one. Anyone who had the code acts as root would on the socket.
 
 use std::sync::Arc;
 
@@ -9,7 +9,7 @@ use quorate_ui::{protect, sign_in, trouble};
 use url::Url;
 use zeroize::Zeroizing;
 
-use super::{Machine, NEXT, START, Step, gate, machine, name};
+use super::{Machine, NEXT, START, Step, gate, machine, name, root};
 use crate::pages::policy;
 use crate::prelude::*;
 
@@ -60,17 +60,11 @@ async fn administrator(console: &Console, machine: &dyn Machine, browser: &Brows
         false => form,
         true if typed("password") != typed("again") => form.error("again", t("The passwords do not match.")),
         true => {
-            let root = Actor::Root {
-                uid: machine.installation().uid,
-            };
+            let root = root(machine);
+            let users = &console.services.administrator.users;
             let created = async {
                 decide_enrolment(console, root, typed("password_enrolment") == "true").await?;
-                console
-                    .services
-                    .administrator
-                    .users
-                    .create_user(root, first(typed("name"), typed("password")))
-                    .await
+                users.create_user(root, first(typed("name"), typed("password"))).await
             };
             match created.await {
                 Ok((user, enrolment)) => {
@@ -89,12 +83,9 @@ async fn administrator(console: &Console, machine: &dyn Machine, browser: &Brows
             }
         }
     };
-    let page = Step::Administrator
-        .page(t("First administrator"))
-        .under(t("Change the name"), name::PATH);
-    let page = page.lead(t(
-        "This account has full access, and works even when your directory is down.",
-    ));
+    let lead = t("This account has full access, and works even when your directory is down.");
+    let page = Step::Administrator.page(t("First administrator")).lead(lead);
+    let page = page.under(t("Change the name"), name::PATH);
     Ok(browser.show(page.part(Html::all(elsewhere(machine, browser, url))).part(form)))
 }
 
@@ -108,13 +99,8 @@ async fn decide_enrolment(console: &Console, root: Actor, is_password_enough: bo
         password_enrolment: Some(is_password_enough),
         ..state.policy().clone()
     };
-    console
-        .services
-        .administrator
-        .settings
-        .set_policy(root, Some(policy.revision), policy)
-        .await
-        .map(drop)
+    let settings = &console.services.administrator.settings;
+    settings.set_policy(root, Some(policy.revision), policy).await.map(drop)
 }
 
 /// The recovery codes come with the account, so that a browser that closes before the passkey locks no one out.
@@ -137,23 +123,11 @@ fn first(name: &str, password: &str) -> NewUser {
 }
 
 async fn session(console: &Console, browser: &Browser, root: Actor, user: &User) -> Option<Zeroizing<String>> {
-    let link = console
-        .services
-        .administrator
-        .access
-        .issue_sign_in_link(root, user.id)
-        .await
-        .ok()?;
+    let (access, sessions) = (&console.services.administrator.access, &console.services.sessions);
+    let link = access.issue_sign_in_link(root, user.id).await.ok()?;
     let name = sign_in::browser_name(browser);
-    Some(
-        console
-            .services
-            .sessions
-            .redeem_link(&link.code, browser.source, &name)
-            .await
-            .ok()?
-            .cookie,
-    )
+    let session = sessions.redeem_link(&link.code, browser.source, &name).await.ok()?;
+    Some(session.cookie)
 }
 
 /// Cookies and passkeys stay with their host, so a browser at another one is offered the move, with the next code.
@@ -164,33 +138,22 @@ fn elsewhere(machine: &dyn Machine, browser: &Browser, url: &str) -> Option<Noti
     let query = Values::default()
         .with("code", code.as_str())
         .with("language", browser.reader.language.tag());
-    let there = Link::new(
-        t("Continue at {name}").with("name", name),
-        query.at(&format!("{url}{START}")),
-    );
+    let label = t("Continue at {name}").with("name", name);
+    let there = Link::new(label, query.at(&format!("{url}{START}")));
     Some(Notice::warning(t("You can add a passkey only at the console’s host name.")).part(there))
 }
 
 fn sheet(user: &User, url: &str, codes: &[Zeroizing<String>]) -> Page {
     let lines = Zeroizing::new(Vec::from_iter(codes.iter().map(|code| code.as_str())).join("\n"));
+    let lead = t("If you lose your passkey, sign in with your password and one of these codes. Each works once.");
+    let warning = t("Print this page and store it securely. The codes will not be shown again.");
+    let facts = Facts::default().with(t("Console address"), url);
+    let way_on = Link::new(t("I have saved the sheet"), NEXT).class("button primary");
     Step::Administrator
         .page(t("Your recovery sheet"))
-        .lead(t(
-            "If you lose your passkey, sign in with your password and one of these codes. Each works once.",
-        ))
-        .part(Notice::warning(t(
-            "Print this page and store it securely. The codes will not be shown again.",
-        )))
-        .part(
-            Facts::default()
-                .with(t("Console address"), url)
-                .with(t("User name"), &user.name),
-        )
+        .lead(lead)
+        .part(Notice::warning(warning))
+        .part(facts.with(t("User name"), &user.name))
         .part(Shown::new(t("Recovery codes"), &lines))
-        .part(
-            Link::new(t("I have saved the sheet"), NEXT)
-                .class("button primary")
-                .html()
-                .within("row"),
-        )
+        .part(way_on.within("row"))
 }

@@ -20,30 +20,21 @@ pub(super) fn stop(gate: &dyn Gate, browser: &Browser) -> Option<Response> {
     if !admits(gate, browser) {
         return Some(code(gate, browser));
     }
-    browser
-        .cookie("language")
-        .is_none()
-        .then(|| browser.show(languages(browser)))
+    let has_language = browser.cookie("language").is_some();
+    (!has_language).then(|| browser.show(languages(browser)))
 }
 
 fn code(gate: &dyn Gate, browser: &Browser) -> Response {
     let field = Field::line("code", t("One-time code")).required().focused();
-    let field = field
-        .example("XXXX-XXXX-XXXX-XXXX")
-        .initially(browser.query.get("code"));
-    let mut form = Form::new(
-        browser,
-        START,
-        t("Continue"),
-        vec![
-            field.hint(t(
-                "The root user can also find it in the file setup/code in the data directory.",
-            )),
-            // A browser that moves to the console's name brings its language along.
-            Field::hidden("language", browser.query.get("language")),
-            Field::hidden("back", format!("{START}?entered=1")),
-        ],
-    );
+    let hint = t("The root user can also find it in the file setup/code in the data directory.");
+    let field = field.example("XXXX-XXXX-XXXX-XXXX").hint(hint);
+    let fields = vec![
+        field.initially(browser.query.get("code")),
+        // A browser that moves to the console's name brings its language along.
+        Field::hidden("language", browser.query.get("language")),
+        Field::hidden("back", format!("{START}?entered=1")),
+    ];
+    let mut form = Form::new(browser, START, t("Continue"), fields);
     if browser.form.has("code") {
         let why = match gate.redeem(browser.form.get("code"), browser.source) {
             Ok(pass) => {
@@ -61,9 +52,8 @@ fn code(gate: &dyn Gate, browser: &Browser) -> Response {
         };
         form = form.error("code", why);
     } else if browser.query.has("entered") {
-        form = form.part(Notice::warning(t(
-            "Setup requires cookies. Allow them, then enter the latest code.",
-        )));
+        let why = t("Setup requires cookies. Allow them, then enter the latest code.");
+        form = form.part(Notice::warning(why));
     }
     let lead = t("To prove that this machine is yours, enter the code shown on its system console.");
     browser.show(Step::Code.page(t("Welcome to Quorate")).lead(lead).part(form))

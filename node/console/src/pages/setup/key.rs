@@ -53,7 +53,7 @@ pub(super) async fn show(visit: Visit) -> Outcome {
     // Without the file's comment, it fits the one line that a password manager has.
     let key = Shown::new(t("Application key"), text[text.find("qk1").unwrap_or(0)..].trim());
     let way_on = Link::new(t("I have saved the key"), NEXT).class("button primary");
-    visit.show(beginning().part(keep().part(key).part(way_on.html().within("row"))))
+    visit.show(beginning().part(keep().part(key).part(way_on.within("row"))))
 }
 
 pub(super) async fn prove(visit: Visit) -> Outcome {

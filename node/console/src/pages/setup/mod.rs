@@ -22,6 +22,7 @@ mod ports;
 mod steps;
 mod vacant;
 
+use quorate_core::Actor;
 use quorate_ui::protect::redirect;
 
 pub use self::ports::{
@@ -76,6 +77,12 @@ pub(crate) fn banner(visit: &Visit) -> Option<Html> {
 fn machine(console: &Console) -> Result<&dyn Machine, Refused> {
     let machine = console.setup.as_deref().filter(|machine| machine.passed().is_some());
     Ok(machine.ok_or(ProblemKind::NotFound)?)
+}
+
+/// The actor for a browser that had the code: root on this machine's socket.
+fn root(machine: &dyn Machine) -> Actor {
+    let uid = machine.installation().uid;
+    Actor::Root { uid }
 }
 
 async fn next(visit: Visit) -> Outcome {

@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
-use quorate_core::{Actor, ConsoleSettings};
+use quorate_core::ConsoleSettings;
 use quorate_ui::protect::{download, redirect};
 
-use super::{Machine, Probe, START, Step, machine};
+use super::{Machine, Probe, START, Step, machine, root};
 use crate::prelude::*;
 
 pub(super) const PATH: &str = "/setup/name";
@@ -24,19 +24,10 @@ pub(super) async fn serve(console: &Console, machine: &dyn Machine, browser: &Br
         false => settings.urls.first().map_or(browser.header("host"), |url| url),
     };
     let name = quorate_address::url::server(name, "https");
-    let field = Field::line("urls", t("Console host name"))
-        .required()
-        .initially(name.as_str());
-    let field = field.hint(t(
-        "For example, mfa.example.org. Passkeys are bound to this name and do not work with an IP address.",
-    ));
-    let form = Form::new(
-        browser,
-        PATH,
-        t("Continue"),
-        vec![field, Field::part(certificate(machine))],
-    )
-    .button(t("Test the name"), format!("{PATH}?test=1"));
+    let hint = t("For example, mfa.example.org. Passkeys are bound to this name and do not work with an IP address.");
+    let field = Field::line("urls", t("Console host name")).required().hint(hint);
+    let fields = vec![field.initially(name.as_str()), Field::part(certificate(machine))];
+    let form = Form::new(browser, PATH, t("Continue"), fields).button(t("Test the name"), format!("{PATH}?test=1"));
     let form = match (browser.is_post, browser.query.has("test")) {
         (false, _) => form,
         (true, true) => form.part(verdict(machine.probe(&name).await)),
@@ -45,16 +36,8 @@ pub(super) async fn serve(console: &Console, machine: &dyn Machine, browser: &Br
                 urls: [format!("https://{name}").into()].into(),
                 ..settings
             };
-            let root = Actor::Root {
-                uid: machine.installation().uid,
-            };
-            match console
-                .services
-                .administrator
-                .access
-                .set_console(root, None, settings)
-                .await
-            {
+            let access = &console.services.administrator.access;
+            match access.set_console(root(machine), None, settings).await {
                 Ok(_) => return redirect(START),
                 Err(error) => form.refused(&error.into()),
             }
@@ -113,12 +96,9 @@ fn certificate(machine: &dyn Machine) -> Html {
 
 /// The cluster's CA certificate, which is no secret.
 pub(super) async fn authority(console: Arc<Console>, _: Browser) -> Response {
-    match machine(&console) {
-        Ok(machine) => download(
-            "quorate-ca.pem",
-            "application/x-pem-file",
-            machine.installation().ca_pem.clone(),
-        ),
-        Err(_) => redirect("/"),
-    }
+    let Ok(machine) = machine(&console) else {
+        return redirect("/");
+    };
+    let pem = machine.installation().ca_pem.clone();
+    download("quorate-ca.pem", "application/x-pem-file", pem)
 }

@@ -1,7 +1,6 @@
 //! The last step: the join lines for nodes two and three, and the nodes as they arrive.
 
-use quorate_api::{NodeRole, NodeStatus};
-use serde_json::json;
+use quorate_api::{CreateJoinToken, NodeRole, NodeStatus};
 
 use super::{NEXT, Step, machine};
 use crate::prelude::*;
@@ -20,22 +19,16 @@ pub(super) async fn page(visit: &Visit, above: Html, lines: Option<Html>) -> Res
     let nodes = visit.api(SHOW_CLUSTER).call().await?.nodes;
     let places = Vec::from_iter((0..NODES).map(|at| place(at, nodes.get(at))));
     let is_complete = places.iter().all(|(_, badge)| badge.0 == Tone::Good);
-    let ask = || {
-        Action::new(t("Show the join commands"), "/setup/nodes")
-            .class("primary")
-            .html()
-    };
-    let lines = Card::new(t("Join commands"))
-        .lead(t(
-            "Paste a command into the new machine’s setup page, or run it there. It works once, within an hour.",
-        ))
-        .part(lines.unwrap_or_else(ask));
+    let ask = Action::new(t("Show the join commands"), "/setup/nodes").class("primary");
+    let lead = t("Paste a command into the new machine’s setup page, or run it there. It works once, within an hour.");
+    let lines = lines.unwrap_or_else(|| ask.html());
+    let lines = Card::new(t("Join commands")).lead(lead).part(lines);
     Ok(Step::Nodes
         .page(t("Add two more nodes"))
         .lead(t("With three nodes, logins continue if one fails."))
         .part(above)
         .part(Html::of(Places { places, is_complete }))
-        .part(Html::all((nodes.len() < NODES).then_some(lines)))
+        .part(lines.only_if(nodes.len() < NODES))
         .part(Action::new(t("Finish setup"), "/setup/finish").class(if is_complete { "primary" } else { "" })))
 }
 
@@ -55,7 +48,7 @@ pub(super) async fn join_lines(visit: Visit) -> Outcome {
     machine(&visit.console)?;
     let mut lines = Html::default();
     for at in visit.api(SHOW_CLUSTER).call().await?.nodes.len()..NODES {
-        let created = visit.api(CREATE_JOIN_TOKEN).json(&json!({})).await?;
+        let created = visit.api(CREATE_JOIN_TOKEN).send(&CreateJoinToken::default()).await?;
         lines = lines.and(Shown::new(numbered(at), created.command.expose()));
     }
     visit.show(page(&visit, Html::default(), Some(lines)).await?)

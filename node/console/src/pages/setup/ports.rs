@@ -12,7 +12,7 @@ use zeroize::Zeroizing;
 
 /// The one-time code, by which a browser proves that its user controls the machine.
 pub trait Gate: Send + Sync {
-    /// Exchanges the code for a pass. The machine then shows a new code, and the former pass ends.
+    /// Exchanges the code for a pass. The machine then shows a new code, and the previous pass ends.
     ///
     /// # Errors
     /// [`CodeRefused`].
@@ -24,7 +24,7 @@ pub trait Gate: Send + Sync {
     /// The code that works now; `None` once the gate is closed.
     fn code(&self) -> Option<Zeroizing<String>>;
 
-    /// Ends the codes for good: there is an administrator.
+    /// Stops issuing codes permanently: there is an administrator.
     fn close(&self);
 }
 
@@ -77,7 +77,7 @@ pub struct NotFounded {
     pub detail: String,
 }
 
-/// What has to be put right.
+/// What has to be fixed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Cause {
     TokenDamaged,
@@ -112,7 +112,7 @@ pub trait Machine: Send + Sync {
     /// Those of the disk.
     fn pass(&self, step: Step) -> io::Result<()>;
 
-    /// Ends the setup for good.
+    /// Ends the setup permanently.
     ///
     /// # Errors
     /// Those of the disk.
@@ -130,7 +130,7 @@ pub trait Machine: Send + Sync {
 
 /// What the pages say about this machine.
 pub struct Installation {
-    /// The user that the node runs as. Whoever has the code acts as that user would on the socket.
+    /// The user that the node runs as. Anyone who has the code acts as that user would on the socket.
     pub uid: u32,
     pub config_file: String,
     /// Whether HTTPS has a certificate of the cluster's CA, and not one from files or by ACME.

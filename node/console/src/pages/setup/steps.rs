@@ -9,7 +9,7 @@ use super::{NEXT, Step, factor};
 use crate::prelude::*;
 
 impl Step {
-    /// What can be made up for later without risk.
+    /// The steps that can safely be done later.
     pub(super) const OPTIONAL: [Step; 4] = [Step::Name, Step::People, Step::Mail, Step::Client];
 
     pub(super) fn number(self) -> usize {
@@ -75,28 +75,22 @@ pub(super) fn first_open(visit: &Visit, passed: &BTreeSet<Step>) -> Step {
         Step::People => {
             state.directories().next().is_some() || state.users_after(None).any(|user| user.role == Role::User)
         }
-        Step::Mail => state
-            .gateways()
-            .any(|gateway| gateway.channels.contains(&Channel::Email)),
+        Step::Mail => state.gateways().any(|it| it.channels.contains(&Channel::Email)),
         Step::Key | Step::Client | Step::Nodes => false,
     };
     Step::iter().find(|step| !is_done(*step)).unwrap_or(Step::Nodes)
 }
 
-/// One of several ways on, as a large button.
+/// One of several options, as a large button.
 #[derive(Template)]
 #[template(path = "pages/setup/choice.html")]
-pub(super) struct Choice {
+struct Choice {
     symbol: &'static str,
     control: Html,
     about: Text,
 }
 
-impl Choice {
-    pub(super) fn list(of: impl IntoIterator<Item = (&'static str, Html, Text)>) -> Html {
-        let choices = of
-            .into_iter()
-            .map(|(symbol, control, about)| Html::of(Self { symbol, control, about }));
-        Html::all(choices).within("setup-choices")
-    }
+pub(super) fn choice(symbol: &'static str, control: impl IntoHtml, about: Text) -> Html {
+    let control = control.html();
+    Html::of(Choice { symbol, control, about })
 }

@@ -11,7 +11,7 @@ use quorate_ui::protect::redirect;
 use quorate_ui::{language, protect, trouble};
 use quorate_web::Caller;
 
-use super::steps::Choice;
+use super::steps::choice;
 use super::{Cause, Founded, Founder, Gate, NotFounded, Order, START, Step, gate};
 use crate::frame;
 use crate::limits;
@@ -101,22 +101,14 @@ impl Way {
                 }))
             }
             Way::Restore => {
-                let upload = browser
-                    .upload("backup")
-                    .ok_or_else(|| at("backup", t("Choose the backup file.")))?;
-                let large = t("This file is larger than {size} MiB. Run “quorate restore” on the machine instead.");
-                let backup = upload
-                    .content
-                    .as_ref()
-                    .ok_or_else(|| at("backup", large.with("size", limits::BACKUP_MIB)))?;
-                let key = browser
-                    .form
-                    .has("key")
-                    .then(|| browser.form.get("key").to_owned().into());
-                Ok(Some(Order::Restore {
-                    backup: backup.to_vec(),
-                    key,
-                }))
+                let missing = || at("backup", t("Choose the backup file."));
+                let Some(backup) = &browser.upload("backup").ok_or_else(missing)?.content else {
+                    let large = t("This file is larger than {size} MiB. Run “quorate restore” on the machine instead.");
+                    return Err(at("backup", large.with("size", limits::BACKUP_MIB)));
+                };
+                let (form, backup) = (&browser.form, backup.to_vec());
+                let key = form.has("key").then(|| form.get("key").to_owned().into());
+                Ok(Some(Order::Restore { backup, key }))
             }
         }
     }
@@ -128,11 +120,10 @@ impl Way {
             Way::Restore => restore(browser),
         };
         page.under(t("Other setup options"), START).part(match mistake {
-            Some(Mistake {
-                field: Some(field),
-                sentence,
-            }) => form.error(field, sentence),
-            Some(Mistake { field: None, sentence }) => form.part(Notice::bad(sentence)),
+            Some(Mistake { field, sentence }) => match field {
+                Some(field) => form.error(field, sentence),
+                None => form.part(Notice::bad(sentence)),
+            },
             None => form,
         })
     }
@@ -140,40 +131,28 @@ impl Way {
 
 impl From<NotFounded> for Mistake {
     fn from(refused: NotFounded) -> Self {
-        let (field, sentence) = match refused.cause {
-            Cause::TokenDamaged => {
-                return Self {
-                    field: Some("line"),
-                    sentence: incomplete(),
-                };
-            }
-            Cause::TokenRefused => (
-                Some("line"),
-                t("The cluster did not admit this machine. Create a new join command."),
-            ),
-            Cause::Unreachable => (
-                Some("line"),
-                t("That node is not responding. Check that its UDP port is open."),
-            ),
-            Cause::Backup => (
-                Some("backup"),
-                t("This file cannot be read as a backup. Choose another one."),
-            ),
-            Cause::Key => (
-                Some("key"),
-                t("Enter the application key of the cluster that this backup was taken from."),
-            ),
-            Cause::KeyInPlace => (
-                None,
-                t("This machine has a key but no data. Mount the disk, or run “quorate init” to use this key."),
-            ),
-            Cause::Taken => (None, t("This machine is already being set up. Reload the page.")),
-            Cause::Machine => (None, t("The node cannot be created on this machine.")),
+        let field = match refused.cause {
+            Cause::TokenDamaged | Cause::TokenRefused | Cause::Unreachable => Some("line"),
+            Cause::Backup => Some("backup"),
+            Cause::Key => Some("key"),
+            Cause::KeyInPlace | Cause::Taken | Cause::Machine => None,
         };
-        Self {
-            field,
-            sentence: Text::Joined(vec![sentence, format!("({})", refused.detail).text()], " "),
-        }
+        let detailed = |sentence| Text::Joined(vec![sentence, format!("({})", refused.detail).text()], " ");
+        let sentence = match refused.cause {
+            Cause::TokenDamaged => incomplete(),
+            Cause::TokenRefused => detailed(t("The cluster did not admit this machine. Create a new join command.")),
+            Cause::Unreachable => detailed(t("That node is not responding. Check that its UDP port is open.")),
+            Cause::Backup => detailed(t("This file cannot be read as a backup. Choose another one.")),
+            Cause::Key => detailed(t(
+                "Enter the application key of the cluster that this backup was taken from.",
+            )),
+            Cause::KeyInPlace => detailed(t(
+                "This machine has a key but no data. Mount the disk, or run “quorate init” to use this key.",
+            )),
+            Cause::Taken => detailed(t("This machine is already being set up. Reload the page.")),
+            Cause::Machine => detailed(t("The node cannot be created on this machine.")),
+        };
+        Self { field, sentence }
     }
 }
 
@@ -183,36 +162,24 @@ fn incomplete() -> Text {
 
 fn choices(mistake: Option<Mistake>) -> Page {
     let new = Action::new(t("Create a new cluster"), START).with("new", 1);
-    let choices = Choice::list([
-        ("server", new.html(), t("This machine becomes the first node.")),
-        (
-            "cluster",
-            Link::new(t("Join a cluster"), JOIN).html(),
-            t("You need a join command from one of its nodes."),
-        ),
-        (
-            "archive",
-            Link::new(t("Restore a backup"), RESTORE).html(),
-            t("You need the backup and its application key."),
-        ),
+    let join = Link::new(t("Join a cluster"), JOIN);
+    let restore = Link::new(t("Restore a backup"), RESTORE);
+    let choices = Html::all([
+        choice("server", new, t("This machine becomes the first node.")),
+        choice("cluster", join, t("You need a join command from one of its nodes.")),
+        choice("archive", restore, t("You need the backup and its application key.")),
     ]);
     let notice = Html::all(mistake.map(|mistake| Notice::bad(mistake.sentence)));
-    Step::Cluster
-        .page(t("How do you want to start?"))
-        .part(notice)
-        .part(choices)
+    let page = Step::Cluster.page(t("How do you want to start?"));
+    page.part(notice).part(choices.within("setup-choices"))
 }
 
 fn join(browser: &Browser) -> (Page, Form) {
     let line = Field::area("line", t("Join command")).required().focused();
     let line = line.example("quorate join mfa-1.example.org:7443 --token qj1-…");
-    let line = line.hint(t(
-        "Get it from the cluster’s console, or run “quorate join-token create”.",
-    ));
-    (
-        Step::Cluster.page(t("Join a cluster")),
-        Form::new(browser, JOIN, t("Join"), vec![line]),
-    )
+    let hint = t("Get it from the cluster’s console, or run “quorate join-token create”.");
+    let form = Form::new(browser, JOIN, t("Join"), vec![line.hint(hint)]);
+    (Step::Cluster.page(t("Join a cluster")), form)
 }
 
 fn restore(browser: &Browser) -> (Page, Form) {
@@ -221,67 +188,44 @@ fn restore(browser: &Browser) -> (Page, Form) {
         Field::file("backup", t("Backup file")).required(),
         key.hint(t("Leave empty if the key is already on this machine.")),
     ];
-    let warning = Notice::warning(t(
-        "Stop all nodes of the previous cluster first, or they will keep answering logins.",
-    ));
-    (
-        Step::Cluster.page(t("Restore a backup")).part(warning),
-        Form::new(browser, RESTORE, t("Restore"), fields),
-    )
+    let warning = t("Stop all nodes of the previous cluster first, or they will keep answering logins.");
+    let page = Step::Cluster.page(t("Restore a backup")).part(Notice::warning(warning));
+    (page, Form::new(browser, RESTORE, t("Restore"), fields))
 }
 
 fn joined() -> Page {
     let page = Page::new(t("This machine has joined the cluster"));
-    with_way_on(page.part(Notice::good(t(
-        "It will copy all data, then automatically become a voter.",
-    ))))
+    let next = t("It will copy all data, then automatically become a voter.");
+    with_way_on(page.part(Notice::good(next)))
 }
 
 /// What `quorate restore` reports.
 fn report(backup_ms: u64, restored: &Restored) -> Page {
     let state = &restored.state;
-    let owners = |tokens: &[TokenId]| -> Vec<Text> {
-        let tokens = tokens.iter().filter_map(|id| state.token(*id));
-        tokens
-            .map(|token| {
-                state
-                    .user(token.user)
-                    .map_or_else(|| token.name.text(), |user| user.name.text())
-            })
-            .collect()
+    let owner = |id: &TokenId| {
+        let token = state.token(*id)?;
+        Some(state.user(token.user).map_or(token.name.text(), |it| it.name.text()))
     };
-    let narrowed = restored
-        .narrowed
-        .iter()
-        .filter_map(|id| Some(state.application(*id)?.name.text()));
-    let lists = [
-        (
-            t("Counter-based tokens are suspended until they are verified with a valid code:"),
-            owners(&restored.suspended),
-        ),
-        (
-            t("Recovery, temporary and registration codes must be replaced:"),
-            owners(&restored.used_up),
-        ),
-        (
-            t("These applications no longer accept the password alone:"),
-            narrowed.collect(),
-        ),
-    ];
-    let lists = lists.into_iter().filter(|(_, names)| !names.is_empty());
+    let owners = |tokens: &[TokenId]| Vec::from_iter(tokens.iter().filter_map(owner));
+    let narrowed = restored.narrowed.iter().filter_map(|id| state.application(*id));
+    let list = |sentence: Text, names: Vec<Text>| {
+        let notice = Notice::warning(sentence).part(Text::list(&names));
+        notice.only_if(!names.is_empty())
+    };
+    let suspended = t("Counter-based tokens are suspended until they are verified with a valid code:");
+    let used_up = t("Recovery, temporary and registration codes must be replaced:");
+    let stricter = t("These applications no longer accept the password alone:");
     let lead = t("The data is as of {time}. Authenticator apps will work again in a minute or two.");
     let page = with_way_on(Page::new(t("The backup was restored")).lead(lead.with("time", Text::Time(backup_ms))));
-    page.part(Notice::warning(t(
-        "Anything that was disabled, lost or deleted after the backup is active again. Review these items.",
-    )))
-    .part(Html::all(
-        lists.map(|(sentence, names)| Notice::warning(sentence).part(Text::list(names))),
-    ))
+    let review = t("Anything that was disabled, lost or deleted after the backup is active again. Review these items.");
+    page.part(Notice::warning(review))
+        .part(list(suspended, owners(&restored.suspended)))
+        .part(list(used_up, owners(&restored.used_up)))
+        .part(list(stricter, narrowed.map(|it| it.name.text()).collect()))
 }
 
 fn with_way_on(page: Page) -> Page {
-    page.part(t(
-        "The node has a new certificate from its cluster, so your browser may show another warning.",
-    ))
-    .part(Link::new(t("Open the console"), "/").class("button primary"))
+    let note = t("The node has a new certificate from its cluster, so your browser may show another warning.");
+    let console = Link::new(t("Open the console"), "/").class("button primary");
+    page.part(note).part(console)
 }

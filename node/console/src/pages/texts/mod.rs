@@ -37,10 +37,8 @@ fn language(tag: &str) -> Text {
 }
 
 fn address(verb: &str, channel: &str, language: &str) -> String {
-    Values::default()
-        .with("channel", channel)
-        .with("language", language)
-        .at(&format!("/texts/{verb}"))
+    let query = Values::default().with("channel", channel).with("language", language);
+    query.at(&format!("/texts/{verb}"))
 }
 
 /// All texts, and the choice of the default language.
@@ -48,11 +46,8 @@ async fn list(visit: Visit) -> Outcome {
     let texts = visit.api(LIST_TEXTS).all().await?;
     let default = visit.api(SHOW_DEFAULT_LANGUAGE).call().await?;
     let tags = std::collections::BTreeSet::from_iter(texts.iter().map(|text| &text.language));
-    let field = Field::choice(
-        "language",
-        t("Language"),
-        tags.into_iter().map(|tag| (tag, language(tag))),
-    );
+    let languages = tags.into_iter().map(|tag| (tag, language(tag)));
+    let field = Field::choice("language", t("Language"), languages);
     let may = visit.may(Permission::ManageGateways);
     let mut form = Form::new(&visit, "/texts", t("Save"), vec![field])
         .showing(&default)
@@ -73,10 +68,8 @@ async fn list(visit: Visit) -> Outcome {
     });
     let page =
         Page::new(t("Message templates")).lead(t("The messages that users read or hear when they are sent a code."));
-    visit.show(
-        page.part(default.html().and(Html::all(another)).within("columns"))
-            .part(Html::all(channels)),
-    )
+    let settings = default.html().and(Html::all(another)).within("columns");
+    visit.show(page.part(settings).part(Html::all(channels)))
 }
 
 fn row(text: &MessageText) -> [Html; 3] {
@@ -85,12 +78,8 @@ fn row(text: &MessageText) -> [Html; 3] {
         true => Badge(Tone::Neutral, t("Built-in")),
         false => Badge(Tone::Good, t("Custom")),
     };
-    let shown = if text.subject.is_empty() {
-        &text.text
-    } else {
-        &text.subject
-    };
-    [link.html(), shown.html(), origin.html()]
+    let has_subject = !text.subject.is_empty();
+    cells![link, if has_subject { &text.subject } else { &text.text }, origin]
 }
 
 /// The text that the address names.
@@ -126,15 +115,11 @@ impl<'a> Chosen<'a> {
         let text = Field::area("text", t("Text"))
             .required()
             .hint(t("Placeholders: {list}").with("list", PLACEHOLDERS));
-        Form::new(
-            self.visit,
-            self.address("edit"),
-            t("Save"),
-            subject.into_iter().chain([text]).collect(),
-        )
-        .showing(&self.current)
-        .button(t("Preview"), self.address("preview"))
-        .editable(self.visit.may(Permission::ManageGateways))
+        let fields = subject.into_iter().chain([text]).collect();
+        Form::new(self.visit, self.address("edit"), t("Save"), fields)
+            .showing(&self.current)
+            .button(t("Preview"), self.address("preview"))
+            .editable(self.visit.may(Permission::ManageGateways))
     }
 
     async fn preview(&self) -> Html {
@@ -146,13 +131,9 @@ impl<'a> Chosen<'a> {
             text: self.visit.is_post.then(|| typed.get("text").replace("\r\n", "\n")),
         };
         let message = self.visit.api(PREVIEW_TEXT).send(&draft).await;
+        let warning = |one| Notice::warning(trouble::about(t("Text"), one));
         let notices = match &message {
-            Ok(message) => Html::all(
-                message
-                    .warnings
-                    .iter()
-                    .map(|one| Notice::warning(trouble::about(t("Text"), one))),
-            ),
+            Ok(message) => Html::all(message.warnings.iter().map(warning)),
             Err(refused) => self.form().complaints(refused),
         };
         Html::of(Preview {
@@ -163,23 +144,17 @@ impl<'a> Chosen<'a> {
     }
 
     async fn show(&self, form: Form) -> Outcome {
-        let own = self
-            .current
-            .as_ref()
-            .filter(|text| !text.built_in && self.visit.may(Permission::ManageGateways));
-        let remove = own.map(|text| {
+        let may = self.visit.may(Permission::ManageGateways);
+        let remove = self.current.as_ref().filter(|text| may && !text.built_in).map(|text| {
             let action = Action::new(t("Delete"), self.address("remove")).with("revision", text.revision);
-            action
-                .class("danger")
-                .confirmed(t("Delete your template? A built-in template will be used instead."))
+            let question = t("Delete your template? A built-in template will be used instead.");
+            action.class("danger").confirmed(question)
         });
         let preview = Card::new(t("Preview")).part(self.preview().await);
         let title = Text::Joined(vec![gateways::channel(self.channel), language(self.tag)], " · ");
-        let page = Page::new(title)
-            .under(t("Message templates"), "/texts")
-            .action(Html::all(remove));
-        self.visit
-            .show(page.part(form.html().within("card").and(preview).within("columns")))
+        let page = Page::new(title).under(t("Message templates"), "/texts");
+        let columns = form.within("card").and(preview).within("columns");
+        self.visit.show(page.action(Html::all(remove)).part(columns))
     }
 }
 
@@ -194,14 +169,8 @@ async fn edit(visit: Visit) -> Outcome {
 async fn save(visit: Visit) -> Outcome {
     let text = Chosen::by(&visit).await?;
     let form = text.form();
-    match visit
-        .api(SET_TEXT)
-        .at(text.channel)
-        .at(text.tag)
-        .on_form_terms()
-        .form(&form)
-        .await
-    {
+    let call = visit.api(SET_TEXT).at(text.channel).at(text.tag);
+    match call.on_form_terms().form(&form).await {
         Ok(_) => visit.done(&text.address("edit"), t("Saved.")),
         Err(refused) => text.show(form.refused_beside(&refused, &text.current)).await,
     }
@@ -209,12 +178,7 @@ async fn save(visit: Visit) -> Outcome {
 
 async fn remove(visit: Visit) -> Outcome {
     let text = Chosen::by(&visit).await?;
-    visit
-        .api(REMOVE_TEXT)
-        .at(text.channel)
-        .at(text.tag)
-        .on_form_terms()
-        .call()
-        .await?;
+    let call = visit.api(REMOVE_TEXT).at(text.channel).at(text.tag);
+    call.on_form_terms().call().await?;
     visit.done("/texts", t("Your template was deleted."))
 }

@@ -1,13 +1,12 @@
 //! The forms on a token's page.
 
-use quorate_api::{Token, TokenKind, TokenState};
+use quorate_api::{AssignToken, FieldProblem, Token, TokenKind, TokenState};
 use quorate_core::{CodeKind, Standing};
 use quorate_message::msg;
-use serde_json::json;
 use strum::IntoEnumIterator;
 
-use crate::pages::person;
 use crate::prelude::*;
+use crate::users;
 
 #[derive(Clone, Copy, strum::EnumIter)]
 pub(super) enum Task {
@@ -29,7 +28,7 @@ pub(super) fn routes(routes: Routes) -> Routes {
 }
 
 async fn save(visit: Visit, task: Task) -> Outcome {
-    let token = visit.api(SHOW_TOKEN).at(visit.segment(0)).call().await?;
+    let token = visit.api_here(SHOW_TOKEN).call().await?;
     match task.send(&visit, &token).await {
         Ok(said) => visit.done(&format!("/tokens/{}", token.id), said),
         Err(refused) => super::show(visit, Some(refused)).await,
@@ -54,7 +53,7 @@ impl Task {
             Self::Assign => token.kind.is_device(),
             Self::Change => true,
         };
-        applies && person::may(visit, self.row().1, token.user)
+        applies && users::may(visit, self.row().1, token.user)
     }
 
     pub(super) fn card(self, form: Form) -> Card {
@@ -90,44 +89,29 @@ impl Task {
     /// Returns what to say about it.
     async fn send(self, visit: &Visit, token: &Token) -> Result<Text, Refused> {
         let (id, typed) = (&token.id, self.form(visit, token).read()?);
-        let (result, said) = match self {
-            Self::Verify => (
-                visit.api(VERIFY_TOKEN).at(id).json(&typed).await,
-                t("The token was verified. Its next code can be used to log in."),
-            ),
-            Self::Resync => (
-                visit.api(RESYNC_TOKEN).at(id).json(&typed).await,
-                t("The token was resynchronised."),
-            ),
-            Self::Change => (
-                visit.api(CHANGE_TOKEN).at(id).on_form_terms().json(&typed).await,
-                t("The token was saved."),
-            ),
+        match self {
+            Self::Verify => visit.api(VERIFY_TOKEN).at(id).json(&typed).await?,
+            Self::Resync => visit.api(RESYNC_TOKEN).at(id).json(&typed).await?,
+            Self::Change => visit.api(CHANGE_TOKEN).at(id).on_form_terms().json(&typed).await?,
             Self::Assign => {
-                let owner = json!({"user": typed["owner"]});
-                (
-                    visit
-                        .api(ASSIGN_TOKEN)
-                        .at(id)
-                        .on_form_terms()
-                        .json(&owner)
-                        .await
-                        .map_err(at_owner),
-                    t("The token was saved."),
-                )
+                let user = visit.form.filled("owner").map(str::to_owned);
+                let call = visit.api(ASSIGN_TOKEN).at(id).on_form_terms();
+                call.send(&AssignToken { user }).await.map_err(at_owner)?
             }
         };
-        result.map(|_| said)
+        Ok(match self {
+            Self::Verify => t("The token was verified. Its next code can be used to log in."),
+            Self::Resync => t("The token was resynchronised."),
+            Self::Change | Self::Assign => t("The token was saved."),
+        })
     }
 }
 
 /// The API answers an unknown owner like an unknown address.
 pub(super) fn at_owner(mut refused: Refused) -> Refused {
     if refused.kind == ProblemKind::NotFound {
-        refused
-            .0
-            .errors
-            .push(quorate_api::FieldProblem::new("owner", msg::does_not_exist(), None));
+        let unknown = FieldProblem::new("owner", msg::does_not_exist(), None);
+        refused.0.errors.push(unknown);
     }
     refused
 }

@@ -15,22 +15,15 @@ pub(crate) fn handover(visit: &Visit, created: &CreatedToken) -> Html {
         TokenKind::Yubikey => t("Write this to the YubiKey"),
         _ => t("Give this to the user"),
     };
+    let remarks = super::remarks(token).within("muted");
     let card = Card::new(title)
         .lead(t("The token was saved. These details are shown only once."))
         .part(secrets(created))
-        .part(Html::all(
-            token.expires_ms.map(|_| super::remarks(token).html().within("muted")),
-        ));
+        .part(remarks.only_if(token.expires_ms.is_some()));
+    let done = Link::new(t("Done"), super::above(token)).class("button primary");
     match token.state == TokenState::Unverified && token.kind != TokenKind::Push {
         true => Html::all([card, Task::Verify.card(Task::Verify.form(visit, token))]).within("columns"),
-        false => card
-            .part(
-                Link::new(t("Done"), super::above(token))
-                    .class("button primary")
-                    .html()
-                    .within("row"),
-            )
-            .html(),
+        false => card.part(done.within("row")).html(),
     }
 }
 
@@ -51,7 +44,7 @@ pub(crate) fn secrets(created: &CreatedToken) -> Html {
     let codes: Vec<_> = created.codes.iter().map(|code| code.expose()).collect();
     let codes = match codes[..] {
         [] => Html::default(),
-        [code] => Shown::new(t("Code"), code).html().within("token-code"),
+        [code] => Shown::new(t("Code"), code).within("token-code"),
         _ => Shown::new(t("Each code works once"), &Zeroizing::new(codes.join("\n"))).html(),
     };
     let seed = created.secret_base32.as_ref();

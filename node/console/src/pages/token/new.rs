@@ -1,14 +1,12 @@
 //! A new token, for a person or for stock: first its kind, then its settings.
 
-use std::sync::Arc;
-
 use quorate_api::CreatedToken;
-use quorate_core::{CodeKind, User};
+use quorate_core::CodeKind;
 use quorate_ui::words;
-use strum::IntoEnumIterator;
 
-use crate::pages::person;
+use crate::objects::change;
 use crate::prelude::*;
+use crate::users;
 
 pub(super) fn routes(routes: Routes) -> Routes {
     routes
@@ -52,10 +50,7 @@ async fn create(visit: Visit) -> Outcome {
 
 async fn send(visit: &Visit, form: &Form) -> Result<CreatedToken, Refused> {
     let mut typed = form.read()?;
-    let owner = typed
-        .as_object_mut()
-        .and_then(|fields| fields.remove("owner"))
-        .unwrap_or_default();
+    let owner = change::take(&mut typed, "owner");
     let call = match owner.as_str() {
         Some(owner) => visit.api(CREATE_TOKEN).at(owner),
         None => visit.api(CREATE_STOCK),
@@ -64,13 +59,10 @@ async fn send(visit: &Visit, form: &Form) -> Result<CreatedToken, Refused> {
 }
 
 fn page(visit: &Visit) -> Result<Page, Refused> {
-    let named = Some(visit.query.get("user")).filter(|user| !user.is_empty());
-    let owner: Option<Arc<User>> = named
-        .map(|user| visit.services.administrator.users.find_user(user))
-        .transpose()?;
-    Ok(match owner {
-        Some(owner) => person::page_under(&owner, t("New token")),
-        None => Page::new(t("New token")).under(t("Tokens"), "/tokens"),
+    let title = t("New token");
+    Ok(match visit.query.get("user") {
+        "" => Page::new(title).under(t("Tokens"), "/tokens"),
+        owner => users::page_under(&*visit.services.administrator.users.find_user(owner)?, title),
     })
 }
 
@@ -79,9 +71,8 @@ fn card(offer: &Offer, form: Form) -> Card {
 }
 
 fn chosen(visit: &Visit) -> Option<Offer> {
-    offers(visit)
-        .into_iter()
-        .find(|offer| offer.kind.into_str() == visit.query.get("kind"))
+    let mut offers = offers(visit).into_iter();
+    offers.find(|offer| offer.kind.into_str() == visit.query.get("kind"))
 }
 
 fn offers(visit: &Visit) -> Vec<Offer> {
@@ -120,16 +111,13 @@ fn offers(visit: &Visit) -> Vec<Offer> {
         ),
     ];
     let may_create = |kind| matches!(kind, Temporary | Registration) || visit.may(Permission::ManageTokens);
-    let address = |kind: CodeKind| visit.query.with("kind", kind.into_str()).at("/tokens/new");
-    let offered = all.into_iter().filter(|one| may_create(one.0));
-    offered
-        .map(|(kind, symbol, about)| Offer {
-            kind,
-            symbol,
-            about,
-            address: address(kind),
-        })
-        .collect()
+    let offer = |(kind, symbol, about): (CodeKind, _, _)| Offer {
+        kind,
+        symbol,
+        about,
+        address: visit.query.with("kind", kind.into_str()).at("/tokens/new"),
+    };
+    all.into_iter().filter(|one| may_create(one.0)).map(offer).collect()
 }
 
 fn form(visit: &Visit, offer: &Offer) -> Form {
@@ -183,33 +171,28 @@ fn usual_fields(kind: CodeKind) -> Vec<Field> {
 
 fn rare_fields(kind: CodeKind) -> Vec<Field> {
     use CodeKind::*;
-    let hashes =
-        [("sha1", "SHA-1"), ("sha256", "SHA-256"), ("sha512", "SHA-512")].map(|(value, name)| (value, name.text()));
-    let at_once = [("", t("Default for this kind")), ("true", t("Yes")), ("false", t("No"))];
-    let every_kind = Vec::from_iter(CodeKind::iter());
-    let all: [(&[CodeKind], Field); 10] = [
-        (&every_kind, Field::moment("valid_from_ms", t("Valid from"))),
-        (&every_kind, Field::moment("expires_ms", t("Valid until"))),
-        (&[Totp, Hotp], Field::line("issuer", t("Service name in the app"))),
-        (&[Totp, Hotp], Field::line("label", t("Account name in the app"))),
-        (&[Totp, Hotp], Field::choice("algorithm", t("Algorithm"), hashes)),
-        (&[Totp, Hotp], Field::number("digits", t("Digits")).example(6)),
-        (&[Totp], Field::duration("period_s", t("Code interval")).initially(30)),
-        (
-            &[Totp],
-            Field::number("drift", t("Timesteps that the token’s clock is ahead")).example(0),
-        ),
-        (
-            &[Totp, Hotp, Yubikey],
-            Field::number("counter", t("Counter")).example(0),
-        ),
-        (
-            &[Totp, Hotp, Yubikey, Sms, Email, Voice],
-            Field::choice("verified", t("Usable without verification"), at_once),
-        ),
+    let mut fields = vec![
+        Field::moment("valid_from_ms", t("Valid from")),
+        Field::moment("expires_ms", t("Valid until")),
     ];
-    all.into_iter()
-        .filter(|one| one.0.contains(&kind))
-        .map(|one| one.1)
-        .collect()
+    if matches!(kind, Totp | Hotp) {
+        let hashes = [("sha1", "SHA-1"), ("sha256", "SHA-256"), ("sha512", "SHA-512")];
+        let hashes = hashes.map(|(value, name)| (value, name.text()));
+        fields.push(Field::line("issuer", t("Service name in the app")));
+        fields.push(Field::line("label", t("Account name in the app")));
+        fields.push(Field::choice("algorithm", t("Algorithm"), hashes));
+        fields.push(Field::number("digits", t("Digits")).example(6));
+    }
+    if kind == Totp {
+        fields.push(Field::duration("period_s", t("Code interval")).initially(30));
+        fields.push(Field::number("drift", t("Timesteps that the token’s clock is ahead")).example(0));
+    }
+    if matches!(kind, Totp | Hotp | Yubikey) {
+        fields.push(Field::number("counter", t("Counter")).example(0));
+    }
+    if matches!(kind, Totp | Hotp | Yubikey | Sms | Email | Voice) {
+        let at_once = [("", t("Default for this kind")), ("true", t("Yes")), ("false", t("No"))];
+        fields.push(Field::choice("verified", t("Usable without verification"), at_once));
+    }
+    fields
 }

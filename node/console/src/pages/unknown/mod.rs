@@ -6,15 +6,9 @@ use crate::prelude::*;
 
 /// Offers a search for the last part of the address, which may be the name of something.
 pub(super) async fn show(visit: Visit) -> Outcome {
-    let last = visit
-        .path()
-        .rsplit('/')
-        .find(|part| !part.is_empty())
-        .unwrap_or_default();
-    let query = Values::parse(format!("q={last}").as_bytes());
-    let search = Link::new(
-        t("Search for “{text}”").with("text", query.get("q")),
-        query.at("/search"),
-    );
+    let last = visit.path().rsplit('/').find(|part| !part.is_empty());
+    let query = Values::parse(format!("q={}", last.unwrap_or_default()).as_bytes());
+    let label = t("Search for “{text}”").with("text", query.get("q"));
+    let search = Link::new(label, query.at("/search"));
     visit.show(page(&ProblemKind::NotFound.into(), &visit).part(search))
 }

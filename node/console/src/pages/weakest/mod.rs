@@ -1,5 +1,7 @@
 //! The weakest ways into each client.
 
+use std::collections::BTreeSet;
+
 use quorate_api::{WayIn, WaysIn};
 use quorate_core::Role;
 use strum::IntoEnumIterator;
@@ -25,15 +27,13 @@ async fn show(visit: Visit) -> Outcome {
     let call = visit.api(LIST_WEAKEST_WAYS).query("limit", limits::WAYS_PER_PAGE);
     let filters = ["client", "role", "user"].into_iter();
     let call = filters.fold(call, |call, name| call.query(name, visit.query.get(name)));
-    let page = Page::new(t("Weakest ways in"))
-        .lead(t(
-            "The minimum that an attacker needs to log in to each client, and the settings that prevent it.",
-        ))
-        .part(Html::of(Filters {
-            query: visit.query.clone(),
-            clients: visit.state().clients().map(|client| client.name.to_string()).collect(),
-            names_users: visit.may(Permission::ReadUsers),
-        }));
+    let lead = t("The minimum that an attacker needs to log in to each client, and the settings that prevent it.");
+    let filters = Html::of(Filters {
+        query: visit.query.clone(),
+        clients: visit.state().clients().map(|client| client.name.to_string()).collect(),
+        names_users: visit.may(Permission::ReadUsers),
+    });
+    let page = Page::new(t("Weakest ways in")).lead(lead).part(filters);
     let found = match call.query("offset", offset).call().await {
         Err(refused) if refused.kind == ProblemKind::NotFound => {
             return visit.show(page.part(Notice::warning(t("No client or user has this name."))));
@@ -41,15 +41,13 @@ async fn show(visit: Visit) -> Outcome {
         found => found?,
     };
     let page = page.part(summary(&found)).part(unexamined(&found));
-    visit.show(
-        page.part(cards(&visit, &found.ways))
-            .part(pager(&visit, &found, offset)),
-    )
+    let cards = cards(&visit, &found.ways);
+    visit.show(page.part(cards).part(pager(&visit, &found, offset)))
 }
 
 fn summary(found: &WaysIn) -> Html {
     match (found.total, found.single_factor) {
-        (0, _) => t("No way in was found.").html().within("empty"),
+        (0, _) => t("No way in was found.").within("empty"),
         (_, 0) => Notice::good(t("Every way in that was found requires two credentials or a passkey.")).html(),
         (_, count) => Notice::warning(single_factor(count)).html(),
     }
@@ -57,24 +55,15 @@ fn summary(found: &WaysIn) -> Html {
 
 /// One card for each client, in the order of their weakest ways.
 fn cards(visit: &Visit, ways: &[WayIn]) -> Html {
-    let is_first = |place: usize| {
-        ways[..place]
-            .iter()
-            .all(|earlier| earlier.client_id != ways[place].client_id)
-    };
-    let firsts = (0..ways.len())
-        .filter(|place| is_first(*place))
-        .map(|place| &ways[place]);
+    let mut seen = BTreeSet::new();
+    let firsts = ways.iter().filter(|way| seen.insert(&way.client_id));
     Html::all(firsts.map(|first| {
         let rows = ways.iter().filter(|way| way.client_id == first.client_id);
         let rows = rows.map(|way| [chain(way), words::role(way).html(), users(visit, way), fixes(way)]);
         let table = Table::new([t("Way in"), t("Role"), t("Users"), t("How to fix it")], rows);
-        let badge = first
-            .single_factor
-            .then(|| Badge(Tone::Warning, t("Single credential")));
-        Card::new(&first.client)
-            .action(Html::all(badge))
-            .part(table.html().within("weakest-ways"))
+        let badge = Badge(Tone::Warning, t("Single credential")).only_if(first.single_factor);
+        let table = table.within("weakest-ways");
+        Card::new(&first.client).action(badge).part(table)
     }))
 }
 
@@ -93,8 +82,6 @@ fn pager(visit: &Visit, found: &WaysIn, offset: u64) -> Html {
     let listed = offset + found.ways.len() as u64;
     let previous = (offset > 0).then(|| link(t("Previous"), offset.saturating_sub(limits::WAYS_PER_PAGE)));
     let next = (listed < found.total).then(|| link(t("Next"), listed));
-    Html::all(previous)
-        .and(Html::all(next))
-        .and(rest(found.total.saturating_sub(listed)))
-        .within("row small")
+    let links = Html::all(previous.into_iter().chain(next));
+    links.and(rest(found.total.saturating_sub(listed))).within("row small")
 }

@@ -5,7 +5,7 @@ use quorate_app::limits::UPGRADE_BYTES;
 use quorate_app::nodes::{NotSent, Surveyed};
 use quorate_core::{Node, NodeId};
 
-use super::cluster::node::named;
+use super::named;
 use crate::prelude::*;
 
 const UPGRADE: &str = "/cluster/nodes/{node}/upgrade";
@@ -36,10 +36,8 @@ async fn send(visit: Visit) -> Outcome {
         Some(Some(file)) if !file.is_empty() => {
             match visit.console.nodes.send_upgrade(visit.actor(), node.id, file).await {
                 Ok(()) => {
-                    return visit.done(
-                        &address(node.id),
-                        t("The file was uploaded. Reload this page to see the progress."),
-                    );
+                    let sentence = t("The file was uploaded. Reload this page to see the progress.");
+                    return visit.done(&address(node.id), sentence);
                 }
                 Err(NotSent::Admin(error)) => return Err(error.into()),
                 Err(NotSent::Machine(why)) => t("The file was not uploaded: {why}.").with("why", Text::Plain(why)),
@@ -52,23 +50,16 @@ async fn send(visit: Visit) -> Outcome {
 
 async fn page(visit: &Visit, node: &Node, mistake: Option<Text>) -> Outcome {
     let progress = visit.console.nodes.upgrade_progress(node.id).await;
-    let page = Page::new(t("Upgrade"))
-        .under(node.name.text(), format!("/cluster/nodes/{}", node.id.0))
-        .lead(t(
-            "The appliance verifies the signature, takes a backup and restarts. If that fails, it rolls back.",
-        ));
+    let lead = t("The appliance verifies the signature, takes a backup and restarts. If that fails, it rolls back.");
+    let page = Page::new(t("Upgrade")).lead(lead);
+    let page = page.under(&node.name, format!("/cluster/nodes/{}", node.id.0));
     let Some(progress) = progress else {
-        return visit.show(page.part(Notice::warning(t(
-            "This node is not responding, or is not an appliance.",
-        ))));
+        let why = t("This node is not responding, or is not an appliance.");
+        return visit.show(page.part(Notice::warning(why)));
     };
     let last = (!progress.is_empty()).then(|| Facts::default().with(t("Status"), Text::Plain(progress)));
-    let mut form = Form::new(
-        visit,
-        address(node.id),
-        t("Install and restart"),
-        vec![Field::file("file", t("File"))],
-    );
+    let fields = vec![Field::file("file", t("File"))];
+    let mut form = Form::new(visit, address(node.id), t("Install and restart"), fields);
     if let Some(mistake) = mistake {
         form = form.error("file", mistake);
     }
@@ -84,16 +75,13 @@ pub(super) fn turn(visit: &Visit) -> Option<Notice> {
     let state = visit.state();
     let holder = state.node(state.restart_turn().holder?)?;
     let sentence = t("{node} holds the restart lock. Updates on other nodes wait until it is released.");
-    let end = visit.may(Permission::ManageCluster).then(|| {
-        Action::new(t("Release the lock"), END_TURN).confirmed(t("Another node could then restart at the same time."))
-    });
-    Some(Notice::warning(sentence.with("node", &holder.name)).part(Html::all(end)))
+    let end = Action::new(t("Release the lock"), END_TURN);
+    let end = end.confirmed(t("Another node could then restart at the same time."));
+    Some(Notice::warning(sentence.with("node", &holder.name)).part(end.only_if(visit.may(Permission::ManageCluster))))
 }
 
 async fn end_turn(visit: Visit) -> Outcome {
-    visit
-        .api(END_RESTART_TURN)
-        .send(&EndRestartTurn { force: true })
-        .await?;
+    let forced = EndRestartTurn { force: true };
+    visit.api(END_RESTART_TURN).send(&forced).await?;
     visit.done("/cluster", t("Restart lock released"))
 }

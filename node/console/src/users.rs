@@ -1,0 +1,45 @@
+//! How pages find a user, name one and link to one.
+
+use std::sync::Arc;
+
+use quorate_core::{Role, User, UserId};
+use quorate_ui::words;
+
+use crate::prelude::*;
+
+/// The user whom the path names, by ID or by name.
+pub(crate) fn of_path(visit: &Visit) -> Result<Arc<User>, Refused> {
+    Ok(visit.services.administrator.users.find_user(visit.segment(0))?)
+}
+
+/// Whether to offer something for this user, whose role may be out of the visitor's reach.
+pub(crate) fn may(visit: &Visit, permission: Permission, user: UserId) -> bool {
+    visit.actor().may_help(&visit.state(), permission, user).is_ok()
+}
+
+pub(crate) fn address(user: UserId) -> String {
+    format!("/people/{user}")
+}
+
+pub(crate) fn link(user: &User) -> Link {
+    Link::new(words::person(user), address(user.id))
+}
+
+pub(crate) fn page_under(user: &User, title: Text) -> Page {
+    Page::new(title).under(words::person(user), address(user.id))
+}
+
+pub(crate) fn badges(visit: &Visit, user: &User) -> Vec<Badge> {
+    let role = (user.role != Role::User).then(|| Badge(Tone::Neutral, words::role(user.role)));
+    let state = words::person_state(user, visit.reader.now_ms);
+    state.into_iter().chain(role).collect()
+}
+
+/// What tells two users with the same name apart.
+pub(crate) fn details(visit: &Visit, user: &User) -> Text {
+    let state = visit.state();
+    let directory = user.origin.as_ref().and_then(|it| state.directory(it.directory));
+    let source = directory.map_or(t("Local account"), |it| t("Directory {name}").with("name", &it.name));
+    let name = (!user.display_name.is_empty()).then(|| user.name.text());
+    Text::Joined(name.into_iter().chain([source]).collect(), " · ")
+}
