@@ -4,7 +4,7 @@ use crate::{
     codec::Undecodable,
     command::{Command, open_console},
     event::{AdminEvent, Event, evolve},
-    ids::{Revision, Stamp},
+    ids::{Fingerprint, Revision, Stamp},
     level::Level,
     outcome::{Outcome, Refusal, Verdict},
     state::State,
@@ -20,31 +20,28 @@ pub struct Decided {
 }
 
 impl Decided {
+    pub(crate) fn new(outcome: Outcome, events: Vec<Event>) -> Self {
+        Decided { outcome, events }
+    }
+
     pub(crate) fn judged(verdict: Verdict, events: Vec<Event>) -> Self {
-        Decided {
-            outcome: Outcome::Verdict {
-                verdict,
-                replayed: false,
-            },
-            events,
-        }
+        let replayed = false;
+        Decided::new(Outcome::Verdict { verdict, replayed }, events)
     }
 
     pub(crate) fn replayed(verdict: Verdict) -> Self {
-        Decided {
-            outcome: Outcome::Verdict {
-                verdict,
-                replayed: true,
-            },
-            events: Vec::new(),
-        }
+        let replayed = true;
+        Decided::new(Outcome::Verdict { verdict, replayed }, Vec::new())
     }
 
     pub(crate) fn done(revision: Revision, events: Vec<Event>) -> Self {
-        Decided {
-            outcome: Outcome::Done { revision },
-            events,
-        }
+        Decided::new(Outcome::Done { revision }, events)
+    }
+
+    /// The earlier answer, if this request was proposed before.
+    pub(crate) fn repeated(state: &State, request: Fingerprint) -> Option<Self> {
+        let revision = state.memory().answers.find(&request)?;
+        Some(Decided::done(*revision, Vec::new()))
     }
 }
 
@@ -54,12 +51,8 @@ impl Decided {
 /// A [`Refusal`]: nothing happens.
 pub fn decide(state: &State, stamp: Stamp, command: &Command) -> Result<Decided, Refusal> {
     let now_ms = state.stamp().max(stamp).ms;
-    if state.cluster().is_none() && !matches!(command, Command::Genesis(_)) {
-        return Err(Refusal::NotFounded);
-    }
-    if command.required_level() > state.level() {
-        return Err(Refusal::LevelTooLow);
-    }
+    Refusal::NotFounded.unless(state.cluster().is_some() || matches!(command, Command::Genesis(_)))?;
+    Refusal::LevelTooLow.unless(command.required_level() <= state.level())?;
     let mut decided = dispatch(state, stamp, now_ms, command)?;
     if decided.events.iter().any(|event| state.would_revive_key(event)) {
         return Err(Refusal::Stale);

@@ -65,10 +65,7 @@ pub use self::{
     command::{Actor, Asker, CodeProof, Command, Failure, Judged, LoginFacts, Method},
     configured::*,
     decide::{Decided, advance, apply, apply_decoded, decide},
-    event::{
-        AdminEvent, ClusterEvent, Event, LoginEvent, MessageEvent, PasswordDelay, PasswordSource, SessionEvent,
-        UserEvent, evolve,
-    },
+    event::{AdminEvent, ClusterEvent, Event, LoginEvent, MessageEvent, SessionEvent, UserEvent, evolve},
     ids::{
         ApiTokenId, CodeId, ConversationId, DeviceId, Fingerprint, JoinTokenId, LoginDigest, MalformedId, NodeId,
         PendingId, ProofDigest, ResetId, Revision, Sealed, SessionId, Stamp, TokenId, UserId,

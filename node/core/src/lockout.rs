@@ -84,10 +84,7 @@ pub fn lockouts(state: &State, command: &Administer, bound: usize) -> Result<Loc
         }
     };
     match affected_users(state, &command.changes) {
-        Some(users) => users
-            .iter()
-            .filter_map(|id| state.user(*id))
-            .for_each(|user| look(user)),
+        Some(users) => users.iter().filter_map(|id| state.user(*id)).for_each(|it| look(it)),
         None => state.users_after(None).for_each(|user| look(user)),
     }
     Ok(found)
@@ -120,9 +117,8 @@ type Works<'a> = &'a dyn Fn(Evidence<'_>) -> bool;
 pub fn stranded(state: &State, now: Works<'_>, then: Works<'_>) -> Lockouts {
     let clients = distinct_clients(state, state);
     let lost = state.users_after(None).filter_map(|user| {
-        let mut closed = clients
-            .iter()
-            .filter(|client| reachable_application(state, **client, user, then).is_none());
+        let is_closed = |client: &&ClientId| reachable_application(state, **client, user, then).is_none();
+        let mut closed = clients.iter().filter(is_closed);
         let application = closed.find_map(|client| reachable_application(state, *client, user, now))?;
         Some((user.id, application))
     });
@@ -177,10 +173,8 @@ fn can_prove(state: &State, client: &Client, plan: &Plan, user: &User, works: Wo
 
 /// Only the directory knows whether a directory user has a password, so this assumes it if the directory can be asked.
 pub(crate) fn has_password(state: &State, user: &User) -> bool {
-    match &user.origin {
-        Some(origin) => state
-            .directory(origin.directory)
-            .is_some_and(|directory| directory.enabled),
+    match user.origin {
+        Some(_) => state.enabled_directory_of(user).is_some(),
         None => user.password.is_some(),
     }
 }

@@ -36,12 +36,8 @@ pub fn language(typed: &str) -> Option<Box<str>> {
 
 /// Whether a text is a tag as [`language`] writes it.
 pub fn is_language(tag: &str) -> bool {
-    let is_subtag = |subtag: &str| {
-        (1..=8).contains(&subtag.len())
-            && subtag
-                .bytes()
-                .all(|byte| byte.is_ascii_lowercase() || byte.is_ascii_digit())
-    };
+    let is_allowed = |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit();
+    let is_subtag = |subtag: &str| (1..=8).contains(&subtag.len()) && subtag.bytes().all(is_allowed);
     let first = tag.split('-').next().unwrap_or_default();
     tag.len() <= limits::LANGUAGE_BYTES
         && (2..=3).contains(&first.len())

@@ -116,39 +116,25 @@ fn saved_again<Id: Behavior>(previous: &RecordOf<Id>, state: &State, revision: R
 
 impl Pending {
     /// The events that restore the object and record this in the audit.
-    pub(crate) fn take_back(
-        &self,
-        state: &State,
-        revision: Revision,
-        kind: ChangeKind,
-        (actor, node): (Actor, NodeId),
-    ) -> Vec<Event> {
-        let mut events = vec![
-            self.former.restored(state, revision),
-            Event::Admin(AdminEvent::PendingSettled(self.id)),
-        ];
-        let mut entry = self.entry(kind, (actor, node));
+    pub(crate) fn take_back(&self, state: &State, revision: Revision, mut entry: ChangeEntry) -> Vec<Event> {
+        let settled = Event::Admin(AdminEvent::PendingSettled(self.id));
+        let mut events = vec![self.former.restored(state, revision), settled];
         entry.differences = evolve_and_compare(&mut state.clone(), entry.object, &events);
-        events.push(Event::Admin(AdminEvent::ChangeRecorded(entry)));
+        events.push(Event::recorded(entry));
         events
     }
 
-    /// The audit record about a pending change.
-    pub(crate) fn recorded(&self, kind: ChangeKind, by: (Actor, NodeId)) -> Event {
-        Event::Admin(AdminEvent::ChangeRecorded(self.entry(kind, by)))
+    /// The events that take the change back because it was not confirmed. The record names the actor who made it.
+    pub(crate) fn expire(&self, state: &State, node: NodeId) -> Vec<Event> {
+        let entry = self.entry(ChangeKind::ChangeNotConfirmed, self.actor, node);
+        let mut events = self.take_back(state, state.next_revision(), entry);
+        events.push(Event::Admin(AdminEvent::RevisionSpent(state.next_revision())));
+        events
     }
 
-    fn entry(&self, kind: ChangeKind, (actor, node): (Actor, NodeId)) -> ChangeEntry {
-        ChangeEntry {
-            actor,
-            node,
-            kind,
-            object: self.object(),
-            name: self.name.clone(),
-            owner: None,
-            actor_name: None,
-            differences: None,
-        }
+    /// An audit record about the change.
+    pub(crate) fn entry(&self, kind: ChangeKind, actor: Actor, node: NodeId) -> ChangeEntry {
+        ChangeEntry::new(actor, node, kind, self.object(), &*self.name)
     }
 
     /// The object that was changed.

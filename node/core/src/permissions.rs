@@ -17,8 +17,9 @@ use crate::records::{
 };
 
 /// A single thing that a role may allow.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Encode, Decode, strum::IntoStaticStr, strum::EnumIter)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Encode, Decode)]
 #[cbor(index_only)]
+#[derive(strum::IntoStaticStr, strum::EnumIter, strum::EnumString)]
 #[strum(serialize_all = "snake_case", const_into_str)]
 pub enum Permission {
     /// See users, their tokens and tokens in stock; never a secret.

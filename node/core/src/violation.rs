@@ -47,7 +47,12 @@ impl Field {
         }
     }
 
-    /// A part of the field, such as `[2]` of a list.
+    /// An entry of a list.
+    pub(crate) fn item(self, index: usize) -> Place {
+        self.part(format_args!("[{index}]"))
+    }
+
+    /// A part of the field, such as `[2].waives`.
     pub(crate) fn part(self, part: impl Display) -> Place {
         self.named(format!("{}{part}", self.into_str()))
     }
@@ -60,34 +65,18 @@ impl From<Field> for Place {
 }
 
 impl Violations {
-    /// A rule that `decide` insists on as well.
-    pub(crate) fn require(
-        &mut self,
-        holds: bool,
-        place: impl Into<Place>,
-        problem: Message,
-        hint: impl Into<Option<Message>>,
-    ) {
-        if !holds {
-            let Place { field, path } = place.into();
-            self.add(Some(field), path, problem, hint.into());
-        }
+    /// Adds a broken rule that `decide` refuses as well.
+    pub(crate) fn add(&mut self, place: impl Into<Place>, problem: Message, hint: impl Into<Option<Message>>) {
+        let Place { field, path } = place.into();
+        self.push(Some(field), path, problem, hint.into());
     }
 
-    /// A rule that only use cases insist on.
-    pub(crate) fn advise(
-        &mut self,
-        holds: bool,
-        place: impl Into<Place>,
-        problem: Message,
-        hint: impl Into<Option<Message>>,
-    ) {
-        if !holds {
-            self.add(None, place.into().path, problem, hint.into());
-        }
+    /// Adds a broken rule that only use cases refuse.
+    pub(crate) fn advise(&mut self, place: impl Into<Place>, problem: Message, hint: Message) {
+        self.push(None, place.into().path, problem, Some(hint));
     }
 
-    fn add(&mut self, refused: Option<Field>, path: Cow<'static, str>, problem: Message, hint: Option<Message>) {
+    fn push(&mut self, refused: Option<Field>, path: Cow<'static, str>, problem: Message, hint: Option<Message>) {
         self.0.push(Violation {
             path: path.into_owned(),
             problem,
@@ -107,35 +96,31 @@ impl Violations {
     /// The name of an object that can also be named by its ID.
     pub(crate) fn name<Id: FromStr>(&mut self, name: &str) {
         self.text(Field::Name, name);
-        self.advise(
-            name.parse::<Id>().is_err(),
-            Field::Name,
-            msg::looks_like_id(),
-            msg::choose_name_unlike_id(),
-        );
+        if name.parse::<Id>().is_ok() {
+            self.advise(Field::Name, msg::looks_like_id(), msg::choose_name_unlike_id());
+        }
     }
 
     /// A text as [`names::is_name`] allows it.
     pub(crate) fn text(&mut self, place: impl Into<Place>, text: &str) {
         let place = place.into();
-        self.require(!text.is_empty(), place.clone(), msg::is_empty(), msg::enter_name());
+        if text.is_empty() {
+            self.add(place.clone(), msg::is_empty(), msg::enter_name());
+        }
         self.label(place, text);
     }
 
     /// A text as [`names::is_label`] allows it. Use cases refuse every kind of space at the ends.
     pub(crate) fn label(&mut self, place: impl Into<Place>, text: &str) {
-        let (place, most) = (place.into(), limits::NAME_BYTES);
         let (problem, hint) = (msg::has_control_character_or_space(), msg::use_printable_characters());
-        let fits = text.len() <= most;
-        self.require(
-            fits,
-            place.clone(),
-            msg::is_too_long(),
-            msg::use_at_most_utf8_bytes(most),
-        );
-        let is_label = names::is_label(text);
-        self.require(is_label || !fits, place.clone(), problem.clone(), hint.clone());
-        self.advise(!is_label || text.trim() == text, place, problem, hint);
+        if text.len() > limits::NAME_BYTES {
+            let hint = msg::use_at_most_utf8_bytes(limits::NAME_BYTES);
+            self.add(place, msg::is_too_long(), hint);
+        } else if !names::is_label(text) {
+            self.add(place, problem, hint);
+        } else if text.trim() != text {
+            self.advise(place, problem, hint);
+        }
     }
 
     /// A number between two bounds. `hint` states the bounds.
@@ -146,26 +131,24 @@ impl Violations {
         bounds: RangeInclusive<T>,
         hint: fn(T, T) -> Message,
     ) {
-        let holds = bounds.contains(&value);
-        let (min, max) = bounds.into_inner();
-        self.require(holds, place, msg::is_out_of_range(), hint(min, max));
+        if !bounds.contains(&value) {
+            let (min, max) = bounds.into_inner();
+            self.add(place, msg::is_out_of_range(), hint(min, max));
+        }
     }
 
     /// The length of a list.
-    pub(crate) fn count(&mut self, field: Field, count: usize, most: usize) {
-        self.require(
-            count <= most,
-            field,
-            msg::has_too_many_entries(),
-            msg::use_at_most(most),
-        );
+    pub(crate) fn count(&mut self, field: impl Into<Place>, count: usize, most: usize) {
+        if count > most {
+            self.add(field, msg::has_too_many_entries(), msg::use_at_most(most));
+        }
     }
 
     /// The groups that a rule or a client refers to.
     pub(crate) fn groups(&mut self, field: Field, groups: &[Group]) {
         self.count(field, groups.len(), limits::GROUPS_PER_RULE);
         for (place, group) in groups.iter().enumerate() {
-            self.text(field.part(format_args!("[{place}]")), group);
+            self.text(field.item(place), group);
         }
     }
 
@@ -179,8 +162,9 @@ impl Violations {
 
     /// A network in a list. Reading it from a text has made sure of this.
     pub(crate) fn network(&mut self, field: Field, place: usize, network: &Cidr) {
-        let part = field.part(format_args!("[{place}]"));
-        self.require(network.is_valid(), part, msg::is_not_a_network(), None);
+        if !network.is_valid() {
+            self.add(field.item(place), msg::is_not_a_network(), None);
+        }
     }
 
     /// Refuses the first broken rule that `decide` insists on.

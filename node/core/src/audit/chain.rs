@@ -162,12 +162,8 @@ impl Chain {
     /// The open segment as if it were closed: for an export of the whole audit.
     pub fn open_as_segment(&self) -> Segment {
         let base = self.base(self.open_segment()).unwrap_or_default();
-        Segment::new(
-            self.open_segment(),
-            base,
-            self.head,
-            self.open.values().cloned().collect(),
-        )
+        let records = self.open.values().cloned().collect();
+        Segment::new(self.open_segment(), base, self.head, records)
     }
 
     /// Closed segments that were not taken yet, oldest first.
@@ -215,25 +211,12 @@ impl Chain {
         ends_ms
     }
 
-    pub(crate) fn restore(head: Head, next_seq: u64, checkpoint: Checkpoint, turns: &[u64]) -> Self {
-        Chain {
-            head,
-            next_seq,
-            checkpoint,
-            turns: turns.iter().copied().collect(),
-            ..Chain::default()
-        }
-    }
-
-    /// Completes this chain, which [`Chain::restore`] made, with the rows that the state was restored from.
-    pub(crate) fn with_rows_of(self, rows: Chain) -> Self {
-        Chain {
-            head: self.head,
-            next_seq: self.next_seq,
-            checkpoint: self.checkpoint,
-            turns: self.turns,
-            ..rows
-        }
+    /// Sets what the head row of a snapshot stores. The records, seals and signatures have their own rows.
+    pub(crate) fn restore(&mut self, head: Head, next_seq: u64, checkpoint: Checkpoint, turns: &[u64]) {
+        self.head = head;
+        self.next_seq = next_seq;
+        self.checkpoint = checkpoint;
+        self.turns = turns.iter().copied().collect();
     }
 
     pub(crate) fn restore_record(&mut self, seq: u64, bytes: Arc<[u8]>) {
@@ -246,10 +229,6 @@ impl Chain {
 
     pub(crate) fn restore_signature(&mut self, key: (u64, NodeId), signature: HeadSignature) {
         self.signatures.insert(key, Arc::new(signature));
-    }
-
-    pub(crate) fn open_table(&self) -> &OrdMap<u64, Arc<[u8]>> {
-        &self.open
     }
 
     pub(crate) fn seal_table(&self) -> &OrdMap<u64, Seal> {
@@ -316,20 +295,15 @@ impl Chain {
 
     fn keep_needed_signatures(&mut self) {
         let checkpoint = self.checkpoint.first_seq();
-        let newest: OrdMap<NodeId, u64> = self
-            .signatures
-            .keys()
-            .map(|(records, node)| (*node, *records))
-            .collect();
+        let signed = self.signatures.keys();
+        let newest: OrdMap<NodeId, u64> = signed.map(|(records, node)| (*node, *records)).collect();
         self.keep_signatures(|records, node| records == checkpoint || newest.get(&node) == Some(&records));
     }
 
     /// There are only two per node, so the table is rebuilt.
     fn keep_signatures(&mut self, needed: impl Fn(u64, NodeId) -> bool) {
-        let kept = self
-            .signatures
-            .iter()
-            .filter(|((records, node), _)| needed(*records, *node));
+        let all = self.signatures.iter();
+        let kept = all.filter(|((records, node), _)| needed(*records, *node));
         self.signatures = kept.map(|(key, signature)| (*key, signature.clone())).collect();
     }
 

@@ -73,9 +73,7 @@ pub(crate) fn evolve_and_compare(draft: &mut State, object: Object, events: &[Ev
     let mut differences = compare(&old?, &Values::of(draft, object));
     differences.truncate(limits::DIFFERENCES);
     let share_bytes = limits::DIFFERENCES_TEXT_BYTES.checked_div(2 * differences.len())?;
-    differences
-        .iter_mut()
-        .for_each(|difference| difference.shorten(share_bytes));
+    differences.iter_mut().for_each(|it| it.shorten(share_bytes));
     Some(differences.into())
 }
 
@@ -120,15 +118,9 @@ impl Difference {
 fn excerpt(text: &str, from: usize, max_bytes: usize) -> String {
     let kept = from..from + max_bytes;
     let mark = |is_cut: bool| is_cut.then_some('…');
-    let inside = text
-        .char_indices()
-        .filter(|(at, _)| kept.contains(at))
-        .map(|(_, letter)| letter);
-    mark(from > 0)
-        .into_iter()
-        .chain(inside)
-        .chain(mark(text.len() > kept.end))
-        .collect()
+    let inside = text.char_indices().filter(|(at, _)| kept.contains(at));
+    let letters = mark(from > 0).into_iter().chain(inside.map(|(_, letter)| letter));
+    letters.chain(mark(text.len() > kept.end)).collect()
 }
 
 #[cfg(test)]

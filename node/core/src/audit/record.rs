@@ -396,9 +396,31 @@ pub struct ChangeEntry {
 }
 
 impl ChangeEntry {
-    /// What the record of a change says about the owner of a token.
-    pub(crate) fn owned_by(state: &State, user: &User) -> Option<(UserId, Box<str>)> {
-        (state.level() >= Level::SECOND).then(|| (user.id, user.name.to_string().into()))
+    /// A record without an owner or differences.
+    pub(crate) fn new(actor: Actor, node: NodeId, kind: ChangeKind, object: Object, name: impl Into<Box<str>>) -> Self {
+        ChangeEntry {
+            actor,
+            node,
+            kind,
+            object,
+            name: name.into(),
+            owner: None,
+            actor_name: None,
+            differences: None,
+        }
+    }
+
+    /// A record about a user.
+    pub(crate) fn of_user(actor: Actor, node: NodeId, kind: ChangeKind, user: &User) -> Self {
+        Self::new(actor, node, kind, Object::User(user.id), user.name.to_string())
+    }
+
+    /// Adds the owner, if the record is about a token.
+    pub(crate) fn with_owner(mut self, state: &State, user: &User) -> Self {
+        if state.level() >= Level::SECOND && matches!(self.object, Object::Token(_)) {
+            self.owner = Some((user.id, user.name.to_string().into()));
+        }
+        self
     }
 }
 

@@ -129,18 +129,8 @@ impl Segment {
         if !rest.is_empty() {
             return Err(broken("trailing bytes"));
         }
-        let mut heads = header[8..].chunks_exact(32).map(|head| {
-            let mut bytes = Head::default();
-            bytes.copy_from_slice(head);
-            bytes
-        });
-        let mut next = || heads.next().ok_or_else(|| broken("too few bytes"));
-        Ok(Segment {
-            number: long_at(header, 0),
-            base: next()?,
-            head: next()?,
-            records,
-        })
+        let head_at = |at: usize| header[at..at + 32].try_into().map_err(|_| broken("too few bytes"));
+        Ok(Segment::new(long_at(header, 0), head_at(8)?, head_at(40)?, records))
     }
 }
 

@@ -73,12 +73,8 @@ impl Values {
             Object::Texts => self.texts(state),
             Object::ApiToken(id) => {
                 let token = state.api_token(id)?;
-                let role = if token.metrics {
-                    "metrics"
-                } else {
-                    token.role.into_str()
-                };
-                self.put("role", labels([role]));
+                let role = token.role.into_str();
+                self.put("role", labels([if token.metrics { "metrics" } else { role }]));
                 self.put("client", list(token.client.map(|id| name_or_id(state, id))));
             }
             Object::Retention => {
@@ -115,7 +111,6 @@ impl Values {
             self.put("directory.groups", list(&origin.groups));
             self.put("directory.language", text(&origin.language));
             // Addresses would stay in every export, long after their owner has left.
-            let hidden = |address: &str| text(address).and(secret(&address.as_bytes().to_vec().into()));
             self.put("directory.mail", hidden(&origin.mail));
             self.put("directory.mobile", hidden(&origin.mobile));
         }
@@ -131,14 +126,12 @@ impl Values {
         self.put("expires_ms", token.expires_ms.and_then(time));
     }
 
-    pub(crate) fn replies(
-        &mut self,
-        ReplyTexts {
+    pub(crate) fn replies(&mut self, replies: &ReplyTexts) {
+        let ReplyTexts {
             accept,
             reject,
             challenge,
-        }: &ReplyTexts,
-    ) {
+        } = replies;
         self.put("accept_message", list(accept));
         self.put("reject_message", list(reject));
         self.put("challenge_message", list(challenge));
@@ -147,10 +140,8 @@ impl Values {
     pub(crate) fn connection(&mut self, adapter: &Sealed, outline: Option<&Outline>) {
         self.put("connection", secret(adapter));
         for (path, value) in outline.iter().flat_map(|outline| &outline.0) {
-            self.put(
-                format!("connection.{path}"),
-                value.parse().map_or_else(|_| text(value), flag),
-            );
+            let value = value.parse().map_or_else(|_| text(value), flag);
+            self.put(format!("connection.{path}"), value);
         }
     }
 
@@ -231,10 +222,8 @@ impl Values {
         } = appearance;
         self.put("name", list(name));
         self.put("logo", logo.clone().map(|bytes| Held::Hidden(Sealed(bytes))));
-        self.put(
-            "accent",
-            list(accent.map(|[red, green, blue]| format!("#{red:02x}{green:02x}{blue:02x}"))),
-        );
+        let accent = accent.map(|[red, green, blue]| format!("#{red:02x}{green:02x}{blue:02x}"));
+        self.put("accent", list(accent));
         self.put("languages", list(languages.iter().flatten()));
         self.put("default_language", list(default_language));
     }
@@ -255,13 +244,7 @@ pub(crate) fn text(shown: impl Display) -> Option<Held> {
 }
 
 pub(crate) fn list(items: impl IntoIterator<Item: Display>) -> Option<Held> {
-    text(
-        items
-            .into_iter()
-            .map(|item| item.to_string())
-            .collect::<Vec<_>>()
-            .join(", "),
-    )
+    text(Vec::from_iter(items.into_iter().map(|item| item.to_string())).join(", "))
 }
 
 pub(crate) fn labels(labels: impl IntoIterator<Item = &'static str>) -> Option<Held> {
@@ -288,13 +271,16 @@ pub(crate) fn secret(sealed: &Sealed) -> Option<Held> {
     Some(Held::Hidden(sealed.clone()))
 }
 
+/// A text of which the record only says that it has changed.
+pub(crate) fn hidden(shown: &str) -> Option<Held> {
+    text(shown).and(secret(&shown.as_bytes().to_vec().into()))
+}
+
 pub(crate) fn name_or_id<Id: Configured>(state: &State, id: Id) -> String {
     let record = id.find(state);
     record.map_or_else(|| id.to_string(), |record| record.settings.name().to_owned())
 }
 
 pub(crate) fn user_name(state: &State, id: UserId) -> String {
-    state
-        .user(id)
-        .map_or_else(|| id.to_string(), |user| user.name.to_string())
+    state.user(id).map_or(id.to_string(), |user| user.name.to_string())
 }

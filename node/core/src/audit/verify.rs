@@ -93,13 +93,12 @@ impl From<Checkpoint> for Verifier {
 impl Verifier {
     /// Starts at the first record of a segment, after this head.
     pub(super) fn after(segment: u64, base: Head) -> Self {
-        Verifier {
-            walk: Verified {
-                first_seq: segment.saturating_mul(limits::RECORDS_PER_SEGMENT),
-                records: 0,
-                head: base,
-            },
-        }
+        let walk = Verified {
+            first_seq: segment.saturating_mul(limits::RECORDS_PER_SEGMENT),
+            records: 0,
+            head: base,
+        };
+        Verifier { walk }
     }
 
     /// What has been verified so far.

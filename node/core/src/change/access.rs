@@ -6,14 +6,14 @@ use crate::{
     audit::{ChangeKind, Object},
     change::{
         Decide, Effect, Terms, expect, require,
-        user::{expected_user, saved},
+        user::{revised_user, saved},
     },
-    event::{AdminEvent, Event},
+    event::AdminEvent,
     ids::{Revision, UserId},
     limits,
     outcome::{Field, Refusal},
     permissions::Permission,
-    records::{Mfa, Policy, Role, RoleRule, Trust, User},
+    records::{Mfa, Role, RoleRule, Trust},
     state::State,
 };
 
@@ -58,19 +58,13 @@ impl Decide for SetUserAccess {
     }
 
     fn decide(&self, state: &State, revision: Revision) -> Result<Effect, Refusal> {
-        let user = expected_user(state, self.user, self.expected)?;
+        let mut user = revised_user(state, self.user, self.expected, revision)?;
         let role = self.role.unwrap_or(user.role);
-        let unspoken = match role > user.role {
-            true => role.default_mfa(),
-            false => user.mfa,
-        };
-        Ok(saved(User {
-            role,
-            mfa: self.mfa.unwrap_or(unspoken),
-            trust: self.trust.unwrap_or(user.trust),
-            revision,
-            ..user.clone()
-        }))
+        let default_mfa = if role > user.role { role.default_mfa() } else { user.mfa };
+        user.role = role;
+        user.mfa = self.mfa.unwrap_or(default_mfa);
+        user.trust = self.trust.unwrap_or(user.trust);
+        Ok(saved(user))
     }
 }
 
@@ -82,15 +76,10 @@ impl Decide for SetRoleRule {
     fn decide(&self, state: &State, revision: Revision) -> Result<Effect, Refusal> {
         expect(state.policy().revision, self.expected)?;
         require(limits::TRUST_MS.contains(&self.rule.trust_ms), Field::Trust)?;
-        let mut policy = Policy {
-            revision,
-            ..state.policy().clone()
-        };
+        let mut policy = state.policy().clone();
+        policy.revision = revision;
         policy.roles[self.role as usize] = self.rule;
-        Ok(Effect {
-            events: vec![Event::Admin(AdminEvent::PolicySet(policy))],
-            object: Object::Policy,
-            name: self.role.into_str().into(),
-        })
+        let event = AdminEvent::PolicySet(policy);
+        Ok(Effect::admin(Object::Policy, self.role.into_str(), event))
     }
 }

@@ -6,7 +6,7 @@ use crate::{
     audit::{ChangeKind, Object},
     change::{Decide, Effect, Terms, expect, is_sealed, require, require_free},
     configured::ClientId,
-    event::{AdminEvent, Event},
+    event::AdminEvent,
     ids::{ApiTokenId, Revision, Sealed},
     level::Level,
     limits, names,
@@ -69,24 +69,20 @@ impl Decide for CreateApiToken {
         if self.metrics {
             require(self.role == Role::User && self.client.is_none(), Field::Client)?;
         }
-        if state.api_token(self.id).is_some() {
-            return Err(Refusal::IdTaken);
-        }
-        if state.api_tokens().count() >= limits::HAND_MADE {
-            return Err(Refusal::LimitReached);
-        }
-        let (name, verifier) = (self.name.clone(), self.verifier.clone());
+        Refusal::IdTaken.unless(state.api_token(self.id).is_none())?;
+        Refusal::LimitReached.unless(state.api_tokens().count() < limits::HAND_MADE)?;
         let token = ApiToken {
             id: self.id,
-            name,
-            verifier,
+            name: self.name.clone(),
+            verifier: self.verifier.clone(),
             enabled: true,
             revision,
             role: self.role,
             client: self.client,
             metrics: self.metrics,
         };
-        Ok(effect(&token, Event::Admin(AdminEvent::ApiTokenSaved(token.clone()))))
+        let event = AdminEvent::ApiTokenSaved(token);
+        Ok(Effect::admin(Object::ApiToken(self.id), &self.name, event))
     }
 }
 
@@ -99,14 +95,7 @@ impl Decide for DeleteApiToken {
     fn decide(&self, state: &State, _: Revision) -> Result<Effect, Refusal> {
         let token = state.api_token(self.token).ok_or(Refusal::NotFound)?;
         expect(token.revision, self.expected)?;
-        Ok(effect(token, Event::Admin(AdminEvent::ApiTokenDeleted(token.id))))
-    }
-}
-
-fn effect(token: &ApiToken, event: Event) -> Effect {
-    Effect {
-        events: vec![event],
-        object: Object::ApiToken(token.id),
-        name: token.name.clone(),
+        let event = AdminEvent::ApiTokenDeleted(token.id);
+        Ok(Effect::admin(Object::ApiToken(token.id), &token.name, event))
     }
 }

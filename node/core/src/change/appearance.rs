@@ -5,7 +5,7 @@ use minicbor::{Decode, Encode};
 use crate::{
     audit::{ChangeKind, Object},
     change::{Decide, Effect, Terms, expect},
-    event::{AdminEvent, Event},
+    event::AdminEvent,
     ids::Revision,
     level::Level,
     outcome::Refusal,
@@ -30,15 +30,10 @@ impl Decide for SetAppearance {
     fn decide(&self, state: &State, revision: Revision) -> Result<Effect, Refusal> {
         expect(state.appearance().revision, Some(self.appearance.revision))?;
         self.appearance.check().refuse()?;
-        let appearance = Appearance {
-            revision,
-            ..self.appearance.clone()
-        };
-        Ok(Effect {
-            events: vec![Event::Admin(AdminEvent::AppearanceSet(appearance.into()))],
-            object: Object::Appearance,
-            name: "appearance".into(),
-        })
+        let mut appearance = self.appearance.clone();
+        appearance.revision = revision;
+        let event = AdminEvent::AppearanceSet(appearance.into());
+        Ok(Effect::admin(Object::Appearance, "appearance", event))
     }
 
     fn required_level(&self) -> Level {

@@ -8,16 +8,15 @@
 use minicbor::{Decode, Encode};
 
 use crate::{
-    audit::{ChangeKind, Object},
+    audit::ChangeKind,
     change::{
         Decide, Effect, Terms,
         user::{expected_user, saved},
     },
-    event::{Event, LoginEvent},
+    event::Event,
     ids::{Revision, UserId},
     outcome::Refusal,
     permissions::Permission,
-    records::User,
     state::State,
 };
 
@@ -81,23 +80,10 @@ impl Decide for AskDirectory {
             (AskStage::Ordered, _) if !may_order => Err(Refusal::NotAllowed),
             // Whatever the directory answers, proofs of the former password are void from here on.
             (AskStage::Ordered, AskedOfDirectory::Password) => {
-                let mut effect = saved(User {
-                    password_revision: revision,
-                    remembered: None,
-                    revision,
-                    ..user.clone()
-                });
-                effect
-                    .events
-                    .push(Event::Login(LoginEvent::PasswordDelaysForgotten { user: user.id }));
-                Ok(effect)
+                Ok(saved(user.without_password_proofs(revision)).with([Event::delays_forgotten(user.id)]))
             }
             (AskStage::Ordered, AskedOfDirectory::Contact)
-            | (AskStage::Done | AskStage::Refused | AskStage::Unknown, _) => Ok(Effect {
-                events: Vec::new(),
-                object: Object::User(user.id),
-                name: user.name.to_string().into(),
-            }),
+            | (AskStage::Done | AskStage::Refused | AskStage::Unknown, _) => Ok(Effect::of_user(user, Vec::new())),
         }
     }
 }

@@ -1,7 +1,5 @@
 //! The five changes that every configured object has. What differs between kinds is stated by their `Behavior`.
 
-use std::sync::Arc;
-
 use minicbor::{Decode, Encode};
 
 use crate::{
@@ -74,19 +72,9 @@ impl<Id: Behavior> Decide for Create<Id, Id::Settings> {
     fn decide(&self, state: &State, revision: Revision) -> Result<Effect, Refusal> {
         let settings = Id::stored(&self.settings, None, state);
         check(self.id, &settings, state)?;
-        if self.id.find(state).is_some() {
-            return Err(Refusal::IdTaken);
-        }
-        if Id::count(state) >= Id::MAX_COUNT {
-            return Err(Refusal::LimitReached);
-        }
-        Ok(saved(Record {
-            id: self.id,
-            settings,
-            enabled: true,
-            revision,
-            epoch: 0,
-        }))
+        Refusal::IdTaken.unless(self.id.find(state).is_none())?;
+        Refusal::LimitReached.unless(Id::count(state) < Id::MAX_COUNT)?;
+        Ok(saved(Record::new(self.id, settings, revision)))
     }
 
     fn required_level(&self) -> Level {
@@ -109,11 +97,9 @@ impl<Id: Behavior> Decide for Configure<Id, Id::Settings> {
         let settings = Id::stored(&self.settings, Some(&previous.settings), state);
         check(self.id, &settings, state)?;
         Ok(saved(Record {
-            id: self.id,
             settings,
-            enabled: previous.enabled,
             revision,
-            epoch: previous.epoch,
+            ..*previous
         }))
     }
 
@@ -133,14 +119,10 @@ impl<Id: Behavior> Decide for Disable<Id> {
 
     /// The new epoch voids every remembered accept of a client.
     fn decide(&self, state: &State, revision: Revision) -> Result<Effect, Refusal> {
-        let record = expected(self.id, self.expected, state)?;
-        let counts = u32::from(Id::Settings::PLACES.epoch.is_some());
-        Ok(saved(Record {
-            enabled: false,
-            revision,
-            epoch: record.epoch.wrapping_add(counts),
-            ..Record::clone(record)
-        }))
+        let mut record = revised(self.id, self.expected, state, revision)?;
+        record.enabled = false;
+        record.epoch = record.epoch.wrapping_add(Id::Settings::PLACES.epoch.is_some().into());
+        Ok(saved(record))
     }
 
     fn required_level(&self) -> Level {
@@ -154,12 +136,9 @@ impl<Id: Behavior> Decide for Enable<Id> {
     }
 
     fn decide(&self, state: &State, revision: Revision) -> Result<Effect, Refusal> {
-        let record = expected(self.id, self.expected, state)?;
-        Ok(saved(Record {
-            enabled: true,
-            revision,
-            ..Record::clone(record)
-        }))
+        let mut record = revised(self.id, self.expected, state, revision)?;
+        record.enabled = true;
+        Ok(saved(record))
     }
 
     fn required_level(&self) -> Level {
@@ -174,14 +153,9 @@ impl<Id: Behavior> Decide for Delete<Id> {
 
     fn decide(&self, state: &State, _: Revision) -> Result<Effect, Refusal> {
         let record = expected(self.id, self.expected, state)?;
-        match referrers(self.id, state).next().is_some() {
-            true => Err(Refusal::InUse),
-            false => Ok(Effect {
-                events: vec![Event::Deleted(self.id.object())],
-                object: self.id.object(),
-                name: record.settings.name().into(),
-            }),
-        }
+        Refusal::InUse.unless(referrers(self.id, state).next().is_none())?;
+        let (object, name) = (self.id.object(), record.settings.name());
+        Ok(Effect::new(object, name, vec![Event::Deleted(object)]))
     }
 
     fn referrers<'a>(&'a self, state: &'a State) -> Referrers<'a> {
@@ -207,13 +181,21 @@ fn check<Id: Behavior>(id: Id, settings: &Id::Settings, state: &State) -> Result
     require_free(Id::named(settings.name(), state), id)
 }
 
-pub(super) fn expected<Id: Behavior>(
-    id: Id,
-    expected: Option<Revision>,
-    state: &State,
-) -> Result<&Arc<RecordOf<Id>>, Refusal> {
+fn expected<Id: Behavior>(id: Id, expected: Option<Revision>, state: &State) -> Result<&RecordOf<Id>, Refusal> {
     let record = id.find(state).ok_or(Refusal::NotFound)?;
     expect(record.revision, expected)?;
+    Ok(&**record)
+}
+
+/// A copy of the record to edit, with the new revision.
+pub(super) fn revised<Id: Behavior>(
+    id: Id,
+    seen: Option<Revision>,
+    state: &State,
+    revision: Revision,
+) -> Result<RecordOf<Id>, Refusal> {
+    let mut record = expected(id, seen, state)?.clone();
+    record.revision = revision;
     Ok(record)
 }
 

@@ -5,7 +5,7 @@ use minicbor::{Decode, Encode};
 use crate::{
     audit::{ChangeKind, Object},
     change::{Decide, Effect, Terms, expect},
-    event::{AdminEvent, Event},
+    event::AdminEvent,
     ids::Revision,
     level::Level,
     outcome::Refusal,
@@ -33,15 +33,10 @@ impl Decide for SetConsole {
     fn decide(&self, state: &State, revision: Revision) -> Result<Effect, Refusal> {
         expect(state.console().revision, self.expected)?;
         self.settings.check(state).refuse()?;
-        let settings = ConsoleSettings {
-            revision,
-            ..self.settings.clone()
-        };
-        Ok(Effect {
-            events: vec![Event::Admin(AdminEvent::ConsoleSet(settings))],
-            object: Object::Policy,
-            name: "console".into(),
-        })
+        let mut settings = self.settings.clone();
+        settings.revision = revision;
+        let event = AdminEvent::ConsoleSet(settings);
+        Ok(Effect::admin(Object::Policy, "console", event))
     }
 
     fn required_level(&self) -> Level {

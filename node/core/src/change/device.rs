@@ -6,13 +6,12 @@ use crate::{
     audit::{ChangeKind, Object},
     change::{
         Decide, Effect, Terms,
-        user::{expected_user, saved},
+        user::{revised_user, saved},
     },
     event::{Event, SessionEvent},
     ids::{DeviceId, Revision, UserId},
     outcome::Refusal,
     permissions::Permission,
-    records::User,
     state::State,
 };
 
@@ -42,14 +41,9 @@ impl Decide for RevokeDevice {
     fn decide(&self, state: &State, _: Revision) -> Result<Effect, Refusal> {
         let device = state.device(self.device).ok_or(Refusal::NotFound)?;
         let user = state.user(device.user).ok_or(Refusal::NotFound)?;
-        Ok(Effect {
-            events: vec![Event::Session(SessionEvent::DeviceRevoked {
-                device: device.id,
-                user: user.id,
-            })],
-            object: Object::Device(device.id, user.id),
-            name: user.name.to_string().into(),
-        })
+        let (name, device, user) = (user.name.to_string(), device.id, user.id);
+        let event = Event::Session(SessionEvent::DeviceRevoked { device, user });
+        Ok(Effect::new(Object::Device(device, user), name, vec![event]))
     }
 }
 
@@ -60,11 +54,8 @@ impl Decide for RevokeDevices {
 
     /// The new epoch revokes the devices, and voids every remembered accept: one of them may have relied on a device.
     fn decide(&self, state: &State, revision: Revision) -> Result<Effect, Refusal> {
-        let user = expected_user(state, self.user, self.expected)?;
-        Ok(saved(User {
-            epoch: user.epoch.wrapping_add(1),
-            revision,
-            ..user.clone()
-        }))
+        let mut user = revised_user(state, self.user, self.expected, revision)?;
+        user.void_accepts();
+        Ok(saved(user))
     }
 }

@@ -7,10 +7,10 @@ use crate::{
     audit::ChangeKind,
     change::{
         Configure, Create, Decide, Effect, Terms,
-        configured::{expected, saved},
+        configured::{revised, saved},
     },
     codec,
-    configured::{Directory, DirectoryId, DirectorySettings, PasswordMemory},
+    configured::{DirectoryId, DirectorySettings, PasswordMemory},
     ids::Revision,
     outcome::Refusal,
     permissions::Permission,
@@ -34,18 +34,9 @@ impl Decide for ForgetPasswords {
 
     /// The new revision refuses passwords that were judged before this change and would be stored after it.
     fn decide(&self, state: &State, revision: Revision) -> Result<Effect, Refusal> {
-        let directory = expected(self.directory, self.expected, state)?;
-        Ok(saved(Directory {
-            settings: DirectorySettings {
-                memory: PasswordMemory {
-                    forgotten_ms: state.stamp().ms,
-                    ..directory.memory
-                },
-                ..directory.settings.clone()
-            },
-            revision,
-            ..Directory::clone(directory)
-        }))
+        let mut directory = revised(self.directory, self.expected, state, revision)?;
+        directory.settings.memory.forgotten_ms = state.stamp().ms;
+        Ok(saved(directory))
     }
 }
 

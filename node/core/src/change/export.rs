@@ -4,7 +4,7 @@
 use minicbor::{Decode, Encode};
 
 use crate::{
-    audit::{ChangeKind, Object},
+    audit::ChangeKind,
     change::{Decide, Effect, Terms, token::owner},
     ids::{Revision, TokenId, UserId},
     outcome::Refusal,
@@ -60,19 +60,11 @@ impl Decide for ExportToken {
 
     fn decide(&self, state: &State, _: Revision) -> Result<Effect, Refusal> {
         let token = state.token(self.token).ok_or(Refusal::NotFound)?;
-        Ok(no_change(Object::Token(token.id), token.name.clone()))
+        Ok(Effect::of_token(token, Vec::new()))
     }
 }
 
 fn of_user(state: &State, id: UserId) -> Result<Effect, Refusal> {
     let user = state.user(id).ok_or(Refusal::NotFound)?;
-    Ok(no_change(Object::User(user.id), user.name.to_string().into()))
-}
-
-fn no_change(object: Object, name: Box<str>) -> Effect {
-    Effect {
-        events: Vec::new(),
-        object,
-        name,
-    }
+    Ok(Effect::of_user(user, Vec::new()))
 }

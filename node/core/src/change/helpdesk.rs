@@ -6,7 +6,7 @@
 use minicbor::{Decode, Encode};
 
 use crate::{
-    audit::{ChangeKind, Object},
+    audit::ChangeKind,
     change::{CreateToken, Decide, Effect, Terms, require},
     command::{CodeProof, counted},
     event::{Event, LoginEvent, SessionEvent},
@@ -54,12 +54,10 @@ impl Decide for ReplaceToken {
         if lost.standing != Standing::Lost || !lost.is_personal() || !is_app || self.new.verified {
             return Err(Refusal::NotAllowed);
         }
-        let mut effect = self.new.decide(state, revision)?;
-        // A session on the lost phone need not rest on the lost token, and could enrol another one.
-        effect
-            .events
-            .extend((state.level() >= Level::THIRD).then_some(Event::Session(SessionEvent::SessionsEnded(lost.user))));
-        Ok(effect)
+        // A session on the lost phone need not depend on the lost token, and could enrol another one.
+        let ended = Event::Session(SessionEvent::SessionsEnded(lost.user));
+        let effect = self.new.decide(state, revision)?;
+        Ok(effect.with((state.level() >= Level::THIRD).then_some(ended)))
     }
 
     fn required_level(&self) -> Level {
@@ -92,11 +90,7 @@ impl Decide for IdentifyCaller {
             }),
             None => counted(user, policy, now_ms),
         };
-        Ok(Effect {
-            events: vec![event],
-            object: Object::User(user.id),
-            name: user.name.to_string().into(),
-        })
+        Ok(Effect::of_user(user, vec![event]))
     }
 
     fn required_level(&self) -> Level {
@@ -109,17 +103,10 @@ fn use_up(state: &State, user: &User, proof: CodeProof) -> Result<Effect, Refusa
     require(token.user == user.id, Field::Owner)?;
     let (method, at) = (method::of_token(token), moment(state, token));
     let is_current = token.revision == proof.revision && token.identifies_at(at.now_ms);
-    if !is_current || method.refuse(token, proof.used, at).is_some() {
-        return Err(Refusal::Stale);
-    }
-    Ok(Effect {
-        events: vec![Event::Login(LoginEvent::CodeConsumed {
-            token: token.id,
-            used: method.after(token, proof.used, at),
-        })],
-        object: Object::Token(token.id),
-        name: token.name.clone(),
-    })
+    Refusal::Stale.unless(is_current && method.refuse(token, proof.used, at).is_none())?;
+    let used = method.after(token, proof.used, at);
+    let consumed = Event::Login(LoginEvent::CodeConsumed { token: token.id, used });
+    Ok(Effect::of_token(token, vec![consumed]))
 }
 
 /// The approval of a login says nothing about who is calling.

@@ -4,13 +4,16 @@ use minicbor::{Decode, Encode};
 
 use crate::{
     audit::ChangeKind,
-    change::{Decide, Effect, Terms, expect, require, user::saved},
+    change::{
+        Decide, Effect, Terms, require,
+        user::{revised_user, saved},
+    },
     ids::{Revision, UserId},
     level::Level,
     limits, names,
     outcome::{Field, Refusal},
     permissions::Permission,
-    records::{Group, Local, User},
+    records::{Group, Local},
     state::State,
 };
 
@@ -38,19 +41,14 @@ impl Decide for SetLocal {
     }
 
     fn decide(&self, state: &State, revision: Revision) -> Result<Effect, Refusal> {
-        let user = state.user(self.user).ok_or(Refusal::NotFound)?;
-        expect(user.revision, self.expected)?;
+        let mut user = revised_user(state, self.user, self.expected, revision)?;
         let groups = &self.local.groups;
         let sorted = groups.is_sorted_by(|former, next| former < next);
         let bounded = groups.len() <= limits::GROUPS_PER_USER && groups.iter().all(|group| names::is_name(group));
         require(sorted && bounded, Field::Groups)?;
         let language = &self.local.language;
         require(language.is_empty() || names::is_language(language), Field::Language)?;
-        let is_empty = self.local == Local::default();
-        Ok(saved(User {
-            local: (!is_empty).then(|| Box::new(self.local.clone())),
-            revision,
-            ..(**user).clone()
-        }))
+        user.local = (self.local != Local::default()).then(|| Box::new(self.local.clone()));
+        Ok(saved(user))
     }
 }

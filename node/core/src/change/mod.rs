@@ -63,13 +63,13 @@ use crate::{
         ReplyRuleId, ReplyRuleSettings, ResetProfileId, ResetProfileSettings, RuleId, RuleSettings, SyslogProfileId,
         SyslogProfileSettings,
     },
-    event::Event,
+    event::{AdminEvent, Event},
     ids::{Revision, Sealed, UserId},
     level::Level,
     limits,
     outcome::{Field, Refusal},
     permissions::Permission,
-    records::Role,
+    records::{Role, Token, User},
     state::State,
 };
 
@@ -367,6 +367,31 @@ pub(crate) struct Effect {
     pub name: Box<str>,
 }
 
+impl Effect {
+    pub fn new(object: Object, name: impl Into<Box<str>>, events: Vec<Event>) -> Self {
+        let name = name.into();
+        Effect { events, object, name }
+    }
+
+    pub fn of_user(user: &User, events: Vec<Event>) -> Self {
+        Effect::new(Object::User(user.id), user.name.to_string(), events)
+    }
+
+    pub fn of_token(token: &Token, events: Vec<Event>) -> Self {
+        Effect::new(Object::Token(token.id), &*token.name, events)
+    }
+
+    pub fn admin(object: Object, name: &str, event: AdminEvent) -> Self {
+        Effect::new(object, name, vec![Event::Admin(event)])
+    }
+
+    /// Appends events.
+    pub fn with(mut self, events: impl IntoIterator<Item = Event>) -> Self {
+        self.events.extend(events);
+        self
+    }
+}
+
 /// Everything that a change states about itself, in the file of its object.
 pub(crate) trait Decide {
     /// What it is called, who may make it, and whom it concerns.
@@ -446,23 +471,17 @@ impl Change {
 
 /// Refuses the change if the object has changed since its editor last saw it.
 fn expect(found: Revision, expected: Option<Revision>) -> Result<(), Refusal> {
-    match expected.is_none_or(|expected| expected == found) {
-        true => Ok(()),
-        false => Err(Refusal::Conflict),
-    }
+    Refusal::Conflict.unless(expected.is_none_or(|expected| expected == found))
 }
 
 /// Refuses a value that is out of range.
 pub(crate) fn require(holds: bool, field: Field) -> Result<(), Refusal> {
-    if holds { Ok(()) } else { Err(Refusal::Invalid(field)) }
+    Refusal::Invalid(field).unless(holds)
 }
 
 /// Refuses a name or ID that belongs to another object.
 pub(crate) fn require_free<Id: PartialEq>(holder: Option<Id>, own: Id) -> Result<(), Refusal> {
-    match holder.is_none_or(|holder| holder == own) {
-        true => Ok(()),
-        false => Err(Refusal::NameTaken),
-    }
+    Refusal::NameTaken.unless(holder.is_none_or(|holder| holder == own))
 }
 
 pub(crate) fn is_sealed(sealed: &Sealed) -> bool {

@@ -7,8 +7,11 @@ use minicbor::{Decode, Encode};
 use strum::IntoEnumIterator;
 
 use crate::{
-    audit::{ChangeKind, Object},
-    change::{Decide, Effect, Terms, expect, is_sealed, require, user::saved},
+    audit::ChangeKind,
+    change::{
+        Decide, Effect, Terms, is_sealed, require, require_free,
+        user::{revised_user, saved},
+    },
     configured::Origin,
     event::{Event, UserEvent},
     ids::{Revision, Sealed, TokenId, UserId},
@@ -115,10 +118,8 @@ impl SyncPerson {
             && user.display_name == self.display_name
             && user.origin.as_deref() == Some(&self.origin)
             && Channel::iter().all(|channel| {
-                let (held, said) = (
-                    directory_token(state, user, channel).is_some(),
-                    self.address_on(channel).is_some(),
-                );
+                let held = directory_token(state, user, channel).is_some();
+                let said = self.address_on(channel).is_some();
                 held == said || (said && user.tokens.len() >= limits::TOKENS_PER_USER)
             })
     }
@@ -143,39 +144,24 @@ impl SyncPerson {
             Field::Name,
         )?;
         require(names::is_label(&self.display_name), Field::DisplayName)?;
-        let Origin {
-            unique_id,
-            mail,
-            mobile,
-            language,
-            groups,
-            ..
-        } = &self.origin;
-        let bounded = [unique_id, mail, mobile, language]
-            .into_iter()
-            .all(|text| names::is_label(text))
-            && groups.iter().all(|group| names::is_label(group));
-        let sorted = groups.is_sorted_by(|former, next| former < next);
-        require(
-            bounded && sorted && groups.len() <= limits::directory_groups(state.level()),
-            Field::Attributes,
-        )?;
+        let (origin, groups) = (&self.origin, &self.origin.groups);
+        let texts = [&origin.unique_id, &origin.mail, &origin.mobile, &origin.language];
+        let are_labels = texts.iter().all(|text| names::is_label(text)) && groups.iter().all(|it| names::is_label(it));
+        let is_bounded = groups.len() <= limits::directory_groups(state.level());
+        let is_sorted = groups.is_sorted_by(|previous, next| previous < next);
+        require(are_labels && is_bounded && is_sorted, Field::Attributes)?;
         for (place, address) in self.addresses.iter().enumerate() {
             let hint = &address.hint;
             require(names::is_label(hint) && hint.len() <= limits::HINT_BYTES, Field::Hint)?;
             require(is_sealed(&address.address), Field::Seed)?;
-            let once = self.addresses[..place]
-                .iter()
-                .all(|former| former.channel != address.channel);
+            let once = self.addresses[..place].iter().all(|it| it.channel != address.channel);
             require(once && address.id != TokenId(0), Field::Attributes)?;
         }
         Ok(())
     }
 
     fn create(&self, state: &State, revision: Revision) -> Result<Effect, Refusal> {
-        if self.id == UserId(0) || state.user(self.id).is_some() {
-            return Err(Refusal::IdTaken);
-        }
+        Refusal::IdTaken.unless(self.id != UserId(0) && state.user(self.id).is_none())?;
         let (name, display_name) = (self.name.clone(), self.display_name.clone());
         let user = User {
             origin: Some(Box::new(self.origin.clone())),
@@ -187,26 +173,13 @@ impl SyncPerson {
     /// A local user with that name, or one of another directory, is never taken over. A user who can no longer log in
     /// loses the remembered accepts.
     fn update(&self, state: &State, user: &User, revision: Revision) -> Result<Effect, Refusal> {
-        let former = user
-            .origin
-            .as_ref()
-            .filter(|origin| origin.directory == self.origin.directory);
+        let former = user.origin.as_ref().filter(|it| it.directory == self.origin.directory);
         let former = former.ok_or(Refusal::NameTaken)?;
         // A new person with the name of someone who left or was renamed must not get that user's tokens.
-        let same = |id: &str| id.is_empty() || id == &*self.origin.unique_id;
-        if !same(&former.unique_id) {
-            return Err(Refusal::NameTaken);
-        }
-        let holder = state.user_by_name(&self.name).map(|holder| holder.id);
-        if holder.is_some_and(|holder| holder != user.id) {
-            return Err(Refusal::NameTaken);
-        }
+        Refusal::NameTaken.unless(former.unique_id.is_empty() || former.unique_id == self.origin.unique_id)?;
+        require_free(state.user_by_name(&self.name).map(|holder| holder.id), user.id)?;
         if self.changes_nothing(state, user) {
-            return Ok(Effect {
-                events: Vec::new(),
-                object: Object::User(user.id),
-                name: user.name.to_string().into(),
-            });
+            return Ok(Effect::of_user(user, Vec::new()));
         }
         let leaves = former.active && !self.origin.active;
         let mut changed = User {
@@ -250,35 +223,26 @@ impl SyncPerson {
                 (None, Some(_)) => {}
             }
         }
-        let mut effect = saved(user);
-        effect.events.extend(events);
-        Ok(effect)
+        Ok(saved(user).with(events))
     }
 }
 
 impl SyncedAddress {
     fn token(&self, state: &State, user: &mut User, standing: Standing) -> Result<Event, Refusal> {
-        if state.token(self.id).is_some() {
-            return Err(Refusal::IdTaken);
-        }
+        Refusal::IdTaken.unless(state.token(self.id).is_none())?;
         user.tokens = user.tokens.iter().copied().chain([self.id]).collect();
         let kind = TokenKind::Sent { channel: self.channel };
-        Ok(Event::User(UserEvent::TokenSaved(Arc::new(Token {
-            id: self.id,
-            user: user.id,
+        Ok(Event::token_saved(Token {
             name: self.channel.into_str().into(),
             kind,
-            secret: self.address.clone(),
             standing,
             used: Used::nothing(kind.code_kind()),
             revision: user.revision,
-            expires_ms: None,
             hint: self.hint.clone(),
             of_directory: true,
             valid_from_ms: user.address_wait_at(state.stamp().ms),
-            used_ahead: None,
-            awaited: None,
-        }))))
+            ..Token::first(self.id, user.id, self.address.clone())
+        }))
     }
 }
 
@@ -293,7 +257,7 @@ fn remembers_factors(state: &State) -> bool {
 /// Removes a token from the user, which voids the remembered accepts.
 fn remove_token(user: &mut User, token: &Token) -> Event {
     user.tokens = user.tokens.iter().copied().filter(|id| *id != token.id).collect();
-    user.epoch = user.epoch.wrapping_add(1);
+    user.void_accepts();
     Event::User(UserEvent::TokenDeleted(token.id))
 }
 
@@ -309,18 +273,10 @@ impl Decide for LeaveDirectory {
     }
 
     fn decide(&self, state: &State, revision: Revision) -> Result<Effect, Refusal> {
-        let user = state.user(self.user).ok_or(Refusal::NotFound)?;
-        expect(user.revision, self.expected)?;
-        let origin = user.origin.as_ref().ok_or(Refusal::NotFound)?;
-        Ok(saved(User {
-            origin: Some(Box::new(Origin {
-                active: false,
-                ..(**origin).clone()
-            })),
-            epoch: user.epoch.wrapping_add(1),
-            remembered: None,
-            revision,
-            ..(**user).clone()
-        }))
+        let mut user = revised_user(state, self.user, self.expected, revision)?;
+        user.origin.as_mut().ok_or(Refusal::NotFound)?.active = false;
+        user.remembered = None;
+        user.void_accepts();
+        Ok(saved(user))
     }
 }

@@ -5,7 +5,7 @@ use minicbor::{Decode, Encode};
 use crate::{
     audit::{ChangeKind, Object},
     change::{Decide, Effect, Terms, expect},
-    event::{AdminEvent, Event},
+    event::AdminEvent,
     ids::Revision,
     level::Level,
     outcome::Refusal,
@@ -118,11 +118,7 @@ impl Decide for SetPolicy {
             default_country: self.default_country,
         };
         policy.check(state).refuse()?;
-        Ok(Effect {
-            events: vec![Event::Admin(AdminEvent::PolicySet(policy))],
-            object: Object::Policy,
-            name: "policy".into(),
-        })
+        Ok(Effect::admin(Object::Policy, "policy", AdminEvent::PolicySet(policy)))
     }
 
     fn required_level(&self) -> Level {

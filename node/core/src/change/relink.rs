@@ -13,14 +13,13 @@ use crate::{
         Decide, Effect, Terms, require, require_free,
         user::{expected_user, saved},
     },
-    configured::Origin,
-    event::{Event, LoginEvent},
+    event::Event,
     ids::{Revision, UserId},
     level::Level,
     names,
     outcome::{Field, Refusal},
     permissions::Permission,
-    records::{Role, User},
+    records::Role,
     state::State,
 };
 
@@ -50,27 +49,15 @@ impl Decide for RelinkUser {
 
     /// The new revision of the password ends sessions, trusted browsers, resets and logins that are under way.
     fn decide(&self, state: &State, revision: Revision) -> Result<Effect, Refusal> {
-        let user = expected_user(state, self.user, self.expected)?;
-        let origin = user.origin.as_deref().ok_or(Refusal::NotFound)?;
+        let mut user = expected_user(state, self.user, self.expected)?.without_password_proofs(revision);
+        let origin = user.origin.as_deref_mut().ok_or(Refusal::NotFound)?;
         let is_id = !self.unique_id.is_empty() && names::is_label(&self.unique_id);
         require(is_id, Field::Attributes)?;
         let holder = state.person(origin.directory, &self.unique_id);
         require_free(holder.map(|holder| holder.id), user.id)?;
-        let mut effect = saved(User {
-            origin: Some(Box::new(Origin {
-                unique_id: self.unique_id.clone(),
-                ..origin.clone()
-            })),
-            epoch: user.epoch.wrapping_add(1),
-            password_revision: revision,
-            remembered: None,
-            revision,
-            ..user.clone()
-        });
+        origin.unique_id = self.unique_id.clone();
+        user.void_accepts();
         // The new entry's password was counted as wrong for as long as the link was missing.
-        effect
-            .events
-            .push(Event::Login(LoginEvent::PasswordDelaysForgotten { user: user.id }));
-        Ok(effect)
+        Ok(saved(user).with([Event::delays_forgotten(self.user)]))
     }
 }

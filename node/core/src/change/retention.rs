@@ -5,7 +5,7 @@ use minicbor::{Decode, Encode};
 use crate::{
     audit::{ChangeKind, Object},
     change::{Decide, Effect, Terms, expect, require},
-    event::{AdminEvent, Event},
+    event::AdminEvent,
     ids::Revision,
     limits,
     outcome::{Field, Refusal},
@@ -37,23 +37,15 @@ impl Decide for SetRetention {
     fn decide(&self, state: &State, revision: Revision) -> Result<Effect, Refusal> {
         expect(state.retention().revision, self.expected)?;
         let at_least = |value: Option<u64>, least: u64| value.is_none_or(|value| value >= least);
-        require(
-            at_least(self.max_age_ms, limits::RETENTION_AGE_MS_MIN),
-            Field::RetentionAge,
-        )?;
-        require(
-            at_least(self.max_bytes, limits::RETENTION_BYTES_MIN),
-            Field::RetentionBytes,
-        )?;
-        let retention = Retention {
+        let is_old_enough = at_least(self.max_age_ms, limits::RETENTION_AGE_MS_MIN);
+        require(is_old_enough, Field::RetentionAge)?;
+        let is_large_enough = at_least(self.max_bytes, limits::RETENTION_BYTES_MIN);
+        require(is_large_enough, Field::RetentionBytes)?;
+        let event = AdminEvent::RetentionSet(Retention {
             max_age_ms: self.max_age_ms,
             max_bytes: self.max_bytes,
             revision,
-        };
-        Ok(Effect {
-            events: vec![Event::Admin(AdminEvent::RetentionSet(retention))],
-            object: Object::Retention,
-            name: "retention".into(),
-        })
+        });
+        Ok(Effect::admin(Object::Retention, "retention", event))
     }
 }

@@ -1,14 +1,12 @@
 //! Changes to the texts of messages. A text replaces the built-in one for its language and channel until it is removed.
 //! Only the adapter knows the built-in texts and which placeholders a text may contain.
 
-use std::sync::Arc;
-
 use minicbor::{Decode, Encode};
 
 use crate::{
     audit::{ChangeKind, Object},
     change::{Decide, Effect, Terms, expect, require},
-    event::{AdminEvent, Event},
+    event::AdminEvent,
     ids::Revision,
     limits, names,
     outcome::{Field, Refusal},
@@ -76,9 +74,7 @@ impl Decide for SetText {
         require(fits(&self.text, limits::TEXT_BYTES), Field::Text)?;
         let former = state.text(self.channel, &self.language);
         expect(former.map_or(Revision(0), |former| former.revision), self.expected)?;
-        if former.is_none() && state.texts().count() >= limits::TEXTS {
-            return Err(Refusal::LimitReached);
-        }
+        Refusal::LimitReached.unless(former.is_some() || state.texts().count() < limits::TEXTS)?;
         let text = MessageText {
             channel: self.channel,
             language: self.language.clone(),
@@ -87,7 +83,7 @@ impl Decide for SetText {
             revision,
         };
         let name = name(&text);
-        Ok(effect(Event::Admin(AdminEvent::TextSaved(Arc::new(text))), name))
+        Ok(Effect::admin(Object::Texts, &name, AdminEvent::TextSaved(text.into())))
     }
 }
 
@@ -99,11 +95,9 @@ impl Decide for RemoveText {
     fn decide(&self, state: &State, _: Revision) -> Result<Effect, Refusal> {
         let text = state.text(self.channel, &self.language).ok_or(Refusal::NotFound)?;
         expect(text.revision, self.expected)?;
-        let removed = Event::Admin(AdminEvent::TextRemoved {
-            channel: self.channel,
-            language: self.language.clone(),
-        });
-        Ok(effect(removed, name(text)))
+        let (channel, language) = (self.channel, self.language.clone());
+        let removed = AdminEvent::TextRemoved { channel, language };
+        Ok(Effect::admin(Object::Texts, &name(text), removed))
     }
 }
 
@@ -115,22 +109,12 @@ impl Decide for SetDefaultLanguage {
     fn decide(&self, state: &State, revision: Revision) -> Result<Effect, Refusal> {
         expect(state.default_language().revision, self.expected)?;
         require(names::is_language(&self.language), Field::Language)?;
-        let set = Event::Admin(AdminEvent::DefaultLanguageSet(DefaultLanguage {
-            language: self.language.clone(),
-            revision,
-        }));
-        Ok(effect(set, format!("default language {}", self.language)))
+        let (name, language) = (format!("default language {}", self.language), self.language.clone());
+        let event = AdminEvent::DefaultLanguageSet(DefaultLanguage { language, revision });
+        Ok(Effect::admin(Object::Texts, &name, event))
     }
 }
 
 fn name(text: &MessageText) -> String {
     format!("{} {}", text.channel.into_str(), text.language)
-}
-
-fn effect(event: Event, name: String) -> Effect {
-    Effect {
-        events: vec![event],
-        object: Object::Texts,
-        name: name.into(),
-    }
 }

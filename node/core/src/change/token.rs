@@ -1,11 +1,9 @@
 //! Changes to tokens. Each also renews the revision of the token's user, by which logins are judged.
 
-use std::sync::Arc;
-
 use minicbor::{Decode, Encode};
 
 use crate::{
-    audit::{ChangeKind, Object},
+    audit::ChangeKind,
     change::{Decide, Effect, Terms, expect, is_sealed, require},
     event::{Event, UserEvent},
     ids::{Revision, Sealed, TokenId, UserId},
@@ -184,15 +182,10 @@ impl Decide for CreateToken {
         check_start(self.valid_from_ms, self.expires_ms)?;
         self.check_drift()?;
         // ID 0 stands for no token.
-        if self.id == TokenId(0) || state.token(self.id).is_some() {
-            return Err(Refusal::IdTaken);
-        }
+        Refusal::IdTaken.unless(self.id != TokenId(0) && state.token(self.id).is_none())?;
         let token = Token {
-            id: self.id,
-            user: UserId(0),
             name: self.name.clone(),
             kind: self.kind,
-            secret: self.secret.clone(),
             standing: match self.verified {
                 true => Standing::Enabled,
                 false => Standing::Unverified,
@@ -201,10 +194,8 @@ impl Decide for CreateToken {
             revision,
             expires_ms: self.expires_ms,
             hint: self.hint.clone(),
-            of_directory: false,
             valid_from_ms: self.valid_from_ms,
-            used_ahead: None,
-            awaited: None,
+            ..Token::first(self.id, UserId(0), self.secret.clone())
         };
         assign(state, token, self.user, revision)
     }
@@ -219,23 +210,10 @@ impl Decide for CreateToken {
 
 impl CreateToken {
     fn used(&self) -> Result<Used, Refusal> {
+        let last = self.counter.checked_sub(1);
         match Used::nothing(self.kind.code_kind()) {
-            Used::Counter { .. } => Ok(Used::Counter {
-                last: self.counter.checked_sub(1),
-            }),
-            Used::Time {
-                drift,
-                lean,
-                off,
-                by_restore,
-                ..
-            } => Ok(Used::Time {
-                last: self.counter.checked_sub(1),
-                drift: self.drift.unwrap_or(drift),
-                lean,
-                off,
-                by_restore,
-            }),
+            Used::Counter { .. } => Ok(Used::Counter { last }),
+            Used::Time { .. } => Ok(Used::time(last, self.drift.unwrap_or(0), 0)),
             nothing => require(self.counter == 0, Field::Counter).map(|()| nothing),
         }
     }
@@ -243,10 +221,8 @@ impl CreateToken {
     fn check_drift(&self) -> Result<(), Refusal> {
         let is_time_based = self.kind.code_kind() == CodeKind::Totp;
         let bounded = |drift: i8| drift.unsigned_abs() <= limits::DRIFT_MAX.unsigned_abs();
-        let fits = self
-            .drift
-            .is_none_or(|drift| is_time_based && drift != 0 && bounded(drift));
-        require(fits, Field::Counter)
+        let fits = |drift| is_time_based && drift != 0 && bounded(drift);
+        require(self.drift.is_none_or(fits), Field::Counter)
     }
 
     fn check_hint(&self, level: Level) -> Result<(), Refusal> {
@@ -275,27 +251,16 @@ impl Decide for ChangeToken {
 
     /// The end of a temporary code cannot change: a longer validity needs a new code.
     fn decide(&self, state: &State, revision: Revision) -> Result<Effect, Refusal> {
-        let token = expected_token(state, self.token, self.expected)?;
+        let mut token = revised_token(state, self.token, self.expected, revision)?;
         require(names::is_label(&self.name), Field::Name)?;
         let same_end = self.expires_ms == token.expires_ms;
-        let temporary = match token.kind {
-            TokenKind::Temporary { .. } | TokenKind::Registration => true,
-            // Until a phone has enrolled with it.
-            TokenKind::Push => token.standing == Standing::Unverified,
-            _ => false,
-        };
-        require(same_end || !temporary, Field::Expiry)?;
+        require(same_end || !token.is_short_lived(), Field::Expiry)?;
         let future = self.expires_ms.is_none_or(|expires_ms| expires_ms > state.stamp().ms);
         require(same_end || future, Field::Expiry)?;
         check_start(self.valid_from_ms, self.expires_ms)?;
-        let changed = Token {
-            name: self.name.clone(),
-            expires_ms: self.expires_ms,
-            valid_from_ms: self.valid_from_ms,
-            revision,
-            ..token.clone()
-        };
-        saved(state, changed, RememberedAccepts::Kept)
+        token.name = self.name.clone();
+        (token.valid_from_ms, token.expires_ms) = (self.valid_from_ms, self.expires_ms);
+        Ok(saved(state, token))
     }
 }
 
@@ -312,13 +277,10 @@ impl Decide for VerifyToken {
         let method = method::of_token(token);
         let right = token.standing.waits_for_code() && method.refuse(token, self.used, at).is_none();
         require(right, Field::Counter)?;
-        let verified = Token {
-            standing: Standing::Enabled,
-            used: method.after(token, self.used, at),
-            revision,
-            ..token.clone()
-        };
-        saved(state, verified, RememberedAccepts::Kept)
+        let mut verified = token.revised(revision);
+        verified.standing = Standing::Enabled;
+        verified.used = method.after(token, self.used, at);
+        Ok(saved(state, verified))
     }
 }
 
@@ -331,18 +293,15 @@ impl Decide for ResyncToken {
         let token = expected_token(state, self.token, self.expected)?;
         require(token.awaited.is_none(), Field::Owner)?;
         check_resync(state, token, self.used)?;
-        let synced = Token {
-            used: self.used,
-            // Two consecutive codes prove more than the single code that would otherwise be required.
-            standing: match token.standing {
-                Standing::Suspended => Standing::Enabled,
-                Standing::Unverified if state.level() >= Level::SECOND => Standing::Enabled,
-                standing => standing,
-            },
-            revision,
-            ..token.clone()
+        let mut synced = token.revised(revision);
+        synced.used = self.used;
+        // Two consecutive codes prove more than the single code that would otherwise be required.
+        synced.standing = match token.standing {
+            Standing::Suspended => Standing::Enabled,
+            Standing::Unverified if state.level() >= Level::SECOND => Standing::Enabled,
+            standing => standing,
         };
-        saved(state, synced, RememberedAccepts::Kept)
+        Ok(saved(state, synced))
     }
 }
 
@@ -350,15 +309,8 @@ impl Decide for ResyncToken {
 pub(crate) fn check_resync(state: &State, token: &Token, used: Used) -> Result<(), Refusal> {
     let most = method::most_steps(state.level()).unsigned_abs();
     let bounded = match (used, token.used) {
-        (
-            Used::Time {
-                drift,
-                off: None,
-                by_restore: false,
-                ..
-            },
-            Used::Time { .. },
-        ) => drift.unsigned_abs() <= most,
+        (Used::Time { off: Some(_), .. } | Used::Time { by_restore: true, .. }, _) => false,
+        (Used::Time { drift, .. }, Used::Time { .. }) => drift.unsigned_abs() <= most,
         (Used::Counter { .. }, Used::Counter { .. }) => token.kind != TokenKind::Passkey,
         _ => false,
     };
@@ -373,7 +325,7 @@ impl Decide for DisableToken {
     }
 
     fn decide(&self, state: &State, revision: Revision) -> Result<Effect, Refusal> {
-        set_standing(state, self.token, self.expected, Standing::Disabled, revision)
+        withdraw(state, self.token, self.expected, Standing::Disabled, revision)
     }
 }
 
@@ -383,7 +335,7 @@ impl Decide for LoseToken {
     }
 
     fn decide(&self, state: &State, revision: Revision) -> Result<Effect, Refusal> {
-        set_standing(state, self.token, self.expected, Standing::Lost, revision)
+        withdraw(state, self.token, self.expected, Standing::Lost, revision)
     }
 }
 
@@ -395,18 +347,14 @@ impl Decide for EnableToken {
     /// A token that waits for a code must be verified, not enabled. In a restored cluster, a counter-based token only
     /// becomes suspended here: it may have been disabled before the restore, and then no one knows how far it was used.
     fn decide(&self, state: &State, revision: Revision) -> Result<Effect, Refusal> {
-        let token = expected_token(state, self.token, self.expected)?;
+        let mut token = revised_token(state, self.token, self.expected, revision)?;
         require(!token.standing.waits_for_code(), Field::Counter)?;
         let restored = state.cluster().is_some_and(|cluster| cluster.restored_ms.is_some());
-        let enabled = Token {
-            standing: match token.used {
-                Used::Counter { .. } if restored && token.kind != TokenKind::Passkey => Standing::Suspended,
-                _ => Standing::Enabled,
-            },
-            revision,
-            ..token.clone()
+        token.standing = match token.used {
+            Used::Counter { .. } if restored && token.kind != TokenKind::Passkey => Standing::Suspended,
+            _ => Standing::Enabled,
         };
-        saved(state, enabled, RememberedAccepts::Kept)
+        Ok(saved(state, token))
     }
 }
 
@@ -418,25 +366,14 @@ impl Decide for AssignToken {
     }
 
     fn decide(&self, state: &State, revision: Revision) -> Result<Effect, Refusal> {
-        let token = expected_token(state, self.token, self.expected)?;
-        require(
-            token.kind != TokenKind::Passkey && token.awaited.is_none(),
-            Field::Owner,
-        )?;
-        let former = former_owner(state, token, revision);
-        let free = Token {
-            user: UserId(0),
-            revision,
-            ..token.clone()
-        };
-        let mut effect = match former.as_ref().is_some_and(|former| former.id == self.user) {
-            true => return Err(Refusal::Invalid(Field::Owner)),
-            false => assign(state, free, self.user, revision)?,
-        };
-        effect.events.splice(
-            0..0,
-            former.map(|former| Event::User(UserEvent::UserSaved(Arc::new(former)))),
-        );
+        let mut token = revised_token(state, self.token, self.expected, revision)?;
+        let can_move = token.kind != TokenKind::Passkey && token.awaited.is_none();
+        let previous = previous_owner(state, &token, revision);
+        let is_same_owner = previous.as_ref().is_some_and(|previous| previous.id == self.user);
+        require(can_move && !is_same_owner, Field::Owner)?;
+        token.user = UserId(0);
+        let mut effect = assign(state, token, self.user, revision)?;
+        effect.events.splice(0..0, previous.map(Event::user_saved));
         Ok(effect)
     }
 }
@@ -452,16 +389,8 @@ impl Decide for DeleteToken {
 
     fn decide(&self, state: &State, revision: Revision) -> Result<Effect, Refusal> {
         let token = expected_token(state, self.token, self.expected)?;
-        let mut events: Vec<Event> = former_owner(state, token, revision)
-            .map(|former| Event::User(UserEvent::UserSaved(Arc::new(former))))
-            .into_iter()
-            .collect();
-        events.push(Event::User(UserEvent::TokenDeleted(token.id)));
-        Ok(Effect {
-            events,
-            object: Object::Token(token.id),
-            name: token.name.clone(),
-        })
+        let events = Vec::from_iter(previous_owner(state, token, revision).map(Event::user_saved));
+        Ok(Effect::of_token(token, events).with([Event::User(UserEvent::TokenDeleted(token.id))]))
     }
 }
 
@@ -482,14 +411,15 @@ fn expected_token(state: &State, id: TokenId, expected: Option<Revision>) -> Res
     Ok(token)
 }
 
+/// A copy of the token to edit, with the new revision.
+fn revised_token(state: &State, id: TokenId, expected: Option<Revision>, revision: Revision) -> Result<Token, Refusal> {
+    Ok(expected_token(state, id, expected)?.revised(revision))
+}
+
 pub(crate) fn check_kind(kind: TokenKind) -> Result<(), Refusal> {
     let check_digits = |digits| require(limits::CODE_DIGITS.contains(&digits), Field::Digits);
     match kind {
-        TokenKind::Totp {
-            algorithm: _,
-            digits,
-            period_s,
-        } => {
+        TokenKind::Totp { digits, period_s, .. } => {
             check_digits(digits)?;
             require(limits::TOTP_PERIOD_S.contains(&period_s), Field::Period)
         }
@@ -507,54 +437,34 @@ pub(crate) fn check_kind(kind: TokenKind) -> Result<(), Refusal> {
     }
 }
 
-/// Whether the remembered accepts of the token's user stay valid.
-enum RememberedAccepts {
-    Kept,
-    Void,
-}
-
-fn set_standing(
+/// Voids the remembered accepts of the token's user.
+fn withdraw(
     state: &State,
     id: TokenId,
     expected: Option<Revision>,
     standing: Standing,
     revision: Revision,
 ) -> Result<Effect, Refusal> {
-    let token = expected_token(state, id, expected)?;
+    let mut token = revised_token(state, id, expected, revision)?;
     // Re-enabling it could not enrol a phone any more. Such a token is deleted instead.
-    if token.kind == TokenKind::Push && token.standing == Standing::Unverified {
-        return Err(Refusal::NotAllowed);
-    }
-    let changed = Token {
-        standing,
-        revision,
-        ..token.clone()
-    };
-    saved(state, changed, RememberedAccepts::Void)
-}
-
-/// Saves the token, and its user, if it has one, with the same revision.
-fn saved(state: &State, token: Token, remembered: RememberedAccepts) -> Result<Effect, Refusal> {
-    let user = state.user(token.user).map(|user| User {
-        revision: token.revision,
-        epoch: match remembered {
-            RememberedAccepts::Kept => user.epoch,
-            RememberedAccepts::Void => user.epoch.wrapping_add(1),
-        },
-        ..(**user).clone()
-    });
+    Refusal::NotAllowed.unless(token.kind != TokenKind::Push || token.standing != Standing::Unverified)?;
+    token.standing = standing;
+    let mut user = state.user(token.user).map(|user| user.revised(revision));
+    user.iter_mut().for_each(User::void_accepts);
     Ok(saved_with(user, token))
 }
 
+/// Saves the token, and its user, if it has one, with the same revision.
+fn saved(state: &State, token: Token) -> Effect {
+    saved_with(state.user(token.user).map(|user| user.revised(token.revision)), token)
+}
+
 /// The owner without the token. The user's remembered accepts are void.
-fn former_owner(state: &State, token: &Token, revision: Revision) -> Option<User> {
-    let user = state.user(token.user)?;
-    Some(User {
-        tokens: user.tokens.iter().copied().filter(|id| *id != token.id).collect(),
-        epoch: user.epoch.wrapping_add(1),
-        revision,
-        ..(**user).clone()
-    })
+fn previous_owner(state: &State, token: &Token, revision: Revision) -> Option<User> {
+    let mut user = state.user(token.user)?.revised(revision);
+    user.tokens = user.tokens.iter().copied().filter(|id| *id != token.id).collect();
+    user.void_accepts();
+    Some(user)
 }
 
 /// Gives the token to this user or returns it to stock.
@@ -564,24 +474,12 @@ fn assign(state: &State, token: Token, user: UserId, revision: Revision) -> Resu
         let room = state.stock_count() < limits::STOCK;
         return room.then(|| saved_with(None, token)).ok_or(Refusal::LimitReached);
     }
-    let owner = state.user(user).ok_or(Refusal::NotFound)?;
-    if owner.tokens.len() >= limits::TOKENS_PER_USER {
-        return Err(Refusal::LimitReached);
-    }
-    let owner = User {
-        tokens: owner.tokens.iter().copied().chain([token.id]).collect(),
-        revision,
-        ..(**owner).clone()
-    };
+    let mut owner = state.user(user).ok_or(Refusal::NotFound)?.revised(revision);
+    Refusal::LimitReached.unless(owner.tokens.len() < limits::TOKENS_PER_USER)?;
+    owner.tokens = owner.tokens.iter().copied().chain([token.id]).collect();
     Ok(saved_with(Some(owner), Token { user, ..token }))
 }
 
 fn saved_with(user: Option<User>, token: Token) -> Effect {
-    let (object, name) = (Object::Token(token.id), token.name.clone());
-    let mut events: Vec<Event> = user
-        .map(|user| Event::User(UserEvent::UserSaved(Arc::new(user))))
-        .into_iter()
-        .collect();
-    events.push(Event::User(UserEvent::TokenSaved(Arc::new(token))));
-    Effect { events, object, name }
+    Effect::of_token(&token, Vec::from_iter(user.map(Event::user_saved))).with([Event::token_saved(token)])
 }

@@ -1,19 +1,17 @@
 //! Changes to users.
 
-use std::sync::Arc;
-
 use minicbor::{Decode, Encode};
 
 use crate::{
-    audit::{ChangeKind, Object},
+    audit::ChangeKind,
     change::{Decide, Effect, Terms, expect, is_sealed, require, require_free},
-    event::{Event, LoginEvent, UserEvent},
+    event::{Event, UserEvent},
     ids::{Revision, Sealed, UserId},
     level::Level,
     limits, names,
     outcome::{Field, Refusal},
     permissions::Permission,
-    records::{NewPassword, Pin, User, UserName},
+    records::{Pin, User, UserName},
     state::State,
 };
 
@@ -155,15 +153,12 @@ impl Decide for SetPin {
 
     /// The new epoch voids every remembered accept, and every login that has proven a code with the former PIN.
     fn decide(&self, state: &State, revision: Revision) -> Result<Effect, Refusal> {
-        let user = expected_user(state, self.user, self.expected)?;
+        let mut user = revised_user(state, self.user, self.expected, revision)?;
         let is_good = |pin: &Pin| is_sealed(&pin.verifier) && limits::PIN_DIGITS.contains(&pin.digits);
         require(self.pin.as_ref().is_none_or(is_good), Field::Pin)?;
-        Ok(saved(User {
-            pin: self.pin.clone().map(Box::new),
-            epoch: user.epoch.wrapping_add(1),
-            revision,
-            ..user.clone()
-        }))
+        user.pin = self.pin.clone().map(Box::new);
+        user.void_accepts();
+        Ok(saved(user))
     }
 }
 
@@ -176,9 +171,7 @@ impl Decide for CreateUser {
         check_names(state, self.id, &self.name, &self.display_name)?;
         require(self.password.as_ref().is_none_or(is_sealed), Field::Password)?;
         // ID 0 stands for no user in remembered verdicts.
-        if self.id == UserId(0) || state.user(self.id).is_some() {
-            return Err(Refusal::IdTaken);
-        }
+        Refusal::IdTaken.unless(self.id != UserId(0) && state.user(self.id).is_none())?;
         let (name, display_name) = (self.name.clone(), self.display_name.clone());
         Ok(saved(User {
             password: self.password.clone(),
@@ -195,16 +188,11 @@ impl Decide for ChangeUser {
     }
 
     fn decide(&self, state: &State, revision: Revision) -> Result<Effect, Refusal> {
-        let user = expected_user(state, self.user, self.expected)?;
+        let mut user = revised_user(state, self.user, self.expected, revision)?;
         check_names(state, self.user, &self.name, &self.display_name)?;
-        kept_here(user)?;
-        let (name, display_name) = (self.name.clone(), self.display_name.clone());
-        Ok(saved(User {
-            name,
-            display_name,
-            revision,
-            ..user.clone()
-        }))
+        Refusal::OfDirectory.unless(user.origin.is_none())?;
+        (user.name, user.display_name) = (self.name.clone(), self.display_name.clone());
+        Ok(saved(user))
     }
 }
 
@@ -215,20 +203,12 @@ impl Decide for SetPassword {
 
     fn decide(&self, state: &State, revision: Revision) -> Result<Effect, Refusal> {
         let user = expected_user(state, self.user, self.expected)?;
-        kept_here(user)?;
+        Refusal::OfDirectory.unless(user.origin.is_none())?;
         require(self.password.as_ref().is_none_or(is_sealed), Field::Password)?;
-        let new = NewPassword {
-            rules: &state.policy().passwords,
-            revision,
-            now_ms: state.stamp().ms,
-            must_change: self.must_change_password && self.password.is_some(),
-        };
-        let mut effect = saved(user.with_password(self.password.clone(), new));
-        // The delays were caused by guesses at the former password.
-        effect
-            .events
-            .push(Event::Login(LoginEvent::PasswordDelaysForgotten { user: self.user }));
-        Ok(effect)
+        let mut user = user.with_password(self.password.clone(), state.policy(), revision, state.stamp().ms);
+        user.must_change_password = self.must_change_password && self.password.is_some();
+        // The delays were caused by guesses at the previous password.
+        Ok(saved(user).with([Event::delays_forgotten(self.user)]))
     }
 }
 
@@ -239,14 +219,11 @@ impl Decide for RequirePasswordChange {
 
     /// Without a local password there is nothing to change.
     fn decide(&self, state: &State, revision: Revision) -> Result<Effect, Refusal> {
-        let user = expected_user(state, self.user, self.expected)?;
-        kept_here(user)?;
+        let mut user = revised_user(state, self.user, self.expected, revision)?;
+        Refusal::OfDirectory.unless(user.origin.is_none())?;
         require(user.password.is_some() || !self.required, Field::Password)?;
-        Ok(saved(User {
-            must_change_password: self.required,
-            revision,
-            ..user.clone()
-        }))
+        user.must_change_password = self.required;
+        Ok(saved(user))
     }
 }
 
@@ -257,14 +234,11 @@ impl Decide for DisableUser {
 
     /// The new epoch voids every remembered accept of the user.
     fn decide(&self, state: &State, revision: Revision) -> Result<Effect, Refusal> {
-        let user = expected_user(state, self.user, self.expected)?;
-        Ok(saved(User {
-            enabled: false,
-            remembered: None,
-            epoch: user.epoch.wrapping_add(1),
-            revision,
-            ..user.clone()
-        }))
+        let mut user = revised_user(state, self.user, self.expected, revision)?;
+        user.enabled = false;
+        user.remembered = None;
+        user.void_accepts();
+        Ok(saved(user))
     }
 }
 
@@ -274,12 +248,9 @@ impl Decide for EnableUser {
     }
 
     fn decide(&self, state: &State, revision: Revision) -> Result<Effect, Refusal> {
-        let user = expected_user(state, self.user, self.expected)?;
-        Ok(saved(User {
-            enabled: true,
-            revision,
-            ..user.clone()
-        }))
+        let mut user = revised_user(state, self.user, self.expected, revision)?;
+        user.enabled = true;
+        Ok(saved(user))
     }
 }
 
@@ -289,12 +260,9 @@ impl Decide for AllowEnrolment {
     }
 
     fn decide(&self, state: &State, revision: Revision) -> Result<Effect, Refusal> {
-        let user = expected_user(state, self.user, self.expected)?;
-        Ok(saved(User {
-            had_factor: false,
-            revision,
-            ..user.clone()
-        }))
+        let mut user = revised_user(state, self.user, self.expected, revision)?;
+        user.had_factor = false;
+        Ok(saved(user))
     }
 
     fn required_level(&self) -> Level {
@@ -308,18 +276,11 @@ impl Decide for UnlockUser {
     }
 
     fn decide(&self, state: &State, revision: Revision) -> Result<Effect, Refusal> {
-        let user = expected_user(state, self.user, self.expected)?;
-        let mut effect = saved(User {
-            code_failures: 0,
-            locked_until_ms: None,
-            guesses: None,
-            revision,
-            ..user.clone()
-        });
-        effect
-            .events
-            .push(Event::Login(LoginEvent::PasswordDelaysForgotten { user: self.user }));
-        Ok(effect)
+        let mut user = revised_user(state, self.user, self.expected, revision)?;
+        user.code_failures = 0;
+        user.locked_until_ms = None;
+        user.guesses = None;
+        Ok(saved(user).with([Event::delays_forgotten(self.user)]))
     }
 }
 
@@ -330,11 +291,8 @@ impl Decide for DeleteUser {
 
     fn decide(&self, state: &State, _: Revision) -> Result<Effect, Refusal> {
         let user = expected_user(state, self.user, self.expected)?;
-        Ok(Effect {
-            events: vec![Event::User(UserEvent::UserDeleted(user.id))],
-            object: Object::User(user.id),
-            name: user.name.to_string().into(),
-        })
+        let deleted = Event::User(UserEvent::UserDeleted(user.id));
+        Ok(Effect::of_user(user, vec![deleted]))
     }
 }
 
@@ -344,12 +302,14 @@ pub(super) fn expected_user(state: &State, id: UserId, expected: Option<Revision
     Ok(user)
 }
 
-/// Data that a directory owns can only be changed there.
-fn kept_here(user: &User) -> Result<(), Refusal> {
-    match user.origin {
-        None => Ok(()),
-        Some(_) => Err(Refusal::OfDirectory),
-    }
+/// A copy of the user to edit, with the new revision.
+pub(super) fn revised_user(
+    state: &State,
+    id: UserId,
+    expected: Option<Revision>,
+    revision: Revision,
+) -> Result<User, Refusal> {
+    Ok(expected_user(state, id, expected)?.revised(revision))
 }
 
 fn check_names(state: &State, id: UserId, name: &UserName, display_name: &str) -> Result<(), Refusal> {
@@ -361,10 +321,5 @@ fn check_names(state: &State, id: UserId, name: &UserName, display_name: &str) -
 }
 
 pub(super) fn saved(user: User) -> Effect {
-    let (object, name) = (Object::User(user.id), user.name.to_string().into());
-    Effect {
-        events: vec![Event::User(UserEvent::UserSaved(Arc::new(user)))],
-        object,
-        name,
-    }
+    Effect::of_user(&user, Vec::new()).with([Event::user_saved(user)])
 }

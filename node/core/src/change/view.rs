@@ -47,9 +47,7 @@ impl Decide for SetView {
         views.retain(|view| view.list != self.list || view.name != self.name);
         if let Some(query) = &self.query {
             require(query.len() <= limits::VIEW_QUERY_BYTES, Field::Text)?;
-            if views.len() >= limits::VIEWS_PER_USER {
-                return Err(Refusal::LimitReached);
-            }
+            Refusal::LimitReached.unless(views.len() < limits::VIEWS_PER_USER)?;
             views.push(SavedView {
                 list: self.list.clone(),
                 name: self.name.clone(),

@@ -31,7 +31,7 @@ impl AcceptSingleFactor {
         {
             return Err(Refusal::Invalid(Field::Judgement));
         }
-        Ok(match subject.barred(user).or_else(|| subject.password_due(user)) {
+        Ok(match subject.barred_from_accept(user) {
             Some(reason) => reject(&self.judged, reason, Vec::new()),
             None => accept(&self.judged, subject.events_on_accept(user)),
         })

@@ -5,12 +5,12 @@ use std::net::IpAddr;
 use minicbor::{Decode, Encode};
 
 use crate::{
-    audit::{ChangeEntry, Object, evolve_and_compare},
+    audit::{ChangeEntry, evolve_and_compare},
     change::{Change, Effect, Terms},
     command::authority::removes_last_super_admin,
     configured::DirectoryId,
     decide::Decided,
-    event::{AdminEvent, Event},
+    event::Event,
     ids::{ApiTokenId, Fingerprint, NodeId, Revision, SessionId, UserId},
     limits,
     outcome::{Outcome, Refusal},
@@ -105,13 +105,11 @@ impl Actor {
 
 impl Administer {
     pub(crate) fn decide(&self, state: &State) -> Result<Decided, Refusal> {
-        let revision = match answer_again_or_next(state, self.request, &self.actor)? {
-            Request::Answered(decided) => return Ok(decided),
-            Request::New(revision) => revision,
-        };
-        if self.changes.len() > limits::CHANGES_PER_COMMAND {
-            return Err(Refusal::LimitReached);
+        if let Some(decided) = Decided::repeated(state, self.request) {
+            return Ok(decided);
         }
+        let revision = accept_request(state, &self.actor)?;
+        Refusal::LimitReached.unless(self.changes.len() <= limits::CHANGES_PER_COMMAND)?;
         let mut draft = state.clone();
         let mut events = Vec::with_capacity(self.changes.len() * 2 + 1);
         for (index, change) in self.changes.iter().enumerate() {
@@ -120,15 +118,12 @@ impl Administer {
                     let mut entry = self.entry(&draft, &change.terms(&draft), &effect);
                     entry.differences = evolve_and_compare(&mut draft, effect.object, &effect.events);
                     events.extend(effect.events);
-                    events.push(Event::Admin(AdminEvent::ChangeRecorded(entry)));
+                    events.push(Event::recorded(entry));
                 }
                 Err(refusal) => return Ok(refused_change(index, refusal)),
             }
         }
-        events.push(Event::Admin(AdminEvent::RequestAnswered {
-            request: self.request,
-            revision,
-        }));
+        events.push(Event::answered(self.request, revision));
         Ok(Decided::done(revision, events))
     }
 
@@ -136,64 +131,54 @@ impl Administer {
     fn effect(&self, draft: &State, change: &Change, revision: Revision) -> Result<Effect, Refusal> {
         self.actor.may(draft, change)?;
         let effect = change.decide(draft, revision)?;
-        effect
-            .events
-            .iter()
-            .try_for_each(|event| self.actor.may_affect_staff(draft, event))?;
+        for event in &effect.events {
+            self.actor.may_affect_staff(draft, event)?;
+        }
         check_pending_changes(draft, &effect.events)?;
         let by_directory = matches!(self.actor, Actor::Directory { .. });
-        match !by_directory && removes_last_super_admin(draft, &effect.events) {
-            true => Err(Refusal::LastSuperAdmin),
-            false => Ok(effect),
-        }
+        Refusal::LastSuperAdmin.unless(by_directory || !removes_last_super_admin(draft, &effect.events))?;
+        Ok(effect)
     }
 
-    pub(super) fn entry(&self, draft: &State, terms: &Terms, effect: &Effect) -> ChangeEntry {
-        let owner = match effect.object {
-            // An assignment touches two users, the new owner last.
-            Object::Token(_) => terms.users.iter().rev().find_map(|user| draft.user(*user)),
-            _ => None,
-        };
-        ChangeEntry {
-            actor: self.actor,
-            node: self.node,
-            kind: terms.kind,
-            object: effect.object,
-            name: effect.name.clone(),
-            owner: owner.and_then(|user| ChangeEntry::owned_by(draft, user)),
-            actor_name: None,
-            differences: None,
+    fn entry(&self, draft: &State, terms: &Terms, effect: &Effect) -> ChangeEntry {
+        let entry = ChangeEntry::new(self.actor, self.node, terms.kind, effect.object, &*effect.name);
+        // An assignment touches two users, the new owner last.
+        match terms.users.iter().rev().find_map(|user| draft.user(*user)) {
+            Some(owner) => entry.with_owner(draft, owner),
+            None => entry,
         }
     }
 }
 
 fn refused_change(index: usize, refusal: Refusal) -> Decided {
     let index = u32::try_from(index).unwrap_or(u32::MAX);
-    Decided {
-        outcome: Outcome::ChangeRefused { index, refusal },
-        events: Vec::new(),
-    }
+    Decided::new(Outcome::ChangeRefused { index, refusal }, Vec::new())
 }
 
-/// Whether an administrative request is new.
-pub(super) enum Request {
-    /// It was answered before; this is that answer.
-    Answered(Decided),
-    /// It is new; everything that it changes gets this revision.
-    New(Revision),
+/// Decides an administrative request and remembers its answer, so that proposing it again changes nothing. `decide`
+/// receives the revision for everything that it changes.
+pub(super) fn answer_once(
+    state: &State,
+    request: Fingerprint,
+    actor: &Actor,
+    decide: impl FnOnce(Revision) -> Result<Vec<Event>, Refusal>,
+) -> Result<Decided, Refusal> {
+    if let Some(decided) = Decided::repeated(state, request) {
+        return Ok(decided);
+    }
+    let revision = accept_request(state, actor)?;
+    let mut events = decide(revision)?;
+    events.push(Event::answered(request, revision));
+    Ok(Decided::done(revision, events))
 }
 
-/// Repeats the former answer for a request that is proposed again; otherwise checks the actor's authority and assigns a
-/// revision.
-pub(super) fn answer_again_or_next(state: &State, request: Fingerprint, actor: &Actor) -> Result<Request, Refusal> {
-    if let Some(revision) = state.memory().answers.find(&request) {
-        return Ok(Request::Answered(Decided::done(*revision, Vec::new())));
-    }
+/// Checks the actor's authority, and assigns the revision of a new request.
+fn accept_request(state: &State, actor: &Actor) -> Result<Revision, Refusal> {
     actor.authorize(state)?;
     // Users must not be able to block the work of administrators.
     let is_user = matches!(actor, Actor::Session { .. }) && actor.role(state).is_none();
     if state.memory().answers.len() >= limits::ANSWERS / if is_user { 2 } else { 1 } {
         return Err(Refusal::LimitReached);
     }
-    Ok(Request::New(state.next_revision()))
+    Ok(state.next_revision())
 }

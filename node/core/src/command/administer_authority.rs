@@ -7,12 +7,10 @@ use minicbor::{Decode, Encode};
 use sha2::{Digest, Sha256};
 
 use crate::{
-    command::{
-        Actor,
-        administer::{Request, answer_again_or_next},
-    },
+    change::{is_sealed, require},
+    command::{Actor, answer_once},
     decide::Decided,
-    event::{AdminEvent, ClusterEvent, Event},
+    event::{ClusterEvent, Event},
     ids::{Fingerprint, NodeId, Sealed},
     limits,
     outcome::{Field, Refusal},
@@ -77,15 +75,13 @@ pub enum AuthorityAct {
 
 impl AdministerAuthority {
     pub(crate) fn decide(&self, state: &State) -> Result<Decided, Refusal> {
-        let revision = match answer_again_or_next(state, self.request, &self.actor)? {
-            Request::Answered(decided) => return Ok(decided),
-            Request::New(revision) => revision,
-        };
+        answer_once(state, self.request, &self.actor, |_| self.events(state))
+    }
+
+    fn events(&self, state: &State) -> Result<Vec<Event>, Refusal> {
         self.actor.permit(state, Permission::ManageCluster)?;
         let mut cluster = Cluster::clone(state.cluster().ok_or(Refusal::NotFounded)?);
-        if cluster.all_authorities().count() as u64 != self.known {
-            return Err(Refusal::Conflict);
-        }
+        Refusal::Conflict.unless(cluster.all_authorities().count() as u64 == self.known)?;
         let mut events = Vec::new();
         let act = match &self.step {
             AuthorityStep::Prepare(next, keys) => prepare(&mut cluster, next, keys)?,
@@ -98,25 +94,19 @@ impl AdministerAuthority {
             AuthorityStep::Retire => retire(&mut cluster, state.audit().next_seq())?,
             AuthorityStep::Certify(node) => AuthorityAct::Certified(state.node(*node).ok_or(Refusal::NotFound)?.id),
         };
-        let (request, actor, node) = (self.request, self.actor, self.node);
         events.push(Event::Cluster(ClusterEvent::AuthorityAdministered {
-            actor,
-            node,
+            actor: self.actor,
+            node: self.node,
             act,
             cluster,
         }));
-        events.push(Event::Admin(AdminEvent::RequestAnswered { request, revision }));
-        Ok(Decided::done(revision, events))
+        Ok(events)
     }
 }
 
 fn prepare(cluster: &mut Cluster, next: &NextAuthority, keys: &Sealed) -> Result<AuthorityAct, Refusal> {
-    if cluster.other_authority().is_some() {
-        return Err(Refusal::Conflict);
-    }
-    if cluster.all_authorities().count() >= limits::AUTHORITIES {
-        return Err(Refusal::LimitReached);
-    }
+    Refusal::Conflict.unless(cluster.other_authority().is_none())?;
+    Refusal::LimitReached.unless(cluster.all_authorities().count() < limits::AUTHORITIES)?;
     if !(1..=limits::CERTIFICATE_BYTES).contains(&next.certificate.len()) {
         return Err(Refusal::Invalid(Field::Certificate));
     }
@@ -144,8 +134,5 @@ fn retire(cluster: &mut Cluster, records: u64) -> Result<AuthorityAct, Refusal> 
 }
 
 fn checked(key: &Sealed) -> Result<Sealed, Refusal> {
-    match (1..=limits::SEALED_BYTES).contains(&key.0.len()) {
-        true => Ok(key.clone()),
-        false => Err(Refusal::Invalid(Field::CaKey)),
-    }
+    require(is_sealed(key), Field::CaKey).map(|()| key.clone())
 }

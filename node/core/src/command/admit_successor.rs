@@ -38,10 +38,7 @@ impl AdmitSuccessor {
             let same = last.damaged == self.damaged;
             let its_key = state.node(last.successor).map(|node| node.key_digest);
             if same && its_key == Some(self.key_digest) {
-                return Ok(Decided {
-                    outcome: Outcome::Node(last.successor),
-                    events: Vec::new(),
-                });
+                return Ok(Decided::new(Outcome::Node(last.successor), Vec::new()));
             }
             let given_up = state.level() >= Level::SECOND && its_key.is_none();
             let pending = !last.completed && !given_up && state.node(last.damaged).is_some();
@@ -50,9 +47,7 @@ impl AdmitSuccessor {
                 return Err(Refusal::NotYet);
             }
         }
-        if state.nodes().count() >= limits::HAND_MADE {
-            return Err(Refusal::LimitReached);
-        }
+        Refusal::LimitReached.unless(state.nodes().count() < limits::HAND_MADE)?;
         let id = cluster.next_node_id;
         let node = Node {
             id,
@@ -60,25 +55,25 @@ impl AdmitSuccessor {
             key_digest: self.key_digest,
             ..(**damaged).clone()
         };
-        let cluster = Cluster {
-            next_node_id: NodeId(id.0.checked_add(1).ok_or(Refusal::LimitReached)?),
-            replacement: Some(Replacement {
-                damaged: self.damaged,
-                successor: id,
-                admitted_ms: now_ms,
-                completed: false,
-            }),
-            ..(**cluster).clone()
-        };
-        let admitted = Event::Cluster(ClusterEvent::SuccessorAdmitted {
-            node,
-            cluster,
-            damaged: self.damaged,
-            by: self.by,
-        });
-        Ok(Decided {
-            outcome: Outcome::Node(id),
-            events: vec![admitted],
-        })
+        let mut cluster = Cluster::clone(cluster);
+        cluster.next_node_id = NodeId(id.0.checked_add(1).ok_or(Refusal::LimitReached)?);
+        let admitted = successor_admitted(cluster, self.damaged, node, self.by, now_ms);
+        Ok(Decided::new(Outcome::Node(id), vec![admitted]))
     }
+}
+
+/// Starts the replacement of a damaged or dead node by `node`.
+pub(super) fn successor_admitted(mut cluster: Cluster, damaged: NodeId, node: Node, by: NodeId, now_ms: u64) -> Event {
+    cluster.replacement = Some(Replacement {
+        damaged,
+        successor: node.id,
+        admitted_ms: now_ms,
+        completed: false,
+    });
+    Event::Cluster(ClusterEvent::SuccessorAdmitted {
+        node,
+        cluster,
+        damaged,
+        by,
+    })
 }

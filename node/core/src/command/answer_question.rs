@@ -47,9 +47,7 @@ impl AnswerQuestion {
 
     pub(crate) fn decide(&self, state: &State, now_ms: u64) -> Result<Decided, Refusal> {
         let token = state.token(self.token).ok_or(Refusal::NotFound)?;
-        if token.revision != self.token_revision {
-            return Err(Refusal::Stale);
-        }
+        Refusal::Stale.unless(token.revision == self.token_revision)?;
         let sent = state.sent_code(self.token).filter(|sent| sent.id == self.code);
         let sent = sent.ok_or(Refusal::NotFound)?;
         let question = sent.question.as_ref().ok_or(Refusal::NotFound)?;
@@ -59,9 +57,7 @@ impl AnswerQuestion {
             None => (),
         }
         let user = state.user(token.user).ok_or(Refusal::NotFound)?;
-        if sent.expires_ms <= now_ms || question.is_void(state, user.id) {
-            return Err(Refusal::NotFound);
-        }
+        Refusal::NotFound.unless(sent.expires_ms > now_ms && !question.is_void(state, user.id))?;
         let mut events = vec![Event::Message(MessageEvent::PhoneAnswered(PhoneEntry {
             code: self.code,
             token: self.token,
@@ -76,11 +72,8 @@ impl AnswerQuestion {
         }
         // Whoever scans a code and thinks better of it has guessed nothing.
         if self.answer != PhoneAnswer::Approved && !question.is_scanned {
-            events.push(counted(
-                user,
-                &state.policy_in(question.client, question.application, user),
-                now_ms,
-            ));
+            let policy = state.policy_in(question.client, question.application, user);
+            events.push(counted(user, &policy, now_ms));
         }
         Ok(Decided::done(state.revision(), events))
     }

@@ -24,10 +24,7 @@ impl Actor {
         match self {
             Actor::Session { .. } => self.session(state).map(|_| ()),
             Actor::Root { .. } | Actor::ApiToken { .. } => self.role(state).map(|_| ()).ok_or(Refusal::NotAllowed),
-            Actor::Directory { id } => {
-                let directory = state.directory(*id).filter(|directory| directory.enabled);
-                directory.map(|_| ()).ok_or(Refusal::NotAllowed)
-            }
+            Actor::Directory { id } => Refusal::NotAllowed.unless(state.directory(*id).is_some_and(|it| it.enabled)),
             Actor::Owner { .. } | Actor::Visitor { .. } => Err(Refusal::NotAllowed),
         }
     }
@@ -45,9 +42,8 @@ impl Actor {
     /// [`Refusal::NotAllowed`].
     pub fn owner<'a>(&self, state: &'a State) -> Result<&'a Arc<User>, Refusal> {
         let session = self.session(state)?;
-        let is_ours = state
-            .client_kind(session.client)
-            .is_some_and(ClientKind::controls_accounts);
+        let kind = state.client_kind(session.client);
+        let is_ours = kind.is_some_and(ClientKind::controls_accounts);
         state.user(session.user).filter(|_| is_ours).ok_or(Refusal::NotAllowed)
     }
 
@@ -56,10 +52,8 @@ impl Actor {
     /// # Errors
     /// [`Refusal::NotAllowed`].
     pub fn proven_owner<'a>(&self, state: &'a State) -> Result<&'a Arc<User>, Refusal> {
-        match self.session(state)?.is_proven {
-            true => self.owner(state),
-            false => Err(Refusal::NotAllowed),
-        }
+        Refusal::NotAllowed.unless(self.session(state)?.is_proven)?;
+        self.owner(state)
     }
 
     /// The actor's current role; none if it is not, or no longer, an administrator.
@@ -104,10 +98,7 @@ impl Actor {
                 role.has(permission) || (permission == Permission::ReadMetrics && self.is_for_metrics(state))
             }
         };
-        match has {
-            true => Ok(()),
-            false => Err(Refusal::Missing(permission)),
-        }
+        Refusal::Missing(permission).unless(has)
     }
 
     fn is_for_metrics(&self, state: &State) -> bool {
@@ -120,10 +111,7 @@ impl Actor {
     /// [`Refusal::AboveRole`], or [`Refusal::NotAllowed`] if the actor is not an administrator at all.
     pub fn reach(&self, state: &State, affected_role: Option<Role>) -> Result<(), Refusal> {
         let own = self.role(state).ok_or(Refusal::NotAllowed)?;
-        match affected_role.is_none_or(|role| role <= own) {
-            true => Ok(()),
-            false => Err(Refusal::AboveRole),
-        }
+        Refusal::AboveRole.unless(affected_role.is_none_or(|role| role <= own))
     }
 
     /// Checks that the actor may use a permission on this user. Replacing a token and identifying a caller show the
@@ -177,10 +165,7 @@ impl Actor {
                 }
                 self.reach(state, terms.role)
             }
-            Actor::Directory { id } => match directory_of(state, change) == Some(*id) {
-                true => Ok(()),
-                false => Err(Refusal::NotAllowed),
-            },
+            Actor::Directory { id } => Refusal::NotAllowed.unless(directory_of(state, change) == Some(*id)),
             Actor::Owner { .. } | Actor::Visitor { .. } => Err(Refusal::NotAllowed),
         }
     }
@@ -190,10 +175,7 @@ impl Actor {
 fn directory_of(state: &State, change: &Change) -> Option<crate::DirectoryId> {
     match change {
         Change::SyncPerson(sync) => Some(sync.origin.directory),
-        Change::LeaveDirectory(leave) => {
-            let user = state.user(leave.user)?;
-            user.origin.as_ref().map(|origin| origin.directory)
-        }
+        Change::LeaveDirectory(leave) => Some(state.user(leave.user)?.origin.as_ref()?.directory),
         _ => None,
     }
 }

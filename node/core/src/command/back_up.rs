@@ -29,10 +29,8 @@ impl BackUp {
         if let Some(actor) = &self.actor {
             actor.permit(state, Permission::TakeBackups)?;
         }
-        let taken = Event::Cluster(ClusterEvent::BackupTaken {
-            actor: self.actor,
-            node: self.node,
-        });
+        let BackUp { actor, node } = *self;
+        let taken = Event::Cluster(ClusterEvent::BackupTaken { actor, node });
         Ok(Decided::done(state.revision(), vec![taken]))
     }
 }

@@ -9,15 +9,15 @@ use std::net::IpAddr;
 use minicbor::{Decode, Encode};
 
 use crate::{
-    audit::{ChangeEntry, ChangeKind, Object},
+    audit::{ChangeEntry, ChangeKind},
     change::{AskStage, is_sealed},
     command::Actor,
     decide::Decided,
-    event::{AdminEvent, Event, LoginEvent, PasswordDelay, PasswordSource, UserEvent},
+    event::{AdminEvent, Event, LoginEvent},
     ids::{Fingerprint, NodeId, Revision, Sealed, UserId},
     limits,
     outcome::{Field, Refusal},
-    records::{NewPassword, User},
+    records::User,
     state::{Delay, SourceDigest, State},
 };
 
@@ -59,8 +59,8 @@ pub enum OwnPassword {
 
 impl ChangeOwnPassword {
     pub(crate) fn decide(&self, state: &State, now_ms: u64) -> Result<Decided, Refusal> {
-        if let Some(revision) = state.memory().answers.find(&self.request) {
-            return Ok(Decided::done(*revision, Vec::new()));
+        if let Some(decided) = Decided::repeated(state, self.request) {
+            return Ok(decided);
         }
         let user = state.user(self.user).ok_or(Refusal::NotFound)?;
         let by = (self.request, self.node);
@@ -70,18 +70,14 @@ impl ChangeOwnPassword {
             (Some(_), OwnPassword::Here(_)) => return Err(Refusal::OfDirectory),
             (Some(_) | None, _) => {}
         }
-        if user.password_revision != self.password_revision {
-            return Err(Refusal::Stale);
-        }
+        Refusal::Stale.unless(user.password_revision == self.password_revision)?;
         if !user.enabled || (user.origin.is_none() && user.password.is_none()) {
             return Err(Refusal::NotAllowed);
         }
         if state.own_password_delayed(user.id, self.source, now_ms) {
             return Err(Refusal::PasswordDelayed);
         }
-        if !state.memory().has_room() {
-            return Err(Refusal::LimitReached);
-        }
+        Refusal::LimitReached.unless(state.memory().has_room())?;
         match &self.what {
             OwnPassword::Wrong => Ok(self.count(state, user, now_ms)),
             OwnPassword::Here(password) if is_sealed(password) => set_own(state, user, by, password.clone(), now_ms),
@@ -93,31 +89,18 @@ impl ChangeOwnPassword {
 
     fn count(&self, state: &State, user: &User, now_ms: u64) -> Decided {
         let source = SourceDigest::of_own(self.source);
-        let former = state.memory().delays.find(&(user.id, source));
+        let delay = Delay::after(state.memory().delays.find(&(user.id, source)), now_ms);
         let revision = state.revision();
-        let events = vec![
-            Event::Login(LoginEvent::WrongPasswordCounted {
-                user: user.id,
-                source: PasswordSource(source),
-                delay: PasswordDelay(Delay::after(former, now_ms)),
-            }),
-            recorded(user, self.node, ChangeKind::OwnPasswordWrong),
-            Event::Admin(AdminEvent::RequestAnswered {
-                request: self.request,
-                revision,
-            }),
-        ];
+        let (record, user) = (recorded(user, self.node, ChangeKind::OwnPasswordWrong), user.id);
+        let counted = Event::Login(LoginEvent::WrongPasswordCounted { user, source, delay });
+        let events = vec![counted, record, Event::answered(self.request, revision)];
         Decided::done(revision, events)
     }
 }
 
 /// Whether the user's directory may be asked to make a change for the user.
 fn may_be_asked_for(state: &State, user: &User) -> bool {
-    let directory = user
-        .origin
-        .as_ref()
-        .and_then(|origin| state.directory(origin.directory));
-    user.is_active() && directory.is_some_and(|directory| directory.enabled)
+    user.is_active() && state.enabled_directory_of(user).is_some()
 }
 
 /// Records a directory's answer to the user's own order. The change has already happened there, so it cannot be refused
@@ -139,17 +122,7 @@ pub(super) fn concluded_there(
 
 /// The user's directory has the new password, or may have it: proofs by the former one become void.
 fn changed_there(state: &State, user: &User, by: (Fingerprint, NodeId), kind: ChangeKind) -> Result<Decided, Refusal> {
-    if state.memory().answers.len() >= limits::ANSWERS {
-        return Err(Refusal::LimitReached);
-    }
-    let revision = state.next_revision();
-    let changed = User {
-        password_revision: revision,
-        remembered: None,
-        revision,
-        ..user.clone()
-    };
-    Ok(Decided::done(revision, concluded(changed, by, revision, kind)))
+    concluded(state, user.without_password_proofs(state.next_revision()), by, kind)
 }
 
 /// Adds an audit record; changes nothing else but the remembered answers.
@@ -160,9 +133,7 @@ pub(super) fn record_only(
     kind: ChangeKind,
     also: Option<Event>,
 ) -> Result<Decided, Refusal> {
-    if state.memory().answers.len() + 1 >= limits::ANSWERS {
-        return Err(Refusal::LimitReached);
-    }
+    Refusal::LimitReached.unless(state.memory().answers.len() + 1 < limits::ANSWERS)?;
     let revision = state.revision();
     let events = [
         recorded(user, node, kind),
@@ -175,45 +146,24 @@ pub(super) fn record_only(
 pub(super) fn set_own(
     state: &State,
     user: &User,
-    (request, node): (Fingerprint, NodeId),
+    by: (Fingerprint, NodeId),
     password: Sealed,
     now_ms: u64,
 ) -> Result<Decided, Refusal> {
-    if state.memory().answers.len() >= limits::ANSWERS {
-        return Err(Refusal::LimitReached);
-    }
-    let revision = state.next_revision();
-    let new = NewPassword {
-        rules: &state.policy().passwords,
-        revision,
-        now_ms,
-        must_change: false,
-    };
-    let changed = user.with_password(Some(password), new);
-    let events = concluded(changed, (request, node), revision, ChangeKind::ChangeOwnPassword);
+    let changed = user.with_password(Some(password), state.policy(), state.next_revision(), now_ms);
+    concluded(state, changed, by, ChangeKind::ChangeOwnPassword)
+}
+
+/// Saves a user whose password has changed, and records the change.
+fn concluded(state: &State, user: User, by: (Fingerprint, NodeId), kind: ChangeKind) -> Result<Decided, Refusal> {
+    Refusal::LimitReached.unless(state.memory().answers.len() < limits::ANSWERS)?;
+    let ((request, node), id, revision) = (by, user.id, user.revision);
+    let record = recorded(&user, node, kind);
+    let kept = Event::Admin(AdminEvent::AnswerKept { request, revision });
+    let events = vec![Event::user_saved(user), Event::delays_forgotten(id), record, kept];
     Ok(Decided::done(revision, events))
 }
 
-fn concluded(user: User, (request, node): (Fingerprint, NodeId), revision: Revision, kind: ChangeKind) -> Vec<Event> {
-    let id = user.id;
-    let record = recorded(&user, node, kind);
-    vec![
-        Event::User(UserEvent::UserSaved(user.into())),
-        Event::Login(LoginEvent::PasswordDelaysForgotten { user: id }),
-        record,
-        Event::Admin(AdminEvent::AnswerKept { request, revision }),
-    ]
-}
-
 fn recorded(user: &User, node: NodeId, kind: ChangeKind) -> Event {
-    Event::Admin(AdminEvent::ChangeRecorded(ChangeEntry {
-        actor: Actor::Owner { user: user.id },
-        node,
-        kind,
-        object: Object::User(user.id),
-        name: user.name.to_string().into(),
-        owner: None,
-        actor_name: None,
-        differences: None,
-    }))
+    Event::recorded(ChangeEntry::of_user(Actor::Owner { user: user.id }, node, kind, user))
 }

@@ -9,7 +9,7 @@ use crate::{
     ids::NodeId,
     limits,
     outcome::{Outcome, Refusal},
-    records::{Cluster, Replacement},
+    records::Cluster,
     state::State,
 };
 
@@ -26,23 +26,15 @@ pub struct CompleteReplacement {
 
 impl CompleteReplacement {
     pub(crate) fn decide(&self, state: &State) -> Result<Decided, Refusal> {
-        let cluster = state.cluster().ok_or(Refusal::NotFounded)?;
-        let last = cluster.replacement.as_ref();
-        let last = last.filter(|last| last.successor == self.successor);
-        let last = last.ok_or(Refusal::NotFound)?;
+        let mut cluster = Cluster::clone(state.cluster().ok_or(Refusal::NotFounded)?);
+        let last = cluster.replacement.filter(|last| last.successor == self.successor);
+        let mut last = last.ok_or(Refusal::NotFound)?;
         let mut events = Vec::new();
         if !last.completed {
-            if cluster.removed.len() >= limits::HAND_MADE {
-                return Err(Refusal::LimitReached);
-            }
-            let cluster = Cluster {
-                removed: cluster.with_removed(last.damaged),
-                replacement: Some(Replacement {
-                    completed: true,
-                    ..*last
-                }),
-                ..(**cluster).clone()
-            };
+            Refusal::LimitReached.unless(cluster.removed.len() < limits::HAND_MADE)?;
+            last.completed = true;
+            cluster.replacement = Some(last);
+            cluster.mark_removed(last.damaged);
             events.push(Event::Cluster(ClusterEvent::ReplacementCompleted {
                 damaged: last.damaged,
                 successor: last.successor,
@@ -50,9 +42,6 @@ impl CompleteReplacement {
                 by: self.by,
             }));
         }
-        Ok(Decided {
-            outcome: Outcome::Node(last.successor),
-            events,
-        })
+        Ok(Decided::new(Outcome::Node(last.successor), events))
     }
 }

@@ -4,11 +4,7 @@ use minicbor::{Decode, Encode};
 
 use crate::{
     audit::ChangeKind,
-    command::{
-        Actor,
-        administer::{Request, answer_again_or_next},
-        take_back::pending_of,
-    },
+    command::{Actor, answer_once, take_back::pending_of},
     decide::Decided,
     event::{AdminEvent, Event},
     ids::{Fingerprint, NodeId, PendingId},
@@ -35,19 +31,10 @@ pub struct ConfirmChange {
 
 impl ConfirmChange {
     pub(crate) fn decide(&self, state: &State) -> Result<Decided, Refusal> {
-        let revision = match answer_again_or_next(state, self.request, &self.actor)? {
-            Request::Answered(decided) => return Ok(decided),
-            Request::New(revision) => revision,
-        };
-        let pending = pending_of(state, &self.actor, self.pending)?;
-        let events = vec![
-            Event::Admin(AdminEvent::PendingSettled(pending.id)),
-            pending.recorded(ChangeKind::ConfirmChange, (self.actor, self.node)),
-            Event::Admin(AdminEvent::RequestAnswered {
-                request: self.request,
-                revision,
-            }),
-        ];
-        Ok(Decided::done(revision, events))
+        answer_once(state, self.request, &self.actor, |_| {
+            let pending = pending_of(state, &self.actor, self.pending)?;
+            let record = Event::recorded(pending.entry(ChangeKind::ConfirmChange, self.actor, self.node));
+            Ok(vec![Event::Admin(AdminEvent::PendingSettled(pending.id)), record])
+        })
     }
 }

@@ -6,12 +6,13 @@ use minicbor::{Decode, Encode};
 
 use crate::{
     audit::{ChangeEntry, ChangeKind, Object},
+    change::require,
     command::{
-        Actor, Judged, Method,
+        Actor, Judged, LoginFacts, Method,
         verdict::{Subject, conclude, decide_verdict},
     },
     decide::Decided,
-    event::{AdminEvent, Event, LoginEvent, UserEvent},
+    event::{Event, LoginEvent, UserEvent},
     ids::{Revision, TokenId},
     level::Level,
     limits,
@@ -67,14 +68,9 @@ impl ConsumeCode {
         let user = subject.user.ok_or(Refusal::Invalid(Field::Judgement))?;
         let tokens = self.tokens(subject, user)?;
         let asks = subject.asks_for_code() && !subject.plan.enrols;
-        if !asks || !self.proves_all(subject, &tokens) {
-            return Err(Refusal::Invalid(Field::Judgement));
-        }
-        if let Some(reason) = subject
-            .barred(user)
-            .or_else(|| subject.password_due(user))
-            .or_else(|| self.refuse_codes(subject, user, &tokens))
-        {
+        require(asks && self.proves_all(subject, &tokens), Field::Judgement)?;
+        let barred = subject.barred_from_accept(user);
+        if let Some(reason) = barred.or_else(|| self.refuse_codes(subject, user, &tokens)) {
             let rejected = Verdict::Reject(reason);
             return Ok(conclude(&self.judged, &self.codes, rejected, Vec::new()));
         }
@@ -87,10 +83,8 @@ impl ConsumeCode {
         // With room for the verdict.
         let mut events = Vec::with_capacity(tokens.len() + 1);
         events.extend(consumed);
-        let moved = tokens
-            .iter()
-            .zip(&self.codes)
-            .filter(|(_, code)| matches!(code.used, Use::InStep(_)));
+        let proofs = tokens.iter().zip(&self.codes);
+        let moved = proofs.filter(|(_, code)| matches!(code.used, Use::InStep(_)));
         events.extend(moved.map(|(token, _)| self.resynchronised(subject.state, user, token)));
         events.extend(subject.events_on_accept(user));
         events.extend(self.preference(user, &tokens));
@@ -100,39 +94,24 @@ impl ConsumeCode {
 
     /// By this record, a restore knows that codes far ahead of the backup's window may be used.
     fn resynchronised(&self, state: &State, user: &User, token: &Token) -> Event {
-        Event::Admin(AdminEvent::ChangeRecorded(ChangeEntry {
-            actor: Actor::Visitor {
-                source: self.judged.facts.source,
-            },
-            node: self.judged.facts.node,
-            kind: ChangeKind::ResyncToken,
-            object: Object::Token(token.id),
-            name: token.name.clone(),
-            owner: ChangeEntry::owned_by(state, user),
-            actor_name: None,
-            differences: None,
-        }))
+        let LoginFacts { source, node, .. } = self.judged.facts;
+        let (actor, object) = (Actor::Visitor { source }, Object::Token(token.id));
+        let entry = ChangeEntry::new(actor, node, ChangeKind::ResyncToken, object, &*token.name);
+        Event::recorded(entry.with_owner(state, user))
     }
 
     /// The tokens, if each belongs to the user, is unchanged since it was judged, and occurs only once.
     pub(super) fn tokens<'a>(&self, subject: &Subject<'a>, user: &User) -> Result<Vec<&'a Arc<Token>>, Refusal> {
         let distinct = |at: usize, code: &CodeProof| self.codes[..at].iter().all(|other| other.token != code.token);
-        if self.codes.len() > limits::FACTORS_PER_APPLICATION
-            || !self.codes.iter().enumerate().all(|(at, code)| distinct(at, code))
-        {
-            return Err(Refusal::Invalid(Field::Judgement));
-        }
-        self.codes
-            .iter()
-            .map(|code| {
-                let token = subject.state.token(code.token).ok_or(Refusal::Stale)?;
-                match (token.revision == code.revision, token.user == user.id) {
-                    (true, true) => Ok(token),
-                    (true, false) => Err(Refusal::Invalid(Field::Judgement)),
-                    (false, _) => Err(Refusal::Stale),
-                }
-            })
-            .collect()
+        require(self.codes.len() <= limits::FACTORS_PER_APPLICATION, Field::Judgement)?;
+        let are_distinct = self.codes.iter().enumerate().all(|(at, code)| distinct(at, code));
+        require(are_distinct, Field::Judgement)?;
+        let token_of = |code: &CodeProof| {
+            let token = subject.state.token(code.token).ok_or(Refusal::Stale)?;
+            Refusal::Stale.unless(token.revision == code.revision)?;
+            require(token.user == user.id, Field::Judgement).map(|()| token)
+        };
+        self.codes.iter().map(token_of).collect()
     }
 
     /// Whether the password was proven, and exactly the required codes are there.
@@ -210,11 +189,10 @@ fn moment(subject: &Subject<'_>, token: &Token) -> Moment {
 
 /// Whether the plan accepts the way in which a phone came by its question: asked, or by a scan.
 fn is_asked_so(subject: &Subject<'_>, token: &Token, sent: Option<&SentCode>) -> bool {
-    let takes = |kind| subject.plan.factors.iter().any(|factor| factor.takes(kind));
     match sent.and_then(|sent| sent.question.as_ref()) {
         Some(question) if question.is_scanned => {
-            takes(CodeKind::Qr) && subject.user.is_some_and(|user| user.pin_by(&subject.policy).is_none())
+            subject.plan.takes(CodeKind::Qr) && subject.user.is_some_and(|user| user.pin_by(&subject.policy).is_none())
         }
-        _ => token.kind.code_kind() != CodeKind::Push || takes(CodeKind::Push),
+        _ => token.kind.code_kind() != CodeKind::Push || subject.plan.takes(CodeKind::Push),
     }
 }

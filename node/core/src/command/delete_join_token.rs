@@ -3,12 +3,9 @@
 use minicbor::{Decode, Encode};
 
 use crate::{
-    command::{
-        Actor,
-        administer::{Request, answer_again_or_next},
-    },
+    command::{Actor, answer_once},
     decide::Decided,
-    event::{AdminEvent, ClusterEvent, Event},
+    event::{ClusterEvent, Event},
     ids::{Fingerprint, JoinTokenId, NodeId},
     outcome::Refusal,
     permissions::Permission,
@@ -33,24 +30,13 @@ pub struct DeleteJoinToken {
 
 impl DeleteJoinToken {
     pub(crate) fn decide(&self, state: &State) -> Result<Decided, Refusal> {
-        let revision = match answer_again_or_next(state, self.request, &self.actor)? {
-            Request::Answered(decided) => return Ok(decided),
-            Request::New(revision) => revision,
-        };
-        self.actor.permit(state, Permission::ManageCluster)?;
-        let token = state.join_token(self.token).ok_or(Refusal::NotFound)?;
-        if token.spent_by.is_some() {
-            return Err(Refusal::Spent);
-        }
-        let deleted = Event::Cluster(ClusterEvent::JoinTokenDeleted {
-            actor: self.actor,
-            node: self.node,
-            token: self.token,
-        });
-        let answered = Event::Admin(AdminEvent::RequestAnswered {
-            request: self.request,
-            revision,
-        });
-        Ok(Decided::done(revision, vec![deleted, answered]))
+        answer_once(state, self.request, &self.actor, |_| {
+            self.actor.permit(state, Permission::ManageCluster)?;
+            let token = state.join_token(self.token).ok_or(Refusal::NotFound)?;
+            Refusal::Spent.unless(token.spent_by.is_none())?;
+            let (actor, node, token) = (self.actor, self.node, self.token);
+            let deleted = ClusterEvent::JoinTokenDeleted { actor, node, token };
+            Ok(vec![Event::Cluster(deleted)])
+        })
     }
 }

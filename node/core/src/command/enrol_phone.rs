@@ -5,10 +5,10 @@ use minicbor::{Decode, Encode};
 
 use crate::{
     audit::{ChangeEntry, ChangeKind, Object},
-    change::is_sealed,
+    change::{is_sealed, require},
     command::{Actor, Owner},
     decide::Decided,
-    event::{AdminEvent, Event, UserEvent},
+    event::Event,
     ids::{Fingerprint, NodeId, Revision, Sealed, TokenId},
     limits,
     outcome::{Field, Refusal},
@@ -38,70 +38,46 @@ pub struct EnrolPhone {
 
 impl EnrolPhone {
     pub(crate) fn decide(&self, state: &State, now_ms: u64) -> Result<Decided, Refusal> {
-        if let Some(revision) = state.memory().answers.find(&self.request) {
-            return Ok(Decided::done(*revision, Vec::new()));
+        if let Some(decided) = Decided::repeated(state, self.request) {
+            return Ok(decided);
         }
         let token = state.token(self.token).ok_or(Refusal::NotFound)?;
-        if token.revision != self.token_revision {
-            return Err(Refusal::Stale);
-        }
+        Refusal::Stale.unless(token.revision == self.token_revision)?;
         if token.kind != TokenKind::Push || token.standing != Standing::Unverified || token.expired_at(now_ms) {
             return Err(Refusal::NotAllowed);
         }
-        if !is_sealed(&self.key) {
-            return Err(Refusal::Invalid(Field::Seed));
-        }
+        require(is_sealed(&self.key), Field::Seed)?;
         // Half of the remembered answers are reserved for administrators.
-        if state.memory().answers.len() >= limits::ANSWERS / 2 {
-            return Err(Refusal::LimitReached);
-        }
+        Refusal::LimitReached.unless(state.memory().answers.len() < limits::ANSWERS / 2)?;
         let user = state.user(token.user).ok_or(Refusal::NotFound)?;
         let revision = state.next_revision();
         if let Some(awaited) = &token.awaited {
             let begun = state.session(user.id, awaited.session).ok_or(Refusal::NotAllowed)?;
             let (user, session, source) = (user.id, begun.id, begun.source);
             let owner = Owner::of(state, Actor::Session { user, session, source }, self.node, now_ms)?;
-            let (secret, request) = (self.key.clone(), self.request);
-            let mut events = owner.put_into_use(Token {
-                secret,
-                ..owner.awaited(token.id)?.clone()
-            })?;
-            events.push(Event::Admin(AdminEvent::RequestAnswered { request, revision }));
+            let mut token = owner.awaited(token.id)?.clone();
+            token.secret = self.key.clone();
+            let mut events = owner.put_into_use(token)?;
+            events.push(Event::answered(self.request, revision));
             return Ok(Decided::done(revision, events));
         }
         Ok(Decided::done(revision, self.enrolled(state, token, user, revision)))
     }
 
     fn enrolled(&self, state: &State, token: &Token, user: &User, revision: Revision) -> Vec<Event> {
-        let recorded = ChangeEntry {
-            actor: Actor::Owner { user: user.id },
-            node: self.node,
-            kind: ChangeKind::EnrolPhone,
-            object: Object::Token(token.id),
-            name: token.name.clone(),
-            owner: ChangeEntry::owned_by(state, user),
-            actor_name: None,
-            differences: None,
-        };
-        let user = User {
-            revision,
-            ..user.clone()
-        };
+        let (actor, object) = (Actor::Owner { user: user.id }, Object::Token(token.id));
+        let entry = ChangeEntry::new(actor, self.node, ChangeKind::EnrolPhone, object, &*token.name);
         let token = Token {
             secret: self.key.clone(),
             standing: Standing::Enabled,
             expires_ms: None,
-            revision,
-            ..token.clone()
+            ..token.revised(revision)
         };
         vec![
-            Event::User(UserEvent::UserSaved(user.into())),
-            Event::User(UserEvent::TokenSaved(token.into())),
-            Event::Admin(AdminEvent::ChangeRecorded(recorded)),
-            Event::Admin(AdminEvent::RequestAnswered {
-                request: self.request,
-                revision,
-            }),
+            Event::user_saved(user.revised(revision)),
+            Event::token_saved(token),
+            Event::recorded(entry.with_owner(state, user)),
+            Event::answered(self.request, revision),
         ]
     }
 }

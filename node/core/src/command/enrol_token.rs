@@ -8,7 +8,7 @@ use minicbor::{Decode, Encode};
 
 use crate::{
     audit::{ChangeEntry, ChangeKind, Object},
-    change::is_sealed,
+    change::{is_sealed, require},
     command::{
         Actor, ConsumeCode,
         verdict::{Subject, conclude, decide_verdict},
@@ -42,9 +42,7 @@ pub struct EnrolToken {
 
 impl EnrolToken {
     pub(crate) fn decide(&self, state: &State, now_ms: u64) -> Result<Decided, Refusal> {
-        if !is_sealed(&self.secret) {
-            return Err(Refusal::Invalid(Field::Seed));
-        }
+        require(is_sealed(&self.secret), Field::Seed)?;
         decide_verdict(state, &self.proven.judged, now_ms, |subject| self.judge(subject))
     }
 
@@ -54,47 +52,29 @@ impl EnrolToken {
         let proven = self.proven.tokens(subject, user)?;
         // A password that was only checked against a remembered one must not lead to a permanent token.
         let was_shown = subject.plan.enrols && judged.conversation.is_some() && judged.recalled_ms.is_none();
-        if !was_shown || !self.proven.proves_all(subject, &proven) {
-            return Err(Refusal::Invalid(Field::Judgement));
-        }
-        if self.token == TokenId(0) || subject.state.token(self.token).is_some() {
-            return Err(Refusal::IdTaken);
-        }
-        let token = Token::first(self.token, user.id, self.secret.clone());
+        require(was_shown && self.proven.proves_all(subject, &proven), Field::Judgement)?;
+        Refusal::IdTaken.unless(self.token != TokenId(0) && subject.state.token(self.token).is_none())?;
+        let mut token = Token::first(self.token, user.id, self.secret.clone());
         let at = Moment::new(subject.now_ms, &subject.policy);
         let method = method::of_token(&token);
         if let Some(reason) = subject
-            .barred(user)
-            .or_else(|| subject.password_due(user))
+            .barred_from_accept(user)
             .or_else(|| self.proven.refuse_codes(subject, user, &proven))
             .or_else(|| method.refuse(&token, self.used, at))
         {
             return Ok(conclude(judged, codes, Verdict::Reject(reason), Vec::new()));
         }
         let revision = subject.state.next_revision();
-        let token = Token {
-            used: method.after(&token, self.used, at),
-            revision,
-            ..token
-        };
+        token.used = method.after(&token, self.used, at);
+        token.revision = revision;
         let owner = owner(user, &proven, token.id, revision)?;
-        let mut events = vec![Event::User(UserEvent::UserSaved(owner.into()))];
-        events.extend(
-            proven
-                .iter()
-                .map(|spent| Event::User(UserEvent::TokenDeleted(spent.id))),
-        );
-        events.push(Event::Admin(AdminEvent::ChangeRecorded(ChangeEntry {
-            actor: Actor::Owner { user: user.id },
-            node: judged.facts.node,
-            kind: ChangeKind::EnrolToken,
-            object: Object::Token(token.id),
-            name: user.name.to_string().into(),
-            owner: ChangeEntry::owned_by(subject.state, user),
-            actor_name: None,
-            differences: None,
-        })));
-        events.push(Event::User(UserEvent::TokenSaved(token.into())));
+        let mut events = vec![Event::user_saved(owner)];
+        events.extend(proven.iter().map(|it| Event::User(UserEvent::TokenDeleted(it.id))));
+        let (actor, object) = (Actor::Owner { user: user.id }, Object::Token(token.id));
+        let name = user.name.to_string();
+        let entry = ChangeEntry::new(actor, judged.facts.node, ChangeKind::EnrolToken, object, name);
+        events.push(Event::recorded(entry.with_owner(subject.state, user)));
+        events.push(Event::token_saved(token));
         events.push(Event::Admin(AdminEvent::RevisionSpent(revision)));
         events.extend(subject.events_on_accept(user));
         Ok(conclude(judged, codes, Verdict::Accept, events))
@@ -104,13 +84,8 @@ impl EnrolToken {
 /// The user with the new token, and without the registration code that led to it.
 fn owner(user: &User, spent: &[&std::sync::Arc<Token>], token: TokenId, revision: Revision) -> Result<User, Refusal> {
     let is_kept = |id: &TokenId| spent.iter().all(|spent| spent.id != *id);
-    let tokens: Box<[TokenId]> = user.tokens.iter().copied().filter(is_kept).chain([token]).collect();
-    if tokens.len() > limits::TOKENS_PER_USER {
-        return Err(Refusal::LimitReached);
-    }
-    Ok(User {
-        tokens,
-        revision,
-        ..user.clone()
-    })
+    let mut user = user.revised(revision);
+    user.tokens = user.tokens.iter().copied().filter(is_kept).chain([token]).collect();
+    Refusal::LimitReached.unless(user.tokens.len() <= limits::TOKENS_PER_USER)?;
+    Ok(user)
 }

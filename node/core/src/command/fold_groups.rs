@@ -27,13 +27,11 @@ impl FoldGroups {
         let keys = Keys(self.groups.iter().map(|group| (&**group, group)).collect());
         let rules = state
             .rules()
-            .filter_map(|rule| keys.applied(rule, |rule| &mut rule.when.groups));
-        let replies = state
-            .reply_rules()
-            .filter_map(|rule| keys.applied(rule, |rule| &mut rule.when.groups));
-        let clients = state
-            .clients()
-            .filter_map(|client| keys.applied(client, |client| &mut client.entrance.required_groups));
+            .filter_map(|it| keys.applied(it, |it| &mut it.when.groups));
+        let replies = state.reply_rules();
+        let replies = replies.filter_map(|it| keys.applied(it, |it| &mut it.when.groups));
+        let clients = state.clients();
+        let clients = clients.filter_map(|it| keys.applied(it, |it| &mut it.entrance.required_groups));
         let applications = state.applications().filter_map(|application| {
             keys.applied(application, |application| match &mut application.approval {
                 Some(approval) => approval.group.as_mut_slice(),

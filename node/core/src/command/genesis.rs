@@ -3,6 +3,7 @@
 use minicbor::{Decode, Encode};
 
 use crate::{
+    change::{is_sealed, require},
     decide::Decided,
     event::{ClusterEvent, Event},
     ids::{NodeId, Sealed},
@@ -41,15 +42,17 @@ pub struct Genesis {
 impl Genesis {
     pub(crate) fn decide(&self, state: &State, now_ms: u64) -> Result<Decided, Refusal> {
         if let Some(cluster) = state.cluster() {
-            let same = cluster.id == self.cluster_id;
-            return if same {
-                Ok(Decided::done(state.revision(), Vec::new()))
-            } else {
-                Err(Refusal::AlreadyFounded)
-            };
+            Refusal::AlreadyFounded.unless(cluster.id == self.cluster_id)?;
+            return Ok(Decided::done(state.revision(), Vec::new()));
         }
         self.check()?;
-        let cluster = Cluster {
+        let (cluster, node) = (self.cluster(), self.first_node(now_ms));
+        let founded = Event::Cluster(ClusterEvent::ClusterFounded { cluster, node });
+        Ok(Decided::done(state.revision(), vec![founded]))
+    }
+
+    pub(crate) fn cluster(&self) -> Cluster {
+        Cluster {
             id: self.cluster_id,
             ca_cert: self.ca_cert.clone(),
             ca_key: self.ca_key.clone(),
@@ -59,35 +62,25 @@ impl Genesis {
             keys: None,
             replacement: None,
             restored_ms: None,
-        };
-        let node = Node {
+        }
+    }
+
+    pub(crate) fn first_node(&self, now_ms: u64) -> Node {
+        Node {
             id: self.node,
             name: self.node_name.clone(),
             site: self.site.clone(),
             admitted_ms: now_ms,
             key_digest: self.key_digest,
             witness: false,
-        };
-        Ok(Decided::done(
-            state.revision(),
-            vec![Event::Cluster(ClusterEvent::ClusterFounded { cluster, node })],
-        ))
+        }
     }
 
     pub(crate) fn check(&self) -> Result<(), Refusal> {
-        let ca_key = &self.ca_key.0;
-        let rules = [
-            (names::is_name(&self.node_name), Field::Name),
-            (names::is_label(&self.site), Field::Site),
-            (
-                !self.ca_cert.is_empty() && self.ca_cert.len() <= limits::CERTIFICATE_BYTES,
-                Field::Certificate,
-            ),
-            (!ca_key.is_empty() && ca_key.len() <= limits::SEALED_BYTES, Field::CaKey),
-        ];
-        rules
-            .into_iter()
-            .find(|(holds, _)| !holds)
-            .map_or(Ok(()), |(_, field)| Err(Refusal::Invalid(field)))
+        require(names::is_name(&self.node_name), Field::Name)?;
+        require(names::is_label(&self.site), Field::Site)?;
+        let has_certificate = (1..=limits::CERTIFICATE_BYTES).contains(&self.ca_cert.len());
+        require(has_certificate, Field::Certificate)?;
+        require(is_sealed(&self.ca_key), Field::CaKey)
     }
 }

@@ -5,12 +5,10 @@ use std::sync::Arc;
 use minicbor::{Decode, Encode};
 
 use crate::{
-    command::{
-        Actor,
-        administer::{Request, answer_again_or_next},
-    },
+    change::{is_sealed, require},
+    command::{Actor, answer_once},
     decide::Decided,
-    event::{AdminEvent, ClusterEvent, Event},
+    event::{ClusterEvent, Event},
     ids::{Fingerprint, JoinTokenId, NodeId, Sealed},
     limits,
     outcome::{Field, Refusal},
@@ -44,49 +42,31 @@ pub struct IssueJoinToken {
 
 impl IssueJoinToken {
     pub(crate) fn decide(&self, state: &State, now_ms: u64) -> Result<Decided, Refusal> {
-        let revision = match answer_again_or_next(state, self.request, &self.actor)? {
-            Request::Answered(decided) => return Ok(decided),
-            Request::New(revision) => revision,
-        };
+        answer_once(state, self.request, &self.actor, |_| self.events(state, now_ms))
+    }
+
+    fn events(&self, state: &State, now_ms: u64) -> Result<Vec<Event>, Refusal> {
         self.actor.permit(state, Permission::ManageCluster)?;
-        if self.expires_ms <= now_ms {
-            return Err(Refusal::Invalid(Field::Expiry));
-        }
-        if self.secret.0.is_empty() || self.secret.0.len() > limits::SEALED_BYTES {
-            return Err(Refusal::Invalid(Field::Secret));
-        }
-        if state.join_token(self.id).is_some() {
-            return Err(Refusal::IdTaken);
-        }
+        require(self.expires_ms > now_ms, Field::Expiry)?;
+        require(is_sealed(&self.secret), Field::Secret)?;
+        Refusal::IdTaken.unless(state.join_token(self.id).is_none())?;
         let mut events = forget_expired(state, now_ms);
-        if state.join_tokens().count() - events.len() >= limits::HAND_MADE {
-            return Err(Refusal::LimitReached);
-        }
+        Refusal::LimitReached.unless(state.join_tokens().count() - events.len() < limits::HAND_MADE)?;
         let token = JoinToken {
             id: self.id,
             secret: self.secret.clone(),
             expires_ms: self.expires_ms,
             spent_by: None,
         };
-        events.push(Event::Cluster(ClusterEvent::JoinTokenIssued {
-            actor: self.actor,
-            node: self.node,
-            token,
-        }));
-        events.push(Event::Admin(AdminEvent::RequestAnswered {
-            request: self.request,
-            revision,
-        }));
-        Ok(Decided::done(revision, events))
+        let (actor, node) = (self.actor, self.node);
+        events.push(Event::Cluster(ClusterEvent::JoinTokenIssued { actor, node, token }));
+        Ok(events)
     }
 }
 
 /// Deletes tokens that can no longer be used, to make room for new ones. The audit keeps their records.
 fn forget_expired(state: &State, now_ms: u64) -> Vec<Event> {
     let expired = |token: &&Arc<JoinToken>| token.expires_ms.saturating_add(limits::ANSWER_MEMORY_MS) <= now_ms;
-    state
-        .join_tokens()
-        .filter(expired)
-        .map(|token| Event::Cluster(ClusterEvent::JoinTokenForgotten(token.id)))
-        .collect()
+    let forgotten = |token: &Arc<JoinToken>| Event::Cluster(ClusterEvent::JoinTokenForgotten(token.id));
+    state.join_tokens().filter(expired).map(forgotten).collect()
 }

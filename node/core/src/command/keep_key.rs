@@ -77,10 +77,7 @@ pub struct Resealed {
 
 impl KeepKey {
     pub(crate) fn decide(&self, state: &State) -> Result<Decided, Refusal> {
-        let in_use = state
-            .keys()
-            .filter(|keys| keys.current == self.key)
-            .ok_or(Refusal::Stale);
+        let in_use = state.keys().filter(|it| it.current == self.key).ok_or(Refusal::Stale);
         let events = match &self.step {
             KeyStep::Switch {
                 actor,
@@ -107,36 +104,25 @@ impl KeepKey {
         if self.key < current || state.nodes().any(|node| !node.witness && !holders.contains(&node.id)) {
             return Err(Refusal::Stale);
         }
-        Ok(vec![
-            Event::Cluster(ClusterEvent::KeysSet(KeysInUse::switched(
-                state.keys(),
-                self.key,
-                grace_ms,
-            ))),
-            self.recorded(Some(actor), KeyAct::Rotated(self.key)),
-        ])
+        let switched = keys_set(KeysInUse::switched(state.keys(), self.key, grace_ms));
+        Ok(vec![switched, self.recorded(Some(actor), KeyAct::Rotated(self.key))])
     }
 
     fn retire(&self, state: &State, keys: &KeysInUse) -> Result<Vec<Event>, Refusal> {
         if !keys.is_rotating() {
             return Ok(Vec::new());
         }
-        if state.not_sealed_by(self.key).next().is_some() {
-            return Err(Refusal::InUse);
-        }
+        Refusal::InUse.unless(state.not_sealed_by(self.key).next().is_none())?;
+        let oldest = self.key;
         let mut events = vec![
-            Event::Cluster(ClusterEvent::KeysSet(KeysInUse {
-                oldest: self.key,
-                ..keys.clone()
-            })),
+            keys_set(KeysInUse { oldest, ..keys.clone() }),
             Event::Session(SessionEvent::AllSessionsEnded),
             self.recorded(None, KeyAct::Retired(self.key)),
         ];
         // A rotation without a grace period is the answer to a stolen key, whose thief may have had browsers trusted.
-        events.extend(
-            (keys.grace_ms == 0 && state.level() >= Level::THIRD)
-                .then_some(Event::Session(SessionEvent::AllTrustEnded)),
-        );
+        if keys.grace_ms == 0 && state.level() >= Level::THIRD {
+            events.push(Event::Session(SessionEvent::AllTrustEnded));
+        }
         Ok(events)
     }
 
@@ -144,15 +130,10 @@ impl KeepKey {
         if keys.is_rotating() {
             return Err(Refusal::Stale);
         }
-        if keys.clean.len() >= limits::HAND_MADE {
-            return Err(Refusal::LimitReached);
-        }
+        Refusal::LimitReached.unless(keys.clean.len() < limits::HAND_MADE)?;
         let others = keys.clean.iter().copied().filter(|node| *node != self.node);
         let clean = others.chain([self.node]).collect();
-        Ok(vec![Event::Cluster(ClusterEvent::KeysSet(KeysInUse {
-            clean,
-            ..keys.clone()
-        }))])
+        Ok(vec![keys_set(KeysInUse { clean, ..keys.clone() })])
     }
 
     fn recorded(&self, actor: Option<Actor>, act: KeyAct) -> Event {
@@ -162,13 +143,11 @@ impl KeepKey {
 }
 
 fn reseal(keys: &KeysInUse, values: &[Resealed]) -> Result<Vec<Event>, Refusal> {
-    match values.iter().all(|value| value.sealed.key() == keys.current) {
-        true => Ok(values
-            .iter()
-            .cloned()
-            .map(ClusterEvent::Resealed)
-            .map(Event::Cluster)
-            .collect()),
-        false => Err(Refusal::Stale),
-    }
+    Refusal::Stale.unless(values.iter().all(|value| value.sealed.key() == keys.current))?;
+    let resealed = values.iter().cloned().map(ClusterEvent::Resealed);
+    Ok(resealed.map(Event::Cluster).collect())
+}
+
+fn keys_set(keys: KeysInUse) -> Event {
+    Event::Cluster(ClusterEvent::KeysSet(keys))
 }

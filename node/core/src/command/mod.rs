@@ -65,9 +65,7 @@ mod verdict;
 
 use minicbor::{Decode, Encode};
 
-pub(crate) use self::open_console::open_console;
-pub(crate) use self::own::is_enough_to_enrol;
-pub(crate) use self::record_failure::counted;
+use self::administer::answer_once;
 pub use self::{
     accept_single_factor::AcceptSingleFactor,
     administer::{Actor, Administer},
@@ -115,6 +113,7 @@ pub use self::{
     try_change::TryChange,
     turn_back_time::{Leap, TurnBackTime},
 };
+pub(crate) use self::{open_console::open_console, own::is_enough_to_enrol, record_failure::counted};
 use crate::{
     change::Change,
     codec::{self, Undecodable},

@@ -8,13 +8,12 @@
 use minicbor::{Decode, Encode};
 
 use crate::{
-    change::is_sealed,
+    change::{is_sealed, require},
     decide::Decided,
     event::{AdminEvent, Event, UserEvent},
     ids::{Sealed, UserId},
     limits,
     outcome::{Field, Refusal},
-    records::User,
     state::State,
 };
 
@@ -52,9 +51,7 @@ impl NotePasswordChange {
         let Some(password) = &self.password else {
             return Ok(Decided::done(state.revision(), events));
         };
-        if !is_sealed(&password.verifier) {
-            return Err(Refusal::Invalid(Field::Password));
-        }
+        require(is_sealed(&password.verifier), Field::Password)?;
         let recent = &state.memory().recent_passwords;
         match recent.find(&user.id) {
             // The command was proposed again, or the note of a later change has overtaken it.
@@ -69,16 +66,8 @@ impl NotePasswordChange {
             return Ok(Decided::done(state.revision(), events));
         }
         let revision = state.next_revision();
-        let changed = User {
-            password_revision: revision,
-            remembered: None,
-            revision,
-            ..User::clone(user)
-        };
-        events.extend([
-            Event::Admin(AdminEvent::RevisionSpent(revision)),
-            Event::User(UserEvent::UserSaved(changed.into())),
-        ]);
+        events.push(Event::Admin(AdminEvent::RevisionSpent(revision)));
+        events.push(Event::user_saved(user.without_password_proofs(revision)));
         Ok(Decided::done(revision, events))
     }
 }

@@ -5,7 +5,6 @@ use crate::{
     configured::{ApplicationId, ApplicationSettings, ClientId, ClientSettings, Factor, Record, Registered},
     decide::Decided,
     event::{AdminEvent, Event},
-    ids::Revision,
     records::CodeKinds,
     state::State,
 };
@@ -24,11 +23,12 @@ pub(crate) fn open_console(state: &State) -> Decided {
             factors: [Factor::Password, Factor::Code(CodeKinds::CARRIED_OR_PASSKEY)].into(),
             ..ApplicationSettings::default()
         };
-        events.push(created(ApplicationId::CONSOLE, settings, revision));
+        let application = Record::new(ApplicationId::CONSOLE, settings, revision);
+        events.push(ApplicationId::saved(application));
     }
     let name = free_name(|name| state.client_by_name(name).is_none());
     let settings = ClientSettings::of_pages(&name, NAME, ApplicationId::CONSOLE);
-    events.push(created(ClientId::CONSOLE, settings, revision));
+    events.push(ClientId::saved(Record::new(ClientId::CONSOLE, settings, revision)));
     Decided::done(revision, events)
 }
 
@@ -37,14 +37,4 @@ fn free_name(is_free: impl Fn(&str) -> bool) -> Box<str> {
     let numbered = (2..u32::MAX).map(|number| format!("{NAME}-{number}"));
     let mut names = std::iter::once(NAME.to_owned()).chain(numbered);
     names.find(|name| is_free(name)).unwrap_or_default().into()
-}
-
-fn created<Id: Registered>(id: Id, settings: Id::Settings, revision: Revision) -> Event {
-    Id::saved(Record {
-        id,
-        settings,
-        enabled: true,
-        revision,
-        epoch: 0,
-    })
 }

@@ -29,17 +29,11 @@ impl PruneAudit {
         if self.first_segment <= audit.checkpoint().segment {
             return Ok(Decided::done(state.revision(), Vec::new()));
         }
-        if self.first_segment > audit.kept_by(state.retention(), now_ms, state.level()) {
-            return Err(Refusal::NotAllowed);
-        }
+        Refusal::NotAllowed.unless(self.first_segment <= audit.kept_by(state.retention(), now_ms, state.level()))?;
         let head = audit.base(self.first_segment).ok_or(Refusal::NotFound)?;
-        let pruned = Event::Cluster(ClusterEvent::AuditPruned {
-            node: self.node,
-            checkpoint: Checkpoint {
-                segment: self.first_segment,
-                head,
-            },
-        });
+        let (node, segment) = (self.node, self.first_segment);
+        let checkpoint = Checkpoint { segment, head };
+        let pruned = Event::Cluster(ClusterEvent::AuditPruned { node, checkpoint });
         Ok(Decided::done(state.revision(), vec![pruned]))
     }
 }

@@ -10,13 +10,13 @@ use minicbor::{Decode, Encode};
 
 use crate::{
     audit::SendEntry,
-    change::is_sealed,
+    change::{is_sealed, require},
     command::{
         Actor, Judged, Owner,
         verdict::{Subject, decide_verdict, reject},
     },
     decide::Decided,
-    event::{Event, MessageEvent, SendCounts, UserEvent},
+    event::{Event, MessageEvent, UserEvent},
     ids::{CodeId, ConversationId, Fingerprint, NodeId, Revision, Sealed, TokenId, UserId},
     level::Level,
     limits,
@@ -109,9 +109,7 @@ impl QueueCode {
         if let Some(dispatch) = state.memory().dispatches.find(&self.request) {
             return Ok(queued(dispatch.code, Vec::new()));
         }
-        if !is_sealed(&self.verifier) {
-            return Err(Refusal::Invalid(Field::Verifier));
-        }
+        require(is_sealed(&self.verifier), Field::Verifier)?;
         match &self.asker {
             Asker::Login { judged, .. } => {
                 decide_verdict(state, judged, now_ms, |subject| self.for_login(subject, judged))
@@ -130,15 +128,11 @@ impl QueueCode {
     fn for_login(&self, subject: &Subject<'_>, judged: &Judged) -> Result<Decided, Refusal> {
         let user = subject.user.ok_or(Refusal::Invalid(Field::Judgement))?;
         let token = self.token(subject.state)?;
-        let is_asked = |kind| subject.plan.factors.iter().any(|factor| factor.takes(kind));
-        if token.user != user.id || !is_asked(token.kind.code_kind()) || !subject.password_settled() {
+        if token.user != user.id || !subject.plan.takes(token.kind.code_kind()) || !subject.password_settled() {
             return Err(Refusal::Invalid(Field::Judgement));
         }
-        let question = match token.kind {
-            TokenKind::Push => Some(question(subject, user)?),
-            _ if subject.plan.questions(token) => Some(question(subject, user)?),
-            _ => None,
-        };
+        let is_question = subject.plan.questions(token);
+        let question = is_question.then(|| question(subject, user)).transpose()?;
         if let Some(reason) = subject.barred(user) {
             return Ok(reject(judged, reason, Vec::new()));
         }
@@ -166,9 +160,7 @@ impl QueueCode {
     /// An unverified token is allowed too: its first code has to be sent before anyone can enter it.
     fn for_administrator(&self, state: &State, now_ms: u64) -> Result<Decided, Refusal> {
         let token = self.token(state)?;
-        if token.kind.channel().is_none() {
-            return Err(Refusal::Invalid(Field::Judgement));
-        }
+        require(token.kind.channel().is_some(), Field::Judgement)?;
         if !matches!(token.standing, Standing::Unverified | Standing::Enabled) || token.expired_at(now_ms) {
             return Err(Refusal::NotAllowed);
         }
@@ -191,18 +183,14 @@ impl QueueCode {
             return Err(Refusal::Invalid(Field::Judgement));
         }
         let is_phone = token.kind == TokenKind::Push && token.active_at(now_ms);
-        if !is_phone || !state.user(token.user).is_some_and(|user| offer.is_for(user)) {
-            return Err(Refusal::NotAllowed);
-        }
+        Refusal::NotAllowed.unless(is_phone && state.user(token.user).is_some_and(|user| offer.is_for(user)))?;
         // A code that would outlive the memory of its scan comes from a clock that was ahead.
         let is_open = (now_ms..now_ms.saturating_add(limits::DISPATCH_MEMORY_MS)).contains(&offer.expires_ms);
         let epochs = state.epochs(offer.client, token.user);
         let epochs = epochs.filter(|_| is_open && !state.is_spent(offer.conversation));
         let question = PhoneQuestion::about_scan(offer, epochs.ok_or(Refusal::NotFound)?, now_ms);
-        Ok(queued(
-            self.code,
-            vec![self.queue(state, token, Some(question), now_ms)?],
-        ))
+        let event = self.queue(state, token, Some(question), now_ms)?;
+        Ok(queued(self.code, vec![event]))
     }
 
     /// The user has typed the address, and it may be anybody's. So there are tighter limits besides the usual ones.
@@ -211,17 +199,12 @@ impl QueueCode {
         let share = state.policy().sends_per_prefix.div_ceil(limits::UNCONFIRMED_SHARE);
         let mut bounds = vec![(SendCount::of_user(user, now_ms), limits::UNCONFIRMED_SENDS_PER_DAY)];
         bounds.extend(self.prefix.map(|prefix| (SendCount::of_prefix(&prefix, now_ms), share)));
-        if bounds
-            .iter()
-            .any(|(count, most)| state.memory().sends(count.unconfirmed()) >= *most)
-        {
-            return Err(Refusal::SendLimit);
+        for (count, most) in &bounds {
+            Refusal::SendLimit.unless(state.memory().sends(count.unconfirmed()) < *most)?;
         }
         let mut decided = self.for_administrator(state, now_ms)?;
-        let counts = bounds.iter().map(|(count, _)| count.unconfirmed()).collect();
-        decided
-            .events
-            .push(Event::User(UserEvent::OwnActCounted(SendCounts(counts))));
+        let counts = bounds.iter().map(|(count, _)| count.unconfirmed());
+        decided.events.push(Event::counted(counts));
         Ok(decided)
     }
 
@@ -232,13 +215,9 @@ impl QueueCode {
 
     fn token<'a>(&self, state: &'a State) -> Result<&'a Token, Refusal> {
         let token = state.token(self.token).ok_or(Refusal::Stale)?;
-        if token.revision != self.token_revision {
-            return Err(Refusal::Stale);
-        }
-        match token.kind.is_on_request() {
-            true => Ok(token),
-            false => Err(Refusal::Invalid(Field::Judgement)),
-        }
+        Refusal::Stale.unless(token.revision == self.token_revision)?;
+        require(token.kind.is_on_request(), Field::Judgement)?;
+        Ok(token)
     }
 
     /// The message, if it is within all limits. Questions to phones count as messages: someone who knows the password
@@ -251,15 +230,11 @@ impl QueueCode {
         now_ms: u64,
     ) -> Result<Event, Refusal> {
         let (memory, policy) = (state.memory(), state.policy());
-        if !memory.has_room_to_send() {
-            return Err(Refusal::LimitReached);
-        }
+        Refusal::LimitReached.unless(memory.has_room_to_send())?;
         let of_user = SendCount::of_user(token.user, now_ms);
         let of_prefix = self.prefix.map(|prefix| SendCount::of_prefix(&prefix, now_ms));
         let prefix_full = of_prefix.is_some_and(|count| memory.sends(count) >= policy.sends_per_prefix);
-        if memory.sends(of_user) >= policy.sends_per_user || prefix_full {
-            return Err(Refusal::SendLimit);
-        }
+        Refusal::SendLimit.unless(memory.sends(of_user) < policy.sends_per_user && !prefix_full)?;
         let lasts_ms = match token.kind.channel() {
             None => limits::QUESTION_MS,
             Some(_) => policy.sent_code_ms,
@@ -277,7 +252,7 @@ impl QueueCode {
                 login: self.login(state, now_ms),
             },
             dispatch: self.dispatch(token.user),
-            counts: SendCounts([Some(of_user), of_prefix].into_iter().flatten().collect()),
+            counts: [Some(of_user), of_prefix].into_iter().flatten().collect(),
             entry,
         }))
     }
@@ -344,8 +319,5 @@ fn question(subject: &Subject<'_>, user: &User) -> Result<PhoneQuestion, Refusal
 }
 
 fn queued(code: CodeId, events: Vec<Event>) -> Decided {
-    Decided {
-        outcome: Outcome::Queued { code },
-        events,
-    }
+    Decided::new(Outcome::Queued { code }, events)
 }

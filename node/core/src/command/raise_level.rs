@@ -32,11 +32,8 @@ impl RaiseLevel {
         if let Some(actor) = &self.actor {
             actor.permit(state, Permission::ManageCluster)?;
         }
-        let raised = Event::Cluster(ClusterEvent::LevelRaised {
-            actor: self.actor,
-            node: self.node,
-            to: self.to,
-        });
+        let RaiseLevel { actor, node, to } = *self;
+        let raised = Event::Cluster(ClusterEvent::LevelRaised { actor, node, to });
         let events = (self.to > state.level()).then_some(raised);
         Ok(Decided::done(state.revision(), events.into_iter().collect()))
     }

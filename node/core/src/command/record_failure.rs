@@ -5,13 +5,14 @@ use std::sync::Arc;
 use minicbor::{Decode, Encode};
 
 use crate::{
+    change::require,
     command::{
         Judged,
         verdict::{Subject, decide_verdict, reject},
     },
     configured::DirectoryId,
     decide::Decided,
-    event::{Event, LoginEvent, PasswordDelay, PasswordSource, UserEvent},
+    event::{Event, LoginEvent, UserEvent},
     level::Level,
     limits,
     method::ClockOff,
@@ -234,15 +235,12 @@ impl Failure {
 
     /// See [`crate::Command::required_level`].
     pub(crate) fn required_level(self) -> Level {
-        match self.is_of_device()
-            || matches!(self, Failure::LinkDenied | Failure::LinkUnopened)
-            || matches!(self, Failure::PasskeyInvalid | Failure::PasskeyNotAccepted)
-            || self == Failure::NoConsoleRole
-            || self == Failure::PhoneQuiet
-        {
-            _ if matches!(self, Failure::ReplacedInDirectory | Failure::TooManyGroups) => Level::THIRD,
-            true => Level::SECOND,
-            false => Level::FIRST,
+        match self {
+            Failure::ReplacedInDirectory | Failure::TooManyGroups => Level::THIRD,
+            Failure::LinkDenied | Failure::LinkUnopened | Failure::NoConsoleRole | Failure::PhoneQuiet => Level::SECOND,
+            Failure::PasskeyInvalid | Failure::PasskeyNotAccepted => Level::SECOND,
+            _ if self.is_of_device() => Level::SECOND,
+            _ => Level::FIRST,
         }
     }
 }
@@ -297,16 +295,11 @@ impl RecordFailure {
     fn count_late(&self, state: &State, now_ms: u64, mut decided: Decided) -> Decided {
         let user = self.judged.user.and_then(|(id, _)| state.user(id));
         let count = if self.is_open_guess(state) { guessed } else { counted };
+        let policy = |user: &User| state.policy_in(self.judged.client, self.judged.application, user);
         let event = match self.failure {
             Failure::WrongCode => user
                 .filter(|user| user.enabled && !self.meets_lock(state, user, now_ms))
-                .map(|user| {
-                    count(
-                        user,
-                        &state.policy_in(self.judged.client, self.judged.application, user),
-                        now_ms,
-                    )
-                }),
+                .map(|user| count(user, &policy(user), now_ms)),
             Failure::WrongPassword => user.map(|user| wrong_password(state, user, &self.judged, now_ms)),
             Failure::UnknownUser => self.count_for_name(state, now_ms),
             _ => None,
@@ -345,27 +338,21 @@ impl RecordFailure {
 
     /// While the second factor is locked or the user is barred, guesses are not judged, so they do not count either.
     fn count_code(&self, subject: &Subject<'_>, user: &User) -> Result<Decided, Refusal> {
-        if !subject.asks_for_code() || !subject.password_settled() {
-            return Err(Refusal::Invalid(Field::Judgement));
-        }
+        require(subject.asks_for_code() && subject.password_settled(), Field::Judgement)?;
         if let Some(reason) = subject.barred(user) {
             return Ok(reject(&self.judged, reason, Vec::new()));
         }
-        let count = if subject.plan.is_open_to_guesses {
-            guessed
-        } else {
-            counted
+        let counted = match subject.plan.is_open_to_guesses {
+            true => guessed(user, &subject.policy, subject.now_ms),
+            false => counted(user, &subject.policy, subject.now_ms),
         };
-        let counted = count(user, &subject.policy, subject.now_ms);
         let Some(ClockOff { token, steps }) = self.clock else {
             return Ok(reject(&self.judged, Reason::WrongCode, vec![counted]));
         };
         let is_theirs = |token: &Arc<Token>| token.user == user.id && matches!(token.kind, TokenKind::Totp { .. });
-        if steps.unsigned_abs() > limits::CLOCK_OFF_MAX.unsigned_abs()
-            || !subject.state.token(token).is_some_and(is_theirs)
-        {
-            return Err(Refusal::Invalid(Field::Judgement));
-        }
+        let is_in_reach = steps.unsigned_abs() <= limits::CLOCK_OFF_MAX.unsigned_abs();
+        let is_own_clock = subject.state.token(token).is_some_and(is_theirs);
+        require(is_in_reach && is_own_clock, Field::Judgement)?;
         let noticed = Event::Login(LoginEvent::ClockNoticed { token, steps });
         Ok(reject(&self.judged, Reason::ClockOff, vec![counted, noticed]))
     }
@@ -381,29 +368,22 @@ impl RecordFailure {
     fn count_for_name(&self, state: &State, now_ms: u64) -> Option<Event> {
         let name = self.refused_by.and(self.judged.absent.as_ref())?;
         let source = SourceDigest::of(&self.judged, state.level()).with_name(name);
-        Some(Event::Login(LoginEvent::WrongPasswordCountedForName {
-            source: PasswordSource(source),
-            delay: PasswordDelay(Delay::after(state.memory().name_delays.find(&source), now_ms)),
-        }))
+        let delay = Delay::after(state.memory().name_delays.find(&source), now_ms);
+        Some(Event::Login(LoginEvent::WrongPasswordCountedForName { source, delay }))
     }
 }
 
 /// Whether the user has a suitable token that is not valid yet.
 fn has_future_token(subject: &Subject<'_>, user: &User) -> bool {
-    let is_asked = |kind| subject.plan.factors.iter().any(|factor| factor.takes(kind));
     let mut tokens = subject.state.tokens_of(user.id);
-    tokens.any(|token| token.waits_at(subject.now_ms) && is_asked(token.kind.code_kind()))
+    tokens.any(|token| token.waits_at(subject.now_ms) && subject.plan.takes(token.kind.code_kind()))
 }
 
 /// Counts another wrong password from its source.
 fn wrong_password(state: &State, user: &User, judged: &Judged, now_ms: u64) -> Event {
-    let source = PasswordSource::of(judged, state.level());
-    let former = state.memory().delays.find(&(user.id, source.0));
-    Event::Login(LoginEvent::WrongPasswordCounted {
-        user: user.id,
-        source,
-        delay: PasswordDelay(Delay::after(former, now_ms)),
-    })
+    let (user, source) = (user.id, SourceDigest::of(judged, state.level()));
+    let delay = Delay::after(state.memory().delays.find(&(user, source)), now_ms);
+    Event::Login(LoginEvent::WrongPasswordCounted { user, source, delay })
 }
 
 /// Counts a wrong code that anyone could have entered. It locks only logins without a password, and voids nothing.
@@ -419,15 +399,10 @@ fn guessed(user: &User, policy: &Policy, now_ms: u64) -> Event {
 
 /// Counts another wrong code, or locks the user if it was one too many.
 pub(crate) fn counted(user: &User, policy: &Policy, now_ms: u64) -> Event {
-    let failures = user.code_failures.saturating_add(1);
+    let (user, failures) = (user.id, user.code_failures.saturating_add(1));
+    let until_ms = now_ms.saturating_add(policy.lock_ms);
     match failures >= policy.max_code_failures {
-        true => Event::Login(LoginEvent::UserLocked {
-            user: user.id,
-            until_ms: now_ms.saturating_add(policy.lock_ms),
-        }),
-        false => Event::Login(LoginEvent::WrongCodeCounted {
-            user: user.id,
-            failures,
-        }),
+        true => Event::Login(LoginEvent::UserLocked { user, until_ms }),
+        false => Event::Login(LoginEvent::WrongCodeCounted { user, failures }),
     }
 }

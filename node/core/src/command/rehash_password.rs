@@ -6,7 +6,7 @@
 use minicbor::{Decode, Encode};
 
 use crate::{
-    change::is_sealed,
+    change::{is_sealed, require},
     decide::Decided,
     event::{Event, UserEvent},
     ids::{Revision, Sealed, UserId},
@@ -30,12 +30,8 @@ pub struct RehashPassword {
 impl RehashPassword {
     pub(crate) fn decide(&self, state: &State) -> Result<Decided, Refusal> {
         let user = state.user(self.user).ok_or(Refusal::NotFound)?;
-        if user.password_revision != self.password_revision {
-            return Err(Refusal::Stale);
-        }
-        if !is_sealed(&self.verifier) {
-            return Err(Refusal::Invalid(Field::Password));
-        }
+        Refusal::Stale.unless(user.password_revision == self.password_revision)?;
+        require(is_sealed(&self.verifier), Field::Password)?;
         let event = Event::User(UserEvent::PasswordRehashed {
             user: user.id,
             verifier: self.verifier.clone(),

@@ -7,7 +7,7 @@
 use minicbor::{Decode, Encode};
 
 use crate::{
-    change::is_sealed,
+    change::{is_sealed, require},
     configured::{DirectoryId, RememberedPassword},
     decide::Decided,
     event::{Event, UserEvent},
@@ -39,18 +39,12 @@ impl RememberPassword {
         let user = state.user(self.user).ok_or(Refusal::NotFound)?;
         let directory = state.directory(self.directory).ok_or(Refusal::NotFound)?;
         let origin = user.origin.as_ref().filter(|origin| origin.directory == self.directory);
-        if origin.is_none()
-            || directory.revision != self.directory_revision
-            || user.password_revision != self.password_revision
-        {
-            return Err(Refusal::Stale);
-        }
+        Refusal::Stale.unless(origin.is_some() && directory.revision == self.directory_revision)?;
+        Refusal::Stale.unless(user.password_revision == self.password_revision)?;
         if !directory.enabled || directory.memory.hours == 0 || !user.enabled || !user.is_active() {
             return Err(Refusal::NotAllowed);
         }
-        if !is_sealed(&self.verifier) {
-            return Err(Refusal::Invalid(Field::Password));
-        }
+        require(is_sealed(&self.verifier), Field::Password)?;
         let held = user.remembered.as_ref();
         let is_again = held.is_some_and(|held| held.verifier == self.verifier);
         let remembered = RememberedPassword {

@@ -3,12 +3,9 @@
 use minicbor::{Decode, Encode};
 
 use crate::{
-    command::{
-        Actor,
-        administer::{Request, answer_again_or_next},
-    },
+    command::{Actor, answer_once},
     decide::Decided,
-    event::{AdminEvent, ClusterEvent, Event},
+    event::{ClusterEvent, Event},
     ids::{Fingerprint, NodeId},
     limits,
     outcome::Refusal,
@@ -36,31 +33,18 @@ pub struct RemoveNode {
 
 impl RemoveNode {
     pub(crate) fn decide(&self, state: &State) -> Result<Decided, Refusal> {
-        let revision = match answer_again_or_next(state, self.request, &self.actor)? {
-            Request::Answered(decided) => return Ok(decided),
-            Request::New(revision) => revision,
-        };
-        self.actor.permit(state, Permission::ManageCluster)?;
-        let cluster = state.cluster().ok_or(Refusal::NotFounded)?;
-        state.node(self.removed).ok_or(Refusal::NotFound)?;
-        if cluster.removed.len() >= limits::HAND_MADE {
-            return Err(Refusal::LimitReached);
-        }
-        let cluster = Cluster {
-            removed: cluster.with_removed(self.removed),
-            ..(**cluster).clone()
-        };
-        let (actor, node) = (self.actor, self.node);
-        let removed = Event::Cluster(ClusterEvent::NodeRemoved {
-            actor,
-            node,
-            removed: self.removed,
-            cluster,
-        });
-        let answered = Event::Admin(AdminEvent::RequestAnswered {
-            request: self.request,
-            revision,
-        });
-        Ok(Decided::done(revision, vec![removed, answered]))
+        answer_once(state, self.request, &self.actor, |_| {
+            self.actor.permit(state, Permission::ManageCluster)?;
+            let mut cluster = Cluster::clone(state.cluster().ok_or(Refusal::NotFounded)?);
+            state.node(self.removed).ok_or(Refusal::NotFound)?;
+            Refusal::LimitReached.unless(cluster.removed.len() < limits::HAND_MADE)?;
+            cluster.mark_removed(self.removed);
+            Ok(vec![Event::Cluster(ClusterEvent::NodeRemoved {
+                actor: self.actor,
+                node: self.node,
+                removed: self.removed,
+                cluster,
+            })])
+        })
     }
 }

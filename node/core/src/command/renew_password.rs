@@ -54,8 +54,8 @@ pub enum Renewed {
 
 impl RenewPassword {
     pub(crate) fn decide(&self, state: &State, now_ms: u64) -> Result<Decided, Refusal> {
-        if let Some(revision) = state.memory().answers.find(&self.request) {
-            return Ok(Decided::done(*revision, Vec::new()));
+        if let Some(decided) = Decided::repeated(state, self.request) {
+            return Ok(decided);
         }
         match &self.what {
             Renewed::Here(password) if !is_sealed(password) => Err(Refusal::Invalid(Field::Password)),
@@ -71,10 +71,7 @@ impl RenewPassword {
         let user = subject.user.ok_or(Refusal::Invalid(Field::Judgement))?;
         let is_theirs = match (&self.what, &user.origin) {
             (Renewed::Here(_), None) => user.password.is_some(),
-            (Renewed::Ordered(_), Some(origin)) => subject
-                .state
-                .directory(origin.directory)
-                .is_some_and(|directory| directory.enabled),
+            (Renewed::Ordered(_), Some(_)) => subject.state.enabled_directory_of(user).is_some(),
             (Renewed::Here(_) | Renewed::Ordered(_) | Renewed::Concluded(_), _) => false,
         };
         if !is_theirs || !subject.asks_for_password() || !subject.password_settled() {

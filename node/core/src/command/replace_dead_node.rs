@@ -3,12 +3,12 @@
 use minicbor::{Decode, Encode};
 
 use crate::{
+    command::admit_successor::successor_admitted,
     decide::Decided,
-    event::{ClusterEvent, Event},
     ids::NodeId,
     limits,
     outcome::{Outcome, Refusal},
-    records::{Cluster, Replacement},
+    records::{Cluster, Node},
     state::State,
 };
 
@@ -39,24 +39,11 @@ impl ReplaceDeadNode {
             Some(last) if now_ms < last.admitted_ms.saturating_add(limits::REPLACEMENT_INTERVAL_MS) => {
                 return Err(Refusal::NotYet);
             }
-            _ => vec![Event::Cluster(ClusterEvent::SuccessorAdmitted {
-                node: (**spare).clone(),
-                cluster: Cluster {
-                    replacement: Some(Replacement {
-                        damaged: dead.id,
-                        successor: spare.id,
-                        admitted_ms: now_ms,
-                        completed: false,
-                    }),
-                    ..(**cluster).clone()
-                },
-                damaged: dead.id,
-                by: self.by,
-            })],
+            _ => {
+                let (cluster, spare) = (Cluster::clone(cluster), Node::clone(spare));
+                vec![successor_admitted(cluster, dead.id, spare, self.by, now_ms)]
+            }
         };
-        Ok(Decided {
-            outcome: Outcome::Node(spare.id),
-            events,
-        })
+        Ok(Decided::new(Outcome::Node(spare.id), events))
     }
 }

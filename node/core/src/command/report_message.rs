@@ -34,13 +34,9 @@ pub struct ReportMessage {
 
 impl ReportMessage {
     pub(crate) fn decide(&self, state: &State) -> Result<Decided, Refusal> {
-        let dispatch = state
-            .dispatch(self.request)
-            .filter(|dispatch| dispatch.code == self.code)
-            .ok_or(Refusal::NotFound)?;
-        if dispatch.node != self.node {
-            return Err(Refusal::NotAllowed);
-        }
+        let dispatch = state.dispatch(self.request).filter(|it| it.code == self.code);
+        let dispatch = dispatch.ok_or(Refusal::NotFound)?;
+        Refusal::NotAllowed.unless(dispatch.node == self.node)?;
         let events = match dispatch.report {
             Some(_) => Vec::new(),
             None => vec![self.reported(dispatch)],

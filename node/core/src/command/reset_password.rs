@@ -15,15 +15,15 @@ use subtle::ConstantTimeEq;
 
 use crate::{
     audit::{ChangeEntry, ChangeKind, Object},
-    change::{AskStage, is_sealed},
+    change::{AskStage, is_sealed, require},
     command::Actor,
     configured::{ResetProfile, ResetProfileId},
     decide::Decided,
-    event::{AdminEvent, Event, LoginEvent, SendCounts, UserEvent},
+    event::{AdminEvent, Event, UserEvent},
     ids::{NodeId, ProofDigest, ResetId, Sealed, UserId},
     limits, names,
     outcome::{Field, Refusal},
-    records::{NewPassword, Reset, ResetClaim, ResetStage, User},
+    records::{Reset, ResetClaim, ResetStage, User},
     state::{SendCount, State},
 };
 
@@ -111,12 +111,10 @@ type Taken = (Reset, ChangeKind, Vec<Event>);
 
 impl ResetPassword {
     pub(crate) fn decide(&self, state: &State, now_ms: u64) -> Result<Decided, Refusal> {
-        if !names::is_label(&self.name) {
-            return Err(Refusal::Invalid(Field::Name));
-        }
+        require(names::is_label(&self.name), Field::Name)?;
         let events = match (state.memory().resets.find(&self.reset), &self.step) {
             (Some(reset), _) if reset.request == self.request => Vec::new(),
-            (Some(reset), _) => self.go_on(state, *reset, now_ms)?,
+            (Some(reset), _) => self.advance(state, *reset, now_ms)?,
             (None, ResetStep::Begin(profile)) => self.begin(state, *profile, now_ms)?,
             (None, ResetStep::FailCaptcha(profile)) => self.fail_captcha(state, *profile, now_ms)?,
             (None, _) => return Err(Refusal::NotFound),
@@ -125,17 +123,13 @@ impl ResetPassword {
     }
 
     fn begin(&self, state: &State, profile: ResetProfileId, now_ms: u64) -> Result<Vec<Event>, Refusal> {
-        let profile = state
-            .reset_profile(profile)
-            .filter(|it| it.enabled)
-            .ok_or(Refusal::NotFound)?;
+        let profile = state.reset_profile(profile).filter(|it| it.enabled);
+        let profile = profile.ok_or(Refusal::NotFound)?;
         if state.memory().resets.len() >= limits::RESETS || state.memory().send_counts.len() >= limits::RESET_COUNTS {
             return Err(Refusal::LimitReached);
         }
         let record = |kind| self.recorded(kind, profile.id, None);
-        let count = Event::User(UserEvent::OwnActCounted(SendCounts(
-            [SendCount::of_resets_from(self.source, now_ms)].into(),
-        )));
+        let count = Event::counted([SendCount::of_resets_from(self.source, now_ms)]);
         match state.resets_from(self.source, now_ms).checked_sub(profile.per_address) {
             Some(limits::RESET_REFUSALS_RECORDED..) => return Err(Refusal::SendLimit),
             Some(_) => return Ok(vec![count, record(ChangeKind::ResetLimited)]),
@@ -150,26 +144,19 @@ impl ResetPassword {
             until_ms: now_ms.saturating_add(u64::from(profile.expiry_s) * 1_000),
             request: self.request,
         };
-        Ok(vec![
-            count,
-            Event::User(UserEvent::ResetSaved(self.reset, reset)),
-            record(ChangeKind::ResetBegun),
-        ])
+        let saved = Event::User(UserEvent::ResetSaved(self.reset, reset));
+        Ok(vec![count, saved, record(ChangeKind::ResetBegun)])
     }
 
     fn fail_captcha(&self, state: &State, profile: ResetProfileId, now_ms: u64) -> Result<Vec<Event>, Refusal> {
-        if !state.records_failed_captcha(self.source, now_ms) {
-            return Err(Refusal::SendLimit);
-        }
+        Refusal::SendLimit.unless(state.records_failed_captcha(self.source, now_ms))?;
         Ok(vec![
-            Event::User(UserEvent::OwnActCounted(SendCounts(
-                SendCount::of_failed_captchas(self.source, now_ms).into(),
-            ))),
+            Event::counted(SendCount::of_failed_captchas(self.source, now_ms)),
             self.recorded(ChangeKind::ResetCaptchaFailed, profile, None),
         ])
     }
 
-    fn go_on(&self, state: &State, reset: Reset, now_ms: u64) -> Result<Vec<Event>, Refusal> {
+    fn advance(&self, state: &State, reset: Reset, now_ms: u64) -> Result<Vec<Event>, Refusal> {
         // What has happened elsewhere is recorded whatever has become of the reset.
         let (reset, kind, mut events) = match self.step {
             ResetStep::Unsent(why) => (reset, why.kind(), Vec::new()),
@@ -180,13 +167,7 @@ impl ResetPassword {
             _ if now_ms >= reset.until_ms => (Reset { tries_left: 0, ..reset }, ChangeKind::ResetExpired, Vec::new()),
             _ => {
                 let (_, profile) = state.reset(self.reset).ok_or(Refusal::Stale)?;
-                Open {
-                    state,
-                    profile,
-                    reset,
-                    now_ms,
-                }
-                .take(&self.step)?
+                Open { state, profile, now_ms }.take(reset, &self.step)?
             }
         };
         let user = match self.step {
@@ -194,60 +175,47 @@ impl ResetPassword {
             _ => reset.claim.map(|claim| claim.user),
         };
         let (user, request) = (user.and_then(|id| state.user(id)), self.request);
-        events.push(Event::User(UserEvent::ResetSaved(
-            self.reset,
-            Reset { request, ..reset },
-        )));
+        let reset = Reset { request, ..reset };
+        events.push(Event::User(UserEvent::ResetSaved(self.reset, reset)));
         events.push(self.recorded(kind, reset.profile.0, user.map(|user| &**user)));
         Ok(events)
     }
 
     fn recorded(&self, kind: ChangeKind, profile: ResetProfileId, user: Option<&User>) -> Event {
-        Event::Admin(AdminEvent::ChangeRecorded(ChangeEntry {
-            actor: Actor::Visitor { source: self.source },
-            node: self.node,
-            kind,
-            object: user.map_or(Object::ResetProfile(profile), |user| Object::User(user.id)),
-            name: user.map_or_else(|| self.name.clone(), |user| user.name.to_string().into()),
-            owner: None,
-            actor_name: None,
-            differences: None,
-        }))
+        let actor = Actor::Visitor { source: self.source };
+        Event::recorded(match user {
+            Some(user) => ChangeEntry::of_user(actor, self.node, kind, user),
+            None => ChangeEntry::new(actor, self.node, kind, Object::ResetProfile(profile), &*self.name),
+        })
     }
 }
 
-/// A reset whose stage has time and tries left.
+/// Takes a step in a reset whose stage has time and tries left.
 struct Open<'a> {
     state: &'a State,
     profile: &'a ResetProfile,
-    reset: Reset,
     now_ms: u64,
 }
 
 impl Open<'_> {
-    fn take(&self, step: &ResetStep) -> Result<Taken, Refusal> {
+    fn take(&self, reset: Reset, step: &ResetStep) -> Result<Taken, Refusal> {
         use ResetStage::{Code, Password, Pin, Proven};
-        let (reset, kind) = match (self.reset.stage, step) {
-            (Pin, ResetStep::Send { user, pin, prefix }) if self.reset.claim.is_none() => {
-                return self.send(*user, *pin, *prefix);
+        let (reset, kind) = match (reset.stage, step) {
+            (Pin, ResetStep::Send { user, pin, prefix }) if reset.claim.is_none() => {
+                return self.send(reset, *user, *pin, *prefix);
             }
-            (Pin | Code, ResetStep::Enter(typed)) => self.enter(typed),
-            (Password, ResetStep::Choose(code)) => (self.choose(*code)?, ChangeKind::ResetPasswordChosen),
-            (Password | Proven { .. }, ResetStep::Unfit) => (self.reset.tried(), ChangeKind::ResetPasswordUnfit),
-            (Proven { by_factor }, _) => return self.write(by_factor, step),
+            (Pin | Code, ResetStep::Enter(typed)) => self.enter(reset, typed),
+            (Password, ResetStep::Choose(code)) => (self.choose(reset, *code)?, ChangeKind::ResetPasswordChosen),
+            (Password | Proven { .. }, ResetStep::Unfit) => (reset.tried(), ChangeKind::ResetPasswordUnfit),
+            (Proven { by_factor }, _) => return self.write(reset, by_factor, step),
             _ => return Err(Refusal::NotAllowed),
         };
         Ok((reset, kind, Vec::new()))
     }
 
     /// Changes neither time nor tries, which the browser can see.
-    fn send(&self, user: UserId, pin: ProofDigest, prefix: Option<[u8; 16]>) -> Result<Taken, Refusal> {
-        let Open {
-            state,
-            profile,
-            reset,
-            now_ms,
-        } = *self;
+    fn send(&self, reset: Reset, user: UserId, pin: ProofDigest, prefix: Option<[u8; 16]>) -> Result<Taken, Refusal> {
+        let Open { state, profile, now_ms } = *self;
         let user = state.user(user).ok_or(Refusal::NotFound)?;
         if !state.may_reset(profile, user) || user.locked_at(now_ms) {
             return Ok((reset, ChangeKind::ResetBarred, Vec::new()));
@@ -260,23 +228,14 @@ impl Open<'_> {
         {
             return Ok((reset, ChangeKind::ResetLimited, Vec::new()));
         }
-        let counts = SendCounts(of_region.into_iter().chain([of_user]).collect());
+        let counted = Event::counted(of_region.into_iter().chain([of_user]));
         let (claim, code) = (Some(ResetClaim::of(user)), Some(pin));
-        Ok((
-            Reset { claim, code, ..reset },
-            ChangeKind::ResetPinSent,
-            vec![Event::User(UserEvent::OwnActCounted(counts))],
-        ))
+        Ok((Reset { claim, code, ..reset }, ChangeKind::ResetPinSent, vec![counted]))
     }
 
     /// Without a user, every code is just wrong.
-    fn enter(&self, typed: &ProofDigest) -> (Reset, ChangeKind) {
-        let Open {
-            state,
-            profile,
-            reset,
-            now_ms,
-        } = *self;
+    fn enter(&self, reset: Reset, typed: &ProofDigest) -> (Reset, ChangeKind) {
+        let Open { state, profile, now_ms } = *self;
         let is_right = reset.code.is_some_and(|code| code.0.ct_eq(&typed.0).into());
         let Some(user) = state.user_of_reset(&reset).filter(|_| is_right) else {
             return (reset.tried(), ChangeKind::ResetCodeWrong);
@@ -292,9 +251,9 @@ impl Open<'_> {
         (reset.entering(stage, now_ms, limits::RESET_PASSWORD_S), kind)
     }
 
-    fn choose(&self, code: ProofDigest) -> Result<Reset, Refusal> {
-        let user = self.state.user_of_reset(&self.reset).ok_or(Refusal::Stale)?;
-        let at = |stage| self.reset.entering(stage, self.now_ms, self.profile.code_expiry_s);
+    fn choose(&self, reset: Reset, code: ProofDigest) -> Result<Reset, Refusal> {
+        let user = self.state.user_of_reset(&reset).ok_or(Refusal::Stale)?;
+        let at = |stage| reset.entering(stage, self.now_ms, self.profile.code_expiry_s);
         Ok(match self.state.resets_without_factor(self.profile, user) {
             true => Reset {
                 code: Some(code),
@@ -304,41 +263,22 @@ impl Open<'_> {
         })
     }
 
-    fn write(&self, by_factor: bool, step: &ResetStep) -> Result<Taken, Refusal> {
-        let Open {
-            state,
-            profile,
-            reset,
-            now_ms,
-        } = *self;
-        let user = state
-            .user_of_reset(&reset)
-            .filter(|user| by_factor || state.resets_without_factor(profile, user));
+    fn write(&self, reset: Reset, by_factor: bool, step: &ResetStep) -> Result<Taken, Refusal> {
+        let Open { state, profile, now_ms } = *self;
+        let is_enough = |user: &User| by_factor || state.resets_without_factor(profile, user);
+        let user = state.user_of_reset(&reset).filter(|user| is_enough(user));
         let user = user.ok_or(Refusal::Stale)?;
         match (step, &user.origin) {
             (ResetStep::Set(verifier), None) if is_sealed(verifier) => {
-                let new = NewPassword {
-                    rules: &state.policy().passwords,
-                    revision: state.next_revision(),
-                    now_ms,
-                    must_change: false,
-                };
-                let user = user.with_password(Some(verifier.clone()), new);
-                Ok((
-                    reset.entering(ResetStage::Done, now_ms, 0),
-                    ChangeKind::ResetDone,
-                    saved(user),
-                ))
+                let user = user.with_password(Some(verifier.clone()), state.policy(), state.next_revision(), now_ms);
+                Ok(done(reset, user, now_ms))
             }
             // Sessions end already, because this node may die before it can record the directory's answer.
             (ResetStep::InDirectory(_), Some(_)) => {
-                let user = without_proofs(state, user);
-                let claim = Some(ResetClaim::of(&user));
-                Ok((
-                    Reset { claim, ..reset.tried() },
-                    ChangeKind::OrderDirectoryPassword,
-                    saved(user),
-                ))
+                let user = user.without_password_proofs(state.next_revision());
+                let mut reset = reset.tried();
+                reset.claim = Some(ResetClaim::of(&user));
+                Ok((reset, ChangeKind::OrderDirectoryPassword, saved(user)))
             }
             _ => Err(Refusal::NotAllowed),
         }
@@ -350,19 +290,14 @@ fn concluded(state: &State, reset: Reset, stage: AskStage, now_ms: u64) -> Resul
     let is_proven = matches!(reset.stage, ResetStage::Proven { .. } | ResetStage::Done);
     let user = reset.claim.and_then(|claim| state.user(claim.user));
     let user = user.filter(|user| is_proven && user.origin.is_some());
-    let user = without_proofs(state, user.ok_or(Refusal::NotAllowed)?);
+    let user = user.ok_or(Refusal::NotAllowed)?;
+    let user = user.without_password_proofs(state.next_revision());
     Ok(match stage {
-        AskStage::Done => (
-            reset.entering(ResetStage::Done, now_ms, 0),
-            ChangeKind::ResetDone,
-            saved(user),
-        ),
+        AskStage::Done => done(reset, user, now_ms),
         AskStage::Unknown => {
             // Another try is possible, unless something else has voided the reset.
-            let claim = state
-                .user_of_reset(&reset)
-                .map(|_| ResetClaim::of(&user))
-                .or(reset.claim);
+            let renewed = state.user_of_reset(&reset).map(|_| ResetClaim::of(&user));
+            let claim = renewed.or(reset.claim);
             (
                 Reset { claim, ..reset },
                 ChangeKind::DirectoryPasswordUnknown,
@@ -373,22 +308,17 @@ fn concluded(state: &State, reset: Reset, stage: AskStage, now_ms: u64) -> Resul
     })
 }
 
-fn without_proofs(state: &State, user: &User) -> User {
-    let revision = state.next_revision();
-    User {
-        password_revision: revision,
-        remembered: None,
-        revision,
-        ..user.clone()
-    }
+fn done(reset: Reset, user: User, now_ms: u64) -> Taken {
+    let reset = reset.entering(ResetStage::Done, now_ms, 0);
+    (reset, ChangeKind::ResetDone, saved(user))
 }
 
 /// The new revision of the password ends sessions, trusted browsers, logins under way and other resets.
 fn saved(user: User) -> Vec<Event> {
     vec![
         Event::Admin(AdminEvent::RevisionSpent(user.revision)),
-        Event::Login(LoginEvent::PasswordDelaysForgotten { user: user.id }),
-        Event::User(UserEvent::UserSaved(user.into())),
+        Event::delays_forgotten(user.id),
+        Event::user_saved(user),
     ]
 }
 

@@ -8,14 +8,11 @@ use std::net::IpAddr;
 use minicbor::{Decode, Encode};
 
 use crate::{
-    audit::{ChangeEntry, ChangeKind, Object},
-    command::{
-        Actor,
-        administer::{Request, answer_again_or_next},
-    },
+    audit::{ChangeEntry, ChangeKind},
+    command::{Actor, answer_once},
     configured::ClientId,
     decide::Decided,
-    event::{AdminEvent, Event, SessionEvent},
+    event::{Event, SessionEvent},
     ids::{Fingerprint, NodeId, SessionId, TokenId, UserId},
     limits, names,
     outcome::{Field, Refusal},
@@ -92,17 +89,15 @@ pub struct SpendForm {
 
 impl IssueSignInLink {
     pub(crate) fn decide(&self, state: &State) -> Result<Decided, Refusal> {
-        let revision = match answer_again_or_next(state, self.digest, &self.actor)? {
-            Request::Answered(decided) => return Ok(decided),
-            Request::New(revision) => revision,
-        };
+        answer_once(state, self.digest, &self.actor, |_| self.events(state))
+    }
+
+    fn events(&self, state: &State) -> Result<Vec<Event>, Refusal> {
         let user = state.user(self.user).ok_or(Refusal::NotFound)?;
         if !matches!(self.actor, Actor::Root { .. }) || !user.may_use_console() {
             return Err(Refusal::NotAllowed);
         }
-        if state.memory().session_offers.len() >= limits::SESSION_OFFERS {
-            return Err(Refusal::LimitReached);
-        }
+        Refusal::LimitReached.unless(state.memory().session_offers.len() < limits::SESSION_OFFERS)?;
         let offer = SessionOffer {
             user: user.id,
             tokens: Box::default(),
@@ -112,15 +107,11 @@ impl IssueSignInLink {
             is_proven: true,
             proof: None,
         };
-        let events = vec![
+        let record = recorded(self.actor, self.node, ChangeKind::IssueSignInLink, user);
+        Ok(vec![
             Event::Session(SessionEvent::SessionOffered(self.digest, offer)),
-            recorded(self.actor, self.node, ChangeKind::IssueSignInLink, user),
-            Event::Admin(AdminEvent::RequestAnswered {
-                request: self.digest,
-                revision,
-            }),
-        ];
-        Ok(Decided::done(revision, events))
+            record,
+        ])
     }
 }
 
@@ -131,9 +122,8 @@ impl BeginSession {
             return Ok(done(state, Vec::new()));
         }
         let offer = state.session_offer(self.offer, now_ms).ok_or(Refusal::NotFound)?;
-        let user = state
-            .user(offer.user)
-            .filter(|user| user.id == self.user && user.may_have_session(offer.client));
+        let user = state.user(offer.user);
+        let user = user.filter(|user| user.id == self.user && user.may_have_session(offer.client));
         let user = user.ok_or(Refusal::NotAllowed)?;
         let mut events = match (former, self.goes_on) {
             (None, false) => self.begun(state, offer, now_ms)?,
@@ -170,11 +160,8 @@ impl BeginSession {
         }
         let mut events = Vec::new();
         let is_console = |client| client == ClientId::CONSOLE;
-        let alike = || {
-            state
-                .sessions_of(self.user)
-                .filter(|other| is_console(other.client) == is_console(offer.client))
-        };
+        let is_alike = |other: &&SessionRecord| is_console(other.client) == is_console(offer.client);
+        let alike = || state.sessions_of(self.user).filter(is_alike);
         let most_ms = match state.client_kind(offer.client) {
             Some(ClientKind::Portal) => limits::PORTAL_SESSION_MS,
             _ => u64::MAX,
@@ -215,13 +202,8 @@ impl EndSession {
         };
         self.actor.authorize(state)?;
         let record = recorded(self.actor, self.node, ChangeKind::EndSession, user);
-        Ok(done(
-            state,
-            vec![
-                Event::Session(SessionEvent::SessionEnded(user.id, self.session)),
-                record,
-            ],
-        ))
+        let ended = Event::Session(SessionEvent::SessionEnded(user.id, self.session));
+        Ok(done(state, vec![ended, record]))
     }
 }
 
@@ -251,12 +233,8 @@ impl SpendForm {
 /// What a session rests on after a step-up. At a portal, that includes what has made it fit to change factors.
 fn both(former: &SessionRecord, offer: &SessionOffer) -> Box<[TokenId]> {
     let is_added = |token: &&TokenId| former.client != ClientId::CONSOLE && !former.tokens.contains(token);
-    former
-        .tokens
-        .iter()
-        .chain(offer.tokens.iter().filter(is_added))
-        .copied()
-        .collect()
+    let added = offer.tokens.iter().filter(is_added);
+    former.tokens.iter().chain(added).copied().collect()
 }
 
 /// Sessions have no revisions.
@@ -265,14 +243,5 @@ fn done(state: &State, events: Vec<Event>) -> Decided {
 }
 
 fn recorded(actor: Actor, node: NodeId, kind: ChangeKind, user: &User) -> Event {
-    Event::Admin(AdminEvent::ChangeRecorded(ChangeEntry {
-        actor,
-        node,
-        kind,
-        object: Object::User(user.id),
-        name: user.name.to_string().into(),
-        owner: None,
-        actor_name: None,
-        differences: None,
-    }))
+    Event::recorded(ChangeEntry::of_user(actor, node, kind, user))
 }

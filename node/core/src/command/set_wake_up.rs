@@ -7,7 +7,7 @@
 use minicbor::{Decode, Encode};
 
 use crate::{
-    change::is_sealed,
+    change::{is_sealed, require},
     decide::Decided,
     event::{Event, UserEvent},
     ids::{Sealed, TokenId},
@@ -33,12 +33,8 @@ pub struct SetWakeUp {
 impl SetWakeUp {
     pub(crate) fn decide(&self, state: &State) -> Result<Decided, Refusal> {
         let token = state.token(self.token).ok_or(Refusal::NotFound)?;
-        if token.kind != TokenKind::Push || token.standing != Standing::Enabled {
-            return Err(Refusal::NotAllowed);
-        }
-        if !is_sealed(&self.secret) {
-            return Err(Refusal::Invalid(Field::Seed));
-        }
+        Refusal::NotAllowed.unless(token.kind == TokenKind::Push && token.standing == Standing::Enabled)?;
+        require(is_sealed(&self.secret), Field::Seed)?;
         let events = match &token.secret {
             held if *held == self.secret => Vec::new(),
             held if *held == self.former => vec![Event::User(UserEvent::WakeUpSet(token.id, self.secret.clone()))],

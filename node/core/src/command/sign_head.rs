@@ -8,6 +8,7 @@ use minicbor::{Decode, Encode};
 
 use crate::{
     audit::{Head, HeadSignature},
+    change::require,
     decide::Decided,
     event::{ClusterEvent, Event},
     ids::NodeId,
@@ -36,15 +37,10 @@ impl SignHead {
     pub(crate) fn decide(&self, state: &State) -> Result<Decided, Refusal> {
         state.node(self.node).ok_or(Refusal::NotFound)?;
         // The head was pruned meanwhile, or the node's audit differs from the cluster's.
-        if state.audit().boundary(self.records) != Some(self.head) {
-            return Err(Refusal::NotFound);
-        }
-        let in_bounds = |bytes: &[u8], max: usize| (1..=max).contains(&bytes.len());
-        if !in_bounds(&self.signature.certificate, limits::CERTIFICATE_BYTES)
-            || !in_bounds(&self.signature.signature, limits::SIGNATURE_BYTES)
-        {
-            return Err(Refusal::Invalid(Field::Certificate));
-        }
+        Refusal::NotFound.unless(state.audit().boundary(self.records) == Some(self.head))?;
+        let has_certificate = (1..=limits::CERTIFICATE_BYTES).contains(&self.signature.certificate.len());
+        let has_signature = (1..=limits::SIGNATURE_BYTES).contains(&self.signature.signature.len());
+        require(has_certificate && has_signature, Field::Certificate)?;
         let known = state.audit().signature(self.records, self.node);
         let events = match known.is_some_and(|known| **known == self.signature) {
             true => Vec::new(),

@@ -4,6 +4,7 @@
 use minicbor::{Decode, Encode};
 
 use crate::{
+    change::require,
     decide::Decided,
     event::{ClusterEvent, Event},
     ids::{JoinTokenId, NodeId},
@@ -40,18 +41,11 @@ impl SpendJoinToken {
         let cluster = state.cluster().ok_or(Refusal::NotFounded)?;
         let token = state.join_token(self.token).ok_or(Refusal::NotFound)?;
         if let Some(id) = token.spent_by {
-            let same_key = state
-                .node(id)
-                .is_some_and(|node| node.key_digest == self.key_digest && node.witness == self.witness);
-            let admitted = Decided {
-                outcome: Outcome::Node(id),
-                events: Vec::new(),
-            };
-            return if same_key { Ok(admitted) } else { Err(Refusal::Spent) };
+            let is_same = |node: &Node| node.key_digest == self.key_digest && node.witness == self.witness;
+            Refusal::Spent.unless(state.node(id).is_some_and(|node| is_same(node)))?;
+            return Ok(Decided::new(Outcome::Node(id), Vec::new()));
         }
-        if now_ms >= token.expires_ms {
-            return Err(Refusal::Expired);
-        }
+        Refusal::Expired.unless(now_ms < token.expires_ms)?;
         self.check(state)?;
         let id = cluster.next_node_id;
         let next_node_id = NodeId(id.0.checked_add(1).ok_or(Refusal::LimitReached)?);
@@ -63,37 +57,22 @@ impl SpendJoinToken {
             key_digest: self.key_digest,
             witness: self.witness,
         };
-        let token = JoinToken {
-            spent_by: Some(id),
-            ..(**token).clone()
-        };
-        let cluster = Cluster {
-            next_node_id,
-            ..(**cluster).clone()
-        };
+        let (mut token, mut cluster) = (JoinToken::clone(token), Cluster::clone(cluster));
+        token.spent_by = Some(id);
+        cluster.next_node_id = next_node_id;
         let events = vec![Event::Cluster(ClusterEvent::NodeAdmitted {
             node,
             token,
             cluster,
             by: self.by,
         })];
-        Ok(Decided {
-            outcome: Outcome::Node(id),
-            events,
-        })
+        Ok(Decided::new(Outcome::Node(id), events))
     }
 
     fn check(&self, state: &State) -> Result<(), Refusal> {
-        if !names::is_name(&self.name) {
-            Err(Refusal::Invalid(Field::Name))
-        } else if !names::is_label(&self.site) {
-            Err(Refusal::Invalid(Field::Site))
-        } else if state.nodes().any(|node| node.name == self.name) {
-            Err(Refusal::NameTaken)
-        } else if state.nodes().count() >= limits::HAND_MADE {
-            Err(Refusal::LimitReached)
-        } else {
-            Ok(())
-        }
+        require(names::is_name(&self.name), Field::Name)?;
+        require(names::is_label(&self.site), Field::Site)?;
+        Refusal::NameTaken.unless(state.nodes().all(|node| node.name != self.name))?;
+        Refusal::LimitReached.unless(state.nodes().count() < limits::HAND_MADE)
     }
 }

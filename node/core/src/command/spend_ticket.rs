@@ -27,13 +27,9 @@ pub struct SpendTicket {
 
 impl SpendTicket {
     pub(crate) fn decide(&self, state: &State, now_ms: u64) -> Result<Decided, Refusal> {
-        if self.expires_ms <= now_ms {
-            return Err(Refusal::Expired);
-        }
+        Refusal::Expired.unless(self.expires_ms > now_ms)?;
         state.admit_ticket(self)?;
-        Ok(Decided::done(
-            state.revision(),
-            vec![Event::Login(LoginEvent::TicketSpent(*self))],
-        ))
+        let spent = Event::Login(LoginEvent::TicketSpent(*self));
+        Ok(Decided::done(state.revision(), vec![spent]))
     }
 }

@@ -42,15 +42,12 @@ fn guards_staff(state: &State, event: &Event) -> bool {
     let names_guarded = |rule: &Rule| rule.when.client.is_some_and(is_guarded);
     let is_guarding_rule = |id: RuleId| state.rule(id).is_some_and(|rule| names_guarded(rule));
     let is_guarding_application = |id: ApplicationId| {
-        let mut clients = [ClientId::CONSOLE, ClientId::RESET]
-            .into_iter()
-            .filter_map(|id| state.client(id));
+        let uses_it = |client| state.client(client).is_some_and(|client| client.application == id);
+        let chooses_it = |rule: &Rule| names_guarded(rule) && rule.then == Then::Application(id);
         // The built-in ones are used again if their client is created again.
         matches!(id, ApplicationId::CONSOLE | ApplicationId::RESET)
-            || clients.any(|client| client.application == id)
-            || state
-                .rules()
-                .any(|rule| names_guarded(rule) && rule.then == Then::Application(id))
+            || [ClientId::CONSOLE, ClientId::RESET].into_iter().any(uses_it)
+            || state.rules().any(|rule| chooses_it(rule))
     };
     match event {
         Event::Saved(ConfiguredRecord::Client(client)) => state.kind_of(client).guards_staff(),
@@ -62,9 +59,8 @@ fn guards_staff(state: &State, event: &Event) -> bool {
         // The controllers check the passwords of the directory's users, and say where their codes are sent. That
         // includes a super admin who has left, because the controllers can bring that user back.
         Event::Saved(ConfiguredRecord::Directory(directory)) => {
-            let is_changed = state
-                .directory(directory.id)
-                .is_some_and(|it| it.adapter != directory.adapter);
+            let previous = state.directory(directory.id);
+            let is_changed = previous.is_some_and(|it| it.adapter != directory.adapter);
             is_changed && state.people_of(directory.id).any(|user| user.role == Role::SuperAdmin)
         }
         _ => false,

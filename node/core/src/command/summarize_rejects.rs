@@ -9,7 +9,7 @@ use crate::{
     audit::RejectsEntry,
     configured::ClientId,
     decide::Decided,
-    event::{AdminEvent, Event, LoginEvent},
+    event::{Event, LoginEvent},
     ids::{Fingerprint, NodeId},
     limits,
     outcome::Refusal,
@@ -48,14 +48,12 @@ pub struct SummarizeRejects {
 
 impl SummarizeRejects {
     pub(crate) fn decide(&self, state: &State) -> Result<Decided, Refusal> {
-        if let Some(revision) = state.memory().answers.find(&self.request) {
-            return Ok(Decided::done(*revision, Vec::new()));
+        if let Some(decided) = Decided::repeated(state, self.request) {
+            return Ok(decided);
         }
         // Half of the table is reserved for administrators: a flood of rejects must not stop them from disabling
         // someone.
-        if state.memory().answers.len() >= limits::ANSWERS / 2 {
-            return Err(Refusal::LimitReached);
-        }
+        Refusal::LimitReached.unless(state.memory().answers.len() < limits::ANSWERS / 2)?;
         let revision = state.revision();
         let entry = RejectsEntry {
             node: self.node,
@@ -66,13 +64,8 @@ impl SummarizeRejects {
             rejects: self.rejects,
             refused_place: self.refused_place.clone(),
         };
-        let answered = Event::Admin(AdminEvent::RequestAnswered {
-            request: self.request,
-            revision,
-        });
-        Ok(Decided::done(
-            revision,
-            vec![Event::Login(LoginEvent::RejectsSummarized(entry)), answered],
-        ))
+        let summarized = Event::Login(LoginEvent::RejectsSummarized(entry));
+        let events = vec![summarized, Event::answered(self.request, revision)];
+        Ok(Decided::done(revision, events))
     }
 }

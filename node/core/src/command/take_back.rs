@@ -10,12 +10,8 @@ use minicbor::{Decode, Encode};
 
 use crate::{
     audit::ChangeKind,
-    command::{
-        Actor,
-        administer::{Request, answer_again_or_next},
-    },
+    command::{Actor, answer_once},
     decide::Decided,
-    event::{AdminEvent, Event},
     ids::{Fingerprint, NodeId, PendingId},
     outcome::Refusal,
     permissions::Permission,
@@ -42,18 +38,11 @@ pub struct TakeBack {
 
 impl TakeBack {
     pub(crate) fn decide(&self, state: &State) -> Result<Decided, Refusal> {
-        let revision = match answer_again_or_next(state, self.request, &self.actor)? {
-            Request::Answered(decided) => return Ok(decided),
-            Request::New(revision) => revision,
-        };
-        let pending = pending_of(state, &self.actor, self.pending)?;
-        let by = (self.actor, self.node);
-        let mut events = pending.take_back(state, revision, ChangeKind::TakeBackChange, by);
-        events.push(Event::Admin(AdminEvent::RequestAnswered {
-            request: self.request,
-            revision,
-        }));
-        Ok(Decided::done(revision, events))
+        answer_once(state, self.request, &self.actor, |revision| {
+            let pending = pending_of(state, &self.actor, self.pending)?;
+            let entry = pending.entry(ChangeKind::TakeBackChange, self.actor, self.node);
+            Ok(pending.take_back(state, revision, entry))
+        })
     }
 }
 
@@ -73,15 +62,8 @@ impl TakeBackOverdue {
         let Some(pending) = state.pending_change(self.pending) else {
             return Ok(Decided::done(state.revision(), Vec::new()));
         };
-        if !pending.is_overdue(now_ms) {
-            return Err(Refusal::NotOverdue);
-        }
-        let revision = state.next_revision();
-        // Recorded in the name of whoever made the change and did not confirm it.
-        let by = (pending.actor, self.node);
-        let mut events = pending.take_back(state, revision, ChangeKind::ChangeNotConfirmed, by);
-        events.push(Event::Admin(AdminEvent::RevisionSpent(revision)));
-        Ok(Decided::done(revision, events))
+        Refusal::NotOverdue.unless(pending.is_overdue(now_ms))?;
+        Ok(Decided::done(state.next_revision(), pending.expire(state, self.node)))
     }
 }
 

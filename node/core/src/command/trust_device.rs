@@ -10,7 +10,7 @@ use crate::{
     audit::{ChangeEntry, ChangeKind, Object},
     command::Actor,
     decide::Decided,
-    event::{AdminEvent, Event, SessionEvent},
+    event::{Event, SessionEvent},
     ids::{DeviceId, Fingerprint, NodeId},
     limits, names,
     outcome::{Field, Refusal},
@@ -46,24 +46,20 @@ pub struct TrustDevice {
 
 impl TrustDevice {
     pub(crate) fn decide(&self, state: &State, now_ms: u64) -> Result<Decided, Refusal> {
-        if let Some(revision) = state.memory().answers.find(&self.request) {
-            return Ok(Decided::done(*revision, Vec::new()));
+        if let Some(decided) = Decided::repeated(state, self.request) {
+            return Ok(decided);
         }
         if self.name.len() > limits::DEVICE_NAME_BYTES || !names::is_label(&self.name) {
             return Err(Refusal::Invalid(Field::Name));
         }
         let user = self.accepted(state)?;
-        if self.device == DeviceId(0) || state.device(self.device).is_some() {
-            return Err(Refusal::IdTaken);
-        }
+        Refusal::IdTaken.unless(self.device != DeviceId(0) && state.device(self.device).is_none())?;
         let mut ends = self.evicted(state);
         ends.extend(displaced(state, user, &ends));
-        let is_full = state.device_count().saturating_sub(ends.len()) >= limits::DEVICES;
+        Refusal::LimitReached.unless(state.device_count().saturating_sub(ends.len()) < limits::DEVICES)?;
         // Half of the remembered answers are reserved for administrators: users who log in must not be able to block
         // their work.
-        if is_full || state.memory().answers.len() >= limits::ANSWERS / 2 {
-            return Err(Refusal::LimitReached);
-        }
+        Refusal::LimitReached.unless(state.memory().answers.len() < limits::ANSWERS / 2)?;
         let revision = state.next_revision();
         let mut events = Vec::with_capacity(2 * ends.len() + 3);
         for device in ends {
@@ -76,10 +72,7 @@ impl TrustDevice {
             device: self.made(state, user, now_ms),
         }));
         events.push(self.recorded(user, ChangeKind::TrustDevice, self.device, user));
-        events.push(Event::Admin(AdminEvent::RequestAnswered {
-            request: self.request,
-            revision,
-        }));
+        events.push(Event::answered(self.request, revision));
         Ok(Decided::done(revision, events))
     }
 
@@ -88,11 +81,9 @@ impl TrustDevice {
         let offer = state.memory().offers.find(&self.login).ok_or(Refusal::NotFound)?;
         let user = state.user(offer.user).ok_or(Refusal::NotFound)?;
         let is_same = user.revision == offer.revision && state.epochs(offer.client, offer.user) == Some(offer.epochs);
-        match (is_same, user.may_trust(state.policy())) {
-            (true, true) => Ok(user),
-            (true, false) => Err(Refusal::NotAllowed),
-            (false, _) => Err(Refusal::Stale),
-        }
+        Refusal::Stale.unless(is_same)?;
+        Refusal::NotAllowed.unless(user.may_trust(state.policy()))?;
+        Ok(user)
     }
 
     /// The browser's former device, if it still exists and the proof is right.
@@ -103,6 +94,7 @@ impl TrustDevice {
     }
 
     fn made(&self, state: &State, user: &User, now_ms: u64) -> Device {
+        let offer = state.memory().offers.find(&self.login);
         let lasts_ms = state.policy().role(user.role).trust_ms;
         Device {
             id: self.device,
@@ -112,36 +104,20 @@ impl TrustDevice {
             trusted_ms: now_ms,
             expires_ms: now_ms.saturating_add(lasts_ms),
             used_ms: None,
-            proof: state
-                .memory()
-                .offers
-                .find(&self.login)
-                .and_then(|offer| offer.proof.clone()),
+            proof: offer.and_then(|offer| offer.proof.clone()),
         }
     }
 
     fn recorded(&self, by: &User, kind: ChangeKind, device: DeviceId, owner: &User) -> Event {
-        Event::Admin(AdminEvent::ChangeRecorded(ChangeEntry {
-            actor: Actor::Owner { user: by.id },
-            node: self.node,
-            kind,
-            object: Object::Device(device, owner.id),
-            name: owner.name.to_string().into(),
-            owner: None,
-            actor_name: None,
-            differences: None,
-        }))
+        let (actor, object) = (Actor::Owner { user: by.id }, Object::Device(device, owner.id));
+        Event::recorded(ChangeEntry::new(actor, self.node, kind, object, owner.name.to_string()))
     }
 }
 
 /// The user's oldest devices, as many as must make room for a new one.
 fn displaced<'a>(state: &'a State, user: &User, ends: &[&Device]) -> Vec<&'a Device> {
     let stays = |device: &&Device| ends.iter().all(|end| end.id != device.id);
-    let kept: Vec<&Device> = state
-        .devices_of(user.id)
-        .map(|device| &**device)
-        .filter(stays)
-        .collect();
+    let kept = Vec::from_iter(state.devices_of(user.id).map(|device| &**device).filter(stays));
     let too_many = (kept.len() + 1).saturating_sub(limits::DEVICES_PER_USER);
     kept.into_iter().take(too_many).collect()
 }

@@ -1,8 +1,6 @@
 //! Makes a change that is taken back unless it is confirmed in time. Issued for an actor, who needs no more permissions
 //! than for the change itself.
 
-use std::sync::Arc;
-
 use minicbor::{Decode, Encode};
 
 use crate::{
@@ -59,12 +57,8 @@ impl TryChange {
         if !limits::CONFIRM_WITHIN_MS.contains(&self.within_ms) {
             return Err(Refusal::Invalid(Field::ConfirmWithin));
         }
-        if state.pending_change(self.pending).is_some() {
-            return Err(Refusal::IdTaken);
-        }
-        if state.pending().count() >= limits::PENDING {
-            return Err(Refusal::LimitReached);
-        }
+        Refusal::IdTaken.unless(state.pending_change(self.pending).is_none())?;
+        Refusal::LimitReached.unless(state.pending().count() < limits::PENDING)?;
         let former = Former::of(state, changed).ok_or(Refusal::Invalid(Field::ConfirmWithin))?;
         let pending = Pending {
             id: self.pending,
@@ -77,10 +71,9 @@ impl TryChange {
             name: name_in(&decided.events),
             former,
         };
-        decided.events.extend([
-            pending.recorded(ChangeKind::AwaitConfirmation, (self.actor, self.node)),
-            Event::Admin(AdminEvent::PendingSaved(Arc::new(pending))),
-        ]);
+        let record = Event::recorded(pending.entry(ChangeKind::AwaitConfirmation, self.actor, self.node));
+        let saved = Event::Admin(AdminEvent::PendingSaved(pending.into()));
+        decided.events.extend([record, saved]);
         Ok(decided)
     }
 }

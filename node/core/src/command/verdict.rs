@@ -13,15 +13,16 @@
 use std::sync::Arc;
 
 use crate::{
+    change::require,
     command::{CodeProof, Judged, Method, approval},
     configured::Client,
     decide::Decided,
-    event::{Event, LoginEvent, PasswordSource, SessionEvent},
+    event::{Event, LoginEvent, SessionEvent},
     limits,
     outcome::{Field, Reason, Refusal, Verdict},
     plan::{Grounds, LoginContext, Plan, plan},
     records::{ClientKind, Policy, User},
-    state::{RememberedVerdict, State},
+    state::{RememberedVerdict, SourceDigest, State},
 };
 
 /// Everything that a verdict depends on, as it is now.
@@ -44,9 +45,7 @@ pub(super) fn decide_verdict(
     verdict: impl FnOnce(&Subject<'_>) -> Result<Decided, Refusal>,
 ) -> Result<Decided, Refusal> {
     // Its codes are used up, and the node does not know yet that the login waits.
-    if state.waiting_since(judged, now_ms).is_some() {
-        return Err(Refusal::Stale);
-    }
+    Refusal::Stale.unless(state.waiting_since(judged, now_ms).is_none())?;
     decide_final_verdict(state, judged, now_ms, |subject| {
         approval::hold(subject, with_grounds(verdict(subject)?, subject.plan.grounds()))
     })
@@ -70,10 +69,7 @@ pub(super) fn decide_final_verdict(
             decided
         }
     };
-    let is_written = !decided.events.is_empty();
-    if is_written && !state.memory().has_room() {
-        return Err(Refusal::LimitReached);
-    }
+    Refusal::LimitReached.unless(decided.events.is_empty() || state.memory().has_room())?;
     Ok(decided)
 }
 
@@ -102,22 +98,14 @@ impl Decided {
 }
 
 fn check_shape(judged: &Judged) -> Result<(), Refusal> {
-    if !judged.facts.is_bounded() {
-        return Err(Refusal::Invalid(Field::Fact));
-    }
-    match judged.conversation.is_some() == judged.proof.is_some() {
-        true => Ok(()),
-        false => Err(Refusal::Invalid(Field::Judgement)),
-    }
+    require(judged.facts.is_bounded(), Field::Fact)?;
+    let has_both_or_neither = judged.conversation.is_some() == judged.proof.is_some();
+    require(has_both_or_neither, Field::Judgement)
 }
 
 fn check_age(judged: &Judged, now_ms: u64) -> Result<(), Refusal> {
-    if judged.received_ms.saturating_add(limits::JUDGEMENT_MS) < now_ms {
-        return Err(Refusal::TooOld);
-    }
-    if judged.received_ms > now_ms.saturating_add(limits::JUDGEMENT_MS) {
-        return Err(Refusal::ClockAhead);
-    }
+    Refusal::TooOld.unless(judged.received_ms.saturating_add(limits::JUDGEMENT_MS) >= now_ms)?;
+    Refusal::ClockAhead.unless(judged.received_ms <= now_ms.saturating_add(limits::JUDGEMENT_MS))?;
     Ok(())
 }
 
@@ -140,9 +128,8 @@ fn remembered(state: &State, judged: &Judged, now_ms: u64) -> Option<Decided> {
     // A NAS signs a packet anew when it sends it to another node, so the same answer is a repetition. API clients name
     // their repetitions, which are then found by their fingerprint; the same answer under another name comes from
     // someone who has found it.
-    let signs_anew = state
-        .client_kind(judged.client)
-        .is_some_and(ClientKind::signs_repetitions);
+    let kind = state.client_kind(judged.client);
+    let signs_anew = kind.is_some_and(ClientKind::signs_repetitions);
     let same_answer = signs_anew && Some(spent.proof) == judged.proof && spent.remembered.client == judged.client;
     Some(match same_answer {
         true => repeat_verdict(state, judged, &spent.remembered),
@@ -164,24 +151,19 @@ fn repeat_verdict(state: &State, judged: &Judged, former: &RememberedVerdict) ->
 
 /// Everything that the login was judged by, if none of it has changed.
 fn current<'a>(state: &'a State, judged: &'a Judged, now_ms: u64) -> Option<Subject<'a>> {
-    let client = state
-        .client(judged.client)
-        .filter(|client| client.revision == judged.client_revision)?;
-    let policy = Some(state.policy()).filter(|policy| policy.revision == judged.policy_revision)?;
+    let (client, policy) = (state.client(judged.client)?, state.policy());
+    if client.revision != judged.client_revision || policy.revision != judged.policy_revision {
+        return None;
+    }
     let user = match judged.user {
         Some((id, revision)) => Some(state.user(id).filter(|user| user.revision == revision)?),
         None => None,
     };
-    let still_absent = judged
-        .absent
-        .as_ref()
-        .is_none_or(|name| state.user_by_name(name).is_none());
-    let same_password = judged
-        .password_revision
-        .is_none_or(|revision| user.is_none_or(|user| user.password_revision == revision));
-    let still_recalled = judged
-        .recalled_ms
-        .is_none_or(|at_ms| user.is_some_and(|user| state.recalled_ms(user, now_ms) == Some(at_ms)));
+    let still_absent = judged.absent.iter().all(|name| state.user_by_name(name).is_none());
+    let checked = judged.password_revision.zip(user);
+    let same_password = checked.is_none_or(|(revision, user)| user.password_revision == revision);
+    let recalled_ms = || user.and_then(|user| state.recalled_ms(user, now_ms));
+    let still_recalled = judged.recalled_ms.is_none() || judged.recalled_ms == recalled_ms();
     let question = LoginContext::of_verdict(client, user.map(|user| &**user), judged, now_ms);
     // The plan by the current rules, whatever the judging node took them to be.
     let plan = plan(state, &question).filter(|plan| {
@@ -253,19 +235,16 @@ impl Subject<'_> {
         }
     }
 
-    /// Why a right password is not enough. Asked only where a login is accepted: wrong codes count as usual.
-    pub fn password_due(&self, user: &User) -> Option<Reason> {
-        let due = user.is_password_due(&self.policy.passwords, self.now_ms);
-        (due && self.asks_for_password()).then_some(Reason::PasswordExpired)
+    /// As [`Subject::barred`], and also if the password must be changed first. Only an accept asks this, so wrong codes
+    /// count as usual.
+    pub fn barred_from_accept(&self, user: &User) -> Option<Reason> {
+        let is_due = self.asks_for_password() && user.is_password_due(&self.policy.passwords, self.now_ms);
+        self.barred(user).or(is_due.then_some(Reason::PasswordExpired))
     }
 
     /// Whether the password is required or a passkey replaces it, and the user's directory is disabled or gone.
     fn lacks_directory(&self, user: &User) -> bool {
-        let directory = user
-            .origin
-            .as_ref()
-            .map(|origin| self.state.directory(origin.directory));
-        let silent = directory.is_some_and(|found| !found.is_some_and(|directory| directory.enabled));
+        let silent = user.origin.is_some() && self.state.enabled_directory_of(user).is_none();
         silent && (self.asks_for_password() || self.judged.facts.method == Method::Passkey)
     }
 
@@ -284,11 +263,6 @@ impl Subject<'_> {
         !self.asks_for_password() || self.judged.password_revision.is_some()
     }
 
-    /// The source of the password.
-    pub fn source(&self) -> PasswordSource {
-        PasswordSource::of(self.judged, self.state.level())
-    }
-
     /// The side effects of an accept: the counts of wrong codes, and of wrong passwords from this source, end, and the
     /// use of a device is recorded.
     pub fn events_on_accept(&self, user: &User) -> Vec<Event> {
@@ -300,8 +274,8 @@ impl Subject<'_> {
             events.push(Event::Login(LoginEvent::GuessesCounted(user.id, None)));
         }
         if self.asks_for_password()
-            && let source = self.source()
-            && self.state.memory().delays.find(&(user.id, source.0)).is_some()
+            && let source = SourceDigest::of(self.judged, self.state.level())
+            && self.state.memory().delays.find(&(user.id, source)).is_some()
         {
             events.push(Event::Login(LoginEvent::PasswordDelayForgotten {
                 user: user.id,

@@ -149,11 +149,7 @@ pub struct ApplicationSettings {
 impl Settings for ApplicationSettings {
     const WHAT: &'static str = "application";
     const PERMISSION: Permission = Permission::ManageApplications;
-    const PLACES: Places = Places {
-        enabled: 3,
-        revision: 4,
-        epoch: None,
-    };
+    const PLACES: Places = Places::new(3, 4, None);
 
     fn name(&self) -> &str {
         &self.name
@@ -172,54 +168,38 @@ impl Settings for ApplicationSettings {
     fn check(&self, state: &State) -> Violations {
         let mut found = Violations::default();
         found.name::<ApplicationId>(&self.name);
-        found.require(
-            Factor::may_be_asked(&self.factors),
-            Field::Factors,
-            msg::is_invalid_combination(),
-            msg::use_valid_factors(),
-        );
+        if !Factor::may_be_asked(&self.factors) {
+            found.add(Field::Factors, msg::is_invalid_combination(), msg::use_valid_factors());
+        }
         let codes = self.factors.iter().filter_map(|factor| factor.code_kinds()).count();
-        found.require(
-            codes == 1 || !self.takes_passkey(),
-            Field::Factors,
-            msg::is_invalid_combination(),
-            msg::passkey_stands_alone(),
-        );
-        found.require(
-            !self.takes_qr() || self.factors.last() != Some(&Factor::Password),
-            Field::Factors,
-            msg::is_invalid_combination(),
-            msg::qr_code_comes_last(),
-        );
+        if codes != 1 && self.takes_passkey() {
+            let hint = msg::passkey_stands_alone();
+            found.add(Field::Factors, msg::is_invalid_combination(), hint);
+        }
+        if self.takes_qr() && self.factors.last() == Some(&Factor::Password) {
+            found.add(Field::Factors, msg::is_invalid_combination(), msg::qr_code_comes_last());
+        }
         // Users who are let through without a token still have to prove a password.
         let has_both = self.asks_for_password() && self.factors.len() > 1;
-        found.require(
-            self.passthru_until_ms.is_none() || has_both,
-            Field::PassthruUntil,
-            msg::cannot_be_combined_with_factors(),
-            msg::set_only_with_password_and_code(),
-        );
-        found.require(
-            self.enrolment.fits(&self.factors),
-            Field::Enrolment,
-            msg::cannot_be_combined_with_factors(),
-            msg::use_valid_enrolment(),
-        );
+        if self.passthru_until_ms.is_some() && !has_both {
+            let hint = msg::set_only_with_password_and_code();
+            found.add(Field::PassthruUntil, msg::cannot_be_combined_with_factors(), hint);
+        }
+        if !self.enrolment.fits(&self.factors) {
+            let hint = msg::use_valid_enrolment();
+            found.add(Field::Enrolment, msg::cannot_be_combined_with_factors(), hint);
+        }
         self.approval.iter().for_each(|approval| approval.check(&mut found));
         // The token would exist before anybody has approved.
-        found.require(
-            self.approval.is_none() || self.enrolment == Enrolment::Off,
-            Field::Enrolment,
-            msg::cannot_be_combined_with_approval(),
-            msg::enrol_at_portal_instead(),
-        );
+        if self.approval.is_some() && self.enrolment != Enrolment::Off {
+            let hint = msg::enrol_at_portal_instead();
+            found.add(Field::Enrolment, msg::cannot_be_combined_with_approval(), hint);
+        }
         self.own.over(state.policy()).check_judging(&mut found);
-        found.require(
-            self.replies.are_valid(),
-            Field::Text.named("replies"),
-            msg::has_undisplayable_text(),
-            msg::use_single_lines(limits::PROMPT_BYTES),
-        );
+        if !self.replies.are_valid() {
+            let hint = msg::use_single_lines(limits::PROMPT_BYTES);
+            found.add(Field::Text.named("replies"), msg::has_undisplayable_text(), hint);
+        }
         found
     }
 }

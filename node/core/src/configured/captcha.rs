@@ -9,7 +9,7 @@ use crate::{
         values::{Values, flag, list, number, secret, text},
     },
     change::Referrers,
-    configured::{Behavior, Places, Record, Secrets, Settings},
+    configured::{Behavior, Record, Secrets, Settings},
     ids::{Sealed, identifier},
     level::Level,
     limits,
@@ -61,8 +61,9 @@ pub struct CaptchaSettings {
 }
 
 /// The kinds of CAPTCHA.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode, strum::IntoStaticStr, strum::EnumIter)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
 #[cbor(index_only)]
+#[derive(strum::IntoStaticStr, strum::EnumIter, strum::EnumString)]
 #[strum(serialize_all = "snake_case", const_into_str)]
 pub enum CaptchaKind {
     /// A proof of work, which the cluster checks itself.
@@ -97,7 +98,6 @@ impl Default for CaptchaSettings {
 impl Settings for CaptchaSettings {
     const WHAT: &'static str = "CAPTCHA profile";
     const PERMISSION: Permission = Permission::ManagePolicy;
-    const PLACES: Places = Places::FIRST;
 
     fn name(&self) -> &str {
         &self.name
@@ -113,40 +113,24 @@ impl Settings for CaptchaSettings {
             ("site_key", self.site_key.len()),
             ("secret_key", self.secret_key.0.len()),
         ] {
-            found.require(
-                bytes > 0 || self.kind == CaptchaKind::BuiltIn,
-                at(name),
-                msg::is_empty(),
-                None,
-            );
+            if bytes == 0 && self.kind != CaptchaKind::BuiltIn {
+                found.add(at(name), msg::is_empty(), None);
+            }
         }
-        found.require(
-            self.secret_key.0.len() <= limits::SEALED_BYTES,
-            at("secret_key"),
-            msg::is_too_long(),
-            None,
-        );
-        let hint = msg::use_origin();
-        found.require(
-            host_of(&self.service_url).is_some(),
-            at("service_url"),
-            msg::is_invalid(),
-            hint,
-        );
+        if self.secret_key.0.len() > limits::SEALED_BYTES {
+            found.add(at("secret_key"), msg::is_too_long(), None);
+        }
+        if host_of(&self.service_url).is_none() {
+            found.add(at("service_url"), msg::is_invalid(), msg::use_origin());
+        }
         let is_place = |proxy: &str| proxy.contains(':') && host_of(&format!("https://{proxy}")).is_some();
-        found.require(
-            self.proxy.as_deref().is_none_or(is_place),
-            at("proxy"),
-            msg::is_invalid(),
-            msg::use_host_and_port(),
-        );
+        if !self.proxy.as_deref().is_none_or(is_place) {
+            found.add(at("proxy"), msg::is_invalid(), msg::use_host_and_port());
+        }
         let is_pem = |pem: &str| pem.len() <= limits::CAPTCHA_CA_BYTES && pem.contains("-----BEGIN CERTIFICATE-----");
-        found.require(
-            self.ca_pem.as_deref().is_none_or(is_pem),
-            at("ca_pem"),
-            msg::is_invalid(),
-            msg::provide_pem_certificates(),
-        );
+        if !self.ca_pem.as_deref().is_none_or(is_pem) {
+            found.add(at("ca_pem"), msg::is_invalid(), msg::provide_pem_certificates());
+        }
         found
     }
 }
@@ -187,10 +171,8 @@ impl Behavior for CaptchaId {
         values.put("service_url", text(service_url));
         values.put("proxy", list(proxy));
         // Too long for a record, which only says that it has changed.
-        values.put(
-            "ca_pem",
-            ca_pem.as_ref().and_then(|pem| secret(&pem.as_bytes().to_vec().into())),
-        );
+        let pem = ca_pem.as_ref().map(|pem| Sealed::from(pem.as_bytes().to_vec()));
+        values.put("ca_pem", pem.as_ref().and_then(secret));
     }
 
     fn other_referrers(self, state: &State) -> Referrers<'_> {
@@ -202,16 +184,14 @@ impl Behavior for CaptchaId {
 impl Violations {
     /// The CAPTCHA profile that other settings refer to.
     pub(crate) fn captcha(&mut self, captcha: Option<CaptchaId>, state: &State) {
-        let exists = captcha.is_none_or(|id| state.captcha(id).is_some());
-        self.require(exists, Field::Settings.named("captcha"), msg::does_not_exist(), None);
+        if captcha.is_some_and(|id| state.captcha(id).is_none()) {
+            self.add(Field::Settings.named("captcha"), msg::does_not_exist(), None);
+        }
     }
 }
 
 impl Values {
     pub(crate) fn captcha_in_use(&mut self, state: &State, id: Option<CaptchaId>) {
-        self.put(
-            "captcha",
-            list(id.and_then(|id| state.captcha(id)).map(|captcha| &captcha.name)),
-        );
+        self.put("captcha", id.and_then(|id| text(&state.captcha(id)?.name)));
     }
 }

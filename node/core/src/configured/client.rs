@@ -169,11 +169,7 @@ impl Default for ClientSettings {
 impl Settings for ClientSettings {
     const WHAT: &'static str = "client";
     const PERMISSION: Permission = Permission::ManageClients;
-    const PLACES: Places = Places {
-        enabled: 11,
-        revision: 12,
-        epoch: Some(13),
-    };
+    const PLACES: Places = Places::new(11, 12, Some(13));
 
     fn name(&self) -> &str {
         &self.name
@@ -194,38 +190,25 @@ impl Settings for ClientSettings {
         found.label(Field::Note, self.note.as_deref().unwrap_or_default());
         if let Some(nas_identifier) = &self.nas_identifier {
             found.text(Field::NasIdentifier, nas_identifier);
-            found.advise(
-                !self.is_of_api(),
-                Field::NasIdentifier,
-                msg::is_only_for_radius(),
-                msg::omit_field(),
-            );
+            if self.is_of_api() {
+                found.advise(Field::NasIdentifier, msg::is_only_for_radius(), msg::omit_field());
+            }
         }
-        let secrets = self.secrets.len() <= limits::SECRETS_PER_CLIENT && self.secrets.iter().all(is_sealed);
-        found.require(secrets, Field::Secrets, msg::has_invalid_secrets(), None);
+        if self.secrets.len() > limits::SECRETS_PER_CLIENT || !self.secrets.iter().all(is_sealed) {
+            found.add(Field::Secrets, msg::has_invalid_secrets(), None);
+        }
         let application = state.application(self.application);
-        self.check_modes(
-            application.is_none_or(|application| application.asks_for_code()),
-            &mut found,
-        );
-        found.require(
-            self.retry_timeout_ms > 0,
-            Field::RetryTimeout,
-            msg::is_zero(),
-            msg::set_retry_timeout(),
-        );
-        found.require(
-            self.retry_tries > 0,
-            Field::RetryTries,
-            msg::is_zero(),
-            msg::set_retry_tries(),
-        );
-        found.require(
-            application.is_some(),
-            Field::Application,
-            msg::does_not_exist(),
-            msg::use_application_id_or_name(),
-        );
+        self.check_modes(application.is_none_or(|it| it.asks_for_code()), &mut found);
+        if self.retry_timeout_ms == 0 {
+            found.add(Field::RetryTimeout, msg::is_zero(), msg::set_retry_timeout());
+        }
+        if self.retry_tries == 0 {
+            found.add(Field::RetryTries, msg::is_zero(), msg::set_retry_tries());
+        }
+        if application.is_none() {
+            let hint = msg::use_application_id_or_name();
+            found.add(Field::Application, msg::does_not_exist(), hint);
+        }
         found.groups(Field::RequiredGroups, &self.entrance.required_groups);
         found.networks(Field::BlockedNetworks, self.entrance.blocked.iter());
         self.check_trusted(application.map(|application| &**application), &mut found);
@@ -285,10 +268,8 @@ impl Behavior for ClientId {
         values.put("blocked_networks", list(&entrance.blocked));
         for kind in [FactorKind::Password, FactorKind::Code] {
             let waiving = entrance.trusted.iter().filter(|trusted| trusted.waives == kind);
-            values.put(
-                format!("networks_without_{}", kind.into_str()),
-                list(waiving.map(|trusted| trusted.network)),
-            );
+            let networks = list(waiving.map(|trusted| trusted.network));
+            values.put(format!("networks_without_{}", kind.into_str()), networks);
         }
         match *cut {
             Cut::ByToken => {}
@@ -313,10 +294,7 @@ impl Behavior for ClientId {
         // Anyone who may change clients must not hand sessions of the console or of a portal to another site.
         require(!has_pages || !settings.has_login_page(), Field::Urls)?;
         let mut networks = settings.radius_networks().iter();
-        match networks.all(|network| state.networks().has_room(network, self)) {
-            true => Ok(()),
-            false => Err(Refusal::LimitReached),
-        }
+        Refusal::LimitReached.unless(networks.all(|network| state.networks().has_room(network, self)))
     }
 
     fn other_referrers(self, state: &State) -> Referrers<'_> {
@@ -363,28 +341,19 @@ impl ClientSettings {
     /// Modes and application must fit each other: a mode without its factor could reject every login, or accept every
     /// one.
     fn check_modes(&self, is_asked_for_code: bool, found: &mut Violations) {
-        found.require(
-            self.modes.are_valid(),
-            Field::Modes,
-            msg::is_invalid_combination(),
-            msg::use_valid_modes(),
-        );
-        found.advise(
-            !self.modes.passcode_only || is_asked_for_code,
-            Field::Modes,
-            msg::needs_code_factor(),
-            msg::choose_application_with_code(),
-        );
+        if !self.modes.are_valid() {
+            found.add(Field::Modes, msg::is_invalid_combination(), msg::use_valid_modes());
+        }
+        if self.modes.passcode_only && !is_asked_for_code {
+            let hint = msg::choose_application_with_code();
+            found.advise(Field::Modes, msg::needs_code_factor(), hint);
+        }
         let path = match self.cut {
             Cut::ByToken => return,
             Cut::At(_) => {
-                let hint = msg::use_separator();
-                found.require(
-                    self.cut.is_valid(),
-                    Field::Cut.named("separator"),
-                    msg::is_invalid(),
-                    hint,
-                );
+                if !self.cut.is_valid() {
+                    found.add(Field::Cut.named("separator"), msg::is_invalid(), msg::use_separator());
+                }
                 "separator"
             }
             Cut::Length(length) => {
@@ -393,12 +362,10 @@ impl ClientSettings {
                 "code_length"
             }
         };
-        found.require(
-            self.modes.one_step,
-            Field::Cut.named(path),
-            msg::is_only_for_one_step(),
-            msg::allow_one_step(),
-        );
+        if !self.modes.one_step {
+            let field = Field::Cut.named(path);
+            found.add(field, msg::is_only_for_one_step(), msg::allow_one_step());
+        }
     }
 
     /// Something has to be left to prove. Where a rule chooses another application, the same is ensured when the login
@@ -410,31 +377,25 @@ impl ClientSettings {
         let is_settled = |factor: Factor| self.modes.passcode_only && factor == Factor::Password;
         for (place, trusted) in trusted.iter().enumerate() {
             let is_left = |factor: &Factor| !is_settled(*factor) && FactorKind::of(*factor) != trusted.waives;
-            found.require(
-                application.factors.iter().any(is_left),
-                Field::TrustedNetworks.part(format_args!("[{place}].waives")),
-                msg::waives_all_factors(),
-                msg::waive_fewer_factors(),
-            );
+            if !application.factors.iter().any(is_left) {
+                let field = Field::TrustedNetworks.part(format_args!("[{place}].waives"));
+                found.add(field, msg::waives_all_factors(), msg::waive_fewer_factors());
+            }
         }
     }
 
     fn check_networks(&self, found: &mut Violations) {
         let (least, most) = (usize::from(!self.is_of_api()), limits::NETWORKS_PER_CLIENT);
-        found.require(
-            (least..=most).contains(&self.networks.len()),
-            Field::Networks,
-            msg::has_wrong_number_of_entries(),
-            msg::use_networks(least, most),
-        );
+        if !(least..=most).contains(&self.networks.len()) {
+            let hint = msg::use_networks(least, most);
+            found.add(Field::Networks, msg::has_wrong_number_of_entries(), hint);
+        }
         for (place, network) in self.networks.iter().take(most).enumerate() {
             found.network(Field::Networks, place, network);
-            found.require(
-                !self.networks[..place].contains(network),
-                Field::Networks.part(format_args!("[{place}]")),
-                msg::is_listed_twice(),
-                msg::list_each_network_once(),
-            );
+            if self.networks[..place].contains(network) {
+                let hint = msg::list_each_network_once();
+                found.add(Field::Networks.item(place), msg::is_listed_twice(), hint);
+            }
         }
     }
 

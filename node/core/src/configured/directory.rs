@@ -62,11 +62,7 @@ pub struct DirectorySettings {
 impl Settings for DirectorySettings {
     const WHAT: &'static str = "directory";
     const PERMISSION: Permission = Permission::ManageDirectories;
-    const PLACES: Places = Places {
-        enabled: 4,
-        revision: 5,
-        epoch: None,
-    };
+    const PLACES: Places = Places::new(4, 5, None);
 
     fn name(&self) -> &str {
         &self.name
@@ -83,54 +79,33 @@ impl Settings for DirectorySettings {
         let mut found = Violations::default();
         found.name::<DirectoryId>(&self.name);
         self.outline.iter().for_each(|outline| outline.check(&mut found));
-        found.require(
-            (1..=limits::SETTINGS_BYTES).contains(&self.adapter.0.len()),
-            Field::Settings,
-            msg::is_too_long(),
-            msg::use_at_most_bytes(limits::SETTINGS_BYTES),
-        );
+        if !(1..=limits::SETTINGS_BYTES).contains(&self.adapter.0.len()) {
+            let hint = msg::use_at_most_bytes(limits::SETTINGS_BYTES);
+            found.add(Field::Settings, msg::is_too_long(), hint);
+        }
         let is_domain = |domain: &str| names::is_canonical(&UserName::new(domain, "x"));
         let hint = msg::use_domain_as_typed();
-        found.require(
-            is_domain(&self.domain),
-            Field::Domain,
-            msg::is_not_a_domain(),
-            hint.clone(),
-        );
+        if !is_domain(&self.domain) {
+            found.add(Field::Domain, msg::is_not_a_domain(), hint.clone());
+        }
         let aliases = &self.naming.aliases;
         found.count(Field::Aliases, aliases.len(), limits::DOMAIN_ALIASES);
         let is_other = |alias: &str| !alias.is_empty() && *alias != *self.domain;
-        found.require(
-            aliases.iter().all(|alias| is_other(alias)),
-            Field::Aliases,
-            msg::has_own_domain(),
-            msg::list_other_domain_names(),
-        );
-        found.require(
-            aliases.is_sorted_by(|former, next| former < next) && aliases.iter().all(|alias| is_domain(alias)),
-            Field::Aliases,
-            msg::has_invalid_or_duplicate_domain(),
-            hint,
-        );
+        if !aliases.iter().all(|alias| is_other(alias)) {
+            found.add(Field::Aliases, msg::has_own_domain(), msg::list_other_domain_names());
+        }
+        if !aliases.is_sorted_by(|former, next| former < next) || !aliases.iter().all(|alias| is_domain(alias)) {
+            found.add(Field::Aliases, msg::has_invalid_or_duplicate_domain(), hint);
+        }
         let (local, hint) = (&state.policy().local_domains, msg::remove_local_domain_first());
-        found.require(
-            !local.contains(&self.domain),
-            Field::Domain,
-            msg::is_local_domain(),
-            hint.clone(),
-        );
-        found.require(
-            !aliases.iter().any(|alias| local.contains(alias)),
-            Field::Aliases,
-            msg::has_local_domain(),
-            hint,
-        );
-        found.within(
-            Field::RememberHours,
-            self.memory.hours,
-            0..=limits::REMEMBER_HOURS_MAX,
-            msg::use_range_hours_or_zero,
-        );
+        if local.contains(&self.domain) {
+            found.add(Field::Domain, msg::is_local_domain(), hint.clone());
+        }
+        if aliases.iter().any(|alias| local.contains(alias)) {
+            found.add(Field::Aliases, msg::has_local_domain(), hint);
+        }
+        let (hours, range) = (self.memory.hours, 0..=limits::REMEMBER_HOURS_MAX);
+        found.within(Field::RememberHours, hours, range, msg::use_range_hours_or_zero);
         found
     }
 }
@@ -167,11 +142,8 @@ impl Behavior for DirectoryId {
 
     /// See `check_beside_others`.
     fn obstacles<'a>(settings: &'a DirectorySettings, state: &'a State) -> Referrers<'a> {
-        let users = settings
-            .naming
-            .aliases
-            .iter()
-            .flat_map(|alias| state.users_of_domain(alias));
+        let aliases = settings.naming.aliases.iter();
+        let users = aliases.flat_map(|alias| state.users_of_domain(alias));
         Box::new(users.map(|user| Object::User(user.id)))
     }
 
@@ -195,22 +167,15 @@ impl Behavior for DirectoryId {
     /// again, so no user may have one.
     fn check_beside_others(self, settings: &DirectorySettings, state: &State) -> Result<(), Refusal> {
         // ID 0 stands for no directory.
-        if self == DirectoryId(0) {
-            return Err(Refusal::IdTaken);
-        }
+        Refusal::IdTaken.unless(self != DirectoryId(0))?;
         let holder = |domain: &str| state.directory_of_domain(domain).map(|directory| directory.id);
         require_free(holder(&settings.domain), self)?;
         for alias in &settings.naming.aliases {
             require_free(holder(alias), self)?;
-            if state.users_of_domain(alias).next().is_some() {
-                return Err(Refusal::InUse);
-            }
+            Refusal::InUse.unless(state.users_of_domain(alias).next().is_none())?;
         }
         let mut defaults = state.directories().filter(|directory| directory.is_default());
-        match settings.is_default() && defaults.any(|directory| directory.id != self) {
-            true => Err(Refusal::NameTaken),
-            false => Ok(()),
-        }
+        Refusal::NameTaken.unless(defaults.all(|directory| directory.id == self || !settings.is_default()))
     }
 
     fn other_referrers(self, state: &State) -> Referrers<'_> {

@@ -54,11 +54,7 @@ pub struct GatewaySettings {
 impl Settings for GatewaySettings {
     const WHAT: &'static str = "gateway";
     const PERMISSION: Permission = Permission::ManageGateways;
-    const PLACES: Places = Places {
-        enabled: 3,
-        revision: 6,
-        epoch: None,
-    };
+    const PLACES: Places = Places::new(3, 6, None);
 
     fn name(&self) -> &str {
         &self.name
@@ -74,25 +70,17 @@ impl Settings for GatewaySettings {
         found.name::<GatewayId>(&self.name);
         self.outline.iter().for_each(|outline| outline.check(&mut found));
         let is_repeated = |(place, channel): (usize, &Channel)| self.channels[..place].contains(channel);
-        found.require(
-            !self.channels.is_empty() && !self.channels.iter().enumerate().any(is_repeated),
-            Field::Channels,
-            msg::has_no_or_duplicate_channels(),
-            msg::use_each_channel_once(),
-        );
-        found.require(
-            (1..=limits::GATEWAY_BYTES).contains(&self.adapter.0.len()),
-            Field::Settings,
-            msg::is_too_long(),
-            msg::use_at_most_bytes(limits::GATEWAY_BYTES),
-        );
+        if self.channels.is_empty() || self.channels.iter().enumerate().any(is_repeated) {
+            let hint = msg::use_each_channel_once();
+            found.add(Field::Channels, msg::has_no_or_duplicate_channels(), hint);
+        }
+        if !(1..=limits::GATEWAY_BYTES).contains(&self.adapter.0.len()) {
+            let hint = msg::use_at_most_bytes(limits::GATEWAY_BYTES);
+            found.add(Field::Settings, msg::is_too_long(), hint);
+        }
         if let Some(at_once) = self.at_once {
-            found.within(
-                Field::Settings.named("at_once"),
-                at_once,
-                limits::AT_ONCE,
-                msg::use_range_messages,
-            );
+            let place = Field::Settings.named("at_once");
+            found.within(place, at_once, limits::AT_ONCE, msg::use_range_messages);
         }
         found
     }

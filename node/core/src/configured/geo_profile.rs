@@ -7,7 +7,7 @@ use quorate_message::msg;
 
 use crate::{
     audit::values::{Values, flag, list, text},
-    configured::{Behavior, Places, Record, Settings},
+    configured::{Behavior, Record, Settings},
     ids::identifier,
     level::Level,
     limits,
@@ -129,7 +129,6 @@ impl GeoProfileSettings {
 impl Settings for GeoProfileSettings {
     const WHAT: &'static str = "geographic profile";
     const PERMISSION: Permission = Permission::ManageApplications;
-    const PLACES: Places = Places::FIRST;
 
     fn name(&self) -> &str {
         &self.name
@@ -141,23 +140,18 @@ impl Settings for GeoProfileSettings {
         for (field, areas) in [(Field::Allow, &self.allow), (Field::Deny, &self.deny)] {
             found.count(field, areas.len(), limits::AREAS);
             for (place, area) in areas.iter().take(limits::AREAS).enumerate() {
-                let part = field.part(format_args!("[{place}]"));
-                found.require(
-                    area.to_string().parse().as_ref() == Ok(area),
-                    part.clone(),
-                    msg::is_invalid(),
-                    None,
-                );
-                let is_once = field == Field::Allow || !self.allow.contains(area);
-                found.require(is_once, part, msg::is_listed_twice(), msg::allow_or_deny());
+                let part = field.item(place);
+                if area.to_string().parse().as_ref() != Ok(area) {
+                    found.add(part.clone(), msg::is_invalid(), None);
+                }
+                if field == Field::Deny && self.allow.contains(area) {
+                    found.add(part, msg::is_listed_twice(), msg::allow_or_deny());
+                }
             }
         }
-        found.require(
-            self.allow_others || !self.allow.is_empty(),
-            Field::Allow,
-            msg::is_empty(),
-            msg::allow_some_area(),
-        );
+        if !self.allow_others && self.allow.is_empty() {
+            found.add(Field::Allow, msg::is_empty(), msg::allow_some_area());
+        }
         found
     }
 }

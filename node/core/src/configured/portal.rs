@@ -9,8 +9,8 @@ use crate::{
     audit::values::{Values, flag, labels, name_or_id, text},
     change::require,
     configured::{
-        Behavior, CaptchaId, ClientId, ClientSettings, ConfiguredKind, GeoProfileId, Places, Record, Reference,
-        Registered, Settings, SyslogProfileId,
+        Behavior, CaptchaId, ClientId, ClientSettings, ConfiguredKind, GeoProfileId, Record, Reference, Registered,
+        Settings, SyslogProfileId,
     },
     ids::identifier,
     level::Level,
@@ -97,26 +97,19 @@ impl PortalSettings {
 
     fn check_url(&self, state: &State, found: &mut Violations) {
         let (host, url) = (self.host(), Field::Urls.named("url"));
-        found.require(
-            !host.is_empty() && host.parse::<IpAddr>().is_err(),
-            url.clone(),
-            msg::is_invalid(),
-            msg::use_portal_url(),
-        );
+        if host.is_empty() || host.parse::<IpAddr>().is_ok() {
+            found.add(url.clone(), msg::is_invalid(), msg::use_portal_url());
+        }
         let is_of_other = state.portal_at(host).is_some_and(|other| other.client != self.client);
-        found.require(
-            !is_of_other && state.console().hosts().all(|taken| taken != host),
-            url,
-            msg::host_name_in_use(),
-            msg::use_own_host_name(),
-        );
+        if is_of_other || state.console().hosts().any(|taken| taken == host) {
+            found.add(url, msg::host_name_in_use(), msg::use_own_host_name());
+        }
     }
 }
 
 impl Settings for PortalSettings {
     const WHAT: &'static str = "portal";
     const PERMISSION: Permission = Permission::ManageApplications;
-    const PLACES: Places = Places::FIRST;
 
     fn name(&self) -> &str {
         &self.name
@@ -133,24 +126,16 @@ impl Settings for PortalSettings {
         ] {
             let labels = Vec::from_iter(known.iter().map(|kind| kind.into_str())).join(", ");
             let are_known = chosen.iter().all(|kind| known.contains(&kind));
-            found.require(
-                are_known,
-                Field::Factors.named(name),
-                msg::is_invalid(),
-                msg::use_one_of(labels),
-            );
+            if !are_known {
+                found.add(Field::Factors.named(name), msg::is_invalid(), msg::use_one_of(labels));
+            }
         }
-        for (name, exists) in [
-            (
-                "geo_profile",
-                self.geo_profile.is_none_or(|id| state.geo_profile(id).is_some()),
-            ),
-            (
-                "syslog_profile",
-                self.syslog_profile.is_none_or(|id| state.syslog_profile(id).is_some()),
-            ),
-        ] {
-            found.require(exists, Field::Settings.named(name), msg::does_not_exist(), None);
+        let has_geo_profile = self.geo_profile.is_none_or(|id| state.geo_profile(id).is_some());
+        let has_syslog_profile = self.syslog_profile.is_none_or(|id| state.syslog_profile(id).is_some());
+        for (name, exists) in [("geo_profile", has_geo_profile), ("syslog_profile", has_syslog_profile)] {
+            if !exists {
+                found.add(Field::Settings.named(name), msg::does_not_exist(), None);
+            }
         }
         found.label(Field::Text.named("help"), &self.help);
         found
@@ -192,14 +177,10 @@ impl Behavior for PortalId {
         values.put("client", text(name_or_id(state, *client)));
         values.put("methods", labels(methods.iter().map(|it| it.into_str())));
         values.put("own_addresses", labels(own_addresses.iter().map(|it| it.into_str())));
-        values.put(
-            "geo_profile",
-            geo_profile.and_then(|id| text(&state.geo_profile(id)?.name)),
-        );
-        values.put(
-            "syslog_profile",
-            syslog_profile.and_then(|id| text(&state.syslog_profile(id)?.name)),
-        );
+        let geo_profile = geo_profile.and_then(|id| text(&state.geo_profile(id)?.name));
+        values.put("geo_profile", geo_profile);
+        let syslog_profile = syslog_profile.and_then(|id| text(&state.syslog_profile(id)?.name));
+        values.put("syslog_profile", syslog_profile);
         values.put("help", text(help));
     }
 
@@ -215,10 +196,8 @@ impl Behavior for PortalId {
             Some(ClientKind::Portal) => state.portal_of(id).is_some_and(|portal| portal.id == self),
             Some(ClientKind::Radius | ClientKind::LoginPage | ClientKind::Console | ClientKind::Reset) | None => false,
         };
-        require(
-            is_free && state.client(id).is_some_and(|client| client.modes.two_step),
-            Field::Client,
-        )
+        let has_challenges = state.client(id).is_some_and(|client| client.modes.two_step);
+        require(is_free && has_challenges, Field::Client)
     }
 
     fn on_disabled(portal: &Portal, state: &mut State) {

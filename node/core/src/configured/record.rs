@@ -30,8 +30,8 @@ pub trait Settings: Clone + Debug + PartialEq + Send + Sync + 'static + Encode<(
     const WHAT: &'static str;
     /// The permission that every change to such an object needs.
     const PERMISSION: Permission;
-    /// Where a stored record has the fields that are not settings.
-    const PLACES: Places;
+    /// Where a stored record has the fields that are not settings. New kinds have them before all settings.
+    const PLACES: Places = Places::new(1, 2, None);
 
     /// The name of the object; unique among its kind.
     fn name(&self) -> &str;
@@ -58,12 +58,26 @@ pub struct Places {
 }
 
 impl Places {
-    /// Before all settings, for kinds that had settings from the start.
-    pub const FIRST: Places = Places {
-        enabled: 1,
-        revision: 2,
-        epoch: None,
-    };
+    pub(crate) const fn new(enabled: usize, revision: usize, epoch: Option<usize>) -> Self {
+        Places {
+            enabled,
+            revision,
+            epoch,
+        }
+    }
+}
+
+impl<Id, S> Record<Id, S> {
+    /// A new object, enabled.
+    pub(crate) fn new(id: Id, settings: S, revision: Revision) -> Self {
+        Record {
+            id,
+            settings,
+            enabled: true,
+            revision,
+            epoch: 0,
+        }
+    }
 }
 
 impl<Id, S> Deref for Record<Id, S> {

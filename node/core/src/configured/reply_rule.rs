@@ -8,8 +8,8 @@ use quorate_message::msg;
 use crate::{
     audit::values::{Values, flag, list, name_or_id, number, text, user_name},
     configured::{
-        ApplicationId, Behavior, ClientId, Configured, ConfiguredKind, Places, Rank, Record, Reference, Registered,
-        ReplyTexts, Settings,
+        ApplicationId, Behavior, ClientId, Configured, ConfiguredKind, Rank, Record, Reference, Registered, ReplyTexts,
+        Settings,
     },
     ids::{UserId, identifier},
     level::Level,
@@ -101,11 +101,6 @@ impl ReplyRuleSettings {
 impl Settings for ReplyRuleSettings {
     const WHAT: &'static str = "reply rule";
     const PERMISSION: Permission = Permission::ManageApplications;
-    const PLACES: Places = Places {
-        enabled: 1,
-        revision: 2,
-        epoch: None,
-    };
 
     fn name(&self) -> &str {
         &self.name
@@ -119,17 +114,12 @@ impl Settings for ReplyRuleSettings {
         let mut found = Violations::default();
         found.name::<ReplyRuleId>(&self.name);
         found.append("when.", self.when.check(state));
-        found.count(
-            Field::RadiusAttributes,
-            self.attributes.len(),
-            limits::ATTRIBUTES_PER_REPLY_RULE,
-        );
-        found.require(
-            !self.attributes.is_empty() || self.messages != ReplyTexts::default(),
-            Field::RadiusAttributes,
-            msg::reply_is_empty(),
-            msg::add_attribute_or_message(),
-        );
+        let count = self.attributes.len();
+        found.count(Field::RadiusAttributes, count, limits::ATTRIBUTES_PER_REPLY_RULE);
+        if self.attributes.is_empty() && self.messages == ReplyTexts::default() {
+            let hint = msg::add_attribute_or_message();
+            found.add(Field::RadiusAttributes, msg::reply_is_empty(), hint);
+        }
         for attribute in self.attributes.iter().take(limits::ATTRIBUTES_PER_REPLY_RULE) {
             found.append("", attribute.check());
         }
@@ -175,10 +165,8 @@ impl Behavior for ReplyRuleId {
         values.put("enabled", flag(rule.enabled));
         values.put("position", number(*position));
         values.put("client", list(clients.iter().map(|id| name_or_id(state, *id))));
-        values.put(
-            "application",
-            list(applications.iter().map(|id| name_or_id(state, *id))),
-        );
+        let applications = applications.iter().map(|id| name_or_id(state, *id));
+        values.put("application", list(applications));
         values.put("groups", list(groups));
         values.put("user", list(user.map(|id| user_name(state, id))));
         let assignments = attributes.iter().map(|ReplyAttribute { name, tag, value, adds }| {
@@ -193,35 +181,25 @@ impl Behavior for ReplyRuleId {
     /// Rules for everyone have a limit of their own, because every login is compared with them.
     fn check_beside_others(self, settings: &ReplyRuleSettings, state: &State) -> Result<(), Refusal> {
         let is_counted = self.find(state).is_some_and(|previous| previous.when.user.is_none());
-        let is_new = settings.when.user.is_none() && !is_counted;
-        match is_new && state.reply_rules_of(EVERYONE).count() >= limits::REPLY_RULES {
-            true => Err(Refusal::LimitReached),
-            false => Ok(()),
-        }
+        let has_room = || state.reply_rules_of(EVERYONE).count() < limits::REPLY_RULES;
+        Refusal::LimitReached.unless(settings.when.user.is_some() || is_counted || has_room())
     }
 }
 
 impl ReplyRuleSettings {
     /// Strangers see rejects and challenges, so these must not depend on who the user is.
     fn check_messages(&self, found: &mut Violations) {
-        found.require(
-            self.messages.are_valid(),
-            Field::Text.named("messages"),
-            msg::has_undisplayable_text(),
-            msg::use_single_lines(limits::PROMPT_BYTES),
-        );
+        if !self.messages.are_valid() {
+            let hint = msg::use_single_lines(limits::PROMPT_BYTES);
+            found.add(Field::Text.named("messages"), msg::has_undisplayable_text(), hint);
+        }
         let is_for_everyone = self.when.groups.is_empty() && self.when.user.is_none();
-        let texts = [
-            ("messages.reject", &self.messages.reject),
-            ("messages.challenge", &self.messages.challenge),
-        ];
-        for (path, text) in texts {
-            found.require(
-                is_for_everyone || text.is_none(),
-                Field::Text.named(path),
-                msg::reveals_users(),
-                msg::use_rule_for_everyone(),
-            );
+        let ReplyTexts { reject, challenge, .. } = &self.messages;
+        for (path, text) in [("messages.reject", reject), ("messages.challenge", challenge)] {
+            if !is_for_everyone && text.is_some() {
+                let hint = msg::use_rule_for_everyone();
+                found.add(Field::Text.named(path), msg::reveals_users(), hint);
+            }
         }
         reply::check_messages(&self.messages, found);
     }
@@ -231,38 +209,26 @@ impl ReplyWhen {
     fn check(&self, state: &State) -> Violations {
         let mut found = Violations::default();
         let most = limits::NAMED_PER_REPLY_RULE;
-        for (path, count) in [
-            ("clients", self.clients.len()),
-            ("applications", self.applications.len()),
-        ] {
+        let (clients, applications) = (self.clients.len(), self.applications.len());
+        for (path, count) in [("clients", clients), ("applications", applications)] {
             let hint = msg::use_application_or_group(most);
-            found.require(
-                count <= most,
-                Field::Settings.named(path),
-                msg::has_too_many_entries(),
-                hint,
-            );
+            if count > most {
+                found.add(Field::Settings.named(path), msg::has_too_many_entries(), hint);
+            }
         }
-        found.require(
-            self.clients.iter().take(most).all(|id| state.client(*id).is_some()),
-            Field::Client.named("clients"),
-            msg::has_unknown_entry(),
-            msg::use_client_ids_or_names(),
-        );
+        if !self.clients.iter().take(most).all(|id| state.client(*id).is_some()) {
+            let hint = msg::use_client_ids_or_names();
+            found.add(Field::Client.named("clients"), msg::has_unknown_entry(), hint);
+        }
         let mut applications = self.applications.iter().take(most);
-        found.require(
-            applications.all(|id| state.application(*id).is_some()),
-            Field::Application.named("applications"),
-            msg::has_unknown_entry(),
-            msg::use_application_ids_or_names(),
-        );
+        if !applications.all(|id| state.application(*id).is_some()) {
+            let field = Field::Application.named("applications");
+            found.add(field, msg::has_unknown_entry(), msg::use_application_ids_or_names());
+        }
         found.groups(Field::Groups, &self.groups);
-        found.require(
-            self.user.is_none_or(|user| state.user(user).is_some()),
-            Field::Owner,
-            msg::does_not_exist(),
-            msg::use_user_id_or_name(),
-        );
+        if self.user.is_some_and(|user| state.user(user).is_none()) {
+            found.add(Field::Owner, msg::does_not_exist(), msg::use_user_id_or_name());
+        }
         found
     }
 }
@@ -274,18 +240,13 @@ impl ReplyAttribute {
         let place = || Field::RadiusAttributes.part(format_args!(".{}", self.name));
         found.text(place(), &self.name);
         let is_line = !self.value.is_empty() && !self.value.chars().any(char::is_control);
-        found.require(
-            is_line && self.value.len() <= limits::REPLY_VALUE_BYTES,
-            place(),
-            msg::has_invalid_reply_value(),
-            msg::use_range_bytes_on_one_line(1, limits::REPLY_VALUE_BYTES),
-        );
-        found.require(
-            self.tag.is_none_or(|tag| (1..=31).contains(&tag)),
-            place(),
-            msg::has_invalid_tag(),
-            msg::use_tag(),
-        );
+        if !is_line || self.value.len() > limits::REPLY_VALUE_BYTES {
+            let hint = msg::use_range_bytes_on_one_line(1, limits::REPLY_VALUE_BYTES);
+            found.add(place(), msg::has_invalid_reply_value(), hint);
+        }
+        if self.tag.is_some_and(|tag| !(1..=31).contains(&tag)) {
+            found.add(place(), msg::has_invalid_tag(), msg::use_tag());
+        }
         reply::check_attribute(self, place(), &mut found);
         found
     }

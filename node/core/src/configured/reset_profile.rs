@@ -6,7 +6,7 @@ use quorate_message::msg;
 use crate::{
     audit::values::{Values, duration, flag, labels, list, number, text},
     configured::{
-        Behavior, CaptchaId, ClientId, ConfiguredKind, DirectoryId, GatewayId, Places, PortalId, Record, Reference,
+        Behavior, CaptchaId, ClientId, Configured, ConfiguredKind, DirectoryId, GatewayId, PortalId, Record, Reference,
         Settings,
     },
     ids::identifier,
@@ -98,7 +98,6 @@ impl Default for ResetProfileSettings {
 impl Settings for ResetProfileSettings {
     const WHAT: &'static str = "reset profile";
     const PERMISSION: Permission = Permission::ManagePolicy;
-    const PLACES: Places = Places::FIRST;
 
     fn name(&self) -> &str {
         &self.name
@@ -108,16 +107,12 @@ impl Settings for ResetProfileSettings {
         let mut found = Violations::default();
         found.name::<ResetProfileId>(&self.name);
         found.captcha(self.captcha, state);
-        found.require(
-            self.local_users || !self.directories.is_empty(),
-            Field::Settings.named("directories"),
-            msg::is_empty(),
-            msg::choose_directory_or_local_users(),
-        );
-        check_list(&mut found, "directories", &self.directories, |id| {
-            state.directory(id).is_some()
-        });
-        check_list(&mut found, "portals", &self.portals, |id| state.portal(id).is_some());
+        if !self.local_users && self.directories.is_empty() {
+            let hint = msg::choose_directory_or_local_users();
+            found.add(Field::Settings.named("directories"), msg::is_empty(), hint);
+        }
+        check_list(&mut found, "directories", &self.directories, state);
+        check_list(&mut found, "portals", &self.portals, state);
         self.check_message(state, &mut found);
         for (path, value, bounds) in [
             ("expiry_s", self.expiry_s, limits::RESET_CODE_S),
@@ -170,15 +165,11 @@ impl Behavior for ResetProfileId {
         } = &profile.settings;
         values.put("name", text(name));
         values.put("enabled", flag(profile.enabled));
-        values.put(
-            "portals",
-            list(portals.iter().filter_map(|id| Some(&state.portal(*id)?.name))),
-        );
+        let portals = portals.iter().filter_map(|id| Some(&state.portal(*id)?.name));
+        values.put("portals", list(portals));
         values.put("local_users", flag(*local_users));
-        values.put(
-            "directory",
-            list(directories.iter().filter_map(|id| Some(&state.directory(*id)?.name))),
-        );
+        let directories = directories.iter().filter_map(|id| Some(&state.directory(*id)?.name));
+        values.put("directory", list(directories));
         values.captcha_in_use(state, *captcha);
         values.put("channels", labels([channel.into_str()]));
         values.put("gateway", list(gateway.and_then(|id| Some(&state.gateway(id)?.name))));
@@ -194,44 +185,29 @@ impl Behavior for ResetProfileId {
 
 impl ResetProfileSettings {
     fn check_message(&self, state: &State, found: &mut Violations) {
-        found.require(
-            self.channel != Channel::Voice,
-            Field::Channels.named("channel"),
-            msg::is_invalid(),
-            msg::use_one_of("sms, email"),
-        );
+        if self.channel == Channel::Voice {
+            let field = Field::Channels.named("channel");
+            found.add(field, msg::is_invalid(), msg::use_one_of("sms, email"));
+        }
         let carries = |id| state.gateway(id).is_some_and(|it| it.channels.contains(&self.channel));
-        found.require(
-            self.gateway.is_none_or(carries),
-            Field::Channels.named("gateway"),
-            msg::does_not_serve_channel(),
-            None,
-        );
+        if !self.gateway.is_none_or(carries) {
+            found.add(Field::Channels.named("gateway"), msg::does_not_serve_channel(), None);
+        }
         for (path, text, most) in [
             ("subject", &self.subject, limits::SUBJECT_BYTES),
             ("message", &self.message, limits::TEXT_BYTES),
         ] {
-            found.require(
-                text.len() <= most,
-                Field::Text.named(path),
-                msg::is_too_long(),
-                msg::use_at_most_bytes(most),
-            );
+            if text.len() > most {
+                let hint = msg::use_at_most_bytes(most);
+                found.add(Field::Text.named(path), msg::is_too_long(), hint);
+            }
         }
     }
 }
 
-fn check_list<Id: Copy + PartialEq>(
-    found: &mut Violations,
-    path: &'static str,
-    ids: &[Id],
-    exists: impl Fn(Id) -> bool,
-) {
-    let is_good = |(place, id): (usize, &Id)| exists(*id) && !ids[..place].contains(id);
-    found.require(
-        ids.iter().enumerate().all(is_good),
-        Field::Settings.named(path),
-        msg::has_duplicate_or_unknown_entry(),
-        None,
-    );
+fn check_list<Id: Configured>(found: &mut Violations, path: &'static str, ids: &[Id], state: &State) {
+    let is_good = |(place, id): (usize, &Id)| id.find(state).is_some() && !ids[..place].contains(id);
+    if !ids.iter().enumerate().all(is_good) {
+        found.add(Field::Settings.named(path), msg::has_duplicate_or_unknown_entry(), None);
+    }
 }

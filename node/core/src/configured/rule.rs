@@ -57,11 +57,7 @@ impl RuleSettings {
 impl Settings for RuleSettings {
     const WHAT: &'static str = "rule";
     const PERMISSION: Permission = Permission::ManageApplications;
-    const PLACES: Places = Places {
-        enabled: 3,
-        revision: 6,
-        epoch: None,
-    };
+    const PLACES: Places = Places::new(3, 6, None);
 
     fn name(&self) -> &str {
         &self.name
@@ -75,13 +71,11 @@ impl Settings for RuleSettings {
         let mut found = Violations::default();
         found.name::<RuleId>(&self.name);
         found.append("when.", self.when.check(state));
-        if let Then::Application(application) = self.then {
-            found.require(
-                state.application(application).is_some(),
-                Field::Application,
-                msg::does_not_exist(),
-                msg::use_application_id_or_name(),
-            );
+        if let Then::Application(application) = self.then
+            && state.application(application).is_none()
+        {
+            let hint = msg::use_application_id_or_name();
+            found.add(Field::Application, msg::does_not_exist(), hint);
         }
         found
     }
@@ -155,22 +149,16 @@ pub struct When {
 impl When {
     fn check(&self, state: &State) -> Violations {
         let mut found = Violations::default();
-        found.require(
-            self.client.is_none_or(|client| state.client(client).is_some()),
-            Field::Client,
-            msg::does_not_exist(),
-            msg::use_client_id_or_name(),
-        );
+        if self.client.is_some_and(|client| state.client(client).is_none()) {
+            found.add(Field::Client, msg::does_not_exist(), msg::use_client_id_or_name());
+        }
         found.groups(Field::Groups, &self.groups);
         if let Some(pattern) = &self.user {
             found.text(Field::UserPattern, pattern);
         }
         found.networks(Field::Networks, self.networks.iter());
-        found.count(
-            Field::RadiusAttributes,
-            self.attributes.len(),
-            limits::ATTRIBUTES_PER_RULE,
-        );
+        let count = self.attributes.len();
+        found.count(Field::RadiusAttributes, count, limits::ATTRIBUTES_PER_RULE);
         for test in &self.attributes {
             let part = Field::RadiusAttributes.part(format_args!(".{}", test.kind.into_str()));
             found.text(part, &test.value);

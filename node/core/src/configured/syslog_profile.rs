@@ -4,8 +4,8 @@ use minicbor::{Decode, Encode};
 use quorate_message::msg;
 
 use crate::{
-    audit::values::{Values, flag, secret, text},
-    configured::{Behavior, Places, Record, Settings},
+    audit::values::{Values, flag, hidden, text},
+    configured::{Behavior, Record, Settings},
     ids::identifier,
     level::Level,
     limits,
@@ -42,8 +42,9 @@ pub struct SyslogProfileSettings {
 }
 
 /// How messages get to a syslog server.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Encode, Decode, strum::IntoStaticStr, strum::EnumIter)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Encode, Decode)]
 #[cbor(index_only)]
+#[derive(strum::IntoStaticStr, strum::EnumIter, strum::EnumString)]
 #[strum(serialize_all = "snake_case", const_into_str)]
 pub enum SyslogTransport {
     /// RFC 5425.
@@ -61,7 +62,6 @@ pub enum SyslogTransport {
 impl Settings for SyslogProfileSettings {
     const WHAT: &'static str = "syslog profile";
     const PERMISSION: Permission = Permission::ManageApplications;
-    const PLACES: Places = Places::FIRST;
 
     fn name(&self) -> &str {
         &self.name
@@ -71,24 +71,19 @@ impl Settings for SyslogProfileSettings {
         let mut found = Violations::default();
         found.name::<SyslogProfileId>(&self.name);
         let has_port = self.address.contains(':') && !self.address.ends_with(']');
-        found.require(
-            has_port && host_of(&format!("https://{}", self.address)).is_some(),
-            Field::Settings.named("address"),
-            msg::is_invalid(),
-            msg::use_syslog_address(),
-        );
-        let ca = Field::Certificate.named("ca");
-        let hint = msg::provide_server_ca();
-        match self.transport {
-            SyslogTransport::Tls => found.require(!self.ca.is_empty(), ca.clone(), msg::is_empty(), hint.clone()),
-            _ => found.require(
-                self.ca.is_empty(),
-                ca.clone(),
-                msg::is_only_for_tls(),
-                msg::omit_field(),
-            ),
+        if !has_port || host_of(&format!("https://{}", self.address)).is_none() {
+            let field = Field::Settings.named("address");
+            found.add(field, msg::is_invalid(), msg::use_syslog_address());
         }
-        found.require(self.ca.len() <= limits::SYSLOG_CA_BYTES, ca, msg::is_too_long(), hint);
+        let ca = Field::Certificate.named("ca");
+        match (self.transport == SyslogTransport::Tls, self.ca.is_empty()) {
+            (true, true) => found.add(ca.clone(), msg::is_empty(), msg::provide_server_ca()),
+            (false, false) => found.add(ca.clone(), msg::is_only_for_tls(), msg::omit_field()),
+            (true, false) | (false, true) => {}
+        }
+        if self.ca.len() > limits::SYSLOG_CA_BYTES {
+            found.add(ca, msg::is_too_long(), msg::provide_server_ca());
+        }
         found
     }
 }
@@ -109,6 +104,6 @@ impl Behavior for SyslogProfileId {
         values.put("address", text(address));
         values.put("transport", text(transport.into_str()));
         // Too long to show, so the record only says that it has changed.
-        values.put("ca", text(ca).and(secret(&ca.as_bytes().to_vec().into())));
+        values.put("ca", hidden(ca));
     }
 }

@@ -143,23 +143,24 @@ pub enum ClusterEvent {
 
 impl ClusterEvent {
     pub(super) fn apply(&self, state: &mut State) {
-        match self {
+        match self.clone() {
             Self::ClusterFounded { cluster, node } => {
-                state.put_cluster(cluster.clone());
-                state.put_node(node.clone());
-                state.append_audit(Entry::Founded { node: node.id });
+                let entry = Entry::Founded { node: node.id };
+                state.put_cluster(cluster);
+                state.put_node(node);
+                state.append_audit(entry);
             }
             Self::JoinTokenIssued { actor, node, token } => {
                 state.put_join_token(token.clone());
                 state.append_audit(Entry::JoinTokenIssued {
-                    actor: *actor,
-                    node: *node,
+                    actor,
+                    node,
                     token: token.id,
                     expires_ms: token.expires_ms,
                 });
             }
-            Self::JoinTokenForgotten(token) => state.drop_join_token(*token),
-            &Self::JoinTokenDeleted { actor, node, token } => {
+            Self::JoinTokenForgotten(token) => state.drop_join_token(token),
+            Self::JoinTokenDeleted { actor, node, token } => {
                 state.drop_join_token(token);
                 state.append_audit(Entry::JoinTokenDeleted { actor, node, token });
             }
@@ -169,16 +170,11 @@ impl ClusterEvent {
                 cluster,
                 by,
             } => {
-                state.put_cluster(cluster.clone());
+                state.put_cluster(cluster);
                 state.put_join_token(token.clone());
                 state.put_node(node.clone());
-                let name = node.name.clone();
-                state.append_audit(Entry::NodeAdmitted {
-                    node: node.id,
-                    name,
-                    token: token.id,
-                    by: *by,
-                });
+                let (node, name, token) = (node.id, node.name, token.id);
+                state.append_audit(Entry::NodeAdmitted { node, name, token, by });
             }
             Self::NodeRemoved {
                 actor,
@@ -186,14 +182,9 @@ impl ClusterEvent {
                 removed,
                 cluster,
             } => {
-                state.put_cluster(cluster.clone());
-                state.drop_node(*removed);
-                state.audit_mut().drop_signatures_of(*removed);
-                state.append_audit(Entry::NodeRemoved {
-                    actor: *actor,
-                    node: *node,
-                    removed: *removed,
-                });
+                state.put_cluster(cluster);
+                state.drop_node(removed);
+                state.append_audit(Entry::NodeRemoved { actor, node, removed });
             }
             Self::SuccessorAdmitted {
                 node,
@@ -201,13 +192,10 @@ impl ClusterEvent {
                 damaged,
                 by,
             } => {
-                state.put_cluster(cluster.clone());
+                state.put_cluster(cluster);
                 state.put_node(node.clone());
-                state.append_audit(Entry::SuccessorAdmitted {
-                    node: node.id,
-                    damaged: *damaged,
-                    by: *by,
-                });
+                let node = node.id;
+                state.append_audit(Entry::SuccessorAdmitted { node, damaged, by });
             }
             Self::ReplacementCompleted {
                 damaged,
@@ -215,14 +203,9 @@ impl ClusterEvent {
                 cluster,
                 by,
             } => {
-                state.put_cluster(cluster.clone());
-                state.drop_node(*damaged);
-                state.audit_mut().drop_signatures_of(*damaged);
-                state.append_audit(Entry::ReplacementCompleted {
-                    damaged: *damaged,
-                    successor: *successor,
-                    by: *by,
-                });
+                state.put_cluster(cluster);
+                state.drop_node(damaged);
+                state.append_audit(Entry::ReplacementCompleted { damaged, successor, by });
             }
             Self::AuthorityAdministered {
                 actor,
@@ -230,36 +213,25 @@ impl ClusterEvent {
                 act,
                 cluster,
             } => {
-                state.put_cluster(cluster.clone());
-                state.append_audit(Entry::Authority {
-                    actor: *actor,
-                    node: *node,
-                    act: *act,
-                });
+                state.put_cluster(cluster);
+                state.append_audit(Entry::Authority { actor, node, act });
             }
-            Self::KeysSet(keys) => state.put_keys(keys.clone()),
-            Self::Resealed(value) => state.reseal(value),
-            &Self::KeyActRecorded { actor, node, act } => state.append_audit(Entry::Key { actor, node, act }),
+            Self::KeysSet(keys) => state.put_keys(keys),
+            Self::Resealed(value) => state.reseal(&value),
+            Self::KeyActRecorded { actor, node, act } => state.append_audit(Entry::Key { actor, node, act }),
             Self::AuditPruned { node, checkpoint } => {
-                state.audit_mut().prune(*checkpoint);
-                state.append_audit(Entry::AuditPruned {
-                    node: *node,
-                    first_seq: checkpoint.first_seq(),
-                    head: checkpoint.head,
-                });
+                state.audit_mut().prune(checkpoint);
+                let (first_seq, head) = (checkpoint.first_seq(), checkpoint.head);
+                state.append_audit(Entry::AuditPruned { node, first_seq, head });
             }
             Self::HeadSigned {
                 node,
                 records,
                 signature,
-            } => state.audit_mut().sign(*records, *node, signature.clone()),
+            } => state.audit_mut().sign(records, node, signature),
             Self::LevelRaised { actor, node, to } => {
-                state.set_level(*to);
-                state.append_audit(Entry::LevelRaised {
-                    actor: *actor,
-                    node: *node,
-                    to: *to,
-                });
+                state.set_level(to);
+                state.append_audit(Entry::LevelRaised { actor, node, to });
             }
             Self::TimeTurnedBack {
                 node,
@@ -267,24 +239,17 @@ impl ClusterEvent {
                 to_ms,
                 leap,
             } => {
-                state.turn_back(*to_ms, *leap);
+                state.turn_back(to_ms, leap);
                 state.audit_mut().turn_back();
-                state.append_audit(Entry::TimeTurnedBack {
-                    node: *node,
-                    from_ms: *from_ms,
-                    to_ms: *to_ms,
-                });
+                state.append_audit(Entry::TimeTurnedBack { node, from_ms, to_ms });
             }
             Self::Maintained(maintain) => {
                 if let Some(turn) = maintain.turn() {
                     state.put_restart_turn(turn);
                 }
-                state.append_audit(Entry::Maintained(*maintain));
+                state.append_audit(Entry::Maintained(maintain));
             }
-            Self::BackupTaken { actor, node } => state.append_audit(Entry::BackupTaken {
-                actor: *actor,
-                node: *node,
-            }),
+            Self::BackupTaken { actor, node } => state.append_audit(Entry::BackupTaken { actor, node }),
         }
     }
 }

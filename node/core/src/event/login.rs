@@ -5,7 +5,6 @@ use crate::{
     command::{Judged, SpendTicket},
     configured::ClientId,
     ids::{TokenId, UserId},
-    level::Level,
     outcome::Verdict,
     plan::Grounds,
     records::{Guesses, Used, WaitingLogin},
@@ -55,24 +54,19 @@ pub enum LoginEvent {
     /// A wrong password was counted.
     WrongPasswordCounted {
         user: UserId,
-        /// The source of the password.
-        source: PasswordSource,
+        source: SourceDigest,
         /// The new count, and how long the source has to wait.
-        delay: PasswordDelay,
+        delay: Delay,
     },
     /// A wrong password was counted for a name in a directory's domain that no user has.
     WrongPasswordCountedForName {
         /// The name and the source of the password.
-        source: PasswordSource,
+        source: SourceDigest,
         /// The new count, and how long the source has to wait.
-        delay: PasswordDelay,
+        delay: Delay,
     },
     /// A right password reset the count of wrong ones from its source.
-    PasswordDelayForgotten {
-        user: UserId,
-        /// The source of the password.
-        source: PasswordSource,
-    },
+    PasswordDelayForgotten { user: UserId, source: SourceDigest },
     /// All password delays of a user were ended.
     PasswordDelaysForgotten { user: UserId },
     /// Rejects beyond a budget were added to the audit.
@@ -89,6 +83,7 @@ pub enum LoginEvent {
 
 impl LoginEvent {
     pub(super) fn apply(&self, state: &mut State) {
+        let now_ms = state.stamp().ms;
         match self {
             Self::LoginJudged {
                 judged,
@@ -114,9 +109,7 @@ impl LoginEvent {
                 user.code_failures = 0;
                 user.locked_until_ms = None;
             }),
-            Self::WrongCodeCounted { user, failures } => {
-                state.with_user(*user, |user| user.code_failures = *failures);
-            }
+            Self::WrongCodeCounted { user, failures } => state.with_user(*user, |user| user.code_failures = *failures),
             Self::GuessesCounted(user, guesses) => state.with_user(*user, |user| user.guesses = guesses.map(Box::new)),
             Self::ClockNoticed { token, steps } => state.with_token(*token, |token| {
                 if let Used::Time { off, .. } = &mut token.used {
@@ -126,18 +119,15 @@ impl LoginEvent {
             Self::UserLocked { user, until_ms } => state.with_user(*user, |user| {
                 user.code_failures = 0;
                 user.locked_until_ms = Some(*until_ms);
-                user.epoch = user.epoch.wrapping_add(1);
+                user.void_accepts();
             }),
-            Self::WrongPasswordCounted { user, source, delay } => {
-                state.count_wrong_password(*user, source.0, delay.0);
+            &Self::WrongPasswordCounted { user, source, delay } => {
+                state.memory_mut().delay(user, source, delay, now_ms)
             }
-            Self::WrongPasswordCountedForName { source, delay } => {
-                let now_ms = state.stamp().ms;
-                state.memory_mut().delay_name(source.0, delay.0, now_ms);
+            &Self::WrongPasswordCountedForName { source, delay } => {
+                state.memory_mut().delay_name(source, delay, now_ms)
             }
-            Self::PasswordDelayForgotten { user, source } => {
-                state.memory_mut().delays.remove(&(*user, source.0));
-            }
+            &Self::PasswordDelayForgotten { user, source } => state.memory_mut().delays.remove(&(user, source)),
             Self::PasswordDelaysForgotten { user } => {
                 state.memory_mut().forget_delays(*user);
                 state.forget_strain(*user);
@@ -170,18 +160,3 @@ fn login_entry(judged: &Judged, tokens: &[TokenId], verdict: Verdict, grounds: G
         approvers: grounds.approvers[0].map(|_| grounds.approvers.into_iter().flatten().collect()),
     }
 }
-
-/// The source of wrong passwords, as a digest.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct PasswordSource(pub(crate) SourceDigest);
-
-impl PasswordSource {
-    /// The source of a login.
-    pub(crate) fn of(judged: &Judged, level: Level) -> Self {
-        PasswordSource(SourceDigest::of(judged, level))
-    }
-}
-
-/// How many wrong passwords there were, and until when the source has to wait.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct PasswordDelay(pub(crate) Delay);

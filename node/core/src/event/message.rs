@@ -20,7 +20,7 @@ pub enum MessageEvent {
         /// The status of its request.
         dispatch: Dispatch,
         /// The counts that the message belongs to.
-        counts: SendCounts,
+        counts: Box<[SendCount]>,
         entry: SendEntry,
     },
     /// The gateways reported the result of a message.
@@ -47,6 +47,7 @@ pub enum MessageEvent {
 
 impl MessageEvent {
     pub(super) fn apply(&self, state: &mut State) {
+        let now_ms = state.stamp().ms;
         match self {
             Self::CodeQueued {
                 code,
@@ -54,7 +55,7 @@ impl MessageEvent {
                 counts,
                 entry,
             } => {
-                state.queue_code(code.clone(), *dispatch, &counts.0);
+                state.memory_mut().queue(code.clone(), *dispatch, counts, now_ms);
                 state.note_strain(dispatch.user, dispatch.token);
                 state.append_audit(Entry::CodeQueued(entry.clone()));
             }
@@ -63,11 +64,11 @@ impl MessageEvent {
                 dispatch,
                 entry,
             } => {
-                state.report(*request, *dispatch);
+                state.memory_mut().put_dispatch(*request, *dispatch, now_ms);
                 state.append_audit(Entry::MessageReported(entry.clone()));
             }
             Self::PhoneAnswered(entry) => {
-                state.answer_question(entry.token, entry.answer);
+                state.memory_mut().answer_question(entry.token, entry.answer);
                 state.note_strain(entry.user, entry.token);
                 state.append_audit(Entry::PhoneAnswered(entry.clone()));
             }
@@ -76,12 +77,8 @@ impl MessageEvent {
                 turn,
                 node,
                 until_ms,
-            } => state.memory_mut().take_turn((*gateway, *turn), *node, *until_ms),
+            } => state.memory_mut().turns.insert((*gateway, *turn), *node, *until_ms),
             Self::TurnEnded { gateway, turn } => state.memory_mut().turns.remove(&(*gateway, *turn)),
         }
     }
 }
-
-/// The daily message counts that one message belongs to.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct SendCounts(pub(crate) Box<[SendCount]>);

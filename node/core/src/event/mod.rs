@@ -13,14 +13,16 @@ mod session;
 mod user;
 
 pub use self::{
-    admin::AdminEvent,
-    cluster::ClusterEvent,
-    login::{LoginEvent, PasswordDelay, PasswordSource},
-    message::{MessageEvent, SendCounts},
-    session::SessionEvent,
+    admin::AdminEvent, cluster::ClusterEvent, login::LoginEvent, message::MessageEvent, session::SessionEvent,
     user::UserEvent,
 };
-use crate::{audit::Object, configured::ConfiguredRecord, state::State};
+use crate::{
+    audit::{ChangeEntry, Object},
+    configured::ConfiguredRecord,
+    ids::{Fingerprint, Revision, UserId},
+    records::{Token, User},
+    state::{SendCount, State},
+};
 
 /// Something that has happened.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -35,6 +37,32 @@ pub enum Event {
     Message(MessageEvent),
     Session(SessionEvent),
     Cluster(ClusterEvent),
+}
+
+impl Event {
+    pub(crate) fn user_saved(user: User) -> Self {
+        Event::User(UserEvent::UserSaved(user.into()))
+    }
+
+    pub(crate) fn token_saved(token: Token) -> Self {
+        Event::User(UserEvent::TokenSaved(token.into()))
+    }
+
+    pub(crate) fn recorded(entry: ChangeEntry) -> Self {
+        Event::Admin(AdminEvent::ChangeRecorded(entry))
+    }
+
+    pub(crate) fn answered(request: Fingerprint, revision: Revision) -> Self {
+        Event::Admin(AdminEvent::RequestAnswered { request, revision })
+    }
+
+    pub(crate) fn delays_forgotten(user: UserId) -> Self {
+        Event::Login(LoginEvent::PasswordDelaysForgotten { user })
+    }
+
+    pub(crate) fn counted(counts: impl IntoIterator<Item = SendCount>) -> Self {
+        Event::User(UserEvent::OwnActCounted(counts.into_iter().collect()))
+    }
 }
 
 /// Applies an event to the state.

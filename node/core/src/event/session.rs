@@ -5,7 +5,7 @@ use std::sync::Arc;
 use crate::{
     configured::ClientId,
     ids::{DeviceId, Fingerprint, SessionId, UserId},
-    records::{Device, Proof, SessionOffer, SessionRecord},
+    records::{Device, Proof, SessionOffer, SessionRecord, User},
     state::State,
 };
 
@@ -68,7 +68,7 @@ impl SessionEvent {
             Self::DeviceForgotten(device) => state.devices_mut().remove(*device),
             Self::DeviceRevoked { device, user } => {
                 state.devices_mut().remove(*device);
-                state.with_user(*user, |user| user.epoch = user.epoch.wrapping_add(1));
+                state.with_user(*user, User::void_accepts);
             }
             Self::AllTrustEnded => state.forget_devices(),
         }

@@ -5,10 +5,9 @@ use std::sync::Arc;
 use crate::{
     command::RecentPassword,
     configured::RememberedPassword,
-    event::SendCounts,
     ids::{ResetId, Sealed, TokenId, UserId},
     records::{Reset, Standing, Token, User},
-    state::State,
+    state::{SendCount, State},
 };
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -30,7 +29,7 @@ pub enum UserEvent {
         preferred: Option<TokenId>,
     },
     /// Something that a user or a visitor did counts towards these limits of the day.
-    OwnActCounted(SendCounts),
+    OwnActCounted(Box<[SendCount]>),
     /// A password that a directory has accepted is remembered from now on.
     PasswordRemembered {
         user: UserId,
@@ -80,7 +79,7 @@ impl UserEvent {
             Self::PreferenceNoted { user, preferred } => state.with_user(*user, |user| user.preferred = *preferred),
             Self::OwnActCounted(counts) => {
                 let now_ms = state.stamp().ms;
-                state.memory_mut().count(&counts.0, now_ms);
+                state.memory_mut().count(counts, now_ms);
             }
             Self::PasswordRemembered { user, remembered } => {
                 state.with_user(*user, |user| user.remembered = Some(Box::new(remembered.clone())));

@@ -6,33 +6,25 @@
 use crate::{
     command::{Command, ConcludeApproval, Judged},
     ids::{ConversationId, ProofDigest, UserId},
-    login::{ApprovalAsked, Asks, Conversation, Propose, SealState, Step, attempt::Attempt, step::Prompt},
+    login::{ApprovalAsked, Asks, Conversation, Step, attempt::Attempt, step::Prompt},
     records::{ApprovalStage, WaitingLogin},
     state::State,
 };
 
 /// Takes over a packet whose login waits already.
-pub(super) fn go_on(state: &State, mut attempt: Attempt, otherwise: impl FnOnce(Attempt) -> Step) -> Step {
-    let user = attempt.account.as_ref().map_or(UserId(0), |account| account.user.id);
-    let awaited = attempt
-        .conversation
-        .as_ref()
-        .filter(|it| it.awaits_approval)
-        .map(Conversation::id);
+pub(super) fn take_over(state: &State, mut attempt: Attempt, otherwise: impl FnOnce(Attempt) -> Step) -> Step {
+    let user = attempt.user().map_or(UserId(0), |user| user.id);
+    let awaited = attempt.conversation.as_ref().filter(|it| it.awaits_approval);
+    let awaited = awaited.map(Conversation::id);
     let is_ours = |waiting: &&WaitingLogin| {
         awaited.or(attempt.request.begun) == Some(waiting.conversation())
             || state.waiting_since(&attempt.judged(), attempt.now_ms).is_some()
     };
-    match (
-        state.waiting_login(user, attempt.client.id).filter(is_ours).cloned(),
-        awaited,
-    ) {
+    let waiting = state.waiting_login(user, attempt.client.id).filter(is_ours).cloned();
+    match (waiting.map(Box::new), awaited) {
         (Some(waiting), _) => {
             attempt.method = waiting.proven.method;
-            Step::HearApprovers(HearApprovers {
-                attempt,
-                waiting: Box::new(waiting),
-            })
+            Step::HearApprovers(HearApprovers { attempt, waiting })
         }
         // It is over, or this node is behind. The log knows which.
         (None, Some(conversation)) => conclude(&attempt, conversation, false),
@@ -88,7 +80,7 @@ impl HearApprovers {
             user: waiting.user,
             login: waiting.id,
         });
-        Step::SealState(SealState::new(conversation, Prompt::plain(asks, text)))
+        Step::challenge(conversation, Prompt::plain(asks, text))
     }
 }
 
@@ -103,8 +95,5 @@ fn conclude(attempt: &Attempt, conversation: ConversationId, gives_up: bool) -> 
         browser: None,
         ..judged
     };
-    Step::Propose(Propose::new(Command::ConcludeApproval(ConcludeApproval {
-        judged,
-        gives_up,
-    })))
+    Step::propose(Command::ConcludeApproval(ConcludeApproval { judged, gives_up }))
 }

@@ -11,7 +11,7 @@ use crate::{
     level::Level,
     limits,
     login::{
-        Conversation, Decision, Propose, Proven, Request, Scan, Step,
+        Conversation, Decision, Proven, Request, Scan, Step,
         conversation::TypedInput,
         enrolling::Enrolling,
         machine,
@@ -114,26 +114,15 @@ impl Attempt {
         let client = state.client(request.client)?.clone();
         request.user = request.user.map(|name| state.meant(&name));
         let now_ms = state.stamp().ms.max(request.received_ms);
-        let account = request
-            .user
-            .as_ref()
-            .and_then(|name| state.user_by_name(name))
-            .map(|user| Account::of(state, user, now_ms));
+        let user = request.user.as_ref().and_then(|name| state.user_by_name(name));
+        let account = user.map(|user| Account::of(state, user, now_ms));
         let known = account.as_ref().map(|account| &*account.user);
         let plan = plan(state, &LoginContext::of_request(&client, known, &request, now_ms))?;
-        let directory = match &account {
-            Some(account) => account
-                .user
-                .origin
-                .as_ref()
-                .and_then(|origin| state.directory(origin.directory)),
-            None => request
-                .user
-                .as_ref()
-                .and_then(|name| state.directory_of_domain(&name.domain)),
-        }
-        .filter(|directory| directory.enabled)
-        .cloned();
+        let directory = match (known, &request.user) {
+            (Some(user), _) => state.directory_of(user),
+            (None, name) => name.as_ref().and_then(|name| state.directory_of_domain(&name.domain)),
+        };
+        let directory = directory.filter(|directory| directory.enabled).cloned();
         let user = account.as_ref().map_or(UserId(0), |account| account.user.id);
         let level = state.level();
         request.login = request.login.filter(|_| level >= Level::SECOND);
@@ -188,6 +177,16 @@ impl Attempt {
         }
     }
 
+    /// The user; none if no user has the name.
+    pub fn user(&self) -> Option<&User> {
+        self.account.as_ref().map(|account| &*account.user)
+    }
+
+    /// Whether the user must enter a PIN in front of each code.
+    pub fn has_pin(&self) -> bool {
+        self.account.as_ref().is_some_and(|account| account.pin.is_some())
+    }
+
     /// What the user typed in this packet.
     pub fn typed(&self) -> &[u8] {
         self.request.credential.typed()
@@ -199,23 +198,20 @@ impl Attempt {
         if state.cluster().is_none_or(|cluster| cluster.id != conversation.cluster) {
             return Err(Failure::UnreadableState);
         }
-        let user = self.account.as_ref().map(|account| account.user.id);
+        let user = self.user().map(|user| user.id);
         let as_received = Conversation::name_digest(&self.request.user_name);
         let is_same_user = match conversation.is_unjudged() {
             true => [self.user_name, as_received].contains(&conversation.user_name),
             false => user == Some(conversation.user),
         };
-        if is_same_user && conversation.client == self.client.id {
-            Ok(())
-        } else {
-            Err(Failure::ConversationMismatch)
-        }
+        let is_same = is_same_user && conversation.client == self.client.id;
+        is_same.then_some(()).ok_or(Failure::ConversationMismatch)
     }
 
     /// Why the conversation cannot continue, if it cannot.
     pub fn outdated(&self, state: &State, conversation: &Conversation) -> Option<Failure> {
         let epochs = state.epochs(conversation.client, conversation.user);
-        let password = self.account.as_ref().map(|account| account.user.password_revision);
+        let password = self.user().map(|user| user.password_revision);
         let is_changed = conversation.password_revision.is_some()
             && conversation.password_revision != password
             && !self.has_renewed(state, conversation);
@@ -242,26 +238,20 @@ impl Attempt {
 
     /// The remembered password of the user, as long as it may be used.
     pub fn recalled(&self) -> Option<&RememberedPassword> {
-        let (directory, account) = (self.directory.as_ref()?, self.account.as_ref()?);
-        directory.recalled(&account.user, self.now_ms)
+        self.directory.as_ref()?.recalled(self.user()?, self.now_ms)
     }
 
     /// Whether this is the answer that changed the password.
     pub fn has_renewed(&self, state: &State, conversation: &Conversation) -> bool {
-        let user = self.account.as_ref().map(|account| &account.user);
+        let user = self.user();
         user.is_some_and(|user| renewal::has_changed(state, conversation, &self.request, user))
     }
 
     /// Whether the password was proven but must be changed before the user can log in.
     pub fn is_password_due(&self, proofs: &[Proven]) -> bool {
-        let mut proven = self
-            .conversation
-            .iter()
-            .flat_map(|former| former.proven.iter())
-            .chain(proofs);
-        let user = self.account.as_ref().map(|account| &account.user);
+        let is_proven = self.previous_proofs().iter().chain(proofs).any(Proven::is_password);
         let is_due_here = |user: &User| user.is_password_due(&self.policy.passwords, self.now_ms);
-        proven.any(Proven::is_password) && (self.due_there.is_some() || user.is_some_and(|user| is_due_here(user)))
+        is_proven && (self.due_there.is_some() || self.user().is_some_and(is_due_here))
     }
 
     /// Whether the conversation can be completed under this packet's plan. That needs the same application, something
@@ -280,15 +270,17 @@ impl Attempt {
 
     /// Whether the token of a proven code is unchanged since.
     fn is_current(&self, state: &State, code: &CodeProof) -> bool {
-        state
-            .token(code.token)
-            .is_some_and(|token| token.revision == code.revision)
+        state.token(code.token).is_some_and(|it| it.revision == code.revision)
     }
 
     /// The factors that are still to be proven, in order.
     pub fn due(&self) -> Vec<Factor> {
-        let proven = self.conversation.as_ref().map_or(&[][..], |former| &former.proven);
-        self.due_after(proven)
+        self.due_after(self.previous_proofs())
+    }
+
+    /// The factors that were proven in earlier packets.
+    fn previous_proofs(&self) -> &[Proven] {
+        self.conversation.as_ref().map_or(&[], |previous| &previous.proven)
     }
 
     fn due_after(&self, proven: &[Proven]) -> Vec<Factor> {
@@ -340,9 +332,10 @@ impl Attempt {
         self.conversation.as_ref().map_or(0, |former| former.sends)
     }
 
-    /// Why this user cannot log in now, whatever is proven. `decide` checks this too; here it avoids a challenge that
-    /// could only end in a reject.
-    pub fn barred(&self, user: &User) -> Option<Failure> {
+    /// Why the user cannot log in now, whatever is proven; none for an unknown user. `decide` checks this too. Here it
+    /// avoids a challenge that could only end in a reject.
+    pub fn barred(&self) -> Option<Failure> {
+        let user = self.user()?;
         if !self.client.enabled {
             Some(Failure::ClientDisabled)
         } else if !self.plan.application.enabled {
@@ -364,7 +357,7 @@ impl Attempt {
 
     /// Whether the user's phone may be asked about this login.
     pub fn may_ask_phone(&self) -> bool {
-        let user = self.account.as_ref().map(|account| &account.user);
+        let user = self.user();
         user.is_some_and(|user| self.plan.may_ask_phone(&self.client, user, &self.policy))
     }
 
@@ -382,8 +375,8 @@ impl Attempt {
 
     /// Whether the user's directory bars the user, or cannot be asked.
     pub fn is_barred_by_directory(&self) -> bool {
-        let user = self.account.as_ref().map(|account| &account.user);
-        user.is_some_and(|user| !user.is_active() || self.lacks_directory(user))
+        self.user()
+            .is_some_and(|it| !it.is_active() || self.lacks_directory(it))
     }
 
     /// Whether the user's network is blocked, for every user. Then nothing is checked, and no directory is asked.
@@ -413,12 +406,12 @@ impl Attempt {
         };
         let is_explained = matches!(failure, Failure::WrongCode | Failure::NotEnrolled);
         let clock = self.clock.filter(|_| is_explained);
-        Step::Propose(Propose::new(Command::RecordFailure(RecordFailure {
+        Step::propose(Command::RecordFailure(RecordFailure {
             judged,
             failure,
             clock,
             refused_by,
-        })))
+        }))
     }
 
     /// The codes that were right in former packets and in this one.
@@ -430,11 +423,10 @@ impl Attempt {
     /// The step that proposes an accept, once all factors are proven.
     pub fn succeed(self, proofs: &[Proven]) -> Step {
         let (judged, codes) = (self.judged(), self.codes(proofs));
-        let command = match codes.is_empty() {
+        Step::propose(match codes.is_empty() {
             false => Command::ConsumeCode(ConsumeCode { judged, codes }),
             true => Command::AcceptSingleFactor(AcceptSingleFactor { judged }),
-        };
-        Step::Propose(Propose::new(command))
+        })
     }
 
     /// What the next packet must return after a code was sent: it may arrive as long as the code is valid.
@@ -482,9 +474,7 @@ impl Attempt {
 
     /// What the next packet must return.
     pub fn conversation_after(&self, user: &User, proofs: &[Proven]) -> Conversation {
-        let former = self.conversation.as_ref();
-        let before = former.iter().flat_map(|former| former.proven.iter());
-        let proven: Box<[Proven]> = before.chain(proofs).copied().collect();
+        let proven: Box<[Proven]> = self.previous_proofs().iter().chain(proofs).copied().collect();
         let password = proven.iter().any(Proven::is_password).then_some(user.password_revision);
         Conversation {
             proven,
@@ -495,7 +485,7 @@ impl Attempt {
 
     /// A conversation in which nothing is proven.
     pub fn conversation_of(&self, user: UserId) -> Conversation {
-        let former = self.conversation.as_ref();
+        let new_end_ms = self.request.received_ms.saturating_add(self.policy.challenge_ms);
         Conversation {
             cluster: self.cluster,
             id: self.conversation_id(),
@@ -506,10 +496,7 @@ impl Attempt {
             proven: Box::default(),
             password_revision: None,
             epochs: self.epochs,
-            expires_ms: former.map_or(
-                self.request.received_ms.saturating_add(self.policy.challenge_ms),
-                |former| former.expires_ms,
-            ),
+            expires_ms: self.conversation.as_ref().map_or(new_end_ms, |it| it.expires_ms),
             sends: self.sends(),
             renewal: None,
             enrolling: None,
@@ -527,13 +514,13 @@ impl Attempt {
     /// What the login is judged by.
     pub fn judged(&self) -> Judged {
         let request = &self.request;
-        let user = self.account.as_ref().map(|account| &account.user);
+        let user = self.user();
         let absent = if user.is_none() { request.user.clone() } else { None };
         let conversation = self.conversation.as_ref();
         // The phone approves this login, as whichever request its device sends it.
         let awaited = request.login.filter(|_| conversation.is_none() && self.awaits_phone);
-        let password_checked = self.checked.contains(&Factor::Password)
-            || conversation.is_some_and(|conversation| conversation.proven.iter().any(Proven::is_password));
+        let password_checked =
+            self.checked.contains(&Factor::Password) || self.previous_proofs().iter().any(Proven::is_password);
         Judged {
             fingerprint: request.fingerprint,
             conversation: (conversation.is_some() || awaited.is_some()).then(|| self.conversation_id()),

@@ -12,7 +12,7 @@ use std::{iter, sync::Arc};
 use zeroize::Zeroizing;
 
 use crate::{
-    ids::{Sealed, TokenId, UserId},
+    ids::TokenId,
     level::Level,
     limits,
     login::{MatchCode, Opening, attempt::Attempt, factor, machine::Machine},
@@ -22,11 +22,8 @@ use crate::{
 
 impl Attempt {
     /// Two codes that were spied out would work for an hour, so this needs the password, and is not for administrators.
-    pub(super) fn may_mend_clock(&self) -> bool {
-        let is_ordinary = self
-            .account
-            .as_ref()
-            .is_some_and(|account| account.user.role == Role::User);
+    pub(super) fn may_fix_clock(&self) -> bool {
+        let is_ordinary = self.user().is_some_and(|user| user.role == Role::User);
         self.plan.kind.has_browser() && self.level >= Level::SECOND && self.plan.asks_for_password() && is_ordinary
     }
 
@@ -43,7 +40,7 @@ impl Machine {
     pub(super) fn codes(&self) -> (&[u8], Option<&[u8]>) {
         let typed = self.typed();
         match typed.iter().position(|byte| *byte == b',') {
-            Some(at) if self.attempt.may_mend_clock() => (&typed[..at], Some(&typed[at + 1..])),
+            Some(at) if self.attempt.may_fix_clock() => (&typed[..at], Some(&typed[at + 1..])),
             _ => (typed, None),
         }
     }
@@ -72,8 +69,8 @@ impl MatchCode {
         let phones = candidates
             .iter()
             .rev()
-            .filter(|token| token.kind.code_kind() == CodeKind::Totp);
-        let stand_in = Arc::new(Token::first(TokenId(0), UserId(0), Sealed::from(Vec::new())));
+            .filter(|it| it.kind.code_kind() == CodeKind::Totp);
+        let stand_in = Arc::new(Token::stand_in());
         let mut found = None;
         for phone in phones.map(Some).chain(iter::repeat(None)).take(limits::CLOCKS_COMPARED) {
             let secret = open(phone.map_or(Opening::StandIn, |token| Opening::Token(token))).unwrap_or_default();
@@ -89,14 +86,10 @@ impl MatchCode {
     /// Whether the code is right and unused, and the user may log in.
     fn will_be_accepted(&self, matched: Option<(TokenId, Use)>) -> bool {
         let attempt = &self.machine.attempt;
-        let account = attempt.account.as_ref();
-        let may_log_in = account.is_some_and(|account| attempt.barred(&account.user).is_none());
+        let may_log_in = attempt.user().is_some() && attempt.barred().is_none();
         let is_fresh = |(id, used)| {
             let token = self.candidates().into_iter().find(|token| token.id == id);
-            token.is_some_and(|token| {
-                let refused = method::of_token(&token).refuse(&token, used, attempt.moment(id));
-                refused.is_none()
-            })
+            token.is_some_and(|it| method::of_token(&it).refuse(&it, used, attempt.moment(id)).is_none())
         };
         may_log_in && matched.is_some_and(is_fresh)
     }

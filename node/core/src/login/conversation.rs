@@ -136,26 +136,22 @@ impl Conversation {
     /// Whether it has asked a question that may still be answered elsewhere, and none has been.
     pub fn is_waiting(&self, state: &State, now_ms: u64) -> bool {
         if self.awaits_approval {
-            let waiting = state
-                .waiting_login(self.user, self.client)
-                .filter(|it| it.conversation() == self.id);
+            let waiting = state.waiting_login(self.user, self.client);
+            let waiting = waiting.filter(|it| it.conversation() == self.id);
             return waiting.is_some_and(|it| it.stage(state, now_ms) == crate::ApprovalStage::Open);
         }
-        let sent = state
-            .tokens_of(self.user)
-            .filter_map(|token| Some((token.id, state.sent_code(token.id)?)));
+        let tokens = state.tokens_of(self.user);
+        let sent = tokens.filter_map(|token| Some((token.id, state.sent_code(token.id)?)));
         let asked = sent.filter(|(_, sent)| sent.question.is_some() && sent.conversation == Some(self.id));
-        let mut answers = asked
-            .map(|(token, sent)| state.phone_says(token, sent.id, now_ms))
-            .peekable();
+        let answers = asked.map(|(token, sent)| state.phone_says(token, sent.id, now_ms));
+        let mut answers = answers.peekable();
         answers.peek().is_some() && answers.all(|says| says.is_none())
     }
 
     /// What has become of the message that it has had sent last; none while that is unknown.
     pub fn report(&self, state: &State) -> Option<Report> {
-        state
-            .dispatch(Self::send_request(self.id, self.sends.checked_sub(1)?))?
-            .report
+        let request = Self::send_request(self.id, self.sends.checked_sub(1)?);
+        state.dispatch(request)?.report
     }
 
     /// Whether it can still be answered. If it could be for longer than any other, the clock that began it was ahead.

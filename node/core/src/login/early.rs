@@ -10,7 +10,7 @@ use crate::{
     configured::{Cut, Factor},
     limits,
     login::{
-        Asks, Credential, SealState, Step,
+        Asks, Credential, Step,
         attempt::Attempt,
         conversation::TypedInput,
         reading::{Part, Reading},
@@ -72,7 +72,7 @@ pub(super) fn keep(attempt: &Attempt) -> Step {
         (true, Pins::IfSet | Pins::Required) => Prompt::secret(Asks::default(), NEXT),
     };
     let conversation = attempt.conversation_unjudged(kept.into());
-    Step::SealState(SealState::new(conversation, prompt))
+    Step::challenge(conversation, prompt)
 }
 
 /// Appends the kept codes to the password that has just arrived, and says which part is which. If a kept code is empty,

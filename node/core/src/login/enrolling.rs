@@ -9,10 +9,10 @@ use zeroize::{Zeroize, ZeroizeOnDrop};
 
 use crate::{
     command::{Command, ConsumeCode, EnrolToken as EnrolTokenCommand, Failure},
-    ids::{Sealed, TokenId, UserId},
+    ids::{Sealed, TokenId},
     level::Level,
     limits,
-    login::{Asks, Conversation, Propose, Proven, SealState, Step, attempt::Attempt, step::Prompt},
+    login::{Asks, Conversation, Proven, Step, attempt::Attempt, step::Prompt},
     method::{self, ClockOff, Code, Moment, Use},
     otp,
     records::{CodeKind, Token},
@@ -44,20 +44,19 @@ impl std::fmt::Debug for Enrolling {
 impl Conversation {
     /// The kind and the key of the token that is being enrolled.
     pub fn first_token(&self) -> Option<(crate::TokenKind, &[u8])> {
-        let token = Token::first(TokenId(0), self.user, Sealed::default());
-        Some((token.kind, &self.enrolling.as_ref()?.key))
+        Some((Token::stand_in().kind, &self.enrolling.as_ref()?.key))
     }
 }
 
 /// Asks for a key, unless the login could only end in a reject.
 pub(super) fn begin(attempt: Attempt, proofs: &[Proven]) -> Step {
-    let Some(account) = &attempt.account else {
+    if attempt.user().is_none() {
         return attempt.fail(Failure::UnknownUser);
-    };
+    }
     // The password may have changed in the directory since it was remembered. A stranger could then get a permanent
     // token.
     let recalled = attempt.judged_by_memory().is_some();
-    match attempt.barred(&account.user).or(recalled.then_some(Failure::NoToken)) {
+    match attempt.barred().or(recalled.then_some(Failure::NoToken)) {
         Some(failure) => attempt.fail(failure),
         None => Step::MakeKey(MakeKey {
             proofs: proofs.into(),
@@ -68,12 +67,11 @@ pub(super) fn begin(attempt: Attempt, proofs: &[Proven]) -> Step {
 
 /// Handles an answer to the challenge.
 pub(super) fn resume(attempt: Attempt, enrolling: Enrolling) -> Step {
-    let account = attempt.account.as_ref();
-    if let Some(failure) = account.and_then(|account| attempt.barred(&account.user)) {
+    if let Some(failure) = attempt.barred() {
         return attempt.fail(failure);
     }
     let at = Moment::new(attempt.request.received_ms, &attempt.policy);
-    let token = Token::first(TokenId(0), UserId(0), Sealed::from(Vec::new()));
+    let token = Token::stand_in();
     let code = Code::read(attempt.typed());
     let used = method::of(CodeKind::Totp).find(&token, &enrolling.key, &code, at);
     Step::EnrolToken(EnrolToken {
@@ -99,21 +97,16 @@ impl MakeKey {
         };
         let enrolling = Enrolling { key: *key, asked: 1 };
         let conversation = attempt.conversation_enrolling(&account.user, &proofs, enrolling);
-        Step::SealState(SealState::new(
-            conversation,
-            Prompt::plain(Asks::FirstCode { is_again: false }, invitation(key)),
-        ))
+        let prompt = Prompt::plain(Asks::FirstCode { is_again: false }, invitation(key));
+        Step::challenge(conversation, prompt)
     }
 }
 
 /// The text of the challenge. The key is in groups of four, because it is typed from a screen.
 fn invitation(key: &[u8; KEY_BYTES]) -> Box<str> {
     let text = otp::base32(key);
-    let fours: Vec<&str> = (0..text.len())
-        .step_by(4)
-        .map(|at| &text[at..(at + 4).min(text.len())])
-        .collect();
-    let key = fours.join(" ");
+    let group = |at: usize| &text[at..(at + 4).min(text.len())];
+    let key = Vec::from_iter((0..text.len()).step_by(4).map(group)).join(" ");
     format!(
         "You need a one-time code from now on. Add this key to an authenticator app: {key}. \
          Then enter the code that it shows."
@@ -127,7 +120,7 @@ fn clock_off(attempt: &Attempt, enrolling: &Enrolling) -> Option<ClockOff> {
         return None;
     }
     let at = Moment::new(attempt.request.received_ms, &attempt.policy);
-    let token = Token::first(TokenId(0), UserId(0), Sealed::from(Vec::new()));
+    let token = Token::stand_in();
     let steps = method::steps_ahead(&token, &enrolling.key, &Code::read(attempt.typed()), at)?;
     Some(ClockOff { token: token.id, steps })
 }
@@ -155,7 +148,7 @@ impl EnrolToken {
         let Some(used) = self.used else {
             return self.wrong();
         };
-        Step::Propose(Propose::new(Command::EnrolToken(EnrolTokenCommand {
+        Step::propose(Command::EnrolToken(EnrolTokenCommand {
             proven: ConsumeCode {
                 judged: self.attempt.judged(),
                 codes: self.attempt.codes(&[]),
@@ -163,27 +156,20 @@ impl EnrolToken {
             token,
             secret,
             used,
-        })))
+        }))
     }
 
     /// The code is wrong: asks for it again, a limited number of times. This is not counted as guessing, because the
     /// user has seen the key.
     pub fn wrong(self) -> Step {
-        let EnrolToken {
-            mut attempt,
-            mut enrolling,
-            ..
-        } = self;
-        let account = attempt.account.as_ref();
-        let Some(account) = account.filter(|_| enrolling.asked < limits::FIRST_CODES_PER_LOGIN) else {
+        let (mut attempt, mut enrolling) = (self.attempt, self.enrolling);
+        let may_retry = enrolling.asked < limits::FIRST_CODES_PER_LOGIN;
+        let Some(user) = attempt.user().filter(|_| may_retry) else {
             attempt.clock = clock_off(&attempt, &enrolling);
             return attempt.fail(Failure::NotEnrolled);
         };
         enrolling.asked += 1;
-        let conversation = attempt.conversation_enrolling(&account.user, &[], enrolling);
-        Step::SealState(SealState::new(
-            conversation,
-            Prompt::plain(Asks::FirstCode { is_again: true }, AGAIN),
-        ))
+        let conversation = attempt.conversation_enrolling(user, &[], enrolling);
+        Step::challenge(conversation, Prompt::plain(Asks::FirstCode { is_again: true }, AGAIN))
     }
 }

@@ -62,11 +62,8 @@ pub(super) fn lengths(factor: Factor, account: Option<&Account>) -> Vec<usize> {
         return Vec::new();
     };
     let tokens = account.map_or_else(Vec::new, |account| tokens_of(account, kinds));
-    let mut lengths: Vec<usize> = tokens
-        .iter()
-        .flat_map(|token| method::of_token(token).lengths(token.kind))
-        .copied()
-        .collect();
+    let of_token = |token: &Arc<Token>| method::of_token(token).lengths(token.kind);
+    let mut lengths: Vec<usize> = tokens.iter().flat_map(of_token).copied().collect();
     if lengths.is_empty() {
         lengths.extend(otp::lengths(TokenKind::DEFAULT));
     }
@@ -93,9 +90,7 @@ pub(super) fn stands_out(factor: Factor, account: Option<&Account>, typed: &str)
     let digits = account.map_or(0, pin_digits);
     let behind_pin = &typed[typed::end_of_first(typed, digits).unwrap_or(0)..];
     let is_word = || typed::groups(typed).count() == 1 && sending::keyword(factor, typed.as_bytes()).is_some();
-    is_written(factor, account, typed.as_bytes(), |method| {
-        method.stands_out(behind_pin)
-    }) || is_word()
+    is_written(factor, account, typed.as_bytes(), |it| it.stands_out(behind_pin)) || is_word()
 }
 
 /// Whether the input has the format of this factor, as far as that shows without any secrets.
@@ -136,8 +131,8 @@ pub(super) fn ask(factor: Factor, machine: Machine) -> Step {
         Factor::Password if machine.attempt.is_barred_by_directory() => {
             machine.fail_unchecked(Failure::DisabledInDirectory)
         }
-        Factor::Password => Step::CheckPassword(CheckPassword::new(machine)),
-        Factor::Code(_) if machine.codes().1.is_some() => Step::MatchCode(MatchCode::new(machine)),
+        Factor::Password => Step::CheckPassword(CheckPassword { machine }),
+        Factor::Code(_) if machine.codes().1.is_some() => Step::MatchCode(MatchCode { machine }),
         Factor::Code(_) if qr::is_awaited(&machine.attempt, factor) => {
             qr::hear(machine.attempt, &machine.proofs, factor)
         }
@@ -145,7 +140,7 @@ pub(super) fn ask(factor: Factor, machine: Machine) -> Step {
             Some(token) => machine.send(factor, token),
             None => match sending::awaited(&machine) {
                 Some((phone, question)) => machine.await_phone(factor, phone, question),
-                None => Step::MatchCode(MatchCode::new(machine)),
+                None => Step::MatchCode(MatchCode { machine }),
             },
         },
     }

@@ -7,7 +7,7 @@ use crate::{
     configured::Factor,
     ids::CodeId,
     login::{
-        HearPhone, SealState, SendCode, Step,
+        HearPhone, SendCode, Step,
         attempt::Attempt,
         early, enrolling,
         factor::{self, Proven},
@@ -96,11 +96,7 @@ impl Machine {
     /// Has a code sent, because the input requests one in place of the code.
     pub fn send(self, factor: Factor, token: Arc<Token>) -> Step {
         let Machine { attempt, proofs, .. } = self;
-        let barred = attempt
-            .account
-            .as_ref()
-            .and_then(|account| attempt.barred(&account.user));
-        match barred {
+        match attempt.barred() {
             Some(failure) => attempt.fail(failure),
             // A password that is due must be changed before anything else, because the next packet does not know that
             // it is due.
@@ -144,10 +140,8 @@ impl Machine {
 
     /// Every part of the reading was right.
     fn conclude(self) -> Step {
-        let Machine {
-            attempt, due, proofs, ..
-        } = self;
-        let missing = due.get(proofs.len()).copied();
+        let Machine { attempt, proofs, .. } = self;
+        let missing = self.due.get(proofs.len()).copied();
         match attempt.is_password_due(&proofs) {
             true => renewal::begin(attempt, &proofs, missing),
             false => continue_login(attempt, &proofs, missing),
@@ -179,7 +173,7 @@ fn challenge(attempt: Attempt, proven: &[Proven], next: Factor) -> Step {
     };
     let may_scan = qr::is_offered(&attempt, next, proven);
     let missing = || factor::missing(next, account).filter(|_| !may_scan && !attempt.takes_passkey(next));
-    let futile = attempt.barred(&account.user).or_else(missing);
+    let futile = attempt.barred().or_else(missing);
     if let Some(failure) = futile {
         return attempt.fail(failure);
     }
@@ -198,5 +192,5 @@ fn challenge(attempt: Attempt, proven: &[Proven], next: Factor) -> Step {
     }
     let conversation = attempt.conversation_after(&account.user, proven);
     let prompt = sending::prompt(&attempt, next, proven, Sent::Nothing);
-    Step::SealState(SealState::new(conversation, prompt))
+    Step::challenge(conversation, prompt)
 }

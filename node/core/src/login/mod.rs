@@ -91,11 +91,11 @@ pub fn begin(state: &State, request: Request, opened: Option<OpenedState>) -> St
         Credential::Typed(_) | Credential::Absent => match opened {
             Some(opened) => resume(state, attempt, opened, Machine::begin),
             None if qr::is_wanted(&attempt) => qr::begin(&attempt),
-            None => approval::go_on(state, attempt, Machine::begin),
+            None => approval::take_over(state, attempt, Machine::begin),
         },
         Credential::Passkey { answer, .. } => match opened {
             Some(opened) => passkey::resume(state, attempt, opened, answer),
-            None => approval::go_on(state, attempt, |attempt| passkey::begin(state, attempt, answer)),
+            None => approval::take_over(state, attempt, |attempt| passkey::begin(state, attempt, answer)),
         },
         Credential::Chap => attempt.fail(Failure::ChapUsed),
         Credential::MsChap => attempt.fail(Failure::MsChapUsed),
@@ -106,10 +106,8 @@ pub fn begin(state: &State, request: Request, opened: Option<OpenedState>) -> St
 /// The plan that a request would get, before it is begun.
 pub fn plan_for(state: &State, request: &Request, user: Option<&User>) -> Option<Plan> {
     let now_ms = state.stamp().ms.max(request.received_ms);
-    plan(
-        state,
-        &LoginContext::of_request(state.client(request.client)?, user, request, now_ms),
-    )
+    let client = state.client(request.client)?;
+    plan(state, &LoginContext::of_request(client, user, request, now_ms))
 }
 
 /// Rejects a request without checking anything in it, because its user's directory has ruled it out.
@@ -142,7 +140,7 @@ fn resume(state: &State, mut attempt: Attempt, opened: OpenedState, judge: impl 
         attempt.scan = Scan::of(state, conversation.id, attempt.now_ms);
     }
     attempt.conversation = Some(conversation);
-    approval::go_on(state, attempt, |attempt| match (outdated, enrolling, renewal) {
+    approval::take_over(state, attempt, |attempt| match (outdated, enrolling, renewal) {
         (Some(failure), ..) => attempt.fail(failure),
         (None, Some(enrolling), _) => enrolling::resume(attempt, enrolling),
         (None, None, Some(renewal)) => renewal::resume(attempt, renewal, state),

@@ -8,7 +8,7 @@ use crate::{
     command::{CodeProof, Command, ConsumeCode, Failure, Judged, Method, RecordFailure},
     configured::Factor,
     ids::{ConversationId, ProofDigest, TokenId},
-    login::{OpenedState, Propose, Proven, Step, attempt::Attempt},
+    login::{OpenedState, Proven, Step, attempt::Attempt},
     method::Use,
     records::CodeKind,
     state::State,
@@ -31,7 +31,7 @@ pub(super) fn begin(state: &State, mut attempt: Attempt, answer: PasskeyAnswer) 
         proof: answer.ceremony.map(|_| ProofDigest(attempt.request.fingerprint.0)),
         ..attempt.judged()
     };
-    Step::Propose(Propose::new(match proof(state, &attempt, answer) {
+    Step::propose(match proof(state, &attempt, answer) {
         Ok(code) => Command::ConsumeCode(ConsumeCode {
             judged,
             codes: [code].into(),
@@ -42,7 +42,7 @@ pub(super) fn begin(state: &State, mut attempt: Attempt, answer: PasskeyAnswer) 
             clock: None,
             refused_by: None,
         }),
-    }))
+    })
 }
 
 /// Judges a passkey that answers the challenge for a code.
@@ -77,10 +77,10 @@ fn proof(state: &State, attempt: &Attempt, answer: PasskeyAnswer) -> Result<Code
         return Err(Failure::NetworkBlocked);
     }
     let (id, counter) = answer.signed?;
-    let user = &attempt.account.as_ref().ok_or(Failure::UnknownUser)?.user;
+    let user = attempt.user().ok_or(Failure::UnknownUser)?;
     let token = state
         .token(id)
-        .filter(|token| token.user == user.id)
+        .filter(|it| it.user == user.id)
         .ok_or(Failure::NoToken)?;
     if !attempt.plan.takes_passkey {
         return Err(Failure::PasskeyNotAccepted);

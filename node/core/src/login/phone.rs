@@ -9,7 +9,7 @@ use crate::{
     command::{CodeProof, Failure},
     ids::{CodeId, ConversationId, TokenId},
     login::{
-        SealState, SendCode, Step,
+        SendCode, Step,
         sending::{self, Sent},
     },
     method::Use,
@@ -35,23 +35,16 @@ impl ShowNumber {
 
     /// Continues with the number; none if the question no longer exists.
     pub fn answer(self, number: Option<&str>) -> Step {
-        let SendCode {
-            attempt,
-            proofs,
-            factor,
-            token,
-            ..
-        } = self.asked;
-        let (Some(number), Some(account)) = (number, &attempt.account) else {
-            return attempt.fail(unanswered(&token));
+        let asked = self.asked;
+        let (Some(number), Some(user)) = (number, asked.attempt.user()) else {
+            return asked.attempt.fail(unanswered(&asked.token));
         };
-        let sent = match token.kind.channel() {
-            Some(_) => Sent::Link(&token, self.question, number),
-            None => Sent::LoginContext(number),
+        let sent = match asked.token.kind.channel() {
+            Some(_) => Sent::Link(&asked.token, self.question, number),
+            None => Sent::Question(number),
         };
-        let prompt = sending::prompt(&attempt, factor, &proofs, sent);
-        let conversation = attempt.conversation_after_send(&account.user, &proofs);
-        Step::SealState(SealState::new(conversation, prompt))
+        let prompt = sending::prompt(&asked.attempt, asked.factor, &asked.proofs, sent);
+        Step::challenge(asked.attempt.conversation_after_send(user, &asked.proofs), prompt)
     }
 }
 
@@ -78,10 +71,7 @@ impl HearPhone {
     pub fn asked_ms(&self, state: &State) -> Option<u64> {
         let sent = state.sent_code(self.asked.token.id)?;
         let is_first = sent.id == self.question && self.asked.attempt.conversation.is_none();
-        sent.question
-            .as_ref()
-            .filter(|_| is_first)
-            .map(|question| question.asked_ms)
+        is_first.then_some(sent.question.as_ref()?.asked_ms)
     }
 
     /// The phone's answer according to this state; none while it may still answer. The state must already contain the
@@ -106,9 +96,7 @@ impl HearPhone {
 
     /// Continues with the phone's answer.
     pub fn answer(self, says: PhoneSays) -> Step {
-        let SendCode {
-            attempt, proofs, token, ..
-        } = self.asked;
+        let (attempt, proofs, token) = (self.asked.attempt, self.asked.proofs, self.asked.token);
         match says {
             PhoneSays::Yes => {
                 let approved = CodeProof {
@@ -126,8 +114,6 @@ impl HearPhone {
 }
 
 fn unanswered(token: &Token) -> Failure {
-    token
-        .kind
-        .channel()
-        .map_or(Failure::PhoneSilent, |_| Failure::LinkUnopened)
+    let channel = token.kind.channel();
+    channel.map_or(Failure::PhoneSilent, |_| Failure::LinkUnopened)
 }

@@ -169,7 +169,7 @@ pub(super) fn resume(state: &State, mut attempt: Attempt, conversation: Conversa
             (PhoneSays::Yes, Some(user)) => {
                 let scanned = asks(Qr::ScannedBy(user.name.to_string().into()));
                 let prompt = Prompt::plain(scanned, "Confirm that it was your phone that scanned the code");
-                Step::SealState(SealState::new(conversation, prompt))
+                Step::challenge(conversation, prompt)
             }
             (PhoneSays::No, _) => end(Reason::PhoneDenied),
             _ => end(Reason::PhoneSilent),
@@ -182,7 +182,7 @@ pub(super) fn resume(state: &State, mut attempt: Attempt, conversation: Conversa
     });
     (attempt.scan, attempt.method) = (Some(scan), Method::QrCode);
     // Now that the user is known, a rule may have chosen an application that asks for more.
-    super::approval::go_on(state, attempt, |attempt| {
+    super::approval::take_over(state, attempt, |attempt| {
         match (scan.says, attempt.plan.factors.first().copied()) {
             _ if state.is_spent(id) => attempt.fail(Failure::Voided),
             (PhoneSays::No, _) => attempt.fail(Failure::PhoneDenied),
@@ -206,7 +206,7 @@ pub(super) fn hear(mut attempt: Attempt, proofs: &[Proven], factor: Factor) -> S
     let Some(scan) = attempt.scan else {
         let conversation = attempt.conversation_after(&account.user, proofs);
         let prompt = sending::prompt(&attempt, factor, proofs, Sent::Nothing);
-        return Step::SealState(SealState::new(conversation, prompt));
+        return Step::challenge(conversation, prompt);
     };
     attempt.method = Method::QrCode;
     match phones(&attempt, proofs).into_iter().find(|it| it.id == scan.phone) {
@@ -220,8 +220,7 @@ pub(super) fn hear(mut attempt: Attempt, proofs: &[Proven], factor: Factor) -> S
 
 /// Whether the user could prove the factor by a scan. There is no place for a PIN in that.
 pub(super) fn is_offered(attempt: &Attempt, factor: Factor, proofs: &[Proven]) -> bool {
-    let has_pin = || attempt.account.as_ref().is_some_and(|account| account.pin.is_some());
-    is_shown(attempt, factor) && !has_pin() && !phones(attempt, proofs).is_empty()
+    is_shown(attempt, factor) && !attempt.has_pin() && !phones(attempt, proofs).is_empty()
 }
 
 /// Adds the QR code to a challenge for this factor, if it is a way to prove it.
@@ -256,7 +255,7 @@ fn show(attempt: &Attempt, conversation: Conversation) -> Step {
     let (link, is_only) = ("".into(), true);
     let mut prompt = Prompt::plain(asks(Qr::Shown { link, is_only }), SCAN_IT);
     prompt.offer = Some(QrOffer::of(attempt, &conversation).into());
-    Step::SealState(SealState::new(conversation, prompt))
+    Step::challenge(conversation, prompt)
 }
 
 fn asks(qr: Qr) -> Asks {

@@ -23,11 +23,7 @@ pub(super) fn readings(attempt: &Attempt, due: &[Factor]) -> Vec<Reading> {
     let Some((first, rest)) = due.split_first() else {
         return Vec::new();
     };
-    let Modes {
-        one_step,
-        two_step,
-        passcode_only: _,
-    } = attempt.client.modes;
+    let Modes { one_step, two_step, .. } = attempt.client.modes;
     // Only a first field can contain codes before the password; later ones arrive on their own.
     let side = match attempt.plan.typed_before > 0 && attempt.conversation.is_none() {
         true => Side::Front,
@@ -138,17 +134,10 @@ fn cuts(attempt: &Attempt, side: Side, code: Factor, range: Range<usize>) -> Vec
             };
             let exact = exact.filter(|place| text.is_char_boundary(*place));
             let places = [counted(length), exact].into_iter().flatten();
-            places
-                .map(|place| apart(place, place))
-                .find(is_code)
-                .into_iter()
-                .collect()
+            Vec::from_iter(places.map(|place| apart(place, place)).find(is_code))
         }
         Cut::At(character) => {
-            let mut places: Vec<usize> = text
-                .match_indices(char::from(character))
-                .map(|(place, _)| place)
-                .collect();
+            let mut places = Vec::from_iter(text.match_indices(char::from(character)).map(|(place, _)| place));
             if side == Side::End {
                 places.reverse();
             }

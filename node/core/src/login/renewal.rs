@@ -22,7 +22,7 @@ use crate::{
     ids::{ConversationId, Fingerprint, ProofDigest, Sealed},
     limits,
     login::{
-        Asks, Conversation, Decision, Proven, Request, SealState, Step,
+        Asks, Conversation, Decision, Proven, Request, Step,
         attempt::Attempt,
         conversation::TypedInput,
         factor, machine,
@@ -59,7 +59,7 @@ pub(super) fn begin(attempt: Attempt, proofs: &[Proven], next: Option<Factor>) -
         next.filter(|next| !attempt.takes_passkey(*next))
             .and_then(|next| factor::missing(next, account))
     };
-    if let Some(failure) = attempt.barred(&account.user).or_else(lacking) {
+    if let Some(failure) = attempt.barred().or_else(lacking) {
         return attempt.fail(failure);
     }
     if !attempt.client.modes.two_step {
@@ -87,8 +87,7 @@ pub(super) fn resume(mut attempt: Attempt, renewal: Renewal, state: &State) -> S
         let next = attempt.due().first().copied();
         return machine::continue_login(attempt, &[], next);
     }
-    let account = attempt.account.as_ref();
-    if let Some(failure) = account.and_then(|account| attempt.barred(&account.user)) {
+    if let Some(failure) = attempt.barred() {
         return attempt.fail(failure);
     }
     let answers = &state.memory().answers;
@@ -130,10 +129,8 @@ impl Renewal {
 
 /// Whether this very answer has already changed the password.
 fn is_done(state: &State, attempt: &Attempt) -> bool {
-    let (Some(conversation), Some(account)) = (&attempt.conversation, &attempt.account) else {
-        return false;
-    };
-    has_changed(state, conversation, &attempt.request, &account.user)
+    let conversation = attempt.conversation.as_ref();
+    conversation.is_some_and(|conversation| attempt.has_renewed(state, conversation))
 }
 
 /// Whether an answer to a challenge has changed the user's password.
@@ -176,7 +173,7 @@ fn challenge(attempt: Attempt, proofs: &[Proven], renewal: Renewal, prompt: Prom
     };
     let conversation = attempt.conversation_renewing(&account.user, proofs, renewal);
     match conversation.to_bytes().len() <= limits::CONVERSATION_BYTES {
-        true => Step::SealState(SealState::new(conversation, prompt)),
+        true => Step::challenge(conversation, prompt),
         false => attempt.fail(Failure::PasswordExpired),
     }
 }
@@ -190,7 +187,7 @@ pub struct JudgeNewPassword {
 impl JudgeNewPassword {
     /// The user. Always present.
     pub fn user(&self) -> Option<&User> {
-        self.attempt.account.as_ref().map(|account| &*account.user)
+        self.attempt.user()
     }
 
     /// The rules for the password; none if a directory has rules of its own.
@@ -214,12 +211,8 @@ impl JudgeNewPassword {
             first: Some(attempt.request.proof),
             ..renewal
         };
-        challenge(
-            attempt,
-            &[],
-            renewal,
-            Prompt::secret(Asks::NewPasswordAgain, ENTER_AGAIN),
-        )
+        let prompt = Prompt::secret(Asks::NewPasswordAgain, ENTER_AGAIN);
+        challenge(attempt, &[], renewal, prompt)
     }
 }
 
@@ -232,7 +225,7 @@ pub struct SetNewPassword {
 impl SetNewPassword {
     /// The user. Always present.
     pub fn user(&self) -> Option<&User> {
-        self.attempt.account.as_ref().map(|account| &*account.user)
+        self.attempt.user()
     }
 
     /// What the user typed.

@@ -11,7 +11,14 @@ use crate::{
     configured::Factor,
     ids::CodeId,
     limits,
-    login::{Asks, CodeAsked, Proven, attempt::Attempt, factor, machine::Machine, qr, step::Prompt},
+    login::{
+        Asks, CodeAsked, Proven,
+        attempt::{Account, Attempt},
+        factor,
+        machine::Machine,
+        qr,
+        step::Prompt,
+    },
     method::Code,
     records::{Channel, CodeKind, CodeKinds, Token, TokenKind},
 };
@@ -36,13 +43,8 @@ pub(super) fn chosen(machine: &Machine) -> Option<Arc<Token>> {
         return addresses.into_iter().find(|token| token.kind.code_kind() == kind);
     }
     let number = Code::read(typed);
-    let number: usize = std::str::from_utf8(&number)
-        .ok()
-        .filter(|number| {
-            machine.is_whole_field() && number.len() <= 2 && number.bytes().all(|digit| digit.is_ascii_digit())
-        })?
-        .parse()
-        .ok()?;
+    let is_choice = machine.is_whole_field() && number.len() <= 2 && number.iter().all(u8::is_ascii_digit);
+    let number: usize = str::from_utf8(&number).ok().filter(|_| is_choice)?.parse().ok()?;
     addresses.into_iter().nth(number.checked_sub(1)?)
 }
 
@@ -98,7 +100,7 @@ pub(super) enum Sent<'a> {
     /// A code to this token's address.
     Code(&'a Token),
     /// A question to a phone, where the user has to enter this number.
-    LoginContext(&'a str),
+    Question(&'a str),
     /// A link to this token's address, with its question and the number for its page.
     Link(&'a Token, CodeId, &'a str),
 }
@@ -107,7 +109,7 @@ pub(super) enum Sent<'a> {
 pub(super) fn prompt(attempt: &Attempt, asked: Factor, proofs: &[Proven], sent: Sent<'_>) -> Prompt {
     let text = text(attempt, asked, proofs, sent);
     let asks = asks(attempt, asked, proofs, sent);
-    let prompt = match !matches!(sent, Sent::LoginContext(_) | Sent::Link(..)) && is_secret(attempt, asked) {
+    let prompt = match !matches!(sent, Sent::Question(_) | Sent::Link(..)) && is_secret(attempt, asked) {
         true => Prompt::secret(asks, text),
         false => Prompt::plain(asks, text),
     };
@@ -118,7 +120,7 @@ fn asks(attempt: &Attempt, asked: Factor, proofs: &[Proven], sent: Sent<'_>) -> 
     let (sent_to, number) = match sent {
         Sent::Nothing => (None, None),
         Sent::Code(token) => (Some(token.hint.clone()), None),
-        Sent::LoginContext(number) => (None, Some(number.into())),
+        Sent::Question(number) => (None, Some(number.into())),
         Sent::Link(token, _, number) => (Some(token.hint.clone()), Some(number.into())),
     };
     let choice = |token: &Arc<Token>| (token.kind.channel(), token.hint.clone());
@@ -126,10 +128,10 @@ fn asks(attempt: &Attempt, asked: Factor, proofs: &[Proven], sent: Sent<'_>) -> 
         Factor::Password => Asks::Password,
         Factor::Code(CodeKinds::REGISTRATION) => Asks::RegistrationCode,
         Factor::Code(_) => Asks::Code(CodeAsked {
-            has_pin: attempt.account.as_ref().is_some_and(|account| account.pin.is_some()),
+            has_pin: attempt.has_pin(),
             takes_passkey: attempt.takes_passkey(asked),
             lacks_code: !others(attempt, asked, proofs),
-            takes_two_codes: attempt.may_mend_clock()
+            takes_two_codes: attempt.may_fix_clock()
                 && unproven(attempt, asked, proofs)
                     .iter()
                     .any(|token| token.kind.code_kind() == CodeKind::Totp),
@@ -152,11 +154,8 @@ fn is_secret(attempt: &Attempt, asked: Factor) -> bool {
         return true;
     };
     let lasts = |token: &Arc<Token>| matches!(token.kind.code_kind(), CodeKind::Static | CodeKind::Temporary);
-    kinds == CodeKinds::REGISTRATION
-        || attempt
-            .account
-            .as_ref()
-            .is_some_and(|account| account.pin.is_some() || factor::tokens_of(account, kinds).iter().any(lasts))
+    let has_lasting = |account: &Account| factor::tokens_of(account, kinds).iter().any(lasts);
+    kinds == CodeKinds::REGISTRATION || attempt.has_pin() || attempt.account.as_ref().is_some_and(has_lasting)
 }
 
 /// The text of a challenge. At most [`limits::PROMPT_BYTES`]: entries of a long list that do not fit can still be
@@ -168,7 +167,7 @@ fn text(attempt: &Attempt, asked: Factor, proofs: &[Proven], sent: Sent<'_>) -> 
     if asked == Factor::Code(CodeKinds::REGISTRATION) {
         return "Enter your registration code".into();
     }
-    let what = match attempt.account.as_ref().is_some_and(|account| account.pin.is_some()) {
+    let what = match attempt.has_pin() {
         true => "your PIN and, right after it, the code",
         false => "the code",
     };
@@ -179,28 +178,20 @@ fn text(attempt: &Attempt, asked: Factor, proofs: &[Proven], sent: Sent<'_>) -> 
     if let Some(own) = attempt.challenge_text.as_ref().filter(|_| nothing_to_choose) {
         return own.clone();
     }
-    let (mut text, first) = match sent {
-        Sent::Code(token) => (
-            format!("Enter {what} that was sent to {}", address(token)),
-            ", or type ",
+    let mut text = match sent {
+        Sent::Code(token) => format!("Enter {what} that was sent to {}", address(token)),
+        Sent::Link(token, _, number) => format!(
+            "Open the link that was sent to {} and enter {number} there, then send anything here",
+            address(token)
         ),
-        Sent::Link(token, _, number) => (
-            format!(
-                "Open the link that was sent to {} and enter {number} there, then send anything here",
-                address(token)
-            ),
-            ", or type ",
-        ),
-        Sent::LoginContext(number) => (
-            format!("Approve the sign-in on your phone with {number}, then send anything here"),
-            ", or type ",
-        ),
+        Sent::Question(number) => format!("Approve the sign-in on your phone with {number}, then send anything here"),
         Sent::Nothing if addresses.is_empty() && what == "the code" => return "Enter your one-time code".into(),
         Sent::Nothing if addresses.is_empty() => return format!("Enter {what}").into(),
-        Sent::Nothing if others && what == "the code" => ("Enter your code".into(), ", or type "),
-        Sent::Nothing if others => (format!("Enter {what}"), ", or type "),
-        Sent::Nothing => (String::new(), "Type "),
+        Sent::Nothing if others && what == "the code" => "Enter your code".into(),
+        Sent::Nothing if others => format!("Enter {what}"),
+        Sent::Nothing => String::new(),
     };
+    let first = if text.is_empty() { "Type " } else { ", or type " };
     let is_list = alternatives || matches!(sent, Sent::Nothing);
     let choices = addresses.iter().zip(1..).filter(|_| is_list);
     for (place, (token, number)) in choices.enumerate() {

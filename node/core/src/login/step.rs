@@ -57,6 +57,19 @@ pub enum Step {
     Finish(Decision),
 }
 
+impl Step {
+    pub(super) fn propose(command: Command) -> Step {
+        Step::Propose(Propose {
+            command: Box::new(command),
+            skipped_checks: 0,
+        })
+    }
+
+    pub(super) fn challenge(conversation: Conversation, prompt: Prompt) -> Step {
+        Step::SealState(SealState { conversation, prompt })
+    }
+}
+
 /// The reply.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Decision {
@@ -84,17 +97,13 @@ pub enum Decision {
 
 /// Check a password against its verifier.
 pub struct CheckPassword {
-    machine: Machine,
+    pub(super) machine: Machine,
 }
 
 impl CheckPassword {
-    pub(super) fn new(machine: Machine) -> Self {
-        CheckPassword { machine }
-    }
-
     /// The user whose password it is; none if no user has the name.
     pub fn user(&self) -> Option<UserId> {
-        self.machine.attempt.account.as_ref().map(|account| account.user.id)
+        self.machine.attempt.user().map(|user| user.id)
     }
 
     /// The directory to ask; none if the password is kept here. A name that is unknown here may exist there: then
@@ -114,7 +123,7 @@ impl CheckPassword {
 
     /// The sealed verifier. If there is none, do the same work against a stand-in.
     pub fn verifier(&self) -> Option<&Sealed> {
-        self.machine.attempt.account.as_ref()?.user.password.as_ref()
+        self.machine.attempt.user()?.password.as_ref()
     }
 
     /// What the user typed.
@@ -176,10 +185,6 @@ pub struct MatchCode {
 }
 
 impl MatchCode {
-    pub(super) fn new(machine: Machine) -> Self {
-        MatchCode { machine }
-    }
-
     /// The user's tokens whose codes are accepted, without those already used in this login; empty if no user has the
     /// name.
     pub fn candidates(&self) -> Vec<Arc<Token>> {
@@ -203,8 +208,7 @@ impl MatchCode {
         let (pin, typed) = typed.behind_pin(account.map_or(0, factor::pin_digits))?;
         if candidates.is_empty() {
             let (secret, at) = (open(Opening::StandIn).unwrap_or_default(), attempt.moment(TokenId(0)));
-            let stand_in = Token::first(TokenId(0), UserId(0), Sealed::from(Vec::new()));
-            let _same_work = method::of(CodeKind::Totp).find(&stand_in, &secret, &typed, at);
+            let _same_work = method::of(CodeKind::Totp).find(&Token::stand_in(), &secret, &typed, at);
             return None;
         }
         let (mut fresh, mut spent) = (None, None);
@@ -322,12 +326,8 @@ impl SendCode {
         if plan.kind_of(&self.token) != CodeKind::Link {
             return None;
         }
-        Some(
-            state
-                .portal_of(client.id)
-                .or_else(|| state.login_portal(client))
-                .or_else(|| state.first_portal())?,
-        )
+        let own = state.portal_of(client.id).or_else(|| state.login_portal(client));
+        Some(own.or_else(|| state.first_portal())?)
     }
 
     /// The token whose address the code is sent to.
@@ -369,17 +369,12 @@ impl SendCode {
     }
 
     fn challenge(self) -> Step {
-        let account = self
-            .attempt
-            .account
-            .as_ref()
-            .filter(|_| self.attempt.client.modes.two_step);
-        let Some(account) = account else {
+        let Some(user) = self.attempt.user().filter(|_| self.attempt.client.modes.two_step) else {
             return self.attempt.fail(Failure::CodeSent);
         };
         let prompt = sending::prompt(&self.attempt, self.factor, &self.proofs, Sent::Code(&self.token));
-        let conversation = self.attempt.conversation_after_send(&account.user, &self.proofs);
-        Step::SealState(SealState::new(conversation, prompt))
+        let conversation = self.attempt.conversation_after_send(user, &self.proofs);
+        Step::challenge(conversation, prompt)
     }
 
     /// A user who did not ask for the message can still use another code.
@@ -387,9 +382,8 @@ impl SendCode {
         let another = sending::others(&self.attempt, self.factor, &self.proofs)
             || self.attempt.takes_passkey(self.factor)
             || qr::is_offered(&self.attempt, self.factor, &self.proofs);
-        let may_go_on = another && !self.chosen && self.attempt.client.modes.two_step;
-        let account = self.attempt.account.as_ref().filter(|_| may_go_on);
-        let Some(account) = account else {
+        let may_continue = another && !self.chosen && self.attempt.client.modes.two_step;
+        let Some(user) = self.attempt.user().filter(|_| may_continue) else {
             let is_quiet = self.attempt.account.as_ref().is_some_and(|account| account.is_quiet);
             return self.attempt.fail(match is_quiet && self.token.kind == TokenKind::Push {
                 true => Failure::PhoneQuiet,
@@ -397,8 +391,8 @@ impl SendCode {
             });
         };
         let prompt = sending::prompt(&self.attempt, self.factor, &self.proofs, Sent::Nothing);
-        let conversation = self.attempt.conversation_after(&account.user, &self.proofs);
-        Step::SealState(SealState::new(conversation, prompt))
+        let conversation = self.attempt.conversation_after(user, &self.proofs);
+        Step::challenge(conversation, prompt)
     }
 }
 
@@ -409,13 +403,6 @@ pub struct Propose {
 }
 
 impl Propose {
-    pub(super) fn new(command: Command) -> Self {
-        Propose {
-            command: Box::new(command),
-            skipped_checks: 0,
-        }
-    }
-
     pub(super) fn skipping(self, skipped_checks: usize) -> Self {
         Propose { skipped_checks, ..self }
     }
@@ -443,14 +430,10 @@ impl Propose {
 /// What the outcome of a command means for the login.
 pub(super) fn after_outcome(outcome: &Outcome) -> Step {
     match outcome {
-        Outcome::Verdict {
-            verdict: Verdict::Accept,
-            ..
-        } => Step::Finish(Decision::Accept),
-        Outcome::Verdict {
-            verdict: Verdict::Reject(reason),
-            ..
-        } => Step::Finish(Decision::Reject { reason: *reason }),
+        Outcome::Verdict { verdict, .. } => Step::Finish(match *verdict {
+            Verdict::Accept => Decision::Accept,
+            Verdict::Reject(reason) => Decision::Reject { reason },
+        }),
         Outcome::Refused(Refusal::Stale) => Step::JudgeAgain,
         // Too late, a clock that is off, or no room: another node may do better, so do not reply.
         Outcome::Refused(_)
@@ -473,21 +456,17 @@ pub(super) struct Prompt {
 impl Prompt {
     /// Something that nobody else may see: a password, a PIN, or a code that works more than once.
     pub fn secret(asks: Asks, text: impl Into<Box<str>>) -> Self {
-        let (text, is_secret) = (text.into(), true);
         Prompt {
-            text,
-            is_secret,
-            asks,
-            offer: None,
+            is_secret: true,
+            ..Prompt::plain(asks, text)
         }
     }
 
     /// Something that is worth nothing once it is typed.
     pub fn plain(asks: Asks, text: impl Into<Box<str>>) -> Self {
-        let (text, is_secret) = (text.into(), false);
         Prompt {
-            text,
-            is_secret,
+            text: text.into(),
+            is_secret: false,
             asks,
             offer: None,
         }
@@ -501,10 +480,6 @@ pub struct SealState {
 }
 
 impl SealState {
-    pub(super) fn new(conversation: Conversation, prompt: Prompt) -> Self {
-        SealState { conversation, prompt }
-    }
-
     /// What to seal: the bytes of [`Conversation::to_bytes`].
     pub fn conversation(&self) -> &Conversation {
         &self.conversation

@@ -33,8 +33,7 @@ pub(super) fn begin(attempt: Attempt, first: Factor) -> ControlFlow<Step, Attemp
 
 /// The phone that is asked, or the address that a code is sent to.
 fn address(attempt: &Attempt, first: Factor) -> Option<Arc<Token>> {
-    let account = attempt.account.as_ref()?;
-    if attempt.barred(&account.user).is_some() {
+    if attempt.user().is_none() || attempt.barred().is_some() {
         return None;
     }
     let any = || sending::first_address(attempt, first).filter(|_| is_name_alone(attempt));
@@ -50,9 +49,7 @@ fn failure(attempt: &Attempt, first: Factor) -> Failure {
         _ if first == Factor::Password => Failure::NoPassword,
         None => Failure::UnknownUser,
         Some(account) => {
-            let futile = attempt
-                .barred(&account.user)
-                .or_else(|| factor::missing(first, account));
+            let futile = attempt.barred().or_else(|| factor::missing(first, account));
             futile.unwrap_or(Failure::NoPassword)
         }
     }

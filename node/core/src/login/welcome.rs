@@ -11,7 +11,7 @@ use crate::{
     configured::{Client, Factor, Portal},
     limits,
     login::{
-        Asks, Proven, SealState, Step,
+        Asks, Proven, Step,
         attempt::{Account, Attempt},
         step::Prompt,
     },
@@ -49,18 +49,16 @@ pub(super) fn portal(state: &State, client: &Client, kind: ClientKind, account: 
 
 /// The challenge with the link, if the portal has a token for this factor.
 pub(super) fn lead(attempt: &Attempt, proofs: &[Proven], next: Factor) -> Option<Step> {
-    let (portal, user) = (attempt.portal.as_ref()?, &attempt.account.as_ref()?.user);
-    let is_offered = next
-        .code_kinds()?
-        .iter()
-        .any(|kind| kind != CodeKind::Passkey && portal.offers(kind));
+    let (portal, user) = (attempt.portal.as_ref()?, attempt.user()?);
+    let mut kinds = next.code_kinds()?.iter();
+    let is_offered = kinds.any(|kind| kind != CodeKind::Passkey && portal.offers(kind));
     let mut conversation = attempt.conversation_after(user, proofs);
-    if !is_offered || attempt.barred(user).is_some() || !conversation.proven.iter().any(Proven::is_password) {
+    if !is_offered || attempt.barred().is_some() || !conversation.proven.iter().any(Proven::is_password) {
         return None;
     }
     // The user may first have to install an app.
     conversation.expires_ms = attempt.request.received_ms.saturating_add(limits::CHALLENGE_MS_MAX);
-    Some(Step::SealState(SealState::new(conversation, prompt(&portal.url))))
+    Some(Step::challenge(conversation, prompt(&portal.url)))
 }
 
 pub(super) fn prompt(link: &str) -> Prompt {

@@ -12,11 +12,7 @@ use minicbor::{Decode, Encode};
 use subtle::{Choice, ConditionallySelectable, ConstantTimeEq, ConstantTimeLess};
 
 use super::{Code, Moment, totp};
-use crate::{
-    ids::TokenId,
-    limits, otp,
-    records::{Token, TokenKind},
-};
+use crate::{ids::TokenId, limits, otp, records::Token};
 
 /// How far the clock of a token is off, according to a refused code.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
@@ -33,14 +29,7 @@ pub struct ClockOff {
 /// How many timesteps the clock of a TOTP token is ahead if it shows this code now; the fewest, if there is a choice.
 /// None if no unused code within an hour is this one, or if the window for logins has it.
 pub fn steps_ahead(token: &Token, secret: &[u8], typed: &Code, at: Moment) -> Option<i8> {
-    let TokenKind::Totp {
-        algorithm,
-        digits,
-        period_s,
-    } = token.kind
-    else {
-        return None;
-    };
+    let (algorithm, digits, period_s) = totp::parameters(token)?;
     let code_of = otp::codes(algorithm, secret, digits);
     let typed = number(typed, digits);
     let (now, first_unused) = (otp::timestep(at.now_ms, period_s), token.used.next());
@@ -77,10 +66,7 @@ fn number(typed: &[u8], digits: u8) -> u32 {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{
-        ids::{Sealed, UserId},
-        records::{Policy, Used},
-    };
+    use crate::records::{Policy, Used};
 
     const NOW_MS: u64 = 1_760_011_200_000;
 
@@ -89,14 +75,8 @@ mod tests {
     fn seen(shown: i64, last: Option<i64>, drift: i8) -> Option<i8> {
         let at = |steps: i64| otp::timestep(NOW_MS, 30).saturating_add_signed(steps);
         let token = Token {
-            used: Used::Time {
-                last: last.map(at),
-                drift,
-                lean: 0,
-                off: None,
-                by_restore: false,
-            },
-            ..Token::first(TokenId(1), UserId(1), Sealed::from(Vec::new()))
+            used: Used::time(last.map(at), drift, 0),
+            ..Token::stand_in()
         };
         let code = otp::code_text(otp::hotp(crate::OtpAlgorithm::Sha1, b"a seed", at(shown), 6), 6);
         let at = Moment::new(NOW_MS, &Policy::default());
@@ -136,7 +116,7 @@ mod tests {
 
     #[test]
     fn other_input_matches_nothing() {
-        let token = Token::first(TokenId(1), UserId(1), Sealed::from(Vec::new()));
+        let token = Token::stand_in();
         let at = Moment::new(NOW_MS, &Policy::default());
         for typed in ["", "12345", "1234567", "12345x", "+12345"] {
             assert_eq!(

@@ -9,7 +9,7 @@ use crate::{
     limits,
     otp::{self, TotpWindow},
     outcome::Reason,
-    records::{Token, TokenKind, Used},
+    records::{OtpAlgorithm, Token, TokenKind, Used},
 };
 
 pub(super) struct Totp;
@@ -24,14 +24,7 @@ impl Method for Totp {
     }
 
     fn find(&self, token: &Token, secret: &[u8], code: &Code, at: Moment) -> Option<Use> {
-        let TokenKind::Totp {
-            algorithm,
-            digits,
-            period_s,
-        } = token.kind
-        else {
-            return None;
-        };
+        let (algorithm, digits, period_s) = parameters(token)?;
         let window = TotpWindow {
             algorithm,
             digits,
@@ -72,25 +65,27 @@ impl Method for Totp {
         else {
             return token.used;
         };
-        let side: i8 = match timestep.cmp(&middle(token.used, at.now_ms, period_s)) {
-            std::cmp::Ordering::Less => -1,
-            std::cmp::Ordering::Equal => 0,
-            std::cmp::Ordering::Greater => 1,
-        };
+        // -1, 0 or 1.
+        let side = timestep.cmp(&middle(token.used, at.now_ms, period_s)) as i8;
         let moves = side != 0 && side == lean;
         // Only two consecutive codes move it farther than that; it must not jump back afterwards.
         let most = drift.saturating_abs().max(limits::DRIFT_MAX);
-        Used::Time {
-            last: Some(timestep),
-            drift: if moves {
-                drift.saturating_add(side).clamp(-most, most)
-            } else {
-                drift
-            },
-            lean: if moves { 0 } else { side },
-            off: None,
-            by_restore: false,
+        match moves {
+            true => Used::time(Some(timestep), drift.saturating_add(side).clamp(-most, most), 0),
+            false => Used::time(Some(timestep), drift, side),
         }
+    }
+}
+
+/// The hash, digits and period of a time-based token.
+pub(super) fn parameters(token: &Token) -> Option<(OtpAlgorithm, u8, u32)> {
+    match token.kind {
+        TokenKind::Totp {
+            algorithm,
+            digits,
+            period_s,
+        } => Some((algorithm, digits, period_s)),
+        _ => None,
     }
 }
 
@@ -106,17 +101,7 @@ pub(super) fn middle(used: Used, now_ms: u64, period_s: u32) -> u64 {
 /// What a token has used up that has just shown the code of this timestep; none if its drift is out of range.
 pub fn in_step(timestep: u64, now_ms: u64, period_s: u32) -> Option<Used> {
     let current = otp::timestep(now_ms, period_s);
-    let drift = i64::try_from(timestep)
-        .ok()?
-        .checked_sub(i64::try_from(current).ok()?)?;
-    let drift = i8::try_from(drift)
-        .ok()
-        .filter(|drift| drift.saturating_abs() <= limits::CLOCK_OFF_MAX)?;
-    Some(Used::Time {
-        last: Some(timestep),
-        drift,
-        lean: 0,
-        off: None,
-        by_restore: false,
-    })
+    let drift = i64::try_from(timestep).ok()?.checked_sub(current.try_into().ok()?)?;
+    let drift = i8::try_from(drift).ok()?;
+    (drift.saturating_abs() <= limits::CLOCK_OFF_MAX).then(|| Used::time(Some(timestep), drift, 0))
 }

@@ -137,9 +137,6 @@ mod tests {
     }
 
     fn of_hex(text: &str) -> Vec<u8> {
-        (0..text.len())
-            .step_by(2)
-            .map(|at| u8::from_str_radix(&text[at..at + 2], 16).unwrap())
-            .collect()
+        data_encoding::HEXLOWER.decode(text.as_bytes()).unwrap()
     }
 }

@@ -123,10 +123,8 @@ mod tests {
             755224, 287082, 359152, 969429, 338314, 254676, 287922, 162583, 399871, 520489,
         ];
         for (counter, code) in right.into_iter().enumerate() {
-            assert_eq!(
-                hotp(OtpAlgorithm::Sha1, b"12345678901234567890", counter as u64, 6),
-                code
-            );
+            let found = hotp(OtpAlgorithm::Sha1, b"12345678901234567890", counter as u64, 6);
+            assert_eq!(found, code);
         }
     }
 
@@ -148,11 +146,8 @@ mod tests {
         ];
         for (seconds, codes) in vectors {
             for ((algorithm, seed), code) in hashes.into_iter().zip(codes) {
-                assert_eq!(
-                    hotp(algorithm, &digits[..seed], timestep(seconds * 1_000, 30), 8),
-                    code,
-                    "at {seconds}"
-                );
+                let found = hotp(algorithm, &digits[..seed], timestep(seconds * 1_000, 30), 8);
+                assert_eq!(found, code, "at {seconds}");
             }
         }
     }
@@ -177,11 +172,8 @@ mod tests {
             (101, Some(100)),
             (102, None),
         ] {
-            assert_eq!(
-                window(step, None).matching_timestep(b"seed", code.as_bytes()),
-                found,
-                "at {step}"
-            );
+            let matched = window(step, None).matching_timestep(b"seed", code.as_bytes());
+            assert_eq!(matched, found, "at {step}");
         }
     }
 

@@ -57,6 +57,14 @@ pub enum Outcome {
 }
 
 impl Outcome {
+    /// The verdict, if a login was evaluated.
+    pub(crate) fn verdict(&self) -> Option<Verdict> {
+        match self {
+            Outcome::Verdict { verdict, .. } => Some(*verdict),
+            _ => None,
+        }
+    }
+
     /// Its bytes, as they travel from the node that applied the command to the node that proposed it.
     pub fn to_bytes(&self) -> Vec<u8> {
         crate::codec::to_bytes(self)

@@ -1,99 +1,110 @@
 //! Why a command changed nothing.
 
-use std::fmt;
-
 use minicbor::{Decode, Encode};
 use quorate_message::{Message, msg};
 
 use crate::{ids::PendingId, outcome::Field, permissions::Permission};
 
 /// Why a command changed nothing.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode, strum::EnumCount)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode, thiserror::Error, strum::EnumCount)]
 pub enum Refusal {
     /// Judged by a revision that is no longer current; the node has to judge again.
+    #[error("evaluated against a state that has changed since")]
     #[n(0)]
     Stale,
     /// Judged more than ten seconds ago.
+    #[error("evaluated too long ago")]
     #[n(1)]
     TooOld,
-    /// Judged by a clock more than ten seconds ahead of the cluster's.
+    #[error("evaluated with a clock that runs ahead of the cluster's")]
     #[n(2)]
     ClockAhead,
     /// The object has a different revision from the expected one.
+    #[error("the object was changed meanwhile")]
     #[n(3)]
     Conflict,
-    /// No such object.
+    #[error("there is no such object")]
     #[n(4)]
     NotFound,
-    /// The actor may not do this.
+    #[error("not allowed")]
     #[n(5)]
     NotAllowed,
-    /// A value is not valid.
+    #[error("the value of {} is out of range", .0.into_str())]
     #[n(6)]
     Invalid(#[n(0)] Field),
-    /// Another object has this name.
+    #[error("the name is taken")]
     #[n(7)]
     NameTaken,
-    /// Another object has this identifier.
+    #[error("the identifier is taken")]
     #[n(8)]
     IdTaken,
     /// A bounded table is full.
+    #[error("{}", self.message())]
     #[n(9)]
     LimitReached,
-    /// Something still refers to the object.
+    #[error("the object is still in use")]
     #[n(10)]
     InUse,
-    /// The cluster has not been founded yet.
+    #[error("the cluster has not been founded")]
     #[n(11)]
     NotFounded,
-    /// The cluster has been founded already.
+    #[error("the cluster has been founded already")]
     #[n(12)]
     AlreadyFounded,
-    /// The join token has expired.
+    #[error("the join token has expired")]
     #[n(13)]
     Expired,
-    /// The join token was used by another node.
+    #[error("the join token was used before")]
     #[n(14)]
     Spent,
-    /// Another damaged node is being replaced, or was a short while ago.
+    #[error("another damaged node is being replaced, or was within the last hour")]
     #[n(15)]
     NotYet,
-    /// A directory owns this: it has to be changed there.
+    #[error("a directory owns this: change it there")]
     #[n(16)]
     OfDirectory,
     /// The daily limit of messages is reached.
+    #[error("{}", self.message())]
     #[n(17)]
     SendLimit,
-    /// The actor's role does not have this permission.
+    #[error("the permission {} is missing", .0.into_str())]
     #[n(19)]
     Missing(#[n(0)] Permission),
     /// The account or API token has a role above the actor's.
+    #[error("its role is above that of the requester")]
     #[n(20)]
     AboveRole,
-    /// The change would remove the last super admin.
+    #[error("it is the last super admin")]
     #[n(21)]
     LastSuperAdmin,
-    /// Too many wrong passwords from this source; it has to wait.
+    #[error("there were too many wrong passwords: wait a while")]
     #[n(18)]
     PasswordDelayed,
-    /// A caller has given too many wrong codes.
+    #[error("there were too many wrong codes: wait until the lock ends")]
     #[n(36)]
     NoTriesLeft,
     /// A user has made as many changes to the own account as one day allows.
+    #[error("{}", self.message())]
     #[n(46)]
     ChangeLimit,
     /// A pending change is in the way: it has changed the same object, or could not be taken back after this.
+    #[error("a change waits for its confirmation: confirm {0} or take it back first")]
     #[n(22)]
     Waits(#[n(0)] PendingId),
-    /// The pending change may still be confirmed.
+    #[error("the change may still be confirmed")]
     #[n(23)]
     NotOverdue,
-    /// The command needs a higher feature level than the one in force.
+    #[error("the cluster's feature level is too low for this: see `quorate upgrade status`")]
     #[n(24)]
     LevelTooLow,
 }
 
 impl Refusal {
+    /// Refuses the command unless the condition holds.
+    pub(crate) fn unless(self, holds: bool) -> Result<(), Refusal> {
+        if holds { Ok(()) } else { Err(self) }
+    }
+
     /// The refusal as a message. Those that administrators can run into have a code.
     #[must_use]
     pub fn message(self) -> Message {
@@ -103,42 +114,5 @@ impl Refusal {
             Refusal::ChangeLimit => msg::change_limit_reached(),
             other => Message::verbatim(other),
         }
-    }
-}
-
-impl fmt::Display for Refusal {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            Refusal::Stale => "evaluated against a state that has changed since",
-            Refusal::TooOld => "evaluated too long ago",
-            Refusal::ClockAhead => "evaluated with a clock that runs ahead of the cluster's",
-            Refusal::Conflict => "the object was changed meanwhile",
-            Refusal::NotFound => "there is no such object",
-            Refusal::NotAllowed => "not allowed",
-            Refusal::Invalid(field) => return write!(f, "the value of {} is out of range", field.into_str()),
-            Refusal::NameTaken => "the name is taken",
-            Refusal::IdTaken => "the identifier is taken",
-            Refusal::LimitReached | Refusal::SendLimit | Refusal::ChangeLimit => return f.write_str(&self.message()),
-            Refusal::InUse => "the object is still in use",
-            Refusal::NotFounded => "the cluster has not been founded",
-            Refusal::AlreadyFounded => "the cluster has been founded already",
-            Refusal::Expired => "the join token has expired",
-            Refusal::Spent => "the join token was used before",
-            Refusal::OfDirectory => "a directory owns this: change it there",
-            Refusal::NotYet => "another damaged node is being replaced, or was within the last hour",
-            Refusal::Missing(permission) => return write!(f, "the permission {} is missing", permission.into_str()),
-            Refusal::NoTriesLeft => "there were too many wrong codes: wait until the lock ends",
-            Refusal::AboveRole => "its role is above that of the requester",
-            Refusal::LastSuperAdmin => "it is the last super admin",
-            Refusal::Waits(pending) => {
-                return write!(
-                    f,
-                    "a change waits for its confirmation: confirm {pending} or take it back first"
-                );
-            }
-            Refusal::LevelTooLow => "the cluster's feature level is too low for this: see `quorate upgrade status`",
-            Refusal::NotOverdue => "the change may still be confirmed",
-            Refusal::PasswordDelayed => "there were too many wrong passwords: wait a while",
-        })
     }
 }

@@ -80,10 +80,8 @@ impl Plan {
     fn ask_for(&mut self, needs_password: bool, codes: Vec<CodeKinds>) {
         self.takes_passkey = matches!(codes[..], [only] if only.contains(CodeKind::Passkey));
         let password = needs_password.then_some(Factor::Password);
-        self.factors = password
-            .into_iter()
-            .chain(codes.into_iter().map(Factor::Code))
-            .collect();
+        let codes = codes.into_iter().map(Factor::Code);
+        self.factors = password.into_iter().chain(codes).collect();
     }
 }
 
@@ -131,25 +129,20 @@ fn is_staff_guarded(state: &State) -> bool {
 /// The console's codes, without what a portal would refuse to a user with the same tokens. Unlike [`own_codes`], this
 /// adds no spare kinds that the console does not accept.
 fn staff_codes(state: &State, user: &User, mut asked: Vec<CodeKinds>) -> Vec<CodeKinds> {
-    let held: CodeKinds = had(state, user).iter().filter(|kind| HELD.contains(*kind)).collect();
+    let mut held: CodeKinds = had(state, user).iter().filter(|kind| HELD.contains(*kind)).collect();
     if held.is_empty() || !is_staff_guarded(state) {
         return asked;
     }
     let takes_held = asked.iter().any(|kinds| held.iter().any(|kind| kinds.suit(kind)));
     // A passkey signs in alone, so it cannot be one of several codes.
-    let held = if asked.len() > 1 {
-        held.without(CodeKinds::PASSKEY)
-    } else {
-        held
-    };
+    if asked.len() > 1 {
+        held = held.without(CodeKinds::PASSKEY);
+    }
     match &mut asked[..] {
         [only] if takes_held => *only = only.without(MAILED),
         [first, ..] if !takes_held => {
-            let weak: CodeKinds = first
-                .without(SPARE)
-                .iter()
-                .filter(|kind| !HELD.contains(kind.of_token()))
-                .collect();
+            let is_weak = |kind: &CodeKind| !HELD.contains(kind.of_token());
+            let weak: CodeKinds = first.without(SPARE).iter().filter(is_weak).collect();
             if !weak.is_empty() {
                 *first = first.without(weak).with(held);
             }

@@ -50,11 +50,8 @@ pub(super) fn choose<'a>(
         true => {
             let own = rules.filter(|rule| rule.when.client.is_some()).find(matches);
             let base = application_of(own)?;
-            (
-                own.or(first),
-                tightened(base, application_of(first)?),
-                Some(base.clone()),
-            )
+            let application = tightened(base, application_of(first)?);
+            (own.or(first), application, Some(base.clone()))
         }
     };
     Some(Choice {

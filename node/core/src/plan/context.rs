@@ -106,13 +106,9 @@ impl<'a> LoginContext<'a> {
 
     /// Reads only an address with nothing else around it than blanks.
     fn address_by_first_level(&self) -> Option<IpAddr> {
-        let text = self
-            .calling_station_id
-            .and_then(|bytes| std::str::from_utf8(bytes).ok());
+        let text = self.calling_station_id.and_then(|bytes| str::from_utf8(bytes).ok());
         let calling: Option<IpAddr> = text.and_then(|text| text.trim().parse().ok());
-        calling
-            .or_else(|| self.framed_address())
-            .map(|address| address.to_canonical())
+        Some(calling.or_else(|| self.framed_address())?.to_canonical())
     }
 
     /// The client's trusted network that contains the user's address.

@@ -10,27 +10,23 @@ use crate::{
 impl Plan {
     /// Whether this user's login needs approval, and too few users can be asked.
     pub fn lacks_approvers(&self, state: &State, user: &User, now_ms: u64) -> bool {
-        self.application
-            .approval
-            .as_ref()
-            .is_some_and(|approval| approval.approvers(state, user, now_ms).is_none())
+        let approval = self.application.approval.as_ref();
+        approval.is_some_and(|approval| approval.approvers(state, user, now_ms).is_none())
     }
 
     /// Runs last. A link needs what a phone needs, a challenge that ties it to its login, and a portal to lead to.
     /// Where it can be used, mail addresses prove the factors that take it, and are sent no codes.
     pub(super) fn offer_links(&mut self, state: &State, context: &LoginContext<'_>) {
-        self.mails_links = self.factors.iter().any(|factor| factor.takes(CodeKind::Link))
+        let may_ask = |user| self.may_ask_phone(context.client, user, state.policy());
+        self.mails_links = self.takes(CodeKind::Link)
             && context.client.modes.two_step
-            && context
-                .user
-                .is_some_and(|user| self.may_ask_phone(context.client, user, state.policy()))
+            && context.user.is_some_and(may_ask)
             && state.first_portal().is_some();
-        for factor in self
-            .factors
-            .iter_mut()
-            .filter(|factor| self.mails_links && factor.takes(CodeKind::Link))
-        {
-            if let Factor::Code(kinds) = factor {
+        for factor in &mut self.factors {
+            if self.mails_links
+                && let Factor::Code(kinds) = factor
+                && kinds.contains(CodeKind::Link)
+            {
                 *kinds = kinds.with(CodeKinds::of(&[CodeKind::Email]));
             }
         }

@@ -43,10 +43,8 @@ pub(super) fn mismatch(rule: &Rule, context: &LoginContext<'_>, level: Level) ->
     if client.is_some_and(|client| client != context.client.id) {
         return Some(Mismatch::Client);
     }
-    if user
-        .as_deref()
-        .is_some_and(|pattern| !context.name.is_some_and(|name| is_named_like(name, pattern)))
-    {
+    let is_named = |pattern: &str| context.name.is_some_and(|name| is_named_like(name, pattern));
+    if !user.as_deref().is_none_or(is_named) {
         return Some(Mismatch::User);
     }
     if !networks.is_empty() {

@@ -30,7 +30,6 @@ use std::sync::Arc;
 
 use minicbor::{Decode, Encode};
 
-use self::choice::Choice;
 pub(crate) use self::matching::is_named_like;
 pub use self::{context::LoginContext, matching::Mismatch};
 use crate::{
@@ -40,7 +39,7 @@ use crate::{
     level::Level,
     limits,
     outcome::Reason,
-    records::{ClientKind, CodeKinds, Group, Policy, Standing, TokenKind, User},
+    records::{ClientKind, CodeKind, CodeKinds, Group, Policy, Standing, TokenKind, User},
     state::State,
 };
 
@@ -127,16 +126,7 @@ pub enum Refused {
 impl Refused {
     /// The reason for the audit.
     pub fn reason(self) -> Reason {
-        match self {
-            Refused::NetworkBlocked => Reason::NetworkBlocked,
-            Refused::ByRule => Reason::RefusedByRule,
-            Refused::NotInGroups => Reason::NotInGroups,
-            Refused::TooManyGroups => Reason::TooManyGroups,
-            Refused::MfaRequired => Reason::MfaRequired,
-            Refused::NoPin => Reason::NoPin,
-            Refused::NoReset => Reason::Voided,
-            Refused::NoConsoleRole => Reason::NoConsoleRole,
-        }
+        self.failure().reason()
     }
 
     pub(crate) fn failure(self) -> Failure {
@@ -181,6 +171,11 @@ impl Plan {
         self.code_count() > 0
     }
 
+    /// Whether a code of this kind proves one of the factors.
+    pub(crate) fn takes(&self, kind: CodeKind) -> bool {
+        self.factors.iter().any(|factor| factor.takes(kind))
+    }
+
     /// Whether a phone may be asked about a login. That is allowed only after a password, checked here or by the
     /// client, and not where codes require a PIN, because there is no place to enter one.
     /// In a password reset, the PIN that was sent stands for the password.
@@ -213,9 +208,7 @@ impl Plan {
             rule: self.rule.as_ref().map(|rule| rule.id),
             waiver: waivers.into_iter().find(|waiver| *waiver != Waiver::CheckedByClient),
             device: self.device,
-            clock_s: None,
-            after_restore: false,
-            approvers: Default::default(),
+            ..Grounds::default()
         }
     }
 
@@ -225,15 +218,12 @@ impl Plan {
         if !self.takes_passkey {
             return self;
         }
-        let password = self
-            .application
-            .asks_for_password()
-            .then_some((Factor::Password, Waiver::Passkey));
+        let has_password = self.application.asks_for_password();
         Plan {
             factors: vec![Factor::Code(CodeKinds::PASSKEY)],
             is_open_to_guesses: false,
             typed_before: 0,
-            waived: password.into_iter().collect(),
+            waived: Vec::from_iter(has_password.then_some((Factor::Password, Waiver::Passkey))),
             enrols: false,
             device: None,
             refused: self
@@ -256,12 +246,8 @@ pub fn plan_by<'a>(
     context: &LoginContext<'_>,
 ) -> Option<Plan> {
     let kind = state.kind_of(context.client);
-    let Choice {
-        rule,
-        passed,
-        application,
-        base,
-    } = choice::choose(state, rules, kind, context)?;
+    let choice = choice::choose(state, rules, kind, context)?;
+    let (rule, passed, application) = (choice.rule, choice.passed, choice.application);
     let may_trust = context.user.is_some_and(|user| user.may_trust(state.policy()));
     let mut plan = Plan {
         kind,
@@ -280,7 +266,7 @@ pub fn plan_by<'a>(
         is_open_to_guesses: false,
         device: None,
     };
-    let is_multi_factor = plan.apply_kind(state, context, base.as_deref());
+    let is_multi_factor = plan.apply_kind(state, context, choice.base.as_deref());
     plan.guard(state, context, is_multi_factor);
     Some(plan)
 }

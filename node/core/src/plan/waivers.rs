@@ -159,11 +159,8 @@ impl Plan {
 
     /// Waives a kind of factor, if another factor remains.
     fn waive(&mut self, kind: FactorKind, waiver: Waiver) {
-        let (left_out, kept): (Vec<_>, Vec<_>) = self
-            .factors
-            .iter()
-            .copied()
-            .partition(|factor| FactorKind::of(*factor) == kind);
+        let is_waived = |factor: &Factor| FactorKind::of(*factor) == kind;
+        let (left_out, kept): (Vec<_>, Vec<_>) = self.factors.iter().copied().partition(is_waived);
         if !kept.is_empty() {
             self.waived.extend(left_out.into_iter().map(|factor| (factor, waiver)));
             self.factors = kept;

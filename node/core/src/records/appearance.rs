@@ -54,53 +54,36 @@ impl Appearance {
         let mut found = Violations::default();
         if let Some(name) = &self.name {
             let most = limits::BRAND_BYTES;
-            found.require(
-                name.len() <= most,
-                Field::Name,
-                msg::is_too_long(),
-                msg::use_at_most_utf8_bytes(most),
-            );
+            if name.len() > most {
+                found.add(Field::Name, msg::is_too_long(), msg::use_at_most_utf8_bytes(most));
+            }
             found.text(Field::Name, name);
         }
         if let Some(logo) = &self.logo {
             let (place, most) = (Field::Settings.named("logo"), limits::LOGO_BYTES);
-            found.require(
-                logo.len() <= most,
-                place.clone(),
-                msg::is_too_large(),
-                msg::use_at_most_kib(most / 1024),
-            );
-            found.require(
-                self.logo_type().is_some(),
-                place,
-                msg::is_not_a_supported_image(),
-                msg::use_image_format(),
-            );
+            if logo.len() > most {
+                found.add(place.clone(), msg::is_too_large(), msg::use_at_most_kib(most / 1024));
+            }
+            if self.logo_type().is_none() {
+                found.add(place, msg::is_not_a_supported_image(), msg::use_image_format());
+            }
         }
         let known = limits::PAGE_LANGUAGES;
         if let Some(offered) = &self.languages {
             let place = Field::Language.named("languages");
             let each_once = known.iter().filter(|tag| self.offers(tag)).count() == offered.len();
-            found.require(
-                !offered.is_empty(),
-                place.clone(),
-                msg::is_empty(),
-                msg::choose_at_least_one(),
-            );
-            found.require(
-                each_once,
-                place,
-                msg::is_not_supported(),
-                msg::use_one_of(known.join(", ")),
-            );
+            if offered.is_empty() {
+                found.add(place.clone(), msg::is_empty(), msg::choose_at_least_one());
+            }
+            if !each_once {
+                found.add(place, msg::is_not_supported(), msg::use_one_of(known.join(", ")));
+            }
         }
         let fallback = self.fallback_language();
-        found.require(
-            known.contains(&fallback) && self.offers(fallback),
-            Field::Language.named("default_language"),
-            msg::is_not_offered(),
-            msg::choose_offered_language(),
-        );
+        if !known.contains(&fallback) || !self.offers(fallback) {
+            let field = Field::Language.named("default_language");
+            found.add(field, msg::is_not_offered(), msg::choose_offered_language());
+        }
         found
     }
 }

@@ -46,26 +46,18 @@ impl Default for Approval {
 impl Approval {
     pub(crate) fn check(&self, found: &mut Violations) {
         let field = |name: &'static str| Field::Factors.named(name);
-        found.require(
-            self.group
-                .as_deref()
-                .map_or(self.manager && self.needed <= 1, names::is_name),
-            field("approval.group"),
-            msg::is_not_a_group(),
-            msg::name_approving_group(),
-        );
-        found.within(
-            field("approval.needed"),
-            usize::from(self.needed),
-            1..=limits::APPROVALS_NEEDED,
-            msg::use_range,
-        );
-        found.within(
-            field("approval.within_ms"),
-            self.within_ms,
-            limits::APPROVAL_MS,
-            msg::use_range_ms,
-        );
+        let has_approvers = self
+            .group
+            .as_deref()
+            .map_or(self.manager && self.needed <= 1, names::is_name);
+        if !has_approvers {
+            let hint = msg::name_approving_group();
+            found.add(field("approval.group"), msg::is_not_a_group(), hint);
+        }
+        let (needed, range) = (usize::from(self.needed), 1..=limits::APPROVALS_NEEDED);
+        found.within(field("approval.needed"), needed, range, msg::use_range);
+        let place = field("approval.within_ms");
+        found.within(place, self.within_ms, limits::APPROVAL_MS, msg::use_range_ms);
     }
 
     /// Whether this person may approve that user's logins now.
@@ -114,11 +106,7 @@ impl User {
     }
 
     fn manages(&self, state: &State, user: &User) -> bool {
-        let place = |user: &User| {
-            user.origin
-                .as_ref()
-                .and_then(|origin| Some((origin.directory, origin.position?)))
-        };
+        let place = |user: &User| user.origin.as_ref().and_then(|it| Some((it.directory, it.position?)));
         match (user.local_manager(state), place(self), place(user)) {
             (Some(manager), ..) => manager.id == self.id,
             (None, Some((here, above)), Some((there, below))) => here == there && below.manager == Some(above.own),
@@ -251,16 +239,12 @@ impl WaitingLogin {
 
     /// The conversation in which it waits. The one that proved the factors is spent.
     pub fn conversation(&self) -> ConversationId {
-        ConversationId(digest_16(
-            b"approval",
-            &[&self.proven.request.0, &self.id.0.to_be_bytes()],
-        ))
+        let (request, id) = (self.proven.request.0, self.id.0.to_be_bytes());
+        ConversationId(digest_16(b"approval", &[&request, &id]))
     }
 
     fn admits(&self, state: &State, approver: &Approver, now_ms: u64) -> bool {
-        let person = state
-            .user(approver.user)
-            .filter(|person| person.epoch == approver.epoch);
+        let person = state.user(approver.user).filter(|it| it.epoch == approver.epoch);
         let known = person.zip(self.terms(state));
         known.is_some_and(|(person, (user, approval))| approval.admits(state, person, user, now_ms))
     }

@@ -1,14 +1,12 @@
 use std::net::{Ipv4Addr, Ipv6Addr};
 
 use minicbor::{Decode, Encode};
-use strum::IntoEnumIterator;
 
 /// A RADIUS attribute that rules can match.
-#[derive(
-    Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Encode, Decode, strum::IntoStaticStr, strum::EnumIter,
-)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Encode, Decode)]
 #[cbor(index_only)]
-#[strum(serialize_all = "snake_case", const_into_str)]
+#[derive(strum::IntoStaticStr, strum::EnumIter, strum::EnumString)]
+#[strum(serialize_all = "snake_case", const_into_str, ascii_case_insensitive)]
 pub enum AttributeKind {
     /// NAS-IP-Address (RFC 2865, section 5.4).
     #[n(4)]
@@ -66,8 +64,7 @@ impl AttributeKind {
 
     /// The kind with this name, in any case.
     pub fn of_label(label: &str) -> Option<AttributeKind> {
-        let named = |kind: &AttributeKind| kind.into_str().eq_ignore_ascii_case(label);
-        Self::iter().find(named)
+        label.parse().ok()
     }
 
     /// Whether a login's facts keep it in their list of attributes. The other two kinds have fields of their own there.

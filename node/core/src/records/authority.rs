@@ -53,16 +53,11 @@ pub enum AuthorityStage {
 impl Cluster {
     /// The certificates (DER) of all authorities that the cluster has had or prepared, the oldest first.
     pub fn all_authorities(&self) -> impl Iterator<Item = (&[u8], AuthorityStage)> {
-        let former = self.authorities.iter().flat_map(|all| &all.former).map(|former| {
-            let stage = former
-                .retired_at
-                .map_or(AuthorityStage::Previous, AuthorityStage::Retired);
-            (&*former.certificate, stage)
-        });
-        let next = self
-            .next_authority()
-            .map(|next| (&*next.certificate, AuthorityStage::Next));
-        former.chain([(&*self.ca_cert, AuthorityStage::Signing)]).chain(next)
+        use AuthorityStage::{Next, Previous, Retired, Signing};
+        let earlier = self.authorities.iter().flat_map(|all| &all.former);
+        let earlier = earlier.map(|it| (&*it.certificate, it.retired_at.map_or(Previous, Retired)));
+        let next = self.next_authority().map(|next| (&*next.certificate, Next));
+        earlier.chain([(&*self.ca_cert, Signing)]).chain(next)
     }
 
     /// The authority that will sign, if one is prepared.

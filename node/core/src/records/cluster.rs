@@ -36,13 +36,13 @@ pub struct Cluster {
 }
 
 impl Cluster {
-    /// The removed nodes, including this one.
-    pub(crate) fn with_removed(&self, node: NodeId) -> Box<[NodeId]> {
+    /// Adds a node to the removed ones.
+    pub(crate) fn mark_removed(&mut self, node: NodeId) {
         let mut removed = self.removed.to_vec();
         if let Err(place) = removed.binary_search(&node) {
             removed.insert(place, node);
         }
-        removed.into()
+        self.removed = removed.into();
     }
 }
 

@@ -6,7 +6,9 @@ use minicbor::{
 use strum::IntoEnumIterator;
 
 /// A kind of code, as applications ask for it.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, strum::IntoStaticStr, strum::EnumIter)]
+#[derive(
+    Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, strum::IntoStaticStr, strum::EnumIter, strum::EnumString,
+)]
 #[strum(serialize_all = "snake_case", const_into_str)]
 pub enum CodeKind {
     /// Codes from the time.
@@ -87,7 +89,7 @@ impl CodeKind {
 
     /// The kind with this label.
     pub fn of_label(label: &str) -> Option<CodeKind> {
-        Self::iter().find(|kind| kind.into_str() == label)
+        label.parse().ok()
     }
 }
 

@@ -54,18 +54,13 @@ impl ConsoleSettings {
         found.count(Field::Urls, self.urls.len(), limits::CONSOLE_URLS);
         found.captcha(self.captcha, state);
         for (place, url) in self.urls.iter().enumerate() {
-            found.require(
-                host_of(url).is_some(),
-                Field::Urls.part(format_args!("[{place}]")),
-                msg::is_invalid(),
-                msg::use_origin(),
-            );
-            found.require(
-                host_of(url).is_none_or(|host| state.portal_at(host).is_none()),
-                Field::Urls.part(format_args!("[{place}]")),
-                msg::host_name_in_use(),
-                msg::use_own_host_name(),
-            );
+            if host_of(url).is_none() {
+                found.add(Field::Urls.item(place), msg::is_invalid(), msg::use_origin());
+            }
+            if host_of(url).is_some_and(|host| state.portal_at(host).is_some()) {
+                let hint = msg::use_own_host_name();
+                found.add(Field::Urls.item(place), msg::host_name_in_use(), hint);
+            }
         }
         for (name, ms) in [
             ("idle_ms", self.idle_ms),
@@ -86,15 +81,9 @@ pub(crate) fn host_of(url: &str) -> Option<&str> {
         _ => authority,
     };
     if let Some(address) = host.strip_prefix('[') {
-        return address
-            .strip_suffix(']')
-            .filter(|address| address.parse::<Ipv6Addr>().is_ok());
+        return address.strip_suffix(']').filter(|it| it.parse::<Ipv6Addr>().is_ok());
     }
-    let is_label = |label: &str| {
-        !label.is_empty()
-            && label
-                .bytes()
-                .all(|byte| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'-'))
-    };
+    let is_allowed = |byte| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'-');
+    let is_label = |label: &str| !label.is_empty() && label.bytes().all(is_allowed);
     (host.len() <= limits::HOST_BYTES && host.split('.').all(is_label)).then_some(host)
 }

@@ -42,32 +42,19 @@ impl LocalDomains {
     /// Each domain has one meaning, and the users in it can be found.
     pub(super) fn check(&self, state: &State, found: &mut Violations) {
         let place = || Field::Aliases.named("local_domain.aliases");
-        let most = limits::DOMAIN_ALIASES;
-        found.require(
-            self.0.len() <= most,
-            place(),
-            msg::has_too_many_entries(),
-            msg::use_at_most(most),
-        );
+        found.count(place(), self.0.len(), limits::DOMAIN_ALIASES);
         let is_domain = |domain: &str| !domain.is_empty() && names::is_canonical(&UserName::new(domain, "x"));
-        found.require(
-            self.0.is_sorted_by(|former, next| former < next) && self.iter().all(is_domain),
-            place(),
-            msg::has_invalid_or_duplicate_domain(),
-            msg::use_domain_as_typed(),
-        );
-        found.require(
-            !state.directories().any(|directory| self.are_shared(directory)),
-            place(),
-            msg::has_directory_domain(),
-            msg::remove_domain_from_directory(),
-        );
-        found.require(
-            !self.iter().any(|domain| state.users_of_domain(domain).next().is_some()),
-            place(),
-            msg::has_domain_of_users(),
-            msg::rename_users_first(),
-        );
+        if !self.0.is_sorted_by(|former, next| former < next) || !self.iter().all(is_domain) {
+            let hint = msg::use_domain_as_typed();
+            found.add(place(), msg::has_invalid_or_duplicate_domain(), hint);
+        }
+        if state.directories().any(|directory| self.are_shared(directory)) {
+            let hint = msg::remove_domain_from_directory();
+            found.add(place(), msg::has_directory_domain(), hint);
+        }
+        if self.iter().any(|domain| state.users_of_domain(domain).next().is_some()) {
+            found.add(place(), msg::has_domain_of_users(), msg::rename_users_first());
+        }
     }
 }
 

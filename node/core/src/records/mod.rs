@@ -38,7 +38,6 @@ mod user;
 
 pub(crate) use self::approval::Proven;
 pub(crate) use self::console::host_of;
-pub(crate) use self::user::NewPassword;
 pub use self::{
     access::{ApiToken, JoinToken},
     appearance::Appearance,

@@ -14,11 +14,9 @@ impl Outline {
         let fits = |(path, value): &(String, String)| {
             path.len() <= limits::OUTLINE_PATH_BYTES && value.len() <= limits::OUTLINE_VALUE_BYTES
         };
-        found.require(
-            self.0.len() <= limits::OUTLINE_VALUES && self.0.iter().all(fits),
-            Field::Settings,
-            msg::has_too_many_entries(),
-            msg::use_at_most(limits::OUTLINE_VALUES),
-        );
+        if self.0.len() > limits::OUTLINE_VALUES || !self.0.iter().all(fits) {
+            let hint = msg::use_at_most(limits::OUTLINE_VALUES);
+            found.add(Field::Settings, msg::has_too_many_entries(), hint);
+        }
     }
 }

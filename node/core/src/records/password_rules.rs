@@ -38,25 +38,13 @@ pub struct PasswordRules {
 
 impl PasswordRules {
     pub(super) fn check(&self, found: &mut Violations) {
-        found.within(
-            Field::PasswordMinChars,
-            self.min_chars,
-            limits::PASSWORD_CHARS_MIN,
-            msg::use_range,
-        );
-        found.within(
-            Field::PasswordHistory,
-            self.history,
-            0..=limits::PASSWORD_HISTORY_MAX,
-            msg::use_range,
-        );
+        let range = limits::PASSWORD_CHARS_MIN;
+        found.within(Field::PasswordMinChars, self.min_chars, range, msg::use_range);
+        let range = 0..=limits::PASSWORD_HISTORY_MAX;
+        found.within(Field::PasswordHistory, self.history, range, msg::use_range);
         if let Some(days) = self.max_age_days {
-            found.within(
-                Field::PasswordMaxAge,
-                days,
-                limits::PASSWORD_AGE_DAYS,
-                msg::use_range_or_zero,
-            );
+            let range = limits::PASSWORD_AGE_DAYS;
+            found.within(Field::PasswordMaxAge, days, range, msg::use_range_or_zero);
         }
     }
 

@@ -1,6 +1,5 @@
 use minicbor::{Decode, Encode};
 use quorate_message::msg;
-use strum::IntoEnumIterator;
 
 use crate::{
     ids::Revision,
@@ -86,49 +85,27 @@ impl Policy {
     /// Every rule that its values break. The rules for roles have their own check.
     pub fn check(&self, state: &State) -> Violations {
         let mut found = Violations::default();
-        found.within(
-            Field::SentCode,
-            self.sent_code_ms,
-            limits::SENT_CODE_MS,
-            msg::use_range_15_minutes,
-        );
-        found.within(
-            Field::SendsPerUser,
-            self.sends_per_user,
-            1..=limits::SENDS_PER_USER_MAX,
-            msg::use_range,
-        );
-        found.within(
-            Field::SendsPerPrefix,
-            self.sends_per_prefix,
-            1..=limits::SENDS_PER_PREFIX_MAX,
-            msg::use_range,
-        );
+        let range = limits::SENT_CODE_MS;
+        found.within(Field::SentCode, self.sent_code_ms, range, msg::use_range_15_minutes);
+        let range = 1..=limits::SENDS_PER_USER_MAX;
+        found.within(Field::SendsPerUser, self.sends_per_user, range, msg::use_range);
+        let range = 1..=limits::SENDS_PER_PREFIX_MAX;
+        found.within(Field::SendsPerPrefix, self.sends_per_prefix, range, msg::use_range);
         self.passwords.check(&mut found);
         if let Some(issuer) = &self.issuer {
             found.text(Field::Issuer, issuer);
-            found.require(
-                crate::otp::fits_label(issuer),
-                Field::Issuer,
-                msg::is_too_long_or_has_colon(),
-                msg::use_issuer(limits::ISSUER_BYTES),
-            );
+            if !crate::otp::fits_label(issuer) {
+                let hint = msg::use_issuer(limits::ISSUER_BYTES);
+                found.add(Field::Issuer, msg::is_too_long_or_has_colon(), hint);
+            }
         }
         if let Some(wait_ms) = self.address_wait_ms {
-            found.within(
-                Field::Settings.named("address_wait_ms"),
-                wait_ms,
-                limits::ADDRESS_WAIT_MS,
-                msg::use_range,
-            );
+            let place = Field::Settings.named("address_wait_ms");
+            found.within(place, wait_ms, limits::ADDRESS_WAIT_MS, msg::use_range);
         }
         if let Some(code) = self.default_country {
-            found.within(
-                Field::Settings.named("default_country"),
-                code,
-                limits::COUNTRY_CODES,
-                msg::use_range,
-            );
+            let place = Field::Settings.named("default_country");
+            found.within(place, code, limits::COUNTRY_CODES, msg::use_range);
         }
         self.check_judging(&mut found);
         self.local_domains.check(state, &mut found);
@@ -137,51 +114,28 @@ impl Policy {
 
     /// The values that an application can replace by its own.
     pub(crate) fn check_judging(&self, found: &mut Violations) {
-        found.within(
-            Field::MaxCodeFailures,
-            self.max_code_failures,
-            1..=limits::CODE_FAILURES_MAX,
-            msg::use_range,
-        );
-        found.within(
-            Field::Lock,
-            self.lock_ms,
-            1..=limits::LOCK_MS_MAX,
-            msg::use_range_one_day,
-        );
-        found.within(
-            Field::TotpWindow,
-            self.totp_window,
-            0..=limits::TOTP_WINDOW_MAX,
-            msg::use_range,
-        );
+        let range = 1..=limits::CODE_FAILURES_MAX;
+        found.within(Field::MaxCodeFailures, self.max_code_failures, range, msg::use_range);
+        let range = 1..=limits::LOCK_MS_MAX;
+        found.within(Field::Lock, self.lock_ms, range, msg::use_range_one_day);
+        let range = 0..=limits::TOTP_WINDOW_MAX;
+        found.within(Field::TotpWindow, self.totp_window, range, msg::use_range);
         let (least, most) = (1_000, limits::CHALLENGE_MS_MAX);
-        let problem = msg::is_out_of_range();
         let hint = msg::use_range_ten_minutes(least, most);
-        found.require(
-            (1..=most).contains(&self.challenge_ms),
-            Field::Challenge,
-            problem.clone(),
-            hint.clone(),
-        );
-        found.advise(
-            !(1..least).contains(&self.challenge_ms),
-            Field::Challenge,
-            problem,
-            hint,
-        );
-        found.within(
-            Field::HotpLookAhead,
-            self.hotp_look_ahead,
-            0..=limits::HOTP_LOOK_AHEAD_MAX,
-            msg::use_range,
-        );
+        if !(1..=most).contains(&self.challenge_ms) {
+            found.add(Field::Challenge, msg::is_out_of_range(), hint);
+        } else if self.challenge_ms < least {
+            found.advise(Field::Challenge, msg::is_out_of_range(), hint);
+        }
+        let range = 0..=limits::HOTP_LOOK_AHEAD_MAX;
+        found.within(Field::HotpLookAhead, self.hotp_look_ahead, range, msg::use_range);
     }
 }
 
 /// Whether codes require a PIN in front of them.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Encode, Decode, strum::IntoStaticStr, strum::EnumIter)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Encode, Decode)]
 #[cbor(index_only)]
+#[derive(strum::IntoStaticStr, strum::EnumIter, strum::EnumString)]
 #[strum(serialize_all = "snake_case", const_into_str)]
 pub enum Pins {
     /// Never, even for users who have a PIN.
@@ -199,7 +153,7 @@ pub enum Pins {
 impl Pins {
     /// The value with this label.
     pub fn of_label(label: &str) -> Option<Pins> {
-        Self::iter().find(|way| way.into_str() == label)
+        label.parse().ok()
     }
 }
 

@@ -55,15 +55,8 @@ impl Proof {
     /// without limit.
     pub(crate) fn with(&self, state: &State, token: &Token) -> Proof {
         let exists = |code: &ProvenCode| code.token.is_none_or(|id| state.token(id).is_some());
-        Proof {
-            codes: self
-                .codes
-                .iter()
-                .copied()
-                .filter(exists)
-                .chain([ProvenCode::of(token)])
-                .collect(),
-            ..self.clone()
-        }
+        let kept = self.codes.iter().copied().filter(exists);
+        let codes = kept.chain([ProvenCode::of(token)]).collect();
+        Proof { codes, ..self.clone() }
     }
 }

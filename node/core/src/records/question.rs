@@ -106,8 +106,16 @@ impl PhoneQuestion {
         !self.is_scanned && !self.is_about_call()
     }
 
+    /// The location that a phone shows: an address without its port, or else the printable characters.
     pub(crate) fn station(calling_station_id: Option<&[u8]>, level: Level) -> Box<str> {
-        shown(calling_station_id.unwrap_or_default(), level)
+        let station = calling_station_id.unwrap_or_default();
+        if level >= Level::SECOND
+            && let Station::Address(address) = Station::read(station)
+        {
+            return address.to_string().into();
+        }
+        let printable = station.iter().copied().filter(u8::is_ascii_graphic);
+        printable.take(limits::STATION_CHARS).map(char::from).collect()
     }
 
     pub(crate) fn is_about_call(&self) -> bool {
@@ -135,18 +143,4 @@ impl PhoneQuestion {
             is_scanned: false,
         }
     }
-}
-
-/// An address without its port, which tells people nothing; anything else as far as it is printable.
-fn shown(station: &[u8], level: Level) -> Box<str> {
-    if level >= Level::SECOND
-        && let Station::Address(address) = Station::read(station)
-    {
-        return address.to_string().into();
-    }
-    let printable = station.iter().filter(|byte| byte.is_ascii_graphic());
-    printable
-        .take(limits::STATION_CHARS)
-        .map(|byte| char::from(*byte))
-        .collect()
 }

@@ -19,36 +19,27 @@ impl ClientSettings {
     }
 
     pub(crate) fn check_return_urls(&self, state: &State, found: &mut Violations) {
-        found.require(
-            state.login_portal(self).is_some() || !self.has_login_page(),
-            Field::Urls.named("portal"),
-            msg::does_not_exist(),
-            msg::create_portal_first(),
-        );
+        if state.login_portal(self).is_none() && self.has_login_page() {
+            let field = Field::Urls.named("portal");
+            found.add(field, msg::does_not_exist(), msg::create_portal_first());
+        }
         let Some(urls) = &self.return_urls else { return };
         let (field, most) = (Field::Urls.named("return_urls"), limits::RETURN_URLS);
-        found.require(
-            self.is_of_api(),
-            field.clone(),
-            msg::is_not_for_radius(),
-            msg::create_another_client(),
-        );
-        let fits = (1..=most).contains(&urls.len());
-        found.require(fits, field, msg::has_too_many_entries(), msg::use_at_most(most));
-        for (place, url) in urls.iter().take(most).enumerate() {
-            found.require(
-                is_return_url(url),
-                Field::Urls.named(format!("return_urls[{place}]")),
-                msg::is_invalid(),
-                msg::use_return_url(),
-            );
+        if !self.is_of_api() {
+            found.add(field.clone(), msg::is_not_for_radius(), msg::create_another_client());
         }
-        found.require(
-            self.modes.two_step,
-            Field::Modes,
-            msg::unsuitable_for_login_page(),
-            msg::allow_two_step(),
-        );
+        if !(1..=most).contains(&urls.len()) {
+            found.add(field, msg::has_too_many_entries(), msg::use_at_most(most));
+        }
+        for (place, url) in urls.iter().take(most).enumerate() {
+            if !is_return_url(url) {
+                let field = Field::Urls.named(format!("return_urls[{place}]"));
+                found.add(field, msg::is_invalid(), msg::use_return_url());
+            }
+        }
+        if !self.modes.two_step {
+            found.add(Field::Modes, msg::unsuitable_for_login_page(), msg::allow_two_step());
+        }
     }
 }
 

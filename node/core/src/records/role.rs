@@ -1,5 +1,4 @@
 use minicbor::{Decode, Encode};
-use strum::IntoEnumIterator;
 
 use crate::{
     configured::Factor,
@@ -9,22 +8,9 @@ use crate::{
 
 /// What a user or the bearer of an API token may do, in ascending order. [`crate::Permission`] lists the permissions of
 /// each role. The order matters: no one can change an account or API token with a role above their own.
-#[derive(
-    Debug,
-    Clone,
-    Copy,
-    Default,
-    PartialEq,
-    Eq,
-    PartialOrd,
-    Ord,
-    Hash,
-    Encode,
-    Decode,
-    strum::IntoStaticStr,
-    strum::EnumIter,
-)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Encode, Decode)]
 #[cbor(index_only)]
+#[derive(strum::IntoStaticStr, strum::EnumIter, strum::EnumString)]
 #[strum(serialize_all = "snake_case", const_into_str)]
 pub enum Role {
     /// Can log in, and administers nothing.
@@ -48,7 +34,7 @@ pub enum Role {
 impl Role {
     /// The role with this label.
     pub fn of_label(label: &str) -> Option<Role> {
-        Self::iter().find(|role| role.into_str() == label)
+        label.parse().ok()
     }
 
     /// The setting for a new user of this role: anyone with power over others needs more than one factor.
@@ -94,8 +80,9 @@ impl RoleRule {
 }
 
 /// Whether a user needs more than one factor.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Encode, Decode, strum::IntoStaticStr, strum::EnumIter)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Encode, Decode)]
 #[cbor(index_only)]
+#[derive(strum::IntoStaticStr, strum::EnumIter, strum::EnumString)]
 #[strum(serialize_all = "snake_case", const_into_str)]
 pub enum Mfa {
     /// As the policy says for the user's role.
@@ -111,8 +98,9 @@ pub enum Mfa {
 }
 
 /// Whether a user may have a device remembered.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Encode, Decode, strum::IntoStaticStr, strum::EnumIter)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Encode, Decode)]
 #[cbor(index_only)]
+#[derive(strum::IntoStaticStr, strum::EnumIter, strum::EnumString)]
 #[strum(serialize_all = "snake_case", const_into_str)]
 pub enum Trust {
     /// As the policy says for the user's role.

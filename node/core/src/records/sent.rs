@@ -1,5 +1,4 @@
 use minicbor::{Decode, Encode};
-use strum::IntoEnumIterator;
 
 use crate::{
     configured::GatewayId,
@@ -8,10 +7,9 @@ use crate::{
 };
 
 /// How a code is sent to its user.
-#[derive(
-    Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Encode, Decode, strum::IntoStaticStr, strum::EnumIter,
-)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Encode, Decode)]
 #[cbor(index_only)]
+#[derive(strum::IntoStaticStr, strum::EnumIter, strum::EnumString)]
 #[strum(serialize_all = "snake_case", const_into_str)]
 pub enum Channel {
     /// A text message.
@@ -28,7 +26,7 @@ pub enum Channel {
 impl Channel {
     /// The channel with this label.
     pub fn of_label(label: &str) -> Option<Channel> {
-        Self::iter().find(|channel| channel.into_str() == label)
+        label.parse().ok()
     }
 
     /// The kind of codes that it delivers.

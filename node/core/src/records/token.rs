@@ -239,13 +239,7 @@ impl Used {
     /// The initial value for a token of this kind.
     pub fn nothing(kind: CodeKind) -> Used {
         match kind {
-            CodeKind::Totp => Used::Time {
-                last: None,
-                drift: 0,
-                lean: 0,
-                off: None,
-                by_restore: false,
-            },
+            CodeKind::Totp => Used::time(None, 0, 0),
             CodeKind::Hotp | CodeKind::Yubikey | CodeKind::Passkey => Used::Counter { last: None },
             CodeKind::Recovery => Used::Slots { spent: 0 },
             CodeKind::Static
@@ -257,6 +251,17 @@ impl Used {
             | CodeKind::Push
             | CodeKind::Qr
             | CodeKind::Registration => Used::Times { uses: 0 },
+        }
+    }
+
+    /// A time-based token that has accepted this timestep, and whose clock is `drift` timesteps ahead.
+    pub(crate) fn time(last: Option<u64>, drift: i8, lean: i8) -> Used {
+        Used::Time {
+            last,
+            drift,
+            lean,
+            off: None,
+            by_restore: false,
         }
     }
 
@@ -364,6 +369,19 @@ impl Token {
         }
     }
 
+    /// A token that belongs to no one, for verifying codes when there is no stored token.
+    pub(crate) fn stand_in() -> Token {
+        Token::first(TokenId(0), UserId(0), Sealed::default())
+    }
+
+    /// A copy to edit, with a new revision.
+    pub(crate) fn revised(&self, revision: Revision) -> Token {
+        Token {
+            revision,
+            ..self.clone()
+        }
+    }
+
     /// Whether its codes count as used only because a restore cannot know which ones were.
     pub fn waits_after_restore(&self) -> bool {
         matches!(self.used, Used::Time { by_restore: true, .. })
@@ -373,6 +391,22 @@ impl Token {
     pub(crate) fn was_used_ahead(&self, timestep: u64) -> bool {
         let span = self.used_ahead.map(|used| used.first..=used.last);
         span.is_some_and(|span| span.contains(&timestep))
+    }
+
+    /// Whether its validity is a number of days from its creation, instead of a date that someone chose.
+    pub(crate) fn is_short_lived(&self) -> bool {
+        match self.kind {
+            TokenKind::Temporary { .. } | TokenKind::Registration => true,
+            // Until a phone has enrolled with it.
+            TokenKind::Push => self.standing == Standing::Unverified,
+            TokenKind::Totp { .. }
+            | TokenKind::Hotp { .. }
+            | TokenKind::Yubikey { .. }
+            | TokenKind::Recovery { .. }
+            | TokenKind::Static
+            | TokenKind::Passkey
+            | TokenKind::Sent { .. } => false,
+        }
     }
 
     /// Whether only its owner has its codes. Others know a code that was handed out, or that never changes.

@@ -45,14 +45,6 @@ impl fmt::Display for UserName {
     }
 }
 
-/// The circumstances in which a password is set.
-pub(crate) struct NewPassword<'a> {
-    pub rules: &'a PasswordRules,
-    pub revision: Revision,
-    pub now_ms: u64,
-    pub must_change: bool,
-}
-
 /// A user.
 #[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
 pub struct User {
@@ -243,27 +235,50 @@ impl User {
 
     /// Whether the local password must be changed before the user can log in.
     pub fn is_password_due(&self, rules: &PasswordRules, now_ms: u64) -> bool {
-        let is_past = || {
-            rules
-                .due_ms(self.password_changed_ms)
-                .is_some_and(|due_ms| now_ms >= due_ms)
-        };
-        self.origin.is_none() && self.password.is_some() && (self.must_change_password || is_past())
+        let due_ms = rules.due_ms(self.password_changed_ms);
+        let is_past = due_ms.is_some_and(|due_ms| now_ms >= due_ms);
+        self.origin.is_none() && self.password.is_some() && (self.must_change_password || is_past)
     }
 
-    /// The same user with another local password, or none. The former one cannot be used again; this also applies if it
-    /// is only removed.
-    pub(crate) fn with_password(&self, password: Option<Sealed>, new: NewPassword<'_>) -> User {
-        let former = self.password.iter().chain(&self.former_passwords);
+    /// A copy to edit, with a new revision.
+    pub(crate) fn revised(&self, revision: Revision) -> User {
         User {
-            former_passwords: former.take(new.rules.former_kept()).cloned().collect(),
-            password,
-            password_revision: new.revision,
-            password_changed_ms: new.now_ms,
-            must_change_password: new.must_change,
-            foreign_password: false,
-            revision: new.revision,
+            revision,
             ..self.clone()
+        }
+    }
+
+    /// Starts a new epoch, which voids remembered accepts, open questions and trusted browsers.
+    pub(crate) fn void_accepts(&mut self) {
+        self.epoch = self.epoch.wrapping_add(1);
+    }
+
+    /// A copy for which everything that the previous password has proven is void.
+    pub(crate) fn without_password_proofs(&self, revision: Revision) -> User {
+        User {
+            password_revision: revision,
+            remembered: None,
+            ..self.revised(revision)
+        }
+    }
+
+    /// A copy with another local password, or none. The previous one cannot be used again, even if it is only removed.
+    pub(crate) fn with_password(
+        &self,
+        password: Option<Sealed>,
+        policy: &Policy,
+        revision: Revision,
+        now_ms: u64,
+    ) -> User {
+        let previous = self.password.iter().chain(&self.former_passwords);
+        User {
+            former_passwords: previous.take(policy.passwords.former_kept()).cloned().collect(),
+            password,
+            password_revision: revision,
+            password_changed_ms: now_ms,
+            must_change_password: false,
+            foreign_password: false,
+            ..self.revised(revision)
         }
     }
 
@@ -280,10 +295,8 @@ impl User {
 
     /// The end of the lock of logins on pages that ask for no password, if they are locked at this time.
     pub fn passwordless_lock_at(&self, now_ms: u64) -> Option<u64> {
-        self.guesses
-            .as_ref()?
-            .locked_until_ms
-            .filter(|until_ms| now_ms < *until_ms)
+        let until_ms = self.guesses.as_ref()?.locked_until_ms?;
+        (now_ms < until_ms).then_some(until_ms)
     }
 
     /// Whether the second factor is locked at this time.

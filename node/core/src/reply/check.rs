@@ -22,33 +22,27 @@ pub(crate) fn check_attribute(attribute: &ReplyAttribute, place: Place, found: &
             true => msg::list_reply_attributes(),
             false => msg::suggest_reply_attribute(&near),
         };
-        return found.advise(false, place, msg::is_not_a_reply_attribute(), hint);
+        return found.advise(place, msg::is_not_a_reply_attribute(), hint);
     };
     if let Some((problem, hint)) = definition.refused.map(dictionary::Exclusion::explain) {
-        return found.advise(false, place, problem, hint);
+        return found.advise(place, problem, hint);
     }
-    found.advise(
-        attribute.tag.is_none() || definition.is_tagged,
-        place.clone(),
-        msg::cannot_have_tag(),
-        msg::tags_are_for_tunnels(),
-    );
+    if attribute.tag.is_some() && !definition.is_tagged {
+        found.advise(place.clone(), msg::cannot_have_tag(), msg::tags_are_for_tunnels());
+    }
     let is_known = |name: &str| template::ABOUT_USER.contains(&name) || template::ABOUT_CLIENT.contains(&name);
     if template::mistake(&attribute.value, is_known).is_some() {
-        return found.advise(false, place, msg::has_unknown_placeholder(), placeholders(true));
+        return found.advise(place, msg::has_unknown_placeholder(), placeholders(true));
     }
     let value = template::fixed_text(&attribute.value);
     let lower = value.to_ascii_lowercase();
-    found.advise(
-        !SECRETS.iter().any(|secret| lower.contains(secret)),
-        place.clone(),
-        msg::contains_secret(),
-        msg::set_secret_on_device(),
-    );
+    if SECRETS.iter().any(|secret| lower.contains(secret)) {
+        found.advise(place.clone(), msg::contains_secret(), msg::set_secret_on_device());
+    }
     if template::is_fixed(&attribute.value)
         && let Err(unfit) = definition.encode(attribute.tag, &value)
     {
-        found.advise(false, place, unfit.problem, unfit.hint);
+        found.advise(place, unfit.problem, unfit.hint);
     }
 }
 
@@ -61,12 +55,10 @@ pub(crate) fn check_size(attributes: &[ReplyAttribute], found: &mut Violations) 
         Some(definition.size_of(&octets.unwrap_or_else(|_| value.as_bytes().into())))
     };
     let size: usize = attributes.iter().filter_map(size).sum();
-    found.advise(
-        size <= limits::REPLY_BYTES,
-        Field::RadiusAttributes,
-        msg::does_not_fit_packet(),
-        msg::use_at_most_bytes_in_total(limits::REPLY_BYTES, size),
-    );
+    if size > limits::REPLY_BYTES {
+        let hint = msg::use_at_most_bytes_in_total(limits::REPLY_BYTES, size);
+        found.advise(Field::RadiusAttributes, msg::does_not_fit_packet(), hint);
+    }
 }
 
 /// Checks the placeholders of texts. Strangers see a reject or a challenge, so these can say nothing about the user.
@@ -80,13 +72,10 @@ pub(crate) fn check_messages(messages: &ReplyTexts, found: &mut Violations) {
         let is_known =
             |name: &str| template::ABOUT_CLIENT.contains(&name) || is_for_user && template::ABOUT_USER.contains(&name);
         let mistake = text.as_deref().and_then(|text| template::mistake(text, is_known));
-        let hint = placeholders(is_for_user);
-        found.advise(
-            mistake.is_none(),
-            Field::Text.named(path),
-            msg::has_unknown_placeholder(),
-            hint,
-        );
+        if mistake.is_some() {
+            let field = Field::Text.named(path);
+            found.advise(field, msg::has_unknown_placeholder(), placeholders(is_for_user));
+        }
     }
 }
 

@@ -180,11 +180,7 @@ impl Reply {
     ) -> Result<(), String> {
         let texts = template::fill(&attribute.value, login, &rule.when.groups, |_| true);
         let mut sent = Ok(());
-        let who = || {
-            login
-                .user
-                .map_or_else(|| "an unknown user".to_owned(), |user| user.name.to_string())
-        };
+        let who = || login.user.map_or("an unknown user".into(), |it| it.name.to_string());
         for text in texts.map_err(|name| format!("has no value: {{{name}}} is empty for {}", who()))? {
             match definition.encode(attribute.tag, &text) {
                 Err(unfit) => sent = Err(format!("{}: {}", unfit.problem, unfit.hint)),

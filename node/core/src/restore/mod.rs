@@ -33,15 +33,15 @@ use std::sync::Arc;
 
 pub use self::since::{Since, Survival};
 use crate::{
-    audit::{ChangeEntry, ChangeKind, Entry, RestoreEntry},
+    audit::{ChangeEntry, Entry, RestoreEntry},
     command::Genesis,
-    configured::{Application, ApplicationId, ApplicationSettings, Enrolment, Factor, ResetProfile, Then},
-    event::{AdminEvent, Event, evolve},
+    configured::{Application, ApplicationId, Enrolment, Factor, ResetProfile, Then},
+    event::evolve,
     ids::{NodeId, Stamp, TokenId},
     level::Level,
     limits,
     outcome::Refusal,
-    records::{ClientKind, Cluster, KeysInUse, Node},
+    records::{ClientKind, Cluster, KeysInUse},
     state::State,
 };
 
@@ -78,9 +78,7 @@ pub fn first_node(backup: &State) -> NodeId {
 pub fn restore(backup: State, founding: &Genesis, now_ms: u64, since: &Since) -> Result<Restored, Refusal> {
     founding.check()?;
     let former = backup.cluster().cloned().ok_or(Refusal::NotFounded)?;
-    if former.id == founding.cluster_id {
-        return Err(Refusal::AlreadyFounded);
-    }
+    Refusal::AlreadyFounded.unless(former.id != founding.cluster_id)?;
     let backup_ms = backup.stamp().ms;
     let mut state = backup;
     state.advance(Stamp {
@@ -100,14 +98,14 @@ pub fn restore(backup: State, founding: &Genesis, now_ms: u64, since: &Since) ->
         gone: survival.map(|it| it.gone.clone()),
     }));
     // A pending change may have widened or narrowed the window, and codes were judged by either.
-    let waiting = tokens::widest_window(&state);
+    let waiting = state.widest_totp_window();
     let taken_back = take_back_all(&mut state, founding.node);
     forget_recent_activity(&mut state);
     let mut narrowed = end_password_only_access(&mut state);
     narrowed.extend(end_resets_without_factor(&mut state));
     let window = match since.may_widen() {
         true => limits::TOTP_WINDOW_MAX,
-        false => waiting.max(tokens::widest_window(&state)),
+        false => waiting.max(state.widest_totp_window()),
     };
     let (suspended, used_up) = tokens::invalidate_used_codes(&mut state, since, window);
     let (withdrawn, undone) = since.repeat(&mut state);
@@ -123,30 +121,15 @@ pub fn restore(backup: State, founding: &Genesis, now_ms: u64, since: &Since) ->
 }
 
 fn found_cluster(state: &mut State, former: &Cluster, founding: &Genesis) {
-    let mut removed = former.clone();
-    for node in state.nodes().map(|node| node.id).collect::<Vec<_>>() {
-        removed.removed = removed.with_removed(node);
-    }
+    let mut cluster = founding.cluster();
+    cluster.next_node_id = NodeId(founding.node.0.max(former.next_node_id.0).saturating_add(1));
+    cluster.removed = former.removed.clone();
+    state.nodes().for_each(|node| cluster.mark_removed(node.id));
+    cluster.keys = keys_after(former, founding);
+    cluster.restored_ms = Some(state.stamp().ms);
     state.forget_nodes();
-    state.put_cluster(Cluster {
-        id: founding.cluster_id,
-        ca_cert: founding.ca_cert.clone(),
-        ca_key: founding.ca_key.clone(),
-        next_node_id: NodeId(founding.node.0.max(former.next_node_id.0).saturating_add(1)),
-        removed: removed.removed,
-        authorities: None,
-        keys: keys_after(former, founding),
-        replacement: None,
-        restored_ms: Some(state.stamp().ms),
-    });
-    state.put_node(Node {
-        id: founding.node,
-        name: founding.node_name.clone(),
-        site: founding.site.clone(),
-        admitted_ms: state.stamp().ms,
-        key_digest: founding.key_digest,
-        witness: false,
-    });
+    state.put_cluster(cluster);
+    state.put_node(founding.first_node(state.stamp().ms));
 }
 
 /// A backup from before a rotation must not bring its key back into use: if the founder has a later one, the rotation
@@ -163,15 +146,8 @@ fn keys_after(former: &Cluster, founding: &Genesis) -> Option<KeysInUse> {
 fn take_back_all(state: &mut State, node: NodeId) -> usize {
     let waiting: Vec<_> = state.pending().cloned().collect();
     for pending in &waiting {
-        let revision = state.next_revision();
-        let by = (pending.actor, node);
-        let events = pending.take_back(state, revision, ChangeKind::ChangeNotConfirmed, by);
-        for event in events
-            .iter()
-            .chain([&Event::Admin(AdminEvent::RevisionSpent(revision))])
-        {
-            evolve(state, event);
-        }
+        let events = pending.expire(state, node);
+        events.iter().for_each(|event| evolve(state, event));
     }
     waiting.len()
 }
@@ -196,24 +172,16 @@ fn end_password_only_access(state: &mut State) -> Vec<ApplicationId> {
     let found: Vec<_> = state.applications().filter(does).map(Arc::clone).collect();
     let revision = state.next_revision();
     for application in &found {
-        let (factors, enrolment) = match application.enrolment {
-            _ if !application.asks_for_code() => (
-                [Factor::Password, Factor::ANY_CODE].into(),
-                Enrolment::ByRegistrationCode,
-            ),
-            Enrolment::ByPassword => (application.factors.clone(), Enrolment::ByRegistrationCode),
-            other => (application.factors.clone(), other),
-        };
-        state.put_record(Arc::new(Application {
-            revision,
-            settings: ApplicationSettings {
-                factors,
-                passthru_until_ms: None,
-                enrolment,
-                ..application.settings.clone()
-            },
-            ..Application::clone(application)
-        }));
+        let mut narrowed = Application::clone(application);
+        if !application.asks_for_code() {
+            narrowed.settings.factors = [Factor::Password, Factor::ANY_CODE].into();
+        }
+        if application.enrols_by_password() {
+            narrowed.settings.enrolment = Enrolment::ByRegistrationCode;
+        }
+        narrowed.settings.passthru_until_ms = None;
+        narrowed.revision = revision;
+        state.put_record(Arc::new(narrowed));
     }
     if !found.is_empty() {
         state.spend(revision);
@@ -233,12 +201,7 @@ fn serves_portal(state: &State, application: ApplicationId) -> bool {
 
 /// Returns the application of resets, if a profile was changed.
 fn end_resets_without_factor(state: &mut State) -> Option<ApplicationId> {
-    let found = Vec::from_iter(
-        state
-            .reset_profiles()
-            .filter(|profile| !profile.require_factor)
-            .cloned(),
-    );
+    let found = Vec::from_iter(state.reset_profiles().filter(|it| !it.require_factor).cloned());
     for profile in &found {
         let mut profile = ResetProfile::clone(profile);
         profile.settings.require_factor = true;

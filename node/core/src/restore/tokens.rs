@@ -20,13 +20,6 @@ enum RestoreEffect {
     UsedUp,
 }
 
-/// The widest window by which a time-based code may have been judged: an application can have its own.
-pub(super) fn widest_window(state: &State) -> u8 {
-    let policy = state.policy();
-    let own = state.applications().map(|application| application.own.over(policy));
-    own.map(|rules| rules.totp_window).fold(policy.totp_window, u8::max)
-}
-
 /// Invalidates the codes that may have been used. Returns the tokens that are suspended, and those that are used up, as
 /// far as they were in use. `window` is the widest window that existed.
 pub(super) fn invalidate_used_codes(state: &mut State, since: &Since, window: u8) -> (Vec<TokenId>, Vec<TokenId>) {
@@ -46,10 +39,7 @@ pub(super) fn invalidate_used_codes(state: &mut State, since: &Since, window: u8
 }
 
 fn after(token: &Token, revision: Revision, state: &State, since: &Since, window: u8) -> (Token, RestoreEffect) {
-    let mut next = Token {
-        revision,
-        ..token.clone()
-    };
+    let mut next = token.revised(revision);
     let was_good = token.active_at(state.stamp().ms);
     let used_up = |was_used: bool| match was_good && !was_used {
         true => RestoreEffect::UsedUp,
@@ -106,9 +96,7 @@ fn not_before(token: &Token, period_s: u32, state: &State, since: &Since, window
         false => drift.saturating_add(1),
     };
     let now = otp::timestep(state.stamp().ms, period_s);
-    let shown = now
-        .saturating_add_signed(i64::from(ahead))
-        .saturating_add(u64::from(window));
+    let shown = now.saturating_add_signed(ahead.into()).saturating_add(window.into());
     Used::Time {
         last: last.max(Some(shown)),
         drift,

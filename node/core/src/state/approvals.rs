@@ -8,7 +8,7 @@ use crate::{
     limits,
     outcome::{Reason, Verdict},
     records::WaitingLogin,
-    state::{Memory, RememberedVerdict, SendCount, State, expiring::ExpiringValue, memory::Spent},
+    state::{Memory, RememberedVerdict, SendCount, State, memory::Spent},
 };
 
 impl State {
@@ -30,13 +30,11 @@ impl State {
         let waiting = self.waiting_login(judged.user?.0, judged.client)?;
         let client = self.client(judged.client)?;
         // After the verdict it is a new login, unless the device may have missed the accept of this request.
-        let is_resent = waiting
-            .accepted
-            .is_none_or(|accepted| accepted && !client.modes.two_step)
+        let may_be_missed = |accepted| accepted && !client.modes.two_step;
+        let is_same = |resent| waiting.proven.resent == Some(resent);
+        let is_resent = waiting.accepted.is_none_or(may_be_missed)
             && now_ms < waiting.question.asked_ms.saturating_add(client.same_login_ms())
-            && self
-                .resent_as(judged)
-                .is_some_and(|resent| waiting.proven.resent == Some(resent));
+            && self.resent_as(judged).is_some_and(is_same);
         (waiting.proven.request == judged.fingerprint || is_resent).then_some(waiting)
     }
 
@@ -66,13 +64,7 @@ impl State {
             user,
             epochs: 0,
         };
-        let (value, expires_ms) = (
-            Spent { proof, remembered },
-            now_ms.saturating_add(limits::CONVERSATION_MEMORY_MS),
-        );
-        self.memory
-            .conversations
-            .insert(conversation, ExpiringValue { value, expires_ms });
+        self.memory.spend(conversation, Spent { proof, remembered }, now_ms);
     }
 }
 
@@ -81,9 +73,8 @@ impl Memory {
         let (user, client) = (value.user, value.question.client);
         let expires_ms = value.expires_ms.saturating_add(limits::CONVERSATION_MEMORY_MS);
         for approver in &value.approvers {
-            self.approvers
-                .insert((approver.user, user, client), ExpiringValue { value: (), expires_ms });
+            self.approvers.insert((approver.user, user, client), (), expires_ms);
         }
-        self.waiting.insert((user, client), ExpiringValue { value, expires_ms });
+        self.waiting.insert((user, client), value, expires_ms);
     }
 }

@@ -4,14 +4,17 @@
 //! the same everywhere. It is always safe to remember something a little longer.
 
 use imbl::OrdSet;
+use minicbor::{Decode, Encode};
 
 use crate::state::table::{Digits, Table};
 
 /// A value, and the time from which it may be removed, in ms since 1970.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
 pub(crate) struct ExpiringValue<V> {
-    pub value: V,
+    #[n(0)]
     pub expires_ms: u64,
+    #[n(1)]
+    pub value: V,
 }
 
 #[derive(Debug, Clone)]
@@ -44,9 +47,8 @@ impl<K: Digits, V: Clone> Expiring<K, V> {
         self.rows.len()
     }
 
-    pub fn insert(&mut self, key: K, row: ExpiringValue<V>) {
-        let expires_ms = row.expires_ms;
-        if let Some(former) = self.rows.insert(key, row) {
+    pub fn insert(&mut self, key: K, value: V, expires_ms: u64) {
+        if let Some(former) = self.rows.insert(key, ExpiringValue { expires_ms, value }) {
             self.queue.remove(&(former.expires_ms, key));
         }
         self.queue.insert((expires_ms, key));
@@ -86,25 +88,16 @@ impl<K: Digits, V: Clone> Expiring<K, V> {
             && expires_ms > latest_ms
             && let Some(row) = self.rows.get(&key)
         {
-            let row = ExpiringValue {
-                value: row.value.clone(),
-                expires_ms: latest_ms,
-            };
-            self.insert(key, row);
+            self.insert(key, row.value.clone(), latest_ms);
         }
     }
 
     /// Replaces each value for which there is another one.
     pub fn revise(&mut self, other: impl Fn(&V) -> Option<V>) {
-        let revised = self.rows.iter().filter_map(|(key, row)| {
-            let row = ExpiringValue {
-                value: other(&row.value)?,
-                expires_ms: row.expires_ms,
-            };
-            Some((*key, row))
-        });
-        for (key, row) in revised.collect::<Vec<_>>() {
-            self.insert(key, row);
+        let rows = self.rows.iter();
+        let revised = rows.filter_map(|(key, row)| Some((*key, other(&row.value)?, row.expires_ms)));
+        for (key, value, expires_ms) in Vec::from_iter(revised) {
+            self.insert(key, value, expires_ms);
         }
     }
 

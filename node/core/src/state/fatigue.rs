@@ -10,7 +10,7 @@ use crate::{
     level::Level,
     limits,
     records::{PhoneAnswer, TokenKind},
-    state::{SendCount, State, expiring::ExpiringValue},
+    state::{SendCount, State},
 };
 
 impl State {
@@ -33,11 +33,9 @@ impl State {
             Some(PhoneAnswer::Approved) => return self.forget_strain(user),
             Some(PhoneAnswer::Denied | PhoneAnswer::WrongNumber) => limits::STRAIN_OF_DENIAL,
         };
-        let row = ExpiringValue {
-            value: self.strain(user, self.stamp.ms).saturating_add(added),
-            expires_ms: self.stamp.ms.saturating_add(limits::QUIET_MS),
-        };
-        self.memory.send_counts.insert(count_of(user), row);
+        let strain = self.strain(user, self.stamp.ms).saturating_add(added);
+        let expires_ms = self.stamp.ms.saturating_add(limits::QUIET_MS);
+        self.memory.send_counts.insert(count_of(user), strain, expires_ms);
     }
 
     pub(crate) fn forget_strain(&mut self, user: UserId) {

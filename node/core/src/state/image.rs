@@ -10,23 +10,19 @@ use sha2::{Digest, Sha256};
 use strum::IntoEnumIterator;
 
 use crate::{
-    audit::{Chain, Checkpoint, Head, HeadSignature, Seal},
+    audit::{Checkpoint, Head},
     codec,
-    command::{RecentPassword, RestartTurn},
+    command::RestartTurn,
     configured::{ClientId, ConfiguredKind, GatewayId},
     ids::{
         ApiTokenId, ConversationId, DeviceId, Fingerprint, JoinTokenId, LoginDigest, NodeId, PendingId, ResetId,
         Revision, SessionId, Stamp, TokenId, UserId,
     },
     level::{Level, NewerLevel},
-    records::{
-        ApiToken, Channel, Cluster, ConsoleSettings, DefaultLanguage, Device, Dispatch, JoinToken, MessageText, Node,
-        Pending, Policy, Reset, Retention, SentCode, SessionOffer, SessionRecord, Token, User, WaitingLogin,
-    },
+    records::{Channel, Cluster, ConsoleSettings, DefaultLanguage, Policy, Retention, SentCode, WaitingLogin},
     state::{
-        Delay, RememberedVerdict, SendCount, SourceDigest, State, TrustOffer,
+        SendCount, SourceDigest, State,
         expiring::{Expiring, ExpiringValue},
-        memory::Spent,
         table::Digits,
     },
 };
@@ -118,45 +114,37 @@ struct HeadRow {
     restart_turn: Option<RestartTurn>,
 }
 
-/// A row that expires.
-#[derive(Encode, Decode)]
-struct ExpiringRow<V> {
-    #[n(0)]
-    expires_ms: u64,
-    #[n(1)]
-    value: V,
-}
-
 type Row = (Vec<u8>, Vec<u8>);
 
 impl State {
     /// Every row. The digest depends on their order, so it never changes, although a few tables are out of key order.
     pub fn rows(&self) -> impl Iterator<Item = Row> + '_ {
         let level = (self.level > Level::FIRST).then(|| (vec![table::LEVEL], codec::to_bytes(&self.level)));
+        let records = self.audit.open_records();
         (level.into_iter())
             .chain(std::iter::once(self.head_row()))
             .chain(self.cluster.iter().map(|cluster| cluster_row(cluster)))
-            .chain(table_rows(table::USERS, &self.users))
-            .chain(table_rows(table::TOKENS, &self.tokens))
+            .chain(shared_rows(table::USERS, &self.users))
+            .chain(shared_rows(table::TOKENS, &self.tokens))
             .chain(self.configured_rows(0..=6))
-            .chain(table_rows(table::API_TOKENS, &self.api_tokens))
-            .chain(table_rows(table::JOIN_TOKENS, &self.join_tokens))
-            .chain(table_rows(table::NODES, &self.nodes))
+            .chain(shared_rows(table::API_TOKENS, &self.api_tokens))
+            .chain(shared_rows(table::JOIN_TOKENS, &self.join_tokens))
+            .chain(shared_rows(table::NODES, &self.nodes))
             .chain(table_rows(table::VERDICTS, self.memory.verdicts.rows()))
             .chain(table_rows(table::CONVERSATIONS, self.memory.conversations.rows()))
             .chain(table_rows(table::DELAYS, self.memory.delays.rows()))
             .chain(table_rows(table::ANSWERS, self.memory.answers.rows()))
-            .chain(table_rows(table::AUDIT, self.audit.open_table()))
+            .chain(records.map(|(seq, record)| (row_key(table::AUDIT, &seq), record.to_vec())))
             .chain(table_rows(table::SEALS, self.audit.seal_table()))
-            .chain(table_rows(table::SIGNATURES, self.audit.signature_table()))
+            .chain(shared_rows(table::SIGNATURES, self.audit.signature_table()))
             .chain(self.configured_rows(7..=17))
-            .chain(table_rows(table::SENT_CODES, self.memory.sent_codes.rows()))
+            .chain(self.sent_code_rows())
             .chain(table_rows(table::DISPATCHES, self.memory.dispatches.rows()))
             .chain(table_rows(table::SEND_COUNTS, self.memory.send_counts.rows()))
             .chain(self.configured_rows(18..=22))
-            .chain(table_rows(table::PENDING, &self.pending))
-            .chain(table_rows(table::TEXTS, &self.texts))
-            .chain(table_rows(table::DEVICES, self.devices.rows()))
+            .chain(shared_rows(table::PENDING, &self.pending))
+            .chain(shared_rows(table::TEXTS, &self.texts))
+            .chain(shared_rows(table::DEVICES, self.devices.rows()))
             .chain(table_rows(table::TRUST_OFFERS, self.memory.offers.rows()))
             .chain(self.configured_rows(23..=27))
             .chain(table_rows(table::LOGINS, self.memory.logins.rows()))
@@ -207,6 +195,14 @@ impl State {
         })
     }
 
+    fn sent_code_rows(&self) -> impl Iterator<Item = Row> {
+        self.memory.sent_codes.rows().iter().map(|(token, row)| {
+            let (value, expires_ms) = (&*row.value, row.expires_ms);
+            let row = ExpiringValue { expires_ms, value };
+            (row_key(table::SENT_CODES, token), codec::to_bytes(&row))
+        })
+    }
+
     fn appearance_row(&self) -> Option<Row> {
         let is_set = self.appearance.revision > Revision(0);
         is_set.then(|| (vec![table::APPEARANCE], codec::to_bytes(&*self.appearance)))
@@ -239,12 +235,19 @@ fn cluster_row(cluster: &Cluster) -> Row {
     (vec![table::CLUSTER], codec::to_bytes(cluster))
 }
 
-fn table_rows<'a, K: Key + 'a, V: Value + 'a>(
+fn table_rows<'a, K: Key + 'a, V: Encode<()> + 'a>(
     table: u8,
     rows: impl IntoIterator<Item = (&'a K, &'a V)>,
 ) -> impl Iterator<Item = Row> {
-    rows.into_iter()
-        .map(move |(key, value)| (row_key(table, key), value.to_value()))
+    let row = move |(key, value): (&K, &V)| (row_key(table, key), codec::to_bytes(value));
+    rows.into_iter().map(row)
+}
+
+fn shared_rows<'a, K: Key + 'a, V: Encode<()> + 'a>(
+    table: u8,
+    rows: impl IntoIterator<Item = (&'a K, &'a Arc<V>)>,
+) -> impl Iterator<Item = Row> {
+    table_rows(table, rows.into_iter().map(|(key, value)| (key, &**value)))
 }
 
 fn row_key<K: Key>(table: u8, key: &K) -> Vec<u8> {
@@ -258,7 +261,7 @@ fn row_key<K: Key>(table: u8, key: &K) -> Vec<u8> {
 #[derive(Debug, Default)]
 pub struct StateBuilder {
     state: State,
-    head: Option<(Stamp, Revision, Chain)>,
+    has_head: bool,
 }
 
 impl StateBuilder {
@@ -289,14 +292,14 @@ impl StateBuilder {
             table::RECENT_PASSWORDS => take_expiring_row(&mut state.memory.recent_passwords, key, value)?,
             table::ANSWERS => take_expiring_row(&mut state.memory.answers, key, value)?,
             table::SENT_CODES => {
-                let key = TokenId::read(key).ok_or(DamagedImage::Key)?;
-                let ExpiringRow { expires_ms, value } = codec::from_bytes::<ExpiringRow<SentCode>>(value)?;
-                let value = Arc::new(value);
-                state.memory.sent_codes.insert(key, ExpiringValue { value, expires_ms });
+                let row: ExpiringValue<SentCode> = codec::from_bytes(value)?;
+                let codes = &mut state.memory.sent_codes;
+                codes.insert(read_key(key)?, Arc::new(row.value), row.expires_ms);
             }
-            table::WAITING_LOGINS => state
-                .memory
-                .put_waiting(codec::from_bytes::<ExpiringRow<_>>(value)?.value),
+            table::WAITING_LOGINS => {
+                let row: ExpiringValue<WaitingLogin> = codec::from_bytes(value)?;
+                state.memory.put_waiting(row.value);
+            }
             table::DISPATCHES => take_expiring_row(&mut state.memory.dispatches, key, value)?,
             table::SEND_COUNTS => take_expiring_row(&mut state.memory.send_counts, key, value)?,
             table::TICKETS => take_expiring_row(&mut state.memory.tickets, key, value)?,
@@ -311,19 +314,9 @@ impl StateBuilder {
             table::CONSOLE => state.console = codec::from_bytes(value)?,
             table::LOGINS => take_expiring_row(&mut state.memory.logins, key, value)?,
             table::TURNS => take_expiring_row(&mut state.memory.turns, key, value)?,
-            table::AUDIT => {
-                state
-                    .audit
-                    .restore_record(u64::read(key).ok_or(DamagedImage::Key)?, value.into());
-            }
-            table::SEALS => {
-                let segment = u64::read(key).ok_or(DamagedImage::Key)?;
-                state.audit_mut().restore_seal(segment, codec::from_bytes(value)?);
-            }
-            table::SIGNATURES => {
-                let key = <(u64, NodeId)>::read(key).ok_or(DamagedImage::Key)?;
-                state.audit_mut().restore_signature(key, codec::from_bytes(value)?);
-            }
+            table::AUDIT => state.audit.restore_record(read_key(key)?, value.into()),
+            table::SEALS => state.audit.restore_seal(read_key(key)?, codec::from_bytes(value)?),
+            table::SIGNATURES => state.audit.restore_signature(read_key(key)?, codec::from_bytes(value)?),
             other => state.load(ConfiguredKind::of_table(other).ok_or(DamagedImage::Key)?, value)?,
         }
         Ok(())
@@ -333,52 +326,40 @@ impl StateBuilder {
     ///
     /// # Errors
     /// The head row is missing.
-    pub fn finish(mut self) -> Result<State, DamagedImage> {
-        let (stamp, revision, chain) = self.head.ok_or(DamagedImage::NoHead)?;
-        let audit = chain.with_rows_of(std::mem::take(self.state.audit_mut()));
-        self.state.restore_head(stamp, revision, audit);
-        Ok(self.state)
+    pub fn finish(self) -> Result<State, DamagedImage> {
+        self.has_head.then_some(self.state).ok_or(DamagedImage::NoHead)
     }
 
     fn take_head(&mut self, row: HeadRow) {
-        let HeadRow {
-            stamp,
-            revision,
-            policy,
-            audit_head,
-            audit_next_seq,
-            checkpoint_head,
-            checkpoint_segment,
-            retention,
-            default_language,
-            audit_turns,
-            restart_turn,
-        } = row;
-        let checkpoint = Checkpoint {
-            segment: checkpoint_segment,
-            head: checkpoint_head,
-        };
-        self.state.restart_turn = restart_turn;
-        self.state.put_policy(policy);
-        self.state.put_retention(retention);
-        self.state.put_default_language(default_language);
-        let chain = Chain::restore(audit_head, audit_next_seq, checkpoint, &audit_turns.unwrap_or_default());
-        self.head = Some((stamp, revision, chain));
+        let state = &mut self.state;
+        state.stamp = row.stamp;
+        state.revision = row.revision;
+        state.policy = row.policy;
+        state.retention = row.retention;
+        state.default_language = row.default_language;
+        state.restart_turn = row.restart_turn;
+        let (segment, head) = (row.checkpoint_segment, row.checkpoint_head);
+        let (checkpoint, turns) = (Checkpoint { segment, head }, row.audit_turns.unwrap_or_default());
+        state
+            .audit
+            .restore(row.audit_head, row.audit_next_seq, checkpoint, &turns);
+        self.has_head = true;
     }
 }
 
-fn take_expiring_row<K: Key + Digits, V>(
-    table: &mut Expiring<K, V>,
-    key: &[u8],
-    value: &[u8],
-) -> Result<(), DamagedImage>
+fn take_expiring_row<K, V>(table: &mut Expiring<K, V>, key: &[u8], value: &[u8]) -> Result<(), DamagedImage>
 where
+    K: Key + Digits,
     V: Clone + for<'b> Decode<'b, ()>,
 {
-    let key = K::read(key).ok_or(DamagedImage::Key)?;
-    let ExpiringRow { expires_ms, value } = codec::from_bytes(value)?;
-    table.insert(key, ExpiringValue { value, expires_ms });
+    let key = read_key(key)?;
+    let ExpiringValue { expires_ms, value } = codec::from_bytes(value)?;
+    table.insert(key, value, expires_ms);
     Ok(())
+}
+
+fn read_key<K: Key>(bytes: &[u8]) -> Result<K, DamagedImage> {
+    K::read(bytes).ok_or(DamagedImage::Key)
 }
 
 /// The key of a table. Its bytes sort as the key does.
@@ -411,19 +392,8 @@ macro_rules! wrapped_key {
     )*};
 }
 
-wrapped_key!(
-    UserId,
-    TokenId,
-    ApiTokenId,
-    JoinTokenId,
-    NodeId,
-    ClientId,
-    GatewayId,
-    ResetId,
-    PendingId,
-    DeviceId,
-    SessionId
-);
+wrapped_key!(UserId, TokenId, ApiTokenId, JoinTokenId, NodeId, ClientId);
+wrapped_key!(GatewayId, ResetId, PendingId, DeviceId, SessionId);
 wrapped_key!(Fingerprint, ConversationId, LoginDigest, SourceDigest, SendCount);
 
 impl Key for [u8; 16] {
@@ -459,81 +429,6 @@ impl<A: Key, B: Key> Key for (A, B) {
     fn read(bytes: &[u8]) -> Option<Self> {
         let (first, second) = bytes.split_at_checked(8)?;
         Some((A::read(first)?, B::read(second)?))
-    }
-}
-
-/// The value of a table.
-trait Value {
-    fn to_value(&self) -> Vec<u8>;
-}
-
-macro_rules! shared_value {
-    ($($name:ident),*) => {$(
-        impl Value for Arc<$name> {
-            fn to_value(&self) -> Vec<u8> {
-                codec::to_bytes::<$name>(self)
-            }
-        }
-    )*};
-}
-
-shared_value!(
-    User,
-    Token,
-    ApiToken,
-    JoinToken,
-    Node,
-    HeadSignature,
-    Pending,
-    MessageText,
-    Device
-);
-
-impl Value for Seal {
-    fn to_value(&self) -> Vec<u8> {
-        codec::to_bytes(self)
-    }
-}
-
-macro_rules! expiring_value {
-    ($($name:ident),*) => {$(
-        impl Value for ExpiringValue<$name> {
-            fn to_value(&self) -> Vec<u8> {
-                codec::to_bytes(&ExpiringRow { expires_ms: self.expires_ms, value: &self.value })
-            }
-        }
-    )*};
-}
-
-expiring_value!(
-    u64,
-    RememberedVerdict,
-    Spent,
-    Delay,
-    Reset,
-    RecentPassword,
-    Revision,
-    Dispatch,
-    TrustOffer,
-    WaitingLogin,
-    SessionOffer,
-    SessionRecord,
-    u32,
-    NodeId
-);
-
-impl Value for ExpiringValue<Arc<SentCode>> {
-    fn to_value(&self) -> Vec<u8> {
-        codec::to_bytes(&ExpiringRow {
-            expires_ms: self.expires_ms,
-            value: &*self.value,
-        })
-    }
-}
-
-impl Value for Arc<[u8]> {
-    fn to_value(&self) -> Vec<u8> {
-        self.to_vec()
     }
 }
 

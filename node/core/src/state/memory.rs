@@ -14,7 +14,7 @@ use crate::{
     limits,
     outcome::Verdict,
     records::{Dispatch, PhoneAnswer, SentCode, SessionOffer, SessionRecord, Station, UserName, WaitingLogin, site_of},
-    state::expiring::{Expiring, ExpiringValue},
+    state::expiring::Expiring,
 };
 
 /// A verdict that was given, and whom it concerned. Kept small, because there are millions of these.
@@ -42,7 +42,7 @@ pub(crate) struct Spent {
 
 /// Wrong passwords of one user from one source.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
-pub(crate) struct Delay {
+pub struct Delay {
     #[n(0)]
     pub failures: u32,
     /// Until then, even the right password is rejected.
@@ -69,7 +69,7 @@ impl Delay {
 /// digest is kept, so that every row has the same size.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Encode, Decode)]
 #[cbor(transparent)]
-pub(crate) struct SourceDigest(#[cbor(n(0), with = "minicbor::bytes")] pub [u8; 16]);
+pub struct SourceDigest(#[cbor(n(0), with = "minicbor::bytes")] pub [u8; 16]);
 
 impl SourceDigest {
     pub fn of(judged: &Judged, level: Level) -> Self {
@@ -127,7 +127,7 @@ fn address_of(station: &[u8], level: Level) -> Option<IpAddr> {
 /// A counter for messages of one day, per user or region.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Encode, Decode)]
 #[cbor(transparent)]
-pub(crate) struct SendCount(#[cbor(n(0), with = "minicbor::bytes")] pub [u8; 16]);
+pub struct SendCount(#[cbor(n(0), with = "minicbor::bytes")] pub [u8; 16]);
 
 impl SendCount {
     /// The counter for a user, on the day of this time.
@@ -253,20 +253,10 @@ impl Memory {
     }
 
     /// Replaces the token's former code, and counts the message.
-    pub fn queue(&mut self, code: Arc<SentCode>, dispatch: Dispatch, counts: &[SendCount], now_ms: u64) {
-        let remembered = ExpiringValue {
-            value: dispatch,
-            expires_ms: now_ms.saturating_add(limits::DISPATCH_MEMORY_MS),
-        };
-        self.dispatches.insert(code.request, remembered);
+    pub fn queue(&mut self, code: SentCode, dispatch: Dispatch, counts: &[SendCount], now_ms: u64) {
+        self.put_dispatch(code.request, dispatch, now_ms);
         let expires_ms = code.expires_ms.saturating_add(limits::SENT_CODE_MEMORY_MS);
-        self.sent_codes.insert(
-            dispatch.token,
-            ExpiringValue {
-                value: code,
-                expires_ms,
-            },
-        );
+        self.sent_codes.insert(dispatch.token, Arc::new(code), expires_ms);
         self.count(counts, now_ms);
     }
 
@@ -275,8 +265,7 @@ impl Memory {
         let midnight_ms = (now_ms / limits::DAY_MS + 1).saturating_mul(limits::DAY_MS);
         for count in counts {
             let value = self.sends(*count).saturating_add(1);
-            let expires_ms = midnight_ms;
-            self.send_counts.insert(*count, ExpiringValue { value, expires_ms });
+            self.send_counts.insert(*count, value, midnight_ms);
         }
     }
 
@@ -286,93 +275,56 @@ impl Memory {
         of_gateway.filter(|(_, turn)| turn.expires_ms > now_ms).count()
     }
 
-    pub fn take_turn(&mut self, turn: (GatewayId, u64), node: NodeId, expires_ms: u64) {
-        self.turns.insert(
-            turn,
-            ExpiringValue {
-                value: node,
-                expires_ms,
-            },
-        );
-    }
-
     /// Records the phone's answer to its question.
     pub fn answer_question(&mut self, token: TokenId, answer: PhoneAnswer) {
-        let Some(ExpiringValue { value, expires_ms }) = self.sent_codes.rows().get(&token).cloned() else {
-            return;
-        };
-        let mut answered = (*value).clone();
-        if let Some(question) = &mut answered.question {
+        let sent = self.sent_codes.find_mut(&token).map(Arc::make_mut);
+        if let Some(question) = sent.and_then(|sent| sent.question.as_mut()) {
             question.answer = Some(answer);
         }
-        let value = Arc::new(answered);
-        self.sent_codes.insert(token, ExpiringValue { value, expires_ms });
     }
 
-    /// Records the gateways' report.
-    pub fn report(&mut self, request: Fingerprint, dispatch: Dispatch, now_ms: u64) {
+    /// Stores the status of a request to send a code.
+    pub fn put_dispatch(&mut self, request: Fingerprint, dispatch: Dispatch, now_ms: u64) {
         let expires_ms = now_ms.saturating_add(limits::DISPATCH_MEMORY_MS);
-        self.dispatches.insert(
-            request,
-            ExpiringValue {
-                value: dispatch,
-                expires_ms,
-            },
-        );
+        self.dispatches.insert(request, dispatch, expires_ms);
     }
 
     /// Remembers a verdict, and marks the conversation that it ends as spent.
     pub fn remember(&mut self, judged: &Judged, remembered: RememberedVerdict, now_ms: u64) {
-        let retention_ms = judged
-            .retention_ms
-            .clamp(limits::RETENTION_MS_MIN, limits::RETENTION_MS_MAX);
-        let expires_ms = now_ms.saturating_add(retention_ms);
-        self.verdicts.insert(
-            judged.fingerprint,
-            ExpiringValue {
-                value: remembered,
-                expires_ms,
-            },
-        );
+        let (least, most) = (limits::RETENTION_MS_MIN, limits::RETENTION_MS_MAX);
+        let expires_ms = now_ms.saturating_add(judged.retention_ms.clamp(least, most));
+        self.verdicts.insert(judged.fingerprint, remembered, expires_ms);
         if let (Some(conversation), Some(proof)) = (judged.conversation, judged.proof)
             && self.conversations.find(&conversation).is_none()
         {
-            let expires_ms = now_ms.saturating_add(limits::CONVERSATION_MEMORY_MS);
-            self.conversations.insert(
-                conversation,
-                ExpiringValue {
-                    value: Spent { proof, remembered },
-                    expires_ms,
-                },
-            );
+            self.spend(conversation, Spent { proof, remembered }, now_ms);
         }
+    }
+
+    /// Marks a conversation as spent.
+    pub fn spend(&mut self, conversation: ConversationId, spent: Spent, now_ms: u64) {
+        let expires_ms = now_ms.saturating_add(limits::CONVERSATION_MEMORY_MS);
+        self.conversations.insert(conversation, spent, expires_ms);
     }
 
     /// Remembers an accepted login by what stays the same in it.
     pub fn remember_login(&mut self, login: LoginDigest, accepted: RememberedVerdict, expires_ms: u64) {
         if self.logins.len() < limits::SAME_LOGINS {
-            let value = accepted;
-            self.logins.insert(login, ExpiringValue { value, expires_ms });
+            self.logins.insert(login, accepted, expires_ms);
         }
     }
 
     /// Records the delay after a wrong password.
     pub fn delay(&mut self, user: UserId, source: SourceDigest, delay: Delay, now_ms: u64) {
         let expires_ms = now_ms.saturating_add(limits::PASSWORD_MEMORY_MS);
-        self.delays.insert(
-            (user, source),
-            ExpiringValue {
-                value: delay,
-                expires_ms,
-            },
-        );
+        self.delays.insert((user, source), delay, expires_ms);
     }
 
     /// Records the delay after a wrong password for a name that no user has. If the table is full, the delay with the
     /// oldest wrong password ends.
     pub fn delay_name(&mut self, source: SourceDigest, value: Delay, now_ms: u64) {
         let expires_ms = now_ms.saturating_add(limits::PASSWORD_MEMORY_MS);
-        self.name_delays.insert(source, ExpiringValue { value, expires_ms });
+        self.name_delays.insert(source, value, expires_ms);
         if self.name_delays.len() > limits::NAME_DELAYS {
             self.name_delays.prune(u64::MAX, 1);
         }

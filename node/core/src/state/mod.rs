@@ -187,10 +187,8 @@ impl State {
 
     /// The tokens of a user, oldest first.
     pub fn tokens_of(&self, user: UserId) -> impl Iterator<Item = &Arc<Token>> + '_ {
-        self.user(user)
-            .into_iter()
-            .flat_map(|user| user.tokens.iter())
-            .filter_map(|id| self.token(*id))
+        let ids = self.user(user).into_iter().flat_map(|user| user.tokens.iter());
+        ids.filter_map(|id| self.token(*id))
     }
 
     /// Tokens in stock, in the order of their IDs, starting after `after`.
@@ -237,15 +235,30 @@ impl State {
         own.unwrap_or_default().over(self.policy())
     }
 
-    /// The texts that people see through a client.
+    /// The widest window for time-based codes, of the policy or of an application.
+    pub(crate) fn widest_totp_window(&self) -> u8 {
+        let own = self.applications().filter_map(|it| it.own.totp_window);
+        own.fold(self.policy.totp_window, u8::max)
+    }
+
+    /// The texts that users see through a client.
     pub fn replies(&self, client: &Client) -> Option<&ReplyTexts> {
-        self.application(client.application)
-            .map(|application| &application.replies)
+        Some(&self.application(client.application)?.replies)
     }
 
     /// The directory whose users are in this domain, by any of its names.
     pub fn directory_of_domain(&self, domain: &str) -> Option<&Arc<Directory>> {
         self.directories().find(|directory| directory.is_called(domain))
+    }
+
+    /// The user's directory; none for a local user.
+    pub(crate) fn directory_of(&self, user: &User) -> Option<&Arc<Directory>> {
+        self.directory(user.origin.as_ref()?.directory)
+    }
+
+    /// The user's directory, if it can be asked.
+    pub(crate) fn enabled_directory_of(&self, user: &User) -> Option<&Arc<Directory>> {
+        self.directory_of(user).filter(|directory| directory.enabled)
     }
 
     /// The user name that is meant by a folded input. A further name of a domain is replaced by the domain's own name.
@@ -273,8 +286,7 @@ impl State {
 
     /// When the remembered password of a user was accepted, as long as it may be used.
     pub(crate) fn recalled_ms(&self, user: &User, now_ms: u64) -> Option<u64> {
-        let directory = self.directory(user.origin.as_ref()?.directory)?;
-        Some(directory.recalled(user, now_ms)?.at_ms)
+        Some(self.directory_of(user)?.recalled(user, now_ms)?.at_ms)
     }
 
     /// The users with a name in this domain, including local users without a directory.
@@ -372,11 +384,6 @@ impl State {
             Some(PhoneAnswer::Approved) => Some(PhoneSays::Yes),
             None => None,
         }
-    }
-
-    /// How many sent codes are stored.
-    pub fn sent_code_count(&self) -> usize {
-        self.memory.sent_codes.len()
     }
 
     /// The status of a request to send a code, while it is remembered.

@@ -29,12 +29,8 @@ impl State {
     /// Whether a session is at a login page that would refuse its user from this address, whatever was proven. Signing
     /// in again would not help.
     pub fn is_session_barred(&self, session: &SessionRecord, source: IpAddr, now_ms: u64) -> bool {
-        let bars = |why| {
-            matches!(
-                why,
-                Refused::NetworkBlocked | Refused::ByRule | Refused::NotInGroups | Refused::TooManyGroups
-            )
-        };
+        use Refused::{ByRule, NetworkBlocked, NotInGroups, TooManyGroups};
+        let bars = |why| matches!(why, NetworkBlocked | ByRule | NotInGroups | TooManyGroups);
         let plan = || self.plan_on_page(session.client, session.user, Some(source), now_ms);
         self.client_kind(session.client) == Some(ClientKind::LoginPage)
             && plan().is_none_or(|plan| !plan.application.enabled || plan.refused.is_some_and(bars))
@@ -44,17 +40,15 @@ impl State {
     /// has now, because trust ends when a token is withdrawn, so the proof counts where each of them would.
     pub(crate) fn proof_of(&self, device: &Device) -> Proof {
         let unknown = || {
-            let tokens = self
+            let enabled = self
                 .tokens_of(device.user)
                 .filter(|it| it.standing == Standing::Enabled);
-            let kinds = tokens.map(|token| token.kind.code_kind());
+            let kinds = enabled.map(|token| token.kind.code_kind());
             let kinds: CodeKinds = kinds.filter(|kind| kind.earns_trust()).collect();
+            let code = (!kinds.is_empty()).then_some(ProvenCode { token: None, kinds });
             Proof {
                 at_ms: device.trusted_ms,
-                codes: (!kinds.is_empty())
-                    .then_some(ProvenCode { token: None, kinds })
-                    .into_iter()
-                    .collect(),
+                codes: code.into_iter().collect(),
                 ..Proof::default()
             }
         };

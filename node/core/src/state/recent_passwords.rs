@@ -1,11 +1,6 @@
 //! Passwords that Quorate has set in a directory that still accepts the previous one.
 
-use crate::{
-    command::RecentPassword,
-    ids::UserId,
-    limits,
-    state::{State, expiring::ExpiringValue},
-};
+use crate::{command::RecentPassword, ids::UserId, limits, state::State};
 
 impl State {
     /// The password that Quorate has set for this user, for as long as the directory may accept the previous one.
@@ -15,8 +10,6 @@ impl State {
 
     pub(crate) fn keep_recent_password(&mut self, user: UserId, value: RecentPassword) {
         let expires_ms = self.stamp.ms.saturating_add(limits::PREVIOUS_PASSWORD_MS);
-        self.memory
-            .recent_passwords
-            .insert(user, ExpiringValue { value, expires_ms });
+        self.memory.recent_passwords.insert(user, value, expires_ms);
     }
 }

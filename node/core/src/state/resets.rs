@@ -13,7 +13,7 @@ use crate::{
         Channel, CodeKind, CodeKinds, Reset, ResetAddress, ResetClaim, ResetStage, Role, Standing, TokenKind, User,
         site_of,
     },
-    state::{SendCount, State, expiring::ExpiringValue},
+    state::{SendCount, State},
 };
 
 impl State {
@@ -67,20 +67,15 @@ impl State {
     pub fn reset_factors(&self, profile: &ResetProfile, user: &User, now_ms: u64) -> CodeKinds {
         let application = self.reset_application();
         let is_taken = |kind| application.is_some_and(|it| it.factors.iter().any(|factor| factor.takes(kind)));
-        let kinds = method::ready(self.tokens_of(user.id), now_ms)
-            .into_iter()
-            .map(|token| token.kind.code_kind());
-        kinds
-            .filter(|kind| is_taken(*kind) && is_apart(*kind, profile.channel, user))
-            .collect()
+        let ready = method::ready(self.tokens_of(user.id), now_ms);
+        let kinds = ready.iter().map(|token| token.kind.code_kind());
+        let can_follow = |kind: &CodeKind| is_taken(*kind) && is_apart(*kind, profile.channel, user);
+        kinds.filter(can_follow).collect()
     }
 
     /// Where the codes of a reset are sent: to a token in use, or else to the address that the directory lists.
     pub fn reset_address<'a>(&'a self, user: &'a User, channel: Channel, now_ms: u64) -> Option<ResetAddress<'a>> {
-        let tokens = || {
-            self.tokens_of(user.id)
-                .filter(|token| token.kind.channel() == Some(channel))
-        };
+        let tokens = || self.tokens_of(user.id).filter(|it| it.kind.channel() == Some(channel));
         match tokens().find(|token| token.active_at(now_ms)) {
             Some(token) => Some(ResetAddress::Token(token)),
             // A number that was reported lost is probably still in the directory.
@@ -106,7 +101,7 @@ impl State {
 
     pub(crate) fn put_reset(&mut self, id: ResetId, value: Reset) {
         let expires_ms = value.until_ms.saturating_add(limits::RESET_MEMORY_MS);
-        self.memory.resets.insert(id, ExpiringValue { value, expires_ms });
+        self.memory.resets.insert(id, value, expires_ms);
     }
 
     /// The reset that a login names in its NAS-Identifier, if it waits for a factor of this user.

@@ -169,13 +169,11 @@ impl State {
 
 fn of_user(user: &User) -> impl Iterator<Item = (SealedPlace, &Sealed)> {
     let passwords = user.password.iter().chain(&user.former_passwords);
-    (passwords.map(|sealed| (SealedPlace::Password(user.id), sealed)))
-        .chain(user.pin.iter().map(|it| (SealedPlace::Pin(user.id), &it.verifier)))
-        .chain(
-            user.remembered
-                .iter()
-                .map(|it| (SealedPlace::Remembered(user.id), &it.verifier)),
-        )
+    let passwords = passwords.map(|sealed| (SealedPlace::Password(user.id), sealed));
+    let pin = user.pin.iter().map(|it| (SealedPlace::Pin(user.id), &it.verifier));
+    let remembered = user.remembered.iter().map(|it| &it.verifier);
+    let remembered = remembered.map(|sealed| (SealedPlace::Remembered(user.id), sealed));
+    passwords.chain(pin).chain(remembered)
 }
 
 fn edit<T: Clone>(record: Option<&mut Arc<T>>, change: impl FnOnce(&mut T)) {

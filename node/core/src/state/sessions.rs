@@ -8,7 +8,7 @@ use crate::{
     level::Level,
     limits,
     records::{ClientKind, ConsoleSettings, SessionOffer, SessionRecord},
-    state::{State, expiring::ExpiringValue},
+    state::State,
 };
 
 impl State {
@@ -67,9 +67,7 @@ impl State {
             false => limits::SESSION_OFFER_MS,
         });
         if self.memory.session_offers.len() < room(value.client, limits::SESSION_OFFERS) {
-            self.memory
-                .session_offers
-                .insert(key, ExpiringValue { value, expires_ms });
+            self.memory.session_offers.insert(key, value, expires_ms);
         }
     }
 
@@ -80,7 +78,7 @@ impl State {
     pub(crate) fn put_session(&mut self, value: SessionRecord) {
         let (key, expires_ms) = ((value.user, value.id), value.expires_ms);
         self.memory.session_offers.remove(&value.offer);
-        self.memory.sessions.insert(key, ExpiringValue { value, expires_ms });
+        self.memory.sessions.insert(key, value, expires_ms);
     }
 
     /// Ends the sessions of a user, and offers of one: all, or those that rest on a token.
@@ -122,11 +120,8 @@ impl State {
 
     /// Ends the sessions that rest on a token, unless it stays in use for the user who has it now.
     pub(crate) fn withdraw_from_sessions(&mut self, token: TokenId, in_use_for: Option<UserId>) {
-        if let Some(owner) = self
-            .token(token)
-            .map(|token| token.user)
-            .filter(|owner| Some(*owner) != in_use_for)
-        {
+        let owner = self.token(token).map(|token| token.user);
+        if let Some(owner) = owner.filter(|owner| Some(*owner) != in_use_for) {
             self.end_sessions(owner, Some(token));
         }
     }

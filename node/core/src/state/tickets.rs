@@ -8,10 +8,7 @@ use crate::{
     ids::Fingerprint,
     limits,
     outcome::Refusal,
-    state::{
-        State,
-        expiring::{Expiring, ExpiringValue},
-    },
+    state::{State, expiring::Expiring},
 };
 
 /// With the request that has spent each.
@@ -43,7 +40,7 @@ fn admit(tickets: &Tickets, spend: &SpendTicket, most: usize) -> Result<(), Refu
 
 fn remember(tickets: &mut Tickets, spend: &SpendTicket, most: usize) {
     let (value, expires_ms) = (spend.request, spend.expires_ms);
-    tickets.insert(spend.ticket, ExpiringValue { value, expires_ms });
+    tickets.insert(spend.ticket, value, expires_ms);
     tickets.prune(u64::MAX, tickets.len().saturating_sub(most));
 }
 

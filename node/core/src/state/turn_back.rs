@@ -14,13 +14,10 @@ use std::sync::Arc;
 
 use crate::{
     command::Leap,
-    configured::{Directory, DirectorySettings, PasswordMemory},
+    configured::{Directory, DirectorySettings},
     ids::{Stamp, TokenId, UserId},
     limits, otp,
-    records::{
-        BegunLogin, Cluster, Device, Former, JoinToken, Node, Pending, SentCode, Standing, Token, TokenKind, Used,
-        UsedAhead, User,
-    },
+    records::{Device, Former, JoinToken, Node, Pending, SentCode, Token, TokenKind, Used, UsedAhead, User},
     state::{Delay, Memory, State, expiring::Expiring},
 };
 
@@ -47,6 +44,11 @@ impl Turn {
         self.to_ms.saturating_add(left_ms).min(latest_ms)
     }
 
+    fn directory(self, settings: &mut DirectorySettings) {
+        settings.memory.forgotten_ms = self.past(settings.memory.forgotten_ms);
+        settings.synced_ms = settings.synced_ms.map(|at_ms| self.past(at_ms));
+    }
+
     /// The end of something that is harmless to lose.
     fn end_of_right(self, end_ms: u64) -> u64 {
         let left_ms = end_ms.saturating_sub(self.from_ms);
@@ -70,10 +72,8 @@ impl State {
     }
 
     fn turn_users(&mut self, turn: Turn) {
-        let own = self
-            .applications()
-            .map(|application| application.own.over(&self.policy));
-        let lock_ms = own.map(|policy| policy.lock_ms).fold(self.policy.lock_ms, u64::max);
+        let own = self.applications().filter_map(|application| application.own.lock_ms);
+        let lock_ms = own.fold(self.policy.lock_ms, u64::max);
         let is_later = |at_ms: u64| at_ms > turn.to_ms;
         let is_concerned = |user: &User| {
             is_later(user.password_changed_ms)
@@ -101,17 +101,11 @@ impl State {
     }
 
     fn turn_tokens(&mut self, turn: Turn, leap: Option<Leap>) {
-        let own = self
-            .applications()
-            .map(|application| application.own.over(&self.policy));
-        let window = own
-            .map(|policy| policy.totp_window)
-            .fold(self.policy.totp_window, u8::max);
+        let window = self.widest_totp_window();
         let turned = self.tokens.values().filter_map(|token| {
-            let expires_ms = match is_for_days(token) {
-                true => token
-                    .expires_ms
-                    .map(|end_ms| turn.end(end_ms, limits::TEMPORARY_MS_MAX)),
+            let turned_end = |end_ms| turn.end(end_ms, limits::TEMPORARY_MS_MAX);
+            let expires_ms = match token.is_short_lived() {
+                true => token.expires_ms.map(turned_end),
                 false => token.expires_ms,
             };
             let early = used_too_early(token, turn, leap, window);
@@ -153,18 +147,18 @@ impl State {
             });
         }
         for directory in self.directories().cloned().collect::<Vec<_>>() {
-            self.put_record(Arc::new(turned_directory(&directory, turn)));
+            let mut directory = Directory::clone(&directory);
+            turn.directory(&mut directory.settings);
+            self.put_record(Arc::new(directory));
         }
         for pending in self.pending().cloned().collect::<Vec<_>>() {
-            self.put_pending(Arc::new(Pending {
-                changed_ms: turn.past(pending.changed_ms),
-                until_ms: turn.end(pending.until_ms, pending.until_ms.saturating_sub(pending.changed_ms)),
-                former: match &pending.former {
-                    Former::Directory(former) => Former::Directory(Box::new(turned_directory(former, turn))),
-                    other => other.clone(),
-                },
-                ..Pending::clone(&pending)
-            }));
+            let mut pending = Pending::clone(&pending);
+            pending.until_ms = turn.end(pending.until_ms, pending.until_ms.saturating_sub(pending.changed_ms));
+            pending.changed_ms = turn.past(pending.changed_ms);
+            if let Former::Directory(directory) = &mut pending.former {
+                turn.directory(&mut directory.settings);
+            }
+            self.put_pending(Arc::new(pending));
         }
         for node in self.nodes().cloned().collect::<Vec<_>>() {
             self.put_node(Node {
@@ -172,15 +166,10 @@ impl State {
                 ..Node::clone(&node)
             });
         }
-        if let Some(cluster) = self.cluster.clone() {
-            let mut replacement = cluster.replacement;
-            if let Some(last) = &mut replacement {
-                last.admitted_ms = turn.past(last.admitted_ms);
-            }
-            self.put_cluster(Cluster {
-                replacement,
-                ..Cluster::clone(&cluster)
-            });
+        if let Some(cluster) = &mut self.cluster
+            && let Some(last) = &mut Arc::make_mut(cluster).replacement
+        {
+            last.admitted_ms = turn.past(last.admitted_ms);
         }
     }
 }
@@ -195,16 +184,11 @@ impl Memory {
         self.delays.revise(turn_delay);
         self.name_delays.revise(turn_delay);
         self.sent_codes.revise(|sent| {
-            let expires_ms = turn.end(sent.expires_ms, *limits::SENT_CODE_MS.end());
-            let login = sent.login.map(|login| BegunLogin {
-                until_ms: turn.end(login.until_ms, limits::SAME_LOGIN_MS_MAX),
-                ..login
-            });
-            let turned = SentCode {
-                expires_ms,
-                login,
-                ..SentCode::clone(sent)
-            };
+            let mut turned = SentCode::clone(sent);
+            turned.expires_ms = turn.end(sent.expires_ms, *limits::SENT_CODE_MS.end());
+            if let Some(login) = &mut turned.login {
+                login.until_ms = turn.end(login.until_ms, limits::SAME_LOGIN_MS_MAX);
+            }
             (turned != **sent).then(|| Arc::new(turned))
         });
         let in_ms = |lasts_ms: u64| turn.to_ms.saturating_add(lasts_ms);
@@ -230,75 +214,30 @@ impl Memory {
     }
 }
 
-/// Whether its validity is a number of days from when it was made, and not a date.
-fn is_for_days(token: &Token) -> bool {
-    match token.kind {
-        TokenKind::Temporary { .. } | TokenKind::Registration => true,
-        TokenKind::Push => token.standing == Standing::Unverified,
-        TokenKind::Totp { .. }
-        | TokenKind::Hotp { .. }
-        | TokenKind::Yubikey { .. }
-        | TokenKind::Recovery { .. }
-        | TokenKind::Static
-        | TokenKind::Passkey
-        | TokenKind::Sent { .. } => false,
-    }
-}
-
 /// What a token has used up, if its last timestep is still to come because the user's device was ahead too. No code of
 /// it would be valid until then.
 ///
 /// Every timestep that can have been used before the clocks jumped counts as used, and those that can have been used
 /// since are remembered apart. If it is not known when the clocks jumped, these are all from now on.
 fn used_too_early(token: &Token, turn: Turn, leap: Option<Leap>, window: u8) -> Option<(Used, Option<UsedAhead>)> {
-    let TokenKind::Totp { period_s, .. } = token.kind else {
-        return None;
-    };
-    let Used::Time {
-        last,
-        drift,
-        lean,
-        off,
-        by_restore,
-    } = token.used
-    else {
+    let mut used = token.used;
+    let (TokenKind::Totp { period_s, .. }, Used::Time { last, drift, .. }) = (token.kind, &mut used) else {
         return None;
     };
     // A clock between two timesteps may have moved the window by one.
     let reach = u64::from(window) + u64::from(drift.unsigned_abs()) + 1;
     let latest = |at_ms| otp::timestep(at_ms, period_s).saturating_add(reach);
-    let last = last.filter(|last| *last > latest(turn.to_ms))?;
+    let used_early = last.filter(|last| *last > latest(turn.to_ms))?;
     let before = latest(leap.map_or(turn.to_ms, |leap| leap.before_ms));
     let first = leap.map_or(0, |leap| otp::timestep(leap.after_ms, period_s).saturating_sub(reach));
     let ahead = UsedAhead {
         first: first.max(before + 1),
-        last,
+        last: used_early,
     };
     let all = token.used_ahead.map_or(ahead, |former| UsedAhead {
         first: former.first.min(ahead.first),
         last: former.last.max(ahead.last),
     });
-    let used = Used::Time {
-        last: Some(before),
-        drift,
-        lean,
-        off,
-        by_restore,
-    };
+    *last = Some(before);
     Some((used, Some(all)))
-}
-
-fn turned_directory(directory: &Directory, turn: Turn) -> Directory {
-    let memory = directory.memory;
-    Directory {
-        settings: DirectorySettings {
-            memory: PasswordMemory {
-                forgotten_ms: turn.past(memory.forgotten_ms),
-                ..memory
-            },
-            synced_ms: directory.synced_ms.map(|at_ms| turn.past(at_ms)),
-            ..directory.settings.clone()
-        },
-        ..Directory::clone(directory)
-    }
 }

@@ -14,15 +14,10 @@ use crate::{
     limits,
     outcome::Verdict,
     records::{
-        ApiToken, Appearance, Channel, Cluster, DefaultLanguage, Dispatch, JoinToken, MessageText, Node, Pending,
-        PhoneAnswer, Policy, Proof, Retention, SentCode, Token, User, UserName,
+        ApiToken, Appearance, Channel, Cluster, DefaultLanguage, JoinToken, MessageText, Node, Pending, Policy, Proof,
+        Retention, Token, User, UserName,
     },
-    state::{
-        Delay, Memory, RememberedVerdict, SendCount, SourceDigest, State, TrustOffer,
-        devices::Devices,
-        expiring::{Expiring, ExpiringValue},
-        networks::Networks,
-    },
+    state::{Memory, RememberedVerdict, State, TrustOffer, devices::Devices, expiring::Expiring, networks::Networks},
 };
 
 impl State {
@@ -76,12 +71,6 @@ impl State {
         self.memory.offers = Expiring::default();
     }
 
-    pub(crate) fn restore_head(&mut self, stamp: Stamp, revision: Revision, audit: Chain) {
-        self.stamp = stamp;
-        self.revision = revision;
-        self.audit = audit;
-    }
-
     pub(crate) fn audit_mut(&mut self) -> &mut Chain {
         &mut self.audit
     }
@@ -113,9 +102,7 @@ impl State {
     pub(crate) fn put_user(&mut self, user: Arc<User>) {
         let former = self.users.get(&user.id).cloned();
         self.index_other_names(former.as_deref(), Some(&user));
-        let former_origin = former
-            .as_ref()
-            .and_then(|former| former.origin.as_ref().map(|origin| person_key(former, origin)));
+        let former_origin = former.as_ref().and_then(|it| Some(person_key(it, it.origin.as_ref()?)));
         let renamed = former.as_ref().is_none_or(|former| former.name != user.name);
         if let Some(former) = former.filter(|_| renamed) {
             self.drop_name(&former.name);
@@ -194,24 +181,9 @@ impl State {
         }
     }
 
-    /// Replaces the token's former code, and counts the message.
-    pub(crate) fn queue_code(&mut self, code: SentCode, dispatch: Dispatch, counts: &[SendCount]) {
-        let now_ms = self.stamp.ms;
-        self.memory.queue(Arc::new(code), dispatch, counts, now_ms);
-    }
-
-    /// Records the phone's answer to its question.
-    pub(crate) fn answer_question(&mut self, token: TokenId, answer: PhoneAnswer) {
-        self.memory.answer_question(token, answer);
-    }
-
     /// Voids what was sent to a token.
     pub(crate) fn drop_sent_code(&mut self, token: TokenId) {
         self.memory.sent_codes.remove(&token);
-    }
-
-    pub(crate) fn report(&mut self, request: Fingerprint, dispatch: Dispatch) {
-        self.memory.report(request, dispatch, self.stamp.ms);
     }
 
     pub(crate) fn put_pending(&mut self, pending: Arc<Pending>) {
@@ -263,7 +235,7 @@ impl State {
             proof,
         };
         let expires_ms = self.stamp.ms.saturating_add(limits::TRUST_OFFER_MS);
-        self.memory.offers.insert(login, ExpiringValue { value, expires_ms });
+        self.memory.offers.insert(login, value, expires_ms);
     }
 
     /// Uses up a revision without an administrative request.
@@ -297,6 +269,7 @@ impl State {
 
     pub(crate) fn drop_node(&mut self, id: NodeId) {
         self.nodes.remove(&id);
+        self.audit.drop_signatures_of(id);
     }
 
     /// Remembers a verdict under the current epochs of the client and the user.
@@ -329,21 +302,11 @@ impl State {
         Some(client.wrapping_add(user))
     }
 
-    pub(crate) fn count_wrong_password(&mut self, user: UserId, source: SourceDigest, delay: Delay) {
-        self.memory.delay(user, source, delay, self.stamp.ms);
-    }
-
     /// Remembers the answer to an administrative request.
     pub(crate) fn answer(&mut self, request: Fingerprint, revision: Revision, lasts_ms: u64) {
         self.spend(revision);
         let expires_ms = self.stamp.ms.saturating_add(lasts_ms);
-        self.memory.answers.insert(
-            request,
-            ExpiringValue {
-                value: revision,
-                expires_ms,
-            },
-        );
+        self.memory.answers.insert(request, revision, expires_ms);
     }
 }
 

@@ -78,9 +78,7 @@ struct Named<'a> {
 impl<'a> Named<'a> {
     fn of(state: &'a State) -> Self {
         let of_rules = state.rules().flat_map(|rule| rule.when.groups.iter());
-        let of_clients = state
-            .clients()
-            .flat_map(|client| client.entrance.required_groups.iter());
+        let of_clients = state.clients().flat_map(|client| &client.entrance.required_groups);
         Named {
             groups: of_rules.chain(of_clients).collect(),
             patterns: state.rules().filter_map(|rule| rule.when.user.as_deref()).collect(),
@@ -110,12 +108,8 @@ impl<'a> Look<'a> {
                 token.expired_at(now_ms),
                 token.of_directory,
             ];
-            (
-                token.kind.code_kind(),
-                Thing::of_token(token),
-                token.standing as u8,
-                flags,
-            )
+            let (kind, thing) = (token.kind.code_kind(), Thing::of_token(token));
+            (kind, thing, token.standing as u8, flags)
         };
         let mut tokens = Vec::from_iter(state.tokens_of(user.id).map(look));
         tokens.sort();
@@ -137,11 +131,7 @@ impl<'a> Look<'a> {
                 enrol_by_ms.is_some_and(|by_ms| by_ms <= now_ms),
             ],
             groups: named.groups.iter().copied().filter(is_member).collect(),
-            patterns: named
-                .patterns
-                .iter()
-                .map(|pattern| plan::is_named_like(&user.name, pattern))
-                .collect(),
+            patterns: Vec::from_iter(named.patterns.iter().map(|it| plan::is_named_like(&user.name, it))),
             tokens,
         }
     }

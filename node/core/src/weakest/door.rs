@@ -46,14 +46,14 @@ pub(super) fn doors(state: &State) -> Vec<Door> {
         let (kind, entrance, modes) = (state.kind_of(client), &client.entrance, client.modes);
         let is_named = state.rules().any(|rule| rule.when.client == Some(client.id));
         let is_unique = kind.has_pages() || is_named || !entrance.trusted.is_empty();
+        let modes = [modes.one_step, modes.two_step, modes.passcode_only];
+        let entrance = (&entrance.required_groups, &entrance.blocked);
         let key = (
             is_unique.then_some(client.id),
-            (
-                kind,
-                client.application,
-                [modes.one_step, modes.two_step, modes.passcode_only],
-            ),
-            (&entrance.required_groups, &entrance.blocked),
+            kind,
+            client.application,
+            modes,
+            entrance,
         );
         let door = doors.entry(key).or_insert_with(|| Door {
             client: client.clone(),
@@ -78,10 +78,8 @@ fn approaches(state: &State, client: &Client, kind: ClientKind) -> Vec<Approach>
         ClientKind::Portal => Some(state.portal_of(client.id).into_iter().collect()),
         ClientKind::Reset => Some(state.portals().collect()),
     };
-    let profiles = portals
-        .iter()
-        .flatten()
-        .filter_map(|portal| state.geo_profile(portal.geo_profile?));
+    let all_portals = || portals.iter().flatten();
+    let profiles = all_portals().filter_map(|portal| state.geo_profile(portal.geo_profile?));
     let areas = profiles.flat_map(|profile| profile.allow.iter().chain(&profile.deny));
     let networks = Vec::from_iter(
         (rules.iter().flat_map(|rule| rule.when.networks.iter().copied()))
@@ -99,26 +97,15 @@ fn approaches(state: &State, client: &Client, kind: ClientKind) -> Vec<Approach>
     if !kind.has_pages() {
         places.truncate(if networks.is_empty() { 0 } else { places.len() });
         places.push((None, None));
-        tests.extend(
-            rules
-                .iter()
-                .map(|rule| &*rule.when.attributes)
-                .filter(|tests| !tests.is_empty()),
-        );
+        let of_rules = rules.iter().map(|rule| &*rule.when.attributes);
+        tests.extend(of_rules.filter(|tests| !tests.is_empty()));
     }
     let mut approaches = Vec::new();
     for (address, network) in places {
-        let admitting = portals
-            .iter()
-            .flatten()
-            .filter(|it| address.is_some_and(|from| admits(state, it, from)));
+        let admitting = all_portals().filter(|it| address.is_some_and(|from| admits(state, it, from)));
         let admitting = Vec::from_iter(admitting.map(|portal| portal.id));
         if portals.is_none() || !admitting.is_empty() {
-            approaches.extend(
-                tests
-                    .iter()
-                    .map(|tests| Approach::new(address, network, &admitting, tests)),
-            );
+            approaches.extend(tests.iter().map(|it| Approach::new(address, network, &admitting, it)));
         }
     }
     approaches.sort_by_key(|approach| approach.network.is_some());
@@ -148,10 +135,7 @@ fn admits(state: &State, portal: &Portal, address: IpAddr) -> bool {
     let Some(id) = portal.geo_profile else {
         return portal.enabled;
     };
-    let Some(profile) = state
-        .geo_profile(id)
-        .filter(|profile| profile.enabled && portal.enabled)
-    else {
+    let Some(profile) = state.geo_profile(id).filter(|it| it.enabled && portal.enabled) else {
         return false;
     };
     let codes = profile.allow.iter().filter_map(|area| match area {
@@ -179,10 +163,9 @@ impl Approach {
         };
         for AttributeTest { kind, value } in tests {
             // The first filling of the pattern that is a value of this attribute.
-            let fillings = ["1", "1.1", "1.1.1", "1.1.1.1", ":1", "::1"].into_iter();
-            let value = fillings
-                .filter_map(|any| kind.value(&value.replace('?', "1").replace('*', any)))
-                .next();
+            let fillings = ["1", "1.1", "1.1.1", "1.1.1.1", ":1", "::1"];
+            let filled = |any| kind.value(&value.replace('?', "1").replace('*', any));
+            let value = fillings.into_iter().find_map(filled);
             match kind {
                 AttributeKind::CallingStationId => approach.calling_station_id = value,
                 AttributeKind::NasIdentifier => approach.nas_identifier = value,

@@ -6,7 +6,7 @@ use std::{collections::BTreeMap, net::Ipv4Addr, sync::Arc};
 use crate::{
     change::{Change, CreateToken, LoseToken, ReplaceToken},
     command::{Actor, is_enough_to_enrol},
-    configured::ResetProfile,
+    configured::{PortalId, ResetProfile},
     event::evolve,
     ids::{ApiTokenId, DeviceId, ResetId, Revision, Sealed, TokenId, UserId},
     limits, method,
@@ -93,17 +93,13 @@ pub(super) fn ways(state: &State, doors: &[Door], user: UserId, now_ms: u64, bud
     }
     let mut ways = Vec::new();
     for (door, found) in doors.iter().zip(search.found) {
-        for (&client, (things, steps)) in door
+        let pairs = door
             .clients
             .iter()
-            .flat_map(|id| found.iter().map(move |way| (id, way)))
-        {
+            .flat_map(|id| found.iter().map(move |way| (id, way)));
+        for (&client, (things, steps)) in pairs {
             let mut steps = steps.clone();
-            if let Some(Step {
-                action: Action::LogIn(at) | Action::Enrol(at),
-                ..
-            }) = steps.last_mut()
-            {
+            if let Some(Action::LogIn(at) | Action::Enrol(at)) = steps.last_mut().map(|step| &mut step.action) {
                 *at = client;
             }
             ways.push(Way {
@@ -122,15 +118,10 @@ pub(super) fn ways(state: &State, doors: &[Door], user: UserId, now_ms: u64, bud
 impl Search<'_> {
     /// Keeps a position, unless as much was gained with fewer things.
     fn add(&mut self, position: Position) {
-        let Position {
-            state, gains, things, ..
-        } = &position;
+        let (state, gains, things) = (&position.state, &position.gains, &position.things);
         let look = |token: &Arc<Token>| {
-            (
-                token.kind.code_kind(),
-                token.standing as u8,
-                gains.tokens.contains(&token.id),
-            )
+            let is_gained = gains.tokens.contains(&token.id);
+            (token.kind.code_kind(), token.standing as u8, is_gained)
         };
         let mut tokens = Vec::from_iter(state.tokens_of(self.user).map(look));
         tokens.sort();
@@ -151,16 +142,9 @@ impl Search<'_> {
     fn explore(&mut self, at: &Position) -> Option<()> {
         let (user, doors) = (at.state.user(self.user)?, self.doors);
         // Every later step ends the trust in browsers, or gives a code that makes it unnecessary.
-        let trusted = at
-            .steps
-            .is_empty()
-            .then(|| with_trusted_browser(&at.state, user, self.now_ms))
-            .flatten();
-        for (place, door) in doors
-            .iter()
-            .enumerate()
-            .filter(|(_, door)| door.kind != ClientKind::Reset)
-        {
+        let trusted = Some(user).filter(|_| at.steps.is_empty());
+        let trusted = trusted.and_then(|user| with_trusted_browser(&at.state, user, self.now_ms));
+        for (place, door) in doors.iter().enumerate().filter(|(_, it)| it.kind != ClientKind::Reset) {
             for approach in &door.approaches {
                 let question = approach.question(&door.client, user, self.now_ms);
                 self.try_door(at, &at.state, place, approach, &question)?;
@@ -200,11 +184,8 @@ impl Search<'_> {
         for (plan, login) in [&plan].into_iter().chain(&by_passkey).flat_map(with_logins) {
             let fix = login.fix(plan, question);
             let after = |action| at.after(action, by, fix, login.things);
-            let entered = after(if plan.enrols {
-                Action::Enrol(client)
-            } else {
-                Action::LogIn(client)
-            });
+            let action = if plan.enrols { Action::Enrol } else { Action::LogIn };
+            let entered = after(action(client));
             let found = &mut self.found[place];
             if !found.iter().any(|(fewer, _)| entered.things.includes(*fewer)) {
                 found.retain(|(more, _)| !more.includes(entered.things));
@@ -234,15 +215,10 @@ impl Search<'_> {
         let receives = !is_fixed && state.tokens_of(user.id).any(is_theirs);
         let pin = Things::from_iter((!receives).then(|| Thing::of_channel(profile.channel)));
         let (waiting, named) = with_reset(state, user, profile);
-        let is_offered = |by: &&Approach| {
-            by.portals
-                .iter()
-                .any(|id| state.reset_profiles_at(*id).any(|it| it.id == profile.id))
-        };
-        for door in doors
-            .iter()
-            .filter(|door| door.kind == ClientKind::Reset && state.may_reset(profile, user))
-        {
+        let offers = |portal: &PortalId| state.reset_profiles_at(*portal).any(|it| it.id == profile.id);
+        let is_offered = |by: &&Approach| by.portals.iter().any(offers);
+        let may_reset = state.may_reset(profile, user);
+        for door in doors.iter().filter(|door| door.kind == ClientKind::Reset && may_reset) {
             for by in door.approaches.iter().filter(is_offered) {
                 let question = LoginContext {
                     nas_identifier: Some(named.as_bytes()),
@@ -252,10 +228,8 @@ impl Search<'_> {
                     true => (Fix::RequireFactor(profile.id), vec![Things::default()]),
                     false => {
                         let logins = logins(&waiting, &self.plan(&waiting, &question)?, &question, &at.gains);
-                        (
-                            Fix::ResetProfile(profile.id),
-                            logins.iter().map(|login| login.things).collect(),
-                        )
+                        let things = logins.iter().map(|login| login.things).collect();
+                        (Fix::ResetProfile(profile.id), things)
                     }
                 };
                 for factor in factors {
@@ -288,12 +262,10 @@ impl Search<'_> {
             suspends: false,
         };
         let codes = (0..self.copies).map(|number| Change::CreateToken(new(temporary, number)));
+        let invitation = Change::CreateToken(new(TokenKind::Registration, 0));
         let mut actions = vec![
             (Action::GiveTemporaryCode, Vec::from_iter(codes)),
-            (
-                Action::Invite,
-                vec![Change::CreateToken(new(TokenKind::Registration, 0))],
-            ),
+            (Action::Invite, vec![invitation]),
         ];
         // Replacing an app or a lost token costs the intruder nothing, so no other choice needs to be tried then.
         let tokens = Vec::from_iter(at.state.tokens_of(user.id).filter(|token| token.is_personal()));
@@ -304,11 +276,8 @@ impl Search<'_> {
                 token: lost.id,
                 expected: None,
             });
-            let apps = [TokenKind::DEFAULT, TokenKind::Push]
-                .repeat(self.copies)
-                .into_iter()
-                .enumerate();
-            let apps = apps.map(|(number, kind)| {
+            let apps = [TokenKind::DEFAULT, TokenKind::Push].repeat(self.copies);
+            let apps = apps.into_iter().enumerate().map(|(number, kind)| {
                 Change::ReplaceToken(ReplaceToken {
                     lost: lost.id,
                     new: new(kind, number),
@@ -390,11 +359,9 @@ impl Position {
         for change in changes {
             actor.may(&next.state, change).ok()?;
             // A user may have no room for all tokens. Those that fit are gained.
-            let effect = change.decide(&next.state, revision);
-            effect
-                .iter()
-                .flat_map(|it| &it.events)
-                .for_each(|event| evolve(&mut next.state, event));
+            if let Ok(effect) = change.decide(&next.state, revision) {
+                effect.events.iter().for_each(|event| evolve(&mut next.state, event));
+            }
         }
         let is_new = |id: &TokenId| self.state.token(*id).is_none();
         for id in Vec::from_iter(next.state.user(user)?.tokens.iter().copied().filter(is_new)) {
@@ -423,10 +390,7 @@ fn enrollable(state: &State, plan: &Plan, question: &LoginContext<'_>, login: &L
         return vec![vec![TokenKind::DEFAULT]];
     }
     let is_proven = |token: &&Token| {
-        let is_asked = plan
-            .factors
-            .iter()
-            .any(|factor| factor.is_met(token.kind.code_kind(), true));
+        let is_asked = plan.factors.iter().any(|it| it.is_met(token.kind.code_kind(), true));
         is_asked || (plan.takes_passkey && token.kind == TokenKind::Passkey)
     };
     let proven = login.tokens.iter().copied().filter(is_proven);
@@ -446,19 +410,15 @@ fn enrollable(state: &State, plan: &Plan, question: &LoginContext<'_>, login: &L
 
 /// The state with a browser that the user trusts after proving every token that leads to trust, if there is one.
 fn with_trusted_browser(state: &State, user: &User, now_ms: u64) -> Option<(State, Arc<Device>)> {
-    let (has_pin, needs_pin) = (
-        user.pin_by(state.policy()).is_some(),
-        state.policy().pins == Pins::Required,
-    );
+    let has_pin = user.pin_by(state.policy()).is_some();
+    let needs_pin = state.policy().pins == Pins::Required;
     let can_prove = |token: &&Arc<Token>| match token.kind {
         TokenKind::Passkey => true,
         TokenKind::Push => !has_pin && !needs_pin,
         kind => kind.code_kind().earns_trust() && (has_pin || !needs_pin),
     };
-    let tokens = method::ready(state.tokens_of(user.id), now_ms)
-        .into_iter()
-        .filter(can_prove);
-    let codes: Box<[ProvenCode]> = tokens.map(|token| ProvenCode::of(token)).collect();
+    let tokens = method::ready(state.tokens_of(user.id), now_ms).into_iter();
+    let codes: Box<[ProvenCode]> = tokens.filter(can_prove).map(|token| ProvenCode::of(token)).collect();
     if codes.is_empty() || !user.may_trust(state.policy()) {
         return None;
     }

@@ -75,11 +75,10 @@ fn askable<'a>(
     question: &LoginContext<'_>,
     user: &User,
 ) -> impl Iterator<Item = &'a Token> {
-    let takes = |kind| plan.factors.iter().any(|factor| factor.takes(kind));
+    let takes = |kind| plan.takes(kind);
     let may_scan = takes(CodeKind::Qr) && question.client.shows_pictures() && user.pin_by(state.policy()).is_none();
     let takes_phone = may_scan || (takes(CodeKind::Push) && plan.may_ask_phone(question.client, user, state.policy()));
-    let directory = user.origin.as_ref().map(|origin| state.directory(origin.directory));
-    let is_directory_enabled = directory.is_none_or(|it| it.is_some_and(|directory| directory.enabled));
+    let is_directory_enabled = user.origin.is_none() || state.enabled_directory_of(user).is_some();
     let takes_passkey = plan.kind.has_browser() && is_directory_enabled;
     let ready = method::ready(state.tokens_of(user.id), question.now_ms).into_iter();
     ready.map(Arc::as_ref).filter(move |token| match token.kind {

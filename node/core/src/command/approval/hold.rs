@@ -15,13 +15,7 @@ use crate::{
 
 /// The same decision, unless it is such an accept: then its codes are used up, and the login waits.
 pub(in crate::command) fn hold(subject: &Subject<'_>, decided: Decided) -> Result<Decided, Refusal> {
-    let is_accept = matches!(
-        decided.outcome,
-        Outcome::Verdict {
-            verdict: Verdict::Accept,
-            ..
-        }
-    );
+    let is_accept = decided.outcome.verdict() == Some(Verdict::Accept);
     let Some(approval) = subject.plan.application.approval.as_ref().filter(|_| is_accept) else {
         return Ok(decided);
     };
@@ -34,12 +28,8 @@ pub(in crate::command) fn hold(subject: &Subject<'_>, decided: Decided) -> Resul
     if state.memory().waiting.len() >= limits::WAITING_LOGINS || !state.memory().has_room_to_send() {
         return Err(Refusal::LimitReached);
     }
-    let offers_trust = events
-        .extract_if(.., |event| {
-            matches!(event, Event::Session(SessionEvent::TrustOffered { .. }))
-        })
-        .count()
-        > 0;
+    let is_offer = |event: &mut Event| matches!(event, Event::Session(SessionEvent::TrustOffered { .. }));
+    let offers_trust = events.extract_if(.., is_offer).count() > 0;
     let approvers = match approvers(subject, approval, user) {
         Ok(approvers) => approvers,
         Err(reason) => {
@@ -54,10 +44,8 @@ pub(in crate::command) fn hold(subject: &Subject<'_>, decided: Decided) -> Resul
         }
     };
     let epochs = state.epochs(judged.client, user.id).ok_or(Refusal::Stale)?;
-    let digest = digest_16(
-        b"waiting login",
-        &[&judged.fingerprint.0, &subject.now_ms.to_be_bytes()],
-    );
+    let at = subject.now_ms.to_be_bytes();
+    let digest = digest_16(b"waiting login", &[&judged.fingerprint.0, &at]);
     let waiting = WaitingLogin {
         id: CodeId(u128::from_be_bytes(digest) as u64),
         user: user.id,
@@ -69,19 +57,12 @@ pub(in crate::command) fn hold(subject: &Subject<'_>, decided: Decided) -> Resul
         accepted: None,
         proven: proven(subject, user, tokens, offers_trust),
     };
-    let (outcome, asked) = (
-        Outcome::Queued { code: waiting.id },
-        waiting.approvers.iter().map(|one| one.user),
-    );
+    let outcome = Outcome::Queued { code: waiting.id };
+    let asked = waiting.approvers.iter().map(|one| one.user);
+    let entry = ApprovalEntry::new(state, &waiting, judged.facts.node, ApprovalAct::Asked, asked);
     events.extend([
         Event::Login(LoginEvent::LoginHeldBack(judged.clone(), user.id)),
-        Event::Login(LoginEvent::ApprovalRecorded(ApprovalEntry::new(
-            state,
-            &waiting,
-            judged.facts.node,
-            ApprovalAct::Asked,
-            asked,
-        ))),
+        Event::Login(LoginEvent::ApprovalRecorded(entry)),
         Event::Login(LoginEvent::WaitingLoginSaved(Box::new(waiting))),
     ]);
     Ok(Decided { outcome, events })
@@ -143,8 +124,8 @@ impl User {
     pub fn listed_mail(&self, state: &State) -> Option<&str> {
         let has_token = state
             .tokens_of(self.id)
-            .any(|token| token.kind.code_kind() == CodeKind::Email);
-        self.listed_address(Channel::Email, state.stamp().ms)
-            .filter(|_| !has_token)
+            .any(|it| it.kind.code_kind() == CodeKind::Email);
+        let address = self.listed_address(Channel::Email, state.stamp().ms);
+        address.filter(|_| !has_token)
     }
 }

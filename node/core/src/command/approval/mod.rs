@@ -82,29 +82,18 @@ impl AdvanceApproval {
     }
 
     pub(crate) fn decide(&self, state: &State, now_ms: u64) -> Result<Decided, Refusal> {
-        let waiting = state
-            .waiting_login(self.user, self.client)
-            .filter(|waiting| waiting.id == self.login);
-        let waiting = waiting.ok_or(Refusal::NotFound)?;
+        let waiting = state.waiting_login(self.user, self.client);
+        let waiting = waiting.filter(|it| it.id == self.login).ok_or(Refusal::NotFound)?;
         let recorded = |act, approver| {
-            Event::Login(LoginEvent::ApprovalRecorded(ApprovalEntry::new(
-                state,
-                waiting,
-                self.node,
-                act,
-                [approver],
-            )))
+            let entry = ApprovalEntry::new(state, waiting, self.node, act, [approver]);
+            Event::Login(LoginEvent::ApprovalRecorded(entry))
         };
         let mut next = Box::new(waiting.clone());
         let events = match self.step {
             ApprovalStep::Announce(claim) => {
-                let outcome = Outcome::Queued {
-                    code: *next.announced.get_or_insert(claim),
-                };
-                return Ok(Decided {
-                    outcome,
-                    events: vec![Event::Login(LoginEvent::WaitingLoginSaved(next))],
-                });
+                let code = *next.announced.get_or_insert(claim);
+                let saved = Event::Login(LoginEvent::WaitingLoginSaved(next));
+                return Ok(Decided::new(Outcome::Queued { code }, vec![saved]));
             }
             ApprovalStep::Unsent(approver) => vec![recorded(ApprovalAct::Unsent, approver)],
             ApprovalStep::Answer {
@@ -118,18 +107,14 @@ impl AdvanceApproval {
                     return Ok(Decided::done(state.revision(), Vec::new()));
                 }
                 let is_signed = phone.is_none_or(|phone| is_phone_of(state, approver, phone, now_ms));
-                if !is_signed || !waiting.asks(state, approver, now_ms) {
-                    return Err(Refusal::NotAllowed);
-                }
+                Refusal::NotAllowed.unless(is_signed && waiting.asks(state, approver, now_ms))?;
                 let act = ApprovalAct::Answered {
                     approves,
                     phone: phone.map(|(phone, _)| phone),
                     source,
                 };
-                vec![
-                    recorded(act, approver),
-                    Event::Login(LoginEvent::WaitingLoginSaved(next)),
-                ]
+                let saved = Event::Login(LoginEvent::WaitingLoginSaved(next));
+                vec![recorded(act, approver), saved]
             }
         };
         Ok(Decided::done(state.revision(), events))
@@ -137,10 +122,8 @@ impl AdvanceApproval {
 }
 
 fn is_phone_of(state: &State, user: UserId, phone: (TokenId, Revision), now_ms: u64) -> bool {
-    let usable = method::usable(state.tokens_of(user), now_ms);
-    usable
-        .iter()
-        .any(|token| (token.id, token.revision) == phone && token.kind == TokenKind::Push)
+    let mut usable = method::usable(state.tokens_of(user), now_ms).into_iter();
+    usable.any(|token| (token.id, token.revision) == phone && token.kind == TokenKind::Push)
 }
 
 /// Gives a login that has waited for approval its verdict. Issued by the node that holds the login.
@@ -169,9 +152,7 @@ impl ConcludeApproval {
 
     fn verdict(&self, subject: &Subject<'_>, user: &User, waiting: &WaitingLogin) -> Result<Verdict, Refusal> {
         // The node did not know the waiting login yet.
-        if self.judged.facts.method != waiting.proven.method {
-            return Err(Refusal::Stale);
-        }
+        Refusal::Stale.unless(self.judged.facts.method == waiting.proven.method)?;
         let is_rerouted = subject.plan.application.id != waiting.question.application;
         let reason = match waiting.stage(subject.state, subject.now_ms) {
             ApprovalStage::Open if !self.gives_up => return Err(Refusal::Stale),

@@ -7,11 +7,11 @@
 
 use minicbor::{Decode, Encode};
 
-use super::owner::{Owner, allow};
+use super::owner::Owner;
 use crate::{
     audit::{ChangeKind, Object},
-    change::{ChangeToken, DeleteToken, ResyncToken, check_kind, check_resync, is_sealed},
-    event::{AdminEvent, Event, SendCounts, SessionEvent, UserEvent},
+    change::{ChangeToken, DeleteToken, ResyncToken, check_kind, check_resync, is_sealed, require},
+    event::{AdminEvent, Event, SessionEvent, UserEvent},
     ids::{Fingerprint, Sealed, TokenId},
     limits,
     method::{self, Moment, Use},
@@ -74,9 +74,7 @@ impl Owner<'_> {
         if !(self.now_ms..=self.now_ms.saturating_add(limits::CHALLENGE_MS_MAX)).contains(&new.expires_ms) {
             return Err(Refusal::TooOld);
         }
-        if self.state.memory().answers.find(&new.ceremony).is_some() {
-            return Err(Refusal::Conflict);
-        }
+        Refusal::Conflict.unless(self.state.memory().answers.find(&new.ceremony).is_none())?;
         let token = Token {
             name: new.name.clone(),
             kind: TokenKind::Passkey,
@@ -98,7 +96,7 @@ impl Owner<'_> {
         let kind = new.kind.code_kind();
         if let Some(old) = new.replaces {
             let old = self.token(old)?;
-            allow(self.manages(old) && old.kind.code_kind() == kind)?;
+            Refusal::NotAllowed.unless(self.manages(old) && old.kind.code_kind() == kind)?;
         }
         let token = Token {
             name: new.name.clone(),
@@ -116,7 +114,8 @@ impl Owner<'_> {
         self.check_new(&token)?;
         match kind {
             CodeKind::Passkey => Err(Refusal::NotAllowed),
-            CodeKind::Recovery => allow(self.daily_factors().next().is_some()).and_then(|()| self.put_into_use(token)),
+            CodeKind::Recovery if self.daily_factors().next().is_none() => Err(Refusal::NotAllowed),
+            CodeKind::Recovery => self.put_into_use(token),
             _ => self.save(ChangeKind::CreateToken, token, &[]),
         }
     }
@@ -125,27 +124,16 @@ impl Owner<'_> {
     pub(super) fn disown_replaced(&self, new: TokenId) -> Result<Vec<Event>, Refusal> {
         let replaces = self.awaited(new)?.awaited.as_ref().and_then(|awaited| awaited.replaces);
         let old = self.token(replaces.ok_or(Refusal::NotFound)?)?;
-        let (revision, epoch) = (self.state.next_revision(), self.user.epoch.wrapping_add(1));
-        let user = User {
-            epoch,
-            revision,
-            ..self.user.clone()
-        };
-        let expired = Token {
-            expires_ms: Some(self.now_ms),
-            revision,
-            ..old.clone()
-        };
+        let revision = self.state.next_revision();
+        let (mut user, mut expired) = (self.user.revised(revision), old.revised(revision));
+        user.void_accepts();
+        expired.expires_ms = Some(self.now_ms);
         Ok(vec![
-            Event::User(UserEvent::UserSaved(user.into())),
-            Event::User(UserEvent::TokenSaved(expired.into())),
+            Event::user_saved(user),
+            Event::token_saved(expired),
             Event::Session(SessionEvent::SessionsEnded(self.user.id)),
             Event::Session(SessionEvent::SessionSaved(self.session.clone())),
-            Event::Admin(AdminEvent::ChangeRecorded(self.entry(
-                ChangeKind::LoseToken,
-                Object::Token(old.id),
-                old.name.clone(),
-            ))),
+            self.recorded(ChangeKind::LoseToken, old),
         ])
     }
 
@@ -158,17 +146,11 @@ impl Owner<'_> {
             return Err(Refusal::NoTriesLeft);
         }
         let Some(used) = used else {
-            return Ok(vec![Event::User(UserEvent::OwnActCounted(SendCounts(
-                guesses.into_iter().collect(),
-            )))]);
+            return Ok(vec![Event::counted(guesses)]);
         };
-        let (method, at) = (
-            method::of_token(token),
-            Moment::new(self.now_ms, self.state.policy()).after(sent),
-        );
-        if method.refuse(token, used, at).is_some() {
-            return Err(Refusal::TooOld);
-        }
+        let method = method::of_token(token);
+        let at = Moment::new(self.now_ms, self.state.policy()).after(sent);
+        Refusal::TooOld.unless(method.refuse(token, used, at).is_none())?;
         let used = method.after(token, used, at);
         self.put_into_use(Token { used, ..token.clone() })
     }
@@ -186,7 +168,8 @@ impl Owner<'_> {
 
     pub(super) fn rename(&self, token: TokenId, name: &str) -> Result<Vec<Event>, Refusal> {
         let own = self.token(token)?;
-        allow(self.may_change_factors() && own.standing == Standing::Enabled && !own.of_directory)?;
+        let is_editable = own.standing == Standing::Enabled && !own.of_directory;
+        Refusal::NotAllowed.unless(self.may_change_factors() && is_editable)?;
         let change = ChangeToken {
             token,
             expected: None,
@@ -200,10 +183,8 @@ impl Owner<'_> {
     /// At the console, the node has looked whether the user could still sign in.
     pub(super) fn remove(&self, token: TokenId) -> Result<Vec<Event>, Refusal> {
         let own = self.token(token)?;
-        allow(self.may_change_factors() && self.manages(own))?;
-        if !self.is_at_console() && self.depends_on(own) {
-            return Err(Refusal::InUse);
-        }
+        Refusal::NotAllowed.unless(self.may_change_factors() && self.manages(own))?;
+        Refusal::InUse.unless(self.is_at_console() || !self.depends_on(own))?;
         self.make(ChangeKind::DeleteToken, &DeleteToken { token, expected: None })
     }
 
@@ -224,12 +205,8 @@ impl Owner<'_> {
             ..token
         };
         // From now on the user is asked for this token, and it has just shown a code. Recovery codes show none.
-        let proof = self
-            .session
-            .proof
-            .as_ref()
-            .filter(|_| kind != CodeKind::Recovery)
-            .map(|proof| proof.with(self.state, &token));
+        let proof = self.session.proof.as_ref().filter(|_| kind != CodeKind::Recovery);
+        let proof = proof.map(|proof| proof.with(self.state, &token));
         let mut events = self.save(ChangeKind::EnrolToken, token, &old)?;
         if is_newcomer(self.state, self.user) {
             // They were begun with less than the user has to prove from now on.
@@ -258,9 +235,7 @@ impl Owner<'_> {
     fn save(&self, kind: ChangeKind, token: Token, old: &[&Token]) -> Result<Vec<Event>, Refusal> {
         let is_gone = |other: &&Token| other.is_awaited() || old.iter().any(|old| old.id == other.id);
         let (gone, kept): (Vec<_>, Vec<_>) = self.tokens().filter(|other| other.id != token.id).partition(is_gone);
-        if kept.len() >= limits::TOKENS_PER_USER {
-            return Err(Refusal::LimitReached);
-        }
+        Refusal::LimitReached.unless(kept.len() < limits::TOKENS_PER_USER)?;
         let revision = self.state.next_revision();
         let user = User {
             tokens: kept.iter().map(|kept| kept.id).chain([token.id]).collect(),
@@ -269,38 +244,27 @@ impl Owner<'_> {
             revision,
             ..self.user.clone()
         };
-        let record = |kind, token: &Token| {
-            Event::Admin(AdminEvent::ChangeRecorded(self.entry(
-                kind,
-                Object::Token(token.id),
-                token.name.clone(),
-            )))
-        };
-        let mut events = vec![Event::User(UserEvent::UserSaved(user.into()))];
+        let mut events = vec![Event::user_saved(user)];
         for gone in gone {
-            events.extend([
-                Event::User(UserEvent::TokenDeleted(gone.id)),
-                record(ChangeKind::DeleteToken, gone),
-            ]);
+            events.push(Event::User(UserEvent::TokenDeleted(gone.id)));
+            events.push(self.recorded(ChangeKind::DeleteToken, gone));
         }
-        events.push(record(kind, &token));
-        events.push(Event::User(UserEvent::TokenSaved(Token { revision, ..token }.into())));
+        events.push(self.recorded(kind, &token));
+        events.push(Event::token_saved(Token { revision, ..token }));
         Ok(events)
+    }
+
+    fn recorded(&self, kind: ChangeKind, token: &Token) -> Event {
+        Event::recorded(self.entry(kind, Object::Token(token.id), &token.name))
     }
 
     fn check_new(&self, token: &Token) -> Result<(), Refusal> {
         self.permit(token.kind)?;
         check_kind(token.kind)?;
-        if !names::is_name(&token.name) {
-            Err(Refusal::Invalid(Field::Name))
-        } else if !is_sealed(&token.secret) {
-            Err(Refusal::Invalid(Field::Seed))
-        } else if !names::is_label(&token.hint) || token.hint.len() > limits::HINT_BYTES {
-            Err(Refusal::Invalid(Field::Hint))
-        } else if token.id == TokenId(0) || self.state.token(token.id).is_some() {
-            Err(Refusal::IdTaken)
-        } else {
-            Ok(())
-        }
+        require(names::is_name(&token.name), Field::Name)?;
+        require(is_sealed(&token.secret), Field::Seed)?;
+        let is_hint = names::is_label(&token.hint) && token.hint.len() <= limits::HINT_BYTES;
+        require(is_hint, Field::Hint)?;
+        Refusal::IdTaken.unless(token.id != TokenId(0) && self.state.token(token.id).is_none())
     }
 }

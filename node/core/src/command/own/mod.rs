@@ -15,11 +15,11 @@ pub use self::{
     owner::Owner,
 };
 use crate::{
-    audit::{ChangeEntry, ChangeKind, Difference, Object, Value},
+    audit::{ChangeEntry, ChangeKind, Difference, Value},
     change::{RevokeDevice, SetLocal},
     command::Actor,
     decide::Decided,
-    event::{AdminEvent, Event, SendCounts, SessionEvent, UserEvent},
+    event::{AdminEvent, Event, SessionEvent},
     ids::{DeviceId, Fingerprint, NodeId, TokenId},
     limits,
     method::Use,
@@ -83,16 +83,14 @@ pub enum Own {
 impl ChangeOwn {
     pub(crate) fn decide(&self, state: &State, now_ms: u64) -> Result<Decided, Refusal> {
         let (request, memory) = (self.request, state.memory());
-        if let Some(revision) = memory.answers.find(&request) {
-            return Ok(Decided::done(*revision, Vec::new()));
+        if let Some(decided) = Decided::repeated(state, request) {
+            return Ok(decided);
         }
         let owner = Owner::of(state, self.actor, self.node, now_ms)?;
         let count = SendCount::of_own_changes(owner.user.id, now_ms);
         // An intruder must not be able to use up the means of throwing them out.
         let protects = matches!(self.change, Own::RevokeDevice(_) | Own::DisownLogin(_));
-        if !protects && memory.sends(count) >= limits::OWN_CHANGES_PER_DAY {
-            return Err(Refusal::ChangeLimit);
-        }
+        Refusal::ChangeLimit.unless(protects || memory.sends(count) < limits::OWN_CHANGES_PER_DAY)?;
         // Half of the remembered answers are reserved for administrators.
         if memory.answers.len() >= limits::ANSWERS / 2 || !(protects || memory.has_room_to_send()) {
             return Err(Refusal::LimitReached);
@@ -110,8 +108,8 @@ impl ChangeOwn {
             Own::DisownLogin(seq) => Ok(disowned(state, self.actor, self.node, owner.user, Some(*seq))),
         }?;
         let revision = state.next_revision();
-        events.extend((!protects).then(|| Event::User(UserEvent::OwnActCounted(SendCounts([count].into())))));
-        events.push(Event::Admin(AdminEvent::RequestAnswered { request, revision }));
+        events.extend((!protects).then(|| Event::counted([count])));
+        events.push(Event::answered(request, revision));
         Ok(Decided::done(revision, events))
     }
 }
@@ -124,9 +122,7 @@ impl Owner<'_> {
     }
 
     fn choose(&self, language: &str) -> Result<Vec<Event>, Refusal> {
-        if self.user.origin.iter().any(|origin| !origin.language.is_empty()) {
-            return Err(Refusal::OfDirectory);
-        }
+        Refusal::OfDirectory.unless(self.user.origin.iter().all(|origin| origin.language.is_empty()))?;
         let local = Local {
             language: language.into(),
             ..self.user.local.as_deref().cloned().unwrap_or_default()
@@ -143,27 +139,15 @@ pub(crate) fn disowned(state: &State, actor: Actor, node: NodeId, user: &User, s
         old: None,
         new: Some(Value::Number(seq)),
     };
-    let entry = ChangeEntry {
-        actor,
-        node,
-        kind: ChangeKind::DisownLogin,
-        object: Object::User(user.id),
-        name: user.name.to_string().into(),
-        owner: None,
-        actor_name: None,
-        differences: seq.map(|seq| [login(seq)].into()),
-    };
-    // The new epoch revokes trusted browsers, and voids remembered accepts and open questions.
-    let (revision, epoch) = (state.next_revision(), user.epoch.wrapping_add(1));
-    let saved = User {
-        epoch,
-        revision,
-        ..user.clone()
-    };
+    let mut entry = ChangeEntry::of_user(actor, node, ChangeKind::DisownLogin, user);
+    entry.differences = seq.map(|seq| [login(seq)].into());
+    let revision = state.next_revision();
+    let mut saved = user.revised(revision);
+    saved.void_accepts();
     vec![
-        Event::User(UserEvent::UserSaved(saved.into())),
+        Event::user_saved(saved),
         Event::Admin(AdminEvent::RevisionSpent(revision)),
         Event::Session(SessionEvent::SessionsEnded(user.id)),
-        Event::Admin(AdminEvent::ChangeRecorded(entry)),
+        Event::recorded(entry),
     ]
 }

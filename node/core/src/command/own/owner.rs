@@ -2,9 +2,9 @@
 
 use crate::{
     audit::{ChangeEntry, ChangeKind, Object, evolve_and_compare},
-    change::{Decide, Effect},
+    change::Decide,
     command::Actor,
-    event::{AdminEvent, Event},
+    event::Event,
     ids::{NodeId, TokenId},
     outcome::Refusal,
     plan::is_newcomer,
@@ -33,7 +33,7 @@ impl<'a> Owner<'a> {
             return Err(Refusal::NotAllowed);
         };
         let session = state.session(user, session).ok_or(Refusal::NotAllowed)?;
-        allow(state.portal_of(session.client).is_none_or(|portal| portal.enabled))?;
+        Refusal::NotAllowed.unless(state.portal_of(session.client).is_none_or(|portal| portal.enabled))?;
         let user = actor.owner(state)?;
         Ok(Owner {
             state,
@@ -89,13 +89,9 @@ impl<'a> Owner<'a> {
     /// [`Refusal::NotFound`] if there is none, [`Refusal::NotAllowed`] if the session could not begin it now.
     pub fn awaited(&self, id: TokenId) -> Result<&'a Token, Refusal> {
         let token = self.token(id)?;
-        let is_ours = token
-            .awaited
-            .as_ref()
-            .is_some_and(|awaited| awaited.session == self.session.id);
-        if !is_ours || token.standing != Standing::Unverified || token.expired_at(self.now_ms) {
-            return Err(Refusal::NotFound);
-        }
+        let is_ours = token.awaited.as_ref().is_some_and(|it| it.session == self.session.id);
+        let is_open = token.standing == Standing::Unverified && !token.expired_at(self.now_ms);
+        Refusal::NotFound.unless(is_ours && is_open)?;
         self.permit(token.kind).map(|()| token)
     }
 
@@ -113,7 +109,7 @@ impl<'a> Owner<'a> {
     }
 
     pub(super) fn permit(&self, kind: TokenKind) -> Result<(), Refusal> {
-        allow(self.may_change_factors() && self.is_offered(kind.code_kind()))
+        Refusal::NotAllowed.unless(self.may_change_factors() && self.is_offered(kind.code_kind()))
     }
 
     pub(super) fn is_at_console(&self) -> bool {
@@ -131,28 +127,15 @@ impl<'a> Owner<'a> {
 
     /// Makes a change as an administrator would, and records it under the user's name.
     pub(super) fn make(&self, kind: ChangeKind, change: &impl Decide) -> Result<Vec<Event>, Refusal> {
-        let Effect {
-            mut events,
-            object,
-            name,
-        } = change.decide(self.state, self.state.next_revision())?;
-        let mut entry = self.entry(kind, object, name);
-        entry.differences = evolve_and_compare(&mut self.state.clone(), object, &events);
-        events.push(Event::Admin(AdminEvent::ChangeRecorded(entry)));
-        Ok(events)
+        let mut effect = change.decide(self.state, self.state.next_revision())?;
+        let mut entry = self.entry(kind, effect.object, &effect.name);
+        entry.differences = evolve_and_compare(&mut self.state.clone(), effect.object, &effect.events);
+        effect.events.push(Event::recorded(entry));
+        Ok(effect.events)
     }
 
-    pub(super) fn entry(&self, kind: ChangeKind, object: Object, name: Box<str>) -> ChangeEntry {
-        ChangeEntry {
-            actor: self.actor,
-            node: self.node,
-            kind,
-            object,
-            name,
-            owner: ChangeEntry::owned_by(self.state, self.user).filter(|_| matches!(object, Object::Token(_))),
-            actor_name: None,
-            differences: None,
-        }
+    pub(super) fn entry(&self, kind: ChangeKind, object: Object, name: &str) -> ChangeEntry {
+        ChangeEntry::new(self.actor, self.node, kind, object, name).with_owner(self.state, self.user)
     }
 }
 
@@ -171,8 +154,4 @@ pub(crate) fn is_enough_to_enrol<'a>(
     let is_password_enough =
         is_password_enough || quorate_mutants::is_planted(quorate_mutants::Mutant::PortalIgnoresPolicy);
     !factors.is_empty() || (is_newcomer(state, user) && (is_password_enough || !invitations.is_empty()))
-}
-
-pub(super) fn allow(is_allowed: bool) -> Result<(), Refusal> {
-    is_allowed.then_some(()).ok_or(Refusal::NotAllowed)
 }

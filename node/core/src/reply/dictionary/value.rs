@@ -1,10 +1,8 @@
 //! Values as people write them, and as they are in a packet.
 
-use std::{
-    fmt::Write,
-    net::{Ipv4Addr, Ipv6Addr},
-};
+use std::net::{Ipv4Addr, Ipv6Addr};
 
+use data_encoding::{HEXLOWER, HEXLOWER_PERMISSIVE};
 use quorate_message::{Message, msg};
 
 use super::Definition;
@@ -57,32 +55,25 @@ impl Definition {
     /// # Errors
     /// [`Unfit`], if this attribute has no such value.
     pub fn encode(&self, tag: Option<u8>, text: &str) -> Result<Box<[u8]>, Unfit> {
+        let unfit = |problem, hint| Err(Unfit { problem, hint });
         let Some(mut value) = self.octets(text) else {
-            return Err(Unfit {
-                problem: msg::has_wrong_type(),
-                hint: self.expected(),
-            });
+            return unfit(msg::has_wrong_type(), self.expected());
         };
         match (self.is_tagged, self.kind, tag) {
             (false, ..) => {}
             // The tag takes the first octet of the number.
             (true, Kind::Number, tag) if value[0] == 0 => value[0] = tag.unwrap_or(0),
             (true, Kind::Number, _) => {
-                return Err(Unfit {
-                    problem: msg::has_too_large_value(),
-                    hint: msg::use_number_in_range(0, 0x00ff_ffff),
-                });
+                return unfit(msg::has_too_large_value(), msg::use_number_in_range(0, 0x00ff_ffff));
             }
             (true, _, tag) => drop(value.splice(..0, tag)),
         }
         let most = self.most_octets();
-        match value.len() <= most {
-            true => Ok(value.into()),
-            false => Err(Unfit {
-                problem: msg::has_too_long_value(),
-                hint: msg::use_at_most_bytes(most - usize::from(self.is_tagged)),
-            }),
+        if value.len() > most {
+            let hint = msg::use_at_most_bytes(most - usize::from(self.is_tagged));
+            return unfit(msg::has_too_long_value(), hint);
         }
+        Ok(value.into())
     }
 
     /// The tag and the value of an attribute in a packet, to be read by people.
@@ -114,7 +105,8 @@ impl Definition {
         match self.kind {
             Kind::Text => Some(text.into()),
             Kind::Octets => match text.strip_prefix("0x") {
-                Some(digits) => hexadecimal(digits),
+                Some("") => None,
+                Some(digits) => HEXLOWER_PERMISSIVE.decode(digits.as_bytes()).ok(),
                 None => Some(text.into()),
             },
             Kind::Number => self.number_of(text).map(|number| number.to_be_bytes().into()),
@@ -168,16 +160,9 @@ impl Definition {
                 let text = std::str::from_utf8(value).ok().map(str::to_owned);
                 text.filter(|text| !text.is_empty() && !text.chars().any(char::is_control))
             }
-            Kind::Number => value
-                .try_into()
-                .ok()
-                .map(|octets| self.name_of(u32::from_be_bytes(octets))),
-            Kind::Ipv4 => <[u8; 4]>::try_from(value)
-                .ok()
-                .map(|octets| Ipv4Addr::from(octets).to_string()),
-            Kind::Ipv6 => <[u8; 16]>::try_from(value)
-                .ok()
-                .map(|octets| Ipv6Addr::from(octets).to_string()),
+            Kind::Number => value.try_into().ok().map(|it| self.name_of(u32::from_be_bytes(it))),
+            Kind::Ipv4 => value.try_into().ok().map(|it: [u8; 4]| Ipv4Addr::from(it).to_string()),
+            Kind::Ipv6 => value.try_into().ok().map(|it: [u8; 16]| Ipv6Addr::from(it).to_string()),
             Kind::Ipv6Prefix => ipv6_prefix(value),
             Kind::InterfaceId => <[u8; 8]>::try_from(value).ok().map(|octets| {
                 let parts = octets
@@ -186,13 +171,7 @@ impl Definition {
                 parts.collect::<Vec<_>>().join(":")
             }),
         };
-        shown.unwrap_or_else(|| {
-            let mut digits = "0x".to_owned();
-            value
-                .iter()
-                .for_each(|octet| write!(digits, "{octet:02x}").unwrap_or_default());
-            digits
-        })
+        shown.unwrap_or_else(|| format!("0x{}", HEXLOWER.encode(value)))
     }
 
     fn name_of(&self, number: u32) -> String {
@@ -207,16 +186,4 @@ fn ipv6_prefix(value: &[u8]) -> Option<String> {
     let mut octets = [0; 16];
     octets.get_mut(..address.len())?.copy_from_slice(address);
     Some(format!("{}/{length}", Ipv6Addr::from(octets)))
-}
-
-fn hexadecimal(digits: &str) -> Option<Vec<u8>> {
-    let digits = digits.as_bytes();
-    if digits.is_empty() || !digits.len().is_multiple_of(2) {
-        return None;
-    }
-    let octet = |pair: &[u8]| {
-        let (high, low) = (char::from(pair[0]).to_digit(16)?, char::from(pair[1]).to_digit(16)?);
-        u8::try_from(high << 4 | low).ok()
-    };
-    digits.chunks(2).map(octet).collect()
 }
