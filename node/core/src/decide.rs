@@ -15,7 +15,7 @@ use crate::{
 pub struct Decided {
     /// The answer to the node that proposed it.
     pub outcome: Outcome,
-    /// What happens, in order; empty if a former answer is repeated.
+    /// What happens, in order; empty if a previous answer is repeated.
     pub events: Vec<Event>,
 }
 

@@ -1,11 +1,11 @@
 //! Feature levels: which rules apply at a log index.
 //!
 //! Every node must reach the same result for every entry, even while two releases run side by side, and when a log is
-//! replayed years later. So whatever gives an old input a different result, and whatever a former release would not
+//! replayed years later. So whatever gives an old input a different result, and whatever a previous release would not
 //! understand, belongs to a new level:
 //!
 //! 1. A constant here says what the level brings, and [`Level::CURRENT`] becomes that constant.
-//! 2. A changed rule asks `state.level()`; the former rule stays beside it for entries of former levels.
+//! 2. A changed rule asks `state.level()`; the previous rule stays beside it for entries of previous levels.
 //! 3. A new command or field says so in `required_level`; below that level it is refused.
 //!
 //! The level in force is part of the state. [`crate::command::RaiseLevel`] raises it once every member knows the next
@@ -74,7 +74,7 @@ pub struct Release {
     /// The highest level it knows. It knows all levels below, too.
     #[n(0)]
     pub level: Level,
-    /// Its version, for people.
+    /// Its version, for display.
     #[n(1)]
     pub version: Box<str>,
 }

@@ -61,10 +61,10 @@ pub const CHALLENGE_MS_MAX: u64 = 600_000;
 /// worst.
 pub const CONVERSATION_MEMORY_MS: u64 = CHALLENGE_MS_MAX + 2 * JUDGEMENT_MS;
 
-/// Wrong passwords from one source that cause no delay: people mistype.
+/// Wrong passwords from one source that cause no delay: users mistype.
 pub const FREE_WRONG_PASSWORDS: u32 = 3;
 
-/// The longest delay after a wrong password, in ms: a nuisance for a person, a wall for a guesser.
+/// The longest delay after a wrong password, in ms: tolerable for a user, too slow for guessing.
 pub const PASSWORD_DELAY_MS_MAX: u64 = 60_000;
 
 /// Wrong passwords are forgotten this long after the last one, in ms.
@@ -275,12 +275,12 @@ pub const SENT_CODE_MEMORY_MS: u64 = 300_000;
 /// Digits of a sent code. It is typed from a screen, and few guesses are allowed at a million codes.
 pub const SENT_CODE_DIGITS: usize = 6;
 
-/// How long a phone is asked about a login, in ms: longer than a NAS retransmits, and no longer than a person looks for
+/// How long a phone is asked about a login, in ms: longer than a NAS retransmits, and no longer than a user looks for
 /// the phone. After that, a question on a lock screen means nothing any more.
 pub const QUESTION_MS: u64 = 120_000;
 
-/// The strain at which a user's phones become quiet. A question adds 1: somebody who looks for the phone tries a few
-/// times, somebody who wants to wear its owner down goes on.
+/// The strain at which a user's phones become quiet. A question adds 1: someone who looks for the phone tries a few
+/// times, someone who wants to wear its owner down keeps trying.
 pub const STRAIN_MAX: u32 = 6;
 
 /// What a denial adds to the strain of its question: one may be a slip of the finger, two are not.
@@ -289,19 +289,20 @@ pub const STRAIN_OF_DENIAL: u32 = 2;
 /// How long strain lasts, in ms: long enough to change the password, short enough to wait for.
 pub const QUIET_MS: u64 = 900_000;
 
-/// How long approvers may be given, in ms. After an hour, nobody sits in front of the login any more.
+/// How long approvers may be given, in ms. After an hour, no one sits in front of the login any more.
 pub const APPROVAL_MS: std::ops::RangeInclusive<u64> = 10_000..=3_600_000;
 
-/// How long they have by default, in ms: enough for a mail to arrive and be read.
+/// How long they have by default, in ms: enough for an email to arrive and be read.
 pub const APPROVAL_MS_DEFAULT: u64 = 600_000;
 
-/// How long after its time limit an approved login can still be completed, in ms: an approval in the last second counts.
+/// How long after its time limit an approved login can still be completed, in ms: an approval in the last second
+/// counts.
 pub const APPROVAL_GRACE_MS: u64 = 60_000;
 
 /// Approvals that one login can need: four eyes.
 pub const APPROVALS_NEEDED: usize = 2;
 
-/// People who are asked about one login, so that a wrongly chosen group does not get thousands of mails.
+/// Users who are asked about one login, so that a wrongly chosen group does not get thousands of emails.
 pub const APPROVERS: usize = 25;
 
 /// Logins that wait for approval or have just had it, up to 3 kB each.
@@ -338,7 +339,7 @@ pub const RESET_CODE_S: std::ops::RangeInclusive<u32> = 30..=900;
 pub const RESET_CODE_TRIES: u8 = 3;
 /// Time to think of a password, in seconds.
 pub const RESET_PASSWORD_S: u32 = 900;
-/// Passwords that may be refused. Active Directory does not say which rule was broken, so people need several tries.
+/// Passwords that may be refused. Active Directory does not say which rule was broken, so users need several tries.
 pub const RESET_PASSWORD_TRIES: u8 = 10;
 /// How long a reset is kept after its end: for late answers of directories, and browsers that lost their connection.
 pub const RESET_MEMORY_MS: u64 = 600_000;
@@ -427,7 +428,7 @@ pub const SESSION_OFFERS: usize = 20_000;
 /// Sessions, and offers of one, that only the console can take: users must not be able to keep administrators out.
 pub const RESERVED_FOR_CONSOLE: usize = 10_000;
 
-/// How long a session at a portal lasts at most, in ms: people come for one job, often from a shared computer.
+/// How long a session at a portal lasts at most, in ms: users come for one job, often from a shared computer.
 pub const PORTAL_SESSION_MS: u64 = HOUR_MS;
 
 /// Sessions of one user at the console, and as many elsewhere; one more ends the oldest. No one uses more in a day.
@@ -465,7 +466,7 @@ pub const RETURN_URL_BYTES: usize = 512;
 /// more than 64.
 pub const PASSWORD_CHARS_MIN: std::ops::RangeInclusive<u8> = 4..=64;
 
-/// Former passwords per user that a policy may have remembered. Each costs an Argon2id, 30 to 40 ms, whenever a
+/// Previous passwords per user that a policy may have remembered. Each costs an Argon2id, 30 to 40 ms, whenever a
 /// password is set, and 100 bytes for as long as the user exists.
 pub const PASSWORD_HISTORY_MAX: u8 = 24;
 
@@ -537,10 +538,10 @@ pub const CONFIRM_WITHIN_MS: std::ops::RangeInclusive<u64> = 1_000..=DAY_MS;
 /// than a MB in total.
 pub const TEXTS: usize = 192;
 
-/// Bytes of one text. A mail with a code has a few hundred, and ten text messages hold 1,340 characters.
+/// Bytes of one text. An email with a code has a few hundred, and ten text messages hold 1,340 characters.
 pub const TEXT_BYTES: usize = 4_096;
 
-/// Bytes of a mail's subject. Once encoded, it has to fit into a line (RFC 5322 section 2.1.1: 998).
+/// Bytes of an email's subject. Once encoded, it has to fit into a line (RFC 5322 section 2.1.1: 998).
 pub const SUBJECT_BYTES: usize = 512;
 
 /// The name in the head of every page has to fit beside the menu of a phone.
@@ -560,7 +561,7 @@ pub const LANGUAGE_BYTES: usize = 35;
 pub(crate) const TABLE_LEAF_ROWS: usize = 24;
 
 /// How long a changed address in a directory may be kept waiting, in ms. Its owner needs time to read the notice, and
-/// more than a month would only lock people out.
+/// more than a month would only lock users out.
 pub const ADDRESS_WAIT_MS: std::ops::RangeInclusive<u64> = 1_000..=30 * DAY_MS;
 
 /// Country codes have one to three digits (E.164).

@@ -40,7 +40,7 @@ struct ClientProfile {
     modes: [bool; 3],
     enabled: bool,
     required_groups: Box<[Group]>,
-    /// The client itself, if a rule refers to it or people sign in to it on our own pages.
+    /// The client itself, if a rule refers to it or users sign in to it on our own pages.
     named: Option<ClientId>,
 }
 

@@ -1,6 +1,6 @@
 //! Pending changes: what their objects were like before, what is not allowed meanwhile, and how they are taken back.
 //!
-//! While a change is pending, no other change may alter its object, take the object's former name, or delete what the
+//! While a change is pending, no other change may alter its object, take the object's previous name, or delete what the
 //! object referred to. So it can be taken back at any time, whatever else was done, and restores exactly what was there
 //! before. Of two pending changes, either can be taken back first; a change for which that would not hold is refused.
 //!

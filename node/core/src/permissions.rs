@@ -49,7 +49,7 @@ pub enum Permission {
     /// Put a token into use by its first code, and resynchronise one.
     #[n(8)]
     VerifyTokens,
-    /// See the logins of one person at a time, and have a login explained.
+    /// See the logins of one user at a time, and have a login explained.
     #[n(60)]
     ReadLogins,
     /// Give a user a new app in place of a lost token.

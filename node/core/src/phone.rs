@@ -32,7 +32,7 @@ pub struct Shown {
     pub asked_ms: u64,
     /// Whether the login shows a number that has to be entered on the phone.
     pub is_numbered: bool,
-    /// Whether the login is another person's, and the phone's owner is asked to approve it.
+    /// Whether the login is another user's, and the phone's owner is asked to approve it.
     pub is_approval: bool,
 }
 

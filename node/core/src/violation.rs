@@ -1,4 +1,4 @@
-//! What is wrong with settings: every rule that they break, with its field and a sentence for people.
+//! What is wrong with settings: every rule that they break, with its field and a readable sentence.
 //!
 //! The same check serves a use case, which reports everything at once, and `decide`, which refuses on the first. Some
 //! rules are younger than settings that break them: use cases insist on those, but `decide` never does, because an old

@@ -40,7 +40,7 @@ pub enum ApprovalAct {
     /// The factors are proven, and the approvers are asked.
     #[n(0)]
     Asked,
-    /// The mail to an approver was not sent.
+    /// The email to an approver was not sent.
     #[n(1)]
     Unsent,
     /// An approver has answered.

@@ -63,7 +63,7 @@ pub fn head_statement(cluster: &[u8; 16], records: u64, head: &Head) -> Vec<u8> 
     statement
 }
 
-/// A node's signature over a head. Opaque here: whoever reads it checks it against the cluster's CA.
+/// A node's signature over a head. Opaque here: anyone who reads it checks it against the cluster's CA.
 #[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
 pub struct HeadSignature {
     /// The signature over [`head_statement`].
@@ -281,7 +281,7 @@ impl Chain {
         self.keep_needed_signatures();
     }
 
-    /// Drops the segments before this one, and all signatures: they belong to the former cluster.
+    /// Drops the segments before this one, and all signatures: they belong to the previous cluster.
     pub(crate) fn begin_at(&mut self, segment: u64) {
         let segment = segment.clamp(self.checkpoint.segment, self.open_segment());
         let head = self.base(segment).expect("invariant: a kept segment has a base");

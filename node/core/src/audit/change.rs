@@ -130,10 +130,10 @@ pub enum ChangeKind {
     SetRoleRule,
     #[n(42)]
     RequirePasswordChange,
-    /// By the user, who proved the former password.
+    /// By the user, who proved the previous password.
     #[n(43)]
     ChangeOwnPassword,
-    /// Someone tried to change this user's password and gave a wrong former password.
+    /// Someone tried to change this user's password and gave a wrong previous password.
     #[n(44)]
     OwnPasswordWrong,
     #[n(47)]
@@ -195,7 +195,7 @@ pub enum ChangeKind {
     /// By the user, in the login that ended with this token's first code.
     #[n(53)]
     EnrolToken,
-    /// By the user: a login was somebody else's.
+    /// By the user: a login was someone else's.
     #[n(119)]
     DisownLogin,
     /// By the user.
@@ -212,7 +212,7 @@ pub enum ChangeKind {
     /// A pending change was taken back: the object is as it was before.
     #[n(69)]
     TakeBackChange,
-    /// A change was not confirmed in time and was taken back. The actor is whoever made the change.
+    /// A change was not confirmed in time and was taken back. The actor is the one who made the change.
     #[n(70)]
     ChangeNotConfirmed,
     #[n(55)]
@@ -260,7 +260,7 @@ pub enum ChangeKind {
     /// By the user, after a login with a code.
     #[n(74)]
     TrustDevice,
-    /// The browser was trusted anew, by this or another user; or the user trusts too many newer devices.
+    /// The browser was trusted again, by this or another user; or the user trusts too many newer devices.
     #[n(75)]
     EvictDevice,
     #[n(76)]

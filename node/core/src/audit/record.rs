@@ -101,7 +101,7 @@ pub enum Entry {
         #[n(3)]
         by: NodeId,
     },
-    /// A node was removed for good.
+    /// A node was removed permanently.
     #[n(6)]
     NodeRemoved {
         /// Who did it.
@@ -153,7 +153,7 @@ pub enum Entry {
         #[n(2)]
         by: NodeId,
     },
-    /// A successor has taken the place of a damaged node, which was removed for good.
+    /// A successor has taken the place of a damaged node, which was removed permanently.
     #[n(9)]
     ReplacementCompleted {
         /// The node that was replaced.
@@ -333,7 +333,7 @@ pub struct LoginEntry {
     /// Whether the code is not valid yet after a restore, and only counts as used.
     #[cbor(n(13), skip_if = "crate::codec::is_false")]
     pub after_restore: bool,
-    /// Who approved it, if anybody did.
+    /// Who approved it, if anyone did.
     #[n(14)]
     pub approvers: Option<Box<[UserId]>>,
 }
@@ -443,7 +443,7 @@ pub struct PhoneEntry {
     pub node: NodeId,
     #[n(5)]
     pub answer: PhoneAnswer,
-    /// Whether the token is a mail address, and the answer came by its link.
+    /// Whether the token is an email address, and the answer came by its link.
     #[cbor(n(6), skip_if = "crate::codec::is_false")]
     pub by_link: bool,
 }
@@ -506,13 +506,13 @@ pub struct RestoreEntry {
     /// Its first node.
     #[n(0)]
     pub node: NodeId,
-    /// The former cluster's ID.
+    /// The previous cluster's ID.
     #[cbor(n(1), with = "minicbor::bytes")]
     pub former: [u8; 16],
     /// The replicated time of the backup, in ms since 1970.
     #[n(2)]
     pub backup_ms: u64,
-    /// The number of records of the former cluster's newer audit that were taken into account; none if there was only
+    /// The number of records of the previous cluster's newer audit that were taken into account; none if there was only
     /// the backup.
     #[n(3)]
     pub audit_records: Option<u64>,

@@ -43,7 +43,7 @@ pub enum AskedOfDirectory {
     /// A new password.
     #[n(0)]
     Password,
-    /// A new mobile number or mail address.
+    /// A new mobile number or email address.
     #[n(1)]
     Contact,
 }
@@ -78,7 +78,7 @@ impl Decide for AskDirectory {
         let may_order = directory.is_some_and(|directory| directory.enabled);
         match (self.stage, self.what) {
             (AskStage::Ordered, _) if !may_order => Err(Refusal::NotAllowed),
-            // Whatever the directory answers, proofs of the former password are void from here on.
+            // Whatever the directory answers, proofs of the previous password are void from here on.
             (AskStage::Ordered, AskedOfDirectory::Password) => {
                 Ok(saved(user.without_password_proofs(revision)).with([Event::delays_forgotten(user.id)]))
             }

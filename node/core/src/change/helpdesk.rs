@@ -74,7 +74,7 @@ impl Decide for IdentifyCaller {
         Terms::new(kind, Permission::IdentifyCallers).of(self.user)
     }
 
-    /// People call because they are locked. So a lock leaves them as many tries as led to it.
+    /// Users call because they are locked. So a lock leaves them as many tries as led to it.
     fn decide(&self, state: &State, _: Revision) -> Result<Effect, Refusal> {
         let user = state.user(self.user).ok_or(Refusal::NotFound)?;
         let (policy, now_ms) = (state.policy(), state.stamp().ms);

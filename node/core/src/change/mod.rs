@@ -301,7 +301,7 @@ with_dispatch! {
         /// Restores the built-in text.
         #[n(58)]
         RemoveText(#[n(0)] RemoveText),
-        /// Sets the language for people whose own language has no text.
+        /// Sets the language for users whose own language has no text.
         #[n(59)]
         SetDefaultLanguage(#[n(0)] SetDefaultLanguage),
         /// Changes how the pages look.
@@ -417,7 +417,7 @@ pub(crate) struct Terms {
     pub kind: ChangeKind,
     /// The permission that it needs.
     pub permission: Permission,
-    /// The users whose account it touches: the actor must have their role or a higher one, and nobody else can lose
+    /// The users whose account it touches: the actor must have their role or a higher one, and no one else can lose
     /// access by it. Empty if it touches no account, or may concern everyone.
     pub users: Vec<UserId>,
     /// A role that it gives or takes away otherwise.
@@ -425,7 +425,7 @@ pub(crate) struct Terms {
 }
 
 impl Terms {
-    /// A change that concerns nobody in particular.
+    /// A change that concerns no one in particular.
     pub fn new(kind: ChangeKind, permission: Permission) -> Self {
         Terms {
             kind,

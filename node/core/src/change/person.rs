@@ -36,7 +36,7 @@ pub struct SyncPerson {
     /// The display name; may be empty.
     #[n(2)]
     pub display_name: Box<str>,
-    /// Everything else that the directory says about the person.
+    /// Everything else that the directory says about the user.
     #[n(3)]
     pub origin: Origin,
     /// The addresses that codes are sent to, according to the directory; at most one per channel.
@@ -175,7 +175,7 @@ impl SyncPerson {
     fn update(&self, state: &State, user: &User, revision: Revision) -> Result<Effect, Refusal> {
         let former = user.origin.as_ref().filter(|it| it.directory == self.origin.directory);
         let former = former.ok_or(Refusal::NameTaken)?;
-        // A new person with the name of someone who left or was renamed must not get that user's tokens.
+        // A new user with the name of someone who left or was renamed must not get that user's tokens.
         Refusal::NameTaken.unless(former.unique_id.is_empty() || former.unique_id == self.origin.unique_id)?;
         require_free(state.user_by_name(&self.name).map(|holder| holder.id), user.id)?;
         if self.changes_nothing(state, user) {

@@ -24,10 +24,10 @@ pub struct SetText {
     /// The language, as [`names::language`] writes it.
     #[n(1)]
     pub language: Box<str>,
-    /// The expected revision of the former text; 0 if there must be none.
+    /// The expected revision of the previous text; 0 if there must be none.
     #[n(2)]
     pub expected: Option<Revision>,
-    /// The subject of a mail; empty for the other channels.
+    /// The subject of an email; empty for the other channels.
     #[n(3)]
     pub subject: Box<str>,
     #[n(4)]
@@ -47,7 +47,7 @@ pub struct RemoveText {
     pub expected: Option<Revision>,
 }
 
-/// Sets the language for people whose own language has no text.
+/// Sets the language for users whose own language has no text.
 #[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
 pub struct SetDefaultLanguage {
     /// The expected revision; none accepts any.

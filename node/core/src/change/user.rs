@@ -151,7 +151,7 @@ impl Decide for SetPin {
         Terms::new(ChangeKind::SetPin, Permission::ManageTokens).of(self.user)
     }
 
-    /// The new epoch voids every remembered accept, and every login that has proven a code with the former PIN.
+    /// The new epoch voids every remembered accept, and every login that has proven a code with the previous PIN.
     fn decide(&self, state: &State, revision: Revision) -> Result<Effect, Refusal> {
         let mut user = revised_user(state, self.user, self.expected, revision)?;
         let is_good = |pin: &Pin| is_sealed(&pin.verifier) && limits::PIN_DIGITS.contains(&pin.digits);

@@ -39,7 +39,7 @@ impl Decide for SetView {
         Terms::new(ChangeKind::SetView, Permission::ReadUsers).of(self.user)
     }
 
-    /// The user keeps the revision: neither a login nor somebody's open form depends on views.
+    /// The user keeps the revision: neither a login nor someone's open form depends on views.
     fn decide(&self, state: &State, _: Revision) -> Result<Effect, Refusal> {
         let user = expected_user(state, self.user, None)?;
         require(names::is_name(&self.list) && names::is_name(&self.name), Field::Name)?;

@@ -70,7 +70,7 @@ impl AnswerQuestion {
         if self.answer == PhoneAnswer::Reported {
             events.extend(disowned(state, Actor::Owner { user: user.id }, self.node, user, None));
         }
-        // Whoever scans a code and thinks better of it has guessed nothing.
+        // Anyone who scans a code and thinks better of it has guessed nothing.
         if self.answer != PhoneAnswer::Approved && !question.is_scanned {
             let policy = state.policy_in(question.client, question.application, user);
             events.push(counted(user, &policy, now_ms));

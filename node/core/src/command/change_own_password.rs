@@ -1,5 +1,5 @@
-//! Changes a password on behalf of the user, who has proven the former one; or counts a wrong former password. Issued
-//! by the node that received the request.
+//! Changes a password on behalf of the user, who has proven the previous one; or counts a wrong previous password.
+//! Issued by the node that received the request.
 //!
 //! Wrong passwords delay their source, as they do in a login. The source here is only an address, because there is no
 //! client. It is counted separately from logins through clients.
@@ -21,7 +21,7 @@ use crate::{
     state::{Delay, SourceDigest, State},
 };
 
-/// Someone entered a user's former password and a new one.
+/// Someone entered a user's previous password and a new one.
 #[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
 pub struct ChangeOwnPassword {
     /// Random: a repeated proposal gets the same answer and changes nothing twice.
@@ -38,12 +38,12 @@ pub struct ChangeOwnPassword {
     /// The node that received the request.
     #[n(4)]
     pub node: NodeId,
-    /// The result of checking the former password.
+    /// The result of checking the previous password.
     #[n(5)]
     pub what: OwnPassword,
 }
 
-/// The result of checking a former password.
+/// The result of checking a previous password.
 #[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
 pub enum OwnPassword {
     /// It was wrong, according to the cluster or to the directory that keeps it.
@@ -120,7 +120,7 @@ pub(super) fn concluded_there(
     }
 }
 
-/// The user's directory has the new password, or may have it: proofs by the former one become void.
+/// The user's directory has the new password, or may have it: proofs by the previous one become void.
 fn changed_there(state: &State, user: &User, by: (Fingerprint, NodeId), kind: ChangeKind) -> Result<Decided, Refusal> {
     concluded(state, user.without_password_proofs(state.next_revision()), by, kind)
 }

@@ -162,7 +162,7 @@ impl ConsumeCode {
         may.then(|| subject.trust_offer(user, &Vec::from_iter(tokens.iter().map(|token| token.id))))?
     }
 
-    /// A user who chose to have a code sent and then uses another kind has chosen anew.
+    /// A user who chose to have a code sent and then uses another kind no longer prefers it.
     fn preference(&self, user: &User, tokens: &[&Arc<Token>]) -> Option<Event> {
         let other = tokens
             .iter()

@@ -12,7 +12,7 @@ use crate::{
     state::State,
 };
 
-/// Succeeds only if no node has joined with the token, so that success means that nobody has, and nobody will.
+/// Succeeds only if no node has joined with the token, so that success means that no one has, and no one will.
 #[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
 pub struct DeleteJoinToken {
     /// Random: a repeated proposal is one deletion.

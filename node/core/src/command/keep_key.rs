@@ -1,5 +1,5 @@
 //! The steps in the life of the application key. An administrator switches to a new key; the leader seals everything
-//! anew and retires the former keys; each node then cleans its files. Every step can be repeated.
+//! again and retires the previous keys; each node then cleans its files. Every step can be repeated.
 
 use minicbor::{Decode, Encode};
 
@@ -46,11 +46,11 @@ pub enum KeyStep {
         #[n(2)]
         grace_ms: u64,
     },
-    /// Replaces values that former keys have sealed.
+    /// Replaces values that previous keys have sealed.
     #[n(1)]
     Reseal(#[n(0)] Box<[Resealed]>),
-    /// Retires the former keys, if no value of theirs is left. All sessions end: a forged cookie may have been renewed
-    /// under the new key.
+    /// Retires the previous keys, if no value of theirs is left. All sessions end: a forged cookie may have been
+    /// renewed under the new key.
     #[n(2)]
     Retire,
     /// The node has deleted its log and snapshots from before the retirement.

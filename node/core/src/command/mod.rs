@@ -150,7 +150,7 @@ pub enum Command {
     /// Admits a node, once per token.
     #[n(7)]
     SpendJoinToken(#[n(0)] SpendJoinToken),
-    /// Removes a node for good.
+    /// Removes a node permanently.
     #[n(8)]
     RemoveNode(#[n(0)] RemoveNode),
     /// Records a node's signature over a head of the audit.
@@ -180,7 +180,7 @@ pub enum Command {
     /// Changes a password that is due, during the login that has proven it.
     #[n(15)]
     RenewPassword(#[n(0)] RenewPassword),
-    /// Changes a user's own password, or counts a wrong former password.
+    /// Changes a user's own password, or counts a wrong previous password.
     #[n(16)]
     ChangeOwnPassword(#[n(0)] ChangeOwnPassword),
     /// Takes a step in the reset of a forgotten password.

@@ -193,7 +193,7 @@ impl QueueCode {
         Ok(queued(self.code, vec![event]))
     }
 
-    /// The user has typed the address, and it may be anybody's. So there are tighter limits besides the usual ones.
+    /// The user has typed the address, and it may be anyone's. So there are tighter limits besides the usual ones.
     fn for_owner(&self, state: &State, actor: Actor, now_ms: u64) -> Result<Decided, Refusal> {
         let user = Owner::of(state, actor, self.node, now_ms)?.awaited(self.token)?.user;
         let share = state.policy().sends_per_prefix.div_ceil(limits::UNCONFIRMED_SHARE);

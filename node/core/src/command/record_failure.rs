@@ -154,7 +154,7 @@ pub enum Failure {
     /// Denied on the page of the email link, or a wrong number was entered there.
     #[n(162)]
     LinkDenied,
-    /// The mail link was not opened in time, or a newer one was sent.
+    /// The email link was not opened in time, or a newer one was sent.
     #[n(163)]
     LinkUnopened,
     /// The device sent the password by CHAP.

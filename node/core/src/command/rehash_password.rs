@@ -1,6 +1,6 @@
 //! Replaces another product's password hash by a verifier of our own. Issued by the node that found the password right.
 //!
-//! No revision changes, because the password stays the same; logins that are being judged meanwhile go on. If the
+//! No revision changes, because the password stays the same; logins that are being judged meanwhile continue. If the
 //! password was changed first, that change wins. If two nodes received the password at once, one of them is enough.
 
 use minicbor::{Decode, Encode};

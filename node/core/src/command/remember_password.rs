@@ -1,8 +1,8 @@
 //! Remembers a password that a directory has accepted, for times when none of its controllers answers. Issued by the
 //! node that asked the directory.
 //!
-//! No revision changes, so logins that are being judged meanwhile go on. The revisions that the directory's answer was
-//! based on are checked: after passwords were forgotten or changed, an older answer is refused.
+//! No revision changes, so logins that are being judged meanwhile continue. The revisions that the directory's answer
+//! was based on are checked: after passwords were forgotten or changed, an older answer is refused.
 
 use minicbor::{Decode, Encode};
 

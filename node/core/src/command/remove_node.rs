@@ -1,4 +1,4 @@
-//! Fences a node off for good. Issued for an administrator, or by a node that leaves.
+//! Fences a node off permanently. Issued for an administrator, or by a node that leaves.
 
 use minicbor::{Decode, Encode};
 

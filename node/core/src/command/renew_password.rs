@@ -24,7 +24,7 @@ use crate::{
     state::State,
 };
 
-/// The user has proven the former password and entered a new one twice.
+/// The user has proven the previous password and entered a new one twice.
 #[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
 pub struct RenewPassword {
     /// What asks for the change: derived from the conversation and the input.

@@ -51,7 +51,7 @@ pub struct ResetPassword {
 /// What has happened in a reset.
 #[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
 pub enum ResetStep {
-    /// A name was entered. Nobody has looked for it yet.
+    /// A name was entered. No one has looked for it yet.
     #[n(0)]
     Begin(#[n(0)] ResetProfileId),
     /// The user was found, and is sent this PIN if the reset then has it.
@@ -92,7 +92,7 @@ pub enum ResetStep {
 /// Why no message reaches the user.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
 pub enum ResetUnsent {
-    /// Nobody has the name, or several people have the mail address.
+    /// No one has the name, or several users have the email address.
     #[n(0)]
     UnknownName,
     /// A directory does not answer, or no longer allows resets.
@@ -285,7 +285,7 @@ impl Open<'_> {
     }
 }
 
-/// The answer of a directory. The former password has worked until now, so what it has proven meanwhile ends too.
+/// The answer of a directory. The previous password has worked until now, so what it has proven meanwhile ends too.
 fn concluded(state: &State, reset: Reset, stage: AskStage, now_ms: u64) -> Result<Taken, Refusal> {
     let is_proven = matches!(reset.stage, ResetStage::Proven { .. } | ResetStage::Done);
     let user = reset.claim.and_then(|claim| state.user(claim.user));

@@ -20,7 +20,7 @@ use crate::{
     state::State,
 };
 
-/// Lets whoever has a link sign in as a user, once and without factors.
+/// Lets anyone who has a link sign in as a user, once and without factors.
 #[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
 pub struct IssueSignInLink {
     /// The digest of the link's code, which itself is in no log. A repeated proposal is recognised by it too.
@@ -41,10 +41,10 @@ pub struct IssueSignInLink {
 pub struct BeginSession {
     #[n(0)]
     pub user: UserId,
-    /// Random, or the session that goes on.
+    /// Random, or the session that continues.
     #[n(1)]
     pub session: SessionId,
-    /// Whether it is one that goes on. It cannot, if it has ended meanwhile.
+    /// Whether it is one that continues. It cannot, if it has ended meanwhile.
     #[n(2)]
     pub goes_on: bool,
     /// The accepted login, or the digest of the link.
@@ -53,7 +53,7 @@ pub struct BeginSession {
     /// The browser's address.
     #[n(4)]
     pub source: IpAddr,
-    /// The browser, for people; may be empty.
+    /// A description of the browser; may be empty.
     #[n(5)]
     pub browser: Box<str>,
     /// The node that received the request.

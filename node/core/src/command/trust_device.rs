@@ -33,7 +33,7 @@ pub struct TrustDevice {
     /// The digest by which the browser's new secret is recognised. The secret itself is in no log.
     #[n(3)]
     pub digest: DeviceDigest,
-    /// The name that people know it by; may be empty.
+    /// The name that users know it by; may be empty.
     #[n(4)]
     pub name: Box<str>,
     /// The device that the browser was before, whoever trusted it: a browser belongs to one user.
@@ -86,7 +86,7 @@ impl TrustDevice {
         Ok(user)
     }
 
-    /// The browser's former device, if it still exists and the proof is right.
+    /// The browser's previous device, if it still exists and the proof is right.
     fn evicted<'a>(&self, state: &'a State) -> Vec<&'a Device> {
         let is_it = |proof: &DeviceClaim| state.device(proof.device).filter(|device| device.claim() == *proof);
         let former = self.former.as_ref().and_then(is_it);

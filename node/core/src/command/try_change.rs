@@ -50,7 +50,7 @@ impl TryChange {
         let Outcome::Done { revision } = decided.outcome else {
             return Ok(decided);
         };
-        // No events: this is the former answer to a request that was proposed again.
+        // No events: this is the previous answer to a request that was proposed again.
         let Some(changed) = decided.events.first() else {
             return Ok(decided);
         };

@@ -125,7 +125,7 @@ fn remembered(state: &State, judged: &Judged, now_ms: u64) -> Option<Decided> {
         return None;
     }
     let spent = state.memory().conversations.find(&judged.conversation?)?;
-    // A NAS signs a packet anew when it sends it to another node, so the same answer is a repetition. API clients name
+    // A NAS signs a packet again when it sends it to another node, so the same answer is a repetition. API clients name
     // their repetitions, which are then found by their fingerprint; the same answer under another name comes from
     // someone who has found it.
     let kind = state.client_kind(judged.client);

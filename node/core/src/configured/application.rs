@@ -135,10 +135,10 @@ pub struct ApplicationSettings {
     /// Values that replace the policy's for its logins.
     #[n(4)]
     pub own: OwnRules,
-    /// Texts that its clients show to people.
+    /// Texts that its clients show to users.
     #[n(5)]
     pub replies: ReplyTexts,
-    /// Who approves its logins, if anybody has to.
+    /// Who approves its logins, if anyone has to.
     #[n(6)]
     pub approval: Option<Approval>,
     /// Whether a trusted browser never replaces its codes.
@@ -190,7 +190,7 @@ impl Settings for ApplicationSettings {
             found.add(Field::Enrolment, msg::cannot_be_combined_with_factors(), hint);
         }
         self.approval.iter().for_each(|approval| approval.check(&mut found));
-        // The token would exist before anybody has approved.
+        // The token would exist before anyone has approved.
         if self.approval.is_some() && self.enrolment != Enrolment::Off {
             let hint = msg::enrol_at_portal_instead();
             found.add(Field::Enrolment, msg::cannot_be_combined_with_approval(), hint);
@@ -330,7 +330,7 @@ impl OwnRules {
     }
 }
 
-/// Texts that people see through the clients of an application, instead of the built-in ones. They always come from the
+/// Texts that users see through the clients of an application, instead of the built-in ones. They always come from the
 /// client's own application, even if a rule sends the login to another one: a text that depended on the user would tell
 /// strangers who the user is.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Encode, Decode)]

@@ -129,7 +129,7 @@ pub struct ClientSettings {
     /// How its fields are split that contain password and code.
     #[n(11)]
     pub cut: Cut,
-    /// For people, such as where the device is.
+    /// A note, such as where the device is.
     #[n(12)]
     pub note: Option<Box<str>>,
     /// Where the login page may send its answers; none instead of an empty list.
@@ -423,7 +423,7 @@ impl ClientSettings {
     }
 
     /// How long a login can be sent again as another request, in ms. The first request to the next server follows when
-    /// the last try at the former one has had its time.
+    /// the last try at the previous one has had its time.
     pub(crate) fn same_login_ms(&self) -> u64 {
         let tries = u64::from(self.retry_tries).saturating_add(1);
         let retries_ms = u64::from(self.retry_timeout_ms).saturating_mul(tries);

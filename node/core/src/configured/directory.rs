@@ -269,11 +269,11 @@ impl Directory {
 pub struct Origin {
     #[n(0)]
     pub directory: DirectoryId,
-    /// The person's ID in the directory, which survives every renaming (`entryUUID`, `objectGUID`); empty if there is
+    /// The user's ID in the directory, which survives every renaming (`entryUUID`, `objectGUID`); empty if there is
     /// none.
     #[n(1)]
     pub unique_id: Box<str>,
-    /// The mail address; may be empty.
+    /// The email address; may be empty.
     #[n(2)]
     pub mail: Box<str>,
     /// The mobile number for text messages; may be empty.
@@ -282,14 +282,14 @@ pub struct Origin {
     /// The language, as a BCP 47 tag; may be empty.
     #[n(4)]
     pub language: Box<str>,
-    /// The person's groups, sorted.
+    /// The user's groups, sorted.
     #[n(5)]
     pub groups: Box<[Group]>,
-    /// Whether the directory allows the person to log in. It does not if the person has left it, or no longer matches
+    /// Whether the directory allows the user to log in. It does not if the user has left it, or no longer matches
     /// its filter.
     #[n(6)]
     pub active: bool,
-    /// Which entry is the person's, and which the manager's. None at the first level.
+    /// Which entry is the user's, and which the manager's. None at the first level.
     #[n(7)]
     pub position: Option<Position>,
     /// The name that the directory is asked about, if it is not the user's name without its domain.

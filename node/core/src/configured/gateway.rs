@@ -21,7 +21,7 @@ identifier!(
     GatewayId, "g-"
 );
 
-/// Something that delivers messages: a mail server, or a provider of text messages or phone calls. A disabled gateway
+/// Something that delivers messages: an email server, or a provider of text messages or phone calls. A disabled gateway
 /// delivers nothing.
 pub type Gateway = Record<GatewayId, GatewaySettings>;
 

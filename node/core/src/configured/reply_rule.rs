@@ -45,7 +45,7 @@ pub struct ReplyRuleSettings {
     /// What an accept carries, in this order.
     #[n(3)]
     pub attributes: Box<[ReplyAttribute]>,
-    /// Texts that people see, with placeholders. They take the place of the application's.
+    /// Texts that users see, with placeholders. They take the place of the application's.
     #[n(4)]
     pub messages: ReplyTexts,
     /// Whether no further rule is tried after this one has matched.

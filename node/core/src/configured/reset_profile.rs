@@ -45,13 +45,13 @@ pub struct ResetProfileSettings {
     /// The CAPTCHA beside the name.
     #[n(4)]
     pub captcha: Option<CaptchaId>,
-    /// How the PIN is sent: by SMS or mail.
+    /// How the PIN is sent: by SMS or email.
     #[n(5)]
     pub channel: Channel,
     /// The only gateway to use; none for all of the channel, by priority.
     #[n(6)]
     pub gateway: Option<GatewayId>,
-    /// The subject of a mail; empty for the built-in one in the user's language.
+    /// The subject of an email; empty for the built-in one in the user's language.
     #[n(7)]
     pub subject: Box<str>,
     /// The message, with `<%TOKEN%>`; empty for the built-in one in the user's language.

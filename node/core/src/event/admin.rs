@@ -26,7 +26,7 @@ pub enum AdminEvent {
     TextSaved(Arc<MessageText>),
     /// A text was removed: the built-in one, if any, applies again.
     TextRemoved { channel: Channel, language: Box<str> },
-    /// The language for people whose own language has no text was set.
+    /// The language for users whose own language has no text was set.
     DefaultLanguageSet(DefaultLanguage),
     /// A bearer token was created or changed.
     ApiTokenSaved(ApiToken),

@@ -43,7 +43,7 @@ pub enum ClusterEvent {
         /// The node that it contacted.
         by: NodeId,
     },
-    /// A node was removed for good.
+    /// A node was removed permanently.
     NodeRemoved {
         actor: Actor,
         /// The node that received the request.
@@ -64,7 +64,7 @@ pub enum ClusterEvent {
         /// The leader.
         by: NodeId,
     },
-    /// A successor has taken the place of a damaged node, which was removed for good.
+    /// A successor has taken the place of a damaged node, which was removed permanently.
     ReplacementCompleted {
         /// The node that was replaced.
         damaged: NodeId,
@@ -86,7 +86,7 @@ pub enum ClusterEvent {
     },
     /// A rotation of the application key has advanced.
     KeysSet(KeysInUse),
-    /// A value was sealed anew.
+    /// A value was sealed again.
     Resealed(Resealed),
     /// Something was done with the application key.
     KeyActRecorded {

@@ -1,4 +1,4 @@
-//! A login that waits for other people's approval.
+//! A login that waits for approval by other users.
 //!
 //! The log holds its accept back and has the login judged again. From then on nothing that is typed matters: each
 //! packet waits for the approvers, and ends with the verdict or with the same challenge.
@@ -49,7 +49,7 @@ impl HearApprovers {
         !self.can_challenge() || self.attempt.conversation.as_ref().is_some_and(|it| it.awaits_approval)
     }
 
-    /// Whether the login can go on in another packet.
+    /// Whether the login can continue in another packet.
     pub fn can_challenge(&self) -> bool {
         self.attempt.client.modes.two_step
     }

@@ -82,10 +82,10 @@ pub struct CodeAsked {
     /// The QR code that the user's phone can scan instead.
     #[n(4)]
     pub qr: Option<Qr>,
-    /// The question of the link that was just mailed to `sent_to`. `number` is then for the link's page.
+    /// The question of the link that was just emailed to `sent_to`. `number` is then for the link's page.
     #[n(20)]
     pub link: Option<CodeId>,
-    /// Whether the mail addresses among the choices get links.
+    /// Whether the email addresses among the choices get links.
     #[n(21)]
     pub mails_links: bool,
 }

@@ -55,7 +55,7 @@ pub(super) struct Attempt {
     /// The operator's own text for a challenge that asks for a code.
     pub challenge_text: Option<Box<str>>,
     pub now_ms: u64,
-    /// The conversation that this packet begins, or goes on with if its device has sent the login before.
+    /// The conversation that this packet begins, or continues if its device has sent the login before.
     begun: ConversationId,
     /// Whether the reply waits for a phone.
     pub awaits_phone: bool,
@@ -304,7 +304,7 @@ impl Attempt {
         }
     }
 
-    /// The codes that were right in former packets.
+    /// The codes that were right in previous packets.
     pub fn former_codes(&self) -> impl Iterator<Item = &CodeProof> {
         self.conversation.iter().flat_map(Conversation::codes)
     }
@@ -394,7 +394,7 @@ impl Attempt {
             true => Failure::UnknownUser,
             false => failure,
         };
-        // Members of a former release would not understand it. They rejected such logins without a record.
+        // Members of a previous release would not understand it. They rejected such logins without a record.
         if failure.required_level() > self.level {
             let reason = failure.reason();
             return Step::Finish(Decision::Reject { reason });
@@ -414,7 +414,7 @@ impl Attempt {
         }))
     }
 
-    /// The codes that were right in former packets and in this one.
+    /// The codes that were right in previous packets and in this one.
     pub fn codes(&self, proofs: &[Proven]) -> Box<[CodeProof]> {
         let codes = self.former_codes().chain(proofs.iter().filter_map(Proven::code));
         codes.copied().collect()
@@ -462,7 +462,7 @@ impl Attempt {
         }
     }
 
-    /// What the next packet must return while a password is changed. The time starts anew, because finding a new
+    /// What the next packet must return while a password is changed. The time starts again, because finding a new
     /// password takes a while.
     pub fn conversation_renewing(&self, user: &User, proofs: &[Proven], renewal: Renewal) -> Conversation {
         Conversation {

@@ -1,10 +1,10 @@
 //! Looks for a phone whose clock is off when a code is refused, so that administrators learn of it.
 //!
-//! Whoever logs in must not. The answer is the same, and so is its time: each refused code is compared with as many
+//! The user must not learn it. The answer is the same, and so is its time: each refused code is compared with as many
 //! clocks, whichever tokens the user has, and whether or not there is such a user. A code that is accepted is not
 //! compared with any, as the answer says anyway that it was right.
 //!
-//! Being told would be worth a lot to someone who guesses: a code of the next hour. So users mend a clock without being
+//! Being told would be worth a lot to someone who guesses: a code of the next hour. So users fix a clock without being
 //! told first. They enter two consecutive codes, which cannot be guessed, and are told afterwards.
 
 use std::{iter, sync::Arc};

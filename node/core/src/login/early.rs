@@ -65,7 +65,7 @@ pub(super) fn keep(attempt: &Attempt) -> Step {
     // A code always fits. Input that is too long is no code, and a placeholder that matches nothing is kept instead.
     let fits = taken + typed.len() <= limits::KEPT_BYTES;
     kept.push(TypedInput::new(if fits { &typed } else { b"-" }));
-    // The same for every name, whoever has a PIN.
+    // The same for every name, whether or not its user has a PIN.
     let prompt = match (kept.len() < attempt.plan.typed_before, attempt.policy.pins) {
         (false, _) => Prompt::secret(Asks::Password, PASSWORD),
         (true, Pins::Off) => Prompt::plain(Asks::default(), NEXT),

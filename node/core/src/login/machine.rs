@@ -27,7 +27,7 @@ pub(super) struct Machine {
     readings: VecDeque<Reading>,
     /// What was right so far in the current reading.
     pub proofs: Vec<Proven>,
-    /// Whether codes of former packets were appended to the field.
+    /// Whether codes of previous packets were appended to the field.
     is_put_together: bool,
 }
 
@@ -105,7 +105,7 @@ impl Machine {
         }
     }
 
-    /// Waits for the answer of a phone that was asked in a former packet.
+    /// Waits for the answer of a phone that was asked in a previous packet.
     pub fn await_phone(self, factor: Factor, phone: Arc<Token>, question: CodeId) -> Step {
         let Machine { attempt, proofs, .. } = self;
         let asked = SendCode::new(attempt, proofs, factor, phone, false);

@@ -20,10 +20,10 @@
 //!
 //! A code is sent when a challenge asks for it, or when the user enters a keyword in its place (`sms`, `mail`, `call`,
 //! or a number from the list that a challenge shows). A phone is asked in the same way (`push`), and answers whether
-//! the login is its user's (`phone`). Or it scans the login's QR code (`qr`). A mail link is the same question, put to
-//! a mailbox.
+//! the login is its user's (`phone`). Or it scans the login's QR code (`qr`). An email link is the same question, put
+//! to a mailbox.
 //!
-//! Where other people have to approve, the log holds the accept back, and the login waits for them (`approval`).
+//! Where other users have to approve, the log holds the accept back, and the login waits for them (`approval`).
 //!
 //! The input is one field. How it is read depends on the client's modes and on which factors are due: either it
 //! contains all of them, with the code last, or only the first, and the others follow. The possible readings are tried
@@ -36,7 +36,7 @@
 //!   rejects a login itself, it proposes a failure, so that the reject is audited and remembered.
 //! - An unknown user causes the same steps as a wrong password, with stand-ins that the shell provides. Codes of users
 //!   whose tokens have 7 or 8 digits are read with that length, those of unknown users with 6.
-//! - The factors that are due come from the packet's plan ([`crate::plan`]), which is made anew for each packet. If it
+//! - The factors that are due come from the packet's plan ([`crate::plan`]), which is made again for each packet. If it
 //!   chooses another application than for the packet before, the conversation ends; other changes apply to what is
 //!   still to be proven.
 //! - A challenge is not stored anywhere: its State attribute carries what was proven, sealed.

@@ -2,7 +2,7 @@
 //!
 //! A phone is asked in the same way as a code is sent: the log has one question per request. Then the login waits for
 //! the answer, in this packet or in a retransmission of it, on whichever node. If the client supports challenges, the
-//! user first sees a number that has to be entered on the phone: someone who approves a login that another person has
+//! user first sees a number that has to be entered on the phone: someone who approves a login that another user has
 //! started does not know it.
 
 use crate::{
@@ -60,7 +60,7 @@ impl HearPhone {
         HearPhone { asked, question }
     }
 
-    /// The conversation that asked it. If the login is judged again, it goes on with that, even if the same login has
+    /// The conversation that asked it. If the login is judged again, it continues with that, even if the same login has
     /// used the answer up in the meantime, as another request.
     pub fn conversation(&self) -> ConversationId {
         self.asked.attempt.conversation_id()
@@ -86,7 +86,7 @@ impl HearPhone {
         self.question
     }
 
-    /// Continues when the device waits no longer. A mail may take longer than that, so its challenge is repeated.
+    /// Continues when the device waits no longer. An email may take longer than that, so its challenge is repeated.
     pub fn give_up(self) -> Step {
         match self.asked.token.kind.channel() {
             Some(_) => Step::ShowNumber(ShowNumber::new(self.asked, self.question)),

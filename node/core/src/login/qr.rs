@@ -10,8 +10,8 @@
 //! no name, qr ────▶ QR code ─ qr ─▶ "scanned by alice" ─ alice, qr ─▶ verdict
 //! ```
 //!
-//! A login without a name ends only once it repeats the name of whoever scanned. Otherwise a passer-by could sign the
-//! browser in to their own account.
+//! A login without a name ends only once it repeats the name of the user who scanned. Otherwise a stranger could sign
+//! the browser in to their own account.
 
 use std::sync::Arc;
 
@@ -34,7 +34,7 @@ use crate::{
     state::State,
 };
 
-/// What is entered to begin with a QR code, or to go on with one.
+/// What is entered to begin with a QR code, or to continue with one.
 pub const QR_WORD: &str = "qr";
 
 const SCAN_IT: &str = "Scan the QR code with your phone, then send qr";
@@ -73,7 +73,7 @@ pub struct QrOffer {
     /// Until when it can be scanned, in ms since 1970.
     #[n(4)]
     pub expires_ms: u64,
-    /// A digest of the login's user name, which looks the same if nobody has it. None if there is no name yet.
+    /// A digest of the login's user name, which looks the same if no one has it. None if there is no name yet.
     #[cbor(n(5), with = "minicbor::bytes")]
     pub user_name: Option<[u8; 16]>,
 }
@@ -150,7 +150,7 @@ pub(super) fn begin(attempt: &Attempt) -> Step {
     show(attempt, conversation)
 }
 
-/// Goes on with a conversation of [`begin`]. It has a verdict only once a user stands behind it.
+/// Continues a conversation of [`begin`]. It has a verdict only once a user stands behind it.
 pub(super) fn resume(state: &State, mut attempt: Attempt, conversation: Conversation) -> Step {
     let end = |reason| Step::Finish(Decision::Reject { reason });
     if conversation.client != attempt.client.id || state.cluster().is_none_or(|it| it.id != conversation.cluster) {
@@ -198,7 +198,7 @@ pub(super) fn is_awaited(attempt: &Attempt, factor: Factor) -> bool {
     has_word(attempt) && attempt.conversation.is_some() && is_shown(attempt, factor)
 }
 
-/// Goes on with the answer of the phone that has scanned, or shows the code again.
+/// Continues with the answer of the phone that has scanned, or shows the code again.
 pub(super) fn hear(mut attempt: Attempt, proofs: &[Proven], factor: Factor) -> Step {
     let (Some(account), true) = (&attempt.account, is_offered(&attempt, factor, proofs)) else {
         return attempt.fail(Failure::NoToken);

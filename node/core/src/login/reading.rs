@@ -83,7 +83,7 @@ fn joined(attempt: &Attempt, side: Side, first: Factor, codes: &[Factor], range:
         .collect()
 }
 
-/// What is left for the first factor. People put a blank between password and code more often than a password has one
+/// What is left for the first factor. Users put a blank between password and code more often than a password has one
 /// there, so the password is tried without it first, and as it is typed after that. Each try costs an Argon2id, so no
 /// other character is taken for a gap.
 fn rests(attempt: &Attempt, side: Side, first: Factor, range: Range<usize>) -> Vec<Range<usize>> {

@@ -5,9 +5,9 @@
 //! challenge is the same request on every node, so the change is made once, and a copy of the packet continues like the
 //! packet itself.
 //!
-//! A directory changes a password only for someone who presents the former one, so the challenge carries that, sealed.
-//! Only one node asks the directory for an answer: the one whose order was the first in the log. A copy of the packet
-//! on another node gets no reply until the result is known.
+//! A directory changes a password only for someone who presents the previous one, so the challenge carries that,
+//! sealed. Only one node asks the directory for an answer: the one whose order was the first in the log. A copy of the
+//! packet on another node gets no reply until the result is known.
 
 use std::sync::Arc;
 
@@ -45,7 +45,7 @@ pub(super) struct Renewal {
     /// How often a new password was asked for.
     #[n(1)]
     asked: u8,
-    /// The former password, if a directory needs it.
+    /// The previous password, if a directory needs it.
     #[n(2)]
     former: Option<TypedInput>,
 }
@@ -166,7 +166,7 @@ fn ask_again(attempt: Attempt, renewal: Renewal, why: Vec<Message>) -> Step {
     }
 }
 
-/// Sends the challenge, unless the former password is too long to be carried in it.
+/// Sends the challenge, unless the previous password is too long to be carried in it.
 fn challenge(attempt: Attempt, proofs: &[Proven], renewal: Renewal, prompt: Prompt) -> Step {
     let Some(account) = &attempt.account else {
         return attempt.fail(Failure::UnknownUser);
@@ -178,7 +178,7 @@ fn challenge(attempt: Attempt, proofs: &[Proven], renewal: Renewal, prompt: Prom
     }
 }
 
-/// Check a new password: by the rules, and against the former ones.
+/// Check a new password: by the rules, and against the previous ones.
 pub struct JudgeNewPassword {
     attempt: Attempt,
     renewal: Renewal,
@@ -233,7 +233,7 @@ impl SetNewPassword {
         self.attempt.typed()
     }
 
-    /// The directory to ask, and the former password; none if the password is kept here.
+    /// The directory to ask, and the previous password; none if the password is kept here.
     pub fn directory(&self) -> Option<(&Arc<Directory>, &[u8])> {
         let former = self.renewal.former.as_ref()?;
         Some((self.attempt.directory.as_ref()?, former.typed()))

@@ -69,7 +69,7 @@ pub struct Request {
     pub fingerprint: Fingerprint,
     /// What stays the same if the device sends this first packet again as another request; none if that cannot be told.
     pub login: Option<LoginDigest>,
-    /// The conversation that this first packet went on with when it was judged before; none if it was not.
+    /// The conversation that this first packet continued when it was judged before; none if it was not.
     pub begun: Option<ConversationId>,
     /// Keyed digest of the credential.
     pub proof: ProofDigest,

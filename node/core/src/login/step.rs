@@ -315,7 +315,7 @@ impl SendCode {
         }
     }
 
-    /// Whether the token is asked a question: a phone, or a mail address by a link.
+    /// Whether the token is asked a question: a phone, or an email address by a link.
     pub fn is_question(&self) -> bool {
         self.attempt.plan.questions(&self.token)
     }
@@ -454,7 +454,7 @@ pub(super) struct Prompt {
 }
 
 impl Prompt {
-    /// Something that nobody else may see: a password, a PIN, or a code that works more than once.
+    /// Something that no one else may see: a password, a PIN, or a code that works more than once.
     pub fn secret(asks: Asks, text: impl Into<Box<str>>) -> Self {
         Prompt {
             is_secret: true,

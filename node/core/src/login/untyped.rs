@@ -15,8 +15,8 @@ use crate::{
     records::Token,
 };
 
-/// Begins such a login, or says why it cannot. Goes on as usual with whoever could have typed a code and left the field
-/// empty.
+/// Begins such a login, or says why it cannot. Continues as usual with anyone who could have typed a code and left the
+/// field empty.
 pub(super) fn begin(attempt: Attempt, first: Factor) -> ControlFlow<Step, Attempt> {
     match address(&attempt, first) {
         Some(token) => {

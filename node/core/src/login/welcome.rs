@@ -1,6 +1,6 @@
 //! Leads a user who needs a code, and has never had a token, to a portal.
 //!
-//! The link is in a challenge, after the right password. The conversation goes on as after any challenge for a code:
+//! The link is in a challenge, after the right password. The conversation continues as after any challenge for a code:
 //! a code of the new token completes it, and any other answer is the reject that would have come at once.
 //!
 //! Caveat: like every challenge, it leaves no record until it is answered.

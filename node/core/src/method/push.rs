@@ -11,7 +11,7 @@ pub(super) const PHONE: Asked = Asked {
     unanswered: Reason::PhoneSilent,
 };
 
-/// A mail link is the same question, put to a mailbox.
+/// An email link is the same question, put to a mailbox.
 pub(super) const LINK: Asked = Asked {
     unanswered: Reason::LinkUnopened,
 };

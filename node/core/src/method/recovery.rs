@@ -69,7 +69,7 @@ fn bit(used: Use) -> Option<u32> {
 }
 
 /// The code in the form that its verifier was made from; none if the input has another format. O, I and L are not on
-/// the sheet: whoever types them has read 0 or 1.
+/// the sheet: anyone who types them has read 0 or 1.
 fn plain(code: &Code) -> Option<Zeroizing<Vec<u8>>> {
     let meant = |letter: &u8| match letter.to_ascii_uppercase() {
         b'O' => b'0',
@@ -137,7 +137,7 @@ mod tests {
         }
     }
 
-    /// Whoever has a sheet and a password like these would otherwise pay for a second Argon2id at every login.
+    /// Anyone who has a sheet and a password like these would otherwise pay for a second Argon2id at every login.
     #[test]
     fn the_end_of_a_password_is_seldom_taken_for_a_code() {
         for (typed, stands_out) in [

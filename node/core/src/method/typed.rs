@@ -1,4 +1,4 @@
-//! Codes as people type them. Every place where a code can be typed reads it here.
+//! Codes as users type them. Every place where a code can be typed reads it here.
 //!
 //! Screens show codes in groups, and the keyboard of a phone writes the digits of its own script. Blanks and dashes in
 //! a code therefore do not matter, and a digit is a digit in every script. Which letters stand for which digit is known
@@ -92,7 +92,7 @@ fn digit(c: char) -> Option<u8> {
     ZEROS.into_iter().find_map(value).map(|value| b'0' + value as u8)
 }
 
-/// Whether people may take this character for a gap between two inputs.
+/// Whether users may take this character for a gap between two inputs.
 pub(crate) fn is_blank(c: char) -> bool {
     sign(c) == Sign::Blank
 }
@@ -128,7 +128,7 @@ pub(crate) fn groups(typed: &str) -> impl Iterator<Item = usize> {
     groups.map(|group| group.chars().count()).filter(|letters| *letters > 0)
 }
 
-/// Whether the input could be a date. Passwords end with dates (`24-12-31`), and nobody types a code like that.
+/// Whether the input could be a date. Passwords end with dates (`24-12-31`), and no one types a code like that.
 pub(super) fn is_like_date(typed: &str) -> bool {
     typed.chars().any(|c| sign(c) == Sign::Dash) && groups(typed).any(|letters| letters < 3)
 }

@@ -154,7 +154,7 @@ pub enum Field {
     #[n(41)]
     #[strum(serialize = "passwords.min_chars")]
     PasswordMinChars,
-    /// How many former passwords are remembered.
+    /// How many previous passwords are remembered.
     #[n(42)]
     #[strum(serialize = "passwords.history")]
     PasswordHistory,
@@ -205,7 +205,7 @@ pub enum Field {
     /// The language of a text or a user.
     #[n(59)]
     Language,
-    /// The subject of a mail.
+    /// The subject of an email.
     #[n(60)]
     Subject,
     /// A text of messages.

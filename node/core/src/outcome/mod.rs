@@ -21,7 +21,7 @@ pub enum Outcome {
         /// Accept or reject.
         #[n(0)]
         verdict: Verdict,
-        /// Whether the request was judged before. Then this is the former verdict, and nothing was consumed.
+        /// Whether the request was judged before. Then this is the previous verdict, and nothing was consumed.
         #[n(1)]
         replayed: bool,
     },
@@ -79,10 +79,10 @@ impl Outcome {
 /// The result of a login.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Encode, Decode)]
 pub enum Verdict {
-    /// The user is let in.
+    /// The user is accepted.
     #[n(0)]
     Accept,
-    /// The user is not let in.
+    /// The user is not accepted.
     #[n(1)]
     Reject(#[n(0)] Reason),
 }

@@ -1,4 +1,4 @@
-//! What is answered by link. A mail link is a question like a phone's, put to the user's mail address.
+//! What is answered by link. An email link is a question like a phone's, put to the user's email address.
 
 use crate::{
     configured::Factor,
@@ -15,7 +15,7 @@ impl Plan {
     }
 
     /// Runs last. A link needs what a phone needs, a challenge that ties it to its login, and a portal to lead to.
-    /// Where it can be used, mail addresses prove the factors that take it, and are sent no codes.
+    /// Where it can be used, email addresses prove the factors that take it, and are sent no codes.
     pub(super) fn offer_links(&mut self, state: &State, context: &LoginContext<'_>) {
         let may_ask = |user| self.may_ask_phone(context.client, user, state.policy());
         self.mails_links = self.takes(CodeKind::Link)

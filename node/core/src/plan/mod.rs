@@ -68,7 +68,7 @@ pub struct Plan {
     pub enrols: bool,
     /// Whether a passkey alone is a way in.
     pub takes_passkey: bool,
-    /// Whether mail addresses are sent links, in place of codes.
+    /// Whether email addresses are sent links, in place of codes.
     pub mails_links: bool,
     /// Whether a trusted browser can replace the codes, and whether the browser can be trusted after this login.
     pub accepts_trust: bool,

@@ -15,7 +15,7 @@ pub struct Appearance {
     /// The colour of buttons and links: red, green and blue in sRGB.
     #[n(2)]
     pub accent: Option<[u8; 3]>,
-    /// The languages that people can choose from; none for all.
+    /// The languages that users can choose from; none for all.
     #[n(3)]
     pub languages: Option<Box<[Box<str>]>>,
     /// For browsers that ask for none of them; none for English.
@@ -37,7 +37,7 @@ impl Appearance {
         }
     }
 
-    /// Whether people can choose this language.
+    /// Whether users can choose this language.
     pub fn offers(&self, tag: &str) -> bool {
         self.languages
             .as_ref()

@@ -1,4 +1,4 @@
-//! Logins that other people approve: what an application demands, and a login that waits for it.
+//! Logins that other users approve: what an application demands, and a login that waits for it.
 
 use minicbor::{Decode, Encode};
 use quorate_message::msg;
@@ -24,7 +24,7 @@ pub struct Approval {
     /// The group whose members are asked.
     #[n(1)]
     pub group: Option<Group>,
-    /// How many different people have to approve.
+    /// How many different users have to approve.
     #[n(2)]
     pub needed: u8,
     /// How long they have, in ms.
@@ -60,7 +60,7 @@ impl Approval {
         found.within(place, self.within_ms, limits::APPROVAL_MS, msg::use_range_ms);
     }
 
-    /// Whether this person may approve that user's logins now.
+    /// Whether this user may approve that user's logins now.
     pub(crate) fn admits(&self, state: &State, approver: &User, user: &User, now_ms: u64) -> bool {
         let is_named =
             (self.manager && approver.manages(state, user)) || plan::is_in_any(approver, self.group.as_slice());
@@ -68,7 +68,7 @@ impl Approval {
     }
 }
 
-/// Where a person stands in a directory. Entries name each other by distinguished names, which are only compared, so
+/// Where a user stands in a directory. Entries name each other by distinguished names, which are only compared, so
 /// digests do.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
 pub struct Position {
@@ -79,7 +79,7 @@ pub struct Position {
 }
 
 impl Position {
-    /// From the names of a person's entry and of the manager's, folded alike.
+    /// From the names of a user's entry and of the manager's, folded alike.
     pub fn new(own: &str, manager: Option<&str>) -> Self {
         let digest = |name: &str| Fingerprint(digest_16(b"entry", &[name.as_bytes()]));
         Position {
@@ -95,7 +95,7 @@ impl User {
         state.user(self.local.as_ref()?.manager?).map(|user| &**user)
     }
 
-    /// The manager. For one from a directory, this reads all of its people.
+    /// The manager. For one from a directory, this reads all of its users.
     pub fn manager<'a>(&self, state: &'a State) -> Option<&'a User> {
         self.local_manager(state).or_else(|| {
             let origin = self.origin.as_ref()?;
@@ -118,7 +118,7 @@ impl User {
 /// A login that has proven its factors and used up its codes, and waits for approval. A user has one per client.
 #[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
 pub struct WaitingLogin {
-    /// Tells it from the user's former logins.
+    /// Tells it from the user's previous logins.
     #[n(0)]
     pub id: CodeId,
     /// Who wants to log in.
@@ -146,16 +146,16 @@ pub struct WaitingLogin {
     pub(crate) proven: Proven,
 }
 
-/// Somebody who is asked to approve a login.
+/// Someone who is asked to approve a login.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
 pub struct Approver {
-    /// The person.
+    /// The user.
     #[n(0)]
     pub user: UserId,
-    /// The person's epoch: a disable or a lock voids the link and the approval for good.
+    /// The user's epoch: a disable or a lock voids the link and the approval permanently.
     #[n(1)]
     pub epoch: u32,
-    /// Whether the person approves. It can be said only once.
+    /// Whether the user approves. It can be said only once.
     #[n(2)]
     pub approves: Option<bool>,
 }
@@ -165,7 +165,7 @@ pub struct Approver {
 pub(crate) struct Proven {
     #[n(0)]
     pub request: Fingerprint,
-    /// What stays the same if a device signs the request anew.
+    /// What stays the same if a device signs the request again.
     #[n(1)]
     pub resent: Option<Fingerprint>,
     #[n(2)]
@@ -191,9 +191,9 @@ pub(crate) struct Proven {
 pub enum ApprovalStage {
     /// Answers are missing, and can still be given.
     Open,
-    /// Enough people have approved.
+    /// Enough users have approved.
     Approved,
-    /// Somebody has denied.
+    /// Someone has denied.
     Denied,
     /// The user, the client or the application has changed.
     Void,
@@ -226,12 +226,12 @@ impl WaitingLogin {
         self.approvers.iter().filter(counts).map(|approver| approver.user)
     }
 
-    /// This person among those who are asked.
+    /// This user among those who are asked.
     pub fn approver(&self, user: UserId) -> Option<&Approver> {
         self.approvers.iter().find(|approver| approver.user == user)
     }
 
-    /// Whether this person can answer now.
+    /// Whether this user can answer now.
     pub fn asks(&self, state: &State, user: UserId, now_ms: u64) -> bool {
         let may = |one: &Approver| one.approves.is_none() && self.admits(state, one, now_ms);
         self.approver(user).is_some_and(may) && self.stage(state, now_ms) == ApprovalStage::Open

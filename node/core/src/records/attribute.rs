@@ -72,7 +72,7 @@ impl AttributeKind {
         !matches!(self, AttributeKind::CallingStationId | AttributeKind::NasIdentifier)
     }
 
-    /// A value as people write it: addresses and numbers in their usual form, everything else as UTF-8. None if it
+    /// A value as administrators write it: addresses and numbers in their usual form, everything else as UTF-8. None if it
     /// cannot be written.
     pub fn text(self, value: &[u8]) -> Option<String> {
         match self {

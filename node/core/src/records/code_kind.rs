@@ -25,7 +25,7 @@ pub enum CodeKind {
     Temporary,
     /// Sent as a text message.
     Sms,
-    /// Sent by mail.
+    /// Sent by email.
     Email,
     /// Read out in a phone call.
     Voice,
@@ -37,7 +37,7 @@ pub enum CodeKind {
     Qr = 21,
     /// Signed by a passkey, in a browser.
     Passkey = 27,
-    /// A link that is mailed to the address of an [`CodeKind::Email`] token.
+    /// A link that is emailed to the address of an [`CodeKind::Email`] token.
     Link = 28,
 }
 

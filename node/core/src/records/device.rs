@@ -61,7 +61,7 @@ pub struct Device {
     /// The digest by which its secret is recognised.
     #[n(2)]
     pub digest: DeviceDigest,
-    /// The name that people know it by; may be empty.
+    /// The name that users know it by; may be empty.
     #[n(3)]
     pub name: Box<str>,
     /// When it was trusted, in ms since 1970.

@@ -11,10 +11,10 @@ pub struct KeysInUse {
     /// Keys with lower numbers are retired.
     #[n(1)]
     pub oldest: u32,
-    /// How long former keys are accepted at least, in ms, so that logins in progress can end.
+    /// How long previous keys are accepted at least, in ms, so that logins in progress can end.
     #[n(2)]
     pub grace_ms: u64,
-    /// The nodes whose log and snapshots hold nothing that a former key sealed.
+    /// The nodes whose log and snapshots hold nothing that a previous key sealed.
     #[n(3)]
     pub clean: Box<[NodeId]>,
 }
@@ -30,7 +30,7 @@ impl KeysInUse {
         }
     }
 
-    /// Whether former keys are still accepted.
+    /// Whether previous keys are still accepted.
     pub fn is_rotating(&self) -> bool {
         self.oldest < self.current
     }
@@ -56,7 +56,7 @@ impl Sealed {
         self.0.first_chunk().map_or(0, |number| u32::from_be_bytes(*number))
     }
 
-    /// Identifies the value, and is of no use to whoever has its key.
+    /// Identifies the value, and is of no use to anyone who has its key.
     pub fn digest(&self) -> [u8; 16] {
         crate::digest::digest_16(b"sealed value", &[&self.0])
     }

@@ -41,7 +41,7 @@ impl MalformedCidr {
     }
 }
 
-/// The unit in which addresses are counted: an IPv4 address, or the /64 of an IPv6 address, because whoever has one
+/// The unit in which addresses are counted: an IPv4 address, or the /64 of an IPv6 address, because anyone who has one
 /// IPv6 address has its whole /64.
 pub fn site_of(address: IpAddr) -> IpAddr {
     match address.to_canonical() {

@@ -48,7 +48,7 @@ impl PasswordRules {
         }
     }
 
-    /// How many former verifiers are kept besides the current one.
+    /// How many previous verifiers are kept besides the current one.
     pub(crate) fn former_kept(&self) -> usize {
         usize::from(self.history).saturating_sub(1)
     }

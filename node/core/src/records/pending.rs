@@ -32,7 +32,7 @@ pub struct Pending {
     /// What was done.
     #[n(6)]
     pub kind: ChangeKind,
-    /// The object's name; if the object was deleted, its former name.
+    /// The object's name; if the object was deleted, its previous name.
     #[n(7)]
     pub name: Box<str>,
     /// What is restored if the change is taken back.

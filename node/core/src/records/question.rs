@@ -30,7 +30,7 @@ pub struct PhoneQuestion {
     /// Whether the login shows a number that has to be entered on the phone.
     #[n(4)]
     pub is_numbered: bool,
-    /// Sum of the epochs of client and user: a disable or a lock voids the question for good.
+    /// Sum of the epochs of client and user: a disable or a lock voids the question permanently.
     #[n(5)]
     pub epochs: u32,
     /// The phone's answer. It can be given only once.
@@ -73,7 +73,7 @@ pub enum PhoneSays {
 }
 
 impl PhoneQuestion {
-    /// Are you calling the helpdesk? Numbered, so that the user cannot approve somebody else's call by habit.
+    /// Are you calling the helpdesk? Numbered, so that the user cannot approve someone else's call by habit.
     pub(crate) fn about_call(user: &User, now_ms: u64) -> Self {
         PhoneQuestion {
             client: ClientId(0),
@@ -87,7 +87,7 @@ impl PhoneQuestion {
         }
     }
 
-    /// Not numbered: whoever has scanned the code has seen the page.
+    /// Not numbered: anyone who has scanned the code has seen the page.
     pub(crate) fn about_scan(offer: &QrOffer, epochs: u32, now_ms: u64) -> Self {
         PhoneQuestion {
             client: offer.client,
@@ -101,7 +101,7 @@ impl PhoneQuestion {
         }
     }
 
-    /// Whether anybody who knows the password could have caused it.
+    /// Whether anyone who knows the password could have caused it.
     pub(crate) fn is_unbidden(&self) -> bool {
         !self.is_scanned && !self.is_about_call()
     }

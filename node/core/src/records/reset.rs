@@ -7,13 +7,13 @@ use crate::{
     records::{Token, User},
 };
 
-/// One attempt to reset a password. It looks the same whether or not anybody has the name.
+/// One attempt to reset a password. It looks the same whether or not anyone has the name.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
 pub struct Reset {
     /// The profile, and its revision at the beginning.
     #[n(0)]
     pub profile: (ResetProfileId, Revision),
-    /// Whom the PIN was sent to, if anybody.
+    /// Whom the PIN was sent to, if anyone.
     #[n(1)]
     pub claim: Option<ResetClaim>,
     /// How far it has come.

@@ -17,7 +17,7 @@ pub enum Role {
     #[n(0)]
     #[default]
     User,
-    /// Helps people who cannot log in.
+    /// Helps users who cannot log in.
     #[n(1)]
     Helpdesk,
     /// Reads everything, changes nothing.

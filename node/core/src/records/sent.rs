@@ -15,7 +15,7 @@ pub enum Channel {
     /// A text message.
     #[n(0)]
     Sms,
-    /// A mail.
+    /// An email.
     #[n(1)]
     Email,
     /// A phone call that reads the code out.
@@ -69,7 +69,8 @@ pub struct SentCode {
     pub login: Option<BegunLogin>,
 }
 
-/// A login that has begun, as a device may send it again: then it goes on, and nobody is sent or asked anything twice.
+/// A login that has begun, as a device may send it again: then it continues, and no one is sent or asked anything
+/// twice.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
 pub struct BegunLogin {
     /// What stays the same.

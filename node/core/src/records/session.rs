@@ -32,7 +32,7 @@ pub struct SessionRecord {
     /// The address from which it began.
     #[n(6)]
     pub source: IpAddr,
-    /// The browser, for people; may be empty.
+    /// A description of the browser; may be empty.
     #[n(7)]
     pub browser: Box<str>,
     /// The newest forms that were sent, in the order in which they were shown.
@@ -41,7 +41,7 @@ pub struct SessionRecord {
     /// The console's client, a portal's or a web application's. The session is worth nothing at any other.
     #[n(9)]
     pub client: ClientId,
-    /// The client's epoch when it began: a disable ends it for good.
+    /// The client's epoch when it began: a disable ends it permanently.
     #[n(10)]
     pub epoch: u32,
     /// The trusted browser that stood in for the codes. The session ends if it is revoked.

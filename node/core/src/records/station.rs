@@ -103,7 +103,7 @@ fn is_mac(text: &str) -> bool {
     is_shape && groups().all(is_group) && (separator.is_some() || text.bytes().any(|byte| byte.is_ascii_alphabetic()))
 }
 
-/// Digits, with the signs that people put between them. No dots: that may be an address with a mistake in it.
+/// Digits, with the signs that users put between them. No dots: that may be an address with a mistake in it.
 fn is_telephone(text: &str) -> bool {
     let is_sign = |byte: u8| matches!(byte, b'+' | b'-' | b'(' | b')' | b'/' | b' ' | b'*' | b'#');
     let digits = text.bytes().filter(u8::is_ascii_digit).count();

@@ -11,7 +11,7 @@ pub struct MessageText {
     /// The language tag, as [`crate::names::language`] writes it, such as `de` or `pt-br`.
     #[n(1)]
     pub language: Box<str>,
-    /// The subject of a mail; empty for the other channels.
+    /// The subject of an email; empty for the other channels.
     #[n(2)]
     pub subject: Box<str>,
     /// The text, with placeholders that the adapter defines.
@@ -22,7 +22,7 @@ pub struct MessageText {
     pub revision: Revision,
 }
 
-/// The language of messages to people whose own language has no text.
+/// The language of messages to users whose own language has no text.
 #[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
 pub struct DefaultLanguage {
     /// The language tag, as [`crate::names::language`] writes it.

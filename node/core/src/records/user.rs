@@ -97,7 +97,7 @@ pub struct User {
     /// Whether the user may trust devices.
     #[n(18)]
     pub trust: Trust,
-    /// The sealed verifiers of former local passwords, newest first; as many as the policy required when the last one
+    /// The sealed verifiers of previous local passwords, newest first; as many as the policy required when the last one
     /// was set.
     #[n(13)]
     pub former_passwords: Box<[Sealed]>,

@@ -29,9 +29,9 @@ use crate::{
 /// The three replies to a login.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ReplyKind {
-    /// The user is let in.
+    /// The user is accepted.
     Accept,
-    /// The user is not let in.
+    /// The user is not accepted.
     Reject,
     /// A code is asked for.
     Challenge,
@@ -50,7 +50,7 @@ pub struct Login<'a> {
 /// What a reply carries.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Reply {
-    /// The text for people.
+    /// The text for users.
     pub message: Option<Box<str>>,
     /// The attributes, in their order.
     pub attributes: Vec<SentAttribute>,

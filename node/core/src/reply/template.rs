@@ -123,7 +123,7 @@ fn separated(name: &str) -> (&str, &str) {
     }
 }
 
-/// The parts in their order. An open brace is a placeholder that nobody knows.
+/// The parts in their order. An open brace is a placeholder that no one knows.
 fn parts(template: &str) -> impl Iterator<Item = Part<'_>> {
     let mut rest = template;
     std::iter::from_fn(move || {

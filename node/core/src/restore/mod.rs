@@ -10,12 +10,12 @@
 //! only the password, applications no longer let users without a token through, and first tokens require a registration
 //! code, at portals too. Nor does a mailbox alone reset a password any more.
 //!
-//! The new cluster has a new ID and a new CA, so that remains of the former one can neither talk to it nor be mistaken
-//! for it. The numbers of the former nodes are removed and never reused. The audit continues from the backup's head.
-//! Segments that were closed earlier stay with the former cluster: the chain begins at the open one, as if a retention
-//! rule had dropped them.
+//! The new cluster has a new ID and a new CA, so that remains of the previous one can neither talk to it nor be
+//! mistaken for it. The numbers of the previous nodes are removed and never reused. The audit continues from the
+//! backup's head. Segments that were closed earlier stay with the previous cluster: the chain begins at the open one,
+//! as if a retention rule had dropped them.
 //!
-//! If the former cluster's audit of the time after the backup is available, it is taken into account too ([`Since`]).
+//! If the previous cluster's audit of the time after the backup is available, it is taken into account too ([`Since`]).
 //!
 //! A node that has survived the majority of its cluster knows as little about what happened without it, so a recovery
 //! takes the same way ([`Survival`]).

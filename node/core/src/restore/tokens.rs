@@ -75,7 +75,7 @@ fn after(token: &Token, revision: Revision, state: &State, since: &Since, window
         }
         // A static code never changes; sent codes are void already.
         TokenKind::Static | TokenKind::Sent { .. } => RestoreEffect::Unaffected,
-        // Its answers were for ceremonies of the former cluster.
+        // Its answers were for ceremonies of the previous cluster.
         TokenKind::Passkey => RestoreEffect::Unaffected,
     };
     if matches!(fate, RestoreEffect::UsedUp) {

@@ -17,7 +17,7 @@ impl State {
         self.memory.waiting.find(&(user, client))
     }
 
-    /// The logins that this person was asked to approve, open or not.
+    /// The logins that this user was asked to approve, open or not.
     pub fn logins_put_to(&self, approver: UserId) -> impl Iterator<Item = &WaitingLogin> {
         let all = (approver, UserId(0), ClientId(0))..=(approver, UserId(u64::MAX), ClientId(u64::MAX));
         let keys = self.memory.approvers.rows().range(all);
@@ -38,7 +38,7 @@ impl State {
         (waiting.proven.request == judged.fingerprint || is_resent).then_some(waiting)
     }
 
-    /// What stays the same if a device signs this request anew. API clients name their repetitions.
+    /// What stays the same if a device signs this request again. API clients name their repetitions.
     pub(crate) fn resent_as(&self, judged: &Judged) -> Option<Fingerprint> {
         let client = self
             .client(judged.client)

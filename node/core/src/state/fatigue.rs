@@ -1,4 +1,4 @@
-//! Push fatigue: whoever knows a password must not be able to ask its user's phones until one approves.
+//! Push fatigue: anyone who knows a password must not be able to ask its user's phones until one approves.
 //!
 //! Questions and denials add to the *strain* on a user. At [`limits::STRAIN_MAX`] the phones are quiet: no login asks
 //! them. The strain ends [`limits::QUIET_MS`] after it last rose, and with an approval, an unlock or a new password.

@@ -252,7 +252,7 @@ impl Memory {
         self.send_counts.find(&count).copied().unwrap_or(0)
     }
 
-    /// Replaces the token's former code, and counts the message.
+    /// Replaces the token's previous code, and counts the message.
     pub fn queue(&mut self, code: SentCode, dispatch: Dispatch, counts: &[SendCount], now_ms: u64) {
         self.put_dispatch(code.request, dispatch, now_ms);
         let expires_ms = code.expires_ms.saturating_add(limits::SENT_CODE_MEMORY_MS);

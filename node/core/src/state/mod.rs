@@ -76,7 +76,7 @@ pub struct State {
     api_token_names: OrdMap<Box<str>, ApiTokenId>,
     networks: Networks,
     stock: OrdSet<TokenId>,
-    /// Keyed by directory and the person's ID there.
+    /// Keyed by directory and the user's ID there.
     people: OrdMap<(DirectoryId, Box<str>), UserId>,
     /// Users who are super admins and can log in.
     super_admins: OrdSet<UserId>,
@@ -437,7 +437,7 @@ impl State {
         self.texts.values()
     }
 
-    /// The language of messages to people whose own language has no text.
+    /// The language of messages to users whose own language has no text.
     pub fn default_language(&self) -> &DefaultLanguage {
         &self.default_language
     }

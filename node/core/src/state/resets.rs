@@ -132,7 +132,7 @@ impl State {
     }
 }
 
-/// Whether whoever has read the PIN cannot have such a code as well. Staff need one that is not sent at all, because
+/// Whether reading the PIN gives no access to such a code as well. Staff need one that is not sent at all, because
 /// lesser administrators manage the gateways. A new kind is left out until it is added here.
 fn is_apart(kind: CodeKind, pin_by: Channel, user: &User) -> bool {
     use CodeKind::*;
@@ -150,7 +150,7 @@ impl SendCount {
         SendCount(digest_16(b"resets", &[&self.0]))
     }
 
-    /// Those of this address, and those of all. They use up no resets: people may share an address with a robot.
+    /// Those of this address, and those of all. They use up no resets: users may share an address with a robot.
     pub(crate) fn of_failed_captchas(source: IpAddr, now_ms: u64) -> [Self; 2] {
         let day = (now_ms / limits::DAY_MS).to_be_bytes();
         [site_of(source).to_string(), String::new()]

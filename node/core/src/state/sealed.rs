@@ -23,7 +23,7 @@ pub enum SealedPlace {
     /// The key of the cluster's CA.
     #[n(0)]
     Authority,
-    /// A user's password, or a former one.
+    /// A user's password, or a previous one.
     #[n(1)]
     Password(#[n(0)] UserId),
     /// A user's PIN.

@@ -49,7 +49,7 @@ impl State {
         self.memory.session_offers.find_at(&key, now_ms)
     }
 
-    /// Sessions keep the end that the former settings gave them, so that longer limits bring none back.
+    /// Sessions keep the end that the previous settings gave them, so that longer limits bring none back.
     pub(crate) fn put_console(&mut self, settings: ConsoleSettings) {
         let former = std::mem::replace(&mut self.console, settings);
         self.memory.sessions.revise(|session| {

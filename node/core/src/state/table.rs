@@ -84,7 +84,7 @@ impl<K: Digits, V: Clone> Table<K, V> {
         }
     }
 
-    /// Returns the former value.
+    /// Returns the previous value.
     pub fn insert(&mut self, key: K, value: V) -> Option<V> {
         let former = self.root.insert(key, value, 0);
         self.len += usize::from(former.is_none());

@@ -1,6 +1,6 @@
 //! Tickets that were used up, until they expire.
 //!
-//! Strangers can fill this table, and must not lock anybody out by that. So a full table forgets the ticket that
+//! Strangers can fill this table, and must not lock anyone out by that. So a full table forgets the ticket that
 //! expires first, and takes none that expires as early: nothing works twice, and a fresh ticket still works.
 
 use crate::{

@@ -5,7 +5,7 @@
 //! - An end that can have been set by the right time stays. Any other was set by the wrong one, and keeps only what was
 //!   left of it: no lock and no trust lasts longer than it may, and what had ended has ended.
 //! - What has happened has happened by now.
-//! - Dates that people choose stay: the validity of a token, the end of a migration.
+//! - Dates that users choose stay: the validity of a token, the end of a migration.
 //!
 //! Caveat: this reads all users and tokens, which takes about a second for a million of them. No login is answered
 //! before it anyway.

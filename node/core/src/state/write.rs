@@ -310,7 +310,7 @@ impl State {
     }
 }
 
-/// A person who has no ID in the directory is keyed by the ID here.
+/// A user who has no ID in the directory is keyed by the ID here.
 fn person_key(user: &User, origin: &Origin) -> (DirectoryId, Box<str>) {
     let key = match origin.unique_id.is_empty() {
         true => user.id.to_string().into(),

@@ -120,7 +120,7 @@ fn can_be_asked(state: &State, approver: &User, now_ms: u64) -> bool {
 }
 
 impl User {
-    /// The directory's mail address, unless a token says better: one that is disabled bars the mailbox.
+    /// The directory's email address, unless a token says better: one that is disabled bars the mailbox.
     pub fn listed_mail(&self, state: &State) -> Option<&str> {
         let has_token = state
             .tokens_of(self.id)

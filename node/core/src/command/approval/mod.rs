@@ -48,7 +48,7 @@ pub enum ApprovalStep {
     /// Claims, by a random number, the right to tell the approvers. The outcome names the first claim.
     #[n(0)]
     Announce(#[n(0)] CodeId),
-    /// The mail to this approver was not sent.
+    /// The email to this approver was not sent.
     #[n(1)]
     Unsent(#[n(0)] UserId),
     /// An approver answers. Repeating the same answer changes nothing.

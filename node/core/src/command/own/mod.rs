@@ -2,7 +2,7 @@
 //! by the node that the browser asks, which has compared the codes and has checked that the session is fresh.
 //!
 //! What a session may do is decided here ([`Owner`]), so a page that was opened before a token was blocked, or before
-//! somebody else registered a first factor, achieves nothing.
+//! someone else registered a first factor, achieves nothing.
 
 mod factors;
 mod owner;
@@ -72,10 +72,10 @@ pub enum Own {
     /// Sets the language of messages.
     #[n(7)]
     ChooseLanguage(#[n(0)] Box<str>),
-    /// Reports that the login with this number in the audit was somebody else's. Ends all sessions and all trust.
+    /// Reports that the login with this number in the audit was someone else's. Ends all sessions and all trust.
     #[n(8)]
     DisownLogin(#[n(0)] u64),
-    /// Somebody else has the token that the awaited one is to replace. It stops working now, not when that is in use.
+    /// Someone else has the token that the awaited one is to replace. It stops working now, not when that is in use.
     #[n(9)]
     DisownReplaced(#[n(0)] TokenId),
 }
@@ -132,7 +132,7 @@ impl Owner<'_> {
     }
 }
 
-/// A user says that a login was somebody else's; `seq` is its number in the audit, if it has one yet.
+/// A user says that a login was someone else's; `seq` is its number in the audit, if it has one yet.
 pub(crate) fn disowned(state: &State, actor: Actor, node: NodeId, user: &User, seq: Option<u64>) -> Vec<Event> {
     let login = |seq| Difference {
         setting: "login".into(),

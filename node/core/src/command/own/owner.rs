@@ -98,7 +98,7 @@ impl<'a> Owner<'a> {
     /// One of the user's tokens.
     ///
     /// # Errors
-    /// [`Refusal::NotFound`], also for somebody else's.
+    /// [`Refusal::NotFound`], also for someone else's.
     pub fn token(&self, id: TokenId) -> Result<&'a Token, Refusal> {
         self.tokens().find(|token| token.id == id).ok_or(Refusal::NotFound)
     }

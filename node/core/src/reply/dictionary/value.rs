@@ -1,4 +1,4 @@
-//! Values as people write them, and as they are in a packet.
+//! Values as administrators write them, and as they are in a packet.
 
 use std::net::{Ipv4Addr, Ipv6Addr};
 
@@ -76,7 +76,7 @@ impl Definition {
         Ok(value.into())
     }
 
-    /// The tag and the value of an attribute in a packet, to be read by people.
+    /// The tag and the value of an attribute in a packet, in readable form.
     pub fn decode(&self, value: &[u8]) -> (Option<u8>, String) {
         let (tag, value) = match (self.is_tagged, self.kind, value) {
             (true, Kind::Number, [tag, low @ ..]) if low.len() == 3 => {
