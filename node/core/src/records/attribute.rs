@@ -72,8 +72,7 @@ impl AttributeKind {
         !matches!(self, AttributeKind::CallingStationId | AttributeKind::NasIdentifier)
     }
 
-    /// A value as administrators write it: addresses and numbers in their usual form, everything else as UTF-8. None if it
-    /// cannot be written.
+    /// A value as text: addresses and numbers in their usual form, everything else as UTF-8. None if it has none.
     pub fn text(self, value: &[u8]) -> Option<String> {
         match self {
             AttributeKind::NasIpAddress | AttributeKind::FramedIpAddress => {
