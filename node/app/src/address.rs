@@ -6,6 +6,7 @@ use quorate_address::{MailAddress, Phone, significant_digits};
 use quorate_core::{Channel, State, User};
 use quorate_message::{Message, msg};
 
+use crate::directory_user::directory_of;
 use crate::ports::Directories;
 
 /// The address as it is sealed: a phone number as plus sign and digits (E.164), or an email address with an ASCII
@@ -20,11 +21,7 @@ pub(crate) fn normal(channel: Channel, typed: &str, country: &str) -> Option<Str
 /// The country code for the number that a user's directory lists; empty for none. The policy's does not apply: a
 /// directory may span several countries, and no one would see that a code goes to a stranger.
 pub(crate) fn directory_country(directories: &dyn Directories, state: &State, user: &User) -> String {
-    let directory = user
-        .origin
-        .as_ref()
-        .and_then(|origin| state.directory(origin.directory));
-    directory.map_or_else(String::new, |directory| directories.default_country(directory))
+    directory_of(state, user).map_or_else(String::new, |directory| directories.default_country(directory))
 }
 
 /// The policy's country code for numbers that are entered without one; empty for none.
@@ -61,12 +58,12 @@ pub(crate) fn hint(channel: Channel, address: &str) -> String {
 }
 
 /// An email address to look for among stored ones. Directories and earlier versions store them as they were typed.
-pub(crate) struct SoughtMail {
+pub(crate) struct SoughtEmail {
     address: String,
     hint: String,
 }
 
-impl SoughtMail {
+impl SoughtEmail {
     pub(crate) fn new(typed: &str) -> Option<Self> {
         let address = normal(Channel::Email, typed, "")?;
         let hint = hint(Channel::Email, &address);
@@ -161,7 +158,7 @@ mod tests {
         assert!(SoughtNumber::new("8 916 123-45-67", "7").unwrap().is("+79161234567"));
         let spellings = ["o'brien@xn--bcher-kva.example", "O’Brien@bücher.example"];
         for (typed, stored) in spellings.into_iter().zip(spellings.into_iter().rev()) {
-            let sought = SoughtMail::new(typed).unwrap();
+            let sought = SoughtEmail::new(typed).unwrap();
             assert!(
                 sought.is(stored) && sought.fits_hint(&hint(Channel::Email, stored)),
                 "{typed}"

@@ -68,13 +68,11 @@ impl<K: Eq + Hash> Buckets<K> {
 
     /// Takes one from a key's bucket. False if it is empty.
     pub fn take(&mut self, key: K, now_ms: u64) -> bool {
-        let (rate, full) = (
-            self.rate,
-            Bucket {
-                millis: self.rate.full(),
-                at_ms: now_ms,
-            },
-        );
+        let rate = self.rate;
+        let full = Bucket {
+            millis: rate.full(),
+            at_ms: now_ms,
+        };
         if !self.buckets.contains_key(&key) && self.buckets.len() >= self.max {
             self.sweep(now_ms);
             if self.buckets.len() >= self.max {

@@ -15,31 +15,20 @@ use quorate_core::command::ReportMessage;
 use quorate_core::login::NewCode;
 use quorate_core::method::{self, SALT_BYTES};
 use quorate_core::{
-    Asker, Channel, CodeId, Command, Fingerprint, NodeId, Outcome, Report, SentCode, Token, TokenId,
-    limits as core_limits,
+    Asker, Channel, CodeId, Command, Fingerprint, Outcome, Report, SentCode, Token, TokenId, limits as core_limits,
 };
-use quorate_seal::{Aad, Field, KeyRing, NONCE_LEN, SealError};
+use quorate_seal::{Aad, Field, SealError};
 use tokio::time::{Instant, sleep_until};
 use zeroize::Zeroizing;
 
 use crate::limits;
-use crate::phones::Waker;
-use crate::ports::{
-    Clock, Delivery, Deps, Directories, Entropy, Message, Notifier, Occasion, Replica, Wording, random,
-};
-use crate::propose::propose_until_known;
+use crate::phones;
+use crate::ports::{Delivery, Deps, Message, Occasion, Wording, aad};
 
 /// Generates codes and has them sent.
 #[derive(Clone)]
 pub(crate) struct Courier {
-    replica: Arc<dyn Replica>,
-    keys: Arc<KeyRing>,
-    clock: Arc<dyn Clock>,
-    entropy: Arc<dyn Entropy>,
-    notifier: Arc<dyn Notifier>,
-    directories: Arc<dyn Directories>,
-    node: NodeId,
-    pub(crate) waker: Waker,
+    deps: Deps,
     notices: Arc<notices::Queue>,
 }
 
@@ -52,14 +41,7 @@ pub(crate) struct Draft {
 impl Courier {
     pub(crate) fn new(deps: &Deps) -> Self {
         Self {
-            replica: deps.replica.clone(),
-            keys: deps.keys.clone(),
-            clock: deps.clock.clone(),
-            entropy: deps.entropy.clone(),
-            notifier: deps.notifier.clone(),
-            directories: deps.directories.clone(),
-            node: deps.node,
-            waker: Waker::new(deps),
+            deps: deps.clone(),
             notices: Arc::default(),
         }
     }
@@ -69,19 +51,13 @@ impl Courier {
     /// # Errors
     /// [`SealError`] if the address cannot be opened with this node's key.
     pub(crate) fn draft(&self, token: &Token, channel: Channel) -> Result<Draft, SealError> {
-        let aad = Aad {
-            field: Field::TokenSecret,
-            record: token.id.0,
-        };
-        let address = self.keys.open(aad, token.secret.as_bytes())?;
-        let address = Zeroizing::new(String::from_utf8_lossy(&address).into_owned());
-        let id = CodeId(u64::from_be_bytes(random(&*self.entropy)));
+        let address = self.address(token)?;
+        let id = CodeId(u64::from_be_bytes(self.deps.random()));
         let code = self.digits();
-        let salt: [u8; SALT_BYTES] = random(&*self.entropy);
+        let salt: [u8; SALT_BYTES] = self.deps.random();
         let verifier = Zeroizing::new(method::verifiers(salt, [code.as_bytes()]));
-        let nonce: [u8; NONCE_LEN] = random(&*self.entropy);
-        let sealed = self.keys.seal(nonce, code_aad(id), &verifier);
-        let state = self.replica.state();
+        let sealed = self.deps.seal(code_aad(id), &verifier);
+        let state = self.deps.state();
         let user = state.user(token.user);
         Ok(Draft {
             new: NewCode {
@@ -104,22 +80,27 @@ impl Courier {
         })
     }
 
+    /// The address in a token whose codes are sent.
+    pub(crate) fn address(&self, token: &Token) -> Result<Zeroizing<String>, SealError> {
+        let address = self.deps.open_token(token)?;
+        Ok(Zeroizing::new(String::from_utf8_lossy(&address).into_owned()))
+    }
+
     /// Creates a question for a phone, with the number that the login may display: two digits, which are easy to
     /// remember at a glance. Sends nothing.
     pub(crate) fn question(&self) -> NewCode {
-        let id = CodeId(u64::from_be_bytes(random(&*self.entropy)));
-        let number = Zeroizing::new((10 + u64::from_be_bytes(random(&*self.entropy)) % 90).to_string());
-        let nonce: [u8; NONCE_LEN] = random(&*self.entropy);
+        let id = CodeId(u64::from_be_bytes(self.deps.random()));
+        let number = Zeroizing::new((10 + u64::from_be_bytes(self.deps.random()) % 90).to_string());
         NewCode {
             id,
-            verifier: self.keys.seal(nonce, code_aad(id), number.as_bytes()).into(),
+            verifier: self.deps.seal(code_aad(id), number.as_bytes()).into(),
             prefix: None,
         }
     }
 
     /// Wakes a phone. Only the node whose question was queued does that.
     pub(crate) fn wake(&self, phone: &Token) {
-        self.waker.wake(phone);
+        phones::wake(&self.deps, phone);
     }
 
     /// Sends a code in the background if the cluster has confirmed it. The login asks the user for the code without
@@ -143,7 +124,7 @@ impl Courier {
                 ..message
             };
         };
-        let state = self.replica.state();
+        let state = self.deps.state();
         let application = state.application(judged.application);
         let client = state.client(judged.client);
         Message {
@@ -167,12 +148,11 @@ impl Courier {
         let command = Command::ReportMessage(ReportMessage {
             request,
             code,
-            node: self.node,
+            node: self.deps.node,
             report,
             attempts,
         });
-        let deadline = Instant::now() + limits::ADMINISTRATION_DEADLINE;
-        if let Err(error) = propose_until_known(&*self.replica, &command, deadline).await {
+        if let Err(error) = self.deps.submit(&command).await {
             tracing::warn!(%code, %error, "the delivery result of a code could not be recorded in the audit");
         }
     }
@@ -185,9 +165,8 @@ impl Courier {
         let last_try = begun + (life * 3 / 4).min(limits::RESEND_MAX);
         let (mut attempts, mut pause) = (0_u8, limits::RESEND_PAUSE_MIN);
         loop {
-            let tried = self
-                .try_gateways(&message, Instant::now() + limits::CARRY_DEADLINE)
-                .await;
+            let deadline = Instant::now() + limits::CARRY_DEADLINE;
+            let tried = self.try_gateways(&message, deadline).await;
             attempts = attempts.saturating_add(tried.attempts);
             let tried = Delivery { attempts, ..tried };
             let wait = tried.retry_after.map(|wait| wait.max(pause));
@@ -220,15 +199,15 @@ impl Courier {
     }
 
     async fn try_gateways(&self, message: &Message, deadline: Instant) -> Delivery {
-        let state = self.replica.state();
+        let state = self.deps.state();
         let gateways: Vec<_> = state.gateways().cloned().collect();
         let wording = Wording::of(&state);
-        self.notifier.send(&gateways, &wording, message, deadline).await
+        self.deps.notifier.send(&gateways, &wording, message, deadline).await
     }
 
     /// Whether a code can still be used, as far as this node knows: the user may have requested another.
     fn still_counts(&self, code: CodeId, request: Fingerprint, token: TokenId) -> bool {
-        let state = self.replica.state();
+        let state = self.deps.state();
         let is_behind = state.dispatch(request).is_none();
         is_behind || state.sent_code(token).is_some_and(|sent| sent.id == code)
     }
@@ -237,38 +216,27 @@ impl Courier {
     /// them.
     pub(crate) fn prefix(&self, channel: Channel, address: &str) -> Option<[u8; 16]> {
         let region: String = address.chars().take(limits::PREFIX_CHARS).collect();
+        let keys = &self.deps.keys;
+        let digest = || keys.digest_proof(keys.current_id(), b"telephone prefix", 0, region.as_bytes());
         match channel {
             Channel::Email => None,
-            Channel::Sms | Channel::Voice => {
-                Some(
-                    self.keys
-                        .digest_proof(self.keys.current_id(), b"telephone prefix", 0, region.as_bytes()),
-                )
-            }
+            Channel::Sms | Channel::Voice => Some(digest()),
         }
     }
 
     /// Digits without noticeable bias: compared with 64 random bits, the effect of the modulo is negligible.
     pub(crate) fn digits(&self) -> Zeroizing<String> {
         let digits = core_limits::SENT_CODE_DIGITS;
-        let number = u64::from_be_bytes(random(&*self.entropy)) % 10u64.pow(digits as u32);
+        let number = u64::from_be_bytes(self.deps.random()) % 10u64.pow(digits as u32);
         Zeroizing::new(format!("{number:0digits$}"))
     }
 
     /// The verifier of a code that was sent, or the number of a phone question.
     pub(crate) fn open_verifier(&self, sent: &SentCode) -> Result<Zeroizing<Vec<u8>>, SealError> {
-        self.keys.open(code_aad(sent.id), sent.verifier.as_bytes())
-    }
-
-    /// The current time in ms since 1970.
-    pub(crate) fn now_ms(&self) -> u64 {
-        self.clock.now_ms()
+        self.deps.keys.open(code_aad(sent.id), sent.verifier.as_bytes())
     }
 }
 
 const fn code_aad(id: CodeId) -> Aad {
-    Aad {
-        field: Field::SentCode,
-        record: id.0,
-    }
+    aad(Field::SentCode, id.0)
 }

@@ -8,15 +8,13 @@
 
 use quorate_core::command::{NotePasswordChange, RecentPassword};
 use quorate_core::{Command, Directory, Level, Outcome, User, UserId};
-use quorate_seal::{Aad, Field, PasswordVerifier};
+use quorate_seal::{Field, PasswordVerifier};
 use tokio::time::Instant;
 use zeroize::Zeroizing;
 
 use crate::hash_queue::HashLane;
-use crate::limits;
 use crate::passwords::in_normal_form;
-use crate::ports::{ChosenBy, Deps, NotChanged, random};
-use crate::propose::propose_until_known;
+use crate::ports::{ChosenBy, Deps, NotChanged, aad};
 
 /// Sets passwords in directories. The caller orders the change in the log first, and concludes it afterwards.
 #[derive(Clone)]
@@ -55,7 +53,7 @@ impl DirectoryPasswords {
             user: user.0,
             ..HashLane::ADMINISTRATION
         };
-        let (password, salt) = (in_normal_form(new.as_bytes()), random(&*self.0.entropy));
+        let (password, salt) = (in_normal_form(new.as_bytes()), self.0.random());
         let hashed = self.0.hashes.compute(lane, password, salt, deadline).await;
         hashed.map_err(|_| NotChanged::Unavailable("this node is too busy to hash the password".to_owned()))
     }
@@ -67,10 +65,7 @@ impl DirectoryPasswords {
         set_ms: u64,
         by: ChosenBy<'_>,
     ) -> Result<(), NotChanged> {
-        let Deps {
-            keys, entropy, replica, ..
-        } = &self.0;
-        let sealed = keys.seal(random(&**entropy), recent_password_aad(user), &verifier.encode());
+        let sealed = self.0.seal(aad(Field::RecentPassword, user.0), &verifier.encode());
         let command = Command::NotePasswordChange(NotePasswordChange {
             user,
             password: Some(RecentPassword {
@@ -79,20 +74,11 @@ impl DirectoryPasswords {
             }),
             voids_proofs: matches!(by, ChosenBy::Administrator),
         });
-        let deadline = Instant::now() + limits::ADMINISTRATION_DEADLINE;
-        let proposed = propose_until_known(&**replica, &command, deadline).await;
-        match proposed.map(|proposed| proposed.outcome) {
+        match self.0.submit(&command).await.map(|proposed| proposed.outcome) {
             Ok(Outcome::Done { .. }) => Ok(()),
             other => Err(NotChanged::Unknown(format!(
                 "the password is set, but the previous one may work for another hour: {other:?}"
             ))),
         }
-    }
-}
-
-pub(crate) fn recent_password_aad(user: UserId) -> Aad {
-    Aad {
-        field: Field::RecentPassword,
-        record: user.0,
     }
 }

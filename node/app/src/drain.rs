@@ -75,7 +75,7 @@ impl Drain {
         self.advance(|stage| stage != DrainStage::Stopping, DrainStage::Serving);
     }
 
-    /// Goes on to `next` if the present stage is still one that `follows` accepts.
+    /// Advances to `next` if the present stage is still one that `follows` accepts.
     pub fn advance(&self, follows: impl FnOnce(DrainStage) -> bool, next: DrainStage) {
         self.stage.send_if_modified(|stage| {
             let moves = follows(*stage);

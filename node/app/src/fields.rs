@@ -70,7 +70,7 @@ impl<S: Settings> Draft<S> {
     /// The settings, if all could be read and break no rule.
     pub(crate) fn check(self, state: &State) -> Result<S, Vec<FieldError>> {
         let Draft { settings, mut errors } = self;
-        errors.judge(settings.check(state));
+        errors.add_violations(settings.check(state));
         errors.finish().map(|()| settings)
     }
 }
@@ -99,7 +99,7 @@ impl FieldErrors {
     }
 
     /// Adds the rules that settings break. Of a field that could not be read, that is all there is to say.
-    pub(crate) fn judge(&mut self, violations: Violations) {
+    pub(crate) fn add_violations(&mut self, violations: Violations) {
         let whole = |field: &str| field.split('[').next().unwrap_or_default().to_owned();
         let unread: Vec<String> = self.0.iter().map(|error| whole(&error.field)).collect();
         let found = violations.into_iter().map(FieldError::from);
@@ -117,24 +117,16 @@ impl FieldErrors {
     /// Checks the name of anything but a user: printable, not too long, and not empty unless that is allowed.
     pub(crate) fn check_label(&mut self, field: &str, text: &str, may_be_empty: bool) {
         let max = quorate_core::limits::NAME_BYTES;
-        self.require(
-            may_be_empty || !text.is_empty(),
-            field,
-            msg::is_empty(),
-            msg::enter_name(),
-        );
-        self.require(
-            text.len() <= max,
-            field,
-            msg::is_too_long(),
-            msg::use_at_most_utf8_bytes(max),
-        );
-        self.require(
-            text.trim() == text && !text.chars().any(char::is_control),
-            field,
-            msg::has_control_character_or_space(),
-            msg::use_printable_characters(),
-        );
+        if text.is_empty() && !may_be_empty {
+            self.add(field, msg::is_empty(), msg::enter_name());
+        }
+        if text.len() > max {
+            self.add(field, msg::is_too_long(), msg::use_at_most_utf8_bytes(max));
+        }
+        if text.trim() != text || text.chars().any(char::is_control) {
+            let hint = msg::use_printable_characters();
+            self.add(field, msg::has_control_character_or_space(), hint);
+        }
     }
 
     /// Checks the number of entries in a list.
@@ -145,12 +137,9 @@ impl FieldErrors {
     /// Parses a language tag and returns it in canonical spelling.
     pub(crate) fn check_language(&mut self, field: &str, typed: &str) -> Option<Box<str>> {
         let language = names::language(typed);
-        self.require(
-            language.is_some(),
-            field,
-            msg::is_not_a_language(),
-            msg::use_language_tag(),
-        );
+        if language.is_none() {
+            self.add(field, msg::is_not_a_language(), msg::use_language_tag());
+        }
         language
     }
 

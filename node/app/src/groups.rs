@@ -27,18 +27,16 @@ pub(crate) fn group_with_keys(state: &State, typed: &str) -> Group {
     });
     let (directory, rest) = qualified.map_or((None, typed), |(id, rest)| (Some(id), rest));
     let entry = canonical(rest).as_deref().map(GroupKeys::digest);
-    let folded = folded(typed);
-    Group::new(
-        typed,
-        GroupKeys {
-            entry,
-            folded,
-            directory,
-        },
-    )
+    let keys = GroupKeys {
+        entry,
+        folded: folded(typed),
+        directory,
+    };
+    Group::new(typed, keys)
 }
 
-/// A group that a directory lists. One whose name cannot be stored gets a repaired name, so that its entry still counts.
+/// A group that a directory lists. One whose name cannot be stored gets a repaired name, so that its entry still
+/// counts.
 pub(crate) fn listed_group(level: Level, name: &str, dn: &str) -> Group {
     let name = name.replace(char::is_control, "\u{fffd}");
     let name = name[..name.floor_char_boundary(quorate_core::limits::NAME_BYTES)].trim_matches(' ');
@@ -137,11 +135,8 @@ mod tests {
     #[test]
     fn a_group_with_an_unusable_name_still_counts_by_its_entry() {
         let name = format!("a\n{}", "é".repeat(200));
-        assert!(quorate_core::names::is_label(&listed_group(
-            Level::THIRD,
-            &name,
-            "cn=a,dc=x"
-        )));
+        let group = listed_group(Level::THIRD, &name, "cn=a,dc=x");
+        assert!(quorate_core::names::is_label(&group));
         assert!(means("cn=a,dc=x", &name, "cn=a,dc=x"));
     }
 }

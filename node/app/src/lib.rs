@@ -25,6 +25,7 @@ mod client_secrets;
 mod counted;
 mod courier;
 mod directory_passwords;
+mod directory_user;
 mod drain;
 mod fields;
 mod geography;
@@ -39,7 +40,6 @@ mod networks;
 pub mod nodes;
 mod outages;
 mod passwords;
-mod person;
 mod phone_signature;
 mod phones;
 mod ports;
@@ -53,8 +53,6 @@ mod standstill;
 mod statistics;
 #[cfg(test)]
 mod testing;
-#[cfg(test)]
-mod testing_directory;
 mod turns;
 pub mod webauthn;
 
@@ -84,7 +82,7 @@ pub use quorate_seal::{Argon2idParts, ForeignHash, ForeignScheme, PasswordVerifi
 pub use received::received_text;
 pub use sessions::*;
 pub use standstill::Standstill;
-pub use statistics::{Dimension, LoginGroup, LoginQuestion, StatisticsError, count_logins};
+pub use statistics::{Dimension, LoginGroup, LoginQuery, StatisticsError, count_logins};
 pub use turns::{NoTurn, Turn, Turns};
 pub use webauthn::{
     Assertion, Attestation, ClientData, PasskeyChallenge, json as passkey_json, relying_party_of, user_handle,

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-/// Latest time for a reply to a login, counted from the arrival of its packet: the core refuses older judgements
+/// Latest time for a reply to a login, counted from the arrival of its packet: the core refuses older verdicts
 /// (`quorate_core::limits::JUDGEMENT_MS`), and a NAS has given up by then.
 pub const LOGIN_DEADLINE: Duration = Duration::from_secs(10);
 
@@ -28,7 +28,7 @@ pub const RANGES_PER_MARK: usize = 256;
 /// retry.
 pub const ADMINISTRATION_DEADLINE: Duration = Duration::from_secs(10);
 
-/// How long a page waits for a quorum to confirm its session: longer than an election, shorter than people's patience.
+/// How long a page waits for a quorum to confirm its session: longer than an election, shorter than users' patience.
 pub const SESSION_DEADLINE: Duration = Duration::from_secs(5);
 
 /// How long an answer of the login page can be redeemed, in seconds: one redirect, over a bad link and an election.
@@ -48,7 +48,7 @@ pub const DIRECTORY_CHANGE_DEADLINE: Duration = Duration::from_secs(10);
 /// changes.
 pub const PHONE_RESERVE: Duration = Duration::from_millis(1_500);
 
-/// How long a NAS waits for a phone if nobody has said so, and it is not as impatient as the defaults: five seconds and
+/// How long a NAS waits for a phone if no one has said so, and it is not as impatient as the defaults: five seconds and
 /// ten tries, as the guide recommends.
 pub const USUAL_PATIENCE: Duration = Duration::from_secs(50);
 
@@ -100,9 +100,10 @@ pub const PASSKEY_MAP_MEMBERS: u64 = 16;
 /// The least contrast of the accent colour with white: it leaves the 4.5 of WCAG 2.2 AA on tinted backgrounds.
 pub const ACCENT_CONTRAST: f64 = 5.4;
 
-/// How often a login is judged if the state changes in the meantime. Each time requires an administrative change to the
-/// very objects that the login depends on; four in ten seconds are no coincidence. Without a reply, the NAS asks again.
-pub const JUDGEMENTS_PER_LOGIN: u32 = 4;
+/// How often a login is evaluated if the state changes in the meantime. Each time requires an administrative change to
+/// the very objects that the login depends on; four in ten seconds are no coincidence. Without a reply, the NAS asks
+/// again.
+pub const EVALUATIONS_PER_LOGIN: u32 = 4;
 
 /// First pause before a command is proposed again if there is no leader. A failover takes a few hundred milliseconds.
 pub const RETRY_PAUSE_MIN: Duration = Duration::from_millis(10);
@@ -121,7 +122,7 @@ pub const PROPOSE_LONGEST_TRY: Duration = LOGIN_DEADLINE;
 /// How long an idle hash thread keeps its 19 MiB: throughout a busy hour, but not overnight.
 pub const HASH_MEMORY_KEPT: Duration = Duration::from_secs(5);
 
-/// Passwords of one user from one source that may wait to be hashed, in addition to the one in progress. A person has
+/// Passwords of one user from one source that may wait to be hashed, in addition to the one in progress. A user has
 /// one; a NAS that retries too eagerly has a few.
 pub const HASHES_WAITING_PER_USER: usize = 4;
 
@@ -149,7 +150,7 @@ pub const DIRECTORY_DELAY_MAX: Duration = Duration::from_secs(1);
 /// Burst of rejects that are committed for one client and source: a company's Monday morning through one gateway.
 pub const REJECT_BURST: u32 = 500;
 
-/// Sustained rate of rejects that are committed for one client and source, per second: far above what people mistype,
+/// Sustained rate of rejects that are committed for one client and source, per second: far above what users mistype,
 /// and less than 1 GB of log a month.
 pub const REJECTS_PER_SECOND: u32 = 10;
 
@@ -189,7 +190,7 @@ pub const IDEMPOTENCY_KEY_BYTES: std::ops::RangeInclusive<usize> = 16..=128;
 
 /// Buffer size for the digest of such a login, with all fields at their maximum, so that the buffer does not leave
 /// copies of the password behind when it grows.
-pub const INQUIRY_BYTES: usize = 4_096;
+pub const API_LOGIN_BYTES: usize = 4_096;
 
 /// Length of a local password in bytes. RFC 2865 section 5.2 carries 128, and in one-step logins a code of up to eight
 /// digits follows in the same field.
@@ -205,8 +206,8 @@ pub const GENERATED_SECRET_BYTES: usize = 15;
 /// Length of a token's seed in bytes. RFC 4226 section 4 requires 16 and recommends 20; SHA-512 uses 64.
 pub const SEED_BYTES: std::ops::RangeInclusive<usize> = 16..=64;
 
-/// Approximate size of one synchronisation command in bytes: half of a log entry, which leaves room for logins. The last
-/// user in it can add [`GROUP_BYTES_PER_USER`].
+/// Approximate size of one synchronisation command in bytes: half of a log entry, which leaves room for logins. The
+/// last user in it can add [`GROUP_BYTES_PER_USER`].
 pub const SYNC_BYTES_PER_COMMAND: usize = 128 * 1024;
 
 /// Size of the groups of one user in a command: 2,048 groups with names of usual length, and less than the other half
@@ -227,14 +228,14 @@ pub const LAST_READS: usize = 1_000_000;
 /// small office.
 pub const SYNC_LEAVERS: u64 = 10;
 
-/// The same as a percentage of the directory's users. If a company really loses a fifth of its people between two
-/// synchronisations, somebody knows about it; if a filter was mistyped, nobody does.
+/// The same as a percentage of the directory's users. If a company really loses a fifth of its staff between two
+/// synchronisations, someone knows about it; if a filter was mistyped, no one does.
 pub const SYNC_LEAVERS_PERCENT: u64 = 20;
 
 /// How often an unavailable directory is reported: a node may ask it a thousand times a second.
 pub const OUTAGE_NOTICE_INTERVAL: Duration = Duration::from_secs(60);
 
-/// People who could not become users that the result of a synchronisation names.
+/// Directory entries that could not become users and are named in the result of a synchronisation.
 pub const SYNC_REFUSALS_SHOWN: usize = 100;
 
 /// Users in one preview of relinking: about 2 MB in a response. The preview says how many are left for the next one.
@@ -243,17 +244,17 @@ pub const RELINKS_PER_PREVIEW: usize = 5_000;
 /// Default number of codes on a recovery sheet.
 pub const RECOVERY_CODES: u8 = 10;
 
-/// People, tokens or clients that a search lists: what fits on a screen. Whoever finds more types on.
+/// Users, tokens or clients that a search lists: what fits on a screen. A longer search text narrows the list.
 pub const FINDINGS: usize = 8;
 
-/// Records of a person that are read besides the logins to tell: changes and messages in between, and the earlier use
+/// Records of a user that are read besides the logins to tell: changes and messages in between, and the earlier use
 /// of a code, which is rarely more than a few attempts back.
 pub const STORY_LOOK_BACK: usize = 64;
 
 /// Accepted logins on a user's own page: about a week's.
 pub const OWN_ACCEPTS: usize = 10;
 
-/// Rejected ones. A few show that somebody is trying.
+/// Rejected ones. A few show that someone is trying.
 pub const OWN_REJECTS: usize = 5;
 
 /// How long the console shows that a user has reported a login, in ms: a week, which outlasts any holiday weekend.
@@ -265,7 +266,7 @@ pub const DISOWNED: usize = 20;
 /// Default lifetime of a temporary code: a working day and the following night.
 pub const TEMPORARY_LIFETIME: Duration = Duration::from_secs(24 * 3600);
 
-/// Default lifetime of a registration code: a letter takes a few days. The invitation mails name it.
+/// Default lifetime of a registration code: a letter takes a few days. The invitation emails state it.
 pub const REGISTRATION_LIFETIME: Duration = Duration::from_secs(7 * 86_400);
 
 /// Default number of times that a temporary code can be used.
@@ -279,12 +280,10 @@ pub const YUBIKEY_PRIVATE_ID_BYTES: usize = 6;
 /// Length of a join token's secret in bytes.
 pub const JOIN_TOKEN_SECRET_BYTES: usize = 32;
 
-/// Default lifetime of a join token: time for a coffee and a typing mistake.
-pub const JOIN_TOKEN_LIFETIME: Duration = Duration::from_secs(3600);
 /// Longest lifetime of a join token: the machine may still be in the post.
 pub const JOIN_TOKEN_LIFETIME_MAX: Duration = Duration::from_secs(7 * 24 * 3600);
 
-/// With less than this left, in ms, a node's certificate needs a person: its daily renewal has failed for two weeks.
+/// With less than this left, in ms, a node's certificate needs an operator: its daily renewal has failed for two weeks.
 pub const NODE_CERTIFICATE_OVERDUE_MS: u64 = 14 * 86_400_000;
 
 /// How long a rotation of the CA waits for the nodes. They need less than a second; a request has ten.
@@ -296,7 +295,7 @@ pub const AUTHORITY_PAUSE: Duration = Duration::from_millis(200);
 /// How long a certificate that is issued by hand waits for a quorum: several elections.
 pub const AUTHORITY_QUORUM: Duration = Duration::from_secs(4);
 
-/// Rows of an import, or people in a directory, in one atomic command: about 75 KB for users with a token each, well
+/// Rows of an import, or users in a directory, in one atomic command: about 75 KB for users with a token each, well
 /// below the 256 KB of a log entry, which leaves room for logins.
 pub const ROWS_PER_COMMAND: usize = 256;
 
@@ -347,7 +346,7 @@ pub const BULK_STEP: Duration = Duration::from_millis(800);
 /// How long a bulk action may rest between two steps, in ms: enough to read a long preview, or to hand out codes.
 pub const BULK_IDLE_MS: u64 = 3_600_000;
 
-/// Invitations that are mailed at once. Mail servers limit connections, and login codes need some too.
+/// Invitations that are emailed at once. Mail servers limit connections, and login codes need some too.
 pub const INVITATIONS_AT_ONCE: usize = 4;
 
 /// How long the gateways may take for an invitation. The administrator waits, and is shown the code after that.
@@ -366,10 +365,10 @@ pub const PUZZLE_ROUNDS: std::num::NonZeroU32 = std::num::NonZeroU32::new(1_000)
 /// Bytes of an answer to a CAPTCHA. Those of reCAPTCHA have a few thousand.
 pub const CAPTCHA_ANSWER_BYTES: usize = 16_384;
 
-/// How long reCAPTCHA may take to judge an answer: a person is waiting.
+/// How long reCAPTCHA may take to verify an answer: a user is waiting.
 pub const RECAPTCHA_DEADLINE: Duration = Duration::from_secs(10);
 
-/// Answers that a node has reCAPTCHA judge at once. Strangers cause them, and each takes a socket.
+/// Answers that a node has reCAPTCHA verify at once. Strangers cause them, and each takes a socket.
 pub const RECAPTCHAS_AT_ONCE: usize = 64;
 
 /// Bytes of reCAPTCHA's verdict, which has five short fields.
@@ -384,16 +383,16 @@ pub const CACHED_CLIENTS: usize = 65_536;
 /// How often a node checks whether a key rotation has work for it, and a sealed node whether it was unsealed.
 pub const KEY_INTERVAL: Duration = Duration::from_millis(200);
 
-/// Former keys are accepted at least this long: every healthy node has noticed the switch by then.
+/// Previous keys are accepted at least this long: every healthy node has noticed the switch by then.
 pub const KEY_GRACE_MIN: Duration = Duration::from_secs(1);
 
-/// Nothing that is in progress needs a former key for longer.
+/// Nothing that is in progress needs a previous key for longer.
 pub const KEY_GRACE_MS_MAX: u64 = 3_600_000;
 
 /// How long a node may take to say which keys it has. An operator waits for this, once for each dead node.
 pub const KEY_REPORT_PATIENCE: Duration = Duration::from_secs(2);
 
-/// Pause of a rotation that needs a person, so that it floods neither the log nor a processor.
+/// Pause of a rotation that needs an operator, so that it floods neither the log nor a processor.
 pub const KEY_STUCK_PAUSE: Duration = Duration::from_secs(60);
 
 /// Sealed bytes after which a command of a rotation is full: some 400 values, which delay a login by about a
@@ -484,7 +483,7 @@ pub const REMEMBERED_USERS: usize = 100_000;
 /// Groups in one answer of the statistics: a year by day and client for 25 clients, about 1 MB of JSON.
 pub const LOGIN_GROUPS: usize = 10_000;
 
-/// Failures in an hour below which there is no rise: one person with a new phone makes a few.
+/// Failures in an hour below which there is no rise: one user with a new phone makes a few.
 pub const RISE_FAILURES: u64 = 10;
 /// Percentage points by which the share of failures must exceed the usual one: more than a Monday morning does.
 pub const RISE_POINTS: u64 = 20;
@@ -536,7 +535,7 @@ pub const TURN_ANSWER: Duration = Duration::from_secs(2);
 pub const TURN_RETRY: Duration = Duration::from_secs(1);
 
 /// How much longer than its message a turn lasts in the log, because the clocks of two leaders may differ by as much as
-/// the core accepts in a judgement (`quorate_core::limits::JUDGEMENT_MS`).
+/// the core accepts in a verdict (`quorate_core::limits::JUDGEMENT_MS`).
 pub const TURN_MARGIN: Duration = Duration::from_secs(10);
 
 /// How many notices of changed addresses wait to be sent; further ones are dropped and logged. Logins and

@@ -1,7 +1,7 @@
 //! The log's time when it is ahead of the clocks, and turning it back.
 //!
 //! If the clocks of most nodes were ahead for a while, so is the time in the log. Once they are right again, every
-//! login seems to be too old, and gets no answer until the clocks have caught up. Whoever asks for this node's health
+//! login seems to be too old, and gets no answer until the clocks have caught up. Health checks
 //! must learn of it ([`TimeAhead`]), and the leader turns the time back ([`TimeKeeper`]).
 //!
 //! It waits a little first: a machine that has just started may have a clock that is behind, until its time service has
@@ -19,7 +19,7 @@ use crate::administer::common_level;
 use crate::audit::AuditReader;
 use crate::counted::utc;
 use crate::limits;
-use crate::ports::{Clock, ClusterStatus, Proposed, Replica};
+use crate::ports::{Clock, ClusterStatus, Replica};
 
 /// The log's time is so far ahead of the clocks that no login is answered.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -174,15 +174,13 @@ impl TimeKeeper {
             leap: leap.ok().flatten(),
         });
         let deadline = Instant::now() + limits::ADMINISTRATION_DEADLINE;
-        match self.replica.propose(&command, deadline).await {
-            Ok(Proposed {
-                outcome: Outcome::Done { .. },
-                ..
-            }) => tracing::warn!(
+        let proposed = self.replica.propose(&command, deadline).await;
+        match proposed.map(|proposed| proposed.outcome) {
+            Ok(Outcome::Done { .. }) => tracing::warn!(
                 ahead_ms = ahead.by_ms,
                 "the log's time was ahead, because the clocks were wrong before; it was turned back"
             ),
-            Ok(Proposed { outcome, .. }) => tracing::warn!(?outcome, "the log's time was not turned back; retrying"),
+            Ok(outcome) => tracing::warn!(?outcome, "the log's time was not turned back; retrying"),
             Err(error) => tracing::warn!(%error, "the log's time was not turned back; retrying"),
         }
     }
@@ -190,26 +188,17 @@ impl TimeKeeper {
 
 #[cfg(test)]
 mod tests {
-    use quorate_core::command::{Leap, RaiseLevel};
-    use quorate_core::{ClientSettings, Factor, Modes, Refusal};
+    use quorate_core::command::Leap;
+    use quorate_core::{Factor, Refusal};
 
     use super::*;
     use crate::authenticate::{Decision, Silence};
-    use crate::testing::{ROOT, TestArchive, TestSigner, World, client};
+    use crate::testing::{PASSCODE_ONLY, TestArchive, World, client};
 
     const HOUR_MS: u64 = 3_600_000;
 
     fn ahead(world: &World) -> Option<TimeAhead> {
         TimeAhead::of(&world.replica.state(), &world.replica.status(), world.clock.now_ms())
-    }
-
-    fn raise(world: &World) {
-        let command = Command::RaiseLevel(RaiseLevel {
-            actor: None,
-            node: NodeId(1),
-            to: Level::SECOND,
-        });
-        world.replica.commit(&command);
     }
 
     /// A cluster whose clocks were an hour ahead when an application was created.
@@ -241,7 +230,7 @@ mod tests {
         world.replica.agree(false);
         assert_eq!(ahead(&world).unwrap().remedy, TimeRemedy::SetClocks);
         world.replica.agree(true);
-        raise(&world);
+        world.raise_level_to(Level::SECOND);
         assert_eq!(ahead(&world).unwrap().remedy, TimeRemedy::Wait);
         world.clock.advance_ms(HOUR_MS - core_limits::JUDGEMENT_MS);
         assert_eq!(ahead(&world), None, "logins are answered again");
@@ -251,30 +240,18 @@ mod tests {
     async fn it_is_turned_back_once_most_clocks_have_agreed_for_a_while() {
         let world = after_an_hour_ahead().await;
         let application = world.replica.state().applications().next().unwrap().id;
-        let settings = ClientSettings {
-            modes: Modes {
-                one_step: false,
-                two_step: false,
-                passcode_only: true,
-            },
-            ..client("gate", "192.0.2.0/24", application)
-        };
-        let (gate, _) = world
-            .admin
-            .configured
-            .create_client(ROOT, settings, crate::Credentials::default())
-            .await
-            .unwrap();
+        let mut settings = client("gate", "192.0.2.0/24", application);
+        settings.modes = PASSCODE_ONLY;
+        let gate = world.add_client(settings).await;
         let login = || async {
             let packet = world.packet(&gate, "nobody", "123456", None);
             world.authenticator().authenticate(packet).await.decision
         };
         assert_eq!(login().await, Decision::Silent(Silence::LogTime));
-        raise(&world);
+        world.raise_level_to(Level::SECOND);
         world.replica.take_commands();
 
-        let shelf = TestArchive::of(&world.replica);
-        let reader = AuditReader::new(world.replica.clone(), shelf, Arc::new(TestSigner(NodeId(1))), NodeId(1));
+        let reader = world.audit_reader(TestArchive::of(&world.replica));
         let patience = limits::TIME_PATIENCE;
         let keeper = TimeKeeper::new(world.replica.clone(), reader, world.clock.clone(), NodeId(1), patience);
         let running = tokio::spawn(async move { keeper.run().await });
@@ -304,7 +281,7 @@ mod tests {
     #[tokio::test]
     async fn a_time_before_this_release_is_not_believed() {
         let world = World::founded();
-        raise(&world);
+        world.raise_level_to(Level::SECOND);
         world.clock.turn_back_ms(world.clock.now_ms() - limits::EARLIEST_MS + 1);
         assert_eq!(ahead(&world).unwrap().remedy, TimeRemedy::SetClocks);
     }

@@ -1,9 +1,9 @@
-//! User names as people type them, and the canonical form in which they are compared.
+//! User names as users type them, and the canonical form in which they are compared.
 //!
 //! `CORP\Alice` and `alice@corp` are spellings of one name. A folded name is (domain, name), both in Unicode form NFKC
-//! and lower case. Folding needs Unicode tables that differ between versions, so it happens on the node that judges a
-//! login, never in replicated code: commands contain the folded name. Which domains mean the same is part of the state
-//! ([`quorate_core::State::meant`]).
+//! and lower case. Folding needs Unicode tables that differ between versions, so it happens on the node that evaluates
+//! a login, never in replicated code: commands contain the folded name. Which domains mean the same is part of the
+//! state ([`quorate_core::State::meant`]).
 //!
 //! Caveat: folding is only for comparing. The audit shows what was typed.
 
@@ -72,7 +72,7 @@ pub fn fold_received_name(received: &[u8]) -> Result<UserName, NameProblem> {
 }
 
 /// Whether a name is typed as `name@domain`. Only such a name can be one of a user's other names: a machine would take
-/// a bare `root`, or `CORP\root`, for its own account, whoever has put that into an email address.
+/// a bare `root`, or `CORP\root`, for its own account, no matter who has put that into an email address.
 pub(crate) fn is_address(typed: &str) -> bool {
     typed
         .trim()

@@ -189,10 +189,8 @@ impl Directories for WatchedDirectories {
         address: &str,
         deadline: Instant,
     ) -> Result<Claim, DirectoryRefused> {
-        self.noted(
-            directory,
-            self.directories.identify(directory, name, address, deadline).await,
-        )
+        let answer = self.directories.identify(directory, name, address, deadline).await;
+        self.noted(directory, answer)
     }
 
     fn groups_max_age(&self, directory: &Directory) -> Option<Duration> {

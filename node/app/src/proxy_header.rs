@@ -1,7 +1,7 @@
 //! The header by which a balancer names the true sender of a connection or datagram: HAProxy's "The PROXY protocol",
 //! versions 1 and 2.
 //!
-//! Caveat: anybody can write one. Read it only from a balancer that the operator has declared.
+//! Caveat: anyone can write one. Read it only from a balancer that the operator has declared.
 
 use std::io;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};

@@ -1,6 +1,6 @@
 //! Text from devices. It should be UTF-8 (RFC 2865, section 5), but some send the bytes of their own character set.
 //!
-//! What is not UTF-8 is read as Windows-1252. Latin-1 differs from it only in control characters that nobody types, and
+//! What is not UTF-8 is read as Windows-1252. Latin-1 differs from it only in control characters that no one types, and
 //! every byte has a meaning, so there is one such reading, from which the bytes can be restored.
 
 use std::borrow::Cow;

@@ -1,7 +1,7 @@
 //! Decides on the leader when a spare takes the place of a dead voter.
 //!
 //! A voter is only ever exchanged, so their number never falls. Silence counts only while this node leads a majority in
-//! one term: a leader that is cut off itself, or has just been elected, takes nobody for dead.
+//! one term: a leader that is cut off itself, or has just been elected, considers no node dead.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;

@@ -12,7 +12,7 @@ use crate::ports::{LoginCount, LoginStatistics};
 
 /// Which logins to count, and how to group them.
 #[derive(Debug, Clone, Default)]
-pub struct LoginQuestion {
+pub struct LoginQuery {
     /// Hours since 1970.
     pub hours: Range<u64>,
     /// Only logins through this client.
@@ -57,7 +57,7 @@ pub enum StatisticsError {
 /// [`StatisticsError`].
 pub fn count_logins(
     statistics: &dyn LoginStatistics,
-    question: &LoginQuestion,
+    question: &LoginQuery,
 ) -> Result<BTreeMap<LoginGroup, u64>, StatisticsError> {
     let mut groups = BTreeMap::new();
     statistics.counts(question.hours.clone(), &mut |count| {
@@ -89,35 +89,13 @@ fn group(count: &LoginCount, by: &[Dimension]) -> LoginGroup {
 
 #[cfg(test)]
 mod tests {
-    use quorate_core::TokenId;
 
     use super::*;
-    use crate::ports::StatisticsStanding;
+    use crate::testing::TestStatistics;
 
-    struct Fixed(Vec<LoginCount>);
-
-    impl LoginStatistics for Fixed {
-        fn counts(&self, hours: Range<u64>, visit: &mut dyn FnMut(LoginCount) -> bool) -> io::Result<()> {
-            let mut counts = self.0.iter().filter(|count| hours.contains(&count.hour));
-            counts.all(|count| visit(*count));
-            Ok(())
-        }
-
-        fn token_used_ms(&self, _token: TokenId) -> io::Result<Option<u64>> {
-            Ok(None)
-        }
-
-        fn token_uses(&self) -> io::Result<Vec<(TokenId, u64)>> {
-            Ok([].into())
-        }
-
-        fn client_used_ms(&self, _client: ClientId) -> io::Result<Option<u64>> {
-            Ok(None)
-        }
-
-        fn standing(&self) -> StatisticsStanding {
-            StatisticsStanding::default()
-        }
+    fn fixed(counts: Vec<LoginCount>) -> TestStatistics {
+        let uses = BTreeMap::new();
+        TestStatistics { counts, uses }
     }
 
     fn count(hour: u64, client: u64, reason: Option<&'static str>, logins: u64) -> LoginCount {
@@ -132,14 +110,14 @@ mod tests {
     }
 
     fn ask(by: &[Dimension], client: Option<ClientId>) -> Vec<(LoginGroup, u64)> {
-        let statistics = Fixed(vec![
+        let statistics = fixed(vec![
             count(23, 1, None, 1),
             count(24, 1, None, 2),
             count(25, 1, Some("wrong_code"), 4),
             count(25, 2, Some("wrong_code"), 8),
             count(48, 2, None, 16),
         ]);
-        let question = LoginQuestion {
+        let question = LoginQuery {
             hours: 24..48,
             client,
             by: by.into(),
@@ -167,11 +145,11 @@ mod tests {
     #[test]
     fn a_question_with_too_many_groups_is_refused() {
         let hours = 0..LOGIN_GROUPS as u64 + 1;
-        let statistics = Fixed(hours.clone().map(|hour| count(hour, 1, None, 1)).collect());
+        let statistics = fixed(hours.clone().map(|hour| count(hour, 1, None, 1)).collect());
         let ask = |hours| {
             let by = vec![Dimension::Hour];
             let client = None;
-            count_logins(&statistics, &LoginQuestion { hours, client, by })
+            count_logins(&statistics, &LoginQuery { hours, client, by })
         };
         assert_eq!(ask(0..hours.end - 1).unwrap().len(), LOGIN_GROUPS);
         assert!(matches!(ask(hours), Err(StatisticsError::TooManyGroups)));

@@ -7,7 +7,7 @@
 //! The messages of one node wait in a line, so that only the first of them asks the log.
 //!
 //! Caveats
-//! - A turn that is given back late, or not at all, keeps others waiting, but lets nobody through.
+//! - A turn that is given back late, or not at all, keeps others waiting, but lets no one through.
 //! - A process that stands still, as in a virtual machine that is being moved, cannot hang up when its turn ends. If it
 //!   stands still for longer than the turn lasts in the log, the provider sees one connection too many.
 
@@ -59,7 +59,7 @@ struct HeldTurn {
 pub enum NoTurn {
     /// All are taken.
     Taken,
-    /// The log did not answer, so nobody knows.
+    /// The log did not answer, so no one knows.
     Unanswered,
 }
 
@@ -203,7 +203,6 @@ impl HeldTurn {
 
 #[cfg(test)]
 mod tests {
-    use quorate_core::command::RaiseLevel;
     use quorate_core::{Channel, Gateway, GatewaySettings, Level};
     use tokio::time::{advance, pause};
 
@@ -224,17 +223,9 @@ mod tests {
     /// A cluster with a gateway that takes two messages at a time, and two of its nodes.
     async fn two_nodes() -> (World, Arc<Gateway>, [Turns; 2]) {
         let world = World::founded();
-        world.replica.commit(&Command::RaiseLevel(RaiseLevel {
-            actor: None,
-            node: NodeId(1),
-            to: Level::SECOND,
-        }));
-        let gateway = world
-            .admin
-            .configured
-            .create_gateway(ROOT, settings(Some(2)), b"{}")
-            .await
-            .unwrap();
+        world.raise_level_to(Level::SECOND);
+        let created = world.admin.configured.create_gateway(ROOT, settings(Some(2)), b"{}");
+        let gateway = created.await.unwrap();
         let nodes = [1, 2].map(|node| Turns::new(world.replica.clone(), world.entropy.clone(), NodeId(node)));
         pause();
         (world, gateway, nodes)
@@ -292,10 +283,7 @@ mod tests {
         let (world, gateway, [one, _]) = two_nodes().await;
         world.replica.fail_next(std::iter::repeat_n(Fault::NoLeader, 10_000));
         let (first, second) = tokio::join!(take(&one, &gateway), take(&one, &gateway));
-        assert_eq!(
-            (first.err(), second.err()),
-            (Some(NoTurn::Unanswered), Some(NoTurn::Unanswered))
-        );
+        assert_eq!([first.err(), second.err()], [Some(NoTurn::Unanswered); 2]);
         world.replica.take_faults();
         assert!(take(&one, &gateway).await.is_ok());
     }

@@ -1,7 +1,7 @@
 //! Asks the nodes in turn until one has a verdict.
 //!
 //! A request keeps its idempotency key, so repeating it uses no second code and asks no phone twice. That is also how a
-//! phone is waited for: a node holds the request for some seconds, answers 503, and the next one goes on.
+//! phone is waited for: a node holds the request for some seconds, answers 503, and the next one continues.
 
 use std::error::Error;
 use std::fs::File;

@@ -1,4 +1,4 @@
-//! `pam_quorate.so`: passes the conversation of a Linux login on to the cluster, which alone judges it.
+//! `pam_quorate.so`: passes the conversation of a Linux login on to the cluster, which alone evaluates it.
 //!
 //! It runs inside other programs, some of them set-uid. So it takes nothing from the environment, starts no thread, and
 //! keeps nothing between logins. A panic must not end them either: `pam_hooks!` catches it and returns `PAM_ABORT`,
@@ -48,7 +48,7 @@ impl PamHooks for Module {
     }
 }
 
-/// Why a user is not let in.
+/// Why a user is denied.
 #[derive(Debug, thiserror::Error)]
 enum Denial {
     #[error("the login was rejected; see the audit log for the reason")]

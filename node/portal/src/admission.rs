@@ -1,4 +1,4 @@
-//! Turns away whom a portal does not let in, before any form is read.
+//! Rejects visitors whom a portal does not admit, before any form is read.
 
 use std::sync::Arc;
 
@@ -12,11 +12,8 @@ use quorate_web::Peer;
 use super::trouble;
 
 pub(super) async fn admit(State(host): State<Host>, request: Request, next: Next) -> Response {
-    let open = request
-        .extensions()
-        .get::<Arc<Portal>>()
-        .filter(|portal| portal.enabled)
-        .cloned();
+    let portal = request.extensions().get::<Arc<Portal>>();
+    let open = portal.filter(|portal| portal.enabled).cloned();
     if let (Some(portal), Some(Peer::Tls(from))) = (&open, request.extensions().get::<Peer>().copied())
         && host.services.administrator.geo.admit(portal, from.ip())
     {

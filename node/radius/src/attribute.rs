@@ -14,7 +14,7 @@ impl AttributeType {
     pub const USER_NAME: Self = Self(1);
     /// RFC 2865 §5.2. Hidden with the shared secret.
     pub const USER_PASSWORD: Self = Self(2);
-    /// RFC 2865 §5.3. Recognised, but what it holds cannot be judged.
+    /// RFC 2865 §5.3. Recognised, but what it holds cannot be verified.
     pub const CHAP_PASSWORD: Self = Self(3);
     /// RFC 2865 §5.4.
     pub const NAS_IP_ADDRESS: Self = Self(4);
@@ -38,7 +38,7 @@ impl AttributeType {
     pub const ACCT_SESSION_ID: Self = Self(44);
     /// RFC 2869 §5.10. Whether the NAS shows what the user types in answer to a challenge.
     pub const PROMPT: Self = Self(76);
-    /// RFC 2869 §5.13. Recognised, but what it holds cannot be judged.
+    /// RFC 2869 §5.13. Recognised, but what it holds cannot be verified.
     pub const EAP_MESSAGE: Self = Self(79);
     /// RFC 3579 §3.2.
     pub const MESSAGE_AUTHENTICATOR: Self = Self(80);

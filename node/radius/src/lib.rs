@@ -21,7 +21,7 @@
 //! sockets, or log.
 //!
 //! Caveats:
-//! - Only passwords sent by PAP can be judged. Other protocols are recognised, so that the device can be corrected.
+//! - Only passwords sent by PAP can be verified. Other protocols are recognised, so that the device can be corrected.
 //! - MD5 and HMAC-MD5 are required by RFC 2865 and RFC 3579. The BlastRADIUS attack (CVE-2024-3596) forges replies
 //!   without a Message-Authenticator. Every reply created here has one as its first attribute.
 //! - User-Password is hidden, not authenticated: with a wrong secret, it decodes to noise. Only the

@@ -2,7 +2,7 @@
 //!
 //! The Message-Authenticator comes first, before anything that an attacker can influence. This prevents BlastRADIUS
 //! (CVE-2024-3596): its chosen-prefix collision needs attacker-controlled octets early in the packet, usually an echoed
-//! Proxy-State, and a reply that nobody verifies by HMAC.
+//! Proxy-State, and a reply that no one verifies by HMAC.
 
 use std::borrow::Cow;
 

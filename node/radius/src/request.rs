@@ -12,7 +12,7 @@ use crate::signature::{MessageAuthenticator, SharedSecret};
 /// How the NAS sent what the user typed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Protocol {
-    /// As a User-Password: the only way in which it can be judged.
+    /// As a User-Password: the only way in which it can be verified.
     Pap,
     /// Not at all: the NAS sent a name alone.
     Absent,

@@ -63,11 +63,9 @@ impl AuditFilter {
         ];
         let shared = Vec::from_iter(parts.into_iter().flatten());
         let mut names = Vec::from_iter(self.user_name.iter().map(|name| Key::Name(name).hash()));
-        names.extend(
-            self.named_user
-                .iter()
-                .flat_map(|(id, own)| [Key::Name(own).hash(), Key::User(*id).hash()]),
-        );
+        if let Some((id, own)) = &self.named_user {
+            names.extend([Key::Name(own).hash(), Key::User(*id).hash()]);
+        }
         names.dedup();
         match names.is_empty() {
             true => Vec::from_iter((!shared.is_empty()).then_some(shared)),
@@ -84,27 +82,25 @@ impl AuditFilter {
 
     #[must_use]
     pub fn matches(&self, record: &AuditRecord) -> bool {
-        let wanted = |wish: Option<bool>| wish.unwrap_or(true);
         let entry = &record.entry;
-        wanted(self.since_ms.map(|since_ms| record.at_ms >= since_ms))
-            && wanted(self.until_ms.map(|until_ms| record.at_ms < until_ms))
-            && wanted(
-                self.kind
-                    .as_ref()
-                    .map(|kind| entry.label() == kind || class_of(entry) == Some(kind)),
-            )
-            && wanted(self.node.map(|node| node_of(entry) == node))
-            && wanted(self.client.map(|client| client_of(entry) == Some(client)))
-            && wanted(self.user.map(|user| user_of(entry) == Some(user)))
-            && wanted(self.user_name.as_ref().map(|name| self.is_about(name, entry)))
-            && wanted(self.method.as_ref().map(|method| method_of(entry) == Some(method)))
-            && wanted(self.result.map(|result| result_of(entry) == Some(result)))
-            && wanted(self.reason.as_ref().map(|reason| reason_of(entry) == Some(reason)))
+        let (node, client, user) = subjects_of(entry);
+        let is_about = |name| self.is_about(name, user, entry);
+        let is_of_kind = |kind: &str| entry.label() == kind || class_of(entry) == Some(kind);
+        self.since_ms.is_none_or(|since_ms| record.at_ms >= since_ms)
+            && self.until_ms.is_none_or(|until_ms| record.at_ms < until_ms)
+            && self.kind.as_deref().is_none_or(is_of_kind)
+            && self.node.is_none_or(|wanted| node == wanted)
+            && (self.client.is_none() || client == self.client)
+            && (self.user.is_none() || user == self.user)
+            && self.user_name.as_ref().is_none_or(is_about)
+            && (self.method.is_none() || method_of(entry) == self.method.as_deref())
+            && (self.result.is_none() || result_of(entry) == self.result)
+            && (self.reason.is_none() || reason_of(entry) == self.reason.as_deref())
     }
 
-    fn is_about(&self, name: &UserName, entry: &Entry) -> bool {
+    fn is_about(&self, name: &UserName, user: Option<UserId>, entry: &Entry) -> bool {
         let found = name_of(entry);
-        let is_user = |(id, own): &(UserId, UserName)| user_of(entry) == Some(*id) || found.as_ref() == Some(own);
+        let is_user = |(id, own): &(UserId, UserName)| user == Some(*id) || found.as_ref() == Some(own);
         found.as_ref() == Some(name) || self.named_user.as_ref().is_some_and(is_user)
     }
 }
@@ -130,57 +126,13 @@ pub(super) fn class_of(entry: &Entry) -> Option<&'static str> {
 }
 
 const fn login_of(entry: &Entry) -> Option<&LoginEntry> {
-    match entry {
-        Entry::Login(login) => Some(login),
-        Entry::RejectsSummarized(_)
-        | Entry::Changed(_)
-        | Entry::Founded { .. }
-        | Entry::JoinTokenDeleted { .. }
-        | Entry::JoinTokenIssued { .. }
-        | Entry::NodeAdmitted { .. }
-        | Entry::NodeRemoved { .. }
-        | Entry::SuccessorAdmitted { .. }
-        | Entry::Authority { .. }
-        | Entry::ReplacementCompleted { .. }
-        | Entry::AuditPruned { .. }
-        | Entry::CodeQueued(_)
-        | Entry::PhoneAnswered(_)
-        | Entry::Approval(_)
-        | Entry::MessageReported(_)
-        | Entry::Maintained(_)
-        | Entry::Key { .. }
-        | Entry::BackupTaken { .. }
-        | Entry::LevelRaised { .. }
-        | Entry::TimeTurnedBack { .. }
-        | Entry::Restored(_) => None,
-    }
+    let Entry::Login(login) = entry else { return None };
+    Some(login)
 }
 
 const fn change_of(entry: &Entry) -> Option<&ChangeEntry> {
-    match entry {
-        Entry::Changed(change) => Some(change),
-        Entry::Login(_)
-        | Entry::RejectsSummarized(_)
-        | Entry::Founded { .. }
-        | Entry::JoinTokenDeleted { .. }
-        | Entry::JoinTokenIssued { .. }
-        | Entry::NodeAdmitted { .. }
-        | Entry::NodeRemoved { .. }
-        | Entry::SuccessorAdmitted { .. }
-        | Entry::Authority { .. }
-        | Entry::ReplacementCompleted { .. }
-        | Entry::AuditPruned { .. }
-        | Entry::CodeQueued(_)
-        | Entry::PhoneAnswered(_)
-        | Entry::Approval(_)
-        | Entry::MessageReported(_)
-        | Entry::Maintained(_)
-        | Entry::Key { .. }
-        | Entry::BackupTaken { .. }
-        | Entry::LevelRaised { .. }
-        | Entry::TimeTurnedBack { .. }
-        | Entry::Restored(_) => None,
-    }
+    let Entry::Changed(change) = entry else { return None };
+    Some(change)
 }
 
 fn user_changed(change: &ChangeEntry) -> Option<UserId> {
@@ -191,20 +143,24 @@ fn user_changed(change: &ChangeEntry) -> Option<UserId> {
     }
 }
 
-pub(super) const fn node_of(entry: &Entry) -> NodeId {
+/// The node that handled an entry, and the client and the user that it is about.
+pub(super) fn subjects_of(entry: &Entry) -> (NodeId, Option<ClientId>, Option<UserId>) {
     match entry {
-        Entry::Login(login) => login.facts.node,
-        Entry::RejectsSummarized(rejects) => rejects.node,
-        Entry::Changed(change) => change.node,
-        Entry::CodeQueued(send) => send.node,
-        Entry::MessageReported(report) => report.node,
-        Entry::PhoneAnswered(phone) => phone.node,
-        Entry::Approval(approval) => approval.node,
-        Entry::Restored(restored) => restored.node,
-        Entry::NodeAdmitted { by, .. }
-        | Entry::SuccessorAdmitted { by, .. }
-        | Entry::ReplacementCompleted { by, .. } => *by,
-        Entry::Founded { node }
+        Entry::Login(login) => (login.facts.node, Some(login.client), login.user),
+        Entry::RejectsSummarized(rejects) => (rejects.node, Some(rejects.client), None),
+        Entry::Changed(change) => match change.object {
+            Object::Client(client) => (change.node, Some(client), None),
+            _ => (change.node, None, user_changed(change)),
+        },
+        Entry::CodeQueued(send) => (send.node, send.client, Some(send.user)),
+        Entry::MessageReported(report) => (report.node, None, Some(report.user)),
+        Entry::PhoneAnswered(phone) => (phone.node, Some(phone.client), Some(phone.user)),
+        Entry::Approval(approval) => (approval.node, Some(approval.client), Some(approval.user)),
+        Entry::Restored(restored) => (restored.node, None, None),
+        Entry::NodeAdmitted { by: node, .. }
+        | Entry::SuccessorAdmitted { by: node, .. }
+        | Entry::ReplacementCompleted { by: node, .. }
+        | Entry::Founded { node }
         | Entry::JoinTokenDeleted { node, .. }
         | Entry::JoinTokenIssued { node, .. }
         | Entry::NodeRemoved { node, .. }
@@ -214,48 +170,7 @@ pub(super) const fn node_of(entry: &Entry) -> NodeId {
         | Entry::Key { node, .. }
         | Entry::BackupTaken { node, .. }
         | Entry::LevelRaised { node, .. }
-        | Entry::TimeTurnedBack { node, .. } => *node,
-    }
-}
-
-pub(super) fn client_of(entry: &Entry) -> Option<ClientId> {
-    match entry {
-        Entry::Login(login) => Some(login.client),
-        Entry::RejectsSummarized(rejects) => Some(rejects.client),
-        Entry::Changed(change) => match change.object {
-            Object::Client(client) => Some(client),
-            _ => None,
-        },
-        Entry::Founded { .. }
-        | Entry::JoinTokenDeleted { .. }
-        | Entry::JoinTokenIssued { .. }
-        | Entry::NodeAdmitted { .. }
-        | Entry::NodeRemoved { .. }
-        | Entry::SuccessorAdmitted { .. }
-        | Entry::Authority { .. }
-        | Entry::ReplacementCompleted { .. }
-        | Entry::AuditPruned { .. }
-        | Entry::MessageReported(_)
-        | Entry::Maintained(_)
-        | Entry::Key { .. }
-        | Entry::BackupTaken { .. }
-        | Entry::LevelRaised { .. }
-        | Entry::TimeTurnedBack { .. }
-        | Entry::Restored(_) => None,
-        Entry::CodeQueued(send) => send.client,
-        Entry::PhoneAnswered(phone) => Some(phone.client),
-        Entry::Approval(approval) => Some(approval.client),
-    }
-}
-
-pub(super) fn user_of(entry: &Entry) -> Option<UserId> {
-    match entry {
-        Entry::Login(login) => login.user,
-        Entry::CodeQueued(send) => Some(send.user),
-        Entry::MessageReported(report) => Some(report.user),
-        Entry::PhoneAnswered(phone) => Some(phone.user),
-        Entry::Approval(approval) => Some(approval.user),
-        other => change_of(other).and_then(user_changed),
+        | Entry::TimeTurnedBack { node, .. } => (*node, None, None),
     }
 }
 

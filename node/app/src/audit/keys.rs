@@ -1,13 +1,13 @@
 //! The keys under which an index lists audit records.
 //!
 //! A key is a hash of what it stands for. Collisions are unlikely and change no result: records found through the index
-//! are checked against the filter again. But they slow a search down. So names, which anybody can choose, are hashed
+//! are checked against the filter again. But they slow a search down. So names, which anyone can choose, are hashed
 //! with SHA-256, and all else with the faster FNV-1a.
 
 use quorate_core::audit::AuditRecord;
 use quorate_core::{ClientId, NodeId, UserId, UserName};
 
-use super::filter::{class_of, client_of, method_of, name_of, node_of, reason_of, user_of};
+use super::filter::{class_of, method_of, name_of, reason_of, subjects_of};
 
 /// Increase this when the keys of a record change: indexes of another version are rebuilt.
 pub const INDEX_VERSION: u32 = 5;
@@ -26,16 +26,16 @@ pub(super) enum Key<'a> {
 /// The keys of a record.
 pub fn index_keys(record: &AuditRecord) -> impl Iterator<Item = u64> + use<> {
     let entry = &record.entry;
-    let name = name_of(entry);
+    let (name, (node, client, user)) = (name_of(entry), subjects_of(entry));
     let keys = [
-        user_of(entry).map(Key::User),
+        user.map(Key::User),
         name.as_ref().map(Key::Name),
-        client_of(entry).map(Key::Client),
+        client.map(Key::Client),
         class_of(entry).map(Key::Kind),
         Some(Key::Kind(entry.label())),
         reason_of(entry).map(Key::Reason),
         method_of(entry).map(Key::Method),
-        Some(Key::Node(node_of(entry))),
+        Some(Key::Node(node)),
     ];
     keys.map(|key| key.map(|key| key.hash())).into_iter().flatten()
 }

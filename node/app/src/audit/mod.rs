@@ -35,7 +35,7 @@ pub use self::filter::{AuditFilter, CONFIGURATION, LoginResult};
 pub use self::growth::AuditGrowth;
 pub use self::keeper::AuditKeeper;
 pub use self::keys::{INDEX_VERSION, index_keys};
-use self::search::{Found, Search};
+use self::search::Search;
 pub use self::verify::{SignedHead, VerifiedAudit};
 use self::walk::Walk;
 use crate::limits;
@@ -296,16 +296,7 @@ fn list(walk: &Walk, query: &AuditQuery) -> Result<AuditPage, AuditError> {
         limit: query.limit.min(limits::AUDIT_PAGE_MAX),
         deadline: query.deadline.into_std(),
     };
-    let Found {
-        records,
-        left,
-        unavailable,
-    } = search.run(query.range.clone())?;
-    Ok(AuditPage {
-        records,
-        left,
-        unavailable,
-    })
+    search.run(query.range.clone())
 }
 
 /// Reading segments and decoding thousands of records would block the threads that serve requests.

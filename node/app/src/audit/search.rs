@@ -11,19 +11,8 @@ use quorate_core::audit::AuditRecord;
 
 use super::filter::AuditFilter;
 use super::walk::{Walk, first_record, segment_of};
-use super::{AuditCount, AuditError};
+use super::{AuditCount, AuditError, AuditPage};
 use crate::ports::Order;
-
-/// The result of a search.
-#[derive(Debug, Clone, PartialEq)]
-pub(super) struct Found {
-    /// In the order of the search.
-    pub(super) records: Vec<AuditRecord>,
-    /// The part that was not searched because the limit or the deadline was reached.
-    pub(super) left: Range<u64>,
-    /// Matching or possibly matching records that could not be read on this node.
-    pub(super) unavailable: u64,
-}
 
 /// A search and its limits.
 pub(super) struct Search<'a> {
@@ -47,30 +36,23 @@ enum Piece {
 
 impl Search<'_> {
     /// Searches this range of records.
-    pub(super) fn run(&self, range: Range<u64>) -> Result<Found, AuditError> {
+    pub(super) fn run(&self, range: Range<u64>) -> Result<AuditPage, AuditError> {
         let all = self.walk.records();
         let range = range.start.max(all.start)..range.end.min(all.end);
-        let range = match self
-            .walk
-            .within(range.clone(), self.filter.since_ms, self.filter.until_ms)
-        {
+        let (since_ms, until_ms) = (self.filter.since_ms, self.filter.until_ms);
+        let range = match self.walk.within(range.clone(), since_ms, until_ms) {
             Ok(within) => within,
             // The record at the edge of the time range is not on this node, so the filter has to check each record
             // instead.
             Err(AuditError::Segment { .. }) => range,
             Err(error) => return Err(error),
         };
-        let mut found = Found {
+        let mut found = AuditPage {
             records: Vec::new(),
             left: range.clone(),
             unavailable: 0,
         };
-        for piece in self.pieces(range) {
-            if found.records.len() >= self.limit || Instant::now() >= self.deadline {
-                break;
-            }
-            self.search(&piece, &mut found)?;
-        }
+        self.search_all(self.pieces(range), &mut found)?;
         Ok(found)
     }
 
@@ -116,16 +98,25 @@ impl Search<'_> {
             }
             Piece::Open(_) | Piece::Plain(_) => {
                 let found = self.run(range.clone())?;
-                (
-                    found.records.len() as u64,
-                    found.left.is_empty() && found.unavailable == 0,
-                )
+                let is_complete = found.left.is_empty() && found.unavailable == 0;
+                (found.records.len() as u64, is_complete)
             }
         };
         Ok(AuditCount { records, is_complete })
     }
 
-    fn search(&self, piece: &Piece, found: &mut Found) -> Result<(), AuditError> {
+    /// Searches one piece after the other, until the limit or the deadline is reached.
+    fn search_all(&self, pieces: Vec<Piece>, found: &mut AuditPage) -> Result<(), AuditError> {
+        for piece in pieces {
+            if found.records.len() >= self.limit || Instant::now() >= self.deadline {
+                break;
+            }
+            self.search(&piece, found)?;
+        }
+        Ok(())
+    }
+
+    fn search(&self, piece: &Piece, found: &mut AuditPage) -> Result<(), AuditError> {
         match piece {
             Piece::Open(range) => self.search_open(range, found),
             Piece::Plain(range) if self.keys.is_empty() => self.take_each(range, found),
@@ -133,32 +124,23 @@ impl Search<'_> {
             Piece::Indexed(range) => match self.search_indexed(range, found) {
                 Err(AuditError::Archive(error)) => {
                     tracing::warn!(%error, "a part of the audit index is unusable and will be rebuilt");
-                    self.search_plainly(&found.left.clone(), range, found)
+                    let left = range.start.max(found.left.start)..range.end.min(found.left.end);
+                    self.search_all(self.in_order(plain(&left)), found)
                 }
                 other => other,
             },
         }
     }
 
-    fn search_open(&self, range: &Range<u64>, found: &mut Found) -> Result<(), AuditError> {
-        let chain = self.walk.chain();
-        let open = || chain.open_records().filter(|(seq, _)| range.contains(seq));
-        let more = match self.order {
-            Order::OldestFirst => self.take_all(open().map(|(_, bytes)| &**bytes), found)?,
-            Order::NewestFirst => self.take_all(open().rev().map(|(_, bytes)| &**bytes), found)?,
-        };
-        self.pass_if(more, range, found);
-        Ok(())
+    fn search_open(&self, range: &Range<u64>, found: &mut AuditPage) -> Result<(), AuditError> {
+        let open = self.walk.chain().open_records().filter(|(seq, _)| range.contains(seq));
+        self.take_all(open.map(|(_, bytes)| &**bytes), range, found)
     }
 
     /// Reads single records of a segment while all match, instead of the whole segment.
-    fn take_each(&self, range: &Range<u64>, found: &mut Found) -> Result<(), AuditError> {
+    fn take_each(&self, range: &Range<u64>, found: &mut AuditPage) -> Result<(), AuditError> {
         let mut left = range.clone();
-        let next = |left: &mut Range<u64>| match self.order {
-            Order::OldestFirst => left.next(),
-            Order::NewestFirst => left.next_back(),
-        };
-        while let Some(seq) = next(&mut left) {
+        while let Some(seq) = self.next_of(&mut left) {
             match self.walk.record(seq) {
                 Ok(record) => {
                     if !self.take(record, found) {
@@ -172,17 +154,17 @@ impl Search<'_> {
                 Err(error) => return Err(error),
             }
         }
-        self.pass_if(true, range, found);
+        self.pass_range(range, found);
         Ok(())
     }
 
-    fn search_segment(&self, range: &Range<u64>, found: &mut Found) -> Result<(), AuditError> {
+    fn search_segment(&self, range: &Range<u64>, found: &mut AuditPage) -> Result<(), AuditError> {
         let number = segment_of(range.start);
         let segment = match self.walk.segment(number) {
             Ok(segment) => segment,
             Err(AuditError::Segment { .. }) => {
                 found.unavailable += range.end - range.start;
-                self.pass_if(true, range, found);
+                self.pass_range(range, found);
                 return Ok(());
             }
             Err(error) => return Err(error),
@@ -190,27 +172,10 @@ impl Search<'_> {
         let first = first_record(number);
         let places = (range.start - first) as usize..(range.end - first) as usize;
         let records = segment.records().get(places).unwrap_or_default();
-        let more = match self.order {
-            Order::OldestFirst => self.take_all(records.iter().map(|bytes| &**bytes), found)?,
-            Order::NewestFirst => self.take_all(records.iter().rev().map(|bytes| &**bytes), found)?,
-        };
-        self.pass_if(more, range, found);
-        Ok(())
+        self.take_all(records.iter().map(|bytes| &**bytes), range, found)
     }
 
-    /// Searches the rest of a range without its index, because reading the index failed.
-    fn search_plainly(&self, left: &Range<u64>, range: &Range<u64>, found: &mut Found) -> Result<(), AuditError> {
-        let range = range.start.max(left.start)..range.end.min(left.end);
-        for piece in self.in_order(plain(&range)) {
-            if found.records.len() >= self.limit || Instant::now() >= self.deadline {
-                break;
-            }
-            self.search(&piece, found)?;
-        }
-        Ok(())
-    }
-
-    fn search_indexed(&self, range: &Range<u64>, found: &mut Found) -> Result<(), AuditError> {
+    fn search_indexed(&self, range: &Range<u64>, found: &mut AuditPage) -> Result<(), AuditError> {
         let mut failed = None;
         let mut more = true;
         self.visit_indexed(range, &mut |seq| {
@@ -218,7 +183,7 @@ impl Search<'_> {
                 Ok(record) => Ok(self.take(record, found)),
                 Err(AuditError::Segment { .. }) => {
                     found.unavailable += 1;
-                    self.pass(seq, found);
+                    self.pass_range(&(seq..seq + 1), found);
                     Ok(true)
                 }
                 Err(error) => Err(error),
@@ -227,13 +192,10 @@ impl Search<'_> {
             failed = taken.err();
             more
         })?;
-        match failed {
-            Some(error) => Err(error),
-            None => {
-                self.pass_if(more, range, found);
-                Ok(())
-            }
+        if more {
+            self.pass_range(range, found);
         }
+        failed.map_or(Ok(()), Err)
     }
 
     /// Calls `visit` with each indexed record that has one of the sets of keys, in order, until it returns false.
@@ -258,36 +220,42 @@ impl Search<'_> {
         Ok(())
     }
 
-    /// False once the limit is reached.
-    fn take_all<'a>(&self, records: impl Iterator<Item = &'a [u8]>, found: &mut Found) -> Result<bool, AuditError> {
-        for bytes in records.filter(|bytes| self.filter.may_match(bytes)) {
+    /// Checks the encoded records of a range, which come oldest first, until the limit is reached.
+    fn take_all<'a>(
+        &self,
+        records: impl DoubleEndedIterator<Item = &'a [u8]>,
+        range: &Range<u64>,
+        found: &mut AuditPage,
+    ) -> Result<(), AuditError> {
+        let mut records = records.filter(|bytes| self.filter.may_match(bytes));
+        while let Some(bytes) = self.next_of(&mut records) {
             if !self.take(AuditRecord::from_bytes(bytes)?, found) {
-                return Ok(false);
+                return Ok(());
             }
         }
-        Ok(true)
+        self.pass_range(range, found);
+        Ok(())
+    }
+
+    fn next_of<T>(&self, items: &mut impl DoubleEndedIterator<Item = T>) -> Option<T> {
+        match self.order {
+            Order::OldestFirst => items.next(),
+            Order::NewestFirst => items.next_back(),
+        }
     }
 
     /// Checks one record. False once the limit is reached.
-    fn take(&self, record: AuditRecord, found: &mut Found) -> bool {
-        self.pass(record.seq, found);
+    fn take(&self, record: AuditRecord, found: &mut AuditPage) -> bool {
+        self.pass_range(&(record.seq..record.seq + 1), found);
         if self.filter.matches(&record) {
             found.records.push(record);
         }
         found.records.len() < self.limit
     }
 
-    /// Records that the search has gone past this record.
-    fn pass(&self, seq: u64, found: &mut Found) {
+    /// Notes that the search has gone past these records.
+    fn pass_range(&self, range: &Range<u64>, found: &mut AuditPage) {
         match self.order {
-            Order::OldestFirst => found.left.start = seq + 1,
-            Order::NewestFirst => found.left.end = seq,
-        }
-    }
-
-    fn pass_if(&self, all: bool, range: &Range<u64>, found: &mut Found) {
-        match self.order {
-            _ if !all => {}
             Order::OldestFirst => found.left.start = range.end,
             Order::NewestFirst => found.left.end = range.start,
         }

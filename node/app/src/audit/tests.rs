@@ -12,18 +12,9 @@ use quorate_core::limits::RECORDS_PER_SEGMENT;
 use quorate_core::{ClientId, Command, Fingerprint};
 
 use super::*;
-use crate::administer::NewUser;
-use crate::testing::{ROOT, TestArchive, TestSigner, World};
+use crate::testing::{ROOT, TestArchive, TestSigner, World, new_user};
 
 const NODE: NodeId = NodeId(1);
-
-pub(super) fn reader_of(world: &World, shelf: &Arc<TestArchive>) -> AuditReader {
-    AuditReader::new(world.replica.clone(), shelf.clone(), Arc::new(TestSigner(NODE)), NODE)
-}
-
-fn reader(world: &World) -> AuditReader {
-    reader_of(world, &Arc::default())
-}
 
 pub(super) fn summary(n: u64) -> Command {
     Command::SummarizeRejects(SummarizeRejects {
@@ -46,6 +37,27 @@ fn world_of(records: u64) -> World {
         world.replica.commit(&summary(n));
     }
     world
+}
+
+fn of_kind(kind: &str) -> AuditFilter {
+    AuditFilter {
+        kind: Some(kind.into()),
+        ..AuditFilter::default()
+    }
+}
+
+fn of_client(client: u64) -> AuditFilter {
+    AuditFilter {
+        client: Some(ClientId(client)),
+        ..AuditFilter::default()
+    }
+}
+
+fn accepted() -> AuditFilter {
+    AuditFilter {
+        result: Some(LoginResult::Accepted),
+        ..AuditFilter::default()
+    }
 }
 
 fn numbers(records: &[AuditRecord]) -> Vec<u64> {
@@ -86,7 +98,7 @@ async fn pages_follow_each_other_across_segments() {
         if taken {
             shelf.take_from(&world.replica);
         }
-        let reader = reader_of(&world, &shelf);
+        let reader = world.audit_reader(shelf.clone());
         let seen = all(&reader, newest(AuditFilter::default())).await;
         assert_eq!(seen, (0..total).rev().collect::<Vec<_>>());
         let seam = RECORDS_PER_SEGMENT - 2;
@@ -113,38 +125,27 @@ async fn an_index_changes_no_answer() {
     let total = SEGMENTS * RECORDS_PER_SEGMENT + 100;
     let world = world_of(total);
     let shelf = TestArchive::of(&world.replica);
-    let reader = reader_of(&world, &shelf);
+    let reader = world.audit_reader(shelf.clone());
     let start_ms = world.replica.leader().stamp().ms - (total - 1) * 20;
     let at = |seq: u64| Some(start_ms + seq * 20);
     let filters = [
+        of_client(1),
         AuditFilter {
-            client: Some(ClientId(1)),
-            ..AuditFilter::default()
-        },
-        AuditFilter {
-            client: Some(ClientId(2)),
             node: Some(NodeId(1)),
-            ..AuditFilter::default()
+            ..of_client(2)
         },
+        of_kind("cluster_founded"),
         AuditFilter {
-            kind: Some("cluster_founded".into()),
-            ..AuditFilter::default()
-        },
-        AuditFilter {
-            client: Some(ClientId(1)),
             since_ms: at(5_000),
             until_ms: at(9_000),
-            ..AuditFilter::default()
+            ..of_client(1)
         },
         AuditFilter {
             since_ms: at(8_190).map(|ms| ms + 1),
             until_ms: at(8_195),
             ..AuditFilter::default()
         },
-        AuditFilter {
-            result: Some(LoginResult::Accepted),
-            ..AuditFilter::default()
-        },
+        accepted(),
     ];
     let segment = RECORDS_PER_SEGMENT;
     let indexes = [
@@ -185,10 +186,7 @@ async fn an_index_changes_no_answer() {
     *shelf.indexed.lock() = indexes[1].clone();
     shelf.index_is_damaged.store(false, Ordering::Relaxed);
     shelf.reads.store(0, Ordering::Relaxed);
-    let founded = AuditFilter {
-        kind: Some("cluster_founded".into()),
-        ..AuditFilter::default()
-    };
+    let founded = of_kind("cluster_founded");
     assert_eq!(all(&reader, newest(founded)).await, [0]);
     assert_eq!(shelf.reads.load(Ordering::Relaxed), 0);
 }
@@ -197,13 +195,10 @@ async fn an_index_changes_no_answer() {
 async fn without_an_index_a_search_stops_at_its_deadline_and_is_continued() {
     let total = 2 * RECORDS_PER_SEGMENT + 5;
     let world = world_of(total);
-    let reader = reader_of(&world, &TestArchive::of(&world.replica));
+    let reader = world.audit_reader(TestArchive::of(&world.replica));
     let query = AuditQuery {
         deadline: Instant::now() - Duration::from_secs(1),
-        ..newest(AuditFilter {
-            kind: Some("cluster_founded".into()),
-            ..AuditFilter::default()
-        })
+        ..newest(of_kind("cluster_founded"))
     };
     let page = reader.list(query.clone()).await.unwrap();
     assert_eq!((page.records.len(), page.left), (0, 0..total));
@@ -219,27 +214,23 @@ async fn missing_records_are_reported() {
     let world = world_of(2 * RECORDS_PER_SEGMENT + 5);
     let shelf = TestArchive::of(&world.replica);
     shelf.segments.lock().remove(&0);
-    let reader = reader_of(&world, &shelf);
+    let reader = world.audit_reader(shelf.clone());
     for index in [vec![], vec![0..2 * RECORDS_PER_SEGMENT]] {
         *shelf.indexed.lock() = index;
         let query = AuditQuery {
             limit: 10_000,
             ..newest(AuditFilter {
-                client: Some(ClientId(1)),
                 until_ms: Some(u64::MAX),
-                ..AuditFilter::default()
+                ..of_client(1)
             })
         };
         let page = reader.list(query).await.unwrap();
         assert!(page.records.iter().all(|record| record.seq >= RECORDS_PER_SEGMENT));
-        let of_client = (RECORDS_PER_SEGMENT..2 * RECORDS_PER_SEGMENT + 5).filter(|n| n % 3 == 1);
-        assert_eq!(page.records.len(), of_client.count());
+        let readable = (RECORDS_PER_SEGMENT..2 * RECORDS_PER_SEGMENT + 5).filter(|n| n % 3 == 1);
+        assert_eq!(page.records.len(), readable.count());
         // Unlike the real index, the one in this test does not know which segments are missing.
-        let expected = if shelf.indexed.lock().is_empty() {
-            RECORDS_PER_SEGMENT
-        } else {
-            0
-        };
+        let is_indexed = !shelf.indexed.lock().is_empty();
+        let expected = if is_indexed { 0 } else { RECORDS_PER_SEGMENT };
         assert_eq!(page.unavailable, expected);
     }
     assert!(matches!(
@@ -254,21 +245,13 @@ async fn filters_narrow_and_combine() {
     for n in 1..=12 {
         world.replica.commit(&summary(n));
     }
-    let new = NewUser {
-        name: "Alice".to_owned(),
-        ..NewUser::default()
-    };
-    let (alice, _) = world.admin.users.create_user(ROOT, new).await.unwrap();
-    let reader = reader(&world);
+    let alice = world.add_user(new_user("Alice")).await;
+    let reader = world.audit_reader(Arc::default());
     let list = async |filter: AuditFilter| reader.list(newest(filter)).await.unwrap().records;
-    let by_client = AuditFilter {
-        client: Some(ClientId(1)),
-        ..AuditFilter::default()
-    };
-    assert_eq!(numbers(&list(by_client.clone()).await), [10, 7, 4, 1]);
+    assert_eq!(numbers(&list(of_client(1)).await), [10, 7, 4, 1]);
     let by_client_and_node = AuditFilter {
         node: Some(NodeId(1)),
-        ..by_client
+        ..of_client(1)
     };
     assert_eq!(numbers(&list(by_client_and_node).await), [10, 4]);
     for filter in [
@@ -280,10 +263,7 @@ async fn filters_narrow_and_combine() {
             user_name: Some(alice.name.clone()),
             ..AuditFilter::default()
         },
-        AuditFilter {
-            kind: Some("create_user".into()),
-            ..AuditFilter::default()
-        },
+        of_kind("create_user"),
     ] {
         let records = list(filter).await;
         assert!(
@@ -291,17 +271,13 @@ async fn filters_narrow_and_combine() {
             if change.kind == ChangeKind::CreateUser)
         );
     }
-    let none = AuditFilter {
-        result: Some(LoginResult::Accepted),
-        ..AuditFilter::default()
-    };
-    assert_eq!(list(none).await, []);
+    assert_eq!(list(accepted()).await, []);
 }
 
 #[tokio::test]
 async fn a_follower_is_woken_by_the_next_record() {
     let world = World::founded();
-    let reader = reader(&world);
+    let reader = world.audit_reader(Arc::default());
     let deadline = Instant::now() + Duration::from_secs(30);
     let waiting = {
         let reader = reader.clone();
@@ -319,19 +295,15 @@ async fn a_follower_is_woken_by_the_next_record() {
 }
 
 fn keeper(world: &World, node: NodeId) -> AuditKeeper {
-    AuditKeeper::new(
-        world.replica.clone(),
-        Arc::new(TestSigner(node)),
-        world.clock.clone(),
-        node,
-    )
+    let signer = Arc::new(TestSigner(node));
+    AuditKeeper::new(world.replica.clone(), signer, world.clock.clone(), node)
 }
 
 #[tokio::test]
 async fn heads_are_signed_once_and_a_forged_signature_is_found() {
     let world = world_of(RECORDS_PER_SEGMENT + 5);
     world.replica.take_commands();
-    let reader = reader_of(&world, &TestArchive::of(&world.replica));
+    let reader = world.audit_reader(TestArchive::of(&world.replica));
     keeper(&world, NODE).look().await;
     keeper(&world, NODE).look().await;
     // A node that is not a member has nothing to sign.
@@ -358,30 +330,12 @@ async fn heads_are_signed_once_and_a_forged_signature_is_found() {
 async fn the_leader_prunes_by_the_rule_and_the_rest_verifies_from_a_signed_checkpoint() {
     let world = world_of(3 * RECORDS_PER_SEGMENT + 5);
     let shelf = TestArchive::of(&world.replica);
-    let reader = reader_of(&world, &shelf);
+    let reader = world.audit_reader(shelf.clone());
     let day_ms = quorate_core::limits::RETENTION_AGE_MS_MIN;
-    assert!(
-        world
-            .admin
-            .settings
-            .set_retention(ROOT, None, Some(day_ms - 1), None)
-            .await
-            .is_err()
-    );
-    assert!(
-        world
-            .admin
-            .settings
-            .set_retention(ROOT, None, None, Some(1))
-            .await
-            .is_err()
-    );
-    world
-        .admin
-        .settings
-        .set_retention(ROOT, None, Some(day_ms), None)
-        .await
-        .unwrap();
+    let retain = |age_ms, bytes| world.admin.settings.set_retention(ROOT, None, age_ms, bytes);
+    assert!(retain(Some(day_ms - 1), None).await.is_err());
+    assert!(retain(None, Some(1)).await.is_err());
+    retain(Some(day_ms), None).await.unwrap();
     keeper(&world, NODE).look().await;
     assert_eq!(world.replica.leader().audit().checkpoint().segment, 0);
 
@@ -397,17 +351,10 @@ async fn the_leader_prunes_by_the_rule_and_the_rest_verifies_from_a_signed_check
 
     let verified = reader.verify(None).await.unwrap();
     assert_eq!(verified.chain.first_seq, first);
-    let signed: Vec<_> = verified
-        .signed
-        .iter()
-        .map(|signed| (signed.records, signed.good))
-        .collect();
+    let signed = Vec::from_iter(verified.signed.iter().map(|it| (it.records, it.good)));
     assert_eq!(signed, [(first, true), (3 * RECORDS_PER_SEGMENT, true)]);
     let seen = all(&reader, newest(AuditFilter::default())).await;
     assert_eq!(seen.last(), Some(&first));
-    let pruned = AuditFilter {
-        kind: Some("audit_pruned".into()),
-        ..AuditFilter::default()
-    };
+    let pruned = of_kind("audit_pruned");
     assert_eq!(all(&reader, newest(pruned)).await.len(), 1);
 }

@@ -1,9 +1,9 @@
 //! Searching by time where the log's time was ahead and turned back.
 
-use quorate_core::command::{RaiseLevel, TurnBackTime};
+use quorate_core::command::TurnBackTime;
 use quorate_core::{ClientId, Command, Level};
 
-use super::tests::{all, newest, reader_of, summary};
+use super::tests::{all, newest, summary};
 use super::*;
 use crate::testing::{TestArchive, World};
 
@@ -20,12 +20,7 @@ fn fill(world: &World, records: u64) {
 #[tokio::test]
 async fn a_search_by_time_finds_records_on_both_sides_of_a_turn() {
     let world = World::founded();
-    let raise = RaiseLevel {
-        actor: None,
-        node: NodeId(1),
-        to: Level::SECOND,
-    };
-    world.replica.commit(&Command::RaiseLevel(raise));
+    world.raise_level_to(Level::SECOND);
     let start_ms = world.replica.leader().stamp().ms;
     // Two hours pass, then the clocks are an hour ahead for three.
     fill(&world, 7_200);
@@ -40,8 +35,7 @@ async fn a_search_by_time_finds_records_on_both_sides_of_a_turn() {
     world.replica.commit(&Command::TurnBackTime(turn));
     fill(&world, 25_200);
 
-    let shelf = TestArchive::of(&world.replica);
-    let reader = reader_of(&world, &shelf);
+    let reader = world.audit_reader(TestArchive::of(&world.replica));
     let (total, walk) = (world.replica.leader().audit().next_seq(), reader.walk());
     assert_eq!(walk.chain().turns().collect::<Vec<_>>(), [18_000]);
     let at = |hours: f64| Some(start_ms + (hours * HOUR_MS as f64) as u64);

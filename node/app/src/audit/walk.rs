@@ -12,7 +12,7 @@ use crate::ports::AuditArchive;
 
 /// The audit at one state.
 pub(super) struct Walk {
-    /// Not the whole state: while anybody has that, applying an entry has to copy what it changes.
+    /// Not the whole state: while anyone has that, applying an entry has to copy what it changes.
     chain: Chain,
     archive: Arc<dyn AuditArchive>,
 }
@@ -42,8 +42,7 @@ impl Walk {
 
     /// A closed segment: from the state as long as it has it, otherwise from the archive.
     pub(super) fn segment(&self, number: u64) -> Result<Arc<Segment>, AuditError> {
-        let mut in_memory = self.chain().closed_segments().iter();
-        if let Some(segment) = in_memory.find(|segment| segment.number() == number) {
+        if let Some(segment) = self.in_memory(number) {
             return Ok(Arc::clone(segment));
         }
         self.archive
@@ -59,21 +58,17 @@ impl Walk {
             let bytes = self.chain().open_record(seq).map_or(&[][..], |bytes| bytes);
             return Ok(AuditRecord::from_bytes(bytes)?);
         }
-        match self
-            .chain()
-            .closed_segments()
-            .iter()
-            .find(|segment| segment.number() == number)
-        {
-            Some(segment) => {
-                let bytes = segment.records().get(place).map_or(&[][..], |bytes| bytes);
-                Ok(AuditRecord::from_bytes(bytes)?)
-            }
-            None => self
-                .archive
-                .record(seq)
-                .map_err(|source| AuditError::Segment { number, source }),
+        if let Some(segment) = self.in_memory(number) {
+            let bytes = segment.records().get(place).map_or(&[][..], |bytes| bytes);
+            return Ok(AuditRecord::from_bytes(bytes)?);
         }
+        let stored = self.archive.record(seq);
+        stored.map_err(|source| AuditError::Segment { number, source })
+    }
+
+    fn in_memory(&self, number: u64) -> Option<&Arc<Segment>> {
+        let mut closed = self.chain.closed_segments().iter();
+        closed.find(|segment| segment.number() == number)
     }
 
     /// The part of `records` that holds all records in the time range. Nothing else is in it, unless time was turned

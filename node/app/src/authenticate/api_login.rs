@@ -1,9 +1,9 @@
 //! Logins that an application submits over the API, with the same conversation as any other login.
 //!
 //! The caller is the bearer of an API token that is bound to a client. First, a quorum confirms that this node's state
-//! is up to date: once a revocation is acknowledged, no node judges logins for that token. From then on, the login is
-//! handled like one through RADIUS. A RADIUS datagram has a fingerprint of its own; here it is a keyed digest over the
-//! client, the content and the caller's idempotency key.
+//! is up to date: once a revocation is acknowledged, no node evaluates logins for that token. From then on, the login
+//! is handled like one through RADIUS. A RADIUS datagram has a fingerprint of its own; here it is a keyed digest over
+//! the client, the content and the caller's idempotency key.
 //!
 //! Caveat: repeating a request without a key makes a new request, and a code that the first one used is rejected.
 
@@ -18,10 +18,10 @@ use tokio::time::Instant;
 use zeroize::Zeroizing;
 
 use super::devices::{self, DeviceWish, TrustedDevice};
+use super::evaluate::silence_of;
 use super::{AccessRequest, Answer, Authenticator, Decision, PasskeyProof, PresentedBrowser};
 use crate::fields::{FieldError, FieldErrors};
 use crate::limits;
-use crate::ports::random;
 use crate::webauthn::{Ceremony, PasskeyChallenge};
 
 /// A login as an application submits it.
@@ -37,14 +37,14 @@ pub struct ApiLogin {
     pub address: Option<IpAddr>,
     /// RADIUS attributes for rules, by name, with values as text.
     pub attributes: Vec<(String, String)>,
-    pub browser: Option<InquiringBrowser>,
+    pub browser: Option<ApiBrowser>,
     /// The idempotency key. The same request with the same key and content gets the same verdict from every node.
     pub idempotency_key: Option<String>,
 }
 
 /// The browser that a login comes from.
 #[derive(Default)]
-pub struct InquiringBrowser {
+pub struct ApiBrowser {
     /// What the browser stored when it was remembered, if it presents something.
     pub device: Option<Zeroizing<String>>,
     /// The user wants the browser remembered under this name, which may be empty.
@@ -62,7 +62,7 @@ pub struct ApiLoginResult {
     pub device: Option<TrustedDevice>,
 }
 
-/// Why a login was not judged.
+/// Why a login was not evaluated.
 #[derive(Debug, thiserror::Error)]
 pub enum ApiLoginError {
     /// All invalid fields.
@@ -74,7 +74,7 @@ pub enum ApiLoginError {
 }
 
 impl Authenticator {
-    /// Judges a login for the client that the actor's token is bound to.
+    /// Evaluates a login for the client that the actor's token is bound to.
     ///
     /// # Errors
     /// [`ApiLoginError`]. Nothing was used up then.
@@ -83,13 +83,17 @@ impl Authenticator {
         actor: Actor,
         api_login: ApiLogin,
     ) -> Result<ApiLoginResult, ApiLoginError> {
-        let (received, received_ms) = (Instant::now(), self.clock.now_ms());
+        let (received, received_ms) = (Instant::now(), self.deps.now_ms());
         let attributes = check(&api_login).map_err(ApiLoginError::Invalid)?;
-        if let Err(error) = self.replica.barrier(received + limits::LOGIN_DEADLINE).await {
-            let cause = super::judge::silence_of(error);
-            return Ok(ApiLoginResult::without_device(Decision::Silent(cause)));
+        if let Err(error) = self.deps.replica.barrier(received + limits::LOGIN_DEADLINE).await {
+            return Ok(ApiLoginResult {
+                decision: Decision::Silent(silence_of(error)),
+                text: None,
+                user: None,
+                device: None,
+            });
         }
-        let client = actor.client(&self.replica.state()).cloned();
+        let client = actor.client(&self.deps.state()).cloned();
         let (Some(client), Actor::ApiToken { source, .. }) = (client, actor) else {
             return Err(ApiLoginError::NoClient);
         };
@@ -140,16 +144,14 @@ impl Authenticator {
         origin: &str,
         challenge: Option<&[u8]>,
     ) -> Result<PasskeyChallenge, ApiLoginError> {
-        let (state, now_ms) = (self.replica.state(), self.clock.now_ms());
+        let (state, now_ms) = (self.deps.state(), self.deps.now_ms());
         let client = actor.client(&state).ok_or(ApiLoginError::NoClient)?.id;
         let invalid = |field: &str, problem: Message, hint: Message| {
-            let mut errors = FieldErrors::default();
-            errors.add(field, problem, hint);
-            ApiLoginError::Invalid(errors.finish().err().unwrap_or_default())
+            ApiLoginError::Invalid(vec![FieldError::new(field, problem, hint)])
         };
         let purpose = self.purpose(client, challenge, None);
         let purpose = purpose.ok_or_else(|| invalid("state", msg::is_not_a_challenge(), msg::send_as_received()))?;
-        let begun = Ceremony::begin(&state, &self.keys, &*self.entropy, client, origin, purpose, now_ms);
+        let begun = Ceremony::begin(&state, &self.deps, client, origin, purpose, now_ms);
         begun.ok_or_else(|| invalid("origin", msg::has_no_passkeys(), msg::use_portal_origin()))
     }
 
@@ -167,43 +169,23 @@ impl Authenticator {
         api_login: &ApiLogin,
         attributes: &[Attribute],
     ) -> Fingerprint {
-        let drawn: [u8; 16];
-        let name = match &api_login.idempotency_key {
-            Some(key) => (Some(key.as_str()), None),
-            None => {
-                drawn = random(&*self.entropy);
-                (None, Some(drawn))
-            }
-        };
+        let key = api_login.idempotency_key.as_deref();
+        let name = (key, key.is_none().then(|| self.deps.random::<16>()));
         let browser = api_login.browser.as_ref().map(|browser| {
             let device = browser.device.as_ref().map(|text| text.as_str());
             (device, browser.remember_as.as_deref())
         });
-        let (user, typed, state) = (
-            &*api_login.user_name,
-            api_login.typed.as_str(),
-            api_login.state.as_deref(),
-        );
+        let (user, typed) = (&*api_login.user_name, api_login.typed.as_str());
+        let state = api_login.state.as_deref();
         let content = (name, user, typed, state, api_login.address, attributes, browser);
-        let mut bytes = Zeroizing::new(Vec::with_capacity(limits::INQUIRY_BYTES));
+        let mut bytes = Zeroizing::new(Vec::with_capacity(limits::API_LOGIN_BYTES));
         minicbor::encode(content, &mut *bytes).expect("invariant: writing to memory does not fail");
         if let Some(PasskeyProof { sealed, assertion }) = &api_login.passkey {
             let answer = (sealed, &assertion.credential_id, &assertion.signature);
             minicbor::encode(answer, &mut *bytes).expect("invariant: writing to memory does not fail");
         }
-        let is_known = |digest| self.replica.state().remembers_request(Fingerprint(digest));
-        Fingerprint(self.keys.digest_login(client.id.0, &bytes, is_known))
-    }
-}
-
-impl ApiLoginResult {
-    fn without_device(decision: Decision) -> Self {
-        Self {
-            decision,
-            text: None,
-            user: None,
-            device: None,
-        }
+        let is_known = |digest| self.deps.state().remembers_request(Fingerprint(digest));
+        Fingerprint(self.deps.keys.digest_login(client.id.0, &bytes, is_known))
     }
 }
 
@@ -225,12 +207,9 @@ fn station(address: IpAddr) -> String {
 
 fn check(api_login: &ApiLogin) -> Result<Vec<Attribute>, Vec<FieldError>> {
     let mut errors = FieldErrors::default();
-    check_length(
-        &mut errors,
-        "user",
-        api_login.user_name.len(),
-        usize::from(api_login.passkey.is_none() && *api_login.typed != QR_WORD)..=core_limits::FACT_BYTES,
-    );
+    let shortest = usize::from(api_login.passkey.is_none() && *api_login.typed != QR_WORD);
+    let name_bytes = shortest..=core_limits::FACT_BYTES;
+    check_length(&mut errors, "user", api_login.user_name.len(), name_bytes);
     check_length(&mut errors, "typed", api_login.typed.len(), 0..=limits::TYPED_BYTES);
     if let Some(state) = &api_login.state {
         check_length(&mut errors, "state", state.len(), 1..=core_limits::FACT_BYTES);

@@ -4,19 +4,16 @@
 use std::net::IpAddr;
 
 use quorate_core::change::DeleteApiToken;
-use quorate_core::command::Administer;
-use quorate_core::{Actor, Change, ClientId, ClientSettings, Command, Factor, Fingerprint, NodeId, OtpAlgorithm, otp};
+use quorate_core::{Actor, Change, ClientId, ClientSettings, Factor, NodeId};
 use zeroize::Zeroizing;
 
+use super::testing::challenge;
 use super::*;
 use crate::Silence;
-use crate::administer::{BearerRefused, Credentials, Material, NewUser, TokenSpec};
-use crate::testing::{Fault, ROOT, World, client, secret};
+use crate::administer::BearerRefused;
+use crate::testing::{Fault, HOME, PASSWORD, ROOT, SEED, World, client, secret, user_with_password};
 
-const PASSWORD: &str = "Old horse, 1";
-const SEED: &[u8] = b"12345678901234567890";
 const CALLER: IpAddr = IpAddr::V4(std::net::Ipv4Addr::new(203, 0, 113, 9));
-const HOME: IpAddr = IpAddr::V4(std::net::Ipv4Addr::new(198, 51, 100, 7));
 
 /// A web shop in front of a cluster, with Alice, who has a password and a token.
 struct Shop {
@@ -35,29 +32,10 @@ impl Shop {
             networks: networks.iter().map(|network| network.parse().unwrap()).collect(),
             ..client("shop", "192.0.2.1", application)
         };
-        let by_api = Credentials {
-            is_of_api: true,
-            secret: None,
-        };
-        let (client, made) = world.admin.configured.create_client(ROOT, spec, by_api).await.unwrap();
-        assert!(made.is_none(), "it has no shared secret");
-        let name = "shop".to_owned();
-        let issued = world
-            .admin
-            .access
-            .create_client_token(ROOT, name, client.id)
-            .await
-            .unwrap();
-        let new = NewUser {
-            name: "alice".to_owned(),
-            password: Some(secret(PASSWORD)),
-            token: Some(TokenSpec {
-                material: Material::Seed(Zeroizing::new(SEED.to_vec())),
-                ..TokenSpec::default()
-            }),
-            ..NewUser::default()
-        };
-        world.admin.users.create_user(ROOT, new).await.unwrap();
+        let client = world.add_api_client(spec).await;
+        let issued = world.admin.access.create_client_token(ROOT, "shop".into(), client.id);
+        let issued = issued.await.unwrap();
+        world.add_user(user_with_password("alice", Some(SEED))).await;
         Self {
             nodes: [world.authenticator(), world.authenticator_at(NodeId(2))],
             actor: world.admin.access.authenticate_bearer(&issued.text, CALLER).unwrap(),
@@ -68,17 +46,8 @@ impl Shop {
     }
 
     async fn ask(&self, node: usize, api_login: ApiLogin) -> Decision {
-        self.nodes[node]
-            .authenticate_api_login(self.actor, api_login)
-            .await
-            .unwrap()
-            .decision
-    }
-
-    fn code(&self) -> String {
-        self.world.clock.advance_ms(30_000);
-        let step = otp::timestep(self.world.clock.now_ms(), 30);
-        otp::code_text(otp::hotp(OtpAlgorithm::Sha1, SEED, step, 6), 6)
+        let result = self.nodes[node].authenticate_api_login(self.actor, api_login);
+        result.await.unwrap().decision
     }
 }
 
@@ -100,7 +69,7 @@ const KEY: Option<&str> = Some("5bd7b0f6-1d4b-4c36");
 #[tokio::test]
 async fn a_repeated_request_gets_the_same_verdict_from_every_node() {
     let shop = Shop::new(&[]).await;
-    let typed = format!("{PASSWORD}{}", shop.code());
+    let typed = format!("{PASSWORD}{}", shop.world.next_totp_code(SEED));
     for node in [0, 1, 0] {
         assert_eq!(shop.ask(node, api_login(&typed, KEY)).await, Decision::Accept);
     }
@@ -123,20 +92,14 @@ async fn a_repeated_request_gets_the_same_verdict_from_every_node() {
 #[tokio::test]
 async fn the_answer_to_a_challenge_is_accepted_once_unless_the_request_is_repeated() {
     let shop = Shop::new(&[]).await;
-    let Decision::Challenge { state, .. } = shop.ask(0, api_login(PASSWORD, None)).await else {
-        panic!("a challenge")
-    };
-    let code = shop.code();
+    let (state, _) = challenge(shop.ask(0, api_login(PASSWORD, None)).await);
+    let code = shop.world.next_totp_code(SEED);
     let answer = |key| ApiLogin {
         state: Some(state.clone()),
         ..api_login(&code, key)
     };
     assert_eq!(shop.ask(0, answer(KEY)).await, Decision::Accept);
-    assert_eq!(
-        shop.ask(1, answer(KEY)).await,
-        Decision::Accept,
-        "the caller asks again"
-    );
+    assert_eq!(shop.ask(1, answer(KEY)).await, Decision::Accept, "repeated");
     for other in [None, Some("another-key-of-ours")] {
         assert!(matches!(shop.ask(1, answer(other)).await, Decision::Reject(_)));
     }
@@ -150,11 +113,7 @@ async fn the_fingerprint_needs_the_application_key() {
     let client = shop.world.replica.leader().client(shop.client).unwrap().clone();
     let of = |node: &Authenticator| node.fingerprint_of(&client, &api_login(PASSWORD, KEY), &[]);
     assert_eq!(of(&shop.nodes[0]), of(&shop.nodes[1]));
-    assert_eq!(
-        of(&shop.nodes[0]),
-        of(&other.authenticator()),
-        "all tests use the same key"
-    );
+    assert_eq!(of(&shop.nodes[0]), of(&other.authenticator()), "the same key");
     let rekeyed = quorate_seal::KeyRing::new(quorate_seal::KeyId(1), Zeroizing::new([43; 32]));
     assert_ne!(
         rekeyed.digest_login(1, b"x", |_| false),
@@ -169,25 +128,13 @@ async fn a_node_that_is_behind_judges_no_logins_for_a_revoked_token() {
         panic!("a token")
     };
     shop.world.replica.fall_behind();
-    shop.world.replica.commit(&Command::Administer(Administer {
-        request: Fingerprint([8; 16]),
-        actor: ROOT,
-        node: NodeId(2),
-        changes: vec![Change::DeleteApiToken(DeleteApiToken { token, expected: None })],
-    }));
-    assert!(
-        shop.world
-            .admin
-            .access
-            .authenticate_bearer(&shop.bearer, CALLER)
-            .is_ok(),
-        "the node is behind"
-    );
-    let typed = format!("{PASSWORD}{}", shop.code());
-    let refused = shop.nodes[0]
-        .authenticate_api_login(shop.actor, api_login(&typed, KEY))
-        .await;
-    assert!(matches!(refused, Err(ApiLoginError::NoClient)));
+    let revoke = DeleteApiToken { token, expected: None };
+    shop.world.replica.commit_change(Change::DeleteApiToken(revoke));
+    let stale = shop.world.admin.access.authenticate_bearer(&shop.bearer, CALLER);
+    assert!(stale.is_ok(), "the node is behind");
+    let typed = format!("{PASSWORD}{}", shop.world.next_totp_code(SEED));
+    let refused = shop.nodes[0].authenticate_api_login(shop.actor, api_login(&typed, KEY));
+    assert!(matches!(refused.await, Err(ApiLoginError::NoClient)));
 }
 
 #[tokio::test]
@@ -203,10 +150,8 @@ async fn a_client_token_is_valid_only_from_its_clients_networks() {
     let shop = Shop::new(&["203.0.113.0/24"]).await;
     let from_home = shop.world.admin.access.authenticate_bearer(&shop.bearer, HOME);
     assert_eq!(from_home, Err(BearerRefused::Elsewhere(shop.client)));
-    let refused = shop.nodes[0]
-        .authenticate_api_login(ROOT, api_login(PASSWORD, KEY))
-        .await;
-    assert!(matches!(refused, Err(ApiLoginError::NoClient)));
+    let refused = shop.nodes[0].authenticate_api_login(ROOT, api_login(PASSWORD, KEY));
+    assert!(matches!(refused.await, Err(ApiLoginError::NoClient)));
 }
 
 /// Wrong passwords delay the user only at the address where they were typed, not for the whole shop.
@@ -242,7 +187,7 @@ async fn every_invalid_field_is_reported_and_nothing_is_judged() {
             attribute("Called-Station-Id", "guests"),
             attribute("called-station-id", "guests"),
         ],
-        browser: Some(InquiringBrowser {
+        browser: Some(ApiBrowser {
             device: None,
             remember_as: Some("x".repeat(129)),
         }),

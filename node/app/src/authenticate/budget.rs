@@ -58,12 +58,8 @@ impl Budgets {
     /// counted together under the unspecified address.
     pub(crate) fn note_uncommitted(&mut self, key: BudgetKey, now_ms: u64) {
         let crowded = self.uncommitted.len() >= limits::SUMMARIES && !self.uncommitted.contains_key(&key);
-        let key = if crowded {
-            (key.0, IpAddr::V6(Ipv6Addr::UNSPECIFIED))
-        } else {
-            key
-        };
-        let noted = self.uncommitted.entry(key).or_insert(Uncommitted {
+        let source = if crowded { Ipv6Addr::UNSPECIFIED.into() } else { key.1 };
+        let noted = self.uncommitted.entry((key.0, source)).or_insert(Uncommitted {
             rejects: 0,
             from_ms: now_ms,
             to_ms: now_ms,
@@ -94,16 +90,8 @@ mod tests {
         let taken = |budgets: &mut Budgets, now_ms| (0..2000).filter(|_| budgets.take(key(1), now_ms)).count();
         assert_eq!(taken(&mut budgets, 0), limits::REJECT_BURST as usize);
         assert_eq!(taken(&mut budgets, 1_000), limits::REJECTS_PER_SECOND as usize);
-        assert_eq!(
-            taken(&mut budgets, 500),
-            0,
-            "a clock that runs backwards refills nothing"
-        );
-        assert_eq!(
-            taken(&mut budgets, 1_500),
-            limits::REJECTS_PER_SECOND as usize,
-            "and then the refill goes on"
-        );
+        assert_eq!(taken(&mut budgets, 500), 0, "the clock has run backwards");
+        assert_eq!(taken(&mut budgets, 1_500), limits::REJECTS_PER_SECOND as usize);
         assert!(budgets.take(key(2), 1_000));
     }
 

@@ -13,13 +13,14 @@ pub struct Answer {
     pub decision: Decision,
     /// How the factors were submitted, if that is known.
     pub method: Option<Method>,
-    /// The packet, or this answer to its challenge, was judged before: the verdict is repeated and nothing is used up.
+    /// The packet, or this answer to its challenge, was evaluated before: the verdict is repeated and nothing is used
+    /// up.
     pub replayed: bool,
     /// What an accept or a reject carries. Without a message, the reason's own text is used, if it has one.
     pub reply: Reply,
     /// The keys that an accept gives to the NAS, if the login derived any.
     pub keys: Option<SessionKeys>,
-    /// The login waited for a person, so its duration says nothing about this node's performance.
+    /// The login waited for a user, so its duration says nothing about this node's performance.
     pub is_held: bool,
 }
 
@@ -27,9 +28,13 @@ impl Answer {
     /// No reply, for this cause.
     #[must_use]
     pub fn silent(cause: Silence) -> Self {
+        Self::new(Decision::Silent(cause), None)
+    }
+
+    pub(super) fn new(decision: Decision, method: Option<Method>) -> Self {
         Self {
-            decision: Decision::Silent(cause),
-            method: None,
+            decision,
+            method,
             replayed: false,
             reply: Reply::default(),
             keys: None,
@@ -94,7 +99,7 @@ pub enum Silence {
     Late,
     /// This node's clock differs too much from the cluster's.
     Clock,
-    /// The objects that the login depends on kept changing while it was judged.
+    /// The objects that the login depends on kept changing while it was evaluated.
     Restless,
     /// A secret cannot be opened: this node has another application key.
     Sealed,

@@ -2,20 +2,15 @@
 
 use std::sync::Arc;
 
-use quorate_core::audit::{AuditRecord, Entry, LoginEntry};
+use quorate_core::audit::{Entry, LoginEntry};
 use quorate_core::change::RevokeDevice;
-use quorate_core::command::Administer;
 use quorate_core::plan::Waiver;
-use quorate_core::{
-    Change, Client, ClientSettings, Command, Factor, Fingerprint, Modes, NodeId, OtpAlgorithm, User, otp,
-};
-use zeroize::Zeroizing;
+use quorate_core::{Change, Client, Command, Factor, Fingerprint, NodeId, User};
 
 use super::*;
-use crate::administer::{AdminError, Credentials, Material, NewUser, TokenSpec};
-use crate::testing::{Fault, ROOT, World, client, secret};
-
-const PASSWORD: &str = "Old horse, 1";
+use crate::administer::AdminError;
+use crate::ports::Replica;
+use crate::testing::{Fault, INTERACTIVE, PASSWORD, ROOT, World, secret, user_with_password};
 
 /// What a browser presents at a login; `None` if it presents nothing.
 type Shown<'a> = Option<&'a str>;
@@ -31,32 +26,9 @@ struct Page {
 impl Page {
     async fn new() -> Self {
         let world = World::founded();
-        let application = world.application("portal", &[Factor::Password, Factor::ANY_CODE]).await;
-        let spec = ClientSettings {
-            modes: Modes {
-                one_step: true,
-                two_step: true,
-                passcode_only: false,
-            },
-            ..client("page", "192.0.2.0/24", application)
-        };
-        let (client, _) = world
-            .admin
-            .configured
-            .create_client(ROOT, spec, Credentials::default())
-            .await
-            .unwrap();
+        let client = world.add_vpn(&[Factor::Password, Factor::ANY_CODE], INTERACTIVE).await;
         for name in ["alice", "bob"] {
-            let new = NewUser {
-                name: name.to_owned(),
-                password: Some(secret(PASSWORD)),
-                token: Some(TokenSpec {
-                    material: Material::Seed(Zeroizing::new(seed(name))),
-                    ..TokenSpec::default()
-                }),
-                ..NewUser::default()
-            };
-            world.admin.users.create_user(ROOT, new).await.unwrap();
+            world.add_user(user_with_password(name, Some(&seed(name)))).await;
         }
         Self {
             nodes: [world.authenticator(), world.authenticator_at(NodeId(2))],
@@ -75,17 +47,19 @@ impl Page {
         }
     }
 
-    /// Enters only the password, from a browser that presents this.
-    async fn with_password(&self, node: usize, user: &str, shown: Shown<'_>) -> Decision {
+    /// Whether the password alone is accepted from a browser that presents this. If not, the code must be asked for.
+    async fn waives_code(&self, node: usize, user: &str, shown: Shown<'_>) -> bool {
         let request = self.request(user, PASSWORD, Some(shown));
-        self.nodes[node].authenticate(request).await.decision
+        match self.nodes[node].authenticate(request).await.decision {
+            Decision::Accept => true,
+            Decision::Challenge { .. } => false,
+            other => panic!("{other:?}"),
+        }
     }
 
     /// Enters password and code, and returns the fingerprint of the accepted login.
     async fn by_code(&self, user: &str, browser: Option<Shown<'_>>) -> Fingerprint {
-        self.world.clock.advance_ms(30_000);
-        let step = otp::timestep(self.world.clock.now_ms(), 30);
-        let code = otp::code_text(otp::hotp(OtpAlgorithm::Sha1, &seed(user), step, 6), 6);
+        let code = self.world.next_totp_code(&seed(user));
         let request = self.request(user, &format!("{PASSWORD}{code}"), browser);
         let login = request.fingerprint;
         assert_eq!(self.nodes[0].authenticate(request).await.decision, Decision::Accept);
@@ -108,9 +82,7 @@ impl Page {
     }
 
     fn last_login(&self) -> LoginEntry {
-        let leader = self.world.replica.leader();
-        let (_, bytes) = leader.audit().open_records().last().unwrap();
-        match AuditRecord::from_bytes(bytes).unwrap().entry {
+        match self.world.replica.entries().pop().unwrap() {
             Entry::Login(login) => login,
             other => panic!("{other:?}"),
         }
@@ -121,14 +93,10 @@ fn seed(user: &str) -> Vec<u8> {
     format!("{user:-<20}").into_bytes()
 }
 
-fn is_challenge(decision: &Decision) -> bool {
-    matches!(decision, Decision::Challenge { .. })
-}
-
 #[tokio::test]
 async fn a_trusted_browser_replaces_the_code_but_not_the_password_on_every_node() {
     let page = Page::new().await;
-    assert!(is_challenge(&page.with_password(0, "alice", None).await));
+    assert!(!page.waives_code(0, "alice", None).await);
     let TrustedDevice { device, text } = page.device("alice").await;
     assert_eq!(
         (&*device.name, device.user, device.used_ms),
@@ -136,23 +104,21 @@ async fn a_trusted_browser_replaces_the_code_but_not_the_password_on_every_node(
     );
 
     for node in [0, 1] {
-        assert_eq!(page.with_password(node, "alice", Some(&text)).await, Decision::Accept);
+        assert!(page.waives_code(node, "alice", Some(&text)).await);
         let login = page.last_login();
         assert_eq!((login.waiver, login.device), (Some(Waiver::Device), Some(device.id)));
     }
     assert!(page.world.replica.leader().device(device.id).unwrap().used_ms.is_some());
 
     let wrong = page.request("alice", "no", Some(Some(&text)));
-    assert!(matches!(
-        page.nodes[0].authenticate(wrong).await.decision,
-        Decision::Reject(_)
-    ));
+    let answer = page.nodes[0].authenticate(wrong).await;
+    assert!(matches!(answer.decision, Decision::Reject(_)));
     let mut guessed = text.to_string();
     guessed.replace_range(text.len() - 9..text.len() - 1, "AAAAAAAA");
     for shown in [None, Some(""), Some("qbd1-0-A"), Some(&*guessed)] {
-        assert!(is_challenge(&page.with_password(0, "alice", shown).await), "{shown:?}");
+        assert!(!page.waives_code(0, "alice", shown).await, "{shown:?}");
     }
-    assert!(is_challenge(&page.with_password(0, "bob", Some(&text)).await));
+    assert!(!page.waives_code(0, "bob", Some(&text)).await);
 }
 
 #[tokio::test]
@@ -160,17 +126,13 @@ async fn the_browsers_secret_is_neither_in_the_log_nor_in_the_state() {
     let page = Page::new().await;
     page.world.replica.take_commands();
     let TrustedDevice { text, .. } = page.device("alice").await;
-    page.with_password(0, "alice", Some(&text)).await;
+    page.waives_code(0, "alice", Some(&text)).await;
     let secret = data_encoding::BASE32_NOPAD
         .decode(text.rsplit_once('-').unwrap().1.as_bytes())
         .unwrap();
     let holds = |bytes: &[u8]| bytes.windows(secret.len()).any(|window| window == secret);
     let commands = page.world.replica.take_commands();
-    assert!(
-        commands
-            .iter()
-            .any(|command| matches!(command, Command::TrustDevice(_)))
-    );
+    assert!(commands.iter().any(|it| matches!(it, Command::TrustDevice(_))));
     assert!(!commands.iter().any(|command| holds(&command.to_bytes())));
     assert!(!page.world.replica.leader().rows().any(|(_, value)| holds(&value)));
 }
@@ -200,7 +162,7 @@ async fn a_device_is_trusted_only_once_and_after_a_code_from_a_browser() {
     assert_eq!(page.world.replica.leader().device_count(), 1);
 }
 
-/// If the answer is lost, no second device is created, and none whose secret nobody has.
+/// If the answer is lost, no second device is created, and none whose secret is lost.
 #[tokio::test]
 async fn a_lost_answer_makes_one_device() {
     let page = Page::new().await;
@@ -210,10 +172,7 @@ async fn a_lost_answer_makes_one_device() {
         .fail_next([Fault::LostBefore, Fault::LostAfter, Fault::NoLeader]);
     let trusted = page.trust(login, None).await.unwrap();
     assert_eq!(page.world.replica.leader().device_count(), 1);
-    assert_eq!(
-        page.with_password(0, "alice", Some(&trusted.text)).await,
-        Decision::Accept
-    );
+    assert!(page.waives_code(0, "alice", Some(&trusted.text)).await);
 }
 
 #[tokio::test]
@@ -222,13 +181,10 @@ async fn a_browser_is_trusted_for_one_user_only() {
     let alices = page.device("alice").await;
     // Logging in does not revoke another user's device, but being remembered does.
     let login = page.by_code("bob", Some(Some(&alices.text))).await;
-    assert_eq!(
-        page.with_password(0, "alice", Some(&alices.text)).await,
-        Decision::Accept
-    );
+    assert!(page.waives_code(0, "alice", Some(&alices.text)).await);
     let bobs = page.trust(login, Some(&alices.text)).await.unwrap();
-    assert!(is_challenge(&page.with_password(0, "alice", Some(&alices.text)).await));
-    assert_eq!(page.with_password(0, "bob", Some(&bobs.text)).await, Decision::Accept);
+    assert!(!page.waives_code(0, "alice", Some(&alices.text)).await);
+    assert!(page.waives_code(0, "bob", Some(&bobs.text)).await);
 }
 
 /// A node that has not seen a revocation yet does not waive the code: its verdict is stale, so it asks for the code.
@@ -237,19 +193,10 @@ async fn a_node_that_is_behind_waives_nothing_that_was_revoked() {
     let page = Page::new().await;
     let trusted = page.device("alice").await;
     page.world.replica.fall_behind();
-    page.world.replica.commit(&Command::Administer(Administer {
-        request: Fingerprint([8; 16]),
-        actor: ROOT,
-        node: NodeId(2),
-        changes: vec![Change::RevokeDevice(RevokeDevice {
-            device: trusted.device.id,
-        })],
-    }));
-    assert!(
-        page.nodes[0].replica.state().device(trusted.device.id).is_some(),
-        "the node is behind"
-    );
-    assert!(is_challenge(&page.with_password(0, "alice", Some(&trusted.text)).await));
+    let (replica, device) = (&page.world.replica, trusted.device.id);
+    replica.commit_change(Change::RevokeDevice(RevokeDevice { device }));
+    assert!(replica.state().device(device).is_some(), "the node is behind");
+    assert!(!page.waives_code(0, "alice", Some(&trusted.text)).await);
 }
 
 /// After its device was revoked, a repeated request is no longer accepted: the stored verdict is void.
@@ -265,18 +212,12 @@ async fn administrators_revoke_one_device_or_all() {
     assert_eq!(page.nodes[0].authenticate(again()).await.decision, Decision::Accept);
     let admin = &page.world.admin;
     admin.users.revoke_device(ROOT, first.device.id).await.unwrap();
-    assert!(!matches!(
-        page.nodes[1].authenticate(again()).await.decision,
-        Decision::Accept
-    ));
+    assert_ne!(page.nodes[1].authenticate(again()).await.decision, Decision::Accept);
     let gone = admin.users.revoke_device(ROOT, first.device.id).await;
     assert!(matches!(gone, Err(AdminError::NotFound { what: "device" })));
-    assert_eq!(
-        page.with_password(0, "alice", Some(&second.text)).await,
-        Decision::Accept
-    );
+    assert!(page.waives_code(0, "alice", Some(&second.text)).await);
     admin.users.revoke_devices(ROOT, page.alice.id, None).await.unwrap();
-    assert!(is_challenge(&page.with_password(0, "alice", Some(&second.text)).await));
+    assert!(!page.waives_code(0, "alice", Some(&second.text)).await);
 }
 
 #[tokio::test]
@@ -288,12 +229,7 @@ async fn a_forwarded_login_includes_its_device() {
         .get_neighbour(Arc::new(page.world.authenticator_at(NodeId(2))));
     page.world.replica.lose_time();
     let login = page.by_code("bob", Some(None)).await;
-    assert_eq!(
-        page.with_password(0, "alice", Some(&trusted.text)).await,
-        Decision::Accept
-    );
-    assert!(
-        page.trust(login, None).await.is_ok(),
-        "the other node knew that it came from a browser"
-    );
+    assert!(page.waives_code(0, "alice", Some(&trusted.text)).await);
+    // The other node knew that the login came from a browser.
+    page.trust(login, None).await.unwrap();
 }

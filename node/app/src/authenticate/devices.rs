@@ -18,8 +18,7 @@ use zeroize::Zeroizing;
 use super::{Authenticator, PresentedBrowser};
 use crate::fields::{FieldError, FieldErrors};
 use crate::limits;
-use crate::ports::{ProposeError, Proposed, random, random_id};
-use crate::propose::propose_until_known;
+use crate::ports::{ProposeError, Proposed};
 use crate::secret_text::{self, SECRET_BYTES};
 
 const PREFIX: &str = "qbd1";
@@ -28,9 +27,9 @@ const PREFIX: &str = "qbd1";
 pub struct DeviceWish {
     /// The fingerprint of the accepted login.
     pub login: Fingerprint,
-    /// The name of the device for people, such as `Firefox on Linux`; may be empty.
+    /// The display name of the device, such as `Firefox on Linux`; may be empty.
     pub name: String,
-    /// What the browser stored before. That device, whoever trusted it, is revoked.
+    /// What the browser stored before. That device is revoked, even if another user trusted it.
     pub presented: Option<Zeroizing<String>>,
 }
 
@@ -69,35 +68,30 @@ impl Authenticator {
         let mut errors = FieldErrors::default();
         check_name(&mut errors, "name", &wish.name);
         errors.finish().map_err(TrustError::Name)?;
-        let id = DeviceId(random_id(&*self.entropy));
-        let secret: Zeroizing<[u8; SECRET_BYTES]> = Zeroizing::new(random(&*self.entropy));
+        let id = DeviceId(self.deps.random_id());
+        let secret: Zeroizing<[u8; SECRET_BYTES]> = Zeroizing::new(self.deps.random());
         let command = Command::TrustDevice(TrustDevice {
-            request: Fingerprint(random(&*self.entropy)),
+            request: Fingerprint(self.deps.random()),
             login: wish.login,
             device: id,
             digest: digest(&*secret),
             name: wish.name.into(),
             former: wish.presented.and_then(|text| proof(&text)),
-            node: self.node,
+            node: self.deps.node,
         });
         let deadline = Instant::now() + limits::LOGIN_DEADLINE;
-        let proposed = propose_until_known(&*self.replica, &command, deadline).await;
+        let proposed = self.deps.propose(&command, deadline).await;
         let Proposed { index, outcome } = proposed.map_err(TrustError::Unanswered)?;
         match outcome {
             Outcome::Done { .. } => {}
             Outcome::Refused(Refusal::LimitReached) => return Err(TrustError::Full),
             _ => return Err(TrustError::NotNow),
         }
-        let applied = self.replica.wait_applied(index, deadline).await;
-        let state = self.replica.state();
-        match (applied, state.device(id)) {
-            (Ok(()), Some(device)) => Ok(TrustedDevice {
-                device: device.clone(),
-                text: secret_text::text(PREFIX, id.0, &secret),
-            }),
-            (Ok(()), None) => Err(TrustError::NotNow),
-            (Err(_), _) => Err(TrustError::Unanswered(ProposeError::Unknown)),
-        }
+        let applied = self.deps.replica.wait_applied(index, deadline).await;
+        applied.map_err(|_| TrustError::Unanswered(ProposeError::Unknown))?;
+        let device = self.deps.state().device(id).cloned().ok_or(TrustError::NotNow)?;
+        let text = secret_text::text(PREFIX, id.0, &secret);
+        Ok(TrustedDevice { device, text })
     }
 }
 
@@ -129,10 +123,7 @@ fn digest(secret: &[u8]) -> DeviceDigest {
 pub(super) fn check_name(errors: &mut FieldErrors, field: &str, name: &str) {
     errors.check_label(field, name, true);
     let max = core_limits::DEVICE_NAME_BYTES;
-    errors.require(
-        name.len() <= max,
-        field,
-        msg::is_too_long_for_browser(),
-        msg::use_at_most_utf8_bytes(max),
-    );
+    if name.len() > max {
+        errors.add(field, msg::is_too_long_for_browser(), msg::use_at_most_utf8_bytes(max));
+    }
 }

@@ -1,25 +1,23 @@
 //! Passwords that a directory checks, and directory users who are created at their first login.
 //!
 //! The directory alone lets no one in: the cluster commits the verdict as for any login. If the cluster does not know a
-//! person yet, or has other data, a separate log entry first creates or updates the user ([`SyncPerson`]). Then the
-//! login is judged again, without asking the directory a second time. If the login fails in between, the result is a
+//! user yet, or has other data, a separate log entry first creates or updates the user ([`SyncPerson`]). Then the
+//! login is evaluated again, without asking the directory a second time. If the login fails in between, the result is a
 //! user who was not logged in, which does no harm.
 
-use std::ops::ControlFlow;
 use std::sync::atomic::Ordering;
 
 use quorate_core::change::SyncPerson;
-use quorate_core::command::Administer;
 use quorate_core::login::{CheckPassword, DirectorySays};
-use quorate_core::{Actor, Change, Command, Directory, Failure, Fingerprint, Level, Outcome, Reason, Refusal, State};
+use quorate_core::{Directory, Failure, Level, Outcome, Reason, Refusal, State};
 use tokio::time::Instant;
 use zeroize::Zeroizing;
 
-use super::judge::{Judgement, Performed};
+use super::evaluate::{Interrupted, Performed, silence_of};
 use super::{Authenticator, Login, Silence};
+use crate::directory_user::{is_same_name, sync_command, sync_person};
 use crate::limits;
-use crate::person::{is_same_name, sync_person};
-use crate::ports::{DirectoryRefused, Proposed, random};
+use crate::ports::{DirectoryRefused, Proposed};
 
 /// A password that the directory accepted a moment ago, in this login.
 pub(super) struct AcceptedPassword {
@@ -41,7 +39,7 @@ impl Authenticator {
             let set_ms = login.known.lock().as_ref().and_then(|known| known.set_ms);
             return self.accept_if_current(state, login, directory, check, set_ms).await;
         }
-        let wrong = |check: CheckPassword| ControlFlow::Continue(check.answer_of_directory(DirectorySays::Wrong));
+        let wrong = |check: CheckPassword| Ok(check.answer_of_directory(DirectorySays::Wrong));
         let Ok(typed) = std::str::from_utf8(check.candidate()) else {
             return wrong(check);
         };
@@ -50,8 +48,7 @@ impl Authenticator {
         }
         if !self.may_guess_at_directory(login) {
             login.checks.lock().skipped += 1;
-            let rejected = self.reject_locally(login, Reason::OverBudget, None).await;
-            return ControlFlow::Break(Judgement::Answer(rejected));
+            return Err(Interrupted::RejectedLocally(Reason::OverBudget, None));
         }
         let password = Zeroizing::new(typed.to_owned());
         let deadline = match check.recalled() {
@@ -59,44 +56,38 @@ impl Authenticator {
             None => login.deadline,
         };
         let begun = Instant::now();
-        let asked = self
-            .directories
-            .authenticate(directory, check.name(), &password, deadline)
-            .await;
-        if matches!(
-            asked,
-            Ok(_) | Err(DirectoryRefused::Wrong | DirectoryRefused::Account(_))
-        ) {
+        let directories = &self.deps.directories;
+        let name = check.name();
+        let asked = directories.authenticate(directory, name, &password, deadline).await;
+        if let Ok(_) | Err(DirectoryRefused::Wrong | DirectoryRefused::Account(_)) = asked {
             login.checks.lock().directory += 1;
         }
         if matches!(asked, Err(DirectoryRefused::Wrong)) {
             self.directory_time.note(begun.elapsed());
         }
         let is_due = matches!(&asked, Err(DirectoryRefused::Account(Failure::PasswordExpired)))
-            && self.directories.allowed(directory).change_passwords;
+            && directories.allowed(directory).change_passwords;
         let asked = match is_due {
             // The entry may belong to someone new, and a challenge needs a user with the current groups.
-            true => self.directories.find(directory, check.name(), deadline).await,
+            true => directories.find(directory, name, deadline).await,
             false => asked,
         };
         let person = match asked {
             Ok(person) => person,
             Err(DirectoryRefused::Wrong) => return wrong(check),
             Err(DirectoryRefused::Account(failure)) => {
-                return ControlFlow::Continue(check.answer_of_directory(DirectorySays::Refuses(failure)));
+                return Ok(check.answer_of_directory(DirectorySays::Refuses(failure)));
             }
             // [`crate::WatchedDirectories`] logs the outage.
-            Err(DirectoryRefused::Unavailable(_)) => {
-                return ControlFlow::Break(Judgement::silent(Silence::Directory));
-            }
+            Err(DirectoryRefused::Unavailable(_)) => return Err(Silence::Directory.into()),
             Err(DirectoryRefused::Down(_)) => {
                 login.is_down.store(true, Ordering::Relaxed);
                 return self.recall(login, check).await;
             }
         };
-        // Other names were resolved before. The filter has found this person by something that is none of them.
+        // Other names were resolved before. The filter has found this entry by another attribute.
         let (is_named, set_ms) = (is_same_name(&person.name, check.name()), person.password_set_ms);
-        let sync = sync_person(state, &self.keys, &*self.entropy, directory, person);
+        let sync = sync_person(state, &self.deps.keys, &*self.deps.entropy, directory, person);
         let Some(sync) = sync.ok().filter(|_| is_named) else {
             tracing::warn!(
                 name = check.name(), directory = %directory.name,
@@ -108,22 +99,19 @@ impl Authenticator {
         if let Some(user) = user.filter(|user| sync.changes_nothing(state, user)) {
             self.note_read(directory, user.id);
             return match is_due {
-                true => ControlFlow::Continue(check.answer_of_directory(DirectorySays::Due)),
+                true => Ok(check.answer_of_directory(DirectorySays::Due)),
                 false => self.accept_if_current(state, login, directory, check, set_ms).await,
             };
         }
-        match self.sync_user(login, directory, sync).await {
-            Ok(Ok(())) => {
-                *login.known.lock() = (!is_due).then(|| AcceptedPassword {
-                    directory: directory.clone(),
-                    password: Zeroizing::new(check.candidate().to_vec()),
-                    set_ms,
-                });
-                ControlFlow::Break(Judgement::Again)
-            }
-            Ok(Err(failure)) => ControlFlow::Continue(check.answer_of_directory(DirectorySays::Refuses(failure))),
-            Err(silence) => ControlFlow::Break(Judgement::silent(silence)),
+        if let Err(failure) = self.sync_user(login, directory, sync).await? {
+            return Ok(check.answer_of_directory(DirectorySays::Refuses(failure)));
         }
+        *login.known.lock() = (!is_due).then(|| AcceptedPassword {
+            directory: directory.clone(),
+            password: Zeroizing::new(check.candidate().to_vec()),
+            set_ms,
+        });
+        Err(Interrupted::StateChanged)
     }
 
     /// Whether the user's address has budget left. Every password that a directory refuses gets a log entry, even for
@@ -132,14 +120,14 @@ impl Authenticator {
     pub(super) fn may_guess_at_directory(&self, login: &Login) -> bool {
         login.user_site().is_none_or(|site| {
             let key = (login.request.client, site);
-            !self.directory_guesses.lock().is_used_up(&key, self.clock.now_ms())
+            !self.directory_guesses.lock().is_used_up(&key, self.deps.now_ms())
         })
     }
 
     pub(super) fn count_directory_guess(&self, login: &Login) {
         if let Some(site) = login.user_site() {
             let key = (login.request.client, site);
-            self.directory_guesses.lock().take(key, self.clock.now_ms());
+            self.directory_guesses.lock().take(key, self.deps.now_ms());
         }
     }
 
@@ -151,39 +139,26 @@ impl Authenticator {
         sync: SyncPerson,
     ) -> Result<Result<(), Failure>, Silence> {
         let name = sync.name.clone();
-        let command = Command::Administer(Administer {
-            request: Fingerprint(random(&*self.entropy)),
-            actor: Actor::Directory { id: directory.id },
-            node: self.node,
-            changes: vec![Change::SyncPerson(sync)],
-        });
+        let command = sync_command(&self.deps, directory, sync);
         let proposed = self.courier.propose_and_notify(&command, login.deadline).await;
-        let Proposed { index, outcome } = proposed.map_err(super::judge::silence_of)?;
-        match outcome {
-            Outcome::Done { .. } => match self.replica.wait_applied(index, login.deadline).await {
-                Ok(()) => {
-                    if let Some(user) = self.replica.state().user_by_name(&name) {
-                        self.note_read(directory, user.id);
-                    }
-                    Ok(Ok(()))
-                }
-                Err(_) => Err(Silence::Late),
-            },
-            other => {
-                tracing::warn!(
-                    %name, directory = %directory.name, ?other,
-                    "a user from a directory could not be created or updated"
-                );
-                let knows_reason = self.replica.state().level() >= Level::THIRD;
-                Ok(Err(match other {
-                    Outcome::ChangeRefused {
-                        refusal: Refusal::NameTaken,
-                        ..
-                    } if knows_reason => Failure::ReplacedInDirectory,
-                    _ => Failure::DisabledInDirectory,
-                }))
-            }
+        let Proposed { index, outcome } = proposed.map_err(silence_of)?;
+        if !matches!(outcome, Outcome::Done { .. }) {
+            tracing::warn!(
+                %name, directory = %directory.name, other = ?outcome,
+                "a user from a directory could not be created or updated"
+            );
+            let is_taken = matches!(outcome, Outcome::ChangeRefused { refusal, .. } if refusal == Refusal::NameTaken);
+            return Ok(Err(match is_taken && self.deps.state().level() >= Level::THIRD {
+                true => Failure::ReplacedInDirectory,
+                false => Failure::DisabledInDirectory,
+            }));
         }
+        let applied = self.deps.replica.wait_applied(index, login.deadline).await;
+        applied.map_err(|_| Silence::Late)?;
+        if let Some(user) = self.deps.state().user_by_name(&name) {
+            self.note_read(directory, user.id);
+        }
+        Ok(Ok(()))
     }
 }
 

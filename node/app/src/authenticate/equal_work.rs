@@ -51,7 +51,7 @@ impl Authenticator {
     /// Whether the name means a local user if there is one, and may otherwise be a directory's: one without a domain
     /// the default directory's, and one in a domain that no directory has, any directory's.
     fn may_be_local_or_default(&self, login: &Login) -> bool {
-        let state = self.replica.state();
+        let state = self.deps.state();
         let mut enabled = state.directories().filter(|it| it.enabled).peekable();
         let typed = enabled
             .peek()
@@ -67,12 +67,10 @@ impl Authenticator {
             sleep(self.directory_time.duration()).await;
         }
         let hashes_per_check = if login.is_converted { 2 } else { 1 };
-        let (lane, verifier) = (self.lane(login), Arc::new(PasswordVerifier::dummy()));
+        let verifier = Arc::new(PasswordVerifier::dummy());
         for _ in 0..(checks.directory + checks.skipped) * hashes_per_check {
             let password = Zeroizing::new(login.request.credential.typed().to_vec());
-            self.hashes
-                .verify(lane, verifier.clone(), password, login.deadline)
-                .await?;
+            self.verify_password(login, verifier.clone(), password).await?;
         }
         Ok(())
     }

@@ -5,8 +5,6 @@
 //! background: the login neither waits for it nor fails because of it. If it fails, the next login tries again. The log
 //! decides whether the password is still the one that was checked.
 
-use std::sync::Arc;
-
 use quorate_core::command::RehashPassword;
 use quorate_core::login::CheckPassword;
 use quorate_core::{Command, Revision, State, UserId};
@@ -15,11 +13,8 @@ use tokio::time::Instant;
 use zeroize::Zeroizing;
 
 use super::{Authenticator, Decision, Login};
-use crate::hash_queue::HashLane;
 use crate::limits;
 use crate::passwords::{in_normal_form, verifier_aad};
-use crate::ports::random;
-use crate::propose::propose_until_known;
 
 /// A right password whose verifier wraps another product's hash.
 pub(super) struct ForeignPassword {
@@ -50,34 +45,22 @@ impl Authenticator {
         let Some(foreign) = login.foreign.lock().take().filter(|_| tells) else {
             return;
         };
-        let ForeignPassword {
-            user,
-            password_revision,
-            typed,
-        } = foreign;
         // Uses a lane of its own, so that the user's next login does not wait.
-        let lane = self.lane(login);
-        let lane = HashLane {
-            user: !lane.user,
-            ..lane
-        };
-        let (replica, keys, hashes) = (
-            Arc::clone(&self.replica),
-            Arc::clone(&self.keys),
-            Arc::clone(&self.hashes),
-        );
-        let (salt, nonce) = (random(&*self.entropy), random(&*self.entropy));
+        let mut lane = self.lane(login);
+        lane.user = !lane.user;
+        let (deps, user) = (self.deps.clone(), foreign.user);
         let deadline = Instant::now() + limits::REHASH_DEADLINE;
         tokio::spawn(async move {
-            let Ok(own) = hashes.compute(lane, typed, salt, deadline).await else {
+            let sealing = deps.seal_password(verifier_aad(user), foreign.typed, lane, deadline);
+            let Ok(verifier) = sealing.await else {
                 return;
             };
             let command = Command::RehashPassword(RehashPassword {
                 user,
-                password_revision,
-                verifier: keys.seal(nonce, verifier_aad(user), &own.encode()).into(),
+                password_revision: foreign.password_revision,
+                verifier,
             });
-            if let Err(error) = propose_until_known(&*replica, &command, deadline).await {
+            if let Err(error) = deps.propose(&command, deadline).await {
                 tracing::debug!(
                     %user, ?error,
                     "an imported password hash could not be replaced; the next login tries again"

@@ -3,15 +3,16 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use quorate_core::{ClientSettings, Command, Factor, Modes, Outcome, Reason, Refusal, User};
+use quorate_core::{Command, Factor, Outcome, Reason, Refusal, User};
 use quorate_seal::{ForeignHash, ForeignScheme};
 use tokio::time::{Instant, timeout};
 use zeroize::Zeroizing;
 
-use super::{Authenticator, Decision};
-use crate::administer::{AdminError, Credentials, ImportRow, ImportedPassword, ImportedUser, OwnPasswordChange};
+use super::Decision;
+use super::testing::Gate;
+use crate::administer::{AdminError, ImportRow, ImportedPassword, ImportedUser, OwnPasswordChange};
 use crate::ports::Replica;
-use crate::testing::{ROOT, World, client, secret};
+use crate::testing::{ONE_STEP, ROOT, World, secret};
 
 /// An `{SSHA}` hash from slappasswd.
 const PASSWORD: &str = "Grün-7-Tee";
@@ -21,85 +22,48 @@ const DIGEST: [u8; 20] = [
     0xcf,
 ];
 
-struct Gate {
-    world: World,
-    nodes: [Authenticator; 3],
-    client: Arc<quorate_core::Client>,
+/// Alice, whose password was hashed by a directory, and a client that asks only for the password.
+async fn gate() -> Gate {
+    let world = World::founded();
+    let client = world.add_vpn(&[Factor::Password], ONE_STEP).await;
+    let hash = ForeignHash::new(ForeignScheme::Sha1, 0, &SALT, Zeroizing::new(DIGEST.to_vec())).unwrap();
+    let alice = ImportRow::User(ImportedUser {
+        name: "alice".to_owned(),
+        password: Some(ImportedPassword::Foreign(hash)),
+        ..ImportedUser::default()
+    });
+    let imports = &world.admin.imports;
+    let import = imports.begin_import(ROOT).unwrap();
+    let deadline = Instant::now() + Duration::from_secs(60);
+    let gathered = imports.gather_rows(ROOT, &import, (vec![alice], 0), false, deadline);
+    gathered.await.unwrap();
+    imports.commit_import(ROOT, &import, false).await.unwrap();
+    Gate::new(world, client, "alice")
 }
 
-impl Gate {
-    /// Alice, whose password was hashed by a directory, and a client that asks only for the password.
-    async fn new() -> Self {
-        let world = World::founded();
-        let application = world.application("vpn", &[Factor::Password]).await;
-        let spec = ClientSettings {
-            modes: Modes {
-                one_step: true,
-                two_step: false,
-                passcode_only: false,
-            },
-            ..client("gateway", "192.0.2.0/24", application)
-        };
-        let (client, _) = world
-            .admin
-            .configured
-            .create_client(ROOT, spec, Credentials::default())
-            .await
-            .unwrap();
-        let hash = ForeignHash::new(ForeignScheme::Sha1, 0, &SALT, Zeroizing::new(DIGEST.to_vec())).unwrap();
-        let alice = ImportRow::User(ImportedUser {
-            name: "alice".to_owned(),
-            password: Some(ImportedPassword::Foreign(hash)),
-            ..ImportedUser::default()
-        });
-        let import = world.admin.imports.begin_import(ROOT).unwrap();
-        let deadline = Instant::now() + Duration::from_secs(60);
-        let gathered = world
-            .admin
-            .imports
-            .gather_rows(ROOT, &import, (vec![alice], 0), false, deadline);
-        gathered.await.unwrap();
-        world.admin.imports.commit_import(ROOT, &import, false).await.unwrap();
-        Self {
-            nodes: [world.authenticator(), world.authenticator(), world.authenticator()],
-            world,
-            client,
+/// Waits until the user has a verifier of our own.
+async fn replaced(gate: &Gate) -> Arc<User> {
+    let mut applied = gate.world.replica.applied();
+    let waited = timeout(Duration::from_secs(60), async {
+        while gate.user().foreign_password {
+            applied.changed().await.unwrap();
         }
-    }
-
-    async fn ask(&self, node: usize, typed: &str) -> Decision {
-        let access = self.world.packet(&self.client, "alice", typed, None);
-        self.nodes[node].authenticate(access).await.decision
-    }
-
-    fn alice(&self) -> Arc<User> {
-        self.world.admin.users.find_user("alice").unwrap()
-    }
-
-    /// Waits until the user has a verifier of our own.
-    async fn replaced(&self) -> Arc<User> {
-        let mut applied = self.world.replica.applied();
-        let waited = timeout(Duration::from_secs(60), async {
-            while self.alice().foreign_password {
-                applied.changed().await.unwrap();
-            }
-        });
-        waited.await.expect("the verifier was not replaced");
-        self.alice()
-    }
+    });
+    waited.await.expect("the verifier was not replaced");
+    gate.user()
 }
 
 const WRONG: Decision = Decision::Reject(Reason::WrongPassword);
 
 #[tokio::test]
 async fn a_right_password_is_kept_as_argon2id_from_then_on_and_a_wrong_one_changes_nothing() {
-    let gate = Gate::new().await;
-    let before = gate.alice();
+    let gate = gate().await;
+    let before = gate.user();
     assert!(before.foreign_password);
-    assert_eq!(gate.ask(0, "Grün-7-Te").await, WRONG);
-    assert_eq!(gate.alice(), before, "a wrong password replaces nothing");
-    assert_eq!(gate.ask(1, PASSWORD).await, Decision::Accept);
-    let after = gate.replaced().await;
+    assert_eq!(gate.ask(0, "Grün-7-Te", None).await, WRONG);
+    assert_eq!(gate.user(), before, "a wrong password replaces nothing");
+    assert_eq!(gate.ask(1, PASSWORD, None).await, Decision::Accept);
+    let after = replaced(&gate).await;
     assert_ne!(after.password, before.password);
     assert_eq!(
         (after.password_revision, after.revision, &after.former_passwords),
@@ -107,9 +71,9 @@ async fn a_right_password_is_kept_as_argon2id_from_then_on_and_a_wrong_one_chang
         "it is the same password"
     );
     for node in 0..3 {
-        assert_eq!(gate.ask(node, PASSWORD).await, Decision::Accept, "node {node}");
+        assert_eq!(gate.ask(node, PASSWORD, None).await, Decision::Accept, "node {node}");
     }
-    assert_eq!(gate.ask(2, "Grün-7-Te").await, WRONG);
+    assert_eq!(gate.ask(2, "Grün-7-Te", None).await, WRONG);
     let rehashed = |command: &Command| matches!(command, Command::RehashPassword(_));
     let commands = gate.world.replica.take_commands();
     assert_eq!(commands.iter().filter(|command| rehashed(command)).count(), 1);
@@ -118,84 +82,70 @@ async fn a_right_password_is_kept_as_argon2id_from_then_on_and_a_wrong_one_chang
 /// Otherwise the changed duration of later logins would reveal that the password was right.
 #[tokio::test]
 async fn a_right_password_in_a_login_that_is_rejected_is_not_replaced() {
-    let gate = Gate::new().await;
-    let alice = gate.alice().id;
+    let gate = gate().await;
+    let alice = gate.user().id;
     gate.world.admin.users.disable_user(ROOT, alice, None).await.unwrap();
     let refused = Decision::Reject(Reason::UserDisabled);
-    assert_eq!(gate.ask(0, PASSWORD).await, refused);
+    assert_eq!(gate.ask(0, PASSWORD, None).await, refused);
     // Anything that was queued before is finished before these logins are.
     for node in 0..3 {
-        assert_eq!(gate.ask(node, "Grün-7-Te").await, WRONG);
+        assert_eq!(gate.ask(node, "Grün-7-Te", None).await, WRONG);
     }
-    assert!(gate.alice().foreign_password);
+    assert!(gate.user().foreign_password);
     gate.world.admin.users.enable_user(ROOT, alice, None).await.unwrap();
-    assert_eq!(gate.ask(0, PASSWORD).await, Decision::Accept);
-    gate.replaced().await;
+    assert_eq!(gate.ask(0, PASSWORD, None).await, Decision::Accept);
+    replaced(&gate).await;
 }
 
 #[tokio::test]
 async fn a_change_that_came_first_wins() {
-    let gate = Gate::new().await;
-    assert_eq!(gate.ask(0, PASSWORD).await, Decision::Accept);
-    gate.replaced().await;
+    let gate = gate().await;
+    assert_eq!(gate.ask(0, PASSWORD, None).await, Decision::Accept);
+    replaced(&gate).await;
     let commands = gate.world.replica.take_commands();
     let late = commands
         .iter()
         .find(|command| matches!(command, Command::RehashPassword(_)));
-    let alice = gate.alice().id;
+    let alice = gate.user().id;
     let new = secret("New horse, 2");
     let set = gate.world.admin.users.set_password(ROOT, alice, None, Some(new), false);
     let set = set.await.unwrap();
     let refused = gate.world.replica.commit(late.unwrap()).outcome;
     assert_eq!(refused, Outcome::Refused(Refusal::Stale));
-    assert_eq!(gate.alice(), set);
-    assert_eq!(gate.ask(0, PASSWORD).await, WRONG);
+    assert_eq!(gate.user(), set);
+    assert_eq!(gate.ask(0, PASSWORD, None).await, WRONG);
 }
 
 /// Another product's hash is a password like any other: it is part of the history, and proves the user's identity.
 #[tokio::test]
 async fn a_foreign_password_can_be_changed_but_not_reused() {
-    let gate = Gate::new().await;
-    let change = |old: &str, new: &str| OwnPasswordChange {
-        name: "alice".to_owned(),
-        old: secret(old),
-        new: secret(new),
-        source: "192.0.2.7".parse().unwrap(),
+    let gate = gate().await;
+    let change = |old: &str, new: &str| {
+        gate.world.admin.users.change_own_password(OwnPasswordChange {
+            name: "alice".to_owned(),
+            old: secret(old),
+            new: secret(new),
+            source: "192.0.2.7".parse().unwrap(),
+        })
     };
-    let wrong = gate
-        .world
-        .admin
-        .users
-        .change_own_password(change("Grün-7-Te", "New horse, 2"))
-        .await;
+    let wrong = change("Grün-7-Te", "New horse, 2").await;
     assert!(matches!(wrong, Err(AdminError::WrongPassword)), "{wrong:?}");
-    let right = gate
-        .world
-        .admin
-        .users
-        .change_own_password(change(PASSWORD, "New horse, 2"))
-        .await;
-    let right = right.unwrap();
+    let right = change(PASSWORD, "New horse, 2").await.unwrap();
     assert_eq!((right.foreign_password, right.former_passwords.len()), (false, 1));
-    let again = gate
-        .world
-        .admin
-        .users
-        .change_own_password(change("New horse, 2", PASSWORD))
-        .await;
+    let again = change("New horse, 2", PASSWORD).await;
     assert!(matches!(again, Err(AdminError::Invalid(_))), "{again:?}");
 }
 
 #[tokio::test]
 async fn foreign_hashes_are_not_exported() {
-    let gate = Gate::new().await;
+    let gate = gate().await;
     let before = gate.world.admin.state().audit().next_seq();
     let taken = gate.world.admin.listings.export_users(ROOT, None, true).await.unwrap();
     assert!(taken[0].verifier.is_none() && taken[0].user.foreign_password);
     let after = gate.world.admin.state().audit().next_seq();
     assert_eq!(after, before + 1, "the user was exported, but not the password");
-    assert_eq!(gate.ask(0, PASSWORD).await, Decision::Accept);
-    gate.replaced().await;
+    assert_eq!(gate.ask(0, PASSWORD, None).await, Decision::Accept);
+    replaced(&gate).await;
     let taken = gate.world.admin.listings.export_users(ROOT, None, true).await.unwrap();
     assert!(taken[0].verifier.is_some());
 }

@@ -1,10 +1,7 @@
 //! Rejects without a log entry of their own: counted, delayed as long as a commit takes, and summarised.
 
-use std::net::IpAddr;
-
 use parking_lot::Mutex;
 use quorate_core::command::SummarizeRejects;
-use quorate_core::reply::Reply;
 use quorate_core::{Command, Failure, Fingerprint, Method, Reason, State};
 use tokio::time::{Instant, interval, sleep};
 
@@ -12,8 +9,6 @@ use super::average::Average;
 use super::budget::{BudgetKey, Budgets, Uncommitted};
 use super::{Answer, Authenticator, Decision, Login};
 use crate::limits;
-use crate::ports::random;
-use crate::propose::propose_until_known;
 
 /// The budgets, and how long a commit currently takes.
 pub(super) struct LocalRejects {
@@ -48,29 +43,17 @@ impl Authenticator {
             (Failure::WrongCode, Some(user)) => !record.meets_lock(state, user, state.stamp().ms),
             (_, Some(_)) => false,
         };
-        let within_budget = self
-            .local_rejects
-            .budgets
-            .lock()
-            .take(key_of(login), self.clock.now_ms());
+        let mut budgets = self.local_rejects.budgets.lock();
+        let within_budget = budgets.take(key_of(login), self.deps.now_ms());
         counts || within_budget
     }
 
     /// Rejects without a log entry, but not sooner than with a commit: response times must not tell the two apart.
     pub(super) async fn reject_locally(&self, login: &Login, reason: Reason, method: Option<Method>) -> Answer {
-        self.local_rejects
-            .budgets
-            .lock()
-            .note_uncommitted(key_of(login), self.clock.now_ms());
-        sleep(self.local_rejects.commit_time.duration()).await;
-        Answer {
-            decision: Decision::Reject(reason),
-            method,
-            replayed: false,
-            reply: Reply::default(),
-            keys: None,
-            is_held: false,
-        }
+        let (rejects, now_ms) = (&self.local_rejects, self.deps.now_ms());
+        rejects.budgets.lock().note_uncommitted(key_of(login), now_ms);
+        sleep(rejects.commit_time.duration()).await;
+        Answer::new(Decision::Reject(reason), method)
     }
 
     /// Audits local rejects, with one record per client, source and interval. Never returns: spawn it once per node.
@@ -91,7 +74,7 @@ impl Authenticator {
             let command = self.summary(key, rejects);
             loop {
                 let deadline = Instant::now() + limits::SUMMARY_INTERVAL;
-                if propose_until_known(&*self.replica, &command, deadline).await.is_ok() {
+                if self.deps.propose(&command, deadline).await.is_ok() {
                     break;
                 }
             }
@@ -100,8 +83,8 @@ impl Authenticator {
 
     fn summary(&self, (client, source): BudgetKey, rejects: Uncommitted) -> Command {
         Command::SummarizeRejects(SummarizeRejects {
-            request: Fingerprint(random(&*self.entropy)),
-            node: self.node,
+            request: Fingerprint(self.deps.random()),
+            node: self.deps.node,
             client,
             source,
             from_ms: rejects.from_ms,
@@ -113,6 +96,5 @@ impl Authenticator {
 }
 
 fn key_of(login: &Login) -> BudgetKey {
-    let source: IpAddr = login.request.source.to_canonical();
-    (login.request.client, source)
+    (login.request.client, login.request.source.to_canonical())
 }

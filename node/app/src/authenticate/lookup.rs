@@ -18,9 +18,9 @@ use quorate_core::{Directory, Failure, Level, Revision, State, User, UserId, Use
 use tokio::time::Instant;
 
 use super::{Authenticator, Login, Silence};
+use crate::directory_user::{Identified, directory_of, identify, sync_person};
 use crate::limits;
 use crate::names::is_address;
-use crate::person::{Identified, identify, sync_person};
 use crate::ports::DirectoryRefused;
 use crate::received::received_text;
 
@@ -31,7 +31,7 @@ pub(super) struct LastReads(HashMap<UserId, (Revision, u64)>);
 impl Authenticator {
     /// May change the login's user name, or rule the login out.
     pub(super) async fn look_up(&self, login: &mut Login) -> Result<(), Silence> {
-        let state = self.replica.state();
+        let state = self.deps.state();
         let Some(typed) = login.request.user.clone() else {
             return Ok(());
         };
@@ -57,8 +57,8 @@ impl Authenticator {
         }
         // Each packet of a conversation is resolved again: its sender may have changed the name.
         let identified = match self.may_look_up(state, login, None) {
-            true => identify(state, &*self.directories, typed, lookup_deadline(login)).await,
-            false => Identified::Nobody,
+            true => identify(state, &*self.deps.directories, typed, lookup_deadline(login)).await,
+            false => Identified::Unknown,
         };
         match identified {
             Identified::User(user) => {
@@ -66,7 +66,7 @@ impl Authenticator {
                 return Ok(Some(user));
             }
             Identified::Person(directory, person) => {
-                let sync = sync_person(state, &self.keys, &*self.entropy, &directory, *person).ok();
+                let sync = sync_person(state, &self.deps.keys, &*self.deps.entropy, &directory, *person).ok();
                 // Under the plain login name, a user is created once the password has been checked.
                 let is_plain = |sync: &SyncPerson| sync.origin.login_name.is_none() && sync.name == state.meant(typed);
                 if let Some(sync) = sync.filter(|sync| !is_plain(sync)) {
@@ -74,17 +74,13 @@ impl Authenticator {
                 }
             }
             Identified::Busy => return Err(Silence::Directory),
-            Identified::Nobody => {}
+            Identified::Unknown => {}
         }
         Ok(None)
     }
 
     async fn read_again(&self, state: &State, login: &mut Login, user: &User) -> Result<(), Silence> {
-        let Some(directory) = user
-            .origin
-            .as_ref()
-            .and_then(|origin| state.directory(origin.directory))
-        else {
+        let Some(directory) = directory_of(state, user) else {
             return Ok(());
         };
         let ages = self.ages_of_groups(state, login, directory, user);
@@ -93,16 +89,14 @@ impl Authenticator {
             return Ok(());
         }
         let is_too_old = ages.is_some_and(|(age, most)| age >= most) && state.level() >= Level::THIRD;
+        let (directories, name) = (&self.deps.directories, user.directory_name());
         let found = match directory.enabled && self.may_look_up(state, login, Some(user)) {
-            true => {
-                let name = user.directory_name();
-                Some(self.directories.find(directory, name, lookup_deadline(login)).await)
-            }
+            true => Some(directories.find(directory, name, lookup_deadline(login)).await),
             false => None,
         };
         match found {
             Some(Ok(person)) => {
-                let sync = sync_person(state, &self.keys, &*self.entropy, directory, person).ok();
+                let sync = sync_person(state, &self.deps.keys, &*self.deps.entropy, directory, person).ok();
                 match sync.filter(|sync| sync.name == user.name || sync.user(state).is_some_and(|it| it.id == user.id))
                 {
                     Some(sync) => self.continue_as(state, login, directory, sync).await?,
@@ -128,10 +122,8 @@ impl Authenticator {
         directory: &Directory,
         user: &User,
     ) -> Option<(Duration, Duration)> {
-        let most = self
-            .directories
-            .groups_max_age(directory)
-            .filter(|_| user.is_active())?;
+        let most = self.deps.directories.groups_max_age(directory);
+        let most = most.filter(|_| user.is_active())?;
         let plan = login::plan_for(state, &login.request, Some(user))?;
         if plan.asks_for_password() && !matches!(login.request.credential, Credential::Passkey { .. }) {
             return None;
@@ -140,7 +132,7 @@ impl Authenticator {
         let read_ms = read.and_then(|(revision, at_ms)| (revision == directory.revision).then_some(at_ms));
         let age_ms = read_ms
             .max(directory.synced_ms)
-            .map(|at_ms| self.clock.now_ms().saturating_sub(at_ms));
+            .map(|at_ms| self.deps.now_ms().saturating_sub(at_ms));
         Some((age_ms.map_or(Duration::MAX, Duration::from_millis), most))
     }
 
@@ -170,7 +162,7 @@ impl Authenticator {
         if reads.len() >= limits::LAST_READS {
             reads.clear();
         }
-        reads.insert(user, (directory.revision, self.clock.now_ms()));
+        reads.insert(user, (directory.revision, self.deps.now_ms()));
     }
 }
 

@@ -9,21 +9,20 @@
 
 use std::collections::BTreeMap;
 use std::hash::BuildHasher;
-use std::ops::ControlFlow;
-use std::sync::Arc;
 
 use quorate_core::command::RememberPassword;
 use quorate_core::login::{CheckPassword, DirectorySays};
 use quorate_core::{Command, Directory, RememberedPassword, State, User, UserId};
-use quorate_seal::{Aad, Field, PasswordVerifier};
+use quorate_seal::Field;
 use tokio::time::Instant;
+use zeroize::Zeroizing;
 
-use super::judge::{Judgement, Performed};
+use super::evaluate::Performed;
 use super::{Authenticator, Login, Silence};
+use crate::hash_queue::HashLane;
 use crate::limits;
 use crate::passwords::in_normal_form;
-use crate::ports::random;
-use crate::propose::propose_until_known;
+use crate::ports::aad;
 
 /// Passwords that this process knows to be remembered: for each user, a digest of the password and its time.
 #[derive(Default)]
@@ -42,22 +41,14 @@ impl Remembered {
 impl Authenticator {
     /// Checks a password against the remembered one, because the directory is down.
     pub(super) async fn recall(&self, login: &Login, check: CheckPassword) -> Performed {
-        let (Some(user), Some(remembered)) = (check.user(), check.recalled()) else {
-            return ControlFlow::Break(Judgement::silent(Silence::Directory));
-        };
-        let Some(verifier) = self.open_remembered(user, remembered) else {
-            return ControlFlow::Break(Judgement::silent(Silence::Sealed));
-        };
+        let (user, remembered) = check.user().zip(check.recalled()).ok_or(Silence::Directory)?;
+        let verifier = self.open_verifier(Field::RememberedPassword, user, &remembered.verifier)?;
         let typed = in_normal_form(check.candidate());
-        let compared = self
-            .hashes
-            .verify(self.lane(login), verifier, typed, login.deadline)
-            .await;
-        match compared {
-            Ok(true) => ControlFlow::Continue(check.answer_of_directory(DirectorySays::Recalled)),
-            Ok(false) => ControlFlow::Continue(check.answer_of_directory(DirectorySays::Wrong)),
-            Err(refused) => ControlFlow::Break(self.not_hashed(login, refused).await),
-        }
+        let says = match self.verify_password(login, verifier, typed).await? {
+            true => DirectorySays::Recalled,
+            false => DirectorySays::Wrong,
+        };
+        Ok(check.answer_of_directory(says))
     }
 
     /// Remembers an accepted password if the directory's settings say so and it is not remembered yet. The login does
@@ -68,52 +59,47 @@ impl Authenticator {
             return;
         };
         let deadline = login.deadline.min(Instant::now() + limits::REMEMBER_PATIENCE);
-        if self
-            .is_remembered(login, directory, user, check.candidate(), deadline)
-            .await
-        {
+        let (lane, typed) = (self.lane(login), in_normal_form(check.candidate()));
+        if self.is_remembered(directory, user, &typed, lane, deadline).await {
             return;
         }
-        let typed = in_normal_form(check.candidate());
-        let salt = random(&*self.entropy);
-        let Ok(verifier) = self.hashes.compute(self.lane(login), typed, salt, deadline).await else {
+        let aad = aad(Field::RememberedPassword, user.id.0);
+        let Ok(verifier) = self.deps.seal_password(aad, typed, lane, deadline).await else {
             return;
         };
-        let sealed = self.keys.seal(random(&*self.entropy), aad(user.id), &verifier.encode());
         let command = Command::RememberPassword(RememberPassword {
             user: user.id,
             password_revision: user.password_revision,
             directory: directory.id,
             directory_revision: directory.revision,
-            verifier: sealed.into(),
+            verifier,
         });
-        if let Err(error) = propose_until_known(&*self.replica, &command, deadline).await {
+        if let Err(error) = self.deps.propose(&command, deadline).await {
             tracing::debug!(user = %user.name, ?error, "a password could not be remembered for directory outages");
         }
     }
 
     async fn is_remembered(
         &self,
-        login: &Login,
         directory: &Directory,
         user: &User,
-        typed: &[u8],
+        typed: &Zeroizing<Vec<u8>>,
+        lane: HashLane,
         deadline: Instant,
     ) -> bool {
-        let now_ms = self.clock.now_ms();
+        let now_ms = self.deps.now_ms();
         let is_young = |held: &&RememberedPassword| now_ms < held.at_ms.saturating_add(directory.memory_ms() / 4);
         let Some(held) = directory.recalled(user, now_ms).filter(is_young) else {
             return false;
         };
-        let typed = in_normal_form(typed);
-        let digest = self.lanes.hash_one((held.at_ms, &*typed));
+        let digest = self.lanes.hash_one((held.at_ms, &**typed));
         if self.remembered.lock().0.get(&user.id) == Some(&digest) {
             return true;
         }
-        let Some(verifier) = self.open_remembered(user.id, held) else {
+        let Ok(verifier) = self.open_verifier(Field::RememberedPassword, user.id, &held.verifier) else {
             return false;
         };
-        match self.hashes.verify(self.lane(login), verifier, typed, deadline).await {
+        match self.deps.hashes.verify(lane, verifier, typed.clone(), deadline).await {
             Ok(true) => {
                 self.remembered.lock().note(user.id, digest);
                 true
@@ -122,21 +108,5 @@ impl Authenticator {
             // Overloaded: leave it to a later login.
             Err(_) => true,
         }
-    }
-
-    fn open_remembered(&self, user: UserId, remembered: &RememberedPassword) -> Option<Arc<PasswordVerifier>> {
-        let opened = self.keys.open(aad(user), remembered.verifier.as_bytes()).ok();
-        let verifier = opened.and_then(|bytes| PasswordVerifier::decode(&bytes).ok());
-        if verifier.is_none() {
-            tracing::error!(%user, "a remembered password cannot be decrypted with this node's application key");
-        }
-        verifier.map(Arc::new)
-    }
-}
-
-fn aad(user: UserId) -> Aad {
-    Aad {
-        field: Field::RememberedPassword,
-        record: user.0,
     }
 }

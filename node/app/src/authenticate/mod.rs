@@ -5,12 +5,12 @@
 //! challenge is sealed. The answer is always what the *cluster* decided, never this node's own opinion:
 //!
 //! - *Stale* means that something the verdict depends on has changed: wait until the local state has caught up with the
-//!   refusal, then judge the login again from the start.
+//!   refusal, then evaluate the login again from the start.
 //! - *Unknown* means that an answer was lost: the same command is proposed again until its outcome is known.
 //! - Without a quorum, under overload, or after ten seconds there is no answer, and the NAS asks another node. Only a
 //!   login that waits for its user's phone takes longer, as long as the NAS waits ([`patience`]).
 //!
-//! A node with a wrong clock does not judge codes; [`passing`] forwards such logins to another node.
+//! A node with a wrong clock does not verify codes; [`forwarding`] sends such logins to another node.
 //!
 //! An unknown user takes the same steps as a known one, with stand-ins that are sealed, opened and compared in the same
 //! way. With a default directory, local and directory names also take the same time; see [`equal_work`].
@@ -34,16 +34,16 @@ mod directory_tests;
 #[cfg(test)]
 mod due_in_directory_tests;
 mod equal_work;
+mod evaluate;
 mod foreign;
 #[cfg(test)]
 mod foreign_tests;
-mod judge;
+mod forwarding;
 mod local_reject;
 mod lookup;
 #[cfg(test)]
 mod lookup_tests;
 mod memory;
-mod passing;
 mod passkeys;
 mod patience;
 mod phone;
@@ -54,6 +54,8 @@ mod renewal_tests;
 mod reply;
 mod request;
 mod stand_in;
+#[cfg(test)]
+mod testing;
 #[cfg(test)]
 mod tests;
 
@@ -66,20 +68,20 @@ use std::time::Duration;
 use parking_lot::Mutex;
 use quorate_core::login::{Conversation, Credential, OpenedState, Request};
 use quorate_core::{
-    Client, ClientId, ConversationId, Failure, LoginDigest, NodeId, ProofDigest, State, Station, UserName, site_of,
+    Client, ClientId, ConversationId, Failure, LoginDigest, ProofDigest, State, Station, UserName, site_of,
 };
 use quorate_seal::{KeyRing, StateBinding};
 use tokio::time::Instant;
 
-pub use self::api_login::{ApiLogin, ApiLoginError, ApiLoginResult, InquiringBrowser};
+pub use self::api_login::{ApiBrowser, ApiLogin, ApiLoginError, ApiLoginResult};
 use self::average::Average;
 pub(crate) use self::budget::Budgets;
 pub use self::decision::{Answer, Decision, SessionKeys, Silence};
 pub use self::devices::{DeviceWish, TrustError, TrustedDevice};
 use self::directory::AcceptedPassword;
 use self::equal_work::PasswordChecks;
+use self::evaluate::Interrupted;
 use self::foreign::ForeignPassword;
-use self::judge::Judgement;
 use self::local_reject::LocalRejects;
 use self::lookup::LastReads;
 use self::memory::Remembered;
@@ -90,23 +92,15 @@ pub use self::request::{AccessRequest, PresentedBrowser, fingerprint};
 use self::stand_in::StandIn;
 use crate::buckets::Buckets;
 use crate::courier::Courier;
-use crate::directory_passwords::DirectoryPasswords;
-use crate::hash_queue::{HashLane, HashQueue, HashSource};
+use crate::hash_queue::{HashLane, HashSource};
 use crate::limits;
 use crate::names::fold_received_name;
-use crate::ports::{Clock, Deps, Directories, Entropy, Replica};
+use crate::ports::Deps;
 use crate::received::Typed;
 
-/// Judges logins. One per node, for any number of concurrent logins.
+/// Evaluates logins. One per node, for any number of concurrent logins.
 pub struct Authenticator {
-    replica: Arc<dyn Replica>,
-    keys: Arc<KeyRing>,
-    hashes: Arc<HashQueue>,
-    clock: Arc<dyn Clock>,
-    entropy: Arc<dyn Entropy>,
-    directories: Arc<dyn Directories>,
-    directory_passwords: DirectoryPasswords,
-    node: NodeId,
+    deps: Deps,
     stand_in: StandIn,
     local_rejects: LocalRejects,
     clock_searches: Mutex<Buckets<ClientId>>,
@@ -128,15 +122,8 @@ impl Authenticator {
     pub fn new(deps: Deps) -> Self {
         Self {
             courier: Courier::new(&deps),
-            directory_passwords: DirectoryPasswords::new(&deps),
             stand_in: StandIn::new(&*deps.entropy),
-            replica: deps.replica,
-            keys: deps.keys,
-            hashes: deps.hashes,
-            clock: deps.clock,
-            entropy: deps.entropy,
-            directories: deps.directories,
-            node: deps.node,
+            deps,
             local_rejects: LocalRejects::default(),
             clock_searches: Mutex::new(Buckets::new(limits::CLOCK_SEARCHES, limits::BUDGETS)),
             directory_guesses: Mutex::new(Buckets::new(limits::DIRECTORY_GUESSES, limits::BUDGETS)),
@@ -148,19 +135,18 @@ impl Authenticator {
         }
     }
 
-    /// Judges one login. Returns within ten seconds of its receipt, or of the time until which the NAS was told that
+    /// Evaluates one login. Returns within ten seconds of its receipt, or of the time until which the NAS was told that
     /// the login waits for a phone; later than that, the result is always [`Decision::Silent`].
     ///
     /// If this node's clock is wrong, it forwards logins that need a clock to another node.
     pub async fn authenticate(&self, access: AccessRequest) -> Answer {
         let deadline = access.received + limits::LOGIN_DEADLINE;
         let mut asked = Asked::of(&access);
-        let packed = (!self.replica.clock().in_time)
-            .then(|| passing::pack(&access))
-            .flatten();
-        let answer = self.judge_until_settled(access, &mut asked.user).await;
+        let is_clock_wrong = self.require_clock().is_err();
+        let packed = is_clock_wrong.then(|| forwarding::pack(&access)).flatten();
+        let answer = self.evaluate_until_settled(access, &mut asked.user).await;
         let mut answer = match packed {
-            Some(packed) if passing::needs_another_node(&answer) => {
+            Some(packed) if answer.decision == Decision::Silent(Silence::Clock) => {
                 self.pass_on(packed, deadline).await.unwrap_or(answer)
             }
             _ => answer,
@@ -174,57 +160,55 @@ impl Authenticator {
     /// The real cause of a silence. What a login sees of an outage is only a timeout or a full queue.
     #[must_use]
     pub fn cause_of(&self, seen: Silence) -> Silence {
-        if !matches!(
-            seen,
-            Silence::NoQuorum | Silence::Unknown | Silence::Late | Silence::Overloaded
-        ) {
+        let (Silence::NoQuorum | Silence::Unknown | Silence::Late | Silence::Overloaded) = seen else {
             return seen;
-        }
-        let status = self.replica.status();
+        };
+        let status = self.deps.replica.status();
         if let Some(standstill) = crate::Standstill::of(&status) {
             return standstill.silence();
         }
-        match crate::TimeAhead::of(&self.replica.state(), &status, self.clock.now_ms()) {
+        match crate::TimeAhead::of(&self.deps.state(), &status, self.deps.now_ms()) {
             Some(_) => Silence::LogTime,
             None => seen,
         }
     }
 
-    /// Whether this node lacks the application key, and so judges nothing.
+    /// Whether this node lacks the application key, and so evaluates nothing.
     #[must_use]
     pub fn is_sealed(&self) -> bool {
-        self.keys.is_empty()
+        self.deps.keys.is_empty()
     }
 
-    /// Sets `judged_as` to the name that the login is judged under.
-    async fn judge_until_settled(&self, access: AccessRequest, judged_as: &mut Option<UserName>) -> Answer {
+    /// Sets `evaluated_as` to the name that the login is evaluated under.
+    async fn evaluate_until_settled(&self, access: AccessRequest, evaluated_as: &mut Option<UserName>) -> Answer {
         if self.is_sealed() {
             return Answer::silent(Silence::Sealed);
         }
         let mut login = self.prepare(access);
-        let has_directories = self.replica.state().directories().next().is_some();
+        let has_directories = self.deps.state().directories().next().is_some();
         if has_directories && let Err(silence) = Box::pin(self.look_up(&mut login)).await {
             return Answer::silent(silence);
         }
-        judged_as.clone_from(&login.request.user);
+        evaluated_as.clone_from(&login.request.user);
         self.settle(login).await
     }
 
     async fn settle(&self, mut login: Login) -> Answer {
         let mut answer = Answer::silent(Silence::Restless);
-        let mut judgements = 0..limits::JUDGEMENTS_PER_LOGIN;
-        while judgements.next().is_some() {
-            match self.judge(&login).await {
-                Judgement::Answer(judged) => {
-                    answer = judged;
-                    break;
+        let mut evaluations = 0..limits::EVALUATIONS_PER_LOGIN;
+        while evaluations.next().is_some() {
+            answer = match self.evaluate(&login).await {
+                Ok(answer) => answer,
+                Err(Interrupted::Silent(cause)) => Answer::silent(cause),
+                Err(Interrupted::RejectedLocally(reason, method)) => self.reject_locally(&login, reason, method).await,
+                Err(Interrupted::StateChanged) => continue,
+                Err(Interrupted::Waited(conversation)) => {
+                    login.begin_anew(conversation, self.deps.now_ms());
+                    evaluations = 0..limits::EVALUATIONS_PER_LOGIN;
+                    continue;
                 }
-                Judgement::Again => {}
-                Judgement::Waited(conversation) => {
-                    login.begin_anew(conversation, self.clock.now_ms());
-                    judgements = 0..limits::JUDGEMENTS_PER_LOGIN;
-                }
-            }
+            };
+            break;
         }
         if matches!(answer.decision, Decision::Reject(_)) {
             answer = self.after_reject(&login, answer).await;
@@ -238,36 +222,30 @@ impl Authenticator {
         answer
     }
 
-    /// Prepares everything that stays the same if the login is judged more than once.
+    /// Prepares everything that stays the same if the login is evaluated more than once.
     fn prepare(&self, access: AccessRequest) -> Login {
-        let state = self.replica.state();
+        let state = self.deps.state();
         let user = fold_received_name(&access.user_name).ok();
         let user = user.map(|name| crate::names::with_known_apostrophes(&state, name));
-        let opened = access
-            .state
-            .as_deref()
-            .map(|sealed| self.open_state(&state, &access, sealed));
+        let sealed = access.state.as_deref();
+        let opened = sealed.map(|sealed| self.open_state(&state, &access, sealed));
         let proof = match &opened {
             Some(OpenedState::Conversation(conversation)) => {
                 let answer = conversation.answer(access.credential.identity());
-                let key = access.state.as_deref().and_then(KeyRing::key_of);
-                let key = key.unwrap_or(self.keys.current_id());
-                self.keys
-                    .digest_proof(key, &conversation.id().0, access.client.id.0, &answer)
+                let keys = &self.deps.keys;
+                let key = sealed.and_then(KeyRing::key_of).unwrap_or(keys.current_id());
+                keys.digest_proof(key, &conversation.id().0, access.client.id.0, &answer)
             }
             // Proofs are only stored together with a conversation.
             Some(OpenedState::Unreadable) | None => [0; 16],
         };
         // An answer to a challenge is recognised by its conversation.
-        let same = access
-            .session
-            .as_ref()
-            .filter(|_| access.state.is_none())
-            .map(|session| {
-                let parts: [&[u8]; 3] = [&access.user_name[..], access.credential.identity(), session];
-                let is_known = |digest| state.remembers_login(LoginDigest(digest));
-                LoginDigest(self.keys.digest_attempt(access.client.id.0, &parts, is_known))
-            });
+        let session = access.session.as_ref().filter(|_| sealed.is_none());
+        let same = session.map(|session| {
+            let parts: [&[u8]; 3] = [&access.user_name[..], access.credential.identity(), session];
+            let is_known = |digest| state.remembers_login(LoginDigest(digest));
+            LoginDigest(self.deps.keys.digest_attempt(access.client.id.0, &parts, is_known))
+        });
         let (credential, is_converted) = match access.credential {
             Credential::Typed(received) => {
                 let typed = Typed::read(received);
@@ -304,7 +282,7 @@ impl Authenticator {
                 fingerprint: access.fingerprint,
                 proof: ProofDigest(proof),
                 received_ms: access.received_ms,
-                node: self.node,
+                node: self.deps.node,
                 source: access.source,
                 calling_station_id: access.calling_station_id.map(Into::into),
                 nas_identifier: access.nas_identifier.map(Into::into),
@@ -323,7 +301,7 @@ impl Authenticator {
             };
             // What was sealed at the first level is bound to the name as it was received.
             let mut bindings = [&b""[..], &access.user_name[..]].into_iter().map(binding);
-            let plain = bindings.find_map(|binding| self.keys.open_state(&binding, sealed).ok())?;
+            let plain = bindings.find_map(|binding| self.deps.keys.open_state(&binding, sealed).ok())?;
             Conversation::from_bytes(&plain).ok().map(Box::new)
         });
         opened.map_or(OpenedState::Unreadable, OpenedState::Conversation)
@@ -340,14 +318,14 @@ impl Authenticator {
                 None => HashSource::Shared(self.lanes.hash_one(sender)),
             },
             user: match &request.user {
-                Some(name) => self.lanes.hash_one(self.replica.state().meant(name)),
+                Some(name) => self.lanes.hash_one(self.deps.state().meant(name)),
                 None => self.lanes.hash_one(&request.user_name),
             },
         }
     }
 }
 
-/// A login that is ready to be judged, more than once if necessary.
+/// A login that is ready to be evaluated, more than once if necessary.
 struct Login {
     request: Request,
     opened: Option<OpenedState>,
@@ -381,7 +359,7 @@ impl Login {
         }
     }
 
-    /// Lets the login be judged as if it had just been received: its password, its code and its verdict.
+    /// Lets the login be evaluated as if it had just been received: its password, its code and its verdict.
     fn begin_anew(&mut self, conversation: ConversationId, now_ms: u64) {
         self.request.begun = Some(conversation);
         self.deadline = Instant::now() + limits::LOGIN_DEADLINE;
@@ -389,9 +367,5 @@ impl Login {
         if let Some(nas) = &self.nas {
             nas.hold_until(self.deadline);
         }
-    }
-
-    fn note_held(&self) {
-        self.is_held.store(true, Ordering::Relaxed);
     }
 }

@@ -18,11 +18,11 @@ impl Authenticator {
     /// The conversation in the state of a challenge.
     pub(crate) fn conversation(&self, client: ClientId, sealed: &[u8]) -> Option<Conversation> {
         let binding = StateBinding {
-            cluster: self.replica.state().cluster()?.id,
+            cluster: self.deps.state().cluster()?.id,
             client: client.0,
             user_name: b"",
         };
-        Conversation::from_bytes(&self.keys.open_state(&binding, sealed).ok()?).ok()
+        Conversation::from_bytes(&self.deps.keys.open_state(&binding, sealed).ok()?).ok()
     }
 
     /// What a passkey is asked for: to answer the challenge with this state, or else to log in alone.
@@ -42,7 +42,7 @@ impl Authenticator {
         proof: &PasskeyProof,
         expected: Option<UserId>,
     ) -> Option<String> {
-        let (state, client) = (self.replica.state(), access.client.id);
+        let (state, client) = (self.deps.state(), access.client.id);
         let purpose = self.purpose(client, access.state.as_deref(), expected);
         let answer = self.verify_passkey(&state, client, purpose, proof, access.received_ms);
         let token = state.token(token_id(&proof.assertion.credential_id));
@@ -66,7 +66,8 @@ impl Authenticator {
         proof: &PasskeyProof,
         now_ms: u64,
     ) -> PasskeyAnswer {
-        let ceremony = purpose.and_then(|purpose| Ceremony::open(state, &self.keys, client, &proof.sealed, purpose));
+        let ceremony =
+            purpose.and_then(|purpose| Ceremony::open(state, &self.deps.keys, client, &proof.sealed, purpose));
         PasskeyAnswer {
             ceremony: ceremony.as_ref().map(|ceremony| ConversationId(ceremony.challenge)),
             signed: match (&ceremony, state.token(token_id(&proof.assertion.credential_id))) {
@@ -80,7 +81,7 @@ impl Authenticator {
 
     fn signed(&self, ceremony: &Ceremony, assertion: &Assertion, token: &Token) -> Result<(TokenId, u32), Failure> {
         let is_expected = ceremony.purpose.user().is_none_or(|user| user == token.user);
-        let credential = Credential::of(&self.keys, token).filter(|_| is_expected);
+        let credential = Credential::of(&self.deps.keys, token).filter(|_| is_expected);
         let credential = credential.ok_or(Failure::PasskeyInvalid)?;
         let verified = assertion.verify(ceremony, &credential, &user_handle(token.user));
         verified.map(|counter| (token.id, counter)).map_err(|flaw| {

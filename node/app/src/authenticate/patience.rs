@@ -1,6 +1,6 @@
 //! How long a login can wait for a phone: as long as the NAS waits for its reply, and not longer.
 //!
-//! A NAS that gets no reply takes the node for dead and sends everybody's logins elsewhere. So a login whose phone
+//! A NAS that gets no reply takes the node for dead and sends everyone's logins elsewhere. So a login whose phone
 //! stays silent ends in a reject, shortly before that. When it does, the client's settings say: its timeout, and its
 //! tries. Many clients were never told. The defaults are therefore only a guess, which counts as long as the copies of
 //! the request come as it says.
@@ -18,7 +18,7 @@ pub trait WaitingNas: Send + Sync {
     /// The longest time so far between two copies of the request, or since the last one.
     fn longest_gap(&self) -> Duration;
 
-    /// The login waits for a person and is answered by this time.
+    /// The login waits for a user and is answered by this time.
     fn hold_until(&self, until: Instant);
 }
 

@@ -1,4 +1,4 @@
-//! Logins that wait for an answer from elsewhere: a phone, a mail link, approvers.
+//! Logins that wait for an answer from elsewhere: a phone, an email link, approvers.
 //!
 //! The reply is held back until the answer is in the state, whichever node the phone sent it to. If there is none, the
 //! login is rejected shortly before the NAS would take this node for dead ([`super::patience`]). A login over the API,
@@ -6,7 +6,7 @@
 //! same question.
 
 use std::collections::HashMap;
-use std::ops::ControlFlow;
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use parking_lot::Mutex;
@@ -14,7 +14,7 @@ use quorate_core::login::{HearPhone, ShowNumber};
 use quorate_core::{CodeId, ConversationId, State};
 use tokio::time::{Instant, timeout_at};
 
-use super::judge::{Judgement, Performed};
+use super::evaluate::{Interrupted, Performed};
 use super::patience::patience;
 use super::{Authenticator, Login, Silence};
 use crate::limits;
@@ -65,10 +65,10 @@ impl Drop for Place<'_> {
 impl Authenticator {
     /// Opens the number that the login displays. The local state already includes the question.
     pub(super) fn show_number(&self, show: ShowNumber) -> Performed {
-        let state = self.replica.state();
+        let state = self.deps.state();
         let (phone, question) = show.question();
         let Some(sent) = state.sent_code(phone).filter(|sent| sent.id == question) else {
-            return ControlFlow::Continue(show.answer(None));
+            return Ok(show.answer(None));
         };
         let opened = self.courier.open_verifier(sent).ok();
         let Some(number) = opened.as_deref().and_then(|number| std::str::from_utf8(number).ok()) else {
@@ -76,23 +76,21 @@ impl Authenticator {
                 %question,
                 "the number of a phone question cannot be decrypted with this node's application key"
             );
-            return ControlFlow::Break(Judgement::silent(Silence::Sealed));
+            return Err(Silence::Sealed.into());
         };
-        ControlFlow::Continue(show.answer(Some(number)))
+        Ok(show.answer(Some(number)))
     }
 
     pub(super) async fn hear_phone(&self, login: &Login, hear: HearPhone) -> Performed {
         let awaited = Awaited {
             question: hear.question(),
             conversation: hear.conversation(),
-            asked_ms: hear.asked_ms(&self.replica.state()),
+            asked_ms: hear.asked_ms(&self.deps.state()),
         };
-        ControlFlow::Continue(
-            match self.wait_for(login, awaited, |state: &State| hear.says(state)).await? {
-                Some(says) => hear.answer(says),
-                None => hear.give_up(),
-            },
-        )
+        match self.wait_for(login, awaited, |state: &State| hear.says(state)).await? {
+            Some(says) => Ok(hear.answer(says)),
+            None => Ok(hear.give_up()),
+        }
     }
 
     /// Waits for an answer, but leaves enough time to commit the verdict. None if the NAS waits no longer.
@@ -101,41 +99,37 @@ impl Authenticator {
         login: &Login,
         awaited: Awaited,
         answer: impl Fn(&State) -> Option<T>,
-    ) -> ControlFlow<Judgement, Option<T>> {
-        let verdict_by = login
-            .deadline
-            .checked_sub(limits::PHONE_RESERVE)
-            .unwrap_or_else(Instant::now);
+    ) -> Result<Option<T>, Interrupted> {
+        let verdict_by = login.deadline.checked_sub(limits::PHONE_RESERVE);
+        let verdict_by = verdict_by.unwrap_or_else(Instant::now);
         let places = match login.nas {
             Some(_) => limits::REQUESTS_PER_QUESTION,
             None => limits::LOGINS_PER_QUESTION,
         };
-        let Some(_place) = self.waiting.enter(awaited.question, places) else {
-            return ControlFlow::Break(Judgement::silent(Silence::Phone));
-        };
+        let _place = self.waiting.enter(awaited.question, places).ok_or(Silence::Phone)?;
         let begun = login.waits_since(awaited.asked_ms);
         let mut until = login.waits_until(begun, verdict_by);
-        let mut applied = self.replica.applied();
+        let mut applied = self.deps.replica.applied();
         loop {
             applied.mark_unchanged();
-            let says = answer(&self.replica.state());
+            let says = answer(&self.deps.state());
             let mut is_over = says.is_some();
             if !is_over && Instant::now() >= until {
                 until = login.waits_until(begun, verdict_by);
                 match &login.nas {
                     Some(_) => is_over = Instant::now() >= until,
-                    None => return ControlFlow::Break(Judgement::silent(Silence::Phone)),
+                    None => return Err(Silence::Phone.into()),
                 }
             }
             if is_over {
-                login.note_held();
+                login.is_held.store(true, Ordering::Relaxed);
                 return match Instant::now() < verdict_by || login.nas.is_none() {
-                    true => ControlFlow::Continue(says),
-                    false => ControlFlow::Break(Judgement::Waited(awaited.conversation)),
+                    true => Ok(says),
+                    false => Err(Interrupted::Waited(awaited.conversation)),
                 };
             }
             if let Ok(Err(_)) = timeout_at(until, applied.changed()).await {
-                return ControlFlow::Break(Judgement::silent(Silence::NoQuorum));
+                return Err(Silence::NoQuorum.into());
             }
         }
     }

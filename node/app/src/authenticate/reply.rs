@@ -15,11 +15,12 @@ use quorate_core::{Attribute, Client, State, UserName};
 use tokio::time::Instant;
 
 use super::{AccessRequest, Answer, Authenticator, Decision};
+use crate::ports::Late;
 
-/// What rules look at, kept while the login is judged.
+/// What rules look at, kept while the login is evaluated.
 pub(super) struct Asked {
     client: Arc<Client>,
-    /// The name that the login is judged under, once it is known.
+    /// The name that the login is evaluated under, once it is known.
     pub(super) user: Option<UserName>,
     calling_station_id: Option<Vec<u8>>,
     nas_identifier: Option<Vec<u8>>,
@@ -40,14 +41,21 @@ impl Asked {
 
 impl Authenticator {
     /// Waits until this node has applied the verdict, if there are reply rules or it was sent before: a repeated accept
-    /// carries the same. False if that takes too long.
-    pub(super) async fn knows_what_to_reply(&self, verdict: u64, replayed: bool, deadline: Instant) -> bool {
-        let is_plain = !replayed && self.replica.state().reply_rule_count() == 0;
-        is_plain || self.replica.wait_applied(verdict, deadline).await.is_ok()
+    /// carries the same attributes.
+    pub(super) async fn wait_for_reply_rules(
+        &self,
+        verdict: u64,
+        replayed: bool,
+        deadline: Instant,
+    ) -> Result<(), Late> {
+        if replayed || self.deps.state().reply_rule_count() > 0 {
+            self.deps.replica.wait_applied(verdict, deadline).await?;
+        }
+        Ok(())
     }
 
     pub(super) fn with_reply(&self, answer: Answer, asked: &Asked) -> Answer {
-        let state = self.replica.state();
+        let state = self.deps.state();
         let reply = match answer.decision {
             Decision::Accept => self.accept(&state, asked).unwrap_or_default(),
             Decision::Reject(_) => Reply::saying(text_for_strangers(&state, &asked.client, ReplyKind::Reject)),
@@ -59,11 +67,8 @@ impl Authenticator {
     /// `None` if the client's application no longer exists.
     fn accept(&self, state: &State, asked: &Asked) -> Option<Reply> {
         if state.reply_rule_count() == 0 {
-            return Some(Reply::saying(text_for_strangers(
-                state,
-                &asked.client,
-                ReplyKind::Accept,
-            )));
+            let text = text_for_strangers(state, &asked.client, ReplyKind::Accept);
+            return Some(Reply::saying(text));
         }
         let name = asked.user.as_ref().map(|name| state.meant(name));
         let user = name.as_ref().and_then(|name| state.user_by_name(name));
@@ -75,7 +80,7 @@ impl Authenticator {
             nas_identifier: asked.nas_identifier.as_deref(),
             attributes: &asked.attributes,
             device: None,
-            now_ms: self.clock.now_ms(),
+            now_ms: self.deps.now_ms(),
         };
         let application = plan(state, &question)?.application;
         let login = Login {

@@ -32,7 +32,7 @@ pub struct AccessRequest {
     /// [`fingerprint`] of the datagram, or a digest of everything that an application sent.
     pub fingerprint: Fingerprint,
     /// Where the user's session is, by all that the NAS says about it. The same in every request for the same login.
-    /// `None` if it does not say enough to tell two people apart.
+    /// `None` if it does not say enough to tell two users apart.
     pub session: Option<Vec<u8>>,
     /// The NAS, if a login may wait for a phone for as long as the NAS waits. Otherwise it waits no longer than others.
     pub nas: Option<Arc<dyn WaitingNas>>,

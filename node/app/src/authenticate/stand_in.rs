@@ -6,17 +6,11 @@ use quorate_core::Sealed;
 use quorate_seal::{Aad, Field, KeyId, KeyRing, NONCE_LEN, PasswordVerifier, SealError};
 use zeroize::Zeroizing;
 
-use crate::ports::{Entropy, random};
+use crate::ports::{Entropy, aad, random};
 
 /// No record has the number 0: random IDs begin at 1.
-const VERIFIER: Aad = Aad {
-    field: Field::UserPassword,
-    record: 0,
-};
-const SEED: Aad = Aad {
-    field: Field::TokenSecret,
-    record: 0,
-};
+const VERIFIER: Aad = aad(Field::UserPassword, 0);
+const SEED: Aad = aad(Field::TokenSecret, 0);
 
 /// The length of an ordinary token's seed in bytes.
 const SEED_LEN: usize = 20;

@@ -1,10 +1,9 @@
-//! Links in mails that answer a login: its user's own, and those of its approvers.
+//! Links in emails that answer a login: its user's own, and those of its approvers.
 //!
 //! A link names its question and is sealed, so nothing is stored for it. The log makes it single-use, and ends it.
 
 use std::sync::Arc;
 
-use data_encoding::BASE64URL_NOPAD;
 use minicbor::{Decode, Encode};
 use quorate_core::command::{AdvanceApproval, ApprovalStep};
 use quorate_core::phone::Shown;
@@ -13,23 +12,17 @@ use quorate_core::{
     WaitingLogin, method,
 };
 use quorate_seal::{Aad, Field, SealError};
-use tokio::time::Instant;
 use zeroize::Zeroizing;
 
 use super::{Courier, Draft};
-use crate::limits;
-use crate::ports::{Message, Occasion, random, random_id};
-use crate::propose::propose_until_known;
+use crate::ports::{Message, Occasion, aad};
 
-pub(crate) const LINK: Aad = Aad {
-    field: Field::Link,
-    record: 0,
-};
+pub(crate) const LINK: Aad = aad(Field::Link, 0);
 
 /// What a link answers.
 #[derive(Encode, Decode)]
 pub(crate) enum Link {
-    /// The question to a user's own mail address.
+    /// The question to a user's own email address.
     #[n(0)]
     Own(#[n(0)] TokenId, #[n(1)] CodeId),
     #[n(1)]
@@ -46,7 +39,7 @@ pub(crate) enum Link {
 }
 
 impl Courier {
-    /// Creates a question for a mail address, and the mail with its link.
+    /// Creates a question for an email address, and the email with its link.
     ///
     /// # Errors
     /// [`SealError`] if the address cannot be opened with this node's key.
@@ -61,10 +54,11 @@ impl Courier {
         Ok(Draft { new, message })
     }
 
-    /// Wakes the approvers' phones and mails their links, in the background.
+    /// Wakes the approvers' phones and emails their links, in the background.
     pub(crate) fn announce(&self, state: &State, waiting: &WaitingLogin) {
-        // Whoever reads a mailbox has one vote, and none about their own login.
-        // An address that is not confirmed is anybody's: typing an approver's must not silence that approver.
+        // Each mailbox has one vote, and none about its own user's login.
+        // An address that is not confirmed can be typed by anyone: entering an approver's must not silence that
+        // approver.
         let confirmed = state
             .tokens_of(waiting.user)
             .filter(|token| token.standing != Standing::Unverified);
@@ -72,7 +66,7 @@ impl Courier {
         let listed = state.user(waiting.user).and_then(|user| user.origin.as_ref());
         let mut barred = Vec::from_iter(own.chain(listed.map(|origin| origin.mail.to_string().into())));
         for approver in waiting.approvers.iter().map(|approver| approver.user) {
-            let tokens = method::usable(state.tokens_of(approver), self.now_ms());
+            let tokens = method::usable(state.tokens_of(approver), self.deps.now_ms());
             for phone in tokens.iter().filter(|token| token.kind == TokenKind::Push) {
                 self.wake(phone);
             }
@@ -81,7 +75,7 @@ impl Courier {
             };
             let is_barred = barred.iter().any(|address| address.eq_ignore_ascii_case(&mail.address));
             barred.push(mail.address.clone());
-            let unsent = AdvanceApproval::new(waiting, self.node, ApprovalStep::Unsent(approver));
+            let unsent = AdvanceApproval::new(waiting, self.deps.node, ApprovalStep::Unsent(approver));
             tokio::spawn(self.clone().send_or_record((!is_barred).then_some(mail), unsent));
         }
     }
@@ -102,7 +96,7 @@ impl Courier {
             approver,
         };
         Some(Message {
-            id: CodeId(random_id(&*self.entropy)),
+            id: CodeId(self.deps.random_id()),
             channel: Channel::Email,
             address: tokens.iter().find_map(|token| self.mailbox(token)).or_else(listed)?,
             code: self.url(state.first_portal()?, "approve", &link),
@@ -121,23 +115,17 @@ impl Courier {
         {
             return;
         }
-        let (command, deadline) = (
-            Command::AdvanceApproval(unsent),
-            Instant::now() + limits::ADMINISTRATION_DEADLINE,
-        );
-        if let Err(error) = propose_until_known(&*self.replica, &command, deadline).await {
+        if let Err(error) = self.deps.submit(&Command::AdvanceApproval(unsent)).await {
             tracing::warn!(%error, "an email to an approver was not sent, and that could not be recorded in the audit");
         }
     }
 
     fn mailbox(&self, token: &Token) -> Option<Zeroizing<String>> {
-        let channel = token.kind.channel().filter(|channel| *channel == Channel::Email)?;
-        Some(self.draft(token, channel).ok()?.message.address)
+        token.kind.channel().filter(|channel| *channel == Channel::Email)?;
+        self.address(token).ok()
     }
 
     fn url(&self, portal: &Portal, page: &str, link: &Link) -> Zeroizing<String> {
-        let plain = minicbor::to_vec(link).expect("invariant: writing to memory does not fail");
-        let sealed = self.keys.seal(random(&*self.entropy), LINK, &plain);
-        format!("{}/{page}?key={}", portal.url, BASE64URL_NOPAD.encode_display(&sealed)).into()
+        format!("{}/{page}?key={}", portal.url, self.deps.seal_text(LINK, link)).into()
     }
 }

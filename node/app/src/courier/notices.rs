@@ -15,8 +15,7 @@ use tokio::time::{Instant, sleep};
 use zeroize::Zeroizing;
 
 use super::Courier;
-use crate::ports::{Message, Occasion, ProposeError, Proposed, random_id};
-use crate::propose::propose_until_known;
+use crate::ports::{Message, Occasion, ProposeError, Proposed};
 use crate::{address, limits};
 
 /// The notices that wait to be sent.
@@ -38,14 +37,14 @@ impl Courier {
     /// Proposes a command until its outcome is known. If it is accepted, notifies the addresses that it has replaced.
     ///
     /// # Errors
-    /// As [`propose_until_known`].
+    /// As [`crate::Deps::propose`].
     pub(crate) async fn propose_and_notify(
         &self,
         command: &Command,
         deadline: Instant,
     ) -> Result<Proposed, ProposeError> {
         let notices = self.notices_for(command);
-        let proposed = propose_until_known(&*self.replica, command, deadline).await;
+        let proposed = self.deps.propose(command, deadline).await;
         match proposed.as_ref().map(|proposed| &proposed.outcome) {
             Ok(Outcome::Done { .. }) => notices.into_iter().for_each(|notice| self.enqueue(notice)),
             Err(ProposeError::Unknown) => {
@@ -62,7 +61,7 @@ impl Courier {
         let Command::Administer(administer) = command else {
             return Vec::new();
         };
-        let (state, mut notices) = (self.replica.state(), Vec::new());
+        let (state, mut notices) = (self.deps.state(), Vec::new());
         for change in &administer.changes {
             if let Change::SyncPerson(sync) = change
                 && sync.changes_address(&state)
@@ -87,7 +86,7 @@ impl Courier {
             return None;
         };
         Some(Message {
-            id: CodeId(random_id(&*self.entropy)),
+            id: CodeId(self.deps.random_id()),
             channel,
             address,
             code: Zeroizing::default(),
@@ -111,10 +110,10 @@ impl Courier {
         let is_same_address = |other: Channel| (other == Channel::Email) == (channel == Channel::Email);
         let mut tokens = state.tokens_of(user.id);
         match tokens.find(|token| token.of_directory && token.kind.channel().is_some_and(is_same_address)) {
-            Some(token) if token.waits_at(self.now_ms()) => None,
-            Some(token) => Some(self.draft(token, channel).ok()?.message.address),
+            Some(token) if token.waits_at(self.deps.now_ms()) => None,
+            Some(token) => self.address(token).ok(),
             None => {
-                let country = address::directory_country(&*self.directories, state, user);
+                let country = address::directory_country(&*self.deps.directories, state, user);
                 address::normal(channel, listed, &country).map(Zeroizing::new)
             }
         }

@@ -133,16 +133,8 @@ impl HashQueue {
         password: Zeroizing<Vec<u8>>,
         deadline: Instant,
     ) -> Result<bool, HashRefused> {
-        let (answer, answered) = oneshot::channel();
-        self.submit(
-            lane,
-            Job::Verify {
-                verifier,
-                password,
-                answer,
-            },
-        )?;
-        finish(answered, deadline).await
+        let work = move |memory: &mut HashMemory| verifier.matches(&password, memory);
+        self.run(lane, deadline, work).await
     }
 
     /// Computes the verifier of a new password.
@@ -156,9 +148,8 @@ impl HashQueue {
         salt: [u8; quorate_seal::limits::SALT_LEN],
         deadline: Instant,
     ) -> Result<PasswordVerifier, HashRefused> {
-        let (answer, answered) = oneshot::channel();
-        self.submit(lane, Job::Compute { password, salt, answer })?;
-        finish(answered, deadline).await
+        let work = move |memory: &mut HashMemory| PasswordVerifier::compute(&password, salt, memory);
+        self.run(lane, deadline, work).await
     }
 
     /// Computes the verifier that wraps another product's hash.
@@ -172,9 +163,8 @@ impl HashQueue {
         salt: [u8; quorate_seal::limits::SALT_LEN],
         deadline: Instant,
     ) -> Result<PasswordVerifier, HashRefused> {
-        let (answer, answered) = oneshot::channel();
-        self.submit(lane, Job::Wrap { foreign, salt, answer })?;
-        finish(answered, deadline).await
+        let work = move |memory: &mut HashMemory| PasswordVerifier::wrap(foreign, salt, memory);
+        self.run(lane, deadline, work).await
     }
 
     /// Figures for the metrics.
@@ -195,17 +185,34 @@ impl HashQueue {
         }
     }
 
-    fn submit(&self, lane: HashLane, job: Job) -> Result<(), HashRefused> {
-        let pushed = self.shared.inner.lock().queue.push(lane, job);
+    /// Runs `work` on a hash thread when it is its turn, and returns its result.
+    async fn run<T: Send + 'static>(
+        &self,
+        lane: HashLane,
+        deadline: Instant,
+        work: impl FnOnce(&mut HashMemory) -> T + Send + 'static,
+    ) -> Result<T, HashRefused> {
+        let (send_result, mut result) = oneshot::channel();
+        let ended = self.submit(lane, Box::new(move |memory| drop(send_result.send(work(memory)))))?;
+        match timeout_at(deadline, ended).await {
+            Ok(Ok(ended)) => ended.and_then(|()| result.try_recv().map_err(|_| HashRefused::Overloaded)),
+            // The deadline has passed, the job has panicked, or the queue is shutting down.
+            Ok(Err(_)) | Err(_) => Err(HashRefused::Overloaded),
+        }
+    }
+
+    fn submit(&self, lane: HashLane, work: Work) -> Result<oneshot::Receiver<Result<(), HashRefused>>, HashRefused> {
+        let (caller, ended) = oneshot::channel();
+        let pushed = self.shared.inner.lock().queue.push(lane, Job { work, caller });
         if let Some((full, displaced)) = pushed.map_err(|full| self.shared.refused(full))? {
-            displaced.refuse(self.shared.refused(full));
+            let _ = displaced.caller.send(Err(self.shared.refused(full)));
         }
         if self.in_place {
             self.shared.work_off();
         } else {
             self.shared.arrived.notify_one();
         }
-        Ok(())
+        Ok(ended)
     }
 }
 
@@ -231,75 +238,12 @@ pub struct HashFigures {
     pub refused_overload_total: u64,
 }
 
-/// The channel to the caller of a job.
-type Answer<T> = oneshot::Sender<Result<T, HashRefused>>;
+type Work = Box<dyn FnOnce(&mut HashMemory) + Send>;
 
-enum Job {
-    Verify {
-        verifier: Arc<PasswordVerifier>,
-        password: Zeroizing<Vec<u8>>,
-        answer: Answer<bool>,
-    },
-    Compute {
-        password: Zeroizing<Vec<u8>>,
-        salt: [u8; quorate_seal::limits::SALT_LEN],
-        answer: Answer<PasswordVerifier>,
-    },
-    Wrap {
-        foreign: ForeignHash,
-        salt: [u8; quorate_seal::limits::SALT_LEN],
-        answer: Answer<PasswordVerifier>,
-    },
-}
-
-impl Job {
-    /// Whether the caller no longer waits for the answer.
-    fn is_abandoned(&self) -> bool {
-        match self {
-            Job::Verify { answer, .. } => answer.is_closed(),
-            Job::Compute { answer, .. } | Job::Wrap { answer, .. } => answer.is_closed(),
-        }
-    }
-
-    /// Tells the caller that the job was displaced. Sending fails if the caller has given up, which is fine.
-    fn refuse(self, refused: HashRefused) {
-        match self {
-            Job::Verify { answer, .. } => drop(answer.send(Err(refused))),
-            Job::Compute { answer, .. } | Job::Wrap { answer, .. } => drop(answer.send(Err(refused))),
-        }
-    }
-
-    fn compute(self, memory: &mut HashMemory) -> Computed {
-        match self {
-            Job::Verify {
-                verifier,
-                password,
-                answer,
-            } => Computed::Verified(answer, verifier.matches(&password, memory)),
-            Job::Compute { password, salt, answer } => {
-                Computed::Verifier(answer, PasswordVerifier::compute(&password, salt, memory))
-            }
-            Job::Wrap { foreign, salt, answer } => {
-                Computed::Verifier(answer, PasswordVerifier::wrap(foreign, salt, memory))
-            }
-        }
-    }
-}
-
-/// A result and the channel to its caller.
-enum Computed {
-    Verified(Answer<bool>, bool),
-    Verifier(Answer<PasswordVerifier>, PasswordVerifier),
-}
-
-impl Computed {
-    /// Sending fails if the caller has given up, which is fine.
-    fn deliver(self) {
-        match self {
-            Computed::Verified(answer, right) => drop(answer.send(Ok(right))),
-            Computed::Verifier(answer, verifier) => drop(answer.send(Ok(verifier))),
-        }
-    }
+struct Job {
+    work: Work,
+    /// Told when the work is done or displaced. Sending fails if the caller has given up, which is fine.
+    caller: oneshot::Sender<Result<(), HashRefused>>,
 }
 
 struct Shared {
@@ -366,25 +310,23 @@ impl Shared {
         }
     }
 
-    fn perform(&self, user: u64, job: Job, memory: &mut HashMemory) {
+    fn perform(&self, user: u64, Job { work, caller }: Job, memory: &mut HashMemory) {
         // After a panic the job gets no result, which counts as a refusal, and the thread continues with the next.
-        let compute = AssertUnwindSafe(|| (!job.is_abandoned()).then(|| self.timed(|| job.compute(memory))));
-        let computed = catch_unwind(compute).unwrap_or(None);
+        let is_done = !caller.is_closed() && catch_unwind(AssertUnwindSafe(|| self.timed(work, memory))).is_ok();
         self.inner.lock().queue.done(user);
         // Another thread may have skipped this user's next item and gone to sleep.
         self.arrived.notify_one();
-        if let Some(computed) = computed {
-            computed.deliver();
+        if is_done {
+            let _ = caller.send(Ok(()));
         }
     }
 
-    fn timed<T>(&self, compute: impl FnOnce() -> T) -> T {
+    fn timed(&self, work: Work, memory: &mut HashMemory) {
         let started = CpuInstant::now();
-        let computed = compute();
+        work(memory);
         let busy_us = u64::try_from(started.elapsed().as_micros()).unwrap_or(u64::MAX);
         self.busy_us.fetch_add(busy_us, Ordering::Relaxed);
         self.computed.fetch_add(1, Ordering::Relaxed);
-        computed
     }
 
     /// The next job, or `None` once the queue was dropped. If no job arrives for a while, the memory is wiped and
@@ -408,13 +350,5 @@ impl Shared {
             drop(inner);
             *memory = HashMemory::new();
         }
-    }
-}
-
-/// If the sender was dropped without an answer, the queue is shutting down.
-async fn finish<T>(answered: oneshot::Receiver<Result<T, HashRefused>>, deadline: Instant) -> Result<T, HashRefused> {
-    match timeout_at(deadline, answered).await {
-        Ok(Ok(answer)) => answer,
-        Ok(Err(_)) | Err(_) => Err(HashRefused::Overloaded),
     }
 }

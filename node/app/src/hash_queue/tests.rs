@@ -12,6 +12,15 @@ fn soon() -> Instant {
     Instant::now() + Duration::from_secs(30)
 }
 
+/// Has the bounds of a queue with one thread.
+fn without_threads() -> HashQueue {
+    HashQueue {
+        shared: Arc::new(Shared::new(1)),
+        threads: 0,
+        in_place: false,
+    }
+}
+
 fn bytes(text: &str) -> Zeroizing<Vec<u8>> {
     Zeroizing::new(text.as_bytes().to_vec())
 }
@@ -21,11 +30,9 @@ async fn a_password_is_computed_and_verified() {
     let queue = HashQueue::with_threads(1).unwrap();
     let verifier = queue.compute(ALICE, bytes("right"), [1; 16], soon()).await.unwrap();
     let verifier = Arc::new(verifier);
-    assert_eq!(
-        queue.verify(ALICE, verifier.clone(), bytes("right"), soon()).await,
-        Ok(true)
-    );
-    assert_eq!(queue.verify(ALICE, verifier, bytes("wrong"), soon()).await, Ok(false));
+    let verify = |password| queue.verify(ALICE, verifier.clone(), bytes(password), soon());
+    assert_eq!(verify("right").await, Ok(true));
+    assert_eq!(verify("wrong").await, Ok(false));
     assert_eq!(queue.figures().computed_total, 3);
     assert_eq!((queue.figures().waiting, queue.figures().in_flight), (0, 0));
 }
@@ -33,24 +40,10 @@ async fn a_password_is_computed_and_verified() {
 /// A queue without threads does not process anything, so waiting items can be counted.
 #[tokio::test]
 async fn a_full_lane_is_distinguished_from_a_full_queue() {
-    let queue = HashQueue {
-        shared: Arc::new(Shared::new(1)),
-        threads: 0,
-        in_place: false,
-    };
+    let queue = without_threads();
     let submit = |client: u64, user: u64| {
-        let (answer, answered) = oneshot::channel();
-        let lane = HashLane {
-            client: ClientId(client),
-            user,
-            ..ALICE
-        };
-        let job = Job::Verify {
-            verifier: Arc::new(PasswordVerifier::dummy()),
-            password: bytes("x"),
-            answer,
-        };
-        queue.submit(lane, job).map(|()| answered)
+        let client = ClientId(client);
+        queue.submit(HashLane { client, user, ..ALICE }, Box::new(|_| ()))
     };
     for _ in 0..limits::HASHES_WAITING_PER_USER {
         submit(1, 1).unwrap();
@@ -91,11 +84,8 @@ fn a_displaced_job_is_refused_and_a_user_at_another_address_gets_its_place() {
         total: 9,
     });
     let submit = |address: &str| {
-        let (answer, answered) = oneshot::channel();
         let source = HashSource::user_at(address.parse().unwrap());
-        let (password, salt) = (bytes("x"), [1; 16]);
-        let submitted = queue.submit(HashLane { source, ..ALICE }, Job::Compute { password, salt, answer });
-        submitted.map(|()| answered)
+        queue.submit(HashLane { source, ..ALICE }, Box::new(|_| ()))
     };
     let _first = submit("2001:db8::1").unwrap();
     let mut second = submit("2001:db8::2").unwrap();
@@ -106,12 +96,8 @@ fn a_displaced_job_is_refused_and_a_user_at_another_address_gets_its_place() {
 
 #[tokio::test]
 async fn abandoned_jobs_are_not_hashed() {
-    let shared = Arc::new(Shared::new(1));
-    let queue = HashQueue {
-        shared: Arc::clone(&shared),
-        threads: 1,
-        in_place: false,
-    };
+    let queue = without_threads();
+    let shared = Arc::clone(&queue.shared);
     let verifier = Arc::new(PasswordVerifier::dummy());
     let late = queue.verify(ALICE, verifier.clone(), bytes("x"), Instant::now()).await;
     assert_eq!(late, Err(HashRefused::Overloaded));

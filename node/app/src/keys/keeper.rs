@@ -9,7 +9,6 @@ use tokio::time::{Instant, sleep};
 
 use super::Keys;
 use crate::administer::ca_key_aad;
-use crate::ports::random;
 use crate::{AdminError, limits};
 
 impl Keys {
@@ -23,14 +22,8 @@ impl Keys {
         let (mut key, mut since, mut is_resealed) = (0, Instant::now(), false);
         loop {
             sleep(limits::KEY_INTERVAL).await;
-            let Some(keys) = self
-                .deps
-                .replica
-                .state()
-                .keys()
-                .filter(|keys| keys.is_rotating())
-                .cloned()
-            else {
+            let keys = self.deps.state().keys().cloned();
+            let Some(keys) = keys.filter(|keys| keys.is_rotating()) else {
                 continue;
             };
             if key != keys.current {
@@ -52,7 +45,7 @@ impl Keys {
         let mut erased = None;
         loop {
             sleep(limits::KEY_INTERVAL).await;
-            let keys = self.deps.replica.state().keys().cloned();
+            let keys = self.deps.state().keys().cloned();
             let Some(keys) = keys.filter(|keys| !keys.is_rotating() && !keys.clean.contains(&self.deps.node)) else {
                 continue;
             };
@@ -66,7 +59,7 @@ impl Keys {
 
     /// One command at a time, so that logins get their turn in between.
     async fn reseal_all(&self, key: u32) -> Result<(), AdminError> {
-        let state = self.deps.replica.state();
+        let state = self.deps.state();
         let mut old: Box<dyn Iterator<Item = _> + Send> = Box::new(state.not_sealed_by(key));
         let mut unreadable = None;
         loop {
@@ -103,7 +96,7 @@ impl Keys {
         Some(Resealed {
             place,
             former: former.digest(),
-            sealed: self.deps.keys.seal(random(&*self.deps.entropy), aad, &plain).into(),
+            sealed: self.deps.seal(aad, &plain).into(),
         })
     }
 

@@ -5,9 +5,9 @@
 //! rotate.rs               keeper.rs: the leader   keeper.rs: every node
 //! ```
 //!
-//! A key never enters the log: whoever has the former key and a later disk could read it there. It is sent to the
+//! A key never enters the log: anyone who has the previous key and a later disk could read it there. It is sent to the
 //! address of each member, and is never part of an answer. After `Switch`, all progress is in the replicated state, so
-//! a rotation goes on after any crash.
+//! a rotation continues after any crash.
 //!
 //! Caveat: a rotation that fails while the key is handed out leaves an unused key in some key files.
 
@@ -64,10 +64,10 @@ pub trait KeyPort: Send + Sync + 'static {
     fn unseal(&self, keys: &KeyRing) -> Result<(), AddKeyError>;
 }
 
-/// Why a node that waits for its passphrase serves nobody.
+/// Why a node that waits for its passphrase serves no requests.
 pub const SEALED: &str = "this node is sealed and accepts no logins; run `quorate unseal` on it";
 
-/// Why a witness serves nobody.
+/// Why a witness serves no requests.
 pub const WITNESS: &str = "this node is a witness and serves no requests; use a full node";
 
 /// The use cases of the application key.
@@ -95,15 +95,15 @@ impl Keys {
     /// The number of the key that seals, as far as this node has applied the log.
     #[must_use]
     pub fn current(&self) -> u32 {
-        let state = self.deps.replica.state();
+        let state = self.deps.state();
         let founded_with = state.cluster().map_or(0, |cluster| cluster.ca_key.key());
         state.keys().map_or(founded_with, |keys| keys.current)
     }
 
-    /// Whether a former key is still accepted.
+    /// Whether a previous key is still accepted.
     #[must_use]
     pub fn is_rotating(&self) -> bool {
-        self.deps.replica.state().keys().is_some_and(|keys| keys.is_rotating())
+        self.deps.state().keys().is_some_and(|keys| keys.is_rotating())
     }
 
     /// Whether this node has no key at all.
@@ -118,7 +118,7 @@ impl Keys {
         self.store.is_of_witness()
     }
 
-    /// Why this node serves nobody, and the remedy; none if it has the current key.
+    /// Why this node serves no requests, and the remedy; none if it has the current key.
     #[must_use]
     pub fn hindrance(&self) -> Option<String> {
         self.deps.keys.is_empty().then(|| match self.is_keyless() {
@@ -161,7 +161,7 @@ impl Keys {
             tracing::warn!("a wrong passphrase was given; this node stays sealed");
             return Ok(());
         };
-        let state = self.deps.replica.state();
+        let state = self.deps.state();
         follow(&ring, &state);
         if state.cluster().is_some() && !is_key_of(&ring, &state) {
             return Err("its keys are outdated or of another cluster; see `quorate key import --help`".to_owned());
@@ -177,7 +177,7 @@ impl Keys {
     }
 }
 
-/// A cluster that is founded again uses the newest key: a former one may have been retired because it was stolen.
+/// A cluster that is founded again uses the newest key: a previous one may have been retired because it was stolen.
 pub fn select_for_restore(ring: &KeyRing) {
     ring.select(ring.ids().max().unwrap_or(ring.current_id()));
 }

@@ -11,12 +11,12 @@ use zeroize::Zeroizing;
 
 use super::Keys;
 use super::talk::{Holder, KeyRequest};
-use crate::ports::random;
+use crate::ports::aad;
 use crate::{AdminError, limits};
 
 impl Keys {
-    /// Switches to a new key, and returns its number. The rest follows in the background; former keys are accepted for
-    /// `grace_ms` more, by default as long as a challenge can be answered.
+    /// Switches to a new key, and returns its number. The rest follows in the background; previous keys are accepted
+    /// for `grace_ms` more, by default as long as a challenge can be answered.
     ///
     /// # Errors
     /// [`AdminError::Key`] names the node that cannot take the key. The current key stays in use then.
@@ -31,24 +31,19 @@ impl Keys {
         }
         let grace_ms = grace_ms.unwrap_or_else(|| longest_challenge_ms(&replica.state()));
         if grace_ms > limits::KEY_GRACE_MS_MAX {
-            return Err(AdminError::field(
-                "grace_ms",
-                msg::is_too_long(),
-                msg::use_at_most_one_hour(),
-            ));
+            let hint = msg::use_at_most_one_hour();
+            return Err(AdminError::field("grace_ms", msg::is_too_long(), hint));
         }
         let holders = self.holders().await;
         let key = self.hand_out(&holders).await;
         let key = key.map_err(|why| AdminError::Key(format!("The key was not rotated: {why}")))?;
         let holders = holders.iter().map(|holder| holder.id).collect();
-        let switch = self.command(
-            key,
-            KeyStep::Switch {
-                actor,
-                holders,
-                grace_ms,
-            },
-        );
+        let step = KeyStep::Switch {
+            actor,
+            holders,
+            grace_ms,
+        };
+        let switch = self.command(key, step);
         self.submitter.submit(&switch, limits::ADMINISTRATION_DEADLINE).await?;
         Ok(key)
     }
@@ -56,8 +51,7 @@ impl Keys {
     async fn hand_out(&self, holders: &[Holder]) -> Result<u32, String> {
         let new = self.next_key(holders)?;
         for Holder { id, name, .. } in holders {
-            let nonce = random(&*self.deps.entropy);
-            let sealed = self.deps.keys.seal(nonce, addressed_to(*id), new.to_text().as_bytes());
+            let sealed = self.deps.seal(addressed_to(*id), new.to_text().as_bytes());
             let taken = self.ask(*id, &KeyRequest::Take(&sealed)).await;
             taken.map_err(|why| format!("{name} did not store the new key: {why}"))?;
         }
@@ -78,12 +72,8 @@ impl Keys {
             }
         }
         if let Some((name, supplied)) = read_only {
-            let unused = self
-                .deps
-                .keys
-                .only(KeyId(supplied))
-                .filter(|_| supplied > self.current());
-            return unused.ok_or_else(|| {
+            let unused = self.deps.keys.only(KeyId(supplied));
+            return unused.filter(|_| supplied > self.current()).ok_or_else(|| {
                 format!(
                     "the key of {name} is read-only; add a new one on every node, see `quorate key generate --help`"
                 )
@@ -122,8 +112,5 @@ fn longest_challenge_ms(state: &State) -> u64 {
 
 /// A node's certificate alone is not enough to receive a key: it lies unprotected on the disk of a sealed node.
 fn addressed_to(node: NodeId) -> Aad {
-    Aad {
-        field: Field::KeyRing,
-        record: node.0,
-    }
+    aad(Field::KeyRing, node.0)
 }

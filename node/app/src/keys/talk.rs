@@ -45,7 +45,7 @@ pub struct Holder {
 impl Keys {
     /// Asks every full node that was admitted, whether it is a member yet or not.
     pub async fn holders(&self) -> Vec<Holder> {
-        let state = self.deps.replica.state();
+        let state = self.deps.state();
         let mut holders = Vec::new();
         for node in Vec::from_iter(state.nodes().filter(|node| !node.witness)) {
             let (id, name) = (node.id, node.name.to_string());
@@ -67,7 +67,7 @@ impl Keys {
         if node == self.deps.node {
             return self.carry_out(question).await;
         }
-        if !self.deps.replica.state().is_full_node(node) {
+        if !self.deps.state().is_full_node(node) {
             return Err("it is a witness, or was removed".to_owned());
         }
         let patience = match question {

@@ -1,4 +1,4 @@
-//! Lists of people and tokens: filtered, counted, sorted and cut into pages.
+//! Lists of users and tokens: filtered, counted, sorted and cut into pages.
 //!
 //! Every answer is one pass over one state, so a count always equals its list, and no directory is asked. There is no
 //! index that logins would have to maintain. Only the rows of the wanted page are put in order.
@@ -6,10 +6,10 @@
 //! Caveat: a pass takes time in proportion to the number of users and tokens. [`crate::Listings`] runs it on a
 //! blocking thread.
 
-mod people;
 #[cfg(test)]
 mod tests;
 mod tokens;
+mod users;
 
 use std::cmp::Ordering;
 use std::sync::Arc;
@@ -17,9 +17,9 @@ use std::sync::Arc;
 use quorate_address::{straight_apostrophes, trim_pasted};
 use quorate_core::State;
 
-pub use self::people::{FactorState, PeopleFilter, PeopleOrder, PersonState, Roles, factors_of, open_invitation};
 pub use self::tokens::{ListedToken, TokenFilter, TokenOrder, TokenState};
-use crate::address::{SoughtMail, SoughtNumber};
+pub use self::users::{FactorState, Roles, UserFilter, UserOrder, UserState, factors_of, open_invitation};
+use crate::address::{SoughtEmail, SoughtNumber};
 use crate::names::fold_text;
 
 /// Which rows of a list are wanted.
@@ -110,7 +110,7 @@ fn least<Row>(
 /// A text to look for, whatever its case.
 struct Needle {
     folded: String,
-    mail: Option<SoughtMail>,
+    mail: Option<SoughtEmail>,
     number: Option<SoughtNumber>,
 }
 
@@ -118,7 +118,7 @@ impl Needle {
     fn new(typed: &str) -> Self {
         Needle {
             folded: fold_text(&straight_apostrophes(trim_pasted(typed))),
-            mail: SoughtMail::new(typed),
+            mail: SoughtEmail::new(typed),
             number: SoughtNumber::new(typed, ""),
         }
     }

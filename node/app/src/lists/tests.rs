@@ -1,40 +1,12 @@
-use std::collections::BTreeMap;
-use std::io;
-use std::ops::Range;
-
 use proptest::prelude::*;
 use quorate_core::change::SetView;
-use quorate_core::{ClientId, TokenId, TokenKind, limits::VIEWS_PER_USER};
+use quorate_core::{TokenKind, limits::VIEWS_PER_USER};
 
 use super::*;
-use crate::testing::{ROOT, World};
-use crate::{Clock, LoginCount, LoginStatistics, NewUser, StatisticsStanding, TokenSpec};
+use crate::testing::{ROOT, TestStatistics, World};
+use crate::{Clock, NewUser, TokenSpec};
 
 const DAY_MS: u64 = 86_400_000;
-
-struct Uses(BTreeMap<TokenId, u64>);
-
-impl LoginStatistics for Uses {
-    fn counts(&self, _: Range<u64>, _: &mut dyn FnMut(LoginCount) -> bool) -> io::Result<()> {
-        Ok(())
-    }
-
-    fn token_used_ms(&self, token: TokenId) -> io::Result<Option<u64>> {
-        Ok(self.0.get(&token).copied())
-    }
-
-    fn token_uses(&self) -> io::Result<Vec<(TokenId, u64)>> {
-        Ok(self.0.clone().into_iter().collect())
-    }
-
-    fn client_used_ms(&self, _: ClientId) -> io::Result<Option<u64>> {
-        Ok(None)
-    }
-
-    fn standing(&self) -> StatisticsStanding {
-        StatisticsStanding::default()
-    }
-}
 
 fn by<Order>(order: Order) -> Window<Order> {
     Window {
@@ -45,7 +17,7 @@ fn by<Order>(order: Order) -> Window<Order> {
     }
 }
 
-/// Four people with a token each, which is named after them, and one token in stock.
+/// Four users with a token each, which is named after them, and one token in stock.
 async fn office() -> World {
     let world = World::founded();
     let spec = |name: &str, kind, verified| TokenSpec {
@@ -67,88 +39,62 @@ async fn office() -> World {
             token: Some(token),
             ..NewUser::default()
         };
-        world.admin.users.create_user(ROOT, new).await.unwrap();
+        world.add_user(new).await;
     }
-    world
-        .admin
-        .tokens
-        .create_token(ROOT, None, spec("FOB-1", TokenKind::DEFAULT, true))
-        .await
-        .unwrap();
+    let unassigned = spec("FOB-1", TokenKind::DEFAULT, true);
+    world.admin.tokens.create_token(ROOT, None, unassigned).await.unwrap();
     world
 }
 
 #[tokio::test]
 async fn people_are_filtered_sorted_and_counted() {
-    let (admin, all) = (office().await.admin, PeopleFilter::default);
+    let (admin, all) = (office().await.admin, UserFilter::default);
+    let search = UserFilter {
+        text: " öLÇER D".to_owned(),
+        ..all()
+    };
     for (filter, order, names) in [
-        (all(), PeopleOrder::Factors, &["bob", "carol", "alice", "dan"][..]),
-        (PeopleFilter::without_factor(), PeopleOrder::Name, &["bob", "carol"]),
-        (PeopleFilter::locked(), PeopleOrder::Name, &[]),
-        (
-            PeopleFilter {
-                text: " öLÇER D".to_owned(),
-                ..all()
-            },
-            PeopleOrder::Name,
-            &["dan"],
-        ),
+        (all(), UserOrder::Factors, &["bob", "carol", "alice", "dan"][..]),
+        (UserFilter::without_factor(), UserOrder::Name, &["bob", "carol"]),
+        (UserFilter::locked(), UserOrder::Name, &[]),
+        (search, UserOrder::Name, &["dan"]),
     ] {
-        assert_eq!(
-            admin.listings.count_people(ROOT, filter.clone()).await.unwrap(),
-            names.len()
-        );
+        let count = admin.listings.count_people(ROOT, filter.clone()).await;
+        assert_eq!(count.unwrap(), names.len());
         let listed = admin.listings.list_people(ROOT, filter, by(order)).await.unwrap();
-        assert_eq!(
-            listed.rows.iter().map(|user| &*user.name.name).collect::<Vec<_>>(),
-            names
-        );
+        let found = Vec::from_iter(listed.rows.iter().map(|user| &*user.name.name));
+        assert_eq!(found, names);
     }
 }
 
 #[tokio::test]
 async fn tokens_are_found_by_serial_owner_and_last_use() {
     let (World { admin, clock, .. }, all) = (office().await, TokenFilter::default);
-    let used = |name, days| {
-        (
-            admin.users.find_user(name).unwrap().tokens[0],
-            clock.now_ms() - days * DAY_MS,
-        )
+    let token_of = |name| admin.users.find_user(name).unwrap().tokens[0];
+    let used = |name, days| (token_of(name), clock.now_ms() - days * DAY_MS);
+    let uses = Arc::new(TestStatistics {
+        counts: Vec::new(),
+        uses: [used("alice", 1), used("dan", 100)].into(),
+    });
+    let search = |text: &str| TokenFilter {
+        text: text.to_owned(),
+        ..all()
     };
-    let uses = Arc::new(Uses([used("alice", 1), used("dan", 100)].into()));
+    let unused = TokenFilter {
+        unused_ms: Some(90 * DAY_MS),
+        ..all()
+    };
     for (filter, names) in [
         (all(), &["alice", "bob", "carol", "dan", "FOB-1"][..]),
-        (
-            TokenFilter {
-                text: "fob".to_owned(),
-                ..all()
-            },
-            &["FOB-1"],
-        ),
-        (
-            TokenFilter {
-                text: "ölçer a".to_owned(),
-                ..all()
-            },
-            &["alice"],
-        ),
-        (
-            TokenFilter {
-                unused_ms: Some(90 * DAY_MS),
-                ..all()
-            },
-            &["bob", "carol", "dan"],
-        ),
+        (search("fob"), &["FOB-1"]),
+        (search("ölçer a"), &["alice"]),
+        (unused, &["bob", "carol", "dan"]),
     ] {
-        let listed = admin
-            .listings
-            .list_tokens(ROOT, uses.clone(), filter, by(TokenOrder::Owner))
-            .await
-            .unwrap();
-        assert_eq!(
-            listed.rows.iter().map(|row| &*row.token.name).collect::<Vec<_>>(),
-            names
-        );
+        let window = by(TokenOrder::Owner);
+        let listed = admin.listings.list_tokens(ROOT, uses.clone(), filter, window);
+        let listed = listed.await.unwrap();
+        let found = Vec::from_iter(listed.rows.iter().map(|row| &*row.token.name));
+        assert_eq!(found, names);
     }
 }
 
@@ -164,10 +110,8 @@ async fn views_are_bounded_but_can_still_be_replaced() {
             name: number.to_string().into(),
             query: Some("q=a".into()),
         };
-        assert_eq!(
-            world.admin.listings.set_view(ROOT, view).await.is_ok(),
-            number < VIEWS_PER_USER
-        );
+        let set = world.admin.listings.set_view(ROOT, view).await;
+        assert_eq!(set.is_ok(), number < VIEWS_PER_USER);
     }
 }
 

@@ -12,7 +12,7 @@ use crate::{LoginStatistics, limits};
 /// Which tokens are listed: those for which everything holds.
 #[derive(Debug, Clone, Default)]
 pub struct TokenFilter {
-    /// Part of the token's name, its whole ID, or what finds its owner among people.
+    /// Part of the token's name, its whole ID, or what finds its owner among users.
     pub text: String,
     pub kind: Option<CodeKind>,
     pub state: Option<TokenState>,
@@ -78,11 +78,9 @@ impl TokenFilter {
         let (needle, id) = (Needle::new(&self.text), self.text.trim().parse::<TokenId>().ok());
         // Spares a search of the state for each token's owner.
         let mut owners = HashMap::with_capacity(state.user_count());
-        owners.extend(
-            state
-                .users_by_id()
-                .map(|user| (user.id, (&*user.name.name, needle.is_in_user(user)))),
-        );
+        for user in state.users_by_id() {
+            owners.insert(user.id, (&*user.name.name, needle.is_in_user(user)));
+        }
         // Both are in the order of the IDs. Looking up each token's use instead misses the processor's cache each time.
         let mut later_uses = uses.iter().peekable();
         let matches = state.tokens_after(None).filter_map(|token| {
@@ -90,13 +88,8 @@ impl TokenFilter {
             let used_ms = later_uses.next_if(|(id, _)| *id == token.id).map(|(_, at_ms)| *at_ms);
             self.fits(token, used_ms, now_ms).then_some(())?;
             let (owner, is_found) = owners.get(&token.user).copied().unwrap_or_default();
-            let key = (
-                window.order.key(token, used_ms, now_ms),
-                owner,
-                token.user,
-                &*token.name,
-                token.id,
-            );
+            let column = window.order.key(token, used_ms, now_ms);
+            let key = (column, owner, token.user, &*token.name, token.id);
             (is_found || needle.is_in(&token.name) || id == Some(token.id)).then_some((key, token))
         });
         let (total, page, rows) = window.cut(matches, |one, other| one.0.cmp(&other.0));

@@ -31,7 +31,7 @@ use crate::{AdminError, AuditReader, ClusterStatus, Drain, Member, MemberKind, R
 /// Port for the channel between the members.
 #[async_trait]
 pub trait Peers: Send + Sync + 'static {
-    /// What [`Nodes::answer`] returns on that node; none if it does not in time. A former release answers no bytes.
+    /// What [`Nodes::answer`] returns on that node; none if it does not in time. A previous release answers no bytes.
     async fn ask(&self, node: NodeId, question: &[u8], deadline: Instant) -> Option<Vec<u8>>;
 }
 
@@ -47,7 +47,7 @@ pub trait Host: Send + Sync + 'static {
     /// Begins to stop cleanly, and then starts again.
     ///
     /// # Errors
-    /// Why it would not start again. It then goes on running.
+    /// Why it would not start again. It then keeps running.
     fn restart(&self) -> Result<(), Message>;
 }
 
@@ -264,10 +264,8 @@ impl Nodes {
 
     async fn report(&self, index: u64, records: u64) -> Option<Reported> {
         // A node that stays behind reports all the same, without a head.
-        let _ = self
-            .replica
-            .wait_applied(index, Instant::now() + limits::REPORT_CATCH_UP)
-            .await;
+        let deadline = Instant::now() + limits::REPORT_CATCH_UP;
+        let _ = self.replica.wait_applied(index, deadline).await;
         let host = self.host.clone();
         let report = tokio::task::spawn_blocking(move || host.report()).await.ok()?;
         let head = self.audit.head_over(records).await;
@@ -287,10 +285,8 @@ impl Nodes {
     async fn hand_over_here(&self, actor: Actor) -> Result<(), OrderError> {
         self.permit(actor)?;
         tracing::info!(?actor, "handing over leadership at an administrator's request");
-        let handed = self
-            .replica
-            .hand_over(Instant::now() + limits::HAND_OVER_DEADLINE)
-            .await;
+        let deadline = Instant::now() + limits::HAND_OVER_DEADLINE;
+        let handed = self.replica.hand_over(deadline).await;
         handed.map_err(|_| OrderError::NoSuccessor)
     }
 

@@ -92,10 +92,8 @@ impl Nodes {
 
     /// Whether the cluster can rely on this node, which must have the log up to `index`, while another one is away.
     pub(super) async fn health(&self, index: u64) -> Result<(), &'static str> {
-        let caught_up = self
-            .replica
-            .wait_applied(index, Instant::now() + limits::HEALTH_CATCH_UP)
-            .await;
+        let deadline = Instant::now() + limits::HEALTH_CATCH_UP;
+        let caught_up = self.replica.wait_applied(index, deadline).await;
         let host = self.host.clone();
         let report = tokio::task::spawn_blocking(move || host.report()).await;
         let report = report.map_err(|_| "is stopping")?;

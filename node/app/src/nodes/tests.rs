@@ -2,7 +2,7 @@ use quorate_core::{DirectoryId, Factor, Level};
 use quorate_message::Message;
 
 use super::*;
-use crate::testing::{ROOT, TestArchive, TestSigner, World};
+use crate::testing::{ROOT, TestArchive, World};
 
 const UP: Option<Level> = Some(Level::CURRENT);
 
@@ -18,7 +18,7 @@ impl Host for Idle {
     }
 }
 
-/// Every other member; without one, a former release.
+/// Every other member; without one, a previous release.
 struct Other(Option<Nodes>);
 
 #[async_trait]
@@ -32,10 +32,9 @@ impl Peers for Other {
 }
 
 fn nodes(world: &World, other: Option<&World>) -> Nodes {
-    let (archive, signer) = (TestArchive::of(&world.replica), Arc::new(TestSigner(NodeId(1))));
     Nodes {
         replica: world.replica.clone(),
-        audit: AuditReader::new(world.replica.clone(), archive, signer, NodeId(1)),
+        audit: world.audit_reader(TestArchive::of(&world.replica)),
         peers: Arc::new(Other(other.map(|other| nodes(other, None)))),
         host: Arc::new(Idle),
         drain: Arc::default(),

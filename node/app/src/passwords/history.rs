@@ -13,6 +13,7 @@ use zeroize::Zeroizing;
 
 use super::BrokenRule;
 use crate::hash_queue::{HashLane, HashQueue, HashRefused};
+use crate::ports::aad;
 
 /// The opened verifiers of a user's last passwords.
 pub(crate) struct History {
@@ -20,12 +21,9 @@ pub(crate) struct History {
     last: u8,
 }
 
-/// The associated data that a user's verifiers are sealed with, both the current and the former ones.
+/// The associated data that a user's verifiers are sealed with, both the current and the previous ones.
 pub(crate) const fn verifier_aad(user: UserId) -> Aad {
-    Aad {
-        field: Field::UserPassword,
-        record: user.0,
-    }
+    aad(Field::UserPassword, user.0)
 }
 
 impl History {
@@ -54,7 +52,7 @@ impl History {
     ///
     /// # Errors
     /// [`HashRefused`].
-    pub(crate) async fn judge(
+    pub(crate) async fn check(
         &self,
         hashes: &HashQueue,
         lane: HashLane,

@@ -115,8 +115,7 @@ pub fn broken_rules(rules: &PasswordRules, name: &UserName, password: &str) -> V
         (password.chars().count() < usize::from(min_chars)).then_some(BrokenRule::TooShort(min_chars)),
         too_long.then_some(BrokenRule::TooLong),
         password
-            .chars()
-            .any(char::is_control)
+            .contains(char::is_control)
             .then_some(BrokenRule::ControlCharacter),
         (rules.upper && lacks(char::is_uppercase)).then_some(BrokenRule::NoUpper),
         (rules.lower && lacks(char::is_lowercase)).then_some(BrokenRule::NoLower),
@@ -130,20 +129,21 @@ pub fn broken_rules(rules: &PasswordRules, name: &UserName, password: &str) -> V
     .collect()
 }
 
+const NO_RULES: PasswordRules = PasswordRules {
+    min_chars: 1,
+    upper: false,
+    lower: false,
+    digit: false,
+    special: false,
+    not_the_name: false,
+    not_common: false,
+    history: 0,
+    max_age_days: None,
+};
+
 /// The rules that every password has to follow, wherever it is checked, because RADIUS could not carry it otherwise.
 pub(crate) fn unusable(password: &str) -> Vec<BrokenRule> {
-    let none = PasswordRules {
-        min_chars: 1,
-        upper: false,
-        lower: false,
-        digit: false,
-        special: false,
-        not_the_name: false,
-        not_common: false,
-        history: 0,
-        max_age_days: None,
-    };
-    broken_rules(&none, &UserName::new("", ""), password)
+    broken_rules(&NO_RULES, &UserName::new("", ""), password)
 }
 
 /// Adds all broken rules to the errors of a request.
@@ -191,14 +191,7 @@ mod tests {
 
     const NONE: PasswordRules = PasswordRules {
         min_chars: 4,
-        upper: false,
-        lower: false,
-        digit: false,
-        special: false,
-        not_the_name: false,
-        not_common: false,
-        history: 0,
-        max_age_days: None,
+        ..NO_RULES
     };
 
     #[test]

@@ -13,36 +13,32 @@ mod wake;
 use std::net::IpAddr;
 use std::sync::Arc;
 
+use data_encoding::HEXLOWER;
 use parking_lot::Mutex;
 use quorate_core::command::{AdvanceApproval, AnswerQuestion, ApprovalStep, EnrolPhone};
 use quorate_core::method::Code;
 use quorate_core::phone::{self, Shown};
 use quorate_core::{
-    ClientId, Command, Fingerprint, Level, NodeId, Outcome, PhoneAnswer, Refusal, Stamp, Standing, Token, TokenId,
-    TokenKind, decide, site_of,
+    ClientId, Command, Fingerprint, Level, Outcome, PhoneAnswer, Refusal, Stamp, Standing, Token, TokenId, TokenKind,
+    decide, site_of,
 };
-use quorate_seal::{Aad, Field, KeyRing, constant_time_eq, enrolment_proof};
+use quorate_seal::{Field, constant_time_eq, enrolment_proof};
 use tokio::sync::Semaphore;
 use tokio::time::{Instant, sleep, timeout_at};
 use zeroize::Zeroizing;
 
-pub(crate) use self::{scan::qr_link, wake::Waker};
+pub(crate) use self::{scan::qr_link, wake::wake};
 use crate::authenticate::Budgets;
 use crate::buckets::Buckets;
 use crate::courier::Courier;
 use crate::limits;
 use crate::phone_signature::{PHONE_KEY_BYTES, has_phone_signed};
-use crate::ports::{Clock, Deps, Entropy, ProposeError, Replica, random};
-use crate::propose::propose_until_known;
+use crate::ports::{Deps, ProposeError, aad};
 
 /// Handles the requests of phones on one node.
 pub struct Phones {
-    replica: Arc<dyn Replica>,
-    keys: Arc<KeyRing>,
-    clock: Arc<dyn Clock>,
-    entropy: Arc<dyn Entropy>,
+    deps: Deps,
     courier: Courier,
-    node: NodeId,
     /// Places for phones that wait for a question.
     listening: Semaphore,
     /// Budgets for unknown callers, before their answers are delayed.
@@ -98,12 +94,8 @@ impl Phones {
     #[must_use]
     pub fn new(deps: &Deps) -> Self {
         Self {
-            replica: deps.replica.clone(),
-            keys: deps.keys.clone(),
-            clock: deps.clock.clone(),
-            entropy: deps.entropy.clone(),
+            deps: deps.clone(),
             courier: Courier::new(deps),
-            node: deps.node,
             listening: Semaphore::new(limits::PHONES_LISTENING),
             strangers: Mutex::default(),
             subscribing: Mutex::new(Buckets::new(limits::SUBSCRIBING, limits::BUDGETS)),
@@ -115,9 +107,9 @@ impl Phones {
     /// # Errors
     /// [`PhoneRefused`].
     pub async fn enrol(&self, asked: PhoneToEnrol, source: IpAddr) -> Result<(), PhoneRefused> {
-        let text = phone::enrols(asked.phone, &hexadecimal(&asked.key));
+        let text = phone::enrols(asked.phone, &HEXLOWER.encode(&asked.key));
         let token = self.phone(asked.phone);
-        let secret = token.as_ref().and_then(|token| self.secret(token));
+        let secret = token.as_ref().and_then(|token| self.deps.open_token(token).ok());
         let signs =
             asked.key.len() == PHONE_KEY_BYTES && has_phone_signed(Some(&asked.key), text.as_bytes(), &asked.signature);
         let expected = enrolment_proof(secret.as_ref().map_or(&[], |secret| secret), text.as_bytes());
@@ -133,13 +125,12 @@ impl Phones {
     }
 
     async fn put_in_use(&self, token: &Token, key: &[u8]) -> Result<(), PhoneRefused> {
-        let aad = aad(token.id);
         let command = Command::EnrolPhone(EnrolPhone {
-            request: Fingerprint(random(&*self.entropy)),
+            request: Fingerprint(self.deps.random()),
             token: token.id,
             token_revision: token.revision,
-            key: self.keys.seal(random(&*self.entropy), aad, key).into(),
-            node: self.node,
+            key: self.deps.seal(aad(Field::TokenSecret, token.id.0), key).into(),
+            node: self.deps.node,
         });
         self.submit(&command).await
     }
@@ -169,7 +160,7 @@ impl Phones {
         signature: &[u8],
         source: IpAddr,
     ) -> Result<Arc<Token>, PhoneRefused> {
-        let is_young = self.clock.now_ms().abs_diff(at_ms) <= limits::PHONE_CLOCK.as_millis() as u64;
+        let is_young = self.deps.now_ms().abs_diff(at_ms) <= limits::PHONE_CLOCK.as_millis() as u64;
         let signed = self.signer(id, text, signature);
         match signed.filter(|_| is_young) {
             Some(token) => Ok(token),
@@ -178,15 +169,15 @@ impl Phones {
     }
 
     /// Waits until this node knows all that was decided. A phone that has just enrolled, or was woken, may ask
-    /// another node than the one that knew first. Without a quorum it goes on with what it has.
+    /// another node than the one that knew first. Without a quorum it continues with what it has.
     pub async fn catch_up(&self) {
-        let _ = self.replica.barrier(Instant::now() + limits::PHONE_RESERVE).await;
+        let _ = self.deps.replica.barrier(Instant::now() + limits::PHONE_RESERVE).await;
     }
 
     /// The name of a phone's user.
     #[must_use]
     pub fn owner(&self, phone: &Token) -> String {
-        let state = self.replica.state();
+        let state = self.deps.state();
         state.user(phone.user).map(|it| it.name.to_string()).unwrap_or_default()
     }
 
@@ -195,7 +186,7 @@ impl Phones {
         // If too many phones are waiting already, answer at once; the phone asks again.
         let place = self.listening.try_acquire();
         let patience = if place.is_ok() { patience } else { Instant::now() };
-        let mut applied = self.replica.applied();
+        let mut applied = self.deps.replica.applied();
         loop {
             applied.mark_unchanged();
             if let Some(shown) = self.open_question(phone).or_else(|| self.open_approval(phone)) {
@@ -209,13 +200,11 @@ impl Phones {
 
     /// The question that the phone can still answer.
     fn open_question(&self, token: &Token) -> Option<Shown> {
-        let state = self.replica.state();
+        let state = self.deps.state();
         let shown = Shown::of(&state, token)?;
-        let now_ms = state.stamp().ms.max(self.clock.now_ms());
-        state
-            .phone_says(token.id, shown.question, now_ms)
-            .is_none()
-            .then_some(shown)
+        let now_ms = state.stamp().ms.max(self.deps.now_ms());
+        let answer = state.phone_says(token.id, shown.question, now_ms);
+        answer.is_none().then_some(shown)
     }
 
     /// Records the phone's answer, once. Approving with a number other than the one that the login displays counts as a
@@ -231,7 +220,7 @@ impl Phones {
         if said.shown.is_approval {
             return self.approve(&token, &said, source).await;
         }
-        let state = self.replica.state();
+        let state = self.deps.state();
         let sent = state.sent_code(token.id).filter(|sent| sent.id == said.shown.question);
         let sent = sent.filter(|_| Shown::of(&state, &token).as_ref() == Some(&said.shown));
         let sent = sent.ok_or(PhoneRefused::Over)?;
@@ -248,15 +237,15 @@ impl Phones {
             token_revision: token.revision,
             code: sent.id,
             answer,
-            node: self.node,
+            node: self.deps.node,
         });
         self.submit(&command).await.map(|()| answer)
     }
 
-    /// The oldest login of somebody else that waits for the approval of the phone's owner.
+    /// The oldest login of someone else that waits for the approval of the phone's owner.
     fn open_approval(&self, phone: &Token) -> Option<Shown> {
-        let state = self.replica.state();
-        let now_ms = state.stamp().ms.max(self.clock.now_ms());
+        let state = self.deps.state();
+        let now_ms = state.stamp().ms.max(self.deps.now_ms());
         let open = state
             .logins_put_to(phone.user)
             .filter(|waiting| waiting.asks(&state, phone.user, now_ms));
@@ -264,7 +253,7 @@ impl Phones {
     }
 
     async fn approve(&self, phone: &Token, said: &SignedAnswer, source: IpAddr) -> Result<PhoneAnswer, PhoneRefused> {
-        let state = self.replica.state();
+        let state = self.deps.state();
         let shown = state
             .logins_put_to(phone.user)
             .find(|waiting| Shown::of_waiting(&state, waiting).as_ref() == Some(&said.shown));
@@ -275,53 +264,43 @@ impl Phones {
             phone: Some((phone.id, phone.revision)),
             source,
         };
-        let advance = AdvanceApproval::new(shown.ok_or(PhoneRefused::Over)?, self.node, step);
+        let advance = AdvanceApproval::new(shown.ok_or(PhoneRefused::Over)?, self.deps.node, step);
         self.submit(&Command::AdvanceApproval(advance)).await?;
-        Ok(if approves {
-            PhoneAnswer::Approved
-        } else {
-            PhoneAnswer::Denied
-        })
+        match approves {
+            true => Ok(PhoneAnswer::Approved),
+            false => Ok(PhoneAnswer::Denied),
+        }
     }
 
     /// The phone, if it is active and has signed this text.
     fn signer(&self, id: TokenId, text: &str, signature: &[u8]) -> Option<Arc<Token>> {
-        let token = self.phone(id).filter(|token| token.active_at(self.clock.now_ms()));
-        let key = token.as_ref().and_then(|token| self.secret(token));
+        let token = self.phone(id).filter(|token| token.active_at(self.deps.now_ms()));
+        let key = token.as_ref().and_then(|token| self.deps.open_token(token).ok());
         let key = key.as_ref().and_then(|key| key.get(..PHONE_KEY_BYTES));
         let signed = has_phone_signed(key, text.as_bytes(), signature);
         token.filter(|_| signed)
     }
 
     fn phone(&self, id: TokenId) -> Option<Arc<Token>> {
-        let state = self.replica.state();
+        let state = self.deps.state();
         state.token(id).filter(|token| token.kind == TokenKind::Push).cloned()
-    }
-
-    fn secret(&self, token: &Token) -> Option<Zeroizing<Vec<u8>>> {
-        self.keys.open(aad(token.id), token.secret.as_bytes()).ok()
     }
 
     /// Proposes a command unless the local state already refuses it, then waits until the local state includes it.
     async fn submit(&self, command: &Command) -> Result<(), PhoneRefused> {
-        let (state, now) = (
-            self.replica.state(),
-            Stamp {
-                ms: self.clock.now_ms(),
-            },
-        );
-        match decide(&state, now, command) {
+        let (state, ms) = (self.deps.state(), self.deps.now_ms());
+        match decide(&state, Stamp { ms }, command) {
             Ok(decided) if decided.events.is_empty() => return Ok(()),
             Ok(_) => (),
             Err(Refusal::SendLimit) => return Err(PhoneRefused::TooOften),
             Err(_) => return Err(PhoneRefused::Over),
         }
         let deadline = Instant::now() + limits::ADMINISTRATION_DEADLINE;
-        let proposed = propose_until_known(&*self.replica, command, deadline).await?;
+        let proposed = self.deps.propose(command, deadline).await?;
         match proposed.outcome {
             Outcome::Done { .. } | Outcome::Queued { .. } => {
                 // Later requests to this node should see the change. It is committed even if this wait times out.
-                let _ = self.replica.wait_applied(proposed.index, deadline).await;
+                let _ = self.deps.replica.wait_applied(proposed.index, deadline).await;
                 Ok(())
             }
             Outcome::Refused(Refusal::LimitReached) => Err(ProposeError::Overloaded.into()),
@@ -332,21 +311,10 @@ impl Phones {
     /// The answer for all unknown callers, delayed if many come from the same site. Known phones never share this
     /// delay.
     async fn stranger(&self, source: IpAddr) -> PhoneRefused {
-        let now_ms = self.clock.now_ms();
+        let now_ms = self.deps.now_ms();
         if !self.strangers.lock().take((ClientId(0), site_of(source)), now_ms) {
             sleep(limits::STRANGER_DELAY).await;
         }
         PhoneRefused::Stranger
     }
-}
-
-const fn aad(id: TokenId) -> Aad {
-    Aad {
-        field: Field::TokenSecret,
-        record: id.0,
-    }
-}
-
-fn hexadecimal(bytes: &[u8]) -> String {
-    bytes.iter().map(|byte| format!("{byte:02x}")).collect()
 }

@@ -18,7 +18,7 @@ pub trait Directories: Send + Sync + 'static {
     /// The invalid fields of the settings; empty if a directory can be used with them.
     fn check(&self, settings: &[u8]) -> Vec<FieldError>;
 
-    /// Checks a person's password. The name is folded and has no domain.
+    /// Checks a user's password. The name is folded and has no domain.
     ///
     /// # Errors
     /// [`DirectoryRefused`].
@@ -39,7 +39,7 @@ pub trait Directories: Send + Sync + 'static {
     /// Whether the directory accepts the previous password for a while after a change, as Active Directory does.
     fn accepts_previous_password(&self, directory: &Directory) -> bool;
 
-    /// Sets a person's password. Returns the new [`Person::password_set_ms`].
+    /// Sets a user's password. Returns the new [`Person::password_set_ms`].
     ///
     /// # Errors
     /// [`NotChanged`].
@@ -52,7 +52,7 @@ pub trait Directories: Send + Sync + 'static {
         deadline: Instant,
     ) -> Result<Option<u64>, NotChanged>;
 
-    /// Writes a person's contact details.
+    /// Writes a user's contact details.
     ///
     /// # Errors
     /// [`NotChanged`].
@@ -64,13 +64,13 @@ pub trait Directories: Send + Sync + 'static {
         deadline: Instant,
     ) -> Result<(), NotChanged>;
 
-    /// Finds the person with this name, without a password.
+    /// Finds the user with this name, without a password.
     ///
     /// # Errors
     /// [`DirectoryRefused`].
     async fn find(&self, directory: &Directory, name: &str, deadline: Instant) -> Result<Person, DirectoryRefused>;
 
-    /// Finds the person with the strongest claim to an address, such as a user principal name. `name` is the part
+    /// Finds the user with the strongest claim to an address, such as a user principal name. `name` is the part
     /// before the `@`, if the rest is the directory's domain.
     ///
     /// # Errors
@@ -89,7 +89,7 @@ pub trait Directories: Send + Sync + 'static {
     /// How often the directory's users are synchronised automatically; `None` for never.
     fn sync_interval(&self, directory: &Directory) -> Option<Duration>;
 
-    /// Lists all people who may log in. If the list does not finish with [`People::End`], it is incomplete, and people
+    /// Lists all users who may log in. If the list does not finish with [`People::End`], it is incomplete, and users
     /// who are missing from it must not be treated as gone.
     fn people(&self, directory: &Directory) -> mpsc::Receiver<People>;
 
@@ -115,10 +115,10 @@ pub enum ChosenBy<'a> {
     Administrator,
 }
 
-/// A message while people are being listed.
+/// A message while users are being listed.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum People {
-    /// The next people in the list.
+    /// The next users in the list.
     Page(Vec<Person>),
     /// The list is complete. No further message follows.
     End,
@@ -126,14 +126,14 @@ pub enum People {
     Failed(String),
 }
 
-/// A person in a directory.
+/// A user in a directory.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Person {
     /// The login name as the directory spells it.
     pub name: String,
-    /// Other names that the person can log in with.
+    /// Other names that the user can log in with.
     pub other_names: Vec<String>,
-    /// Identifies the person permanently; empty if the directory has no such attribute.
+    /// Identifies the user permanently; empty if the directory has no such attribute.
     pub unique_id: String,
     pub display_name: String,
     pub mail: String,
@@ -142,13 +142,13 @@ pub struct Person {
     /// When the password was set, in ms since 1970 by the directory's clock. Known only for directories that accept
     /// the previous password for a while.
     pub password_set_ms: Option<u64>,
-    /// Which entry is the person's, and which the manager's.
+    /// Which entry is the user's, and which the manager's.
     pub position: Option<quorate_core::Position>,
     /// Empty if the directory's groups are not read.
     pub groups: Vec<ListedGroup>,
-    /// Whether the person has more groups than could be read.
+    /// Whether the user has more groups than could be read.
     pub are_groups_cut: bool,
-    /// Normalised addresses for codes, by channel, if the directory's settings ask for them and the person has any.
+    /// Normalised addresses for codes, by channel, if the directory's settings ask for them and the user has any.
     pub addresses: Vec<(Channel, String)>,
     /// Whether the account is active.
     pub active: bool,
@@ -248,94 +248,76 @@ pub struct DirectoryStanding {
 #[derive(Debug, Clone, Copy)]
 pub struct NoDirectories;
 
+const NO_DIRECTORIES: &str = "this node does not use directories";
+
 #[async_trait]
 impl Directories for NoDirectories {
-    fn check(&self, _settings: &[u8]) -> Vec<FieldError> {
+    fn check(&self, _: &[u8]) -> Vec<FieldError> {
         Vec::new()
     }
 
     async fn authenticate(
         &self,
-        _directory: &Directory,
-        _name: &str,
-        _password: &Zeroizing<String>,
-        _deadline: Instant,
+        _: &Directory,
+        _: &str,
+        _: &Zeroizing<String>,
+        _: Instant,
     ) -> Result<Person, DirectoryRefused> {
-        Err(DirectoryRefused::Unavailable(
-            "this node does not use directories".to_owned(),
-        ))
+        Err(DirectoryRefused::Unavailable(NO_DIRECTORIES.to_owned()))
     }
 
-    fn allowed(&self, _directory: &Directory) -> Allowed {
+    fn allowed(&self, _: &Directory) -> Allowed {
         Allowed::default()
     }
 
-    fn accepts_previous_password(&self, _directory: &Directory) -> bool {
+    fn accepts_previous_password(&self, _: &Directory) -> bool {
         false
     }
 
-    fn default_country(&self, _directory: &Directory) -> String {
+    fn default_country(&self, _: &Directory) -> String {
         String::new()
     }
 
     async fn set_password(
         &self,
-        _directory: &Directory,
-        _name: &str,
-        _by: ChosenBy<'_>,
-        _new: &Zeroizing<String>,
-        _deadline: Instant,
+        _: &Directory,
+        _: &str,
+        _: ChosenBy<'_>,
+        _: &Zeroizing<String>,
+        _: Instant,
     ) -> Result<Option<u64>, NotChanged> {
-        Err(NotChanged::Unavailable("this node does not use directories".to_owned()))
+        Err(NotChanged::Unavailable(NO_DIRECTORIES.to_owned()))
     }
 
-    async fn write_contact(
-        &self,
-        _directory: &Directory,
-        _name: &str,
-        _contact: &Contact,
-        _deadline: Instant,
-    ) -> Result<(), NotChanged> {
-        Err(NotChanged::Unavailable("this node does not use directories".to_owned()))
+    async fn write_contact(&self, _: &Directory, _: &str, _: &Contact, _: Instant) -> Result<(), NotChanged> {
+        Err(NotChanged::Unavailable(NO_DIRECTORIES.to_owned()))
     }
 
-    async fn find(&self, _directory: &Directory, _name: &str, _deadline: Instant) -> Result<Person, DirectoryRefused> {
-        Err(DirectoryRefused::Unavailable(
-            "this node does not use directories".to_owned(),
-        ))
+    async fn find(&self, _: &Directory, _: &str, _: Instant) -> Result<Person, DirectoryRefused> {
+        Err(DirectoryRefused::Unavailable(NO_DIRECTORIES.to_owned()))
     }
 
-    async fn identify(
-        &self,
-        _directory: &Directory,
-        _name: Option<&str>,
-        _address: &str,
-        _deadline: Instant,
-    ) -> Result<Claim, DirectoryRefused> {
+    async fn identify(&self, _: &Directory, _: Option<&str>, _: &str, _: Instant) -> Result<Claim, DirectoryRefused> {
         Ok(Claim::None)
     }
 
-    fn groups_max_age(&self, _directory: &Directory) -> Option<Duration> {
+    fn groups_max_age(&self, _: &Directory) -> Option<Duration> {
         None
     }
 
-    fn sync_interval(&self, _directory: &Directory) -> Option<Duration> {
+    fn sync_interval(&self, _: &Directory) -> Option<Duration> {
         None
     }
 
-    fn people(&self, _directory: &Directory) -> mpsc::Receiver<People> {
+    fn people(&self, _: &Directory) -> mpsc::Receiver<People> {
         mpsc::channel(1).1
     }
 
-    async fn examine(
-        &self,
-        _directory: &Directory,
-        _person: Option<(String, Option<Zeroizing<String>>)>,
-    ) -> Vec<ExaminedStep> {
+    async fn examine(&self, _: &Directory, _: Option<(String, Option<Zeroizing<String>>)>) -> Vec<ExaminedStep> {
         Vec::new()
     }
 
-    fn standing(&self, _directory: &Directory) -> DirectoryStanding {
+    fn standing(&self, _: &Directory) -> DirectoryStanding {
         DirectoryStanding::default()
     }
 }

@@ -4,6 +4,7 @@
 //! `boot` binds them in production. Tests use a replica that is one `State` in memory.
 
 mod audit;
+mod deps;
 mod directory;
 mod notifier;
 mod statistics;
@@ -14,14 +15,13 @@ use std::sync::Arc;
 
 use async_trait::async_trait;
 use quorate_core::{Command, NodeId, Outcome, State};
-use quorate_seal::KeyRing;
 use tokio::sync::watch;
 use tokio::time::Instant;
 use zeroize::Zeroizing;
 
-use crate::hash_queue::HashQueue;
-
 pub use audit::{ArchiveStanding, AuditArchive, HeadSigner, Order};
+pub use deps::Deps;
+pub(crate) use deps::aad;
 pub use directory::{
     Allowed, ChosenBy, Claim, Contact, Directories, DirectoryRefused, DirectoryStanding, ExaminedStep, ListedGroup,
     NoDirectories, NotChanged, People, Person,
@@ -67,8 +67,8 @@ pub trait Replica: Send + Sync + 'static {
     /// This node's clock compared with the cluster's. Cheap: every login calls it.
     fn clock(&self) -> ClockStanding;
 
-    /// Has a node with a correct clock judge a login (see [`crate::Authenticator::judge_passed`]). `None` if no node
-    /// answered in time.
+    /// Has a node with a correct clock evaluate a login (see [`crate::Authenticator::evaluate_forwarded`]). `None` if
+    /// no node answered in time.
     async fn pass_on(&self, login: Zeroizing<Vec<u8>>, deadline: Instant) -> Option<Vec<u8>>;
 
     /// The locally applied log index, to be notified of changes.
@@ -135,21 +135,6 @@ pub trait Clock: Send + Sync + 'static {
 pub trait Entropy: Send + Sync + 'static {
     /// Fills the whole slice.
     fn fill(&self, bytes: &mut [u8]);
-}
-
-/// The dependencies of a node's use cases, for [`crate::Administrator`] and [`crate::Authenticator`].
-#[derive(Clone)]
-pub struct Deps {
-    pub replica: Arc<dyn Replica>,
-    pub keys: Arc<KeyRing>,
-    pub hashes: Arc<HashQueue>,
-    pub clock: Arc<dyn Clock>,
-    pub entropy: Arc<dyn Entropy>,
-    /// Sends codes to users.
-    pub notifier: Arc<dyn Notifier>,
-    pub directories: Arc<dyn Directories>,
-    /// This node.
-    pub node: NodeId,
 }
 
 /// Generates a fixed number of random bytes.

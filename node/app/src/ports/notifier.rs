@@ -1,4 +1,4 @@
-//! Port for sending messages to people.
+//! Port for sending messages to users.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -67,7 +67,7 @@ pub trait Notifier: Send + Sync + 'static {
         None
     }
 
-    /// Whom these gateways serve. Unless the adapter has filters, that is everybody on their channels.
+    /// Whom these gateways serve. Unless the adapter has filters, that is everyone on their channels.
     fn reach(&self, gateways: &[Arc<Gateway>]) -> Reach {
         let enabled = gateways.iter().filter(|gateway| gateway.enabled);
         let channels: Vec<Channel> = enabled.flat_map(|gateway| gateway.channels.iter().copied()).collect();
@@ -235,15 +235,15 @@ pub struct NoGateways;
 
 #[async_trait]
 impl Notifier for NoGateways {
-    fn read(&self, _asked: &AskedGateway<'_>, _former: Option<&[u8]>) -> Result<ReadGateway, Vec<FieldError>> {
+    fn read(&self, _: &AskedGateway<'_>, _: Option<&[u8]>) -> Result<ReadGateway, Vec<FieldError>> {
         Err(Vec::new())
     }
 
-    fn shown(&self, _kept: &[u8]) -> ShownGateway {
+    fn shown(&self, _: &[u8]) -> ShownGateway {
         ShownGateway::default()
     }
 
-    fn check_text(&self, _asked: &WrittenText) -> Result<Vec<FieldError>, Vec<FieldError>> {
+    fn check_text(&self, _: &WrittenText) -> Result<Vec<FieldError>, Vec<FieldError>> {
         Err(Vec::new())
     }
 
@@ -251,17 +251,11 @@ impl Notifier for NoGateways {
         Vec::new()
     }
 
-    fn preview(&self, _wording: &Wording, _channel: Channel, _language: &str) -> Result<Preview, String> {
+    fn preview(&self, _: &Wording, _: Channel, _: &str) -> Result<Preview, String> {
         Err("this node sends no messages".to_owned())
     }
 
-    async fn send(
-        &self,
-        _gateways: &[Arc<Gateway>],
-        _wording: &Wording,
-        _message: &Message,
-        _deadline: Instant,
-    ) -> Delivery {
+    async fn send(&self, _: &[Arc<Gateway>], _: &Wording, _: &Message, _: Instant) -> Delivery {
         Delivery {
             report: Report::Failed,
             attempts: 0,
@@ -269,17 +263,11 @@ impl Notifier for NoGateways {
         }
     }
 
-    async fn test(
-        &self,
-        _gateways: &[Arc<Gateway>],
-        _gateway: GatewayId,
-        _recipient: (Channel, &str),
-        _deadline: Instant,
-    ) -> Vec<ExaminedStep> {
+    async fn test(&self, _: &[Arc<Gateway>], _: GatewayId, _: (Channel, &str), _: Instant) -> Vec<ExaminedStep> {
         Vec::new()
     }
 
-    fn standing(&self, _gateway: &Gateway) -> GatewayStanding {
+    fn standing(&self, _: &Gateway) -> GatewayStanding {
         GatewayStanding::default()
     }
 }

@@ -27,7 +27,7 @@ pub trait LoginStatistics: Send + Sync + 'static {
     /// As [`LoginStatistics::counts`].
     fn token_uses(&self) -> io::Result<Vec<(TokenId, u64)>>;
 
-    /// When somebody last tried to log in through this client, in ms since 1970; `None` if that is not known.
+    /// When someone last tried to log in through this client, in ms since 1970; `None` if that is not known.
     ///
     /// # Errors
     /// As [`LoginStatistics::counts`].

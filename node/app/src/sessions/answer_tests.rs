@@ -1,16 +1,13 @@
 //! What only the nodes know about answers and passes: their times, lost commands, and nodes that are behind.
 
-use quorate_core::{ClientId, ClientSettings, Factor, NodeId, PortalSettings, RuleId, RuleSettings, Then};
+use quorate_core::{ClientId, ClientSettings, Factor, NodeId, RuleId, RuleSettings, Then};
 
 use super::*;
-use crate::testing::{Fault, ROOT, World, secret};
-use crate::{Credentials, NewUser};
+use crate::testing::{Fault, HOME, PASSWORD, ROOT, World, user_with_password};
 
-const PASSWORD: &str = "Old horse, 1";
 const PORTAL: &str = "https://login.example.org";
 const BACK: &str = "https://wiki.example.com/back";
 const VERIFIER: &str = "dBjftJeZ4CVP-mB92K27uhbUJU1p1r_wW1gFWFOEjXk";
-const HOME: IpAddr = IpAddr::V4(std::net::Ipv4Addr::new(198, 51, 100, 7));
 
 /// A web application at whose login page Alice has signed in.
 struct Wiki {
@@ -22,45 +19,15 @@ struct Wiki {
 
 impl Wiki {
     async fn new() -> Self {
-        let world = World::founded();
-        world.raise_level();
-        let portal = PortalSettings {
-            name: "login".into(),
-            url: PORTAL.into(),
-            ..PortalSettings::default()
-        };
+        let world = World::current();
         let mut settings = ClientSettings {
-            portal: Some(
-                world
-                    .admin
-                    .configured
-                    .create_portal(ROOT, portal.into(), None)
-                    .await
-                    .unwrap()
-                    .id,
-            ),
+            portal: Some(world.add_portal("login", None).await.id),
             return_urls: Some([BACK.into()].into()),
             ..ClientSettings::of_pages("wiki", "web", world.application("web", &[Factor::Password]).await)
         };
         settings.entrance.blocked = ["203.0.113.0/24".parse().unwrap()].into();
-        let credentials = Credentials {
-            is_of_api: true,
-            secret: None,
-        };
-        let client = world
-            .admin
-            .configured
-            .create_client(ROOT, settings, credentials)
-            .await
-            .unwrap()
-            .0
-            .id;
-        let alice = NewUser {
-            name: "alice".to_owned(),
-            password: Some(secret(PASSWORD)),
-            ..NewUser::default()
-        };
-        world.admin.users.create_user(ROOT, alice).await.unwrap();
+        let client = world.add_api_client(settings).await.id;
+        world.add_user(user_with_password("alice", None)).await;
         let sessions = world.sessions_at(NodeId(1));
         let entry = SignIn {
             user_name: "alice",
@@ -157,10 +124,8 @@ async fn a_node_that_is_behind_refuses_what_an_ended_session_gave() {
 async fn a_password_stops_being_enough_where_a_code_is_required() {
     let wiki = Wiki::new().await;
     let (pass, admin, sessions) = (wiki.pass().await, &wiki.world.admin, &wiki.sessions);
-    let strict = wiki
-        .world
-        .application("strict", &[Factor::Password, Factor::ANY_CODE])
-        .await;
+    let factors = [Factor::Password, Factor::ANY_CODE];
+    let strict = wiki.world.application("strict", &factors).await;
     let require_code_from = async |name: &str, network: &str| {
         let mut rule = RuleSettings {
             name: name.into(),
@@ -185,13 +150,9 @@ async fn a_password_stops_being_enough_where_a_code_is_required() {
 #[tokio::test]
 async fn a_disabled_application_and_a_sealed_node_admit_nobody() {
     let wiki = Wiki::new().await;
-    let (pass, admin) = (wiki.pass().await, &wiki.world.admin);
-    let application = admin.configured.find::<ClientId>("wiki").unwrap().application;
-    admin
-        .configured
-        .set_enabled(ROOT, application, None, false)
-        .await
-        .unwrap();
+    let (pass, configured) = (wiki.pass().await, &wiki.world.admin.configured);
+    let application = configured.find::<ClientId>("wiki").unwrap().application;
+    configured.set_enabled(ROOT, application, None, false).await.unwrap();
     assert!(wiki.sessions.check_pass(wiki.to, &pass).await.is_err());
     assert_eq!(wiki.answer(VERIFIER, HOME), None);
     wiki.sessions.deps.keys.select(quorate_seal::KeyId(u32::MAX));

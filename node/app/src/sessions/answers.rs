@@ -17,14 +17,14 @@ use std::sync::Arc;
 use data_encoding::BASE64URL_NOPAD;
 use quorate_core::command::{EndSession, SpendForm};
 use quorate_core::{Actor, Channel, Client, ClientId, Command, SessionId, SpentForm, State, User, UserId};
-use quorate_seal::{Aad, Field, constant_time_eq};
+use quorate_seal::{Field, constant_time_eq};
 use serde_json::{Value, json};
 use sha2::{Digest, Sha256};
 use zeroize::Zeroizing;
 
 use super::{Session, SessionRefused, Sessions, jwt};
 use crate::limits;
-use crate::ports::{random, random_id};
+use crate::ports::aad;
 
 /// A client at one of its return addresses. Answers and passes are good for one such pair.
 #[derive(Clone, Copy)]
@@ -45,7 +45,7 @@ pub struct AnswerWanted<'a> {
     pub nonce: &'a str,
 }
 
-/// Someone whom an application may let in, as of one request. Times are in ms since 1970.
+/// Someone whom an application may admit, as of one request. Times are in ms since 1970.
 pub struct Admitted {
     pub user: Arc<User>,
     pub begun_ms: u64,
@@ -73,7 +73,7 @@ impl Sessions {
         if self.deps.keys.is_empty() {
             return Err(SessionRefused::NoQuorum);
         }
-        match find(&self.deps.replica.state()) {
+        match find(&self.deps.state()) {
             Some(client) => Ok(Some(client)),
             None => Ok(find(&*self.confirmed_state().await?)),
         }
@@ -82,14 +82,14 @@ impl Sessions {
     /// A verifier for a proxy, which cannot make its own.
     #[must_use]
     pub fn draw_verifier(&self) -> Zeroizing<String> {
-        let bytes: [u8; 32] = random(&*self.deps.entropy);
+        let bytes: [u8; 32] = self.deps.random();
         BASE64URL_NOPAD.encode(&bytes).into()
     }
 
     /// A new answer; `None` if the client does not admit the user, or not from there.
     #[must_use]
     pub fn answer(&self, session: &Session, wanted: AnswerWanted<'_>, source: IpAddr) -> Option<String> {
-        let (state, to, now_s) = (self.deps.replica.state(), wanted.recipient, self.now_ms() / 1000);
+        let (state, to, now_s) = (self.deps.state(), wanted.recipient, self.now_ms() / 1000);
         let admitted = self.admitted(&state, to, (session.user.id, session.id))?;
         if !state.session_holds(state.session(session.user.id, session.id)?, source, self.now_ms()) {
             return None;
@@ -99,7 +99,7 @@ impl Sessions {
             "aud": to.client.to_string(),
             "sub": session.user.id.to_string(),
             "sid": session.id.0.to_string(),
-            "jti": random_id(&*self.deps.entropy).to_string(),
+            "jti": self.deps.random_id().to_string(),
             "iat": now_s,
             "exp": now_s + limits::LOGIN_ANSWER_S,
             "auth_time": admitted.begun_ms / 1000,
@@ -136,7 +136,8 @@ impl Sessions {
         }
         let state = self.commit(&Command::SpendForm(spend)).await?;
         let admitted = self.admitted(&state, to, (user, session));
-        let pass = self.seal(of(to.client, Field::ApplicationPass), &(user, session, to.return_url));
+        let content = (user, session, to.return_url);
+        let pass = self.deps.seal_text(aad(Field::ApplicationPass, to.client.0), &content);
         Ok((admitted.ok_or(SessionRefused::Ended)?, pass.into()))
     }
 
@@ -155,25 +156,22 @@ impl Sessions {
     /// even if an administrator has enabled its token.
     #[must_use]
     pub fn email_of(&self, user: &User) -> Option<String> {
-        let (state, now_ms) = (self.deps.replica.state(), self.now_ms());
+        let (state, now_ms) = (self.deps.state(), self.now_ms());
         if user.origin.as_ref().is_some_and(|origin| !origin.mail.is_empty()) {
             return user.listed_address(Channel::Email, now_ms).map(str::to_owned);
         }
         let token = state.tokens_of(user.id).find(|token| {
             token.kind.channel() == Some(Channel::Email) && token.active_at(now_ms) && token.awaited.is_none()
         })?;
-        let aad = Aad {
-            field: Field::TokenSecret,
-            record: token.id.0,
-        };
-        let address = self.deps.keys.open(aad, token.secret.as_bytes()).ok()?;
+        let address = self.deps.open_token(token).ok()?;
         Some(String::from_utf8_lossy(&address).into_owned())
     }
 
     /// What ends the session of a pass. The login page's own cookie may have been idle for too long by then.
     #[must_use]
     pub fn sign_out_ticket(&self, to: Recipient<'_>, pass: &str) -> Option<String> {
-        Some(self.seal(of(to.client, Field::SignOutTicket), &self.open_pass(to, pass)?))
+        let session = self.open_pass(to, pass)?;
+        Some(self.deps.seal_text(aad(Field::SignOutTicket, to.client.0), &session))
     }
 
     /// Ends the session of a ticket. Once this returns, every node refuses its answers and passes.
@@ -181,7 +179,7 @@ impl Sessions {
     /// # Errors
     /// [`SessionRefused`].
     pub async fn end_by_ticket(&self, client: ClientId, ticket: &str, source: IpAddr) -> Result<(), SessionRefused> {
-        let opened = self.open(of(client, Field::SignOutTicket), ticket);
+        let opened = self.deps.open_text(aad(Field::SignOutTicket, client.0), ticket);
         let (user, session) = opened.ok_or(SessionRefused::Ended)?;
         let state = self.confirmed_state().await?;
         state.session(user, session).ok_or(SessionRefused::Ended)?;
@@ -208,13 +206,14 @@ impl Sessions {
             form: SpentForm {
                 shown_ms: claims["iat"].as_u64()?.saturating_mul(1000),
                 id: text("jti")?.parse().ok()?,
-                request: random_id(&*self.deps.entropy),
+                request: self.deps.random_id(),
             },
         })
     }
 
     fn open_pass(&self, to: Recipient<'_>, pass: &str) -> Option<(UserId, SessionId)> {
-        let (user, session, return_url): (_, _, String) = self.open(of(to.client, Field::ApplicationPass), pass)?;
+        let aad = aad(Field::ApplicationPass, to.client.0);
+        let (user, session, return_url): (_, _, String) = self.deps.open_text(aad, pass)?;
         (return_url == to.return_url).then_some((user, session))
     }
 
@@ -228,12 +227,5 @@ impl Sessions {
             begun_ms: record.proof.as_ref().map_or(record.begun_ms, |proof| proof.at_ms),
             ends_ms: record.ends_ms(state.console()),
         })
-    }
-}
-
-fn of(client: ClientId, field: Field) -> Aad {
-    Aad {
-        field,
-        record: client.0,
     }
 }

@@ -3,19 +3,19 @@
 //! A puzzle is sealed, not stored. Its proof is a number for which the first 32 bits of PBKDF2-HMAC-SHA-256(puzzle,
 //! number) are a multiple of the profile's effort. Only a right proof reaches the log, which spends its puzzle.
 //!
-//! Caveat: work makes each request cost something. It does not tell people from programs, so every other limit stays.
+//! Caveat: work makes each request cost something. It does not tell humans from programs, so every other limit stays.
 
 use std::net::IpAddr;
 
 use async_trait::async_trait;
 use quorate_core::command::SpendTicket;
-use quorate_core::{Captcha, CaptchaId, CaptchaKind, CaptchaSettings, Command, Fingerprint};
-use quorate_seal::{Aad, Field};
+use quorate_core::{Captcha, CaptchaKind, CaptchaSettings, Command, Fingerprint};
+use quorate_seal::Field;
 use ring::pbkdf2;
 
 use super::{SessionRefused, Sessions};
 use crate::limits;
-use crate::ports::{random, random_id};
+use crate::ports::aad;
 
 /// What a browser works on.
 pub struct Puzzle {
@@ -32,7 +32,7 @@ pub struct CaptchaAnswer<'a> {
     pub host: &'a str,
 }
 
-/// Why a form must not be judged.
+/// Why a form must not be processed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum CaptchaRefused {
     #[error("the answer to the CAPTCHA is missing, wrong, expired or used")]
@@ -45,7 +45,7 @@ pub enum CaptchaRefused {
 #[async_trait]
 pub trait Recaptcha: Send + Sync + 'static {
     /// `None` if there is no verdict; the adapter logs why.
-    async fn judge(
+    async fn verify(
         &self,
         profile: &CaptchaSettings,
         secret_key: &[u8],
@@ -60,7 +60,7 @@ pub struct RecaptchaVerdict {
     pub host: String,
     /// Only from version 3, like the score.
     pub action: String,
-    /// From 0 for a program to 1 for a person.
+    /// From 0 for a program to 1 for a human.
     pub score: f64,
 }
 
@@ -79,12 +79,9 @@ impl Sessions {
     /// A new puzzle of this profile.
     #[must_use]
     pub fn puzzle(&self, captcha: &Captcha) -> Puzzle {
-        let content = (
-            Fingerprint(random(&*self.deps.entropy)),
-            self.now_ms() + limits::PUZZLE_MS,
-        );
+        let content = (Fingerprint(self.deps.random()), self.now_ms() + limits::PUZZLE_MS);
         Puzzle {
-            text: self.seal(aad(Field::CaptchaPuzzle, captcha.id), &content),
+            text: self.deps.seal_text(aad(Field::CaptchaPuzzle, captcha.id.0), &content),
             effort: captcha.effort,
         }
     }
@@ -104,20 +101,16 @@ impl Sessions {
         }
         if captcha.kind == CaptchaKind::BuiltIn {
             let (ticket, expires_ms) = self.solved(captcha, answer.text).ok_or(CaptchaRefused::Failed)?;
-            return self
-                .spend_ticket(ticket, expires_ms)
-                .await
-                .map_err(|refused| match refused {
-                    SessionRefused::Ended => CaptchaRefused::Failed,
-                    SessionRefused::NoQuorum => CaptchaRefused::Unavailable,
-                });
+            let spent = self.spend_ticket(ticket, expires_ms).await;
+            return spent.map_err(|refused| match refused {
+                SessionRefused::Ended => CaptchaRefused::Failed,
+                SessionRefused::NoQuorum => CaptchaRefused::Unavailable,
+            });
         }
-        let secret_key = self
-            .deps
-            .keys
-            .open(aad(Field::CaptchaSecret, captcha.id), captcha.secret_key.as_bytes());
+        let aad = aad(Field::CaptchaSecret, captcha.id.0);
+        let secret_key = self.deps.keys.open(aad, captcha.secret_key.as_bytes());
         let secret_key = secret_key.map_err(|_| CaptchaRefused::Unavailable)?;
-        match recaptcha.judge(&captcha.settings, &secret_key, &answer).await {
+        match recaptcha.verify(&captcha.settings, &secret_key, &answer).await {
             Some(verdict) if verdict.passes(&captcha.settings, answer.host) => Ok(()),
             Some(_) => Err(CaptchaRefused::Failed),
             None => Err(CaptchaRefused::Unavailable),
@@ -127,7 +120,7 @@ impl Sessions {
     /// The ticket of a puzzle and its end, if this is a proof for it.
     fn solved(&self, captcha: &Captcha, answer: &str) -> Option<(Fingerprint, u64)> {
         let (puzzle, number) = answer.split_once('.')?;
-        let content = self.open(aad(Field::CaptchaPuzzle, captcha.id), puzzle)?;
+        let content = self.deps.open_text(aad(Field::CaptchaPuzzle, captcha.id.0), puzzle)?;
         let mut bits = [0; 4];
         pbkdf2::derive(
             pbkdf2::PBKDF2_HMAC_SHA256,
@@ -143,53 +136,40 @@ impl Sessions {
 
     pub(super) async fn spend_ticket(&self, ticket: Fingerprint, expires_ms: u64) -> Result<(), SessionRefused> {
         // Looking first keeps replays out of the log.
-        if expires_ms <= self.now_ms() || self.deps.replica.state().is_ticket_spent(ticket) {
+        if expires_ms <= self.now_ms() || self.deps.state().is_ticket_spent(ticket) {
             return Err(SessionRefused::Ended);
         }
         let spend = SpendTicket {
             ticket,
-            request: random_id(&*self.deps.entropy),
+            request: self.deps.random_id(),
             expires_ms,
         };
         self.commit(&Command::SpendTicket(spend)).await.map(drop)
     }
 }
 
-fn aad(field: Field, CaptchaId(record): CaptchaId) -> Aad {
-    Aad { field, record }
-}
-
 #[cfg(test)]
 mod tests {
-    use quorate_core::NodeId;
+    use quorate_core::{CaptchaId, NodeId};
 
     use super::*;
     use crate::testing::{ROOT, World};
 
     #[tokio::test]
     async fn a_proof_takes_work_and_counts_for_one_profile_and_a_while() {
-        let world = World::founded();
-        world.raise_level();
+        let world = World::current();
         let settings = CaptchaSettings {
             name: "work".into(),
             effort: 100,
             ..CaptchaSettings::default()
         };
-        let captcha = world
-            .admin
-            .configured
-            .create::<quorate_core::CaptchaId>(ROOT, settings)
-            .await
-            .unwrap();
+        let created = world.admin.configured.create::<CaptchaId>(ROOT, settings);
+        let captcha = created.await.unwrap();
         let sessions = world.sessions_at(NodeId(1));
         let puzzle = sessions.puzzle(&captcha).text;
         let mut tries = (0..).map(|number| format!("{puzzle}.{number}"));
-        assert!(
-            tries
-                .clone()
-                .take(9)
-                .any(|one| sessions.solved(&captcha, &one).is_none())
-        );
+        let mut first_tries = tries.clone().take(9);
+        assert!(first_tries.any(|one| sessions.solved(&captcha, &one).is_none()));
         let proof = tries.find(|one| sessions.solved(&captcha, one).is_some()).unwrap();
         let other = Captcha {
             id: CaptchaId(1),

@@ -3,12 +3,10 @@
 use quorate_core::command::SpendForm;
 use quorate_core::{Command, Outcome, Refusal, SpentForm};
 use quorate_seal::{Aad, Field};
-use tokio::time::Instant;
 
 use super::{Session, Sessions};
 use crate::limits;
-use crate::ports::random_id;
-use crate::propose::propose_until_known;
+use crate::ports::aad;
 
 /// Why a form must not take effect.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
@@ -25,7 +23,8 @@ impl Sessions {
     /// A new token for a form.
     #[must_use]
     pub fn form_token(&self, session: &Session) -> String {
-        self.seal(bound_to(session), &(self.now_ms(), random_id(&*self.deps.entropy)))
+        self.deps
+            .seal_text(bound_to(session), &(self.now_ms(), self.deps.random_id()))
     }
 
     /// Checks a token without using it up, for a form that changes nothing.
@@ -42,14 +41,13 @@ impl Sessions {
     /// [`FormRefused`].
     pub async fn spend_form(&self, session: &Session, token: &str) -> Result<(), FormRefused> {
         let (shown_ms, id) = self.read_form(session, token)?;
-        let request = random_id(&*self.deps.entropy);
+        let request = self.deps.random_id();
         let command = Command::SpendForm(SpendForm {
             user: session.user.id,
             session: session.id,
             form: SpentForm { shown_ms, id, request },
         });
-        let deadline = Instant::now() + limits::ADMINISTRATION_DEADLINE;
-        let proposed = propose_until_known(&*self.deps.replica, &command, deadline).await;
+        let proposed = self.deps.submit(&command).await;
         match proposed.map_err(|_| FormRefused::NoQuorum)?.outcome {
             Outcome::Done { .. } => Ok(()),
             Outcome::Refused(Refusal::Spent) => Err(FormRefused::Doubled),
@@ -60,15 +58,11 @@ impl Sessions {
     /// When the form was shown, and its ID.
     fn read_form(&self, session: &Session, token: &str) -> Result<(u64, u64), FormRefused> {
         let lasts = |(shown_ms, _): &(u64, u64)| self.now_ms().saturating_sub(*shown_ms) < limits::FORM_MS;
-        self.open(bound_to(session), token)
-            .filter(lasts)
-            .ok_or(FormRefused::Expired)
+        let opened = self.deps.open_text(bound_to(session), token);
+        opened.filter(lasts).ok_or(FormRefused::Expired)
     }
 }
 
 fn bound_to(session: &Session) -> Aad {
-    Aad {
-        field: Field::FormToken,
-        record: session.id.0,
-    }
+    aad(Field::FormToken, session.id.0)
 }

@@ -1,4 +1,4 @@
-//! What the pages behind mail links show and answer. Looking at a link changes nothing.
+//! What the pages behind email links show and answer. Looking at a link changes nothing.
 
 use std::net::IpAddr;
 
@@ -13,7 +13,6 @@ use quorate_seal::constant_time_eq;
 use zeroize::Zeroizing;
 
 use super::{Challenge, SessionRefused, Sessions};
-use crate::courier::Courier;
 use crate::courier::links::{LINK, Link};
 
 /// A user's own link, while its login waits.
@@ -46,7 +45,7 @@ pub enum LinkProof<'a> {
     /// The challenge, which only the browser that asked has.
     Browser(&'a Challenge),
     Number(&'a str),
-    /// The login is somebody else's.
+    /// The login is someone else's.
     Denial,
 }
 
@@ -66,7 +65,7 @@ impl Sessions {
     /// # Errors
     /// [`SessionRefused::Ended`] if it is no such link, or is used, replaced or too old.
     pub async fn own_link(&self, key: &str) -> Result<OwnLink, SessionRefused> {
-        let link = self.open(LINK, key).ok_or(SessionRefused::Ended)?;
+        let link = self.deps.open_text(LINK, key).ok_or(SessionRefused::Ended)?;
         self.find_own_link(&*self.confirmed_state().await?, &link)
             .ok_or(SessionRefused::Ended)
     }
@@ -80,14 +79,12 @@ impl Sessions {
         };
         let (sent, token) = (state.sent_code(token)?, state.token(token)?);
         let client = sent.question.as_ref()?.client;
-        let is_at_portal = matches!(
-            state.client_kind(client),
-            Some(ClientKind::Portal | ClientKind::LoginPage)
-        );
+        let kind = state.client_kind(client);
+        let is_at_portal = matches!(kind, Some(ClientKind::Portal | ClientKind::LoginPage));
         let link = OwnLink {
             shown: Shown::of(state, token)?,
             is_confirmed,
-            number: (!is_at_portal).then_some(Courier::new(&self.deps).open_verifier(sent).ok()?),
+            number: (!is_at_portal).then_some(self.authenticator.courier.open_verifier(sent).ok()?),
             token: (token.id, token.revision),
         };
         (!state.is_spent(sent.conversation?)).then_some(link)
@@ -126,7 +123,7 @@ impl Sessions {
     /// # Errors
     /// [`SessionRefused::Ended`] if it is no such link, or its login is replaced or forgotten.
     pub async fn approval_link(&self, key: &str) -> Result<ApprovalLink, SessionRefused> {
-        let link = self.open(LINK, key).ok_or(SessionRefused::Ended)?;
+        let link = self.deps.open_text(LINK, key).ok_or(SessionRefused::Ended)?;
         self.find_approval_link(&*self.confirmed_state().await?, &link)
             .ok_or(SessionRefused::Ended)
     }

@@ -25,7 +25,6 @@ mod welcome;
 use std::net::IpAddr;
 use std::sync::Arc;
 
-use data_encoding::BASE64URL_NOPAD;
 use minicbor::{Decode, Encode};
 use quorate_core::command::{BeginSession, EndSession};
 use quorate_core::{
@@ -44,15 +43,12 @@ pub use self::links::{ApprovalLink, LinkProof, OwnLink};
 pub use self::sign_in::{Challenge, FirstKey, SignIn, SignInStep, SignedIn};
 pub(crate) use self::welcome::WelcomeLink;
 pub use self::welcome::{Welcome, WelcomeRefused};
-use crate::ports::{Deps, random, random_id};
+use crate::ports::{Deps, aad};
 use crate::{Authenticator, limits, secret_text};
 
 pub(crate) const LINK_PREFIX: &str = "qsl1";
 
-const COOKIE: Aad = Aad {
-    field: Field::SessionCookie,
-    record: 0,
-};
+const COOKIE: Aad = aad(Field::SessionCookie, 0);
 
 /// The use cases of sessions. One per node.
 pub struct Sessions {
@@ -120,7 +116,7 @@ impl Sessions {
     /// # Errors
     /// [`SessionRefused`].
     pub async fn resume(&self, client: ClientId, cookie: &str, source: IpAddr) -> Result<Session, SessionRefused> {
-        let cookie: Cookie = self.open(COOKIE, cookie).ok_or(SessionRefused::Ended)?;
+        let cookie: Cookie = self.deps.open_text(COOKIE, cookie).ok_or(SessionRefused::Ended)?;
         let state = self.confirmed_state().await?;
         if self.now_ms().saturating_sub(cookie.used_ms) >= cookie.idle_ms.min(state.console().idle_ms) {
             return Err(SessionRefused::Ended);
@@ -141,7 +137,7 @@ impl Sessions {
     }
 
     /// Begins a session after a login that this node has just had accepted. If the same user has a `current` session,
-    /// that one goes on, and is fresh again. The fingerprint is no secret, so it must never come from the browser.
+    /// that one continues, and is fresh again. The fingerprint is no secret, so it must never come from the browser.
     ///
     /// # Errors
     /// [`SessionRefused`].
@@ -154,12 +150,10 @@ impl Sessions {
     ) -> Result<Session, SessionRefused> {
         // Looking first keeps guessed links out of the log.
         let state = self.confirmed_state().await?;
-        let user = state
-            .session_offer(login, self.now_ms())
-            .ok_or(SessionRefused::Ended)?
-            .user;
+        let offer = state.session_offer(login, self.now_ms());
+        let user = offer.ok_or(SessionRefused::Ended)?.user;
         let current = current.and_then(|current| state.session(user, current.id));
-        let session = current.map_or_else(|| SessionId(random_id(&*self.deps.entropy)), |current| current.id);
+        let session = current.map_or_else(|| SessionId(self.deps.random_id()), |current| current.id);
         let printable = browser.chars().filter(|c| matches!(c, ' '..='~'));
         let browser: String = printable.take(core_limits::DEVICE_NAME_BYTES).collect();
         let begin = BeginSession {
@@ -178,7 +172,7 @@ impl Sessions {
     /// The sessions of the same user, the newest first.
     #[must_use]
     pub fn list(&self, own: &Session) -> Vec<SessionRecord> {
-        let (state, now_ms) = (self.deps.replica.state(), self.now_ms());
+        let (state, now_ms) = (self.deps.state(), self.now_ms());
         let lasts = |session: &&SessionRecord| state.session_at(session.user, session.id, now_ms).is_some();
         let mut sessions: Vec<_> = state.sessions_of(own.user.id).filter(lasts).cloned().collect();
         sessions.sort_by_key(|session| std::cmp::Reverse(session.begun_ms));
@@ -202,10 +196,7 @@ impl Sessions {
     #[must_use]
     pub fn now_ms(&self) -> u64 {
         let ahead_ms = self.deps.replica.clock().ahead_ms.unwrap_or(0);
-        self.deps
-            .clock
-            .now_ms()
-            .saturating_add_signed(ahead_ms.saturating_neg())
+        self.deps.now_ms().saturating_add_signed(ahead_ms.saturating_neg())
     }
 
     fn session(
@@ -225,7 +216,7 @@ impl Sessions {
         };
         let lasting = state.session_at(user, session, now_ms).filter(counts);
         let (record, owner) = lasting.zip(state.user(user)).ok_or(SessionRefused::Ended)?;
-        // Installing an app takes a while, and the invitation that a newcomer came with cannot be proven twice.
+        // Installing an app takes a while, and the invitation that a new user came with cannot be proven twice.
         let is_at_portal = state.client_kind(record.client) == Some(ClientKind::Portal);
         let is_enrolling = proven_ms > 0 && is_at_portal && plan::is_newcomer(state, owner);
         let proven_ms = if is_enrolling { now_ms } else { proven_ms };
@@ -245,7 +236,7 @@ impl Sessions {
             client: record.client,
             user: owner.clone(),
             is_fresh,
-            cookie: Zeroizing::new(self.seal(COOKIE, &cookie)),
+            cookie: Zeroizing::new(self.deps.seal_text(COOKIE, &cookie)),
         })
     }
 
@@ -254,7 +245,7 @@ impl Sessions {
         let deadline = Instant::now() + limits::SESSION_DEADLINE;
         while Instant::now() < deadline {
             if self.deps.replica.barrier(deadline).await.is_ok() {
-                return Ok(self.deps.replica.state());
+                return Ok(self.deps.state());
             }
             sleep(limits::RETRY_PAUSE_MAX).await;
         }
@@ -271,16 +262,6 @@ impl Sessions {
         }
         let applied = replica.wait_applied(proposed.index, deadline).await;
         applied.map(|()| replica.state()).map_err(|_| SessionRefused::NoQuorum)
-    }
-
-    fn seal(&self, aad: Aad, content: &impl Encode<()>) -> String {
-        let plain = minicbor::to_vec(content).expect("invariant: writing to memory does not fail");
-        BASE64URL_NOPAD.encode(&self.deps.keys.seal(random(&*self.deps.entropy), aad, &plain))
-    }
-
-    fn open<T: for<'b> Decode<'b, ()>>(&self, aad: Aad, text: &str) -> Option<T> {
-        let sealed = BASE64URL_NOPAD.decode(text.as_bytes()).ok()?;
-        minicbor::decode(&self.deps.keys.open(aad, &sealed).ok()?).ok()
     }
 }
 

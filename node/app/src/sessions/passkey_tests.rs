@@ -3,9 +3,9 @@ use std::net::Ipv4Addr;
 use quorate_core::{ConsoleSettings, NodeId, Role, TokenId};
 
 use super::*;
-use crate::testing::{ROOT, World};
+use crate::testing::{ROOT, World, new_user};
 use crate::webauthn::testing::{Device, ORIGIN};
-use crate::{AccessChange, AdminError, NewUser, PasskeyProof, user_handle};
+use crate::{AccessChange, AdminError, PasskeyProof, user_handle};
 
 const SOURCE: IpAddr = IpAddr::V4(Ipv4Addr::new(192, 0, 2, 1));
 
@@ -14,8 +14,7 @@ struct Nodes(World, Sessions, Sessions);
 
 impl Nodes {
     async fn new() -> Self {
-        let world = World::founded();
-        world.raise_level();
+        let world = World::current();
         let settings = ConsoleSettings {
             urls: [ORIGIN.into()].into(),
             ..ConsoleSettings::default()
@@ -28,56 +27,30 @@ impl Nodes {
 
     /// An auditor who has nothing but a passkey.
     async fn owner(&self, name: &str, seed: u8) -> (Session, Device) {
-        let (admin, name, role) = (&self.0.admin, name.to_owned(), Some(Role::Auditor));
-        let (user, _) = admin
-            .users
-            .create_user(
-                ROOT,
-                NewUser {
-                    name,
-                    ..NewUser::default()
-                },
-            )
-            .await
-            .unwrap();
-        admin
-            .access
-            .change_access(
-                ROOT,
-                user.id,
-                None,
-                AccessChange {
-                    role,
-                    ..AccessChange::default()
-                },
-            )
-            .await
-            .unwrap();
+        let (admin, user) = (&self.0.admin, self.0.add_user(new_user(name)).await);
+        let access = AccessChange {
+            role: Some(Role::Auditor),
+            ..AccessChange::default()
+        };
+        admin.access.change_access(ROOT, user.id, None, access).await.unwrap();
         let link = admin.access.issue_sign_in_link(ROOT, user.id).await.unwrap();
         let session = self.1.redeem_link(&link.code, SOURCE, "").await.unwrap();
         let mut device = Device::ed25519(seed);
         self.add(&session, &mut device).await.unwrap();
-        (
-            self.1.resume(ClientId::CONSOLE, &session.cookie, SOURCE).await.unwrap(),
-            device,
-        )
+        let resumed = self.1.resume(ClientId::CONSOLE, &session.cookie, SOURCE).await;
+        (resumed.unwrap(), device)
     }
 
     async fn add(&self, session: &Session, device: &mut Device) -> Result<TokenId, AdminError> {
         let begun = self.1.begin_passkey(session, ORIGIN).unwrap();
         (device.challenge, device.handle) = (begun.challenge, user_handle(session.user.id).into());
-        self.0
-            .admin
-            .own_account
-            .add_passkey(session, "laptop", &begun.sealed, &device.create())
-            .await
+        let (account, created) = (&self.0.admin.own_account, device.create());
+        account.add_passkey(session, "laptop", &begun.sealed, &created).await
     }
 
     fn ask(&self, device: &mut Device, current: Option<&Session>) -> Vec<u8> {
-        let begun = self
-            .1
-            .ask_for_passkey(ClientId::CONSOLE, None, current, ORIGIN)
-            .unwrap();
+        let begun = self.1.ask_for_passkey(ClientId::CONSOLE, None, current, ORIGIN);
+        let begun = begun.unwrap();
         device.challenge = begun.challenge;
         begun.sealed
     }
@@ -135,10 +108,8 @@ async fn changes_need_a_fresh_session_and_leave_a_way_in() {
     let remove = |session| nodes.0.admin.own_account.remove_passkey(session, alice.user.tokens[0]);
     assert!(matches!(remove(&alice).await, Err(AdminError::WouldLockOut(_))));
     assert!(matches!(nodes.add(&alice, &mut his).await, Err(AdminError::Invalid(_))));
-    assert!(matches!(
-        nodes.add(&stale, &mut Device::p256()).await,
-        Err(AdminError::NotAllowed)
-    ));
+    let added = nodes.add(&stale, &mut Device::p256()).await;
+    assert!(matches!(added, Err(AdminError::NotAllowed)));
     nodes.add(&alice, &mut Device::p256()).await.unwrap();
     assert!(matches!(remove(&stale).await, Err(AdminError::NotAllowed)));
     remove(&alice).await.unwrap();
@@ -170,20 +141,10 @@ async fn only_a_registered_passkey_signs_an_open_ceremony() {
 async fn replacing_a_phone_blocks_passkeys_and_ends_sessions() {
     let nodes = Nodes::new().await;
     let (session, mut device) = nodes.owner("alice", 1).await;
-    nodes
-        .0
-        .admin
-        .helpdesk
-        .replace_tokens(ROOT, session.user.id, None, None)
-        .await
-        .unwrap();
-    assert!(
-        nodes
-            .1
-            .resume(ClientId::CONSOLE, &session.cookie, SOURCE)
-            .await
-            .is_err()
-    );
+    let (helpdesk, alice) = (&nodes.0.admin.helpdesk, session.user.id);
+    helpdesk.replace_tokens(ROOT, alice, None, None).await.unwrap();
+    let resumed = nodes.1.resume(ClientId::CONSOLE, &session.cookie, SOURCE).await;
+    assert!(resumed.is_err());
     let sealed = nodes.ask(&mut device, None);
     assert_eq!(nodes.answer(&sealed, &device, None).await, None);
 }

@@ -23,10 +23,8 @@ impl Sessions {
         current: Option<&Session>,
         origin: &str,
     ) -> Option<PasskeyChallenge> {
-        let (state, expected) = (
-            challenge.map(|asked| &asked.state[..]),
-            current.map(|session| session.user.id),
-        );
+        let state = challenge.map(|asked| &asked.state[..]);
+        let expected = current.map(|session| session.user.id);
         self.begin_ceremony(client, origin, self.authenticator.purpose(client, state, expected)?)
     }
 
@@ -51,15 +49,6 @@ impl Sessions {
     }
 
     fn begin_ceremony(&self, client: ClientId, origin: &str, purpose: Purpose) -> Option<PasskeyChallenge> {
-        let (deps, state) = (&self.deps, self.deps.replica.state());
-        Ceremony::begin(
-            &state,
-            &deps.keys,
-            &*deps.entropy,
-            client,
-            origin,
-            purpose,
-            self.now_ms(),
-        )
+        Ceremony::begin(&self.deps.state(), &self.deps, client, origin, purpose, self.now_ms())
     }
 }

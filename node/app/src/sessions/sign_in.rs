@@ -13,13 +13,10 @@ use tokio::time::{Instant, timeout};
 use zeroize::Zeroizing;
 
 use super::{Session, SessionRefused, Sessions};
-use crate::ports::random;
+use crate::ports::aad;
 use crate::{AccessRequest, Decision, DeviceWish, PasskeyProof, PresentedBrowser, Silence, TrustedDevice, limits};
 
-const CHALLENGE: Aad = Aad {
-    field: Field::SignIn,
-    record: 0,
-};
+const CHALLENGE: Aad = aad(Field::SignIn, 0);
 
 /// What someone has entered to sign in.
 pub struct SignIn<'a> {
@@ -67,7 +64,7 @@ pub struct SignedIn {
     pub trusted: Option<TrustedDevice>,
 }
 
-/// How a sign-in goes on.
+/// How a sign-in continues.
 pub enum SignInStep {
     Done(SignedIn),
     Asks(Challenge),
@@ -98,7 +95,7 @@ pub struct FirstKey {
 }
 
 impl Sessions {
-    /// Has one entry judged, and begins the session if the login is accepted.
+    /// Evaluates one entry, and starts the session if the login is accepted.
     pub async fn sign_in(&self, entry: SignIn<'_>) -> SignInStep {
         let shortest = usize::from(entry.passkey.is_none() && entry.typed != QR_WORD);
         if !(shortest..=core_limits::FACT_BYTES).contains(&entry.user_name.len())
@@ -106,13 +103,13 @@ impl Sessions {
         {
             return SignInStep::Rejected(Reason::WrongPassword);
         }
-        self.judge(entry).await.unwrap_or_else(|refused| match refused {
+        self.evaluate(entry).await.unwrap_or_else(|refused| match refused {
             SessionRefused::Ended => SignInStep::Rejected(Reason::Voided),
             SessionRefused::NoQuorum => SignInStep::Unanswered(Silence::NoQuorum),
         })
     }
 
-    /// Has one entry judged, for a sign-in or for this password reset.
+    /// Evaluates one entry, for a sign-in or for this password reset.
     pub(super) async fn decision(
         &self,
         entry: &SignIn<'_>,
@@ -121,12 +118,10 @@ impl Sessions {
     ) -> Result<Decision, SessionRefused> {
         let client = match entry.client {
             ClientId::CONSOLE => self.client().await?,
-            other => self
-                .confirmed_state()
-                .await?
-                .client(other)
-                .cloned()
-                .ok_or(SessionRefused::Ended)?,
+            other => {
+                let state = self.confirmed_state().await?;
+                state.client(other).cloned().ok_or(SessionRefused::Ended)?
+            }
         };
         let device = entry.device.map(|text| Zeroizing::new(text.to_owned()));
         let mut access = AccessRequest {
@@ -143,7 +138,7 @@ impl Sessions {
             nas: None,
             received: Instant::now(),
             received_ms: self.now_ms(),
-            browser: counts_trust(&self.deps.replica.state(), entry.client, entry.current)
+            browser: counts_trust(&self.deps.state(), entry.client, entry.current)
                 .then_some(PresentedBrowser { device }),
         };
         let expected = entry.current.map(|session| session.user.id);
@@ -153,8 +148,8 @@ impl Sessions {
         Ok(self.authenticator.authenticate(access).await.decision)
     }
 
-    async fn judge(&self, entry: SignIn<'_>) -> Result<SignInStep, SessionRefused> {
-        let fingerprint = Fingerprint(random(&*self.deps.entropy));
+    async fn evaluate(&self, entry: SignIn<'_>) -> Result<SignInStep, SessionRefused> {
+        let fingerprint = Fingerprint(self.deps.random());
         Ok(match self.decision(&entry, fingerprint, None).await? {
             Decision::Accept => {
                 let session = self
@@ -187,13 +182,13 @@ impl Sessions {
     /// A challenge as text for a form.
     #[must_use]
     pub fn seal_challenge(&self, challenge: &Challenge) -> String {
-        self.seal(CHALLENGE, challenge)
+        self.deps.seal_text(CHALLENGE, challenge)
     }
 
-    /// The challenge in a form. Whether it can still be answered is judged with the answer.
+    /// The challenge in a form. Whether it can still be answered is evaluated with the answer.
     #[must_use]
     pub fn open_challenge(&self, text: &str) -> Option<Challenge> {
-        self.open(CHALLENGE, text)
+        self.deps.open_text(CHALLENGE, text)
     }
 
     fn conversation(&self, challenge: &Challenge) -> Option<Conversation> {
@@ -223,7 +218,7 @@ impl Sessions {
 
     async fn watch<T>(&self, find: impl Fn(&State) -> Option<T>) -> Option<T> {
         let mut applied = self.deps.replica.applied();
-        let look = || find(&self.deps.replica.state());
+        let look = || find(&self.deps.state());
         let changes = async { while look().is_none() && applied.changed().await.is_ok() {} };
         let _elapsed = timeout(limits::LOGIN_DEADLINE, changes).await;
         look()
@@ -232,7 +227,7 @@ impl Sessions {
     /// For how long the browser can be trusted once this challenge is answered, if at all.
     #[must_use]
     pub fn trust_ms(&self, challenge: &Challenge, current: Option<&Session>) -> Option<u64> {
-        let state = self.deps.replica.state();
+        let state = self.deps.state();
         let conversation = self.conversation(challenge)?;
         let (user, policy) = (state.user(conversation.user()?)?, state.policy());
         let may = matches!(challenge.asks, Asks::Code(_))
@@ -242,18 +237,18 @@ impl Sessions {
         (may && user.may_trust(policy)).then_some(policy.role(user.role).trust_ms)
     }
 
-    /// Whether the QR code of a challenge has yet to be scanned and answered. Anybody can have such a challenge, so no
+    /// Whether the QR code of a challenge has yet to be scanned and answered. Anyone can have such a challenge, so no
     /// request is held for it.
     #[must_use]
     pub fn awaits_scan(&self, challenge: &Challenge) -> bool {
         let conversation = self.conversation(challenge);
-        conversation.is_some_and(|it| it.awaits_scan(&self.deps.replica.state(), self.now_ms()))
+        conversation.is_some_and(|it| it.awaits_scan(&self.deps.state(), self.now_ms()))
     }
 
     /// How many seconds the clock is ahead in the token that was last proven for this session.
     #[must_use]
     pub fn clock_ahead_s(&self, session: &Session) -> Option<i32> {
-        let state = self.deps.replica.state();
+        let state = self.deps.state();
         let token = state.token(*state.session(session.user.id, session.id)?.tokens.last()?)?;
         let Used::Time { drift, .. } = token.used else {
             return None;
@@ -264,7 +259,7 @@ impl Sessions {
     /// The key to show with [`Asks::FirstCode`].
     #[must_use]
     pub fn first_key(&self, challenge: &Challenge, user_name: &str) -> Option<FirstKey> {
-        let state = self.deps.replica.state();
+        let state = self.deps.state();
         let conversation = self.conversation(challenge)?;
         let (kind, key) = conversation.first_token()?;
         Some(FirstKey {

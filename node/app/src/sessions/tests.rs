@@ -1,14 +1,10 @@
 //! What only the nodes know about sessions: cookies, their times, forms, and nodes that are behind.
 
-use quorate_core::{ConsoleSettings, NodeId, OtpAlgorithm, Role, otp};
+use quorate_core::{ConsoleSettings, NodeId, Role};
 
 use super::*;
-use crate::testing::{Fault, ROOT, World, secret};
-use crate::{AccessChange, Clock, Material, NewUser, TokenSpec};
+use crate::testing::{Fault, HOME, PASSWORD, ROOT, SEED, World, user_with_password};
 
-const PASSWORD: &str = "Old horse, 1";
-const SEED: &[u8] = b"12345678901234567890";
-const HOME: IpAddr = IpAddr::V4(std::net::Ipv4Addr::new(198, 51, 100, 7));
 const MINUTE_MS: u64 = 60_000;
 
 /// A cluster with Alice, an administrator with a password and a token.
@@ -19,22 +15,10 @@ struct Desk {
 
 impl Desk {
     async fn new() -> Self {
-        let world = World::founded();
-        world.raise_level();
-        let new = NewUser {
-            name: "alice".to_owned(),
-            password: Some(secret(PASSWORD)),
-            access: AccessChange {
-                role: Some(Role::Admin),
-                ..AccessChange::default()
-            },
-            token: Some(TokenSpec {
-                material: Material::Seed(Zeroizing::new(SEED.to_vec())),
-                ..TokenSpec::default()
-            }),
-            ..NewUser::default()
-        };
-        world.admin.users.create_user(ROOT, new).await.unwrap();
+        let world = World::current();
+        let mut alice = user_with_password("alice", Some(SEED));
+        alice.access.role = Some(Role::Admin);
+        world.add_user(alice).await;
         let sessions = world.sessions_at(NodeId(1));
         Self { world, sessions }
     }
@@ -52,9 +36,7 @@ impl Desk {
         let SignInStep::Asks(challenge) = self.sessions.sign_in(entry(PASSWORD, None)).await else {
             panic!("no challenge");
         };
-        self.world.clock.advance_ms(30_000);
-        let step = otp::timestep(self.world.clock.now_ms(), 30);
-        let code = otp::code_text(otp::hotp(OtpAlgorithm::Sha1, SEED, step, 6), 6);
+        let code = self.world.next_totp_code(SEED);
         let other = self.world.sessions_at(NodeId(2));
         let SignInStep::Done(SignedIn { session, .. }) = other.sign_in(entry(&code, Some(&challenge))).await else {
             panic!("no session");
@@ -64,10 +46,8 @@ impl Desk {
 
     async fn after(&self, minutes: u64, session: &Session) -> Option<Session> {
         self.world.clock.advance_ms(minutes * MINUTE_MS);
-        self.sessions
-            .resume(ClientId::CONSOLE, &session.cookie, HOME)
-            .await
-            .ok()
+        let resumed = self.sessions.resume(ClientId::CONSOLE, &session.cookie, HOME);
+        resumed.await.ok()
     }
 }
 
@@ -149,13 +129,8 @@ async fn links_work_once_and_too_many_sessions_end_the_oldest() {
     for _ in 0..core_limits::SESSIONS_PER_USER {
         desk.world.clock.advance_ms(1);
         assert!(desk.after(0, &first).await.is_some());
-        let link = desk
-            .world
-            .admin
-            .access
-            .issue_sign_in_link(ROOT, first.user.id)
-            .await
-            .unwrap();
+        let access = &desk.world.admin.access;
+        let link = access.issue_sign_in_link(ROOT, first.user.id).await.unwrap();
         desk.world.replica.take_commands();
         assert!(desk.sessions.redeem_link(&link.code, HOME, "").await.unwrap().is_fresh);
         assert!(desk.sessions.redeem_link(&link.code, HOME, "").await.is_err());

@@ -1,7 +1,7 @@
-//! Links that lead somebody without a factor to a portal, from a login or an invitation.
+//! Links that lead someone without a factor to a portal, from a login or an invitation.
 //!
 //! A link only says who is expected: the portal still asks for its factors. It is signed rather than sealed, because
-//! people have to type it from a VPN client's dialog, and it is spent by the sign-in that it leads to.
+//! users have to type it from a VPN client's dialog, and it is spent by the sign-in that it leads to.
 
 use std::sync::Arc;
 
@@ -81,7 +81,7 @@ impl WelcomeLink {
         Fingerprint(keys.digest_proof(key, b"link to a portal", self.user.0, rest.as_flattened()))
     }
 
-    /// Former keys count too, so that a rotation voids no invitations.
+    /// Previous keys count too, so that a rotation voids no invitations.
     fn signed_ticket(self, signature: &[u8], state: &State, keys: &KeyRing, now_ms: u64) -> Option<Fingerprint> {
         let invitations = state
             .tokens_of(self.user)

@@ -1,18 +1,14 @@
 //! A ceremony between its beginning and its end. Nothing is stored: it travels sealed with the browser, to any node.
 
-use std::net::Ipv4Addr;
-
 use minicbor::{Decode, Encode};
 use quorate_core::{ClientId, ClientKind, ConversationId, State, UserId, limits as core_limits};
 use quorate_seal::{Aad, Field, KeyRing};
+use url::Url;
 
-use crate::ports::{Entropy, random};
+use crate::ports::{Deps, aad};
 use crate::{Session, limits};
 
-const AAD: Aad = Aad {
-    field: Field::PasskeyCeremony,
-    record: 0,
-};
+const AAD: Aad = aad(Field::PasskeyCeremony, 0);
 
 /// What a browser needs to make or use a passkey.
 #[derive(Debug, Clone)]
@@ -31,7 +27,7 @@ pub struct PasskeyChallenge {
 pub enum Purpose {
     #[n(0)]
     Register(#[n(0)] UserId),
-    /// By this user, or by whoever has a passkey.
+    /// By this user, or by anyone who has a passkey.
     #[n(1)]
     LogIn(#[n(0)] Option<UserId>),
     /// Registers a passkey, or a security key that has no PIN.
@@ -86,15 +82,14 @@ impl Ceremony {
     /// None if passkeys cannot be used at this origin.
     pub fn begin(
         state: &State,
-        keys: &KeyRing,
-        entropy: &dyn Entropy,
+        deps: &Deps,
         client: ClientId,
         origin: &str,
         purpose: Purpose,
         now_ms: u64,
     ) -> Option<PasskeyChallenge> {
         let ceremony = Self {
-            challenge: random(entropy),
+            challenge: deps.random(),
             origin: origin.to_owned(),
             relying_party: relying_party_of(state, client, origin)?.to_owned(),
             purpose,
@@ -103,12 +98,12 @@ impl Ceremony {
         };
         let tokens = purpose.user().into_iter().flat_map(|user| state.tokens_of(user));
         Some(PasskeyChallenge {
-            sealed: keys.seal(random(entropy), AAD, &minicbor::to_vec(&ceremony).ok()?),
+            sealed: deps.seal(AAD, &minicbor::to_vec(&ceremony).ok()?),
             challenge: ceremony.challenge,
             verifies_user: purpose.verifies_user(),
             relying_party: ceremony.relying_party,
             credential_ids: tokens
-                .filter_map(|token| Some(super::Credential::of(keys, token)?.id))
+                .filter_map(|token| Some(super::Credential::of(&deps.keys, token)?.id))
                 .collect(),
         })
     }
@@ -133,10 +128,8 @@ pub fn relying_party_of<'a>(state: &'a State, client: ClientId, origin: &str) ->
     if client == ClientId::CONSOLE {
         return relying_party(&state.console().urls, origin);
     }
-    let (own, is_our_page) = (
-        host_name(origin)?,
-        state.client_kind(client).is_some_and(ClientKind::has_pages),
-    );
+    let own = host_name(origin)?;
+    let is_our_page = state.client_kind(client).is_some_and(ClientKind::has_pages);
     let portals = state
         .portals()
         .filter(|portal| portal.enabled && (!is_our_page || *portal.url == *origin));
@@ -165,7 +158,10 @@ pub(super) fn relying_party<'a>(urls: &'a [impl AsRef<str>], origin: &str) -> Op
         .min_by_key(|name| name.len())
 }
 
+/// The host of an HTTPS origin, as it is written there. None for an IP address.
 fn host_name(origin: &str) -> Option<&str> {
-    let host = origin.strip_prefix("https://")?.split(':').next()?;
-    (!host.starts_with('[') && host.parse::<Ipv4Addr>().is_err()).then_some(host)
+    let url = Url::parse(origin).ok()?;
+    let domain = url.domain()?;
+    let (host, port) = origin.strip_prefix("https://")?.split_at_checked(domain.len())?;
+    (host.eq_ignore_ascii_case(domain) && (port.is_empty() || port.starts_with(':'))).then_some(host)
 }

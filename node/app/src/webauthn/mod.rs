@@ -18,13 +18,14 @@ use data_encoding::BASE64URL_NOPAD;
 use minicbor::data::Type;
 use minicbor::{Decode, Decoder, Encode};
 use quorate_core::{Token, TokenId, TokenKind, UserId};
-use quorate_seal::{Aad, Field, KeyRing};
+use quorate_seal::{Field, KeyRing};
 use sha2::{Digest, Sha256};
 
 pub use self::ceremony::{Ceremony, PasskeyChallenge, Purpose, relying_party_of};
 pub use self::key::PASSKEY_ALGORITHMS;
 use self::key::PublicKey;
 use crate::limits;
+use crate::ports::aad;
 
 /// The flags of authenticator data (section 6.1).
 mod flag {
@@ -84,7 +85,7 @@ pub enum Flaw {
     Signature,
 }
 
-/// What is kept of a passkey. It is public, but sealed as the token's secret, so that nobody can exchange it.
+/// What is kept of a passkey. It is public, but sealed as the token's secret, so that no one can exchange it.
 #[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
 pub struct Credential {
     #[cbor(n(0), with = "minicbor::bytes")]
@@ -95,7 +96,7 @@ pub struct Credential {
     /// it. Earlier releases cannot read a credential without it.
     #[n(2)]
     may_back_up: bool,
-    /// Made without a PIN or a fingerprint. Whoever finds such a key can give it a PIN, so it never logs in alone.
+    /// Made without a PIN or a fingerprint. Anyone who finds such a key can give it a PIN, so it never logs in alone.
     #[n(3)]
     needs_password: bool,
 }
@@ -103,9 +104,9 @@ pub struct Credential {
 impl Credential {
     /// None if the token is no passkey, or its secret does not open.
     pub fn of(keys: &KeyRing, token: &Token) -> Option<Self> {
-        let (field, record) = (Field::TokenSecret, token.id.0);
+        let aad = aad(Field::TokenSecret, token.id.0);
         let secret = (token.kind == TokenKind::Passkey).then_some(&token.secret)?;
-        minicbor::decode(&keys.open(Aad { field, record }, secret.as_bytes()).ok()?).ok()
+        minicbor::decode(&keys.open(aad, secret.as_bytes()).ok()?).ok()
     }
 }
 
@@ -138,15 +139,13 @@ impl Attestation {
         data.verify_end(rest)?;
         let (id, may_back_up) = (id.to_vec(), data.has(flag::MAY_BACK_UP));
         let needs_password = !data.has(flag::VERIFIED);
-        Ok((
-            Credential {
-                id,
-                key,
-                may_back_up,
-                needs_password,
-            },
-            data.counter,
-        ))
+        let credential = Credential {
+            id,
+            key,
+            may_back_up,
+            needs_password,
+        };
+        Ok((credential, data.counter))
     }
 }
 
@@ -161,10 +160,8 @@ impl Assertion {
         let data = AuthenticatorData::verify(&self.authenticator_data, ceremony)?;
         require(!data.has(flag::CREDENTIAL), Flaw::Malformed)?;
         data.verify_end(Decoder::new(data.rest))?;
-        require(
-            !credential.needs_password || !ceremony.purpose.verifies_user(),
-            Flaw::NotVerified,
-        )?;
+        let is_alone = ceremony.purpose.verifies_user();
+        require(!credential.needs_password || !is_alone, Flaw::NotVerified)?;
         let signed = self.client.signed(&self.authenticator_data);
         require(credential.key.has_signed(&signed, &self.signature), Flaw::Signature)?;
         Ok(data.counter)
@@ -174,10 +171,8 @@ impl Assertion {
 impl ClientData {
     fn verify(&self, kind: &str, ceremony: &Ceremony) -> Result<(), Flaw> {
         require(self.kind == kind, Flaw::Kind)?;
-        require(
-            self.challenge == BASE64URL_NOPAD.encode(&ceremony.challenge),
-            Flaw::Challenge,
-        )?;
+        let challenge = BASE64URL_NOPAD.encode(&ceremony.challenge);
+        require(self.challenge == challenge, Flaw::Challenge)?;
         require(self.origin == ceremony.origin, Flaw::Origin)?;
         require(!self.is_framed, Flaw::Framed)
     }
@@ -201,15 +196,11 @@ impl<'a> AuthenticatorData<'a> {
         let (&[flags, counter @ ..], rest) = rest.split_first_chunk::<5>().ok_or(Flaw::Malformed)?;
         let counter = u32::from_be_bytes(counter);
         let data = Self { flags, counter, rest };
-        require(
-            party[..] == Sha256::digest(&ceremony.relying_party)[..],
-            Flaw::RelyingParty,
-        )?;
+        let expected_party = Sha256::digest(&ceremony.relying_party);
+        require(party[..] == expected_party[..], Flaw::RelyingParty)?;
         require(data.has(flag::PRESENT), Flaw::NotPresent)?;
-        require(
-            data.has(flag::VERIFIED) || !ceremony.purpose.verifies_user(),
-            Flaw::NotVerified,
-        )?;
+        let must_verify = ceremony.purpose.verifies_user();
+        require(data.has(flag::VERIFIED) || !must_verify, Flaw::NotVerified)?;
         require(data.has(flag::MAY_BACK_UP) || !data.has(flag::BACKED_UP), Flaw::Backup)?;
         Ok(data)
     }
@@ -217,10 +208,8 @@ impl<'a> AuthenticatorData<'a> {
     /// Browsers ask for extensions of their own accord, such as `credProtect`. They are ignored.
     fn verify_end(&self, mut rest: Decoder<'_>) -> Result<(), Flaw> {
         if self.has(flag::EXTENSIONS) {
-            require(
-                matches!(rest.datatype(), Ok(Type::Map)) && rest.skip().is_ok(),
-                Flaw::Malformed,
-            )?;
+            let is_map = matches!(rest.datatype(), Ok(Type::Map));
+            require(is_map && rest.skip().is_ok(), Flaw::Malformed)?;
         }
         require(rest.position() == rest.input().len(), Flaw::Malformed)
     }
@@ -264,10 +253,8 @@ impl<'a, Name: PartialEq> Members<'a, Name> {
     }
 
     fn find(&self, wanted: &Name) -> Option<Decoder<'a>> {
-        self.0
-            .iter()
-            .find(|(name, _)| name == wanted)
-            .map(|(_, value)| value.clone())
+        let (_, value) = self.0.iter().find(|(name, _)| name == wanted)?;
+        Some(value.clone())
     }
 }
 

@@ -69,13 +69,8 @@ impl Device {
     }
 
     pub fn create(&self) -> Attestation {
-        let attested = [
-            &[0; 16][..],
-            &(self.id.len() as u16).to_be_bytes(),
-            &self.id,
-            &self.cose,
-        ]
-        .concat();
+        let id_length = (self.id.len() as u16).to_be_bytes();
+        let attested = [&[0; 16][..], &id_length, &self.id, &self.cose].concat();
         let (client, data, _) = self.answer("webauthn.create", self.flags ^ flag::CREDENTIAL, &attested);
         let mut object = Encoder::new(Vec::new());
         let mut write = || {
@@ -105,25 +100,16 @@ impl Device {
         let (kind, origin) = (self.kind.unwrap_or(kind).to_owned(), self.origin.to_owned());
         let challenge = BASE64URL_NOPAD.encode(&self.challenge);
         let json = format!(r#"{{"type":"{kind}","challenge":"{challenge}","origin":"{origin}"}}"#).into_bytes();
-        let data = [
-            &Sha256::digest(self.party)[..],
-            &[flags],
-            &self.counter.to_be_bytes(),
-            attested,
-            self.extensions,
-        ]
-        .concat();
+        let (party, counter) = (Sha256::digest(self.party), self.counter.to_be_bytes());
+        let data = [&party[..], &[flags], &counter, attested, self.extensions].concat();
         let signature = (self.sign)(&[&data[..], &Sha256::digest(&json)[..]].concat());
-        (
-            ClientData {
-                json,
-                kind,
-                challenge,
-                origin,
-                is_framed: self.is_framed,
-            },
-            data,
-            signature,
-        )
+        let client = ClientData {
+            json,
+            kind,
+            challenge,
+            origin,
+            is_framed: self.is_framed,
+        };
+        (client, data, signature)
     }
 }

@@ -116,11 +116,9 @@ fn nothing_can_be_cut_off_or_changed() {
         answers[0].authenticator_data[place] ^= 2;
         answers[1].authenticator_data.truncate(place);
         answers[2].client.json[place] ^= 2;
-        assert!(
-            answers
-                .iter()
-                .all(|answer| answer.verify(&ceremony(), &known, b"alice").is_err())
-        );
+        for answer in answers {
+            assert!(answer.verify(&ceremony(), &known, b"alice").is_err());
+        }
     }
 }
 
@@ -150,6 +148,17 @@ fn the_relying_party_is_the_widest_name_of_the_console() {
     let found = urls.map(|origin| relying_party(&urls, origin));
     assert_eq!(found, [Some(PARTY), Some(PARTY), Some("xmfa.example.org"), None, None]);
     assert_eq!(relying_party(&urls, "https://b.mfa.example.org"), None);
+    for (origin, host) in [
+        ("https://localhost:443", Some("localhost")),
+        (
+            "https://my_host.xn--bcher-kva.example",
+            Some("my_host.xn--bcher-kva.example"),
+        ),
+        ("https://mfa.example.org/", None),
+        ("http://mfa.example.org", None),
+    ] {
+        assert_eq!(relying_party(&[origin], origin), host, "{origin}");
+    }
 }
 
 #[test]

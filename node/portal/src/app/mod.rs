@@ -1,4 +1,4 @@
-//! The authenticator: one page that installs as an app. It has no session, and is the same for everybody.
+//! The authenticator: one page that installs as an app. It has no session, and is the same for everyone.
 //!
 //! Its scripts (`assets/app`) keep the keys and speak the phones' API. All that it can say is in the page, so it is
 //! translated like any other, and needs no network.

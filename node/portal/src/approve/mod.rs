@@ -1,4 +1,4 @@
-//! The pages behind links in mails: an approver's, and a user's own. Only their buttons change anything, because mail
+//! The pages behind links in emails: an approver's, and a user's own. Only their buttons change anything, because mail
 //! scanners open links.
 
 mod own;
@@ -25,11 +25,8 @@ async fn approve(services: Arc<Services>, browser: Browser) -> Response {
         "deny" if browser.is_post => false,
         _ => return browser.show(request(&services, &browser, &link)),
     };
-    match services
-        .sessions
-        .answer_approval_link(&link, approves, browser.source)
-        .await
-    {
+    let answered = services.sessions.answer_approval_link(&link, approves, browser.source);
+    match answered.await {
         Ok(()) | Err(SessionRefused::Ended) => protect::redirect(&browser.address),
         Err(SessionRefused::NoQuorum) => unavailable(&browser),
     }
@@ -81,11 +78,8 @@ fn facts(services: &Services, shown: &phone::Shown, display_name: &str) -> Facts
         parts.dedup();
         parts.join(" · ")
     };
-    let place = shown
-        .station
-        .parse()
-        .ok()
-        .and_then(|address| services.administrator.geo.geography().locate(address));
+    let address = shown.station.parse().ok();
+    let place = address.and_then(|address| services.administrator.geo.geography().locate(address));
     let from = match place {
         Some(place) => format!("{} · {place} ", shown.station)
             .html()

@@ -1,11 +1,11 @@
-//! A number or a mail address of the user's own. It counts once a code that was sent to it has come back.
+//! A number or an email address of the user's own. It counts once a code that was sent to it has come back.
 
 use quorate_app::{AdminError, FirstCode};
 use quorate_core::{Channel, CodeKind, Report, Token, TokenId};
 use quorate_ui::prelude::*;
 use quorate_ui::protect;
 
-use super::{ENROL, code_form, methods, page_of, refused, token_of_path, waiting};
+use super::{ENROL, account, code_form, methods, page_of, refused, token_of_path, waiting};
 
 /// Where an address is asked for.
 pub(super) fn page(kind: CodeKind, replaces: Option<TokenId>) -> String {
@@ -61,20 +61,14 @@ pub(super) async fn send_again(visit: Visit) -> Outcome {
 }
 
 pub(super) async fn send(visit: &Visit, token: TokenId) -> Outcome {
-    match visit
-        .services
-        .administrator
-        .own_account
-        .send_own_code(&visit.session, token)
-        .await
-    {
+    match account(visit).send_own_code(&visit.session, token).await {
         Ok(()) | Err(AdminError::NotFound { .. }) => Ok(protect::redirect(&page_of(token, ""))),
         Err(error) => refused(visit, error),
     }
 }
 
-pub(super) fn code_page(visit: &Visit, token: &Token, channel: Channel, judged: Option<FirstCode>) -> Page {
-    let problem = judged.map(|judged| match judged {
+pub(super) fn code_page(visit: &Visit, token: &Token, channel: Channel, checked: Option<FirstCode>) -> Page {
+    let problem = checked.map(|checked| match checked {
         FirstCode::Void => void(),
         _ => t("Incorrect code. Use the code in the most recent message."),
     });
@@ -101,20 +95,13 @@ pub(super) fn code_page(visit: &Visit, token: &Token, channel: Channel, judged: 
 
 /// What became of the last message to an address. None while the gateways are being asked, and for other tokens.
 pub(super) fn delivery(visit: &Visit, token: &Token) -> Option<Notice> {
-    let address = visit
-        .services
-        .administrator
-        .own_account
-        .own_address(&visit.session, token.id)
-        .ok()?;
+    let address = account(visit).own_address(&visit.session, token.id).ok()?;
     let state = visit.state();
     let Some(sent) = state.sent_code(token.id) else {
         return Some(Notice::warning(void()));
     };
-    let (tone, sentence) = match state
-        .dispatch(sent.request)
-        .map_or(Some(Report::Unknown), |dispatch| dispatch.report)?
-    {
+    let dispatch = state.dispatch(sent.request);
+    let (tone, sentence) = match dispatch.map_or(Some(Report::Unknown), |dispatch| dispatch.report)? {
         Report::Failed => (
             Tone::Bad,
             t("We could not reach {address}. Check that it is correct, or choose another method."),

@@ -6,7 +6,7 @@ use quorate_ui::parts::QrCode;
 use quorate_ui::prelude::*;
 use zeroize::Zeroizing;
 
-use super::{code_field, code_form, page_of, waiting};
+use super::{account, code_field, code_form, page_of, waiting};
 
 /// Three ways for a secret to reach an app: a phone cannot scan its own screen.
 #[derive(Template)]
@@ -16,26 +16,20 @@ struct Handover {
     as_text: Shown,
 }
 
-pub(super) fn key(visit: &Visit, token: &Token, judged: Option<FirstCode>) -> Result<Page, Refused> {
-    if let Some(FirstCode::ClockOff(ahead_s)) = judged {
+pub(super) fn key(visit: &Visit, token: &Token, checked: Option<FirstCode>) -> Result<Page, Refused> {
+    if let Some(FirstCode::ClockOff(ahead_s)) = checked {
         let here = page_of(token.id, "");
         let page = Page::new(t("Check your phone’s clock")).part(clock_notice(ahead_s));
         let page = page.part(Link::new(t("I have set the clock"), &here).class("button"));
         return Ok(page.part(clock_form(visit, here, ahead_s)));
     }
-    let enrolment = visit
-        .services
-        .administrator
-        .own_account
-        .own_enrolment(&visit.session, token.id)?;
-    let (link, key) = enrolment
-        .otpauth_uri
-        .zip(enrolment.seed_base32)
-        .ok_or(ProblemKind::NotFound)?;
+    let enrolment = account(visit).own_enrolment(&visit.session, token.id)?;
+    let link = enrolment.otpauth_uri.ok_or(ProblemKind::NotFound)?;
+    let key = enrolment.seed_base32.ok_or(ProblemKind::NotFound)?;
     let fours = Vec::from_iter(key.as_bytes().chunks(4).map(String::from_utf8_lossy));
     let as_text = Shown::new(t("Or enter this key in the app"), &Zeroizing::new(fours.join(" ")));
     let problem =
-        judged.map(|_| t("Incorrect code. Enter the six digits that the app currently shows for this account."));
+        checked.map(|_| t("Incorrect code. Enter the six digits that the app currently shows for this account."));
     Ok(Page::new(t("Scan the QR code"))
         .lead(t(
             "Scan it with your authenticator app, then enter the code that the app shows.",
@@ -45,16 +39,9 @@ pub(super) fn key(visit: &Visit, token: &Token, judged: Option<FirstCode>) -> Re
 }
 
 pub(super) fn phone(visit: &Visit, token: &Token) -> Result<Page, Refused> {
-    let enrolment = visit
-        .services
-        .administrator
-        .own_account
-        .own_enrolment(&visit.session, token.id)?;
-    let (portal, uri) = visit
-        .portal
-        .as_ref()
-        .zip(enrolment.phone_uri)
-        .ok_or(ProblemKind::NotFound)?;
+    let enrolment = account(visit).own_enrolment(&visit.session, token.id)?;
+    let portal = visit.portal.as_ref().ok_or(ProblemKind::NotFound)?;
+    let uri = enrolment.phone_uri.ok_or(ProblemKind::NotFound)?;
     // Browsers do not send what follows `#`, so the secret is in no proxy's log.
     let link = Zeroizing::new(format!("{}/app#{}", portal.url, *uri));
     let as_text = Shown::new(t("Or paste this link into the app"), &link);
@@ -96,15 +83,9 @@ pub(crate) fn clock_form(visit: &Visit, action: String, ahead_s: i32) -> Form {
 }
 
 /// Whether the codes of [`clock_form`] fit.
-pub(crate) async fn mend_clock(visit: &Visit, token: TokenId) -> Result<bool, AdminError> {
+pub(crate) async fn resync(visit: &Visit, token: TokenId) -> Result<bool, AdminError> {
     let codes = [visit.form.get("first"), visit.form.get("second")];
-    match visit
-        .services
-        .administrator
-        .own_account
-        .resync_own_factor(&visit.session, token, codes)
-        .await
-    {
+    match account(visit).resync_own_factor(&visit.session, token, codes).await {
         Err(AdminError::Invalid(_)) => Ok(false),
         done => done.map(|()| true),
     }

@@ -1,4 +1,4 @@
-//! The methods that a portal offers, in words for people who are no administrators.
+//! The methods that a portal offers, in words for users who are not administrators.
 
 use quorate_core::command::Owner;
 use quorate_core::{CodeKind, Token, TokenId, limits};
@@ -16,37 +16,23 @@ struct Choices {
 }
 
 pub(super) fn choices(visit: &Visit, owner: &Owner<'_>) -> Html {
-    let asks = |kind| Some(address::page(kind, None));
     let mut offered = vec![
-        (
-            CodeKind::Totp,
-            t("Any app that shows six-digit codes. Works offline."),
-            None,
-        ),
+        (CodeKind::Totp, t("Any app that shows six-digit codes. Works offline.")),
         (
             CodeKind::Push,
             t("Approve each sign-in on your phone. No app store needed."),
-            None,
         ),
-        (
-            CodeKind::Sms,
-            t("Get a code on your mobile phone."),
-            asks(CodeKind::Sms),
-        ),
-        (
-            CodeKind::Voice,
-            t("Get a code in an automated call."),
-            asks(CodeKind::Voice),
-        ),
-        (
-            CodeKind::Email,
-            t("Use a mailbox that only you can read."),
-            asks(CodeKind::Email),
-        ),
+        (CodeKind::Sms, t("Get a code on your mobile phone.")),
+        (CodeKind::Voice, t("Get a code in an automated call.")),
+        (CodeKind::Email, t("Use a mailbox that only you can read.")),
     ];
     // A phone is never asked where codes need a PIN.
     let has_pin = visit.session.user.pin_by(visit.state().policy()).is_some();
     offered.retain(|(kind, ..)| owner.is_offered(*kind) && !(has_pin && *kind == CodeKind::Push));
+    let offered = Vec::from_iter(offered.into_iter().map(|(kind, lead)| {
+        let needs_address = !matches!(kind, CodeKind::Totp | CodeKind::Push);
+        (kind, lead, needs_address.then(|| address::page(kind, None)))
+    }));
     let passkey = owner.is_offered(CodeKind::Passkey).then(|| passkey_button(visit));
     match offered.is_empty() && passkey.is_none() {
         true => Notice::warning(managed()).html(),
@@ -86,7 +72,7 @@ pub(crate) fn name(token: &Token) -> Text {
     }
 }
 
-/// A name that none of the user's other tokens has, so that nobody has to think of one before the first code.
+/// A name that none of the user's other tokens has, so that no one has to think of one before the first code.
 pub(super) fn free_name(visit: &Visit, kind: CodeKind, replaces: Option<TokenId>) -> String {
     let word = if kind == CodeKind::Push {
         t("My phone")

@@ -8,14 +8,15 @@ mod app;
 pub(super) mod methods;
 pub(super) mod recovery;
 
-use axum::{http::StatusCode, response::IntoResponse};
-use quorate_app::{AdminError, FirstCode, Material, TokenSpec};
+use axum::http::StatusCode;
+use axum::response::IntoResponse;
+use quorate_app::{AdminError, FirstCode, Material, OwnAccount, TokenSpec};
 use quorate_core::command::Owner;
 use quorate_core::{Channel, CodeKind, Refusal, Standing, State, Token, TokenId, TokenKind};
 use quorate_ui::prelude::*;
 use quorate_ui::{passkeys, protect};
 
-pub(super) use self::app::{clock_form, clock_notice, mend_clock};
+pub(super) use self::app::{clock_form, clock_notice, resync};
 
 pub(super) const ENROL: &str = "/enrol";
 
@@ -33,8 +34,12 @@ pub(super) fn routes(routes: Routes) -> Routes {
         .own_change("/enrol/{token}/again", address::send_again)
 }
 
+pub(super) fn account(visit: &Visit) -> &OwnAccount {
+    &visit.services.administrator.own_account
+}
+
 pub(super) fn owner<'a>(visit: &Visit, state: &'a State) -> Result<Owner<'a>, AdminError> {
-    visit.services.administrator.own_account.as_owner(state, &visit.session)
+    account(visit).as_owner(state, &visit.session)
 }
 
 pub(super) fn token_of_path(visit: &Visit) -> Result<TokenId, ProblemKind> {
@@ -59,13 +64,11 @@ fn choice(visit: &Visit, problem: Option<Notice>) -> Outcome {
     let page = page
         .lead(t("Choose how to verify your identity."))
         .part(Html::all(problem));
-    let begun = owner
-        .tokens()
-        .find(|token| owner.awaited(token.id).is_ok())
-        .map(|token| {
-            let label = t("Finish setting up “{name}”").with("name", &token.name);
-            Link::new(label, page_of(token.id, "")).class("button")
-        });
+    let awaited = owner.tokens().find(|token| owner.awaited(token.id).is_ok());
+    let begun = awaited.map(|token| {
+        let label = t("Finish setting up “{name}”").with("name", &token.name);
+        Link::new(label, page_of(token.id, "")).class("button")
+    });
     visit.show(page.part(Html::all(begun)).part(methods::choices(visit, &owner)))
 }
 
@@ -88,21 +91,11 @@ async fn begin(visit: Visit) -> Outcome {
         material,
         ..TokenSpec::default()
     };
-    let added = visit
-        .services
-        .administrator
-        .own_account
-        .add_own_factor(&visit.session, spec, replaces)
-        .await;
+    let added = account(&visit).add_own_factor(&visit.session, spec, replaces).await;
     if let Ok((token, _)) = &added
         && visit.form.has("disowned")
     {
-        visit
-            .services
-            .administrator
-            .own_account
-            .disown_replaced(&visit.session, *token)
-            .await?;
+        account(&visit).disown_replaced(&visit.session, *token).await?;
     }
     match (added, kind.channel()) {
         (Ok((token, _)), None) => Ok(protect::redirect(&page_of(token, ""))),
@@ -117,7 +110,7 @@ async fn show(visit: Visit) -> Outcome {
 }
 
 /// The page of a token as it stands now, after this code if one was entered.
-fn step(visit: &Visit, id: TokenId, judged: Option<FirstCode>) -> Outcome {
+fn step(visit: &Visit, id: TokenId, checked: Option<FirstCode>) -> Outcome {
     let state = visit.state();
     let owner = owner(visit, &state)?;
     if let Some(token) = owner.token(id).ok().filter(|token| token.standing == Standing::Enabled) {
@@ -129,8 +122,8 @@ fn step(visit: &Visit, id: TokenId, judged: Option<FirstCode>) -> Outcome {
     };
     let page = match token.kind {
         TokenKind::Push => app::phone(visit, token)?,
-        TokenKind::Sent { channel } => address::code_page(visit, token, channel, judged),
-        _ => app::key(visit, token, judged)?,
+        TokenKind::Sent { channel } => address::code_page(visit, token, channel, checked),
+        _ => app::key(visit, token, checked)?,
     };
     let old = token
         .awaited
@@ -150,25 +143,17 @@ fn step(visit: &Visit, id: TokenId, judged: Option<FirstCode>) -> Outcome {
 }
 
 async fn confirm(visit: Visit) -> Outcome {
-    let (id, administrator) = (token_of_path(&visit)?, &visit.services.administrator);
-    let judged = match visit.form.get("ahead_s").parse() {
-        Ok(ahead_s) => mend_clock(&visit, id).await.map(|fits| {
-            if fits {
-                FirstCode::Right
-            } else {
-                FirstCode::ClockOff(ahead_s)
-            }
+    let (id, code) = (token_of_path(&visit)?, visit.form.get("code"));
+    let checked = match visit.form.get("ahead_s").parse() {
+        Ok(ahead_s) => resync(&visit, id).await.map(|fits| match fits {
+            true => FirstCode::Right,
+            false => FirstCode::ClockOff(ahead_s),
         }),
-        Err(_) => {
-            administrator
-                .own_account
-                .confirm_own_factor(&visit.session, id, visit.form.get("code"))
-                .await
-        }
+        Err(_) => account(&visit).confirm_own_factor(&visit.session, id, code).await,
     };
-    match judged {
+    match checked {
         Ok(FirstCode::Right) | Err(AdminError::NotFound { .. }) => Ok(protect::redirect(&page_of(id, ""))),
-        Ok(judged) => step(&visit, id, Some(judged)),
+        Ok(checked) => step(&visit, id, Some(checked)),
         Err(error) => refused(&visit, error),
     }
 }
@@ -210,10 +195,8 @@ fn waiting(token: TokenId, sentence: Text) -> Html {
 
 async fn progress(visit: Visit) -> Outcome {
     let (state, id) = (visit.state(), token_of_path(&visit)?);
-    match owner(&visit, &state)?
-        .awaited(id)
-        .map(|token| address::delivery(&visit, token))
-    {
+    let owner = owner(&visit, &state)?;
+    match owner.awaited(id).map(|token| address::delivery(&visit, token)) {
         Ok(Some(notice)) => visit.fragment(notice),
         Ok(None) => Ok(StatusCode::NO_CONTENT.into_response()),
         Err(_) => Ok([("hx-redirect", page_of(id, ""))].into_response()),
@@ -236,12 +219,11 @@ fn passkey_button(visit: &Visit) -> Html {
 fn registered(visit: &Visit, owner: &Owner<'_>, token: &Token) -> Outcome {
     let lead = t("“{name}” is ready. Use it the next time you sign in.").with("name", methods::name(token));
     let second_way = recovery::second_way(visit, owner);
-    let leave = leave().class(if second_way.is_some() {
-        "button quiet"
-    } else {
-        "button primary"
-    });
-    // Whoever scans the code first has the token.
+    let leave = match second_way {
+        Some(_) => leave().class("button quiet"),
+        None => leave().class("button primary"),
+    };
+    // The first phone that scans the code has the token.
     let stranger = (token.kind.code_kind() == CodeKind::Push).then(|| {
         let again = Action::new(t("That was not my phone"), ENROL).class("quiet");
         again

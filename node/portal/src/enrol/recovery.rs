@@ -7,14 +7,14 @@ use quorate_ui::prelude::*;
 use quorate_ui::recovery_codes::recovery_codes_left;
 use zeroize::Zeroizing;
 
-use super::{ENROL, leave, passkey_button, refused};
+use super::{ENROL, account, leave, passkey_button, refused};
 
 pub(super) const SHEET: &str = "/enrol/recovery-codes";
 
 #[derive(Template)]
 #[template(path = "enrol/sheet.html")]
 struct Sheet {
-    /// Whose they are, for whoever finds the paper in a year.
+    /// Names the account, so that the sheet can be identified later.
     caption: Text,
     codes: Vec<Zeroizing<String>>,
 }
@@ -25,24 +25,12 @@ pub(super) async fn create(visit: Visit) -> Outcome {
         kind: TokenKind::Recovery { codes: RECOVERY_CODES },
         ..TokenSpec::default()
     };
-    let codes = match visit
-        .services
-        .administrator
-        .own_account
-        .add_own_factor(&visit.session, spec, None)
-        .await
-    {
+    let codes = match account(&visit).add_own_factor(&visit.session, spec, None).await {
         Ok((_, codes)) => codes,
         Err(error) => return refused(&visit, error),
     };
-    let caption = Text::Joined(
-        vec![
-            visit.brand().text(),
-            visit.session.user.name.text(),
-            Text::Date(visit.reader.now_ms),
-        ],
-        " · ",
-    );
+    let (brand, name) = (visit.brand().text(), visit.session.user.name.text());
+    let caption = Text::Joined(vec![brand, name, Text::Date(visit.reader.now_ms)], " · ");
     let page = Page::new(t("Recovery codes"))
         .lead(t(
             "Each code works once, together with your password. Store them separately from your devices.",

@@ -105,14 +105,10 @@ impl<'a> Proxied<'a> {
         if self.browser.header_names().any(is_lookalike) {
             return Some(StatusCode::FORBIDDEN.into_response());
         }
-        match self
-            .services
-            .sessions
-            .check_pass(self.site.recipient(), self.pass())
-            .await
-        {
+        let sessions = &self.services.sessions;
+        match sessions.check_pass(self.site.recipient(), self.pass()).await {
             Ok(admitted) => {
-                let email = self.services.sessions.email_of(&admitted.user);
+                let email = sessions.email_of(&admitted.user);
                 Some(headers_of(&admitted.user, &email.unwrap_or_default()).into_response())
             }
             Err(SessionRefused::NoQuorum) => Some(unavailable(self.browser)),
@@ -124,16 +120,11 @@ impl<'a> Proxied<'a> {
     fn begin(&self, mark: &str, page: &str) -> Response {
         // A script or a picture can do nothing with a login page.
         if !matches!(self.browser.header("sec-fetch-mode"), "navigate" | "") {
-            return plain(
-                self.browser,
-                StatusCode::UNAUTHORIZED,
-                &t("Reload the page to sign in."),
-            );
+            let why = t("Reload the page to sign in.");
+            return plain(self.browser, StatusCode::UNAUTHORIZED, &why);
         }
-        let kept = self
-            .browser
-            .cookie(VERIFIER)
-            .filter(|kept| VERIFIER_CHARS.contains(&kept.len()));
+        let kept = self.browser.cookie(VERIFIER);
+        let kept = kept.filter(|kept| VERIFIER_CHARS.contains(&kept.len()));
         let verifier = kept.map_or_else(
             || self.services.sessions.draw_verifier(),
             |kept| Zeroizing::new(kept.into()),

@@ -63,11 +63,8 @@ impl Site {
     async fn of(services: &Services, browser: &Browser, return_url: &str) -> Result<Self, NoSite> {
         let found = services.sessions.web_application(browser.segment(0)).await;
         let client = found.map_err(|_| NoSite::NoQuorum)?.ok_or(NoSite::Unknown)?;
-        match browser
-            .portal
-            .as_ref()
-            .filter(|portal| portal.enabled && client.portal == Some(portal.id))
-        {
+        let portal = browser.portal.as_ref();
+        match portal.filter(|portal| portal.enabled && client.portal == Some(portal.id)) {
             Some(portal) if client.returns().any(|url| url == return_url) => Ok(Self {
                 client,
                 return_url: return_url.to_owned(),
@@ -100,10 +97,8 @@ impl Site {
     }
 
     fn sign_out_url(&self, ticket: Option<String>) -> String {
-        self.login_url(
-            "/sign-out",
-            &Values::default().with("ticket", ticket.unwrap_or_default()),
-        )
+        let query = Values::default().with("ticket", ticket.unwrap_or_default());
+        self.login_url("/sign-out", &query)
     }
 
     fn back(&self) -> Link {
@@ -112,7 +107,7 @@ impl Site {
 }
 
 impl NoSite {
-    /// Links nowhere: the address in the request may be anybody's.
+    /// Links nowhere: the address in the request may be anyone's.
     fn show(self, browser: &Browser) -> Response {
         browser.show(match self {
             NoSite::Unknown => faulty(t("The application or its return address is not registered.")),
@@ -196,19 +191,16 @@ fn answer(services: &Services, browser: &Browser, site: &Site, session: &Session
             .part(Action::new(t("Sign out"), site.sign_out_url(None)));
         return browser.show(page.status(StatusCode::FORBIDDEN));
     };
+    let page = Page::new(t("Back to the application"));
     // News, such as that the clock of a phone is off, needs time to be read. The link then fetches a new answer.
     if let Some(news) = news {
         let onward = Link::new(t("Continue"), browser.address.as_str()).class("button primary");
-        return browser.show(
-            Page::new(t("Back to the application"))
-                .part(Notice::warning(news))
-                .part(onward),
-        );
+        return browser.show(page.part(Notice::warning(news)).part(onward));
     }
     let query = Values::default().with("answer", answer);
     let url = query.with("state", browser.query.get("state")).at(&site.return_url);
     let onward = Link::new(t("Continue"), url.as_str()).class("button primary answered");
-    protect::leaving_for(browser.show(Page::new(t("Back to the application")).part(onward)), &url)
+    protect::leaving_for(browser.show(page.part(onward)), &url)
 }
 
 /// Where a proxy sends a browser that would otherwise go round in circles.

@@ -9,7 +9,7 @@ use quorate_ui::{limits, words};
 
 use super::{Item, last_used, list};
 use crate::enrol;
-use crate::enrol::{ENROL, methods, recovery, token_of_path};
+use crate::enrol::{ENROL, account, methods, recovery, token_of_path};
 
 pub(super) fn routes(routes: Routes) -> Routes {
     routes
@@ -17,14 +17,12 @@ pub(super) fn routes(routes: Routes) -> Routes {
         .own_dangerous("/factors/{token}", rename)
         .own_dangerous("/factors/{token}/remove", remove)
         .own_page("/factors/{token}/clock", ask_for_codes)
-        .own_ask("/factors/{token}/clock", mend_clock)
+        .own_ask("/factors/{token}/clock", resync)
 }
 
 pub(super) async fn card(visit: &Visit, owner: &Owner<'_>, tokens: &[&Token]) -> Result<Card, Refused> {
-    let (ids, statistics) = (
-        Vec::from_iter(tokens.iter().map(|token| token.id)),
-        visit.services.statistics.clone(),
-    );
+    let ids = Vec::from_iter(tokens.iter().map(|token| token.id));
+    let statistics = visit.services.statistics.clone();
     let read = move || Vec::from_iter(ids.into_iter().map(|id| statistics.token_used_ms(id).ok().flatten()));
     let used = tokio::task::spawn_blocking(read).await.map_err(Refused::internal)?;
     let items = tokens
@@ -45,10 +43,8 @@ pub(super) async fn card(visit: &Visit, owner: &Owner<'_>, tokens: &[&Token]) ->
 
 fn item(visit: &Visit, owner: &Owner<'_>, token: &Token, used_ms: Option<u64>) -> Item {
     let (kind, title) = (token.kind.code_kind(), methods::name(token));
-    let (is_active, Badge(tone, standing)) = (
-        token.active_at(visit.reader.now_ms),
-        words::token_state(token, visit.reader.now_ms),
-    );
+    let is_active = token.active_at(visit.reader.now_ms);
+    let Badge(tone, standing) = words::token_state(token, visit.reader.now_ms);
     let adds_something = |text: &Text| !title.read_by(&visit.reader).starts_with(&text.read_by(&visit.reader));
     let details = [
         Some(methods::title(kind)).filter(adds_something),
@@ -132,13 +128,7 @@ fn removal(owner: &Owner<'_>, token: &Token) -> Html {
 
 async fn rename(visit: Visit) -> Outcome {
     let (token, name) = (token_of_path(&visit)?, visit.form.get("name").trim());
-    match visit
-        .services
-        .administrator
-        .own_account
-        .rename_own_factor(&visit.session, token, name)
-        .await
-    {
+    match account(&visit).rename_own_factor(&visit.session, token, name).await {
         Ok(()) => visit.done("/", t("The name was saved.")),
         Err(AdminError::Invalid(_)) => page(&visit, Some(t("Use a short name, such as “Work phone”."))),
         Err(error) => enrol::refused(&visit, error),
@@ -146,13 +136,8 @@ async fn rename(visit: Visit) -> Outcome {
 }
 
 async fn remove(visit: Visit) -> Outcome {
-    match visit
-        .services
-        .administrator
-        .own_account
-        .remove_own_factor(&visit.session, token_of_path(&visit)?)
-        .await
-    {
+    let token = token_of_path(&visit)?;
+    match account(&visit).remove_own_factor(&visit.session, token).await {
         Ok(()) => visit.done("/", t("The sign-in method was removed and can no longer be used.")),
         Err(error) => enrol::refused(&visit, error),
     }
@@ -168,8 +153,8 @@ async fn ask_for_codes(visit: Visit) -> Outcome {
     visit.show(page.part(Html::all(ahead_s(token).map(enrol::clock_notice))).part(form))
 }
 
-async fn mend_clock(visit: Visit) -> Outcome {
-    match enrol::mend_clock(&visit, token_of_path(&visit)?).await {
+async fn resync(visit: Visit) -> Outcome {
+    match enrol::resync(&visit, token_of_path(&visit)?).await {
         Ok(true) => visit.done("/", t("Your codes work again, starting with the next one.")),
         Ok(false) => ask_for_codes(visit).await,
         Err(error) => enrol::refused(&visit, error),

@@ -6,6 +6,7 @@ use quorate_ui::prelude::*;
 use quorate_ui::protect;
 
 use super::{Item, list};
+use crate::enrol::account;
 use crate::limits;
 
 const REPORTED: &str = "/logins/reported";
@@ -23,16 +24,11 @@ pub(super) fn routes(routes: Routes) -> Routes {
 #[template(path = "me/earlier.html")]
 struct Earlier(Html);
 
-/// Trouble with the audit must not keep people from their factors.
+/// Trouble with the audit must not keep users from their factors.
 pub(super) async fn card(visit: &Visit) -> Card {
     let (card, state) = (Card::new(t("Recent sign-ins")), visit.state());
-    match visit
-        .services
-        .administrator
-        .own_account
-        .own_logins(&visit.session, &visit.services.audit)
-        .await
-    {
+    let audit = &visit.services.audit;
+    match account(visit).own_logins(&visit.session, audit).await {
         Ok(stories) => {
             let mut items = stories.iter().map(|story| item(&state, story)).peekable();
             let card = card.part(list(items.by_ref().take(limits::MY_LOGINS_UNFOLDED)));
@@ -55,11 +51,8 @@ fn item(state: &State, LoginStory { seq, at_ms, login, .. }: &LoginStory) -> Ite
         Verdict::Reject(_) => (Tone::Bad, t("Rejected")),
     };
     // The login's own source is the address of a gateway, which tells its user nothing.
-    let from = login
-        .facts
-        .calling_station_id
-        .as_ref()
-        .map(|station| received_text(station).text());
+    let station = login.facts.calling_station_id.as_ref();
+    let from = station.map(|station| received_text(station).text());
     let question = t("We will sign you out here and on all web pages, and notify your helpdesk.");
     Item {
         symbol: tone.name(),
@@ -78,12 +71,8 @@ fn item(state: &State, LoginStory { seq, at_ms, login, .. }: &LoginStory) -> Ite
 
 async fn disown(visit: Visit) -> Outcome {
     let seq = visit.segment(0).parse().map_err(|_| ProblemKind::NotFound)?;
-    visit
-        .services
-        .administrator
-        .own_account
-        .disown_login(&visit.session, &visit.services.audit, seq)
-        .await?;
+    let audit = &visit.services.audit;
+    account(&visit).disown_login(&visit.session, audit, seq).await?;
     Ok(protect::redirect(REPORTED))
 }
 

@@ -8,7 +8,7 @@ use quorate_ui::prelude::*;
 use quorate_ui::text::Language;
 use quorate_ui::{limits, protect};
 
-use super::enrol::{self, ENROL, recovery};
+use super::enrol::{self, ENROL, account, recovery};
 
 pub(super) fn routes(routes: Routes) -> Routes {
     logins::routes(factors::routes(routes))
@@ -37,11 +37,8 @@ fn list(items: impl IntoIterator<Item = Item>) -> Html {
 async fn show(visit: Visit) -> Outcome {
     let state = visit.state();
     let owner = enrol::owner(&visit, &state)?;
-    let tokens = Vec::from_iter(
-        owner
-            .tokens()
-            .filter(|token| !token.is_awaited() && token.kind != TokenKind::Registration),
-    );
+    let mut tokens = Vec::from_iter(owner.tokens());
+    tokens.retain(|token| !token.is_awaited() && token.kind != TokenKind::Registration);
     if quorate_core::plan::is_newcomer(&state, &visit.session.user) {
         return Ok(protect::redirect(ENROL));
     }
@@ -74,10 +71,8 @@ fn browsers(visit: &Visit) -> Option<Card> {
     let trusted = state
         .devices_of(user.id)
         .filter(|device| visit.reader.now_ms < device.ends_ms(rule));
-    let (card, items) = (
-        Card::new(t("Trusted browsers")),
-        Vec::from_iter(trusted.map(|device| item(device))),
-    );
+    let card = Card::new(t("Trusted browsers"));
+    let items = Vec::from_iter(trusted.map(|device| item(device)));
     match items.is_empty() {
         true => user
             .may_trust(state.policy())
@@ -95,12 +90,7 @@ fn last_used(at_ms: u64) -> Text {
 
 async fn revoke(visit: Visit) -> Outcome {
     let device = visit.segment(0).parse().map_err(|_| ProblemKind::NotFound)?;
-    visit
-        .services
-        .administrator
-        .own_account
-        .revoke_own_device(&visit.session, device)
-        .await?;
+    account(&visit).revoke_own_device(&visit.session, device).await?;
     visit.done("/", t("The browser is no longer trusted."))
 }
 
@@ -123,13 +113,8 @@ fn language(visit: &Visit) -> Card {
 
 async fn choose_language(visit: Visit) -> Outcome {
     let language = Language::of_tag(visit.form.get("language")).ok_or(ProblemKind::Malformed)?;
-    if let Err(error) = visit
-        .services
-        .administrator
-        .own_account
-        .choose_own_language(&visit.session, language.tag())
-        .await
-    {
+    let chosen = account(&visit).choose_own_language(&visit.session, language.tag());
+    if let Err(error) = chosen.await {
         return enrol::refused(&visit, error);
     }
     let sentence = t("We will send you messages in this language.").read_by(&visit.reader.speaking(language));

@@ -1,7 +1,7 @@
 //! Resetting a forgotten password.
 //!
 //! After the name, every request gets the page of the stage that the log has reached. So a reload, a second tab or a
-//! lost answer goes on from there, at any node.
+//! lost answer continues from there, at any node.
 
 mod view;
 
@@ -53,8 +53,8 @@ async fn begin(services: Arc<Services>, browser: Browser) -> Response {
     };
     let ask = |name: &str, notice| browser.show(view::name(profile, name, notice).captcha(&services, profile.captcha));
     if !browser.is_post || !browser.form.has("user") {
-        let former = ticket(&services, &browser).filter(|_| browser.query.has("again"));
-        return ask(former.as_ref().map_or("", |ticket| &ticket.name), None);
+        let previous = ticket(&services, &browser).filter(|_| browser.query.has("again"));
+        return ask(previous.as_ref().map_or("", |ticket| &ticket.name), None);
     }
     let name = browser.form.get("user").trim();
     if let Err(notice) = captcha::verify(&services, &browser, profile.captcha).await {
@@ -76,22 +76,18 @@ async fn begin(services: Arc<Services>, browser: Browser) -> Response {
 
 async fn next(services: Arc<Services>, browser: Browser) -> Response {
     let Some(ticket) = ticket(&services, &browser) else {
-        return browser.show(view::ended(
-            None,
-            t("Use the browser in which you started the reset, and allow cookies."),
-        ));
+        let why = t("Use the browser in which you started the reset, and allow cookies.");
+        return browser.show(view::ended(None, why));
     };
     if browser.form.has("anew") {
         return protect::redirect(&view::again(None));
     }
-    let answered = Resetting {
+    let resetting = Resetting {
         services: &services,
         browser: &browser,
         ticket,
-    }
-    .answer()
-    .await;
-    answered.unwrap_or_else(|refused| match refused {
+    };
+    resetting.answer().await.unwrap_or_else(|refused| match refused {
         SessionRefused::Ended => browser.show(view::ended(None, t("This password reset is no longer valid."))),
         SessionRefused::NoQuorum => browser.show(view::interrupted(sign_in::unanswered(&browser, Silence::NoQuorum))),
     })
@@ -125,10 +121,8 @@ impl Resetting<'_> {
             ResetStage::Password | ResetStage::Factor | ResetStage::Code | ResetStage::Proven { .. }
                 if form.has("password") =>
             {
-                if let Err(why) = sessions
-                    .choose_password(&mut self.ticket, &progress, form.get("password"))
-                    .await
-                {
+                let chosen = sessions.choose_password(&mut self.ticket, &progress, form.get("password"));
+                if let Err(why) = chosen.await {
                     return Ok(self.show(&self.progress().await?, Some(view::unwritten(self.browser, why))));
                 }
             }
@@ -138,10 +132,8 @@ impl Resetting<'_> {
             return Ok(question);
         }
         let written = sessions.write_password(&mut self.ticket).await;
-        Ok(self.show(
-            &self.progress().await?,
-            written.err().map(|why| view::unwritten(self.browser, why)),
-        ))
+        let notice = written.err().map(|why| view::unwritten(self.browser, why));
+        Ok(self.show(&self.progress().await?, notice))
     }
 
     /// The conversation about a factor, if one is due. It has no answer once the factor is proven.
@@ -159,7 +151,7 @@ impl Resetting<'_> {
         if let Some(response) = sign_in::aside(services, browser, &door, asked.as_ref()).await {
             return Ok(Some(response));
         }
-        Ok(Some(match (self.judge(&door, asked.as_ref()).await?, asked) {
+        Ok(Some(match (self.evaluate(&door, asked.as_ref()).await?, asked) {
             (FactorStep::Proven, _) => return Ok(None),
             (FactorStep::Asks(asked), _) | (FactorStep::Unanswered(Silence::Phone), Some(asked)) => {
                 self.ask(&door, &asked, None)
@@ -171,19 +163,19 @@ impl Resetting<'_> {
     }
 
     /// A phone that has not approved is asked again only on request.
-    async fn ask_again(&self, door: &Door, former: &Challenge) -> Result<Response, SessionRefused> {
+    async fn ask_again(&self, door: &Door, previous: &Challenge) -> Result<Response, SessionRefused> {
         let progress = self.progress().await?;
-        let was_phone = matches!(&former.asks, Asks::Code(code) if code.number.is_some());
+        let was_phone = matches!(&previous.asks, Asks::Code(code) if code.number.is_some());
         if !was_phone
             && self.awaits_factor(&progress)
-            && let FactorStep::Asks(asked) = self.judge(door, None).await?
+            && let FactorStep::Asks(asked) = self.evaluate(door, None).await?
         {
             return Ok(self.ask(door, &asked, Some(view::wrong(&progress))));
         }
         Ok(self.show(&progress, Some(view::wrong(&progress))))
     }
 
-    async fn judge(&self, door: &Door, challenge: Option<&Challenge>) -> Result<FactorStep, SessionRefused> {
+    async fn evaluate(&self, door: &Door, challenge: Option<&Challenge>) -> Result<FactorStep, SessionRefused> {
         let (typed, passkey) = (sign_in::typed(&self.browser.form), passkeys::proof(self.browser));
         let entry = SignIn {
             user_name: door.user_name(self.browser),
@@ -207,18 +199,14 @@ impl Resetting<'_> {
 
     fn ask(&self, door: &Door, challenge: &Challenge, fault: Option<Notice>) -> Response {
         let page = sign_in::challenge(self.services, self.browser, door, challenge, fault);
-        keeping(
-            self.services,
-            &self.ticket,
-            self.browser.show(view::at_step(page, view::LAST_STEP)),
-        )
+        self.respond(view::at_step(page, view::LAST_STEP))
     }
 
     fn show(&self, progress: &Progress, notice: Option<Notice>) -> Response {
-        keeping(
-            self.services,
-            &self.ticket,
-            self.browser.show(view::stage(self.services, progress, notice)),
-        )
+        self.respond(view::stage(self.services, progress, notice))
+    }
+
+    fn respond(&self, page: Page) -> Response {
+        keeping(self.services, &self.ticket, self.browser.show(page))
     }
 }

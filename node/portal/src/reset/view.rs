@@ -86,12 +86,8 @@ pub(super) fn name(profile: &ResetProfile, name: &str, notice: Option<Notice>) -
         action: address(profile),
         name: name.to_owned(),
     };
-    at_step(
-        page.part(Html::all(notice))
-            .part(Html::of(form))
-            .part(to_sign_in("button quiet")),
-        1,
-    )
+    let page = page.part(Html::all(notice)).part(Html::of(form));
+    at_step(page.part(to_sign_in("button quiet")), 1)
 }
 
 pub(super) fn stage(services: &Services, progress: &Progress, notice: Option<Notice>) -> Page {
@@ -106,11 +102,9 @@ pub(super) fn stage(services: &Services, progress: &Progress, notice: Option<Not
         _ if services.sessions.now_ms() >= reset.until_ms => ended(Some(profile), t("This step has timed out.")),
         _ if reset.tries_left == 0 => ended(Some(profile), t("You have no attempts left.")),
         (ResetStage::Factor, _) => {
-            let go_on = Action::new(t("Continue"), NEXT).class("primary");
-            at_step(
-                Page::new(t("Confirm your identity")).part(notice).part(go_on),
-                LAST_STEP,
-            )
+            let onward = Action::new(t("Continue"), NEXT).class("primary");
+            let page = Page::new(t("Confirm your identity")).part(notice).part(onward);
+            at_step(page, LAST_STEP)
         }
         (ResetStage::Pin | ResetStage::Code, _) | (_, None) => code(profile, reset.stage, notice),
         (ResetStage::Password | ResetStage::Proven { .. }, Some(user)) => {
@@ -186,13 +180,8 @@ fn rules(rules: &PasswordRules, user: &User) -> Vec<(&'static str, String, Text)
 
 pub(super) fn stranded() -> Page {
     let why = t("Your account requires another factor in addition to the PIN, but none is available right now.");
-    ended(
-        None,
-        Text::Joined(
-            vec![why, t("Ask your helpdesk for a temporary code, then start again.")],
-            " ",
-        ),
-    )
+    let remedy = t("Ask your helpdesk for a temporary code, then start again.");
+    ended(None, Text::Joined(vec![why, remedy], " "))
 }
 
 pub(super) fn ended(profile: Option<&ResetProfile>, why: Text) -> Page {
@@ -211,7 +200,7 @@ pub(super) fn wrong(progress: &Progress) -> Notice {
     Notice::bad(t("That was not accepted. Attempts left: {left}.").with("left", progress.reset.tries_left.to_string()))
 }
 
-/// A directory's own words can name servers and accounts, so people get only the rule that it has named.
+/// A directory's own words can name servers and accounts, so users get only the rule that it has named.
 pub(super) fn unwritten(browser: &Browser, why: Unwritten) -> Notice {
     Notice::bad(match why {
         Unwritten::Unfit(rules) => Text::Joined(rules.into_iter().map(Text::Message).collect(), " "),

@@ -1,4 +1,4 @@
-//! What went wrong, for people who know nothing of nodes and roles.
+//! What went wrong, for users who know nothing of nodes and roles.
 
 use axum::http::StatusCode;
 use quorate_ui::geography::credit;

@@ -5,13 +5,6 @@ use quorate_core::Used;
 use super::*;
 
 impl Gateway {
-    /// In a cluster of this release.
-    async fn at_the_newest_level(modes: Modes) -> Self {
-        let gateway = Self::new(modes).await;
-        gateway.world.raise_level();
-        gateway
-    }
-
     /// How many timesteps the clock of Alice's phone was off when a code was last refused.
     fn clock_off(&self) -> Option<i8> {
         let state = self.world.replica.leader();
@@ -25,29 +18,26 @@ impl Gateway {
 
 #[tokio::test]
 async fn a_clock_that_is_off_explains_a_reject_and_changes_nothing_else() {
-    let gateway = Gateway::at_the_newest_level(PASSCODE_ONLY).await;
+    let gateway = Gateway::current(PASSCODE_ONLY).await;
     for (count, offset) in (1..).zip([-14, 14, 120]) {
-        let answer = gateway.ask("alice", &gateway.code(offset)).await;
+        let answer = gateway.enter_code(offset).await;
         assert_eq!(answer, rejected(Reason::ClockOff));
         assert_eq!(gateway.clock_off().map(i64::from), Some(offset));
         assert_eq!(gateway.user().code_failures, count, "it is still a guess");
     }
-    assert_eq!(
-        gateway.ask("alice", &gateway.code(-121)).await,
-        rejected(Reason::WrongCode)
-    );
-    assert_eq!(gateway.ask("alice", &gateway.code(0)).await, Decision::Accept);
+    assert_eq!(gateway.enter_code(-121).await, rejected(Reason::WrongCode));
+    assert_eq!(gateway.enter_code(0).await, Decision::Accept);
     assert_eq!(gateway.clock_off(), None);
 }
 
 #[tokio::test]
 async fn a_locked_user_learns_nothing_from_a_clock() {
-    let gateway = Gateway::at_the_newest_level(PASSCODE_ONLY).await;
+    let gateway = Gateway::current(PASSCODE_ONLY).await;
     for _ in 0..Policy::default().max_code_failures {
-        gateway.ask("alice", &gateway.code(-14)).await;
+        gateway.enter_code(-14).await;
     }
     for offset in [-14, 0] {
-        let answer = gateway.ask("alice", &gateway.code(offset)).await;
+        let answer = gateway.enter_code(offset).await;
         assert_eq!(answer, rejected(Reason::Locked), "{offset}");
     }
 }
@@ -55,14 +45,14 @@ async fn a_locked_user_learns_nothing_from_a_clock() {
 #[tokio::test]
 async fn a_cluster_of_the_first_level_knows_only_wrong_codes() {
     let gateway = Gateway::new(PASSCODE_ONLY).await;
-    let answer = gateway.ask("alice", &gateway.code(-14)).await;
+    let answer = gateway.enter_code(-14).await;
     assert_eq!(answer, rejected(Reason::WrongCode));
     assert_eq!(gateway.clock_off(), None);
 }
 
 #[tokio::test]
 async fn a_flood_is_not_compared_with_clocks() {
-    let gateway = Gateway::at_the_newest_level(PASSCODE_ONLY).await;
+    let gateway = Gateway::current(PASSCODE_ONLY).await;
     for _ in 0..crate::limits::CLOCK_SEARCHES.burst {
         gateway.ask("nobody", "123456").await;
     }

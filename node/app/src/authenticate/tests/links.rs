@@ -1,27 +1,17 @@
-//! Logins that wait for a mail link or for approvers, for longer than a device does.
+//! Logins that wait for an email link or for approvers, for longer than a device does.
 
-use quorate_core::{ApplicationId, Approval, Channel, CodeKind, PhoneAnswer, PortalSettings, TokenKind};
+use quorate_core::{ApplicationId, Approval, Channel, CodeKind, PhoneAnswer, TokenKind};
 
-use super::phones::{Nas, again};
+use super::phones::Nas;
 use super::*;
 use crate::{LinkProof, UserChange};
 
 /// Alice and her manager have mailboxes.
 async fn gateway(approval: Option<Approval>) -> Gateway {
-    let gateway = Gateway::new(INTERACTIVE).await;
-    gateway.raise_level();
+    let gateway = Gateway::current(INTERACTIVE).await;
     let admin = &gateway.world.admin;
-    let portal = PortalSettings {
-        name: "home".into(),
-        url: "https://home.example.org".into(),
-        ..PortalSettings::default()
-    };
-    admin.configured.create_portal(ROOT, portal.into(), None).await.unwrap();
-    let boss = NewUser {
-        name: "boss".to_owned(),
-        ..NewUser::default()
-    };
-    let (alice, boss) = (gateway.alice, admin.users.create_user(ROOT, boss).await.unwrap().0.id);
+    gateway.world.add_portal("home", None).await;
+    let (alice, boss) = (gateway.alice, gateway.world.add_user(new_user("boss")).await.id);
     // Alice has also entered her manager's address, which she cannot confirm.
     for (user, owner) in [(alice, alice), (boss, boss), (alice, boss)] {
         let mailbox = TokenSpec {
@@ -32,50 +22,34 @@ async fn gateway(approval: Option<Approval>) -> Gateway {
             verified: Some(user == owner),
             ..TokenSpec::default()
         };
-        admin.tokens.create_token(ROOT, Some(user), mailbox).await.unwrap();
+        gateway.world.add_token(user, mailbox).await;
     }
     let change = UserChange {
         manager: Some("boss".to_owned()),
         ..UserChange::default()
     };
-    admin
-        .users
-        .change_user(ROOT, gateway.alice, None, change)
-        .await
-        .unwrap();
+    admin.users.change_user(ROOT, alice, None, change).await.unwrap();
     let mut settings = admin.configured.find::<ApplicationId>("vpn").unwrap().settings.clone();
-    (settings.factors[1], settings.approval) = (
-        Factor::Code([CodeKind::Totp, CodeKind::Link].into_iter().collect()),
-        approval,
-    );
-    admin
-        .configured
-        .change(ROOT, gateway.client.application, None, settings)
-        .await
-        .unwrap();
+    settings.factors[1] = Factor::Code([CodeKind::Totp, CodeKind::Link].into_iter().collect());
+    settings.approval = approval;
+    let vpn = gateway.client.application;
+    admin.configured.change(ROOT, vpn, None, settings).await.unwrap();
     gateway
-}
-
-fn challenge(answer: Answer) -> (Vec<u8>, String) {
-    match answer.decision {
-        Decision::Challenge { state, prompt, .. } => (state, prompt.into_owned()),
-        other => panic!("{other:?}"),
-    }
 }
 
 /// Sends a login to three nodes, and waits until the device gives up. Returns the challenge then, and the one link.
 async fn waiting(gateway: &Gateway, typed: &str) -> (Vec<u8>, String, String) {
-    let (asked, _) = challenge(gateway.node.authenticate(gateway.packet("alice", PASSWORD, None)).await);
+    let asked = gateway.challenge().await;
     gateway.world.letters.take().await;
     let packet = gateway.packet("alice", typed, Some(&asked));
     let nodes = [1, 2, 3].map(|node| gateway.world.authenticator_at(NodeId(node)));
     let [one, two, three] = nodes.each_ref().map(|node| node.authenticate(again(&packet)));
     let answers: [Answer; 3] = tokio::join!(one, two, three).into();
-    let [(state, first), ..] = answers.map(challenge);
+    let [(state, first), ..] = answers.map(|answer| challenge(answer.decision));
     let mut impatient = gateway.packet("alice", "ok", Some(&state));
     impatient.nas = Some(Arc::new(Nas(Duration::from_secs(5))));
     tokio::time::pause();
-    let (state, prompt) = challenge(gateway.node.authenticate(impatient).await);
+    let (state, prompt) = challenge(gateway.node.authenticate(impatient).await.decision);
     tokio::time::resume();
     assert_eq!(prompt, first);
     let letters = gateway.world.letters.take().await;
@@ -91,10 +65,8 @@ async fn a_link_is_mailed_once_and_works_once_and_only_in_time() {
     assert!(pages.approval_link(&key).await.is_err() && pages.own_link(&key[4..]).await.is_err());
     let number = prompt.split(' ').find(|word| word.parse::<u8>().is_ok()).unwrap();
     let link = pages.own_link(&key).await.unwrap();
-    assert_eq!(
-        pages.answer_own_link(&link, LinkProof::Number(number)).await.ok(),
-        Some(PhoneAnswer::Approved)
-    );
+    let answer = pages.answer_own_link(&link, LinkProof::Number(number)).await;
+    assert_eq!(answer, Ok(PhoneAnswer::Approved));
     assert_eq!(gateway.answer("alice", "ok", &state).await.decision, Decision::Accept);
     assert!(pages.own_link(&key).await.is_err());
 
@@ -115,7 +87,7 @@ async fn an_approver_is_told_once_and_may_take_longer_than_a_challenge_lasts() {
     gateway.world.clock.advance_ms(400_000);
     let pages = gateway.world.sessions_at(NodeId(2));
     let link = pages.approval_link(&key).await.unwrap();
-    pages.answer_approval_link(&link, true, OTHER).await.unwrap();
-    assert!(pages.answer_approval_link(&link, false, OTHER).await.is_err());
+    pages.answer_approval_link(&link, true, HOME).await.unwrap();
+    assert!(pages.answer_approval_link(&link, false, HOME).await.is_err());
     assert_eq!(gateway.answer("alice", "ok", &state).await.decision, Decision::Accept);
 }

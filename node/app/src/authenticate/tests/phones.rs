@@ -1,6 +1,7 @@
 //! Phones that approve logins: a login asks only once, however often and wherever it is repeated; any node sees the
 //! answer; strangers get nothing.
 
+use data_encoding::{HEXLOWER, HEXLOWER_PERMISSIVE};
 use quorate_core::phone::{self, Shown};
 use quorate_core::{PhoneAnswer, TokenId, TokenKind};
 use quorate_seal::enrolment_proof;
@@ -8,7 +9,7 @@ use ring::rand::SystemRandom;
 use ring::signature::{ECDSA_P256_SHA256_FIXED_SIGNING, EcdsaKeyPair, KeyPair};
 
 use super::*;
-use crate::{PhoneRefused, PhoneToEnrol, Phones, SignedAnswer};
+use crate::{Clock, PhoneRefused, PhoneToEnrol, Phones, SignedAnswer};
 
 const ELSEWHERE: IpAddr = IpAddr::V4(std::net::Ipv4Addr::new(203, 0, 113, 9));
 
@@ -26,14 +27,8 @@ fn pair() -> EcdsaKeyPair {
 }
 
 fn signed(pair: &EcdsaKeyPair, text: &str) -> Vec<u8> {
-    pair.sign(&SystemRandom::new(), text.as_bytes())
-        .unwrap()
-        .as_ref()
-        .to_vec()
-}
-
-fn hexadecimal(bytes: &[u8]) -> String {
-    bytes.iter().map(|byte| format!("{byte:02x}")).collect()
+    let signature = pair.sign(&SystemRandom::new(), text.as_bytes());
+    signature.unwrap().as_ref().to_vec()
 }
 
 impl Phone {
@@ -43,22 +38,11 @@ impl Phone {
             kind: TokenKind::Push,
             ..TokenSpec::default()
         };
-        let made = gateway
-            .world
-            .admin
-            .tokens
-            .create_token(ROOT, Some(gateway.alice), spec)
-            .await;
-        let (token, enrolment) = made.unwrap();
+        let tokens = &gateway.world.admin.tokens;
+        let (token, enrolment) = tokens.create_token(ROOT, Some(gateway.alice), spec).await.unwrap();
         let uri = enrolment.phone_uri.unwrap();
-        let (id, secret) = uri
-            .strip_prefix("quorate-phone:")
-            .unwrap()
-            .split_once("?secret=")
-            .unwrap();
-        assert_eq!(id, token.id.to_string());
-        let byte = |at: usize| u8::from_str_radix(&secret[at..at + 2], 16).unwrap();
-        let secret = (0..secret.len()).step_by(2).map(byte).collect();
+        let secret = uri.strip_prefix(&format!("quorate-phone:{}?secret=", token.id));
+        let secret = HEXLOWER_PERMISSIVE.decode(secret.unwrap().as_bytes()).unwrap();
         let phone = Self {
             id: token.id,
             pair: pair(),
@@ -75,7 +59,7 @@ impl Phone {
 
     async fn enrol(&self, secret: &[u8]) -> Result<(), PhoneRefused> {
         let key = self.pair.public_key().as_ref().to_vec();
-        let text = phone::enrols(self.id, &hexadecimal(&key));
+        let text = phone::enrols(self.id, &HEXLOWER.encode(&key));
         let asked = PhoneToEnrol {
             phone: self.id,
             proof: enrolment_proof(secret, text.as_bytes()).to_vec(),
@@ -104,30 +88,9 @@ impl Phone {
     }
 }
 
-/// The identical datagram, received now.
-pub(super) fn again(packet: &AccessRequest) -> AccessRequest {
-    AccessRequest {
-        client: packet.client.clone(),
-        user_name: packet.user_name.clone(),
-        credential: packet.credential.clone(),
-        state: packet.state.clone(),
-        received: Instant::now(),
-        calling_station_id: None,
-        nas_identifier: None,
-        attributes: Vec::new(),
-        session: packet.session.clone(),
-        nas: packet.nas.clone(),
-        browser: None,
-        ..*packet
-    }
-}
-
 fn questions(gateway: &Gateway) -> usize {
-    let state = gateway.world.replica.leader();
-    let entry = |bytes: &Arc<[u8]>| AuditRecord::from_bytes(bytes).unwrap().entry;
-    let is_question = |bytes: &Arc<[u8]>| matches!(entry(bytes), Entry::CodeQueued(_));
-    let records = state.audit().open_records();
-    records.filter(|(_, bytes)| is_question(bytes)).count()
+    let entries = gateway.world.replica.entries().into_iter();
+    entries.filter(|entry| matches!(entry, Entry::CodeQueued(_))).count()
 }
 
 #[tokio::test(start_paused = true)]
@@ -138,10 +101,8 @@ async fn a_login_waits_for_the_phone_and_can_continue_on_another_node() {
 
     let silent = gateway.node.authenticate(again(&packet)).await;
     assert_eq!(silent.decision, Decision::Silent(Silence::Phone));
-    assert!(
-        packet.received.elapsed() < limits::LOGIN_DEADLINE,
-        "in time for the NAS to ask again"
-    );
+    let took = packet.received.elapsed();
+    assert!(took < limits::LOGIN_DEADLINE, "in time for the NAS to ask again");
 
     let other = gateway.world.authenticator_at(NodeId(3));
     let repeated = again(&packet);
@@ -212,8 +173,7 @@ async fn a_login_waits_as_long_as_the_nas_and_a_silent_phone_ends_in_a_reject() 
 /// The NAS has given up on the first node, and waits for the reply of the second to a request of its own.
 #[tokio::test(start_paused = true)]
 async fn one_approval_answers_a_login_that_waits_at_two_nodes() {
-    let gateway = Gateway::new(PASSCODE_ONLY).await;
-    gateway.raise_level();
+    let gateway = Gateway::current(PASSCODE_ONLY).await;
     let phone = Phone::enrolled(&gateway).await;
     let waiting = |node: Authenticator| {
         let nas: Arc<dyn WaitingNas> = Arc::new(Nas(Duration::from_secs(5)));
@@ -250,18 +210,14 @@ async fn the_number_in_a_challenge_has_to_be_entered_on_the_phone() {
     let mut outcomes = Vec::new();
     for is_right in [true, false] {
         let joined = format!("{PASSWORD}push");
-        let Decision::Challenge { state, prompt, .. } = gateway.ask("alice", &joined).await else {
-            panic!("no challenge");
-        };
+        let (state, prompt) = challenge(gateway.ask("alice", &joined).await);
         let (_, rest) = prompt.split_once("on your phone with ").unwrap();
         let number = &rest[..2];
         let wrong = if number == "99" { "10" } else { "99" };
         let shown = phone.listen(gateway.world.clock.now_ms()).await.unwrap().unwrap();
         assert!(shown.is_numbered);
-        phone
-            .say(&shown, true, if is_right { number } else { wrong })
-            .await
-            .unwrap();
+        let entered = if is_right { number } else { wrong };
+        phone.say(&shown, true, entered).await.unwrap();
         outcomes.push(gateway.answer("alice", "", &state).await.decision);
     }
     assert_eq!(outcomes, [Decision::Accept, rejected(Reason::PhoneDenied)]);
@@ -277,15 +233,8 @@ async fn unknown_phones_all_get_the_same_answer_and_write_nothing() {
     assert_eq!(phone.enrol(b"a guess").await, stranger);
     assert_eq!(phone.enrol(b"").await, stranger);
     let now_ms = gateway.world.clock.now_ms();
-    assert_eq!(
-        phone.listen(now_ms).await,
-        Err(PhoneRefused::Stranger),
-        "not enrolled yet"
-    );
-    assert!(
-        gateway.world.replica.take_calls().is_empty(),
-        "nothing is proposed for strangers"
-    );
+    assert_eq!(phone.listen(now_ms).await, Err(PhoneRefused::Stranger), "not enrolled");
+    assert_eq!(gateway.world.replica.take_calls(), [], "nothing is proposed");
 
     phone.enrol(&secret).await.unwrap();
     phone.enrol(&secret).await.unwrap();
@@ -302,11 +251,8 @@ async fn unknown_phones_all_get_the_same_answer_and_write_nothing() {
         ..thief
     };
     assert_eq!(nobody.listen(now_ms).await, Err(PhoneRefused::Stranger));
-    assert_eq!(
-        phone.listen(now_ms - 61_000).await,
-        Err(PhoneRefused::Stranger),
-        "the request is too old"
-    );
+    let too_old = phone.listen(now_ms - 61_000).await;
+    assert_eq!(too_old, Err(PhoneRefused::Stranger));
     assert_eq!(phone.listen(now_ms).await, Ok(None), "there is no question");
 
     // The signature covers what the phone displayed.

@@ -2,7 +2,7 @@
 
 use quorate_core::change::{Configure, Create};
 use quorate_core::reply::Reply;
-use quorate_core::{Level, ReplyAttribute, ReplyRuleId, ReplyRuleSettings, ReplyTexts, ReplyWhen};
+use quorate_core::{Level, ReplyAttribute, ReplyRuleId, ReplyRuleSettings};
 
 use super::*;
 
@@ -27,21 +27,11 @@ async fn with_rule() -> (Gateway, ReplyRuleId) {
     let gateway = Gateway::new(PASSCODE_ONLY).await;
     gateway.world.replica.run_releases(&[Some(Level::CURRENT)]);
     gateway.world.admin.cluster.finalize_upgrade(ROOT).await.unwrap();
-    let settings = ReplyRuleSettings {
-        when: ReplyWhen {
-            user: Some(gateway.alice),
-            ..ReplyWhen::default()
-        },
-        ..setting(filter("of {name}"))
-    };
-    let rule = gateway
-        .world
-        .admin
-        .configured
-        .create::<ReplyRuleId>(ROOT, settings)
-        .await
-        .unwrap();
-    (gateway, rule.id)
+    let mut settings = setting(filter("of {name}"));
+    settings.when.user = Some(gateway.alice);
+    let rule = gateway.world.admin.configured.create::<ReplyRuleId>(ROOT, settings);
+    let id = rule.await.unwrap().id;
+    (gateway, id)
 }
 
 fn carried(answer: &Answer) -> Vec<String> {
@@ -54,33 +44,33 @@ fn carried(answer: &Answer) -> Vec<String> {
 #[tokio::test]
 async fn an_accept_that_another_node_repeats_carries_the_same_until_the_rules_change() {
     let (gateway, rule) = with_rule().await;
-    let packet = || AccessRequest {
-        fingerprint: Fingerprint([5; 16]),
-        ..gateway.packet("ALICE", &gateway.code(0), None)
-    };
-    let first = gateway.node.authenticate(packet()).await;
+    let packet = gateway.packet("ALICE", &gateway.code(0), None);
+    let first = gateway.node.authenticate(again(&packet)).await;
     assert_eq!((&first.decision, first.replayed), (&Decision::Accept, false));
     assert_eq!(carried(&first), ["Filter-Id=of alice"]);
     let other = gateway.world.authenticator_at(NodeId(2));
-    let again = other.authenticate(packet()).await;
-    assert_eq!((&again.decision, again.replayed), (&Decision::Accept, true));
-    assert_eq!(again.reply, first.reply);
+    let second = other.authenticate(again(&packet)).await;
+    assert_eq!((&second.decision, second.replayed), (&Decision::Accept, true));
+    assert_eq!(second.reply, first.reply);
 
     let settings = setting(filter("changed"));
     let change = gateway.world.admin.configured.change(ROOT, rule, None, settings);
     change.await.unwrap();
-    assert_eq!(carried(&other.authenticate(packet()).await), ["Filter-Id=changed"]);
+    assert_eq!(
+        carried(&other.authenticate(again(&packet)).await),
+        ["Filter-Id=changed"]
+    );
 }
 
 #[tokio::test]
 async fn a_node_that_missed_a_changed_rule_sends_what_the_rule_says_now() {
     let (gateway, id) = with_rule().await;
     gateway.world.replica.fall_behind();
-    done(&gateway.commit(Change::ChangeReplyRule(Configure {
+    gateway.world.replica.commit_change(Change::ChangeReplyRule(Configure {
         id,
         expected: None,
         settings: setting(filter("changed")),
-    })));
+    }));
     let answer = gateway.login("alice", &gateway.code(0)).await;
     assert_eq!(carried(&answer), ["Filter-Id=changed"]);
 }
@@ -91,20 +81,15 @@ async fn a_repeated_accept_carries_a_rule_that_this_node_has_not_heard_of() {
     gateway.world.replica.run_releases(&[Some(Level::CURRENT)]);
     gateway.world.admin.cluster.finalize_upgrade(ROOT).await.unwrap();
     gateway.world.replica.fall_behind();
-    done(&gateway.commit(Change::CreateReplyRule(Create {
+    gateway.world.replica.commit_change(Change::CreateReplyRule(Create {
         id: ReplyRuleId(1),
         settings: setting(filter("first")),
-    })));
-    let packet = || AccessRequest {
-        fingerprint: Fingerprint([5; 16]),
-        ..gateway.packet("alice", &gateway.code(0), None)
-    };
-    gateway.node.authenticate(packet()).await;
-    let again = gateway.node.authenticate(packet()).await;
-    assert_eq!(
-        (carried(&again), again.replayed),
-        (vec!["Filter-Id=first".to_owned()], true)
-    );
+    }));
+    let packet = gateway.packet("alice", &gateway.code(0), None);
+    gateway.node.authenticate(again(&packet)).await;
+    let second = gateway.node.authenticate(again(&packet)).await;
+    assert!(second.replayed);
+    assert_eq!(carried(&second), ["Filter-Id=first"]);
 }
 
 #[tokio::test]
@@ -119,28 +104,15 @@ async fn a_login_that_another_node_judged_carries_the_same() {
 #[tokio::test]
 async fn a_reject_says_the_same_to_everyone_and_carries_nothing() {
     let (gateway, _) = with_rule().await;
-    let texts = ReplyRuleSettings {
-        name: "texts".into(),
-        messages: ReplyTexts {
-            reject: Some("No entry to {client}".into()),
-            ..ReplyTexts::default()
-        },
-        ..setting(filter("for accepts"))
-    };
-    gateway
-        .world
-        .admin
-        .configured
-        .create::<ReplyRuleId>(ROOT, texts)
-        .await
-        .unwrap();
+    let mut texts = setting(filter("for accepts"));
+    texts.name = "texts".into();
+    texts.messages.reject = Some("No entry to {client}".into());
+    let configured = &gateway.world.admin.configured;
+    configured.create::<ReplyRuleId>(ROOT, texts).await.unwrap();
     for name in ["alice", "nobody"] {
         let answer = gateway.login(name, &gateway.wrong_code()).await;
         assert!(matches!(answer.decision, Decision::Reject(_)), "{answer:?}");
-        assert_eq!(
-            answer.reply,
-            Reply::saying(Some("No entry to gateway".into())),
-            "{name}"
-        );
+        let expected = Reply::saying(Some("No entry to gateway".into()));
+        assert_eq!(answer.reply, expected, "{name}");
     }
 }

@@ -1,22 +1,10 @@
 //! Rules, applied to logins in progress and tried on past logins.
 
 use quorate_core::plan::Waiver;
-use quorate_core::{ApplicationId, RuleId, RuleSettings, Then, When};
+use quorate_core::{ApplicationId, RuleId, RuleSettings, Then};
 
 use super::*;
 use crate::administer::{ExplainSpec, WhatIfError, WhatIfSpec};
-use crate::audit::AuditReader;
-use crate::testing::{TestArchive, TestSigner};
-
-fn reader(gateway: &Gateway) -> AuditReader {
-    let node = NodeId(1);
-    AuditReader::new(
-        gateway.world.replica.clone(),
-        Arc::<TestArchive>::default(),
-        Arc::new(TestSigner(node)),
-        node,
-    )
-}
 
 fn everybody(application: ApplicationId) -> RuleSettings {
     RuleSettings {
@@ -31,23 +19,12 @@ async fn a_rule_that_changes_during_a_login_ends_it() {
     let gateway = Gateway::new(INTERACTIVE).await;
     let light = gateway.world.application("light", &[Factor::Password]).await;
     let state = gateway.challenge().await;
-    let rule = gateway
-        .world
-        .admin
-        .configured
-        .create::<RuleId>(ROOT, everybody(light))
-        .await
-        .unwrap();
+    let configured = &gateway.world.admin.configured;
+    let rule = configured.create::<RuleId>(ROOT, everybody(light)).await.unwrap();
     let answer = gateway.answer("alice", "123456", &state).await;
     assert_eq!(answer.decision, Decision::Reject(Reason::PlanChanged));
     assert_eq!(gateway.ask("alice", PASSWORD).await, Decision::Accept, "by the rule");
-    gateway
-        .world
-        .admin
-        .configured
-        .delete(ROOT, rule.id, None)
-        .await
-        .unwrap();
+    configured.delete(ROOT, rule.id, None).await.unwrap();
     gateway.challenge().await;
 }
 
@@ -58,28 +35,24 @@ async fn changes_by_draft_rules_are_reported_by_user_and_client() {
         gateway.ask("alice", field).await;
     }
     gateway.ask("mallory", "wrong").await;
-    let (admin, audit) = (&gateway.world.admin, reader(&gateway));
-    let draft = |rules: Vec<RuleSettings>| WhatIfSpec {
-        rules: rules.into_iter().map(Into::into).collect(),
-        ..WhatIfSpec::default()
+    let (admin, audit) = (&gateway.world.admin, gateway.world.audit_reader(Arc::default()));
+    let what_if = async |rules: Vec<RuleSettings>| {
+        let draft = WhatIfSpec {
+            rules: rules.into_iter().map(Into::into).collect(),
+            ..WhatIfSpec::default()
+        };
+        admin.analysis.what_if(&audit, &draft).await
     };
-    let nothing = admin.analysis.what_if(&audit, &draft(Vec::new())).await.unwrap();
+    let nothing = what_if(Vec::new()).await.unwrap();
     assert_eq!((nothing.logins, nothing.changes.len(), nothing.next), (3, 0, None));
 
-    let refuse = RuleSettings {
+    let mut refuse = RuleSettings {
         name: "no alice".into(),
-        when: When {
-            user: Some("al*".into()),
-            ..When::default()
-        },
         then: Then::Refuse,
         ..RuleSettings::after(0)
     };
-    let told = admin
-        .analysis
-        .what_if(&audit, &draft(vec![refuse.clone()]))
-        .await
-        .unwrap();
+    refuse.when.user = Some("al*".into());
+    let told = what_if(vec![refuse.clone()]).await.unwrap();
     let changes: Vec<_> = told.changes.iter().collect();
     assert_eq!(changes.len(), 1, "{changes:?}");
     let (rerouted, logins) = changes[0];
@@ -91,21 +64,14 @@ async fn changes_by_draft_rules_are_reported_by_user_and_client() {
 
     // The draft replaces the current rules completely.
     admin.configured.create::<RuleId>(ROOT, refuse.clone()).await.unwrap();
-    let same = admin.analysis.what_if(&audit, &draft(vec![refuse])).await.unwrap();
+    let same = what_if(vec![refuse]).await.unwrap();
     assert_eq!(same.changes.len(), 0);
-    let lifted = admin.analysis.what_if(&audit, &draft(Vec::new())).await.unwrap();
+    let lifted = what_if(Vec::new()).await.unwrap();
     assert_eq!(lifted.changes.keys().next().unwrap().to, "vpn (password, code)");
 
-    let bad = admin
-        .analysis
-        .what_if(&audit, &draft(vec![everybody(ApplicationId(0))]))
-        .await;
+    let bad = what_if(vec![everybody(ApplicationId(0))]).await;
     assert!(matches!(bad, Err(WhatIfError::Admin(crate::AdminError::Invalid(_)))));
-    assert_eq!(
-        gateway.world.admin.state().rules().count(),
-        1,
-        "a draft is not written to the log"
-    );
+    assert_eq!(admin.state().rules().count(), 1, "a draft is not stored");
 }
 
 #[tokio::test]
@@ -126,8 +92,6 @@ async fn explaining_a_login_does_not_perform_one() {
     );
     assert!(explained.refusals.is_empty());
     gateway.disable_alice();
-    assert_eq!(
-        gateway.world.admin.analysis.explain(&spec).unwrap().refusals,
-        [Reason::UserDisabled]
-    );
+    let explained = gateway.world.admin.analysis.explain(&spec).unwrap();
+    assert_eq!(explained.refusals, [Reason::UserDisabled]);
 }

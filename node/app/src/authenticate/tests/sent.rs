@@ -17,73 +17,35 @@ async fn with_mobile() -> (Gateway, Arc<Token>) {
         verified: Some(true),
         ..TokenSpec::default()
     };
-    let (token, _) = gateway
-        .world
-        .admin
-        .tokens
-        .create_token(ROOT, Some(gateway.alice), spec)
-        .await
-        .unwrap();
+    let token = gateway.world.add_token(gateway.alice, spec).await;
     gateway.world.replica.take_calls();
     (gateway, token)
 }
 
-/// The same datagram again.
-fn copy(packet: &AccessRequest) -> AccessRequest {
-    AccessRequest {
-        client: packet.client.clone(),
-        user_name: packet.user_name.clone(),
-        credential: packet.credential.clone(),
-        state: packet.state.clone(),
-        fingerprint: packet.fingerprint,
-        calling_station_id: None,
-        nas_identifier: None,
-        attributes: Vec::new(),
-        session: packet.session.clone(),
-        nas: packet.nas.clone(),
-        browser: None,
-        ..*packet
-    }
-}
-
 fn state_of(answer: Answer) -> Vec<u8> {
-    match answer.decision {
-        Decision::Challenge { state, .. } => state,
-        other => panic!("{other:?}"),
-    }
+    challenge(answer.decision).0
 }
 
 fn reports(gateway: &Gateway) -> Vec<Report> {
-    let state = gateway.world.replica.leader();
-    let entry = |bytes: &Arc<[u8]>| AuditRecord::from_bytes(bytes).unwrap().entry;
-    state
-        .audit()
-        .open_records()
-        .filter_map(|(_, bytes)| match entry(bytes) {
-            Entry::MessageReported(report) => Some(report.report),
-            _ => None,
-        })
-        .collect()
+    let report = |entry| match entry {
+        Entry::MessageReported(reported) => Some(reported.report),
+        _ => None,
+    };
+    gateway.world.replica.entries().into_iter().filter_map(report).collect()
 }
 
 #[tokio::test]
 async fn one_request_sent_to_every_node_is_one_message_and_its_code_works_once() {
     let (gateway, token) = with_mobile().await;
-    let asked = gateway.ask("alice", PASSWORD).await;
-    let Decision::Challenge { state, prompt, .. } = asked else {
-        panic!("{asked:?}");
-    };
+    let (state, prompt) = challenge(gateway.ask("alice", PASSWORD).await);
     assert_eq!(prompt, "Enter your code, or type 1 for SMS to ···67");
-    assert!(
-        gateway.world.letters.take().await.is_empty(),
-        "no message was requested yet"
-    );
+    assert!(gateway.world.letters.take().await.is_empty(), "not requested yet");
 
     let packet = gateway.packet("alice", "sms", Some(&state));
     let mut states = Vec::new();
     for node in 1..=3 {
         let node = gateway.world.authenticator_at(NodeId(node));
-        states.push(state_of(node.authenticate(copy(&packet)).await));
+        states.push(state_of(node.authenticate(again(&packet)).await));
     }
     // The same answer in a newly signed packet.
     states.push(state_of(gateway.answer("alice", "sms", &state).await));
@@ -97,20 +59,14 @@ async fn one_request_sent_to_every_node_is_one_message_and_its_code_works_once()
 
     // The challenge of either node can be answered, on any node.
     let other = gateway.world.authenticator_at(NodeId(3));
-    let accepted = other
-        .authenticate(gateway.packet(
-            "alice",
-            &format!("{} {}", &letter.code[..3], &letter.code[3..]),
-            Some(&states[0]),
-        ))
-        .await;
+    let spaced = format!("{} {}", &letter.code[..3], &letter.code[3..]);
+    let packet = gateway.packet("alice", &spaced, Some(&states[0]));
+    let accepted = other.authenticate(packet).await;
     assert_eq!(accepted.decision, Decision::Accept);
-    assert!(
-        gateway.world.replica.leader().sent_code(token.id).is_none(),
-        "the code is used up"
-    );
-    let again = gateway.answer("alice", &letter.code, &gateway.challenge().await).await;
-    assert_eq!(again.decision, Decision::Reject(Reason::WrongCode));
+    let leader = gateway.world.replica.leader();
+    assert!(leader.sent_code(token.id).is_none(), "the code is used up");
+    let reused = gateway.answer("alice", &letter.code, &gateway.challenge().await).await;
+    assert_eq!(reused.decision, Decision::Reject(Reason::WrongCode));
 }
 
 #[tokio::test]
@@ -126,18 +82,14 @@ async fn a_lost_answer_sends_once_and_a_lost_node_not_at_all() {
 
     // The node fails before it gets the answer. No other node knows the code, so none is sent for this request.
     let packet = gateway.packet("alice", "sms", Some(&state));
-    gateway.world.replica.fail_next(
-        [Fault::LostAfter]
-            .into_iter()
-            .chain(std::iter::repeat_n(Fault::NoLeader, 10_000)),
-    );
-    let lost = gateway.node.authenticate(copy(&packet)).await;
+    gateway.world.replica.fail_next([Fault::LostAfter]);
+    gateway.world.replica.fail_next([Fault::NoLeader; 10_000]);
+    let lost = gateway.node.authenticate(again(&packet)).await;
     assert_eq!(lost.decision, Decision::Silent(Silence::Unknown));
     gateway.world.replica.take_faults();
-    let mut packet = copy(&packet);
-    packet.received = Instant::now();
+
     let elsewhere = gateway.world.authenticator_at(NodeId(2));
-    let state = state_of(elsewhere.authenticate(packet).await);
+    let state = state_of(elsewhere.authenticate(again(&packet)).await);
     assert!(gateway.world.letters.take().await.is_empty());
 
     // The user asks again and gets a code.
@@ -190,7 +142,7 @@ async fn a_message_that_is_refused_for_now_is_tried_again_while_its_code_counts(
 #[tokio::test]
 async fn an_address_is_verified_by_a_code_that_was_sent_to_it() {
     let (gateway, _) = with_mobile().await;
-    let admin = &gateway.world.admin;
+    let tokens = &gateway.world.admin.tokens;
     let spec = |address: &str| TokenSpec {
         kind: TokenKind::Sent {
             channel: Channel::Email,
@@ -198,34 +150,24 @@ async fn an_address_is_verified_by_a_code_that_was_sent_to_it() {
         material: Material::Address(Zeroizing::new(address.to_owned())),
         ..TokenSpec::default()
     };
-    let wrong = admin
-        .tokens
-        .create_token(ROOT, Some(gateway.alice), spec("alice"))
-        .await;
+    let wrong = tokens.create_token(ROOT, Some(gateway.alice), spec("alice")).await;
     assert!(matches!(wrong, Err(crate::AdminError::Invalid(_))));
-    let (token, _) = admin
-        .tokens
-        .create_token(ROOT, Some(gateway.alice), spec("alice@example.org"))
-        .await
-        .unwrap();
+    let token = gateway.world.add_token(gateway.alice, spec("alice@example.org")).await;
     assert_eq!(
         (token.standing.into_str(), &*token.hint),
         ("unverified", "a···@example.org")
     );
-    assert!(admin.tokens.verify_token(ROOT, token.id, None, "123456").await.is_err());
-    admin.tokens.send_code(ROOT, token.id).await.unwrap();
+    assert!(tokens.verify_token(ROOT, token.id, None, "123456").await.is_err());
+    tokens.send_code(ROOT, token.id).await.unwrap();
     let letters = gateway.world.letters.take().await;
     assert_eq!(letters[0].address.as_str(), "alice@example.org");
     assert_eq!(letters[0].occasion, Occasion::Requested);
-    assert!(admin.tokens.verify_token(ROOT, token.id, None, "x").await.is_err());
-    let verified = admin
-        .tokens
+    assert!(tokens.verify_token(ROOT, token.id, None, "x").await.is_err());
+    let verified = tokens
         .verify_token(ROOT, token.id, None, &letters[0].code)
         .await
         .unwrap();
     assert_eq!(verified.standing.into_str(), "enabled");
-    assert!(
-        admin.tokens.send_code(ROOT, verified.id).await.is_ok(),
-        "a test message can be sent at any time"
-    );
+    // A test message can be sent at any time.
+    tokens.send_code(ROOT, verified.id).await.unwrap();
 }

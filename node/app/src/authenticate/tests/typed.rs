@@ -1,11 +1,11 @@
-//! What people type and devices send is read as it is meant, at the usual cost, and is never recorded.
+//! What users type and devices send is read as it is meant, at the usual cost, and is never recorded.
 
 use super::*;
+use crate::testing::{secret, user_with_password};
 
 impl Gateway {
     fn next_code(&self) -> String {
-        self.world.clock.advance_ms(30_000);
-        self.code(0)
+        self.world.next_totp_code(SEED)
     }
 
     /// What this login comes to, and how many passwords it had to hash.
@@ -22,21 +22,6 @@ impl Gateway {
             credential: Credential::Typed(Zeroizing::new(typed.to_vec())),
             ..self.packet("", "", state)
         }
-    }
-
-    fn set_verifier(&self, password: &[u8]) {
-        let verifier = PasswordVerifier::compute(password, [1; 16], &mut HashMemory::new());
-        let aad = Aad {
-            field: Field::UserPassword,
-            record: self.alice.0,
-        };
-        let sealed = self.world.keys.seal([9; 24], aad, &verifier.encode());
-        done(&self.commit(Change::SetPassword(SetPassword {
-            user: self.alice,
-            expected: None,
-            password: Some(sealed.into()),
-            must_change_password: false,
-        })));
     }
 }
 
@@ -66,11 +51,8 @@ async fn a_code_is_read_however_it_is_typed_for_one_hash_each() {
     for spell in spellings {
         let state = gateway.challenge().await;
         let typed = spell(&gateway.next_code());
-        assert_eq!(
-            gateway.answer("alice", &typed, &state).await.decision,
-            Decision::Accept,
-            "{typed}"
-        );
+        let answer = gateway.answer("alice", &typed, &state).await;
+        assert_eq!(answer.decision, Decision::Accept, "{typed}");
         let joined = format!("{PASSWORD}{}", spell(&gateway.next_code()));
         let cost = gateway.cost(gateway.packet("alice", &joined, None)).await;
         assert_eq!(cost, (Decision::Accept, 1), "{joined}");
@@ -83,14 +65,9 @@ async fn a_new_token_and_one_out_of_step_read_codes_in_the_same_way() {
     let admin = &gateway.world.admin;
     let spec = TokenSpec {
         verified: Some(false),
-        material: Material::Seed(Zeroizing::new(SEED.to_vec())),
-        ..TokenSpec::default()
+        ..totp(SEED)
     };
-    let (token, _) = admin
-        .tokens
-        .create_token(ROOT, Some(gateway.alice), spec)
-        .await
-        .unwrap();
+    let token = gateway.world.add_token(gateway.alice, spec).await;
     let code = apart(&full_width(&gateway.code(0)), " ");
     admin.tokens.verify_token(ROOT, token.id, None, &code).await.unwrap();
     let codes = [apart(&gateway.code(4), " "), apart(&gateway.code(5), "-")];
@@ -105,7 +82,7 @@ async fn a_challenge_is_answered_under_any_spelling_of_the_name() {
     let early = gateway.challenge().await;
     let other = gateway.answer("ALICE", &gateway.code(0), &early).await;
     assert_eq!(other.decision, rejected(Reason::UnreadableState));
-    gateway.raise_level();
+    gateway.world.raise_level();
     let same = gateway.answer("alice", &gateway.code(0), &early).await;
     assert_eq!(same.decision, Decision::Accept);
 
@@ -113,13 +90,8 @@ async fn a_challenge_is_answered_under_any_spelling_of_the_name() {
         local_domains: quorate_core::LocalDomains::from(Box::from(["corp".into(), "corp.example".into()])),
         ..Policy::default()
     };
-    gateway
-        .world
-        .admin
-        .settings
-        .set_policy(ROOT, None, policy)
-        .await
-        .unwrap();
+    let settings = &gateway.world.admin.settings;
+    settings.set_policy(ROOT, None, policy).await.unwrap();
     for name in [
         "ALICE",
         "\\alice",
@@ -130,18 +102,11 @@ async fn a_challenge_is_answered_under_any_spelling_of_the_name() {
     ] {
         let state = gateway.challenge().await;
         let code = gateway.next_code();
-        assert_eq!(
-            gateway.answer(name, &code, &state).await.decision,
-            Decision::Accept,
-            "{name}"
-        );
+        let answer = gateway.answer(name, &code, &state).await;
+        assert_eq!(answer.decision, Decision::Accept, "{name}");
     }
 
-    let new = NewUser {
-        name: "bob".to_owned(),
-        ..NewUser::default()
-    };
-    gateway.world.admin.users.create_user(ROOT, new).await.unwrap();
+    gateway.world.add_user(new_user("bob")).await;
     let (state, code) = (gateway.challenge().await, gateway.next_code());
     let as_bob = gateway.answer("bob", &code, &state).await;
     assert_eq!(as_bob.decision, rejected(Reason::ConversationMismatch));
@@ -152,16 +117,9 @@ async fn a_challenge_is_answered_under_any_spelling_of_the_name() {
 #[tokio::test]
 async fn a_device_may_send_latin_1() {
     let gateway = Gateway::new(INTERACTIVE).await;
-    let new = NewUser {
-        name: "Jürgen".to_owned(),
-        password: Some(crate::testing::secret("Größe 9 €")),
-        token: Some(TokenSpec {
-            material: Material::Seed(Zeroizing::new(SEED.to_vec())),
-            ..TokenSpec::default()
-        }),
-        ..NewUser::default()
-    };
-    gateway.world.admin.users.create_user(ROOT, new).await.unwrap();
+    let mut new = user_with_password("Jürgen", Some(SEED));
+    new.password = Some(secret("Größe 9 €"));
+    gateway.world.add_user(new).await;
     let joined = |password: &[u8]| [password, gateway.next_code().as_bytes()].concat();
     let typed = joined(b"Gr\xf6\xdfe 9 \x80");
     let cost = gateway.cost(gateway.bytes(b"J\xfcrgen", &typed, None)).await;
@@ -184,7 +142,7 @@ async fn a_device_may_send_latin_1() {
 #[tokio::test]
 async fn a_password_that_was_hashed_as_latin_1_is_still_right() {
     let gateway = Gateway::new(INTERACTIVE).await;
-    gateway.set_verifier(b"gr\xf6\xdfe");
+    gateway.set_password(b"gr\xf6\xdfe");
     let typed = [b"gr\xf6\xdfe", gateway.code(0).as_bytes()].concat();
     let cost = gateway.cost(gateway.bytes(b"alice", &typed, None)).await;
     assert_eq!(cost, (Decision::Accept, 2));

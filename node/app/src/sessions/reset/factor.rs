@@ -3,10 +3,9 @@
 use quorate_core::{ClientId, Fingerprint};
 
 use super::{SessionRefused, Sessions, Ticket};
-use crate::ports::random;
 use crate::{Challenge, Decision, SignIn, Silence, limits};
 
-/// How the proof of a factor goes on.
+/// How the proof of a factor continues.
 pub enum FactorStep {
     Proven,
     Asks(Challenge),
@@ -16,7 +15,7 @@ pub enum FactorStep {
 }
 
 impl Sessions {
-    /// Has one entry judged. An empty one begins the conversation.
+    /// Evaluates one entry. An empty one begins the conversation.
     ///
     /// # Errors
     /// [`SessionRefused`].
@@ -24,7 +23,7 @@ impl Sessions {
         if entry.typed.len() > limits::TYPED_BYTES {
             return Ok(FactorStep::Rejected);
         }
-        let (client, fingerprint) = (ClientId::RESET, Fingerprint(random(&*self.deps.entropy)));
+        let fingerprint = Fingerprint(self.deps.random());
         Ok(match self.decision(&entry, fingerprint, Some(ticket.id)).await? {
             Decision::Accept => FactorStep::Proven,
             Decision::Challenge {
@@ -33,7 +32,7 @@ impl Sessions {
                 asks,
                 is_secret,
                 state,
-                client,
+                client: ClientId::RESET,
             }),
             Decision::Reject(_) => FactorStep::Rejected,
             Decision::Silent(silence) => FactorStep::Unanswered(silence),

@@ -13,7 +13,6 @@ mod pin;
 use std::net::IpAddr;
 use std::sync::Arc;
 
-use data_encoding::BASE64URL_NOPAD;
 use quorate_core::command::{ResetPassword, ResetStep};
 use quorate_core::{Command, ProofDigest, Reset, ResetId, ResetProfile, ResetStage, State, User, limits};
 use quorate_seal::{Aad, Field};
@@ -23,12 +22,9 @@ use zeroize::Zeroizing;
 pub use self::factor::FactorStep;
 pub use self::password::Unwritten;
 use super::{SessionRefused, Sessions};
-use crate::ports::{random, random_id};
+use crate::ports::aad;
 
-const TICKET: Aad = Aad {
-    field: Field::PasswordReset,
-    record: 0,
-};
+const TICKET: Aad = aad(Field::PasswordReset, 0);
 
 /// What the browser keeps of a reset, and where its request comes from.
 #[derive(Clone)]
@@ -43,7 +39,7 @@ pub struct Ticket {
     source: IpAddr,
 }
 
-/// A reset that can go on, or has reached its end.
+/// A reset that can continue, or has reached its end.
 pub struct Progress {
     pub reset: Reset,
     pub profile: Arc<ResetProfile>,
@@ -66,7 +62,7 @@ impl Ticket {
 }
 
 impl Sessions {
-    /// Begins a reset for a name or mail address. Does the same whether or not anybody has it.
+    /// Begins a reset for a name or email address. Does the same whether or not anyone has it.
     ///
     /// # Errors
     /// [`SessionRefused::Ended`] if the address has reached its limit.
@@ -76,7 +72,7 @@ impl Sessions {
         name: &str,
         source: IpAddr,
     ) -> Result<Ticket, SessionRefused> {
-        let begun = self.deps.replica.state().resets_from(source, self.now_ms());
+        let begun = self.deps.state().resets_from(source, self.now_ms());
         if begun >= profile.per_address + limits::RESET_REFUSALS_RECORDED {
             return Err(SessionRefused::Ended);
         }
@@ -89,7 +85,7 @@ impl Sessions {
 
     /// Puts an attempt into the audit that has not passed the CAPTCHA, unless there were too many today.
     pub async fn record_failed_captcha(&self, profile: &ResetProfile, name: &str, source: IpAddr) {
-        if self.deps.replica.state().records_failed_captcha(source, self.now_ms()) {
+        if self.deps.state().records_failed_captcha(source, self.now_ms()) {
             self.record(&self.new_ticket(name, source), ResetStep::FailCaptcha(profile.id))
                 .await;
         }
@@ -98,8 +94,8 @@ impl Sessions {
     fn new_ticket(&self, name: &str, source: IpAddr) -> Ticket {
         let name = name[..name.floor_char_boundary(limits::NAME_BYTES)].replace(char::is_control, " ");
         Ticket {
-            id: ResetId(random_id(&*self.deps.entropy)),
-            key: Zeroizing::new(random(&*self.deps.entropy)),
+            id: ResetId(self.deps.random_id()),
+            key: Zeroizing::new(self.deps.random()),
             name: name.trim().to_owned(),
             password: Zeroizing::default(),
             source,
@@ -124,29 +120,27 @@ impl Sessions {
         })
     }
 
-    /// Has the PIN judged, or the second code of a user without factors. The progress tells the result.
+    /// Has the PIN checked, or the second code of a user without factors. The progress tells the result.
     ///
     /// # Errors
     /// [`SessionRefused`].
     pub async fn enter_reset_code(&self, ticket: &Ticket, typed: &str) -> Result<(), SessionRefused> {
         let digits = Zeroizing::new(typed.replace(|c: char| c.is_whitespace() || c == '-', ""));
-        self.step(ticket, ResetStep::Enter(ticket.digest(&digits)))
-            .await
-            .map(drop)
+        let enter = ResetStep::Enter(ticket.digest(&digits));
+        self.step(ticket, enter).await.map(drop)
     }
 
     /// A ticket as text for a cookie.
     #[must_use]
     pub fn seal_reset(&self, ticket: &Ticket) -> String {
         let content = (ticket.id, &*ticket.key, &ticket.name, ticket.password.as_str());
-        let plain = Zeroizing::new(minicbor::to_vec(content).expect("invariant: writing to memory does not fail"));
-        BASE64URL_NOPAD.encode(&self.deps.keys.seal(random(&*self.deps.entropy), TICKET, &plain))
+        self.deps.seal_text(TICKET, &content)
     }
 
     /// The ticket in the cookie of a request from this address.
     #[must_use]
     pub fn open_reset(&self, cookie: &str, source: IpAddr) -> Option<Ticket> {
-        let (id, key, name, password) = self.open(TICKET, cookie)?;
+        let (id, key, name, password) = self.deps.open_text(TICKET, cookie)?;
         Some(Ticket {
             id,
             key: Zeroizing::new(key),
@@ -159,7 +153,7 @@ impl Sessions {
     async fn step(&self, ticket: &Ticket, step: ResetStep) -> Result<Arc<State>, SessionRefused> {
         let command = ResetPassword {
             reset: ticket.id,
-            request: random_id(&*self.deps.entropy),
+            request: self.deps.random_id(),
             name: ticket.name.as_str().into(),
             source: ticket.source,
             node: self.deps.node,

@@ -1,7 +1,7 @@
 //! The new password: checked when it is chosen, and written once everything is proven.
 //!
-//! Former passwords are compared only then. Before, "you have used this one" would let whoever reads the mailbox test
-//! guesses at the current password.
+//! Previous passwords are compared only then. Before, "you have used this one" would let anyone who reads the mailbox
+//! test guesses at the current password.
 
 use std::sync::Arc;
 
@@ -17,7 +17,7 @@ use crate::directory_passwords::DirectoryPasswords;
 use crate::hash_queue::{HashLane, HashRefused};
 use crate::limits;
 use crate::passwords::{BrokenRule, History, broken_rules, in_normal_form, sentences, verifier_aad};
-use crate::ports::{ChosenBy, DirectoryRefused, NotChanged, random};
+use crate::ports::{ChosenBy, DirectoryRefused, NotChanged};
 
 /// Why a password was not taken. Unless the reset has ended, the user can try again.
 #[derive(Debug, thiserror::Error)]
@@ -51,7 +51,7 @@ impl Sessions {
         password: &str,
     ) -> Result<(), Unwritten> {
         let (user, profile) = (progress.user.as_ref().ok_or(SessionRefused::Ended)?, &progress.profile);
-        let rules = self.deps.replica.state().policy().passwords;
+        let rules = self.deps.state().policy().passwords;
         self.refuse_unfit(ticket, &broken_rules(&rules, &user.name, password))
             .await?;
         ticket.password = Zeroizing::new(password.to_owned());
@@ -90,21 +90,14 @@ impl Sessions {
             user: user.id.0,
             ..HashLane::ADMINISTRATION
         };
-        let (password, rules) = (
-            in_normal_form(password.as_bytes()),
-            deps.replica.state().policy().passwords,
-        );
+        let password = in_normal_form(password.as_bytes());
+        let rules = deps.state().policy().passwords;
         let history = History::open(&deps.keys, &rules, user).map_err(|_| Unwritten::Busy)?;
-        let used = history.judge(&deps.hashes, lane, &password, deadline).await?;
+        let used = history.check(&deps.hashes, lane, &password, deadline).await?;
         self.refuse_unfit(ticket, used.as_slice()).await?;
-        let verifier = deps
-            .hashes
-            .compute(lane, password, random(&*deps.entropy), deadline)
-            .await?;
-        let sealed = deps
-            .keys
-            .seal(random(&*deps.entropy), verifier_aad(user.id), &verifier.encode());
-        self.step(ticket, ResetStep::Set(sealed.into())).await?;
+        let aad = verifier_aad(user.id);
+        let verifier = deps.seal_password(aad, password, lane, deadline).await?;
+        self.step(ticket, ResetStep::Set(verifier)).await?;
         Ok(())
     }
 
@@ -118,10 +111,8 @@ impl Sessions {
         let state = self.step(ticket, ResetStep::InDirectory(AskStage::Ordered)).await?;
         let directory = state.directory(origin.directory).ok_or(SessionRefused::Ended)?;
         let (directories, name) = (&self.deps.directories, user.directory_name());
-        let (is_allowed, deadline) = (
-            directories.allowed(directory).reset_passwords,
-            Instant::now() + limits::DIRECTORY_CHANGE_DEADLINE,
-        );
+        let is_allowed = directories.allowed(directory).reset_passwords;
+        let deadline = Instant::now() + limits::DIRECTORY_CHANGE_DEADLINE;
         let written = match directories.find(directory, name, deadline).await {
             Ok(person) if is_allowed && person.active && *person.unique_id == *origin.unique_id => {
                 DirectoryPasswords::new(&self.deps)
@@ -143,9 +134,8 @@ impl Sessions {
         }
         let recorded = self.step(ticket, ResetStep::InDirectory(stage)).await;
         written?;
-        recorded
-            .map(drop)
-            .map_err(|why| NotChanged::Unknown(why.to_string()).into())
+        recorded.map_err(|why| NotChanged::Unknown(why.to_string()))?;
+        Ok(())
     }
 
     async fn refuse_unfit(&self, ticket: &Ticket, broken: &[BrokenRule]) -> Result<(), Unwritten> {

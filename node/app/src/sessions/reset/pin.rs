@@ -1,22 +1,17 @@
-//! Finding whom a name or mail address means, and sending the codes of a reset. No browser waits for any of this.
+//! Finding whom a name or email address means, and sending the codes of a reset. No browser waits for any of this.
 
 use std::sync::Arc;
 
-use quorate_core::command::{Administer, ResetStep, ResetUnsent};
-use quorate_core::{
-    Actor, Change, Channel, CodeId, Command, Directory, DirectoryId, Fingerprint, Report, ResetAddress, ResetProfile,
-    Token, User,
-};
-use quorate_seal::{Aad, Field};
+use quorate_core::command::{ResetStep, ResetUnsent};
+use quorate_core::{Channel, CodeId, Directory, DirectoryId, Report, ResetAddress, ResetProfile, Token, User};
 use tokio::sync::Semaphore;
 use tokio::time::{Instant, timeout};
 use zeroize::Zeroizing;
 
 use super::{Sessions, Ticket};
-use crate::courier::Courier;
+use crate::directory_user::{sync_command, sync_person};
 use crate::names::{fold_name, user_named};
-use crate::person::sync_person;
-use crate::ports::{DirectoryRefused, Message, Occasion, random, random_id};
+use crate::ports::{DirectoryRefused, Message, Occasion};
 use crate::{address, limits};
 
 /// Strangers can have all users read, so that gets one thread, and none of those that answer logins.
@@ -30,18 +25,19 @@ impl Sessions {
                 Ok(found) => found,
                 Err(why) => return self.record(&ticket, ResetStep::Unsent(why)).await,
             };
-        let (pin, prefix) = (
-            ticket.digest(&message.code),
-            Courier::new(&self.deps).prefix(profile.channel, &message.address),
-        );
+        let pin = ticket.digest(&message.code);
+        let prefix = self.authenticator.courier.prefix(profile.channel, &message.address);
         self.record(&ticket, ResetStep::Send { user, pin, prefix }).await;
         self.send_if_asked(ticket, message).await;
     }
 
     /// Sends a code if the log has made it the one that counts.
     pub(super) async fn send_if_asked(self: Arc<Self>, ticket: Ticket, message: Message) {
-        if ticket.is_asked(&self.deps.replica.state(), &message.code)
-            && !matches!(Courier::new(&self.deps).invite(message).await, Report::Sent { .. })
+        if ticket.is_asked(&self.deps.state(), &message.code)
+            && !matches!(
+                self.authenticator.courier.clone().invite(message).await,
+                Report::Sent { .. }
+            )
         {
             self.record(&ticket, ResetStep::Unsent(ResetUnsent::NoGateway)).await;
         }
@@ -54,7 +50,7 @@ impl Sessions {
         user: &User,
         lifetime_s: u32,
     ) -> Result<Message, ResetUnsent> {
-        let (state, channel) = (self.deps.replica.state(), profile.channel);
+        let (state, channel) = (self.deps.state(), profile.channel);
         let address = match state.reset_address(user, channel, self.now_ms()) {
             Some(ResetAddress::Token(token)) => self.address_in(token, channel),
             Some(ResetAddress::Listed(listed)) => {
@@ -64,10 +60,10 @@ impl Sessions {
             None => None,
         };
         Ok(Message {
-            id: CodeId(random_id(&*self.deps.entropy)),
+            id: CodeId(self.deps.random_id()),
             channel,
             address: address.ok_or(ResetUnsent::NoAddress(user.id))?,
-            code: Courier::new(&self.deps).digits(),
+            code: self.authenticator.courier.digits(),
             lifetime_ms: u64::from(lifetime_s) * 1_000,
             user: user.name.to_string(),
             occasion: Occasion::Reset(profile.clone()),
@@ -81,17 +77,13 @@ impl Sessions {
         if token.kind.channel() != Some(channel) || !token.active_at(self.now_ms()) {
             return None;
         }
-        let aad = Aad {
-            field: Field::TokenSecret,
-            record: token.id.0,
-        };
-        let opened = self.deps.keys.open(aad, token.secret.as_bytes()).ok()?;
+        let opened = self.deps.open_token(token).ok()?;
         Some(Zeroizing::new(str::from_utf8(&opened).ok()?.to_owned()))
     }
 
     /// Local users first, then each directory. One that does not answer ends the search: the next may have a namesake.
     async fn find_for_reset(self: &Arc<Self>, profile: &ResetProfile, typed: &str) -> Result<Arc<User>, ResetUnsent> {
-        let state = self.deps.replica.state();
+        let state = self.deps.state();
         let name = fold_name(typed).map_err(|_| ResetUnsent::UnknownName)?;
         let name = state.in_own_domain(&crate::names::with_known_apostrophes(&state, name));
         let with_mail = self.users_with_mail(typed).await.ok_or(ResetUnsent::NoDirectory)?;
@@ -105,19 +97,12 @@ impl Sessions {
         for directory in directories.filter(|directory| directory.enabled) {
             let named = (name.domain.is_empty() || name.domain == directory.domain).then_some(&*name.name);
             let mailed = only_one(&with_mail, Some(directory.id)).map(|user| user.directory_name());
-            let is_here = |user: &&Arc<User>| {
-                user.origin
-                    .as_ref()
-                    .is_some_and(|origin| origin.directory == directory.id)
-            };
-            let known = user_named(&state, typed)
-                .filter(is_here)
-                .map(|user| user.directory_name());
-            // The directory's own filter may match mail addresses too.
-            for name in [named, known, mailed, typed.contains('@').then_some(typed)]
-                .into_iter()
-                .flatten()
-            {
+            let is_here = |user: &&Arc<User>| is_from(user, Some(directory.id));
+            let known = user_named(&state, typed).filter(is_here);
+            let known = known.map(|user| user.directory_name());
+            // The directory's own filter may match email addresses too.
+            let names = [named, known, mailed, typed.contains('@').then_some(typed)];
+            for name in names.into_iter().flatten() {
                 if let Some(user) = self.fresh_from(directory, name).await? {
                     return Ok(user);
                 }
@@ -126,9 +111,9 @@ impl Sessions {
         Err(ResetUnsent::UnknownName)
     }
 
-    /// Everyone who has this mail address. None if too many searches wait.
+    /// Everyone who has this email address. None if too many searches wait.
     async fn users_with_mail(self: &Arc<Self>, typed: &str) -> Option<Vec<Arc<User>>> {
-        let Some(mail) = address::SoughtMail::new(typed) else {
+        let Some(mail) = address::SoughtEmail::new(typed) else {
             return Some(Vec::new());
         };
         let _turn = timeout(limits::LOGIN_DEADLINE, SEARCH.acquire()).await.ok()?.ok()?;
@@ -138,8 +123,8 @@ impl Sessions {
             .ok()
     }
 
-    fn search_mail(&self, mail: &address::SoughtMail) -> Vec<Arc<User>> {
-        let state = self.deps.replica.state();
+    fn search_mail(&self, mail: &address::SoughtEmail) -> Vec<Arc<User>> {
+        let state = self.deps.state();
         let is_in = |token: &Arc<Token>| {
             mail.fits_hint(&token.hint) && self.address_in(token, Channel::Email).is_some_and(|it| mail.is(&it))
         };
@@ -150,7 +135,7 @@ impl Sessions {
         found.cloned().collect()
     }
 
-    /// The user as the directory has the person now, so that no PIN goes to a former address.
+    /// The user as the directory has the user now, so that no PIN goes to a previous address.
     async fn fresh_from(&self, directory: &Directory, name: &str) -> Result<Option<Arc<User>>, ResetUnsent> {
         let (deps, deadline) = (&self.deps, Instant::now() + limits::LOGIN_DEADLINE);
         if !deps.directories.allowed(directory).reset_passwords {
@@ -161,32 +146,27 @@ impl Sessions {
             Err(DirectoryRefused::Wrong | DirectoryRefused::Account(_)) => return Ok(None),
             Err(DirectoryRefused::Unavailable(_) | DirectoryRefused::Down(_)) => return Err(ResetUnsent::NoDirectory),
         };
-        let state = deps.replica.state();
+        let state = deps.state();
         let Ok(sync) = sync_person(&state, &deps.keys, &*deps.entropy, directory, person) else {
             return Ok(None);
         };
         let name = sync.name.clone();
-        if let Some(user) = state
-            .user_by_name(&name)
-            .filter(|user| sync.changes_nothing(&state, user))
-        {
+        let stored = state.user_by_name(&name);
+        if let Some(user) = stored.filter(|user| sync.changes_nothing(&state, user)) {
             return Ok(Some(user.clone()));
         }
-        let command = Command::Administer(Administer {
-            request: Fingerprint(random(&*deps.entropy)),
-            actor: Actor::Directory { id: directory.id },
-            node: deps.node,
-            changes: vec![Change::SyncPerson(sync)],
-        });
+        let command = sync_command(deps, directory, sync);
         let state = self.commit(&command).await.map_err(|_| ResetUnsent::NoDirectory)?;
         Ok(state.user_by_name(&name).cloned())
     }
 }
 
-/// The one among these who is in this directory, or local. A shared mailbox means nobody.
+/// The one among these who is in this directory, or local. A shared mailbox means no one.
 fn only_one(users: &[Arc<User>], directory: Option<DirectoryId>) -> Option<&Arc<User>> {
-    let mut found = users
-        .iter()
-        .filter(|user| user.origin.as_ref().map(|origin| origin.directory) == directory);
+    let mut found = users.iter().filter(|user| is_from(user, directory));
     found.next().filter(|_| found.next().is_none())
+}
+
+fn is_from(user: &User, directory: Option<DirectoryId>) -> bool {
+    user.origin.as_ref().map(|origin| origin.directory) == directory
 }

@@ -1,4 +1,4 @@
-//! The list of people.
+//! The list of users.
 
 use std::sync::Arc;
 
@@ -6,12 +6,12 @@ use quorate_core::{CodeKind, DirectoryId, Role, State, Token, TokenKind, User, m
 
 use super::{Listed, Needle, Window};
 
-/// Which people are listed: those for whom everything holds.
+/// Which users are listed: those for whom everything holds.
 #[derive(Debug, Clone, Default)]
-pub struct PeopleFilter {
-    /// Part of the name or display name, or of the directory's mail address or mobile number.
+pub struct UserFilter {
+    /// Part of the name or display name, or of the directory's email address or mobile number.
     pub text: String,
-    pub state: Option<PersonState>,
+    pub state: Option<UserState>,
     /// [`FactorState::Missing`] includes those who are invited.
     pub factor: Option<FactorState>,
     /// They can log in with a token of this kind.
@@ -22,16 +22,16 @@ pub struct PeopleFilter {
     pub group: Option<String>,
 }
 
-/// Whether somebody may log in.
+/// Whether someone may log in.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum PersonState {
+pub enum UserState {
     Active,
     Locked,
     /// Here or in the directory.
     Disabled,
 }
 
-/// Whether somebody has a token to log in with.
+/// Whether someone has a token to log in with.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum FactorState {
     Missing,
@@ -50,9 +50,9 @@ pub enum Roles {
     Privileged,
 }
 
-/// What people are sorted by. The name decides among equals.
+/// What users are sorted by. The name decides among equals.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub enum PeopleOrder {
+pub enum UserOrder {
     #[default]
     Name,
     State,
@@ -60,17 +60,17 @@ pub enum PeopleOrder {
     Role,
 }
 
-impl PeopleFilter {
-    /// People who are locked after wrong codes.
+impl UserFilter {
+    /// Users who are locked after wrong codes.
     #[must_use]
     pub fn locked() -> Self {
         Self {
-            state: Some(PersonState::Locked),
+            state: Some(UserState::Locked),
             ..Self::default()
         }
     }
 
-    /// People who have no token that they could log in with.
+    /// Users who have no token that they could log in with.
     #[must_use]
     pub fn without_factor() -> Self {
         Self {
@@ -85,12 +85,12 @@ impl PeopleFilter {
         self.matches(state, now_ms).count()
     }
 
-    pub(crate) fn list(&self, state: &Arc<State>, now_ms: u64, window: Window<PeopleOrder>) -> Listed<Arc<User>> {
+    pub(crate) fn list(&self, state: &Arc<State>, now_ms: u64, window: Window<UserOrder>) -> Listed<Arc<User>> {
         let key = |user: &User| match window.order {
-            PeopleOrder::Name => 0,
-            PeopleOrder::State => PersonState::of(user, now_ms) as usize,
-            PeopleOrder::Factors => factors_of(state, user, now_ms).count(),
-            PeopleOrder::Role => user.role as usize,
+            UserOrder::Name => 0,
+            UserOrder::State => UserState::of(user, now_ms) as usize,
+            UserOrder::Factors => factors_of(state, user, now_ms).count(),
+            UserOrder::Role => user.role as usize,
         };
         let matches = self.matches(state, now_ms);
         let rows = matches.map(|user| ((key(user), &*user.name.name, &*user.name.domain), user));
@@ -105,7 +105,7 @@ impl PeopleFilter {
         }
     }
 
-    /// The people, by ID.
+    /// The users, by ID.
     pub(crate) fn matches<'a>(&'a self, state: &'a State, now_ms: u64) -> impl Iterator<Item = &'a Arc<User>> {
         let needle = Needle::new(&self.text);
         let group = self
@@ -127,7 +127,7 @@ impl PeopleFilter {
         };
         let is_from = |directory| user.origin.as_ref().map(|origin| origin.directory) == directory;
 
-        self.state.is_none_or(|wanted| PersonState::of(user, now_ms) == wanted)
+        self.state.is_none_or(|wanted| UserState::of(user, now_ms) == wanted)
             && self.roles.is_none_or(has_role)
             && self.directory.is_none_or(is_from)
     }
@@ -146,15 +146,15 @@ impl PeopleFilter {
     }
 }
 
-impl PersonState {
+impl UserState {
     #[must_use]
     pub fn of(user: &User, now_ms: u64) -> Self {
         if !user.enabled || !user.is_active() {
-            PersonState::Disabled
+            UserState::Disabled
         } else if user.locked_at(now_ms) {
-            PersonState::Locked
+            UserState::Locked
         } else {
-            PersonState::Active
+            UserState::Active
         }
     }
 }
@@ -174,13 +174,13 @@ impl FactorState {
     }
 }
 
-/// The tokens that count as somebody's factors.
+/// The tokens that count as someone's factors.
 pub fn factors_of<'a>(state: &'a State, user: &'a User, now_ms: u64) -> impl Iterator<Item = &'a Arc<Token>> {
     let tokens = user.tokens.iter().filter_map(|id| state.token(*id));
     tokens.filter(move |token| method::is_factor(token, now_ms))
 }
 
-/// The last registration code, valid or not, of somebody who has no factor.
+/// The last registration code, valid or not, of someone who has no factor.
 #[must_use]
 pub fn open_invitation<'a>(state: &'a State, user: &User, now_ms: u64) -> Option<&'a Arc<Token>> {
     let codes = state

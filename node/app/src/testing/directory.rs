@@ -1,4 +1,4 @@
-//! A directory in memory for tests: people with passwords, who can be locked, missing, or unreachable.
+//! A directory in memory for tests: users with passwords, who can be locked, missing, or unreachable.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -17,7 +17,7 @@ use crate::ports::{
     NotChanged, People, Person,
 };
 
-/// A person, the correct password, and the problem with the account, if any.
+/// A user, the correct password, and the problem with the account, if any.
 type Row = (Person, String, Option<Failure>);
 
 #[derive(Default)]
@@ -26,9 +26,9 @@ pub(crate) struct TestDirectories {
     /// The names whose passwords were checked.
     pub(crate) asked: Mutex<Vec<String>>,
     pub(crate) is_down: Mutex<bool>,
-    /// Searches for one person fail too.
+    /// Searches for one user fail too.
     pub(crate) are_searches_down: Mutex<bool>,
-    /// Ends the list of people after this many, without marking it as complete.
+    /// Ends the list of users after this many, without marking it as complete.
     pub(crate) breaks_off_after: Mutex<Option<usize>>,
     /// What the settings allow.
     pub(crate) allowed: Mutex<Allowed>,
@@ -77,7 +77,7 @@ impl TestDirectories {
         self.people.lock().remove(name);
     }
 
-    /// Changes a person's data in the directory.
+    /// Changes a user's data in the directory.
     pub(crate) fn change(&self, name: &str, change: impl FnOnce(&mut Person)) {
         let mut people = self.people.lock();
         change(&mut people.get_mut(name).expect("the user exists").0);
@@ -89,20 +89,16 @@ impl Directories for TestDirectories {
     fn check(&self, settings: &[u8]) -> Vec<FieldError> {
         match settings.is_empty() {
             false => Vec::new(),
-            true => vec![FieldError {
-                field: "settings.base".to_owned(),
-                problem: msg::is_empty(),
-                hint: None,
-            }],
+            true => vec![FieldError::new("settings.base", msg::is_empty(), None)],
         }
     }
 
     async fn authenticate(
         &self,
-        _directory: &Directory,
+        _: &Directory,
         name: &str,
         password: &Zeroizing<String>,
-        _deadline: Instant,
+        _: Instant,
     ) -> Result<Person, DirectoryRefused> {
         if *self.is_down.lock() {
             return Err(DirectoryRefused::Down("no controller answers".to_owned()));
@@ -116,26 +112,26 @@ impl Directories for TestDirectories {
         }
     }
 
-    fn allowed(&self, _directory: &Directory) -> Allowed {
+    fn allowed(&self, _: &Directory) -> Allowed {
         *self.allowed.lock()
     }
 
-    fn accepts_previous_password(&self, _directory: &Directory) -> bool {
+    fn accepts_previous_password(&self, _: &Directory) -> bool {
         false
     }
 
-    fn default_country(&self, _directory: &Directory) -> String {
+    fn default_country(&self, _: &Directory) -> String {
         "49".to_owned()
     }
 
     /// Rejects passwords with fewer than four characters, and gives no answer for "lost".
     async fn set_password(
         &self,
-        _directory: &Directory,
+        _: &Directory,
         name: &str,
         by: ChosenBy<'_>,
         new: &Zeroizing<String>,
-        _deadline: Instant,
+        _: Instant,
     ) -> Result<Option<u64>, NotChanged> {
         if *self.is_down.lock() {
             return Err(NotChanged::Unavailable("no controller answers".to_owned()));
@@ -157,13 +153,7 @@ impl Directories for TestDirectories {
         }
     }
 
-    async fn write_contact(
-        &self,
-        _directory: &Directory,
-        name: &str,
-        contact: &Contact,
-        _deadline: Instant,
-    ) -> Result<(), NotChanged> {
+    async fn write_contact(&self, _: &Directory, name: &str, contact: &Contact, _: Instant) -> Result<(), NotChanged> {
         let Contact { mobile, mail } = contact.clone();
         self.change(name, |person| {
             person.mobile = mobile.unwrap_or_else(|| person.mobile.clone());
@@ -172,15 +162,13 @@ impl Directories for TestDirectories {
         Ok(())
     }
 
-    async fn find(&self, _directory: &Directory, name: &str, _deadline: Instant) -> Result<Person, DirectoryRefused> {
+    async fn find(&self, _: &Directory, name: &str, _: Instant) -> Result<Person, DirectoryRefused> {
         if *self.are_searches_down.lock() {
             return Err(DirectoryRefused::Down("no controller answers".to_owned()));
         }
         let people = self.people.lock();
-        people
-            .get(name)
-            .map(|(person, ..)| person.clone())
-            .ok_or(DirectoryRefused::Wrong)
+        let (person, ..) = people.get(name).ok_or(DirectoryRefused::Wrong)?;
+        Ok(person.clone())
     }
 
     async fn identify(
@@ -194,15 +182,15 @@ impl Directories for TestDirectories {
         found.map(|person| Claim::Person(Box::new(person)))
     }
 
-    fn groups_max_age(&self, _directory: &Directory) -> Option<Duration> {
+    fn groups_max_age(&self, _: &Directory) -> Option<Duration> {
         *self.groups_max_age.lock()
     }
 
-    fn sync_interval(&self, _directory: &Directory) -> Option<Duration> {
+    fn sync_interval(&self, _: &Directory) -> Option<Duration> {
         None
     }
 
-    fn people(&self, _directory: &Directory) -> mpsc::Receiver<People> {
+    fn people(&self, _: &Directory) -> mpsc::Receiver<People> {
         let (pages, read) = mpsc::channel(3);
         let say = |said| pages.try_send(said).expect("room for what is said");
         if *self.is_down.lock() {
@@ -224,15 +212,11 @@ impl Directories for TestDirectories {
         read
     }
 
-    async fn examine(
-        &self,
-        _directory: &Directory,
-        _person: Option<(String, Option<Zeroizing<String>>)>,
-    ) -> Vec<ExaminedStep> {
+    async fn examine(&self, _: &Directory, _: Option<(String, Option<Zeroizing<String>>)>) -> Vec<ExaminedStep> {
         Vec::new()
     }
 
-    fn standing(&self, _directory: &Directory) -> DirectoryStanding {
+    fn standing(&self, _: &Directory) -> DirectoryStanding {
         DirectoryStanding::default()
     }
 }

@@ -1,22 +1,26 @@
-//! Turns what a directory says about a person into a change of the user, and finds the person whom a name means.
+//! Turns what a directory says about a user into a change, and finds the user whom a name refers to.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use quorate_core::change::{SyncPerson, SyncedAddress};
-use quorate_core::{Channel, Directory, Group, Level, Origin, Revision, State, TokenId, User, UserId, UserName};
-use quorate_seal::{Aad, Field, KeyRing};
+use quorate_core::command::Administer;
+use quorate_core::{
+    Actor, Change, Channel, Command, Directory, Fingerprint, Group, Level, Origin, Revision, State, TokenId, User,
+    UserId, UserName,
+};
+use quorate_seal::{Field, KeyRing};
 use tokio::time::Instant;
 
 use crate::groups::listed_group;
 use crate::limits;
 use crate::names::{fold_name, fold_text};
-use crate::ports::{Claim, Directories, DirectoryRefused, Entropy, Person, random, random_id};
+use crate::ports::{Claim, Deps, Directories, DirectoryRefused, Entropy, Person, aad, random, random_id};
 
-/// The directory's data about a person, as a change. Texts that are not valid for a user are left out.
+/// The directory's data about a user, as a change. Texts that are not valid for a user are left out.
 ///
 /// # Errors
-/// Why the person cannot become a user.
+/// Why the entry cannot become a user.
 pub(crate) fn sync_person(
     state: &State,
     keys: &KeyRing,
@@ -56,6 +60,16 @@ pub(crate) fn sync_person(
     })
 }
 
+/// The command with which a directory creates or updates one user.
+pub(crate) fn sync_command(deps: &Deps, directory: &Directory, sync: SyncPerson) -> Command {
+    Command::Administer(Administer {
+        request: Fingerprint(deps.random()),
+        actor: Actor::Directory { id: directory.id },
+        node: deps.node,
+        changes: vec![Change::SyncPerson(sync)],
+    })
+}
+
 /// The user's name and, if the login name has a domain, the name to ask the directory about. A login name keeps a
 /// foreign domain, so that `bob@partner.example` does not become the directory's own `bob`.
 pub(crate) fn user_name(
@@ -79,12 +93,17 @@ pub(crate) fn user_name(
     Ok((name, Some(login.into())))
 }
 
+/// The directory that a user comes from.
+pub(crate) fn directory_of<'a>(state: &'a State, user: &User) -> Option<&'a Arc<Directory>> {
+    state.directory(user.origin.as_ref()?.directory)
+}
+
 /// Whether two login names are spellings of the same one.
 pub(crate) fn is_same_name(one: &str, other: &str) -> bool {
     fold_text(one).trim() == fold_text(other).trim()
 }
 
-/// The person's other names, each with a domain.
+/// The user's other names, each with a domain.
 fn names_of<'a>(directory: &'a Directory, person: &'a Person) -> impl Iterator<Item = UserName> + 'a {
     let folded = person.other_names.iter().filter_map(|name| fold_name(name).ok());
     folded.map(|name| match name.domain.is_empty() {
@@ -111,10 +130,8 @@ fn groups(state: &State, directory: &Directory, person: &Person) -> (Box<[Group]
     let all: BTreeSet<Group> = listed
         .map(|group| listed_group(state.level(), &group.name, &group.dn))
         .collect();
-    let (most, mut groups) = (
-        quorate_core::limits::directory_groups(state.level()),
-        Vec::from_iter(all),
-    );
+    let most = quorate_core::limits::directory_groups(state.level());
+    let mut groups = Vec::from_iter(all);
     let mut known_until = person.are_groups_cut.then_some(Revision(0));
     if groups.len() > most || groups.iter().map(Group::size).sum::<usize>() > limits::GROUP_BYTES_PER_USER {
         let named: BTreeSet<&Group> = state.named_groups().collect();
@@ -143,10 +160,7 @@ fn groups(state: &State, directory: &Directory, person: &Person) -> (Box<[Group]
 
 fn synced_address(keys: &KeyRing, entropy: &dyn Entropy, channel: Channel, address: &str) -> SyncedAddress {
     let id = TokenId(random_id(entropy));
-    let aad = Aad {
-        field: Field::TokenSecret,
-        record: id.0,
-    };
+    let aad = aad(Field::TokenSecret, id.0);
     SyncedAddress {
         channel,
         id,
@@ -157,13 +171,13 @@ fn synced_address(keys: &KeyRing, entropy: &dyn Entropy, channel: Channel, addre
 
 /// Whom an address means that is no user's own name.
 pub(crate) enum Identified {
-    /// The person whom a directory has just named.
+    /// The user whom a directory has just named.
     Person(Arc<Directory>, Box<Person>),
     /// The user who had the name when the directory last answered.
     User(Arc<User>),
     /// Some user had the name, but a directory is overloaded. Anyone can cause that, so stored names are not trusted.
     Busy,
-    Nobody,
+    Unknown,
 }
 
 /// Asks every directory that may have the address whose it is. An address that entries of several directories claim
@@ -175,33 +189,29 @@ pub(crate) async fn identify(
     deadline: Instant,
 ) -> Identified {
     if state.level() < Level::THIRD {
-        return Identified::Nobody;
+        return Identified::Unknown;
     }
     let directories_of_domain = state
         .directories()
         .filter(|it| it.enabled && state.may_name(it.id, &address.domain));
-    let (mut found, mut is_down) = (None, false);
+    let (typed, mut found, mut is_down) = (address.to_string(), None, false);
     for directory in directories_of_domain {
         let name = directory.is_called(&address.domain).then_some(&*address.name);
-        match directories
-            .identify(directory, name, &address.to_string(), deadline)
-            .await
-        {
-            // A directory compares more loosely than we do, or its filter finds people by something else.
+        match directories.identify(directory, name, &typed, deadline).await {
+            // A directory compares more loosely than we do, or its filter finds users by something else.
             Ok(Claim::Person(person)) if !has_name(state, directory, &person, address) => {}
             Ok(Claim::Person(person)) if found.is_none() => found = Some(Identified::Person(directory.clone(), person)),
-            Ok(Claim::Person(_) | Claim::Unusable) => return Identified::Nobody,
+            Ok(Claim::Person(_) | Claim::Unusable) => return Identified::Unknown,
             Ok(Claim::None) | Err(DirectoryRefused::Wrong | DirectoryRefused::Account(_)) => {}
             Err(DirectoryRefused::Down(_)) => is_down = true,
             Err(DirectoryRefused::Unavailable(_)) => {
-                return state
-                    .user_by_other_name(address)
-                    .map_or(Identified::Nobody, |_| Identified::Busy);
+                let known = state.user_by_other_name(address);
+                return known.map_or(Identified::Unknown, |_| Identified::Busy);
             }
         }
     }
     let stored = || state.user_by_other_name(address).cloned().map(Identified::User);
-    if is_down { stored() } else { found }.unwrap_or(Identified::Nobody)
+    if is_down { stored() } else { found }.unwrap_or(Identified::Unknown)
 }
 
 fn has_name(state: &State, directory: &Directory, person: &Person, address: &UserName) -> bool {

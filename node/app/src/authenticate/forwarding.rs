@@ -1,7 +1,7 @@
 //! Forwarding logins: a node whose clock is wrong passes them to one whose clock is right.
 //!
 //! The packet is forwarded as it was received, with its age instead of a timestamp, and the answer is sent back. The
-//! other node judges it as its own login with the same fingerprint, so a NAS that asks another node in the meantime
+//! other node evaluates it as its own login with the same fingerprint, so a NAS that asks another node in the meantime
 //! gets the same verdict. A forwarded login is not forwarded again.
 
 use std::net::IpAddr;
@@ -9,13 +9,12 @@ use std::time::Duration;
 
 use minicbor::{Decode, Encode};
 use quorate_core::login::{Asks, Credential};
-use quorate_core::reply::Reply;
 use quorate_core::{Attribute, ClientId, Fingerprint, Method, Reason};
 use tokio::time::Instant;
 use zeroize::{Zeroize, Zeroizing};
 
 use super::devices;
-use super::{AccessRequest, Answer, Authenticator, Decision, PresentedBrowser, Silence};
+use super::{AccessRequest, Answer, Authenticator, Decision, PresentedBrowser};
 use crate::limits;
 
 /// A login that is forwarded to another node.
@@ -99,19 +98,15 @@ enum ForwardedDecision {
 }
 
 impl Authenticator {
-    /// Has another node judge this login. `None` if no node answered.
+    /// Has another node evaluate this login. `None` if no node answered.
     pub(super) async fn pass_on(&self, login: Zeroizing<Vec<u8>>, deadline: Instant) -> Option<Answer> {
-        let back = self.replica.pass_on(login, deadline).await?;
-        let ForwardedAnswer {
-            decision,
-            method,
-            replayed,
-        } = minicbor::decode(&back).ok()?;
+        let back = self.deps.replica.pass_on(login, deadline).await?;
+        let back: ForwardedAnswer = minicbor::decode(&back).ok()?;
         // The reply is made here, so this node has to know what the other one knew.
-        if matches!(decision, ForwardedDecision::Accept) && self.replica.state().reply_rule_count() > 0 {
-            self.replica.barrier(deadline).await.ok()?;
+        if matches!(back.decision, ForwardedDecision::Accept) && self.deps.state().reply_rule_count() > 0 {
+            self.deps.replica.barrier(deadline).await.ok()?;
         }
-        let decision = match decision {
+        let decision = match back.decision {
             ForwardedDecision::Accept => Decision::Accept,
             ForwardedDecision::Reject(reason) => Decision::Reject(reason),
             ForwardedDecision::Challenge {
@@ -127,22 +122,19 @@ impl Authenticator {
             },
         };
         Some(Answer {
-            decision,
-            method,
-            replayed,
-            reply: Reply::default(),
-            keys: None,
+            replayed: back.replayed,
             // The duration includes the other node's, so it says nothing about this one's performance.
             is_held: true,
+            ..Answer::new(decision, back.method)
         })
     }
 
-    /// Judges a login that another node has forwarded. Empty if there is no answer.
-    pub async fn judge_passed(&self, login: &[u8]) -> Vec<u8> {
+    /// Evaluates a login that another node has forwarded. Empty if there is no answer.
+    pub async fn evaluate_forwarded(&self, login: &[u8]) -> Vec<u8> {
         let Some(access) = self.unpack(login) else {
             return Vec::new();
         };
-        let answer = self.judge_until_settled(access, &mut None).await;
+        let answer = self.evaluate_until_settled(access, &mut None).await;
         let decision = match answer.decision {
             Decision::Accept => ForwardedDecision::Accept,
             Decision::Reject(reason) => ForwardedDecision::Reject(reason),
@@ -172,7 +164,7 @@ impl Authenticator {
         let mut passed: ForwardedLogin = minicbor::decode(login).ok()?;
         let age = Duration::from_millis(passed.age_ms.min(limits::LOGIN_DEADLINE.as_millis() as u64));
         Some(AccessRequest {
-            client: self.replica.state().client(passed.client)?.clone(),
+            client: self.deps.state().client(passed.client)?.clone(),
             user_name: std::mem::take(&mut passed.user_name),
             credential: match passed.is_absent {
                 Some(true) => Credential::Absent,
@@ -187,7 +179,7 @@ impl Authenticator {
             session: passed.session.take(),
             nas: None,
             received: Instant::now().checked_sub(age)?,
-            received_ms: self.clock.now_ms().saturating_sub(age.as_millis() as u64),
+            received_ms: self.deps.now_ms().saturating_sub(age.as_millis() as u64),
             browser: passed.browser.as_mut().map(|browser| PresentedBrowser {
                 device: browser.device.take().map(Zeroizing::new),
             }),
@@ -228,9 +220,4 @@ pub(super) fn pack(access: &AccessRequest) -> Option<Zeroizing<Vec<u8>>> {
     let mut bytes = Vec::with_capacity(limits::PASSED_LOGIN_BYTES);
     minicbor::encode(&passed, &mut bytes).expect("invariant: writing to memory does not fail");
     Some(Zeroizing::new(bytes))
-}
-
-/// Whether another node may be able to judge this login.
-pub(super) fn needs_another_node(answer: &Answer) -> bool {
-    answer.decision == Decision::Silent(Silence::Clock)
 }

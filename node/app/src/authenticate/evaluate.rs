@@ -1,14 +1,13 @@
-//! Judging a login once: performs the steps of the conversation until there is an answer.
+//! Evaluating a login once: performs the steps of the conversation until there is an answer.
 
-use std::ops::ControlFlow;
 use std::sync::Arc;
 
 use quorate_core::login::{self, CheckPassword, EnrolToken, MatchCode, Opening, Propose, SealState, SendCode, Step};
-use quorate_core::reply::Reply;
 use quorate_core::{
-    Asker, Command, ConversationId, Level, Method, Outcome, Reason, Refusal, Stamp, State, TokenId, TokenKind, Verdict,
+    Asker, Command, ConversationId, Level, Method, Outcome, Reason, Refusal, Sealed, Stamp, State, TokenId, TokenKind,
+    UserId, Verdict,
 };
-use quorate_seal::{Aad, Field, NONCE_LEN, PasswordVerifier, StateBinding};
+use quorate_seal::{Field, NONCE_LEN, PasswordVerifier, SealError, StateBinding};
 use tokio::time::Instant;
 use zeroize::Zeroizing;
 
@@ -16,33 +15,56 @@ use super::{Answer, Authenticator, Decision, Login, Silence};
 use crate::hash_queue::HashRefused;
 use crate::passwords::in_normal_form;
 use crate::phones::qr_link;
-use crate::ports::{ProposeError, Proposed, random, random_id};
-use crate::propose::propose_until_known;
+use crate::ports::{Late, ProposeError, Proposed, aad};
 use crate::received::as_received;
+use crate::sessions::WelcomeLink;
 
-/// The result of judging a login once.
-#[expect(clippy::large_enum_variant, reason = "nearly every judgement is an answer")]
-pub(super) enum Judgement {
-    Answer(Answer),
-    /// The state has changed since the login was judged by it. The local state is up to date again.
-    Again,
-    /// The login has waited for a phone for longer than a verdict may take. It can end now, if this conversation is
-    /// judged anew.
+/// Why an evaluation ends before the conversation has an answer.
+pub(super) enum Interrupted {
+    Silent(Silence),
+    /// The login is rejected without a log entry of its own.
+    RejectedLocally(Reason, Option<Method>),
+    /// The state has changed since the evaluation started. The local state is up to date again.
+    StateChanged,
+    /// The login has waited for a phone for longer than a verdict may take. To end, this conversation has to be
+    /// evaluated again.
     Waited(ConversationId),
 }
 
-impl Judgement {
-    pub(super) fn silent(cause: Silence) -> Self {
-        Self::Answer(Answer::silent(cause))
+impl From<Silence> for Interrupted {
+    fn from(cause: Silence) -> Self {
+        Self::Silent(cause)
     }
 }
 
-/// The result of a step: the next step, or the end of this judgement.
-pub(super) type Performed = ControlFlow<Judgement, Step>;
+impl From<ProposeError> for Interrupted {
+    fn from(error: ProposeError) -> Self {
+        Self::Silent(silence_of(error))
+    }
+}
+
+impl From<Late> for Interrupted {
+    fn from(_: Late) -> Self {
+        Self::Silent(Silence::Late)
+    }
+}
+
+/// A full lane is caused by its own user, address or client and leads to a reject; any other overload is the node's.
+impl From<HashRefused> for Interrupted {
+    fn from(refused: HashRefused) -> Self {
+        match refused {
+            HashRefused::LaneFull => Self::RejectedLocally(Reason::QueueFull, None),
+            HashRefused::Overloaded => Self::Silent(Silence::Overloaded),
+        }
+    }
+}
+
+/// The result of a step: the next step, or the end of this evaluation.
+pub(super) type Performed = Result<Step, Interrupted>;
 
 impl Authenticator {
-    pub(super) async fn judge(&self, login: &Login) -> Judgement {
-        let state = self.replica.state();
+    pub(super) async fn evaluate(&self, login: &Login) -> Result<Answer, Interrupted> {
+        let state = self.deps.state();
         let mut step = match login.ruled_out {
             None => login::begin(&state, login.request.clone(), login.opened.clone()),
             Some(failure) => login::refuse(&state, login.request.clone(), failure),
@@ -60,74 +82,62 @@ impl Authenticator {
                 Step::HearPhone(hear) => Box::pin(self.hear_phone(login, hear)).await,
                 Step::HearApprovers(hear) => Box::pin(self.hear_approvers(login, hear)).await,
                 Step::SealState(seal) => Box::pin(self.seal_state(&state, login, seal)).await,
-                Step::MakeKey(make) => ControlFlow::Continue(make.answer(&Zeroizing::new(random(&*self.entropy)))),
+                Step::MakeKey(make) => Ok(make.answer(&Zeroizing::new(self.deps.random()))),
                 Step::EnrolToken(enrol) => self.enrol_token(enrol),
-                Step::JudgeNewPassword(judge) => Box::pin(self.judge_new_password(login, judge)).await,
+                Step::JudgeNewPassword(check) => Box::pin(self.check_new_password(login, check)).await,
                 Step::RenewPassword(set) => Box::pin(self.set_new_password(login, set)).await,
                 Step::Propose(propose) => return self.propose(state, login, propose).await,
-                Step::JudgeAgain => ControlFlow::Break(Judgement::Again),
-                Step::Finish(decision) => ControlFlow::Break(finish(decision)),
+                Step::JudgeAgain => Err(Interrupted::StateChanged),
+                Step::Finish(decision) => return Ok(finish(decision)),
             };
-            match performed {
-                ControlFlow::Continue(next) => step = next,
-                ControlFlow::Break(judgement) => return judgement,
-            }
+            step = performed?;
         }
     }
 
     async fn check_password(&self, state: &State, login: &Login, check: CheckPassword) -> Performed {
-        let opened = match (check.user(), check.verifier()) {
-            (Some(user), Some(sealed)) => {
-                let aad = Aad {
-                    field: Field::UserPassword,
-                    record: user.0,
-                };
-                self.keys.open(aad, sealed.as_bytes())
-            }
-            (_, _) => self.stand_in.verifier(),
+        let verifier = match (check.user(), check.verifier()) {
+            (Some(user), Some(sealed)) => self.open_verifier(Field::UserPassword, user, sealed)?,
+            (user, _) => decode_verifier(user, self.stand_in.verifier())?,
         };
-        let Some(verifier) = opened.ok().and_then(|bytes| PasswordVerifier::decode(&bytes).ok()) else {
-            tracing::error!(
-                user = ?check.user(),
-                "a password verifier cannot be decrypted with this node's application key"
-            );
-            return ControlFlow::Break(Judgement::silent(Silence::Sealed));
-        };
-        let verifier = Arc::new(verifier);
         login.checks.lock().local += 1;
         // Another product may have hashed a password in the device's own character set. Both are tried for every name,
         // so that the response time reveals nothing.
         let as_sent = login.is_converted.then(|| as_received(check.candidate()));
         for candidate in [in_normal_form(check.candidate())].into_iter().chain(as_sent) {
-            let hashed = self
-                .hashes
-                .verify(self.lane(login), verifier.clone(), candidate, login.deadline);
-            match hashed.await {
-                Ok(false) => {}
-                Ok(true) => {
-                    login.note_foreign(state, &check, &verifier);
-                    return ControlFlow::Continue(check.answer(true));
-                }
-                Err(refused) => return ControlFlow::Break(self.not_hashed(login, refused).await),
+            if self.verify_password(login, verifier.clone(), candidate).await? {
+                login.note_foreign(state, &check, &verifier);
+                return Ok(check.answer(true));
             }
         }
-        ControlFlow::Continue(check.answer(false))
+        Ok(check.answer(false))
     }
 
-    /// A full lane is caused by its own user, address or client and leads to a reject; any other overload is the
-    /// node's.
-    pub(super) async fn not_hashed(&self, login: &Login, refused: HashRefused) -> Judgement {
-        match refused {
-            HashRefused::LaneFull => Judgement::Answer(self.reject_locally(login, Reason::QueueFull, None).await),
-            HashRefused::Overloaded => Judgement::silent(Silence::Overloaded),
-        }
+    pub(super) fn open_verifier(
+        &self,
+        field: Field,
+        user: UserId,
+        sealed: &Sealed,
+    ) -> Result<Arc<PasswordVerifier>, Silence> {
+        decode_verifier(Some(user), self.deps.keys.open(aad(field, user.0), sealed.as_bytes()))
+    }
+
+    pub(super) async fn verify_password(
+        &self,
+        login: &Login,
+        verifier: Arc<PasswordVerifier>,
+        password: Zeroizing<Vec<u8>>,
+    ) -> Result<bool, HashRefused> {
+        let lane = self.lane(login);
+        self.deps.hashes.verify(lane, verifier, password, login.deadline).await
+    }
+
+    /// A node with a wrong clock does not know the timestep. It stays silent, and the NAS asks another node.
+    pub(super) fn require_clock(&self) -> Result<(), Silence> {
+        self.deps.replica.clock().in_time.then_some(()).ok_or(Silence::Clock)
     }
 
     fn match_code(&self, login: &Login, mut code: MatchCode) -> Performed {
-        // A node with a wrong clock does not know the timestep. It stays silent, and the NAS asks another node.
-        if !self.replica.clock().in_time {
-            return ControlFlow::Break(Judgement::silent(Silence::Clock));
-        }
+        self.require_clock()?;
         let mut unopened = None;
         let matched = code.matching(|opening| {
             let opened = self.open(opening);
@@ -141,29 +151,22 @@ impl Authenticator {
                 what,
                 "a token's secret cannot be decrypted with this node's application key"
             );
-            return ControlFlow::Break(Judgement::silent(Silence::Sealed));
+            return Err(Silence::Sealed.into());
         }
-        let is_affordable = || self.clock_searches.lock().take(login.client.id, self.clock.now_ms());
+        let is_affordable = || self.clock_searches.lock().take(login.client.id, self.deps.now_ms());
         code.look_at_clocks(matched, is_affordable, |opening| self.open(opening));
-        ControlFlow::Continue(code.answer(matched))
+        Ok(code.answer(matched))
     }
 
     /// Checks the first code of a new token and seals its key if the code is right.
     fn enrol_token(&self, enrol: EnrolToken) -> Performed {
-        // As with every code, a node with a wrong clock does not know the timestep.
-        if !self.replica.clock().in_time {
-            return ControlFlow::Break(Judgement::silent(Silence::Clock));
-        }
+        self.require_clock()?;
         if !enrol.is_right() {
-            return ControlFlow::Continue(enrol.wrong());
+            return Ok(enrol.wrong());
         }
-        let record = random_id(&*self.entropy);
-        let aad = Aad {
-            field: Field::TokenSecret,
-            record,
-        };
-        let sealed = self.keys.seal(random(&*self.entropy), aad, enrol.key());
-        ControlFlow::Continue(enrol.right(TokenId(record), sealed.into()))
+        let record = self.deps.random_id();
+        let sealed = self.deps.seal(aad(Field::TokenSecret, record), enrol.key());
+        Ok(enrol.right(TokenId(record), sealed.into()))
     }
 
     fn open(&self, opening: Opening<'_>) -> Option<Zeroizing<Vec<u8>>> {
@@ -171,63 +174,39 @@ impl Authenticator {
             Opening::StandIn => self.stand_in.seed().ok(),
             Opening::Sent(sent) => self.courier.open_verifier(sent).ok(),
             Opening::Pin(user, pin) => {
-                let aad = Aad {
-                    field: Field::UserPin,
-                    record: user.0,
-                };
-                self.keys.open(aad, pin.verifier.as_bytes()).ok()
+                let aad = aad(Field::UserPin, user.0);
+                self.deps.keys.open(aad, pin.verifier.as_bytes()).ok()
             }
-            Opening::Token(token) => {
-                let TokenId(record) = token.id;
-                let aad = Aad {
-                    field: Field::TokenSecret,
-                    record,
-                };
-                self.keys.open(aad, token.secret.as_bytes()).ok()
-            }
+            Opening::Token(token) => self.deps.open_token(token).ok(),
         }
     }
 
     /// Queues a code and, if the cluster confirms it as the one to send, sends it. If the local state already shows
     /// that a limit is reached, nothing is proposed: refused requests must not flood the log.
     async fn send_code(&self, state: &State, login: &Login, send: SendCode) -> Performed {
-        // A phone is only asked by a node that will be able to judge the login.
-        if send.is_question() && !self.replica.clock().in_time {
-            return ControlFlow::Break(Judgement::silent(Silence::Clock));
+        // A phone is only asked by a node that will be able to evaluate the login.
+        if send.is_question() {
+            self.require_clock()?;
         }
         let draft_for = |channel| match send.link_portal(state) {
             Some(portal) => self.courier.draft_link(send.token(), portal),
             None => self.courier.draft(send.token(), channel),
         };
-        let draft = match send.token().kind.channel() {
-            None => None,
-            Some(channel) => match draft_for(channel) {
-                Ok(draft) => Some(draft),
-                Err(_) => {
-                    tracing::error!(
-                        token = %send.token().id,
-                        "an address cannot be decrypted with this node's application key"
-                    );
-                    return ControlFlow::Break(Judgement::silent(Silence::Sealed));
-                }
-            },
+        let Ok(draft) = send.token().kind.channel().map(draft_for).transpose() else {
+            let token = send.token().id;
+            tracing::error!(%token, "an address cannot be decrypted with this node's application key");
+            return Err(Silence::Sealed.into());
         };
         let new = draft
             .as_ref()
             .map_or_else(|| self.courier.question(), |draft| draft.new.clone());
         let own = Outcome::Queued { code: new.id };
         let command = send.command(new);
-        let stamp = Stamp {
-            ms: self.courier.now_ms(),
-        };
+        let stamp = Stamp { ms: self.deps.now_ms() };
         if quorate_core::decide(state, stamp, &command) == Err(Refusal::SendLimit) {
-            return ControlFlow::Continue(send.answer(&Outcome::Refused(Refusal::SendLimit)));
+            return Ok(send.answer(&Outcome::Refused(Refusal::SendLimit)));
         }
-        let proposed = propose_until_known(&*self.replica, &command, login.deadline).await;
-        let Proposed { index, outcome } = match proposed {
-            Ok(proposed) => proposed,
-            Err(error) => return ControlFlow::Break(Judgement::silent(silence_of(error))),
-        };
+        let Proposed { index, outcome } = self.deps.propose(&command, login.deadline).await?;
         if send.token().kind == TokenKind::Push && outcome == own {
             self.courier.wake(send.token());
         }
@@ -235,31 +214,23 @@ impl Authenticator {
             self.courier.send_if_confirmed(draft, &command, &outcome);
         }
         // The next step looks for the question in this node's state.
-        if send.is_question() && self.replica.wait_applied(index, login.deadline).await.is_err() {
-            return ControlFlow::Break(Judgement::silent(Silence::Late));
+        if send.is_question() {
+            self.deps.replica.wait_applied(index, login.deadline).await?;
         }
         match outcome {
-            Outcome::Queued { .. } | Outcome::Verdict { .. } | Outcome::Refused(Refusal::SendLimit) => {
-                ControlFlow::Continue(send.answer(&outcome))
-            }
-            Outcome::Refused(Refusal::Stale) => match self.replica.wait_applied(index, login.deadline).await {
-                Ok(()) => ControlFlow::Continue(send.answer(&outcome)),
-                Err(_) => ControlFlow::Break(Judgement::silent(Silence::Late)),
-            },
-            Outcome::Refused(refusal) | Outcome::ChangeRefused { refusal, .. } => {
-                ControlFlow::Break(Judgement::silent(refused(refusal)))
-            }
-            Outcome::Done { .. } | Outcome::Node(_) => ControlFlow::Break(Judgement::silent(Silence::Refused)),
+            Outcome::Queued { .. } | Outcome::Verdict { .. } | Outcome::Refused(Refusal::SendLimit) => {}
+            Outcome::Refused(Refusal::Stale) => self.deps.replica.wait_applied(index, login.deadline).await?,
+            Outcome::Refused(refusal) | Outcome::ChangeRefused { refusal, .. } => return Err(refused(refusal).into()),
+            Outcome::Done { .. } | Outcome::Node(_) => return Err(Silence::Refused.into()),
         }
+        Ok(send.answer(&outcome))
     }
 
     /// A challenge reveals that the password was right, but it needs no log entry. A quorum therefore has to confirm
     /// that this node's state is up to date: an isolated node must neither serve as an oracle for passwords nor
     /// challenge disabled users.
     async fn seal_state(&self, state: &State, login: &Login, mut seal: SealState) -> Performed {
-        if let Err(error) = self.replica.barrier(login.deadline).await {
-            return ControlFlow::Break(Judgement::silent(silence_of(error)));
-        }
+        self.deps.replica.barrier(login.deadline).await?;
         let known_as = |state: &State| {
             let name = login.request.user.as_ref()?;
             state
@@ -267,15 +238,12 @@ impl Authenticator {
                 .map(|user| (user.id, user.revision, user.epoch))
         };
         // Do not continue a conversation that another answer has ended in the meantime.
-        let (now, conversation) = (self.replica.state(), seal.conversation().id());
+        let (now, conversation) = (self.deps.state(), seal.conversation().id());
         if known_as(&now) != known_as(state) || now.is_spent(conversation) != state.is_spent(conversation) {
-            return ControlFlow::Break(Judgement::Again);
+            return Err(Interrupted::StateChanged);
         }
-        let Some(cluster) = state.cluster() else {
-            return ControlFlow::Break(Judgement::silent(Silence::Refused));
-        };
         let binding = StateBinding {
-            cluster: cluster.id,
+            cluster: state.cluster().ok_or(Silence::Refused)?.id,
             client: login.request.client.0,
             // The conversation says whose it is. Release 0.1 expects the name here as well.
             user_name: match state.level() {
@@ -283,70 +251,76 @@ impl Authenticator {
                 _ => b"",
             },
         };
-        seal.draw(|offer| qr_link(state, &self.keys, &*self.entropy, offer));
-        let nonce: [u8; NONCE_LEN] = random(&*self.entropy);
+        seal.draw(|offer| qr_link(state, &self.deps, offer));
+        let nonce: [u8; NONCE_LEN] = self.deps.random();
         let bytes = seal.conversation().to_bytes();
-        let seal = seal
-            .with_link(|url, user| crate::WelcomeLink::of_login(user, login.request.received_ms).at(url, &self.keys));
-        match self.keys.seal_state(nonce, &binding, &bytes) {
-            Ok(sealed) => ControlFlow::Continue(seal.answer(sealed)),
+        let welcome = |user| WelcomeLink::of_login(user, login.request.received_ms);
+        let seal = seal.with_link(|url, user| welcome(user).at(url, &self.deps.keys));
+        match self.deps.keys.seal_state(nonce, &binding, &bytes) {
+            Ok(sealed) => Ok(seal.answer(sealed)),
             Err(error) => {
                 tracing::error!(%error, "a challenge cannot be sealed");
-                ControlFlow::Break(Judgement::silent(Silence::Sealed))
+                Err(Silence::Sealed.into())
             }
         }
     }
 
-    async fn propose(&self, state: Arc<State>, login: &Login, propose: Propose) -> Judgement {
+    async fn propose(&self, state: Arc<State>, login: &Login, propose: Propose) -> Result<Answer, Interrupted> {
         let method = method_of(propose.command());
         login.checks.lock().skipped += propose.skipped_checks();
         if !self.may_commit(&state, login, propose.command()) {
-            let rejected = self.reject_locally(login, Reason::OverBudget, method).await;
-            return Judgement::Answer(rejected);
+            return Err(Interrupted::RejectedLocally(Reason::OverBudget, method));
         }
         let begun = Instant::now();
         if begun >= login.deadline {
-            return Judgement::silent(Silence::Late);
+            return Err(Silence::Late.into());
         }
         #[cfg(feature = "mutants")]
         if quorate_mutants::is_planted(quorate_mutants::Mutant::ReplyBeforeCommit)
             && let Ok(decided) = quorate_core::decide(&state, state.stamp(), propose.command())
         {
-            let (replica, command, deadline) = (self.replica.clone(), propose.command().clone(), login.deadline);
-            tokio::spawn(async move { propose_until_known(&*replica, &command, deadline).await });
+            let (deps, command, deadline) = (self.deps.clone(), propose.command().clone(), login.deadline);
+            tokio::spawn(async move { deps.propose(&command, deadline).await });
             return settle(propose, &decided.outcome);
         }
-        // While anybody has this state, applying an entry has to copy what it changes.
+        // While anyone has this state, applying an entry has to copy what it changes.
         drop(state);
-        let proposed = propose_until_known(&*self.replica, propose.command(), login.deadline).await;
-        let Proposed { index, outcome } = match proposed {
-            Ok(proposed) => proposed,
-            Err(error) => return Judgement::silent(silence_of(error)),
-        };
+        let Proposed { index, outcome } = self.deps.propose(propose.command(), login.deadline).await?;
         self.local_rejects.commit_time.note(begun.elapsed());
         match outcome {
             Outcome::Verdict { verdict, replayed } => {
-                let is_accept = verdict == Verdict::Accept;
-                if is_accept && !self.knows_what_to_reply(index, replayed, login.deadline).await {
-                    return Judgement::silent(Silence::Late);
+                if verdict == Verdict::Accept {
+                    self.wait_for_reply_rules(index, replayed, login.deadline).await?;
                 }
-                let mut judgement = settle(propose, &outcome);
-                if let Judgement::Answer(answer) = &mut judgement {
-                    answer.method = method;
-                    answer.replayed = replayed;
-                }
-                judgement
+                let mut answer = settle(propose, &outcome)?;
+                answer.method = method;
+                answer.replayed = replayed;
+                Ok(answer)
             }
             Outcome::Refused(Refusal::Stale) | Outcome::Queued { .. } => {
-                match self.replica.wait_applied(index, login.deadline).await {
-                    Ok(()) => settle(propose, &outcome),
-                    Err(_) => Judgement::silent(Silence::Late),
-                }
+                self.deps.replica.wait_applied(index, login.deadline).await?;
+                settle(propose, &outcome)
             }
-            Outcome::Refused(refusal) | Outcome::ChangeRefused { refusal, .. } => Judgement::silent(refused(refusal)),
+            Outcome::Refused(refusal) | Outcome::ChangeRefused { refusal, .. } => Err(refused(refusal).into()),
             Outcome::Done { .. } | Outcome::Node(_) => settle(propose, &outcome),
         }
     }
+}
+
+fn decode_verifier(
+    user: Option<UserId>,
+    opened: Result<Zeroizing<Vec<u8>>, SealError>,
+) -> Result<Arc<PasswordVerifier>, Silence> {
+    let verifier = opened.ok().and_then(|bytes| PasswordVerifier::decode(&bytes).ok());
+    verifier.map(Arc::new).ok_or_else(|| undecryptable_verifier(user))
+}
+
+pub(super) fn undecryptable_verifier(user: Option<UserId>) -> Silence {
+    tracing::error!(
+        ?user,
+        "a password verifier cannot be decrypted with this node's application key"
+    );
+    Silence::Sealed
 }
 
 /// What could not be opened, for the log.
@@ -360,10 +334,10 @@ fn name_of(opening: Opening<'_>) -> String {
 }
 
 /// The end of the conversation after a verdict; it asks for no further steps.
-fn settle(propose: Propose, outcome: &Outcome) -> Judgement {
+fn settle(propose: Propose, outcome: &Outcome) -> Result<Answer, Interrupted> {
     match propose.answer(outcome) {
-        Step::Finish(decision) => finish(decision),
-        Step::JudgeAgain => Judgement::Again,
+        Step::Finish(decision) => Ok(finish(decision)),
+        Step::JudgeAgain => Err(Interrupted::StateChanged),
         Step::CheckPassword(_)
         | Step::MatchCode(_)
         | Step::SendCode(_)
@@ -375,11 +349,11 @@ fn settle(propose: Propose, outcome: &Outcome) -> Judgement {
         | Step::RenewPassword(_)
         | Step::MakeKey(_)
         | Step::EnrolToken(_)
-        | Step::Propose(_) => Judgement::silent(Silence::Refused),
+        | Step::Propose(_) => Ok(Answer::silent(Silence::Refused)),
     }
 }
 
-pub(super) fn finish(decision: login::Decision) -> Judgement {
+fn finish(decision: login::Decision) -> Answer {
     let (decision, method) = match decision {
         login::Decision::Accept => (Decision::Accept, None),
         login::Decision::Reject { reason } => (Decision::Reject(reason), None),
@@ -399,14 +373,7 @@ pub(super) fn finish(decision: login::Decision) -> Judgement {
         }
         login::Decision::Silent => (Decision::Silent(Silence::Refused), None),
     };
-    Judgement::Answer(Answer {
-        decision,
-        method,
-        replayed: false,
-        reply: Reply::default(),
-        keys: None,
-        is_held: false,
-    })
+    Answer::new(decision, method)
 }
 
 const fn method_of(command: &Command) -> Option<Method> {

@@ -1,0 +1,99 @@
+//! The ports of one node, and the operations that most use cases build from them.
+
+use std::sync::Arc;
+
+use data_encoding::BASE64URL_NOPAD;
+use minicbor::{Decode, Encode};
+use quorate_core::{Command, NodeId, Sealed, State, Token};
+use quorate_seal::{Aad, Field, KeyRing, SealError};
+use tokio::time::Instant;
+use zeroize::Zeroizing;
+
+use super::{Clock, Directories, Entropy, Notifier, ProposeError, Proposed, Replica, random, random_id};
+use crate::hash_queue::{HashLane, HashQueue, HashRefused};
+use crate::limits;
+use crate::propose::propose_until_known;
+
+/// The dependencies of a node's use cases, for [`crate::Administrator`] and [`crate::Authenticator`].
+#[derive(Clone)]
+pub struct Deps {
+    pub replica: Arc<dyn Replica>,
+    pub keys: Arc<KeyRing>,
+    pub hashes: Arc<HashQueue>,
+    pub clock: Arc<dyn Clock>,
+    pub entropy: Arc<dyn Entropy>,
+    /// Sends codes to users.
+    pub notifier: Arc<dyn Notifier>,
+    pub directories: Arc<dyn Directories>,
+    /// This node.
+    pub node: NodeId,
+}
+
+impl Deps {
+    pub(crate) fn state(&self) -> Arc<State> {
+        self.replica.state()
+    }
+
+    pub(crate) fn now_ms(&self) -> u64 {
+        self.clock.now_ms()
+    }
+
+    pub(crate) fn random<const N: usize>(&self) -> [u8; N] {
+        random(&*self.entropy)
+    }
+
+    pub(crate) fn random_id(&self) -> u64 {
+        random_id(&*self.entropy)
+    }
+
+    /// See [`propose_until_known`].
+    pub(crate) async fn propose(&self, command: &Command, deadline: Instant) -> Result<Proposed, ProposeError> {
+        propose_until_known(&*self.replica, command, deadline).await
+    }
+
+    /// Proposes a command for as long as an administrative request may take.
+    pub(crate) async fn submit(&self, command: &Command) -> Result<Proposed, ProposeError> {
+        let deadline = Instant::now() + limits::ADMINISTRATION_DEADLINE;
+        self.propose(command, deadline).await
+    }
+
+    /// Seals a value with a new nonce.
+    pub(crate) fn seal(&self, aad: Aad, plain: &[u8]) -> Vec<u8> {
+        self.keys.seal(self.random(), aad, plain)
+    }
+
+    /// Seals a value as text for a cookie, a form or a link.
+    pub(crate) fn seal_text(&self, aad: Aad, content: &impl Encode<()>) -> String {
+        let plain = Zeroizing::new(minicbor::to_vec(content).expect("invariant: writing to memory does not fail"));
+        BASE64URL_NOPAD.encode(&self.seal(aad, &plain))
+    }
+
+    /// Opens what [`Self::seal_text`] has written.
+    pub(crate) fn open_text<T: for<'b> Decode<'b, ()>>(&self, aad: Aad, text: &str) -> Option<T> {
+        let sealed = BASE64URL_NOPAD.decode(text.as_bytes()).ok()?;
+        minicbor::decode(&self.keys.open(aad, &sealed).ok()?).ok()
+    }
+
+    /// Opens a token's secret: its seed, key or address.
+    pub(crate) fn open_token(&self, token: &Token) -> Result<Zeroizing<Vec<u8>>, SealError> {
+        self.keys
+            .open(aad(Field::TokenSecret, token.id.0), token.secret.as_bytes())
+    }
+
+    /// Hashes a password, which must be in normal form, and seals its verifier.
+    pub(crate) async fn seal_password(
+        &self,
+        aad: Aad,
+        password: Zeroizing<Vec<u8>>,
+        lane: HashLane,
+        deadline: Instant,
+    ) -> Result<Sealed, HashRefused> {
+        let verifier = self.hashes.compute(lane, password, self.random(), deadline).await?;
+        Ok(self.seal(aad, &verifier.encode()).into())
+    }
+}
+
+/// Binds a sealed value to one field of one record. The record is 0 for values that belong to none.
+pub(crate) const fn aad(field: Field, record: u64) -> Aad {
+    Aad { field, record }
+}
