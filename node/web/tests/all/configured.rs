@@ -34,12 +34,8 @@ fn kinds() -> Vec<Kind> {
 }
 
 impl Kind {
-    fn all(&self) -> String {
-        format!("/api/v1/{}", self.path)
-    }
-
     fn one(&self, name: &str) -> String {
-        format!("{}/{name}", self.all())
+        format!("{}/{name}", self.path)
     }
 
     fn named(&self, name: &str) -> Value {
@@ -50,16 +46,15 @@ impl Kind {
 }
 
 async fn node() -> Node {
-    let node = Node::start().await;
-    node.must("POST", "/api/v1/upgrade/finalize", None).await;
+    let node = Node::upgraded().await;
     let vpn = json!({"name": "vpn", "factors": [["password"]]});
-    node.must("POST", "/api/v1/applications", Some(vpn)).await;
+    node.post("applications", vpn).await;
     node
 }
 
 #[tokio::test]
 async fn the_table_has_every_kind() {
-    let document = Node::start().await.must("GET", "/api/v1/openapi.json", None).await;
+    let document = Node::start().await.get("openapi.json").await;
     let paths = document["paths"].as_object().unwrap().keys();
     let kinds_with_state = paths.filter(|path| path.ends_with("/enable"));
     let mut served: BTreeSet<&str> = kinds_with_state.filter_map(|path| path.split('/').nth(3)).collect();
@@ -71,13 +66,13 @@ async fn the_table_has_every_kind() {
 async fn every_kind_is_created_listed_changed_disabled_enabled_and_deleted() {
     for kind in kinds() {
         let (node, path) = (node().await, kind.one("first"));
-        let created = node.root("POST", &kind.all(), Some(kind.named("first"))).await;
+        let created = node.root("POST", kind.path, kind.named("first")).await;
         assert_eq!(created.status, 201, "{path}: {}", created.body);
-        let mut expected = node.must("GET", &path, None).await;
+        let mut expected = node.get(&path).await;
         let by_id = kind.one(expected["id"].as_str().unwrap());
-        assert_eq!(node.must("GET", &by_id, None).await, expected);
+        assert_eq!(node.get(&by_id).await, expected);
         for (search, items) in [("IRS", json!([expected])), ("second", json!([]))] {
-            let found = node.must("GET", &format!("{}?search={search}", kind.all()), None).await;
+            let found = node.get(&format!("{}?search={search}", kind.path)).await;
             assert_eq!(found["items"], items, "{path}");
         }
         for (method, suffix, body, difference) in [
@@ -93,8 +88,8 @@ async fn every_kind_is_created_listed_changed_disabled_enabled_and_deleted() {
             }
             assert_eq!(changed, expected, "all other fields keep their value");
         }
-        assert_eq!(node.root("DELETE", &path, None).await.status, 204, "{path}");
-        assert_eq!(node.root("GET", &path, None).await.status, 404, "{path}");
+        assert_eq!(node.status("DELETE", &path, None).await, 204, "{path}");
+        assert_eq!(node.status("GET", &path, None).await, 404, "{path}");
     }
 }
 
@@ -109,11 +104,11 @@ async fn a_preview_of_any_change_changes_nothing() {
             assert_eq!(answer.body["would_lock_out"], 0, "{method} {path}");
             assert_eq!(node.administrator.state().revision(), before, "{method} {path}");
         };
-        preview("POST", kind.all(), Some(kind.named("first"))).await;
-        node.must("POST", &kind.all(), Some(kind.named("first"))).await;
+        preview("POST", kind.path.to_owned(), Some(kind.named("first"))).await;
+        node.post(kind.path, kind.named("first")).await;
         preview("PATCH", path.clone(), Some(kind.change.clone())).await;
         preview("POST", format!("{path}/disable"), None).await;
-        node.must("POST", &format!("{path}/disable"), None).await;
+        node.post(&format!("{path}/disable"), None).await;
         preview("POST", format!("{path}/enable"), None).await;
         preview("DELETE", path, None).await;
     }
@@ -127,34 +122,30 @@ async fn pages_of_one_object_add_up_to_the_whole_list() {
             // Addresses and domains must be unique too.
             let settings = kind.named(name).to_string().replace("a.test", &format!("{name}.test"));
             let settings = settings.replace("192.0.2.", &format!("10.0.{number}."));
-            node.must("POST", &kind.all(), serde_json::from_str(&settings).ok())
-                .await;
+            node.post(kind.path, serde_json::from_str(&settings).ok()).await;
         }
         let (mut items, mut after) = (Vec::new(), Some(String::new()));
         while let Some(cursor) = after {
-            let page = node.must("GET", &format!("{}?limit=1{cursor}", kind.all()), None).await;
+            let page = node.get(&format!("{}?limit=1{cursor}", kind.path)).await;
             items.push(page["items"][0].clone());
             after = page["next"].as_str().map(|next| format!("&after={next}"));
         }
         assert!(items.len() >= 3, "{}", kind.path);
-        assert_eq!(node.must("GET", &kind.all(), None).await["items"], json!(items));
+        assert_eq!(node.get(kind.path).await["items"], json!(items));
     }
 }
 
 #[tokio::test]
 async fn a_patch_changes_single_settings_of_a_gateway() {
-    let (node, path) = (node().await, "/api/v1/gateways/screen");
+    let (node, path) = (node().await, "gateways/screen");
     let settings = json!({"kind": "console", "retries": 2, "rate": {"messages": 5, "per_s": 60}});
     let gateway = json!({"name": "screen", "channels": ["sms"], "settings": settings});
-    node.must("POST", "/api/v1/gateways", Some(gateway)).await;
+    node.post("gateways", gateway).await;
     let patch = json!({"settings_patch": {"retries": null, "rate": {"messages": 9}}});
     assert_eq!(
-        node.must("PATCH", path, Some(patch)).await["settings"],
+        node.patch(path, patch).await["settings"],
         json!({"kind": "console", "rate": {"messages": 9, "per_s": 60}})
     );
     let both = json!({"settings": settings, "settings_patch": {}});
-    assert_eq!(
-        node.root("PATCH", path, Some(both)).await.wrong_fields(),
-        ["settings_patch"]
-    );
+    assert_eq!(node.wrong_fields("PATCH", path, both).await, ["settings_patch"]);
 }

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use crate::support::{NOW_MS, Node, request, stranger};
+use crate::support::{NOW_MS, Node, column};
 use quorate_api::ProblemKind;
 use quorate_app::Replica;
 use quorate_core::command::{ConsumeCode, TrustDevice};
@@ -17,10 +17,7 @@ use tokio::time::Instant;
 /// Alice logs in with a code from a browser and has it remembered.
 async fn trust(node: &Node, number: u64) {
     let state = node.replica.state();
-    let alice = state
-        .users_after(None)
-        .find(|user| &*user.name.name == "alice")
-        .unwrap();
+    let alice = node.administrator.users.find_user("alice").unwrap();
     let token = state.tokens_of(alice.id).next().unwrap();
     let client = state.clients().next().unwrap();
     let application = state.application(client.application).unwrap();
@@ -52,36 +49,27 @@ async fn trust(node: &Node, number: u64) {
         login: None,
         browser: Some(Browser::default()),
     };
-    let accepted = propose(
-        node,
-        &Command::ConsumeCode(ConsumeCode {
-            judged,
-            codes: Box::new([CodeProof {
-                token: token.id,
-                revision: token.revision,
-                used: Use::Counter(otp::timestep(NOW_MS, 30) - 2 + number),
-            }]),
-        }),
-    )
-    .await;
+    let codes = Box::new([CodeProof {
+        token: token.id,
+        revision: token.revision,
+        used: Use::Counter(otp::timestep(NOW_MS, 30) - 2 + number),
+    }]);
+    let accepted = propose(node, &Command::ConsumeCode(ConsumeCode { judged, codes })).await;
     let verdict = Outcome::Verdict {
         verdict: Verdict::Accept,
         replayed: false,
     };
     assert_eq!(accepted, verdict);
-    let trusted = propose(
-        node,
-        &Command::TrustDevice(TrustDevice {
-            request: Fingerprint([number as u8; 16]),
-            login,
-            device: DeviceId(number),
-            digest: DeviceDigest([number as u8; 32]),
-            name: format!("browser {number}").into(),
-            former: None,
-            node: NodeId(1),
-        }),
-    )
-    .await;
+    let command = Command::TrustDevice(TrustDevice {
+        request: Fingerprint([number as u8; 16]),
+        login,
+        device: DeviceId(number),
+        digest: DeviceDigest([number as u8; 32]),
+        name: format!("browser {number}").into(),
+        former: None,
+        node: NodeId(1),
+    });
+    let trusted = propose(node, &command).await;
     assert!(matches!(trusted, Outcome::Done { .. }), "{trusted:?}");
 }
 
@@ -93,12 +81,11 @@ async fn propose(node: &Node, command: &Command) -> Outcome {
 async fn with_alice() -> Node {
     let node = Node::start().await;
     let application = json!({"name": "portal", "factors": [["totp"]]});
-    node.must("POST", "/api/v1/applications", Some(application)).await;
+    node.post("applications", application).await;
     let client = json!({"name": "page", "networks": ["192.0.2.1"], "application": "portal"});
-    node.must("POST", "/api/v1/clients", Some(client)).await;
-    node.must("POST", "/api/v1/users", Some(json!({"name": "alice"}))).await;
-    node.must("POST", "/api/v1/users/alice/tokens", Some(json!({"verified": true})))
-        .await;
+    node.post("clients", client).await;
+    node.post("users", json!({"name": "alice"})).await;
+    node.post("users/alice/tokens", json!({"verified": true})).await;
     node
 }
 
@@ -108,50 +95,43 @@ async fn devices_are_listed_and_revoked() {
     for number in 1..=3 {
         trust(&node, number).await;
     }
-    let listed = node.must("GET", "/api/v1/users/alice/devices", None).await;
-    let devices = listed["items"].as_array().unwrap();
-    let names: Vec<_> = devices.iter().map(|device| device["name"].as_str().unwrap()).collect();
-    assert_eq!(names, ["browser 1", "browser 2", "browser 3"]);
-    let first = &devices[0];
+    let listed = node.get("users/alice/devices").await;
+    assert_eq!(
+        column(&listed["items"], "name"),
+        ["browser 1", "browser 2", "browser 3"]
+    );
+    let first = &listed["items"][0];
     assert_eq!(first["id"], "b-0000000000000001");
     let lasts_ms = first["expires_ms"].as_u64().unwrap() - first["trusted_ms"].as_u64().unwrap();
     assert_eq!((lasts_ms, &first["suspended"]), (30 * 86_400_000, &json!(false)));
     assert_eq!(first.get("used_ms"), None);
     assert!(!listed.to_string().contains("0101"), "no digest: {listed}");
-    let page = node.must("GET", "/api/v1/users/alice/devices?limit=1", None).await;
+    let page = node.get("users/alice/devices?limit=1").await;
     let next = page["next"].as_str().unwrap();
-    let path = format!("/api/v1/users/alice/devices?limit=1&after={next}");
-    assert_eq!(node.must("GET", &path, None).await["items"][0]["name"], "browser 2");
+    let path = format!("users/alice/devices?limit=1&after={next}");
+    assert_eq!(node.get(&path).await["items"][0]["name"], "browser 2");
 
     // A changed rule applies at once.
     let rule = json!({"trust_ms": 3_600_000, "may_trust": false});
-    node.must("PATCH", "/api/v1/roles/user", Some(rule)).await;
-    let now = node.must("GET", "/api/v1/users/alice/devices", None).await;
+    node.patch("roles/user", rule).await;
+    let now = node.get("users/alice/devices").await;
     assert_eq!(now["items"][0]["suspended"], true);
     let ends = now["items"][0]["expires_ms"].as_u64().unwrap() - first["trusted_ms"].as_u64().unwrap();
     assert_eq!(ends, 3_600_000);
 
-    node.must("DELETE", "/api/v1/devices/b-0000000000000001", None).await;
-    let again = node.root("DELETE", "/api/v1/devices/b-0000000000000001", None).await;
-    assert_eq!(
-        (again.status.as_u16(), again.problem().kind),
-        (404, ProblemKind::NotFound)
-    );
-    assert_eq!(node.root("DELETE", "/api/v1/devices/nonsense", None).await.status, 404);
-    let left = node.must("GET", "/api/v1/users/alice/devices", None).await;
+    node.must("DELETE", "devices/b-0000000000000001", None).await;
+    let again = node.root("DELETE", "devices/b-0000000000000001", None).await;
+    again.assert_problem(404, ProblemKind::NotFound);
+    assert_eq!(node.status("DELETE", "devices/nonsense", None).await, 404);
+    let left = node.get("users/alice/devices").await;
     assert_eq!(left["items"].as_array().unwrap().len(), 2);
-    node.must("DELETE", "/api/v1/users/alice/devices", None).await;
-    let none = node.must("GET", "/api/v1/users/alice/devices", None).await;
+    node.must("DELETE", "users/alice/devices", None).await;
+    let none = node.get("users/alice/devices").await;
     assert_eq!(none["items"], json!([]));
 
-    let audit = node.must("GET", "/api/v1/audit?user=alice", None).await;
-    let kinds: Vec<_> = audit["items"]
-        .as_array()
-        .unwrap()
-        .iter()
-        .map(|record| record["kind"].as_str().unwrap())
-        .filter(|kind| kind.contains("device"))
-        .collect();
+    let audit = node.get("audit?user=alice").await;
+    let mut kinds = column(&audit["items"], "kind");
+    kinds.retain(|kind| kind.as_str().unwrap().contains("device"));
     let expected = [
         "trust_device",
         "trust_device",
@@ -168,22 +148,13 @@ async fn helpdesk_agents_revoke_devices_of_whom_they_reach() {
     trust(&node, 1).await;
     trust(&node, 2).await;
     let helpdesk = node.bearer_of(Role::Helpdesk).await;
-    let ask = |method: &'static str, path: &'static str| {
-        let mut request = request(method, path, None);
-        let header = format!("Bearer {}", helpdesk.expose()).parse().unwrap();
-        request.headers_mut().insert("authorization", header);
-        node.send(request, stranger())
-    };
-    assert_eq!(ask("GET", "/api/v1/users/alice/devices").await.status, 200);
-    assert_eq!(ask("DELETE", "/api/v1/devices/b-0000000000000001").await.status, 204);
+    let ask = async |method: &str, path: &str| node.with_token(&helpdesk, method, path, None).await;
+    assert_eq!(ask("GET", "users/alice/devices").await.status, 200);
+    assert_eq!(ask("DELETE", "devices/b-0000000000000001").await.status, 204);
     // Alice now has a higher role than the helpdesk, and her former devices are no longer trusted.
-    node.must(
-        "PATCH",
-        "/api/v1/users/alice/access",
-        Some(json!({"role": "admin", "mfa": "exempt"})),
-    )
-    .await;
-    let listed = ask("GET", "/api/v1/users/alice/devices").await;
+    node.patch("users/alice/access", json!({"role": "admin", "mfa": "exempt"}))
+        .await;
+    let listed = ask("GET", "users/alice/devices").await;
     assert_eq!(listed.body["items"], json!([]));
-    assert_eq!(ask("DELETE", "/api/v1/users/alice/devices").await.status, 403);
+    assert_eq!(ask("DELETE", "users/alice/devices").await.status, 403);
 }

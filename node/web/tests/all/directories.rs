@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 
 use crate::support::Node;
 
-const OFFICE: &str = "/api/v1/directories/office";
+const OFFICE: &str = "directories/office";
 
 /// The directory's settings without the password, with these changes.
 fn settings(changes: &Value) -> Value {
@@ -20,14 +20,14 @@ async fn office() -> Node {
     let node = Node::start().await;
     let mut office = settings(&json!({"account_password": "stored"}));
     office["name"] = "office".into();
-    node.must("POST", "/api/v1/directories", Some(office)).await;
+    node.post("directories", office).await;
     node
 }
 
 #[tokio::test]
 async fn an_admin_enters_the_password_again_for_a_new_destination() {
     let node = office().await;
-    node.must("POST", "/api/v1/upgrade/finalize", None).await;
+    node.finalize_upgrade().await;
     let admin = node.bearer().await;
     for (setting, value) in [
         ("controllers", json!(["ldaps://a.test", "ldaps://c.test"])),
@@ -58,12 +58,12 @@ async fn the_password_is_kept_before_the_level_rises_and_for_super_admins() {
     let moved = |host: &str| settings(&json!({"controllers": [format!("ldaps://{host}.test")]}));
     let (admin, super_admin) = (node.bearer().await, node.bearer_of(Role::SuperAdmin).await);
     assert_eq!(node.with_token(&admin, "PATCH", OFFICE, moved("c")).await.status, 200);
-    node.must("POST", "/api/v1/upgrade/finalize", None).await;
+    node.finalize_upgrade().await;
     assert_eq!(
         node.with_token(&super_admin, "PATCH", OFFICE, moved("d")).await.status,
         200
     );
-    node.must("PATCH", OFFICE, Some(moved("e"))).await;
+    node.patch(OFFICE, moved("e")).await;
     let directory = node.administrator.configured.find::<DirectoryId>("office").unwrap();
     let stored = node.administrator.configured.directory_settings(&directory).unwrap();
     assert_eq!(
@@ -75,13 +75,13 @@ async fn the_password_is_kept_before_the_level_rises_and_for_super_admins() {
 #[tokio::test]
 async fn a_patch_keeps_the_other_settings_and_guards_the_password() {
     let node = office().await;
-    node.must("POST", "/api/v1/upgrade/finalize", None).await;
+    node.finalize_upgrade().await;
     let admin = node.bearer().await;
     let patch = async |patch: Value| {
         let change = json!({"settings_patch": patch});
         node.with_token(&admin, "PATCH", OFFICE, change).await
     };
-    let mut expected = node.must("GET", OFFICE, None).await["settings"].clone();
+    let mut expected = node.get(OFFICE).await["settings"].clone();
     expected["base"] = "o=b".into();
     assert_eq!(patch(json!({"base": "o=b"})).await.body["settings"], expected);
     for (field, wrong) in [

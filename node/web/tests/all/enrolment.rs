@@ -5,29 +5,23 @@ use serde_json::{Value, json};
 
 use crate::support::Node;
 
-const POLICY: &str = "/api/v1/policy";
-
-async fn node() -> Node {
-    let node = Node::start().await;
-    node.must("POST", "/api/v1/upgrade/finalize", None).await;
-    node
-}
+const POLICY: &str = "policy";
 
 /// Creates a portal with these settings, and returns its application.
 async fn portal(node: &Node, name: &str, mut settings: Value) -> Value {
     settings["name"] = name.into();
     settings["url"] = format!("https://{name}.test").into();
-    let portal = node.must("POST", "/api/v1/portals", Some(settings)).await;
-    let path = format!("/api/v1/applications/{}", portal["application"].as_str().unwrap());
-    node.must("GET", &path, None).await
+    let portal = node.post("portals", settings).await;
+    let path = format!("applications/{}", portal["application"].as_str().unwrap());
+    node.get(&path).await
 }
 
 #[tokio::test]
 async fn new_settings_need_the_level_and_survive_changes_that_omit_them() {
     let node = Node::start().await;
     let application = json!({"name": "vpn", "factors": [["password"], ["code"]]});
-    node.must("POST", "/api/v1/applications", Some(application)).await;
-    let vpn = "/api/v1/applications/vpn";
+    node.post("applications", application).await;
+    let vpn = "applications/vpn";
     let settings = [
         (POLICY, "password_enrolment", json!(false), json!({"lock_ms": 60_000})),
         (POLICY, "address_wait_ms", json!(60_000), json!({"lock_ms": 90_000})),
@@ -40,37 +34,34 @@ async fn new_settings_need_the_level_and_survive_changes_that_omit_them() {
         ),
     ];
     for (path, field, value, _) in &settings {
-        let refused = node.root("PATCH", path, Some(json!({*field: value}))).await;
+        let refused = node.root("PATCH", path, json!({*field: value})).await;
         assert!(
             refused.problem().detail.unwrap().contains("newer cluster level"),
             "{field}"
         );
     }
-    node.must("POST", "/api/v1/upgrade/finalize", None).await;
+    node.finalize_upgrade().await;
     for (path, field, value, other) in settings {
-        node.must("PATCH", path, Some(json!({field: value}))).await;
-        assert_eq!(node.must("PATCH", path, Some(other)).await[field], value);
+        node.patch(path, json!({field: value})).await;
+        assert_eq!(node.patch(path, other).await[field], value);
     }
-    let policy = node.must("PATCH", POLICY, Some(json!({"address_wait_ms": 0}))).await;
+    let policy = node.patch(POLICY, json!({"address_wait_ms": 0})).await;
     assert!(policy.get("address_wait_ms").is_none());
 }
 
 #[tokio::test]
 async fn a_new_portal_copies_the_strictest_one_unless_the_policy_allows_passwords() {
-    let node = node().await;
+    let node = Node::upgraded().await;
     for name in ["first", "second"] {
         assert_eq!(portal(&node, name, json!({})).await["factors"], json!([["password"]]));
     }
     let strict = json!({"name": "strict", "factors": [["password"], ["totp"]], "enrolment": "registration_code"});
-    node.must("POST", "/api/v1/applications", Some(strict.clone())).await;
+    node.post("applications", strict.clone()).await;
     portal(&node, "invited", json!({"application": "strict"})).await;
     let copy = portal(&node, "login", json!({})).await;
-    assert_eq!(
-        (&copy["factors"], &copy["enrolment"]),
-        (&strict["factors"], &strict["enrolment"])
-    );
-    node.must("PATCH", POLICY, Some(json!({"password_enrolment": true})))
-        .await;
+    assert_eq!(copy["factors"], strict["factors"]);
+    assert_eq!(copy["enrolment"], strict["enrolment"]);
+    node.patch(POLICY, json!({"password_enrolment": true})).await;
     assert_eq!(portal(&node, "open", json!({})).await["factors"], json!([["password"]]));
 }
 
@@ -86,15 +77,11 @@ async fn a_new_portal_requires_an_invitation_beside_a_restricted_one() {
             json!({"name": "guests", "when": {"client": "staff"}, "refuse": true}),
         ),
     ] {
-        let node = node().await;
-        node.must(
-            "POST",
-            "/api/v1/geo-profiles",
-            Some(json!({"name": "home", "allow": ["ch"]})),
-        )
-        .await;
+        let node = Node::upgraded().await;
+        node.post("geo-profiles", json!({"name": "home", "allow": ["ch"]}))
+            .await;
         portal(&node, "staff", json!({})).await;
-        node.must(method, &format!("/api/v1/{path}"), Some(restriction)).await;
+        node.must(method, path, restriction).await;
         assert_eq!(
             portal(&node, "login", json!({})).await["enrolment"],
             "registration_code",
@@ -105,9 +92,9 @@ async fn a_new_portal_requires_an_invitation_beside_a_restricted_one() {
 
 #[tokio::test]
 async fn only_an_admin_allows_enrolment() {
-    let node = node().await;
-    node.must("POST", "/api/v1/users", Some(json!({"name": "alice"}))).await;
-    let path = "/api/v1/users/alice/allow-enrolment";
+    let node = Node::upgraded().await;
+    node.post("users", json!({"name": "alice"})).await;
+    let path = "users/alice/allow-enrolment";
     for (role, status) in [(Role::Helpdesk, 403), (Role::Admin, 200)] {
         let bearer = node.bearer_of(role).await;
         assert_eq!(node.with_token(&bearer, "POST", path, Value::Null).await.status, status);
@@ -116,10 +103,9 @@ async fn only_an_admin_allows_enrolment() {
 
 #[tokio::test]
 async fn an_admin_is_told_who_can_change_what_protects_super_admins() {
-    let node = node().await;
-    node.must("POST", "/api/v1/reset-profiles", Some(json!({"name": "staff"})))
-        .await;
-    let (admin, path) = (node.bearer().await, "/api/v1/applications/password-reset");
+    let node = Node::upgraded().await;
+    node.post("reset-profiles", json!({"name": "staff"})).await;
+    let (admin, path) = (node.bearer().await, "applications/password-reset");
     let refused = node
         .with_token(&admin, "PATCH", path, json!({"own": {"lock_ms": 60_000}}))
         .await;

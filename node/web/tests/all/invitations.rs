@@ -6,31 +6,27 @@ use crate::support::Node;
 
 #[tokio::test]
 async fn only_those_who_are_meant_are_invited() {
-    let node = Node::start().await;
-    node.must("POST", "/api/v1/upgrade/finalize", None).await;
-    let path = "/api/v1/invitations";
+    let node = Node::upgraded().await;
+    let path = "invitations";
     for name in ["alice", "bob"] {
-        node.must("POST", "/api/v1/users", Some(json!({"name": name}))).await;
+        node.post("users", json!({"name": name})).await;
     }
-    node.must("PATCH", "/api/v1/users/alice", Some(json!({"groups": ["sales"]})))
-        .await;
+    node.patch("users/alice", json!({"groups": ["sales"]})).await;
     for unclear in [
         json!({}),
         json!({"users": []}),
         json!({"group": "sales", "everybody": true}),
     ] {
         assert_eq!(
-            node.root("POST", path, Some(unclear)).await.problem().errors[0].field,
+            node.root("POST", path, unclear).await.problem().errors[0].field,
             "users"
         );
     }
-    let tried = node
-        .must("POST", path, Some(json!({"users": ["bob"], "dry_run": true})))
-        .await;
+    let tried = node.post(path, json!({"users": ["bob"], "dry_run": true})).await;
     assert_eq!(tried, json!({"items": [{"user": "bob", "result": "no_address"}]}));
-    let invited = node.must("POST", path, Some(json!({"group": "Sales"}))).await;
+    let invited = node.post(path, json!({"group": "Sales"})).await;
     assert_eq!(invited["items"][0]["code"].as_str().unwrap().len(), 8);
-    let awaited = node.must("GET", path, None).await;
+    let awaited = node.get(path).await;
     assert_eq!(awaited["items"].as_array().unwrap().len(), 1);
     assert_eq!(awaited["items"][0]["user"], "alice");
 }

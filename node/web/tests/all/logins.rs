@@ -1,7 +1,7 @@
 //! Logins of applications through the real router: authorisation, formats, and requests without a valid token.
 
-use crate::support::{Answer, NOW_MS, Node, request, stranger};
-use quorate_api::ProblemKind;
+use crate::support::{Answer, NOW_MS, Node};
+use quorate_api::{Confidential, ProblemKind};
 use quorate_core::{OtpAlgorithm, otp};
 use quorate_web::limits::{UNAUTHORIZED_BURST, UNAUTHORIZED_DELAY};
 use serde_json::{Value, json};
@@ -12,26 +12,22 @@ const SEED: &[u8] = b"12345678901234567890";
 const PASSWORD: &str = "Correct horse, 9 battery staples";
 
 /// Creates a client whose users have a password and a code; returns its API token.
-async fn shop() -> (Node, String) {
+async fn shop() -> (Node, Confidential) {
     let node = Node::start().await;
     let application = json!({"name": "web", "factors": [["password"], ["totp"]]});
-    node.must("POST", "/api/v1/applications", Some(application)).await;
+    node.post("applications", application).await;
     let client = json!({"name": "shop", "api": true, "application": "web"});
-    let made = node.must("POST", "/api/v1/clients", Some(client)).await;
+    let made = node.post("clients", client).await;
     assert_eq!((&made["client"]["api"], made.get("secret")), (&json!(true), None));
     let alice = json!({"name": "alice", "password": PASSWORD});
-    node.must("POST", "/api/v1/users", Some(alice)).await;
+    node.post("users", alice).await;
     let seed = data_encoding::BASE32_NOPAD.encode(SEED);
     let token = json!({"secret_base32": seed, "verified": true});
-    node.must("POST", "/api/v1/users/alice/tokens", Some(token)).await;
+    node.post("users/alice/tokens", token).await;
     let token = json!({"name": "shop", "client": "shop"});
-    let made = node.must("POST", "/api/v1/api-tokens", Some(token)).await;
-    assert_eq!(
-        made["api_token"]["client"],
-        node.must("GET", "/api/v1/clients/shop", None).await["id"]
-    );
-    let bearer = made["bearer"].as_str().unwrap().to_owned();
-    (node, bearer)
+    let made = node.post("api-tokens", token).await;
+    assert_eq!(made["api_token"]["client"], node.get("clients/shop").await["id"]);
+    (node, Confidential::new(made["bearer"].as_str().unwrap()))
 }
 
 fn code(ahead: u64) -> String {
@@ -39,25 +35,16 @@ fn code(ahead: u64) -> String {
     otp::code_text(otp::hotp(OtpAlgorithm::Sha1, SEED, step, 6), 6)
 }
 
-async fn ask(node: &Node, bearer: &str, method: &str, path: &str, body: Option<Value>) -> Answer {
-    let mut request = request(method, path, body);
-    let header = format!("Bearer {bearer}").parse().unwrap();
-    request.headers_mut().insert("authorization", header);
-    node.send(request, stranger()).await
-}
-
-async fn judge(node: &Node, bearer: &str, login: Value) -> Answer {
-    ask(node, bearer, "POST", "/api/v1/logins", Some(login)).await
+async fn judge(node: &Node, bearer: &Confidential, login: Value) -> Answer {
+    node.with_token(bearer, "POST", "logins", login).await
 }
 
 #[tokio::test]
 async fn a_login_is_challenged_accepted_and_rejected_without_a_reason() {
     let (node, shop) = shop().await;
     let challenge = judge(&node, &shop, json!({"user": "alice", "typed": PASSWORD})).await;
-    assert_eq!(
-        (challenge.status.as_u16(), &challenge.body["result"]),
-        (200, &json!("challenge"))
-    );
+    assert_eq!(challenge.status, 200);
+    assert_eq!(challenge.body["result"], "challenge");
     assert!(challenge.body["message"].is_string(), "{}", challenge.body);
     let answer = json!({"user": "alice", "typed": code(0), "state": challenge.body["state"]});
     assert_eq!(judge(&node, &shop, answer).await.body, json!({"result": "accepted"}));
@@ -72,11 +59,11 @@ async fn a_login_is_challenged_accepted_and_rejected_without_a_reason() {
 #[tokio::test]
 async fn somebody_without_a_token_is_led_to_the_portal() {
     let (node, shop) = shop().await;
-    node.must("POST", "/api/v1/upgrade/finalize", None).await;
+    node.finalize_upgrade().await;
     let portal = json!({"name": "door", "url": "https://door.test"});
-    node.must("POST", "/api/v1/portals", Some(portal)).await;
+    node.post("portals", portal).await;
     let bob = json!({"name": "bob", "password": PASSWORD});
-    node.must("POST", "/api/v1/users", Some(bob)).await;
+    node.post("users", bob).await;
     let challenge = judge(&node, &shop, json!({"user": "bob", "typed": PASSWORD})).await;
     let message = challenge.body["message"].as_str().unwrap();
     assert!(message.contains(" https://door.test/welcome/"), "{message}");
@@ -94,7 +81,7 @@ async fn a_browser_is_remembered_and_its_secret_stands_for_the_code() {
     let browser = json!({"device": accepted["device"]["secret"]});
     let known = json!({"user": "alice", "typed": PASSWORD, "browser": browser});
     assert_eq!(judge(&node, &shop, known).await.body, json!({"result": "accepted"}));
-    let listed = node.must("GET", "/api/v1/users/alice/devices", None).await;
+    let listed = node.get("users/alice/devices").await;
     assert_eq!(listed["items"][0]["name"], "Firefox on Linux");
 }
 
@@ -102,38 +89,30 @@ async fn a_browser_is_remembered_and_its_secret_stands_for_the_code() {
 async fn the_token_of_a_client_judges_logins_and_nobody_elses_does() {
     let (node, shop) = shop().await;
     for (method, path) in [
-        ("GET", "/api/v1/users"),
-        ("POST", "/api/v1/api-tokens"),
-        ("GET", "/api/v1/cluster"),
-        ("POST", "/api/v1/users/alice/own-password"),
+        ("GET", "users"),
+        ("POST", "api-tokens"),
+        ("GET", "cluster"),
+        ("POST", "users/alice/own-password"),
     ] {
-        let refused = ask(&node, &shop, method, path, None).await;
-        assert_eq!(
-            (refused.status.as_u16(), refused.problem().kind),
-            (403, ProblemKind::Forbidden)
-        );
+        let refused = node.with_token(&shop, method, path, None).await;
+        refused.assert_problem(403, ProblemKind::Forbidden);
     }
     let administrator = node.bearer_of(quorate_core::Role::SuperAdmin).await;
     let login = json!({"user": "alice", "typed": PASSWORD});
-    let refused = judge(&node, administrator.expose(), login.clone()).await;
+    let refused = judge(&node, &administrator, login.clone()).await;
     assert_eq!(refused.problem().permission.as_deref(), Some("judge_logins"));
-    let root = node.root("POST", "/api/v1/logins", Some(login)).await;
+    let root = node.root("POST", "logins", login).await;
     assert_eq!(root.status, 403);
 
-    let in_use = node.root("DELETE", "/api/v1/clients/shop", None).await;
+    let in_use = node.root("DELETE", "clients/shop", None).await;
     assert_eq!(in_use.problem().kind, ProblemKind::Conflict);
-    let secret = node.root("PUT", "/api/v1/clients/shop/secret", Some(json!({}))).await;
+    let secret = node.root("PUT", "clients/shop/secret", json!({})).await;
     assert_eq!(secret.wrong_fields(), ["secret"]);
     for wrong in [
         json!({"name": "x"}),
         json!({"name": "x", "role": "admin", "client": "shop"}),
     ] {
-        assert_eq!(
-            node.root("POST", "/api/v1/api-tokens", Some(wrong))
-                .await
-                .wrong_fields(),
-            ["role"]
-        );
+        assert_eq!(node.wrong_fields("POST", "api-tokens", wrong).await, ["role"]);
     }
 }
 
@@ -142,10 +121,7 @@ async fn without_a_quorum_another_node_is_to_be_asked() {
     let (node, shop) = shop().await;
     node.replica.alone.store(true, Ordering::SeqCst);
     let silent = judge(&node, &shop, json!({"user": "alice", "typed": PASSWORD})).await;
-    assert_eq!(
-        (silent.status.as_u16(), silent.problem().kind),
-        (503, ProblemKind::NoVerdict)
-    );
+    silent.assert_problem(503, ProblemKind::NoVerdict);
     assert_eq!(silent.headers["retry-after"], "1");
 }
 
@@ -159,11 +135,9 @@ async fn strangers_are_answered_alike_and_after_a_while_slowly_and_nobody_else_i
     let mut said = Vec::new();
     for number in 0..=UNAUTHORIZED_BURST {
         let bearer = if number % 2 == 0 { "nonsense" } else { &*wrong };
-        let refused = ask(&node, bearer, "GET", "/api/v1/users", None).await;
-        assert_eq!(
-            (refused.status.as_u16(), &refused.headers["www-authenticate"]),
-            (401, &"Bearer realm=\"quorate\"".parse().unwrap())
-        );
+        let refused = node.with_token(&bearer.into(), "GET", "users", None).await;
+        assert_eq!(refused.status, 401);
+        assert_eq!(refused.headers["www-authenticate"], "Bearer realm=\"quorate\"");
         said.push(refused.problem().title);
         let held_back = first.elapsed() >= UNAUTHORIZED_DELAY;
         assert_eq!(held_back, number == UNAUTHORIZED_BURST, "response {number}");
@@ -171,21 +145,13 @@ async fn strangers_are_answered_alike_and_after_a_while_slowly_and_nobody_else_i
     said.dedup();
     assert_eq!(said.len(), 1, "{said:?}");
     let before = Instant::now();
-    assert_eq!(
-        ask(&node, known.expose(), "GET", "/api/v1/users", None).await.status,
-        200
-    );
+    assert_eq!(node.with_token(&known, "GET", "users", None).await.status, 200);
     assert!(
         before.elapsed() < UNAUTHORIZED_DELAY,
         "requests with a valid token are not delayed"
     );
-    let metrics = node
-        .root("GET", "/metrics", None)
-        .await
-        .body
-        .as_str()
-        .unwrap()
-        .to_owned();
+    let metrics = node.get("/metrics").await;
+    let metrics = metrics.as_str().unwrap();
     for line in [
         format!("quorate_http_unauthorized_total{{held_back=\"no\"}} {UNAUTHORIZED_BURST}"),
         "quorate_http_unauthorized_total{held_back=\"yes\"} 1".to_owned(),
@@ -198,7 +164,7 @@ async fn strangers_are_answered_alike_and_after_a_while_slowly_and_nobody_else_i
 async fn a_passkey_needs_the_origin_of_a_portal_and_an_answer_that_can_be_read() {
     let (node, shop) = shop().await;
     let origin = json!({"origin": "https://shop.example.org"});
-    let refused = ask(&node, &shop, "POST", "/api/v1/logins/passkey-options", Some(origin)).await;
+    let refused = node.with_token(&shop, "POST", "logins/passkey-options", origin).await;
     assert_eq!(refused.wrong_fields(), ["origin"]);
     let login = json!({"user": "", "typed": "", "passkey": {"ceremony": "", "credential": "{}"}});
     assert_eq!(judge(&node, &shop, login).await.wrong_fields(), ["passkey.credential"]);
@@ -207,19 +173,19 @@ async fn a_passkey_needs_the_origin_of_a_portal_and_an_answer_that_can_be_read()
 #[tokio::test]
 async fn the_lock_of_pages_without_a_password_is_shown_and_unlocked() {
     let (node, shop) = shop().await;
-    node.must("POST", "/api/v1/upgrade/finalize", None).await;
+    node.finalize_upgrade().await;
     let portal = json!({"name": "door", "url": "https://door.test"});
-    node.must("POST", "/api/v1/portals", Some(portal)).await;
+    node.post("portals", portal).await;
     let page = json!({"return_urls": ["https://shop.test/back"]});
-    node.must("PATCH", "/api/v1/clients/shop", Some(page)).await;
+    node.patch("clients/shop", page).await;
     let code_only = json!({"factors": [["totp"]]});
-    node.must("PATCH", "/api/v1/applications/web", Some(code_only)).await;
+    node.patch("applications/web", code_only).await;
     for wrong in 100..105 {
         judge(&node, &shop, json!({"user": "alice", "typed": code(wrong)})).await;
     }
-    let alice = node.must("GET", "/api/v1/users/alice", None).await;
+    let alice = node.get("users/alice").await;
     assert!(alice["passwordless_locked_until_ms"].is_u64(), "{alice}");
     assert!(alice["locked_until_ms"].is_null());
-    let alice = node.must("POST", "/api/v1/users/alice/unlock", None).await;
+    let alice = node.post("users/alice/unlock", None).await;
     assert!(alice["passwordless_locked_until_ms"].is_null());
 }

@@ -2,27 +2,15 @@
 
 use serde_json::{Value, json};
 
-use crate::support::Node;
-
-async fn node() -> Node {
-    let node = Node::start().await;
-    node.must("POST", "/api/v1/upgrade/finalize", None).await;
-    node
-}
+use crate::support::{Node, column};
 
 async fn names(node: &Node, kind: &str) -> Vec<Value> {
-    let list = node.must("GET", &format!("/api/v1/{kind}"), None).await;
-    list["items"]
-        .as_array()
-        .unwrap()
-        .iter()
-        .map(|one| one["name"].clone())
-        .collect()
+    column(&node.get(kind).await["items"], "name")
 }
 
 #[tokio::test]
 async fn portals_and_profiles_live_through_every_endpoint() {
-    let node = node().await;
+    let node = Node::upgraded().await;
     let kinds = [
         ("geo-profiles", json!({"name": "a", "allow": ["ch"]})),
         (
@@ -35,60 +23,41 @@ async fn portals_and_profiles_live_through_every_endpoint() {
         ),
     ];
     for (kind, body) in kinds.clone() {
-        let path = format!("/api/v1/{kind}");
-        node.must("POST", &path, Some(body)).await;
-        assert_eq!(
-            node.must("POST", &format!("{path}/a/disable"), None).await["enabled"],
-            false
-        );
-        assert_eq!(
-            node.must("POST", &format!("{path}/a/enable"), None).await["enabled"],
-            true
-        );
-        node.must("PATCH", &format!("{path}/a"), Some(json!({"name": "b"})))
-            .await;
+        node.post(kind, body).await;
+        assert_eq!(node.post(&format!("{kind}/a/disable"), None).await["enabled"], false);
+        assert_eq!(node.post(&format!("{kind}/a/enable"), None).await["enabled"], true);
+        node.patch(&format!("{kind}/a"), json!({"name": "b"})).await;
         assert_eq!(names(&node, kind).await, ["b"]);
     }
-    assert_eq!(
-        node.must("GET", "/api/v1/portals/b", None).await["url"],
-        "https://a.test"
-    );
-    let tested = node.must(
-        "POST",
-        "/api/v1/geo-profiles/b/test",
-        Some(json!({"address": "129.132.0.1"})),
-    );
+    assert_eq!(node.get("portals/b").await["url"], "https://a.test");
+    let tested = node.post("geo-profiles/b/test", json!({"address": "129.132.0.1"}));
     assert_eq!(tested.await, json!({"allowed": true, "place": "CH", "area": "CH"}));
     for used in ["geo-profiles/b", "syslog-profiles/b", "clients/a", "applications/a"] {
-        assert_eq!(node.root("DELETE", &format!("/api/v1/{used}"), None).await.status, 409);
+        assert_eq!(node.status("DELETE", used, None).await, 409);
     }
     for (kind, _) in kinds.iter().rev() {
-        node.must("DELETE", &format!("/api/v1/{kind}/b"), None).await;
+        node.must("DELETE", &format!("{kind}/b"), None).await;
     }
     assert!(names(&node, "clients").await.is_empty() && names(&node, "applications").await.is_empty());
 }
 
 #[tokio::test]
 async fn an_application_of_the_same_name_is_neither_taken_nor_deleted() {
-    let node = node().await;
+    let node = Node::upgraded().await;
     let own = json!({"name": "staff", "factors": [["password"], ["sms"]]});
-    let own = node.must("POST", "/api/v1/applications", Some(own)).await;
-    node.must(
-        "POST",
-        "/api/v1/portals",
-        Some(json!({"name": "staff", "url": "https://a.test"})),
-    )
-    .await;
+    let own = node.post("applications", own).await;
+    node.post("portals", json!({"name": "staff", "url": "https://a.test"}))
+        .await;
     assert_eq!(names(&node, "applications").await, ["staff", "staff-2"]);
-    let changed = node.must("PATCH", "/api/v1/portals/staff", Some(json!({"application": "staff"})));
+    let changed = node.patch("portals/staff", json!({"application": "staff"}));
     assert_eq!(changed.await["application"], own["id"]);
-    node.must("DELETE", "/api/v1/portals/staff", None).await;
+    node.must("DELETE", "portals/staff", None).await;
     assert_eq!(names(&node, "applications").await, ["staff"]);
 }
 
 #[tokio::test]
 async fn every_wrong_field_is_named() {
-    let node = node().await;
+    let node = Node::upgraded().await;
     for (kind, mut body, fields) in [
         (
             "portals",
@@ -119,14 +88,8 @@ async fn every_wrong_field_is_named() {
         ),
     ] {
         body["name"] = "a".into();
-        let refused = node
-            .root("POST", &format!("/api/v1/{kind}"), Some(body))
-            .await
-            .problem();
-        assert_eq!(
-            Vec::from_iter(refused.errors.iter().map(|error| &*error.field)).join(" "),
-            fields
-        );
+        let errors = node.root("POST", kind, body).await.body["errors"].take();
+        assert_eq!(column(&errors, "field"), Vec::from_iter(fields.split(' ')));
     }
     assert!(names(&node, "clients").await.is_empty());
 }

@@ -3,27 +3,26 @@
 use crate::support::Node;
 use serde_json::{Value, json};
 
-const RULES: &str = "/api/v1/reply-rules";
+const RULES: &str = "reply-rules";
 
 /// A node at the newest level with an application, a client, and the user alice.
 async fn node() -> Node {
-    let node = Node::start().await;
-    node.must("POST", "/api/v1/upgrade/finalize", None).await;
+    let node = Node::upgraded().await;
     let vpn = json!({"name": "vpn", "factors": [["password"]], "replies": {"accept": "Welcome."}});
-    node.must("POST", "/api/v1/applications", Some(vpn)).await;
+    node.post("applications", vpn).await;
     let gate = json!({"name": "gate", "networks": ["192.0.2.1"], "application": "vpn"});
-    node.must("POST", "/api/v1/clients", Some(gate)).await;
+    node.post("clients", gate).await;
     let alice = json!({"name": "alice", "password": "Correct 9 horse"});
-    node.must("POST", "/api/v1/users", Some(alice)).await;
+    node.post("users", alice).await;
     let groups = json!({"groups": ["staff"]});
-    node.must("PATCH", "/api/v1/users/alice", Some(groups)).await;
+    node.patch("users/alice", groups).await;
     node
 }
 
 /// What an accept of alice would carry.
 async fn explained(node: &Node) -> Value {
     let asked = json!({"client": "gate", "user": "alice"});
-    let explained = node.must("POST", "/api/v1/explain", Some(asked)).await;
+    let explained = node.post("explain", asked).await;
     explained["reply"].clone()
 }
 
@@ -35,7 +34,7 @@ async fn a_reply_rule_lives_through_every_endpoint_and_explain_follows_it() {
         "name": "staff", "when": {"clients": ["gate"], "applications": ["vpn"], "groups": ["Staff"]},
         "attributes": [{"name": "class", "value": "OU={group};"}, {"name": "Tunnel-Type", "tag": 1, "value": "vlan"}],
     });
-    let created = node.root("POST", RULES, Some(staff)).await;
+    let created = node.root("POST", RULES, staff).await;
     assert_eq!(created.status, 201, "{}", created.body);
     assert_eq!(created.body["position"], 10);
     assert_eq!(
@@ -46,7 +45,7 @@ async fn a_reply_rule_lives_through_every_endpoint_and_explain_follows_it() {
         "name": "own", "when": {"user": "alice"}, "attributes": [{"name": "Filter-Id", "value": "{display_name}"}],
         "messages": {"accept": "Hello {name}"},
     });
-    assert_eq!(node.must("POST", RULES, Some(own)).await["position"], 0);
+    assert_eq!(node.post(RULES, own).await["position"], 0);
     assert_eq!(
         explained(&node).await,
         json!({
@@ -61,27 +60,27 @@ async fn a_reply_rule_lives_through_every_endpoint_and_explain_follows_it() {
         })
     );
     let change = json!({"last": true, "messages": {"accept": ""}, "attributes": [{"name": "Filter-Id", "value": "x"}]});
-    node.must("PATCH", &format!("{RULES}/own"), Some(change)).await;
+    node.patch(&format!("{RULES}/own"), change).await;
     let alone = json!({"message": "Welcome.", "attributes": [{"name": "Filter-Id", "value": "x", "rule": "own"}]});
     assert_eq!(explained(&node).await, alone);
-    let disabled = node.must("POST", &format!("{RULES}/own/disable"), None).await;
+    let disabled = node.post(&format!("{RULES}/own/disable"), None).await;
     assert_eq!(disabled["enabled"], false);
     assert_eq!(explained(&node).await["attributes"][0]["rule"], "staff");
-    node.must("POST", &format!("{RULES}/own/enable"), None).await;
+    node.post(&format!("{RULES}/own/enable"), None).await;
 
-    let listed = node.must("GET", &format!("{RULES}?limit=1"), None).await;
+    let listed = node.get(&format!("{RULES}?limit=1")).await;
     let next = listed["next"].as_str().unwrap();
-    let rest = node.must("GET", &format!("{RULES}?after={next}"), None).await;
+    let rest = node.get(&format!("{RULES}?after={next}")).await;
     let names = [&listed["items"][0]["name"], &rest["items"][0]["name"]];
     assert_eq!(names, ["staff", "own"], "rules of single users come last");
     assert_eq!(
-        node.root("DELETE", "/api/v1/applications/vpn", None).await.status,
+        node.status("DELETE", "applications/vpn", None).await,
         409,
         "a client uses it"
     );
-    assert_eq!(node.root("DELETE", "/api/v1/users/alice", None).await.status, 204);
-    assert_eq!(node.root("GET", &format!("{RULES}/own"), None).await.status, 404);
-    assert_eq!(node.root("DELETE", &format!("{RULES}/staff"), None).await.status, 204);
+    assert_eq!(node.status("DELETE", "users/alice", None).await, 204);
+    assert_eq!(node.status("GET", &format!("{RULES}/own"), None).await, 404);
+    assert_eq!(node.status("DELETE", &format!("{RULES}/staff"), None).await, 204);
 }
 
 #[tokio::test]
@@ -101,7 +100,7 @@ async fn every_wrong_part_of_a_reply_rule_is_named_at_once_with_what_is_right() 
         ],
         "messages": {"reject": "Sorry, {name}"},
     });
-    let answer = node.root("POST", RULES, Some(wrong)).await;
+    let answer = node.root("POST", RULES, wrong).await;
     assert_eq!(answer.status, 422, "{}", answer.body);
     let said: Vec<String> = answer
         .problem()
@@ -129,13 +128,13 @@ async fn every_wrong_part_of_a_reply_rule_is_named_at_once_with_what_is_right() 
     ] {
         assert!(said.contains(part), "{part}\n{said}");
     }
-    assert_eq!(node.must("GET", RULES, None).await["items"], json!([]));
+    assert_eq!(node.get(RULES).await["items"], json!([]));
 }
 
 #[tokio::test]
 async fn the_attributes_of_a_vendor_are_listed() {
     let node = node().await;
-    let page = node.must("GET", "/api/v1/reply-attributes?limit=1000", None).await;
+    let page = node.get("reply-attributes?limit=1000").await;
     let known = page["items"].as_array().unwrap();
     let group = json!({"name": "Fortinet-Group-Name", "vendor": "Fortinet", "type": "text"});
     assert!(known.contains(&group) && page.get("next").is_none());
@@ -146,7 +145,7 @@ async fn the_attributes_of_a_vendor_are_listed() {
 async fn reply_rules_wait_for_the_level_that_brings_them() {
     let node = Node::start().await;
     let rule = json!({"name": "all", "attributes": [{"name": "Class", "value": "x"}]});
-    let early = node.root("POST", RULES, Some(rule)).await;
+    let early = node.root("POST", RULES, rule).await;
     assert_eq!(early.status, 409);
     assert!(
         early.problem().detail.unwrap().contains("`quorate upgrade finalize`"),

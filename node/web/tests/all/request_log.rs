@@ -29,7 +29,7 @@ async fn anonymous_requests_cannot_fill_the_log() {
         flood[0]
     );
 
-    node.must("POST", "/api/v1/users", Some(json!({"name": "alice"}))).await;
+    node.post("users", json!({"name": "alice"})).await;
     assert!(lines.0.lock().iter().any(|line| line.contains("/api/v1/users")));
 }
 

@@ -8,7 +8,7 @@ const HOUR_MS: u64 = 3_600_000;
 #[tokio::test]
 async fn logins_are_grouped_by_what_the_query_names() {
     let node = Node::start().await;
-    let total = node.must("GET", "/api/v1/statistics", None).await;
+    let total = node.get("statistics").await;
     assert_eq!(total["items"], json!([{"logins": 907}]));
     assert_eq!(total["behind"], 3);
     let end_ms = NOW_MS.div_ceil(HOUR_MS) * HOUR_MS;
@@ -16,8 +16,8 @@ async fn logins_are_grouped_by_what_the_query_names() {
     assert_eq!(total["from_ms"], end_ms - 30 * 24 * HOUR_MS);
     assert_eq!(total["complete_from_ms"], NOW_MS);
 
-    let path = format!("/api/v1/statistics?by=day,client,reason&from_ms={NOW_MS}");
-    let by_reason = node.must("GET", &path, None).await;
+    let path = format!("statistics?by=day,client,reason&from_ms={NOW_MS}");
+    let by_reason = node.get(&path).await;
     let day_ms = NOW_MS / 86_400_000 * 86_400_000;
     let client = "c-0000000000000001";
     assert_eq!(
@@ -28,8 +28,8 @@ async fn logins_are_grouped_by_what_the_query_names() {
             {"at_ms": day_ms, "client": client, "reason": "wrong_code", "logins": 2},
         ])
     );
-    let path = format!("/api/v1/statistics?client={client}&until_ms=1");
-    assert_eq!(node.must("GET", &path, None).await["items"], json!([]));
+    let path = format!("statistics?client={client}&until_ms=1");
+    assert_eq!(node.get(&path).await["items"], json!([]));
 }
 
 #[tokio::test]
@@ -40,7 +40,7 @@ async fn wrong_queries_name_the_field() {
         ("from_ms=7200000&until_ms=1", "from_ms"),
         ("client=nobody", "client"),
     ] {
-        let answer = node.root("GET", &format!("/api/v1/statistics?{query}"), None).await;
+        let answer = node.root("GET", &format!("statistics?{query}"), None).await;
         assert_eq!(answer.wrong_fields(), [field], "{query}");
     }
 }
@@ -49,13 +49,13 @@ async fn wrong_queries_name_the_field() {
 async fn tokens_are_listed_with_their_last_use() {
     let node = Node::start().await;
     for name in ["alice", "bob"] {
-        node.must("POST", "/api/v1/users", Some(json!({"name": name}))).await;
-        let path = format!("/api/v1/users/{name}/tokens");
-        node.must("POST", &path, Some(json!({}))).await;
+        node.post("users", json!({"name": name})).await;
+        let path = format!("users/{name}/tokens");
+        node.post(&path, json!({})).await;
     }
     let list = async |query: &str| {
-        let path = format!("/api/v1/statistics/tokens?{query}");
-        node.must("GET", &path, None).await
+        let path = format!("statistics/tokens?{query}");
+        node.get(&path).await
     };
     let of_alice = list("user=alice").await;
     assert_eq!(of_alice["items"][0]["user"], "alice");
@@ -69,8 +69,6 @@ async fn tokens_are_listed_with_their_last_use() {
     let next = first["next"].as_str().unwrap();
     let second = list(&format!("after={next}")).await;
     assert_ne!(first["items"][0]["user"], second["items"][0]["user"]);
-    assert_eq!(
-        (second["items"].as_array().unwrap().len(), second["next"].is_null()),
-        (1, true)
-    );
+    assert_eq!(second["items"].as_array().unwrap().len(), 1);
+    assert!(second["next"].is_null());
 }

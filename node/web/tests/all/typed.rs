@@ -5,15 +5,10 @@ use serde_json::{Value, json};
 use crate::support::Node;
 
 async fn node() -> Node {
-    let node = Node::start().await;
-    node.must("POST", "/api/v1/upgrade/finalize", None).await;
+    let node = Node::upgraded().await;
     let application = json!({"name": "vpn", "factors": [["password"], ["code"]]});
-    node.must("POST", "/api/v1/applications", Some(application)).await;
+    node.post("applications", application).await;
     node
-}
-
-async fn create(node: &Node, kind: &str, body: Value) -> Value {
-    node.must("POST", &format!("/api/v1/{kind}"), Some(body)).await
 }
 
 #[tokio::test]
@@ -25,20 +20,20 @@ async fn every_list_of_networks_takes_commas_ranges_and_masks() {
         "name": "gate", "application": "vpn", "networks": [typed], "blocked_networks": [typed],
         "trusted_networks": [{"network": "172.16.0.0-172.16.2.255", "waives": "code"}],
     });
-    let client = &create(&node, "clients", client).await["client"];
+    let client = &node.post("clients", client).await["client"];
     assert_eq!((&client["networks"], &client["blocked_networks"]), (&stored, &stored));
     assert_eq!(
         client["trusted_networks"],
         json!([{"network": "172.16.0.0/23", "waives": "code"}, {"network": "172.16.2.0/24", "waives": "code"}])
     );
     let rule = json!({"name": "lab", "when": {"networks": [typed]}, "application": "vpn"});
-    assert_eq!(create(&node, "rules", rule).await["when"]["networks"], stored);
-    let profile = create(
-        &node,
-        "geo-profiles",
-        json!({"name": "home", "allow": ["ch, US-CA", "10.0.0.0-3"]}),
-    )
-    .await;
+    assert_eq!(node.post("rules", rule).await["when"]["networks"], stored);
+    let profile = node
+        .post(
+            "geo-profiles",
+            json!({"name": "home", "allow": ["ch, US-CA", "10.0.0.0-3"]}),
+        )
+        .await;
     assert_eq!(profile["allow"], json!(["CH", "US-CA", "10.0.0.0/30"]));
 }
 
@@ -47,10 +42,7 @@ async fn a_network_that_is_unclear_is_rejected_with_its_place_and_a_suggestion()
     let node = node().await;
     let errors = async |networks: Value| {
         let client = json!({"name": "gate", "application": "vpn", "networks": networks});
-        node.root("POST", "/api/v1/clients", Some(client))
-            .await
-            .problem()
-            .errors
+        node.root("POST", "clients", client).await.problem().errors
     };
     let found = errors(json!(["192.0.2.1-9", "10.0.0.0/8, 198.51.100.7/24", " , "])).await;
     assert_eq!(
@@ -71,25 +63,22 @@ async fn urls_are_repaired_but_never_guessed_to_be_unencrypted() {
     let node = node().await;
     let console = json!({"urls": ["HTTPS://MFA.test/", "bücher.test:8443"]});
     assert_eq!(
-        node.must("PATCH", "/api/v1/console", Some(console)).await["urls"],
+        node.patch("console", console).await["urls"],
         json!(["https://mfa.test", "https://xn--bcher-kva.test:8443"])
     );
-    let plain = node.root("PATCH", "/api/v1/console", Some(json!({"urls": ["HTTP://mfa.test"]})));
+    let plain = node.root("PATCH", "console", json!({"urls": ["HTTP://mfa.test"]}));
     assert_eq!(plain.await.wrong_fields(), ["urls[0]"]);
-    let portal = create(&node, "portals", json!({"name": "door", "url": "Door.test/"})).await;
+    let portal = node.post("portals", json!({"name": "door", "url": "Door.test/"})).await;
     assert_eq!(portal["url"], "https://door.test");
     let client = json!({"name": "wiki", "application": "vpn", "return_urls": ["HTTPS://Wiki.test:443/Back"]});
-    let client = &create(&node, "clients", client).await["client"];
+    let client = &node.post("clients", client).await["client"];
     assert_eq!(client["return_urls"], json!(["https://wiki.test/Back"]));
     let captcha = json!({"name": "robots", "service_url": "www.recaptcha.test/", "proxy": "http://proxy.test:3128/"});
-    let captcha = create(&node, "captchas", captcha).await;
+    let captcha = node.post("captchas", captcha).await;
     assert_eq!(captcha["service_url"], "https://www.recaptcha.test");
     assert_eq!(captcha["proxy"], "proxy.test:3128");
     let syslog = json!({"name": "logs", "address": "UDP://logs.test:514/", "transport": "udp"});
-    assert_eq!(
-        create(&node, "syslog-profiles", syslog).await["address"],
-        "logs.test:514"
-    );
+    assert_eq!(node.post("syslog-profiles", syslog).await["address"], "logs.test:514");
 }
 
 #[tokio::test]
@@ -97,11 +86,11 @@ async fn a_default_country_is_an_assigned_code_and_can_be_removed() {
     let node = node().await;
     let change = async |code: &str| {
         let body = json!({"default_country": code});
-        node.root("PATCH", "/api/v1/policy", Some(body)).await
+        node.root("PATCH", "policy", body).await
     };
     assert_eq!(change("DE").await.wrong_fields(), ["default_country"]);
     assert_eq!(change("0049").await.body["default_country"], "49");
-    assert_eq!(node.must("GET", "/api/v1/policy", None).await["default_country"], "49");
+    assert_eq!(node.get("policy").await["default_country"], "49");
     let removed = change("").await;
     assert!(removed.status == 200 && removed.body.get("default_country").is_none());
 }
@@ -109,9 +98,9 @@ async fn a_default_country_is_an_assigned_code_and_can_be_removed() {
 #[tokio::test]
 async fn a_curly_apostrophe_finds_the_user_unless_it_is_another_users_name() {
     let node = node().await;
-    let straight = create(&node, "users", json!({"name": "o'brien"})).await;
-    let found = async || node.must("GET", "/api/v1/users/O%E2%80%99Brien", None).await["name"].clone();
+    let straight = node.post("users", json!({"name": "o'brien"})).await;
+    let found = async || node.get("users/O%E2%80%99Brien").await["name"].clone();
     assert_eq!(found().await, "o'brien", "{straight}");
-    create(&node, "users", json!({"name": "o’brien"})).await;
+    node.post("users", json!({"name": "o’brien"})).await;
     assert_eq!(found().await, "o’brien");
 }

@@ -7,33 +7,29 @@ use quorate_core::{
     UserName,
 };
 use quorate_core::{change::SyncPerson, command::Administer};
-use quorate_web::Peer;
 use serde_json::{Value, json};
+use tokio::time::Instant;
 
-use crate::support::{NODE, Node, request};
+use crate::support::{NODE, Node, ROOT, request};
 
 /// A node where the client `vpn` needs a password and a code, and alice has only a password.
 async fn node() -> Node {
-    let node = Node::start().await;
-    node.must("POST", "/api/v1/upgrade/finalize", None).await;
+    let node = Node::upgraded().await;
     let application = json!({"name": "vpn", "factors": [["password"], ["code"]]});
-    create(&node, "applications", application).await;
-    create(
-        &node,
+    node.post("applications", application).await;
+    node.post(
         "clients",
         json!({"name": "vpn", "networks": ["192.0.2.1"], "application": "vpn"}),
     )
     .await;
-    create(&node, "users", json!({"name": "alice", "password": "Correct 9 horse"})).await;
+    node.post("users", json!({"name": "alice", "password": "Correct 9 horse"}))
+        .await;
     node
 }
 
-async fn create(node: &Node, kind: &str, body: Value) -> Value {
-    node.must("POST", &format!("/api/v1/{kind}"), Some(body)).await
-}
-
 async fn open_portal(node: &Node) {
-    create(node, "portals", json!({"name": "staff", "url": "https://staff.test"})).await;
+    node.post("portals", json!({"name": "staff", "url": "https://staff.test"}))
+        .await;
 }
 
 /// Adds a directory and its user carol, who has an email address and no token.
@@ -42,7 +38,8 @@ async fn add_directory_user(node: &Node) -> DirectoryId {
         "controllers": ["ldaps://a.test"], "base": "o=a", "account": "cn=a", "account_password": "stored",
 
     });
-    create(node, "directories", json!({"name": "office", "settings": settings})).await;
+    node.post("directories", json!({"name": "office", "settings": settings}))
+        .await;
     let directory = node.administrator.configured.find::<DirectoryId>("office").unwrap();
     let carol = SyncPerson {
         id: UserId(77),
@@ -63,22 +60,19 @@ async fn add_directory_user(node: &Node) -> DirectoryId {
         node: NODE,
         changes: vec![Change::SyncPerson(carol)],
     });
-    node.replica
-        .propose(&command, tokio::time::Instant::now())
-        .await
-        .unwrap();
+    node.replica.propose(&command, Instant::now()).await.unwrap();
     directory.id
 }
 
 async fn weakest(node: &Node, query: &str) -> Value {
-    node.must("GET", &format!("/api/v1/policy/weakest?{query}"), None).await
+    node.get(&format!("policy/weakest?{query}")).await
 }
 
 /// Makes a change, and returns what the response says about weakened ways in.
 async fn watched(node: &Node, method: &str, path: &str, body: Value) -> Option<Value> {
-    let mut request = request(method, &format!("/api/v1/{path}"), Some(body));
+    let mut request = request(method, path, body);
     request.headers_mut().insert(WEAKENED_HEADER, 1.into());
-    let answer = node.send(request, Peer::Unix { uid: 0 }).await;
+    let answer = node.send(request, ROOT).await;
     assert!(answer.status.is_success(), "{}", answer.body);
     let header = answer.headers.get(WEAKENED_HEADER)?;
     Some(serde_json::from_slice(header.as_bytes()).unwrap())
@@ -97,10 +91,8 @@ async fn a_password_opens_the_vpn_through_an_enrolment() {
         way["fix"]["command"],
         "quorate policy change --password-enrolment false"
     );
-    assert_eq!(
-        (&found["single_factor"], &found["unexamined_users"]),
-        (&json!(1), &json!(0))
-    );
+    assert_eq!(found["single_factor"], 1);
+    assert_eq!(found["unexamined_users"], 0);
 }
 
 #[tokio::test]
@@ -147,10 +139,8 @@ async fn the_list_is_filtered_and_says_how_much_it_leaves_out() {
     let node = node().await;
     open_portal(&node).await;
     let (all, second) = (weakest(&node, "").await, weakest(&node, "limit=1&offset=1").await);
-    assert_eq!(
-        (&second["ways"], &second["total"]),
-        (&json!([all["ways"][1]]), &all["total"])
-    );
+    assert_eq!(second["ways"], json!([all["ways"][1]]));
+    assert_eq!(second["total"], all["total"]);
     assert_eq!(weakest(&node, "role=auditor").await["total"], 0);
     let of_alice = weakest(&node, "user=alice").await;
     let ways = of_alice["ways"].as_array().unwrap();
@@ -164,7 +154,7 @@ async fn the_list_is_filtered_and_says_how_much_it_leaves_out() {
         ("role=king", 422),
         ("limit=0", 422),
     ] {
-        let answer = node.root("GET", &format!("/api/v1/policy/weakest?{query}"), None).await;
+        let answer = node.root("GET", &format!("policy/weakest?{query}"), None).await;
         assert_eq!(answer.status, status, "{query}");
     }
 }
@@ -174,9 +164,7 @@ async fn the_helpdesk_is_not_told_the_ways_in() {
     let node = node().await;
     for (role, status) in [(Role::Helpdesk, 403), (Role::Auditor, 200)] {
         let bearer = node.bearer_of(role).await;
-        let answer = node
-            .with_token(&bearer, "GET", "/api/v1/policy/weakest", Value::Null)
-            .await;
+        let answer = node.with_token(&bearer, "GET", "policy/weakest", Value::Null).await;
         assert_eq!(answer.status, status);
     }
 }
@@ -197,15 +185,15 @@ async fn the_dashboard_shares_the_report_until_something_changes() {
 #[tokio::test]
 async fn giving_a_radius_client_the_application_of_a_portal_is_previewed_and_reported() {
     let node = node().await;
-    create(&node, "users/alice/tokens", json!({"kind": "recovery"})).await;
+    node.post("users/alice/tokens", json!({"kind": "recovery"})).await;
     open_portal(&node).await;
     let weak = json!({"application": "staff"});
-    let asking = || request("PATCH", "/api/v1/clients/vpn?preview=1", Some(weak.clone()));
-    let plain = node.send(asking(), Peer::Unix { uid: 0 }).await;
+    let asking = || request("PATCH", "clients/vpn?preview=1", weak.clone());
+    let plain = node.send(asking(), ROOT).await;
     assert!(plain.headers.contains_key(WEAKENED_HEADER) && plain.body.get("weakened").is_none());
     let mut request = asking();
     request.headers_mut().insert(WEAKENED_HEADER, 1.into());
-    let preview = node.send(request, Peer::Unix { uid: 0 }).await.body;
+    let preview = node.send(request, ROOT).await.body;
     let way = &preview["weakened"]["ways"][0];
     assert_eq!(
         (&way["chain"], &way["example"]),
@@ -225,9 +213,7 @@ async fn harmless_changes_and_changes_to_users_are_not_reported() {
     let node = node().await;
     open_portal(&node).await;
     let note = json!({"note": "in the basement"});
-    let preview = node
-        .must("PATCH", "/api/v1/clients/vpn?preview=1", Some(note.clone()))
-        .await;
+    let preview = node.patch("clients/vpn?preview=1", note.clone()).await;
     assert_eq!(preview, json!({"would_lock_out": 0, "first": []}));
     assert_eq!(watched(&node, "PATCH", "clients/vpn", note).await, None);
     let bob = json!({"name": "bob", "password": "Correct 9 horse"});

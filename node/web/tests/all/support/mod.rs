@@ -12,7 +12,7 @@ use axum::body::Body;
 use axum::http::{HeaderMap, Request, StatusCode};
 use parking_lot::Mutex;
 use prometheus::Registry;
-use quorate_api::{Confidential, Problem};
+use quorate_api::{Confidential, Problem, ProblemKind};
 use quorate_app::nodes::{Host, NodeReport, Nodes, Peers};
 use quorate_app::*;
 use quorate_core::audit::{AuditRecord, Chain, Head, HeadSignature, Segment};
@@ -28,6 +28,7 @@ use zeroize::Zeroizing;
 
 pub const NODE: NodeId = NodeId(1);
 pub const NOW_MS: u64 = 1_700_000_000_000;
+pub const ROOT: Peer = Peer::Unix { uid: 0 };
 
 /// Has one new authority to give, whose certificate the node holds at once.
 struct PaperAuthority;
@@ -89,7 +90,7 @@ pub struct Node {
     pub web: Web,
     pub administrator: Arc<Administrator>,
     pub replica: Arc<OneState>,
-    pub registry: Registry,
+    registry: Registry,
 }
 
 impl Node {
@@ -152,29 +153,70 @@ impl Node {
         }
     }
 
-    /// Sends a request as root, as over the Unix socket.
-    pub async fn root(&self, method: &str, path: &str, body: Option<Value>) -> Answer {
-        self.send(request(method, path, body), Peer::Unix { uid: 0 }).await
+    /// A founded cluster at the newest level.
+    pub async fn upgraded() -> Self {
+        let node = Self::start().await;
+        node.finalize_upgrade().await;
+        node
     }
 
-    /// The same, for requests that must succeed.
-    pub async fn must(&self, method: &str, path: &str, body: Option<Value>) -> Value {
-        let answer = self.root(method, path, body).await;
-        assert!(
-            answer.status.is_success(),
-            "{method} {path}: {} {}",
-            answer.status,
-            answer.body
-        );
-        answer.body
+    pub async fn finalize_upgrade(&self) {
+        self.post("upgrade/finalize", None).await;
+    }
+
+    /// Sends a request as root, as over the Unix socket.
+    pub async fn root(&self, method: &str, path: &str, body: impl Into<Option<Value>>) -> Answer {
+        self.send(request(method, path, body), ROOT).await
+    }
+
+    /// The status of the response to a request by root.
+    pub async fn status(&self, method: &str, path: &str, body: impl Into<Option<Value>>) -> StatusCode {
+        self.root(method, path, body).await.status
+    }
+
+    /// The invalid fields of a request by root, sorted.
+    pub async fn wrong_fields(&self, method: &str, path: &str, body: impl Into<Option<Value>>) -> Vec<String> {
+        self.root(method, path, body).await.wrong_fields()
+    }
+
+    /// Sends a request as root that must succeed, and returns the body of the response.
+    pub async fn must(&self, method: &str, path: &str, body: impl Into<Option<Value>>) -> Value {
+        let Answer { status, body, .. } = self.root(method, path, body).await;
+        assert!(status.is_success(), "{method} {path}: {status} {body}");
+        body
+    }
+
+    pub async fn get(&self, path: &str) -> Value {
+        self.must("GET", path, None).await
+    }
+
+    pub async fn post(&self, path: &str, body: impl Into<Option<Value>>) -> Value {
+        self.must("POST", path, body).await
+    }
+
+    pub async fn patch(&self, path: &str, body: Value) -> Value {
+        self.must("PATCH", path, body).await
+    }
+
+    pub async fn put(&self, path: &str, body: Value) -> Value {
+        self.must("PUT", path, body).await
     }
 
     /// Sends a request with an API token, as from another machine.
-    pub async fn with_token(&self, bearer: &Confidential, method: &str, path: &str, body: Value) -> Answer {
-        let mut request = request(method, path, Some(body));
-        let header = format!("Bearer {}", bearer.expose()).parse().unwrap();
-        request.headers_mut().insert("authorization", header);
+    pub async fn with_token(
+        &self,
+        bearer: &Confidential,
+        method: &str,
+        path: &str,
+        body: impl Into<Option<Value>>,
+    ) -> Answer {
+        let request = with_bearer(request(method, path, body), bearer.expose());
         self.send(request, stranger()).await
+    }
+
+    /// Sends a GET request without an API token, as from another machine.
+    pub async fn probe(&self, path: &str) -> Answer {
+        self.send(request("GET", path, None), stranger()).await
     }
 
     pub async fn send(&self, mut request: Request<Body>, peer: Peer) -> Answer {
@@ -191,6 +233,13 @@ impl Node {
         }
     }
 
+    /// The series of a metric.
+    pub fn metrics(&self, name: &str) -> Vec<prometheus::proto::Metric> {
+        let mut families = self.registry.gather().into_iter();
+        let family = families.find(|family| family.name() == name).unwrap();
+        family.get_metric().to_vec()
+    }
+
     /// Creates an API token and returns its text.
     pub async fn bearer(&self) -> Confidential {
         self.bearer_of(quorate_core::Role::Admin).await
@@ -198,10 +247,9 @@ impl Node {
 
     /// The same for a given role.
     pub async fn bearer_of(&self, role: quorate_core::Role) -> Confidential {
-        let issued = self
-            .administrator
-            .access
-            .create_api_token(Actor::Root { uid: 0 }, format!("test {}", role.into_str()), role)
+        let (access, name) = (&self.administrator.access, format!("test {}", role.into_str()));
+        let issued = access
+            .create_api_token(Actor::Root { uid: 0 }, name, role)
             .await
             .unwrap();
         Confidential::new(issued.text.as_str())
@@ -218,15 +266,17 @@ pub struct Answer {
 
 impl Answer {
     pub fn problem(&self) -> Problem {
-        assert_eq!(
-            self.headers["content-type"], "application/problem+json",
-            "{}",
-            self.body
-        );
+        let content_type = &self.headers["content-type"];
+        assert_eq!(content_type, "application/problem+json", "{}", self.body);
         let problem: Problem = serde_json::from_value(self.body.clone()).expect("a problem document");
         assert_eq!(problem.status, self.status.as_u16());
         assert_eq!(problem.request_id, self.headers["x-request-id"].to_str().unwrap());
         problem
+    }
+
+    #[track_caller]
+    pub fn assert_problem(&self, status: u16, kind: ProblemKind) {
+        assert_eq!((self.status.as_u16(), self.problem().kind), (status, kind));
     }
 
     /// The invalid fields, sorted.
@@ -241,15 +291,44 @@ impl Answer {
     }
 }
 
-pub fn request(method: &str, path: &str, body: Option<Value>) -> Request<Body> {
-    let request = Request::builder().method(method).uri(path);
-    match body {
+/// A path that does not start with a slash is relative to `/api/v1`.
+pub fn request(method: &str, path: &str, body: impl Into<Option<Value>>) -> Request<Body> {
+    let prefix = if path.starts_with('/') { "" } else { "/api/v1/" };
+    let request = Request::builder().method(method).uri(format!("{prefix}{path}"));
+    match body.into() {
         Some(body) => request
             .header("content-type", "application/json")
             .body(Body::from(body.to_string())),
         None => request.body(Body::empty()),
     }
     .unwrap()
+}
+
+pub fn with_header(mut request: Request<Body>, name: &'static str, value: &str) -> Request<Body> {
+    request.headers_mut().insert(name, value.parse().unwrap());
+    request
+}
+
+pub fn with_bearer(request: Request<Body>, bearer: &str) -> Request<Body> {
+    with_header(request, "authorization", &format!("Bearer {bearer}"))
+}
+
+/// A POST request whose JSON body is sent as it is.
+pub fn raw_post(path: &str, body: Body) -> Request<Body> {
+    request("POST", path, Value::Null).map(|_| body)
+}
+
+/// A body that never arrives.
+pub fn endless_body() -> Body {
+    let (sender, receiver) = tokio::sync::mpsc::channel(1);
+    std::mem::forget(sender);
+    quorate_web::body_of_chunks(receiver)
+}
+
+/// One field of each object in an array.
+pub fn column(objects: &Value, field: &str) -> Vec<Value> {
+    let objects = objects.as_array().unwrap();
+    objects.iter().map(|object| object[field].clone()).collect()
 }
 
 /// A client on another machine, without a token.
