@@ -1,6 +1,6 @@
 //! Configured objects: what administrators create, change, disable and delete by name.
 //!
-//! Each kind is declared once, with `configured!` beside its types, and named in [`crate::endpoints::visit_all`]. Its
+//! Each kind is declared once, with `configured!` beside its types, and named in `visit_kinds` in `lib.rs`. Its
 //! seven endpoints and their part of the OpenAPI document follow from that declaration.
 
 use std::fmt::Debug;

@@ -9,17 +9,7 @@ use crate::*;
 
 /// Passes every endpoint to `visitor`.
 pub fn visit_all(visitor: &mut impl Visitor) {
-    configured::visit::<Application>(visitor);
-    configured::visit::<Captcha>(visitor);
-    configured::visit::<Client>(visitor);
-    configured::visit::<Directory>(visitor);
-    configured::visit::<Gateway>(visitor);
-    configured::visit::<GeoProfile>(visitor);
-    configured::visit::<Portal>(visitor);
-    configured::visit::<ReplyRule>(visitor);
-    configured::visit::<ResetProfile>(visitor);
-    configured::visit::<Rule>(visitor);
-    configured::visit::<SyslogProfile>(visitor);
+    visit_kinds(visitor);
     visit_constants(visitor);
 }
 

@@ -139,3 +139,18 @@ pub use upgrade::{EndRestartTurn, NodeRelease, RestartTurn, UpgradeStatus};
 pub use users::{ChangeOwnPassword, ChangeUser, CreateUser, SetPassword, SetPin, User, UserQuery};
 pub use vitals::{CertificateExpiry, NodeVitals, RecentFailure, Vitals};
 pub use weakest::{WEAKENED_HEADER, WayAction, WayFix, WayIn, WaySetting, WayStep, WayThing, WaysIn, WaysInQuery};
+
+/// Passes the endpoints of every kind of configured object to `visitor`.
+fn visit_kinds(visitor: &mut impl endpoints::Visitor) {
+    configured::visit::<Application>(visitor);
+    configured::visit::<Captcha>(visitor);
+    configured::visit::<Client>(visitor);
+    configured::visit::<Directory>(visitor);
+    configured::visit::<Gateway>(visitor);
+    configured::visit::<GeoProfile>(visitor);
+    configured::visit::<Portal>(visitor);
+    configured::visit::<ReplyRule>(visitor);
+    configured::visit::<ResetProfile>(visitor);
+    configured::visit::<Rule>(visitor);
+    configured::visit::<SyslogProfile>(visitor);
+}

@@ -17,8 +17,8 @@ use axum::extract::{FromRequestParts, RawPathParams, Request};
 use axum::http::{HeaderMap, HeaderValue, StatusCode, header, request::Parts};
 use axum::response::{IntoResponse, Response};
 use quorate_api::{Binary, Endpoint, ProblemKind, WEAKENED_HEADER, limits as contract};
-use quorate_app::watch_weakening;
-use quorate_core::{Actor, Permission, Revision};
+use quorate_app::{AdminError, Stored, watch_weakening};
+use quorate_core::{Actor, Configured, Permission, Revision, Token, User};
 use quorate_message::{Message, msg};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -55,6 +55,21 @@ impl<Req> Call<Req> {
     /// The value of the second `{name}`.
     pub(crate) fn second_name(&self) -> &str {
         self.segments.get(1).map(String::as_str).unwrap_or_default()
+    }
+
+    /// The user that the path names.
+    pub(crate) fn user(&self) -> Result<Arc<User>, AdminError> {
+        self.site.administrator.users.find_user(self.name())
+    }
+
+    /// The token that the path names.
+    pub(crate) fn token(&self) -> Result<Arc<Token>, AdminError> {
+        self.site.administrator.tokens.find_token(self.name())
+    }
+
+    /// The configured object that the path names.
+    pub(crate) fn object<Id: Configured>(&self) -> Result<Stored<Id>, AdminError> {
+        self.site.administrator.configured.find(self.name())
     }
 
     /// Parses the query.
@@ -132,19 +147,7 @@ impl<Res> Reply<Res> {
             ..Self::plain(body)
         }
     }
-}
 
-impl Reply<Binary> {
-    /// A file, sent as a stream.
-    pub(crate) fn file(file: Body) -> Self {
-        Self {
-            file: Some(file),
-            ..Self::plain(Binary)
-        }
-    }
-}
-
-impl<Res> Reply<Res> {
     /// Converts the body.
     pub(crate) fn map<Other>(self, shape: impl FnOnce(Res) -> Other) -> Reply<Other> {
         Reply {
@@ -153,6 +156,16 @@ impl<Res> Reply<Res> {
             revision: self.revision,
             status: self.status,
             weakened: self.weakened,
+        }
+    }
+}
+
+impl Reply<Binary> {
+    /// A file, sent as a stream.
+    pub(crate) fn file(file: Body) -> Self {
+        Self {
+            file: Some(file),
+            ..Self::plain(Binary)
         }
     }
 }
@@ -241,7 +254,7 @@ impl<C: Unparsed> Handler<C> {
         }
         match tokio::spawn(running).await {
             Ok(answer) => Ok(write(self.success, answer?)),
-            Err(error) => Err(Failure::new(ProblemKind::Internal).because(error.to_string())),
+            Err(error) => Err(Failure::internal(error)),
         }
     }
 }
@@ -266,9 +279,8 @@ pub(crate) async fn run(
     let is_watched = request.headers().contains_key(WEAKENED_HEADER);
     let watcher = actor.filter(|_| is_watched).map(|actor| (site.clone(), actor));
     let answer = async {
-        handler
-            .run(read_call(request, site, actor, permission).await?, watcher)
-            .await
+        let call = read_call(request, site, actor, permission).await?;
+        handler.run(call, watcher).await
     };
     let mut response = answer.await.into_response();
     // For the log line, which an outer layer writes.
@@ -324,11 +336,7 @@ async fn read_call(
 
 async fn segments(parts: &mut Parts) -> Result<Vec<String>, Failure> {
     let params = RawPathParams::from_request_parts(parts, &()).await;
-    let params = params.map_err(|error| {
-        Failure::new(ProblemKind::Malformed)
-            .detail(msg::path_not_utf8())
-            .because(error)
-    })?;
+    let params = params.map_err(|error| malformed(msg::path_not_utf8()).because(error))?;
     Ok(params.iter().map(|(_, value)| value.to_owned()).collect())
 }
 
@@ -368,16 +376,13 @@ fn too_large(max_bytes: usize) -> Failure {
 fn unreadable(error: axum::Error, max_bytes: usize) -> Failure {
     match error.into_inner().is::<http_body_util::LengthLimitError>() {
         true => too_large(max_bytes),
-        false => Failure::new(ProblemKind::Malformed).detail(msg::body_incomplete()),
+        false => malformed(msg::body_incomplete()),
     }
 }
 
 fn is_json(headers: &HeaderMap) -> bool {
-    let value = headers
-        .get(header::CONTENT_TYPE)
-        .and_then(|value| value.to_str().ok())
-        .unwrap_or_default();
-    let essence = value.split(';').next().unwrap_or_default().trim();
+    let value = headers.get(header::CONTENT_TYPE).and_then(|value| value.to_str().ok());
+    let essence = value.unwrap_or_default().split(';').next().unwrap_or_default().trim();
     essence.eq_ignore_ascii_case("application/json")
 }
 
@@ -387,45 +392,47 @@ pub(crate) fn parse<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, Failure> {
     let mut deserializer = serde_json::Deserializer::from_slice(text);
     let parsed =
         serde_path_to_error::deserialize(&mut deserializer).map_err(|error| parse_failure(bytes.is_empty(), &error))?;
-    deserializer.end().map_err(|error| malformed(&error))?;
+    deserializer.end().map_err(|error| not_json(&error))?;
     Ok(parsed)
 }
 
 fn parse_failure(empty: bool, error: &serde_path_to_error::Error<serde_json::Error>) -> Failure {
-    let inner = error.inner();
-    if empty {
-        return Failure::new(ProblemKind::Malformed).detail(msg::body_required());
-    }
-    match inner.is_data() {
-        true => Failure::invalid(vec![shape_problem(error.path(), inner)]),
-        false => malformed(inner),
+    match error.inner() {
+        _ if empty => malformed(msg::body_required()),
+        inner if inner.is_data() => shape_problem(error.path(), inner),
+        inner => not_json(inner),
     }
 }
 
-fn malformed(error: &serde_json::Error) -> Failure {
-    let place = msg::body_not_json(error.line(), error.column());
-    Failure::new(ProblemKind::Malformed).detail(place)
+fn malformed(detail: Message) -> Failure {
+    Failure::new(ProblemKind::Malformed).detail(detail)
+}
+
+fn not_json(error: &serde_json::Error) -> Failure {
+    malformed(msg::body_not_json(error.line(), error.column()))
 }
 
 /// serde's message without the position that it appends, and without the value, which may be a secret in the wrong
 /// place.
-fn shape_problem(path: &serde_path_to_error::Path, error: &serde_json::Error) -> quorate_api::FieldProblem {
+fn shape_problem(path: &serde_path_to_error::Path, error: &serde_json::Error) -> Failure {
     let sentence = error.to_string();
     let sentence = sentence.split(" at line ").next().unwrap_or_default();
     let (problem, hint) = match sentence.split_once(", expected ") {
-        Some((problem, expected)) => (problem, Some(Message::verbatim(format!("expected {expected}")))),
+        Some((problem, expected)) => (problem, Some(msg::expected_in_body(expected))),
         None => (sentence, None),
     };
-    let problem = match problem.starts_with("invalid ") {
-        true => msg::has_wrong_type(),
-        false => Message::verbatim(problem),
+    let problem = match problem.strip_suffix('`').and_then(|problem| problem.split_once(" `")) {
+        _ if problem.starts_with("invalid ") => msg::has_wrong_type(),
+        Some(("unknown field", name)) => msg::unknown_body_field(name),
+        Some(("missing field", name)) => msg::missing_body_field(name),
+        Some(("duplicate field", name)) => msg::duplicate_body_field(name),
+        Some(("unknown variant", name)) => msg::unknown_body_variant(name),
+        _ => Message::verbatim(problem),
     };
-    let field = if path.iter().len() == 0 {
-        "body".to_owned()
-    } else {
-        path.to_string()
-    };
-    quorate_api::FieldProblem::new(field, problem, hint)
+    match path.iter().len() {
+        0 => Failure::field("body", problem, hint),
+        _ => Failure::field(path.to_string(), problem, hint),
+    }
 }
 
 /// Parses a query.
@@ -450,10 +457,9 @@ fn write(status: u16, reply: Reply<Response>) -> Response {
         (_, Some(file)) => (status, [(header::CONTENT_TYPE, "application/octet-stream")], file).into_response(),
         _ => (status, reply.body).into_response(),
     };
-    let etag = reply
-        .revision
-        .and_then(|revision| HeaderValue::from_str(&format!("\"{revision}\"")).ok());
-    if let Some(etag) = etag {
+    if let Some(revision) = reply.revision
+        && let Ok(etag) = HeaderValue::from_str(&format!("\"{revision}\""))
+    {
         response.headers_mut().insert(header::ETAG, etag);
     }
     if let Some(weakened) = reply.weakened {

@@ -25,6 +25,16 @@ impl Failure {
         }
     }
 
+    /// An error of the node. Only the log shows its cause.
+    pub(crate) fn internal(cause: impl std::fmt::Display) -> Self {
+        Self::new(ProblemKind::Internal).because(cause)
+    }
+
+    /// The state of the cluster does not allow the request.
+    pub(crate) fn conflict(detail: Message) -> Self {
+        Self::new(ProblemKind::Conflict).detail(detail)
+    }
+
     pub(crate) fn of_full_disk() -> Self {
         Self {
             problem: Box::new(Problem::of_full_disk()),
@@ -55,6 +65,14 @@ impl Failure {
         Self::invalid(vec![FieldProblem::new(field, problem, hint)])
     }
 
+    /// Gives an invalid field the name that it has in the API.
+    pub(crate) fn renaming(mut self, internal: &str, name: &str) -> Self {
+        for error in self.problem.errors.iter_mut().filter(|error| error.field == internal) {
+            name.clone_into(&mut error.field);
+        }
+        self
+    }
+
     /// A permission is missing. The response says nothing else.
     pub(crate) fn missing(permission: Permission) -> Self {
         let label = permission.into_str();
@@ -71,9 +89,8 @@ impl Failure {
 
 impl IntoResponse for Failure {
     fn into_response(self) -> Response {
-        let mut response = StatusCode::from_u16(self.problem.status)
-            .unwrap_or(StatusCode::INTERNAL_SERVER_ERROR)
-            .into_response();
+        let status = StatusCode::from_u16(self.problem.status).unwrap_or(StatusCode::INTERNAL_SERVER_ERROR);
+        let mut response = status.into_response();
         let said = match self.problem.kind {
             ProblemKind::Unauthorized => Some((header::WWW_AUTHENTICATE, "Bearer realm=\"quorate\"")),
             // A failover takes less than that, and another node may be able to answer at once.

@@ -12,7 +12,7 @@ use axum::response::{IntoResponse, Response};
 use quorate_api::ProblemKind;
 use quorate_api::endpoint::ROOT;
 use quorate_core::{Actor, Permission};
-use quorate_message::{Message, msg};
+use quorate_message::msg;
 use tokio::time::sleep;
 
 use crate::failure::Failure;
@@ -34,28 +34,22 @@ pub(crate) async fn administrators(State(site): State<Site>, mut request: Reques
     }
 }
 
-/// A node without the application key can authenticate nobody. Root may still look at it, and manage the cluster.
+/// A node without the application key cannot authenticate anyone. Root may still read from it, and manage the cluster.
 pub(crate) async fn unsealed(State(site): State<Site>, request: Request, next: Next) -> Response {
-    match site.keys.hindrance().filter(|_| !needs_no_key(&request)) {
-        // The cause is nothing for the public.
-        Some(_) if request.extensions().get::<Arc<quorate_core::Portal>>().is_some() => {
-            Failure::new(ProblemKind::Sealed)
-                .detail(msg::temporarily_unavailable())
-                .into_response()
-        }
-        Some(why) => Failure::new(ProblemKind::Sealed)
-            .detail(msg::request_refused(Message::verbatim(why)))
-            .into_response(),
-        None => next.run(request).await,
-    }
+    let Some(why) = site.keys.hindrance_message().filter(|_| !needs_no_key(&request)) else {
+        return next.run(request).await;
+    };
+    let detail = match request.extensions().get::<Arc<quorate_core::Portal>>() {
+        // Visitors of a portal are not told the cause.
+        Some(_) => msg::temporarily_unavailable(),
+        None => msg::request_refused(why),
+    };
+    Failure::new(ProblemKind::Sealed).detail(detail).into_response()
 }
 
 fn needs_no_key(request: &Request) -> bool {
-    let section = request
-        .uri()
-        .path()
-        .strip_prefix(ROOT)
-        .and_then(|path| path.split('/').nth(1));
+    let path = request.uri().path().strip_prefix(ROOT);
+    let section = path.and_then(|path| path.split('/').nth(1));
     matches!(request.extensions().get::<Peer>(), Some(Peer::Unix { .. }))
         && (request.method() == Method::GET || matches!(section, Some("cluster" | "key" | "upgrade")))
 }
@@ -100,10 +94,8 @@ fn authorise(site: &Site, request: &Request) -> Result<Actor, Failure> {
         Some(&Peer::Tls(address)) => {
             let bearer = bearer(request.headers())
                 .ok_or_else(|| unauthorised("no bearer token, or more than one Authorization header"))?;
-            site.administrator
-                .access
-                .authenticate_bearer(bearer, address.ip())
-                .map_err(|refused| unauthorised(&refused.to_string()))
+            let actor = site.administrator.access.authenticate_bearer(bearer, address.ip());
+            actor.map_err(|refused| unauthorised(&refused.to_string()))
         }
         None => Err(unauthorised("the listener did not set the peer")),
     }

@@ -1,11 +1,9 @@
 //! `/livez` and `/readyz`, for load balancers. These cannot send a token, so both are open to everyone and disclose
 //! nothing that would help an attacker.
 //!
-//! `/livez` reports that the process responds. `/readyz` reports whether this node can judge a login now: it asks a
+//! `/livez` reports that the process responds. `/readyz` reports whether this node can verify a login now: it asks a
 //! quorum for the commit index and waits until the local state has reached it (a linearizable read), within
 //! [`limits::READY`]. With `?verbose` it lists each check.
-
-use std::time::Duration;
 
 use axum::extract::{RawQuery, State};
 use axum::http::StatusCode;
@@ -38,13 +36,14 @@ pub(crate) async fn readyz(
     State(site): State<Site>,
     Extension(peer): Extension<Peer>,
     RawQuery(query): RawQuery,
-) -> Response {
-    let asked: ReadinessQuery = match parse_query(query.as_deref().unwrap_or_default()) {
-        Ok(asked) => asked,
-        Err(failure) => return failure.into_response(),
-    };
-    let checks = checks_for(&site, peer).await;
-    answer(checks, &asked)
+) -> Result<Response, Failure> {
+    let asked: ReadinessQuery = parse_query(query.as_deref().unwrap_or_default())?;
+    let mut checks = checks_for(&site, peer).await;
+    let ready = checks.iter().all(|check| check.ok);
+    if asked.verbose.is_none() {
+        checks.clear();
+    }
+    Ok(answer(ready, checks))
 }
 
 /// Whether `/readyz` would succeed now, for the metrics. Without a quorum it does not wait for one: a scrape must not
@@ -62,38 +61,29 @@ async fn checks_for(site: &Site, peer: Peer) -> Vec<Check> {
         Peer::Tls(_) if checks.iter().all(|check| check.ok) => site.nodes.drain.promise(),
         Peer::Tls(_) | Peer::Unix { .. } => site.nodes.drain.allows_ready(),
     };
-    checks.extend((!in_service).then(draining));
-    checks.extend((in_service && !site.nodes.drain.stage().is_in_service()).then(standing_in));
+    if !in_service {
+        let detail = "this node is drained or stopping; `quorate drain --undo` ends a drain";
+        checks.push(finding("drain", false, detail));
+    } else if !site.nodes.drain.stage().is_in_service() {
+        let detail = "this node is drained, but reports ready because no other full node does";
+        checks.push(finding("drain", true, detail));
+    }
     checks
 }
 
-fn answer(mut checks: Vec<Check>, asked: &ReadinessQuery) -> Response {
-    let ready = checks.iter().all(|check| check.ok);
-    if asked.verbose.is_none() {
-        checks.clear();
-    }
-    let status = if ready {
-        StatusCode::OK
-    } else {
-        StatusCode::SERVICE_UNAVAILABLE
+fn answer(ready: bool, checks: Vec<Check>) -> Response {
+    let status = match ready {
+        true => StatusCode::OK,
+        false => StatusCode::SERVICE_UNAVAILABLE,
     };
     (status, Json(Readiness { ready, checks })).into_response()
 }
 
 /// The answers of a machine that waits for its setup: alive, and not ready.
 pub(crate) fn before_node() -> Router {
-    let not_ready = || async {
-        (
-            StatusCode::SERVICE_UNAVAILABLE,
-            Json(Readiness {
-                ready: false,
-                checks: Vec::new(),
-            }),
-        )
-    };
     Router::new()
         .route("/livez", get(livez))
-        .route("/readyz", get(not_ready))
+        .route("/readyz", get(|| async { answer(false, Vec::new()) }))
         .fallback(|| async { Failure::new(ProblemKind::NoQuorum).detail(msg::node_not_in_cluster()) })
 }
 
@@ -121,7 +111,8 @@ async fn check(site: &Site) -> Vec<Check> {
         disk(status.disk),
         time(ahead.as_ref()),
     ];
-    checks.extend(site.keys.hindrance().map(|why| no_key(why, site.keys.is_witness())));
+    let name = if site.keys.is_witness() { "witness" } else { "key" };
+    checks.extend(site.keys.hindrance().map(|why| finding(name, false, why)));
     checks.extend(site.extra_checks.iter().map(|extra| extra()));
     checks
 }
@@ -134,28 +125,16 @@ fn member(role: Role) -> Check {
         Role::Learner => (false, "learner: it cannot vote yet"),
         Role::Aside => (false, "stepped aside: see `quorate status` and the log"),
     };
+    finding("member", ok, detail)
+}
+
+/// The result of a check that takes no time.
+fn finding(name: &str, ok: bool, detail: impl Into<String>) -> Check {
     Check {
-        name: "member".into(),
+        name: name.into(),
         ok,
         detail: detail.into(),
         took_ms: 0,
-    }
-}
-
-fn draining() -> Check {
-    Check {
-        name: "drain".into(),
-        ok: false,
-        detail: "this node is drained or stopping; `quorate drain --undo` ends a drain".into(),
-        took_ms: 0,
-    }
-}
-
-fn standing_in() -> Check {
-    Check {
-        ok: true,
-        detail: "this node is drained, but reports ready because no other full node does".into(),
-        ..draining()
     }
 }
 
@@ -173,29 +152,14 @@ async fn quorum(site: &Site) -> Check {
         Err(error) => (false, error.to_string()),
     };
     Check {
-        name: "quorum".into(),
-        ok,
-        detail,
-        took_ms: milliseconds(since.elapsed()),
+        took_ms: u64::try_from(since.elapsed().as_millis()).unwrap_or(u64::MAX),
+        ..finding("quorum", ok, detail)
     }
 }
 
-fn no_key(detail: String, is_witness: bool) -> Check {
-    Check {
-        name: if is_witness { "witness" } else { "key" }.into(),
-        ok: false,
-        detail,
-        took_ms: 0,
-    }
-}
-
-/// Whether this node can judge time-based codes.
+/// Whether this node can verify time-based codes.
 fn clock(standing: ClockStanding) -> Check {
-    let ClockStanding {
-        in_time,
-        ahead_ms,
-        agreed: _,
-    } = standing;
+    let ClockStanding { in_time, ahead_ms, .. } = standing;
     let detail = match ahead_ms {
         None => "the cluster's time is not known: the clocks of most nodes must agree".to_owned(),
         Some(ahead_ms) if in_time => format!("{ahead_ms:+} ms from the cluster's time"),
@@ -206,24 +170,14 @@ fn clock(standing: ClockStanding) -> Check {
             )
         }
     };
-    Check {
-        name: "clock".into(),
-        ok: in_time,
-        detail,
-        took_ms: 0,
-    }
+    finding("clock", in_time, detail)
 }
 
 /// Whether the log's time lets any node answer logins.
 fn time(ahead: Option<&TimeAhead>) -> Check {
-    Check {
-        name: "time".into(),
-        ok: ahead.is_none(),
-        detail: ahead.map_or(
-            "the log's time is not ahead of the clocks".to_owned(),
-            ToString::to_string,
-        ),
-        took_ms: 0,
+    match ahead {
+        Some(ahead) => finding("time", false, ahead.to_string()),
+        None => finding("time", true, "the log's time is not ahead of the clocks"),
     }
 }
 
@@ -246,14 +200,5 @@ fn disk(standing: DiskStanding) -> Check {
         (false, true) => format!("a write has been waiting for {waiting_ms} ms"),
         (false, false) => format!("{free} MiB are free, not counting the reserve"),
     };
-    Check {
-        name: "disk".into(),
-        ok: !short && !majority_short && !stalled,
-        detail,
-        took_ms: 0,
-    }
-}
-
-fn milliseconds(duration: Duration) -> u64 {
-    u64::try_from(duration.as_millis()).unwrap_or(u64::MAX)
+    finding("disk", !short && !majority_short && !stalled, detail)
 }

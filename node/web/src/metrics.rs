@@ -5,7 +5,6 @@ use axum::extract::State;
 use axum::http::header;
 use axum::response::{IntoResponse, Response};
 use prometheus::{Encoder, TextEncoder};
-use quorate_api::ProblemKind;
 
 use crate::failure::Failure;
 use crate::health;
@@ -21,6 +20,6 @@ pub(crate) async fn scrape(State(site): State<Site>) -> Result<Response, Failure
     let mut text = Vec::new();
     encoder
         .encode(&site.registry.gather(), &mut text)
-        .map_err(|error| Failure::new(ProblemKind::Internal).because(error))?;
+        .map_err(Failure::internal)?;
     Ok(([(header::CONTENT_TYPE, encoder.format_type().to_owned())], text).into_response())
 }

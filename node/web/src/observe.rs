@@ -7,7 +7,8 @@ use axum::extract::{MatchedPath, Request, State};
 use axum::http::{HeaderValue, Method, Response, StatusCode, header};
 use axum::middleware::Next;
 use axum::{body::Body, response::IntoResponse};
-use prometheus::{HistogramOpts, HistogramVec, IntCounterVec, Opts, Registry};
+use prometheus::core::Collector;
+use prometheus::{HistogramOpts, HistogramVec, IntCounterVec, IntGauge, Opts, Registry};
 use quorate_app::Decision;
 use quorate_core::Actor;
 
@@ -32,7 +33,7 @@ pub(crate) struct Counts {
     strangers: IntCounterVec,
     logins: IntCounterVec,
     silences: IntCounterVec,
-    pub(crate) ready: prometheus::IntGauge,
+    pub(crate) ready: IntGauge,
 }
 
 impl Counts {
@@ -41,77 +42,57 @@ impl Counts {
     /// # Errors
     /// One of the names is already registered.
     pub(crate) fn register(registry: &Registry) -> prometheus::Result<Self> {
-        let counts = Self {
-            requests: IntCounterVec::new(
-                Opts::new(
-                    "quorate_http_requests_total",
-                    "HTTP requests by method, route and status.",
-                ),
+        let counter = |name: &str, help: &str, labels: &[&str]| {
+            registered(registry, IntCounterVec::new(Opts::new(name, help), labels)?)
+        };
+        let seconds = HistogramOpts::new(
+            "quorate_http_request_duration_seconds",
+            "Time from the head of an HTTP request to its response.",
+        );
+        let seconds = seconds.buckets(vec![
+            0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.25, 0.5, 1.0, 2.5, 5.0, 10.0, 30.0,
+        ]);
+        let ready = IntGauge::new("quorate_ready", "1 while /readyz of this node succeeds, else 0.")?;
+        Ok(Self {
+            requests: counter(
+                "quorate_http_requests_total",
+                "HTTP requests by method, route and status.",
                 &["method", "route", "code"],
             )?,
-            seconds: HistogramVec::new(
-                HistogramOpts::new(
-                    "quorate_http_request_duration_seconds",
-                    "Time from the head of an HTTP request to its response.",
-                )
-                .buckets(vec![
-                    0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.25, 0.5, 1.0, 2.5, 5.0, 10.0, 30.0,
-                ]),
-                &["method", "route"],
-            )?,
-            refused_connections: IntCounterVec::new(
-                Opts::new(
-                    "quorate_http_refused_connections_total",
-                    "Connections refused, or closed to make room, by listener and reason.",
-                ),
+            seconds: registered(registry, HistogramVec::new(seconds, &["method", "route"])?)?,
+            refused_connections: counter(
+                "quorate_http_refused_connections_total",
+                "Connections refused, or closed to make room, by listener and reason.",
                 &["listener", "reason"],
             )?,
-            forbidden: IntCounterVec::new(
-                Opts::new(
-                    "quorate_http_forbidden_total",
-                    "Requests refused because the role lacks a permission, by permission.",
-                ),
+            forbidden: counter(
+                "quorate_http_forbidden_total",
+                "Requests refused because the role lacks a permission, by permission.",
                 &["permission"],
             )?,
-            strangers: IntCounterVec::new(
-                Opts::new(
-                    "quorate_http_unauthorized_total",
-                    "Requests without a valid token, by whether the response was delayed.",
-                ),
+            strangers: counter(
+                "quorate_http_unauthorized_total",
+                "Requests without a valid token, by whether the response was delayed.",
                 &["held_back"],
             )?,
-            logins: IntCounterVec::new(
-                Opts::new(
-                    "quorate_http_logins_total",
-                    "Logins verified for applications, by result.",
-                ),
+            logins: counter(
+                "quorate_http_logins_total",
+                "Logins verified for applications, by result.",
                 &["result"],
             )?,
-            silences: IntCounterVec::new(
-                Opts::new(
-                    "quorate_http_login_silences_total",
-                    "Logins of applications that got no verdict, by cause.",
-                ),
+            silences: counter(
+                "quorate_http_login_silences_total",
+                "Logins of applications that got no verdict, by cause.",
                 &["cause"],
             )?,
-            ready: prometheus::IntGauge::new("quorate_ready", "1 while /readyz of this node succeeds, else 0.")?,
-        };
-        registry.register(Box::new(counts.requests.clone()))?;
-        registry.register(Box::new(counts.seconds.clone()))?;
-        registry.register(Box::new(counts.refused_connections.clone()))?;
-        registry.register(Box::new(counts.forbidden.clone()))?;
-        registry.register(Box::new(counts.strangers.clone()))?;
-        registry.register(Box::new(counts.logins.clone()))?;
-        registry.register(Box::new(counts.silences.clone()))?;
-        registry.register(Box::new(counts.ready.clone()))?;
-        Ok(counts)
+            ready: registered(registry, ready)?,
+        })
     }
 
     /// Counts a request without a valid token.
     pub(crate) fn count_unauthorized(&self, held_back: bool) {
-        self.strangers
-            .with_label_values(&[if held_back { "yes" } else { "no" }])
-            .inc();
+        let label = if held_back { "yes" } else { "no" };
+        self.strangers.with_label_values(&[label]).inc();
     }
 
     /// Counts a login of an application.
@@ -128,10 +109,16 @@ impl Counts {
         self.logins.with_label_values(&[result]).inc();
     }
 
-    fn count(&self, method: &str, route: &str, status: StatusCode, seconds: f64) {
+    fn count(&self, request: &RequestLog, status: StatusCode) {
+        let (method, route) = (method_label(&request.method), request.route.as_str());
         self.requests.with_label_values(&[method, route, status.as_str()]).inc();
+        let seconds = request.since.elapsed().as_secs_f64();
         self.seconds.with_label_values(&[method, route]).observe(seconds);
     }
+}
+
+fn registered<M: Collector + Clone + 'static>(registry: &Registry, metric: M) -> prometheus::Result<M> {
+    registry.register(Box::new(metric.clone())).map(|()| metric)
 }
 
 /// What is known of a request for its log line.
@@ -145,30 +132,20 @@ struct RequestLog {
 }
 
 pub(crate) async fn observe(State(site): State<Site>, request: Request, next: Next) -> Response<Body> {
+    let route = request.extensions().get::<MatchedPath>();
     let seen = RequestLog {
         id: site.next_request_id(),
         method: request.method().clone(),
         // Only the path: a query may contain a user name.
         path: shortened(request.uri().path()),
-        route: request
-            .extensions()
-            .get::<MatchedPath>()
-            .map_or_else(|| "none".to_owned(), |path| path.as_str().to_owned()),
+        route: route.map_or("none", MatchedPath::as_str).to_owned(),
         peer: request.extensions().get::<Peer>().copied(),
         since: Instant::now(),
     };
     let mut response = next.run(request).await;
     let failure = response.extensions_mut().remove::<Failure>();
-    site.counts.count(
-        method_label(&seen.method),
-        &seen.route,
-        response.status(),
-        seen.since.elapsed().as_secs_f64(),
-    );
-    let missing = failure
-        .as_ref()
-        .and_then(|failure| failure.problem.permission.as_deref());
-    if let Some(permission) = missing {
+    site.counts.count(&seen, response.status());
+    if let Some(permission) = failure.as_ref().and_then(|it| it.problem.permission.as_deref()) {
         site.counts.forbidden.with_label_values(&[permission]).inc();
     }
     seen.log(&site, &response, failure.as_ref());
@@ -231,10 +208,8 @@ fn problem_response(response: Response<Body>, mut failure: Failure, id: String) 
     let body = serde_json::to_vec(&failure.problem).unwrap_or_default();
     let (mut parts, _) = response.into_parts();
     parts.headers.remove(header::CONTENT_LENGTH);
-    parts.headers.insert(
-        header::CONTENT_TYPE,
-        HeaderValue::from_static(quorate_api::problem::CONTENT_TYPE),
-    );
+    let content_type = HeaderValue::from_static(quorate_api::problem::CONTENT_TYPE);
+    parts.headers.insert(header::CONTENT_TYPE, content_type);
     (parts, body).into_response()
 }
 

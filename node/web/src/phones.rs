@@ -165,7 +165,7 @@ fn refused(refused: PhoneRefused) -> Failure {
     match refused {
         PhoneRefused::Stranger => Failure::new(ProblemKind::Unauthorized).detail(msg::phone_signature_unknown()),
         PhoneRefused::Over => Failure::new(ProblemKind::NotFound).detail(msg::push_request_closed()),
-        PhoneRefused::OfAnother => Failure::new(ProblemKind::Conflict).detail(msg::qr_code_for_other_phone()),
+        PhoneRefused::OfAnother => Failure::conflict(msg::qr_code_for_other_phone()),
         PhoneRefused::NotServed => Failure::field("subscription", msg::cannot_be_used(), msg::use_push_subscription()),
         PhoneRefused::TooOften => Failure::new(ProblemKind::TooManyRequests),
         PhoneRefused::Cluster(error) => quorate_app::AdminError::from(error).into(),

@@ -25,18 +25,11 @@ impl Portals {
     /// Whether the request is for a portal. If so, its extensions get the `Arc<Portal>`.
     pub(crate) fn claim<B>(&self, request: &mut Request<B>) -> bool {
         let state = self.site.replica.state();
-        // A proxy may have gone by any of the hosts that a request names (RFC 9112, section 3.2.2).
-        let headers = request
-            .headers()
-            .get_all(header::HOST)
-            .iter()
-            .filter_map(|host| host.to_str().ok());
-        let Some(portal) = headers
-            .chain(request.uri().host())
-            .find_map(|host| state.portal_at(host))
-        else {
-            return false;
-        };
+        // A proxy may have routed by any of the hosts that a request names (RFC 9112, section 3.2.2).
+        let headers = request.headers().get_all(header::HOST).into_iter();
+        let hosts = headers.filter_map(|host| host.to_str().ok());
+        let found = hosts.chain(request.uri().host()).find_map(|host| state.portal_at(host));
+        let Some(portal) = found else { return false };
         request.extensions_mut().insert(portal.clone());
         true
     }

@@ -45,11 +45,7 @@ use crate::{freshness, guard, health, metrics, observe, openapi, phones};
 pub(crate) fn router(site: Site) -> Router {
     Router::new()
         .merge(everybody())
-        .merge(
-            phones()
-                .router
-                .route_layer(from_fn_with_state(site.clone(), guard::unsealed)),
-        )
+        .merge(phone_routes(&site))
         .merge(scrapers().route_layer(from_fn_with_state(site.clone(), guard::scrapers)))
         .merge(
             administrators()
@@ -80,15 +76,17 @@ pub(crate) fn health_router(site: Site) -> Router {
 
 /// What programs find at the host of a portal.
 pub(crate) fn portal_router(site: Site) -> Router {
-    let phones = phones()
-        .router
-        .route_layer(from_fn_with_state(site.clone(), guard::unsealed));
     probes()
-        .merge(phones)
+        .merge(phone_routes(&site))
         .fallback(no_such_path)
         .method_not_allowed_fallback(no_such_method)
         .layer(from_fn_with_state(site.clone(), observe::observe))
         .with_state(site)
+}
+
+fn phone_routes(site: &Site) -> Router<Site> {
+    let guard = from_fn_with_state(site.clone(), guard::unsealed);
+    phones().router.route_layer(guard)
 }
 
 fn probes() -> Router<Site> {
@@ -117,18 +115,7 @@ fn scrapers() -> Router<Site> {
 
 #[rustfmt::skip]
 fn administrators() -> Table {
-    Table::default()
-        .configured::<quorate_api::Application>()
-        .configured::<quorate_api::Captcha>()
-        .configured::<quorate_api::Client>()
-        .configured::<quorate_api::Directory>()
-        .configured::<quorate_api::Gateway>()
-        .configured::<quorate_api::GeoProfile>()
-        .configured::<quorate_api::Portal>()
-        .configured::<quorate_api::ReplyRule>()
-        .configured::<quorate_api::ResetProfile>()
-        .configured::<quorate_api::Rule>()
-        .configured::<quorate_api::SyslogProfile>()
+    configured::routes()
         .at(ReadUsers, LIST_USERS, users::list)
         .at(ManageUsers, CREATE_USER, users::create)
         .at(ReadUsers, SHOW_USER, users::show)
@@ -242,7 +229,7 @@ fn administrators() -> Table {
 
 /// Routes for endpoints of the API.
 #[derive(Default)]
-struct Table {
+pub(crate) struct Table {
     router: Router<Site>,
     /// The IDs of the endpoints that have a handler.
     listed: Vec<&'static str>,
@@ -262,7 +249,7 @@ impl Table {
     }
 
     /// Serves the seven endpoints of a kind of configured object. Changes need the permission that the log requires.
-    fn configured<K: Served>(self) -> Self {
+    pub(crate) fn configured<K: Served>(self) -> Self {
         let manage = K::Id::PERMISSION;
         self.at(ReadConfiguration, K::LIST, configured::list::<K>)
             .at(ReadConfiguration, K::SHOW, configured::show::<K>)

@@ -69,27 +69,10 @@ pub type WriteJoinToken = Box<dyn Fn(&IssuedJoinToken, bool) -> Zeroizing<String
 #[derive(Clone)]
 pub(crate) struct Site(Arc<Parts>);
 
-/// The shared state itself.
+/// The shared state itself. It dereferences to the [`Deps`].
 pub(crate) struct Parts {
-    pub(crate) administrator: Arc<Administrator>,
-    pub(crate) keys: Arc<Keys>,
-    pub(crate) authenticator: Arc<Authenticator>,
-    pub(crate) phones: Arc<Phones>,
-    pub(crate) nodes: Arc<Nodes>,
-    pub(crate) replica: Arc<dyn Replica>,
+    deps: Deps,
     pub(crate) audit: AuditReader,
-    pub(crate) statistics: Arc<dyn LoginStatistics>,
-    pub(crate) clock: Arc<dyn Clock>,
-    pub(crate) node: NodeId,
-    pub(crate) registry: Registry,
-    pub(crate) refresh: Refresh,
-    pub(crate) extra_checks: Vec<ExtraCheck>,
-    pub(crate) scrape_from: Vec<Cidr>,
-    pub(crate) join_address: String,
-    pub(crate) write_join_token: WriteJoinToken,
-    pub(crate) certifier: Arc<dyn quorate_app::Certifier>,
-    pub(crate) write_backup: WriteBackup,
-    pub(crate) backup_status: BackupStanding,
     pub(crate) backup_turns: Arc<Semaphore>,
     pub(crate) counts: Counts,
     pub(crate) readiness: ReadinessCache,
@@ -101,35 +84,21 @@ pub(crate) struct Parts {
 
 impl Site {
     pub(crate) fn new(deps: Deps) -> prometheus::Result<Self> {
-        let counts = Counts::register(&deps.registry)?;
-        let started_ms = deps.clock.now_ms();
         Ok(Self(Arc::new(Parts {
-            administrator: deps.administrator,
-            keys: deps.keys,
-            authenticator: deps.authenticator,
-            phones: deps.phones,
-            nodes: deps.nodes,
-            audit: AuditReader::new(Arc::clone(&deps.replica), deps.archive, deps.signer, deps.node),
-            statistics: deps.statistics,
-            replica: deps.replica,
-            clock: deps.clock,
-            node: deps.node,
-            registry: deps.registry,
-            refresh: deps.refresh,
-            extra_checks: deps.extra_checks,
-            scrape_from: deps.scrape_from,
-            join_address: deps.join_address,
-            write_join_token: deps.write_join_token,
-            certifier: deps.certifier,
-            write_backup: deps.write_backup,
-            backup_status: deps.backup_status,
+            audit: AuditReader::new(
+                deps.replica.clone(),
+                deps.archive.clone(),
+                deps.signer.clone(),
+                deps.node,
+            ),
             backup_turns: Arc::new(Semaphore::new(limits::BACKUPS)),
-            counts,
+            counts: Counts::register(&deps.registry)?,
             readiness: ReadinessCache::default(),
             strangers: UnauthorizedLimiter::default(),
             anonymous_lines: AnonymousLines::default(),
-            started_ms,
+            started_ms: deps.clock.now_ms(),
             requests: AtomicU64::new(0),
+            deps,
         })))
     }
 
@@ -145,5 +114,13 @@ impl std::ops::Deref for Site {
 
     fn deref(&self) -> &Parts {
         &self.0
+    }
+}
+
+impl std::ops::Deref for Parts {
+    type Target = Deps;
+
+    fn deref(&self) -> &Deps {
+        &self.deps
     }
 }

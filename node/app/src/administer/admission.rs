@@ -1,4 +1,4 @@
-//! Who may enter a portal, by its geographic profile. Each node judges that alone, and tells the audit whom it refused.
+//! Who may enter a portal, by its geographic profile. Each node decides alone, and audits the visitors that it refuses.
 
 use std::collections::HashMap;
 use std::net::IpAddr;
@@ -11,7 +11,7 @@ use quorate_core::{Area, ClientId, Command, Configured, GeoProfile, Place, Porta
 use super::Submitter;
 use crate::{Geography, limits};
 
-/// What a geographic profile makes of an address.
+/// The decision of a geographic profile about an address.
 pub struct Admission {
     pub is_allowed: bool,
     pub place: Option<Place>,
@@ -19,7 +19,7 @@ pub struct Admission {
     pub area: Option<Area>,
 }
 
-/// When the audit was told of each site that a portal has refused, so that strangers cannot fill it.
+/// When each refused site was last audited, so that visitors cannot flood the audit log.
 #[derive(Default)]
 struct Refusals(Mutex<HashMap<(ClientId, IpAddr), u64>>);
 
@@ -56,7 +56,7 @@ impl GeoAdmission {
         &self.geography
     }
 
-    /// What a profile makes of an address, with this node's data.
+    /// Evaluates a profile for an address, with this node's location data.
     #[must_use]
     pub fn admission(&self, profile: &GeoProfile, address: IpAddr) -> Admission {
         let place = self.geography.locate(address);
@@ -93,7 +93,7 @@ impl GeoAdmission {
             });
             let submitter = Arc::clone(&self.submitter);
             tokio::spawn(async move {
-                if let Err(error) = submitter.submit(&command, limits::ADMINISTRATION_DEADLINE).await {
+                if let Err(error) = submitter.execute(&command).await {
                     tracing::warn!(%source, %error, "a portal has refused a visitor, which the audit may lack");
                 }
             });

@@ -87,7 +87,7 @@ pub enum AdminError {
     Directory(String),
     /// The certificate authority cannot do this now, for this reason.
     #[error("{0}")]
-    Authority(String),
+    Authority(Message),
     /// The directory refused the change. Nothing was changed.
     #[error("the directory refused the change: {0}")]
     DirectoryRefuses(String),
@@ -99,7 +99,7 @@ pub enum AdminError {
     TooManyLeave { leaving: u64, of: u64, allowed: u64 },
     /// A node cannot be unsealed, or cannot take a new application key.
     #[error("{0}")]
-    Key(String),
+    Key(Message),
     /// Some rows of an import are wrong or can no longer be created. Nothing was changed.
     #[error("the import has {}; nothing was changed", counted(*.0, "invalid row"))]
     RowsWrong(u64),
@@ -186,11 +186,8 @@ impl From<Refusal> for AdminError {
 
 /// The change cannot be undone automatically.
 pub(super) fn not_undoable() -> AdminError {
-    AdminError::field(
-        "confirm_within_ms",
-        msg::is_not_supported_for_change(),
-        msg::use_confirmation_elsewhere(),
-    )
+    let hint = msg::use_confirmation_elsewhere();
+    AdminError::field("confirm_within_ms", msg::is_not_supported_for_change(), hint)
 }
 
 /// The outcome belongs to another kind of command. This can only happen if the log is damaged.

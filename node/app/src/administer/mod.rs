@@ -23,6 +23,8 @@ mod cluster;
 mod configured;
 mod directories;
 mod error;
+#[cfg(test)]
+mod fixtures;
 mod helpdesk;
 mod imports;
 mod listings;

@@ -2,11 +2,12 @@
 
 use std::sync::Arc;
 
-use quorate_api::{ApiToken, CreateApiToken, CreatedApiToken, Nothing, Page, PageQuery};
+use quorate_api::{ApiToken, CreateApiToken, CreatedApiToken, Nothing, Page, PageQuery, Role};
 use quorate_core::ClientId;
 use quorate_message::msg;
 
-use super::{paging, roles};
+use super::mirror::Mirror;
+use super::paging;
 use crate::call::{Answer, Call, Reply};
 use crate::failure::Failure;
 use crate::secret;
@@ -19,47 +20,27 @@ pub(crate) async fn list(call: Call<Nothing>) -> Answer<Page<ApiToken>> {
     let tokens = state
         .api_tokens()
         .skip_while(|token| after.is_some_and(|after| &*token.name <= after));
-    Ok(Reply::plain(paging::cut(
-        tokens,
-        &query,
-        |token| shape(token),
-        |token| token.name.to_string(),
-    )?))
+    let page = paging::cut(tokens, &query, |token| token.name.to_string())?;
+    Ok(Reply::plain(page.map(shape)))
 }
 
 pub(crate) async fn create(call: Call<CreateApiToken>) -> Answer<CreatedApiToken> {
-    let CreateApiToken {
-        name,
-        role,
-        client,
-        metrics,
-    } = call.body;
-    let administrator = &call.site.administrator;
-    let issued = match (role, client) {
-        (None, None) if metrics => administrator.access.create_metrics_token(call.actor, name).await?,
-        _ if metrics => {
+    let (administrator, asked) = (&call.site.administrator, call.body);
+    let (access, name) = (&administrator.access, asked.name);
+    let issued = match (asked.role, asked.client) {
+        (None, None) if asked.metrics => access.create_metrics_token(call.actor, name).await?,
+        _ if asked.metrics => {
             let wrong = msg::conflicts_with_role_and_client();
             return Err(Failure::field("metrics", wrong, msg::set_only_one()));
         }
-        (Some(role), None) => {
-            administrator
-                .access
-                .create_api_token(call.actor, name, roles::role(role))
-                .await?
-        }
+        (Some(role), None) => access.create_api_token(call.actor, name, role.internal()).await?,
         (None, Some(client)) => {
             let client = administrator.configured.find::<ClientId>(&client)?.id;
-            administrator
-                .access
-                .create_client_token(call.actor, name, client)
-                .await?
+            access.create_client_token(call.actor, name, client).await?
         }
         (None, None) | (Some(_), Some(_)) => {
-            return Err(Failure::field(
-                "role",
-                msg::needs_role_or_client(),
-                msg::set_role_or_client(),
-            ));
+            let wrong = msg::needs_role_or_client();
+            return Err(Failure::field("role", wrong, msg::set_role_or_client()));
         }
     };
     let revision = issued.token.revision.0;
@@ -77,11 +58,8 @@ pub(crate) async fn show(call: Call<Nothing>) -> Answer<ApiToken> {
 
 pub(crate) async fn delete(call: Call<Nothing>) -> Answer<Nothing> {
     let token = find(&call.site, call.name())?.id;
-    call.site
-        .administrator
-        .access
-        .delete_api_token(call.actor, token, call.expected)
-        .await?;
+    let access = &call.site.administrator.access;
+    access.delete_api_token(call.actor, token, call.expected).await?;
     Ok(Reply::plain(Nothing))
 }
 
@@ -97,7 +75,7 @@ fn shape(token: &Arc<quorate_core::ApiToken>) -> ApiToken {
         id: token.id.to_string(),
         name: token.name.to_string(),
         enabled: token.enabled,
-        role: roles::shown(token.role),
+        role: Role::from_internal(token.role),
         client: token.client.map(|client| client.to_string()),
         metrics: token.metrics,
         revision: token.revision.0,

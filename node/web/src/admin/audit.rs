@@ -7,8 +7,8 @@ use std::ops::Range;
 use std::time::Duration;
 
 use quorate_api::{
-    AuditExtent, AuditPage, AuditQuery, AuditVerification, IndexProgress, LoginResult, Nothing, ProblemKind,
-    VerifyQuery, limits as contract,
+    AuditExtent, AuditPage, AuditQuery, AuditVerification, IndexProgress, LoginResult, Nothing, VerifyQuery,
+    limits as contract,
 };
 use quorate_app::{AuditError, AuditFilter, Order};
 use quorate_core::{ClientId, State};
@@ -16,6 +16,7 @@ use quorate_message::msg;
 use tokio::time::Instant;
 
 pub(crate) use self::keep::{heads, segment, set_retention, status};
+use super::mirror::Mirror;
 use super::paging;
 use crate::call::{Answer, Call, Reply};
 use crate::failure::Failure;
@@ -27,11 +28,8 @@ pub(crate) async fn list(call: Call<Nothing>) -> Answer<AuditPage> {
     let filter = filter(&call.site.replica.state(), &query)?;
     let page = match query.last {
         Some(_) if query.after.is_some() || query.limit.is_some() || query.wait_s.is_some() => {
-            return Err(Failure::field(
-                "last",
-                msg::cannot_be_combined("after, limit, wait_s"),
-                msg::set_only_one(),
-            ));
+            let problem = msg::cannot_be_combined("after, limit, wait_s");
+            return Err(Failure::field("last", problem, msg::set_only_one()));
         }
         None if query.before.is_some() => {
             return Err(Failure::field("before", msg::needs_last(), msg::add_last()));
@@ -45,10 +43,7 @@ pub(crate) async fn list(call: Call<Nothing>) -> Answer<AuditPage> {
 pub(crate) fn filter(state: &State, query: &AuditQuery) -> Result<AuditFilter, Failure> {
     let mut filter = AuditFilter {
         client: query.client.as_deref().map(|text| client(state, text)).transpose()?,
-        result: query.result.map(|result| match result {
-            LoginResult::Accepted => quorate_app::LoginResult::Accepted,
-            LoginResult::Rejected => quorate_app::LoginResult::Rejected,
-        }),
+        result: query.result.map(LoginResult::internal),
         reason: query.reason.clone(),
         method: query.method.clone(),
         kind: query.kind.clone(),
@@ -72,13 +67,9 @@ pub(crate) fn filter(state: &State, query: &AuditQuery) -> Result<AuditFilter, F
 /// A client by name, or by ID even if it no longer exists.
 pub(super) fn client(state: &State, text: &str) -> Result<ClientId, Failure> {
     let named = || state.client_by_name(text).map(|client| client.id);
-    text.parse().ok().or_else(named).ok_or_else(|| {
-        Failure::field(
-            "client",
-            msg::is_not_a_radius_client(),
-            msg::use_client_name_or_former_id(),
-        )
-    })
+    let hint = msg::use_client_name_or_former_id();
+    let found = text.parse().ok().or_else(named);
+    found.ok_or_else(|| Failure::field("client", msg::is_not_a_radius_client(), hint))
 }
 
 /// Records after a number, oldest first. If there is none, waits for the next one if the query asks for it.
@@ -87,19 +78,12 @@ async fn after(site: &Site, query: &AuditQuery, filter: AuditFilter) -> Result<A
     let wait_s = query.wait_s.unwrap_or(0).min(contract::FOLLOW_WAIT_MAX_S);
     let deadline = Instant::now() + Duration::from_secs(wait_s);
     let from = query.after.map_or(0, |after| after.saturating_add(1));
-    let found = site
-        .audit
-        .follow(from, filter, limit, deadline)
-        .await
-        .map_err(unreadable)?;
+    let found = site.audit.follow(from, filter, limit, deadline).await?;
     let state = site.replica.state();
+    let items = found.records.iter().map(|record| shape::record(&state, record));
     let next = found.left.start.max(from).saturating_sub(1);
     Ok(AuditPage {
-        items: found
-            .records
-            .iter()
-            .map(|record| shape::record(&state, record))
-            .collect(),
+        items: items.collect(),
         next,
         more: next.saturating_add(1) < state.audit().next_seq(),
         earlier: None,
@@ -120,7 +104,7 @@ async fn newest(site: &Site, filter: AuditFilter, last: u32, before: Option<u64>
         limit,
         deadline: Instant::now() + limits::AUDIT_SCAN,
     };
-    let found = site.audit.list(query).await.map_err(unreadable)?;
+    let found = site.audit.list(query).await?;
     let Range { end, .. } = found.left;
     let newest_first = found.records.iter().rev();
     Ok(AuditPage {
@@ -154,18 +138,13 @@ pub(crate) async fn verify(call: Call<Nothing>) -> Answer<AuditVerification> {
     let query: VerifyQuery = call.query()?;
     let expected = query.expected_head.as_deref().map(head).transpose()?;
     let standing = call.site.audit.standing();
-    let (own, first_seq) = (
-        standing.state.audit().head(),
-        standing.state.audit().checkpoint().first_seq(),
-    );
+    let audit = standing.state.audit();
+    let (own, first_seq) = (audit.head(), audit.checkpoint().first_seq());
     let (head, records, signed, problem) = match call.site.audit.verify(expected).await {
         Ok(verified) => {
             let bad = verified.signed.iter().find(|signed| !signed.good);
-            let problem = bad.map(|bad| {
-                format!(
-                    "the signature of node {} over {} records is not valid",
-                    bad.node, bad.records
-                )
+            let problem = bad.map(|quorate_app::SignedHead { node, records, .. }| {
+                format!("the signature of node {node} over {records} records is not valid")
             });
             (verified.chain.head, verified.chain.next_seq(), verified.signed, problem)
         }
@@ -174,9 +153,9 @@ pub(crate) async fn verify(call: Call<Nothing>) -> Answer<AuditVerification> {
                 AuditError::Chain(fault) => fault.to_string(),
                 error => described(&error),
             };
-            (own, standing.state.audit().next_seq(), standing.signed, Some(problem))
+            (own, audit.next_seq(), standing.signed, Some(problem))
         }
-        Err(error) => return Err(unreadable(error)),
+        Err(error) => return Err(error.into()),
     };
     Ok(Reply::plain(AuditVerification {
         ok: problem.is_none(),
@@ -190,22 +169,20 @@ pub(crate) async fn verify(call: Call<Nothing>) -> Answer<AuditVerification> {
 
 fn head(text: &str) -> Result<quorate_core::audit::Head, Failure> {
     let bytes = data_encoding::HEXLOWER_PERMISSIVE.decode(text.as_bytes()).ok();
-    bytes.and_then(|bytes| bytes.try_into().ok()).ok_or_else(|| {
-        Failure::field(
-            "expected_head",
-            msg::is_not_an_audit_head(),
-            msg::use_hexadecimal_digits(64),
-        )
-    })
+    let head = bytes.and_then(|bytes| bytes.try_into().ok());
+    let hint = msg::use_hexadecimal_digits(64);
+    head.ok_or_else(|| Failure::field("expected_head", msg::is_not_an_audit_head(), hint))
 }
 
-pub(super) fn unreadable(error: AuditError) -> Failure {
-    Failure::new(ProblemKind::Internal).because(described(&error))
+impl From<AuditError> for Failure {
+    fn from(error: AuditError) -> Self {
+        Failure::internal(described(&error))
+    }
 }
 
 fn described(error: &AuditError) -> String {
-    let source = std::error::Error::source(error)
-        .map(|source| format!(": {source}"))
-        .unwrap_or_default();
-    format!("{error}{source}")
+    match std::error::Error::source(error) {
+        Some(source) => format!("{error}: {source}"),
+        None => error.to_string(),
+    }
 }

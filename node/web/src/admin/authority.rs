@@ -12,30 +12,20 @@ pub(crate) async fn show(call: Call<Nothing>) -> Answer<AuthorityStatus> {
 }
 
 pub(crate) async fn rotate(call: Call<Nothing>) -> Answer<AuthorityStatus> {
-    let site = &call.site;
-    site.administrator
-        .cluster
-        .rotate_authority(call.actor, &*site.certifier)
-        .await?;
-    status(site).await
+    let (cluster, certifier) = (&call.site.administrator.cluster, &*call.site.certifier);
+    cluster.rotate_authority(call.actor, certifier).await?;
+    status(&call.site).await
 }
 
 pub(crate) async fn finish(call: Call<FinishAuthority>) -> Answer<AuthorityStatus> {
-    let site = &call.site;
-    site.administrator
-        .cluster
-        .finish_authority(call.actor, &*site.certifier, call.body.force)
-        .await?;
-    status(site).await
+    let (cluster, certifier) = (&call.site.administrator.cluster, &*call.site.certifier);
+    cluster.finish_authority(call.actor, certifier, call.body.force).await?;
+    status(&call.site).await
 }
 
 pub(crate) async fn certify(call: Call<CertifyNode>) -> Answer<CertifiedNode> {
-    let site = &call.site;
-    let (node, certificates) = site
-        .administrator
-        .cluster
-        .certify_node(call.actor, &*site.certifier, &call.body.request)
-        .await?;
+    let (cluster, certifier) = (&call.site.administrator.cluster, &*call.site.certifier);
+    let (node, certificates) = cluster.certify_node(call.actor, certifier, &call.body.request).await?;
     Ok(Reply::plain(CertifiedNode {
         node: node.0,
         certificates,

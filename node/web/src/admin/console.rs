@@ -2,7 +2,8 @@
 
 use quorate_api::{ChangeConsole, ConsoleSettings, Nothing, SignInLink};
 
-use super::configured::referenced_or_none;
+use super::configured::{set, set_reference};
+use super::strings;
 use crate::call::{Answer, Call, Reply};
 use crate::site::Site;
 
@@ -11,36 +12,25 @@ pub(crate) async fn show(call: Call<Nothing>) -> Answer<ConsoleSettings> {
 }
 
 pub(crate) async fn change(call: Call<ChangeConsole>) -> Answer<ConsoleSettings> {
-    let (former, asked) = (call.site.replica.state().console().clone(), call.body);
-    let settings = quorate_core::ConsoleSettings {
-        urls: asked
-            .urls
-            .map_or(former.urls, |urls| urls.into_iter().map(Into::into).collect()),
-        idle_ms: asked.idle_ms.unwrap_or(former.idle_ms),
-        absolute_ms: asked.absolute_ms.unwrap_or(former.absolute_ms),
-        step_up_ms: asked.step_up_ms.unwrap_or(former.step_up_ms),
-        captcha: asked
-            .captcha
-            .map_or(former.captcha, |text| referenced_or_none(&call.site, &text)),
-        revision: former.revision,
-    };
-    // What is kept was read from this revision.
-    let expected = call.expected.or(Some(former.revision));
-    let administrator = &call.site.administrator;
-    Ok(reply(
-        &call.site,
-        &administrator.access.set_console(call.actor, expected, settings).await?,
-    ))
+    let (mut settings, asked) = (call.site.replica.state().console().clone(), call.body);
+    if let Some(urls) = asked.urls {
+        settings.urls = urls.into_iter().map(Into::into).collect();
+    }
+    set(&mut settings.idle_ms, asked.idle_ms);
+    set(&mut settings.absolute_ms, asked.absolute_ms);
+    set(&mut settings.step_up_ms, asked.step_up_ms);
+    set_reference(&call.site, &mut settings.captcha, asked.captcha);
+    // Omitted fields were filled in from the current revision, so the change is always conditional on it.
+    let expected = call.expected.or(Some(settings.revision));
+    let access = &call.site.administrator.access;
+    let changed = access.set_console(call.actor, expected, settings).await?;
+    Ok(reply(&call.site, &changed))
 }
 
 pub(crate) async fn link(call: Call<Nothing>) -> Answer<SignInLink> {
-    let user = call.site.administrator.users.find_user(call.name())?.id;
-    let link = call
-        .site
-        .administrator
-        .access
-        .issue_sign_in_link(call.actor, user)
-        .await?;
+    let user = call.user()?.id;
+    let access = &call.site.administrator.access;
+    let link = access.issue_sign_in_link(call.actor, user).await?;
     Ok(Reply::plain(SignInLink {
         url: link.url.as_str().into(),
         expires_ms: link.expires_ms,
@@ -49,7 +39,7 @@ pub(crate) async fn link(call: Call<Nothing>) -> Answer<SignInLink> {
 
 fn reply(site: &Site, settings: &quorate_core::ConsoleSettings) -> Reply<ConsoleSettings> {
     let shown = ConsoleSettings {
-        urls: settings.urls.iter().map(ToString::to_string).collect(),
+        urls: strings(settings.urls.iter()),
         idle_ms: settings.idle_ms,
         absolute_ms: settings.absolute_ms,
         step_up_ms: settings.step_up_ms,

@@ -1,4 +1,4 @@
-//! What is wrong with the settings of a client's device, by why its logins failed.
+//! Mistakes in the settings of a client's device, as shown by the reasons for its failed logins.
 
 use quorate_api::DeviceProblem;
 use quorate_app::{Dimension, LoginQuestion, count_logins};
@@ -11,7 +11,7 @@ use crate::site::Site;
 /// The last day: a device that was corrected is soon forgotten.
 const HOURS: u64 = 24;
 
-/// The problems of the last day. None while this node's statistics cannot be read: they are made again by themselves.
+/// The problems of the last day. None while this node's statistics cannot be read: they are rebuilt automatically.
 pub(super) async fn of(site: &Site, client: ClientId) -> Vec<DeviceProblem> {
     let end = site.clock.now_ms().div_ceil(HOUR_MS);
     let question = LoginQuestion {

@@ -9,7 +9,7 @@ use crate::call::{Answer, Call, Reply};
 
 pub(crate) async fn list(call: Call<Nothing>) -> Answer<Page<Device>> {
     let query: PageQuery = call.query()?;
-    let user = call.site.administrator.users.find_user(call.name())?;
+    let user = call.user()?;
     let state = call.site.replica.state();
     let now_ms = call.site.clock.now_ms();
     let held: Vec<Device> = state
@@ -18,32 +18,22 @@ pub(crate) async fn list(call: Call<Nothing>) -> Answer<Page<Device>> {
         .filter(|device| now_ms < device.expires_ms)
         .collect();
     // As with tokens: after a cursor that no longer exists, the list starts again.
-    let seen = held
-        .iter()
-        .position(|device| Some(&device.id) == query.after.as_ref())
-        .map_or(0, |place| place + 1);
-    let left = held.into_iter().skip(seen);
-    Ok(Reply::plain(paging::cut(left, &query, Device::clone, |device| {
-        device.id.clone()
-    })?))
+    let seen = held.iter().position(|it| Some(&it.id) == query.after.as_ref());
+    let left = held.into_iter().skip(seen.map_or(0, |place| place + 1));
+    Ok(Reply::plain(paging::cut(left, &query, |device| device.id.clone())?))
 }
 
 pub(crate) async fn revoke(call: Call<Nothing>) -> Answer<Nothing> {
-    let device: DeviceId = call
-        .name()
-        .parse()
-        .map_err(|_| AdminError::NotFound { what: "device" })?;
+    let unknown = |_| AdminError::NotFound { what: "device" };
+    let device: DeviceId = call.name().parse().map_err(unknown)?;
     call.site.administrator.users.revoke_device(call.actor, device).await?;
     Ok(Reply::plain(Nothing))
 }
 
 pub(crate) async fn revoke_all(call: Call<Nothing>) -> Answer<Nothing> {
-    let user = call.site.administrator.users.find_user(call.name())?.id;
-    call.site
-        .administrator
-        .users
-        .revoke_devices(call.actor, user, call.expected)
-        .await?;
+    let user = call.user()?.id;
+    let users = &call.site.administrator.users;
+    users.revoke_devices(call.actor, user, call.expected).await?;
     Ok(Reply::plain(Nothing))
 }
 

@@ -9,41 +9,31 @@ use crate::call::{Answer, Call, Reply};
 use crate::secret;
 
 pub(crate) async fn forget_passwords(call: Call<Nothing>) -> Answer<Directory> {
-    let directory = call.site.administrator.configured.find::<DirectoryId>(call.name())?.id;
-    let changed = call
-        .site
-        .administrator
-        .directories
+    let directory = call.object::<DirectoryId>()?.id;
+    let directories = &call.site.administrator.directories;
+    let changed = directories
         .forget_passwords(call.actor, directory, call.expected)
         .await?;
     configured::reply::<Directory>(&call.site, &changed)
 }
 
 pub(crate) async fn examine(call: Call<ExamineDirectory>) -> Answer<Examination> {
-    let directory = call.site.administrator.configured.find::<DirectoryId>(call.name())?;
+    let directory = call.object::<DirectoryId>()?;
     let password = call.body.password.as_ref().map(secret::clear);
     let person = call.body.user.map(|user| (user, password));
-    let steps = call
-        .site
-        .administrator
-        .directories
-        .examine_directory(&directory, person)
-        .await;
+    let directories = &call.site.administrator.directories;
+    let steps = directories.examine_directory(&directory, person).await;
     Ok(Reply::plain(examination(steps)))
 }
 
 pub(crate) async fn sync(call: Call<SyncDirectory>) -> Answer<DirectorySync> {
-    let directory = call.site.administrator.configured.find::<DirectoryId>(call.name())?;
+    let directory = call.object::<DirectoryId>()?;
     let order = SyncOrder {
         only_look: call.body.dry_run,
         allow_leavers: call.body.allow_leavers,
     };
-    let report = call
-        .site
-        .administrator
-        .directories
-        .sync_directory(&directory, order)
-        .await?;
+    let directories = &call.site.administrator.directories;
+    let report = directories.sync_directory(&directory, order).await?;
     Ok(Reply::plain(DirectorySync {
         seen: report.seen,
         created: report.created,

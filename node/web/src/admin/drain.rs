@@ -1,8 +1,8 @@
 //! Taking this node out of service, and back. A drain takes longer than a request may, so callers poll it.
 
-use quorate_api::{DrainStage as Shown, DrainStatus, Nothing};
-use quorate_app::DrainStage;
+use quorate_api::{DrainStage, DrainStatus, Nothing};
 
+use super::mirror::Mirror;
 use crate::call::{Answer, Call, Reply};
 
 pub(crate) async fn begin(call: Call<Nothing>) -> Answer<DrainStatus> {
@@ -16,15 +16,7 @@ pub(crate) async fn undo(call: Call<Nothing>) -> Answer<DrainStatus> {
 }
 
 pub(crate) async fn show(call: Call<Nothing>) -> Answer<DrainStatus> {
-    let stage = match call.site.nodes.drain.stage() {
-        DrainStage::Serving => Shown::Serving,
-        DrainStage::Waiting => Shown::Waiting,
-        DrainStage::HandingOver => Shown::HandingOver,
-        DrainStage::Finishing => Shown::Finishing,
-        DrainStage::Drained => Shown::Drained,
-        DrainStage::NoSuccessor => Shown::NoSuccessor,
-        DrainStage::Stopping => Shown::Stopping,
-    };
+    let stage = DrainStage::from_internal(call.site.nodes.drain.stage());
     let node = call.site.node.0;
     Ok(Reply::plain(DrainStatus { node, stage }))
 }

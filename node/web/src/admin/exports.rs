@@ -2,25 +2,22 @@
 
 use data_encoding::{BASE32_NOPAD, HEXLOWER};
 use quorate_api::{
-    Argon2idHash, Confidential, ExportTokens, ExportUsers, ExportedToken, ExportedTokens, ExportedUser, ExportedUsers,
+    Algorithm, Argon2idHash, Confidential, ExportTokens, ExportUsers, ExportedToken, ExportedTokens, ExportedUser,
+    ExportedUsers,
 };
 use quorate_app::{PasswordVerifier, TakenToken, TakenUser, limits};
-use quorate_core::{Standing, TokenId, TokenKind, Used, method};
-use quorate_message::msg;
+use quorate_core::{Standing, TokenKind, Used, method};
 
-use super::token_spec;
+use super::mirror::Mirror;
+use super::{paging, token_spec};
 use crate::call::{Answer, Call, Reply};
-use crate::failure::Failure;
 use crate::secret;
 
 pub(crate) async fn users(call: Call<ExportUsers>) -> Answer<ExportedUsers> {
-    let administrator = &call.site.administrator;
+    let listings = &call.site.administrator.listings;
     let ExportUsers { after, password_hashes } = &call.body;
-    let after = after.as_deref().map(quorate_app::fold_name).transpose();
-    let after =
-        after.map_err(|problem| Failure::field("after", problem.message(), msg::use_next_of_previous_page()))?;
-    let taken = administrator
-        .listings
+    let after = paging::after_user(after.as_deref())?;
+    let taken = listings
         .export_users(call.actor, after.as_ref(), *password_hashes)
         .await?;
     let last = taken.last().map(|taken| taken.user.name.to_string());
@@ -64,16 +61,10 @@ fn hash(verifier: &PasswordVerifier) -> Option<Argon2idHash> {
 pub(crate) async fn tokens(call: Call<ExportTokens>) -> Answer<ExportedTokens> {
     let administrator = &call.site.administrator;
     let ExportTokens { user, after } = &call.body;
-    let user = user
-        .as_deref()
-        .map(|name| administrator.users.find_user(name))
-        .transpose()?;
-    let after = after.as_deref().map(str::parse::<TokenId>).transpose();
-    let after = after.map_err(|_| Failure::field("after", msg::is_not_a_cursor(), msg::use_next_of_previous_page()))?;
-    let taken = administrator
-        .listings
-        .export_tokens(call.actor, user.map(|user| user.id), after)
-        .await?;
+    let user = user.as_deref().map(|name| administrator.users.find_user(name));
+    let user = user.transpose()?.map(|user| user.id);
+    let after = paging::after_id(after.as_deref())?;
+    let taken = administrator.listings.export_tokens(call.actor, user, after).await?;
     Ok(Reply::plain(ExportedTokens {
         tokens: taken.tokens.iter().map(token).collect(),
         left_out: taken.left_out as u64,
@@ -104,7 +95,7 @@ fn token(taken: &TakenToken) -> ExportedToken {
         owner: taken.owner.as_ref().map(|owner| owner.name.to_string()),
         name: token.name.to_string(),
         kind: token_spec::api_kind(token.kind.code_kind()),
-        algorithm: algorithm.map(token_spec::api_algorithm),
+        algorithm: algorithm.map(Algorithm::from_internal),
         digits,
         period_s,
         counter: token.used.next(),

@@ -8,7 +8,7 @@ use quorate_app::{Identification as Known, StoryError};
 use quorate_core::audit::{self, Entry};
 use quorate_message::msg;
 
-use super::audit::{shape, unreadable};
+use super::audit::shape;
 use super::{paging, tokens};
 use crate::call::{Answer, Call, Reply};
 use crate::failure::Failure;
@@ -18,11 +18,9 @@ pub(crate) async fn logins(call: Call<Nothing>) -> Answer<Page<AuditRecord>> {
     let query: PageQuery = call.query()?;
     let limit = paging::limit(query.limit, "limit")?;
     let before = query.after.as_deref().map(str::parse).transpose();
-    let before = before.map_err(|_| Failure::field("after", msg::is_incorrect(), msg::use_next_of_previous_page()))?;
-    let administrator = &call.site.administrator;
-    let user = administrator.users.find_user(call.name())?.id;
-    let recent = administrator
-        .helpdesk
+    let before = before.map_err(|_| paging::bad_cursor(msg::is_incorrect()))?;
+    let (helpdesk, user) = (&call.site.administrator.helpdesk, call.user()?.id);
+    let recent = helpdesk
         .recent_logins(call.actor, &call.site.audit, user, before, limit)
         .await?;
     let state = call.site.replica.state();
@@ -38,23 +36,15 @@ pub(crate) async fn logins(call: Call<Nothing>) -> Answer<Page<AuditRecord>> {
 }
 
 pub(crate) async fn replace(call: Call<ReplaceTokens>) -> Answer<CreatedToken> {
-    let administrator = &call.site.administrator;
-    let user = administrator.users.find_user(call.name())?.id;
-    let lost = call
-        .body
-        .lost
-        .as_deref()
-        .map(|id| administrator.tokens.find_token(id))
-        .transpose()?;
-    let (token, enrolment) = administrator
-        .helpdesk
-        .replace_tokens(call.actor, user, call.expected, lost)
-        .await?;
+    let (helpdesk, user) = (&call.site.administrator.helpdesk, call.user()?.id);
+    let find = |id| call.site.administrator.tokens.find_token(id);
+    let lost = call.body.lost.as_deref().map(find).transpose()?;
+    let (token, enrolment) = helpdesk.replace_tokens(call.actor, user, call.expected, lost).await?;
     Ok(tokens::created(&token, enrolment, call.site.clock.now_ms()))
 }
 
 pub(crate) async fn ask(call: Call<Nothing>) -> Answer<AskedCaller> {
-    let token = call.site.administrator.tokens.find_token(call.name())?;
+    let token = call.token()?;
     let asked = call.site.administrator.helpdesk.ask_caller(call.actor, &token).await?;
     Ok(Reply::plain(AskedCaller {
         question: asked.question.to_string(),
@@ -63,21 +53,14 @@ pub(crate) async fn ask(call: Call<Nothing>) -> Answer<AskedCaller> {
 }
 
 pub(crate) async fn identify(call: Call<IdentifyCaller>) -> Answer<Identification> {
-    let administrator = &call.site.administrator;
-    let user = administrator.users.find_user(call.name())?.id;
+    let (helpdesk, user) = (&call.site.administrator.helpdesk, call.user()?.id);
     let known = match (&call.body.code, call.body.question.as_deref().map(str::parse)) {
         (Some(code), None) => {
-            administrator
-                .helpdesk
+            helpdesk
                 .identify_by_code(call.actor, user, &secret::clear(code))
                 .await?
         }
-        (None, Some(Ok(question))) => {
-            administrator
-                .helpdesk
-                .identify_by_phone(call.actor, user, question)
-                .await?
-        }
+        (None, Some(Ok(question))) => helpdesk.identify_by_phone(call.actor, user, question).await?,
         (None, None) => return Err(Failure::field("code", msg::is_missing(), msg::enter_current_code())),
         (_, Some(_)) => {
             return Err(Failure::field("question", msg::is_incorrect(), msg::use_question_id()));
@@ -98,7 +81,7 @@ impl From<StoryError> for Failure {
     fn from(error: StoryError) -> Self {
         match error {
             StoryError::Admin(error) => error.into(),
-            StoryError::Audit(error) => unreadable(error),
+            StoryError::Audit(error) => error.into(),
         }
     }
 }

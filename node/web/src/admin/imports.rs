@@ -2,14 +2,15 @@
 
 use data_encoding::HEXLOWER_PERMISSIVE;
 use quorate_api::{
-    Argon2idHash, CommitImport, Confidential, FieldProblem, ForeignHash, ForeignScheme, GatherRows, GatheredRows,
-    Import, ImportRow, ImportedToken, ImportedUser, LeftOut, Nothing, WrongRow, limits,
+    Argon2idHash, CommitImport, Confidential, FieldProblem, ForeignHash, GatherRows, GatheredRows, Import, ImportRow,
+    ImportedToken, ImportedUser, LeftOut, Nothing, WrongRow, limits,
 };
 use quorate_app::{Argon2idParts, FieldError, ImportStanding, ImportedPassword, PasswordVerifier, RowVerdict};
 use quorate_core::Channel;
 use quorate_message::msg;
 use zeroize::Zeroizing;
 
+use super::mirror::Mirror;
 use super::{field_problem, token_spec};
 use crate::call::{Answer, Call, Reply};
 use crate::failure::Failure;
@@ -21,11 +22,8 @@ pub(crate) async fn begin(call: Call<Nothing>) -> Answer<Import> {
 }
 
 pub(crate) async fn show(call: Call<Nothing>) -> Answer<Import> {
-    let standing = call
-        .site
-        .administrator
-        .imports
-        .import_standing(call.actor, call.name())?;
+    let imports = &call.site.administrator.imports;
+    let standing = imports.import_standing(call.actor, call.name())?;
     Ok(Reply::plain(shape(call.name(), standing)))
 }
 
@@ -35,25 +33,14 @@ pub(crate) async fn delete(call: Call<Nothing>) -> Answer<Nothing> {
 }
 
 pub(crate) async fn commit(call: Call<CommitImport>) -> Answer<Import> {
-    let skip_wrong = call.body.skip_wrong;
-    let administrator = &call.site.administrator;
-    let standing = administrator
-        .imports
-        .commit_import(call.actor, call.name(), skip_wrong)
-        .await?;
+    let (imports, skip_wrong) = (&call.site.administrator.imports, call.body.skip_wrong);
+    let standing = imports.commit_import(call.actor, call.name(), skip_wrong).await?;
     Ok(Reply::plain(shape(call.name(), standing)))
 }
 
 /// Rows that cannot be parsed are reported like other invalid rows; the rest is still validated.
 pub(crate) async fn gather(call: Call<GatherRows>) -> Answer<GatheredRows> {
-    let import = call.name().to_owned();
-    let Call {
-        site,
-        actor,
-        body,
-        deadline,
-        ..
-    } = call;
+    let (import, body) = (call.name().to_owned(), call.body);
     if !(1..=limits::IMPORT_MAX).contains(&body.rows.len()) {
         let hint = msg::send_rows_per_request(limits::IMPORT_MAX);
         return Err(Failure::field("rows", msg::has_wrong_number_of_entries(), hint));
@@ -73,10 +60,9 @@ pub(crate) async fn gather(call: Call<GatherRows>) -> Answer<GatheredRows> {
         }
     }
     let unreadable = answer.wrong.len() as u64;
-    let verdicts = site
-        .administrator
-        .imports
-        .gather_rows(actor, &import, (rows, unreadable), body.only_look, deadline)
+    let imports = &call.site.administrator.imports;
+    let verdicts = imports
+        .gather_rows(call.actor, &import, (rows, unreadable), body.only_look, call.deadline)
         .await?;
     for (row, verdict) in places.into_iter().zip(verdicts) {
         match verdict {
@@ -106,11 +92,8 @@ fn read(row: ImportRow) -> Result<quorate_app::ImportRow, Failure> {
         ImportRow::User(user) => Ok(quorate_app::ImportRow::User(read_user(user)?)),
         ImportRow::Token(ImportedToken { owner, token, disabled }) => {
             let spec = token_spec::read(token)?;
-            Ok(quorate_app::ImportRow::Token(quorate_app::ImportedToken {
-                owner,
-                spec,
-                disabled,
-            }))
+            let token = quorate_app::ImportedToken { owner, spec, disabled };
+            Ok(quorate_app::ImportRow::Token(token))
         }
     }
 }
@@ -122,11 +105,8 @@ fn read_user(user: ImportedUser) -> Result<quorate_app::ImportedUser, Failure> {
         (None, Some(hash), None) => Some(ImportedPassword::Verifier(verifier(hash)?)),
         (None, None, Some(hash)) => Some(ImportedPassword::Foreign(foreign(hash)?)),
         (_, _, _) => {
-            return Err(Failure::field(
-                "password",
-                msg::cannot_be_combined_with_hash(),
-                msg::set_only_one(),
-            ));
+            let problem = msg::cannot_be_combined_with_hash();
+            return Err(Failure::field("password", problem, msg::set_only_one()));
         }
     };
     let said = [
@@ -174,28 +154,7 @@ fn foreign(hash: &ForeignHash) -> Result<quorate_app::ForeignHash, Failure> {
         None => Zeroizing::default(),
     };
     let digest = hex(&hash.hash).ok_or_else(wrong)?;
-    quorate_app::ForeignHash::new(scheme(hash.scheme), hash.cost, &salt, digest).map_err(|_| wrong())
-}
-
-const fn scheme(scheme: ForeignScheme) -> quorate_app::ForeignScheme {
-    use quorate_app::ForeignScheme as Verified;
-    match scheme {
-        ForeignScheme::Md5 => Verified::Md5,
-        ForeignScheme::Sha1 => Verified::Sha1,
-        ForeignScheme::Sha256 => Verified::Sha256,
-        ForeignScheme::Sha384 => Verified::Sha384,
-        ForeignScheme::Sha512 => Verified::Sha512,
-        ForeignScheme::Nt => Verified::Nt,
-        ForeignScheme::Pbkdf2Sha1 => Verified::Pbkdf2Sha1,
-        ForeignScheme::Pbkdf2Sha256 => Verified::Pbkdf2Sha256,
-        ForeignScheme::Pbkdf2Sha512 => Verified::Pbkdf2Sha512,
-        ForeignScheme::Sha256Crypt => Verified::Sha256Crypt,
-        ForeignScheme::Sha512Crypt => Verified::Sha512Crypt,
-        ForeignScheme::Bcrypt => Verified::Bcrypt,
-        ForeignScheme::Yescrypt => Verified::Yescrypt,
-        ForeignScheme::Md5Crypt => Verified::Md5Crypt,
-        ForeignScheme::Apr1Crypt => Verified::Apr1Crypt,
-    }
+    quorate_app::ForeignHash::new(hash.scheme.internal(), hash.cost, &salt, digest).map_err(|_| wrong())
 }
 
 fn hex(text: &Confidential) -> Option<Zeroizing<Vec<u8>>> {

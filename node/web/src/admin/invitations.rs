@@ -23,21 +23,12 @@ pub(crate) async fn list(call: Call<Nothing>) -> Answer<Page<Invitation>> {
         page: 0,
         rows_per_page: usize::MAX,
     };
-    let mut listed = call
-        .site
-        .administrator
-        .listings
-        .list_people(call.actor, filter, window)
-        .await?;
+    let listings = &call.site.administrator.listings;
+    let mut listed = listings.list_people(call.actor, filter, window).await?;
     listed.rows.retain(|user| Some(user.id) > after);
     listed.rows.sort_unstable_by_key(|user| user.id);
-    let page = paging::cut(
-        listed.rows.iter(),
-        &query,
-        |user| shape(&listed.state, user, listed.now_ms),
-        |user| user.id.to_string(),
-    )?;
-    Ok(Reply::plain(page))
+    let page = paging::cut(listed.rows.iter(), &query, |user| user.id.to_string())?;
+    Ok(Reply::plain(page.map(|user| shape(&listed.state, user, listed.now_ms))))
 }
 
 pub(crate) async fn invite(call: Call<Invite>) -> Answer<Page<Invited>> {
@@ -46,12 +37,9 @@ pub(crate) async fn invite(call: Call<Invite>) -> Answer<Page<Invited>> {
     if ways.into_iter().filter(|is_given| *is_given).count() != 1 {
         return Err(Failure::field("users", msg::is_invalid(), msg::set_one_audience()));
     }
-    let users = asked
-        .users
-        .iter()
-        .map(|name| administrator.users.find_user(name).map(|user| user.id));
+    let find = |name: &String| administrator.users.find_user(name).map(|user| user.id);
     let round = InvitationRound {
-        users: users.collect::<Result<_, _>>()?,
+        users: asked.users.iter().map(find).collect::<Result<_, _>>()?,
         group: asked.group,
         is_reminder: asked.remind,
         is_preview: asked.dry_run,
@@ -74,7 +62,7 @@ pub(crate) async fn invite(call: Call<Invite>) -> Answer<Page<Invited>> {
 
 fn cursor(after: Option<&str>) -> Result<Option<UserId>, Failure> {
     let read = after.map(str::parse).transpose();
-    read.map_err(|_| Failure::field("after", msg::is_invalid(), msg::use_next_of_previous_page()))
+    read.map_err(|_| paging::bad_cursor(msg::is_invalid()))
 }
 
 fn shape(state: &State, user: &User, now_ms: u64) -> Invitation {

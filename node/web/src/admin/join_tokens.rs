@@ -13,23 +13,13 @@ use crate::secret;
 
 pub(crate) async fn list(call: Call<Nothing>) -> Answer<Page<JoinToken>> {
     let query: PageQuery = call.query()?;
-    let after: Option<JoinTokenId> = match &query.after {
-        Some(text) => Some(
-            text.parse()
-                .map_err(|_| Failure::field("after", msg::is_not_a_cursor(), msg::use_next_of_previous_page()))?,
-        ),
-        None => None,
-    };
+    let after: Option<JoinTokenId> = paging::after_id(query.after.as_deref())?;
     let state = call.site.replica.state();
     let tokens = state
         .join_tokens()
         .skip_while(|token| after.is_some_and(|after| token.id <= after));
-    Ok(Reply::plain(paging::cut(
-        tokens,
-        &query,
-        |token| shape(token),
-        |token| token.id.to_string(),
-    )?))
+    let page = paging::cut(tokens, &query, |token| token.id.to_string())?;
+    Ok(Reply::plain(page.map(|token| shape(token))))
 }
 
 pub(crate) async fn create(call: Call<CreateJoinToken>) -> Answer<CreatedJoinToken> {
@@ -38,13 +28,9 @@ pub(crate) async fn create(call: Call<CreateJoinToken>) -> Answer<CreatedJoinTok
         None => call.site.join_address.clone(),
     };
     let lifetime = Duration::from_secs(call.body.lifetime_s.unwrap_or(limits::JOIN_TOKEN_LIFETIME_S));
-    let issued = call
-        .site
-        .administrator
-        .cluster
-        .issue_join_token(call.actor, lifetime)
-        .await
-        .map_err(lifetime_field)?;
+    let cluster = &call.site.administrator.cluster;
+    let issued = cluster.issue_join_token(call.actor, lifetime).await;
+    let issued = issued.map_err(|error| Failure::from(error).renaming("lifetime", "lifetime_s"))?;
     let token = (call.site.write_join_token)(&issued, call.body.witness);
     let option = if call.body.witness { " --witness" } else { "" };
     let created = CreatedJoinToken {
@@ -60,42 +46,21 @@ pub(crate) async fn create(call: Call<CreateJoinToken>) -> Answer<CreatedJoinTok
 }
 
 pub(crate) async fn delete(call: Call<Nothing>) -> Answer<Nothing> {
-    let token: JoinTokenId = call
-        .name()
-        .parse()
-        .map_err(|_| Failure::not_found("join token", call.name()))?;
-    call.site
-        .administrator
-        .cluster
-        .delete_join_token(call.actor, token)
-        .await?;
+    let unknown = |_| Failure::not_found("join token", call.name());
+    let token: JoinTokenId = call.name().parse().map_err(unknown)?;
+    let cluster = &call.site.administrator.cluster;
+    cluster.delete_join_token(call.actor, token).await?;
     Ok(Reply::plain(Nothing))
 }
 
 /// The address becomes part of a command that someone pastes into a root shell, so it must be harmless: a name or an
 /// address, and nothing else.
 fn checked(address: String) -> Result<String, Failure> {
-    match quorate_outbound::host_and_port(&address) {
-        Some((_, Some(_))) => Ok(address),
-        _ => Err(Failure::field(
-            "address",
-            msg::is_not_host_and_port(),
-            msg::use_cluster_address(),
-        )),
+    if let Some((_, Some(_))) = quorate_outbound::host_and_port(&address) {
+        return Ok(address);
     }
-}
-
-fn lifetime_field(error: quorate_app::AdminError) -> Failure {
-    let mut failure = Failure::from(error);
-    for error in failure
-        .problem
-        .errors
-        .iter_mut()
-        .filter(|error| error.field == "lifetime")
-    {
-        error.field = "lifetime_s".to_owned();
-    }
-    failure
+    let hint = msg::use_cluster_address();
+    Err(Failure::field("address", msg::is_not_host_and_port(), hint))
 }
 
 fn shape(token: &quorate_core::JoinToken) -> JoinToken {

@@ -21,10 +21,8 @@ pub(crate) async fn unseal(call: Call<Unseal>) -> Answer<KeyStatus> {
         Some(name) => call.site.administrator.cluster.find_node(name)?.id,
         None => call.site.node,
     };
-    call.site
-        .keys
-        .unseal(call.actor, node, call.body.passphrase.expose())
-        .await?;
+    let passphrase = call.body.passphrase.expose();
+    call.site.keys.unseal(call.actor, node, passphrase).await?;
     Ok(Reply::plain(status(&call.site).await))
 }
 

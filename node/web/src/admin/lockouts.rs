@@ -5,7 +5,7 @@ use quorate_app::{AdminError, ChangeOptions, LockoutPolicy, is_weakening_watched
 use quorate_core::{Actor, State};
 use quorate_message::msg;
 
-use super::weakest;
+use super::{name_of, user_name, weakest};
 use crate::call::{Answer, Call, Reply};
 use crate::failure::Failure;
 use crate::site::Site;
@@ -84,12 +84,8 @@ pub(super) fn try_reply<T, Res>(
 /// The users whom a change would lock out, by name.
 fn shape(state: &State, found: &quorate_core::Lockouts) -> Lockouts {
     let first = found.first.iter().map(|(user, application)| Lockout {
-        user: state
-            .user(*user)
-            .map_or_else(|| user.to_string(), |user| user.name.to_string()),
-        application: state
-            .application(*application)
-            .map_or_else(|| application.to_string(), |application| application.name.to_string()),
+        user: user_name(state, *user),
+        application: name_of(state, *application),
     });
     Lockouts {
         would_lock_out: found.users,

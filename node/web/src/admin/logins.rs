@@ -16,11 +16,8 @@ use crate::secret::{clear, shown};
 pub(crate) async fn judge(call: Call<JudgeLogin>) -> Answer<JudgedLogin> {
     let api_login = api_login(call.body)?;
     let _in_progress = call.site.nodes.drain.note_login();
-    let login = call
-        .site
-        .authenticator
-        .authenticate_api_login(call.actor, api_login)
-        .await?;
+    let authenticator = &call.site.authenticator;
+    let login = authenticator.authenticate_api_login(call.actor, api_login).await?;
     call.site.counts.judged(&login.decision);
     let takes_passkey =
         matches!(&login.decision, Decision::Challenge { asks: Asks::Code(code), .. } if code.takes_passkey);
@@ -54,11 +51,8 @@ pub(crate) async fn judge(call: Call<JudgeLogin>) -> Answer<JudgedLogin> {
 }
 
 pub(crate) async fn ask_for_passkey(call: Call<AskForPasskey>) -> Answer<PasskeyOptions> {
-    let state = state(call.body.state)?;
-    let begun = call
-        .site
-        .authenticator
-        .ask_for_passkey(call.actor, &call.body.origin, state.as_deref())?;
+    let (authenticator, state) = (&call.site.authenticator, state(call.body.state)?);
+    let begun = authenticator.ask_for_passkey(call.actor, &call.body.origin, state.as_deref())?;
     Ok(Reply::plain(PasskeyOptions {
         ceremony: BASE64URL_NOPAD.encode(&begun.sealed),
         options: passkey_json::request_options(&begun),

@@ -20,6 +20,7 @@ pub(crate) mod join_tokens;
 pub(crate) mod keys;
 mod lockouts;
 pub(crate) mod logins;
+mod mirror;
 mod paging;
 mod password_rules;
 pub(crate) mod pending;
@@ -39,7 +40,8 @@ pub(crate) mod weakest;
 
 use quorate_api::{CodedMessage, Examination, ExaminedStep, FieldProblem, ProblemKind};
 use quorate_app::{AdminError, FieldError};
-use quorate_message::{Message, msg};
+use quorate_core::{Configured, Settings, State, UserId};
+use quorate_message::msg;
 
 use crate::failure::Failure;
 
@@ -50,16 +52,13 @@ impl From<AdminError> for Failure {
             AdminError::Invalid(errors) => Failure::invalid(errors.into_iter().map(field_problem).collect()),
             AdminError::NotFound { what } => Failure::new(ProblemKind::NotFound).detail(msg::not_found(what)),
             AdminError::NameTaken => {
-                let taken = Failure::field("name", msg::is_taken(), msg::choose_another_name())
-                    .problem
-                    .errors;
-                let mut failure = Failure::new(ProblemKind::Conflict).detail(msg::name_taken());
-                failure.problem.errors = taken;
+                let mut failure = Failure::conflict(msg::name_taken());
+                failure.problem.errors = vec![FieldProblem::new("name", msg::is_taken(), msg::choose_another_name())];
                 failure
             }
             AdminError::Conflict => Failure::new(ProblemKind::Stale).detail(msg::object_changed()),
-            AdminError::InUse(by) => Failure::new(ProblemKind::Conflict).detail(msg::object_in_use(&by)),
-            AdminError::OfDirectory => Failure::new(ProblemKind::Conflict).detail(msg::object_managed_by_directory()),
+            AdminError::InUse(by) => Failure::conflict(msg::object_in_use(&by)),
+            AdminError::OfDirectory => Failure::conflict(msg::object_managed_by_directory()),
             AdminError::WrongPassword => {
                 Failure::field("old_password", msg::is_incorrect(), msg::use_current_password())
             }
@@ -78,39 +77,27 @@ impl From<AdminError> for Failure {
                 Failure::new(ProblemKind::WouldLockOut).detail(detail)
             }
             // Only handlers that support previews can return one.
-            AdminError::Previewed(..) => Failure::new(ProblemKind::Internal).because(said),
-            AdminError::LastSuperAdmin => Failure::new(ProblemKind::Conflict).detail(msg::last_super_admin()),
-            AdminError::HeldBack(holdouts) => {
-                Failure::new(ProblemKind::Conflict).detail(msg::level_not_raised(holdouts))
-            }
-            AdminError::LevelTooLow => Failure::new(ProblemKind::Conflict).detail(msg::level_too_low()),
-            AdminError::Waits(id) => Failure::new(ProblemKind::Conflict).detail(msg::change_pending(id)),
-            AdminError::Refused(refusal) => {
-                Failure::new(ProblemKind::Conflict).detail(msg::request_refused(refusal.message()))
-            }
+            AdminError::Previewed(..) => Failure::internal(said),
+            AdminError::LastSuperAdmin => Failure::conflict(msg::last_super_admin()),
+            AdminError::HeldBack(holdouts) => Failure::conflict(msg::level_not_raised(holdouts)),
+            AdminError::LevelTooLow => Failure::conflict(msg::level_too_low()),
+            AdminError::Waits(id) => Failure::conflict(msg::change_pending(id)),
+            AdminError::Refused(refusal) => Failure::conflict(msg::request_refused(refusal.message())),
             AdminError::NoQuorum => Failure::new(ProblemKind::NoQuorum).because(said),
             AdminError::DiskFull => Failure::of_full_disk().because(said),
             AdminError::Behind => Failure::new(ProblemKind::Overloaded).detail(msg::node_behind()),
             AdminError::NotApplied => Failure::new(ProblemKind::OutcomeUnknown).detail(msg::change_not_applied_here()),
             AdminError::Overloaded => Failure::new(ProblemKind::Overloaded).because(said),
-            AdminError::Key(why) => Failure::new(ProblemKind::Conflict).detail(Message::verbatim(format!("{why}."))),
+            AdminError::Key(why) => Failure::conflict(why),
             AdminError::Unknown => Failure::new(ProblemKind::OutcomeUnknown).because(said),
-            AdminError::Directory(why) => {
-                Failure::new(ProblemKind::Conflict).detail(msg::directory_request_failed(&why))
-            }
-            AdminError::RowsWrong(rows) => {
-                Failure::new(ProblemKind::Conflict).detail(msg::import_has_invalid_rows(rows))
-            }
-            AdminError::Authority(why) => {
-                Failure::new(ProblemKind::Conflict).detail(msg::request_refused(Message::verbatim(why)))
-            }
-            AdminError::DirectoryRefuses(why) => {
-                Failure::new(ProblemKind::Conflict).detail(msg::directory_refused_change(&why))
-            }
+            AdminError::Directory(why) => Failure::conflict(msg::directory_request_failed(&why)),
+            AdminError::RowsWrong(rows) => Failure::conflict(msg::import_has_invalid_rows(rows)),
+            AdminError::Authority(why) => Failure::conflict(msg::request_refused(why)),
+            AdminError::DirectoryRefuses(why) => Failure::conflict(msg::directory_refused_change(&why)),
             AdminError::TooManyLeave { leaving, of, allowed } => {
-                Failure::new(ProblemKind::Conflict).detail(msg::too_many_leavers(leaving, of, allowed))
+                Failure::conflict(msg::too_many_leavers(leaving, of, allowed))
             }
-            AdminError::Seal(cause) => Failure::new(ProblemKind::Internal).because(format!("{said}: {cause}")),
+            AdminError::Seal(cause) => Failure::internal(format!("{said}: {cause}")),
         }
     }
 }
@@ -129,4 +116,20 @@ fn examination(steps: Vec<quorate_app::ExaminedStep>) -> Examination {
 
 fn field_problem(error: FieldError) -> FieldProblem {
     FieldProblem::new(error.field, error.problem, error.hint)
+}
+
+/// The current name of a configured object, or its ID if it no longer exists.
+fn name_of<Id: Configured>(state: &State, id: Id) -> String {
+    let found = id.find(state);
+    found.map_or_else(|| id.to_string(), |object| object.settings.name().to_owned())
+}
+
+/// The same for a user.
+fn user_name(state: &State, id: UserId) -> String {
+    let found = state.user(id);
+    found.map_or_else(|| id.to_string(), |user| user.name.to_string())
+}
+
+fn strings<T: ToString>(items: impl IntoIterator<Item = T>) -> Vec<String> {
+    items.into_iter().map(|item| item.to_string()).collect()
 }

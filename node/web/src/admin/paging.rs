@@ -1,7 +1,10 @@
 //! Splits lists in a stable order into pages.
 
+use std::str::FromStr;
+
 use quorate_api::{Page, PageQuery, limits};
-use quorate_message::msg;
+use quorate_core::UserName;
+use quorate_message::{Message, msg};
 
 use crate::failure::Failure;
 
@@ -11,36 +14,45 @@ use crate::failure::Failure;
 /// `invalid`, if it is 0 or more than [`limits::PAGE_MAX`].
 pub(super) fn limit(asked: Option<u32>, field: &str) -> Result<usize, Failure> {
     let limit = asked.unwrap_or(limits::PAGE_DEFAULT);
+    let hint = msg::use_range(1, limits::PAGE_MAX);
     match (1..=limits::PAGE_MAX).contains(&limit) {
         true => Ok(limit as usize),
-        false => Err(Failure::field(
-            field,
-            msg::is_out_of_range(),
-            msg::use_range(1, limits::PAGE_MAX),
-        )),
+        false => Err(Failure::field(field, msg::is_out_of_range(), hint)),
     }
 }
 
 /// The first page of `items`, which already start after the query's cursor. `cursor` returns the cursor of an item,
 /// after which the next page starts.
-pub(super) fn cut<S, T>(
-    items: impl Iterator<Item = S>,
+pub(super) fn cut<T>(
+    mut items: impl Iterator<Item = T>,
     query: &PageQuery,
-    show: impl Fn(&S) -> T,
-    cursor: impl Fn(&S) -> String,
+    cursor: impl Fn(&T) -> String,
 ) -> Result<Page<T>, Failure> {
-    let limit = limit(query.limit, "limit")?;
-    let mut next = None;
-    let mut shown = Vec::new();
-    let mut items = items.peekable();
-    while let Some(item) = items.next() {
-        shown.push(show(&item));
-        if shown.len() == limit {
-            next = items.peek().map(|_| cursor(&item));
-            break;
-        }
-    }
-    Ok(Page { items: shown, next })
+    let page = Vec::from_iter(items.by_ref().take(limit(query.limit, "limit")?));
+    let next = items.next().and(page.last()).map(cursor);
+    Ok(Page { items: page, next })
+}
+
+/// The ID after which a page starts.
+///
+/// # Errors
+/// `invalid`, if it is not an ID of this kind.
+pub(super) fn after_id<Id: FromStr>(after: Option<&str>) -> Result<Option<Id>, Failure> {
+    let id = after.map(str::parse).transpose();
+    id.map_err(|_| bad_cursor(msg::is_not_a_cursor()))
+}
+
+/// The user name after which a page starts.
+///
+/// # Errors
+/// `invalid`, if it is not a user name.
+pub(super) fn after_user(after: Option<&str>) -> Result<Option<UserName>, Failure> {
+    let name = after.map(quorate_app::fold_name).transpose();
+    name.map_err(|problem| bad_cursor(problem.message()))
+}
+
+pub(super) fn bad_cursor(problem: Message) -> Failure {
+    Failure::field("after", problem, msg::use_next_of_previous_page())
 }
 
 #[cfg(test)]
@@ -52,32 +64,15 @@ mod tests {
             limit: Some(limit),
             after: None,
         };
-        cut(after + 1..=5, &query, |item| *item, u32::to_string).expect("a page")
+        cut(after + 1..=5, &query, u32::to_string).expect("a page")
     }
 
     #[test]
     fn pages_join_without_gap_or_end_marker() {
-        assert_eq!(
-            page(2, 0),
-            Page {
-                items: vec![1, 2],
-                next: Some("2".into())
-            }
-        );
-        assert_eq!(
-            page(2, 2),
-            Page {
-                items: vec![3, 4],
-                next: Some("4".into())
-            }
-        );
-        assert_eq!(
-            page(2, 4),
-            Page {
-                items: vec![5],
-                next: None
-            }
-        );
+        for (after, items, next) in [(0, &[1, 2][..], Some("2")), (2, &[3, 4], Some("4")), (4, &[5], None)] {
+            let page = page(2, after);
+            assert_eq!((&page.items[..], page.next.as_deref()), (items, next));
+        }
         assert_eq!(page(5, 0).next, None, "a full last page is still the last");
     }
 

@@ -2,6 +2,8 @@
 
 use quorate_api::{ChangePasswordRules, PasswordRules};
 
+use super::configured::set;
+
 /// The rules in the API's format.
 pub(super) fn shape(rules: &quorate_core::PasswordRules) -> PasswordRules {
     PasswordRules {
@@ -17,21 +19,16 @@ pub(super) fn shape(rules: &quorate_core::PasswordRules) -> PasswordRules {
     }
 }
 
-/// The former rules with the requested changes.
-pub(super) fn changed(former: quorate_core::PasswordRules, asked: ChangePasswordRules) -> quorate_core::PasswordRules {
-    quorate_core::PasswordRules {
-        min_chars: asked.min_chars.unwrap_or(former.min_chars),
-        upper: asked.upper.unwrap_or(former.upper),
-        lower: asked.lower.unwrap_or(former.lower),
-        digit: asked.digit.unwrap_or(former.digit),
-        special: asked.special.unwrap_or(former.special),
-        not_the_name: asked.not_the_name.unwrap_or(former.not_the_name),
-        not_common: asked.not_common.unwrap_or(former.not_common),
-        history: asked.history.unwrap_or(former.history),
-        max_age_days: match asked.max_age_days {
-            None => former.max_age_days,
-            Some(0) => None,
-            Some(days) => Some(days),
-        },
-    }
+/// Applies the requested changes.
+pub(super) fn change(rules: &mut quorate_core::PasswordRules, asked: ChangePasswordRules) {
+    set(&mut rules.min_chars, asked.min_chars);
+    set(&mut rules.upper, asked.upper);
+    set(&mut rules.lower, asked.lower);
+    set(&mut rules.digit, asked.digit);
+    set(&mut rules.special, asked.special);
+    set(&mut rules.not_the_name, asked.not_the_name);
+    set(&mut rules.not_common, asked.not_common);
+    set(&mut rules.history, asked.history);
+    let max_age_days = asked.max_age_days.map(|days| (days > 0).then_some(days));
+    set(&mut rules.max_age_days, max_age_days);
 }

@@ -20,10 +20,7 @@ pub(super) fn options<Req>(call: &Call<Req>) -> Result<ChangeOptions, Failure> {
 }
 
 pub(crate) async fn list(call: Call<Nothing>) -> Answer<Page<PendingChange>> {
-    Ok(Reply::plain(Page {
-        items: waiting(&call.site.replica.state()),
-        next: None,
-    }))
+    Ok(Reply::plain(Page::whole(waiting(&call.site.replica.state()))))
 }
 
 pub(crate) async fn confirm(call: Call<Nothing>) -> Answer<PendingChange> {

@@ -5,10 +5,11 @@ use quorate_app::{ExplainSpec, Explained, WhatIfError, WhatIfSpec};
 use quorate_core::RuleSettings;
 use quorate_core::plan::Mismatch;
 
-use super::audit::unreadable;
 use super::configured::applications::{api_factor, shape_approval};
 use super::configured::{replies, rules};
+use super::{name_of, strings};
 use crate::call::{Answer, Call, Reply};
+use crate::failure::Failure;
 
 pub(crate) async fn explain(call: Call<Explain>) -> Answer<Explanation> {
     let asked = call.body;
@@ -43,18 +44,13 @@ pub(crate) async fn what_if(call: Call<WhatIf>) -> Answer<WhatIfAnswer> {
     };
     let answer = call.site.administrator.analysis.what_if(&call.site.audit, &spec).await;
     let answer = answer.map_err(|error| match error {
-        WhatIfError::Admin(error) => error.into(),
-        WhatIfError::Audit(error) => unreadable(error),
-    });
-    let answer = answer?;
+        WhatIfError::Admin(error) => Failure::from(error),
+        WhatIfError::Audit(error) => Failure::from(error),
+    })?;
     let state = call.site.replica.state();
-    let client = |id| {
-        let found = state.client(id);
-        found.map_or_else(|| id.to_string(), |client| client.name.to_string())
-    };
     let changes = answer.changes.into_iter().map(|(rerouted, logins)| WhatIfChange {
         user: rerouted.user,
-        client: client(rerouted.client),
+        client: name_of(&state, rerouted.client),
         from: rerouted.from,
         to: rerouted.to,
         logins,
@@ -78,14 +74,12 @@ fn shape(explained: &Explained) -> Explanation {
             other => other.into_str().to_owned(),
         }),
     });
-    let factors = explained
-        .factors
-        .iter()
-        .map(|(factor, waiver, provable)| PlannedFactor {
-            factor: api_factor(factor),
-            waiver: waiver.map(|waiver| waiver.into_str().to_owned()),
-            provable: *provable,
-        });
+    let planned = explained.factors.iter();
+    let factors = planned.map(|(factor, waiver, provable)| PlannedFactor {
+        factor: api_factor(factor),
+        waiver: waiver.map(|waiver| waiver.into_str().to_owned()),
+        provable: *provable,
+    });
     Explanation {
         client: explained.client.name.to_string(),
         user: explained.name.to_string(),
@@ -98,11 +92,7 @@ fn shape(explained: &Explained) -> Explanation {
         factors: factors.collect(),
         enrols: explained.plan.enrols,
         approval: explained.plan.application.approval.as_ref().map(shape_approval),
-        refusals: explained
-            .refusals
-            .iter()
-            .map(|reason| reason.into_str().to_owned())
-            .collect(),
+        refusals: strings(explained.refusals.iter().map(|reason| reason.into_str())),
         reply: replies::explained(&explained.reply),
     }
 }

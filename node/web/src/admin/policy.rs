@@ -4,6 +4,8 @@ use quorate_api::{ChangePolicy, LocalDomain, Nothing, Pins, Policy, Previewed, S
 use quorate_app::{Draft, FieldErrors};
 use quorate_message::msg;
 
+use super::configured::{set, set_or_remove};
+use super::mirror::Mirror;
 use super::{lockouts, password_rules};
 use crate::call::{Answer, Call, Reply};
 
@@ -14,49 +16,37 @@ pub(crate) async fn show(call: Call<Nothing>) -> Answer<Policy> {
 pub(crate) async fn change(call: Call<ChangePolicy>) -> Answer<Previewed<Policy>> {
     let options = lockouts::options(&call, Safeguard::LockoutCheck)?;
     let settings = call.site.administrator.settings.with_options(options);
-    let former = call.site.replica.state().policy().clone();
-    let asked = call.body;
-    let mut errors = FieldErrors::default();
-    let local_domains = asked
-        .local_domain
-        .map(|typed| errors.read_domains("local_domain.aliases", &typed.aliases).into());
-    let policy = quorate_core::Policy {
-        max_code_failures: asked.max_code_failures.unwrap_or(former.max_code_failures),
-        lock_ms: asked.lock_ms.unwrap_or(former.lock_ms),
-        totp_window: asked.totp_window.unwrap_or(former.totp_window),
-        challenge_ms: asked.challenge_ms.unwrap_or(former.challenge_ms),
-        hotp_look_ahead: asked.hotp_look_ahead.unwrap_or(former.hotp_look_ahead),
-        sent_code_ms: asked.sent_code_ms.unwrap_or(former.sent_code_ms),
-        sends_per_user: asked.sends_per_user.unwrap_or(former.sends_per_user),
-        pins: asked.pins.map_or(former.pins, core_pins),
-        sends_per_prefix: asked.sends_per_prefix.unwrap_or(former.sends_per_prefix),
-        passwords: match asked.passwords {
-            Some(asked) => password_rules::changed(former.passwords, asked),
-            None => former.passwords,
-        },
-        issuer: match asked.issuer {
-            Some(issuer) => (!issuer.is_empty()).then(|| issuer.into()),
-            None => former.issuer,
-        },
-        local_domains: local_domains.unwrap_or(former.local_domains),
-        password_enrolment: asked.password_enrolment.or(former.password_enrolment),
-        address_wait_ms: asked
-            .address_wait_ms
-            .or(former.address_wait_ms)
-            .filter(|wait_ms| *wait_ms > 0),
-        default_country: asked
-            .default_country
-            .map_or(former.default_country, |typed| read_country(&mut errors, &typed)),
-        ..former
-    };
+    let mut draft = Draft::from(call.site.replica.state().policy().clone());
+    read(call.body, &mut draft);
     // Omitted fields were filled in from the current revision, so the change is always conditional on it.
-    let expected = call.expected.or(Some(former.revision));
-    let draft = Draft {
-        settings: policy,
-        errors,
-    };
+    let expected = call.expected.or(Some(draft.settings.revision));
     let changed = settings.set_policy(call.actor, expected, draft).await;
     lockouts::reply(&call.site, call.actor, changed, |policy| reply(&policy))
+}
+
+fn read(asked: ChangePolicy, Draft { settings, errors }: &mut Draft<quorate_core::Policy>) {
+    set(&mut settings.max_code_failures, asked.max_code_failures);
+    set(&mut settings.lock_ms, asked.lock_ms);
+    set(&mut settings.totp_window, asked.totp_window);
+    set(&mut settings.challenge_ms, asked.challenge_ms);
+    set(&mut settings.hotp_look_ahead, asked.hotp_look_ahead);
+    set(&mut settings.sent_code_ms, asked.sent_code_ms);
+    set(&mut settings.sends_per_user, asked.sends_per_user);
+    set(&mut settings.sends_per_prefix, asked.sends_per_prefix);
+    set(&mut settings.pins, asked.pins.map(Pins::internal));
+    set_or_remove(&mut settings.issuer, asked.issuer);
+    settings.password_enrolment = asked.password_enrolment.or(settings.password_enrolment);
+    let wait_ms = asked.address_wait_ms.or(settings.address_wait_ms);
+    settings.address_wait_ms = wait_ms.filter(|wait_ms| *wait_ms > 0);
+    if let Some(asked) = asked.passwords {
+        password_rules::change(&mut settings.passwords, asked);
+    }
+    if let Some(typed) = asked.local_domain {
+        settings.local_domains = errors.read_domains("local_domain.aliases", &typed.aliases).into();
+    }
+    if let Some(typed) = asked.default_country {
+        settings.default_country = read_country(errors, &typed);
+    }
 }
 
 fn read_country(errors: &mut FieldErrors, typed: &str) -> Option<u16> {
@@ -65,14 +55,6 @@ fn read_country(errors: &mut FieldErrors, typed: &str) -> Option<u16> {
         errors.add("default_country", msg::is_not_a_country_code(), msg::use_country_code());
     }
     code
-}
-
-const fn core_pins(pins: Pins) -> quorate_core::Pins {
-    match pins {
-        Pins::Off => quorate_core::Pins::Off,
-        Pins::IfSet => quorate_core::Pins::IfSet,
-        Pins::Required => quorate_core::Pins::Required,
-    }
 }
 
 fn reply(policy: &quorate_core::Policy) -> Reply<Policy> {
@@ -84,11 +66,7 @@ fn reply(policy: &quorate_core::Policy) -> Reply<Policy> {
         hotp_look_ahead: policy.hotp_look_ahead,
         sent_code_ms: policy.sent_code_ms,
         sends_per_user: policy.sends_per_user,
-        pins: match policy.pins {
-            quorate_core::Pins::Off => Pins::Off,
-            quorate_core::Pins::IfSet => Pins::IfSet,
-            quorate_core::Pins::Required => Pins::Required,
-        },
+        pins: Pins::from_internal(policy.pins),
         sends_per_prefix: policy.sends_per_prefix,
         local_domain: LocalDomain {
             aliases: policy.local_domains.iter().map(ToOwned::to_owned).collect(),

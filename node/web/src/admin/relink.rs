@@ -2,34 +2,28 @@
 
 use std::collections::BTreeSet;
 
-use quorate_api::{LinkedEntry, RelinkUsers, RelinkedUser, RelinkedUsers};
+use quorate_api::{LinkedEntry, RelinkUsers, RelinkedUser, RelinkedUsers, Role};
 use quorate_app::{AdminError, Relink, RelinkSelection};
 use quorate_core::{DirectoryId, Origin, UserId};
 
-use super::roles;
+use super::mirror::Mirror;
 use crate::call::{Answer, Call, Reply};
 
 pub(crate) async fn relink(call: Call<RelinkUsers>) -> Answer<RelinkedUsers> {
     let administrator = &call.site.administrator;
-    let directory = administrator.configured.find::<DirectoryId>(call.name())?;
+    let directory = call.object::<DirectoryId>()?;
     let ids = |names: &[String]| -> Result<BTreeSet<UserId>, AdminError> {
-        names
-            .iter()
-            .map(|name| Ok(administrator.users.find_user(name)?.id))
-            .collect()
+        let find = |name: &String| Ok(administrator.users.find_user(name)?.id);
+        names.iter().map(find).collect()
     };
     let selection = RelinkSelection {
         only: ids(&call.body.users)?,
         except: ids(&call.body.except)?,
     };
+    let directories = &administrator.directories;
     let plan = match &call.body.confirm {
-        None => administrator.directories.preview_relink(&directory, &selection).await?,
-        Some(digest) => {
-            administrator
-                .directories
-                .relink(call.actor, &directory, &selection, digest)
-                .await?
-        }
+        None => directories.preview_relink(&directory, &selection).await?,
+        Some(digest) => directories.relink(call.actor, &directory, &selection, digest).await?,
     };
     Ok(Reply::plain(RelinkedUsers {
         users: plan.links.iter().map(shape).collect(),
@@ -44,7 +38,7 @@ fn shape(link: &Relink) -> RelinkedUser {
     RelinkedUser {
         id: user.id.to_string(),
         name: user.name.to_string(),
-        role: roles::shown(user.role),
+        role: Role::from_internal(user.role),
         tokens: u32::try_from(user.tokens.len()).unwrap_or(u32::MAX),
         previous: entry(&user.display_name, &link.previous),
         new: entry(&link.entry.display_name, &link.entry.origin),

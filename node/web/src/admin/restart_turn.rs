@@ -1,7 +1,7 @@
 //! The turn to restart.
 
+use quorate_api::Nothing;
 use quorate_api::upgrade::{EndRestartTurn, RestartTurn};
-use quorate_api::{Nothing, ProblemKind};
 use quorate_app::nodes::TurnError;
 use quorate_message::msg;
 
@@ -36,7 +36,7 @@ impl From<TurnError> for Failure {
     fn from(error: TurnError) -> Self {
         match error {
             TurnError::Admin(error) => error.into(),
-            other => Failure::new(ProblemKind::Conflict).detail(msg::request_not_possible_now(&other)),
+            other => Failure::conflict(msg::request_not_possible_now(&other)),
         }
     }
 }

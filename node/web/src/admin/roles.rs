@@ -7,17 +7,15 @@ use quorate_app::AccessChange;
 use quorate_core::Policy;
 use strum::IntoEnumIterator;
 
-use super::{lockouts, users};
+use super::mirror::Mirror;
+use super::{lockouts, strings, users};
 use crate::call::{Answer, Call, Reply};
 use crate::failure::Failure;
 
 pub(crate) async fn list(call: Call<Nothing>) -> Answer<Page<RoleRule>> {
     let state = call.site.replica.state();
-    let shaped = |role| shape(state.policy(), role);
-    Ok(Reply::plain(Page {
-        items: quorate_core::Role::iter().map(shaped).collect(),
-        next: None,
-    }))
+    let rules = quorate_core::Role::iter().map(|role| shape(state.policy(), role));
+    Ok(Reply::plain(Page::whole(rules.collect())))
 }
 
 pub(crate) async fn change(call: Call<ChangeRole>) -> Answer<Previewed<RoleRule>> {
@@ -42,70 +40,21 @@ pub(crate) async fn change(call: Call<ChangeRole>) -> Answer<Previewed<RoleRule>
 pub(crate) async fn change_access(call: Call<ChangeAccess>) -> Answer<Previewed<User>> {
     let options = lockouts::options(&call, Safeguard::LockoutCheck)?;
     let access = call.site.administrator.access.with_options(options);
-    let user = call.site.administrator.users.find_user(call.name())?.id;
+    let user = call.user()?.id;
     let change = AccessChange {
-        role: call.body.role.map(role),
-        mfa: call.body.mfa.map(|mfa| match mfa {
-            MfaRule::ByRole => quorate_core::Mfa::ByRole,
-            MfaRule::Required => quorate_core::Mfa::Required,
-            MfaRule::Exempt => quorate_core::Mfa::Exempt,
-        }),
-        trust: call.body.trust.map(|trust| match trust {
-            TrustRule::ByRole => quorate_core::Trust::ByRole,
-            TrustRule::Allowed => quorate_core::Trust::Allowed,
-            TrustRule::Denied => quorate_core::Trust::Denied,
-        }),
+        role: call.body.role.map(Role::internal),
+        mfa: call.body.mfa.map(MfaRule::internal),
+        trust: call.body.trust.map(TrustRule::internal),
     };
     let changed = access.change_access(call.actor, user, call.expected, change).await;
     lockouts::reply(&call.site, call.actor, changed, |user| users::reply(&call.site, &user))
 }
 
-/// Converts a role to the core's type.
-pub(super) fn role(role: Role) -> quorate_core::Role {
-    match role {
-        Role::User => quorate_core::Role::User,
-        Role::Helpdesk => quorate_core::Role::Helpdesk,
-        Role::Auditor => quorate_core::Role::Auditor,
-        Role::Admin => quorate_core::Role::Admin,
-        Role::SuperAdmin => quorate_core::Role::SuperAdmin,
-    }
-}
-
-/// Converts a role to the API's type.
-pub(super) fn shown(role: quorate_core::Role) -> Role {
-    match role {
-        quorate_core::Role::User => Role::User,
-        quorate_core::Role::Helpdesk => Role::Helpdesk,
-        quorate_core::Role::Auditor => Role::Auditor,
-        quorate_core::Role::Admin => Role::Admin,
-        quorate_core::Role::SuperAdmin => Role::SuperAdmin,
-    }
-}
-
-pub(super) fn mfa(mfa: quorate_core::Mfa) -> MfaRule {
-    match mfa {
-        quorate_core::Mfa::ByRole => MfaRule::ByRole,
-        quorate_core::Mfa::Required => MfaRule::Required,
-        quorate_core::Mfa::Exempt => MfaRule::Exempt,
-    }
-}
-
-pub(super) fn trust(trust: quorate_core::Trust) -> TrustRule {
-    match trust {
-        quorate_core::Trust::ByRole => TrustRule::ByRole,
-        quorate_core::Trust::Allowed => TrustRule::Allowed,
-        quorate_core::Trust::Denied => TrustRule::Denied,
-    }
-}
-
 fn shape(policy: &Policy, role: quorate_core::Role) -> RoleRule {
     let rule = policy.role(role);
     RoleRule {
-        role: shown(role),
-        permissions: role
-            .permissions()
-            .map(|permission| permission.into_str().to_owned())
-            .collect(),
+        role: Role::from_internal(role),
+        permissions: strings(role.permissions().map(|permission| permission.into_str())),
         mfa_required: rule.mfa_required,
         may_trust: rule.may_trust,
         trust_ms: rule.trust_ms,

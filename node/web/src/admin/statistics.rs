@@ -4,14 +4,14 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use quorate_api::{
-    ClientUse, LoginCount, LoginResult, Nothing, Page, PageQuery, ProblemKind, Statistics, StatisticsQuery, TokenUse,
-    TokenUseQuery,
+    ClientUse, LoginCount, LoginResult, Nothing, Page, PageQuery, Statistics, StatisticsQuery, TokenUse, TokenUseQuery,
 };
 use quorate_app::{Dimension, LoginGroup, LoginQuestion, LoginStatistics, StatisticsError, count_logins};
 use quorate_core::{State, Token, TokenId, UserId};
 use quorate_message::msg;
 
-use super::{audit, paging};
+use super::mirror::Mirror;
+use super::{audit, name_of, paging};
 use crate::call::{Answer, Call, Reply};
 use crate::failure::Failure;
 use crate::limits;
@@ -24,28 +24,21 @@ const USUAL_HOURS: u64 = 30 * 24;
 pub(crate) async fn logins(call: Call<Nothing>) -> Answer<Statistics> {
     let query: StatisticsQuery = call.query()?;
     let hours = hours(&query, call.site.clock.now_ms())?;
+    let state = call.site.replica.state();
+    let client = query.client.as_deref().map(|text| audit::client(&state, text));
     let question = LoginQuestion {
         hours: hours.clone(),
-        client: match &query.client {
-            Some(text) => Some(audit::client(&call.site.replica.state(), text)?),
-            None => None,
-        },
+        client: client.transpose()?,
         by: dimensions(query.by.as_deref().unwrap_or_default())?,
     };
-    let state = call.site.replica.state();
     let standing = call.site.statistics.standing();
-    let groups = read(&call.site.statistics, move |statistics| {
-        count_logins(statistics, &question)
-    })
-    .await?;
+    let groups = read(&call.site.statistics, move |store| count_logins(store, &question)).await?;
+    let items = groups.into_iter().map(|(group, logins)| shape(&state, group, logins));
     let from_ms = hours.start * HOUR_MS;
     Ok(Reply::plain(Statistics {
         from_ms,
         until_ms: hours.end * HOUR_MS,
-        items: groups
-            .into_iter()
-            .map(|(group, logins)| shape(&state, group, logins))
-            .collect(),
+        items: items.collect(),
         behind: standing.behind,
         complete_from_ms: Some(standing.complete_from_ms).filter(|complete_ms| *complete_ms > from_ms),
     }))
@@ -86,12 +79,9 @@ fn dimension(word: &str) -> Result<Dimension, Failure> {
 fn shape(state: &State, group: LoginGroup, logins: u64) -> LoginCount {
     LoginCount {
         at_ms: group.hour.map(|hour| hour * HOUR_MS),
-        client: group.client.map(|client| audit::shape::client(state, client)),
+        client: group.client.map(|client| name_of(state, client)),
         method: group.method.map(|method| method.into_str().to_owned()),
-        result: group.result.map(|result| match result {
-            quorate_app::LoginResult::Accepted => LoginResult::Accepted,
-            quorate_app::LoginResult::Rejected => LoginResult::Rejected,
-        }),
+        result: group.result.map(LoginResult::from_internal),
         reason: group.reason.map(str::to_owned),
         logins,
     }
@@ -104,12 +94,7 @@ pub(crate) async fn clients(call: Call<Nothing>) -> Answer<Page<ClientUse>> {
     let clients = state
         .clients()
         .skip_while(|client| after.is_some_and(|after| &*client.name <= after));
-    let page = paging::cut(
-        clients,
-        &query,
-        |client| Arc::clone(client),
-        |client| client.name.to_string(),
-    )?;
+    let page = paging::cut(clients.cloned(), &query, |client| client.name.to_string())?;
     let items = read(&call.site.statistics, move |statistics| {
         let items = page.items.iter().map(|client| {
             Ok(ClientUse {
@@ -135,10 +120,7 @@ pub(crate) async fn tokens(call: Call<Nothing>) -> Answer<Page<TokenUse>> {
     };
     let state = call.site.replica.state();
     let page = read(&call.site.statistics, move |statistics| {
-        let mut page = Page {
-            items: Vec::new(),
-            next: None,
-        };
+        let mut page = Page::whole(Vec::new());
         let mut tokens = tokens_of(&state, user, after).enumerate().peekable();
         while let Some((place, token)) = tokens.next() {
             let last_used_ms = statistics.token_used_ms(token.id)?;
@@ -191,7 +173,7 @@ pub(super) async fn read<T: Send + 'static>(
             msg::returns_too_many_groups(quorate_app::limits::LOGIN_GROUPS),
             msg::use_shorter_period(),
         )),
-        Ok(Err(StatisticsError::Store(error))) => Err(Failure::new(ProblemKind::Internal).because(error)),
-        Err(error) => Err(Failure::new(ProblemKind::Internal).because(error)),
+        Ok(Err(StatisticsError::Store(error))) => Err(Failure::internal(error)),
+        Err(error) => Err(Failure::internal(error)),
     }
 }

@@ -19,16 +19,12 @@ pub(crate) async fn list(call: Call<Nothing>) -> Answer<Page<MessageText>> {
         let read = texts.iter().position(|text| cursor(text) == *after);
         texts.drain(..read.map_or(0, |at| at + 1));
     }
-    let page = paging::cut(texts.into_iter(), &query, |text| shape(text.clone()), cursor)?;
-    Ok(Reply::plain(page))
+    Ok(Reply::plain(paging::cut(texts.into_iter(), &query, cursor)?.map(shape)))
 }
 
 pub(crate) async fn show(call: Call<Nothing>) -> Answer<MessageText> {
-    let text = call
-        .site
-        .administrator
-        .settings
-        .text(asked_channel(&call)?, call.second_name())?;
+    let settings = &call.site.administrator.settings;
+    let text = settings.text(asked_channel(&call)?, call.second_name())?;
     Ok(reply(text))
 }
 
@@ -39,46 +35,33 @@ pub(crate) async fn set(call: Call<SetText>) -> Answer<MessageText> {
         subject: call.body.subject,
         text: call.body.text,
     };
-    let set = call
-        .site
-        .administrator
-        .settings
-        .set_text(call.actor, call.expected, asked)
-        .await?;
+    let settings = &call.site.administrator.settings;
+    let set = settings.set_text(call.actor, call.expected, asked).await?;
     Ok(reply(set))
 }
 
 pub(crate) async fn remove(call: Call<Nothing>) -> Answer<Nothing> {
     let channel = asked_channel(&call)?;
-    call.site
-        .administrator
-        .settings
+    let settings = &call.site.administrator.settings;
+    settings
         .remove_text(call.actor, call.expected, channel, call.second_name())
         .await?;
     Ok(Reply::plain(Nothing))
 }
 
 pub(crate) async fn preview(call: Call<PreviewText>) -> Answer<TextPreview> {
-    let PreviewText {
-        channel: label,
-        language,
-        subject,
-        text,
-    } = call.body;
-    let channel = channel("channel", &label)?;
-    let draft = text.map(|text| WrittenText {
+    let asked = call.body;
+    let channel = channel("channel", &asked.channel)?;
+    let draft = asked.text.map(|text| WrittenText {
         channel,
-        language: language.clone(),
-        subject,
+        language: asked.language.clone(),
+        subject: asked.subject,
         text,
     });
-    let (preview, warnings) = call
-        .site
-        .administrator
-        .settings
-        .preview_text(channel, &language, draft)?;
+    let settings = &call.site.administrator.settings;
+    let (preview, warnings) = settings.preview_text(channel, &asked.language, draft)?;
     Ok(Reply::plain(TextPreview {
-        channel: label,
+        channel: asked.channel,
         language: preview.language,
         subject: preview.subject,
         text: preview.text,
@@ -92,10 +75,8 @@ pub(crate) async fn show_default_language(call: Call<Nothing>) -> Answer<Default
 }
 
 pub(crate) async fn set_default_language(call: Call<SetDefaultLanguage>) -> Answer<DefaultLanguage> {
-    let set = call
-        .site
-        .administrator
-        .settings
+    let settings = &call.site.administrator.settings;
+    let set = settings
         .set_default_language(call.actor, call.expected, &call.body.language)
         .await?;
     Ok(default_reply(&set))

@@ -1,12 +1,13 @@
 //! Converts a token to be created from the API's format.
 
 use data_encoding::HEXLOWER_PERMISSIVE;
-use quorate_api::{Algorithm, Confidential, CreateToken, TokenKind};
+use quorate_api::{Confidential, CreateToken, TokenKind};
 use quorate_app::{Material, TokenSpec, limits};
-use quorate_core::{Channel, CodeKind, OtpAlgorithm, method};
-use quorate_message::msg;
+use quorate_core::{Channel, CodeKind, method};
+use quorate_message::{Message, msg};
 use zeroize::Zeroizing;
 
+use super::mirror::Mirror;
 use crate::failure::Failure;
 use crate::secret;
 
@@ -90,13 +91,15 @@ fn refuse_foreign_fields(body: &CreateToken) -> Result<(), Failure> {
 }
 
 fn kind(body: &CreateToken) -> Result<quorate_core::TokenKind, Failure> {
-    let algorithm = body.algorithm.unwrap_or_default();
+    let algorithm = body.algorithm.unwrap_or_default().internal();
+    let digits = body.digits.unwrap_or(USUAL_DIGITS);
     Ok(match body.kind {
-        TokenKind::Totp => totp(algorithm, body.digits, body.period_s),
-        TokenKind::Hotp => quorate_core::TokenKind::Hotp {
-            algorithm: core_algorithm(algorithm),
-            digits: body.digits.unwrap_or(USUAL_DIGITS),
+        TokenKind::Totp => quorate_core::TokenKind::Totp {
+            algorithm,
+            digits,
+            period_s: body.period_s.unwrap_or(USUAL_PERIOD_S),
         },
+        TokenKind::Hotp => quorate_core::TokenKind::Hotp { algorithm, digits },
         TokenKind::Yubikey => quorate_core::TokenKind::Yubikey {
             public_id: public_id(body.public_id.as_deref())?,
         },
@@ -121,23 +124,11 @@ const fn sent(channel: Channel) -> quorate_core::TokenKind {
     quorate_core::TokenKind::Sent { channel }
 }
 
-/// A TOTP token; omitted parameters have the defaults of authenticator apps.
-fn totp(algorithm: Algorithm, digits: Option<u8>, period_s: Option<u32>) -> quorate_core::TokenKind {
-    quorate_core::TokenKind::Totp {
-        algorithm: core_algorithm(algorithm),
-        digits: digits.unwrap_or(USUAL_DIGITS),
-        period_s: period_s.unwrap_or(USUAL_PERIOD_S),
-    }
-}
-
 fn public_id(letters: Option<&str>) -> Result<[u8; 6], Failure> {
     letters
         .and_then(|letters| method::of_modhex(letters.as_bytes()))
         .and_then(|bytes| bytes.try_into().ok())
-        .ok_or_else(|| {
-            let hint = msg::use_yubikey_prefix();
-            Failure::field("public_id", msg::is_not_modhex(), hint)
-        })
+        .ok_or_else(|| Failure::field("public_id", msg::is_not_modhex(), msg::use_yubikey_prefix()))
 }
 
 fn material(body: &CreateToken) -> Result<Material, Failure> {
@@ -150,22 +141,15 @@ fn material(body: &CreateToken) -> Result<Material, Failure> {
     if let Some(code) = &body.code {
         return Ok(Material::Code(secret::clear(code)));
     }
+    let missing = |field: &str, hint: Message| Err(Failure::field(field, msg::is_missing(), hint));
     match (&body.aes_key, &body.private_id) {
         (Some(key), Some(private_id)) => Ok(Material::Yubikey {
             key: hexadecimal("aes_key", key)?,
             private_id: hexadecimal("private_id", private_id)?,
         }),
         (None, None) => Ok(Material::Drawn),
-        (Some(_), None) => Err(Failure::field(
-            "private_id",
-            msg::is_missing(),
-            msg::required_with_aes_key(),
-        )),
-        (None, Some(_)) => Err(Failure::field(
-            "aes_key",
-            msg::is_missing(),
-            msg::required_with_private_id(),
-        )),
+        (Some(_), None) => missing("private_id", msg::required_with_aes_key()),
+        (None, Some(_)) => missing("aes_key", msg::required_with_private_id()),
     }
 }
 
@@ -173,22 +157,6 @@ fn hexadecimal(field: &str, text: &Confidential) -> Result<Zeroizing<Vec<u8>>, F
     match HEXLOWER_PERMISSIVE.decode(text.expose().as_bytes()) {
         Ok(bytes) => Ok(Zeroizing::new(bytes)),
         Err(_) => Err(Failure::field(field, msg::is_not_hexadecimal(), msg::use_hexadecimal())),
-    }
-}
-
-const fn core_algorithm(algorithm: Algorithm) -> OtpAlgorithm {
-    match algorithm {
-        Algorithm::Sha1 => OtpAlgorithm::Sha1,
-        Algorithm::Sha256 => OtpAlgorithm::Sha256,
-        Algorithm::Sha512 => OtpAlgorithm::Sha512,
-    }
-}
-
-pub(super) const fn api_algorithm(algorithm: OtpAlgorithm) -> Algorithm {
-    match algorithm {
-        OtpAlgorithm::Sha1 => Algorithm::Sha1,
-        OtpAlgorithm::Sha256 => Algorithm::Sha256,
-        OtpAlgorithm::Sha512 => Algorithm::Sha512,
     }
 }
 

@@ -1,11 +1,15 @@
 //! Tokens.
 
+use std::sync::Arc;
+
 use quorate_api::{
-    AssignToken, ChangeToken, CreateToken, CreatedToken, Nothing, Page, PageQuery, ResyncToken, Token, TokenState,
-    VerifyToken,
+    Algorithm, AssignToken, ChangeToken, CreateToken, CreatedToken, Nothing, Page, PageQuery, ResyncToken, Token,
+    TokenState, VerifyToken,
 };
+use quorate_app::AdminError;
 use quorate_core::{Standing, TokenId, TokenKind, Used, UserId, method};
 
+use super::mirror::Mirror;
 use super::{paging, token_spec};
 use crate::call::{Answer, Call, Reply};
 use crate::failure::Failure;
@@ -14,39 +18,36 @@ use crate::site::Site;
 
 pub(crate) async fn list(call: Call<Nothing>) -> Answer<Page<Token>> {
     let query: PageQuery = call.query()?;
-    let user = call.site.administrator.users.find_user(call.name())?;
+    let user = call.user()?;
     let state = call.site.replica.state();
-    let now_ms = call.site.clock.now_ms();
     // Oldest first. After a cursor that no longer exists the list starts again, which does no harm with 16 tokens.
     let after: Option<TokenId> = query.after.as_deref().and_then(|id| id.parse().ok());
     let seen = after
         .and_then(|after| user.tokens.iter().position(|id| *id == after))
         .map_or(0, |place| place + 1);
     let tokens = state.tokens_of(user.id).skip(seen);
-    Ok(Reply::plain(paging::cut(
-        tokens,
-        &query,
-        |token| shape(token, now_ms),
-        |token| token.id.to_string(),
-    )?))
+    page(&call.site, tokens, &query)
 }
 
 pub(crate) async fn list_stock(call: Call<Nothing>) -> Answer<Page<Token>> {
     let query: PageQuery = call.query()?;
     let state = call.site.replica.state();
-    let now_ms = call.site.clock.now_ms();
     let after: Option<TokenId> = query.after.as_deref().and_then(|id| id.parse().ok());
     let tokens = state.stock_after(after);
-    Ok(Reply::plain(paging::cut(
-        tokens,
-        &query,
-        |token| shape(token, now_ms),
-        |token| token.id.to_string(),
-    )?))
+    page(&call.site, tokens, &query)
+}
+
+fn page<'a>(
+    site: &Site,
+    tokens: impl Iterator<Item = &'a Arc<quorate_core::Token>>,
+    query: &PageQuery,
+) -> Answer<Page<Token>> {
+    let page = paging::cut(tokens, query, |token| token.id.to_string())?;
+    Ok(Reply::plain(page.map(|token| shape(token, site.clock.now_ms()))))
 }
 
 pub(crate) async fn create(call: Call<CreateToken>) -> Answer<CreatedToken> {
-    let user = call.site.administrator.users.find_user(call.name())?.id;
+    let user = call.user()?.id;
     make(call, Some(user)).await
 }
 
@@ -57,13 +58,10 @@ pub(crate) async fn create_stock(call: Call<CreateToken>) -> Answer<CreatedToken
 async fn make(call: Call<CreateToken>, user: Option<UserId>) -> Answer<CreatedToken> {
     let spec = token_spec::read(call.body)?;
     let now_ms = call.site.clock.now_ms();
-    let (token, enrolment) = call
-        .site
-        .administrator
-        .tokens
-        .create_token(call.actor, user, spec)
-        .await
-        .map_err(seed_field)?;
+    let tokens = &call.site.administrator.tokens;
+    // The use case takes a seed in bytes; this API has it in Base32.
+    let renamed = |error: AdminError| Failure::from(error).renaming("seed", "secret_base32");
+    let (token, enrolment) = tokens.create_token(call.actor, user, spec).await.map_err(renamed)?;
     Ok(created(&token, enrolment, now_ms))
 }
 
@@ -86,162 +84,77 @@ pub(super) fn created(
     Reply::revised(created, token.revision.0)
 }
 
-/// The use case names the field for a seed in bytes; this API has it in Base32.
-fn seed_field(error: quorate_app::AdminError) -> Failure {
-    let mut failure = Failure::from(error);
-    for error in &mut failure.problem.errors {
-        if let Some(stem) = error.field.strip_suffix("seed") {
-            error.field = format!("{stem}secret_base32");
-        }
-    }
-    failure
-}
-
 pub(crate) async fn show(call: Call<Nothing>) -> Answer<Token> {
-    Ok(reply(
-        &call.site,
-        &*call.site.administrator.tokens.find_token(call.name())?,
-    ))
+    reply(&call.site, &*call.token()?)
 }
 
 pub(crate) async fn change(call: Call<ChangeToken>) -> Answer<Token> {
-    let token = call.site.administrator.tokens.find_token(call.name())?;
-    let ChangeToken {
-        name,
-        valid_from_ms,
-        expires_ms,
-    } = call.body;
-    let name = name.unwrap_or_else(|| token.name.to_string());
-    let valid_from_ms = match valid_from_ms {
-        None => token.valid_from_ms,
-        Some(0) => None,
-        Some(valid_from_ms) => Some(valid_from_ms),
-    };
-    let expires_ms = match expires_ms {
-        None => token.expires_ms,
-        Some(0) => None,
-        Some(expires_ms) => Some(expires_ms),
-    };
-    Ok(reply(
-        &call.site,
-        &*call
-            .site
-            .administrator
-            .tokens
-            .change_token(call.actor, token.id, call.expected, name, valid_from_ms, expires_ms)
-            .await?,
-    ))
+    let (tokens, token) = (&call.site.administrator.tokens, call.token()?);
+    let name = call.body.name.unwrap_or_else(|| token.name.to_string());
+    // 0 removes a limit.
+    let time = |asked: Option<u64>, stored: Option<u64>| asked.map_or(stored, |at_ms| (at_ms > 0).then_some(at_ms));
+    let valid_from_ms = time(call.body.valid_from_ms, token.valid_from_ms);
+    let expires_ms = time(call.body.expires_ms, token.expires_ms);
+    let changed = tokens.change_token(call.actor, token.id, call.expected, name, valid_from_ms, expires_ms);
+    reply(&call.site, &*changed.await?)
 }
 
 pub(crate) async fn delete(call: Call<Nothing>) -> Answer<Nothing> {
-    let token = call.site.administrator.tokens.find_token(call.name())?.id;
-    call.site
-        .administrator
-        .tokens
-        .delete_token(call.actor, token, call.expected)
-        .await?;
+    let (tokens, id) = (&call.site.administrator.tokens, call.token()?.id);
+    tokens.delete_token(call.actor, id, call.expected).await?;
     Ok(Reply::plain(Nothing))
 }
 
 pub(crate) async fn disable(call: Call<Nothing>) -> Answer<Token> {
-    let token = call.site.administrator.tokens.find_token(call.name())?.id;
-    Ok(reply(
-        &call.site,
-        &*call
-            .site
-            .administrator
-            .tokens
-            .disable_token(call.actor, token, call.expected)
-            .await?,
-    ))
+    let (tokens, id) = (&call.site.administrator.tokens, call.token()?.id);
+    let token = tokens.disable_token(call.actor, id, call.expected).await?;
+    reply(&call.site, &token)
 }
 
 pub(crate) async fn enable(call: Call<Nothing>) -> Answer<Token> {
-    let token = call.site.administrator.tokens.find_token(call.name())?.id;
-    Ok(reply(
-        &call.site,
-        &*call
-            .site
-            .administrator
-            .tokens
-            .enable_token(call.actor, token, call.expected)
-            .await?,
-    ))
+    let (tokens, id) = (&call.site.administrator.tokens, call.token()?.id);
+    let token = tokens.enable_token(call.actor, id, call.expected).await?;
+    reply(&call.site, &token)
 }
 
 pub(crate) async fn lose(call: Call<Nothing>) -> Answer<Token> {
-    let token = call.site.administrator.tokens.find_token(call.name())?.id;
-    Ok(reply(
-        &call.site,
-        &*call
-            .site
-            .administrator
-            .tokens
-            .lose_token(call.actor, token, call.expected)
-            .await?,
-    ))
+    let (tokens, id) = (&call.site.administrator.tokens, call.token()?.id);
+    let token = tokens.lose_token(call.actor, id, call.expected).await?;
+    reply(&call.site, &token)
 }
 
 pub(crate) async fn verify(call: Call<VerifyToken>) -> Answer<Token> {
-    let token = call.site.administrator.tokens.find_token(call.name())?.id;
+    let (tokens, id) = (&call.site.administrator.tokens, call.token()?.id);
     let code = secret::clear(&call.body.code);
-    Ok(reply(
-        &call.site,
-        &*call
-            .site
-            .administrator
-            .tokens
-            .verify_token(call.actor, token, call.expected, &code)
-            .await?,
-    ))
+    let token = tokens.verify_token(call.actor, id, call.expected, &code).await?;
+    reply(&call.site, &token)
 }
 
 pub(crate) async fn send(call: Call<Nothing>) -> Answer<Token> {
-    let token = call.site.administrator.tokens.find_token(call.name())?.id;
-    Ok(reply(
-        &call.site,
-        &*call.site.administrator.tokens.send_code(call.actor, token).await?,
-    ))
+    let (tokens, id) = (&call.site.administrator.tokens, call.token()?.id);
+    let token = tokens.send_code(call.actor, id).await?;
+    reply(&call.site, &token)
 }
 
 pub(crate) async fn resync(call: Call<ResyncToken>) -> Answer<Token> {
-    let token = call.site.administrator.tokens.find_token(call.name())?.id;
-    let codes = call.body.codes.each_ref().map(secret::clear);
-    Ok(reply(
-        &call.site,
-        &*call
-            .site
-            .administrator
-            .tokens
-            .resync_token(
-                call.actor,
-                token,
-                call.expected,
-                codes.each_ref().map(|code| code.as_str()),
-            )
-            .await?,
-    ))
+    let (tokens, id) = (&call.site.administrator.tokens, call.token()?.id);
+    let codes = call.body.codes.each_ref().map(|code| code.expose());
+    let token = tokens.resync_token(call.actor, id, call.expected, codes).await?;
+    reply(&call.site, &token)
 }
 
 pub(crate) async fn assign(call: Call<AssignToken>) -> Answer<Token> {
-    let token = call.site.administrator.tokens.find_token(call.name())?.id;
+    let (tokens, id) = (&call.site.administrator.tokens, call.token()?.id);
     let user = match &call.body.user {
         Some(user) => Some(call.site.administrator.users.find_user(user)?.id),
         None => None,
     };
-    Ok(reply(
-        &call.site,
-        &*call
-            .site
-            .administrator
-            .tokens
-            .assign_token(call.actor, token, call.expected, user)
-            .await?,
-    ))
+    let token = tokens.assign_token(call.actor, id, call.expected, user).await?;
+    reply(&call.site, &token)
 }
 
-fn reply(site: &Site, token: &quorate_core::Token) -> Reply<Token> {
-    Reply::revised(shape(token, site.clock.now_ms()), token.revision.0)
+fn reply(site: &Site, token: &quorate_core::Token) -> Answer<Token> {
+    Ok(Reply::revised(shape(token, site.clock.now_ms()), token.revision.0))
 }
 
 fn shape(token: &quorate_core::Token, now_ms: u64) -> Token {
@@ -271,7 +184,7 @@ fn shape(token: &quorate_core::Token, now_ms: u64) -> Token {
             digits,
             period_s,
         } => {
-            shaped.algorithm = Some(token_spec::api_algorithm(algorithm));
+            shaped.algorithm = Some(Algorithm::from_internal(algorithm));
             shaped.digits = Some(digits);
             shaped.period_s = Some(period_s);
             if let Used::Time { drift, off, .. } = token.used {
@@ -280,7 +193,7 @@ fn shape(token: &quorate_core::Token, now_ms: u64) -> Token {
             }
         }
         TokenKind::Hotp { algorithm, digits } => {
-            shaped.algorithm = Some(token_spec::api_algorithm(algorithm));
+            shaped.algorithm = Some(Algorithm::from_internal(algorithm));
             shaped.digits = Some(digits);
             shaped.counter = Some(token.used.next());
         }

@@ -19,23 +19,17 @@ fn status(site: &Site) -> UpgradeStatus {
     let in_force = site.replica.state().level();
     let cluster = site.replica.status();
     let common = common_level(&cluster, in_force);
+    let next = common.as_ref().ok().filter(|level| **level > in_force);
+    let nodes = cluster.members.into_iter().map(|member| NodeRelease {
+        id: member.id.0,
+        name: member.name,
+        version: member.release.as_ref().map(|release| release.version.to_string()),
+        level: member.release.map(|release| release.level.0),
+    });
     UpgradeStatus {
         level: in_force.0,
-        next: common
-            .as_ref()
-            .ok()
-            .filter(|level| **level > in_force)
-            .map(|level| level.0),
+        next: next.map(|level| level.0),
         held_back: common.err().map(|holdouts| holdouts.to_string()),
-        nodes: cluster
-            .members
-            .into_iter()
-            .map(|member| NodeRelease {
-                id: member.id.0,
-                name: member.name,
-                version: member.release.as_ref().map(|release| release.version.to_string()),
-                level: member.release.map(|release| release.level.0),
-            })
-            .collect(),
+        nodes: nodes.collect(),
     }
 }

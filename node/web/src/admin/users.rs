@@ -4,16 +4,15 @@ use std::net::{IpAddr, Ipv4Addr};
 use std::sync::Arc;
 
 use quorate_api::{
-    ChangeOwnPassword, ChangeUser, CreateUser, Nothing, Page, PageQuery, Previewed, Safeguard, SetPassword, SetPin,
-    User, UserQuery,
+    ChangeOwnPassword, ChangeUser, CreateUser, MfaRule, Nothing, Page, PageQuery, Previewed, Role, Safeguard,
+    SetPassword, SetPin, TrustRule, User, UserQuery,
 };
 use quorate_app::{AccessChange, Contact, NewUser, OwnPasswordChange, UserChange};
 use quorate_core::{Actor, TokenKind, method};
-use quorate_message::msg;
 
-use super::{lockouts, paging, roles};
+use super::mirror::Mirror;
+use super::{lockouts, paging, strings};
 use crate::call::{Answer, Call, Reply};
-use crate::failure::Failure;
 use crate::limits;
 use crate::secret::clear;
 use crate::site::Site;
@@ -25,22 +24,14 @@ pub(crate) async fn list(call: Call<Nothing>) -> Answer<Page<User>> {
         without_token,
     } = call.query()?;
     let query = PageQuery { limit, after };
-    let after = match &query.after {
-        Some(name) => Some(fold(name)?),
-        None => None,
-    };
+    let after = paging::after_user(query.after.as_deref())?;
     let state = call.site.replica.state();
     if let Some(without_token) = without_token {
         return by_tokens(&call.site, &state, after.as_ref(), &query, without_token);
     }
     let users = state.users_after(after.as_ref());
-    let page = paging::cut(
-        users,
-        &query,
-        |user| shape(&call.site, user),
-        |user| user.name.to_string(),
-    )?;
-    Ok(Reply::plain(page))
+    let page = paging::cut(users, &query, |user| user.name.to_string())?;
+    Ok(Reply::plain(page.map(|user| shape(&call.site, user))))
 }
 
 /// Users who have no token that they could log in with, or the others, from a limited number of users.
@@ -76,27 +67,16 @@ fn usable_tokens(state: &quorate_core::State, user: &quorate_core::User, now_ms:
         .count()
 }
 
-fn fold(name: &str) -> Result<quorate_core::UserName, Failure> {
-    let folded = quorate_app::fold_name(name);
-    folded.map_err(|problem| Failure::field("after", problem.message(), msg::use_next_of_previous_page()))
-}
-
 pub(crate) async fn create(call: Call<CreateUser>) -> Answer<User> {
-    let CreateUser {
-        name,
-        display_name,
-        password,
-        role,
-        must_change_password,
-    } = call.body;
+    let asked = call.body;
     let new = NewUser {
-        name,
-        display_name,
-        password: password.as_ref().map(clear),
-        must_change_password,
+        name: asked.name,
+        display_name: asked.display_name,
+        password: asked.password.as_ref().map(clear),
+        must_change_password: asked.must_change_password,
         token: None,
         access: AccessChange {
-            role: role.map(roles::role),
+            role: asked.role.map(Role::internal),
             ..AccessChange::default()
         },
     };
@@ -112,7 +92,7 @@ pub(crate) async fn show(call: Call<Nothing>) -> Answer<User> {
 pub(crate) async fn change(call: Call<ChangeUser>) -> Answer<Previewed<User>> {
     let options = lockouts::options(&call, Safeguard::LockoutCheck)?;
     let users = call.site.administrator.users.with_options(options);
-    let user = call.site.administrator.users.find_user(call.name())?.id;
+    let user = call.user()?.id;
     let change = UserChange {
         name: call.body.name,
         display_name: call.body.display_name,
@@ -131,19 +111,15 @@ pub(crate) async fn change(call: Call<ChangeUser>) -> Answer<Previewed<User>> {
 }
 
 pub(crate) async fn delete(call: Call<Nothing>) -> Answer<Nothing> {
-    let user = call.site.administrator.users.find_user(call.name())?.id;
-    call.site
-        .administrator
-        .users
-        .delete_user(call.actor, user, call.expected)
-        .await?;
+    let (users, id) = (&call.site.administrator.users, call.user()?.id);
+    users.delete_user(call.actor, id, call.expected).await?;
     Ok(Reply::plain(Nothing))
 }
 
 pub(crate) async fn set_password(call: Call<SetPassword>) -> Answer<Previewed<User>> {
     let options = lockouts::options(&call, Safeguard::LockoutCheck)?;
     let users = call.site.administrator.users.with_options(options);
-    let user = call.site.administrator.users.find_user(call.name())?.id;
+    let user = call.user()?.id;
     let password = call.body.password.as_ref().map(clear);
     let must_change = call.body.must_change_password;
     let changed = users
@@ -155,25 +131,22 @@ pub(crate) async fn set_password(call: Call<SetPassword>) -> Answer<Previewed<Us
 pub(crate) async fn set_pin(call: Call<SetPin>) -> Answer<Previewed<User>> {
     let options = lockouts::options(&call, Safeguard::LockoutCheck)?;
     let users = call.site.administrator.users.with_options(options);
-    let user = call.site.administrator.users.find_user(call.name())?.id;
+    let user = call.user()?.id;
     let pin = call.body.pin.as_ref().map(clear);
     let changed = users.set_pin(call.actor, user, call.expected, pin).await;
     lockouts::reply(&call.site, call.actor, changed, |user| reply(&call.site, &user))
 }
 
 pub(crate) async fn change_own_password(call: Call<ChangeOwnPassword>) -> Answer<User> {
-    let user = call.site.administrator.users.find_user(call.name())?;
+    let user = call.user()?;
     let change = OwnPasswordChange {
         name: user.name.to_string(),
         old: clear(&call.body.old_password),
         new: clear(&call.body.new_password),
         source: source(&call.actor),
     };
-    let changed = call
-        .site
-        .administrator
-        .users
-        .change_own_password_for(call.actor, user, change);
+    let users = &call.site.administrator.users;
+    let changed = users.change_own_password_for(call.actor, user, change);
     Ok(reply(&call.site, &changed.await?))
 }
 
@@ -188,45 +161,26 @@ fn source(actor: &Actor) -> IpAddr {
 }
 
 pub(crate) async fn disable(call: Call<Nothing>) -> Answer<User> {
-    let user = call.site.administrator.users.find_user(call.name())?.id;
-    let user = call
-        .site
-        .administrator
-        .users
-        .disable_user(call.actor, user, call.expected)
-        .await?;
+    let (users, id) = (&call.site.administrator.users, call.user()?.id);
+    let user = users.disable_user(call.actor, id, call.expected).await?;
     Ok(reply(&call.site, &user))
 }
 
 pub(crate) async fn enable(call: Call<Nothing>) -> Answer<User> {
-    let user = call.site.administrator.users.find_user(call.name())?.id;
-    let user = call
-        .site
-        .administrator
-        .users
-        .enable_user(call.actor, user, call.expected)
-        .await?;
+    let (users, id) = (&call.site.administrator.users, call.user()?.id);
+    let user = users.enable_user(call.actor, id, call.expected).await?;
     Ok(reply(&call.site, &user))
 }
 
 pub(crate) async fn unlock(call: Call<Nothing>) -> Answer<User> {
-    let user = call.site.administrator.users.find_user(call.name())?.id;
-    let user = call
-        .site
-        .administrator
-        .users
-        .unlock_user(call.actor, user, call.expected)
-        .await?;
+    let (users, id) = (&call.site.administrator.users, call.user()?.id);
+    let user = users.unlock_user(call.actor, id, call.expected).await?;
     Ok(reply(&call.site, &user))
 }
 
 pub(crate) async fn allow_enrolment(call: Call<Nothing>) -> Answer<User> {
-    let administrator = &call.site.administrator;
-    let user = administrator.users.find_user(call.name())?.id;
-    let user = administrator
-        .users
-        .allow_enrolment(call.actor, user, call.expected)
-        .await?;
+    let (users, id) = (&call.site.administrator.users, call.user()?.id);
+    let user = users.allow_enrolment(call.actor, id, call.expected).await?;
     Ok(reply(&call.site, &user))
 }
 
@@ -237,6 +191,7 @@ pub(super) fn reply(site: &Site, user: &Arc<quorate_core::User>) -> Reply<User> 
 fn shape(site: &Site, user: &Arc<quorate_core::User>) -> User {
     let state = site.replica.state();
     let (policy, now_ms) = (state.policy(), site.clock.now_ms());
+    let password_changed_ms = user.password.as_ref().map(|_| user.password_changed_ms);
     User {
         id: user.id.to_string(),
         name: user.name.to_string(),
@@ -245,11 +200,8 @@ fn shape(site: &Site, user: &Arc<quorate_core::User>) -> User {
         disabled_in_directory: !user.is_active(),
         has_password: user.password.is_some(),
         foreign_password: user.foreign_password,
-        password_changed_ms: user.password.as_ref().map(|_| user.password_changed_ms),
-        password_expires_ms: user
-            .password
-            .as_ref()
-            .and_then(|_| policy.passwords.due_ms(user.password_changed_ms)),
+        password_changed_ms,
+        password_expires_ms: password_changed_ms.and_then(|changed_ms| policy.passwords.due_ms(changed_ms)),
         must_change_password: user.must_change_password,
         has_pin: user.pin.is_some(),
         tokens: u32::try_from(user.tokens.len()).unwrap_or(u32::MAX),
@@ -260,17 +212,12 @@ fn shape(site: &Site, user: &Arc<quorate_core::User>) -> User {
         passwordless_locked_until_ms: user.passwordless_lock_at(now_ms),
         had_factor: user.had_factor,
         address_wait_until_ms: user.address_wait_at(now_ms),
-        role: roles::shown(user.role),
-        mfa: roles::mfa(user.mfa),
+        role: Role::from_internal(user.role),
+        mfa: MfaRule::from_internal(user.mfa),
         mfa_needed: user.needs_mfa(policy),
-        trust: roles::trust(user.trust),
+        trust: TrustRule::from_internal(user.trust),
         may_trust: user.may_trust(policy),
-        groups: user
-            .local
-            .iter()
-            .flat_map(|local| local.groups.iter())
-            .map(ToString::to_string)
-            .collect(),
+        groups: strings(user.local.iter().flat_map(|local| local.groups.iter())),
         enrol_by_ms: user.local.as_ref().and_then(|local| local.enrol_by_ms),
         manager: user.local_manager(&state).map(|manager| manager.name.to_string()),
         language: user.language().to_owned(),

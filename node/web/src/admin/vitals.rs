@@ -3,14 +3,15 @@
 use std::cmp::Reverse;
 use std::collections::HashMap;
 
-use quorate_api::{CertificateExpiry, NodeVitals, Nothing, ProblemKind, RecentFailure, Vitals};
+use quorate_api::{CertificateExpiry, NodeVitals, Nothing, RecentFailure, Vitals};
 use quorate_app::limits::{AUDIT_LOOK, AUDIT_PAGE_MAX};
 use quorate_app::nodes::NodeReport;
-use quorate_app::{AuditError, AuditFilter, AuditQuery, LoginResult, Member, Order};
+use quorate_app::{AuditFilter, AuditQuery, LoginResult, Member, Order};
 use quorate_core::Verdict;
 use quorate_core::audit::Entry;
 use tokio::time::Instant;
 
+use super::name_of;
 use crate::call::{Answer, Call, Reply};
 use crate::failure::Failure;
 use crate::limits;
@@ -61,7 +62,7 @@ async fn rate(site: &Site, result: LoginResult) -> Result<f64, Failure> {
     let filter = logins(result, site.clock.now_ms().saturating_sub(limits::RATE_WINDOW_MS));
     let end = site.replica.state().audit().next_seq();
     let counted = site.audit.count(filter, end, Instant::now() + AUDIT_LOOK).await;
-    Ok(counted.map_err(unreadable)?.records as f64 * 1_000.0 / limits::RATE_WINDOW_MS as f64)
+    Ok(counted?.records as f64 * 1_000.0 / limits::RATE_WINDOW_MS as f64)
 }
 
 async fn failures(site: &Site, since_ms: u64) -> Result<Vec<RecentFailure>, Failure> {
@@ -72,23 +73,20 @@ async fn failures(site: &Site, since_ms: u64) -> Result<Vec<RecentFailure>, Fail
         limit: AUDIT_PAGE_MAX,
         deadline: Instant::now() + AUDIT_LOOK,
     };
-    let page = site.audit.list(query).await.map_err(unreadable)?;
+    let page = site.audit.list(query).await?;
     let (state, mut groups) = (site.replica.state(), HashMap::new());
     for record in &page.records {
         if let Entry::Login(login) = &record.entry
             && let Verdict::Reject(reason) = login.verdict
         {
-            let client = state.client(login.client);
             let first = || RecentFailure {
                 reason: reason.into_str().to_owned(),
-                from: client.map_or_else(|| login.client.to_string(), |client| client.name.to_string()),
+                from: name_of(&state, login.client),
                 count: 0,
                 last_ms: record.at_ms,
             };
-            groups
-                .entry((reason.into_str(), login.client))
-                .or_insert_with(first)
-                .count += 1;
+            let key = (reason.into_str(), login.client);
+            groups.entry(key).or_insert_with(first).count += 1;
         }
     }
     let mut failures = Vec::from_iter(groups.into_values());
@@ -103,8 +101,4 @@ fn logins(result: LoginResult, since_ms: u64) -> AuditFilter {
         since_ms: Some(since_ms),
         ..AuditFilter::default()
     }
-}
-
-fn unreadable(error: AuditError) -> Failure {
-    Failure::new(ProblemKind::Internal).because(error)
 }

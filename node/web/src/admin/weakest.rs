@@ -1,11 +1,12 @@
 //! The weakest ways in, with names and in words.
 
 use axum::http::HeaderValue;
-use quorate_api::{Nothing, WayAction, WayFix, WayIn, WaySetting, WayStep, WayThing, WaysIn, WaysInQuery};
+use quorate_api::{Nothing, Role, WayAction, WayFix, WayIn, WaySetting, WayStep, WayThing, WaysIn, WaysInQuery};
 use quorate_core::weakest::{Action, Fix, Step, Thing, Way, Ways};
 use quorate_core::{Actor, ApplicationId, ClientId, Permission, ResetProfileId, State};
 
-use super::{paging, roles};
+use super::mirror::Mirror;
+use super::paging;
 use crate::call::{Answer, Call, Reply};
 use crate::guard;
 
@@ -19,34 +20,22 @@ pub(crate) async fn list(call: Call<Nothing>) -> Answer<WaysIn> {
         // Checked before the lookup, which would reveal whether the user exists.
         guard::permit(&call.site, call.actor, Permission::ReadUsers)?;
     }
-    let user = query
-        .user
-        .map(|user| administrator.users.find_user(&user))
-        .transpose()?;
-    let client = query
-        .client
-        .map(|client| administrator.configured.find::<ClientId>(&client))
-        .transpose()?;
-    let found = administrator
-        .analysis
-        .weakest_ways(call.actor, user.map(|user| user.id))
-        .await?;
+    let user = query.user.map(|user| administrator.users.find_user(&user));
+    let user = user.transpose()?.map(|user| user.id);
+    let find_client = |client: String| administrator.configured.find::<ClientId>(&client);
+    let client = query.client.map(find_client).transpose()?;
+    let found = administrator.analysis.weakest_ways(call.actor, user).await?;
     let is_wanted = |way: &&Way| {
         client.as_ref().is_none_or(|client| client.id == way.client)
-            && query.role.is_none_or(|role| roles::role(role) == way.role)
+            && query.role.is_none_or(|role| role.internal() == way.role)
     };
     let wanted = Ways {
         ways: found.ways.iter().filter(is_wanted).cloned().collect(),
         unexamined_users: found.unexamined_users,
     };
     let offset = query.offset.unwrap_or(0) as usize;
-    Ok(Reply::plain(shape(
-        &administrator.state(),
-        call.actor,
-        &wanted,
-        offset,
-        limit,
-    )))
+    let state = administrator.state();
+    Ok(Reply::plain(shape(&state, call.actor, &wanted, offset, limit)))
 }
 
 /// The value of [`quorate_api::WEAKENED_HEADER`].
@@ -73,7 +62,7 @@ fn way_in(state: &State, way: &Way, names_users: bool) -> WayIn {
     WayIn {
         client: Named::client(state, way.client).name,
         client_id: way.client.to_string(),
-        role: roles::shown(way.role),
+        role: Role::from_internal(way.role),
         things: way.things.iter().map(thing).collect(),
         single_factor: way.is_single_factor(),
         users: way.users,
@@ -204,13 +193,11 @@ fn fix(state: &State, fix: Fix) -> WayFix {
         ),
     };
     let name = object.as_ref().map_or("", |object| &object.name);
+    let argument = object.as_ref().map_or("", Named::argument);
     WayFix {
         setting,
         advice: advice.replace("{}", name),
-        command: format!(
-            "quorate {}",
-            command.replace("{}", object.as_ref().map_or("", Named::argument))
-        ),
+        command: format!("quorate {}", command.replace("{}", argument)),
         id: object.as_ref().map(|object| object.id.clone()),
         name: object.map(|object| object.name),
     }
@@ -230,23 +217,13 @@ impl Named {
     }
 
     fn client(state: &State, id: ClientId) -> Self {
-        Self::new(
-            id,
-            state
-                .client(id)
-                .map(|client| &*client.name)
-                .or((id == ClientId::CONSOLE).then_some(CONSOLE)),
-        )
+        let name = state.client(id).map(|client| &*client.name);
+        Self::new(id, name.or((id == ClientId::CONSOLE).then_some(CONSOLE)))
     }
 
     fn application(state: &State, id: ApplicationId) -> Self {
-        Self::new(
-            id,
-            state
-                .application(id)
-                .map(|application| &*application.name)
-                .or((id == ApplicationId::CONSOLE).then_some(CONSOLE)),
-        )
+        let name = state.application(id).map(|application| &*application.name);
+        Self::new(id, name.or((id == ApplicationId::CONSOLE).then_some(CONSOLE)))
     }
 
     fn reset_profile(state: &State, id: ResetProfileId) -> Self {

@@ -124,15 +124,8 @@ async fn accept_tls(
         Ok(Ok(stream)) if stream.get_ref().1.alpn_protocol() == Some(ACME_PROTOCOL) => {}
         Ok(Ok(stream)) => {
             let strict_transport = entrance.strict_transport(stream.get_ref().1.server_name(), address);
-            connection::serve(
-                stream,
-                Peer::Tls(address),
-                Some(caller),
-                strict_transport,
-                entrance,
-                stop,
-            )
-            .await;
+            let (peer, caller) = (Peer::Tls(address), Some(caller));
+            connection::serve(stream, peer, caller, strict_transport, entrance, stop).await;
         }
         Ok(Err(error)) => {
             tracing::debug!(%address, %error, "TLS handshake failed");

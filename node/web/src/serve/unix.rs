@@ -109,11 +109,8 @@ fn is_allowed(uid: u32, own: u32) -> bool {
 }
 
 fn refused(web: &Web, reason: &str) {
-    web.site
-        .counts
-        .refused_connections
-        .with_label_values(&["unix", reason])
-        .inc();
+    let refused = &web.site.counts.refused_connections;
+    refused.with_label_values(&["unix", reason]).inc();
 }
 
 #[cfg(test)]

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use quorate_core::change::{CreateApiToken, DeleteApiToken};
 use quorate_core::{Actor, ApiToken, ApiTokenId, Change, ClientId, ClientKind, Revision, Role, State};
 use quorate_message::msg;
-use quorate_seal::{Aad, Field, constant_time_eq};
+use quorate_seal::{Field, constant_time_eq};
 use sha2::{Digest, Sha256};
 use zeroize::Zeroizing;
 
@@ -46,7 +46,7 @@ impl Access {
         self.issue_api_token(actor, name, role, None, false).await
     }
 
-    /// Issues a bearer token for an API client. It may only ask for logins to be judged.
+    /// Issues a bearer token for an API client. It may only ask for logins to be verified.
     ///
     /// # Errors
     /// [`AdminError`].
@@ -77,24 +77,15 @@ impl Access {
     ) -> Result<IssuedApiToken, AdminError> {
         let mut errors = FieldErrors::default();
         errors.check_label("name", &name, false);
-        let takes_tokens = |client| {
-            self.submitter
-                .state()
-                .client_kind(client)
-                .is_some_and(ClientKind::takes_api_tokens)
-        };
-        errors.require(
-            client.is_none_or(takes_tokens),
-            "client",
-            msg::is_not_an_api_client(),
-            msg::choose_api_client(),
-        );
+        let state = self.submitter.state();
+        if client.is_some_and(|client| !state.client_kind(client).is_some_and(ClientKind::takes_api_tokens)) {
+            errors.add("client", msg::is_not_an_api_client(), msg::choose_api_client());
+        }
         errors.finish()?;
         let id = ApiTokenId(self.submitter.random_id());
         let secret = Zeroizing::new(self.submitter.random::<SECRET_BYTES>());
-        let verifier = self
-            .submitter
-            .seal(Field::ApiTokenVerifier, id.0, &Sha256::digest(secret.as_slice()));
+        let digest = Sha256::digest(secret.as_slice());
+        let verifier = self.submitter.seal(Field::ApiTokenVerifier, id.0, &digest);
         let change = Change::CreateApiToken(CreateApiToken {
             id,
             name: name.into(),
@@ -123,7 +114,7 @@ impl Access {
     ) -> Result<(), AdminError> {
         self.read_api_token(token)?;
         let change = Change::DeleteApiToken(DeleteApiToken { token, expected });
-        self.submitter.administer(actor, vec![change]).await.map(drop)
+        self.submitter.administer(actor, vec![change]).await
     }
 
     /// The actor behind a bearer token. `source` is the address of the request, for the audit.
@@ -147,19 +138,12 @@ impl Access {
     fn token_of<'a>(&self, state: &'a State, text: &str) -> Option<&'a Arc<ApiToken>> {
         let (id, secret) = secret_text::parse(PREFIX, text)?;
         let token = state.api_token(ApiTokenId(id)).filter(|token| token.enabled)?;
-        let aad = Aad {
-            field: Field::ApiTokenVerifier,
-            record: id,
-        };
-        let verifier = self.submitter.keys.open(aad, token.verifier.as_bytes()).ok()?;
+        let verifier = self.submitter.open(Field::ApiTokenVerifier, id, &token.verifier).ok()?;
         constant_time_eq(&Sha256::digest(&*secret), &verifier).then_some(token)
     }
 
     fn read_api_token(&self, id: ApiTokenId) -> Result<Arc<ApiToken>, AdminError> {
-        let state = self.submitter.state();
-        state
-            .api_token(id)
-            .cloned()
-            .ok_or(AdminError::NotFound { what: "API token" })
+        let found = self.submitter.state().api_token(id).cloned();
+        found.ok_or(AdminError::NotFound { what: "API token" })
     }
 }

@@ -10,8 +10,8 @@ use zeroize::Zeroizing;
 use super::Access;
 use crate::administer::AdminError;
 use crate::fields::FieldErrors;
+use crate::secret_text;
 use crate::sessions::{LINK_PREFIX, link_digest};
-use crate::{limits, secret_text};
 
 /// A link that signs a user in, once. It is shown only this once.
 pub struct SignInLink {
@@ -60,7 +60,7 @@ impl Access {
             node: self.submitter.node,
             user,
         });
-        self.submitter.submit(&command, limits::ADMINISTRATION_DEADLINE).await?;
+        self.submitter.execute(&command).await?;
         Ok(SignInLink {
             url: Zeroizing::new(format!("{}/sign-in/link?code={}", self.console_url(), *code)),
             code,
@@ -69,16 +69,11 @@ impl Access {
     }
 
     fn console_url(&self) -> Box<str> {
-        self.submitter
-            .state()
-            .console()
-            .urls
-            .first()
-            .cloned()
-            .unwrap_or_else(|| {
-                let members = self.submitter.replica.status().members;
-                let own = members.iter().find(|member| member.id == self.submitter.node);
-                origin(&format!("https://{}", own.map_or("localhost", |member| &member.https))).into()
-            })
+        if let Some(url) = self.submitter.state().console().urls.first() {
+            return url.clone();
+        }
+        let members = self.submitter.replica.status().members;
+        let own = members.iter().find(|member| member.id == self.submitter.node);
+        origin(&format!("https://{}", own.map_or("localhost", |member| &member.https))).into()
     }
 }

@@ -8,7 +8,6 @@ use quorate_message::msg;
 
 use super::Access;
 use crate::administer::AdminError;
-use crate::fields::FieldErrors;
 
 /// Changes to a user's access; `None` leaves a setting unchanged.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -48,15 +47,11 @@ impl Access {
         expected: Option<Revision>,
         rule: RoleRule,
     ) -> Result<Policy, AdminError> {
-        let mut errors = FieldErrors::default();
         let bounds = core_limits::TRUST_MS;
-        errors.require(
-            bounds.contains(&rule.trust_ms),
-            "trust_ms",
-            msg::is_out_of_range(),
-            msg::use_range_hour_to_year(bounds.start(), bounds.end()),
-        );
-        errors.finish()?;
+        if !bounds.contains(&rule.trust_ms) {
+            let hint = msg::use_range_hour_to_year(bounds.start(), bounds.end());
+            return Err(AdminError::field("trust_ms", msg::is_out_of_range(), hint));
+        }
         let change = Change::SetRoleRule(SetRoleRule { expected, role, rule });
         self.submitter.administer(actor, vec![change]).await?;
         Ok(self.submitter.state().policy().clone())

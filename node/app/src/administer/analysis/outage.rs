@@ -1,6 +1,6 @@
 //! Who could not log in if a directory, a gateway or a site failed now.
 //!
-//! Caveat: devices are taken to know nodes at more than one site, and directories and gateways to be at no site.
+//! Caveat: this assumes that devices know nodes at several sites, and that no directory or gateway fails with a site.
 
 use std::sync::Arc;
 

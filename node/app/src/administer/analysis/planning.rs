@@ -71,12 +71,9 @@ impl Analysis {
         let state = self.submitter.state();
         let mut errors = FieldErrors::default();
         let client = find::<ClientId>(&self.submitter.state(), &spec.client).ok();
-        errors.require(
-            client.is_some(),
-            "client",
-            msg::does_not_exist(),
-            msg::use_client_id_or_name(),
-        );
+        if client.is_none() {
+            errors.add("client", msg::does_not_exist(), msg::use_client_id_or_name());
+        }
         let user = self.users.find_user_by_any_name(&spec.user).ok();
         let name = match &user {
             Some(user) => Some(user.name.clone()),
@@ -104,15 +101,12 @@ impl Analysis {
             .passed
             .iter()
             .filter_map(|(id, why)| Some((found(*id)?, Some(*why))));
+        let groups = user.iter().flat_map(|user| groups_of(user)).map(str::to_owned);
         let refusals = refusals(&state, &plan, &question, &available);
         Ok(Explained {
             reply: reply_to(&state, &plan, &question, refusals.is_empty()),
             rules: passed.chain(plan.rule.clone().map(|rule| (rule, None))).collect(),
-            groups: user
-                .iter()
-                .flat_map(|user| groups_of(user))
-                .map(str::to_owned)
-                .collect(),
+            groups: groups.collect(),
             address: question.address(state.level()),
             station: question.calling_station_id.map(Station::read),
             factors: factors(&plan, &available),

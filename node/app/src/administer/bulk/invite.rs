@@ -1,4 +1,4 @@
-//! Invitations: a registration code for somebody who has never had a token, mailed or handed over.
+//! Invitations: a registration code for a user who has never had a token, emailed or handed over.
 //!
 //! The code and its token's ID follow from the job's secret seed. So a step that is repeated, at whichever node, finds
 //! its own token, sends no second mail, and can still show the code. A mailed code carries the masked address, and
@@ -121,10 +121,8 @@ impl BulkActions {
         let Some(user) = state.user(UserId(row.id)).filter(|_| row.fate == Fate::Mailed) else {
             return Ok(None);
         };
-        let (code, expires_ms) = (
-            job.code_of(row.id),
-            self.submitter.clock.now_ms().saturating_add(REGISTRATION_MS),
-        );
+        let (code, now_ms) = (job.code_of(row.id), self.submitter.clock.now_ms());
+        let expires_ms = now_ms.saturating_add(REGISTRATION_MS);
         let link = state.portal_for(user).map(|portal| {
             let link =
                 WelcomeLink::new(user.id, expires_ms, job.token_of(row.id)).at(&portal.url, &self.submitter.keys);
@@ -134,7 +132,7 @@ impl BulkActions {
             is_link: link.is_some(),
             is_reminder: job.action == BulkAction::People(PeopleAction::Remind),
         };
-        let address = match user.listed_address(Channel::Email, self.submitter.clock.now_ms()) {
+        let address = match user.listed_address(Channel::Email, now_ms) {
             Some(listed) => Some(listed.to_owned().into()),
             None => self
                 .listings
@@ -163,10 +161,8 @@ impl BulkActions {
         letter: Option<&Message>,
     ) -> Vec<Change> {
         let id = job.token_of(user.0);
-        let verifier = Zeroizing::new(method::verifiers(
-            self.submitter.random(),
-            [job.code_of(user.0).as_bytes()],
-        ));
+        let code = job.code_of(user.0);
+        let verifier = Zeroizing::new(method::verifiers(self.submitter.random(), [code.as_bytes()]));
         let hint = letter.map(|letter| address::hint(Channel::Email, &letter.address));
         let create = Change::CreateToken(CreateToken {
             id,

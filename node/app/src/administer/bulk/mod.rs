@@ -133,14 +133,11 @@ impl BulkActions {
                     fate: job.judge(state, actor, id, now_ms),
                 });
                 job.rows = rows.collect();
-                // Rows with something to do come first, so that the same action once more gets on with those left out.
+                // Rows with something to do come first, so that repeating the action continues with those left out.
                 job.rows.sort_by_key(|row| !row.fate.takes_effect());
                 job.rows.truncate(limits::BULK_ROWS);
-                job.names = job
-                    .rows
-                    .iter()
-                    .filter_map(|row| action.former_name(state, row.id))
-                    .collect();
+                let names = job.rows.iter().filter_map(|row| action.former_name(state, row.id));
+                job.names = names.collect();
                 job
             })
             .await
@@ -168,11 +165,8 @@ impl BulkActions {
     #[must_use]
     pub fn seal_bulk(&self, job: &BulkJob) -> String {
         let plain = Zeroizing::new(minicbor::to_vec(job).expect("invariant: writing to memory does not fail"));
-        BASE64URL_NOPAD.encode(
-            self.submitter
-                .seal(Field::BulkJob, job.administrator.0, &plain)
-                .as_bytes(),
-        )
+        let sealed = self.submitter.seal(Field::BulkJob, job.administrator.0, &plain);
+        BASE64URL_NOPAD.encode(sealed.as_bytes())
     }
 
     /// `None` if the text is not a job of this administrator, or has expired.
@@ -187,12 +181,8 @@ impl BulkActions {
     async fn apply_batch(&self, actor: Actor, job: &mut BulkJob) -> Result<(), AdminError> {
         let (state, now_ms) = (self.submitter.state(), self.submitter.clock.now_ms());
         let (mut rows, mut changes, mut letters) = (Vec::new(), Vec::new(), Vec::new());
-        for (place, mut row) in job.rows[job.finished..]
-            .iter()
-            .copied()
-            .take(limits::BULK_BATCH)
-            .enumerate()
-        {
+        let remaining = job.rows[job.finished..].iter().copied();
+        for (place, mut row) in remaining.take(limits::BULK_BATCH).enumerate() {
             if row.fate.takes_effect() {
                 match job.overtaken(&state, actor, row, now_ms) {
                     Some(fate) => row.fate = fate,
@@ -228,13 +218,9 @@ impl BulkActions {
     ) -> Result<(), AdminError> {
         while !changes.is_empty() {
             let all = changes.iter().map(|(_, change)| change.clone()).collect();
-            let Some((index, refusal)) = self
-                .submitter
-                .propose_changes(actor, all, limits::ADMINISTRATION_DEADLINE)
-                .await?
-            else {
-                break;
-            };
+            let patience = limits::ADMINISTRATION_DEADLINE;
+            let refused = self.submitter.propose_changes(actor, all, patience).await?;
+            let Some((index, refusal)) = refused else { break };
             let place = changes.get(index).ok_or(AdminError::Unknown)?.0;
             rows[place].fate = match refusal {
                 Refusal::IdTaken => rows[place].fate.repeated(),

@@ -1,6 +1,8 @@
-//! Invitations for scripts: a bulk action in short rounds, each of which goes on where the last one ended.
+//! Invitations for scripts: a bulk action in short rounds, each of which continues where the last one ended.
 
-use quorate_core::{Actor, UserId};
+use std::sync::Arc;
+
+use quorate_core::{Actor, State, UserId};
 
 use super::{BulkAction, BulkActions, BulkJob, PeopleAction};
 use crate::lists::{FactorState, PeopleFilter};
@@ -24,31 +26,22 @@ impl BulkActions {
     /// # Errors
     /// [`AdminError`].
     pub async fn invite(&self, actor: Actor, round: InvitationRound) -> Result<(BulkJob, Option<UserId>), AdminError> {
-        let InvitationRound {
-            group,
-            mut users,
-            is_reminder,
-            is_preview,
-            after,
-        } = round;
-        let (action, factor) = match is_reminder {
+        let mut users = round.users;
+        let (action, factor) = match round.is_reminder {
             true => (PeopleAction::Remind, FactorState::Awaited),
             false => (PeopleAction::Invite, FactorState::Missing),
         };
         if users.is_empty() {
             let filter = PeopleFilter {
                 factor: Some(factor),
-                group,
+                group: round.group,
                 ..PeopleFilter::default()
             };
-            users = self
-                .listings
-                .scan(actor, move |state, now_ms| {
-                    Vec::from_iter(filter.matches(state, now_ms).map(|user| user.id))
-                })
-                .await?;
+            let find =
+                move |state: &Arc<State>, now_ms| Vec::from_iter(filter.matches(state, now_ms).map(|user| user.id));
+            users = self.listings.scan(actor, find).await?;
         }
-        users.retain(|user| Some(*user) > after);
+        users.retain(|user| Some(*user) > round.after);
         users.sort_unstable();
         users.dedup();
         let ids = users.iter().take(limits::BULK_BATCH).map(|user| user.0).collect();
@@ -57,7 +50,7 @@ impl BulkActions {
             .preview_bulk(actor, UserId(0), BulkAction::People(action), ids)
             .await?;
         job.rows.sort_by_key(|row| row.id);
-        if !is_preview {
+        if !round.is_preview {
             match self.continue_bulk(actor, &mut job).await {
                 Err(error) if job.finished == 0 => return Err(error),
                 // Codes that were made must reach the caller. The next round meets the error again.

@@ -1,6 +1,7 @@
 use quorate_core::{Channel, GatewaySettings, NodeId, PortalSettings, TokenKind};
 
 use super::*;
+use crate::administer::fixtures::named;
 use crate::testing::{ROOT, World, secret};
 use crate::{Draft, Material, NewUser, TokenSpec, WelcomeRefused};
 
@@ -10,10 +11,9 @@ const ME: UserId = UserId(1);
 async fn person(world: &World, name: &str, has_password: bool, token: Option<TokenSpec>) -> u64 {
     let password = has_password.then(|| secret("Correct 9 horse"));
     let new = NewUser {
-        name: name.to_owned(),
         password,
         token,
-        ..NewUser::default()
+        ..named(name)
     };
     world.admin.users.create_user(ROOT, new).await.unwrap().0.id.0
 }
@@ -36,12 +36,8 @@ async fn with_gateway() -> World {
         name: "mail".into(),
         ..GatewaySettings::default()
     };
-    world
-        .admin
-        .configured
-        .create_gateway(ROOT, gateway, b"smtp")
-        .await
-        .unwrap();
+    let objects = &world.admin.configured;
+    objects.create_gateway(ROOT, gateway, b"smtp").await.unwrap();
     world
 }
 
@@ -87,13 +83,10 @@ async fn a_repeated_invitation_sends_no_second_mail_and_loses_no_code() {
         person(&world, "carol", false, address(false)).await,
         person(&world, "dan", false, address(true)).await,
     ];
-    let mut job = world.admin.bulk.preview_bulk(ROOT, ME, INVITE, ids).await.unwrap();
+    let bulk = &world.admin.bulk;
+    let mut job = bulk.preview_bulk(ROOT, ME, INVITE, ids).await.unwrap();
     assert!(job.code_at(1).is_none());
-    let mut again = world
-        .admin
-        .bulk
-        .open_bulk(ME, &world.admin.bulk.seal_bulk(&job))
-        .unwrap();
+    let mut again = bulk.open_bulk(ME, &bulk.seal_bulk(&job)).unwrap();
     assert_eq!(
         finish(&world, &mut job).await,
         [Fate::Mailed, Fate::NoAddress, Fate::NoPassword, Fate::HasEnrolled]
@@ -182,12 +175,8 @@ async fn a_link_lasts_a_week_and_until_its_reminder() {
         url: "https://door.test".into(),
         ..PortalSettings::default()
     };
-    world
-        .admin
-        .configured
-        .create_portal(ROOT, Draft::from(portal), None)
-        .await
-        .unwrap();
+    let objects = &world.admin.configured;
+    objects.create_portal(ROOT, Draft::from(portal), None).await.unwrap();
     let (id, sessions) = (
         person(&world, "alice", true, address(false)).await,
         world.sessions_at(NodeId(2)),
@@ -197,7 +186,8 @@ async fn a_link_lasts_a_week_and_until_its_reminder() {
         assert_eq!(letters.len(), 1);
         letters[0].code.split(['/', '?']).nth(4).unwrap().to_owned()
     };
-    world.admin.bulk.invite(ROOT, everybody(false, None)).await.unwrap();
+    let bulk = &world.admin.bulk;
+    bulk.invite(ROOT, everybody(false, None)).await.unwrap();
     let first = mailed().await;
     assert_eq!(sessions.welcome(&first.to_uppercase()).await.unwrap().user.id.0, id);
     for place in 0..first.len() {
@@ -208,12 +198,8 @@ async fn a_link_lasts_a_week_and_until_its_reminder() {
 
     // A step that is sent twice reminds once.
     let remind = BulkAction::People(PeopleAction::Remind);
-    let mut job = world.admin.bulk.preview_bulk(ROOT, ME, remind, vec![id]).await.unwrap();
-    let mut again = world
-        .admin
-        .bulk
-        .open_bulk(ME, &world.admin.bulk.seal_bulk(&job))
-        .unwrap();
+    let mut job = bulk.preview_bulk(ROOT, ME, remind, vec![id]).await.unwrap();
+    let mut again = bulk.open_bulk(ME, &bulk.seal_bulk(&job)).unwrap();
     finish(&world, &mut job).await;
     finish(&world, &mut again).await;
     let second = mailed().await;
@@ -222,6 +208,6 @@ async fn a_link_lasts_a_week_and_until_its_reminder() {
     assert!(sessions.welcome(&second).await.is_ok());
     world.clock.advance_ms(86_400_000);
     assert_eq!(sessions.welcome(&second).await.err(), Some(WelcomeRefused::Expired));
-    world.admin.bulk.invite(ROOT, everybody(true, None)).await.unwrap();
+    bulk.invite(ROOT, everybody(true, None)).await.unwrap();
     assert!(sessions.welcome(&mailed().await).await.is_ok());
 }

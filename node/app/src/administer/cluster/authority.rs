@@ -9,6 +9,7 @@ use std::sync::Arc;
 use async_trait::async_trait;
 use quorate_core::command::{AdministerAuthority, AuthorityStep};
 use quorate_core::{Actor, Cluster, Command, NextAuthority, NodeId, Permission, Sealed};
+use quorate_message::{Message, msg};
 use sha2::{Digest, Sha256};
 use tokio::time::{Instant, sleep};
 use zeroize::Zeroizing;
@@ -17,8 +18,9 @@ use super::ClusterOperations;
 use super::nodes::ca_key_aad;
 use crate::administer::AdminError;
 use crate::limits;
+use crate::ports::Member;
 
-/// Port for what needs X.509 or the other nodes. Its errors are sentences.
+/// The operations that need X.509 or the other nodes. Errors are English sentences.
 #[async_trait]
 pub trait Certifier: Send + Sync + 'static {
     /// The certificate and the key (DER) of a new authority.
@@ -30,7 +32,7 @@ pub trait Certifier: Send + Sync + 'static {
     /// The member that made a request, and its new certificate followed by the trusted authorities; both in PEM.
     ///
     /// # Errors
-    /// It is no request of a member, or this node cannot sign.
+    /// The request is not from a member, or this node cannot sign.
     fn certify(&self, request: &str) -> Result<(NodeId, String), String>;
 
     /// What the members that answer have on their disks.
@@ -52,7 +54,7 @@ pub fn certificate_fingerprint(certificate: &[u8]) -> [u8; 32] {
     Sha256::digest(certificate).into()
 }
 
-/// The certificates of the authorities that the cluster trusts, that which signs first.
+/// The certificates of the authorities that the cluster trusts. The one that signs comes first.
 #[must_use]
 pub fn trusted_pem(cluster: &Cluster) -> String {
     let trusted = std::iter::once(&*cluster.ca_cert).chain(cluster.other_authority());
@@ -63,11 +65,7 @@ pub fn trusted_pem(cluster: &Cluster) -> String {
 #[must_use]
 pub fn pem(label: &str, der: &[u8]) -> String {
     let text = data_encoding::BASE64.encode(der);
-    let lines: Vec<&str> = text
-        .as_bytes()
-        .chunks(64)
-        .map(|line| std::str::from_utf8(line).unwrap_or_default())
-        .collect();
+    let lines = Vec::from_iter(text.as_bytes().chunks(64).map(String::from_utf8_lossy));
     format!("-----BEGIN {label}-----\n{}\n-----END {label}-----\n", lines.join("\n"))
 }
 
@@ -79,7 +77,7 @@ impl ClusterOperations {
     pub async fn rotate_authority(&self, actor: Actor, certifier: &dyn Certifier) -> Result<(), AdminError> {
         let cluster = self.founded_cluster()?;
         if cluster.other_authority().is_some() {
-            return Err(refused("a rotation is in progress; run `quorate authority finish`"));
+            return Err(AdminError::Authority(msg::ca_rotation_in_progress()));
         }
         let (certificate, new_key) = certifier.new_authority().map_err(refused)?;
         let [key, _] = self.ca_keys(&cluster)?;
@@ -108,9 +106,7 @@ impl ClusterOperations {
         self.submitter.replica.barrier(deadline).await?;
         let cluster = self.founded_cluster()?;
         if cluster.other_authority().is_none() {
-            return Err(refused(
-                "no rotation is in progress; start one with `quorate authority rotate`",
-            ));
+            return Err(AdminError::Authority(msg::no_ca_rotation()));
         }
         let next = cluster.next_authority();
         let new = certificate_fingerprint(next.map_or(&cluster.ca_cert, |next| &next.certificate));
@@ -118,17 +114,11 @@ impl ClusterOperations {
             self.until_all_hold(certifier, force, deadline, |held| held.authorities.contains(&new))
                 .await?;
             let [_, key] = self.ca_keys(&cluster)?;
-            self.take_step(
-                actor,
-                &cluster,
-                AuthorityStep::Switch(self.seal_ca_keys(&cluster, &key)),
-            )
-            .await?;
+            let step = AuthorityStep::Switch(self.seal_ca_keys(&cluster, &key));
+            self.take_step(actor, &cluster, step).await?;
         }
-        self.until_all_hold(certifier, force, deadline, |held| {
-            held.authorities.first() == Some(&new)
-        })
-        .await?;
+        let has_certificate = |held: &Holding| held.authorities.first() == Some(&new);
+        self.until_all_hold(certifier, force, deadline, has_certificate).await?;
         self.take_step(actor, &cluster, AuthorityStep::Retire).await
     }
 
@@ -144,12 +134,8 @@ impl ClusterOperations {
         request: &str,
     ) -> Result<(NodeId, String), AdminError> {
         actor.permit(&self.submitter.state(), Permission::ManageCluster)?;
-        let has_quorum = self
-            .submitter
-            .replica
-            .barrier(Instant::now() + limits::AUTHORITY_QUORUM)
-            .await
-            .is_ok();
+        let deadline = Instant::now() + limits::AUTHORITY_QUORUM;
+        let has_quorum = self.submitter.replica.barrier(deadline).await.is_ok();
         let cluster = self.founded_cluster()?;
         let (node, certificates) = certifier.certify(request).map_err(refused)?;
         match (has_quorum, actor) {
@@ -164,10 +150,8 @@ impl ClusterOperations {
 
     /// The key that signs, and that of the next authority, which is empty if there is none.
     pub(super) fn ca_keys(&self, cluster: &Cluster) -> Result<[Zeroizing<Vec<u8>>; 2], AdminError> {
-        let both = self
-            .submitter
-            .keys
-            .open(ca_key_aad(&cluster.id), cluster.ca_key.as_bytes())?;
+        let aad = ca_key_aad(&cluster.id);
+        let both = self.submitter.open(aad.field, aad.record, &cluster.ca_key)?;
         let at = cluster.next_authority().map_or(usize::MAX, |next| next.key_at.into());
         let (signing, next) = both.split_at(at.min(both.len()));
         Ok([signing, next].map(|key| Zeroizing::new(key.to_vec())))
@@ -196,19 +180,12 @@ impl ClusterOperations {
         let (state, status) = (self.submitter.state(), self.submitter.replica.status());
         for node in state.nodes().filter(|node| lags(node.id)) {
             let name = &node.name;
-            if status
-                .members
-                .iter()
-                .any(|member| member.id == node.id && member.release.is_some())
-            {
-                return Some(refused(format!(
-                    "{name} has not saved the new CA yet; check its log, then try again"
-                )));
+            let answers = |member: &Member| member.id == node.id && member.release.is_some();
+            if status.members.iter().any(answers) {
+                return Some(AdminError::Authority(msg::node_lacks_new_ca(name)));
             }
             if !force {
-                return Some(refused(format!(
-                    "{name} does not answer; start it, remove it, or use --force"
-                )));
+                return Some(AdminError::Authority(msg::node_holds_up_ca_rotation(name)));
             }
         }
         (!status.survives(|member| lags(member.id))).then_some(AdminError::NoQuorum)
@@ -222,10 +199,7 @@ impl ClusterOperations {
             known: cluster.all_authorities().count() as u64,
             step,
         });
-        self.submitter
-            .submit(&command, limits::ADMINISTRATION_DEADLINE)
-            .await
-            .map(drop)
+        self.submitter.execute(&command).await
     }
 
     fn seal_ca_keys(&self, cluster: &Cluster, keys: &[u8]) -> Sealed {
@@ -238,6 +212,6 @@ impl ClusterOperations {
     }
 }
 
-fn refused(why: impl Into<String>) -> AdminError {
-    AdminError::Authority(why.into())
+fn refused(why: String) -> AdminError {
+    AdminError::Authority(Message::verbatim(why))
 }

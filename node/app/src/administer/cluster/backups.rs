@@ -19,13 +19,9 @@ impl ClusterOperations {
             actor,
             node: self.submitter.node,
         });
-        self.submitter.submit(&command, limits::ADMINISTRATION_DEADLINE).await?;
+        self.submitter.execute(&command).await?;
         let deadline = Instant::now() + limits::ADMINISTRATION_DEADLINE;
-        self.submitter
-            .replica
-            .barrier(deadline)
-            .await
-            .map(drop)
-            .map_err(AdminError::from)
+        self.submitter.replica.barrier(deadline).await?;
+        Ok(())
     }
 }

@@ -75,14 +75,10 @@ impl ClusterOperations {
     /// # Errors
     /// [`AdminError`].
     pub async fn issue_join_token(&self, actor: Actor, lifetime: Duration) -> Result<IssuedJoinToken, AdminError> {
-        let mut errors = FieldErrors::default();
-        errors.require(
-            !lifetime.is_zero() && lifetime <= limits::JOIN_TOKEN_LIFETIME_MAX,
-            "lifetime",
-            msg::is_out_of_range(),
-            msg::use_at_most_seven_days(),
-        );
-        errors.finish()?;
+        if lifetime.is_zero() || lifetime > limits::JOIN_TOKEN_LIFETIME_MAX {
+            let hint = msg::use_at_most_seven_days();
+            return Err(AdminError::field("lifetime", msg::is_out_of_range(), hint));
+        }
         let ca_fingerprint = self.ca_fingerprint()?;
         let id = JoinTokenId(self.submitter.random_id());
         let secret = Zeroizing::new(self.submitter.random());
@@ -96,7 +92,7 @@ impl ClusterOperations {
             secret: self.submitter.seal(Field::JoinTokenSecret, id.0, &*secret),
             expires_ms,
         });
-        self.submitter.submit(&command, limits::ADMINISTRATION_DEADLINE).await?;
+        self.submitter.execute(&command).await?;
         Ok(IssuedJoinToken {
             id,
             secret,
@@ -116,13 +112,12 @@ impl ClusterOperations {
             node: self.submitter.node,
             token,
         });
-        match self.submitter.submit(&command, limits::ADMINISTRATION_DEADLINE).await {
-            Err(AdminError::Refused(Refusal::Spent)) => Err(AdminError::field(
-                "join_token",
-                msg::join_token_used(),
-                msg::remove_unknown_node(),
-            )),
-            result => result.map(drop),
+        match self.submitter.execute(&command).await {
+            Err(AdminError::Refused(Refusal::Spent)) => {
+                let hint = msg::remove_unknown_node();
+                Err(AdminError::field("join_token", msg::join_token_used(), hint))
+            }
+            result => result,
         }
     }
 
@@ -133,11 +128,7 @@ impl ClusterOperations {
         let token = state
             .join_token(id)
             .filter(|token| self.submitter.clock.now_ms() < token.expires_ms)?;
-        let aad = Aad {
-            field: Field::JoinTokenSecret,
-            record: id.0,
-        };
-        let secret = self.submitter.keys.open(aad, token.secret.as_bytes()).ok()?;
+        let secret = self.submitter.open(Field::JoinTokenSecret, id.0, &token.secret).ok()?;
         Some(Zeroizing::new(secret.as_slice().try_into().ok()?))
     }
 
@@ -166,10 +157,7 @@ impl ClusterOperations {
             key_digest,
             witness,
         });
-        match self.submitter.submit(&command, limits::ADMINISTRATION_DEADLINE).await? {
-            Outcome::Node(node) => Ok(node),
-            other => Err(unexpected(other)),
-        }
+        self.submit_for_node(&command).await
     }
 
     /// Gives a damaged node, which has proven its identity, a new number for a new key. Repeating this with the same
@@ -183,10 +171,7 @@ impl ClusterOperations {
             by: self.submitter.node,
             key_digest,
         });
-        match self.submitter.submit(&command, limits::ADMINISTRATION_DEADLINE).await? {
-            Outcome::Node(node) => Ok(node),
-            other => Err(unexpected(other)),
-        }
+        self.submit_for_node(&command).await
     }
 
     /// Fences off the damaged node that this successor has replaced.
@@ -198,10 +183,7 @@ impl ClusterOperations {
             successor,
             by: self.submitter.node,
         });
-        match self.submitter.submit(&command, limits::ADMINISTRATION_DEADLINE).await? {
-            Outcome::Node(_) => Ok(()),
-            other => Err(unexpected(other)),
-        }
+        self.submit_for_node(&command).await.map(drop)
     }
 
     /// Fences a node off permanently, then removes it from the membership. The order matters: a fenced node that is
@@ -219,9 +201,9 @@ impl ClusterOperations {
         let fenced = self.is_removed(node);
         if !fenced {
             self.keep_a_full_voter(node)?;
-            match self.submitter.submit(&command, limits::ADMINISTRATION_DEADLINE).await {
+            match self.submitter.execute(&command).await {
                 // A node that has fenced itself off may never be told that the entry is committed.
-                Ok(_) | Err(AdminError::NotApplied) => {}
+                Ok(()) | Err(AdminError::NotApplied) => {}
                 Err(error) => return Err(error),
             }
         }
@@ -252,25 +234,27 @@ impl ClusterOperations {
     pub fn find_node(&self, text: &str) -> Result<Arc<Node>, AdminError> {
         let state = self.submitter.state();
         let number = text.parse().ok().map(NodeId);
-        let mut nodes = state.nodes();
-        nodes
-            .find(|node| Some(node.id) == number || *node.name == *text)
-            .cloned()
-            .ok_or(AdminError::NotFound { what: "node" })
+        let found = state
+            .nodes()
+            .find(|node| Some(node.id) == number || *node.name == *text);
+        found.cloned().ok_or(AdminError::NotFound { what: "node" })
+    }
+
+    async fn submit_for_node(&self, command: &Command) -> Result<NodeId, AdminError> {
+        match self.submitter.submit(command, limits::ADMINISTRATION_DEADLINE).await? {
+            Outcome::Node(node) => Ok(node),
+            other => Err(unexpected(other)),
+        }
     }
 
     /// Witnesses alone could neither answer a login nor admit a node.
     fn keep_a_full_voter(&self, without: NodeId) -> Result<(), AdminError> {
         let mut left = self.submitter.replica.status().members;
         left.retain(|member| member.id != without && member.kind == MemberKind::Voter);
-        let mut errors = FieldErrors::default();
-        errors.require(
-            left.is_empty() || left.iter().any(|member| !member.witness),
-            "node",
-            msg::is_last_full_voter(),
-            msg::add_full_node_first(),
-        );
-        errors.finish()?;
+        if !left.is_empty() && left.iter().all(|member| member.witness) {
+            let hint = msg::add_full_node_first();
+            return Err(AdminError::field("node", msg::is_last_full_voter(), hint));
+        }
         Ok(())
     }
 

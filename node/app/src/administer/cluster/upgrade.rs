@@ -46,9 +46,8 @@ pub fn common_level(status: &ClusterStatus, in_force: Level) -> Result<Level, Ho
         match &member.release {
             None => holdouts.silent.push(member.name.clone()),
             Some(release) if release.level <= in_force && in_force < Level::CURRENT => {
-                holdouts
-                    .outdated
-                    .push((member.name.clone(), release.version.to_string()));
+                let version = release.version.to_string();
+                holdouts.outdated.push((member.name.clone(), version));
             }
             Some(release) => common = common.min(release.level),
         }
@@ -72,7 +71,7 @@ impl ClusterOperations {
             node: self.submitter.node,
             to,
         });
-        self.submitter.submit(&raise, limits::ADMINISTRATION_DEADLINE).await?;
+        self.submitter.execute(&raise).await?;
         Ok(self.submitter.state().level())
     }
 }

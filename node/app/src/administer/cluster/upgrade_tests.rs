@@ -37,13 +37,8 @@ async fn members_that_are_old_or_silent_hold_it_back_by_name() {
 async fn the_level_rises_only_as_far_as_the_oldest_member_knows() {
     let (world, result) = finalized(&[NEW, Some(Level::SECOND), NEW]).await;
     assert_eq!(result.unwrap(), Level::SECOND);
-    let why = world
-        .admin
-        .cluster
-        .finalize_upgrade(ROOT)
-        .await
-        .unwrap_err()
-        .to_string();
+    let again = world.admin.cluster.finalize_upgrade(ROOT).await;
+    let why = again.unwrap_err().to_string();
     assert!(why.contains("n2 still runs version 0.2.0: upgrade it"), "{why}");
     assert_eq!(world.admin.state().level(), Level::SECOND);
 

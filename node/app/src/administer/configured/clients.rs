@@ -22,15 +22,10 @@ pub struct Credentials {
 }
 
 /// What to do with a client's shared secret.
-#[derive(Default)]
 pub enum SecretChange {
-    /// Leave the secrets unchanged.
-    #[default]
-    Keep,
     /// Add this secret to the newest one. Both are valid until the rotation ends.
     Add(Zeroizing<String>),
-    /// Keep only the newest secret: ends a rotation.
-    DropOld,
+
     /// Replace all secrets with this one.
     Replace(Zeroizing<String>),
 }
@@ -74,25 +69,18 @@ impl ConfiguredObjects {
         expected: Option<Revision>,
         change: SecretChange,
     ) -> Result<Arc<Client>, AdminError> {
-        let (is_of_api, secrets) = (client.is_of_api(), self.changed_secrets(&client, &change));
+        let (kept, secret) = match &change {
+            SecretChange::Add(secret) => (client.secrets.last().cloned(), secret),
+            SecretChange::Replace(secret) => (None, secret),
+        };
+        let is_of_api = client.is_of_api();
         let mut edit = Edit::of(actor, client, expected);
-        if let SecretChange::Add(secret) | SecretChange::Replace(secret) = &change {
-            check_secret(&mut edit.draft.errors, is_of_api, secret);
+        check_secret(&mut edit.draft.errors, is_of_api, secret);
+        // An API client keeps its empty list, so that the error is not reported for its networks too.
+        if !is_of_api {
+            edit.draft.settings.secrets = kept.into_iter().chain([self.seal_secret(edit.id, secret)]).collect();
         }
-        edit.draft.settings.secrets = secrets;
         self.save(edit).await
-    }
-
-    fn changed_secrets(&self, former: &Client, change: &SecretChange) -> Box<[Sealed]> {
-        let newest = former.secrets.last().into_iter().cloned();
-        match change {
-            // A secret for an API client is a mistake of its own, and not also one about its networks.
-            _ if former.is_of_api() => Box::default(),
-            SecretChange::Keep => former.secrets.clone(),
-            SecretChange::DropOld => newest.collect(),
-            SecretChange::Replace(secret) => Box::new([self.seal_secret(former.id, secret)]),
-            SecretChange::Add(secret) => newest.chain([self.seal_secret(former.id, secret)]).collect(),
-        }
     }
 
     fn seal_secret(&self, client: ClientId, secret: &Zeroizing<String>) -> Sealed {
@@ -115,23 +103,13 @@ pub(crate) const fn secret_aad(client: ClientId) -> Aad {
 }
 
 fn check_secret(errors: &mut FieldErrors, is_of_api: bool, secret: &Zeroizing<String>) {
-    errors.require(
-        !is_of_api,
-        "secret",
-        msg::is_only_for_radius(),
-        msg::omit_for_api_clients(),
-    );
+    if is_of_api {
+        errors.add("secret", msg::is_only_for_radius(), msg::omit_for_api_clients());
+    }
     let bounds = limits::SECRET_CHARS;
-    errors.require(
-        bounds.contains(&secret.len()),
-        "secret",
-        msg::has_wrong_length(),
-        msg::use_secret_length(bounds.start(), bounds.end()),
-    );
-    errors.require(
-        secret.bytes().all(|byte| (b' '..=b'~').contains(&byte)),
-        "secret",
-        msg::has_ambiguous_character(),
-        msg::use_printable_ascii(),
-    );
+    let hint = msg::use_secret_length(bounds.start(), bounds.end());
+    errors.require(bounds.contains(&secret.len()), "secret", msg::has_wrong_length(), hint);
+    if !secret.bytes().all(|byte| (b' '..=b'~').contains(&byte)) {
+        errors.add("secret", msg::has_ambiguous_character(), msg::use_printable_ascii());
+    }
 }

@@ -84,8 +84,9 @@ impl ConfiguredObjects {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::testing::{CONNECTION, ROOT, World, directory};
-    use crate::{AccessChange, AdminError, SyncOrder};
+    use crate::administer::fixtures::{create_office, script, synchronised_alice};
+    use crate::testing::{ROOT, World};
+    use crate::{AccessChange, AdminError};
 
     #[test]
     fn only_a_new_value_changes_a_destination() {
@@ -100,28 +101,9 @@ mod tests {
         let world = World::founded();
         world.raise_level();
         let admin = &world.admin;
-        let settings = directory("office", "example.org");
-        let office = admin
-            .configured
-            .create_directory(ROOT, settings, CONNECTION)
-            .await
-            .unwrap();
-        world.directories.put("alice", "password", None);
-        admin
-            .directories
-            .sync_directory(&office, SyncOrder::default())
-            .await
-            .unwrap();
-        let alice = admin.users.find_user("alice@example.org").unwrap().id;
-        let token = admin
-            .access
-            .create_api_token(ROOT, "script".into(), Role::Admin)
-            .await
-            .unwrap();
-        let script = admin
-            .access
-            .authenticate_bearer(&token.text, [192, 0, 2, 1].into())
-            .unwrap();
+        let office = create_office(&world, "password").await;
+        let alice = synchronised_alice(&world, &office).await;
+        let script = script(&world, Role::Admin).await;
         for (role, actor, is_allowed) in [
             (Role::Admin, script, true),
             (Role::SuperAdmin, script, false),
@@ -131,7 +113,7 @@ mod tests {
                 role: Some(role),
                 ..AccessChange::default()
             };
-            admin.access.change_access(ROOT, alice, None, access).await.unwrap();
+            admin.access.change_access(ROOT, alice.id, None, access).await.unwrap();
             let connection = format!("the controllers of {actor:?} for {role:?}");
             let changed = admin
                 .configured

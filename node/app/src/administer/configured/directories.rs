@@ -19,11 +19,9 @@ impl ConfiguredObjects {
     /// Has the adapter check the connection settings of a directory, and seals them.
     pub fn set_directory_connection(&self, edit: &mut Edit<DirectoryId>, connection: &[u8]) {
         edit.draft.errors.extend(self.directories.check(connection));
-        let settings = &mut edit.draft.settings;
-        settings.adapter = self
-            .submitter
-            .reseal(Field::DirectorySettings, edit.id.0, &settings.adapter, connection);
-        settings.outline = self.outline(connection);
+        let previous = &edit.draft.settings.adapter;
+        edit.draft.settings.adapter = self.reseal(edit, Field::DirectorySettings, previous, connection);
+        edit.draft.settings.outline = self.outline(connection);
     }
 
     /// The settings of a directory, as they were given.

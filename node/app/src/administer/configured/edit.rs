@@ -17,6 +17,8 @@ pub struct Edit<Id: Configured> {
     pub draft: Draft<Id::Settings>,
     /// Whether the change is only previewed.
     pub is_preview: bool,
+    /// Whether the request is known to contain no secret, so that all stored ones are kept.
+    pub keeps_secrets: bool,
     pub(super) actor: Actor,
     pub(super) id: Id,
     /// The object that is changed, and the revision that it must still have.
@@ -33,6 +35,7 @@ impl<Id: Configured> Edit<Id> {
         Self {
             draft,
             is_preview: false,
+            keeps_secrets: false,
             actor,
             id,
             previous: None,

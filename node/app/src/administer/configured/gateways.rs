@@ -24,11 +24,8 @@ impl ConfiguredObjects {
     /// # Errors
     /// [`AdminError::Seal`].
     pub fn set_gateway_adapter(&self, edit: &mut Edit<GatewayId>, adapter: Option<&[u8]>) -> Result<(), AdminError> {
-        let open = |gateway: &Gateway| {
-            self.submitter
-                .open(Field::GatewaySettings, gateway.id.0, &gateway.adapter)
-        };
-        let previous = edit.previous().map(open).transpose()?;
+        edit.keeps_secrets = adapter.is_none();
+        let previous = edit.previous().map(|stored| self.open_adapter(stored)).transpose()?;
         let previous = previous.as_ref().map(|bytes| bytes.as_slice());
         let unchanged = previous.map(|stored| self.notifier.shown(stored).settings);
         let adapter = adapter.or(unchanged.as_ref().map(|bytes| &bytes[..])).unwrap_or(b"{}");
@@ -38,15 +35,19 @@ impl ConfiguredObjects {
         let usual = read
             .at_once
             .filter(|_| previous.is_none() && self.submitter.state().level() >= Level::SECOND);
+        let sealed = self.reseal(edit, Field::GatewaySettings, &edit.draft.settings.adapter, &read.kept);
         let settings = &mut edit.draft.settings;
         settings.at_once = settings.at_once.or(usual).filter(|messages| *messages > 0);
         settings.channels = read.channels.into();
-        settings.adapter = self
-            .submitter
-            .reseal(Field::GatewaySettings, edit.id.0, &settings.adapter, &read.kept);
+        settings.adapter = sealed;
         settings.adapter_level = read.level;
         settings.outline = self.outline(&self.notifier.shown(&read.kept).settings);
         Ok(())
+    }
+
+    fn open_adapter(&self, gateway: &Gateway) -> Result<Zeroizing<Vec<u8>>, AdminError> {
+        self.submitter
+            .open(Field::GatewaySettings, gateway.id.0, &gateway.adapter)
     }
 
     fn read_adapter(&self, draft: &mut Draft<GatewaySettings>, adapter: &[u8], previous: Option<&[u8]>) -> ReadGateway {
@@ -75,10 +76,7 @@ impl ConfiguredObjects {
     /// # Errors
     /// [`AdminError::Seal`].
     pub fn gateway_shown(&self, gateway: &Gateway) -> Result<ShownGateway, AdminError> {
-        let kept = self
-            .submitter
-            .open(Field::GatewaySettings, gateway.id.0, &gateway.adapter)?;
-        Ok(self.notifier.shown(&kept))
+        Ok(self.notifier.shown(&self.open_adapter(gateway)?))
     }
 
     /// The status of a gateway, as seen by this node.
@@ -99,18 +97,12 @@ impl ConfiguredObjects {
     ) -> Result<Vec<ExaminedStep>, AdminError> {
         let carried = channel.or(gateway.channels.first().copied());
         let Some(channel) = carried.filter(|channel| gateway.channels.contains(channel)) else {
-            return Err(AdminError::field(
-                "channel",
-                msg::is_not_supported_by_gateway(),
-                msg::use_gateway_channel(),
-            ));
+            let hint = msg::use_gateway_channel();
+            return Err(AdminError::field("channel", msg::is_not_supported_by_gateway(), hint));
         };
         let Some(address) = address::normal(channel, typed, &address::policy_country(&self.submitter.state())) else {
-            return Err(AdminError::field(
-                "address",
-                msg::is_not_an_address_for_channel(),
-                address::form(channel),
-            ));
+            let hint = address::form(channel);
+            return Err(AdminError::field("address", msg::is_not_an_address_for_channel(), hint));
         };
         let deadline = Instant::now() + limits::CARRY_DEADLINE;
         let gateways: Vec<_> = self.submitter.state().gateways().cloned().collect();

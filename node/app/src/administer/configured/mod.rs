@@ -15,16 +15,21 @@ mod portals;
 mod reset_profiles;
 #[cfg(test)]
 mod testing;
+#[cfg(test)]
+mod tests;
 
 use std::sync::Arc;
 
+use quorate_core::ConfiguredAction::{self, Configure, Create, Delete, Disable, Enable};
 use quorate_core::audit::Object;
-use quorate_core::{Actor, Configured, Revision, State};
+use quorate_core::{Actor, Change, Configured, Revision, Sealed, State};
+use quorate_seal::{Field, constant_time_eq};
 
 pub(crate) use self::clients::secret_aad;
 pub use self::clients::{Credentials, SecretChange};
 pub use self::destination::{Destination, RedirectedSecret};
 pub use self::edit::{Edit, Stored};
+use super::submitter::can_weaken;
 use super::{AdminError, ChangeOptions, LockoutPolicy, Submitter};
 use crate::fields::Draft;
 use crate::ports::{Deps, Directories, Notifier};
@@ -88,8 +93,9 @@ impl ConfiguredObjects {
     /// [`AdminError`]; [`AdminError::Invalid`] lists all invalid fields.
     pub async fn save<Id: Configured>(&self, edit: Edit<Id>) -> Result<Stored<Id>, AdminError> {
         let (actor, id) = (edit.actor, edit.id);
+        let action = if edit.is_new() { Create } else { Configure };
         let changes = edit.into_changes(&self.submitter.state())?;
-        self.submitter.administer(actor, changes).await?;
+        self.administer::<Id>(actor, action, changes).await?;
         read(&self.submitter.state(), id)
     }
 
@@ -104,11 +110,11 @@ impl ConfiguredObjects {
         expected: Option<Revision>,
         enabled: bool,
     ) -> Result<Stored<Id>, AdminError> {
-        let change = match enabled {
-            true => id.enable(expected),
-            false => id.disable(expected),
+        let (action, change) = match enabled {
+            true => (Enable, id.enable(expected)),
+            false => (Disable, id.disable(expected)),
         };
-        self.submitter.administer(actor, vec![change]).await?;
+        self.administer::<Id>(actor, action, vec![change]).await?;
         read(&self.submitter.state(), id)
     }
 
@@ -126,7 +132,31 @@ impl ConfiguredObjects {
         if let Object::Portal(portal) = id.object() {
             changes.extend(portals::deleted_with(&self.submitter.state(), portal));
         }
-        self.submitter.administer(actor, changes).await.map(drop)
+        self.administer::<Id>(actor, Delete, changes).await
+    }
+
+    async fn administer<Id: Configured>(
+        &self,
+        actor: Actor,
+        action: ConfiguredAction,
+        changes: Vec<Change>,
+    ) -> Result<(), AdminError> {
+        let can_weaken = can_weaken(Id::KIND, action);
+        self.submitter.administer_watched(actor, changes, can_weaken).await
+    }
+
+    /// Seals settings that include secrets. If they have not changed, the previous bytes are kept, because the audit and
+    /// the log's permission checks treat other bytes as a change.
+    ///
+    /// Previews are not audited, so their result must not reveal whether a secret in the request is the stored one.
+    /// A preview therefore always gets new bytes, unless the request is known to contain no secret.
+    fn reseal<Id: Configured>(&self, edit: &Edit<Id>, field: Field, previous: &Sealed, plain: &[u8]) -> Sealed {
+        let record: u64 = edit.id.into();
+        let may_compare = !edit.is_preview || edit.keeps_secrets;
+        match self.submitter.open(field, record, previous) {
+            Ok(kept) if may_compare && constant_time_eq(&kept, plain) => previous.clone(),
+            _ => self.submitter.seal(field, record, plain),
+        }
     }
 }
 

@@ -32,26 +32,18 @@ impl ConfiguredObjects {
         }
     }
 
-    fn check_portal(&self, draft: &mut Draft<PortalSettings>, application: Option<ApplicationId>) {
-        let state = self.submitter.state();
-        draft.settings.url = quorate_address::url::origin(&draft.settings.url).into();
-        draft.errors.require(
-            application.is_none_or(|id| state.application(id).is_some()),
-            "application",
-            msg::does_not_exist(),
-            msg::use_application_id_or_name(),
-        );
-        // The console and the API would be gone from that name.
+    fn check_portal(&self, Draft { settings, errors }: &mut Draft<PortalSettings>, application: Option<ApplicationId>) {
+        settings.url = quorate_address::url::origin(&settings.url).into();
+        if application.is_some_and(|id| self.submitter.state().application(id).is_none()) {
+            errors.add("application", msg::does_not_exist(), msg::use_application_id_or_name());
+        }
+        // A portal at the host name of a node would hide the console and the API there.
         let members = self.submitter.replica.status().members;
-        let of_nodes = members
-            .iter()
-            .filter_map(|member| Some(member.https.rsplit_once(':')?.0));
-        let is_free = of_nodes
-            .chain(["localhost"])
-            .all(|host| !host.eq_ignore_ascii_case(draft.settings.host()));
-        draft
-            .errors
-            .require(is_free, "url", msg::host_name_in_use(), msg::use_own_host_name());
+        let of_nodes = members.iter().filter_map(|it| Some(it.https.rsplit_once(':')?.0));
+        let mut taken = of_nodes.chain(["localhost"]);
+        if taken.any(|host| host.eq_ignore_ascii_case(settings.host())) {
+            errors.add("url", msg::host_name_in_use(), msg::use_own_host_name());
+        }
     }
 }
 

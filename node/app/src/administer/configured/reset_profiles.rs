@@ -28,12 +28,10 @@ impl ConfiguredObjects {
     fn check_reset_profile(&self, Draft { settings, errors }: &mut Draft<ResetProfileSettings>) {
         let state = self.submitter.state();
         for directory in settings.directories.iter().filter_map(|id| state.directory(*id)) {
-            errors.require(
-                self.directories.allowed(directory).reset_passwords,
-                "directories",
-                msg::has_directory_without_resets(),
-                msg::allow_resets_in_directory(&directory.name),
-            );
+            if !self.directories.allowed(directory).reset_passwords {
+                let hint = msg::allow_resets_in_directory(&directory.name);
+                errors.add("directories", msg::has_directory_without_resets(), hint);
+            }
         }
         let own_or = |own: &str, valid: &str| if own.is_empty() { valid } else { own }.to_owned();
         let written = WrittenText {

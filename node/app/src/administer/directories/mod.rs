@@ -1,6 +1,7 @@
 //! Directories in operation: test them, synchronise and relink their users, and report their state. Their settings are
 //! changed through [`crate::ConfiguredObjects`].
 
+mod batches;
 mod examine;
 mod relink;
 mod sync;

@@ -12,14 +12,15 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use quorate_core::change::{RelinkUser, SyncPerson};
-use quorate_core::{Actor, Change, Command, Directory, Level, Origin, State, User, UserId, UserName};
+use quorate_core::{Actor, Change, Directory, Level, Origin, State, User, UserId, UserName};
 use sha2::{Digest, Sha256};
 
 use super::UserDirectories;
+use super::batches::{batches, next_page};
 use crate::administer::{AdminError, Submitter};
 use crate::limits;
-use crate::person::{sync_person, user_name};
-use crate::ports::{People, Person};
+use crate::person::user_name;
+use crate::ports::Person;
 
 /// Which users to consider.
 #[derive(Debug, Clone, Default)]
@@ -70,14 +71,10 @@ impl UserDirectories {
             excluded: BTreeSet::new(),
         };
         let mut people = self.directories.people(directory);
-        loop {
-            match people.recv().await {
-                Some(People::Page(page)) => page.into_iter().for_each(|person| search.consider(person)),
-                Some(People::End) => return Ok(search.into_plan(&self.submitter)),
-                Some(People::Failed(why)) => return Err(AdminError::Directory(why)),
-                None => return Err(AdminError::Directory("the list of its users is incomplete".to_owned())),
-            }
+        while let Some(page) = next_page(&mut people).await? {
+            page.into_iter().for_each(|person| search.consider(person));
         }
+        Ok(search.into_plan(&self.submitter))
     }
 
     /// Links the users of the preview with this digest to their new entries, and updates them from those entries.
@@ -104,36 +101,19 @@ impl UserDirectories {
             return Err(AdminError::Conflict);
         }
         for links in plan.links.chunks(limits::ROWS_PER_COMMAND) {
-            self.apply_in_parts(actor, links.iter().map(Relink::link)).await?;
+            self.apply_in_batches(actor, links.iter().map(Relink::link)).await?;
             let updates = links.iter().map(|link| Change::SyncPerson(link.entry.clone()));
-            self.apply_in_parts(Actor::Directory { id: directory.id }, updates)
+            self.apply_in_batches(Actor::Directory { id: directory.id }, updates)
                 .await?;
         }
         Ok(plan)
     }
 
     /// Applies changes in commands that leave room for logins.
-    async fn apply_in_parts(&self, actor: Actor, changes: impl Iterator<Item = Change>) -> Result<(), AdminError> {
-        let (mut parts, mut bytes) = (vec![Vec::new()], 0);
-        for change in changes {
-            let size = Command::Administer(self.submitter.atomic_command(actor, vec![change.clone()]))
-                .to_bytes()
-                .len();
-            if bytes > 0 && bytes + size > limits::SYNC_BYTES_PER_COMMAND {
-                parts.push(Vec::new());
-                bytes = 0;
-            }
-            bytes += size;
-            parts.last_mut().expect("invariant: there is a first part").push(change);
-        }
-        for part in parts {
-            if let Some((_, refusal)) = self
-                .submitter
-                .propose_changes(actor, part, limits::SYNC_COMMAND_DEADLINE)
-                .await?
-            {
-                return Err(refusal.into());
-            }
+    async fn apply_in_batches(&self, actor: Actor, changes: impl Iterator<Item = Change>) -> Result<(), AdminError> {
+        let patience = limits::SYNC_COMMAND_DEADLINE;
+        for batch in batches(changes, |change| change) {
+            self.submitter.apply_all(actor, batch, patience).await?;
         }
         Ok(())
     }
@@ -156,11 +136,8 @@ impl Search<'_> {
         let Ok((name, _)) = user_name(&self.state, self.directory, &person.name) else {
             return;
         };
-        if !self
-            .state
-            .user_by_name(&name)
-            .is_some_and(|user| self.is_selected(user))
-        {
+        let user = self.state.user_by_name(&name);
+        if !user.is_some_and(|user| self.is_selected(user)) {
             return;
         }
         let is_new =
@@ -180,27 +157,17 @@ impl Search<'_> {
     }
 
     fn into_plan(self, submitter: &Submitter) -> RelinkPlan {
-        let Search {
-            state,
-            directory,
-            found,
-            excluded,
-            ..
-        } = self;
-        let mut found = found.into_iter().filter(|(name, _)| !excluded.contains(name));
+        let (state, found) = (self.state, self.found.into_iter());
+        let mut found = found.filter(|(name, _)| !self.excluded.contains(name));
         let link = |(name, person): (UserName, Person)| {
             let user = state.user_by_name(&name)?;
             Some(Relink {
                 user: Arc::clone(user),
                 previous: user.origin.as_deref()?.clone(),
-                entry: sync_person(&state, &submitter.keys, &*submitter.entropy, directory, person).ok()?,
+                entry: submitter.sync_person(&state, self.directory, person).ok()?,
             })
         };
-        let links: Vec<Relink> = found
-            .by_ref()
-            .take(limits::RELINKS_PER_PREVIEW)
-            .filter_map(link)
-            .collect();
+        let links = Vec::from_iter(found.by_ref().take(limits::RELINKS_PER_PREVIEW).filter_map(link));
         RelinkPlan {
             digest: digest(&links),
             remaining: found.count() as u64,

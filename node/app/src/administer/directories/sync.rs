@@ -17,12 +17,13 @@ use quorate_core::command::{FoldGroups, NoteSync};
 use quorate_core::{Actor, Change, Command, Directory, Group, Level, State, User, UserId, UserName};
 
 use super::UserDirectories;
+use super::batches::{batches, next_page};
 use crate::administer::{AdminError, Submitter};
 use crate::groups::unfolded_groups;
 use crate::limits;
 use crate::names::fold_name;
-use crate::person::sync_person;
-use crate::ports::{People, Person};
+
+use crate::ports::Person;
 
 /// Options of a synchronisation.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -95,14 +96,10 @@ impl UserDirectories {
     pub async fn sync_directory(&self, directory: &Directory, order: SyncOrder) -> Result<SyncReport, AdminError> {
         let mut sync = Synchronisation::begin(&self.submitter, directory, order);
         let mut people = self.directories.people(directory);
-        loop {
-            match people.recv().await {
-                Some(People::Page(page)) => sync.apply_page(page).await?,
-                Some(People::End) => return sync.finish().await,
-                Some(People::Failed(why)) => return Err(AdminError::Directory(why)),
-                None => return Err(AdminError::Directory("the list of its users is incomplete".to_owned())),
-            }
+        while let Some(page) = next_page(&mut people).await? {
+            sync.apply_page(page).await?;
         }
+        sync.finish().await
     }
 
     /// Adds keys to the names of groups that were stored before level 3. Does nothing if there are none.
@@ -162,13 +159,7 @@ impl<'a> Synchronisation<'a> {
     /// The change that a person needs, if any; or why the person cannot become a user.
     fn plan(&mut self, state: &State, person: Person) -> Result<Option<Planned>, String> {
         let who = person.name.clone();
-        let sync = sync_person(
-            state,
-            &self.submitter.keys,
-            &*self.submitter.entropy,
-            self.directory,
-            person,
-        )?;
+        let sync = self.submitter.sync_person(state, self.directory, person)?;
         let name = sync.name.clone();
         if !self.names.insert(name.clone()) {
             return Err("another user in the directory has the same name".to_owned());
@@ -240,16 +231,10 @@ impl<'a> Synchronisation<'a> {
 
     /// Applies changes in commands that leave room for logins.
     async fn write(&mut self, planned: Vec<Planned>) -> Result<(), AdminError> {
-        let (mut some, mut bytes) = (Vec::new(), 0);
-        for one in planned {
-            bytes += one.size();
-            some.push(one);
-            if bytes > limits::SYNC_BYTES_PER_COMMAND || some.len() >= limits::ROWS_PER_COMMAND {
-                self.write_as_one(std::mem::take(&mut some)).await?;
-                bytes = 0;
-            }
+        for batch in batches(planned, |one| &one.change) {
+            self.write_as_one(batch).await?;
         }
-        self.write_as_one(some).await
+        Ok(())
     }
 
     /// A command is applied as a whole or not at all: if one change is refused, the others are proposed again without
@@ -258,11 +243,8 @@ impl<'a> Synchronisation<'a> {
         while !planned.is_empty() && !self.order.only_look {
             let changes = planned.iter().map(|one| one.change.clone()).collect();
             let actor = Actor::Directory { id: self.directory.id };
-            match self
-                .submitter
-                .propose_changes(actor, changes, limits::SYNC_COMMAND_DEADLINE)
-                .await?
-            {
+            let patience = limits::SYNC_COMMAND_DEADLINE;
+            match self.submitter.propose_changes(actor, changes, patience).await? {
                 None => break,
                 Some((at, refusal)) if at < planned.len() => {
                     let refused = planned.remove(at);
@@ -306,14 +288,6 @@ impl Planned {
         sync.origin.login_name.clone_from(&user.origin.as_ref()?.login_name);
         (!sync.changes_nothing(state, user)).then_some(self)
     }
-
-    /// Approximate size in a command, in bytes.
-    fn size(&self) -> usize {
-        match &self.change {
-            Change::SyncPerson(sync) => size_of_person(sync),
-            _ => 64,
-        }
-    }
 }
 
 impl SyncReport {
@@ -332,27 +306,4 @@ impl SyncReport {
             self.refused.push((who, why));
         }
     }
-}
-
-fn size_of_person(sync: &SyncPerson) -> usize {
-    let origin = &sync.origin;
-    let texts = [
-        &sync.display_name,
-        &origin.unique_id,
-        &origin.mail,
-        &origin.mobile,
-        &origin.language,
-    ];
-    let names = origin
-        .other_names
-        .iter()
-        .flatten()
-        .map(|name| name.name.len() + name.domain.len() + 5);
-    let login_name = origin.login_name.iter().map(|name| name.len() + 2);
-    let groups = origin.groups.iter().map(Group::size).chain(names).chain(login_name);
-    let addresses = sync.addresses.iter();
-    let addresses = addresses.map(|one| one.address.as_bytes().len() + one.hint.len() + 16);
-    64 + sync.name.name.len()
-        + texts.iter().map(|text| text.len() + 2).sum::<usize>()
-        + groups.chain(addresses).sum::<usize>()
 }

@@ -5,10 +5,9 @@
 use std::sync::Arc;
 
 use quorate_core::change::IdentifyCaller;
-use quorate_core::command::QueueCode;
 use quorate_core::method::{self, Code, Moment, Use};
 use quorate_core::{
-    Actor, Asker, Change, CodeId, CodeProof, Command, Permission, PhoneSays, Refusal, State, Token, TokenKind, UserId,
+    Actor, Asker, Change, CodeId, CodeProof, Permission, PhoneSays, Refusal, State, Token, TokenKind, UserId,
 };
 use quorate_message::msg;
 use zeroize::Zeroizing;
@@ -42,7 +41,7 @@ pub enum Identification {
 }
 
 impl Helpdesk {
-    /// Sends a code to the address of a token, or asks the phone that it is.
+    /// Sends a code to the address of a token, or a push request if the token is a phone.
     ///
     /// # Errors
     /// [`AdminError`].
@@ -51,11 +50,8 @@ impl Helpdesk {
             TokenKind::Sent { channel } => Some(self.submitter.courier.draft(token, channel)?),
             TokenKind::Push => None,
             _ => {
-                return Err(AdminError::field(
-                    "token",
-                    msg::generates_own_codes(),
-                    msg::enter_current_code(),
-                ));
+                let hint = msg::enter_current_code();
+                return Err(AdminError::field("token", msg::generates_own_codes(), hint));
             }
         };
         let question = self.submitter.courier.question();
@@ -71,17 +67,7 @@ impl Helpdesk {
             question: new.id,
             number: number.map(|number| Zeroizing::new(String::from_utf8_lossy(&number).into_owned())),
         };
-        let command = Command::QueueCode(QueueCode {
-            request: self.submitter.request(),
-            asker: Asker::Helpdesk(actor),
-            token: token.id,
-            token_revision: token.revision,
-            code: new.id,
-            verifier: new.verifier.clone(),
-            prefix: new.prefix,
-            chosen: false,
-            node: self.submitter.node,
-        });
+        let command = self.tokens.queue_code(Asker::Helpdesk(actor), token, new);
         let outcome = self.submitter.submit(&command, limits::ADMINISTRATION_DEADLINE).await?;
         match draft {
             Some(draft) => self.submitter.courier.send_if_confirmed(draft, &command, &outcome),
@@ -90,7 +76,7 @@ impl Helpdesk {
         Ok(asked)
     }
 
-    /// Judges a code that the caller reads out.
+    /// Verifies a code that the caller reads out.
     ///
     /// # Errors
     /// [`AdminError`].
@@ -108,7 +94,7 @@ impl Helpdesk {
         self.identify(actor, user, found).await
     }
 
-    /// Looks what the caller's phone has answered to a question. An approval counts once.
+    /// Checks the phone's answer to a push request. An approval counts once.
     ///
     /// # Errors
     /// [`AdminError`].
@@ -162,8 +148,8 @@ impl Helpdesk {
         });
         let change = Change::IdentifyCaller(IdentifyCaller { user, proof });
         match (self.submitter.administer(actor, vec![change]).await, found) {
-            (Ok(_), Some((token, _))) => Ok(Identification::Identified(token.clone())),
-            (Ok(_), None) => Ok(Identification::WrongCode),
+            (Ok(()), Some((token, _))) => Ok(Identification::Identified(token.clone())),
+            (Ok(()), None) => Ok(Identification::WrongCode),
             (Err(AdminError::Refused(Refusal::NoTriesLeft)), _) => Ok(Identification::Locked),
             (Err(error), _) => Err(error),
         }

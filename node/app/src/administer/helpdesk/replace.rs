@@ -22,12 +22,8 @@ impl Helpdesk {
             CodeKind::Push | CodeKind::Passkey => token.standing == Standing::Enabled,
             _ => false,
         };
-        self.submitter
-            .state()
-            .tokens_of(user)
-            .filter(is_on_phone)
-            .cloned()
-            .collect()
+        let state = self.submitter.state();
+        state.tokens_of(user).filter(is_on_phone).cloned().collect()
     }
 
     /// Reports tokens of a user lost, ends the user's sessions and trusted devices, and creates an app in their place:
@@ -46,11 +42,8 @@ impl Helpdesk {
         let lost = lost.map_or_else(|| self.tokens_on_phone(user), |token| vec![token]);
         let are_theirs = lost.iter().all(|token| token.user == user && token.is_personal());
         let Some(first) = lost.first().filter(|_| are_theirs) else {
-            return Err(AdminError::field(
-                "lost",
-                msg::is_incorrect(),
-                msg::choose_token_of_user(),
-            ));
+            let hint = msg::choose_token_of_user();
+            return Err(AdminError::field("lost", msg::is_incorrect(), hint));
         };
         let has = |kind| lost.iter().any(|token| token.kind.code_kind() == kind);
         let (kind, name) = match has(CodeKind::Push) && !has(CodeKind::Totp) {

@@ -69,12 +69,8 @@ impl Helpdesk {
             let seen = seen.filter(|user| actor.may_read_logins(&state, *user).is_ok());
             known.extend(seen.map(|user| (user, FoundBy::Address)));
         }
-        known.extend(
-            self.users
-                .find_user(&text)
-                .ok()
-                .map(|user| (user.id, FoundBy::LoginName)),
-        );
+        let named = self.users.find_user(&text).ok();
+        known.extend(named.map(|user| (user.id, FoundBy::LoginName)));
         let helpdesk = self.clone();
         let scan = move || {
             let tokens = helpdesk.scan_tokens(&state, &mut sought, &mut known);
@@ -141,12 +137,8 @@ fn scan_people(
     known: &BTreeMap<UserId, FoundBy>,
 ) -> (Vec<(Arc<User>, FoundBy)>, usize) {
     let found = state.users_after(None).filter_map(|user| {
-        let reasons = known
-            .get(&user.id)
-            .copied()
-            .into_iter()
-            .chain(sought.person_match(user));
-        Some((user, reasons.min()?))
+        let reasons = known.get(&user.id).copied().into_iter();
+        Some((user, reasons.chain(sought.person_match(user)).min()?))
     });
     let mut found: Vec<_> = found.collect();
     found.sort_by_key(|(_, by)| *by);
@@ -202,10 +194,8 @@ impl Sought {
     }
 
     fn person_match(&mut self, user: &User) -> Option<FoundBy> {
-        let (mail, mobile) = user
-            .origin
-            .as_ref()
-            .map_or(("", ""), |origin| (&*origin.mail, &*origin.mobile));
+        let origin = user.origin.as_ref();
+        let (mail, mobile) = origin.map_or(("", ""), |origin| (&*origin.mail, &*origin.mobile));
         if self.mail.as_ref().is_some_and(|sought| sought.is(mail)) {
             return Some(FoundBy::Mail);
         }

@@ -60,7 +60,7 @@ pub enum FactorOutcome {
     Undecided,
 }
 
-/// Why logins cannot be told.
+/// Why logins cannot be read.
 #[derive(Debug, thiserror::Error)]
 pub enum StoryError {
     #[error(transparent)]
@@ -103,8 +103,8 @@ impl Helpdesk {
         })
     }
 
-    /// The login with this record number. Whoever may not read the audit has to say whose it is, and so cannot walk
-    /// through everybody's by counting.
+    /// The login with this record number. An actor who may not read the audit must name its user, and so cannot read
+    /// all logins by counting through the numbers.
     ///
     /// # Errors
     /// [`StoryError`].

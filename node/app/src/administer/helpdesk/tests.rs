@@ -5,6 +5,7 @@ use quorate_core::{
 };
 
 use super::*;
+use crate::administer::fixtures::{named, script};
 use crate::testing::{ROOT, TestArchive, TestSigner, World, client, secret};
 use crate::{AccessChange, AdminError, AuditReader, Credentials, Material, NewUser, TokenSpec};
 
@@ -18,17 +19,7 @@ impl Desk {
     async fn open() -> Self {
         let world = World::founded();
         world.raise_level();
-        let issued = world
-            .admin
-            .access
-            .create_api_token(ROOT, "desk".into(), Role::Helpdesk)
-            .await
-            .unwrap();
-        let agent = world
-            .admin
-            .access
-            .authenticate_bearer(&issued.text, [127, 0, 0, 1].into())
-            .unwrap();
+        let agent = script(&world, Role::Helpdesk).await;
         let (archive, signer) = (Arc::new(TestArchive::default()), Arc::new(TestSigner(NodeId(1))));
         let audit = AuditReader::new(world.replica.clone(), archive, signer, NodeId(1));
         Desk { world, agent, audit }
@@ -40,10 +31,9 @@ impl Desk {
             ..AccessChange::default()
         };
         let new = NewUser {
-            name: name.into(),
             display_name: display_name.into(),
             access,
-            ..NewUser::default()
+            ..named(name)
         };
         self.world.admin.users.create_user(ROOT, new).await.unwrap().0.id
     }
@@ -53,22 +43,16 @@ impl Desk {
             verified: Some(true),
             ..spec
         };
-        let (token, shown) = self
-            .world
-            .admin
-            .tokens
-            .create_token(ROOT, Some(user), spec)
-            .await
-            .unwrap();
+        let tokens = &self.world.admin.tokens;
+        let (token, shown) = tokens.create_token(ROOT, Some(user), spec).await.unwrap();
         (token, shown.codes.iter().map(|code| code.to_string()).collect())
     }
 
     async fn client(&self, name: &str, network: &str) -> Arc<Client> {
         let application = self.world.application(name, &[Factor::Code(CodeKinds::CARRIED)]).await;
         let settings = client(name, network, application);
-        self.world
-            .admin
-            .configured
+        let objects = &self.world.admin.configured;
+        objects
             .create_client(ROOT, settings, Credentials::default())
             .await
             .unwrap()
@@ -82,13 +66,8 @@ impl Desk {
     }
 
     async fn find(&self, text: &str) -> Vec<UserId> {
-        let found = self
-            .world
-            .admin
-            .helpdesk
-            .search(self.agent, &self.audit, text)
-            .await
-            .unwrap();
+        let helpdesk = &self.world.admin.helpdesk;
+        let found = helpdesk.search(self.agent, &self.audit, text).await.unwrap();
         assert!(found.clients.is_empty(), "the helpdesk sees no configuration");
         found.people.iter().map(|(user, _)| user.id).collect()
     }
@@ -122,14 +101,11 @@ async fn people_are_found_by_whatever_a_caller_can_say() {
     desk.token(zoe, sent_to(Channel::Sms, "+49 171 2345667")).await;
     desk.token(other, sent_to(Channel::Sms, "+49 171 9999967")).await;
     desk.token(zoe, sent_to(Channel::Email, "z.y@example.org")).await;
-    desk.token(
-        zoe,
-        TokenSpec {
-            name: "FOB00417".into(),
-            ..TokenSpec::default()
-        },
-    )
-    .await;
+    let fob = TokenSpec {
+        name: "FOB00417".into(),
+        ..TokenSpec::default()
+    };
+    desk.token(zoe, fob).await;
     desk.log_in(&desk.client("vpn", "192.0.2.0/24").await, "zoe", "000000")
         .await;
     assert_eq!(desk.find("ZOE").await, [zoe, other]);
@@ -146,13 +122,8 @@ async fn people_are_found_by_whatever_a_caller_can_say() {
     for text in ["", " , ", "5667", "z.@example.org", "vpn", "192.0.2.1"] {
         assert_eq!(desk.find(text).await, [], "{text}");
     }
-    let found = desk
-        .world
-        .admin
-        .helpdesk
-        .search(ROOT, &desk.audit, "192.0.2.1")
-        .await
-        .unwrap();
+    let helpdesk = &desk.world.admin.helpdesk;
+    let found = helpdesk.search(ROOT, &desk.audit, "192.0.2.1").await.unwrap();
     assert_eq!(&*found.clients[0].name, "vpn");
 }
 
@@ -167,20 +138,13 @@ async fn a_story_says_where_a_code_was_used_to_those_who_may_know() {
     desk.log_in(&desk.client("vpn", "198.51.100.0/24").await, "alice", &codes[0])
         .await;
 
-    let last = admin
-        .helpdesk
-        .recent_logins(desk.agent, audit, alice, None, 1)
-        .await
-        .unwrap();
+    let recent = |user, before| admin.helpdesk.recent_logins(desk.agent, audit, user, before, 1);
+    let last = recent(alice, None).await.unwrap();
     let story = &last.stories[0];
     assert_eq!(story.password(&admin.state()), FactorOutcome::NotAsked);
     assert_eq!(story.second_factor(), FactorOutcome::Failed(Reason::CodeUsed));
     assert_eq!(story.earlier.unwrap().client, Some(office.id));
-    let first = admin
-        .helpdesk
-        .recent_logins(desk.agent, audit, alice, last.before, 1)
-        .await
-        .unwrap();
+    let first = recent(alice, last.before).await.unwrap();
     assert_eq!((first.stories[0].seq, first.before), (story.earlier.unwrap().seq, None));
 
     let told = |whose| admin.helpdesk.login_story(desk.agent, audit, story.seq, whose);
@@ -195,7 +159,7 @@ async fn a_story_says_where_a_code_was_used_to_those_who_may_know() {
         Err(StoryError::Admin(AdminError::NotFound { .. }))
     ));
     let boss = desk.person("boss", "", Role::Admin).await;
-    let above = admin.helpdesk.recent_logins(desk.agent, audit, boss, None, 1).await;
+    let above = recent(boss, None).await;
     assert!(matches!(above, Err(StoryError::Admin(AdminError::AboveRole))));
 }
 
@@ -207,15 +171,8 @@ async fn a_sent_code_identifies_once_and_guesses_run_out() {
     let (mobile, _) = desk.token(alice, sent_to(Channel::Sms, "+491712345667")).await;
     let (_, handed_out) = desk.token(alice, of_kind(TEMPORARY)).await;
     let (_, sheet) = desk.token(alice, of_kind(SHEET)).await;
-    assert!(
-        admin
-            .helpdesk
-            .ask_caller(desk.agent, &mobile)
-            .await
-            .unwrap()
-            .number
-            .is_none()
-    );
+    let asked = admin.helpdesk.ask_caller(desk.agent, &mobile).await.unwrap();
+    assert!(asked.number.is_none());
     let sent = desk.world.letters.take().await.remove(0).code;
     let said = async |code: &str| admin.helpdesk.identify_by_code(desk.agent, alice, code).await.unwrap();
     assert_eq!(said(&sent).await, Identification::Identified(mobile));
@@ -239,13 +196,10 @@ async fn all_that_is_on_a_lost_phone_is_blocked_and_replaced_once() {
         desk.token(alice, spec).await;
     }
     let seen = Some(admin.users.find_user("alice").unwrap().revision);
-    let (_, shown) = admin
-        .helpdesk
-        .replace_tokens(desk.agent, alice, seen, None)
-        .await
-        .unwrap();
+    let replace = || admin.helpdesk.replace_tokens(desk.agent, alice, seen, None);
+    let (_, shown) = replace().await.unwrap();
     assert!(shown.otpauth_uri.is_some());
-    let again = admin.helpdesk.replace_tokens(desk.agent, alice, seen, None).await;
+    let again = replace().await;
     assert!(matches!(again, Err(AdminError::Conflict)));
     let standings: Vec<_> = admin.state().tokens_of(alice).map(|token| token.standing).collect();
     assert_eq!(
@@ -258,12 +212,8 @@ async fn all_that_is_on_a_lost_phone_is_blocked_and_replaced_once() {
 async fn expired_temporary_codes_give_way_to_new_ones() {
     let desk = Desk::open().await;
     let alice = desk.person("alice", "", Role::User).await;
-    let give = || {
-        desk.world
-            .admin
-            .tokens
-            .create_token(desk.agent, Some(alice), of_kind(TEMPORARY))
-    };
+    let tokens = &desk.world.admin.tokens;
+    let give = || tokens.create_token(desk.agent, Some(alice), of_kind(TEMPORARY));
     for _ in 0..quorate_core::limits::TOKENS_PER_USER {
         give().await.unwrap();
     }

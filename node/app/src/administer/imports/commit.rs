@@ -100,13 +100,9 @@ impl Imports {
     ) -> Result<(), AdminError> {
         while !batch.is_empty() {
             let changes = batch.iter().flat_map(|row| row.changes.iter().cloned()).collect();
-            let Some((at, refusal)) = self
-                .submitter
-                .propose_changes(actor, changes, limits::ADMINISTRATION_DEADLINE)
-                .await?
-            else {
-                return Ok(());
-            };
+            let patience = limits::ADMINISTRATION_DEADLINE;
+            let refused = self.submitter.propose_changes(actor, changes, patience).await?;
+            let Some((at, refusal)) = refused else { return Ok(()) };
             // An earlier log entry with these rows, whose answer was lost, may have been applied in the meantime.
             let state = self.submitter.state();
             let rows = batch.len();

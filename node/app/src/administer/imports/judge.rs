@@ -4,14 +4,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use quorate_core::change::{CreateUser, DisableToken, DisableUser, SetLocal};
-use quorate_core::{Actor, Change, Local, State, Token, TokenId, TokenKind, UserId, UserName, limits as core_limits};
+use quorate_core::{Actor, Change, Local, State, Token, TokenKind, UserId, UserName, limits as core_limits};
 use quorate_message::msg;
 use quorate_seal::Field;
 use tokio::time::Instant;
 
 use super::{ImportRow, ImportedPassword, ImportedToken, ImportedUser, Imports, Planned, PlannedObject, RowVerdict};
 use crate::address;
-use crate::administer::tokens::spec::PlannedToken;
 use crate::administer::users::local_attributes::{check_own_groups, check_own_language};
 use crate::administer::{AdminError, Material, TokenSpec};
 use crate::fields::FieldErrors;
@@ -103,12 +102,9 @@ impl Imports {
             let form = address::form(*channel);
             let right = address::normal(*channel, typed, "").is_some();
             errors.require(right, channel.into_str(), msg::has_invalid_format(), form);
-            errors.require(
-                channels.insert(*channel),
-                channel.into_str(),
-                msg::is_given_twice(),
-                msg::specify_once(),
-            );
+            if !channels.insert(*channel) {
+                errors.add(channel.into_str(), msg::is_given_twice(), msg::specify_once());
+            }
         }
         if name.as_ref().is_some_and(|name| judged.users.contains_key(name)) {
             errors.add("name", msg::duplicates_earlier_row(), msg::remove_one_row());
@@ -130,11 +126,9 @@ impl Imports {
 
     fn judge_token(&self, actor: Actor, state: &State, judged: &mut CheckedRows, token: &ImportedToken) -> RowVerdict {
         let mut errors = FieldErrors::default();
-        token.spec.check(&mut errors, "");
-        let past = token
-            .spec
-            .expires_ms
-            .is_some_and(|end_ms| end_ms <= self.submitter.clock.now_ms());
+        token.spec.check(&mut errors);
+        let now_ms = self.submitter.clock.now_ms();
+        let past = token.spec.expires_ms.is_some_and(|end_ms| end_ms <= now_ms);
         errors.require(!past, "expires_ms", msg::is_in_the_past(), msg::omit_token());
         let owner = match &token.owner {
             None => Some(UserId(0)),
@@ -154,19 +148,12 @@ impl Imports {
             UserId(0) => core_limits::STOCK,
             _ => core_limits::TOKENS_PER_USER,
         };
-        errors.require(
-            held.count < room,
-            "owner",
-            msg::has_reached_token_limit(),
-            msg::omit_some_tokens(),
-        );
-        let handed = owner != UserId(0) || token.spec.kind.is_device();
-        errors.require(
-            handed,
-            "owner",
-            msg::is_missing(),
-            msg::only_devices_can_be_unassigned(),
-        );
+        if held.count >= room {
+            errors.add("owner", msg::has_reached_token_limit(), msg::omit_some_tokens());
+        }
+        if owner == UserId(0) && !token.spec.kind.is_device() {
+            errors.add("owner", msg::is_missing(), msg::only_devices_can_be_unassigned());
+        }
         match errors.finish() {
             Ok(()) => {
                 held.count += 1;
@@ -230,12 +217,8 @@ impl Imports {
             None => None,
             Some(ImportedPassword::Verifier(verifier)) => Some(verifier),
             Some(ImportedPassword::Clear(password)) => {
-                let password = in_normal_form(password.as_bytes());
-                Some(
-                    self.hashes
-                        .compute(lane, password, self.submitter.random(), deadline)
-                        .await?,
-                )
+                let (password, salt) = (in_normal_form(password.as_bytes()), self.submitter.random());
+                Some(self.hashes.compute(lane, password, salt, deadline).await?)
             }
             Some(ImportedPassword::Foreign(hash)) => {
                 Some(self.hashes.wrap(lane, hash, self.submitter.random(), deadline).await?)
@@ -264,7 +247,7 @@ impl Imports {
                 verified: Some(true),
                 ..TokenSpec::default()
             };
-            changes.push(self.tokens.plan_token(id, Some(&name), spec).change);
+            changes.push(Change::CreateToken(self.tokens.draft_token(id, Some(&name), spec).0));
         }
         if user.disabled {
             changes.push(Change::DisableUser(DisableUser {
@@ -295,13 +278,16 @@ impl Imports {
             Some(name) => format!("{} of {name}", token.spec.name),
             None => token.spec.name.clone(),
         };
-        let PlannedToken { token: id, change, .. } = self.tokens.plan_token(owner, name.as_ref(), token.spec);
+        let (create, _) = self.tokens.draft_token(owner, name.as_ref(), token.spec);
+        let (id, expected) = (create.id, None);
+        let mut changes = vec![Change::CreateToken(create)];
+        if token.disabled {
+            changes.push(Change::DisableToken(DisableToken { token: id, expected }));
+        }
         Ok(Planned {
             subject,
             what: PlannedObject::Token { id, owner, expires_ms },
-            changes: std::iter::once(change)
-                .chain(token.disabled.then(|| disabled(id)))
-                .collect(),
+            changes,
         })
     }
 }
@@ -312,8 +298,4 @@ fn owner_of(state: &State, judged: &CheckedRows, name: &UserName) -> Option<(Use
     let there = |name: &UserName| state.user_by_name(name).map(|user| (user.id, user.name.clone()));
     let coming = || judged.users.get(name).map(|id| (*id, name.clone()));
     there(name).or_else(coming).or_else(|| there(&state.meant(name)))
-}
-
-fn disabled(token: TokenId) -> Change {
-    Change::DisableToken(DisableToken { token, expected: None })
 }

@@ -190,15 +190,12 @@ impl Imports {
             return Err(AdminError::Overloaded);
         }
         let id = format!("i-{:016x}", self.submitter.random_id());
-        let staged = Arc::default();
-        imports.insert(
-            id.clone(),
-            GatheredImport {
-                by,
-                touched: now,
-                staged,
-            },
-        );
+        let import = GatheredImport {
+            by,
+            touched: now,
+            staged: Arc::default(),
+        };
+        imports.insert(id.clone(), import);
         Ok(id)
     }
 

@@ -2,7 +2,8 @@ use quorate_core::Role;
 use tokio::time::{Duration, Instant};
 
 use super::*;
-use crate::administer::{Material, NewUser};
+use crate::administer::Material;
+use crate::administer::fixtures::{named, script};
 use crate::testing::{Fault, ROOT, World, secret};
 
 fn user(name: &str) -> ImportRow {
@@ -26,10 +27,8 @@ fn token(owner: Option<&str>, name: &str) -> ImportRow {
 
 async fn gather(world: &World, import: &str, rows: Vec<ImportRow>) -> Vec<RowVerdict> {
     let deadline = Instant::now() + Duration::from_secs(60);
-    let gathered = world
-        .admin
-        .imports
-        .gather_rows(ROOT, import, (rows, 0), false, deadline);
+    let imports = &world.admin.imports;
+    let gathered = imports.gather_rows(ROOT, import, (rows, 0), false, deadline);
     gathered.await.unwrap()
 }
 
@@ -80,14 +79,7 @@ async fn users_are_imported_completely_and_recognised_the_next_time() {
     let state = world.admin.state();
     let alice = world.admin.users.find_user("alice").unwrap();
     assert_eq!((alice.enabled, alice.tokens.len()), (false, 2));
-    let groups: Vec<&str> = alice
-        .local
-        .as_ref()
-        .unwrap()
-        .groups
-        .iter()
-        .map(|group| &**group)
-        .collect();
+    let groups = Vec::from_iter(alice.local.as_ref().unwrap().groups.iter().map(|group| &**group));
     assert_eq!(groups, ["admins", "vpn"]);
     assert_eq!(alice.language(), "pt-br");
     assert!(
@@ -156,11 +148,7 @@ async fn a_lost_answer_creates_nothing_twice_and_existing_objects_are_kept() {
         token(Some("bob"), "phone"),
     ];
     gather(&world, &import, rows).await;
-    let bob = NewUser {
-        name: "bob".to_owned(),
-        ..NewUser::default()
-    };
-    world.admin.users.create_user(ROOT, bob).await.unwrap();
+    world.admin.users.create_user(ROOT, named("bob")).await.unwrap();
     // Bob's token was sealed for a user ID that will never exist.
     let refused = world.admin.imports.commit_import(ROOT, &import, false).await;
     assert!(matches!(refused, Err(AdminError::RowsWrong(1))), "{refused:?}");
@@ -184,38 +172,27 @@ async fn a_lost_answer_creates_nothing_twice_and_existing_objects_are_kept() {
 #[tokio::test]
 async fn a_preview_keeps_nothing_and_an_import_belongs_to_its_owner_until_it_expires() {
     let world = World::founded();
-    let import = world.admin.imports.begin_import(ROOT).unwrap();
+    let imports = &world.admin.imports;
+    let import = imports.begin_import(ROOT).unwrap();
     let deadline = Instant::now() + Duration::from_secs(60);
     let rows = vec![user("alice"), token(Some("alice"), "phone")];
-    let looked = world
-        .admin
-        .imports
+    let looked = imports
         .gather_rows(ROOT, &import, (rows, 0), true, deadline)
         .await
         .unwrap();
     assert_eq!(looked, [const { RowVerdict::New }; 2]);
-    let done = world.admin.imports.commit_import(ROOT, &import, false).await.unwrap();
+    let done = imports.commit_import(ROOT, &import, false).await.unwrap();
     assert_eq!((done.users_created, world.admin.state().user_count()), (0, 0));
 
-    let issued = world
-        .admin
-        .access
-        .create_api_token(ROOT, "script".to_owned(), Role::Admin)
-        .await
-        .unwrap();
-    let source = std::net::IpAddr::from([127, 0, 0, 1]);
-    let script = world.admin.access.authenticate_bearer(&issued.text, source).unwrap();
-    let foreign = world.admin.imports.import_standing(script, &import);
+    let script = script(&world, Role::Admin).await;
+    let foreign = imports.import_standing(script, &import);
     assert!(matches!(foreign, Err(AdminError::NotFound { .. })));
     for _ in 1..limits::IMPORTS {
-        world.admin.imports.begin_import(ROOT).unwrap();
+        imports.begin_import(ROOT).unwrap();
     }
-    assert!(matches!(
-        world.admin.imports.begin_import(ROOT),
-        Err(AdminError::Overloaded)
-    ));
-    world.admin.imports.drop_import(ROOT, &import).unwrap();
-    world.admin.imports.begin_import(ROOT).unwrap();
+    assert!(matches!(imports.begin_import(ROOT), Err(AdminError::Overloaded)));
+    imports.drop_import(ROOT, &import).unwrap();
+    imports.begin_import(ROOT).unwrap();
 }
 
 #[tokio::test(start_paused = true)]
@@ -226,7 +203,8 @@ async fn secrets_are_exported_only_after_they_are_audited() {
     gather(&world, &import, rows).await;
     world.admin.imports.commit_import(ROOT, &import, false).await.unwrap();
     let before = world.admin.state().audit().next_seq();
-    let taken = world.admin.listings.export_tokens(ROOT, None, None).await.unwrap();
+    let listings = &world.admin.listings;
+    let taken = listings.export_tokens(ROOT, None, None).await.unwrap();
     assert_eq!((taken.tokens.len(), taken.left_out, taken.next), (2, 0, None));
     assert!(taken.tokens.iter().all(|token| token.secret.as_slice() == [7; 20]));
     assert_eq!(
@@ -235,32 +213,20 @@ async fn secrets_are_exported_only_after_they_are_audited() {
         "one record for each token"
     );
     let alice = world.admin.users.find_user("alice").unwrap().id;
-    let hers = world
-        .admin
-        .listings
-        .export_tokens(ROOT, Some(alice), None)
-        .await
-        .unwrap();
+    let hers = listings.export_tokens(ROOT, Some(alice), None).await.unwrap();
     assert_eq!(hers.tokens.len(), 1);
 
-    let issued = world
-        .admin
-        .access
-        .create_api_token(ROOT, "script".to_owned(), Role::Admin)
-        .await
-        .unwrap();
-    let source = std::net::IpAddr::from([127, 0, 0, 1]);
-    let script = world.admin.access.authenticate_bearer(&issued.text, source).unwrap();
-    let refused = world.admin.listings.export_tokens(script, None, None).await.err();
+    let script = script(&world, Role::Admin).await;
+    let refused = listings.export_tokens(script, None, None).await.err();
     assert!(
         matches!(refused, Some(AdminError::Missing(Permission::ExportSecrets))),
         "{refused:?}"
     );
-    let refused = world.admin.listings.export_users(script, None, true).await.err();
+    let refused = listings.export_users(script, None, true).await.err();
     assert!(refused.is_none(), "no user has a password: {refused:?}");
     world.replica.fail_next([Fault::NoLeader; 1000]);
     assert!(
-        world.admin.listings.export_tokens(ROOT, None, None).await.is_err(),
+        listings.export_tokens(ROOT, None, None).await.is_err(),
         "without an audit record, no secrets are exported"
     );
 }
@@ -269,11 +235,7 @@ async fn secrets_are_exported_only_after_they_are_audited() {
 #[tokio::test]
 async fn tokens_with_the_same_name_are_all_imported_and_owners_are_found_by_any_spelling() {
     let world = World::founded();
-    let named = NewUser {
-        name: "alice".to_owned(),
-        ..NewUser::default()
-    };
-    world.admin.users.create_user(ROOT, named).await.unwrap();
+    world.admin.users.create_user(ROOT, named("alice")).await.unwrap();
     let rows = || {
         vec![
             token(Some("alice"), "phone"),

@@ -59,11 +59,7 @@ impl Listings {
         with_passwords: bool,
     ) -> Result<Vec<TakenUser>, AdminError> {
         let state = self.submitter.state();
-        let users: Vec<Arc<User>> = state
-            .users_after(after)
-            .take(limits::EXPORTED_PER_COMMAND)
-            .cloned()
-            .collect();
+        let users = Vec::from_iter(state.users_after(after).take(limits::EXPORTED_PER_COMMAND).cloned());
         let mut changes = Vec::with_capacity(users.len());
         for user in &users {
             changes.push(Change::ExportUser(ExportUser { user: user.id }));
@@ -97,7 +93,7 @@ impl Listings {
         let more = all.next().is_some();
         let next = seen.last().map(|token| token.id).filter(|_| more);
         let looked_at = seen.len();
-        let found: Vec<Arc<Token>> = seen.into_iter().filter(|token| can_go_on(token)).collect();
+        let found: Vec<Arc<Token>> = seen.into_iter().filter(|token| is_exportable(token)).collect();
         let changes = found
             .iter()
             .map(|token| Change::ExportToken(ExportToken { token: token.id }));
@@ -124,11 +120,8 @@ impl Listings {
     pub async fn export_list(&self, actor: Actor, users: BTreeSet<UserId>) -> Result<(), AdminError> {
         self.submitter.permit(actor, Permission::ExportUsers)?;
         for users in Vec::from_iter(users).chunks(limits::EXPORTED_PER_COMMAND) {
-            let changes = users
-                .iter()
-                .map(|&user| Change::ExportUser(ExportUser { user }))
-                .collect();
-            self.record_export(actor, changes).await?;
+            let changes = users.iter().map(|&user| Change::ExportUser(ExportUser { user }));
+            self.record_export(actor, changes.collect()).await?;
         }
         Ok(())
     }
@@ -136,7 +129,7 @@ impl Listings {
     async fn record_export(&self, actor: Actor, changes: Vec<Change>) -> Result<(), AdminError> {
         match changes.is_empty() {
             true => Ok(()),
-            false => self.submitter.administer(actor, changes).await.map(drop),
+            false => self.submitter.administer(actor, changes).await,
         }
     }
 
@@ -151,11 +144,8 @@ impl Listings {
             Some(mobile) => Some(mobile),
             None => self.address_of(state, user.id, |channel| channel != Channel::Email)?,
         };
-        let verifier = match user
-            .password
-            .as_ref()
-            .filter(|_| with_passwords && has_own_verifier(&user))
-        {
+        let is_exported = with_passwords && has_own_verifier(&user);
+        let verifier = match user.password.as_ref().filter(|_| is_exported) {
             Some(sealed) => Some(self.submitter.open(Field::UserPassword, user.id.0, sealed)?),
             None => None,
         };
@@ -188,7 +178,7 @@ impl Listings {
 
 /// Suspended tokens are left out: nobody knows which of their codes were used, so another product would accept old
 /// ones.
-fn can_go_on(token: &Token) -> bool {
+fn is_exportable(token: &Token) -> bool {
     token.kind.is_device() && token.standing != Standing::Suspended
 }
 

@@ -73,10 +73,7 @@ impl Listings {
         let mut errors = FieldErrors::default();
         errors.check_label("name", &view.name, false);
         errors.finish()?;
-        self.submitter
-            .administer(actor, vec![Change::SetView(view)])
-            .await
-            .map(drop)
+        self.submitter.administer(actor, vec![Change::SetView(view)]).await
     }
 
     /// Looks at many users or tokens, on a blocking thread, away from logins.

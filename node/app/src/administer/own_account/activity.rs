@@ -71,10 +71,8 @@ impl OwnAccount {
             since_ms: Some(self.submitter.clock.now_ms().saturating_sub(limits::DISOWNED_MS)),
             ..AuditFilter::default()
         };
-        let (page, state) = (
-            audit.list(newest(filter, 0..u64::MAX, limits::DISOWNED)).await?,
-            self.submitter.state(),
-        );
+        let page = audit.list(newest(filter, 0..u64::MAX, limits::DISOWNED)).await?;
+        let state = self.submitter.state();
         let reports = page.records.iter().filter_map(disowned);
         Ok(reports
             .filter(|report| actor.may_read_logins(&state, report.user).is_ok())

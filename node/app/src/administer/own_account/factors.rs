@@ -1,5 +1,5 @@
-//! Users register, mend, rename and remove their own factors. Beginning and removing one needs a fresh session; all
-//! other rules are the log's ([`Owner`]).
+//! Users add, resynchronise, rename and remove their own tokens. Adding or removing one needs a fresh session. The log
+//! enforces all other rules ([`Owner`]).
 
 use quorate_core::command::{ChangeOwn, NewFactor, Own, Owner};
 use quorate_core::method::{self, Code, Moment};
@@ -7,11 +7,11 @@ use quorate_core::{Asker, Command, Refusal, State, TokenId, TokenKind, otp};
 use zeroize::Zeroizing;
 
 use super::OwnAccount;
+use crate::Session;
 use crate::administer::tokens::lifecycle::off_by_s;
 use crate::administer::tokens::spec::phone_uri;
 use crate::administer::{AdminError, Enrolment, TokenSpec};
 use crate::fields::FieldErrors;
-use crate::{Session, limits};
 
 /// What became of the first code of a factor.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -31,12 +31,8 @@ impl OwnAccount {
     /// # Errors
     /// [`AdminError::NotAllowed`] if it has ended.
     pub fn as_owner<'a>(&self, state: &'a State, session: &Session) -> Result<Owner<'a>, AdminError> {
-        Ok(Owner::of(
-            state,
-            session.actor,
-            self.submitter.node,
-            self.submitter.clock.now_ms(),
-        )?)
+        let now_ms = self.submitter.clock.now_ms();
+        Ok(Owner::of(state, session.actor, self.submitter.node, now_ms)?)
     }
 
     /// Begins a factor. Returns its ID, and the codes if it is a sheet of recovery codes.
@@ -52,7 +48,7 @@ impl OwnAccount {
         require_fresh(session)?;
         self.tokens.complete_token(Some(&session.user), &mut spec);
         let mut errors = FieldErrors::default();
-        spec.check(&mut errors, "");
+        spec.check(&mut errors);
         errors.finish()?;
         let (new, enrolment) = self.tokens.draft_token(session.user.id, Some(&session.user.name), spec);
         let add = Own::Add(NewFactor {
@@ -112,13 +108,11 @@ impl OwnAccount {
     /// [`AdminError`]; [`Refusal::SendLimit`] if a limit of the day is reached.
     pub async fn send_own_code(&self, session: &Session, token: TokenId) -> Result<(), AdminError> {
         self.as_owner(&self.submitter.state(), session)?.awaited(token)?;
-        self.tokens
-            .send_code_for(Asker::Owner(session.actor), token)
-            .await
-            .map(drop)
+        self.tokens.send_code_for(Asker::Owner(session.actor), token).await?;
+        Ok(())
     }
 
-    /// Judges the first code of an awaited token. Nothing is told about one that was sent before the log has counted it.
+    /// Verifies the first code of an awaited token. For a sent code, the log counts the attempt before the user is told.
     ///
     /// # Errors
     /// [`AdminError`].
@@ -183,10 +177,7 @@ impl OwnAccount {
             node: self.submitter.node,
             change,
         });
-        self.submitter
-            .submit(&command, limits::ADMINISTRATION_DEADLINE)
-            .await
-            .map(drop)
+        self.submitter.execute(&command).await
     }
 }
 

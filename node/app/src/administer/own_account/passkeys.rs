@@ -27,13 +27,8 @@ impl OwnAccount {
         require_fresh(session)?;
         let name = checked(name)?;
         let too_late = || AdminError::field("passkey", msg::was_confirmed_too_late(), msg::try_again());
-        let ceremony = Ceremony::open(
-            &self.submitter.state(),
-            &self.submitter.keys,
-            session.client,
-            sealed,
-            Purpose::adding(session),
-        );
+        let (state, purpose) = (self.submitter.state(), Purpose::adding(session));
+        let ceremony = Ceremony::open(&state, &self.submitter.keys, session.client, sealed, purpose);
         let ceremony = ceremony.ok_or_else(too_late)?;
         let (credential, counter) = answer.verify(&ceremony).map_err(|flaw| {
             tracing::info!(?flaw, user = %session.user.name, "a new passkey was refused");

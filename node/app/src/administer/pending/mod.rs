@@ -47,10 +47,7 @@ impl PendingChanges {
             node: self.submitter.node,
             pending,
         });
-        self.submitter
-            .submit(&command, limits::ADMINISTRATION_DEADLINE)
-            .await
-            .map(drop)
+        self.submitter.execute(&command).await
     }
 
     /// Undoes a pending change now, before its time has passed.
@@ -64,10 +61,7 @@ impl PendingChanges {
             node: self.submitter.node,
             pending,
         });
-        self.submitter
-            .submit(&command, limits::ADMINISTRATION_DEADLINE)
-            .await
-            .map(drop)
+        self.submitter.execute(&command).await
     }
 }
 

@@ -24,13 +24,8 @@ fn guests(application: Option<ApplicationId>) -> RuleSettings {
 async fn world() -> (World, RuleId) {
     let world = World::founded();
     let vpn = world.application("vpn", &[Factor::Password]).await;
-    let rule = world
-        .admin
-        .configured
-        .create::<RuleId>(ROOT, guests(Some(vpn)))
-        .await
-        .unwrap()
-        .id;
+    let objects = &world.admin.configured;
+    let rule = objects.create::<RuleId>(ROOT, guests(Some(vpn))).await.unwrap().id;
     (world, rule)
 }
 
@@ -111,9 +106,8 @@ async fn confirmed_changes_stay_and_undone_changes_end_at_once() {
 #[tokio::test]
 async fn a_change_is_undone_even_if_its_author_is_locked_out() {
     let (world, rule) = world().await;
-    let issued = world
-        .admin
-        .access
+    let access = &world.admin.access;
+    let issued = access
         .create_api_token(ROOT, "script".to_owned(), Role::Admin)
         .await
         .unwrap();
@@ -125,12 +119,7 @@ async fn a_change_is_undone_even_if_its_author_is_locked_out() {
     let change = for_a_minute(&world).change(actor, rule, None, guests(None)).await;
     change.unwrap();
     let waiting = world.admin.state().pending().next().unwrap().id;
-    world
-        .admin
-        .access
-        .delete_api_token(ROOT, issued.token.id, None)
-        .await
-        .unwrap();
+    access.delete_api_token(ROOT, issued.token.id, None).await.unwrap();
     let undo = world.admin.pending.take_back_change(actor, waiting).await;
     assert!(matches!(undo, Err(AdminError::NotAllowed)), "{undo:?}");
     world.clock.advance_ms(MINUTE_MS);

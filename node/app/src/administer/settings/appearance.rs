@@ -17,17 +17,13 @@ impl GlobalSettings {
     pub async fn set_appearance(&self, actor: Actor, appearance: Appearance) -> Result<(), AdminError> {
         let mut errors = FieldErrors::default();
         errors.judge(appearance.check());
-        errors.require(
-            appearance
-                .accent
-                .is_none_or(|accent| contrast_with_white(accent) >= limits::ACCENT_CONTRAST),
-            "accent",
-            msg::is_too_light(),
-            msg::choose_darker_colour(),
-        );
+        let contrast = appearance.accent.map(contrast_with_white);
+        if contrast.is_some_and(|contrast| contrast < limits::ACCENT_CONTRAST) {
+            errors.add("accent", msg::is_too_light(), msg::choose_darker_colour());
+        }
         errors.finish()?;
         let change = Change::SetAppearance(SetAppearance { appearance });
-        self.submitter.administer(actor, vec![change]).await.map(drop)
+        self.submitter.administer(actor, vec![change]).await
     }
 }
 

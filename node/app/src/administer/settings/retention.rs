@@ -21,18 +21,12 @@ impl GlobalSettings {
         max_bytes: Option<u64>,
     ) -> Result<Retention, AdminError> {
         let mut errors = FieldErrors::default();
-        errors.require(
-            max_age_ms.is_none_or(|age_ms| age_ms >= core_limits::RETENTION_AGE_MS_MIN),
-            "max_age_ms",
-            msg::is_too_short(),
-            msg::use_at_least_one_day(),
-        );
-        errors.require(
-            max_bytes.is_none_or(|bytes| bytes >= core_limits::RETENTION_BYTES_MIN),
-            "max_bytes",
-            msg::is_too_small(),
-            msg::use_at_least_mib(1),
-        );
+        if max_age_ms.is_some_and(|age_ms| age_ms < core_limits::RETENTION_AGE_MS_MIN) {
+            errors.add("max_age_ms", msg::is_too_short(), msg::use_at_least_one_day());
+        }
+        if max_bytes.is_some_and(|bytes| bytes < core_limits::RETENTION_BYTES_MIN) {
+            errors.add("max_bytes", msg::is_too_small(), msg::use_at_least_mib(1));
+        }
         errors.finish()?;
         let change = Change::SetRetention(SetRetention {
             expected,

@@ -94,7 +94,7 @@ impl GlobalSettings {
             language: text.written.language.into(),
             expected,
         });
-        self.submitter.administer(actor, vec![change]).await.map(drop)
+        self.submitter.administer(actor, vec![change]).await
     }
 
     /// Sets the language for users whose own language has no text.
@@ -111,12 +111,9 @@ impl GlobalSettings {
         let language = errors.check_language("language", typed);
         if let Some(language) = &language {
             let is_written = self.texts().iter().any(|text| *text.written.language == **language);
-            errors.require(
-                is_written,
-                "language",
-                msg::has_no_templates(),
-                msg::add_template_first(),
-            );
+            if !is_written {
+                errors.add("language", msg::has_no_templates(), msg::add_template_first());
+            }
         }
         let language = errors.finish_with(language)?;
         let change = Change::SetDefaultLanguage(SetDefaultLanguage { expected, language });

@@ -2,7 +2,8 @@
 
 use quorate_core::{Channel, Revision};
 
-use crate::administer::{AdminError, NewUser, UserChange};
+use crate::administer::fixtures::{invalid_fields, named};
+use crate::administer::{AdminError, UserChange};
 use crate::ports::WrittenText;
 use crate::testing::{ROOT, World};
 
@@ -15,19 +16,14 @@ fn sms(language: &str, text: &str) -> WrittenText {
     }
 }
 
-fn fields(error: AdminError) -> Vec<String> {
-    match error {
-        AdminError::Invalid(errors) => errors.into_iter().map(|error| error.field).collect(),
-        other => panic!("{other:?}"),
-    }
-}
-
 #[tokio::test]
 async fn custom_texts_replace_built_in_ones_until_they_are_removed() {
     let world = World::founded();
-    let admin = &world.admin;
+    let settings = &world.admin.settings;
+    let set = |expected, language, text| settings.set_text(ROOT, expected, sms(language, text));
+    let remove = |expected, language| settings.remove_text(ROOT, expected, Channel::Sms, language);
     let listed = || {
-        let texts = admin.settings.texts().into_iter();
+        let texts = settings.texts().into_iter();
         texts
             .map(|text| (text.written.language, text.written.text, text.revision.is_some()))
             .collect::<Vec<_>>()
@@ -35,17 +31,9 @@ async fn custom_texts_replace_built_in_ones_until_they_are_removed() {
     let of_program = ("en".to_owned(), "Code {code}".to_owned(), false);
     assert_eq!(listed(), std::slice::from_ref(&of_program));
 
-    let german = admin
-        .settings
-        .set_text(ROOT, None, sms("DE_at", "Ihr Code: {code}"))
-        .await
-        .unwrap();
+    let german = set(None, "DE_at", "Ihr Code: {code}").await.unwrap();
     assert_eq!(german.written.language, "de-at");
-    let english = admin
-        .settings
-        .set_text(ROOT, None, sms("en", "It is {code}"))
-        .await
-        .unwrap();
+    let english = set(None, "en", "It is {code}").await.unwrap();
     assert_eq!(
         listed(),
         [
@@ -53,34 +41,16 @@ async fn custom_texts_replace_built_in_ones_until_they_are_removed() {
             ("en".to_owned(), "It is {code}".to_owned(), true)
         ]
     );
-    let stale = admin
-        .settings
-        .set_text(ROOT, german.revision, sms("en", "{code}"))
-        .await;
+    let stale = set(german.revision, "en", "{code}").await;
     assert!(matches!(stale, Err(AdminError::Conflict)), "{stale:?}");
-    let first = admin
-        .settings
-        .set_text(ROOT, Some(Revision(0)), sms("en", "{code}"))
-        .await;
+    let first = set(Some(Revision(0)), "en", "{code}").await;
     assert!(matches!(first, Err(AdminError::Conflict)), "{first:?}");
 
-    admin
-        .settings
-        .remove_text(ROOT, english.revision, Channel::Sms, "en")
-        .await
-        .unwrap();
-    admin
-        .settings
-        .remove_text(ROOT, None, Channel::Sms, "de-AT")
-        .await
-        .unwrap();
+    remove(english.revision, "en").await.unwrap();
+    remove(None, "de-AT").await.unwrap();
     assert_eq!(listed(), [of_program]);
     for (language, what) in [("en", "built-in"), ("de", "text")] {
-        let none = admin
-            .settings
-            .remove_text(ROOT, None, Channel::Sms, language)
-            .await
-            .unwrap_err();
+        let none = remove(None, language).await.unwrap_err();
         assert!(none.to_string().contains(what), "{none}");
     }
 }
@@ -94,13 +64,13 @@ async fn errors_in_a_text_are_reported_and_nothing_is_set() {
         (sms("German", "no code"), &["language", "text"][..]),
         (sms("de", &long), &["text"]),
     ] {
-        let set = admin.settings.set_text(ROOT, None, text.clone()).await.unwrap_err();
-        assert_eq!(fields(set), wrong);
-        let previewed = admin.settings.preview_text(Channel::Sms, "de", Some(text)).unwrap_err();
-        assert_eq!(fields(previewed), wrong);
+        let set = admin.settings.set_text(ROOT, None, text.clone()).await;
+        assert_eq!(invalid_fields(set), wrong);
+        let previewed = admin.settings.preview_text(Channel::Sms, "de", Some(text));
+        assert_eq!(invalid_fields(previewed), wrong);
     }
-    let none = admin.settings.set_default_language(ROOT, None, "fr").await.unwrap_err();
-    assert_eq!(fields(none), ["language"], "it has no texts");
+    let none = admin.settings.set_default_language(ROOT, None, "fr").await;
+    assert_eq!(invalid_fields(none), ["language"], "it has no texts");
     assert_eq!(admin.state().texts().count(), 0);
 }
 
@@ -124,11 +94,7 @@ async fn a_draft_is_shown_as_if_it_were_set() {
 #[tokio::test]
 async fn a_local_user_has_a_language() {
     let world = World::founded();
-    let new = NewUser {
-        name: "alice".to_owned(),
-        ..NewUser::default()
-    };
-    let (alice, _) = world.admin.users.create_user(ROOT, new).await.unwrap();
+    let (alice, _) = world.admin.users.create_user(ROOT, named("alice")).await.unwrap();
     let change = |language: &str| {
         let change = UserChange {
             language: Some(language.to_owned()),
@@ -137,7 +103,7 @@ async fn a_local_user_has_a_language() {
         world.admin.users.change_user(ROOT, alice.id, None, change)
     };
     assert_eq!(change("pt_BR").await.unwrap().language(), "pt-br");
-    assert_eq!(fields(change("Portuguese").await.unwrap_err()), ["language"]);
+    assert_eq!(invalid_fields(change("Portuguese").await), ["language"]);
     let without = change("").await.unwrap();
     assert_eq!((without.language(), &without.local), ("", &None));
 }

@@ -8,17 +8,20 @@ mod weakening;
 
 use std::sync::Arc;
 
-use quorate_core::{NodeId, Sealed, State};
+use quorate_core::change::SyncPerson;
+use quorate_core::{Directory, NodeId, Sealed, State};
 use quorate_seal::{Aad, Field, KeyRing, NONCE_LEN};
 use zeroize::Zeroizing;
 
 pub use self::lockouts::LockoutPolicy;
 pub use self::referrers::Referrers;
 use self::weakening::Searches;
+pub(super) use self::weakening::can_weaken;
 pub use self::weakening::{is_weakening_watched, watch_weakening};
 use super::AdminError;
 use crate::courier::Courier;
-use crate::ports::{Clock, Deps, Entropy, Replica, random, random_id};
+use crate::person::sync_person;
+use crate::ports::{Clock, Deps, Entropy, Person, Replica, random, random_id};
 
 /// How changes are made. By default they are permanent at once, even if they lock out users.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -86,12 +89,14 @@ impl Submitter {
         self.keys.seal(nonce, Aad { field, record }, plain).into()
     }
 
-    /// Keeps the previous bytes if their content is the same: the audit takes other bytes for a change.
-    pub(super) fn reseal(&self, field: Field, record: u64, previous: &Sealed, plain: &[u8]) -> Sealed {
-        match self.open(field, record, previous) {
-            Ok(kept) if quorate_seal::constant_time_eq(&kept, plain) => previous.clone(),
-            _ => self.seal(field, record, plain),
-        }
+    /// The change that creates or updates the user for a directory's entry, or why the entry cannot be a user.
+    pub(super) fn sync_person(
+        &self,
+        state: &State,
+        directory: &Directory,
+        person: Person,
+    ) -> Result<SyncPerson, String> {
+        sync_person(state, &self.keys, &*self.entropy, directory, person)
     }
 
     pub(super) fn open(&self, field: Field, record: u64, sealed: &Sealed) -> Result<Zeroizing<Vec<u8>>, AdminError> {

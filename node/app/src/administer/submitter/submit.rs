@@ -3,11 +3,12 @@
 use std::time::Duration;
 
 use quorate_core::command::{Administer, TryChange};
-use quorate_core::{Actor, Change, Command, Fingerprint, Outcome, PendingId, Refusal, Revision, limits as core_limits};
+use quorate_core::{Actor, Change, Command, Fingerprint, Outcome, PendingId, Refusal, limits as core_limits};
 use quorate_message::msg;
 use tokio::time::Instant;
 
 use super::Submitter;
+use super::weakening::{is_policy_change, is_weakening_watched};
 use crate::administer::AdminError;
 use crate::administer::error::{not_undoable, unexpected};
 use crate::limits;
@@ -15,20 +16,31 @@ use crate::ports::Proposed;
 use crate::propose::propose_until_known;
 
 impl Submitter {
-    /// Makes these changes as one atomic command and waits until they can be read here. Returns their new revision.
-    pub(crate) async fn administer(&self, actor: Actor, changes: Vec<Change>) -> Result<Revision, AdminError> {
+    /// Makes these changes as one atomic command and waits until they can be read here.
+    pub(crate) async fn administer(&self, actor: Actor, changes: Vec<Change>) -> Result<(), AdminError> {
+        let can_weaken = changes.iter().any(is_policy_change);
+        self.administer_watched(actor, changes, can_weaken).await
+    }
+
+    /// The same, for a caller that knows whether the changes can weaken a way in.
+    pub(crate) async fn administer_watched(
+        &self,
+        actor: Actor,
+        changes: Vec<Change>,
+        can_weaken: bool,
+    ) -> Result<(), AdminError> {
         self.check_lockouts(actor, &changes).await?;
-        let watched = self.watched(&changes);
+        let watched = (can_weaken && is_weakening_watched()).then(|| (self.state(), changes.clone()));
         let command = match self.options.confirm_within_ms {
             None => Command::Administer(self.atomic_command(actor, changes)),
             Some(within_ms) => self.pending_command(actor, changes, within_ms)?,
         };
         match self.submit(&command, limits::ADMINISTRATION_DEADLINE).await {
-            Ok(Outcome::Done { revision }) => {
+            Ok(Outcome::Done { .. }) => {
                 if let Some((before, changes)) = watched {
                     self.report_weakening(before, actor, changes).await;
                 }
-                Ok(revision)
+                Ok(())
             }
             Ok(other) => Err(unexpected(other)),
             Err(AdminError::InUse(_)) => Err(AdminError::InUse(self.referrers(&command))),
@@ -88,6 +100,22 @@ impl Submitter {
             Outcome::Refused(refusal) => Err(refusal.into()),
             other => Err(unexpected(other)),
         }
+    }
+
+    /// Like [`Self::propose_changes`], for callers that stop at a refused change.
+    pub(crate) async fn apply_all(
+        &self,
+        actor: Actor,
+        changes: Vec<Change>,
+        patience: Duration,
+    ) -> Result<(), AdminError> {
+        let refused = self.propose_changes(actor, changes, patience).await?;
+        refused.map_or(Ok(()), |(_, refusal)| Err(refusal.into()))
+    }
+
+    /// Submits a command with the usual deadline, for callers that only need to know whether it succeeded.
+    pub(crate) async fn execute(&self, command: &Command) -> Result<(), AdminError> {
+        self.submit(command, limits::ADMINISTRATION_DEADLINE).await.map(drop)
     }
 
     /// Proposes a command until its outcome is known, then waits until the local state includes it.

@@ -3,7 +3,7 @@
 use std::{cell::Cell, sync::Arc, time::Duration};
 
 use quorate_core::weakest::{Ways, weakened};
-use quorate_core::{Actor, Change, Permission, State};
+use quorate_core::{Actor, Change, ConfiguredAction, ConfiguredKind, Permission, State};
 use tokio::time::timeout;
 
 use super::Submitter;
@@ -49,12 +49,6 @@ impl Submitter {
         Some(found.unwrap_or(unexamined)).filter(|found| *found != Ways::default())
     }
 
-    /// The current state and a copy of the changes, if [`watch_weakening`] has to hear of them.
-    pub(super) fn watched(&self, changes: &[Change]) -> Option<(Arc<State>, Vec<Change>)> {
-        let is_watched = is_weakening_watched() && changes.iter().any(is_checked);
-        is_watched.then(|| (self.state(), changes.to_vec()))
-    }
-
     /// Tells [`watch_weakening`] what these changes, which were made to this state, have weakened.
     pub(super) async fn report_weakening(&self, before: Arc<State>, actor: Actor, changes: Vec<Change>) {
         let found = self.weakened_by(before, actor, changes, limits::WEAKEST_CHANGE_WAIT);
@@ -90,34 +84,26 @@ impl Searches {
     }
 }
 
-/// Whether a change is checked without a preview. Changes to users and tokens are not, because they come in thousands.
-fn is_checked(change: &Change) -> bool {
+/// Whether a change sets a policy, and is therefore checked without a preview. Changes to users and tokens are not,
+/// because they come in thousands.
+pub(super) fn is_policy_change(change: &Change) -> bool {
     matches!(
         change,
-        Change::CreateClient(_)
-            | Change::ChangeClient(_)
-            | Change::EnableClient(_)
-            | Change::ChangeApplication(_)
-            | Change::EnableApplication(_)
-            | Change::SetPolicy(_)
-            | Change::SetRoleRule(_)
-            | Change::SetConsole(_)
-            | Change::CreateRule(_)
-            | Change::ChangeRule(_)
-            | Change::DisableRule(_)
-            | Change::EnableRule(_)
-            | Change::DeleteRule(_)
-            | Change::CreateResetProfile(_)
-            | Change::ChangeResetProfile(_)
-            | Change::EnableResetProfile(_)
-            | Change::CreatePortal(_)
-            | Change::ChangePortal(_)
-            | Change::EnablePortal(_)
-            | Change::ChangeGeoProfile(_)
-            | Change::EnableGeoProfile(_)
-            | Change::ChangeDirectory(_)
-            | Change::EnableDirectory(_)
+        Change::SetPolicy(_) | Change::SetRoleRule(_) | Change::SetConsole(_)
     )
+}
+
+/// Whether a change to a configured object is checked without a preview. A search can take seconds, so the kinds that
+/// are named here skip some changes. All other kinds, including new ones, are always checked.
+pub(crate) fn can_weaken(kind: ConfiguredKind, action: ConfiguredAction) -> bool {
+    use ConfiguredAction::{Configure, Create, Enable};
+    use ConfiguredKind as Kind;
+    match kind {
+        Kind::Client | Kind::Portal | Kind::ResetProfile => matches!(action, Create | Configure | Enable),
+        Kind::Application | Kind::Directory | Kind::GeoProfile => matches!(action, Configure | Enable),
+        Kind::Captcha | Kind::Gateway | Kind::ReplyRule | Kind::SyslogProfile => false,
+        _ => true,
+    }
 }
 
 #[cfg(test)]

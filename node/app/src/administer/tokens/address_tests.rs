@@ -5,10 +5,11 @@ use std::sync::Arc;
 use quorate_core::{Channel, DirectoryId, Policy, TokenKind, User};
 use quorate_message::msg;
 
-use crate::administer::{AdminError, Fate, InvitationRound, SyncOrder, TokenSpec};
+use crate::administer::fixtures::{create_office, synchronised_alice};
+use crate::administer::{AdminError, Fate, InvitationRound, TokenSpec};
 use crate::limits;
 use crate::ports::{Clock, Message, Occasion, Person};
-use crate::testing::{CONNECTION, ROOT, World, directory};
+use crate::testing::{ROOT, World};
 
 const NUMBER: &str = "+491711111111";
 const WAIT_MS: u64 = 60_000;
@@ -22,14 +23,7 @@ async fn office(alice: impl FnOnce(&mut Person)) -> World {
         ..world.admin.state().policy().clone()
     };
     world.admin.settings.set_policy(ROOT, None, policy).await.unwrap();
-    let settings = directory("office", "example.org");
-    world
-        .admin
-        .configured
-        .create_directory(ROOT, settings, CONNECTION)
-        .await
-        .unwrap();
-    world.directories.put("alice", "password", None);
+    create_office(&world, "password").await;
     change(&world, alice).await;
     world
 }
@@ -37,13 +31,7 @@ async fn office(alice: impl FnOnce(&mut Person)) -> World {
 async fn change(world: &World, alice: impl FnOnce(&mut Person)) -> Arc<User> {
     world.directories.change("alice", alice);
     let office = world.admin.configured.find::<DirectoryId>("office").unwrap();
-    world
-        .admin
-        .directories
-        .sync_directory(&office, SyncOrder::default())
-        .await
-        .unwrap();
-    world.admin.users.find_user("alice@example.org").unwrap()
+    synchronised_alice(world, &office).await
 }
 
 fn number(number: &str) -> impl FnOnce(&mut Person) {
@@ -149,14 +137,7 @@ async fn a_user_whose_number_was_removed_is_invited_after_enrolment_is_allowed()
     assert!(
         matches!(refused, Err(AdminError::Invalid(errors)) if errors[0].hint == Some(msg::allow_enrolment_first()))
     );
-    assert!(
-        !world
-            .admin
-            .users
-            .allow_enrolment(ROOT, alice.id, None)
-            .await
-            .unwrap()
-            .had_factor
-    );
+    let allowed = world.admin.users.allow_enrolment(ROOT, alice.id, None).await;
+    assert!(!allowed.unwrap().had_factor);
     assert_eq!(invite(&world, &alice).await, Fate::NoAddress);
 }

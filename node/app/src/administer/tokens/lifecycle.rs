@@ -6,6 +6,7 @@ use quorate_core::change::{
     AssignToken, ChangeToken, DeleteToken, DisableToken, EnableToken, LoseToken, ResyncToken, VerifyToken,
 };
 use quorate_core::command::QueueCode;
+use quorate_core::login::NewCode;
 use quorate_core::method::{self, Code, Moment};
 use quorate_core::{Actor, Asker, Change, Command, Revision, Standing, Token, TokenId, TokenKind, Used, User, UserId};
 use quorate_message::{Message, msg};
@@ -13,7 +14,6 @@ use quorate_seal::Field;
 use zeroize::Zeroizing;
 
 use super::Tokens;
-use super::spec::PlannedToken;
 use crate::administer::{AdminError, Enrolment, TokenSpec};
 use crate::counted::clock_off;
 use crate::fields::FieldErrors;
@@ -33,26 +33,18 @@ impl Tokens {
         let owner = user.map(|user| self.submitter.read_user(user)).transpose()?;
         self.complete_token(owner.as_deref(), &mut spec);
         let mut errors = FieldErrors::default();
-        spec.check(&mut errors, "");
+        spec.check(&mut errors);
         let is_blocked = |owner: &Arc<User>| crate::needs_enrolment_allowed(&self.submitter.state(), owner);
-        errors.require(
-            spec.kind != TokenKind::Registration || !owner.as_ref().is_some_and(is_blocked),
-            "kind",
-            msg::enrolment_blocked(),
-            msg::allow_enrolment_first(),
-        );
+        if spec.kind == TokenKind::Registration && owner.as_ref().is_some_and(is_blocked) {
+            errors.add("kind", msg::enrolment_blocked(), msg::allow_enrolment_first());
+        }
         errors.finish()?;
         let owner = owner.as_ref().map(|owner| &owner.name);
-        let PlannedToken {
-            token,
-            change,
-            enrolment,
-        } = self.plan_token(user.unwrap_or(UserId(0)), owner, spec);
-        let room = user.and_then(|user| self.make_room(user));
-        self.submitter
-            .administer(actor, room.into_iter().chain([change]).collect())
-            .await?;
-        Ok((self.read_token(token)?, enrolment))
+        let (create, enrolment) = self.draft_token(user.unwrap_or(UserId(0)), owner, spec);
+        let (id, room) = (create.id, user.and_then(|user| self.make_room(user)));
+        let changes = room.into_iter().chain([Change::CreateToken(create)]).collect();
+        self.submitter.administer(actor, changes).await?;
+        Ok((self.read_token(id)?, enrolment))
     }
 
     /// Activates a token after its first code was shown.
@@ -72,18 +64,12 @@ impl Tokens {
         match found.standing {
             Standing::Unverified | Standing::Suspended => (),
             Standing::Enabled => {
-                return Err(AdminError::field(
-                    "token",
-                    msg::is_already_verified(),
-                    msg::log_in_with_next_code(),
-                ));
+                let hint = msg::log_in_with_next_code();
+                return Err(AdminError::field("token", msg::is_already_verified(), hint));
             }
             Standing::Disabled | Standing::Lost => {
-                return Err(AdminError::field(
-                    "token",
-                    msg::is_disabled_or_lost(),
-                    msg::enable_token_instead(),
-                ));
+                let hint = msg::enable_token_instead();
+                return Err(AdminError::field("token", msg::is_disabled_or_lost(), hint));
             }
         }
         let state = self.submitter.state();
@@ -95,17 +81,13 @@ impl Tokens {
         };
         let method = method::of_token(&found);
         let code = Code::read(code.as_bytes());
-        let used =
-            method
-                .find(&found, &secret, &code, at)
-                .ok_or_else(|| match off_by_s(&found, &secret, &code, at) {
-                    Some(ahead_s) => AdminError::field(
-                        "code",
-                        msg::phone_clock_is_off(clock_off(ahead_s)),
-                        msg::set_clock_or_resync(),
-                    ),
-                    None => no_code("code", msg::enter_current_code()),
-                })?;
+        let Some(used) = method.find(&found, &secret, &code, at) else {
+            let Some(ahead_s) = off_by_s(&found, &secret, &code, at) else {
+                return Err(no_code("code", msg::enter_current_code()));
+            };
+            let problem = msg::phone_clock_is_off(clock_off(ahead_s));
+            return Err(AdminError::field("code", problem, msg::set_clock_or_resync()));
+        };
         match method.refuse(&found, used, at) {
             None => (),
             Some(_) if found.waits_after_restore() => {
@@ -113,11 +95,8 @@ impl Tokens {
                 return Err(AdminError::field("code", msg::is_not_valid_yet(), hint));
             }
             Some(_) => {
-                return Err(AdminError::field(
-                    "code",
-                    msg::was_used_before(),
-                    msg::enter_next_code(),
-                ));
+                let hint = msg::enter_next_code();
+                return Err(AdminError::field("code", msg::was_used_before(), hint));
             }
         }
         let change = Change::VerifyToken(VerifyToken { token, expected, used });
@@ -139,20 +118,25 @@ impl Tokens {
             return Err(AdminError::field("token", msg::generates_own_codes(), hint));
         };
         let draft = self.submitter.courier.draft(&found, channel)?;
-        let command = Command::QueueCode(QueueCode {
-            request: self.submitter.request(),
-            asker,
-            token,
-            token_revision: found.revision,
-            code: draft.new.id,
-            verifier: draft.new.verifier.clone(),
-            prefix: draft.new.prefix,
-            chosen: false,
-            node: self.submitter.node,
-        });
+        let command = self.queue_code(asker, &found, &draft.new);
         let outcome = self.submitter.submit(&command, limits::ADMINISTRATION_DEADLINE).await?;
         self.submitter.courier.send_if_confirmed(draft, &command, &outcome);
         Ok(found)
+    }
+
+    /// The command that queues a new code or push request for a token.
+    pub(crate) fn queue_code(&self, asker: Asker, token: &Token, new: &NewCode) -> Command {
+        Command::QueueCode(QueueCode {
+            request: self.submitter.request(),
+            asker,
+            token: token.id,
+            token_revision: token.revision,
+            code: new.id,
+            verifier: new.verifier.clone(),
+            prefix: new.prefix,
+            chosen: false,
+            node: self.submitter.node,
+        })
     }
 
     /// Resynchronises a TOTP or HOTP token by two consecutive codes.
@@ -173,7 +157,7 @@ impl Tokens {
         self.change_one_token(actor, token, change).await
     }
 
-    /// What a token has used up that has shown these two codes in a row.
+    /// What a token has used up after it has shown these two consecutive codes.
     pub(crate) fn in_step_by(&self, token: &Token, codes: [&str; 2]) -> Result<Used, AdminError> {
         let secret = self.open_secret(token)?;
         let codes = codes.map(str::as_bytes);
@@ -289,7 +273,7 @@ impl Tokens {
     ) -> Result<(), AdminError> {
         self.read_token(token)?;
         let change = Change::DeleteToken(DeleteToken { token, expected });
-        self.submitter.administer(actor, vec![change]).await.map(drop)
+        self.submitter.administer(actor, vec![change]).await
     }
 
     /// Finds a token by ID (`t-…`).
@@ -302,7 +286,7 @@ impl Tokens {
     }
 
     /// Deletes an expired temporary code if the user has no room for another token: the helpdesk deletes nothing else,
-    /// and would have to turn away whoever forgets the phone often.
+    /// and would have to turn away users who often forget their phone.
     pub(crate) fn make_room(&self, user: UserId) -> Option<Change> {
         let state = self.submitter.state();
         let is_full = state.user(user)?.tokens.len() >= quorate_core::limits::TOKENS_PER_USER;

@@ -3,7 +3,7 @@
 use quorate_core::change::CreateToken;
 use quorate_core::method::{self, SALT_BYTES, STATIC_DIGITS, TEMPORARY_DIGITS};
 use quorate_core::{
-    Change, Channel, Level, OtpAlgorithm, Sealed, TokenId, TokenKind, UserId, UserName, limits as core_limits, otp,
+    Channel, Level, OtpAlgorithm, Sealed, TokenId, TokenKind, UserId, UserName, limits as core_limits, otp,
 };
 use quorate_message::msg;
 use quorate_seal::Field;
@@ -93,48 +93,31 @@ struct Caption {
     account: String,
 }
 
-/// A token that is ready to be proposed.
-pub(crate) struct PlannedToken {
-    pub(crate) token: TokenId,
-    pub(crate) change: Change,
-    pub(crate) enrolment: Enrolment,
-}
-
 impl TokenSpec {
-    pub(crate) fn check(&self, errors: &mut FieldErrors, prefix: &str) {
-        errors.check_label(&format!("{prefix}name"), &self.name, true);
-        self.check_caption(errors, prefix);
-        self.check_kind(errors, prefix);
-        self.check_material(errors, prefix);
-        errors.require(
-            self.counter == 0 || self.kind.is_device(),
-            &format!("{prefix}counter"),
-            msg::is_only_for_devices(),
-            msg::omit_field(),
-        );
+    pub(crate) fn check(&self, errors: &mut FieldErrors) {
+        errors.check_label("name", &self.name, true);
+        self.check_caption(errors);
+        self.check_kind(errors);
+        self.check_material(errors);
+        if self.counter != 0 && !self.kind.is_device() {
+            errors.add("counter", msg::is_only_for_devices(), msg::omit_field());
+        }
         let is_bounded = self.drift.unsigned_abs() <= core_limits::DRIFT_MAX.unsigned_abs();
-        errors.require(
-            self.drift == 0 || is_bounded && matches!(self.kind, TokenKind::Totp { .. }),
-            &format!("{prefix}drift"),
-            msg::drift_not_applicable(),
-            msg::omit_and_resync(),
-        );
-        errors.require(
-            self.valid_from_ms
-                .zip(self.expires_ms)
-                .is_none_or(|(from_ms, end_ms)| from_ms < end_ms),
-            &format!("{prefix}valid_from_ms"),
-            msg::is_not_before_expiry(),
-            msg::use_earlier_time(),
-        );
+        if self.drift != 0 && !(is_bounded && matches!(self.kind, TokenKind::Totp { .. })) {
+            errors.add("drift", msg::drift_not_applicable(), msg::omit_and_resync());
+        }
+        let period = self.valid_from_ms.zip(self.expires_ms);
+        if period.is_some_and(|(from_ms, end_ms)| from_ms >= end_ms) {
+            errors.add("valid_from_ms", msg::is_not_before_expiry(), msg::use_earlier_time());
+        }
     }
 
-    fn check_caption(&self, errors: &mut FieldErrors, prefix: &str) {
+    fn check_caption(&self, errors: &mut FieldErrors) {
         for (field, text) in [("label", &self.label), ("issuer", &self.issuer)] {
             let Some(text) = text else { continue };
-            let field = format!("{prefix}{field}");
+
             if otp::fits_label(text) {
-                errors.check_label(&field, text, false);
+                errors.check_label(field, text, false);
             } else {
                 let hint = msg::use_issuer(core_limits::ISSUER_BYTES);
                 errors.add(field, msg::is_too_long_or_has_colon(), hint);
@@ -142,43 +125,28 @@ impl TokenSpec {
         }
     }
 
-    fn check_kind(&self, errors: &mut FieldErrors, prefix: &str) {
-        errors.require(
-            self.kind != TokenKind::Push || self.verified != Some(true),
-            &format!("{prefix}verified"),
-            msg::is_not_for_phones(),
-            msg::omit_for_phones(),
-        );
+    fn check_kind(&self, errors: &mut FieldErrors) {
+        if self.kind == TokenKind::Push && self.verified == Some(true) {
+            errors.add("verified", msg::is_not_for_phones(), msg::omit_for_phones());
+        }
         let (uses, codes) = (core_limits::TEMPORARY_USES_MAX, core_limits::CODES_PER_SHEET);
         match self.kind {
             TokenKind::Totp { digits, period_s, .. } => {
-                check_digits(errors, prefix, digits);
+                check_digits(errors, digits);
                 let periods = core_limits::TOTP_PERIOD_S;
-                errors.require(
-                    periods.contains(&period_s),
-                    &format!("{prefix}period_s"),
-                    msg::is_out_of_range(),
-                    msg::use_range_seconds(periods.start(), periods.end()),
-                );
+                let hint = msg::use_range_seconds(periods.start(), periods.end());
+                errors.require(periods.contains(&period_s), "period_s", msg::is_out_of_range(), hint);
             }
-            TokenKind::Hotp { digits, .. } => check_digits(errors, prefix, digits),
-            TokenKind::Recovery { codes: count } => errors.require(
-                (1..=codes).contains(&count),
-                &format!("{prefix}count"),
-                msg::is_out_of_range(),
-                msg::use_range_codes(1, codes),
-            ),
-            TokenKind::Temporary { uses: count, .. } => errors.require(
-                (1..=uses).contains(&count),
-                &format!("{prefix}uses"),
-                msg::is_out_of_range(),
-                msg::use_range(1, uses),
-            ),
-            TokenKind::Passkey => errors.add(
-                format!("{prefix}kind"),
-                msg::passkey_only_by_owner(),
-                msg::owner_adds_passkey(),
-            ),
+            TokenKind::Hotp { digits, .. } => check_digits(errors, digits),
+            TokenKind::Recovery { codes: count } => {
+                let hint = msg::use_range_codes(1, codes);
+                errors.require((1..=codes).contains(&count), "count", msg::is_out_of_range(), hint);
+            }
+            TokenKind::Temporary { uses: count, .. } => {
+                let hint = msg::use_range(1, uses);
+                errors.require((1..=uses).contains(&count), "uses", msg::is_out_of_range(), hint);
+            }
+            TokenKind::Passkey => errors.add("kind", msg::passkey_only_by_owner(), msg::owner_adds_passkey()),
             TokenKind::Yubikey { .. }
             | TokenKind::Static
             | TokenKind::Sent { .. }
@@ -187,62 +155,33 @@ impl TokenSpec {
         }
     }
 
-    fn check_material(&self, errors: &mut FieldErrors, prefix: &str) {
+    fn check_material(&self, errors: &mut FieldErrors) {
         match (&self.material, self.kind) {
-            (material, TokenKind::Sent { channel }) => check_address(errors, prefix, material, channel),
+            (material, TokenKind::Sent { channel }) => check_address(errors, material, channel),
             (Material::Drawn, _) => (),
             (Material::Seed(seed), TokenKind::Totp { .. } | TokenKind::Hotp { .. }) => {
                 let bounds = limits::SEED_BYTES;
-                errors.require(
-                    bounds.contains(&seed.len()),
-                    &format!("{prefix}seed"),
-                    msg::has_wrong_length(),
-                    msg::use_range_bytes(bounds.start(), bounds.end()),
-                );
+                let hint = msg::use_range_bytes(bounds.start(), bounds.end());
+                errors.require(bounds.contains(&seed.len()), "seed", msg::has_wrong_length(), hint);
             }
             (Material::Yubikey { key, private_id }, TokenKind::Yubikey { .. }) => {
-                errors.require(
-                    key.len() == limits::YUBIKEY_KEY_BYTES,
-                    &format!("{prefix}aes_key"),
-                    msg::has_wrong_length(),
-                    msg::use_hexadecimal_digits(32),
-                );
-                errors.require(
-                    private_id.len() == limits::YUBIKEY_PRIVATE_ID_BYTES,
-                    &format!("{prefix}private_id"),
-                    msg::has_wrong_length(),
-                    msg::use_hexadecimal_digits(12),
-                );
+                if key.len() != limits::YUBIKEY_KEY_BYTES {
+                    errors.add("aes_key", msg::has_wrong_length(), msg::use_hexadecimal_digits(32));
+                }
+                if private_id.len() != limits::YUBIKEY_PRIVATE_ID_BYTES {
+                    errors.add("private_id", msg::has_wrong_length(), msg::use_hexadecimal_digits(12));
+                }
             }
             (Material::Code(code), TokenKind::Static | TokenKind::Temporary { .. }) => {
                 let digits = code_digits(self.kind);
-                errors.require(
-                    code.len() == digits && code.bytes().all(|byte| byte.is_ascii_digit()),
-                    &format!("{prefix}code"),
-                    msg::has_invalid_format(),
-                    msg::use_digits(digits),
-                );
+                if code.len() != digits || !code.bytes().all(|byte| byte.is_ascii_digit()) {
+                    errors.add("code", msg::has_invalid_format(), msg::use_digits(digits));
+                }
             }
-            (Material::Address(_), _) => {
-                errors.add(
-                    format!("{prefix}address"),
-                    msg::is_only_for_sent_codes(),
-                    msg::omit_field(),
-                );
-            }
-            (Material::Seed(_), _) => errors.add(format!("{prefix}seed"), msg::is_only_for_oath(), msg::omit_field()),
-            (Material::Yubikey { .. }, _) => errors.add(
-                format!("{prefix}aes_key"),
-                msg::is_only_for_yubikeys(),
-                msg::omit_field(),
-            ),
-            (Material::Code(_), _) => {
-                errors.add(
-                    format!("{prefix}code"),
-                    msg::is_only_for_fixed_codes(),
-                    msg::omit_field(),
-                );
-            }
+            (Material::Address(_), _) => errors.add("address", msg::is_only_for_sent_codes(), msg::omit_field()),
+            (Material::Seed(_), _) => errors.add("seed", msg::is_only_for_oath(), msg::omit_field()),
+            (Material::Yubikey { .. }, _) => errors.add("aes_key", msg::is_only_for_yubikeys(), msg::omit_field()),
+            (Material::Code(_), _) => errors.add("code", msg::is_only_for_fixed_codes(), msg::omit_field()),
         }
     }
 
@@ -260,16 +199,6 @@ impl TokenSpec {
 
 impl Tokens {
     /// Generates the random parts of a token and seals its secret.
-    pub(crate) fn plan_token(&self, user: UserId, owner: Option<&UserName>, spec: TokenSpec) -> PlannedToken {
-        let (create, enrolment) = self.draft_token(user, owner, spec);
-        PlannedToken {
-            token: create.id,
-            change: Change::CreateToken(create),
-            enrolment,
-        }
-    }
-
-    /// The same, for a change that contains the new token.
     pub(crate) fn draft_token(
         &self,
         user: UserId,
@@ -404,22 +333,16 @@ const PHONE_ENROLMENT_MS: u64 = limits::PHONE_ENROLMENT_LIFETIME.as_secs() * 1_0
 /// See [`limits::REGISTRATION_LIFETIME`].
 pub(crate) const REGISTRATION_MS: u64 = limits::REGISTRATION_LIFETIME.as_secs() * 1_000;
 
-fn check_digits(errors: &mut FieldErrors, prefix: &str, digits: u8) {
-    errors.require(
-        core_limits::CODE_DIGITS.contains(&digits),
-        &format!("{prefix}digits"),
-        msg::is_out_of_range(),
-        msg::use_code_digits(),
-    );
+fn check_digits(errors: &mut FieldErrors, digits: u8) {
+    if !core_limits::CODE_DIGITS.contains(&digits) {
+        errors.add("digits", msg::is_out_of_range(), msg::use_code_digits());
+    }
 }
 
-fn check_address(errors: &mut FieldErrors, prefix: &str, material: &Material, channel: Channel) {
-    errors.require(
-        address_of(material, channel).is_some(),
-        &format!("{prefix}address"),
-        msg::is_missing_or_malformed(),
-        address::form(channel),
-    );
+fn check_address(errors: &mut FieldErrors, material: &Material, channel: Channel) {
+    if address_of(material, channel).is_none() {
+        errors.add("address", msg::is_missing_or_malformed(), address::form(channel));
+    }
 }
 
 fn address_of(material: &Material, channel: Channel) -> Option<String> {

@@ -4,18 +4,21 @@
 use data_encoding::BASE32_NOPAD;
 use quorate_core::{OtpAlgorithm, Standing, otp};
 
+use crate::administer::fixtures::named;
 use crate::administer::*;
 use crate::ports::Clock;
 use crate::testing::{ROOT, World};
 
+fn alice() -> NewUser {
+    NewUser {
+        token: Some(TokenSpec::default()),
+        ..named("alice")
+    }
+}
+
 /// A user's new token, and its seed.
 async fn phone(world: &World) -> (quorate_core::TokenId, Vec<u8>) {
-    let new = NewUser {
-        name: "alice".to_owned(),
-        token: Some(TokenSpec::default()),
-        ..NewUser::default()
-    };
-    let (user, enrolment) = world.admin.users.create_user(ROOT, new).await.unwrap();
+    let (user, enrolment) = world.admin.users.create_user(ROOT, alice()).await.unwrap();
     let seed = enrolment.unwrap().seed_base32.unwrap();
     (user.tokens[0], BASE32_NOPAD.decode(seed.as_bytes()).unwrap())
 }
@@ -33,22 +36,12 @@ async fn a_phone_whose_clock_is_off_is_named_and_two_codes_in_a_row_correct_it()
     world.raise_level();
     let (phone, seed) = phone(&world).await;
     let late = code(&world, &seed, -14);
-    let error = world
-        .admin
-        .tokens
-        .verify_token(ROOT, phone, None, &late)
-        .await
-        .unwrap_err();
-    let said = error.to_string();
+    let verify = async |code: &str| world.admin.tokens.verify_token(ROOT, phone, None, code).await;
+    let said = verify(&late).await.unwrap_err().to_string();
     assert!(said.contains("the phone's clock is 7 minutes behind"), "{said}");
     assert!(said.contains("quorate token resync"), "{said}");
     let far = code(&world, &seed, -121);
-    let error = world
-        .admin
-        .tokens
-        .verify_token(ROOT, phone, None, &far)
-        .await
-        .unwrap_err();
+    let error = verify(&far).await.unwrap_err();
     assert!(!error.to_string().contains("clock"), "{error}");
 
     // An hour is as far as it goes, in both directions.
@@ -58,12 +51,7 @@ async fn a_phone_whose_clock_is_off_is_named_and_two_codes_in_a_row_correct_it()
         let synced = world.admin.tokens.resync_token(ROOT, phone, None, codes).await.unwrap();
         assert_eq!(synced.standing, Standing::Enabled, "two codes verify the token as well");
     }
-    let again = world
-        .admin
-        .tokens
-        .verify_token(ROOT, phone, None, &late)
-        .await
-        .unwrap_err();
+    let again = verify(&late).await.unwrap_err();
     assert!(again.to_string().contains("is already verified"), "{again}");
 }
 
@@ -71,19 +59,7 @@ async fn a_phone_whose_clock_is_off_is_named_and_two_codes_in_a_row_correct_it()
 async fn an_apps_entry_is_named_after_its_token_and_the_organisation() {
     let world = World::founded();
     let uri = |enrolment: Enrolment| enrolment.otpauth_uri.unwrap().to_string();
-    let (user, first) = world
-        .admin
-        .users
-        .create_user(
-            ROOT,
-            NewUser {
-                name: "alice".to_owned(),
-                token: Some(TokenSpec::default()),
-                ..NewUser::default()
-            },
-        )
-        .await
-        .unwrap();
+    let (user, first) = world.admin.users.create_user(ROOT, alice()).await.unwrap();
     let first = uri(first.unwrap());
     assert!(first.starts_with("otpauth://totp/Quorate:alice?"), "{first}");
 
@@ -92,12 +68,8 @@ async fn an_apps_entry_is_named_after_its_token_and_the_organisation() {
         issuer: Some("Example Bank".into()),
         ..world.admin.state().policy().clone()
     };
-    world
-        .admin
-        .settings
-        .set_policy(ROOT, None, policy.clone())
-        .await
-        .unwrap();
+    let settings = &world.admin.settings;
+    settings.set_policy(ROOT, None, policy.clone()).await.unwrap();
     let spec = TokenSpec {
         name: "desk".to_owned(),
         kind: quorate_core::TokenKind::Hotp {
@@ -107,12 +79,8 @@ async fn an_apps_entry_is_named_after_its_token_and_the_organisation() {
         counter: 1_200,
         ..TokenSpec::default()
     };
-    let (token, second) = world
-        .admin
-        .tokens
-        .create_token(ROOT, Some(user.id), spec)
-        .await
-        .unwrap();
+    let tokens = &world.admin.tokens;
+    let (token, second) = tokens.create_token(ROOT, Some(user.id), spec).await.unwrap();
     let (second, id) = (uri(second), token.id.to_string());
     let account = format!(
         "otpauth://hotp/Example%20Bank:alice%20%28desk%20{}%29?",
@@ -126,10 +94,7 @@ async fn an_apps_entry_is_named_after_its_token_and_the_organisation() {
             issuer: Some(issuer.into()),
             ..policy.clone()
         };
-        assert!(
-            world.admin.settings.set_policy(ROOT, None, policy).await.is_err(),
-            "{issuer}"
-        );
+        assert!(settings.set_policy(ROOT, None, policy).await.is_err(), "{issuer}");
     }
 }
 

@@ -14,7 +14,6 @@ use zeroize::Zeroizing;
 
 use super::Users;
 use super::local_attributes::LocalAttributes;
-use crate::administer::tokens::spec::PlannedToken;
 use crate::administer::{AccessChange, AdminError, Enrolment, TokenSpec};
 use crate::fields::FieldErrors;
 use crate::hash_queue::HashLane;
@@ -79,22 +78,22 @@ impl Users {
                 let nobody = UserName::new("", "");
                 self.check_password(&mut errors, "password", name.as_ref().unwrap_or(&nobody), password);
             }
-            None => errors.require(
-                !new.must_change_password,
-                "must_change_password",
-                msg::requires_password(),
-                msg::set_password_or_omit(),
-            ),
+            None => {
+                let (problem, hint) = (msg::requires_password(), msg::set_password_or_omit());
+                errors.require(!new.must_change_password, "must_change_password", problem, hint);
+            }
         }
         if let Some(token) = &mut new.token {
             self.tokens.complete_token(None, token);
-            token.check(&mut errors, "token.");
+            let mut of_token = FieldErrors::default();
+            token.check(&mut of_token);
+            errors.extend_under("token.", of_token.finish().err().unwrap_or_default());
         }
         let name = errors.finish_with(name)?;
 
         let id = UserId(self.submitter.random_id());
         let password = self.seal_password(id, new.password.as_ref()).await?;
-        let token = new.token.map(|spec| self.tokens.plan_token(id, Some(&name), spec));
+        let token = new.token.map(|spec| self.tokens.draft_token(id, Some(&name), spec));
         let mut changes = vec![Change::CreateUser(CreateUser {
             id,
             name,
@@ -106,8 +105,8 @@ impl Users {
         if new.access != AccessChange::default() {
             changes.push(new.access.of(id, None));
         }
-        let enrolment = token.map(|PlannedToken { change, enrolment, .. }| {
-            changes.push(change);
+        let enrolment = token.map(|(create, enrolment)| {
+            changes.push(Change::CreateToken(create));
             enrolment
         });
         self.submitter.administer(actor, changes).await?;
@@ -136,28 +135,17 @@ impl Users {
             .display_name
             .map_or_else(|| former.display_name.clone(), Into::into);
         errors.check_label("display_name", &display_name, true);
-        if change.must_change_password == Some(true) {
-            let why = msg::set_local_password_first();
-            errors.require(
-                former.password.is_some(),
-                "must_change_password",
-                msg::requires_local_password(),
-                why,
-            );
+        if change.must_change_password == Some(true) && former.password.is_none() {
+            let hint = msg::set_local_password_first();
+            errors.add("must_change_password", msg::requires_local_password(), hint);
         }
         let is_renamed = change.name.is_some() || *display_name != *former.display_name;
         let manager = change.manager.map(|typed| {
-            let found = self
-                .find_user(&typed)
-                .ok()
-                .map(|manager| manager.id)
-                .filter(|id| *id != user);
-            errors.require(
-                found.is_some() || typed.is_empty(),
-                "manager",
-                msg::is_not_another_user(),
-                msg::enter_manager(),
-            );
+            let found = self.find_user(&typed).ok().map(|manager| manager.id);
+            let found = found.filter(|id| *id != user);
+            if found.is_none() && !typed.is_empty() {
+                errors.add("manager", msg::is_not_another_user(), msg::enter_manager());
+            }
             found
         });
         let local = LocalAttributes {
@@ -302,7 +290,7 @@ impl Users {
     pub async fn delete_user(&self, actor: Actor, user: UserId, expected: Option<Revision>) -> Result<(), AdminError> {
         self.submitter.read_user(user)?;
         let change = Change::DeleteUser(DeleteUser { user, expected });
-        self.submitter.administer(actor, vec![change]).await.map(drop)
+        self.submitter.administer(actor, vec![change]).await
     }
 
     /// As [`Self::find_user`], but also by a user principal name or email address. For reading only.
@@ -402,10 +390,8 @@ impl Users {
     pub(super) async fn hash_password(&self, password: &[u8]) -> Result<Zeroizing<Vec<u8>>, AdminError> {
         let deadline = Instant::now() + limits::ADMINISTRATION_DEADLINE;
         let password = in_normal_form(password);
-        let verifier = self
-            .hashes
-            .compute(HashLane::ADMINISTRATION, password, self.submitter.random(), deadline)
-            .await?;
+        let (lane, salt) = (HashLane::ADMINISTRATION, self.submitter.random());
+        let verifier = self.hashes.compute(lane, password, salt, deadline).await?;
         Ok(verifier.encode())
     }
 }

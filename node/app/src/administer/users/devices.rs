@@ -13,12 +13,10 @@ impl Users {
     /// # Errors
     /// [`AdminError`].
     pub async fn revoke_device(&self, actor: Actor, device: DeviceId) -> Result<(), AdminError> {
-        self.submitter
-            .state()
-            .device(device)
-            .ok_or(AdminError::NotFound { what: "device" })?;
+        let state = self.submitter.state();
+        state.device(device).ok_or(AdminError::NotFound { what: "device" })?;
         let change = Change::RevokeDevice(RevokeDevice { device });
-        self.submitter.administer(actor, vec![change]).await.map(drop)
+        self.submitter.administer(actor, vec![change]).await
     }
 
     /// Revokes all trusted devices of a user.
@@ -33,6 +31,6 @@ impl Users {
     ) -> Result<(), AdminError> {
         self.submitter.read_user(user)?;
         let change = Change::RevokeDevices(RevokeDevices { user, expected });
-        self.submitter.administer(actor, vec![change]).await.map(drop)
+        self.submitter.administer(actor, vec![change]).await
     }
 }

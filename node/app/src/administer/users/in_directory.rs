@@ -21,7 +21,7 @@ use crate::administer::{AdminError, LockoutPolicy};
 use crate::fields::FieldErrors;
 use crate::limits;
 use crate::passwords::{add_broken, unusable};
-use crate::person::sync_person;
+
 use crate::ports::{Allowed, ChosenBy, Contact, DirectoryRefused, NotChanged, Person};
 
 impl Users {
@@ -38,12 +38,8 @@ impl Users {
         let password = password.ok_or(AdminError::OfDirectory)?;
         let mut errors = FieldErrors::default();
         add_broken(&mut errors, "password", &unusable(&password));
-        errors.require(
-            !must_change,
-            "must_change_password",
-            msg::is_not_for_directory_users(),
-            msg::require_change_in_directory(),
-        );
+        let (problem, hint) = (msg::is_not_for_directory_users(), msg::require_change_in_directory());
+        errors.require(!must_change, "must_change_password", problem, hint);
         errors.finish()?;
         let what = AskedOfDirectory::Password;
         let deadline = Instant::now() + limits::DIRECTORY_CHANGE_DEADLINE;
@@ -142,10 +138,8 @@ impl Users {
     /// Permission was granted for this user, but the directory may have given the name to someone else since.
     async fn check_identity(&self, directory: &Directory, user: &User, deadline: Instant) -> Result<(), AdminError> {
         let person = self.person(directory, user, deadline).await?;
-        let is_same = user
-            .origin
-            .as_ref()
-            .is_some_and(|origin| *origin.unique_id == *person.unique_id);
+        let origin = user.origin.as_ref();
+        let is_same = origin.is_some_and(|origin| *origin.unique_id == *person.unique_id);
         match is_same && user.is_active() {
             true => Ok(()),
             false => Err(AdminError::DirectoryRefuses(
@@ -166,26 +160,10 @@ impl Users {
 
     async fn sync_one(&self, directory: &Directory, user: &User, deadline: Instant) -> Result<(), AdminError> {
         let person = self.person(directory, user, deadline).await?;
-        let sync = sync_person(
-            &self.submitter.replica.state(),
-            &self.submitter.keys,
-            &*self.submitter.entropy,
-            directory,
-            person,
-        );
-        let sync = sync.map_err(AdminError::DirectoryRefuses)?;
-        let refused = self
-            .submitter
-            .propose_changes(
-                Actor::Directory { id: directory.id },
-                vec![Change::SyncPerson(sync)],
-                limits::ADMINISTRATION_DEADLINE,
-            )
-            .await?;
-        match refused {
-            None => Ok(()),
-            Some((_, refusal)) => Err(refusal.into()),
-        }
+        let sync = self.submitter.sync_person(&self.submitter.state(), directory, person);
+        let changes = vec![Change::SyncPerson(sync.map_err(AdminError::DirectoryRefuses)?)];
+        let (actor, patience) = (Actor::Directory { id: directory.id }, limits::ADMINISTRATION_DEADLINE);
+        self.submitter.apply_all(actor, changes, patience).await
     }
 
     /// The directory of a user, if it is enabled and its settings allow this kind of change.
@@ -217,7 +195,7 @@ impl Users {
             what,
             stage: AskStage::Ordered,
         });
-        self.submitter.administer(actor, vec![change]).await.map(drop)
+        self.submitter.administer(actor, vec![change]).await
     }
 
     /// Records the result of a request. Without this record, the audit shows a request with an unknown result.

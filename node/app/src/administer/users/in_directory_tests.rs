@@ -4,42 +4,21 @@ use std::net::IpAddr;
 use std::sync::Arc;
 
 use quorate_core::audit::{AuditRecord, Entry};
-use quorate_core::{Directory, Failure, User};
-use zeroize::Zeroizing;
+use quorate_core::{Failure, User};
 
-use crate::administer::{AdminError, OwnPasswordChange, SyncOrder, UserChange};
-use crate::ports::{Allowed, Contact};
-use crate::testing::{CONNECTION, ROOT, World, directory};
+use crate::administer::fixtures::{create_office, invalid_fields, named, synchronised_alice};
+use crate::administer::{AdminError, OwnPasswordChange, UserChange};
+use crate::ports::Contact;
+use crate::testing::{ROOT, World, secret};
 
 const SOURCE: IpAddr = IpAddr::V4(std::net::Ipv4Addr::new(198, 51, 100, 7));
 
-fn secret(text: &str) -> Zeroizing<String> {
-    Zeroizing::new(text.to_owned())
-}
-
 /// A cluster with a directory that has the user alice with the password "former".
-async fn office() -> (World, Arc<Directory>, Arc<User>) {
+async fn office() -> (World, Arc<User>) {
     let world = World::founded();
-    let settings = directory("office", "example.org");
-    let directory = world
-        .admin
-        .configured
-        .create_directory(ROOT, settings, CONNECTION)
-        .await
-        .unwrap();
-    world.directories.put("alice", "former", None);
-    world
-        .admin
-        .directories
-        .sync_directory(&directory, SyncOrder::default())
-        .await
-        .unwrap();
-    let alice = world.admin.users.find_user("alice@example.org").unwrap();
-    (world, directory, alice)
-}
-
-fn allow(world: &World, allowed: Allowed) {
-    *world.directories.allowed.lock() = allowed;
+    let office = create_office(&world, "former").await;
+    let alice = synchronised_alice(&world, &office).await;
+    (world, alice)
 }
 
 /// The audit labels of changes to users, from a given record on.
@@ -58,31 +37,31 @@ fn now(world: &World) -> u64 {
     world.replica.leader().audit().next_seq()
 }
 
+async fn change_own(world: &World, old: &str, new: &str) -> Result<Arc<User>, AdminError> {
+    let change = OwnPasswordChange {
+        name: "alice@example.org".to_owned(),
+        old: secret(old),
+        new: secret(new),
+        source: SOURCE,
+    };
+    world.admin.users.change_own_password(change).await
+}
+
 async fn reset(world: &World, alice: &User, password: &str) -> Result<Arc<User>, AdminError> {
     let password = Some(secret(password));
-    world
-        .admin
-        .users
-        .set_password(ROOT, alice.id, None, password, false)
-        .await
+    let users = &world.admin.users;
+    users.set_password(ROOT, alice.id, None, password, false).await
 }
 
 #[tokio::test]
 async fn an_administrator_sets_a_password_in_the_directory_if_its_settings_allow_it() {
-    let (world, _, alice) = office().await;
+    let (world, alice) = office().await;
     let begun = now(&world);
     let refused = reset(&world, &alice, "brand new").await;
     assert!(matches!(refused, Err(AdminError::OfDirectory)), "{refused:?}");
     assert!(written(&world, begun).is_empty(), "the directory was not asked");
 
-    let reset_passwords = true;
-    allow(
-        &world,
-        Allowed {
-            reset_passwords,
-            ..Allowed::default()
-        },
-    );
+    world.directories.allowed.lock().reset_passwords = true;
     let after = reset(&world, &alice, "brand new").await.unwrap();
     assert_eq!(world.directories.password_of("alice"), "brand new");
     assert!(after.password.is_none(), "the password is not stored here");
@@ -97,10 +76,7 @@ async fn an_administrator_sets_a_password_in_the_directory_if_its_settings_allow
 
     let begun = now(&world);
     let short = reset(&world, &alice, "ab").await;
-    assert!(
-        matches!(&short, Err(AdminError::Invalid(errors)) if errors[0].field == "password"),
-        "{short:?}"
-    );
+    assert_eq!(invalid_fields(short)[0], "password");
     let lost = reset(&world, &alice, "lost").await;
     assert!(matches!(lost, Err(AdminError::Unknown)), "{lost:?}");
     *world.directories.is_down.lock() = true;
@@ -124,25 +100,11 @@ async fn an_administrator_sets_a_password_in_the_directory_if_its_settings_allow
 
 #[tokio::test]
 async fn a_directory_user_changes_the_own_password_and_is_delayed_after_wrong_ones() {
-    let (world, _, alice) = office().await;
-    let change = |old: &str, new: &str| {
-        world.admin.users.change_own_password(OwnPasswordChange {
-            name: "alice@example.org".to_owned(),
-            old: secret(old),
-            new: secret(new),
-            source: SOURCE,
-        })
-    };
+    let (world, alice) = office().await;
+    let change = |old, new| change_own(&world, old, new);
     let refused = change("former", "brand new").await;
     assert!(matches!(refused, Err(AdminError::OfDirectory)), "{refused:?}");
-    let change_passwords = true;
-    allow(
-        &world,
-        Allowed {
-            change_passwords,
-            ..Allowed::default()
-        },
-    );
+    world.directories.allowed.lock().change_passwords = true;
     // An expired password can be changed as well.
     world.directories.put("alice", "former", Some(Failure::PasswordExpired));
     let begun = now(&world);
@@ -182,23 +144,9 @@ async fn a_directory_user_changes_the_own_password_and_is_delayed_after_wrong_on
 /// The audit shows what the directory was asked for, and the result as far as it is known.
 #[tokio::test]
 async fn an_own_password_change_is_concluded_whatever_the_directory_answers() {
-    let (world, _, alice) = office().await;
-    let change_passwords = true;
-    allow(
-        &world,
-        Allowed {
-            change_passwords,
-            ..Allowed::default()
-        },
-    );
-    let change = |new: &str| {
-        world.admin.users.change_own_password(OwnPasswordChange {
-            name: "alice@example.org".to_owned(),
-            old: secret("former"),
-            new: secret(new),
-            source: SOURCE,
-        })
-    };
+    let (world, alice) = office().await;
+    world.directories.allowed.lock().change_passwords = true;
+    let change = |new| change_own(&world, "former", new);
     let begun = now(&world);
     let lost = change("lost").await;
     assert!(matches!(lost, Err(AdminError::Unknown)), "{lost:?}");
@@ -208,10 +156,7 @@ async fn an_own_password_change_is_concluded_whatever_the_directory_answers() {
         "the password may have been changed"
     );
     let short = change("ab").await;
-    assert!(
-        matches!(&short, Err(AdminError::Invalid(errors)) if errors[0].field == "new_password"),
-        "{short:?}"
-    );
+    assert_eq!(invalid_fields(short)[0], "new_password");
     *world.directories.is_down.lock() = true;
     let down = change("brand new").await;
     assert!(matches!(down, Err(AdminError::Directory(_))), "{down:?}");
@@ -231,7 +176,7 @@ async fn an_own_password_change_is_concluded_whatever_the_directory_answers() {
 
 #[tokio::test]
 async fn contact_details_are_written_to_the_directory_and_synchronised_from_it() {
-    let (world, _, alice) = office().await;
+    let (world, alice) = office().await;
     let contact = |mobile: Option<&str>, mail: Option<&str>| UserChange {
         contact: Contact {
             mobile: mobile.map(str::to_owned),
@@ -239,24 +184,15 @@ async fn contact_details_are_written_to_the_directory_and_synchronised_from_it()
         },
         ..UserChange::default()
     };
-    let admin = &world.admin;
-    let refused = admin
-        .users
+    let users = &world.admin.users;
+    let refused = users
         .change_user(ROOT, alice.id, None, contact(Some("+491711111111"), None))
         .await;
     assert!(matches!(refused, Err(AdminError::OfDirectory)), "{refused:?}");
-    let write_contacts = true;
-    allow(
-        &world,
-        Allowed {
-            write_contacts,
-            ..Allowed::default()
-        },
-    );
+    world.directories.allowed.lock().write_contacts = true;
     let begun = now(&world);
     let change = contact(Some("+491711111111"), Some("alice@example.org"));
-    let after = admin
-        .users
+    let after = users
         .change_user(ROOT, alice.id, Some(alice.revision), change)
         .await
         .unwrap();
@@ -266,16 +202,14 @@ async fn contact_details_are_written_to_the_directory_and_synchronised_from_it()
         written(&world, begun),
         ["order_directory_contact", "directory_contact_written", "sync_person"]
     );
-    let after = admin
-        .users
+    let after = users
         .change_user(ROOT, alice.id, None, contact(Some(""), None))
         .await
         .unwrap();
     let origin = after.origin.as_ref().unwrap();
     assert_eq!((&*origin.mobile, &*origin.mail), ("", "alice@example.org"));
 
-    let stale = admin
-        .users
+    let stale = users
         .change_user(ROOT, alice.id, Some(alice.revision), contact(None, Some("x@y")))
         .await;
     assert!(matches!(stale, Err(AdminError::Conflict)), "{stale:?}");
@@ -285,17 +219,9 @@ async fn contact_details_are_written_to_the_directory_and_synchronised_from_it()
         "a stale request is not forwarded to the directory"
     );
 
-    let local = crate::administer::NewUser {
-        name: "carol".to_owned(),
-        ..Default::default()
-    };
-    let (carol, _) = admin.users.create_user(ROOT, local).await.unwrap();
-    let nothing = admin
-        .users
+    let (carol, _) = users.create_user(ROOT, named("carol")).await.unwrap();
+    let nothing = users
         .change_user(ROOT, carol.id, None, contact(Some("+491711111111"), None))
         .await;
-    assert!(
-        matches!(&nothing, Err(AdminError::Invalid(errors)) if errors[0].field == "mobile"),
-        "{nothing:?}"
-    );
+    assert_eq!(invalid_fields(nothing)[0], "mobile");
 }

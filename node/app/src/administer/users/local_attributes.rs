@@ -30,13 +30,10 @@ impl LocalAttributes {
             None => kept.language,
             Some(typed) => {
                 let of_directory = former.origin.as_ref().is_some_and(|origin| !origin.language.is_empty());
-                let hint = msg::change_language_in_directory();
-                errors.require(
-                    !of_directory || typed.is_empty(),
-                    "language",
-                    msg::is_managed_by_directory(),
-                    hint,
-                );
+                if of_directory && !typed.is_empty() {
+                    let hint = msg::change_language_in_directory();
+                    errors.add("language", msg::is_managed_by_directory(), hint);
+                }
                 check_own_language(errors, &typed)
             }
         };

@@ -112,10 +112,7 @@ impl Users {
             node: self.submitter.node,
             what,
         });
-        self.submitter
-            .submit(&command, limits::ADMINISTRATION_DEADLINE)
-            .await
-            .map(drop)
+        self.submitter.execute(&command).await
     }
 }
 

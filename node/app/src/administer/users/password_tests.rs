@@ -7,6 +7,7 @@ use quorate_core::change::SetPassword;
 use quorate_core::command::Administer;
 use quorate_core::{Change, Command, Fingerprint, PasswordRules, Policy, UserId};
 
+use crate::administer::fixtures::{invalid_fields, named};
 use crate::administer::*;
 use crate::ports::Clock;
 use crate::testing::{ROOT, World, secret};
@@ -25,27 +26,22 @@ fn problems(error: AdminError) -> Vec<(String, String)> {
 }
 
 async fn set(world: &World, user: UserId, password: &str) -> Result<(), AdminError> {
-    let set = world
-        .admin
-        .users
-        .set_password(ROOT, user, None, Some(secret(password)), false);
+    let users = &world.admin.users;
+    let set = users.set_password(ROOT, user, None, Some(secret(password)), false);
     set.await.map(drop)
 }
 
 async fn user(world: &World, name: &str, password: &str) -> UserId {
     let new = NewUser {
-        name: name.to_owned(),
         password: Some(secret(password)),
-        ..NewUser::default()
+        ..named(name)
     };
     world.admin.users.create_user(ROOT, new).await.unwrap().0.id
 }
 
-async fn rules(world: &World, passwords: PasswordRules) {
-    let policy = Policy {
-        passwords,
-        ..world.admin.state().policy().clone()
-    };
+async fn change_rules(world: &World, change: impl FnOnce(&mut PasswordRules)) {
+    let mut policy = world.admin.state().policy().clone();
+    change(&mut policy.passwords);
     world.admin.settings.set_policy(ROOT, None, policy).await.unwrap();
 }
 
@@ -53,9 +49,8 @@ async fn rules(world: &World, passwords: PasswordRules) {
 async fn every_broken_password_rule_is_reported_and_nothing_is_set() {
     let world = World::founded();
     let new = NewUser {
-        name: "alice".to_owned(),
         password: Some(secret("alice")),
-        ..NewUser::default()
+        ..named("alice")
     };
     let said = problems(world.admin.users.create_user(ROOT, new).await.err().unwrap());
     assert!(said.iter().all(|(field, _)| field == "password"), "{said:?}");
@@ -67,14 +62,7 @@ async fn every_broken_password_rule_is_reported_and_nothing_is_set() {
         problems(set(&world, alice, "correct 9 horse").await.unwrap_err()).len(),
         1
     );
-    rules(
-        &world,
-        PasswordRules {
-            upper: false,
-            ..PasswordRules::default()
-        },
-    )
-    .await;
+    change_rules(&world, |rules| rules.upper = false).await;
     set(&world, alice, "correct 9 horse").await.unwrap();
     let bad = Policy {
         passwords: PasswordRules {
@@ -85,8 +73,7 @@ async fn every_broken_password_rule_is_reported_and_nothing_is_set() {
         },
         ..world.admin.state().policy().clone()
     };
-    let said = problems(world.admin.settings.set_policy(ROOT, None, bad).await.unwrap_err());
-    let fields: Vec<&str> = said.iter().map(|(field, _)| &**field).collect();
+    let fields = invalid_fields(world.admin.settings.set_policy(ROOT, None, bad).await);
     assert_eq!(
         fields,
         ["passwords.min_chars", "passwords.history", "passwords.max_age_days"]
@@ -96,23 +83,12 @@ async fn every_broken_password_rule_is_reported_and_nothing_is_set() {
 #[tokio::test]
 async fn recent_passwords_are_rejected_and_older_ones_accepted() {
     let world = World::founded();
-    rules(
-        &world,
-        PasswordRules {
-            history: 3,
-            ..PasswordRules::default()
-        },
-    )
-    .await;
+    change_rules(&world, |rules| rules.history = 3).await;
     let alice = user(&world, "alice", "Old horse, 1").await;
     set(&world, alice, "Old horse, 2").await.unwrap();
+    let users = &world.admin.users;
     // Removing the password in between does not bypass the history.
-    world
-        .admin
-        .users
-        .set_password(ROOT, alice, None, None, false)
-        .await
-        .unwrap();
+    users.set_password(ROOT, alice, None, None, false).await.unwrap();
     set(&world, alice, "Old horse, 3").await.unwrap();
     for used in ["Old horse, 3", "Old horse, 2", "Old horse, 1"] {
         let said = problems(set(&world, alice, used).await.unwrap_err());
@@ -120,14 +96,7 @@ async fn recent_passwords_are_rejected_and_older_ones_accepted() {
     }
     set(&world, alice, "Old horse, 4").await.unwrap();
     set(&world, alice, "Old horse, 1").await.unwrap();
-    rules(
-        &world,
-        PasswordRules {
-            history: 0,
-            ..PasswordRules::default()
-        },
-    )
-    .await;
+    change_rules(&world, |rules| rules.history = 0).await;
     set(&world, alice, "Old horse, 1").await.unwrap();
 }
 
@@ -165,11 +134,11 @@ async fn a_reused_password_is_recognised_in_another_unicode_form() {
 async fn a_required_change_needs_a_password_and_ends_with_the_next_one() {
     let world = World::founded();
     let new = NewUser {
-        name: "bob".to_owned(),
         must_change_password: true,
-        ..NewUser::default()
+        ..named("bob")
     };
-    let said = problems(world.admin.users.create_user(ROOT, new).await.err().unwrap());
+    let users = &world.admin.users;
+    let said = problems(users.create_user(ROOT, new).await.err().unwrap());
     assert_eq!(said[0].0, "must_change_password");
     let alice = user(&world, "alice", "Old horse, 1").await;
     let mark = |required| UserChange {
@@ -177,12 +146,7 @@ async fn a_required_change_needs_a_password_and_ends_with_the_next_one() {
         must_change_password: Some(required),
         ..UserChange::default()
     };
-    let marked = world
-        .admin
-        .users
-        .change_user(ROOT, alice, None, mark(true))
-        .await
-        .unwrap();
+    let marked = users.change_user(ROOT, alice, None, mark(true)).await.unwrap();
     assert!(marked.must_change_password && &*marked.display_name == "Alice");
     set(&world, alice, "Old horse, 2").await.unwrap();
     assert!(!world.admin.state().user(alice).unwrap().must_change_password);
@@ -200,15 +164,13 @@ fn own(old: &str, new: &str, source: IpAddr) -> OwnPasswordChange {
 #[tokio::test]
 async fn a_user_changes_the_own_password_and_is_delayed_after_wrong_ones() {
     let world = World::founded();
-    let nobody = world
-        .admin
-        .users
+    let users = &world.admin.users;
+    let nobody = users
         .change_own_password(own("Old horse, 1", "Old horse, 2", HERE))
         .await;
     assert!(matches!(nobody, Err(AdminError::WrongPassword)), "{nobody:?}");
     let alice = user(&world, "alice", "Old horse, 1").await;
-    let change =
-        async |old: &str, new: &str, source| world.admin.users.change_own_password(own(old, new, source)).await;
+    let change = async |old: &str, new: &str, source| users.change_own_password(own(old, new, source)).await;
 
     let said = problems(change("Old horse, 1", "old", HERE).await.unwrap_err());
     assert!(said.iter().all(|(field, _)| field == "new_password"), "{said:?}");
@@ -234,7 +196,7 @@ async fn a_user_changes_the_own_password_and_is_delayed_after_wrong_ones() {
     assert_eq!(changed.former_passwords.len(), 2);
     assert!(changed.password_changed_ms <= world.clock.now_ms());
 
-    world.admin.users.disable_user(ROOT, alice, None).await.unwrap();
+    users.disable_user(ROOT, alice, None).await.unwrap();
     let disabled = change("Old horse, 3", "Old horse, 4", HERE).await;
     assert!(matches!(disabled, Err(AdminError::NotAllowed)), "{disabled:?}");
 }

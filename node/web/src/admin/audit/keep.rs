@@ -7,7 +7,6 @@ use quorate_api::{
 use quorate_core::NodeId;
 use quorate_core::audit::{Head, HeadSignature as Signature};
 
-use super::unreadable;
 use crate::call::{Answer, Call, Reply};
 use crate::failure::Failure;
 
@@ -32,10 +31,8 @@ pub(crate) async fn status(call: Call<Nothing>) -> Answer<AuditStatus> {
 
 pub(crate) async fn set_retention(call: Call<SetRetention>) -> Answer<Retention> {
     let SetRetention { max_age_ms, max_bytes } = call.body;
-    let set = call
-        .site
-        .administrator
-        .settings
+    let settings = &call.site.administrator.settings;
+    let set = settings
         .set_retention(call.actor, call.expected, max_age_ms, max_bytes)
         .await?;
     Ok(Reply::revised(retention(&set), set.revision.0))
@@ -47,7 +44,7 @@ pub(crate) async fn heads(call: Call<Nothing>) -> Answer<AuditHeads> {
     let now = call.site.audit.head();
     let signature = now
         .signature
-        .ok_or_else(|| Failure::new(ProblemKind::Internal).because("this node has no signing key"))?;
+        .ok_or_else(|| Failure::internal("this node has no signing key"))?;
     let checkpoint = state.audit().checkpoint();
     let signed = state.audit().signatures().filter_map(|(records, node, signature)| {
         let head = state.audit().boundary(records)?;
@@ -67,7 +64,7 @@ pub(crate) async fn heads(call: Call<Nothing>) -> Answer<AuditHeads> {
 
 pub(crate) async fn segment(call: Call<Nothing>) -> Answer<AuditSegment> {
     let number = call.name().parse().map_err(|_| Failure::new(ProblemKind::NotFound))?;
-    let segment = call.site.audit.segment(number).await.map_err(unreadable)?;
+    let segment = call.site.audit.segment(number).await?;
     let segment = segment.ok_or_else(|| Failure::new(ProblemKind::NotFound))?;
     Ok(Reply::plain(AuditSegment {
         number,

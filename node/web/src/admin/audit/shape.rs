@@ -3,411 +3,275 @@
 //! Names and attributes sent by a device are shown as a login reads them. Control characters are replaced, because
 //! terminals will print them.
 
-use std::collections::BTreeMap;
-
+use data_encoding::HEXLOWER;
 use quorate_api::AuditRecord;
 use quorate_core::audit::{
     ApprovalAct, ApprovalEntry, AuditRecord as Stored, ChangeEntry, Entry, LoginEntry, Object, RejectsEntry,
     ReportEntry, RestoreEntry, SendEntry,
 };
-use quorate_core::command::AuthorityAct;
-use quorate_core::command::Maintenance;
-use quorate_core::{Actor, ClientId, KeyAct, Report, State, UserId, Verdict};
+use quorate_core::command::{AuthorityAct, Maintenance};
+use quorate_core::{Actor, ClientId, KeyAct, NodeId, Report, State, UserId, Verdict};
+
+use crate::admin::{name_of, strings, user_name};
 
 /// Converts a record to the API's format; objects get their current names in `state`.
 pub fn record(state: &State, stored: &Stored) -> AuditRecord {
-    let blank = blank(stored);
-    match &stored.entry {
-        Entry::Login(login) => of_login(state, blank, login),
-        Entry::RejectsSummarized(rejects) => of_rejects(state, blank, rejects),
-        Entry::Changed(change) => of_change(state, blank, change),
-        Entry::Founded { node } => AuditRecord {
-            node: Some(node.0),
-            ..blank
-        },
-        Entry::JoinTokenDeleted { actor, node, token } => AuditRecord {
-            node: Some(node.0),
-            details: details([("join_token", token.to_string())]),
-            ..by(state, actor, blank)
-        },
-        Entry::JoinTokenIssued {
-            actor,
-            node,
-            token,
-            expires_ms,
-        } => AuditRecord {
-            node: Some(node.0),
-            details: details([
-                ("join_token", token.to_string()),
-                ("expires_ms", expires_ms.to_string()),
-            ]),
-            ..by(state, actor, blank)
-        },
-        Entry::NodeAdmitted { node, name, token, by } => AuditRecord {
-            node: Some(by.0),
-            details: details([
-                ("admitted", node.to_string()),
-                ("name", name.to_string()),
-                ("join_token", token.to_string()),
-            ]),
-            ..blank
-        },
-        Entry::NodeRemoved { actor, node, removed } => AuditRecord {
-            node: Some(node.0),
-            details: details([("removed", removed.to_string())]),
-            ..by(state, actor, blank)
-        },
-        Entry::Authority { actor, node, act } => AuditRecord {
-            node: Some(node.0),
-            details: details([match act {
-                AuthorityAct::Prepared(ca) | AuthorityAct::Switched(ca) | AuthorityAct::Retired(ca) => {
-                    ("ca_sha256", data_encoding::HEXLOWER.encode(&ca[..]))
-                }
-                AuthorityAct::Certified(node) => ("certified", node.to_string()),
-            }]),
-            ..by(state, actor, blank)
-        },
-        Entry::SuccessorAdmitted { node, damaged, by } => AuditRecord {
-            node: Some(by.0),
-            details: details([("admitted", node.to_string()), ("damaged", damaged.to_string())]),
-            ..blank
-        },
-        Entry::ReplacementCompleted { damaged, successor, by } => AuditRecord {
-            node: Some(by.0),
-            details: details([("removed", damaged.to_string()), ("successor", successor.to_string())]),
-            ..blank
-        },
-        Entry::Maintained(it) => AuditRecord {
-            details: details([match it.step {
-                Maintenance::TakeTurn(turn) | Maintenance::EndTurn(turn) => ("turn", turn.to_string()),
-                Maintenance::Upgrade(digest) => ("sha256", data_encoding::HEXLOWER.encode(&digest)),
-            }]),
-            ..by_or_node(state, Some(&it.actor), it.node.0, blank)
-        },
-        Entry::BackupTaken { actor, node } => by_or_node(state, actor.as_ref(), node.0, blank),
-        Entry::LevelRaised { actor, node, to } => AuditRecord {
-            details: details([("level", to.to_string())]),
-            ..by_or_node(state, actor.as_ref(), node.0, blank)
-        },
-        Entry::Key { actor, node, act } => AuditRecord {
-            details: details([match act {
-                KeyAct::Rotated(key) | KeyAct::Retired(key) => ("current_key", key.to_string()),
-                KeyAct::Unsealed(node) => ("unsealed", node.to_string()),
-            }]),
-            ..by_or_node(state, actor.as_ref(), node.0, blank)
-        },
-        Entry::TimeTurnedBack { node, from_ms, to_ms } => AuditRecord {
-            node: Some(node.0),
-            details: details([("from_ms", from_ms.to_string()), ("to_ms", to_ms.to_string())]),
-            ..blank
-        },
-        Entry::Restored(recovered @ RestoreEntry { gone: Some(gone), .. }) => AuditRecord {
-            node: Some(recovered.node.0),
-            details: details([
-                ("former_cluster", data_encoding::HEXLOWER.encode(&recovered.former)),
-                ("state_ms", recovered.backup_ms.to_string()),
-                ("gone", gone.join(",")),
-            ]),
-            ..blank
-        },
-        Entry::Restored(restored) => AuditRecord {
-            node: Some(restored.node.0),
-            details: details([
-                ("former_cluster", data_encoding::HEXLOWER.encode(&restored.former)),
-                ("backup_ms", restored.backup_ms.to_string()),
-                (
-                    "former_audit_records",
-                    restored.audit_records.unwrap_or_default().to_string(),
-                ),
-            ]),
-            ..blank
-        },
-        Entry::CodeQueued(send) => of_send(state, blank, send),
-        Entry::MessageReported(reported) => of_report(state, blank, reported),
-        Entry::Approval(approval) => of_approval(state, blank, approval),
-        Entry::PhoneAnswered(phone) => AuditRecord {
-            user: Some(user(state, phone.user)),
-            // A question about a call to the helpdesk has no client.
-            client: (phone.client.0 != 0).then(|| client(state, phone.client)),
-            node: Some(phone.node.0),
-            details: details([
-                ("question", phone.code.to_string()),
-                ("token", phone.token.to_string()),
-                ("answer", phone.answer.into_str().to_owned()),
-            ]),
-            ..blank
-        },
-        Entry::AuditPruned { node, first_seq, head } => AuditRecord {
-            node: Some(node.0),
-            details: details([
-                ("first_seq", first_seq.to_string()),
-                ("base", data_encoding::HEXLOWER.encode(head)),
-            ]),
-            ..blank
-        },
-    }
-}
-
-fn blank(stored: &Stored) -> AuditRecord {
-    AuditRecord {
+    let record = AuditRecord {
         seq: stored.seq,
         at_ms: stored.at_ms,
         kind: stored.entry.label().to_owned(),
-        user: None,
-        client: None,
-        reason: None,
-        source: None,
-        node: None,
-        actor: None,
-        actor_name: None,
-        details: BTreeMap::new(),
-    }
+        ..AuditRecord::default()
+    };
+    let mut builder = Builder { state, record };
+    builder.entry(&stored.entry);
+    builder.record
 }
 
-fn of_login(state: &State, blank: AuditRecord, login: &LoginEntry) -> AuditRecord {
-    let facts = &login.facts;
-    let reason = match login.verdict {
-        Verdict::Accept => None,
-        Verdict::Reject(reason) => Some(reason.into_str().to_owned()),
-    };
-    let application = state.application(login.application);
-    let application = application.map_or_else(|| login.application.to_string(), |found| found.name.to_string());
-    let mut more = details([
-        ("method", facts.method.into_str().to_owned()),
-        ("request", login.fingerprint.to_string()),
-        ("application", application),
-    ]);
-    more.extend(login.user.map(|id| ("user_id".to_owned(), id.to_string())));
-    if !login.tokens.is_empty() {
-        let tokens: Vec<String> = login.tokens.iter().map(ToString::to_string).collect();
-        more.insert("token".to_owned(), tokens.join(" "));
-    }
-    more.extend(
-        facts
-            .calling_station_id
-            .as_deref()
-            .map(|text| ("calling_station_id".to_owned(), printable(text))),
-    );
-    more.extend(
-        facts
-            .nas_identifier
-            .as_deref()
-            .map(|text| ("nas_identifier".to_owned(), printable(text))),
-    );
-    let rule = |id| {
-        state
-            .rule(id)
-            .map_or_else(|| id.to_string(), |rule| rule.name.to_string())
-    };
-    more.extend(login.rule.map(|id| ("rule".to_owned(), rule(id))));
-    more.extend(
-        login
-            .waiver
-            .map(|waiver| ("waiver".to_owned(), waiver.into_str().to_owned())),
-    );
-    more.extend(login.device.map(|device| ("device".to_owned(), device.to_string())));
-    let advice = match login.verdict {
-        Verdict::Accept => None,
-        Verdict::Reject(reason) => reason.advice(),
-    };
-    more.extend(advice.map(|advice| ("advice".to_owned(), advice.to_owned())));
-    more.extend(
-        login
-            .clock_s
-            .map(|ahead_s| ("clock_ahead_s".to_owned(), ahead_s.to_string())),
-    );
-    more.extend(
-        login
-            .after_restore
-            .then(|| ("not_valid_yet".to_owned(), "after a restore".to_owned())),
-    );
-    let approvers = login
-        .approvers
-        .iter()
-        .map(|all| Vec::from_iter(all.iter().map(|id| user(state, *id))));
-    more.extend(approvers.map(|names| ("approvers".to_owned(), names.join(","))));
-    more.extend(login.recalled.then(|| ("password".to_owned(), "remembered".to_owned())));
-    let listed = facts.attributes.iter();
-    more.extend(listed.filter_map(|attribute| {
-        let text = attribute.kind.text(&attribute.value)?;
-        Some((
-            attribute.kind.into_str().to_ascii_lowercase().replace('-', "_"),
-            printable(text.as_bytes()),
-        ))
-    }));
-    AuditRecord {
-        user: Some(printable(&facts.user_name)),
-        client: Some(client(state, login.client)),
-        reason,
-        source: Some(facts.source.to_string()),
-        node: Some(facts.node.0),
-        details: more,
-        ..blank
-    }
+/// Fills in the fields of a record.
+struct Builder<'a> {
+    state: &'a State,
+    record: AuditRecord,
 }
 
-fn of_rejects(state: &State, blank: AuditRecord, rejects: &RejectsEntry) -> AuditRecord {
-    AuditRecord {
-        client: Some(client(state, rejects.client)),
-        source: Some(rejects.source.to_string()),
-        node: Some(rejects.node.0),
-        details: match rejects.refused_place.as_deref() {
-            None => details([
-                ("rejects", rejects.rejects.to_string()),
-                ("from_ms", rejects.from_ms.to_string()),
-                ("to_ms", rejects.to_ms.to_string()),
-            ]),
-            Some("") => details([("place", "unknown".to_owned())]),
-            Some(place) => details([("place", place.to_owned())]),
-        },
-        ..blank
-    }
-}
-
-fn of_change(state: &State, blank: AuditRecord, change: &ChangeEntry) -> AuditRecord {
-    let name = change.name.to_string();
-    let (user, client) = match change.object {
-        Object::User(_) | Object::Device(..) => (Some(name.clone()), None),
-        Object::Client(_) => (None, Some(name.clone())),
-        Object::Token(_) => (owner(state, change), None),
-        _ => (None, None),
-    };
-    let mut more = details([("object", change.object.to_string()), ("name", name)]);
-    for difference in change.differences.iter().flatten() {
-        for (side, value) in [("old", &difference.old), ("new", &difference.new)] {
-            let text = value
-                .as_ref()
-                .map(|value| printable(value.to_string().replace('\n', " ").as_bytes()));
-            more.extend(text.map(|text| (format!("{side}.{}", difference.setting), text)));
+impl Builder<'_> {
+    fn entry(&mut self, entry: &Entry) -> &mut Self {
+        match entry {
+            Entry::Login(login) => self.login(login),
+            Entry::RejectsSummarized(rejects) => self.rejects(rejects),
+            Entry::Changed(change) => self.change(change),
+            Entry::Founded { node } => self.at(*node),
+            Entry::JoinTokenDeleted { actor, node, token } => self.at(*node).by(actor).with("join_token", token),
+            Entry::JoinTokenIssued {
+                actor,
+                node,
+                token,
+                expires_ms,
+            } => {
+                self.at(*node).by(actor);
+                self.with("join_token", token).with("expires_ms", expires_ms)
+            }
+            Entry::NodeAdmitted { node, name, token, by } => {
+                self.at(*by).with("admitted", node);
+                self.with("name", name).with("join_token", token)
+            }
+            Entry::NodeRemoved { actor, node, removed } => self.at(*node).by(actor).with("removed", removed),
+            Entry::Authority { actor, node, act } => {
+                self.at(*node).by(actor);
+                match act {
+                    AuthorityAct::Prepared(ca) | AuthorityAct::Switched(ca) | AuthorityAct::Retired(ca) => {
+                        self.with("ca_sha256", HEXLOWER.encode(&ca[..]))
+                    }
+                    AuthorityAct::Certified(node) => self.with("certified", node),
+                }
+            }
+            Entry::SuccessorAdmitted { node, damaged, by } => {
+                self.at(*by).with("admitted", node).with("damaged", damaged)
+            }
+            Entry::ReplacementCompleted { damaged, successor, by } => {
+                self.at(*by).with("removed", damaged).with("successor", successor)
+            }
+            Entry::Maintained(it) => {
+                self.at(it.node).by(&it.actor);
+                match it.step {
+                    Maintenance::TakeTurn(turn) | Maintenance::EndTurn(turn) => self.with("turn", turn),
+                    Maintenance::Upgrade(digest) => self.with("sha256", HEXLOWER.encode(&digest)),
+                }
+            }
+            Entry::BackupTaken { actor, node } => self.at(*node).by(actor),
+            Entry::LevelRaised { actor, node, to } => self.at(*node).by(actor).with("level", to),
+            Entry::Key { actor, node, act } => {
+                self.at(*node).by(actor);
+                match act {
+                    KeyAct::Rotated(key) | KeyAct::Retired(key) => self.with("current_key", key),
+                    KeyAct::Unsealed(node) => self.with("unsealed", node),
+                }
+            }
+            Entry::TimeTurnedBack { node, from_ms, to_ms } => {
+                self.at(*node).with("from_ms", from_ms).with("to_ms", to_ms)
+            }
+            Entry::Restored(restored) => self.restore(restored),
+            Entry::CodeQueued(send) => self.send(send),
+            Entry::MessageReported(reported) => self.report(reported),
+            Entry::Approval(approval) => self.approval(approval),
+            Entry::PhoneAnswered(phone) => {
+                // A push request about a call to the helpdesk has no client.
+                let client = Some(phone.client).filter(|client| client.0 != 0);
+                self.at(phone.node).user(phone.user).client(client);
+                self.with("question", phone.code).with("token", phone.token);
+                self.with("answer", phone.answer.into_str())
+            }
+            Entry::AuditPruned { node, first_seq, head } => {
+                self.at(*node).with("first_seq", first_seq);
+                self.with("base", HEXLOWER.encode(head))
+            }
         }
     }
-    let record = by(state, &change.actor, blank);
-    AuditRecord {
-        user,
-        client,
-        node: Some(change.node.0),
-        details: more,
-        actor_name: change.actor_name.as_deref().map(str::to_owned).or(record.actor_name),
-        ..record
+
+    fn login(&mut self, login: &LoginEntry) -> &mut Self {
+        let (state, facts) = (self.state, &login.facts);
+        self.record.user = Some(printable(&facts.user_name));
+        if let Verdict::Reject(reason) = login.verdict {
+            self.record.reason = Some(reason.into_str().to_owned());
+            self.with_any("advice", reason.advice());
+        }
+        self.with("method", facts.method.into_str());
+        self.with("request", login.fingerprint);
+        self.with("application", name_of(state, login.application));
+        self.with_any("user_id", login.user);
+        if !login.tokens.is_empty() {
+            self.with("token", strings(login.tokens.iter()).join(" "));
+        }
+        self.with_any("calling_station_id", facts.calling_station_id.as_deref().map(printable));
+        self.with_any("nas_identifier", facts.nas_identifier.as_deref().map(printable));
+        self.with_any("rule", login.rule.map(|id| name_of(state, id)));
+        self.with_any("waiver", login.waiver.map(|waiver| waiver.into_str()));
+        self.with_any("device", login.device);
+        self.with_any("clock_ahead_s", login.clock_s);
+        self.with_any("not_valid_yet", login.after_restore.then_some("after a restore"));
+        if let Some(approvers) = &login.approvers {
+            let names = Vec::from_iter(approvers.iter().map(|id| user_name(state, *id)));
+            self.with("approvers", names.join(","));
+        }
+        self.with_any("password", login.recalled.then_some("remembered"));
+        for attribute in &facts.attributes {
+            let name = attribute.kind.into_str().to_ascii_lowercase().replace('-', "_");
+            let text = attribute.kind.text(&attribute.value);
+            self.with_any(&name, text.map(|text| printable(text.as_bytes())));
+        }
+        self.at(facts.node).client(login.client).source(facts.source)
+    }
+
+    fn rejects(&mut self, rejects: &RejectsEntry) -> &mut Self {
+        self.at(rejects.node).client(rejects.client).source(rejects.source);
+        match rejects.refused_place.as_deref() {
+            None => {
+                self.with("rejects", rejects.rejects);
+                self.with("from_ms", rejects.from_ms).with("to_ms", rejects.to_ms)
+            }
+            Some("") => self.with("place", "unknown"),
+            Some(place) => self.with("place", place),
+        }
+    }
+
+    fn change(&mut self, change: &ChangeEntry) -> &mut Self {
+        self.at(change.node).by(&change.actor);
+        if let Some(name) = change.actor_name.as_deref() {
+            self.record.actor_name = Some(name.to_owned());
+        }
+        match change.object {
+            Object::User(_) | Object::Device(..) => self.record.user = Some(change.name.to_string()),
+            Object::Client(_) => self.record.client = Some(change.name.to_string()),
+            Object::Token(_) => self.record.user = owner(self.state, change),
+            _ => {}
+        }
+        for difference in change.differences.iter().flatten() {
+            for (side, value) in [("old", &difference.old), ("new", &difference.new)] {
+                let Some(value) = value else { continue };
+                let text = printable(value.to_string().replace('\n', " ").as_bytes());
+                self.with(&format!("{side}.{}", difference.setting), text);
+            }
+        }
+        self.with("object", change.object).with("name", &change.name)
+    }
+
+    fn restore(&mut self, restored: &RestoreEntry) -> &mut Self {
+        self.with("former_cluster", HEXLOWER.encode(&restored.former));
+        match &restored.gone {
+            Some(gone) => self.with("state_ms", restored.backup_ms).with("gone", gone.join(",")),
+            None => {
+                self.with("backup_ms", restored.backup_ms);
+                self.with("former_audit_records", restored.audit_records.unwrap_or_default())
+            }
+        };
+        self.at(restored.node)
+    }
+
+    fn send(&mut self, send: &SendEntry) -> &mut Self {
+        self.at(send.node).by(&send.actor).user(send.user).client(send.client);
+        if let Some(facts) = &send.facts {
+            self.source(facts.source);
+        }
+        self.with("code", send.code).with("token", send.token);
+        self.with("channel", send.channel.map_or("phone", |channel| channel.into_str()))
+    }
+
+    fn report(&mut self, reported: &ReportEntry) -> &mut Self {
+        self.with("code", reported.code).with("token", reported.token);
+        self.with("report", reported.report.into_str());
+        self.with("attempts", reported.attempts);
+        if let Report::Sent { gateway: Some(id) } = reported.report {
+            self.with("gateway", name_of(self.state, id));
+        }
+        self.at(reported.node).user(reported.user)
+    }
+
+    fn approval(&mut self, entry: &ApprovalEntry) -> &mut Self {
+        self.with("question", entry.login);
+        self.with("approvers", entry.approvers.join(","));
+        if let ApprovalAct::Answered { phone, source, .. } = entry.act {
+            self.source(source).with_any("token", phone);
+        }
+        self.at(entry.node).user(entry.user).client(entry.client)
+    }
+
+    fn by<'a>(&mut self, actor: impl Into<Option<&'a Actor>>) -> &mut Self {
+        let Some(actor) = actor.into() else { return self };
+        let (name, source) = match actor {
+            Actor::Root { uid } => (format!("uid {uid}"), None),
+            Actor::Directory { id } => (id.to_string(), None),
+            Actor::Visitor { source } => ("visitor".to_owned(), Some(source)),
+            Actor::Owner { user } => (user.to_string(), None),
+            Actor::Session { user, source, .. } => (user.to_string(), Some(source)),
+            Actor::ApiToken { id, source, .. } => (id.to_string(), Some(source)),
+        };
+        self.record.actor = Some(name);
+        self.record.actor_name = actor.name(self.state);
+        self.record.source = source.map(ToString::to_string);
+        self
+    }
+
+    fn at(&mut self, node: NodeId) -> &mut Self {
+        self.record.node = Some(node.0);
+        self
+    }
+
+    fn user(&mut self, id: UserId) -> &mut Self {
+        self.record.user = Some(user_name(self.state, id));
+        self
+    }
+
+    fn client(&mut self, id: impl Into<Option<ClientId>>) -> &mut Self {
+        self.record.client = id.into().map(|id| name_of(self.state, id));
+        self
+    }
+
+    fn source(&mut self, address: impl ToString) -> &mut Self {
+        self.record.source = Some(address.to_string());
+        self
+    }
+
+    /// Adds a detail.
+    fn with(&mut self, name: &str, value: impl ToString) -> &mut Self {
+        self.record.details.insert(name.to_owned(), value.to_string());
+        self
+    }
+
+    /// Adds a detail if it has a value.
+    fn with_any(&mut self, name: &str, value: Option<impl ToString>) {
+        if let Some(value) = value {
+            self.with(name, value);
+        }
     }
 }
 
-/// The user whose token was changed, by the name at that time. Records of the first level do not say so, unless the
+/// The user whose token was changed, by the name at that time. Records of the first level do not include it, unless the
 /// user made the change.
 fn owner(state: &State, change: &ChangeEntry) -> Option<String> {
     match (&change.owner, &change.actor) {
         (Some((_, name)), _) => Some(name.to_string()),
-        (None, Actor::Owner { user: id }) => Some(user(state, *id)),
+        (None, Actor::Owner { user }) => Some(user_name(state, *user)),
         (None, _) => None,
     }
-}
-
-fn of_send(state: &State, blank: AuditRecord, send: &SendEntry) -> AuditRecord {
-    let blank = match &send.actor {
-        Some(actor) => by(state, actor, blank),
-        None => blank,
-    };
-    AuditRecord {
-        user: Some(user(state, send.user)),
-        client: send.client.map(|id| client(state, id)),
-        source: send
-            .facts
-            .as_ref()
-            .map(|facts| facts.source.to_string())
-            .or(blank.source),
-        node: Some(send.node.0),
-        details: details([
-            ("code", send.code.to_string()),
-            ("token", send.token.to_string()),
-            (
-                "channel",
-                send.channel.map_or("phone", |channel| channel.into_str()).to_owned(),
-            ),
-        ]),
-        ..blank
-    }
-}
-
-fn of_report(state: &State, blank: AuditRecord, reported: &ReportEntry) -> AuditRecord {
-    let mut more = details([
-        ("code", reported.code.to_string()),
-        ("token", reported.token.to_string()),
-        ("report", reported.report.into_str().to_owned()),
-        ("attempts", reported.attempts.to_string()),
-    ]);
-    if let Report::Sent { gateway: Some(id) } = reported.report {
-        let name = state
-            .gateway(id)
-            .map_or_else(|| id.to_string(), |gateway| gateway.name.to_string());
-        more.insert("gateway".to_owned(), name);
-    }
-    AuditRecord {
-        user: Some(user(state, reported.user)),
-        node: Some(reported.node.0),
-        details: more,
-        ..blank
-    }
-}
-
-/// The user's current name, or the ID if the user no longer exists.
-fn user(state: &State, id: UserId) -> String {
-    state
-        .user(id)
-        .map_or_else(|| id.to_string(), |user| user.name.to_string())
-}
-
-fn by(state: &State, actor: &Actor, blank: AuditRecord) -> AuditRecord {
-    let blank = AuditRecord {
-        actor_name: actor.name(state),
-        ..blank
-    };
-    match actor {
-        Actor::Root { uid } => AuditRecord {
-            actor: Some(format!("uid {uid}")),
-            ..blank
-        },
-        Actor::Directory { id } => AuditRecord {
-            actor: Some(id.to_string()),
-            ..blank
-        },
-        Actor::Visitor { source } => AuditRecord {
-            actor: Some("visitor".to_owned()),
-            source: Some(source.to_string()),
-            ..blank
-        },
-        Actor::Owner { user } => AuditRecord {
-            actor: Some(user.to_string()),
-            ..blank
-        },
-        Actor::Session { user, source, .. } => AuditRecord {
-            actor: Some(user.to_string()),
-            source: Some(source.to_string()),
-            ..blank
-        },
-        Actor::ApiToken { id, source, .. } => AuditRecord {
-            actor: Some(id.to_string()),
-            source: Some(source.to_string()),
-            ..blank
-        },
-    }
-}
-
-fn by_or_node(state: &State, actor: Option<&Actor>, node: u64, blank: AuditRecord) -> AuditRecord {
-    let record = AuditRecord {
-        node: Some(node),
-        ..blank
-    };
-    match actor {
-        Some(actor) => by(state, actor, record),
-        None => record,
-    }
-}
-
-/// The client's current name, or the ID if it no longer exists.
-pub(crate) fn client(state: &State, id: ClientId) -> String {
-    state
-        .client(id)
-        .map_or_else(|| id.to_string(), |client| client.name.to_string())
 }
 
 fn printable(bytes: &[u8]) -> String {
@@ -415,30 +279,6 @@ fn printable(bytes: &[u8]) -> String {
         .chars()
         .map(|c| if c.is_control() { char::REPLACEMENT_CHARACTER } else { c })
         .collect()
-}
-
-fn of_approval(state: &State, blank: AuditRecord, entry: &ApprovalEntry) -> AuditRecord {
-    let mut record = AuditRecord {
-        user: Some(user(state, entry.user)),
-        client: Some(client(state, entry.client)),
-        node: Some(entry.node.0),
-        details: details([
-            ("question", entry.login.to_string()),
-            ("approvers", entry.approvers.join(",")),
-        ]),
-        ..blank
-    };
-    if let ApprovalAct::Answered { phone, source, .. } = entry.act {
-        record.source = Some(source.to_string());
-        record
-            .details
-            .extend(phone.map(|phone| ("token".to_owned(), phone.to_string())));
-    }
-    record
-}
-
-fn details<const N: usize>(facts: [(&str, String); N]) -> BTreeMap<String, String> {
-    facts.into_iter().map(|(name, text)| (name.to_owned(), text)).collect()
 }
 
 #[cfg(test)]

@@ -20,15 +20,10 @@ impl Served for Application {
     fn read(site: &Site, asked: ApplicationSettings, edit: &mut Edit<ApplicationId>) -> Result<(), Failure> {
         let Draft { settings, errors } = &mut edit.draft;
         set(&mut settings.name, asked.name);
-        set(
-            &mut settings.factors,
-            asked.factors.map(|factors| core_factors(errors, &factors)),
-        );
-        let until_ms = asked.passthru_until_ms;
-        set(
-            &mut settings.passthru_until_ms,
-            until_ms.map(|at_ms| (at_ms > 0).then_some(at_ms)),
-        );
+        let factors = asked.factors.map(|factors| core_factors(errors, &factors));
+        set(&mut settings.factors, factors);
+        let until_ms = asked.passthru_until_ms.map(|at_ms| (at_ms > 0).then_some(at_ms));
+        set(&mut settings.passthru_until_ms, until_ms);
         set(&mut settings.enrolment, asked.enrolment.map(core_enrolment));
         set(&mut settings.refuses_trust, asked.refuses_trust);
         if let Some(asked) = asked.approval {
@@ -134,11 +129,8 @@ fn core_factors(errors: &mut FieldErrors, factors: &[Factor]) -> Box<[quorate_co
     let read = numbered.filter_map(|(place, ways)| {
         let factor = core_factor(ways);
         if factor.is_none() {
-            errors.add(
-                format!("factors[{place}]"),
-                msg::is_invalid_factor(),
-                msg::use_factor_kinds(),
-            );
+            let field = format!("factors[{place}]");
+            errors.add(field, msg::is_invalid_factor(), msg::use_factor_kinds());
         }
         factor
     });

@@ -2,7 +2,7 @@
 
 use quorate_address::url;
 use quorate_api::{Captcha, CaptchaSettings, Confidential};
-use quorate_app::Edit;
+use quorate_app::{Draft, Edit};
 use quorate_core::{CaptchaId, CaptchaKind, State};
 use quorate_message::msg;
 use strum::IntoEnumIterator;
@@ -20,25 +20,20 @@ impl Served for Captcha {
     }
 
     fn read(site: &Site, asked: CaptchaSettings, edit: &mut Edit<CaptchaId>) -> Result<(), Failure> {
-        let settings = &mut edit.draft.settings;
+        let Draft { settings, errors } = &mut edit.draft;
         set(&mut settings.name, asked.name);
         set(&mut settings.effort, asked.effort);
         set(&mut settings.site_key, asked.site_key);
         set(&mut settings.min_score_percent, asked.min_score_percent);
         set(&mut settings.service_url, asked.service_url.as_deref().map(url::origin));
-        let proxy = asked
-            .proxy
-            .map(|typed| url::server(&typed, "http").to_ascii_lowercase());
-        set_or_remove(&mut settings.proxy, proxy);
+        let proxy = asked.proxy.map(|typed| url::server(&typed, "http"));
+        set_or_remove(&mut settings.proxy, proxy.map(|proxy| proxy.to_ascii_lowercase()));
         set_or_remove(&mut settings.ca_pem, asked.ca_pem);
         if let Some(label) = asked.kind {
+            let hint = msg::use_one_of("built_in, recaptcha_v2, recaptcha_v3");
             match CaptchaKind::iter().find(|kind| kind.into_str() == label) {
                 Some(kind) => settings.kind = kind,
-                None => edit.draft.errors.add(
-                    "kind",
-                    msg::is_invalid(),
-                    msg::use_one_of("built_in, recaptcha_v2, recaptcha_v3"),
-                ),
+                None => errors.add("kind", msg::is_invalid(), hint),
             }
         }
         let secret_key = asked.secret_key.as_ref().map_or("", Confidential::expose);

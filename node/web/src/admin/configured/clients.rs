@@ -2,12 +2,13 @@
 
 use quorate_api::{Client, ClientSettings, Confidential, Modes, RotateSecret, ShownClient, TrustedNetwork, Waives};
 use quorate_app::{Credentials, Draft, Edit, FieldErrors, SecretChange};
-use quorate_core::{ApplicationId, ClientId, Cut, FactorKind, PortalId, State, Trusted};
+use quorate_core::{ApplicationId, ClientId, Cut, PortalId, State, Trusted};
 use quorate_message::msg;
 
 use super::read::{groups, referenced, set, set_or_remove};
 use super::{Created, Served, reply};
-use crate::admin::{device_problems, pending};
+use crate::admin::mirror::Mirror;
+use crate::admin::{device_problems, pending, strings};
 use crate::call::{Answer, Call};
 use crate::failure::Failure;
 use crate::secret::{clear, shown};
@@ -42,23 +43,18 @@ impl Served for Client {
     }
 
     fn shape(_: &Site, client: &quorate_core::Client) -> Result<Self, Failure> {
-        let quorate_core::Modes {
-            one_step,
-            two_step,
-            passcode_only,
-        } = client.modes;
         Ok(Client {
             id: client.id.to_string(),
             name: client.name.to_string(),
             api: client.is_of_api(),
             device_type: client.device_type.to_string(),
-            networks: client.networks.iter().map(ToString::to_string).collect(),
+            networks: strings(client.networks.iter()),
             nas_identifier: client.nas_identifier.as_deref().map(str::to_owned),
             secrets: u8::try_from(client.secrets.len()).unwrap_or(u8::MAX),
             modes: Modes {
-                one_step,
-                two_step,
-                passcode_only,
+                one_step: client.modes.one_step,
+                two_step: client.modes.two_step,
+                passcode_only: client.modes.passcode_only,
             },
             separator: match client.cut {
                 Cut::At(character) => Some(char::from(character).to_string()),
@@ -72,13 +68,8 @@ impl Served for Client {
             application: client.application.to_string(),
             retry_timeout_ms: client.retry_timeout_ms,
             retry_tries: client.retry_tries,
-            required_groups: client
-                .entrance
-                .required_groups
-                .iter()
-                .map(ToString::to_string)
-                .collect(),
-            blocked_networks: client.entrance.blocked.iter().map(ToString::to_string).collect(),
+            required_groups: strings(client.entrance.required_groups.iter()),
+            blocked_networks: strings(client.entrance.blocked.iter()),
             trusted_networks: client.entrance.trusted.iter().map(shown_trusted).collect(),
             return_urls: client.returns().map(str::to_owned).collect(),
             portal: client.portal.map(|id| id.to_string()),
@@ -106,12 +97,9 @@ impl Created<Client> for ShownClient {
 }
 
 pub(crate) async fn rotate_secret(call: Call<RotateSecret>) -> Answer<ShownClient> {
-    let objects = call
-        .site
-        .administrator
-        .configured
-        .with_options(pending::options(&call)?);
-    let client = objects.find::<ClientId>(call.name())?;
+    let options = pending::options(&call)?;
+    let objects = call.site.administrator.configured.with_options(options);
+    let client = call.object::<ClientId>()?;
     let asked = call.body.secret.as_ref().map(clear);
     let generated = asked.is_none().then(|| objects.draw_secret());
     let secret = asked.or_else(|| generated.clone()).unwrap_or_default();
@@ -130,26 +118,18 @@ fn read_settings(site: &Site, asked: ClientSettings, draft: &mut Draft<quorate_c
     let Draft { settings, errors } = draft;
     set(&mut settings.name, asked.name);
     set(&mut settings.device_type, asked.device_type);
-    set(
-        &mut settings.networks,
-        asked.networks.map(|texts| errors.read_networks("networks", &texts)),
-    );
+    let networks = asked.networks.map(|texts| errors.read_networks("networks", &texts));
+    set(&mut settings.networks, networks);
     set_or_remove(&mut settings.nas_identifier, asked.nas_identifier);
     set(&mut settings.modes, asked.modes.map(modes));
-    set(
-        &mut settings.require_message_authenticator,
-        asked.require_message_authenticator,
-    );
-    set(
-        &mut settings.application,
-        asked.application.map(|text| referenced::<ApplicationId>(site, &text)),
-    );
+    let is_required = asked.require_message_authenticator;
+    set(&mut settings.require_message_authenticator, is_required);
+    let application = asked.application.map(|text| referenced::<ApplicationId>(site, &text));
+    set(&mut settings.application, application);
     set(&mut settings.retry_timeout_ms, asked.retry_timeout_ms);
     set(&mut settings.retry_tries, asked.retry_tries);
-    set(
-        &mut settings.cut,
-        cut(errors, asked.separator.as_deref(), asked.code_length),
-    );
+    let cut = cut(errors, asked.separator.as_deref(), asked.code_length);
+    set(&mut settings.cut, cut);
     set_or_remove(&mut settings.note, asked.note);
     if let Some(urls) = asked.return_urls {
         settings.return_urls =
@@ -157,22 +137,17 @@ fn read_settings(site: &Site, asked: ClientSettings, draft: &mut Draft<quorate_c
     }
     settings.portal = portal(site, asked.portal.as_deref(), settings.portal).filter(|_| settings.has_login_page());
     let entrance = &mut settings.entrance;
-    set(
-        &mut entrance.required_groups,
-        asked.required_groups.map(|asked| groups(site, &asked)),
-    );
-    let blocked = asked.blocked_networks;
-    set(
-        &mut entrance.blocked,
-        blocked.map(|texts| errors.read_networks("blocked_networks", &texts)),
-    );
-    set(
-        &mut entrance.trusted,
-        asked.trusted_networks.map(|networks| trusted(errors, &networks)),
-    );
+    let required = asked.required_groups.map(|names| groups(site, &names));
+    set(&mut entrance.required_groups, required);
+    let blocked = asked
+        .blocked_networks
+        .map(|texts| errors.read_networks("blocked_networks", &texts));
+    set(&mut entrance.blocked, blocked);
+    let trusted = asked.trusted_networks.map(|networks| trusted(errors, &networks));
+    set(&mut entrance.trusted, trusted);
 }
 
-/// The portal that is named, else the former one, else the first. The check of the settings reports a missing one.
+/// The portal that is named, else the previous one, else the first. The check of the settings reports a missing one.
 fn portal(site: &Site, named: Option<&str>, former: Option<PortalId>) -> Option<PortalId> {
     let state = site.replica.state();
     match named {
@@ -196,11 +171,8 @@ fn cut(errors: &mut FieldErrors, separator: Option<&str>, code_length: Option<u8
             }
         },
         (Some(_), Some(_)) => {
-            errors.add(
-                "code_length",
-                msg::cannot_be_combined_with_separator(),
-                msg::set_only_one(),
-            );
+            let problem = msg::cannot_be_combined_with_separator();
+            errors.add("code_length", problem, msg::set_only_one());
             None
         }
     }
@@ -209,10 +181,7 @@ fn cut(errors: &mut FieldErrors, separator: Option<&str>, code_length: Option<u8
 fn trusted(errors: &mut FieldErrors, networks: &[TrustedNetwork]) -> Box<[Trusted]> {
     let mut read = Vec::new();
     for (place, trusted) in networks.iter().enumerate() {
-        let waives = match trusted.waives {
-            Waives::Password => FactorKind::Password,
-            Waives::Code => FactorKind::Code,
-        };
+        let waives = trusted.waives.internal();
         let field = format!("trusted_networks[{place}].network");
         let networks = errors.read_network_text(&field, &trusted.network);
         read.extend(networks.into_iter().map(|network| Trusted { network, waives }));
@@ -235,9 +204,6 @@ fn modes(modes: Modes) -> quorate_core::Modes {
 fn shown_trusted(trusted: &quorate_core::Trusted) -> TrustedNetwork {
     TrustedNetwork {
         network: trusted.network.to_string(),
-        waives: match trusted.waives {
-            FactorKind::Password => Waives::Password,
-            FactorKind::Code => Waives::Code,
-        },
+        waives: Waives::from_internal(trusted.waives),
     }
 }

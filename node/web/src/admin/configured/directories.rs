@@ -1,14 +1,15 @@
 //! The settings of directories. Their connection is stored, sealed, in the format of the API.
 
-use quorate_api::{Confidential, ControllerState, Directory, DirectoryConnection, DirectorySettings, ProblemKind};
+use quorate_api::{ControllerState, Directory, DirectoryConnection, DirectorySettings};
 use quorate_app::{Destination, Draft, Edit, FieldErrors, RedirectedSecret};
-use quorate_core::{DirectoryId, Level, Sealed, State};
+use quorate_core::{DirectoryId, Level, State};
 use quorate_message::msg;
 use serde_json::{Map, Value};
 use zeroize::Zeroizing;
 
 use super::read::{check_one_of, patched, set};
 use super::{Order, Served};
+use crate::admin::strings;
 use crate::call;
 use crate::failure::Failure;
 use crate::site::Site;
@@ -27,10 +28,9 @@ impl Served for Directory {
 
     fn read(site: &Site, mut asked: DirectorySettings, edit: &mut Edit<DirectoryId>) -> Result<(), Failure> {
         check_one_of(asked.settings.as_ref(), asked.settings_patch.as_ref())?;
-        let stored = edit
-            .previous()
-            .map(|directory| connection(site, directory))
-            .transpose()?;
+        let previous = edit.previous();
+        let stored_domain = previous.map(|directory| directory.domain.clone());
+        let stored = previous.map(|directory| connection(site, directory)).transpose()?;
         let next = match (asked.settings.take(), asked.settings_patch.take()) {
             (Some(whole), _) => repaired(whole),
             (None, Some(patch)) => repaired(with_patch(stored.clone().unwrap_or_default(), patch)?),
@@ -41,24 +41,18 @@ impl Served for Directory {
             Some(stored) => changed_connection(site, edit, stored, next),
             None => new_connection(site, &mut edit.draft, next),
         };
-        if edit
-            .previous()
-            .is_some_and(|directory| directory.domain != edit.draft.settings.domain)
-        {
-            edit.draft
-                .errors
-                .add("domain", msg::cannot_be_changed(), msg::create_another_directory());
+        let Draft { settings, errors } = &mut edit.draft;
+        if stored_domain.is_some_and(|domain| domain != settings.domain) {
+            errors.add("domain", msg::cannot_be_changed(), msg::create_another_directory());
         }
-        site.administrator
-            .configured
-            .set_directory_connection(edit, &bytes(&next)?);
+        let bytes = Zeroizing::new(serde_json::to_vec(&next).map_err(Failure::internal)?);
+        site.administrator.configured.set_directory_connection(edit, &bytes);
         Ok(())
     }
 
     fn shape(site: &Site, directory: &quorate_core::Directory) -> Result<Self, Failure> {
-        let no_password: Option<Confidential> = None;
         let settings = DirectoryConnection {
-            account_password: no_password,
+            account_password: None,
             ..connection(site, directory)?
         };
         let standing = site.administrator.directories.directory_standing(directory);
@@ -67,7 +61,7 @@ impl Served for Directory {
             id: directory.id.to_string(),
             name: directory.name.to_string(),
             domain: directory.domain.to_string(),
-            aliases: directory.naming.aliases.iter().map(ToString::to_string).collect(),
+            aliases: strings(directory.naming.aliases.iter()),
             is_default: directory.is_default(),
             remember_passwords_h: directory.memory.hours,
             synced_ms: directory.synced_ms,
@@ -84,10 +78,8 @@ impl Served for Directory {
 /// Applies the fields of a request other than the connection.
 fn read_names(asked: DirectorySettings, Draft { settings, errors }: &mut Draft<quorate_core::DirectorySettings>) {
     set(&mut settings.name, asked.name);
-    set(
-        &mut settings.domain,
-        asked.domain.map(|typed| errors.read_domain("domain", &typed)),
-    );
+    let domain = asked.domain.map(|typed| errors.read_domain("domain", &typed));
+    set(&mut settings.domain, domain);
     let aliases = asked.aliases.map(|typed| errors.read_domains("aliases", &typed));
     set(&mut settings.naming.aliases, aliases);
     set(&mut settings.naming.is_default, asked.is_default);
@@ -98,7 +90,7 @@ fn read_names(asked: DirectorySettings, Draft { settings, errors }: &mut Draft<q
 /// [`changed_connection`] decides whether it may be kept.
 fn with_patch(mut stored: DirectoryConnection, patch: Map<String, Value>) -> Result<DirectoryConnection, Failure> {
     stored.account_password = None;
-    let stored = serde_json::to_value(stored).map_err(|error| Failure::new(ProblemKind::Internal).because(error))?;
+    let stored = serde_json::to_value(stored).map_err(Failure::internal)?;
     let whole = Zeroizing::new(patched(stored, patch).to_string());
     call::parse(whole.as_bytes()).map_err(|mut failure: Failure| {
         for error in &mut failure.problem.errors {
@@ -140,9 +132,7 @@ fn changed_connection(
             RedirectedSecret::find("settings.account_password", &destination(&stored), &destination(&next));
         site.administrator.configured.check_redirected(edit, redirected);
         next.account_password = stored.account_password;
-    } else if edit.is_preview {
-        // Previews are not audited, so their result must not reveal whether this is the stored password.
-        edit.draft.settings.adapter = Sealed::default();
+        edit.keeps_secrets = true;
     }
     next
 }
@@ -157,19 +147,15 @@ fn schedule(connection: &mut DirectoryConnection, has_default: bool) -> bool {
 
 /// Nodes of release 0.2 cannot use a directory whose settings have a field that they do not know.
 fn check_level(level: Level, connection: &DirectoryConnection, errors: &mut FieldErrors) {
-    let (attributes, groups) = (&connection.attributes, connection.groups.as_ref());
+    let attributes = &connection.attributes;
+    let max_age_s = connection.groups.as_ref().and_then(|groups| groups.max_age_s);
     for (field, is_set) in [
-        (
-            "settings.attributes.principal_name",
-            attributes.principal_name.is_some(),
-        ),
-        ("settings.attributes.login_mail", attributes.login_mail.is_some()),
-        (
-            "settings.groups.max_age_s",
-            groups.is_some_and(|groups| groups.max_age_s.is_some()),
-        ),
+        ("attributes.principal_name", attributes.principal_name.is_some()),
+        ("attributes.login_mail", attributes.login_mail.is_some()),
+        ("groups.max_age_s", max_age_s.is_some()),
     ] {
         if is_set && level < Level::THIRD {
+            let field = format!("settings.{field}");
             errors.add(field, msg::needs_level(3), msg::finalize_upgrade_first());
         }
     }
@@ -204,14 +190,8 @@ fn destination(connection: &DirectoryConnection) -> Destination {
     )
 }
 
-fn bytes(connection: &DirectoryConnection) -> Result<Zeroizing<Vec<u8>>, Failure> {
-    let written = serde_json::to_vec(connection).map(Zeroizing::new);
-    written.map_err(|error| Failure::new(ProblemKind::Internal).because(error.to_string()))
-}
-
 fn connection(site: &Site, directory: &quorate_core::Directory) -> Result<DirectoryConnection, Failure> {
     let opened = site.administrator.configured.directory_settings(directory)?;
-    serde_json::from_slice(&opened).map_err(|error| {
-        Failure::new(ProblemKind::Internal).because(format!("cannot read the settings of a directory: {error}"))
-    })
+    serde_json::from_slice(&opened)
+        .map_err(|error| Failure::internal(format!("cannot read the settings of a directory: {error}")))
 }

@@ -1,8 +1,6 @@
 //! Message gateways. Their settings are passed through unchanged; the adapter interprets them.
 
-use quorate_api::{
-    Examination, Gateway, GatewayHealth, GatewaySettings, GatewayStanding, GatewayState, ProblemKind, TestGateway,
-};
+use quorate_api::{Examination, Gateway, GatewayHealth, GatewaySettings, GatewayStanding, GatewayState, TestGateway};
 use quorate_app::{Draft, Edit, FieldErrors};
 use quorate_core::{Channel, GatewayId, State};
 use quorate_message::msg;
@@ -33,10 +31,8 @@ impl Served for Gateway {
         set(&mut settings.at_once, asked.at_once.map(Some));
         // New settings may support other channels; by default all that they support are then used.
         let usual = asked.settings.as_ref().map(|_| Vec::new());
-        set(
-            &mut settings.channels,
-            asked.channels.or(usual).map(|labels| channels(errors, &labels)),
-        );
+        let labels = asked.channels.or(usual);
+        set(&mut settings.channels, labels.map(|labels| channels(errors, &labels)));
         let objects = &site.administrator.configured;
         let adapter = match (asked.settings_patch, edit.previous()) {
             (Some(patch), Some(gateway)) => Some(patched(parse(&objects.gateway_shown(gateway)?.settings)?, patch)),
@@ -75,19 +71,11 @@ impl Served for Gateway {
 }
 
 pub(crate) async fn test(call: Call<TestGateway>) -> Answer<Examination> {
-    let gateway = call.site.administrator.configured.find::<GatewayId>(call.name())?;
-    let channel = call
-        .body
-        .channel
-        .as_ref()
-        .map(|label| channel("channel", label))
-        .transpose()?;
-    let steps = call
-        .site
-        .administrator
-        .configured
-        .test_gateway(&gateway, channel, &call.body.address)
-        .await?;
+    let gateway = call.object::<GatewayId>()?;
+    let label = call.body.channel.as_ref();
+    let channel = label.map(|label| channel("channel", label)).transpose()?;
+    let objects = &call.site.administrator.configured;
+    let steps = objects.test_gateway(&gateway, channel, &call.body.address).await?;
     Ok(Reply::plain(examination(steps)))
 }
 
@@ -101,11 +89,7 @@ pub(crate) fn health(site: &Site) -> Vec<GatewayHealth> {
 fn summary(site: &Site, gateway: &quorate_core::Gateway, now_ms: u64) -> GatewayHealth {
     let standing = site.administrator.configured.gateway_standing(gateway);
     // If this node cannot decrypt the settings, it still has to show the cluster's status.
-    let kind = site
-        .administrator
-        .configured
-        .gateway_shown(gateway)
-        .map(|shown| shown.kind);
+    let shown = site.administrator.configured.gateway_shown(gateway);
     let state = if !gateway.enabled {
         GatewayState::Disabled
     } else if standing.backing_off_ms.is_some() {
@@ -123,7 +107,7 @@ fn summary(site: &Site, gateway: &quorate_core::Gateway, now_ms: u64) -> Gateway
     };
     GatewayHealth {
         name: gateway.name.to_string(),
-        kind: kind.unwrap_or_default(),
+        kind: shown.map(|shown| shown.kind).unwrap_or_default(),
         channels: gateway.channels.iter().map(|one| one.into_str().to_owned()).collect(),
         state,
         backing_off_ms: standing.backing_off_ms,
@@ -137,11 +121,8 @@ fn channels(errors: &mut FieldErrors, labels: &[String]) -> Box<[Channel]> {
     let read = numbered.filter_map(|(place, label)| {
         let channel = Channel::of_label(label);
         if channel.is_none() {
-            errors.add(
-                format!("channels[{place}]"),
-                msg::is_not_a_channel(),
-                msg::use_channel(),
-            );
+            let field = format!("channels[{place}]");
+            errors.add(field, msg::is_not_a_channel(), msg::use_channel());
         }
         channel
     });
@@ -157,7 +138,6 @@ fn bytes(settings: &Value) -> Zeroizing<Vec<u8>> {
 }
 
 fn parse(settings: &[u8]) -> Result<Value, Failure> {
-    serde_json::from_slice(settings).map_err(|error| {
-        Failure::new(ProblemKind::Internal).because(format!("cannot read the settings of a gateway: {error}"))
-    })
+    serde_json::from_slice(settings)
+        .map_err(|error| Failure::internal(format!("cannot read the settings of a gateway: {error}")))
 }

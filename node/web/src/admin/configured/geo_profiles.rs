@@ -13,7 +13,7 @@ use crate::site::Site;
 
 pub(crate) async fn test(call: Call<TestGeoProfile>) -> Answer<Admission> {
     let administrator = &call.site.administrator;
-    let profile = administrator.configured.find::<GeoProfileId>(call.name())?;
+    let profile = call.object::<GeoProfileId>()?;
     let unreadable = |_| Failure::field("address", msg::is_invalid(), msg::use_ip_address());
     let found = administrator
         .geo

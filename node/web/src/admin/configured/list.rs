@@ -37,13 +37,10 @@ pub(crate) async fn list<K: Served>(call: Call<Nothing>) -> Answer<Page<K>> {
             .as_deref()
             .is_none_or(|sought| texts.any(|text| text.to_lowercase().contains(sought)))
     });
-    let Page { items, next } = paging::cut(
-        found,
-        &PageQuery { limit, after },
-        |record| K::shape(&call.site, record),
-        |record| K::ORDER.cursor::<K::Id>(record),
-    )?;
-    let items = items.into_iter().collect::<Result<_, _>>()?;
+    let cursor = |record: &&Stored<K::Id>| K::ORDER.cursor::<K::Id>(record);
+    let Page { items, next } = paging::cut(found, &PageQuery { limit, after }, cursor)?;
+    let items = items.into_iter().map(|record| K::shape(&call.site, record));
+    let items = items.collect::<Result<_, _>>()?;
     Ok(Reply::plain(Page { items, next }))
 }
 
@@ -58,8 +55,7 @@ impl Order {
     /// The index of the first object of the page that follows the cursor `after`.
     fn start<Id: Configured>(self, all: &[&Stored<Id>], after: &str) -> Result<usize, Failure> {
         if self == Self::Position && after.parse::<Id>().is_err() {
-            let problem = msg::is_not_a_cursor();
-            return Err(Failure::field("after", problem, msg::use_next_of_previous_page()));
+            return Err(paging::bad_cursor(msg::is_not_a_cursor()));
         }
         let mut cursors = all.iter().map(|record| self.cursor::<Id>(record));
         Ok(match self {

@@ -1,7 +1,7 @@
 //! The handlers that serve every kind of configured object.
 //!
 //! A kind implements [`Served`] in its own file, which converts between the API's types and the stored ones, and is
-//! named in the routes. Paging, partial changes, previews, lockout checks and pending changes follow from that.
+//! named in [`routes`]. Paging, partial changes, previews, lockout checks and pending changes follow from that.
 
 pub(crate) mod applications;
 mod captchas;
@@ -22,12 +22,29 @@ use quorate_app::{AdminError, ConfiguredObjects, Edit, Stored};
 use quorate_core::{Actor, Configured, Record, State};
 
 pub(crate) use self::list::{Order, list};
-pub(super) use self::read::referenced_or_none;
+pub(super) use self::read::{set, set_or_remove, set_reference};
 use super::lockouts;
 use crate::call::{Answer, Call, Reply};
 use crate::failure::Failure;
+use crate::routes::Table;
 use crate::secret;
 use crate::site::Site;
+
+/// The routes of every kind.
+pub(crate) fn routes() -> Table {
+    Table::default()
+        .configured::<quorate_api::Application>()
+        .configured::<quorate_api::Captcha>()
+        .configured::<quorate_api::Client>()
+        .configured::<quorate_api::Directory>()
+        .configured::<quorate_api::Gateway>()
+        .configured::<quorate_api::GeoProfile>()
+        .configured::<quorate_api::Portal>()
+        .configured::<quorate_api::ReplyRule>()
+        .configured::<quorate_api::ResetProfile>()
+        .configured::<quorate_api::Rule>()
+        .configured::<quorate_api::SyslogProfile>()
+}
 
 /// The stored settings of a kind. `K::Settings` is its request.
 type StoredSettings<K> = <<K as Served>::Id as Configured>::Settings;
@@ -72,7 +89,7 @@ impl<K> Created<K> for K {
 }
 
 pub(crate) async fn show<K: Served>(call: Call<Nothing>) -> Answer<K> {
-    let found = call.site.administrator.configured.find::<K::Id>(call.name())?;
+    let found = call.object::<K::Id>()?;
     let shown = K::shape(&call.site, &found)?.with_details(&call.site, found.id).await;
     Ok(Reply::revised(shown, found.revision.0))
 }
@@ -91,7 +108,7 @@ pub(crate) async fn create<K: Served>(call: Call<K::Settings>) -> Answer<Preview
 
 pub(crate) async fn change<K: Served>(call: Call<K::Settings>) -> Answer<Previewed<K>> {
     let objects = objects(&call, K::CHANGE.safeguard)?;
-    let mut edit = Edit::of(call.actor, objects.find::<K::Id>(call.name())?, call.expected);
+    let mut edit = Edit::of(call.actor, call.object::<K::Id>()?, call.expected);
     edit.is_preview = objects.is_preview();
     K::read(&call.site, call.body, &mut edit)?;
     changed::<K>(&call.site, call.actor, objects.save(edit).await)
@@ -107,7 +124,7 @@ pub(crate) async fn disable<K: Served>(call: Call<Nothing>) -> Answer<Previewed<
 
 pub(crate) async fn delete<K: Served>(call: Call<Nothing>) -> Answer<Previewed<Nothing>> {
     let objects = objects(&call, K::DELETE.safeguard)?;
-    let id = objects.find::<K::Id>(call.name())?.id;
+    let id = call.object::<K::Id>()?.id;
     let deleted = objects.delete(call.actor, id, call.expected).await;
     lockouts::reply(&call.site, call.actor, deleted, |()| Reply::plain(Nothing))
 }
@@ -118,7 +135,7 @@ async fn set_enabled<K: Served>(
     enabled: bool,
 ) -> Answer<Previewed<K>> {
     let objects = objects(&call, safeguard)?;
-    let id = objects.find::<K::Id>(call.name())?.id;
+    let id = call.object::<K::Id>()?.id;
     let made = objects.set_enabled(call.actor, id, call.expected, enabled).await;
     changed::<K>(&call.site, call.actor, made)
 }

@@ -2,10 +2,10 @@
 
 use quorate_api::{Portal, PortalSettings};
 use quorate_app::Edit;
-use quorate_core::{CaptchaId, CodeKind, CodeKinds, GeoProfileId, PortalId, State, SyslogProfileId};
+use quorate_core::{CodeKind, CodeKinds, PortalId, State};
 
 use super::Served;
-use super::read::{referenced, referenced_or_none, set};
+use super::read::{referenced, set, set_reference};
 use crate::failure::Failure;
 use crate::site::Site;
 
@@ -22,22 +22,9 @@ impl Served for Portal {
         set(&mut settings.url, asked.url);
         set(&mut settings.methods, asked.methods.as_deref().map(kinds));
         set(&mut settings.own_addresses, asked.own_addresses.as_deref().map(kinds));
-        set(
-            &mut settings.geo_profile,
-            asked
-                .geo_profile
-                .map(|text| referenced_or_none::<GeoProfileId>(site, &text)),
-        );
-        set(
-            &mut settings.syslog_profile,
-            asked
-                .syslog_profile
-                .map(|text| referenced_or_none::<SyslogProfileId>(site, &text)),
-        );
-        set(
-            &mut settings.captcha,
-            asked.captcha.map(|text| referenced_or_none::<CaptchaId>(site, &text)),
-        );
+        set_reference(site, &mut settings.geo_profile, asked.geo_profile);
+        set_reference(site, &mut settings.syslog_profile, asked.syslog_profile);
+        set_reference(site, &mut settings.captcha, asked.captcha);
         set(&mut settings.help, asked.help);
         let application = asked.application.map(|text| referenced(site, &text));
         site.administrator.configured.complete_portal(edit, application);

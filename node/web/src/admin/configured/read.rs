@@ -9,14 +9,14 @@ use crate::failure::Failure;
 use crate::site::Site;
 
 /// Sets a field if the request has it.
-pub(super) fn set<T, U: Into<T>>(field: &mut T, asked: Option<U>) {
+pub(crate) fn set<T, U: Into<T>>(field: &mut T, asked: Option<U>) {
     if let Some(asked) = asked {
         *field = asked.into();
     }
 }
 
 /// The same for a text that can be missing: an empty one removes it.
-pub(super) fn set_or_remove(field: &mut Option<Box<str>>, asked: Option<String>) {
+pub(crate) fn set_or_remove(field: &mut Option<Box<str>>, asked: Option<String>) {
     set(field, asked.map(|text| (!text.is_empty()).then(|| text.into())));
 }
 
@@ -33,19 +33,18 @@ pub(super) fn referenced<Id: Configured>(site: &Site, text: &str) -> Id {
     found.map_or(Id::from(0), |object| object.id)
 }
 
-/// The same for a reference that can be missing: an empty text names no object.
-pub(crate) fn referenced_or_none<Id: Configured>(site: &Site, text: &str) -> Option<Id> {
-    (!text.is_empty()).then(|| referenced(site, text))
+/// Sets a reference that can be missing, if the request has it. An empty text removes it.
+pub(crate) fn set_reference<Id: Configured>(site: &Site, field: &mut Option<Id>, asked: Option<String>) {
+    if let Some(text) = asked {
+        *field = (!text.is_empty()).then(|| referenced(site, &text));
+    }
 }
 
 /// Refuses a request that both replaces and patches its `settings`.
 pub(super) fn check_one_of<S, P>(settings: Option<&S>, patch: Option<&P>) -> Result<(), Failure> {
+    let problem = msg::cannot_be_combined("settings");
     match settings.and(patch) {
-        Some(_) => Err(Failure::field(
-            "settings_patch",
-            msg::cannot_be_combined("settings"),
-            msg::set_only_one(),
-        )),
+        Some(_) => Err(Failure::field("settings_patch", problem, msg::set_only_one())),
         None => Ok(()),
     }
 }

@@ -11,7 +11,7 @@ use quorate_core::{ReplyRuleId, ReplyWhen, State, UserId};
 use super::applications::{read_replies, shape_replies};
 use super::read::{groups, referenced, set};
 use super::{Order, Served};
-use crate::admin::paging;
+use crate::admin::{paging, strings};
 use crate::call::{Answer, Call, Reply};
 use crate::failure::Failure;
 use crate::site::Site;
@@ -59,9 +59,9 @@ impl Served for ReplyRule {
             position: rule.position,
             enabled: rule.enabled,
             when: ReplyConditions {
-                clients: when.clients.iter().map(ToString::to_string).collect(),
-                applications: when.applications.iter().map(ToString::to_string).collect(),
-                groups: when.groups.iter().map(ToString::to_string).collect(),
+                clients: strings(when.clients.iter()),
+                applications: strings(when.applications.iter()),
+                groups: strings(when.groups.iter()),
                 user: when.user.map(|user| user.to_string()),
             },
             attributes: attributes.collect(),
@@ -79,15 +79,14 @@ pub(crate) async fn attributes(call: Call<Nothing>) -> Answer<Page<KnownAttribut
     let all: Vec<_> = dictionary::all().filter(|one| one.refused.is_none()).collect();
     let place = after.and_then(|after| all.iter().position(|one| one.name().to_ascii_lowercase() == after));
     let shown = all.iter().skip(place.map_or(0, |place| place + 1));
-    let shape = |one: &&dictionary::Definition| KnownAttribute {
+    let shape = |one: &dictionary::Definition| KnownAttribute {
         name: one.name().into_owned(),
         vendor: (!one.vendor_name().is_empty()).then(|| one.vendor_name().to_owned()),
         kind: one.kind.into_str().to_owned(),
         values: one.values.iter().map(|(name, _)| (*name).to_owned()).collect(),
     };
-    Ok(Reply::plain(paging::cut(shown, &query, shape, |one| {
-        one.name().into_owned()
-    })?))
+    let page = paging::cut(shown, &query, |one| one.name().into_owned())?;
+    Ok(Reply::plain(page.map(shape)))
 }
 
 /// What a reply would carry, for an explanation.

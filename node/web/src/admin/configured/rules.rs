@@ -7,6 +7,7 @@ use quorate_message::msg;
 
 use super::read::{groups, referenced, set};
 use super::{Order, Served};
+use crate::admin::strings;
 use crate::failure::Failure;
 use crate::site::Site;
 
@@ -35,9 +36,9 @@ impl Served for Rule {
             enabled: rule.enabled,
             when: RuleConditions {
                 client: when.client.map(|client| client.to_string()),
-                groups: when.groups.iter().map(ToString::to_string).collect(),
+                groups: strings(when.groups.iter()),
                 user: when.user.as_deref().map(str::to_owned),
-                networks: when.networks.iter().map(ToString::to_string).collect(),
+                networks: strings(when.networks.iter()),
                 attributes: tests
                     .map(|test| (test.kind.into_str().to_owned(), test.value.to_string()))
                     .collect(),
@@ -56,10 +57,8 @@ pub(crate) fn read_settings(site: &Site, asked: RuleSettings, draft: &mut Draft<
     let Draft { settings, errors } = draft;
     set(&mut settings.name, asked.name);
     set(&mut settings.position, asked.position);
-    set(
-        &mut settings.when,
-        asked.when.map(|when| conditions(site, errors, when)),
-    );
+    let when = asked.when.map(|when| conditions(site, errors, when));
+    set(&mut settings.when, when);
     match (asked.application, asked.refuse) {
         (None, false) => {}
         (None, true) => settings.then = Then::Refuse,

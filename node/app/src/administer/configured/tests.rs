@@ -1,0 +1,35 @@
+use quorate_core::{Configured, GatewaySettings};
+
+use super::{Edit, Stored};
+use crate::testing::{CONNECTION, ROOT, World, directory};
+
+fn edit<Id: Configured>(object: &Stored<Id>, is_preview: bool) -> Edit<Id> {
+    let mut edit = Edit::of(ROOT, object.clone(), None);
+    edit.is_preview = is_preview;
+    edit
+}
+
+#[tokio::test]
+async fn a_preview_cannot_confirm_a_guessed_secret() {
+    let world = World::founded();
+    let objects = &world.admin.configured;
+    let office = objects.create_directory(ROOT, directory("office", "example.org"), CONNECTION);
+    let office = office.await.unwrap();
+    let settings = GatewaySettings {
+        name: "mail".into(),
+        ..GatewaySettings::default()
+    };
+    let gateway = objects.create_gateway(ROOT, settings, b"smtp").await.unwrap();
+
+    for (is_preview, keeps_secrets, is_unchanged) in [(false, false, true), (true, false, false), (true, true, true)] {
+        let mut of_office = edit(&office, is_preview);
+        of_office.keeps_secrets = keeps_secrets;
+        objects.set_directory_connection(&mut of_office, CONNECTION);
+        assert_eq!(of_office.draft.settings.adapter == office.adapter, is_unchanged);
+
+        let mut of_gateway = edit(&gateway, is_preview);
+        let guess = (!keeps_secrets).then_some(&b"smtp"[..]);
+        objects.set_gateway_adapter(&mut of_gateway, guess).unwrap();
+        assert_eq!(of_gateway.draft.settings.adapter == gateway.adapter, is_unchanged);
+    }
+}

@@ -1,0 +1,66 @@
+//! What synchronising and relinking share: they read a directory in pages, and write to the log in batches.
+
+use quorate_core::change::SyncPerson;
+use quorate_core::{Change, Group};
+use tokio::sync::mpsc::Receiver;
+
+use crate::administer::AdminError;
+use crate::limits;
+use crate::ports::{People, Person};
+
+/// The next page of a directory's users, or `None` once the directory has confirmed that the list is complete.
+pub(super) async fn next_page(people: &mut Receiver<People>) -> Result<Option<Vec<Person>>, AdminError> {
+    match people.recv().await {
+        Some(People::Page(page)) => Ok(Some(page)),
+        Some(People::End) => Ok(None),
+        Some(People::Failed(why)) => Err(AdminError::Directory(why)),
+        None => Err(AdminError::Directory("the list of its users is incomplete".to_owned())),
+    }
+}
+
+/// Splits items into batches whose commands leave room for logins.
+pub(super) fn batches<T>(items: impl IntoIterator<Item = T>, change: impl Fn(&T) -> &Change) -> Vec<Vec<T>> {
+    let (mut all, mut batch, mut bytes) = (Vec::new(), Vec::new(), 0);
+    for item in items {
+        bytes += size(change(&item));
+        batch.push(item);
+        if bytes > limits::SYNC_BYTES_PER_COMMAND || batch.len() >= limits::ROWS_PER_COMMAND {
+            all.push(std::mem::take(&mut batch));
+            bytes = 0;
+        }
+    }
+    all.extend((!batch.is_empty()).then_some(batch));
+    all
+}
+
+/// Approximate size in a command, in bytes.
+fn size(change: &Change) -> usize {
+    match change {
+        Change::SyncPerson(sync) => size_of_person(sync),
+        Change::RelinkUser(link) => 64 + link.unique_id.len(),
+        _ => 64,
+    }
+}
+
+fn size_of_person(sync: &SyncPerson) -> usize {
+    let origin = &sync.origin;
+    let texts = [
+        &sync.display_name,
+        &origin.unique_id,
+        &origin.mail,
+        &origin.mobile,
+        &origin.language,
+    ];
+    let names = origin
+        .other_names
+        .iter()
+        .flatten()
+        .map(|name| name.name.len() + name.domain.len() + 5);
+    let login_name = origin.login_name.iter().map(|name| name.len() + 2);
+    let groups = origin.groups.iter().map(Group::size).chain(names).chain(login_name);
+    let addresses = sync.addresses.iter();
+    let addresses = addresses.map(|one| one.address.as_bytes().len() + one.hint.len() + 16);
+    64 + sync.name.name.len()
+        + texts.iter().map(|text| text.len() + 2).sum::<usize>()
+        + groups.chain(addresses).sum::<usize>()
+}
