@@ -145,7 +145,7 @@ impl ConfiguredObjects {
         self.submitter.administer_watched(actor, changes, can_weaken).await
     }
 
-    /// Seals settings that include secrets. If they have not changed, the previous bytes are kept, because the audit and
+    /// Seals settings that include secrets. If they are unchanged, the previous bytes are kept, because the audit and
     /// the log's permission checks treat other bytes as a change.
     ///
     /// Previews are not audited, so their result must not reveal whether a secret in the request is the stored one.

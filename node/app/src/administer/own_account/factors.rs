@@ -112,7 +112,7 @@ impl OwnAccount {
         Ok(())
     }
 
-    /// Verifies the first code of an awaited token. For a sent code, the log counts the attempt before the user is told.
+    /// Verifies the first code of an awaited token. For a sent code, the log counts the attempt before the reply.
     ///
     /// # Errors
     /// [`AdminError`].
