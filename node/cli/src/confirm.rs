@@ -3,7 +3,7 @@
 use clap::Args;
 
 use crate::{
-    exit::{Done, Exit, Failure},
+    exit::{Done, Failure},
     terminal,
 };
 
@@ -33,6 +33,6 @@ pub(crate) fn confirm(yes: bool, what_happens: &str) -> Done {
     let answer = terminal::ask(&format!("{what_happens}\nType yes to continue"), "in a script: --yes")?;
     match answer.as_str() {
         "yes" => Ok(()),
-        _ => Err(Failure::new(Exit::Refused, "not confirmed; nothing was changed")),
+        _ => Err(Failure::refused("not confirmed; nothing was changed")),
     }
 }

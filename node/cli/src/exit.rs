@@ -83,6 +83,14 @@ impl Failure {
         }
     }
 
+    pub fn failed(message: impl Into<String>) -> Self {
+        Failure::new(Exit::Failed, message)
+    }
+
+    pub fn refused(message: impl Into<String>) -> Self {
+        Failure::new(Exit::Refused, message)
+    }
+
     /// Adds a sentence that says what to do.
     #[must_use]
     pub fn advise(mut self, advice: impl Into<String>) -> Self {
@@ -105,6 +113,18 @@ impl Failure {
     pub fn report(&self) -> ExitCode {
         remark(format!("error: {self}"));
         ExitCode::from(self.exit as u8)
+    }
+}
+
+/// Converts an error into a [`Failure::system`].
+pub trait OrFail<T> {
+    /// `what` starts the message, as in `cannot read FILE`.
+    fn or_fail(self, what: impl fmt::Display) -> Done<T>;
+}
+
+impl<T, E: fmt::Display> OrFail<T> for Result<T, E> {
+    fn or_fail(self, what: impl fmt::Display) -> Done<T> {
+        self.map_err(|error| Failure::system(what, error))
     }
 }
 

@@ -43,6 +43,13 @@ pub struct Context {
     pub local: &'static dyn Local,
 }
 
+impl Context {
+    /// Reports the success of a command that has no other result.
+    pub fn done(&self, sentence: String) {
+        self.format.show(&serde_json::json!({ "done": sentence }), |_| sentence);
+    }
+}
+
 /// What only the binary can do, because it needs the node's configuration or the server's libraries.
 pub trait Local: Debug + Sync {
     /// The admin socket of the node on this machine.

@@ -4,12 +4,7 @@ use clap::Args;
 use quorate_api::{Endpoint, Nothing, Page, PageQuery};
 use serde::{Serialize, de::DeserializeOwned};
 
-use crate::{
-    Context,
-    api::Api,
-    exit::Done,
-    output::{Table, remark},
-};
+use crate::{api::Api, exit::Done, output::remark};
 
 /// How much of a list to show.
 #[derive(Debug, Args)]
@@ -20,36 +15,32 @@ pub struct Listing {
 }
 
 impl Listing {
-    /// Prints the list. `table` also returns the sentence for an empty list.
+    /// Prints the list, as JSON or with `table`.
     pub async fn show<T: Serialize + DeserializeOwned>(
         &self,
         api: &Api,
-        context: &Context,
-        (endpoint, names): (Endpoint<Nothing, Page<T>>, &[&str]),
-        table: impl FnOnce(&[T]) -> (Table, &'static str),
+        endpoint: Endpoint<Nothing, Page<T>>,
+        names: &[&str],
+        table: impl FnOnce(&[T]) -> String,
     ) -> Done {
-        self.show_by(api, context, (endpoint, names), |page| page, table).await
+        self.show_by(api, endpoint, names, |page| page, table).await
     }
 
     /// Like [`Listing::show`], with more parameters in the query than the page.
     pub async fn show_by<T: Serialize + DeserializeOwned, Q: Serialize>(
         &self,
         api: &Api,
-        context: &Context,
-        (endpoint, names): (Endpoint<Nothing, Page<T>>, &[&str]),
+        endpoint: Endpoint<Nothing, Page<T>>,
+        names: &[&str],
         query: impl Fn(PageQuery) -> Q,
-        table: impl FnOnce(&[T]) -> (Table, &'static str),
+        table: impl FnOnce(&[T]) -> String,
     ) -> Done {
-        let (items, more) = api.list_by(endpoint, names, self.limit as usize, query).await?;
-        context.format.show(&items, |items| {
-            let (table, none) = table(items);
-            table.render(none)
-        });
+        let limit = self.limit as usize;
+        let (items, more) = api.list_by(endpoint, names, limit, query).await?;
+        api.format.show(&items, |items| table(items));
         if more {
-            remark(format!(
-                "note: only the first {} entries are shown; use --limit to show more",
-                self.limit
-            ));
+            let note = format!("note: only the first {limit} entries are shown; use --limit to show more");
+            remark(note);
         }
         Ok(())
     }

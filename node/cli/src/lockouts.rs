@@ -48,18 +48,15 @@ fn locked_out(found: &Lockouts) -> String {
     if found.would_lock_out == 0 {
         return "The change would lock out no one.".to_owned();
     }
-    let mut table = Table::new(&["USER", "WOULD LOSE ACCESS TO"]);
-    for lockout in &found.first {
-        table.row(vec![lockout.user.clone(), lockout.application.clone()]);
-    }
+    let table = Table::of(&found.first)
+        .column("USER", |lockout| &lockout.user)
+        .column("WOULD LOSE ACCESS TO", |lockout| &lockout.application)
+        .render("");
     let named = found.first.len() as u64;
-    let rest = match found.would_lock_out - named.min(found.would_lock_out) {
+    let rest = match found.would_lock_out.saturating_sub(named) {
         0 => String::new(),
         rest => format!("\n… and {rest} more"),
     };
-    format!(
-        "The change would lock out {} who can log in now:\n{}{rest}",
-        counted(found.would_lock_out, "user"),
-        table.render("")
-    )
+    let users = counted(found.would_lock_out, "user");
+    format!("The change would lock out {users} who can log in now:\n{table}{rest}")
 }

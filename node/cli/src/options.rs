@@ -1,4 +1,4 @@
-//! Reads repeatable options and `NAME=VALUE` options.
+//! Reads repeatable options, durations and `NAME=VALUE` options.
 
 /// The list without its empty entries, so that `--option ""` clears a list.
 pub fn filled(mut list: Vec<String>) -> Vec<String> {
@@ -9,6 +9,11 @@ pub fn filled(mut list: Vec<String>) -> Vec<String> {
 /// The values of a repeatable option, or `None` if it was not given.
 pub fn given<T>(values: Vec<T>) -> Option<Vec<T>> {
     (!values.is_empty()).then_some(values)
+}
+
+/// Converts an option in seconds to the API's milliseconds.
+pub fn seconds_to_ms(seconds: Option<u32>) -> Option<u64> {
+    seconds.map(|seconds| u64::from(seconds) * 1_000)
 }
 
 /// A parser for `NAME=VALUE`. Its error shows `example`.

@@ -95,18 +95,18 @@ pub fn uri(user: &str, seed_base32: &str) -> String {
 /// The URI of an exported token; `None` if it is neither TOTP nor HOTP. `is_further` says whether its owner has another
 /// one before it.
 pub fn of_token(token: &ImportedToken, is_further: bool) -> Option<Zeroizing<String>> {
-    let algorithm = |algorithm| match algorithm {
+    let convert = |algorithm| match algorithm {
         Algorithm::Sha1 => OtpAlgorithm::Sha1,
         Algorithm::Sha256 => OtpAlgorithm::Sha256,
         Algorithm::Sha512 => OtpAlgorithm::Sha512,
     };
     let (kind, counter) = match token.kind {
         quorate_import::TokenKind::Totp {
-            algorithm: hash,
+            algorithm,
             digits,
             period_s,
         } => {
-            let algorithm = algorithm(hash);
+            let algorithm = convert(algorithm);
             let kind = TokenKind::Totp {
                 algorithm,
                 digits,
@@ -115,11 +115,11 @@ pub fn of_token(token: &ImportedToken, is_further: bool) -> Option<Zeroizing<Str
             (kind, 0)
         }
         quorate_import::TokenKind::Hotp {
-            algorithm: hash,
+            algorithm,
             digits,
             counter,
         } => {
-            let algorithm = algorithm(hash);
+            let algorithm = convert(algorithm);
             (TokenKind::Hotp { algorithm, digits }, counter)
         }
         quorate_import::TokenKind::YubikeyOtp { .. } => return None,
@@ -127,10 +127,8 @@ pub fn of_token(token: &ImportedToken, is_further: bool) -> Option<Zeroizing<Str
     let id = token.serial.as_deref().and_then(|id| id.parse().ok());
     let further = id.filter(|_| is_further);
     let further = further.map(|id| (token.name.as_deref().unwrap_or_default(), id));
-    let owner = token
-        .owner
-        .as_ref()
-        .map(|owner| otp::account(&owner.to_string(), further));
+    let owner = token.owner.as_ref();
+    let owner = owner.map(|owner| otp::account(&owner.to_string(), further));
     let account = owner.or_else(|| token.name.clone()).or_else(|| token.serial.clone());
     let account = account.as_deref().unwrap_or("token");
     otp::otpauth_uri(token.issuer.as_deref(), account, kind, counter, &token.secret)
@@ -147,10 +145,8 @@ mod tests {
     fn the_vectors_of_rfc_6238() {
         let of = |algorithm: &str, bytes: usize| {
             let seed: Vec<u8> = b"1234567890".iter().copied().cycle().take(bytes).collect();
-            let uri = format!(
-                "otpauth://totp/x?secret={}&algorithm={algorithm}&digits=8",
-                BASE32_NOPAD.encode(&seed)
-            );
+            let secret = BASE32_NOPAD.encode(&seed);
+            let uri = format!("otpauth://totp/x?secret={secret}&algorithm={algorithm}&digits=8");
             Totp::parse(&uri).expect("valid")
         };
         assert_eq!(of("SHA1", 20).code_at(59_000).code, "94287082");

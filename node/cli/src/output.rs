@@ -29,17 +29,6 @@ impl Format {
     }
 }
 
-/// Reports the success of a command that has no other result.
-pub fn done(format: Format, sentence: impl Into<String>) {
-    let done = Message { done: sentence.into() };
-    format.show(&done, |told| told.done.clone());
-}
-
-#[derive(Serialize)]
-struct Message {
-    done: String,
-}
-
 /// `value` as indented JSON.
 pub fn json<T: Serialize>(value: &T) -> String {
     serde_json::to_string_pretty(value).expect("invariant: our answer types serialise to JSON")
@@ -61,22 +50,24 @@ pub fn remark(text: impl Display) {
 /// `name  value` lines, aligned.
 pub fn facts(pairs: &[(&str, String)]) -> String {
     let width = pairs.iter().map(|(name, _)| name.len()).max().unwrap_or(0);
-    let lines = pairs
-        .iter()
-        .map(|(name, value)| format!("{name:<width$}  {value}").trim_end().to_owned());
-    prose(
-        &lines.collect::<Vec<_>>().join("\n"),
-        width_of(std::io::stdout()),
-        width + 2,
-    )
+    let line = |(name, value): &(&str, String)| format!("{name:<width$}  {value}").trim_end().to_owned();
+    let text = Vec::from_iter(pairs.iter().map(line)).join("\n");
+    prose(&text, width_of(std::io::stdout()), width + 2)
 }
 
 /// The text, or `-` if it is empty, so that no column looks forgotten.
 pub fn or_dash(text: &str) -> String {
-    match text {
-        "" => "-".to_owned(),
-        text => text.to_owned(),
-    }
+    if text.is_empty() { "-" } else { text }.to_owned()
+}
+
+/// The value, or `absent` if there is none.
+pub fn shown_or(value: Option<impl Display>, absent: &str) -> String {
+    value.map_or_else(|| absent.to_owned(), |value| value.to_string())
+}
+
+/// The items separated by commas, or `none` if there are no items.
+pub fn joined_or(items: &[String], none: &str) -> String {
+    shown_or((!items.is_empty()).then(|| items.join(", ")), none)
 }
 
 pub fn yes_no(value: bool) -> String {

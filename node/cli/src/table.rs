@@ -3,6 +3,8 @@
 //!
 //! In a pipe each row is one line, so that `grep` finds whole rows.
 
+use std::fmt::Display;
+
 use crate::wrap::{prose, width_of};
 
 /// No column is made narrower than this to fit.
@@ -11,31 +13,48 @@ const COLUMN_MIN: usize = 10;
 /// Words up to this length are never broken: IDs, kinds of records, most names and networks.
 const WORD_MAX: usize = 28;
 
-/// A table whose columns are as wide as their widest cell, if there is room.
-pub struct Table {
-    headings: Vec<&'static str>,
-    rows: Vec<Vec<String>>,
+/// A table with one row for each item. Its columns are as wide as their widest cell, if there is room.
+pub struct Table<T> {
+    items: Vec<T>,
+    grid: Grid,
 }
 
-impl Table {
-    pub fn new(headings: &[&'static str]) -> Self {
-        Table {
-            headings: headings.to_vec(),
-            rows: Vec::new(),
-        }
+impl<T: Copy> Table<T> {
+    pub fn of(items: impl IntoIterator<Item = T>) -> Self {
+        let items = Vec::from_iter(items);
+        let (headings, rows) = (Vec::new(), vec![Vec::new(); items.len()]);
+        let grid = Grid { headings, rows };
+        Table { items, grid }
     }
 
-    pub fn row(&mut self, cells: Vec<String>) {
-        debug_assert_eq!(cells.len(), self.headings.len());
-        self.rows.push(cells);
+    /// Adds a column, with the text that `cell` returns for each item.
+    #[must_use]
+    pub fn column<C: Display>(mut self, heading: &'static str, cell: impl Fn(T) -> C) -> Self {
+        self.grid.headings.push(heading);
+        for (row, item) in self.grid.rows.iter_mut().zip(&self.items) {
+            row.push(cell(*item).to_string());
+        }
+        self
     }
 
     /// The table, or `none` if it has no rows.
     pub fn render(&self, none: &str) -> String {
-        self.render_within(width_of(std::io::stdout()), none)
+        self.grid.render(width_of(std::io::stdout()), none)
     }
 
-    fn render_within(&self, most: usize, none: &str) -> String {
+    /// Each row on one line, without headings or alignment.
+    pub fn unaligned(&self) -> impl Iterator<Item = String> {
+        self.grid.rows.iter().map(|cells| cells.join("  "))
+    }
+}
+
+struct Grid {
+    headings: Vec<&'static str>,
+    rows: Vec<Vec<String>>,
+}
+
+impl Grid {
+    fn render(&self, most: usize, none: &str) -> String {
         if self.rows.is_empty() {
             return none.to_owned();
         }
@@ -55,14 +74,10 @@ impl Table {
         let (mut widths, least): (Vec<_>, Vec<_>) = (0..self.headings.len()).map(|column| self.needs(column)).unzip();
         let is_folded = !fits(&least);
         while !fits(&widths) {
-            let yielding = widths
-                .iter()
-                .zip(&least)
-                .enumerate()
-                .filter(|(_, (width, least))| width > least);
-            match yielding.max_by_key(|(_, (width, _))| **width) {
+            let shrinkable = (0..widths.len()).filter(|column| widths[*column] > least[*column]);
+            match shrinkable.max_by_key(|column| widths[*column]) {
                 _ if is_folded && widths.len() > 1 => widths.truncate(widths.len() - 1),
-                Some((widest, _)) => widths[widest] -= 1,
+                Some(widest) => widths[widest] -= 1,
                 None => break,
             }
         }
@@ -71,12 +86,8 @@ impl Table {
 
     /// How wide a column is with each cell in one line, and how narrow it can be made.
     fn needs(&self, column: usize) -> (usize, usize) {
-        let cells = || {
-            self.rows
-                .iter()
-                .map(|row| &row[column][..])
-                .chain([self.headings[column]])
-        };
+        let body = || self.rows.iter().map(|row| row[column].as_str());
+        let cells = || body().chain([self.headings[column]]);
         let length = |text: &str| text.chars().count();
         let whole = cells().map(length).max().unwrap_or(0);
         let word = cells().flat_map(|cell| cell.split(' ')).map(length).max().unwrap_or(0);
@@ -96,17 +107,12 @@ impl Table {
 
 /// One row, with as many lines as its longest cell needs.
 fn lines(cells: &[String], widths: &[usize]) -> String {
-    let wrapped: Vec<Vec<String>> = cells
-        .iter()
-        .zip(widths)
-        .map(|(cell, width)| wrap(cell, *width))
-        .collect();
+    let wrapped = Vec::from_iter(cells.iter().zip(widths).map(|(cell, width)| wrap(cell, *width)));
     let height = wrapped.iter().map(Vec::len).max().unwrap_or(0);
     let line = |at: usize| {
         let padded = wrapped.iter().zip(widths).map(|(cell, width)| {
             let text = cell.get(at).map_or("", String::as_str);
-            let missing = width.saturating_sub(text.chars().count());
-            format!("{text}{}", " ".repeat(missing))
+            format!("{text:<width$}")
         });
         padded.collect::<Vec<_>>().join("  ").trim_end().to_owned()
     };
@@ -132,40 +138,34 @@ fn wrap(text: &str, width: usize) -> Vec<String> {
 mod tests {
     use super::*;
 
+    fn render<const N: usize>(width: usize, headings: [&'static str; N], rows: &[[&str; N]]) -> String {
+        let add = |table: Table<_>, at: usize| table.column(headings[at], |row: &[&str; N]| row[at].to_owned());
+        (0..N).fold(Table::of(rows), add).grid.render(width, "nobody")
+    }
+
     #[test]
     fn columns_align_whatever_the_alphabet() {
-        let mut table = Table::new(&["NAME", "STATE"]);
-        table.row(vec!["Ömer".into(), "enabled".into()]);
-        table.row(vec!["alexandra".into(), "disabled".into()]);
-        assert_eq!(
-            table.render_within(80, "nobody"),
-            "NAME       STATE\nÖmer       enabled\nalexandra  disabled"
-        );
-        assert_eq!(Table::new(&["NAME"]).render("nobody"), "nobody");
+        let text = render(80, ["NAME", "STATE"], &[["Ömer", "enabled"], ["alexandra", "disabled"]]);
+        assert_eq!(text, "NAME       STATE\nÖmer       enabled\nalexandra  disabled");
+        assert_eq!(render(80, ["NAME"], &[]), "nobody");
     }
 
     #[test]
     fn columns_go_below_their_row_before_an_id_is_broken() {
-        let mut table = Table::new(&["CLIENT", "ID", "NETWORKS", "NOTE"]);
-        table.row(
-            ["gate", "c-0123456789abcdef", "198.51.100.0/24", "-"]
-                .map(Into::into)
-                .into(),
-        );
+        let rows = [["gate", "c-0123456789abcdef", "198.51.100.0/24", "-"]];
         let wanted = "CLIENT  ID\ngate    c-0123456789abcdef\n     networks: 198.51.100.0/24";
-        assert_eq!(table.render_within(40, ""), wanted);
+        assert_eq!(render(40, ["CLIENT", "ID", "NETWORKS", "NOTE"], &rows), wanted);
     }
 
     #[test]
     fn long_cells_continue_on_the_next_line() {
-        let mut table = Table::new(&["CLIENT", "NETWORKS"]);
-        table.row(vec![
-            "gate".into(),
-            "192.0.2.0/24, 198.51.100.0/24, 203.0.113.0/24".into(),
-        ]);
-        table.row(vec!["nas".into(), "2001:db8:aaaa:bbbb:cccc:dddd:eeee:ffff/128".into()]);
+        let rows = [
+            ["gate", "192.0.2.0/24, 198.51.100.0/24, 203.0.113.0/24"],
+            ["nas", "2001:db8:aaaa:bbbb:cccc:dddd:eeee:ffff/128"],
+        ];
+        let text = |width| render(width, ["CLIENT", "NETWORKS"], &rows);
         assert_eq!(
-            table.render_within(40, ""),
+            text(40),
             "\
 CLIENT  NETWORKS
 gate    192.0.2.0/24, 198.51.100.0/24,
@@ -173,7 +173,7 @@ gate    192.0.2.0/24, 198.51.100.0/24,
 nas     2001:db8:aaaa:bbbb:cccc:dddd:eee
         e:ffff/128"
         );
-        let widest = table.render_within(usize::MAX, "").lines().map(str::len).max();
+        let widest = text(usize::MAX).lines().map(str::len).max();
         assert_eq!(widest, Some(53));
     }
 }

@@ -2,7 +2,7 @@
 
 use std::{
     fs::File,
-    io::{BufRead, IsTerminal, Read, Write},
+    io::{IsTerminal, Read, Write},
     os::unix::fs::OpenOptionsExt,
     path::Path,
 };
@@ -12,7 +12,7 @@ use rustix::termios::{LocalModes, OptionalActions, Termios, tcgetattr, tcsetattr
 use zeroize::Zeroizing;
 
 use crate::{
-    exit::{Done, Exit, Failure},
+    exit::{Done, Failure, OrFail},
     limits,
 };
 
@@ -26,14 +26,7 @@ pub fn is_interactive() -> bool {
 /// # Errors
 /// Refused if there is no terminal; `instead` tells how to pass the value in a script.
 pub fn ask_secret(prompt: &str, instead: &str) -> Done<Zeroizing<String>> {
-    if !is_interactive() {
-        return Err(Failure::new(
-            Exit::Refused,
-            format!("cannot ask for input without a terminal: {prompt}"),
-        )
-        .advise(instead));
-    }
-    eprint!("{prompt}: ");
+    show_prompt(prompt, instead)?;
     let _echo_off = EchoOff::begin();
     let line = read_line()?;
     eprintln!();
@@ -45,15 +38,16 @@ pub fn ask_secret(prompt: &str, instead: &str) -> Done<Zeroizing<String>> {
 /// # Errors
 /// As [`ask_secret`].
 pub fn ask(prompt: &str, instead: &str) -> Done<Zeroizing<String>> {
+    show_prompt(prompt, instead)?;
+    read_line()
+}
+
+fn show_prompt(prompt: &str, instead: &str) -> Done {
     if !is_interactive() {
-        return Err(Failure::new(
-            Exit::Refused,
-            format!("cannot ask for input without a terminal: {prompt}"),
-        )
-        .advise(instead));
+        return Err(Failure::refused(format!("cannot ask for input without a terminal: {prompt}")).advise(instead));
     }
     eprint!("{prompt}: ");
-    read_line()
+    Ok(())
 }
 
 /// Asks for a new password, twice.
@@ -65,7 +59,7 @@ pub fn ask_new_password(instead: &str) -> Done<Zeroizing<String>> {
     let second = ask_secret("Repeat new password", instead)?;
     match first == second {
         true => Ok(first),
-        false => Err(Failure::new(Exit::Refused, "the passwords do not match")),
+        false => Err(Failure::refused("the passwords do not match")),
     }
 }
 
@@ -122,13 +116,11 @@ pub fn bytes_from(file: &Path, most: usize) -> Done<Zeroizing<Vec<u8>>> {
 /// # Errors
 /// It cannot be read, or is not UTF-8.
 pub fn text_from(file: &Path) -> Done<String> {
-    let mut text = String::new();
-    let done = match file == Path::new("-") {
-        true => std::io::stdin().read_to_string(&mut text).map(drop),
-        false => std::fs::read_to_string(file).map(|read| text = read),
+    let text = match file == Path::new("-") {
+        true => std::io::read_to_string(std::io::stdin()),
+        false => std::fs::read_to_string(file),
     };
-    done.map_err(|error| Failure::system(format!("cannot read {}", file.display()), error))?;
-    Ok(text)
+    text.or_fail(format!("cannot read {}", file.display()))
 }
 
 /// Creates a file that only its owner can read.
@@ -137,6 +129,15 @@ pub fn text_from(file: &Path) -> Done<String> {
 /// It already exists, or cannot be created.
 pub fn create_private(file: &Path) -> std::io::Result<File> {
     File::options().write(true).create_new(true).mode(0o600).open(file)
+}
+
+/// Writes a new file that only its owner can read, and flushes it to disk.
+///
+/// # Errors
+/// It already exists, or cannot be written.
+pub fn write_private(file: &Path, bytes: &[u8]) -> Done {
+    let written = create_private(file).and_then(|mut opened| opened.write_all(bytes).and_then(|()| opened.sync_all()));
+    written.or_fail(format!("cannot write {}", file.display()))
 }
 
 /// Reads to the end; `None` if that is further than `most` bytes. `expected` saves copies, which would not be wiped.
@@ -151,22 +152,20 @@ fn too_long(what: &str, most: usize) -> Failure {
         0 => format!("{most} bytes"),
         mib => format!("{mib} MiB"),
     };
-    Failure::new(Exit::Refused, format!("{what} is longer than {limit}")).advise("check that you passed the right file")
+    Failure::refused(format!("{what} is longer than {limit}")).advise("check that you passed the right file")
 }
 
 fn secret_of(from: impl Read, what: &str, place: &str) -> Done<Zeroizing<String>> {
     let most = limits::KEY_FILE_BYTES;
     let unreadable = |e| Failure::system(format!("cannot read the {what} from {place}"), e);
-    let refused = |why: &str| Failure::new(Exit::Refused, format!("the {what} from {place} {why}"));
+    let refused = |why: &str| Failure::refused(format!("the {what} from {place} {why}"));
     let long = || too_long(&format!("the {what} from {place}"), most);
     // A line break at the end does not count.
     let bytes = bytes_of(from, most, most + 2).map_err(unreadable)?.ok_or_else(long)?;
     let text = std::str::from_utf8(&bytes).map_err(|_| refused("is not UTF-8").advise("save the file as UTF-8"))?;
     // Notepad marks UTF-8.
-    let text = text
-        .strip_prefix('\u{feff}')
-        .unwrap_or(text)
-        .trim_end_matches(['\n', '\r']);
+    let text = text.strip_prefix('\u{feff}').unwrap_or(text);
+    let text = text.trim_end_matches(['\n', '\r']);
     match text.len() {
         0 => Err(refused("is empty")),
         len if len > most => Err(long()),
@@ -177,12 +176,9 @@ fn secret_of(from: impl Read, what: &str, place: &str) -> Done<Zeroizing<String>
 fn read_line() -> Done<Zeroizing<String>> {
     let _ = std::io::stderr().flush();
     let mut line = Zeroizing::new(String::new());
-    let read = std::io::stdin()
-        .lock()
-        .read_line(&mut line)
-        .map_err(|e| Failure::system("cannot read standard input", e))?;
-    if read == 0 {
-        return Err(Failure::new(Exit::Failed, "standard input was closed"));
+    let read = std::io::stdin().read_line(&mut line);
+    if read.or_fail("cannot read standard input")? == 0 {
+        return Err(Failure::failed("standard input was closed"));
     }
     let trimmed = line.trim_end_matches(['\n', '\r']).len();
     line.truncate(trimmed);
@@ -221,9 +217,8 @@ pub fn qr(text: &str) -> Option<String> {
 pub fn qr_svg(text: &str) -> Option<Zeroizing<String>> {
     use qrcode::{EcLevel, QrCode, render::svg::Color};
     let code = QrCode::with_error_correction_level(text, EcLevel::M).ok()?;
-    Some(Zeroizing::new(
-        code.render::<Color<'_>>().min_dimensions(256, 256).build(),
-    ))
+    let svg = code.render::<Color<'_>>().min_dimensions(256, 256).build();
+    Some(Zeroizing::new(svg))
 }
 
 /// On a terminal the code is black on white whatever the terminal's colours are, because many phones cannot read an
@@ -235,18 +230,11 @@ fn draw_qr(text: &str, coloured: bool) -> Option<String> {
         true => (Dense1x2::Dark, Dense1x2::Light),
         false => (Dense1x2::Light, Dense1x2::Dark),
     };
-    let drawn = code
-        .render::<Dense1x2>()
-        .dark_color(dark)
-        .light_color(light)
-        .quiet_zone(true)
-        .build();
+    let mut renderer = code.render::<Dense1x2>();
+    let drawn = renderer.dark_color(dark).light_color(light).quiet_zone(true).build();
+    let black_on_white = |line| format!("\x1b[38;5;16;48;5;231m{line}\x1b[0m");
     Some(match coloured {
-        true => drawn
-            .lines()
-            .map(|line| format!("\x1b[38;5;16;48;5;231m{line}\x1b[0m"))
-            .collect::<Vec<_>>()
-            .join("\n"),
+        true => Vec::from_iter(drawn.lines().map(black_on_white)).join("\n"),
         false => drawn,
     })
 }
@@ -274,10 +262,8 @@ mod tests {
             ("\n", None),
         ] {
             std::fs::write(&file, text).expect("writes");
-            assert_eq!(
-                secret_from(&file, "secret").ok().as_ref().map(|secret| secret.as_str()),
-                found
-            );
+            let secret = secret_from(&file, "secret").ok();
+            assert_eq!(secret.as_ref().map(|secret| secret.as_str()), found);
         }
         assert!(secret_from(&folder.path().join("none"), "secret").is_err());
     }

@@ -3,19 +3,15 @@
 use jiff::{civil::DateTime, tz::Offset};
 
 use crate::{
-    exit::{Done, Exit, Failure},
+    exit::{Done, Failure},
     output::now_ms,
 };
 
 /// Parses a time in the past.
 pub fn time_ms(text: &str, now_ms: u64) -> Done<u64> {
-    duration_ms(text)
-        .map(|ago_ms| now_ms.saturating_sub(ago_ms))
-        .or_else(|| date_ms(text))
-        .ok_or_else(|| {
-            Failure::new(Exit::Refused, format!("\"{text}\" is not a valid time"))
-                .advise("use a time ago (90m, 24h, 7d) or a date in UTC (2026-11-22, 2026-11-22T14:05:09)")
-        })
+    let past_ms = duration_ms(text).map(|ago_ms| now_ms.saturating_sub(ago_ms));
+    let advice = "use a time ago (90m, 24h, 7d) or a date in UTC (2026-11-22, 2026-11-22T14:05:09)";
+    past_ms.map_or_else(|| parse_date(text, advice), Ok)
 }
 
 /// Parses a time in the future: a duration from now, a date, or `never`, which is 0.
@@ -23,16 +19,17 @@ pub fn coming_ms(text: &str) -> Done<u64> {
     if text == "never" {
         return Ok(0);
     }
-    duration_ms(text)
-        .map(|ahead_ms| now_ms().saturating_add(ahead_ms))
-        .or_else(|| date_ms(text))
-        .ok_or_else(|| {
-            Failure::new(Exit::Refused, format!("\"{text}\" is not a valid time"))
-                .advise("use a time from now (24h, 90d), a date in UTC (2027-01-31, 2027-01-31T18:00), or never")
-        })
+    let future_ms = duration_ms(text).map(|ahead_ms| now_ms().saturating_add(ahead_ms));
+    let advice = "use a time from now (24h, 90d), a date in UTC (2027-01-31, 2027-01-31T18:00), or never";
+    future_ms.map_or_else(|| parse_date(text, advice), Ok)
 }
 
-fn duration_ms(text: &str) -> Option<u64> {
+fn parse_date(text: &str, advice: &str) -> Done<u64> {
+    date_ms(text).ok_or_else(|| Failure::refused(format!("\"{text}\" is not a valid time")).advise(advice))
+}
+
+/// Parses a number with the unit `s`, `m`, `h` or `d`.
+pub fn duration_ms(text: &str) -> Option<u64> {
     let (number, unit) = text.split_at_checked(text.len().checked_sub(1)?)?;
     let unit_ms = match unit {
         "s" => 1_000,
@@ -47,37 +44,23 @@ fn duration_ms(text: &str) -> Option<u64> {
 fn date_ms(text: &str) -> Option<u64> {
     let text = text.strip_suffix('Z').unwrap_or(text);
     let (date, time) = text.split_once(['T', ' ']).unwrap_or((text, ""));
-    let date = numbers(date, '-')?;
-    let time = if time.is_empty() {
-        Vec::new()
-    } else {
-        numbers(time, ':')?
+    let (year, month_and_day) = date.split_once('-')?;
+    let [month, day] = numbers(month_and_day, '-')?[..] else {
+        return None;
     };
-    let [year, month, day] = date[..] else { return None };
-    let (h, m, s) = match time[..] {
-        [] => (0, 0, 0),
-        [h, m] => (h, m, 0),
-        [h, m, s] => (h, m, s),
+    let time = if time.is_empty() { "0:0" } else { time };
+    let (hour, minute, second) = match numbers(time, ':')?[..] {
+        [hour, minute] => (hour, minute, 0),
+        [hour, minute, second] => (hour, minute, second),
         _ => return None,
     };
-    let at = DateTime::new(
-        year.try_into().ok()?,
-        small(month)?,
-        small(day)?,
-        small(h)?,
-        small(m)?,
-        small(s)?,
-        0,
-    );
-    u64::try_from(Offset::UTC.to_timestamp(at.ok()?).ok()?.as_millisecond()).ok()
+    let at = DateTime::new(year.parse().ok()?, month, day, hour, minute, second, 0).ok()?;
+    u64::try_from(Offset::UTC.to_timestamp(at).ok()?.as_millisecond()).ok()
 }
 
-fn numbers(text: &str, separator: char) -> Option<Vec<u16>> {
-    text.split(separator).map(|part| part.parse().ok()).collect()
-}
-
-fn small(number: u16) -> Option<i8> {
-    number.try_into().ok()
+fn numbers(text: &str, separator: char) -> Option<Vec<i8>> {
+    let number = |part: &str| part.parse::<u8>().ok()?.try_into().ok();
+    text.split(separator).map(number).collect()
 }
 
 #[cfg(test)]

@@ -10,7 +10,7 @@ use zeroize::Zeroizing;
 use super::Api;
 use crate::{
     Context,
-    exit::{Done, Exit, Failure},
+    exit::{Done, Exit, Failure, OrFail},
     limits,
 };
 
@@ -63,11 +63,12 @@ impl Connection {
     /// # Errors
     /// The options conflict, or the CA file cannot be read.
     pub fn api(&self, context: &Context) -> Done<Api> {
-        match (&self.server, &self.socket) {
-            (Some(url), _) => self.over_tls(url, Some(self.bearer()?)),
-            (None, Some(socket)) => Ok(Api::at_socket(socket.clone())),
-            (None, None) => Ok(Api::at_socket(context.local.socket(context)?)),
-        }
+        let target = match (&self.server, &self.socket) {
+            (Some(url), _) => self.over_tls(url, Some(self.bearer()?))?,
+            (None, Some(socket)) => Target::Socket(socket.clone()),
+            (None, None) => Target::Socket(context.local.socket(context)?),
+        };
+        Ok(Api::new(target, context.format))
     }
 
     /// Like [`Connection::api`], for endpoints that need no API token.
@@ -76,7 +77,7 @@ impl Connection {
     /// As [`Connection::api`].
     pub fn public_api(&self, context: &Context) -> Done<Api> {
         match &self.server {
-            Some(url) => self.over_tls(url, None),
+            Some(url) => Ok(Api::new(self.over_tls(url, None)?, context.format)),
             None => self.api(context),
         }
     }
@@ -90,14 +91,15 @@ impl Connection {
         Ok(Zeroizing::new(token))
     }
 
-    fn over_tls(&self, url: &str, bearer: Option<Zeroizing<String>>) -> Done<Api> {
+    fn over_tls(&self, url: &str, bearer: Option<Zeroizing<String>>) -> Done<Target> {
         let (host, port) = host_and_port(url)?;
-        Ok(Api::new(Target::Tls {
+        let tls = tls(self.ca_file.as_deref())?;
+        Ok(Target::Tls {
             host,
             port,
             bearer,
-            tls: tls(self.ca_file.as_deref())?,
-        }))
+            tls,
+        })
     }
 }
 
@@ -143,20 +145,18 @@ fn unreachable(target: &str, why: &str) -> Failure {
 }
 
 fn untrusted(host: &str, error: &TlsError) -> Failure {
-    Failure::new(
-        Exit::Unavailable,
-        format!("the TLS connection to {host} failed: {error}"),
-    )
-    .advise("if the cluster issued the certificate, pass its ca.pem with --ca-file")
+    let message = format!("the TLS connection to {host} failed: {error}");
+    Failure::new(Exit::Unavailable, message)
+        .advise("if the cluster issued the certificate, pass its ca.pem with --ca-file")
 }
 
 /// Trusts the CAs in a file, or those of the system, for a node whose certificate was issued by one of them.
 fn tls(ca_file: Option<&Path>) -> Done<Tls> {
     let authorities = match ca_file {
-        None => Authorities::system().map_err(|none| Failure::new(Exit::Failed, none.to_string()))?,
+        None => Authorities::system().map_err(|none| Failure::failed(none.to_string()))?,
         Some(file) => {
-            let pem = read_pem(file).map_err(|e| Failure::system(format!("cannot read {}", file.display()), e))?;
-            let unusable = |e| Failure::new(Exit::Failed, format!("{} {e}", file.display()));
+            let pem = read_pem(file).or_fail(format!("cannot read {}", file.display()))?;
+            let unusable = |e| Failure::failed(format!("{} {e}", file.display()));
             Authorities::from_pem(&pem).map_err(unusable)?
         }
     };
@@ -166,7 +166,7 @@ fn tls(ca_file: Option<&Path>) -> Done<Tls> {
 /// Parses `https://HOST[:PORT][/]`, or a bare `HOST[:PORT]`.
 fn host_and_port(url: &str) -> Done<(String, u16)> {
     let bad = |why: &str| {
-        Failure::new(Exit::Refused, format!("--server \"{url}\" {why}"))
+        Failure::refused(format!("--server \"{url}\" {why}"))
             .advise("use https://HOST or https://HOST:PORT, such as https://[2001:db8::1]:8443")
     };
     let repaired = quorate_address::url::web(url);

@@ -23,7 +23,7 @@ use serde_json::{Map, Value};
 use self::{connection::Target, problem::from_answer};
 use crate::{
     commands::{pending, weakest},
-    exit::{Done, Exit, Failure},
+    exit::{Done, Exit, Failure, OrFail},
     limits,
     lockouts::{self, LockoutOptions},
     output::{Format, remark},
@@ -41,17 +41,20 @@ pub struct Api {
     confirm_within_ms: Option<u64>,
     /// Whether `--preview` was given, so that no request may change anything.
     is_preview: bool,
+    /// How lists and previews are printed.
+    pub(crate) format: Format,
 }
 
 impl Api {
     /// The API of the node that listens on this admin socket.
     pub fn at_socket(path: PathBuf) -> Api {
-        Api::new(Target::Socket(path))
+        Api::new(Target::Socket(path), Format::Text)
     }
 
-    fn new(target: Target) -> Api {
+    fn new(target: Target, format: Format) -> Api {
         Api {
             target,
+            format,
             timeout: limits::REQUEST_TIMEOUT,
             confirm_within_ms: None,
             is_preview: false,
@@ -106,24 +109,21 @@ impl Api {
         names: &[&str],
         body: &B,
     ) -> Done<T> {
-        read(
-            self.succeed(endpoint.method, &endpoint.path_with(names), Some(body))
-                .await?,
-        )
+        let path = endpoint.path_with(names);
+        read(self.succeed(endpoint.method, &path, Some(body)).await?)
     }
 
     /// Sends a body to an endpoint that returns nothing.
     pub async fn tell_silent<B: Serialize>(&self, endpoint: Endpoint<B, Nothing>, names: &[&str], body: &B) -> Done {
-        self.succeed(endpoint.method, &endpoint.path_with(names), Some(body))
-            .await?;
-        Ok(())
+        let path = endpoint.path_with(names);
+        self.succeed(endpoint.method, &path, Some(body)).await.map(drop)
     }
 
     /// Makes a change that could lock out users. With `--preview`, shows whom it would lock out and returns `None`.
     pub(crate) async fn tell_carefully<B: Serialize, T: DeserializeOwned>(
         &self,
-        format: Format,
-        (endpoint, names): (Endpoint<B, Previewed<T>>, &[&str]),
+        endpoint: Endpoint<B, Previewed<T>>,
+        names: &[&str],
         body: &B,
         lockouts: &LockoutOptions,
     ) -> Done<Option<T>> {
@@ -138,7 +138,7 @@ impl Api {
         match read(answer)? {
             Previewed::Made(made) => Ok(Some(made)),
             Previewed::Preview(found) => {
-                format.show(&found, lockouts::text);
+                self.format.show(&found, lockouts::text);
                 remark("This was a preview. Nothing was changed.");
                 Ok(None)
             }
@@ -151,24 +151,20 @@ impl Api {
         if matches!(endpoint.safeguard, None | Some(Safeguard::LockoutCheck)) {
             return Ok(());
         }
-        let (_, body) = self
-            .exchange(Method::Get, &format!("{ROOT}/openapi.json"), None::<&()>)
-            .await?;
+        let (_, body) = self.get(&format!("{ROOT}/openapi.json")).await?;
         match offers_preview(&serde_json::from_slice(&body).unwrap_or_default(), endpoint.id) {
             true => Ok(()),
-            false => Err(Failure::new(
-                Exit::Refused,
-                "this node cannot preview this change; nothing was changed",
-            )
-            .advise("upgrade the node, or run the command on a node that has been upgraded")),
+            false => Err(
+                Failure::refused("this node cannot preview this change; nothing was changed")
+                    .advise("upgrade the node, or run the command on a node that has been upgraded"),
+            ),
         }
     }
 
     /// Calls an endpoint that takes no body and returns nothing.
     pub async fn order(&self, endpoint: Endpoint<Nothing, Nothing>, names: &[&str]) -> Done {
-        self.succeed(endpoint.method, &endpoint.path_with(names), None::<&()>)
-            .await?;
-        Ok(())
+        let path = endpoint.path_with(names);
+        self.succeed(endpoint.method, &path, None::<&()>).await.map(drop)
     }
 
     /// Up to `limit` items of a list, fetched page by page, and whether there are more.
@@ -209,8 +205,7 @@ impl Api {
     /// Sends a request to any path, and returns the body of a successful response.
     pub async fn succeed<B: Serialize>(&self, method: Method, path: &str, body: Option<&B>) -> Done<Bytes> {
         if self.is_preview && method != Method::Get {
-            return Err(Failure::new(
-                Exit::Refused,
+            return Err(Failure::refused(
                 "this command does not support --preview; nothing was changed",
             ));
         }
@@ -225,11 +220,7 @@ impl Api {
     }
 
     async fn answer<B: Serialize>(&self, method: Method, path: &str, body: Option<&B>) -> Done<Bytes> {
-        let (status, answer) = self.exchange(method, path, body).await?;
-        match status {
-            200..300 => Ok(answer),
-            _ => Err(from_answer(status, &answer)),
-        }
+        successful(self.send(self.request(method, path, body)?, read_answer).await?)
     }
 
     /// Tells how to confirm the newest pending change. The change has already been made, so errors are ignored here.
@@ -238,8 +229,7 @@ impl Api {
         let Ok(answer) = self.answer(list.method, &list.path_with(&[]), None::<&()>).await else {
             return;
         };
-        let waiting: Vec<PendingChange> =
-            read::<Page<PendingChange>>(answer).map_or_else(|_| Vec::new(), |page| page.items);
+        let waiting = read::<Page<PendingChange>>(answer).map_or(Vec::new(), |page| page.items);
         if let Some(newest) = waiting.iter().max_by_key(|pending| pending.revision) {
             eprintln!("{}", pending::announcement(newest));
         }
@@ -249,19 +239,22 @@ impl Api {
     pub async fn fetch(&self, endpoint: Endpoint<Nothing, Binary>, to: &mut (dyn Write + Send)) -> Done {
         let request = self.request(endpoint.method, &endpoint.path_with(&[]), None::<&()>)?;
         let answer = self.send(request, async |response| write_answer(response, to).await);
-        match answer.await? {
-            (200..300, _) => Ok(()),
-            (status, answer) => Err(from_answer(status, &answer)),
-        }
+        successful(answer.await?).map(drop)
     }
 
-    /// The status and body of an answer, whatever the status is.
+    /// The status and body of the answer to a GET request, whatever the status is.
     ///
     /// # Errors
     /// No answer came.
-    pub async fn exchange<B: Serialize>(&self, method: Method, path: &str, body: Option<&B>) -> Done<(u16, Bytes)> {
-        let request = self.request(method, path, body)?;
+    pub async fn get(&self, path: &str) -> Done<(u16, Bytes)> {
+        let request = self.request(Method::Get, path, None::<&()>)?;
         self.send(request, read_answer).await
+    }
+
+    /// The node's metrics, in the text format of Prometheus.
+    pub async fn metrics(&self) -> Done<String> {
+        let body = successful(self.get("/metrics").await?)?;
+        Ok(String::from_utf8_lossy(&body).into_owned())
     }
 
     async fn send(
@@ -271,18 +264,12 @@ impl Api {
     ) -> Done<(u16, Bytes)> {
         let talk = async {
             let response = http::exchange(self.target.open().await?, request).await;
-            read(response.map_err(|e| {
-                Failure::new(
-                    Exit::OutcomeUnknown,
-                    format!("the node closed the connection before it answered ({e})"),
-                )
-                .advise("if this was a change, check whether it was made before you retry")
-            })?)
-            .await
+            let closed = |e| outcome_unknown(format!("the node closed the connection before it answered ({e})"));
+            read(response.map_err(closed)?).await
         };
-        tokio::time::timeout(self.timeout, talk)
-            .await
-            .unwrap_or_else(|_| Err(outcome_unknown(self.timeout)))
+        let late = format!("the node did not answer within {} s", self.timeout.as_secs());
+        let answer = tokio::time::timeout(self.timeout, talk).await;
+        answer.unwrap_or_else(|_| Err(outcome_unknown(late)))
     }
 
     fn request<B: Serialize>(&self, method: Method, path: &str, body: Option<&B>) -> Done<Request<Bytes>> {
@@ -306,14 +293,12 @@ impl Api {
             None => Bytes::new(),
             Some(body) => {
                 request = request.header(header::CONTENT_TYPE, "application/json");
-                serde_json::to_vec(body)
-                    .map_err(|e| Failure::system("cannot encode the request", e))?
-                    .into()
+                serde_json::to_vec(body).or_fail("cannot encode the request")?.into()
             }
         };
         request
             .body(body)
-            .map_err(|e| Failure::new(Exit::Refused, format!("cannot build the request: {e}")))
+            .map_err(|e| Failure::refused(format!("cannot build the request: {e}")))
     }
 }
 
@@ -322,9 +307,7 @@ async fn read_answer(response: Response) -> Done<(u16, Bytes)> {
     if response.head().headers.contains_key(UNCONFIRMED_HEADER) {
         // Once for each command, which may read many pages.
         static WARNED: Once = Once::new();
-        WARNED.call_once(|| {
-            remark("warning: this node cannot reach a quorum, so its data may be out of date");
-        });
+        WARNED.call_once(|| remark("warning: this node cannot reach a quorum, so its data may be out of date"));
     }
     let weakened = response.head().headers.get(WEAKENED_HEADER);
     if let Some(weakened) = weakened.and_then(|json| serde_json::from_slice(json.as_bytes()).ok()) {
@@ -344,8 +327,7 @@ async fn write_answer(mut response: Response, to: &mut (dyn Write + Send)) -> Do
     }
     let cut = |e| Failure::system("the node's response was cut off", e);
     while let Some(piece) = response.piece().await.map_err(cut)? {
-        to.write_all(&piece)
-            .map_err(|e| Failure::system("cannot write the file", e))?;
+        to.write_all(&piece).or_fail("cannot write the file")?;
     }
     Ok((response.status().as_u16(), Bytes::new()))
 }
@@ -361,12 +343,16 @@ fn offers_preview(document: &Value, operation_id: &str) -> bool {
     parameters.any(|parameter| parameter["name"] == "preview")
 }
 
-fn outcome_unknown(timeout: Duration) -> Failure {
-    Failure::new(
-        Exit::OutcomeUnknown,
-        format!("the node did not answer within {} s", timeout.as_secs()),
-    )
-    .advise("if this was a change, check whether it was made before you retry")
+fn successful((status, answer): (u16, Bytes)) -> Done<Bytes> {
+    match status {
+        200..300 => Ok(answer),
+        _ => Err(from_answer(status, &answer)),
+    }
+}
+
+fn outcome_unknown(message: String) -> Failure {
+    Failure::new(Exit::OutcomeUnknown, message)
+        .advise("if this was a change, check whether it was made before you retry")
 }
 
 /// The fields of `query` that are set, as `?a=b&c=d`; empty if there are none.

@@ -11,7 +11,7 @@ use crate::{
 pub(super) fn from_answer(status: u16, body: &[u8]) -> Failure {
     match serde_json::from_slice::<Problem>(body) {
         Ok(problem) => from_problem(&problem),
-        Err(_) => Failure::new(Exit::Failed, format!("the node answered with HTTP status {status}")),
+        Err(_) => Failure::failed(format!("the node answered with HTTP status {status}")),
     }
 }
 
@@ -73,10 +73,7 @@ mod tests {
         }]);
         let failure = from_problem(&problem);
         assert_eq!(failure.exit, Exit::Refused);
-        assert!(
-            failure
-                .to_string()
-                .ends_with("\n  networks[1]: is not a network (as in 192.0.2.0/24)")
-        );
+        let wanted = "\n  networks[1]: is not a network (as in 192.0.2.0/24)";
+        assert!(failure.to_string().ends_with(wanted));
     }
 }

@@ -1,7 +1,7 @@
 //! `quorate api-token`: bearer tokens for scripts and applications that use the API over TLS.
 
 use clap::{Args, Subcommand};
-use quorate_api::{ApiToken, CreateApiToken, endpoints};
+use quorate_api::{ApiToken, CreateApiToken, CreatedApiToken, endpoints};
 
 use crate::{
     Context,
@@ -10,7 +10,7 @@ use crate::{
     confirm::Confirm,
     exit::Done,
     listing::Listing,
-    output::{Table, done, enabled, facts},
+    output::{Table, enabled, facts},
 };
 
 /// Manage API tokens, the credentials of scripts and API clients
@@ -66,11 +66,7 @@ impl ApiTokenCommand {
     pub async fn perform(self, context: &Context) -> Done {
         let api = self.at.api(context)?;
         match self.action {
-            Action::List(listing) => {
-                return listing
-                    .show(&api, context, (endpoints::LIST_API_TOKENS, &[]), table)
-                    .await;
-            }
+            Action::List(listing) => listing.show(&api, endpoints::LIST_API_TOKENS, &[], table).await?,
             Action::Show { which } => {
                 let token = api.ask(endpoints::SHOW_API_TOKEN, &[&which]).await?;
                 context.format.show(&token, text);
@@ -88,38 +84,30 @@ impl ApiTokenCommand {
                     metrics,
                 };
                 let made = api.tell(endpoints::CREATE_API_TOKEN, &[], &create).await?;
-                context.format.show(&made, |made| {
-                    format!(
-                        "{}\n\nToken, shown only this once:\n{}",
-                        text(&made.api_token),
-                        made.bearer.expose()
-                    )
-                });
+                context.format.show(&made, created);
             }
             Action::Delete { which, confirm } => {
                 confirm.ask(&format!("API token {which} will be deleted."))?;
                 api.order(endpoints::DELETE_API_TOKEN, &[&which]).await?;
-                done(context.format, format!("Deleted API token {which}."));
+                context.done(format!("Deleted API token {which}."));
             }
         }
         Ok(())
     }
 }
 
-fn table(tokens: &[ApiToken]) -> (Table, &'static str) {
-    let mut table = Table::new(&["API TOKEN", "ID", "ROLE", "STATE"]);
-    for token in tokens {
-        table.row(vec![
-            token.name.clone(),
-            token.id.clone(),
-            may(token),
-            enabled(token.enabled),
-        ]);
-    }
-    (
-        table,
-        "No API tokens yet. Create one: quorate api-token create NAME --role ROLE",
-    )
+fn created(made: &CreatedApiToken) -> String {
+    let bearer = made.bearer.expose();
+    format!("{}\n\nToken, shown only this once:\n{bearer}", text(&made.api_token))
+}
+
+fn table(tokens: &[ApiToken]) -> String {
+    Table::of(tokens)
+        .column("API TOKEN", |token| &token.name)
+        .column("ID", |token| &token.id)
+        .column("ROLE", may)
+        .column("STATE", |token| enabled(token.enabled))
+        .render("No API tokens yet. Create one: quorate api-token create NAME --role ROLE")
 }
 
 /// What the API token allows.

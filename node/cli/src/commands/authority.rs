@@ -7,7 +7,7 @@ use crate::{
     Context,
     api::Connection,
     exit::Done,
-    output::{Table, facts, or_dash, say, utc},
+    output::{Table, facts, say, shown_or, utc},
 };
 
 /// Show or rotate the cluster's certificate authority (CA)
@@ -68,8 +68,13 @@ impl AuthorityCommand {
 fn text(status: &AuthorityStatus) -> String {
     let mut authorities = vec![("signing CA", status.signing.clone())];
     authorities.extend(status.also_trusted.clone().map(|other| ("also trusted", other)));
-    let mut table = Table::new(&["ID", "NODE", "SIGNED BY", "ALSO TRUSTS", "VALID UNTIL"]);
-    status.nodes.iter().for_each(|node| table.row(row(node)));
+    let ca = |node: &NodeCertificate, at: usize| shown_or(node.trusts.get(at).and_then(|ca| ca.get(..8)), "-");
+    let table = Table::of(&status.nodes)
+        .column("ID", |node| node.id)
+        .column("NODE", |node| &node.name)
+        .column("SIGNED BY", |node| ca(node, 0))
+        .column("ALSO TRUSTS", |node| ca(node, 1))
+        .column("VALID UNTIL", |node| shown_or(node.expires_ms.map(utc), "no answer"));
     let next = match status.also_trusted {
         Some(_) => {
             "\n\nA rotation is in progress. Install both CAs on your HTTPS clients, then finish:\n  \
@@ -78,10 +83,4 @@ fn text(status: &AuthorityStatus) -> String {
         None => "",
     };
     format!("{}\n\n{}{next}", facts(&authorities), table.render("no nodes"))
-}
-
-fn row(node: &NodeCertificate) -> Vec<String> {
-    let ca = |place: usize| or_dash(node.trusts.get(place).and_then(|ca| ca.get(..8)).unwrap_or_default());
-    let until = node.expires_ms.map_or("no answer".to_owned(), utc);
-    vec![node.id.to_string(), node.name.clone(), ca(0), ca(1), until]
 }

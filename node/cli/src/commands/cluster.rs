@@ -8,7 +8,6 @@ use crate::{
     api::Connection,
     confirm::confirm,
     exit::{Done, Exit, Failure},
-    output::done,
 };
 
 /// Permanently remove this node from the cluster
@@ -28,25 +27,15 @@ impl Leave {
     pub async fn perform(self, context: &Context) -> Done {
         let api = self.at.api(context)?;
         let status = api.ask(endpoints::SHOW_CLUSTER, &[]).await?;
-        confirm(
-            self.yes,
-            &format!(
-                "Node {} will leave the cluster permanently.{}",
-                status.node,
-                what_is_left(&status, status.node)
-            ),
-        )?;
-        if status.leader == Some(status.node) && status.nodes.len() > 1 {
+        let (id, rest) = (status.node, what_is_left(&status, status.node));
+        let warning = format!("Node {id} will leave the cluster permanently.{rest}");
+        confirm(self.yes, &warning)?;
+        if status.leader == Some(id) && status.nodes.len() > 1 {
             api.ask(endpoints::HAND_OVER, &[]).await?;
         }
-        api.order(endpoints::REMOVE_NODE, &[&status.node.to_string()]).await?;
-        done(
-            context.format,
-            format!(
-                "Node {} has left the cluster and will stop. Delete its data directory.",
-                status.node
-            ),
-        );
+        api.order(endpoints::REMOVE_NODE, &[&id.to_string()]).await?;
+        let sentence = format!("Node {id} has left the cluster and will stop. Delete its data directory.");
+        context.done(sentence);
         Ok(())
     }
 }
@@ -76,27 +65,21 @@ impl Remove {
         let status = api.ask(endpoints::SHOW_CLUSTER, &[]).await?;
         // A node that has joined but never started is no member yet, and only has a number.
         let id = find(&status, &self.node).or_else(|unknown| self.node.parse::<u64>().map_err(|_| unknown))?;
-        confirm(
-            self.yes,
-            &format!("Node {id} will be removed permanently.{}", what_is_left(&status, id)),
-        )?;
+        let rest = what_is_left(&status, id);
+        confirm(self.yes, &format!("Node {id} will be removed permanently.{rest}"))?;
         api.order(endpoints::REMOVE_NODE, &[&id.to_string()]).await?;
-        done(context.format, format!("Removed node {id}."));
+        context.done(format!("Removed node {id}."));
         Ok(())
     }
 }
 
 fn find(status: &ClusterStatus, wanted: &str) -> Done<u64> {
-    let matches: Vec<&NodeStatus> = status
-        .nodes
-        .iter()
-        .filter(|node| node.name == wanted || node.id.to_string() == wanted)
-        .collect();
-    match matches.as_slice() {
+    let is_wanted = |node: &&NodeStatus| node.name == wanted || node.id.to_string() == wanted;
+    match Vec::from_iter(status.nodes.iter().filter(is_wanted))[..] {
         [node] => Ok(node.id),
         [] => Err(Failure::new(Exit::NotFound, format!("no node is named {wanted}"))
             .advise(format!("the nodes are: {}", names(status)))),
-        _ => Err(Failure::new(Exit::Refused, format!("several nodes are named {wanted}"))
+        _ => Err(Failure::refused(format!("several nodes are named {wanted}"))
             .advise(format!("use the ID: {}", names(status)))),
     }
 }
@@ -108,12 +91,8 @@ fn names(status: &ClusterStatus) -> String {
 
 /// How many node failures the cluster tolerates after a removal.
 fn what_is_left(status: &ClusterStatus, without: u64) -> String {
-    let voters = status
-        .nodes
-        .iter()
-        .filter(|node| node.id != without && node.role != NodeRole::Learner)
-        .count();
-    match voters {
+    let others = status.nodes.iter().filter(|node| node.id != without);
+    match others.filter(|node| node.role != NodeRole::Learner).count() {
         0 => "\nIt is the last voter: no login will be answered.".to_owned(),
         1 => "\nOne voter remains, and no login will be answered if it fails.".to_owned(),
         n => format!("\n{n} voters remain, which tolerate the loss of {}.", (n - 1) / 2),
@@ -127,16 +106,11 @@ mod tests {
 
     #[test]
     fn a_removal_says_what_the_rest_survives() {
-        assert_eq!(
-            what_is_left(&status(4), 4),
-            "\n3 voters remain, which tolerate the loss of 1."
-        );
-        assert_eq!(
-            what_is_left(&status(3), 3),
-            "\n2 voters remain, which tolerate the loss of 0."
-        );
-        assert!(what_is_left(&status(2), 2).contains("One voter remains"));
-        assert!(what_is_left(&status(1), 1).contains("last voter"));
+        let left = |voters| what_is_left(&status(voters), voters);
+        assert_eq!(left(4), "\n3 voters remain, which tolerate the loss of 1.");
+        assert_eq!(left(3), "\n2 voters remain, which tolerate the loss of 0.");
+        assert!(left(2).contains("One voter remains"));
+        assert!(left(1).contains("last voter"));
     }
 
     #[test]

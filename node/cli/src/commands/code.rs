@@ -4,7 +4,7 @@ use clap::Args;
 
 use crate::{
     Context,
-    exit::{Done, Exit, Failure},
+    exit::{Done, Failure},
     otpauth::Totp,
     output::{Format, now_ms},
     terminal,
@@ -37,14 +37,12 @@ impl Code {
             "-" => terminal::secret_from_stdin("seed")?.to_string(),
             _ => self.token,
         };
-        let totp = Totp::parse(&text).map_err(|why| Failure::new(Exit::Refused, why))?;
+        let totp = Totp::parse(&text).map_err(Failure::refused)?;
         let code = totp.code_at(self.at.map_or_else(now_ms, |s| s.saturating_mul(1000)));
         context.format.show(&code, |code| code.code.clone());
         if context.format == Format::Text && self.at.is_none() {
-            eprintln!(
-                "(valid for another {} s; can be used once)",
-                code.remaining_ms.div_ceil(1000)
-            );
+            let remaining_s = code.remaining_ms.div_ceil(1000);
+            eprintln!("(valid for another {remaining_s} s; can be used once)");
         }
         Ok(())
     }

@@ -7,7 +7,7 @@ use crate::{
     Context,
     api::Connection,
     exit::Done,
-    options::{filled, given},
+    options::{filled, given, seconds_to_ms},
     output::{duration, facts, or_dash, remark, utc},
 };
 
@@ -72,12 +72,11 @@ impl ConsoleCommand {
                 step_up_s,
                 captcha,
             } => {
-                let ms = |seconds: Option<u32>| seconds.map(|s| u64::from(s) * 1000);
                 let change = ChangeConsole {
                     urls: given(url).map(filled),
-                    idle_ms: ms(idle_s),
-                    absolute_ms: ms(absolute_s),
-                    step_up_ms: ms(step_up_s),
+                    idle_ms: seconds_to_ms(idle_s),
+                    absolute_ms: seconds_to_ms(absolute_s),
+                    step_up_ms: seconds_to_ms(step_up_s),
                     captcha,
                 };
                 api.tell(endpoints::CHANGE_CONSOLE, &[], &change).await?

@@ -7,43 +7,37 @@ use crate::{
     api::Api,
     exit::Done,
     listing::Listing,
-    output::{Table, done, or_dash, utc},
+    output::{Table, or_dash, shown_or, utc},
 };
 
 /// Lists a user's trusted browsers, oldest first.
-pub(super) async fn list(api: &Api, context: &Context, user: &str, listing: &Listing) -> Done {
-    listing
-        .show(api, context, (endpoints::LIST_DEVICES, &[user]), table)
-        .await
+pub(super) async fn list(api: &Api, user: &str, listing: &Listing) -> Done {
+    listing.show(api, endpoints::LIST_DEVICES, &[user], table).await
 }
 
 /// Revokes a trusted browser.
 pub(super) async fn revoke(api: &Api, context: &Context, device: &str) -> Done {
     api.order(endpoints::REVOKE_DEVICE, &[device]).await?;
-    done(context.format, format!("Revoked trusted browser {device}."));
+    context.done(format!("Revoked trusted browser {device}."));
     Ok(())
 }
 
 /// Revokes all trusted browsers of a user.
 pub(super) async fn revoke_all(api: &Api, context: &Context, user: &str) -> Done {
     api.order(endpoints::REVOKE_DEVICES, &[user]).await?;
-    done(context.format, format!("Revoked all trusted browsers of {user}."));
+    context.done(format!("Revoked all trusted browsers of {user}."));
     Ok(())
 }
 
-fn table(devices: &[Device]) -> (Table, &'static str) {
-    let mut table = Table::new(&["DEVICE", "NAME", "TRUSTED SINCE", "UNTIL", "LAST USED"]);
-    for device in devices {
-        table.row(vec![
-            device.id.clone(),
-            or_dash(&device.name),
-            utc(device.trusted_ms),
-            match device.suspended {
-                true => "suspended by policy".to_owned(),
-                false => utc(device.expires_ms),
-            },
-            device.used_ms.map_or_else(|| "never".to_owned(), utc),
-        ]);
-    }
-    (table, "No trusted browsers.")
+fn table(devices: &[Device]) -> String {
+    Table::of(devices)
+        .column("DEVICE", |device| &device.id)
+        .column("NAME", |device| or_dash(&device.name))
+        .column("TRUSTED SINCE", |device| utc(device.trusted_ms))
+        .column("UNTIL", |device| match device.suspended {
+            true => "suspended by policy".to_owned(),
+            false => utc(device.expires_ms),
+        })
+        .column("LAST USED", |device| shown_or(device.used_ms.map(utc), "never"))
+        .render("No trusted browsers.")
 }

@@ -8,7 +8,6 @@ use crate::{
     api::{Api, Connection},
     exit::{Done, Exit, Failure},
     limits,
-    output::done,
 };
 
 /// Take this node out of service before maintenance
@@ -42,7 +41,7 @@ impl Drain {
             (_, true) => hand_over(&api).await?,
             _ => drain(&api).await?,
         };
-        done(context.format, sentence);
+        context.done(sentence);
         Ok(())
     }
 }
@@ -60,7 +59,7 @@ async fn drain(api: &Api) -> Done<String> {
             DrainStage::NoSuccessor => return Err(no_successor().advise("this node stays in service")),
             DrainStage::Serving => {
                 let sentence = format!("node {node} was restarted or returned to service during the drain");
-                return Err(Failure::new(Exit::Failed, sentence));
+                return Err(Failure::failed(sentence));
             }
             DrainStage::Waiting | DrainStage::HandingOver | DrainStage::Finishing => {}
         }
@@ -78,7 +77,7 @@ async fn drain(api: &Api) -> Done<String> {
 async fn undo(api: &Api) -> Done<String> {
     let DrainStatus { node, stage } = api.ask(endpoints::UNDO_DRAIN, &[]).await?;
     match stage {
-        DrainStage::Stopping => Err(Failure::new(Exit::Refused, format!("node {node} is stopping"))),
+        DrainStage::Stopping => Err(Failure::refused(format!("node {node} is stopping"))),
         _ => Ok(format!("Node {node} is in service.")),
     }
 }

@@ -19,7 +19,7 @@ use zeroize::Zeroizing;
 
 use crate::{
     api::Api,
-    exit::{Done, Exit, Failure},
+    exit::{Done, Failure, OrFail},
     limits, otpauth,
     output::{counted, now_ms},
     terminal,
@@ -96,9 +96,7 @@ pub struct TokenExport {
 impl UserExport {
     pub async fn perform(&self, api: &Api) -> Done {
         if self.format == UserFormat::Ldif && self.password_hashes {
-            return Err(
-                Failure::new(Exit::Refused, "LDIF exports cannot include password hashes").advise("use --format csv"),
-            );
+            return Err(Failure::refused("LDIF exports cannot include password hashes").advise("use --format csv"));
         }
         self.to.check(self.password_hashes)?;
         let (mut users, mut after, mut foreign) = (Vec::new(), None, 0);
@@ -149,7 +147,7 @@ impl TokenExport {
             };
             let said = api.tell(endpoints::EXPORT_TOKENS, &[], &asked).await?;
             for one in &said.tokens {
-                let odd = || Failure::new(Exit::Failed, format!("cannot read the node's answer about {}", one.id));
+                let odd = || Failure::failed(format!("cannot read the node's answer about {}", one.id));
                 tokens.push(exported::token(one, &issuer).ok_or_else(odd)?);
             }
             all += said.tokens.len();
@@ -180,18 +178,16 @@ impl TokenExport {
     fn protection(&self) -> Done<Option<Key>> {
         let given = self.password_file.is_some() || self.password_stdin || self.key_file.is_some();
         if self.format != TokenFormat::Pskc {
-            let clear = || {
-                Failure::new(Exit::Refused, "this format is unencrypted")
-                    .advise("a password or key can only be used with --format pskc")
-            };
-            return if given { Err(clear()) } else { Ok(None) };
+            let unencrypted = Failure::refused("this format is unencrypted");
+            let unencrypted = unencrypted.advise("a password or key can only be used with --format pskc");
+            return if given { Err(unencrypted) } else { Ok(None) };
         }
         if let Some(file) = &self.key_file {
             let bytes = terminal::bytes_from(file, limits::KEY_FILE_BYTES)?;
             let key = shared_key(bytes.trim_ascii_end()).or_else(|_| shared_key(&bytes));
             return key
                 .map(|key| Some(Key::Shared(key)))
-                .map_err(|error| Failure::new(Exit::Refused, format!("{}: {error}", file.display())));
+                .map_err(|error| Failure::refused(format!("{}: {error}", file.display())));
         }
         let password = match &self.password_file {
             Some(file) => terminal::secret_from(file, "password")?,
@@ -210,8 +206,8 @@ impl TokenExport {
             };
             let mut entropy =
                 |bytes: &mut [u8]| getrandom::fill(bytes).expect("invariant: the system gives randomness");
-            let document = pskc(&tokens, &protection, &mut entropy)
-                .map_err(|error| Failure::new(Exit::Refused, error.to_string()))?;
+            let document =
+                pskc(&tokens, &protection, &mut entropy).map_err(|error| Failure::refused(error.to_string()))?;
             let written = tokens.len() - document.left_out.len();
             return Ok((Zeroizing::new(document.xml), written));
         }
@@ -249,37 +245,22 @@ impl Destination {
     /// Must run before anything is requested, because every export is audited.
     fn check(&self, in_clear: bool) -> Done {
         if let Some(file) = self.output.as_deref().filter(|file| file.exists()) {
-            return Err(Failure::new(
-                Exit::Refused,
-                format!("{} already exists", file.display()),
-            ));
+            return Err(Failure::refused(format!("{} already exists", file.display())));
         }
         let seen = self.output.is_none() && std::io::stdout().is_terminal();
-        match in_clear && seen && !self.to_terminal {
-            false => Ok(()),
-            true => Err(Failure::new(
-                Exit::Refused,
-                "these secrets are not encrypted, and a terminal may keep them",
-            )
-            .advise("use --output FILE, or --to-terminal to show them anyway")),
+        if in_clear && seen && !self.to_terminal {
+            let failure = Failure::refused("these secrets are not encrypted, and a terminal may keep them");
+            return Err(failure.advise("use --output FILE, or --to-terminal to show them anyway"));
         }
+        Ok(())
     }
 
     fn write(&self, text: &[u8]) -> Done {
-        let failed = |e: std::io::Error| match &self.output {
-            Some(file) => Failure::system(format!("cannot write {}", file.display()), e),
-            None => Failure::system("cannot write to standard output", e),
-        };
-        let written = match &self.output {
-            Some(file) => terminal::create_private(file).and_then(|mut file| {
-                file.write_all(text)?;
-                file.sync_all()
-            }),
-            None => {
-                let mut out = std::io::stdout().lock();
-                out.write_all(text).and_then(|()| out.flush())
-            }
-        };
-        written.map_err(failed)
+        if let Some(file) = &self.output {
+            return terminal::write_private(file, text);
+        }
+        let mut out = std::io::stdout().lock();
+        let written = out.write_all(text).and_then(|()| out.flush());
+        written.or_fail("cannot write to standard output")
     }
 }

@@ -107,19 +107,19 @@ impl ImportCommand {
         context.format.show(&result, result_text);
         match result.left_out {
             0 => Ok(()),
-            left_out => Err(Failure::new(
-                Exit::Refused,
-                format!("{} could not be imported; all others were", counted(left_out, "row")),
-            )),
+            left_out => {
+                let rows = counted(left_out, "row");
+                Err(Failure::refused(format!(
+                    "{rows} could not be imported; all others were"
+                )))
+            }
         }
     }
 
     fn read(&self) -> Result<Import, Failure> {
         let bytes = terminal::bytes_from(&self.file, INPUT_BYTES)?;
-        let key_file = self
-            .key_file
-            .as_ref()
-            .map(|file| terminal::bytes_from(file, limits::KEY_FILE_BYTES));
+        let read_key = |file| terminal::bytes_from(file, limits::KEY_FILE_BYTES);
+        let key_file = self.key_file.as_deref().map(read_key);
         let options = Options {
             format: self.format,
             charset: self.encoding,
@@ -127,12 +127,8 @@ impl ImportCommand {
             now_s: Some((now_ms() / 1_000) as i64),
             ..Options::default()
         };
-        quorate_import::read(&bytes, &options).map_err(|error| {
-            Failure::new(
-                Exit::Refused,
-                format!("{} cannot be read: {error}", self.file.display()),
-            )
-        })
+        let unreadable = |error| Failure::refused(format!("{} cannot be read: {error}", self.file.display()));
+        quorate_import::read(&bytes, &options).map_err(unreadable)
     }
 }
 
@@ -206,39 +202,37 @@ fn check_size(rows: usize) -> Done {
         return Ok(());
     }
     let what = format!("the file has {rows} users and tokens, but one import can have at most {IMPORT_ROWS}");
-    Err(Failure::new(Exit::Refused, what).advise("split the file and import the parts"))
+    Err(Failure::refused(what).advise("split the file and import the parts"))
 }
 
 /// Shows the report, and fails if a row is invalid, unless such rows may be left out.
 fn shown(context: &Context, report: &Report, partial: bool) -> Done {
     context.format.show(report, report_text);
-    match report.totals().wrong {
-        0 => Ok(()),
-        _ if partial => Ok(()),
-        wrong => Err(Failure::new(
-            Exit::Refused,
-            format!("nothing was imported: the file has {}", counted(wrong, "invalid row")),
-        )
-        .advise("correct the file, or import the valid rows with --partial")),
+    let wrong = report.totals().wrong;
+    if wrong == 0 || partial {
+        return Ok(());
     }
+    let message = format!("nothing was imported: the file has {}", counted(wrong, "invalid row"));
+    Err(Failure::refused(message).advise("correct the file, or import the valid rows with --partial"))
 }
 
 fn report_text(report: &Report) -> String {
-    let mut table = Table::new(&["LINE", "", "SUBJECT", "CONTENT OR ERROR"]);
-    for row in &report.rows {
-        let (outcome, mut said) = match &row.outcome {
-            Outcome::Ok { summary } => ("ok", summary.to_string()),
-            Outcome::Wrong { field, sentence } => ("INVALID", format!("{field} {sentence}")),
-            Outcome::Skipped { reason } => ("skipped", reason.to_string()),
-        };
-        row.notes.iter().for_each(|note| said += &format!("; {note}"));
-        table.row(vec![
-            row.line.to_string(),
-            outcome.to_owned(),
-            row.subject.clone(),
-            said,
-        ]);
-    }
+    let table = Table::of(&report.rows)
+        .column("LINE", |row| row.line)
+        .column("", |row| match row.outcome {
+            Outcome::Ok { .. } => "ok",
+            Outcome::Wrong { .. } => "INVALID",
+            Outcome::Skipped { .. } => "skipped",
+        })
+        .column("SUBJECT", |row| &row.subject)
+        .column("CONTENT OR ERROR", |row| {
+            let outcome = match &row.outcome {
+                Outcome::Ok { summary } => summary.to_string(),
+                Outcome::Wrong { field, sentence } => format!("{field} {sentence}"),
+                Outcome::Skipped { reason } => reason.to_string(),
+            };
+            row.notes.iter().fold(outcome, |text, note| format!("{text}; {note}"))
+        });
     let totals = report.totals();
     let notes: String = report.notes.iter().map(|note| format!("{note}\n")).collect();
     format!(
@@ -259,36 +253,21 @@ fn result_text(result: &ImportResult) -> String {
         ("tokens created", result.tokens_created.to_string()),
         ("existing tokens unchanged", result.tokens_there_before.to_string()),
     ];
-    if result.reply_rules_created + result.reply_rules_there_before > 0 {
-        lines.extend([
-            ("reply rules created", result.reply_rules_created.to_string()),
-            (
-                "existing reply rules unchanged",
-                result.reply_rules_there_before.to_string(),
-            ),
-        ]);
+    let (created, existing) = (result.reply_rules_created, result.reply_rules_there_before);
+    if created + existing > 0 {
+        lines.push(("reply rules created", created.to_string()));
+        lines.push(("existing reply rules unchanged", existing.to_string()));
     }
-    if result.passwords_left_out > 0 {
-        lines.push((
-            "passwords omitted",
-            format!(
-                "{} (unsupported hash: the user needs a new password)",
-                result.passwords_left_out
-            ),
-        ));
+    if let omitted @ 1.. = result.passwords_left_out {
+        let text = format!("{omitted} (unsupported hash: the user needs a new password)");
+        lines.push(("passwords omitted", text));
     }
-    if result.rows_wrong > 0 {
-        lines.push((
-            "invalid rows",
-            format!("{}; to see them, use --dry-run", result.rows_wrong),
-        ));
+    if let invalid @ 1.. = result.rows_wrong {
+        lines.push(("invalid rows", format!("{invalid}; to see them, use --dry-run")));
     }
-    lines.extend(
-        result
-            .first_left_out
-            .iter()
-            .map(|(subject, why)| ("not imported", format!("{subject}: {why}"))),
-    );
+    for (subject, why) in &result.first_left_out {
+        lines.push(("not imported", format!("{subject}: {why}")));
+    }
     facts(&lines)
 }
 

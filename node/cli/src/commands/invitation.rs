@@ -8,7 +8,7 @@ use crate::{
     api::{Api, Connection},
     exit::Done,
     listing::Listing,
-    output::{Table, or_dash, remark, utc},
+    output::{Table, or_dash, remark, shown_or, utc},
 };
 
 /// Invite users without a token to enrol, send reminders, and list open invitations
@@ -60,10 +60,7 @@ impl InvitationCommand {
     pub async fn perform(self, context: &Context) -> Done {
         let api = self.at.api(context)?;
         let (recipients, remind) = match self.action {
-            Action::List(listing) => {
-                let endpoint = (endpoints::LIST_INVITATIONS, &[][..]);
-                return listing.show(&api, context, endpoint, awaited).await;
-            }
+            Action::List(listing) => return listing.show(&api, endpoints::LIST_INVITATIONS, &[], awaited).await,
             Action::Send(recipients) => (recipients, false),
             Action::Remind(recipients) => (recipients, true),
         };
@@ -106,29 +103,23 @@ async fn in_rounds(api: &Api, mut invite: Invite, rows: &mut Vec<Invited>) -> Do
 }
 
 fn results(rows: &[Invited]) -> String {
-    let mut table = Table::new(&["USER", "RESULT", "CODE TO HAND OVER"]);
-    for row in rows {
-        let code = row.code.as_ref().map_or("-", Confidential::expose);
-        table.row(vec![row.user.clone(), row.result.replace('_', " "), code.to_owned()]);
-    }
-    table.render("No one needs an invitation.")
+    Table::of(rows)
+        .column("USER", |row| &row.user)
+        .column("RESULT", |row| row.result.replace('_', " "))
+        .column("CODE TO HAND OVER", |row| {
+            row.code.as_ref().map_or("-", Confidential::expose)
+        })
+        .render("No one needs an invitation.")
 }
 
-fn awaited(invitations: &[Invitation]) -> (Table, &'static str) {
-    let mut table = Table::new(&["USER", "MAILED TO", "VALID UNTIL", "GROUPS"]);
+fn awaited(invitations: &[Invitation]) -> String {
     let mut sorted = Vec::from_iter(invitations);
     sorted.sort_by_key(|one| &one.user);
-    for one in sorted {
-        let until = one
-            .expires_ms
-            .filter(|_| one.valid)
-            .map_or("no longer valid".to_owned(), utc);
-        table.row(vec![
-            one.user.clone(),
-            or_dash(&one.mailed_to),
-            until,
-            or_dash(&one.groups.join(", ")),
-        ]);
-    }
-    (table, "No open invitations.")
+    let until = |one: &Invitation| one.expires_ms.filter(|_| one.valid).map(utc);
+    Table::of(sorted)
+        .column("USER", |one| &one.user)
+        .column("MAILED TO", |one| or_dash(&one.mailed_to))
+        .column("VALID UNTIL", |one| shown_or(until(one), "no longer valid"))
+        .column("GROUPS", |one| or_dash(&one.groups.join(", ")))
+        .render("No open invitations.")
 }

@@ -8,7 +8,7 @@ use crate::{
     api::Connection,
     exit::Done,
     listing::Listing,
-    output::{Table, done, duration, now_ms, utc},
+    output::{Table, duration, now_ms, utc},
 };
 
 /// Manage join tokens, which allow new nodes to join the cluster
@@ -60,17 +60,10 @@ impl JoinTokenCommand {
         match self.action {
             Action::Delete { id } => {
                 api.order(endpoints::DELETE_JOIN_TOKEN, &[&id]).await?;
-                done(
-                    context.format,
-                    format!("Deleted join token {id}. No node has joined with it."),
-                );
+                context.done(format!("Deleted join token {id}. No node has joined with it."));
                 Ok(())
             }
-            Action::List(listing) => {
-                listing
-                    .show(&api, context, (endpoints::LIST_JOIN_TOKENS, &[]), table)
-                    .await
-            }
+            Action::List(listing) => listing.show(&api, endpoints::LIST_JOIN_TOKENS, &[], table).await,
             Action::Create {
                 lifetime_s,
                 address,
@@ -91,10 +84,8 @@ impl JoinTokenCommand {
 
 fn created(made: &CreatedJoinToken) -> String {
     let lifetime = duration(made.join_token.expires_ms.saturating_sub(now_ms()));
-    format!(
-        "Run this on the new machine, once, within {lifetime}:\n\n  {}\n",
-        made.command.expose()
-    )
+    let command = made.command.expose();
+    format!("Run this on the new machine, once, within {lifetime}:\n\n  {command}\n")
 }
 
 fn state(token: &JoinToken) -> String {
@@ -105,10 +96,10 @@ fn state(token: &JoinToken) -> String {
     }
 }
 
-fn table(tokens: &[JoinToken]) -> (Table, &'static str) {
-    let mut table = Table::new(&["JOIN TOKEN", "STATE", "EXPIRES (UTC)"]);
-    for token in tokens {
-        table.row(vec![token.id.clone(), state(token), utc(token.expires_ms)]);
-    }
-    (table, "No join tokens. Create one: quorate join-token create")
+fn table(tokens: &[JoinToken]) -> String {
+    Table::of(tokens)
+        .column("JOIN TOKEN", |token| &token.id)
+        .column("STATE", state)
+        .column("EXPIRES (UTC)", |token| utc(token.expires_ms))
+        .render("No join tokens. Create one: quorate join-token create")
 }

@@ -3,7 +3,7 @@
 use clap::{ArgAction, Args};
 use quorate_api::{ChangePasswordRules, PasswordRules};
 
-use crate::output::{counted, yes_no};
+use crate::output::{counted, joined_or, shown_or, yes_no};
 
 /// Changes to the password rules.
 #[derive(Debug, Args)]
@@ -64,28 +64,15 @@ pub fn lines(rules: &PasswordRules) -> [(&'static str, String); 6] {
         (rules.digit, "digit"),
         (rules.special, "other character"),
     ];
-    let wanted: Vec<&str> = wanted
-        .into_iter()
-        .filter_map(|(is_wanted, what)| is_wanted.then_some(what))
-        .collect();
+    let wanted = wanted.into_iter().filter(|(is_wanted, _)| *is_wanted);
+    let wanted = Vec::from_iter(wanted.map(|(_, what)| what.to_owned()));
+    let max_age = (rules.max_age_days > 0).then(|| format!("after {}", counted(rules.max_age_days, "day")));
     [
         ("password: minimum length", rules.min_chars.to_string()),
-        (
-            "password: must contain",
-            match wanted.is_empty() {
-                true => "no requirements".to_owned(),
-                false => wanted.join(", "),
-            },
-        ),
+        ("password: must contain", joined_or(&wanted, "no requirements")),
         ("password: may contain user name", yes_no(!rules.not_the_name)),
         ("password: may be a common one", yes_no(!rules.not_common)),
         ("password: not reusable", format!("the last {}", rules.history)),
-        (
-            "password: must be changed",
-            match rules.max_age_days {
-                0 => "never".to_owned(),
-                days => format!("after {}", counted(days, "day")),
-            },
-        ),
+        ("password: must be changed", shown_or(max_age, "never")),
     ]
 }

@@ -7,7 +7,8 @@ use crate::{
     Context,
     api::{Api, Connection},
     exit::{Done, Exit, Failure},
-    output::{Table, done, duration, now_ms},
+    output::{Table, duration, now_ms},
+    times,
 };
 
 /// Whether changes have to be confirmed.
@@ -49,7 +50,7 @@ impl Confirm {
         let api = self.at.api(context)?;
         let id = which(&api, self.id).await?;
         let kept = api.ask(endpoints::CONFIRM_CHANGE, &[&id]).await?;
-        done(context.format, format!("Confirmed {} {}.", kept.change, kept.name));
+        context.done(format!("Confirmed {} {}.", kept.change, kept.name));
         Ok(())
     }
 }
@@ -82,7 +83,7 @@ impl PendingCommand {
             Action::Undo { id } => {
                 let id = which(&api, id).await?;
                 let gone = api.ask(endpoints::TAKE_BACK_CHANGE, &[&id]).await?;
-                done(context.format, format!("Undid {} {}.", gone.change, gone.name));
+                context.done(format!("Undid {} {}.", gone.change, gone.name));
             }
         }
         Ok(())
@@ -99,51 +100,37 @@ async fn which(api: &Api, named: Option<String>) -> Done<String> {
         [only] => Ok(only.id.clone()),
         [] => Err(Failure::new(Exit::NotFound, "no change is pending")),
         several => {
-            let none = Failure::new(Exit::Refused, "several changes are pending; choose one by its ID");
+            let failure = Failure::refused("several changes are pending; choose one by its ID");
             let line = |pending: &PendingChange| format!("{}: {} {}", pending.id, pending.change, pending.name);
-            Err(several
-                .iter()
-                .fold(none, |failure, pending| failure.advise(line(pending))))
+            Err(failure.with_advice(several.iter().map(line).collect()))
         }
     }
 }
 
 /// Pending changes, as a table.
 pub fn table(waiting: &[PendingChange]) -> String {
-    let now_ms = now_ms();
-    let mut table = Table::new(&["ID", "CHANGE", "NAME", "BY", "UNDONE IN"]);
-    for pending in waiting {
-        table.row(vec![
-            pending.id.clone(),
-            pending.change.clone(),
-            pending.name.clone(),
-            pending.actor.clone(),
-            duration(pending.until_ms.saturating_sub(now_ms)),
-        ]);
-    }
-    table.render("No pending changes.")
+    Table::of(waiting)
+        .column("ID", |pending| &pending.id)
+        .column("CHANGE", |pending| &pending.change)
+        .column("NAME", |pending| &pending.name)
+        .column("BY", |pending| &pending.actor)
+        .column("UNDONE IN", time_left)
+        .render("No pending changes.")
+}
+
+fn time_left(pending: &PendingChange) -> String {
+    duration(pending.until_ms.saturating_sub(now_ms()))
 }
 
 /// Tells how to confirm a change that was just made.
 pub fn announcement(pending: &PendingChange) -> String {
-    format!(
-        "note: this change will be undone in {} unless you confirm it: quorate confirm {}",
-        duration(pending.until_ms.saturating_sub(now_ms())),
-        pending.id
-    )
+    let (left, id) = (time_left(pending), &pending.id);
+    format!("note: this change will be undone in {left} unless you confirm it: quorate confirm {id}")
 }
 
-fn within_ms(typed: &str) -> Result<u64, String> {
-    let wanted = "expected a number with s, m or h, such as 10m";
-    let digits = typed.trim_end_matches(|c: char| c.is_ascii_alphabetic());
-    let unit_ms = match &typed[digits.len()..] {
-        "s" => 1_000,
-        "m" => 60_000,
-        "h" => 3_600_000,
-        _ => return Err(wanted.to_owned()),
-    };
-    let number: u64 = digits.parse().map_err(|_| wanted.to_owned())?;
-    number.checked_mul(unit_ms).ok_or_else(|| wanted.to_owned())
+fn within_ms(typed: &str) -> Result<u64, &'static str> {
+    let within_ms = times::duration_ms(typed).filter(|_| !typed.ends_with('d'));
+    within_ms.ok_or("expected a number with s, m or h, such as 10m")
 }
 
 #[cfg(test)]

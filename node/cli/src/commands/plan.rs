@@ -1,18 +1,16 @@
 //! `quorate policy explain` and `quorate policy whatif`: which factors a login would need, and what a draft of the
 //! rules would change.
 
-use std::{collections::BTreeMap, fmt::Write, path::PathBuf};
+use std::{collections::BTreeMap, path::PathBuf};
 
 use clap::Args;
-use quorate_api::{
-    Explain, ExplainedReply, Explanation, PlannedFactor, RuleSettings, WhatIf, WhatIfAnswer, WhatIfChange, endpoints,
-};
+use quorate_api::{Explain, ExplainedReply, Explanation, PlannedFactor, RuleSettings, WhatIf, WhatIfChange, endpoints};
 use serde::{Deserialize, Serialize};
 
 use crate::{
     Context,
     api::Api,
-    exit::{Done, Exit, Failure},
+    exit::{Done, Failure, OrFail},
     objects::{application, reply},
     options::pair,
     output::{Table, counted, now_ms},
@@ -50,9 +48,7 @@ impl ExplainArgs {
         };
         let explanation = api.tell(endpoints::EXPLAIN, &[], &explain).await?;
         let sent = explain.calling_station_id.unwrap_or_default();
-        context
-            .format
-            .show(&explanation, |explanation| tree(explanation, &sent));
+        context.format.show(&explanation, |it| tree(it, &sent));
         Ok(())
     }
 }
@@ -93,7 +89,7 @@ struct Draft {
 }
 
 /// The totals of all pages.
-#[derive(Serialize)]
+#[derive(Default, Serialize)]
 struct Summary {
     logins: u64,
     gone: u64,
@@ -104,107 +100,64 @@ struct Summary {
 impl WhatIfArgs {
     pub async fn perform(self, api: &Api, context: &Context) -> Done {
         let now_ms = now_ms();
+        let time_ms = |text: &str| times::time_ms(text, now_ms);
         let mut asked = WhatIf {
             rules: self.draft()?,
-            since_ms: Some(times::time_ms(&self.since, now_ms)?),
-            until_ms: self
-                .until
-                .as_ref()
-                .map(|until| times::time_ms(until, now_ms))
-                .transpose()?,
+            since_ms: Some(time_ms(&self.since)?),
+            until_ms: self.until.as_deref().map(time_ms).transpose()?,
             after: None,
         };
-        let mut found = Totals::default();
+        let (mut summary, mut changes) = (Summary::default(), BTreeMap::new());
         loop {
             let answer = api.tell(endpoints::WHAT_IF, &[], &asked).await?;
+            summary.logins += answer.logins;
+            summary.gone += answer.gone;
+            summary.unavailable += answer.unavailable;
+            for change in answer.changes {
+                let key = [&change.user, &change.client, &change.from, &change.to].map(String::clone);
+                let logins = change.logins;
+                changes
+                    .entry(key)
+                    .or_insert(WhatIfChange { logins: 0, ..change })
+                    .logins += logins;
+            }
             asked.after = answer.next;
-            found.take(answer);
             if asked.after.is_none() {
                 break;
             }
         }
-        context.format.show(&found.summary(), summary_text);
+        summary.changes = changes.into_values().collect();
+        context.format.show(&summary, summary_text);
         Ok(())
     }
 
     fn draft(&self) -> Done<Vec<RuleSettings>> {
         let name = self.rules.display();
-        let text = std::fs::read_to_string(&self.rules)
-            .map_err(|error| Failure::system(format!("cannot read {name}"), error))?;
+        let text = std::fs::read_to_string(&self.rules).or_fail(format!("cannot read {name}"))?;
         let draft: Draft = toml::from_str(&text).map_err(|error| {
-            Failure::new(Exit::Refused, format!("{name} is not a valid draft of rules: {error}"))
+            Failure::refused(format!("{name} is not a valid draft of rules: {error}"))
                 .advise("for the format, see: quorate policy whatif --help")
         })?;
         Ok(draft.rules)
     }
 }
 
-/// Adds up the pages.
-#[derive(Default)]
-struct Totals {
-    changes: BTreeMap<[String; 4], u64>,
-    logins: u64,
-    gone: u64,
-    unavailable: u64,
-}
-
-impl Totals {
-    fn take(&mut self, answer: WhatIfAnswer) {
-        for change in answer.changes {
-            let key = [change.user, change.client, change.from, change.to];
-            *self.changes.entry(key).or_default() += change.logins;
-        }
-        self.logins += answer.logins;
-        self.gone += answer.gone;
-        self.unavailable += answer.unavailable;
-    }
-
-    fn summary(self) -> Summary {
-        let change = |([user, client, from, to], logins): ([String; 4], u64)| WhatIfChange {
-            user,
-            client,
-            from,
-            to,
-            logins,
-        };
-        Summary {
-            logins: self.logins,
-            gone: self.gone,
-            unavailable: self.unavailable,
-            changes: self.changes.into_iter().map(change).collect(),
-        }
-    }
-}
-
 fn summary_text(summary: &Summary) -> String {
-    let mut table = Table::new(&["USER", "CLIENT", "LOGINS", "NOW", "WITH THE DRAFT"]);
-    for change in &summary.changes {
-        table.row(vec![
-            change.user.clone(),
-            change.client.clone(),
-            change.logins.to_string(),
-            change.from.clone(),
-            change.to.clone(),
-        ]);
+    let mut text = Table::of(&summary.changes)
+        .column("USER", |change| &change.user)
+        .column("CLIENT", |change| &change.client)
+        .column("LOGINS", |change| change.logins)
+        .column("NOW", |change| &change.from)
+        .column("WITH THE DRAFT", |change| &change.to)
+        .render("The draft would change nothing.");
+    text += &format!("\n\nExamined {}", counted(summary.logins, "login"));
+    if let gone @ 1.. = summary.gone {
+        text += &format!("; skipped {gone} more, whose user or client no longer exists");
     }
-    let mut text = table.render("The draft would change nothing.");
-    let _ = write!(text, "\n\nExamined {}", counted(summary.logins, "login"));
-    if summary.gone > 0 {
-        let _ = write!(
-            text,
-            "; skipped {} more, whose user or client no longer exists",
-            summary.gone
-        );
+    if let missing @ 1.. = summary.unavailable {
+        text += &format!("; {} currently missing on this node", counted(missing, "record"));
     }
-    if summary.unavailable > 0 {
-        let _ = write!(
-            text,
-            "; {} currently missing on this node",
-            counted(summary.unavailable, "record")
-        );
-    }
-    text.push('.');
-    text
+    text + "."
 }
 
 /// The explanation as a tree, to be read from the top. `sent` is the content of Calling-Station-Id.
@@ -212,26 +165,19 @@ fn tree(explanation: &Explanation, sent: &str) -> String {
     let Explanation {
         client,
         user,
-        known,
         groups,
-        address,
-        station,
         rules,
-        application,
-        factors,
-        enrols,
-        approval,
         refusals,
-        reply,
+        ..
     } = explanation;
     let mut lines = vec![format!("{user} through {client}")];
-    lines.push(match known {
+    lines.push(match explanation.known {
         false => "├─ no user has this name".to_owned(),
         true if groups.is_empty() => "├─ in no group".to_owned(),
         true => format!("├─ in {}", groups.join(", ")),
     });
-    let no_address = no_address(station.as_deref(), sent);
-    lines.push(match address {
+    let no_address = no_address(explanation.station.as_deref(), sent);
+    lines.push(match &explanation.address {
         Some(address) => format!("├─ from {address}"),
         None => format!("├─ from an unknown address: {no_address}"),
     });
@@ -246,15 +192,16 @@ fn tree(explanation: &Explanation, sent: &str) -> String {
     if !rules.iter().any(|rule| rule.matched) {
         lines.push("│  └─ no rule matches, so the client's application is used".to_owned());
     }
-    lines.push(format!("├─ application {application}"));
-    lines.extend(factors.iter().map(|factor| format!("│  ├─ {}", factor_text(factor))));
-    if let Some(approval) = approval {
+    lines.push(format!("├─ application {}", explanation.application));
+    let factors = explanation.factors.iter();
+    lines.extend(factors.map(|factor| format!("│  ├─ {}", factor_text(factor))));
+    if let Some(approval) = &explanation.approval {
         lines.push(format!("├─ needs approval {}", application::approval_text(approval)));
     }
-    if *enrols {
+    if explanation.enrols {
         lines.push("├─ the user has no token yet, and enrols one during this login".to_owned());
     }
-    lines.extend(carried(reply, refusals.is_empty()));
+    lines.extend(carried(&explanation.reply, refusals.is_empty()));
     lines.push(match refusals.is_empty() {
         true => "└─ accepted once all required factors are proven".to_owned(),
         false => format!("└─ always rejected: {}", refusals.join(", ")),
@@ -270,17 +217,13 @@ fn carried(reply: &ExplainedReply, is_accepted: bool) -> Vec<String> {
     let left_out = reply.left_out.iter();
     let left_out = left_out.map(|one| format!("left out: {} {}, by {}", one.name, one.reason, one.rule));
     let message = reply.message.iter().map(|text| format!("message \"{text}\""));
-    let parts: Vec<String> = message.chain(attributes).chain(left_out).collect();
-    let title = if is_accepted {
-        "├─ the Access-Accept contains"
-    } else {
-        "├─ the Access-Reject contains"
-    };
-    let title = (!parts.is_empty()).then(|| title.to_owned());
-    title
-        .into_iter()
-        .chain(parts.into_iter().map(|part| format!("│  ├─ {part}")))
-        .collect()
+    let parts = message.chain(attributes).chain(left_out);
+    let mut lines = Vec::from_iter(parts.map(|part| format!("│  ├─ {part}")));
+    if !lines.is_empty() {
+        let packet = if is_accepted { "Accept" } else { "Reject" };
+        lines.insert(0, format!("├─ the Access-{packet} contains"));
+    }
+    lines
 }
 
 /// Why the user's address is not known.

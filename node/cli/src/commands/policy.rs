@@ -13,8 +13,8 @@ use crate::{
     },
     exit::Done,
     lockouts::LockoutOptions,
-    options::{filled, given},
-    output::{counted, duration, facts, remark},
+    options::{filled, given, seconds_to_ms},
+    output::{counted, duration, facts, joined_or, remark, shown_or},
 };
 
 /// Show, change and test the policy, which applies to all logins
@@ -110,31 +110,26 @@ struct PolicyChange {
 
 impl PolicyChange {
     async fn perform(self, api: &Api, context: &Context) -> Done {
-        let ms = |seconds: Option<u32>| seconds.map(|s| u64::from(s) * 1000);
+        let local_domains = given(self.local_domain).map(filled);
         let change = ChangePolicy {
             max_code_failures: self.max_code_failures,
-            lock_ms: ms(self.lock_s),
+            lock_ms: seconds_to_ms(self.lock_s),
             totp_window: self.totp_window,
-            challenge_ms: ms(self.challenge_s),
+            challenge_ms: seconds_to_ms(self.challenge_s),
             hotp_look_ahead: self.hotp_look_ahead,
-            sent_code_ms: ms(self.sent_code_s),
+            sent_code_ms: seconds_to_ms(self.sent_code_s),
             sends_per_user: self.sends_per_user,
             sends_per_prefix: self.sends_per_prefix,
             pins: self.pins.map(PinsArg::of),
-            local_domain: given(self.local_domain)
-                .map(filled)
-                .map(|aliases| LocalDomain { aliases }),
+            local_domain: local_domains.map(|aliases| LocalDomain { aliases }),
             passwords: self.passwords.change(),
             issuer: self.issuer,
             password_enrolment: self.password_enrolment,
-            address_wait_ms: ms(self.address_wait_s),
+            address_wait_ms: seconds_to_ms(self.address_wait_s),
             default_country: self.default_country,
         };
-        let endpoint = (endpoints::CHANGE_POLICY, &[][..]);
-        if let Some(policy) = api
-            .tell_carefully(context.format, endpoint, &change, &self.lockouts)
-            .await?
-        {
+        let changed = api.tell_carefully(endpoints::CHANGE_POLICY, &[], &change, &self.lockouts);
+        if let Some(policy) = changed.await? {
             context.format.show(&policy, text);
         }
         Ok(())
@@ -207,45 +202,27 @@ impl PolicyCommand {
 }
 
 fn text(policy: &Policy) -> String {
+    let window = counted(policy.totp_window, "timestep");
+    let look_ahead = counted(policy.hotp_look_ahead, "counter");
+    let local_domains = joined_or(&policy.local_domain.aliases, "none");
+    let password_enrolment = password_enrolment_text(policy.password_enrolment);
+    let address_wait = policy.address_wait_ms.map(duration);
+    let country = policy.default_country.as_ref();
     let mut lines = vec![
         ("wrong codes before a lock", policy.max_code_failures.to_string()),
         ("duration of the lock", duration(policy.lock_ms)),
-        (
-            "TOTP window",
-            format!(
-                "{} before and after the current one",
-                counted(policy.totp_window, "timestep")
-            ),
-        ),
-        (
-            "HOTP look-ahead",
-            format!("{} ahead of the next one", counted(policy.hotp_look_ahead, "counter")),
-        ),
+        ("TOTP window", format!("{window} before and after the current one")),
+        ("HOTP look-ahead", format!("{look_ahead} ahead of the next one")),
         ("sent codes are valid for", duration(policy.sent_code_ms)),
         ("messages per user and day", policy.sends_per_user.to_string()),
         ("messages per region and day", policy.sends_per_prefix.to_string()),
         ("PIN in front of codes", pins_text(policy.pins).to_owned()),
         ("time to answer a challenge", duration(policy.challenge_ms)),
         ("issuer in authenticator apps", policy.issuer.clone()),
-        (
-            "names of the local domain",
-            match policy.local_domain.aliases.is_empty() {
-                true => "none".to_owned(),
-                false => policy.local_domain.aliases.join(", "),
-            },
-        ),
-        (
-            "enrolment by password alone",
-            password_enrolment_text(policy.password_enrolment).to_owned(),
-        ),
-        (
-            "wait for changed addresses",
-            policy.address_wait_ms.map_or_else(|| "none".to_owned(), duration),
-        ),
-        (
-            "default country code",
-            policy.default_country.as_deref().unwrap_or("none").to_owned(),
-        ),
+        ("names of the local domain", local_domains),
+        ("enrolment by password alone", password_enrolment.to_owned()),
+        ("wait for changed addresses", shown_or(address_wait, "none")),
+        ("default country code", shown_or(country, "none")),
     ];
     lines.extend(password_rules::lines(&policy.passwords));
     lines.push(("revision", policy.revision.to_string()));

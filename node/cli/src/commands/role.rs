@@ -8,8 +8,9 @@ use crate::{
     api::Connection,
     commands::pending::Within,
     exit::Done,
+    limits::DAY_MS,
     lockouts::LockoutOptions,
-    output::{Table, duration, facts, yes_no},
+    output::{Table, duration, facts, shown_or, yes_no},
 };
 
 /// Manage roles: their permissions, and the policy settings for their users
@@ -106,15 +107,13 @@ impl RoleCommand {
         match self.action {
             Action::List => {
                 let roles = api.ask(endpoints::LIST_ROLES, &[]).await?.items;
-                context.format.show(&roles, |roles| table(roles).render("No roles."));
+                context.format.show(&roles, |roles| table(roles));
             }
             Action::Show { role } => {
                 let roles = api.ask(endpoints::LIST_ROLES, &[]).await?.items;
                 let wanted = Role::from(role);
                 let shown = roles.into_iter().find(|shown| shown.role == wanted);
-                context
-                    .format
-                    .show(&shown, |shown| shown.as_ref().map(text).unwrap_or_default());
+                context.format.show(&shown, |it| shown_or(it.as_ref().map(text), ""));
             }
             Action::Change {
                 role,
@@ -126,11 +125,12 @@ impl RoleCommand {
                 let change = ChangeRole {
                     mfa_required,
                     may_trust,
-                    trust_ms: trust_days.map(|days| days * 86_400_000),
+                    trust_ms: trust_days.map(|days| days * DAY_MS),
                 };
                 let name = Role::from(role).to_string();
-                let endpoint = (endpoints::CHANGE_ROLE, &[name.as_str()][..]);
-                if let Some(changed) = api.tell_carefully(context.format, endpoint, &change, &lockouts).await? {
+                let names = [name.as_str()];
+                let changed = api.tell_carefully(endpoints::CHANGE_ROLE, &names, &change, &lockouts);
+                if let Some(changed) = changed.await? {
                     context.format.show(&changed, text);
                 }
             }
@@ -189,18 +189,14 @@ pub fn trust(rule: TrustRule, may: bool) -> String {
     format!("{} ({why})", yes_no(may))
 }
 
-fn table(roles: &[RoleRule]) -> Table {
-    let mut table = Table::new(&["ROLE", "MFA REQUIRED", "MAY TRUST DEVICES", "FOR", "PERMISSIONS"]);
-    for role in roles {
-        table.row(vec![
-            role.role.to_string(),
-            yes_no(role.mfa_required),
-            yes_no(role.may_trust),
-            duration(role.trust_ms),
-            role.permissions.len().to_string(),
-        ]);
-    }
-    table
+fn table(roles: &[RoleRule]) -> String {
+    Table::of(roles)
+        .column("ROLE", |role| role.role)
+        .column("MFA REQUIRED", |role| yes_no(role.mfa_required))
+        .column("MAY TRUST DEVICES", |role| yes_no(role.may_trust))
+        .column("FOR", |role| duration(role.trust_ms))
+        .column("PERMISSIONS", |role| role.permissions.len())
+        .render("No roles.")
 }
 
 fn text(role: &RoleRule) -> String {

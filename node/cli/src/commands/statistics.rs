@@ -12,8 +12,9 @@ use crate::{
     Context,
     api::{Api, Connection},
     exit::Done,
+    limits::DAY_MS,
     listing::Listing,
-    output::{Table, counted, now_ms, remark, utc},
+    output::{Table, counted, now_ms, remark, shown_or, utc},
     times::time_ms,
 };
 
@@ -21,7 +22,7 @@ use crate::{
 const BAR: u64 = 46;
 
 /// Periods up to this length are shown by hour, in ms.
-const BY_HOUR_MAX_MS: u64 = 2 * 86_400_000;
+const BY_HOUR_MAX_MS: u64 = 2 * DAY_MS;
 
 /// Count logins, and show when clients and tokens were last used
 #[derive(Debug, Args)]
@@ -87,8 +88,8 @@ impl StatisticsCommand {
         match self.action {
             None => self.period.show(&self.at.api(context)?, context).await,
             Some(Action::Clients { listing }) => {
-                let list = (endpoints::LIST_CLIENT_USE, &[][..]);
-                listing.show(&self.at.api(context)?, context, list, clients).await
+                let api = self.at.api(context)?;
+                listing.show(&api, endpoints::LIST_CLIENT_USE, &[], clients).await
             }
             Some(Action::Tokens { user, unused, listing }) => {
                 let unused_since_ms = unused.map(|text| time_ms(&text, now_ms())).transpose()?;
@@ -98,10 +99,8 @@ impl StatisticsCommand {
                     limit: page.limit,
                     after: page.after,
                 };
-                let list = (endpoints::LIST_TOKEN_USE, &[][..]);
-                listing
-                    .show_by(&self.at.api(context)?, context, list, query, tokens)
-                    .await
+                let (api, list) = (self.at.api(context)?, endpoints::LIST_TOKEN_USE);
+                listing.show_by(&api, list, &[], query, tokens).await
             }
             Some(Action::Examine { dir }) => context.local.examine_statistics(&dir),
         }
@@ -171,99 +170,85 @@ fn say_what_is_missing(statistics: &Statistics) {
 }
 
 fn text(overview: &Overview) -> String {
-    let mut rejected: Vec<_> = overview
-        .by_reason
-        .iter()
-        .filter(|count| count.reason.is_some())
-        .collect();
+    let mut rejected = Vec::from_iter(overview.by_reason.iter().filter(|count| count.reason.is_some()));
     rejected.sort_by_key(|count| Reverse(count.logins));
-    let mut reasons = Table::new(&["REJECTED BECAUSE", "LOGINS"]);
-    for count in rejected {
-        reasons.row(vec![count.reason.clone().unwrap_or_default(), count.logins.to_string()]);
-    }
-    let name = |name: &Option<String>| name.clone().unwrap_or_else(|| "-".to_owned());
-    [
-        format!(
-            "Logins from {} to {} (UTC)",
-            utc(overview.from_ms),
-            utc(overview.until_ms)
-        ),
+    let name = |name: &Option<String>| shown_or(name.as_ref(), "-");
+    let (from, until) = (utc(overview.from_ms), utc(overview.until_ms));
+    let mut parts = vec![
+        format!("Logins from {from} to {until} (UTC)"),
         chart(&overview.by_time),
-        sums("CLIENT", &overview.by_client, |count| name(&count.client)).render(""),
-        sums("METHOD", &overview.by_method, |count| name(&count.method)).render(""),
-        reasons.render(""),
-    ]
-    .into_iter()
-    .filter(|part| !part.is_empty())
-    .collect::<Vec<_>>()
-    .join("\n\n")
+        sums("CLIENT", &overview.by_client, |count| name(&count.client)),
+        sums("METHOD", &overview.by_method, |count| name(&count.method)),
+        Table::of(rejected)
+            .column("REJECTED BECAUSE", |count| name(&count.reason))
+            .column("LOGINS", |count| count.logins)
+            .render(""),
+    ];
+    parts.retain(|part| !part.is_empty());
+    parts.join("\n\n")
 }
 
-/// Accepted and rejected logins for each key. Counts with the same key must follow each other.
-fn pairs(counts: &[LoginCount], key: impl Fn(&LoginCount) -> String) -> Vec<(String, u64, u64)> {
-    let mut pairs: Vec<(String, u64, u64)> = Vec::new();
-    for count in counts {
-        let key = key(count);
-        if pairs.last().is_none_or(|(last, ..)| *last != key) {
-            pairs.push((key, 0, 0));
-        }
-        if let Some((_, accepted, rejected)) = pairs.last_mut() {
-            match count.result {
-                Some(LoginResult::Accepted) => *accepted += count.logins,
-                _ => *rejected += count.logins,
-            }
-        }
-    }
-    pairs
+/// The logins of one client, method or time.
+struct Sum {
+    key: String,
+    accepted: u64,
+    rejected: u64,
 }
 
-fn sums(heading: &'static str, counts: &[LoginCount], key: impl Fn(&LoginCount) -> String) -> Table {
-    let mut table = Table::new(&[heading, "ACCEPTED", "REJECTED"]);
-    let mut sums = pairs(counts, key);
-    sums.sort_by_key(|(_, accepted, rejected)| Reverse(accepted + rejected));
-    for (key, accepted, rejected) in sums {
-        table.row(vec![key, accepted.to_string(), rejected.to_string()]);
-    }
-    table
+/// Adds up the counts for each key. Counts with the same key must follow each other.
+fn add_up(counts: &[LoginCount], key: impl Fn(&LoginCount) -> String) -> Vec<Sum> {
+    let sum = |counts: &[LoginCount]| {
+        let accepted = counts.iter().filter(|it| it.result == Some(LoginResult::Accepted));
+        let accepted: u64 = accepted.map(|count| count.logins).sum();
+        let rejected = counts.iter().map(|count| count.logins).sum::<u64>() - accepted;
+        Sum {
+            key: key(&counts[0]),
+            accepted,
+            rejected,
+        }
+    };
+    counts.chunk_by(|a, b| key(a) == key(b)).map(sum).collect()
+}
+
+fn table<'a>(heading: &'static str, sums: &'a [Sum]) -> Table<&'a Sum> {
+    Table::of(sums)
+        .column(heading, |sum| &sum.key)
+        .column("ACCEPTED", |sum| sum.accepted)
+        .column("REJECTED", |sum| sum.rejected)
+}
+
+fn sums(heading: &'static str, counts: &[LoginCount], key: impl Fn(&LoginCount) -> String) -> String {
+    let mut sums = add_up(counts, key);
+    sums.sort_by_key(|sum| Reverse(sum.accepted + sum.rejected));
+    table(heading, &sums).render("")
 }
 
 /// One line for each hour or day with logins; the longest bar has [`BAR`] characters.
 fn chart(counts: &[LoginCount]) -> String {
-    let is_by_hour = counts.iter().any(|count| count.at_ms.unwrap_or(0) % 86_400_000 > 0);
+    let is_by_hour = counts.iter().any(|count| count.at_ms.unwrap_or(0) % DAY_MS > 0);
     // 11-22 14:00, or 2026-11-22.
     let shown = if is_by_hour { 5..16 } else { 0..10 };
-    let lines = pairs(counts, |count| utc(count.at_ms.unwrap_or(0))[shown.clone()].to_owned());
-    let most = lines
-        .iter()
-        .map(|(_, accepted, rejected)| accepted + rejected)
-        .max()
-        .unwrap_or(1);
-    let mut table = Table::new(&["TIME", "ACCEPTED", "REJECTED", "█ accepted  ░ rejected"]);
-    for (time, accepted, rejected) in lines {
-        // Any logins at all are visible.
-        let bar = |logins: u64, sign: &str| sign.repeat((logins * BAR).div_ceil(most) as usize);
-        let bars = bar(accepted, "█") + &bar(rejected, "░");
-        table.row(vec![time, accepted.to_string(), rejected.to_string(), bars]);
-    }
-    table.render("No logins.")
+    let sums = add_up(counts, |count| utc(count.at_ms.unwrap_or(0))[shown.clone()].to_owned());
+    let most = sums.iter().map(|sum| sum.accepted + sum.rejected).max().unwrap_or(1);
+    // Rounded up, so that even a single login is visible.
+    let bar = |logins: u64, sign: &str| sign.repeat((logins * BAR).div_ceil(most) as usize);
+    let bars = |sum: &Sum| bar(sum.accepted, "█") + &bar(sum.rejected, "░");
+    table("TIME", &sums)
+        .column("█ accepted  ░ rejected", bars)
+        .render("No logins.")
 }
 
-fn clients(uses: &[ClientUse]) -> (Table, &'static str) {
-    let mut table = Table::new(&["CLIENT", "LAST USED (UTC)"]);
-    for client in uses {
-        table.row(vec![client.client.clone(), when(client.last_used_ms)]);
-    }
-    (table, "There are no clients.")
+fn clients(uses: &[ClientUse]) -> String {
+    Table::of(uses)
+        .column("CLIENT", |it| &it.client)
+        .column("LAST USED (UTC)", |it| shown_or(it.last_used_ms.map(utc), "-"))
+        .render("There are no clients.")
 }
 
-fn tokens(uses: &[TokenUse]) -> (Table, &'static str) {
-    let mut table = Table::new(&["TOKEN", "USER", "LAST USED (UTC)"]);
-    for token in uses {
-        table.row(vec![token.token.clone(), token.user.clone(), when(token.last_used_ms)]);
-    }
-    (table, "No matching tokens.")
-}
-
-fn when(used_ms: Option<u64>) -> String {
-    used_ms.map_or_else(|| "-".to_owned(), utc)
+fn tokens(uses: &[TokenUse]) -> String {
+    Table::of(uses)
+        .column("TOKEN", |it| &it.token)
+        .column("USER", |it| &it.user)
+        .column("LAST USED (UTC)", |it| shown_or(it.last_used_ms.map(utc), "-"))
+        .render("No matching tokens.")
 }

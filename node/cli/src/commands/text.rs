@@ -3,17 +3,15 @@
 use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
-use quorate_api::{
-    DefaultLanguage, FieldProblem, MessageText, PreviewText, SetDefaultLanguage, SetText, TextPreview, endpoints,
-};
+use quorate_api::{FieldProblem, MessageText, PreviewText, SetDefaultLanguage, SetText, TextPreview, endpoints};
 
 use crate::{
     Context,
     api::Connection,
     confirm::Confirm,
-    exit::{Done, Exit, Failure},
+    exit::{Done, Failure},
     listing::Listing,
-    output::{Table, done, facts, remark},
+    output::{Table, facts, remark},
     terminal,
 };
 
@@ -104,14 +102,14 @@ impl TextCommand {
     pub async fn perform(self, context: &Context) -> Done {
         let api = self.at.api(context)?;
         match self.action {
-            Action::List(listing) => listing.show(&api, context, (endpoints::LIST_TEXTS, &[]), table).await?,
+            Action::List(listing) => listing.show(&api, endpoints::LIST_TEXTS, &[], table).await?,
             Action::Show { which } => {
                 let shown = api.ask(endpoints::SHOW_TEXT, &which.names()).await?;
                 context.format.show(&shown, text);
             }
             Action::Set { which, content } => {
                 let Some(typed) = content.read()? else {
-                    return Err(Failure::new(Exit::Refused, "the text is missing").advise("use --text or --file"));
+                    return Err(Failure::refused("the text is missing").advise("use --text or --file"));
                 };
                 let set = SetText {
                     subject: content.subject,
@@ -125,11 +123,7 @@ impl TextCommand {
                 let TextKey { channel, language } = &which;
                 confirm.ask(&format!("The template for {channel} in {language} will be removed."))?;
                 api.order(endpoints::REMOVE_TEXT, &which.names()).await?;
-                let TextKey { channel, language } = which;
-                done(
-                    context.format,
-                    format!("Removed the template for {channel} in {language}."),
-                );
+                context.done(format!("Removed the template for {channel} in {language}."));
             }
             Action::Preview { which, content } => {
                 let preview = PreviewText {
@@ -150,9 +144,7 @@ impl TextCommand {
                         api.tell(endpoints::SET_DEFAULT_LANGUAGE, &[], &set).await?
                     }
                 };
-                context
-                    .format
-                    .show(&shown, |shown: &DefaultLanguage| shown.language.clone());
+                context.format.show(&shown, |shown| shown.language.clone());
             }
         }
         Ok(())
@@ -168,12 +160,11 @@ impl TextKey {
 impl Content {
     /// The given text. The line break at the end of a file is not part of it.
     fn read(&self) -> Done<Option<String>> {
-        match &self.file {
-            None => Ok(self.text.clone()),
-            Some(file) => Ok(Some(
-                terminal::text_from(file)?.trim_end_matches(['\r', '\n']).to_owned(),
-            )),
-        }
+        let Some(file) = &self.file else {
+            return Ok(self.text.clone());
+        };
+        let text = terminal::text_from(file)?;
+        Ok(Some(text.trim_end_matches(['\r', '\n']).to_owned()))
     }
 }
 
@@ -183,17 +174,13 @@ fn warn(warnings: &[FieldProblem]) {
     }
 }
 
-fn table(texts: &[MessageText]) -> (Table, &'static str) {
-    let mut table = Table::new(&["CHANNEL", "LANGUAGE", "SOURCE", "TEXT"]);
-    for text in texts {
-        table.row(vec![
-            text.channel.clone(),
-            text.language.clone(),
-            from(text).to_owned(),
-            cut(&text.text),
-        ]);
-    }
-    (table, "No message templates.")
+fn table(texts: &[MessageText]) -> String {
+    Table::of(texts)
+        .column("CHANNEL", |text| &text.channel)
+        .column("LANGUAGE", |text| &text.language)
+        .column("SOURCE", from)
+        .column("TEXT", |text| cut(&text.text))
+        .render("No message templates.")
 }
 
 fn from(text: &MessageText) -> &'static str {

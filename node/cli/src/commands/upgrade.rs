@@ -1,13 +1,13 @@
 //! `quorate upgrade`: the releases of the nodes, and the cluster level.
 
 use clap::{Args, Subcommand};
-use quorate_api::{NodeRelease, UpgradeStatus, endpoints};
+use quorate_api::{UpgradeStatus, endpoints};
 
 use crate::{
     Context,
     api::Connection,
     exit::Done,
-    output::{Table, facts, or_dash},
+    output::{Table, facts, or_dash, shown_or},
 };
 
 /// Show the progress of a cluster upgrade, and finalize it
@@ -55,28 +55,19 @@ fn text(status: &UpgradeStatus) -> String {
         (None, Some(why)) => why.clone(),
         (None, None) => "nothing to do: the cluster is at the highest level that its nodes support".to_owned(),
     };
-    let mut table = Table::new(&["ID", "NODE", "VERSION", "KNOWS LEVEL"]);
-    for node in &status.nodes {
-        table.row(row(node));
-    }
-    format!(
-        "{}\n\n{}",
-        facts(&[("cluster level", status.level.to_string()), ("next", next)]),
-        table.render("no nodes")
-    )
-}
-
-fn row(node: &NodeRelease) -> Vec<String> {
-    vec![
-        node.id.to_string(),
-        node.name.clone(),
-        or_dash(node.version.as_deref().unwrap_or_default()),
-        node.level.map_or("no answer".to_owned(), |level| level.to_string()),
-    ]
+    let table = Table::of(&status.nodes)
+        .column("ID", |node| node.id)
+        .column("NODE", |node| &node.name)
+        .column("VERSION", |node| or_dash(node.version.as_deref().unwrap_or_default()))
+        .column("KNOWS LEVEL", |node| shown_or(node.level, "no answer"));
+    let facts = facts(&[("cluster level", status.level.to_string()), ("next", next)]);
+    format!("{facts}\n\n{}", table.render("no nodes"))
 }
 
 #[cfg(test)]
 mod tests {
+    use quorate_api::NodeRelease;
+
     use super::*;
 
     #[test]

@@ -15,11 +15,11 @@ use crate::{
         role::{self, Access, RoleArg},
     },
     confirm::Confirm,
-    exit::{Done, Exit, Failure},
+    exit::{Done, Failure},
     listing::Listing,
     lockouts::LockoutOptions,
     options::{filled, given},
-    output::{Table, done, duration, enabled, facts, now_ms, or_dash, yes_no},
+    output::{Table, duration, enabled, facts, now_ms, or_dash, yes_no},
     terminal, times,
 };
 
@@ -215,7 +215,7 @@ impl UserCommand {
         let api = self.at.api(context)?;
         let user = match self.action {
             Action::Export(export) => return export.perform(&api).await,
-            Action::Devices { user, listing } => return device::list(&api, context, &user, &listing).await,
+            Action::Devices { user, listing } => return device::list(&api, &user, &listing).await,
             Action::RevokeDevice { device } => return device::revoke(&api, context, &device).await,
             Action::RevokeDevices { user } => return device::revoke_all(&api, context, &user).await,
             Action::List { listing, without_token } => {
@@ -224,29 +224,25 @@ impl UserCommand {
                     after: page.after,
                     without_token: without_token.then_some(true),
                 };
-                let table = |users: &[User]| match (table(users), without_token) {
-                    ((table, _), true) => (table, "Every user has a usable token."),
-                    (all, false) => all,
+                let none = match without_token {
+                    true => "Every user has a usable token.",
+                    false => "No users yet. Create one: quorate user create NAME",
                 };
-                return listing
-                    .show_by(&api, context, (endpoints::LIST_USERS, &[]), query, table)
-                    .await;
+                let table = |users: &[User]| table(users).render(none);
+                return listing.show_by(&api, endpoints::LIST_USERS, &[], query, table).await;
             }
             Action::Delete { user, confirm } => {
                 confirm.ask(&format!("User {user} and all of this user's tokens will be deleted."))?;
                 api.order(endpoints::DELETE_USER, &[&user]).await?;
-                done(context.format, format!("Deleted user {user}."));
+                context.done(format!("Deleted user {user}."));
                 return Ok(());
             }
             Action::Access { user, access, lockouts } => {
-                let endpoint = (endpoints::CHANGE_ACCESS, &[user.as_str()][..]);
                 let changed = api
-                    .tell_carefully(context.format, endpoint, &access.into(), &lockouts)
+                    .tell_carefully(endpoints::CHANGE_ACCESS, &[&user], &access.into(), &lockouts)
                     .await?;
-                match changed {
-                    Some(changed) => changed,
-                    None => return Ok(()),
-                }
+                let Some(changed) = changed else { return Ok(()) };
+                changed
             }
             Action::Show { user } => api.ask(endpoints::SHOW_USER, &[&user]).await?,
             Action::Disable { user } => api.ask(endpoints::DISABLE_USER, &[&user]).await?,
@@ -261,14 +257,12 @@ impl UserCommand {
                 remove,
                 lockouts,
             } => {
-                let set = SetPin {
-                    pin: pin(stdin, remove)?,
-                };
-                let endpoint = (endpoints::SET_PIN, &[user.as_str()][..]);
-                match api.tell_carefully(context.format, endpoint, &set, &lockouts).await? {
-                    Some(changed) => changed,
-                    None => return Ok(()),
-                }
+                let pin = pin(stdin, remove)?;
+                let changed = api
+                    .tell_carefully(endpoints::SET_PIN, &[&user], &SetPin { pin }, &lockouts)
+                    .await?;
+                let Some(changed) = changed else { return Ok(()) };
+                changed
             }
             Action::AllowEnrolment { user } => api.ask(endpoints::ALLOW_ENROLMENT, &[&user]).await?,
             Action::Unlock { user } => api.ask(endpoints::UNLOCK_USER, &[&user]).await?,
@@ -292,7 +286,7 @@ impl UserCommand {
                 };
                 api.tell(endpoints::CREATE_USER, &[], &create).await?
             }
-            Action::Change(change) => match change.perform(&api, context).await? {
+            Action::Change(change) => match change.perform(&api).await? {
                 Some(changed) => changed,
                 None => return Ok(()),
             },
@@ -304,19 +298,18 @@ impl UserCommand {
 
 impl UserChange {
     /// The changed user, or `None` after a preview.
-    async fn perform(self, api: &Api, context: &Context) -> Done<Option<User>> {
+    async fn perform(self, api: &Api) -> Done<Option<User>> {
         let new_password = match (self.other.given()?, self.password) {
             (None, true) => Some(Some(ask_password()?)),
             (given, _) => given,
         };
+        let sets_password = matches!(new_password, Some(Some(_)));
         let change = ChangeUser {
             name: self.name,
             display_name: self.display_name,
             groups: given(self.group).map(filled),
             // A new password sets the flag itself.
-            must_change_password: self
-                .must_change_password
-                .filter(|_| !matches!(new_password, Some(Some(_)))),
+            must_change_password: self.must_change_password.filter(|_| !sets_password),
             enrol_by_ms: self.enrol_by.as_deref().map(times::coming_ms).transpose()?,
             manager: self.manager,
             language: self.language,
@@ -325,9 +318,8 @@ impl UserChange {
         };
         let mut changed = None;
         if change != ChangeUser::default() || new_password.is_none() {
-            let endpoint = (endpoints::CHANGE_USER, &[self.user.as_str()][..]);
             changed = api
-                .tell_carefully(context.format, endpoint, &change, &self.lockouts)
+                .tell_carefully(endpoints::CHANGE_USER, &[&self.user], &change, &self.lockouts)
                 .await?;
         }
         // These are two changes, and a preview shows each of them.
@@ -340,15 +332,13 @@ impl UserChange {
             must_change_password: password.is_some() && self.must_change_password == Some(true),
             password,
         };
-        let endpoint = (endpoints::SET_PASSWORD, &[id.as_str()][..]);
-        api.tell_carefully(context.format, endpoint, &set, &self.lockouts).await
+        api.tell_carefully(endpoints::SET_PASSWORD, &[&id], &set, &self.lockouts)
+            .await
     }
 }
 
 fn ask_password() -> Done<Confidential> {
-    Ok(Confidential::new(
-        terminal::ask_new_password(PASSWORD_INSTEAD)?.as_str(),
-    ))
+    terminal::ask_new_password(PASSWORD_INSTEAD).map(|password| Confidential::new(password.as_str()))
 }
 
 fn pin(stdin: bool, remove: bool) -> Done<Option<Confidential>> {
@@ -371,7 +361,7 @@ fn own_change(stdin: bool) -> Done<ChangeOwnPassword> {
         }
     };
     let Some((old, new)) = both.split_once('\n') else {
-        return Err(Failure::new(Exit::Refused, "standard input has only one line").advise(OWN_INSTEAD));
+        return Err(Failure::refused("standard input has only one line").advise(OWN_INSTEAD));
     };
     Ok(ChangeOwnPassword {
         old_password: Confidential::new(old.trim_end_matches('\r')),
@@ -387,39 +377,23 @@ impl Password {
     }
 }
 
-fn table(users: &[User]) -> (Table, &'static str) {
-    let mut table = Table::new(&[
-        "USER",
-        "ID",
-        "ROLE",
-        "STATE",
-        "LOCKED",
-        "PASSWORD",
-        "TOKENS",
-        "DISPLAY NAME",
-    ]);
-    for user in users {
-        table.row(vec![
-            user.name.clone(),
-            user.id.clone(),
-            user.role.to_string(),
-            state_text(user),
-            locked(user.locked_until_ms),
-            yes_no(user.has_password),
-            user.usable_tokens.unwrap_or(user.tokens).to_string(),
-            or_dash(&user.display_name),
-        ]);
-    }
-    (table, "No users yet. Create one: quorate user create NAME")
+fn table(users: &[User]) -> Table<&User> {
+    Table::of(users)
+        .column("USER", |user| &user.name)
+        .column("ID", |user| &user.id)
+        .column("ROLE", |user| user.role)
+        .column("STATE", state_text)
+        .column("LOCKED", |user| locked(user.locked_until_ms))
+        .column("PASSWORD", |user| yes_no(user.has_password))
+        .column("TOKENS", |user| user.usable_tokens.unwrap_or(user.tokens))
+        .column("DISPLAY NAME", |user| or_dash(&user.display_name))
 }
 
 /// How long a lockout still lasts.
 fn locked(until_ms: Option<u64>) -> String {
-    match until_ms {
-        Some(until) if until > now_ms() => {
-            format!("for {}", duration(until - now_ms()))
-        }
-        _ => "no".to_owned(),
+    match until_ms.unwrap_or(0).saturating_sub(now_ms()) {
+        0 => "no".to_owned(),
+        left_ms => format!("for {}", duration(left_ms)),
     }
 }
 
@@ -473,20 +447,18 @@ fn text(user: &User) -> String {
         ("language", or_dash(&user.language)),
         ("manager", or_dash(user.manager.as_deref().unwrap_or_default())),
     ];
-    lines.extend(restrictions(user).into_iter().flatten());
+    let remaining = |until_ms: u64| format!("for another {}", duration(until_ms.saturating_sub(now_ms())));
+    let waits = [
+        ("passwordless locked", user.passwordless_locked_until_ms),
+        ("new address waits", user.address_wait_until_ms),
+    ];
+    for (name, until_ms) in waits {
+        lines.extend(until_ms.map(|until_ms| (name, remaining(until_ms))));
+    }
+    if user.had_factor {
+        let undo = format!("yes; to undo: quorate user allow-enrolment {}", user.name);
+        lines.push(("enrolment blocked", undo));
+    }
     lines.push(("revision", user.revision.to_string()));
     facts(&lines)
-}
-
-/// Lines that only few users have.
-fn restrictions(user: &User) -> [Option<(&'static str, String)>; 3] {
-    let remaining = |until_ms: u64| format!("for another {}", duration(until_ms.saturating_sub(now_ms())));
-    let allow = || format!("yes; to undo: quorate user allow-enrolment {}", user.name);
-    [
-        user.passwordless_locked_until_ms
-            .map(|until_ms| ("passwordless locked", remaining(until_ms))),
-        user.address_wait_until_ms
-            .map(|until_ms| ("new address waits", remaining(until_ms))),
-        user.had_factor.then(|| ("enrolment blocked", allow())),
-    ]
 }

@@ -8,7 +8,7 @@ use crate::{
     api::Api,
     commands::role::RoleArg,
     exit::Done,
-    output::{Table, counted},
+    output::{Table, counted, shown_or},
 };
 
 #[derive(Debug, Args)]
@@ -46,38 +46,31 @@ impl WeakestArgs {
             offset: self.offset,
         };
         let found = api.ask_with(endpoints::LIST_WEAKEST_WAYS, &[], &query).await?;
-        context
-            .format
-            .show(&found, |found| report(found, query.offset.unwrap_or(0).into()));
+        let offset = query.offset.unwrap_or(0).into();
+        context.format.show(&found, |found| report(found, offset));
         Ok(())
     }
 }
 
 fn report(found: &WaysIn, offset: u64) -> String {
     let mut fixes: Vec<&WayFix> = Vec::new();
-    let mut table = Table::new(&["", "CLIENT", "ROLE", "USERS", "FIX", "WAY IN"]);
-    for way in &found.ways {
-        let number = way.fix.as_ref().map(|fix| {
-            let known = fixes.iter().position(|known| *known == fix);
-            fixes.extend(known.is_none().then_some(fix));
-            known.map_or(fixes.len(), |place| place + 1).to_string()
-        });
-        table.row(vec![
-            if way.single_factor { "!" } else { "" }.to_owned(),
-            way.client.clone(),
-            way.role.to_string(),
-            users(way),
-            number.unwrap_or_else(|| "-".to_owned()),
-            way.chain.clone(),
-        ]);
+    for fix in found.ways.iter().filter_map(|way| way.fix.as_ref()) {
+        if !fixes.contains(&fix) {
+            fixes.push(fix);
+        }
     }
+    let number = |way: &WayIn| fixes.iter().position(|fix| way.fix.as_ref() == Some(fix));
+    let table = Table::of(&found.ways)
+        .column("", |way| if way.single_factor { "!" } else { "" })
+        .column("CLIENT", |way| &way.client)
+        .column("ROLE", |way| way.role)
+        .column("USERS", users)
+        .column("FIX", |way| shown_or(number(way).map(|place| place + 1), "-"))
+        .column("WAY IN", |way| &way.chain);
     let mut parts = vec![table.render("No ways to log in were found.")];
     let listed = offset + found.ways.len() as u64;
-    if listed < found.total {
-        parts.push(format!(
-            "… and {} more; to list them, add --offset {listed}",
-            found.total - listed
-        ));
+    if let rest @ 1.. = found.total.saturating_sub(listed) {
+        parts.push(format!("… and {rest} more; to list them, add --offset {listed}"));
     }
     if found.single_factor > 0 {
         let count = counted(found.single_factor, "way");
@@ -91,21 +84,15 @@ fn report(found: &WaysIn, offset: u64) -> String {
 
 /// What a preview says about the ways in that the change would weaken.
 pub fn preview(found: &WaysIn) -> String {
-    let mut table = Table::new(&["CLIENT", "ROLE", "USERS", "WAY IN"]);
-    for way in &found.ways {
-        table.row(vec![
-            way.client.clone(),
-            way.role.to_string(),
-            users(way),
-            way.chain.clone(),
-        ]);
-    }
+    let table = Table::of(&found.ways)
+        .column("CLIENT", |way| &way.client)
+        .column("ROLE", |way| way.role)
+        .column("USERS", users)
+        .column("WAY IN", |way| &way.chain);
     let mut lines = Vec::new();
     if found.total > 0 {
-        lines.push(format!(
-            "The change would open {} to log in:",
-            counted(found.total, "weaker way")
-        ));
+        let count = counted(found.total, "weaker way");
+        lines.push(format!("The change would open {count} to log in:"));
         lines.push(table.render(""));
     }
     let rest = found.total.saturating_sub(found.ways.len() as u64);

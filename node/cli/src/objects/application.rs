@@ -8,8 +8,8 @@ use crate::{
     api::Api,
     commands::policy,
     exit::Done,
-    options::given,
-    output::{counted, duration, enabled, facts, now_ms, yes_no},
+    options::{given, seconds_to_ms},
+    output::{Table, counted, duration, enabled, facts, joined_or, now_ms, shown_or, yes_no},
     times,
 };
 
@@ -38,30 +38,24 @@ impl Kind for Application {
             ("disable", "Its logins are rejected immediately"),
         ],
     };
-    const COLUMNS: &[&str] = &["APPLICATION", "ID", "STATE", "FACTORS"];
 
-    fn row(&self) -> Vec<String> {
-        vec![
-            self.name.clone(),
-            self.id.clone(),
-            enabled(self.enabled),
-            factors_text(self),
-        ]
+    fn columns(table: Table<&Self>) -> Table<&Self> {
+        table
+            .column("APPLICATION", |it| &it.name)
+            .column("ID", |it| &it.id)
+            .column("STATE", |it| enabled(it.enabled))
+            .column("FACTORS", factors_text)
     }
 
     fn text(&self) -> String {
-        let usual = |text: &Option<String>| text.clone().unwrap_or_else(|| "default".to_owned());
+        let usual = |text: &Option<String>| shown_or(text.as_ref(), "default");
+        let approval = self.approval.as_ref().map(approval_text);
         facts(&[
             ("application", self.name.clone()),
             ("id", self.id.clone()),
             ("state", enabled(self.enabled)),
             ("factors", factors_text(self)),
-            (
-                "approval",
-                self.approval
-                    .as_ref()
-                    .map_or_else(|| "not needed".to_owned(), approval_text),
-            ),
+            ("approval", shown_or(approval, "not needed")),
             ("login without a token", until(self.passthru_until_ms)),
             ("first token", enrolment_text(self.enrolment).to_owned()),
             ("refuses trusted browsers", yes_no(self.refuses_trust)),
@@ -167,13 +161,12 @@ pub struct Settings {
 
 impl Options<ApplicationSettings> for Settings {
     fn request(self, name: Option<String>) -> Done<ApplicationSettings> {
-        let ms = |seconds: u32| u64::from(seconds) * 1_000;
         let factors = self.factor.into_iter().map(|factor| factor.0);
         let approval = Approval {
             manager: self.manager_approves,
             group: self.approver_group,
             needed: self.approvals,
-            within_ms: self.approval_s.map(ms),
+            within_ms: seconds_to_ms(self.approval_s),
         };
         Ok(ApplicationSettings {
             name,
@@ -184,10 +177,10 @@ impl Options<ApplicationSettings> for Settings {
             approval: (approval != Approval::default()).then_some(approval),
             own: OwnRules {
                 max_code_failures: self.max_code_failures,
-                lock_ms: self.lock_s.map(ms),
+                lock_ms: seconds_to_ms(self.lock_s),
                 totp_window: self.totp_window,
                 hotp_look_ahead: self.hotp_look_ahead,
-                challenge_ms: self.challenge_s.map(ms),
+                challenge_ms: seconds_to_ms(self.challenge_s),
             },
             replies: ReplyTexts {
                 accept: self.accept_text,
@@ -287,11 +280,9 @@ pub fn approval_text(approval: &Approval) -> String {
     let manager = (approval.manager == Some(true)).then(|| "the manager".to_owned());
     let group = approval.group.iter().map(|group| format!("the group {group}"));
     let asked = Vec::from_iter(manager.into_iter().chain(group)).join(" or ");
-    let (needed, within) = (
-        approval.needed.unwrap_or(1),
-        duration(approval.within_ms.unwrap_or_default()),
-    );
-    format!("by {asked}: {} within {within}", counted(u32::from(needed), "approver"))
+    let needed = counted(u32::from(approval.needed.unwrap_or(1)), "approver");
+    let within = duration(approval.within_ms.unwrap_or_default());
+    format!("by {asked}: {needed} within {within}")
 }
 
 /// The settings that differ from the policy, in words.
@@ -305,9 +296,5 @@ fn own_text(own: &OwnRules) -> String {
         own.challenge_ms
             .map(|ms| format!("{} to answer a challenge", duration(ms))),
     ];
-    let said: Vec<String> = said.into_iter().flatten().collect();
-    match said.is_empty() {
-        true => "as in the policy".to_owned(),
-        false => said.join(", "),
-    }
+    joined_or(&Vec::from_iter(said.into_iter().flatten()), "as in the policy")
 }

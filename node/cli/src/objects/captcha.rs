@@ -10,7 +10,7 @@ use strum::IntoEnumIterator;
 use super::{Help, Kind, NoExtras, Options};
 use crate::{
     exit::Done,
-    output::{enabled, facts, or_dash},
+    output::{Table, enabled, facts, or_dash},
     terminal,
 };
 
@@ -36,11 +36,13 @@ impl Kind for Captcha {
             ("disable", "Forms that use it no longer show a CAPTCHA"),
         ],
     };
-    const COLUMNS: &[&str] = &["PROFILE", "KIND", "STATE"];
     const CONFIRMS_DELETE: bool = false;
 
-    fn row(&self) -> Vec<String> {
-        vec![self.name.clone(), self.kind.clone(), enabled(self.enabled)]
+    fn columns(table: Table<&Self>) -> Table<&Self> {
+        table
+            .column("PROFILE", |it| &it.name)
+            .column("KIND", |it| &it.kind)
+            .column("STATE", |it| enabled(it.enabled))
     }
 
     fn text(&self) -> String {
@@ -96,9 +98,8 @@ pub struct Settings {
 impl Options<CaptchaSettings> for Settings {
     fn request(self, name: Option<String>) -> Done<CaptchaSettings> {
         let secret_key = terminal::secret_if(self.secret_stdin, "secret key")?;
-        let ca_pem = self
-            .service_ca
-            .map(|file| terminal::bytes_from(&file, CAPTCHA_CA_BYTES));
+        let read_ca = |file: PathBuf| terminal::bytes_from(&file, CAPTCHA_CA_BYTES);
+        let ca_pem = self.service_ca.map(read_ca).transpose()?;
         Ok(CaptchaSettings {
             name,
             kind: self.kind,
@@ -107,9 +108,7 @@ impl Options<CaptchaSettings> for Settings {
             min_score_percent: self.min_score_percent,
             service_url: self.service_url,
             proxy: self.proxy,
-            ca_pem: ca_pem
-                .transpose()?
-                .map(|pem| String::from_utf8_lossy(&pem).into_owned()),
+            ca_pem: ca_pem.map(|pem| String::from_utf8_lossy(&pem).into_owned()),
             secret_key,
         })
     }

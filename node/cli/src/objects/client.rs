@@ -9,7 +9,7 @@ use super::{Creation, Extras, Help, Kind, Options, Session};
 use crate::{
     exit::Done,
     options::{filled, given},
-    output::{counted, enabled, facts, or_dash, yes_no},
+    output::{Table, counted, enabled, facts, joined_or, or_dash, shown_or, yes_no},
     terminal,
 };
 
@@ -51,17 +51,15 @@ impl Kind for Client {
             ("disable", "Its logins are rejected immediately"),
         ],
     };
-    const COLUMNS: &[&str] = &["CLIENT", "ID", "STATE", "NETWORKS", "MODES", "DEVICE"];
 
-    fn row(&self) -> Vec<String> {
-        vec![
-            self.name.clone(),
-            self.id.clone(),
-            enabled(self.enabled),
-            networks_text(self),
-            modes_text(self.modes),
-            or_dash(&self.device_type),
-        ]
+    fn columns(table: Table<&Self>) -> Table<&Self> {
+        table
+            .column("CLIENT", |it| &it.name)
+            .column("ID", |it| &it.id)
+            .column("STATE", |it| enabled(it.enabled))
+            .column("NETWORKS", |it| joined_or(&it.networks, "anywhere"))
+            .column("MODES", |it| modes_text(it.modes))
+            .column("DEVICE", |it| or_dash(&it.device_type))
     }
 
     fn text(&self) -> String {
@@ -110,10 +108,8 @@ impl Extras for ClientExtras {
         } = self;
         let secret = terminal::secret_if(secret_stdin, "shared secret")?;
         let rotate = RotateSecret { secret, keep_current };
-        let shown = session
-            .api()?
-            .tell(endpoints::ROTATE_SECRET, &[&client], &rotate)
-            .await?;
+        let api = session.api()?;
+        let shown = api.tell(endpoints::ROTATE_SECRET, &[&client], &rotate).await?;
         session.show_created::<Client>(&shown);
         Ok(())
     }
@@ -243,21 +239,12 @@ fn trusted(typed: &str) -> Result<Trusted, String> {
     Ok(Trusted(Some(TrustedNetwork { network, waives })))
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum, strum::Display)]
+#[strum(serialize_all = "kebab-case")]
 enum Mode {
     OneStep,
     TwoStep,
     PasscodeOnly,
-}
-
-impl std::fmt::Display for Mode {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.write_str(match self {
-            Mode::OneStep => "one-step",
-            Mode::TwoStep => "two-step",
-            Mode::PasscodeOnly => "passcode-only",
-        })
-    }
 }
 
 fn modes(chosen: &[Mode]) -> Modes {
@@ -278,13 +265,6 @@ fn modes_text(modes: Modes) -> String {
     names.collect::<Vec<_>>().join(", ")
 }
 
-fn networks_text(client: &Client) -> String {
-    match client.networks.is_empty() {
-        true => "anywhere".to_owned(),
-        false => client.networks.join(", "),
-    }
-}
-
 fn cut_text(client: &Client) -> String {
     match (&client.separator, client.code_length) {
         _ if !client.modes.one_step => "not allowed".to_owned(),
@@ -295,39 +275,26 @@ fn cut_text(client: &Client) -> String {
 }
 
 fn facts_of(client: &Client) -> String {
+    let must_sign = client.require_message_authenticator;
+    let (timeout_ms, tries) = (client.retry_timeout_ms, counted(client.retry_tries, "request"));
+    let secrets = match client.secrets {
+        2 => "2 (rotation in progress)".to_owned(),
+        n => n.to_string(),
+    };
     facts(&[
         ("client", client.name.clone()),
         ("id", client.id.clone()),
         ("state", enabled(client.enabled)),
         ("device", or_dash(&client.device_type)),
         ("protocol", if client.api { "API" } else { "RADIUS" }.to_owned()),
-        ("networks", networks_text(client)),
-        (
-            "NAS-Identifier",
-            client.nas_identifier.clone().unwrap_or_else(|| "any".to_owned()),
-        ),
+        ("networks", joined_or(&client.networks, "anywhere")),
+        ("NAS-Identifier", shown_or(client.nas_identifier.as_ref(), "any")),
         ("application", client.application.clone()),
         ("modes", modes_text(client.modes)),
         ("one-step logins", cut_text(client)),
-        (
-            "Message-Authenticator required",
-            yes_no(client.require_message_authenticator),
-        ),
-        (
-            "retransmits after",
-            format!(
-                "{} ms, {} in total",
-                client.retry_timeout_ms,
-                counted(client.retry_tries, "request")
-            ),
-        ),
-        (
-            "secrets",
-            match client.secrets {
-                2 => "2 (rotation in progress)".to_owned(),
-                n => n.to_string(),
-            },
-        ),
+        ("Message-Authenticator required", yes_no(must_sign)),
+        ("retransmits after", format!("{timeout_ms} ms, {tries} in total")),
+        ("secrets", secrets),
         ("required groups", or_dash(&client.required_groups.join(", "))),
         ("blocked networks", or_dash(&client.blocked_networks.join(", "))),
         ("trusted networks", or_dash(&trusted_text(&client.trusted_networks))),

@@ -3,7 +3,7 @@
 use quorate_api::Examination;
 
 use crate::{
-    exit::{Done, Exit, Failure},
+    exit::{Done, Failure},
     output::{Format, Table},
 };
 
@@ -12,19 +12,15 @@ pub fn report(format: Format, examination: &Examination) -> Done {
     format.show(examination, text);
     match examination.steps.iter().find(|step| step.outcome == "failed") {
         None => Ok(()),
-        Some(step) => Err(Failure::new(Exit::Failed, format!("{} failed", step.step))),
+        Some(step) => Err(Failure::failed(format!("{} failed", step.step))),
     }
 }
 
 fn text(examination: &Examination) -> String {
-    let mut table = Table::new(&["", "STEP", "MS", "RESULT"]);
-    for step in &examination.steps {
-        table.row(vec![
-            step.outcome.clone(),
-            step.step.clone(),
-            step.took_ms.to_string(),
-            step.said.clone(),
-        ]);
-    }
-    table.render("Nothing was tested.")
+    Table::of(&examination.steps)
+        .column("", |step| &step.outcome)
+        .column("STEP", |step| &step.step)
+        .column("MS", |step| step.took_ms)
+        .column("RESULT", |step| &step.said)
+        .render("Nothing was tested.")
 }

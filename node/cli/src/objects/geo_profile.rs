@@ -7,7 +7,7 @@ use super::{Extras, Help, Kind, Options, Session};
 use crate::{
     exit::Done,
     options::filled,
-    output::{enabled, facts, or_dash, yes_no},
+    output::{Table, enabled, facts, or_dash, yes_no},
 };
 
 const DETAILS: &str = "\
@@ -34,29 +34,25 @@ impl Kind for GeoProfile {
         none: "No geographic profiles yet. To create one, see: quorate geo-profile create --help",
         notes: &[("disable", "Portals that use it deny all addresses")],
     };
-    const COLUMNS: &[&str] = &["NAME", "ALLOW", "DENY", "OTHERS", "STATE"];
     const CONFIRMS_DELETE: bool = false;
 
-    fn row(&self) -> Vec<String> {
-        vec![
-            self.name.clone(),
-            or_dash(&self.allow.join(", ")),
-            or_dash(&self.deny.join(", ")),
-            if self.allow_others { "allowed" } else { "denied" }.to_owned(),
-            enabled(self.enabled),
-        ]
+    fn columns(table: Table<&Self>) -> Table<&Self> {
+        table
+            .column("NAME", |it| &it.name)
+            .column("ALLOW", |it| or_dash(&it.allow.join(", ")))
+            .column("DENY", |it| or_dash(&it.deny.join(", ")))
+            .column("OTHERS", |it| if it.allow_others { "allowed" } else { "denied" })
+            .column("STATE", |it| enabled(it.enabled))
     }
 
     fn text(&self) -> String {
+        let others = if self.allow_others { "allowed" } else { "denied" };
         facts(&[
             ("name", self.name.clone()),
             ("id", self.id.clone()),
             ("allow", or_dash(&self.allow.join(", "))),
             ("deny", or_dash(&self.deny.join(", "))),
-            (
-                "others",
-                if self.allow_others { "allowed" } else { "denied" }.to_owned(),
-            ),
+            ("others", others.to_owned()),
             ("state", enabled(self.enabled)),
         ])
     }
@@ -72,10 +68,8 @@ impl Extras for GeoProfileExtras {
     async fn perform(self, session: &Session<'_>) -> Done {
         let Self::Test { profile, address } = self;
         let test = TestGeoProfile { address };
-        let found = session
-            .api()?
-            .tell(endpoints::TEST_GEO_PROFILE, &[&profile], &test)
-            .await?;
+        let api = session.api()?;
+        let found = api.tell(endpoints::TEST_GEO_PROFILE, &[&profile], &test).await?;
         session.context.format.show(&found, admission);
         Ok(())
     }

@@ -10,10 +10,10 @@ use crate::{
     api::{Api, Connection},
     commands::pending::Within,
     confirm::Confirm,
-    exit::{Done, Exit, Failure},
+    exit::{Done, Failure},
     listing::Listing,
     lockouts::LockoutOptions,
-    output::{Table, done, remark},
+    output::{Table, remark},
 };
 
 #[derive(Debug, Args)]
@@ -100,11 +100,8 @@ fn has<K: Kind>(safeguard: Safeguard) -> bool {
 
 /// `a client`, `an application`.
 fn one<K: Kind>() -> String {
-    let article = if K::NOUN.starts_with(['a', 'e', 'i', 'o']) {
-        "an"
-    } else {
-        "a"
-    };
+    let is_vowel = K::NOUN.starts_with(['a', 'e', 'i', 'o']);
+    let article = if is_vowel { "an" } else { "a" };
     format!("{article} {}", K::NOUN)
 }
 
@@ -119,11 +116,9 @@ fn help<K: Kind>(subcommand: &str, summary: String) -> String {
 impl<K: Kind> Manage<K> {
     pub async fn perform(self, context: &Context) -> Done {
         if self.shared.within.is_given() && !has::<K>(Safeguard::Confirmation) {
-            let message = format!(
-                "--confirm-within is not supported for {}; nothing was changed",
-                K::PLURAL
-            );
-            return Err(Failure::new(Exit::Refused, message).advise("to check a change first, use --preview"));
+            let plural = K::PLURAL;
+            let message = format!("--confirm-within is not supported for {plural}; nothing was changed");
+            return Err(Failure::refused(message).advise("to check a change first, use --preview"));
         }
         let session = Session {
             context,
@@ -171,9 +166,8 @@ impl Session<'_> {
         for warning in object.warnings() {
             remark(format!("warning: {warning}"));
         }
-        self.context
-            .format
-            .show(created, |_| object.text() + &created.appendix());
+        let text = |_: &_| object.text() + &created.appendix();
+        self.context.format.show(created, text);
     }
 
     /// Changes an object and prints it, or previews the change.
@@ -188,9 +182,8 @@ impl Session<'_> {
     async fn create<K: Kind>(&self, settings: &K::Settings) -> Done {
         if let Some(created) = self.send(K::CREATE, &[], settings).await? {
             self.show_created::<K>(&created);
-            Creation::<K>::object(&created)
-                .advise(&self.api()?, settings, true)
-                .await;
+            let object: &K = created.object();
+            object.advise(&self.api()?, settings, true).await;
         }
         Ok(())
     }
@@ -207,7 +200,7 @@ impl Session<'_> {
             confirm.ask(&format!("The {} {object} will be deleted.", K::NOUN))?;
         }
         if self.send(K::DELETE, &[object], &Nothing).await?.is_some() {
-            done(self.context.format, format!("Deleted {} {object}.", K::NOUN));
+            self.context.done(format!("Deleted {} {object}.", K::NOUN));
         }
         Ok(())
     }
@@ -219,14 +212,8 @@ impl Session<'_> {
             after,
             search: search.clone(),
         };
-        let table = |objects: &[K]| {
-            let mut table = Table::new(K::COLUMNS);
-            objects.iter().for_each(|object| table.row(object.row()));
-            (table, none)
-        };
-        listing
-            .show_by(&self.api()?, self.context, (K::LIST, &[]), query, table)
-            .await
+        let table = |objects: &[K]| K::columns(Table::of(objects)).render(none);
+        listing.show_by(&self.api()?, K::LIST, &[], query, table).await
     }
 
     /// Makes a change. With `--preview`, prints the preview and returns `None`.
@@ -236,8 +223,7 @@ impl Session<'_> {
         names: &[&str],
         body: &B,
     ) -> Done<Option<T>> {
-        let (api, format) = (self.api()?, self.context.format);
-        api.tell_carefully(format, (endpoint, names), body, &self.shared.lockouts)
-            .await
+        let lockouts = &self.shared.lockouts;
+        self.api()?.tell_carefully(endpoint, names, body, lockouts).await
     }
 }

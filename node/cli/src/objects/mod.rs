@@ -24,7 +24,7 @@ use clap::{Args, Subcommand};
 use quorate_api::ConfiguredObject;
 
 use self::manage::{Manage, Session};
-use crate::{Context, api::Api, exit::Done};
+use crate::{Context, api::Api, exit::Done, output::Table};
 
 /// Turns a list of `Subcommand: ApiType` into [`ObjectCommand`].
 macro_rules! kinds {
@@ -68,14 +68,12 @@ pub trait Kind: ConfiguredObject<Created: Creation<Self>> {
     type Extras: Extras;
 
     const HELP: Help;
-    /// The headings of the table that `list` prints.
-    const COLUMNS: &[&str];
     /// Whether `delete` asks for confirmation at a terminal. It does not for kinds that were released without the
     /// question, because a script that is started from a terminal would stop at it.
     const CONFIRMS_DELETE: bool = true;
 
-    /// One cell for each of [`Kind::COLUMNS`].
-    fn row(&self) -> Vec<String>;
+    /// Adds the columns that `list` prints.
+    fn columns(table: Table<&Self>) -> Table<&Self>;
 
     /// What `show` prints, and every command that changes the object.
     fn text(&self) -> String;

@@ -9,7 +9,7 @@ use crate::{
     commands::policy,
     exit::Done,
     options::filled,
-    output::{enabled, facts, or_dash, remark},
+    output::{Table, enabled, facts, or_dash, remark, shown_or},
 };
 
 const DETAILS: &str = "\
@@ -33,11 +33,13 @@ impl Kind for Portal {
         none: "No portals yet. To create one, see: quorate portal create --help",
         notes: &[("disable", "Visitors see a page that says that it is closed")],
     };
-    const COLUMNS: &[&str] = &["NAME", "URL", "STATE"];
     const CONFIRMS_DELETE: bool = false;
 
-    fn row(&self) -> Vec<String> {
-        vec![self.name.clone(), self.url.clone(), enabled(self.enabled)]
+    fn columns(table: Table<&Self>) -> Table<&Self> {
+        table
+            .column("NAME", |it| &it.name)
+            .column("URL", |it| &it.url)
+            .column("STATE", |it| enabled(it.enabled))
     }
 
     fn text(&self) -> String {
@@ -49,15 +51,9 @@ impl Kind for Portal {
             ("application", self.application.clone()),
             ("methods", or_dash(&self.methods.join(", "))),
             ("own addresses", or_dash(&self.own_addresses.join(", "))),
-            (
-                "geographic profile",
-                self.geo_profile.as_deref().unwrap_or("-").to_owned(),
-            ),
-            (
-                "syslog profile",
-                self.syslog_profile.as_deref().unwrap_or("-").to_owned(),
-            ),
-            ("CAPTCHA", self.captcha.as_deref().unwrap_or("-").to_owned()),
+            ("geographic profile", shown_or(self.geo_profile.as_ref(), "-")),
+            ("syslog profile", shown_or(self.syslog_profile.as_ref(), "-")),
+            ("CAPTCHA", shown_or(self.captcha.as_ref(), "-")),
             ("help text", or_dash(&self.help)),
             ("state", enabled(self.enabled)),
         ])

@@ -10,7 +10,7 @@ use crate::{
     api::Api,
     exit::Done,
     options::given,
-    output::{Format, Table, enabled, facts},
+    output::{Format, Table, enabled, facts, joined_or},
 };
 
 const DETAILS: &str = "\
@@ -50,17 +50,15 @@ impl Kind for ReplyRule {
             ("disable", "Logins skip it"),
         ],
     };
-    const COLUMNS: &[&str] = &["POSITION", "RULE", "STATE", "WHEN", "REPLY"];
     const CONFIRMS_DELETE: bool = false;
 
-    fn row(&self) -> Vec<String> {
-        vec![
-            self.position.to_string(),
-            self.name.clone(),
-            enabled(self.enabled),
-            conditions(&self.when),
-            contents(self).join(", "),
-        ]
+    fn columns(table: Table<&Self>) -> Table<&Self> {
+        table
+            .column("POSITION", |it| it.position)
+            .column("RULE", |it| &it.name)
+            .column("STATE", |it| enabled(it.enabled))
+            .column("WHEN", |it| conditions(&it.when))
+            .column("REPLY", |it| contents(it).join(", "))
     }
 
     fn text(&self) -> String {
@@ -162,12 +160,8 @@ impl Options<ReplyRuleSettings> for Settings {
             groups: self.group,
             user: self.user,
         };
-        let attributes: Vec<_> = self
-            .vlan
-            .iter()
-            .flat_map(|vlan| self::vlan(vlan))
-            .chain(self.attribute)
-            .collect();
+        let vlan = self.vlan.as_deref().map(vlan).into_iter().flatten();
+        let attributes = Vec::from_iter(vlan.chain(self.attribute));
         Ok(ReplyRuleSettings {
             name,
             position: self.position,
@@ -199,20 +193,16 @@ fn vlan(vlan: &str) -> [ReplyAttribute; 3] {
 
 /// Parses `NAME=VALUE`, `NAME:TAG=VALUE` or `NAME+=VALUE`.
 fn attribute(typed: &str) -> Result<ReplyAttribute, String> {
-    let (name, value) = typed
-        .split_once('=')
-        .ok_or("expected NAME=VALUE, such as Filter-Id=staff")?;
+    let expected = "expected NAME=VALUE, such as Filter-Id=staff";
+    let (name, value) = typed.split_once('=').ok_or(expected)?;
     let (name, add) = name.strip_suffix('+').map_or((name, false), |name| (name, true));
-    let (name, tag) = match name.split_once(':') {
-        None => (name, None),
-        Some((name, tag)) => (
-            name,
-            Some(tag.parse().map_err(|_| "the tag is not a number from 1 to 31")?),
-        ),
-    };
+    let (name, tag) = name
+        .split_once(':')
+        .map_or((name, None), |(name, tag)| (name, Some(tag)));
+    let tag = tag.map(str::parse).transpose();
     Ok(ReplyAttribute {
         name: name.trim().to_owned(),
-        tag,
+        tag: tag.map_err(|_| "the tag is not a number from 1 to 31")?,
         value: value.to_owned(),
         add,
     })
@@ -253,10 +243,7 @@ fn conditions(when: &ReplyConditions) -> String {
     list("application", &when.applications);
     list("in group", &when.groups);
     list("user", when.user.as_slice());
-    match parts.is_empty() {
-        true => "always".to_owned(),
-        false => parts.join(", "),
-    }
+    joined_or(&parts, "always")
 }
 
 async fn attributes(api: &Api, format: Format, search: Option<String>) -> Done {
@@ -265,16 +252,12 @@ async fn attributes(api: &Api, format: Format, search: Option<String>) -> Done {
     let has = |text: &str| text.to_lowercase().contains(&search);
     known.retain(|one: &KnownAttribute| has(&one.name) || one.vendor.as_deref().is_some_and(has));
     format.show(&known, |known| {
-        let mut table = Table::new(&["ATTRIBUTE", "VENDOR", "TYPE", "VALUES"]);
-        for one in known {
-            table.row(vec![
-                one.name.clone(),
-                one.vendor.clone().unwrap_or_default(),
-                one.kind.clone(),
-                one.values.join(", "),
-            ]);
-        }
-        table.render("No matching attributes. For other vendors, use Attr-26.VENDOR.NUMBER=VALUE")
+        Table::of(known)
+            .column("ATTRIBUTE", |one| &one.name)
+            .column("VENDOR", |one| one.vendor.as_deref().unwrap_or_default())
+            .column("TYPE", |one| &one.kind)
+            .column("VALUES", |one| one.values.join(", "))
+            .render("No matching attributes. For other vendors, use Attr-26.VENDOR.NUMBER=VALUE")
     });
     Ok(())
 }
@@ -285,18 +268,20 @@ mod tests {
 
     #[test]
     fn attributes_are_typed_with_tags_and_signs() {
-        let read = |typed: &str| attribute(typed).map(|one| (one.name, one.tag, one.value, one.add));
-        let expected = |name: &str, tag, value: &str, add| Ok((name.to_owned(), tag, value.to_owned(), add));
-        assert_eq!(read("Class=OU=staff;"), expected("Class", None, "OU=staff;", false));
-        assert_eq!(
-            read("Tunnel-Type:1=VLAN"),
-            expected("Tunnel-Type", Some(1), "VLAN", false)
-        );
-        let pair = "shell:priv-lvl=15";
-        assert_eq!(
-            read(&format!("Cisco-AVPair+={pair}")),
-            expected("Cisco-AVPair", None, pair, true)
-        );
+        for (typed, name, tag, value, add) in [
+            ("Class=OU=staff;", "Class", None, "OU=staff;", false),
+            ("Tunnel-Type:1=VLAN", "Tunnel-Type", Some(1), "VLAN", false),
+            (
+                "Cisco-AVPair+=shell:priv-lvl=15",
+                "Cisco-AVPair",
+                None,
+                "shell:priv-lvl=15",
+                true,
+            ),
+        ] {
+            let read = attribute(typed).unwrap();
+            assert_eq!((&*read.name, read.tag, &*read.value, read.add), (name, tag, value, add));
+        }
         for wrong in ["Class", "Tunnel-Type:x=VLAN", "Tunnel-Type:300=VLAN"] {
             assert!(attribute(wrong).is_err(), "{wrong}");
         }

@@ -6,7 +6,7 @@ use quorate_api::{ResetProfile, ResetProfileSettings};
 use super::{Help, Kind, NoExtras, Options};
 use crate::{
     exit::Done,
-    output::{enabled, facts, or_dash},
+    output::{Table, enabled, facts, or_dash},
 };
 
 const DETAILS: &str = "\
@@ -34,25 +34,24 @@ impl Kind for ResetProfile {
             ("disable", "Portals no longer offer it"),
         ],
     };
-    const COLUMNS: &[&str] = &["PROFILE", "ID", "STATE", "FOR", "CHANNEL"];
 
-    fn row(&self) -> Vec<String> {
-        vec![
-            self.name.clone(),
-            self.id.clone(),
-            enabled(self.enabled),
-            users(self),
-            self.channel.clone(),
-        ]
+    fn columns(table: Table<&Self>) -> Table<&Self> {
+        table
+            .column("PROFILE", |it| &it.name)
+            .column("ID", |it| &it.id)
+            .column("STATE", |it| enabled(it.enabled))
+            .column("FOR", users)
+            .column("CHANNEL", |it| &it.channel)
     }
 
     fn text(&self) -> String {
         let or = |text: &str, otherwise: &str| if text.is_empty() { otherwise } else { text }.replace('\n', " ");
-        let without_factor = if self.require_factor {
-            "refused"
-        } else {
-            "a second code is sent"
+        let without_factor = match self.require_factor {
+            true => "refused",
+            false => "a second code is sent",
         };
+        let expiry = format!("PIN {} s, second code {} s", self.expiry_s, self.code_expiry_s);
+        let per_day = format!("{} per user, {} per address", self.per_user, self.per_address);
         facts(&[
             ("reset profile", self.name.clone()),
             ("id", self.id.clone()),
@@ -64,15 +63,9 @@ impl Kind for ResetProfile {
             ("gateway", or(&self.gateway, "any")),
             ("subject", or(&self.subject, "built in")),
             ("message", or(&self.message, "built in")),
-            (
-                "expiry",
-                format!("PIN {} s, second code {} s", self.expiry_s, self.code_expiry_s),
-            ),
+            ("expiry", expiry),
             ("without a factor", without_factor.to_owned()),
-            (
-                "per day",
-                format!("{} per user, {} per address", self.per_user, self.per_address),
-            ),
+            ("per day", per_day),
             ("revision", self.revision.to_string()),
         ])
     }

@@ -7,7 +7,7 @@ use super::{Help, Kind, NoExtras, Options};
 use crate::{
     exit::Done,
     options::pair,
-    output::{enabled, facts},
+    output::{Table, enabled, facts, joined_or},
 };
 
 const DETAILS: &str = "\
@@ -40,17 +40,15 @@ impl Kind for Rule {
             ("disable", "Logins skip it"),
         ],
     };
-    const COLUMNS: &[&str] = &["POSITION", "RULE", "ID", "STATE", "WHEN", "THEN"];
 
-    fn row(&self) -> Vec<String> {
-        vec![
-            self.position.to_string(),
-            self.name.clone(),
-            self.id.clone(),
-            enabled(self.enabled),
-            conditions(&self.when),
-            then(self),
-        ]
+    fn columns(table: Table<&Self>) -> Table<&Self> {
+        table
+            .column("POSITION", |it| it.position)
+            .column("RULE", |it| &it.name)
+            .column("ID", |it| &it.id)
+            .column("STATE", |it| enabled(it.enabled))
+            .column("WHEN", |it| conditions(&it.when))
+            .column("THEN", then)
     }
 
     fn text(&self) -> String {
@@ -145,10 +143,7 @@ fn conditions(when: &RuleConditions) -> String {
         parts.push(format!("from {}", when.networks.join(" or ")));
     }
     parts.extend(when.attributes.iter().map(|(name, value)| format!("{name} = {value}")));
-    match parts.is_empty() {
-        true => "always".to_owned(),
-        false => parts.join(", "),
-    }
+    joined_or(&parts, "always")
 }
 
 fn then(rule: &Rule) -> String {

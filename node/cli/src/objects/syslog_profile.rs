@@ -6,7 +6,7 @@ use quorate_api::{SyslogProfile, SyslogProfileSettings};
 use super::{Help, Kind, NoExtras, Options};
 use crate::{
     exit::Done,
-    output::{enabled, facts},
+    output::{Table, enabled, facts},
 };
 
 const DETAILS: &str = "\
@@ -27,16 +27,14 @@ impl Kind for SyslogProfile {
         none: "No syslog profiles yet. To create one, see: quorate syslog-profile create --help",
         notes: &[("disable", "No more events are sent to its server")],
     };
-    const COLUMNS: &[&str] = &["NAME", "ADDRESS", "TRANSPORT", "STATE"];
     const CONFIRMS_DELETE: bool = false;
 
-    fn row(&self) -> Vec<String> {
-        vec![
-            self.name.clone(),
-            self.address.clone(),
-            self.transport.clone(),
-            enabled(self.enabled),
-        ]
+    fn columns(table: Table<&Self>) -> Table<&Self> {
+        table
+            .column("NAME", |it| &it.name)
+            .column("ADDRESS", |it| &it.address)
+            .column("TRANSPORT", |it| &it.transport)
+            .column("STATE", |it| enabled(it.enabled))
     }
 
     fn text(&self) -> String {

@@ -15,7 +15,7 @@ use serde::Serialize;
 
 use crate::{
     api::Api,
-    exit::{Done, Exit, Failure},
+    exit::{Done, Failure, OrFail},
     output::{Format, counted, json},
 };
 
@@ -33,7 +33,7 @@ struct Exported {
 
 pub(super) async fn export(api: &Api, format: Format, dir: &Path) -> Done {
     let segments = dir.join("segments");
-    fs::create_dir_all(&segments).map_err(|error| Failure::system(segments.display(), error))?;
+    fs::create_dir_all(&segments).or_fail(segments.display())?;
     // The heads come first: records that are appended in the meantime are in the segments too, but are ignored.
     let heads: AuditHeads = api.ask(endpoints::AUDIT_HEADS, &[]).await?;
     let mut exported = Exported {
@@ -104,7 +104,7 @@ pub(super) fn last_pruned_to(dir: &Path, kept: Range<u64>) -> Done<Option<u64>> 
 
 /// The failure for files that are not a valid export.
 pub fn unreadable(why: impl std::fmt::Display) -> Failure {
-    Failure::new(Exit::Refused, format!("this is not an audit export: {why}"))
+    Failure::refused(format!("this is not an audit export: {why}"))
 }
 
 /// Closed segments never change; the one that was open at the last export may have.
@@ -117,7 +117,7 @@ async fn fetch(api: &Api, dir: &Path, number: u64) -> Done {
     let segment = api.ask(endpoints::AUDIT_SEGMENT, &[&number.to_string()]).await?;
     let bytes = data_encoding::BASE64
         .decode(segment.content.as_bytes())
-        .map_err(|error| Failure::system(format_args!("cannot read segment {number}"), error))?;
+        .or_fail(format_args!("cannot read segment {number}"))?;
     write(&segment_file(dir, number), &bytes)
 }
 
@@ -125,5 +125,5 @@ async fn fetch(api: &Api, dir: &Path, number: u64) -> Done {
 fn write(path: &Path, bytes: &[u8]) -> Done {
     let unfinished = path.with_extension("tmp");
     let written = fs::write(&unfinished, bytes).and_then(|()| fs::rename(&unfinished, path));
-    written.map_err(|error| Failure::system(path.display(), error))
+    written.or_fail(path.display())
 }

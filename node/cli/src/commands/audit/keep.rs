@@ -8,6 +8,7 @@ use crate::{
     api::Api,
     confirm::Confirm,
     exit::Done,
+    limits::DAY_MS,
     output::{Format, facts},
 };
 
@@ -30,12 +31,10 @@ fn text(status: &AuditStatus) -> String {
 }
 
 fn extent(status: &AuditStatus) -> String {
-    match (status.first_seq, status.records) {
-        (0, records) => records.to_string(),
-        (first, records) => format!(
-            "{first} to {}; older ones are not in this cluster",
-            records.saturating_sub(1)
-        ),
+    let last = status.records.saturating_sub(1);
+    match status.first_seq {
+        0 => status.records.to_string(),
+        first => format!("{first} to {last}; older ones are not in this cluster"),
     }
 }
 
@@ -58,17 +57,11 @@ fn index(status: &AuditStatus) -> String {
 }
 
 fn kept(retention: &Retention) -> String {
-    const DAY_MS: u64 = 86_400_000;
-    let age = retention
-        .max_age_ms
-        .map(|ms| format!("{:.1} days", ms as f64 / DAY_MS as f64));
-    let size = retention
-        .max_bytes
-        .map(|bytes| format!("{:.3} GiB", bytes as f64 / GIB as f64));
-    match (age, size) {
+    let days = |ms: u64| format!("{:.1} days", ms as f64 / DAY_MS as f64);
+    let gib = |bytes: u64| format!("{:.3} GiB", bytes as f64 / GIB as f64);
+    match (retention.max_age_ms.map(days), retention.max_bytes.map(gib)) {
         (None, None) => "everything".to_owned(),
-        (Some(age), None) => age,
-        (None, Some(size)) => size,
+        (Some(limit), None) | (None, Some(limit)) => limit,
         (Some(age), Some(size)) => format!("{age}, and at most {size}"),
     }
 }
@@ -110,7 +103,7 @@ impl Retain {
                         .ask("Audit records beyond this limit will be permanently deleted on every node.")?;
                 }
                 let rule = SetRetention {
-                    max_age_ms: days.map(|days| u64::from(days) * 86_400_000),
+                    max_age_ms: days.map(|days| u64::from(days) * DAY_MS),
                     max_bytes: gib.map(|gib| (gib * GIB as f64) as u64),
                 };
                 api.tell(endpoints::SET_RETENTION, &[], &rule).await?

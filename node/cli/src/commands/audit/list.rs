@@ -8,7 +8,7 @@ use super::filter::cursor;
 use crate::{
     api::Api,
     exit::{Done, Exit, Failure},
-    output::{Format, Table, clock_off, or_dash, remark, say, utc},
+    output::{Format, Table, clock_off, or_dash, remark, say, shown_or, utc},
 };
 
 pub async fn list(api: &Api, format: Format, query: &AuditQuery) -> Done {
@@ -28,47 +28,30 @@ pub async fn show(api: &Api, format: Format, seq: u64) -> Done {
     let page = api.ask_with(endpoints::LIST_AUDIT, &[], &query).await?;
     say_what_is_missing(&page);
     let Some(record) = page.items.iter().find(|record| record.seq == seq) else {
-        return Err(Failure::new(
-            Exit::NotFound,
-            format!("the audit log has no record {seq}"),
-        ));
+        let message = format!("the audit log has no record {seq}");
+        return Err(Failure::new(Exit::NotFound, message));
     };
-    format.show(record, |record| {
-        format!(
-            "{}\n\n{}",
-            table(&page.items).render(""),
-            details(record).render("No details.")
-        )
-    });
+    let text = |record| format!("{}\n\n{}", table(&page.items).render(""), details(record));
+    format.show(record, |_| text(record));
     Ok(())
 }
 
 /// The old and new values of a change, or else all details.
-fn details(record: &AuditRecord) -> Table {
+fn details(record: &AuditRecord) -> String {
     let keys = record.details.keys();
     let settings: BTreeSet<&str> = keys
         .filter_map(|key| key.strip_prefix("old.").or(key.strip_prefix("new.")))
         .collect();
     if settings.is_empty() {
-        let mut table = Table::new(&["DETAIL", "VALUE"]);
-        for (name, value) in &record.details {
-            table.row(vec![name.clone(), value.clone()]);
-        }
-        return table;
+        let table = Table::of(&record.details).column("DETAIL", |(name, _)| name);
+        return table.column("VALUE", |(_, value)| value).render("No details.");
     }
-    let mut table = Table::new(&["SETTING", "OLD", "NEW"]);
-    for setting in settings {
-        let value = |side| {
-            or_dash(
-                record
-                    .details
-                    .get(&format!("{side}.{setting}"))
-                    .map_or("", String::as_str),
-            )
-        };
-        table.row(vec![setting.to_owned(), value("old"), value("new")]);
-    }
-    table
+    let value = |key: String| or_dash(record.details.get(&key).map_or("", String::as_str));
+    Table::of(settings)
+        .column("SETTING", |setting| setting)
+        .column("OLD", |setting| value(format!("old.{setting}")))
+        .column("NEW", |setting| value(format!("new.{setting}")))
+        .render("")
 }
 
 /// Says once per client and reason what to set on a device that cannot log anyone in, on standard error like other
@@ -121,53 +104,36 @@ pub async fn follow(api: &Api, format: Format, mut query: AuditQuery) -> Done {
     };
     loop {
         let page = api.ask_with(endpoints::LIST_AUDIT, &[], &query).await?;
-        for record in &page.items {
-            match format {
-                Format::Json => say(serde_json::to_string(record).expect("invariant: a record serialises")),
-                Format::Text => say(cells(record).join("  ")),
-            }
+        let json = |record| serde_json::to_string(record).expect("invariant: a record serialises");
+        match format {
+            Format::Json => page.items.iter().map(json).for_each(say),
+            Format::Text => table(&page.items).unaligned().for_each(say),
         }
         query.after = Some(page.next);
     }
 }
 
-fn table(records: &[AuditRecord]) -> Table {
-    let mut table = Table::new(&[
-        "SEQ",
-        "TIME (UTC)",
-        "KIND",
-        "USER",
-        "CLIENT/OBJECT",
-        "SOURCE",
-        "NODE",
-        "REASON OR ACTOR",
-    ]);
-    for record in records {
-        table.row(cells(record).into());
-    }
-    table
+fn table(records: &[AuditRecord]) -> Table<&AuditRecord> {
+    let text = |field: &Option<String>| or_dash(field.as_deref().unwrap_or(""));
+    let subject = |record: &AuditRecord| record.client.clone().or_else(|| object(record));
+    Table::of(records)
+        .column("SEQ", |record| record.seq)
+        .column("TIME (UTC)", |record| utc(record.at_ms))
+        .column("KIND", |record| &record.kind)
+        .column("USER", |record| text(&record.user))
+        .column("CLIENT/OBJECT", |record| text(&subject(record)))
+        .column("SOURCE", |record| text(&record.source))
+        .column("NODE", |record| shown_or(record.node, "-"))
+        .column("REASON OR ACTOR", |record| text(&reason_or_actor(record)))
 }
 
-fn cells(record: &AuditRecord) -> [String; 8] {
-    let text = |field: &Option<String>| or_dash(field.as_deref().unwrap_or(""));
-    let actor = record.actor_name.as_ref().or(record.actor.as_ref());
-    let why = match (&record.reason, record.details.get("not_valid_yet")) {
+fn reason_or_actor(record: &AuditRecord) -> Option<String> {
+    let actor = record.actor_name.clone().or_else(|| record.actor.clone());
+    match (&record.reason, record.details.get("not_valid_yet")) {
         (_, Some(when)) => Some(format!("not valid yet {when}")),
         (Some(reason), None) => Some(format!("{reason}{}", clock(record))),
-        (None, None) => actor
-            .cloned()
-            .or_else(|| Some(format!("place {}", record.details.get("place")?))),
-    };
-    [
-        record.seq.to_string(),
-        utc(record.at_ms),
-        record.kind.clone(),
-        text(&record.user),
-        text(&record.client.clone().or_else(|| object(record))),
-        text(&record.source),
-        record.node.map_or("-".to_owned(), |id| id.to_string()),
-        text(&why),
-    ]
+        (None, None) => actor.or_else(|| Some(format!("place {}", record.details.get("place")?))),
+    }
 }
 
 /// What was changed, unless it is a user: its name, or its ID if it has none of its own.

@@ -44,9 +44,8 @@ impl Verify {
 
     pub async fn online(self, api: &Api, format: Format) -> Done {
         let expected_head = self.expected_head;
-        let found = api
-            .ask_with(endpoints::VERIFY_AUDIT, &[], &VerifyQuery { expected_head })
-            .await?;
+        let query = VerifyQuery { expected_head };
+        let found = api.ask_with(endpoints::VERIFY_AUDIT, &[], &query).await?;
         let older = match is_explainable(&found) {
             true => ask_about_older(api, found.first_seq).await,
             false => Older::Unknown,
@@ -57,9 +56,8 @@ impl Verify {
     pub fn offline(self, context: &Context) -> Done {
         let dir = self.dir.unwrap_or_default();
         let (ca, earlier) = (self.ca.as_deref(), self.earlier.as_deref());
-        let found = context
-            .local
-            .verify_audit_export(&dir, ca, earlier, self.expected_head)?;
+        let local = context.local;
+        let found = local.verify_audit_export(&dir, ca, earlier, self.expected_head)?;
         let pruned_to = is_explainable(&found).then(|| export::last_pruned_to(&dir, found.first_seq..found.records));
         let older = match pruned_to {
             Some(Ok(pruned_to)) => Older::of(found.first_seq, pruned_to),
@@ -110,10 +108,8 @@ async fn ask_about_older(api: &Api, first_seq: u64) -> Older {
     let Ok(page) = api.ask_with(endpoints::LIST_AUDIT, &[], &query).await else {
         return Older::Unknown;
     };
-    let pruned_to = page
-        .items
-        .first()
-        .and_then(|it| it.details.get("first_seq")?.parse().ok());
+    let newest = page.items.first();
+    let pruned_to = newest.and_then(|it| it.details.get("first_seq")?.parse().ok());
     // A search that ran out of time has not shown that there is no such record.
     match pruned_to.is_some() || (page.earlier.is_none() && page.unavailable == 0) {
         true => Older::of(first_seq, pruned_to),
@@ -139,11 +135,8 @@ fn text(found: &AuditVerification, older: Older) -> String {
         None => format!("{extent}: none deleted, edited, moved or cut off"),
         Some(problem) => format!("{extent}\nBROKEN: {problem}"),
     };
-    format!(
-        "{verdict}\nhead {}\n\n{}",
-        found.head,
-        signatures(&found.signed, found.first_seq)
-    )
+    let signatures = signatures(&found.signed, found.first_seq);
+    format!("{verdict}\nhead {}\n\n{signatures}", found.head)
 }
 
 /// Who signed what, one line per node.

@@ -1,10 +1,7 @@
 //! A phone's key in a file that only its owner can read: the ID of the phone, a space, and the private key as PKCS #8
 //! in hexadecimal.
 
-use std::{
-    io::Write,
-    path::{Path, PathBuf},
-};
+use std::path::{Path, PathBuf};
 
 use data_encoding::HEXLOWER;
 use quorate_core::TokenId;
@@ -15,7 +12,7 @@ use ring::{
 use zeroize::Zeroizing;
 
 use crate::{
-    exit::{Done, Exit, Failure},
+    exit::{Done, Failure, OrFail},
     terminal,
 };
 
@@ -26,39 +23,30 @@ pub struct PhoneKey {
 
 /// The default key file.
 pub fn usual_file() -> Done<PathBuf> {
-    match std::env::home_dir() {
-        Some(home) => Ok(home.join(".quorate-phone")),
-        None => {
-            Err(Failure::new(Exit::Refused, "there is no home directory for the key").advise("use --key-file FILE"))
-        }
-    }
+    let home = std::env::home_dir().map(|home| home.join(".quorate-phone"));
+    home.ok_or_else(|| Failure::refused("there is no home directory for the key").advise("use --key-file FILE"))
 }
 
 impl PhoneKey {
     /// The key in this file if it belongs to this phone, or a new one if the file does not exist. The file is written
     /// before the key is used, so that a phone that missed the answer can retry with the same key.
     pub fn at(file: &Path, phone: TokenId) -> Done<Self> {
-        match file.exists() {
-            false => Self::make(file, phone),
-            true => Self::read(file).and_then(|key| match key.phone == phone {
-                true => Ok(key),
-                false => Err(
-                    Failure::new(Exit::Refused, format!("{} belongs to another phone", file.display()))
-                        .advise("choose another file: --key-file FILE"),
-                ),
-            }),
+        if !file.exists() {
+            return Self::make(file, phone);
         }
+        let key = Self::read(file)?;
+        if key.phone != phone {
+            let failure = Failure::refused(format!("{} belongs to another phone", file.display()));
+            return Err(failure.advise("choose another file: --key-file FILE"));
+        }
+        Ok(key)
     }
 
     fn make(file: &Path, phone: TokenId) -> Done<Self> {
-        let odd = |e: ring::error::Unspecified| Failure::system("cannot create a key", e);
-        let random = SystemRandom::new();
-        let private = EcdsaKeyPair::generate_pkcs8(&ECDSA_P256_SHA256_FIXED_SIGNING, &random).map_err(odd)?;
+        let private = EcdsaKeyPair::generate_pkcs8(&ECDSA_P256_SHA256_FIXED_SIGNING, &SystemRandom::new());
+        let private = private.or_fail("cannot create a key")?;
         let line = Zeroizing::new(format!("{phone} {}\n", HEXLOWER.encode(private.as_ref())));
-        let unwritten = |e| Failure::system(format!("cannot write {}", file.display()), e);
-        let mut opened = terminal::create_private(file).map_err(unwritten)?;
-        opened.write_all(line.as_bytes()).map_err(unwritten)?;
-        opened.sync_all().map_err(unwritten)?;
+        terminal::write_private(file, line.as_bytes())?;
         Self::read(file)
     }
 
@@ -75,22 +63,17 @@ impl PhoneKey {
                 pair: pair.ok()?,
             })
         };
-        read().ok_or_else(|| Failure::new(Exit::Failed, format!("{} contains no phone key", file.display())))
+        read().ok_or_else(|| Failure::failed(format!("{} contains no phone key", file.display())))
     }
 
     /// The public key, in hexadecimal.
     pub fn public(&self) -> String {
-        hexadecimal(self.pair.public_key().as_ref())
+        HEXLOWER.encode(self.pair.public_key().as_ref())
     }
 
     /// The signature of a text, in hexadecimal.
     pub fn sign(&self, text: &str) -> Done<String> {
         let signed = self.pair.sign(&SystemRandom::new(), text.as_bytes());
-        let signed = signed.map_err(|e| Failure::system("cannot sign", e))?;
-        Ok(hexadecimal(signed.as_ref()))
+        Ok(HEXLOWER.encode(signed.or_fail("cannot sign")?.as_ref()))
     }
-}
-
-pub fn hexadecimal(bytes: &[u8]) -> String {
-    HEXLOWER.encode(bytes)
 }

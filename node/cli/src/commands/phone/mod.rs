@@ -6,6 +6,7 @@ mod key;
 use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
+use data_encoding::HEXLOWER;
 use quorate_api::{
     AnswerPhone, AnsweredPhone, EnrolPhone, HeardPhone, ListenPhone, PhoneOutcome, PhoneQuestion, PhoneWord, endpoints,
 };
@@ -15,13 +16,13 @@ use quorate_core::{
 };
 use zeroize::Zeroizing;
 
-use self::key::{PhoneKey, hexadecimal};
+use self::key::PhoneKey;
 use crate::{
     Context,
     api::{Api, Connection},
-    exit::{Done, Exit, Failure},
+    exit::{Done, Exit, Failure, OrFail},
     limits,
-    output::{done, facts, now_ms, utc},
+    output::{facts, now_ms, utc},
     terminal,
 };
 
@@ -72,10 +73,7 @@ enum Action {
 impl PhoneCommand {
     pub async fn perform(self, context: &Context) -> Done {
         let api = self.at.public_api(context)?;
-        let file = match self.key_file {
-            Some(file) => file,
-            None => key::usual_file()?,
-        };
+        let file = self.key_file.map_or_else(key::usual_file, Ok)?;
         match self.action {
             Action::Enrol { uri } => {
                 let uri = match uri.as_str() {
@@ -85,10 +83,7 @@ impl PhoneCommand {
                 let (phone, secret) = read_uri(&uri)?;
                 let key = PhoneKey::at(&file, phone)?;
                 enrol(&api, &key, &secret).await?;
-                done(
-                    context.format,
-                    format!("Enrolled phone {phone}. Its key is in {}.", file.display()),
-                );
+                context.done(format!("Enrolled phone {phone}. Its key is in {}.", file.display()));
             }
             Action::Wait => {
                 let key = PhoneKey::read(&file)?;
@@ -128,11 +123,11 @@ impl PhoneCommand {
 fn read_uri(uri: &str) -> Done<(TokenId, Zeroizing<Vec<u8>>)> {
     let read = || {
         let (phone, secret) = uri.trim().strip_prefix("quorate-phone:")?.split_once("?secret=")?;
-        let secret = data_encoding::HEXLOWER.decode(secret.as_bytes()).ok()?;
+        let secret = HEXLOWER.decode(secret.as_bytes()).ok()?;
         Some((phone.parse().ok()?, Zeroizing::new(secret)))
     };
     read().ok_or_else(|| {
-        Failure::new(Exit::Refused, "this is not an enrolment link (quorate-phone:…)")
+        Failure::refused("this is not an enrolment link (quorate-phone:…)")
             .advise("create one: quorate token create USER --kind push")
     })
 }
@@ -141,7 +136,7 @@ async fn enrol(api: &Api, key: &PhoneKey, secret: &[u8]) -> Done {
     let public = key.public();
     let text = phone::enrols(key.phone, &public);
     let body = EnrolPhone {
-        proof: hexadecimal(&quorate_seal::enrolment_proof(secret, text.as_bytes())),
+        proof: HEXLOWER.encode(&quorate_seal::enrolment_proof(secret, text.as_bytes())),
         signature: key.sign(&text)?,
         key: public,
     };
@@ -180,11 +175,9 @@ async fn answer(
     word: PhoneWord,
     number: String,
 ) -> Done {
+    let id = question.id.parse();
     let shown = Shown {
-        question: question
-            .id
-            .parse()
-            .map_err(|e| Failure::system("the node's answer has an invalid question ID", e))?,
+        question: id.or_fail("the node's answer has an invalid question ID")?,
         user: question.user.clone(),
         client: question.client.clone(),
         application: question.application.clone(),

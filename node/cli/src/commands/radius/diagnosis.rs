@@ -4,7 +4,7 @@
 
 use std::collections::BTreeMap;
 
-use quorate_api::{Method, Readiness};
+use quorate_api::Readiness;
 use quorate_nas::ReplyError;
 
 use super::exchange::{Cause, Exchange, Silence};
@@ -30,60 +30,44 @@ impl Drops {
     pub async fn explain(&self, silences: &[Silence], exchange: &Exchange) -> Vec<String> {
         let dropped = self.since().await;
         let is_unable = dropped.iter().any(|reason| UNABLE.contains(&&**reason));
-        let mut explained = if is_unable {
-            self.failing_checks().await
-        } else {
-            Vec::new()
-        };
+        let mut explained = Vec::new();
+        if is_unable {
+            explained = self.failing_checks().await;
+        }
         explained.extend(advice(silences, exchange, dropped));
         explained
     }
 
     async fn failing_checks(&self) -> Vec<String> {
         let Some(api) = &self.api else { return Vec::new() };
-        let answer = api.exchange(Method::Get, "/readyz?verbose", None::<&()>).await;
-        let readiness = answer
-            .ok()
-            .and_then(|(_, body)| serde_json::from_slice::<Readiness>(&body).ok());
+        let answer = api.get("/readyz?verbose").await.ok();
+        let readiness = answer.and_then(|(_, body)| serde_json::from_slice::<Readiness>(&body).ok());
         let checks = readiness.into_iter().flat_map(|readiness| readiness.checks);
         let failing = checks.filter(|check| !check.ok);
-        failing
-            .map(|check| {
-                format!(
-                    "the node on this machine is not ready:\n{}",
-                    check.detail.replace("; ", ";\n")
-                )
-            })
-            .collect()
+        let details = failing.map(|check| check.detail.replace("; ", ";\n"));
+        Vec::from_iter(details.map(|detail| format!("the node on this machine is not ready:\n{detail}")))
     }
 
     /// The reasons for which packets have been dropped since then.
     async fn since(&self) -> Vec<String> {
-        let now = counters(self.api.as_ref()).await;
-        let grown = now
-            .into_iter()
-            .filter(|(reason, count)| *count > self.before.get(reason).copied().unwrap_or(0.0));
-        grown.map(|(reason, _)| reason).collect()
+        let mut now = counters(self.api.as_ref()).await;
+        now.retain(|reason, count| *count > self.before.get(reason).copied().unwrap_or(0.0));
+        now.into_keys().collect()
     }
 }
 
 async fn counters(api: Option<&Api>) -> BTreeMap<String, f64> {
-    let Some(api) = api else {
-        return BTreeMap::new();
-    };
-    match api.exchange(Method::Get, "/metrics", None::<&()>).await {
-        Ok((200, body)) => parse(&String::from_utf8_lossy(&body)),
-        _ => BTreeMap::new(),
+    match api {
+        Some(api) => parse(&api.metrics().await.unwrap_or_default()),
+        None => BTreeMap::new(),
     }
 }
 
 /// Parses the `quorate_radius_drops_total{reason="x"} 3` lines of the Prometheus text format.
 fn parse(metrics: &str) -> BTreeMap<String, f64> {
     let mut counters = BTreeMap::new();
-    for line in metrics
-        .lines()
-        .filter(|line| line.starts_with("quorate_radius_drops_total"))
-    {
+    let lines = metrics.lines();
+    for line in lines.filter(|line| line.starts_with("quorate_radius_drops_total")) {
         let reason = line.split_once("reason=\"").and_then(|(_, rest)| rest.split_once('"'));
         let count = line.rsplit_once(' ').and_then(|(_, count)| count.parse::<f64>().ok());
         if let (Some((reason, _)), Some(count)) = (reason, count) {
@@ -95,22 +79,17 @@ fn parse(metrics: &str) -> BTreeMap<String, f64> {
 
 /// What to do about missing answers, most specific first.
 pub fn advice(silences: &[Silence], exchange: &Exchange, dropped: Vec<String>) -> Vec<String> {
-    let mut advice = Vec::new();
-    advice.extend(dropped.iter().map(|reason| dropped_because(reason)));
-    let seen = |wanted: fn(&Cause) -> bool| silences.iter().any(|silence| wanted(&silence.cause));
-    if seen(|cause| {
-        matches!(
-            cause,
-            Cause::Untrusted(ReplyError::ResponseAuthenticator | ReplyError::MessageAuthenticator)
-        )
-    }) {
+    let mut advice = Vec::from_iter(dropped.iter().map(|reason| dropped_because(reason)));
+    let seen = |cause: Cause| silences.iter().any(|silence| silence.cause == cause);
+    let untrusted = |error| seen(Cause::Untrusted(error));
+    if untrusted(ReplyError::ResponseAuthenticator) || untrusted(ReplyError::MessageAuthenticator) {
         advice.push(
             "the shared secret differs from this client's secret on the server:\n\
              compare them, or replace it: quorate client rotate-secret NAME"
                 .to_owned(),
         );
     }
-    if seen(|cause| matches!(cause, Cause::Untrusted(ReplyError::Unsigned))) {
+    if untrusted(ReplyError::Unsigned) {
         advice.push(
             "the reply has no Message-Authenticator, so anyone on the network path could\n\
              have forged it (CVE-2024-3596). Quorate always sends one, so this is a\n\
@@ -118,17 +97,17 @@ pub fn advice(silences: &[Silence], exchange: &Exchange, dropped: Vec<String>) -
                 .to_owned(),
         );
     }
-    if seen(|cause| matches!(cause, Cause::Refused)) {
+    if seen(Cause::Refused) {
         advice.push(
             "check that the node is running (quorate status) and that the port is right\n\
              (radius.listen in quorate config show)"
                 .to_owned(),
         );
     }
-    if seen(|cause| matches!(cause, Cause::Unreachable(_))) {
+    if silences.iter().any(|it| matches!(it.cause, Cause::Unreachable(_))) {
         advice.push("check the route to that address: ip route get ADDRESS".to_owned());
     }
-    if dropped.is_empty() && seen(|cause| matches!(cause, Cause::Nothing)) {
+    if dropped.is_empty() && seen(Cause::Nothing) {
         advice.push(suspects(exchange));
     }
     advice
@@ -157,10 +136,8 @@ fn dropped_because(reason: &str) -> String {
         "late" => "too late: the login took more than 10 s, by which time a NAS has given up",
         "invalid_request" => "invalid Access-Request: for example CHAP or EAP, which are not supported",
         other => {
-            return format!(
-                "the node on this machine has just dropped packets: {}",
-                other.replace('_', " ")
-            );
+            let reason = other.replace('_', " ");
+            return format!("the node on this machine has just dropped packets: {reason}");
         }
     };
     format!("the node on this machine dropped a request:\n{words}")

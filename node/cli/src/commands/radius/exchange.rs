@@ -15,7 +15,7 @@ use tokio::net::UdpSocket;
 use zeroize::Zeroizing;
 
 use crate::{
-    exit::{Done, Exit, Failure},
+    exit::{Done, Failure, OrFail},
     output::counted,
 };
 
@@ -76,7 +76,7 @@ impl Server {
     /// Accepts HOST, HOST:PORT, and IPv6 addresses with or without brackets.
     pub async fn resolve(name: &str) -> Done<Server> {
         let unknown = |why: String| {
-            Failure::new(Exit::Refused, format!("cannot find the server \"{name}\": {why}"))
+            Failure::refused(format!("cannot find the server \"{name}\": {why}"))
                 .advise("use HOST or HOST:PORT, such as 10.0.0.1 or [2001:db8::1]:1812")
         };
         let (host, port) = host_and_port(name).ok_or_else(|| unknown("not a host and port".to_owned()))?;
@@ -110,14 +110,11 @@ impl Exchange {
     /// As [`Exchange::ask`].
     pub async fn ask_one(&self, server: &Server, request: &Request) -> Done<Result<Answered, Silence>> {
         let socket = self.socket(server).await?;
-        let request = if self.signed {
-            request.clone()
-        } else {
-            request.clone().unsigned()
-        };
+        let request = request.clone();
+        let request = if self.signed { request } else { request.unsigned() };
         let sent = request
             .encode(random::<1>()?[0], random()?, self.secret.as_bytes())
-            .map_err(|e| Failure::new(Exit::Refused, format!("cannot encode the request: {e}")))?;
+            .map_err(|e| Failure::refused(format!("cannot encode the request: {e}")))?;
         let begun = Instant::now();
         let mut cause = Cause::Nothing;
         let mut tries = 0;
@@ -196,7 +193,7 @@ fn of_network(error: &std::io::Error) -> Cause {
 
 pub(super) fn random<const N: usize>() -> Done<[u8; N]> {
     let mut bytes = [0; N];
-    getrandom::fill(&mut bytes).map_err(|e| Failure::system("cannot get random numbers from the system", e))?;
+    getrandom::fill(&mut bytes).or_fail("cannot get random numbers from the system")?;
     Ok(bytes)
 }
 

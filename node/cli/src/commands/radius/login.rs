@@ -185,12 +185,8 @@ impl Test {
                 ReplyCode::Accept => return Ok(self.report(Verdict::Accepted, steps, None, Vec::new())),
                 ReplyCode::Reject => return Ok(self.rejected(steps)),
                 ReplyCode::Challenge => {
-                    let prompt = if asks.is_empty() {
-                        "One-time code"
-                    } else {
-                        asks.trim_end_matches([':', ' '])
-                    };
-                    field = self.code(totp, prompt)?;
+                    let prompt = (!asks.is_empty()).then(|| asks.trim_end_matches([':', ' ']));
+                    field = self.code(totp, prompt.unwrap_or("One-time code"))?;
                     sent = "code";
                 }
             }
@@ -226,13 +222,9 @@ impl Test {
     }
 
     fn unanswered(&self, steps: Vec<Step>, silences: &[Silence], advice: Vec<String>) -> Report {
-        let untrusted = silences
-            .iter()
-            .any(|silence| matches!(silence.cause, Cause::Untrusted(_)));
-        let verdict = if untrusted {
-            Verdict::UntrustedAnswer
-        } else {
-            Verdict::NoAnswer
+        let verdict = match silences.iter().any(|it| matches!(it.cause, Cause::Untrusted(_))) {
+            true => Verdict::UntrustedAnswer,
+            false => Verdict::NoAnswer,
         };
         let lines = silences.iter().map(|silence| format!("{}: {silence}", silence.server));
         self.report(verdict, steps, Some(lines.collect::<Vec<_>>().join("\n")), advice)
@@ -251,7 +243,7 @@ impl Test {
 
 fn totp(file: &Path) -> Done<Totp> {
     let text = terminal::secret_from(file, "seed")?;
-    Totp::parse(&text).map_err(|why| Failure::new(Exit::Refused, format!("--seed-file: {why}")))
+    Totp::parse(&text).map_err(|why| Failure::refused(format!("--seed-file: {why}")))
 }
 
 impl Step {

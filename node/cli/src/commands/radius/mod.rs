@@ -22,7 +22,7 @@ use self::{
 use crate::{
     Context,
     exit::{Done, Exit, Failure},
-    output::{Format, Table, json, say, yes_no},
+    output::{Table, shown_or, yes_no},
     terminal,
 };
 
@@ -129,45 +129,29 @@ async fn status(asked: Status, context: &Context) -> Done {
     let mut found = Vec::new();
     let mut advice = Vec::new();
     for server in &exchange.servers {
-        let silence = match exchange.ask_one(server, &request).await? {
-            Ok(answered) => {
-                found.push(ServerStatus {
-                    server: server.name.clone(),
-                    answers: true,
-                    took_ms: Some(answered.took_ms),
-                    problem: None,
-                });
-                continue;
-            }
-            Err(silence) => silence,
-        };
-        advice = drops.explain(std::slice::from_ref(&silence), &exchange).await;
+        let result = exchange.ask_one(server, &request).await?;
+        if let Err(silence) = &result {
+            advice = drops.explain(std::slice::from_ref(silence), &exchange).await;
+        }
         found.push(ServerStatus {
             server: server.name.clone(),
-            answers: false,
-            took_ms: None,
-            problem: Some(silence.to_string()),
+            answers: result.is_ok(),
+            took_ms: result.as_ref().ok().map(|answered| answered.took_ms),
+            problem: result.err().map(|silence| silence.to_string()),
         });
     }
-    match context.format {
-        Format::Json => say(json(&found)),
-        Format::Text => say(table(&found).render("")),
-    }
+    context.format.show(&found, |found| table(found));
     match found.iter().all(|server| server.answers) {
         true => Ok(()),
         false => Err(Failure::new(Exit::NoAnswer, "not every server answered").with_advice(advice)),
     }
 }
 
-fn table(found: &[ServerStatus]) -> Table {
-    let mut table = Table::new(&["SERVER", "ANSWERS", "TIME", "PROBLEM"]);
-    for server in found {
-        table.row(vec![
-            server.server.clone(),
-            yes_no(server.answers),
-            server.took_ms.map_or("-".to_owned(), |ms| format!("{ms} ms")),
-            server.problem.clone().unwrap_or_else(|| "-".to_owned()),
-        ]);
-    }
-    table
+fn table(found: &[ServerStatus]) -> String {
+    Table::of(found)
+        .column("SERVER", |it| &it.server)
+        .column("ANSWERS", |it| yes_no(it.answers))
+        .column("TIME", |it| shown_or(it.took_ms.map(|ms| format!("{ms} ms")), "-"))
+        .column("PROBLEM", |it| shown_or(it.problem.as_ref(), "-"))
+        .render("")
 }

@@ -7,7 +7,7 @@ use quorate_nas::{ReplyCode, Request};
 use quorate_radius::{AccessRequest, Packet, Reply, ReplyTo, SharedSecret};
 use tokio::net::UdpSocket;
 
-use super::exchange::{Cause, Exchange, Server};
+use super::exchange::{Answered, Cause, Exchange, Server, Silence};
 
 const SECRET: &str = "between us";
 
@@ -27,8 +27,8 @@ async fn server(answer: impl Fn(&[u8]) -> Option<Vec<u8>> + Send + 'static) -> S
 }
 
 /// Accepts password `right`, then code `123456`.
-fn honest(datagram: &[u8], secret: &str) -> Option<Vec<u8>> {
-    let secret = SharedSecret::new(secret.as_bytes());
+fn honest(datagram: &[u8]) -> Option<Vec<u8>> {
+    let secret = SharedSecret::new(SECRET.as_bytes());
     let packet = Packet::decode(datagram).expect("a packet");
     let request = AccessRequest::parse(&packet, &secret).ok()?;
     let reply = match (request.state.as_deref(), request.password.as_slice()) {
@@ -39,14 +39,14 @@ fn honest(datagram: &[u8], secret: &str) -> Option<Vec<u8>> {
     Some(reply.encode_signed(&ReplyTo::of(&packet), &secret).expect("encodes"))
 }
 
-fn exchange(servers: &[SocketAddr], secret: &str) -> Exchange {
+fn exchange(servers: &[SocketAddr]) -> Exchange {
     let server = |address: &SocketAddr| Server {
         name: address.to_string(),
         address: *address,
     };
     Exchange {
         servers: servers.iter().map(server).collect(),
-        secret: secret.to_owned().into(),
+        secret: SECRET.to_owned().into(),
         timeout: Duration::from_millis(200),
         tries: 2,
         source: None,
@@ -64,34 +64,31 @@ async fn closed() -> SocketAddr {
     socket.local_addr().expect("bound")
 }
 
-async fn cause_of_silence(exchange: &Exchange) -> Cause {
-    let silences = exchange.ask(&login()).await.expect("can send").expect_err("no answer");
-    silences.last().expect("one for each server").cause
+async fn answer(exchange: &Exchange, request: &Request) -> Answered {
+    exchange.ask(request).await.expect("can send").expect("an answer")
+}
+
+async fn silences(exchange: &Exchange) -> Vec<Silence> {
+    exchange.ask(&login()).await.expect("can send").expect_err("no answer")
+}
+
+async fn cause_of_silence(server: SocketAddr) -> Cause {
+    silences(&exchange(&[server])).await[0].cause
 }
 
 #[tokio::test]
 async fn a_login_is_carried_through_the_challenge() {
-    let exchange = exchange(&[server(|datagram| honest(datagram, SECRET)).await], SECRET);
-    let asked = exchange.ask(&login()).await.expect("can send").expect("an answer");
+    let exchange = exchange(&[server(honest).await]);
+    let asked = answer(&exchange, &login()).await;
     let state = asked.answer.state.expect("a challenge has a State");
     let code = Request::access(b"alice").password(b"123456").state(&state);
-    let done = exchange.ask(&code).await.expect("can send").expect("an answer");
-    assert_eq!(done.answer.code, ReplyCode::Accept);
+    assert_eq!(answer(&exchange, &code).await.answer.code, ReplyCode::Accept);
 }
 
 #[tokio::test]
 async fn the_next_server_is_asked_when_one_is_silent_or_closed() {
-    let servers = [
-        server(|_| None).await,
-        closed().await,
-        server(|datagram| honest(datagram, SECRET)).await,
-    ];
-    let exchange = exchange(&servers, SECRET);
-    let answered = exchange
-        .ask(&login())
-        .await
-        .expect("can send")
-        .expect("the third answers");
+    let servers = [server(|_| None).await, closed().await, server(honest).await];
+    let answered = answer(&exchange(&servers), &login()).await;
     assert_eq!(answered.server, servers[2].to_string());
 }
 
@@ -104,28 +101,17 @@ async fn a_lost_request_is_sent_again_unchanged() {
             None => None,
             Some(before) => {
                 assert_eq!(before, datagram, "a retransmission is the same datagram");
-                honest(datagram, SECRET)
+                honest(datagram)
             }
         }
     });
-    let answered = exchange(&[lossy.await], SECRET)
-        .ask(&login())
-        .await
-        .expect("can send")
-        .expect("an answer");
-    assert_eq!(answered.sent, 2);
+    assert_eq!(answer(&exchange(&[lossy.await]), &login()).await.sent, 2);
 }
 
 #[tokio::test]
 async fn a_closed_port_is_told_from_silence() {
-    assert_eq!(
-        cause_of_silence(&exchange(&[closed().await], SECRET)).await,
-        Cause::Refused
-    );
-    assert_eq!(
-        cause_of_silence(&exchange(&[server(|_| None).await], SECRET)).await,
-        Cause::Nothing
-    );
+    assert_eq!(cause_of_silence(closed().await).await, Cause::Refused);
+    assert_eq!(cause_of_silence(server(|_| None).await).await, Cause::Nothing);
 }
 
 /// The server does not check requests, so it answers although the secrets differ.
@@ -133,18 +119,11 @@ async fn a_closed_port_is_told_from_silence() {
 async fn an_answer_under_another_secret_is_not_trusted() {
     let other = server(|datagram| {
         let packet = Packet::decode(datagram).expect("a packet");
-        Some(
-            Reply::accept()
-                .encode_signed(&ReplyTo::of(&packet), &SharedSecret::new(b"another"))
-                .expect("encodes"),
-        )
+        let reply = Reply::accept().encode_signed(&ReplyTo::of(&packet), &SharedSecret::new(b"another"));
+        Some(reply.expect("encodes"))
     });
-    let exchange = exchange(&[other.await], SECRET);
-    let silences = exchange
-        .ask(&login())
-        .await
-        .expect("can send")
-        .expect_err("not trusted");
+    let exchange = exchange(&[other.await]);
+    let silences = silences(&exchange).await;
     assert!(matches!(silences[0].cause, Cause::Untrusted(_)));
     let advice = super::diagnosis::advice(&silences, &exchange, Vec::new()).join("\n");
     assert!(advice.contains("shared secret"), "{advice}");
@@ -153,17 +132,14 @@ async fn an_answer_under_another_secret_is_not_trusted() {
 #[tokio::test]
 async fn garbage_is_not_an_answer() {
     let garbage = server(|_| Some(b"hello".to_vec())).await;
-    assert!(matches!(
-        cause_of_silence(&exchange(&[garbage], SECRET)).await,
-        Cause::Untrusted(_)
-    ));
+    assert!(matches!(cause_of_silence(garbage).await, Cause::Untrusted(_)));
 }
 
 #[tokio::test]
 async fn silence_lists_what_it_may_mean() {
-    let mut exchange = exchange(&[server(|_| None).await], SECRET);
+    let mut exchange = exchange(&[server(|_| None).await]);
     exchange.signed = false;
-    let silences = exchange.ask(&login()).await.expect("can send").expect_err("silence");
+    let silences = silences(&exchange).await;
     let advice = super::diagnosis::advice(&silences, &exchange, Vec::new()).join("\n");
     for word in [
         "shared secret",

@@ -4,15 +4,14 @@ use quorate_api::{AuditExtent, BackupStatus, ClusterStatus, GatewayHealth, Gatew
 
 use crate::{
     commands::pending,
-    output::{Table, counted, duration, facts, or_dash, utc},
+    output::{Table, counted, duration, facts, or_dash, shown_or, utc},
 };
 
 pub fn text(status: &ClusterStatus) -> String {
-    let mut table = Table::new(&["NAME", "RADIUS, HTTPS, CLUSTER"]);
-    for node in &status.nodes {
-        table.row(vec![node.name.clone(), addresses(node)]);
-    }
-    let found = [
+    let (last, committed, applied) = (status.last_log_index, status.committed_index, status.applied_index);
+    let snapshot = shown_or(status.snapshot_index, "none");
+    let log = format!("last {last}, committed {committed}, applied {applied}, snapshot {snapshot}");
+    let mut text = facts(&[
         ("cluster", status.cluster_id.clone()),
         ("term", status.term.to_string()),
         ("level", status.level.to_string()),
@@ -20,35 +19,21 @@ pub fn text(status: &ClusterStatus) -> String {
         ("disk", disk(status)),
         ("audit", audit(&status.audit)),
         ("backups", backups(status.backups.as_ref())),
-        (
-            "log",
-            format!(
-                "last {}, committed {}, applied {}, snapshot {}",
-                status.last_log_index,
-                status.committed_index,
-                status.applied_index,
-                status
-                    .snapshot_index
-                    .map_or("none".to_owned(), |index| index.to_string())
-            ),
-        ),
-    ];
-    let head = facts(&found);
-    let waiting = match status.pending_changes.as_slice() {
-        [] => String::new(),
-        waiting => format!(
-            "\n\nPending changes, which are undone unless confirmed (quorate confirm):\n{}",
-            pending::table(waiting)
-        ),
-    };
-    let gateways = match status.gateways.as_slice() {
-        [] => String::new(),
-        gateways => format!(
-            "\n\nMessage gateways, as seen from this node:\n{}",
-            gateway_table(gateways)
-        ),
-    };
-    format!("{head}\n\n{}{gateways}{waiting}", table.render("no nodes"))
+        ("log", log),
+    ]);
+    let nodes = Table::of(&status.nodes)
+        .column("NAME", |node| &node.name)
+        .column("RADIUS, HTTPS, CLUSTER", addresses);
+    text += &format!("\n\n{}", nodes.render("no nodes"));
+    if !status.gateways.is_empty() {
+        text += "\n\nMessage gateways, as seen from this node:\n";
+        text += &gateway_table(&status.gateways);
+    }
+    if !status.pending_changes.is_empty() {
+        text += "\n\nPending changes, which are undone unless confirmed (quorate confirm):\n";
+        text += &pending::table(&status.pending_changes);
+    }
+    text
 }
 
 fn clock(status: &ClusterStatus) -> String {
@@ -63,24 +48,15 @@ fn clock(status: &ClusterStatus) -> String {
 
 /// What is wrong, and below it what to do.
 pub fn log_time(ahead: Option<&TimeAhead>) -> Vec<(&'static str, String)> {
-    let Some(TimeAhead {
-        by_ms,
-        until_ms,
-        remedy,
-    }) = ahead
-    else {
-        return Vec::new();
-    };
-    let (by, until) = (duration(*by_ms), utc(*until_ms));
+    let Some(ahead) = ahead else { return Vec::new() };
+    let (by, until) = (duration(ahead.by_ms), utc(ahead.until_ms));
     let found = format!("AHEAD by {by}: no login is answered until {until} UTC");
-    let remedy = remedy.split("; ").map(|step| ("", step.to_owned()));
+    let remedy = ahead.remedy.split("; ").map(|step| ("", step.to_owned()));
     std::iter::once(("log's time", found)).chain(remedy).collect()
 }
 
 fn disk(status: &ClusterStatus) -> String {
-    let free = status
-        .disk_free_bytes
-        .map_or("?".to_owned(), |bytes| (bytes >> 20).to_string());
+    let free = shown_or(status.disk_free_bytes.map(|bytes| bytes >> 20), "?");
     if status.disk_short {
         format!("FULL ({free} MiB left): free some space; this node accepts no new work")
     } else if status.disk_waiting_ms > 1_000 {
@@ -102,21 +78,16 @@ fn addresses(node: &NodeStatus) -> String {
 }
 
 fn gateway_table(gateways: &[GatewayHealth]) -> String {
-    let mut table = Table::new(&["GATEWAY", "KIND", "CHANNELS", "STATE", "LAST ERROR"]);
-    for gateway in gateways {
-        let error = match gateway.last_error_ms {
+    Table::of(gateways)
+        .column("GATEWAY", |gateway| &gateway.name)
+        .column("KIND", |gateway| or_dash(&gateway.kind))
+        .column("CHANNELS", |gateway| gateway.channels.join(", "))
+        .column("STATE", gateway_state)
+        .column("LAST ERROR", |gateway| match gateway.last_error_ms {
             Some(at_ms) => format!("{} UTC: {}", utc(at_ms), gateway.last_error),
             None => or_dash(&gateway.last_error),
-        };
-        table.row(vec![
-            gateway.name.clone(),
-            or_dash(&gateway.kind),
-            gateway.channels.join(", "),
-            gateway_state(gateway),
-            error,
-        ]);
-    }
-    table.render("")
+        })
+        .render("")
 }
 
 fn gateway_state(gateway: &GatewayHealth) -> String {

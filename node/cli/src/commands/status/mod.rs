@@ -59,28 +59,21 @@ impl Status {
         }
         let view = View::of(&api).await?;
         context.format.show(&view, |view| text(view, now_ms()));
-        let (wrong, advice) = match &view.status {
-            ClusterStatus { quorum: false, .. } => (
-                "this node cannot reach a quorum, so it answers no logins",
-                "more than half of the voters must run and reach each other (cluster port, UDP)",
-            ),
-            ClusterStatus { disk_short: true, .. } => {
-                ("this node's disk is full, so it answers no logins", FULL_DISK_ADVICE)
-            }
-            ClusterStatus {
-                majority_disk_short: true,
-                ..
-            } => (
-                "the disks of too many other nodes are full, so no login is answered",
-                FULL_DISK_ADVICE,
-            ),
-            ClusterStatus { behind: true, .. } => (
-                "this node is behind the cluster",
-                "it should catch up automatically; if it does not, run: quorate doctor",
-            ),
-            _ => return Ok(()),
-        };
-        Err(Failure::new(Exit::Unavailable, wrong).advise(advice))
+        let unavailable = |message: &str, advice: &str| Err(Failure::new(Exit::Unavailable, message).advise(advice));
+        if !view.status.quorum {
+            let advice = "more than half of the voters must run and reach each other (cluster port, UDP)";
+            unavailable("this node cannot reach a quorum, so it answers no logins", advice)
+        } else if view.status.disk_short {
+            unavailable("this node's disk is full, so it answers no logins", FULL_DISK_ADVICE)
+        } else if view.status.majority_disk_short {
+            let message = "the disks of too many other nodes are full, so no login is answered";
+            unavailable(message, FULL_DISK_ADVICE)
+        } else if view.status.behind {
+            let advice = "it should catch up automatically; if it does not, run: quorate doctor";
+            unavailable("this node is behind the cluster", advice)
+        } else {
+            Ok(())
+        }
     }
 }
 

@@ -5,23 +5,18 @@ use quorate_api::{NodeRole, NodeStatus, NodeVitals, RecentFailure};
 use super::{View, details, down_since};
 use crate::{
     limits::DAY_MS,
-    output::{Table, duration, facts},
+    output::{Table, duration, facts, shown_or},
 };
 
 pub fn text(view: &View, now_ms: u64) -> String {
     let status = &view.status;
     let mut head = details::log_time(status.time_ahead.as_ref());
     head.push(("quorum", if status.quorum { "yes" } else { "NO" }.to_owned()));
-    head.push((
-        "leader",
-        status.leader.map_or("unknown".to_owned(), |id| id.to_string()),
-    ));
+    head.push(("leader", shown_or(status.leader, "unknown")));
     if let Some(vitals) = &view.vitals {
         let (accepted, rejected) = (vitals.accepted_per_second, vitals.rejected_per_second);
-        head.push((
-            "logins",
-            format!("{accepted:.1} per second accepted, {rejected:.1} rejected"),
-        ));
+        let rates = format!("{accepted:.1} per second accepted, {rejected:.1} rejected");
+        head.push(("logins", rates));
     }
     for (node, report) in view.nodes() {
         let trouble = down_since(node, now_ms).or_else(|| hindrance(node, report?).map(str::to_owned));
@@ -44,28 +39,25 @@ pub fn hindrance(node: &NodeStatus, report: &NodeVitals) -> Option<&'static str>
 }
 
 fn nodes(view: &View, now_ms: u64) -> String {
-    let mut table = Table::new(&[
-        "NODE", "NAME", "SITE", "ROLE", "BEHIND", "VERSION", "CLOCK", "DISK", "CERT",
-    ]);
-    for (node, report) in view.nodes() {
-        let here = if node.id == view.status.node { "*" } else { "" };
-        let expires_ms = report.and_then(|it| it.certificates.iter().map(|one| one.expires_ms).min());
-        let known = [
-            report.map(|it| it.lag).or(node.lag).map(|entries| entries.to_string()),
-            node.version.clone(),
-            report.and_then(|it| it.clock_ahead_ms).map(offset),
-            report.and_then(|it| it.disk_free_bytes).map(size),
-            expires_ms.map(|at_ms| time_left(at_ms, now_ms)),
-        ];
-        let mut cells = vec![
-            format!("{}{here}", node.id),
-            node.name.clone(),
-            node.site.clone(),
-            role(node).to_owned(),
-        ];
-        cells.extend(known.map(|cell| cell.unwrap_or_else(|| "-".to_owned())));
-        table.row(cells);
-    }
+    let here = |node: &NodeStatus| if node.id == view.status.node { "*" } else { "" };
+    let clock = |report: &NodeVitals| report.clock_ahead_ms.map(offset);
+    let disk = |report: &NodeVitals| report.disk_free_bytes.map(size);
+    let certificate = |report: &NodeVitals| {
+        let expires_ms = report.certificates.iter().map(|one| one.expires_ms).min();
+        expires_ms.map(|at_ms| time_left(at_ms, now_ms))
+    };
+    let table = Table::of(view.nodes())
+        .column("NODE", |(node, _)| format!("{}{}", node.id, here(node)))
+        .column("NAME", |(node, _)| &node.name)
+        .column("SITE", |(node, _)| &node.site)
+        .column("ROLE", |(node, _)| role(node))
+        .column("BEHIND", |(node, report)| {
+            shown_or(report.map(|it| it.lag).or(node.lag), "-")
+        })
+        .column("VERSION", |(node, _)| shown_or(node.version.as_ref(), "-"))
+        .column("CLOCK", |(_, report)| shown_or(report.and_then(clock), "-"))
+        .column("DISK", |(_, report)| shown_or(report.and_then(disk), "-"))
+        .column("CERT", |(_, report)| shown_or(report.and_then(certificate), "-"));
     format!("{}\n* the node that answered", table.render("no nodes"))
 }
 
@@ -101,23 +93,17 @@ fn time_left(expires_ms: u64, now_ms: u64) -> String {
 }
 
 fn failures(view: &View, now_ms: u64) -> String {
-    let mut table = Table::new(&["RECENT FAILURE", "FROM", "COUNT", "LAST"]);
-    let mut row = |what: &str, it: &RecentFailure| {
-        let ago = format!("{} ago", duration(now_ms.saturating_sub(it.last_ms)));
-        table.row(vec![
-            format!("{what}: {}", it.reason),
-            it.from.clone(),
-            it.count.to_string(),
-            ago,
-        ]);
-    };
-    for failure in view.vitals.iter().flat_map(|vitals| &vitals.failures) {
-        row("rejected", failure);
-    }
+    let rejected = view.vitals.iter().flat_map(|vitals| &vitals.failures);
+    let mut failures = Vec::from_iter(rejected.map(|failure| ("rejected".to_owned(), failure)));
     for (node, report) in view.nodes() {
-        for dropped in report.iter().flat_map(|report| &report.drops) {
-            row(&format!("dropped by {}", node.name), dropped);
-        }
+        let drops = report.into_iter().flat_map(|report| &report.drops);
+        failures.extend(drops.map(|dropped| (format!("dropped by {}", node.name), dropped)));
     }
-    table.render("")
+    let age = |failure: &RecentFailure| duration(now_ms.saturating_sub(failure.last_ms));
+    Table::of(&failures)
+        .column("RECENT FAILURE", |(what, it)| format!("{what}: {}", it.reason))
+        .column("FROM", |(_, it)| &it.from)
+        .column("COUNT", |(_, it)| it.count)
+        .column("LAST", |(_, it)| format!("{} ago", age(it)))
+        .render("")
 }

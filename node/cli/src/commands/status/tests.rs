@@ -62,19 +62,11 @@ fn a_gateway_says_how_it_stands_and_what_went_wrong_last() {
         last_error: last_error.into(),
         last_error_ms,
     };
-    let status = ClusterStatus {
-        gateways: vec![
-            gateway(
-                "first",
-                GatewayState::BackingOff,
-                Some(5_000),
-                "unreachable",
-                Some(1_760_000_000_000),
-            ),
-            gateway("second", GatewayState::Up, None, "", None),
-        ],
-        ..status(1)
-    };
+    let (mut status, at_ms) = (status(1), Some(1_760_000_000_000));
+    status.gateways = vec![
+        gateway("first", GatewayState::BackingOff, Some(5_000), "unreachable", at_ms),
+        gateway("second", GatewayState::Up, None, "", None),
+    ];
     let text = text(&View { status, vitals: None }, 0);
     let lines: Vec<&str> = text.lines().skip_while(|line| !line.starts_with("GATEWAY")).collect();
     let wanted = [
@@ -87,15 +79,12 @@ fn a_gateway_says_how_it_stands_and_what_went_wrong_last() {
 
 #[test]
 fn a_time_that_is_ahead_comes_first() {
-    let ahead = TimeAhead {
+    let mut status = status(1);
+    status.time_ahead = Some(TimeAhead {
         by_ms: 3_540_000,
         until_ms: 1_760_000_000_000,
         remedy: "to end this now, run: quorate upgrade finalize".into(),
-    };
-    let status = ClusterStatus {
-        time_ahead: Some(ahead),
-        ..status(1)
-    };
+    });
     let text = text(&View { status, vitals: None }, 0);
     let wanted = "\
 log's time  AHEAD by 59 min: no login is answered until 2025-10-09 08:53:20 UTC
@@ -115,13 +104,11 @@ fn a_sealed_or_drained_node_is_a_warning_and_a_witness_is_none() {
         ..NodeVitals::default()
     };
     let nodes = vec![report(1, true, false), report(2, false, true), report(3, false, false)];
-    let (mut status, vitals) = (
-        status(3),
-        Some(Vitals {
-            nodes,
-            ..Vitals::default()
-        }),
-    );
+    let vitals = Some(Vitals {
+        nodes,
+        ..Vitals::default()
+    });
+    let mut status = status(3);
     status.nodes[2].witness = true;
     let text = text(&View { status, vitals }, 0);
     assert!(text.contains("n1: sealed") && text.contains("n2: drained"), "{text}");

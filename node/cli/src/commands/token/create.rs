@@ -1,6 +1,7 @@
 //! `quorate token create`: the only time that a token's secret is shown.
 
 use std::{
+    fs::File,
     io::Write,
     path::{Path, PathBuf},
 };
@@ -12,7 +13,7 @@ use super::{in_hours, start_ms, text};
 use crate::{
     Context,
     api::Api,
-    exit::{Done, Exit, Failure},
+    exit::{Done, Failure, OrFail},
     output::{facts, remark},
     terminal,
 };
@@ -119,7 +120,7 @@ enum Hash {
 impl NewToken {
     pub(super) async fn perform(self, api: &Api, context: &Context) -> Done {
         let create = self.request()?;
-        let drawing = self.drawing()?;
+        let qr_file = self.qr_file()?;
         let made: CreatedToken = match &self.user {
             Some(user) => api.tell(endpoints::CREATE_TOKEN, &[user], &create).await?,
             None => api.tell(endpoints::CREATE_STOCK, &[], &create).await?,
@@ -128,38 +129,33 @@ impl NewToken {
             remark("warning: a static code is a weak factor: anyone who has seen it can use it.");
             eprintln!("Only applications that list the factor `static` accept it.");
         }
-        if let Some((file, drawing)) = drawing {
-            drawing.draw(&file, made.otpauth_uri.as_ref())?;
+        if let Some((path, mut file)) = qr_file {
+            let svg = made.otpauth_uri.as_ref().and_then(|uri| terminal::qr_svg(uri.expose()));
+            let written = file.write_all(svg.unwrap_or_default().as_bytes());
+            let written = written.and_then(|()| file.sync_all());
+            written.or_fail(format!("cannot write {}", path.display()))?;
         }
         context.format.show(&made, |made| created(made, self.no_qr));
         Ok(())
     }
 
     /// The file for the QR code, created before the token: a token whose secret cannot be saved would be useless.
-    fn drawing(&self) -> Done<Option<(PathBuf, QrFile)>> {
-        let Some(file) = &self.qr_svg else { return Ok(None) };
+    fn qr_file(&self) -> Done<Option<(&Path, File)>> {
+        let Some(path) = &self.qr_svg else { return Ok(None) };
         if !matches!(self.kind, Kind::Totp | Kind::Hotp) {
-            return Err(Failure::new(
-                Exit::Refused,
-                "--qr-svg only works for the kinds totp and hotp",
-            ));
+            return Err(Failure::refused("--qr-svg only works for the kinds totp and hotp"));
         }
-        Ok(Some((file.clone(), QrFile::begin(file)?)))
+        let file = terminal::create_private(path).or_fail(format!("cannot write {}", path.display()))?;
+        Ok(Some((path, file)))
     }
 
     fn request(&self) -> Result<CreateToken, Failure> {
         let yubikey = terminal::secret_if(self.yubikey_stdin, "private identity and AES key")?;
-        let (private_id, aes_key) = match yubikey.as_ref().map(|line| line.expose().split_once(' ')) {
-            None => (None, None),
-            Some(Some((private_id, key))) => (
-                Some(Confidential::from(private_id)),
-                Some(Confidential::from(key.trim())),
-            ),
-            Some(None) => {
-                let what = "standard input must contain the private identity, a space and the AES key";
-                return Err(Failure::new(Exit::Refused, what));
-            }
-        };
+        let halves = yubikey.as_ref().map(|line| {
+            let what = "standard input must contain the private identity, a space and the AES key";
+            line.expose().split_once(' ').ok_or_else(|| Failure::refused(what))
+        });
+        let (private_id, aes_key) = halves.transpose()?.unzip();
         Ok(CreateToken {
             kind: self.kind.into(),
             name: self.name.clone(),
@@ -172,8 +168,8 @@ impl NewToken {
             counter: self.counter,
             drift: None,
             public_id: self.public_id.clone(),
-            private_id,
-            aes_key,
+            private_id: private_id.map(Confidential::from),
+            aes_key: aes_key.map(str::trim).map(Confidential::from),
             count: self.count,
             code: terminal::secret_if(self.code_stdin, "code")?,
             address: self.address.as_deref().map(Confidential::from),
@@ -247,21 +243,4 @@ fn created(made: &CreatedToken, no_qr: bool) -> String {
         shown += &format!("\n\nInactive until its first code is verified:{send}\n  quorate token verify {id} CODE");
     }
     shown
-}
-
-/// A file for a QR code that only its owner can read.
-struct QrFile(std::fs::File);
-
-impl QrFile {
-    fn begin(file: &Path) -> Done<Self> {
-        let failed = |e| Failure::system(format!("cannot write {}", file.display()), e);
-        terminal::create_private(file).map(Self).map_err(failed)
-    }
-
-    fn draw(mut self, file: &Path, uri: Option<&Confidential>) -> Done {
-        let failed = |e| Failure::system(format!("cannot write {}", file.display()), e);
-        let svg = uri.and_then(|uri| terminal::qr_svg(uri.expose())).unwrap_or_default();
-        self.0.write_all(svg.as_bytes()).map_err(failed)?;
-        self.0.sync_all().map_err(failed)
-    }
 }

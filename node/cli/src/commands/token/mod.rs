@@ -14,9 +14,9 @@ use crate::{
     api::{Api, Connection},
     commands::export::TokenExport,
     confirm::Confirm,
-    exit::{Done, Exit, Failure},
+    exit::{Done, Failure},
     listing::Listing,
-    output::{Table, clock_off, counted, done, facts, now_ms, utc},
+    output::{Table, clock_off, counted, facts, now_ms, shown_or, utc},
     terminal,
     times::coming_ms,
 };
@@ -130,38 +130,34 @@ impl TokenCommand {
         let token = match self.action {
             Action::Export(export) => return export.perform(&api).await,
             Action::List { user, listing } => {
-                return listing
-                    .show(&api, context, (endpoints::LIST_TOKENS, &[&user]), table)
-                    .await;
+                let none = "No tokens yet. Create one: quorate token create USER";
+                return listing.show(&api, endpoints::LIST_TOKENS, &[&user], table(none)).await;
             }
             Action::Delete { token, confirm } => {
                 confirm.ask(&format!("Token {token} will be deleted."))?;
                 api.order(endpoints::DELETE_TOKEN, &[&token]).await?;
-                done(context.format, format!("Deleted token {token}."));
+                context.done(format!("Deleted token {token}."));
                 return Ok(());
             }
             Action::Create(new) => return new.perform(&api, context).await,
             Action::Stock(listing) => {
-                return listing
-                    .show(&api, context, (endpoints::LIST_STOCK, &[]), stock_table)
-                    .await;
+                let none = "No unassigned tokens. Add one: quorate token create --stock --kind hotp";
+                return listing.show(&api, endpoints::LIST_STOCK, &[], table(none)).await;
             }
             Action::Verify { token, code } => {
                 let code = match code {
                     Some(code) => Confidential::from(code.as_str()),
                     None => Confidential::new(terminal::ask("Code", "pass it after the token ID")?.as_str()),
                 };
-                let verified = api
-                    .tell(endpoints::VERIFY_TOKEN, &[&token], &VerifyToken { code })
-                    .await?;
+                let verify = VerifyToken { code };
+                let verified = api.tell(endpoints::VERIFY_TOKEN, &[&token], &verify).await?;
                 context.format.show(&verified, after_code);
                 return Ok(());
             }
             Action::Resync { token, first, second } => {
                 let codes = [first, second].map(|code| Confidential::from(code.as_str()));
-                let synced = api
-                    .tell(endpoints::RESYNC_TOKEN, &[&token], &ResyncToken { codes })
-                    .await?;
+                let resync = ResyncToken { codes };
+                let synced = api.tell(endpoints::RESYNC_TOKEN, &[&token], &resync).await?;
                 context.format.show(&synced, after_code);
                 return Ok(());
             }
@@ -204,7 +200,7 @@ fn in_hours(hours: u32) -> u64 {
 fn start_ms(text: &str) -> Done<u64> {
     match text {
         "now" => Ok(0),
-        "never" => Err(Failure::new(Exit::Refused, "--valid-from cannot be never")
+        "never" => Err(Failure::refused("--valid-from cannot be never")
             .advise("to stop a token from working, use: quorate token disable")),
         text => coming_ms(text),
     }
@@ -218,12 +214,10 @@ fn kind(token: &Token) -> String {
         None => "",
     };
     let (digits, left) = (token.digits.unwrap_or(0), token.uses_left.unwrap_or(0));
+    let (counter, address) = (token.counter.unwrap_or(0), token.address.as_deref().unwrap_or(""));
     match token.kind {
         TokenKind::Totp => format!("TOTP {hash}, {digits} digits, {} s", token.period_s.unwrap_or(0)),
-        TokenKind::Hotp => format!(
-            "HOTP {hash}, {digits} digits, next counter {}",
-            token.counter.unwrap_or(0)
-        ),
+        TokenKind::Hotp => format!("HOTP {hash}, {digits} digits, next counter {counter}"),
         TokenKind::Yubikey => format!("YubiKey {}", token.public_id.as_deref().unwrap_or("")),
         TokenKind::Recovery => format!("recovery, {} left", counted(left, "code")),
         TokenKind::Static => "static code".to_owned(),
@@ -232,9 +226,9 @@ fn kind(token: &Token) -> String {
         }
         TokenKind::Temporary => format!("temporary, {} left", counted(left, "use")),
         TokenKind::Registration => "registration code".to_owned(),
-        TokenKind::Sms => format!("SMS to {}", token.address.as_deref().unwrap_or("")),
-        TokenKind::Email => format!("email to {}", token.address.as_deref().unwrap_or("")),
-        TokenKind::Voice => format!("call to {}", token.address.as_deref().unwrap_or("")),
+        TokenKind::Sms => format!("SMS to {address}"),
+        TokenKind::Email => format!("email to {address}"),
+        TokenKind::Voice => format!("call to {address}"),
         TokenKind::Push => "phone approval".to_owned(),
         TokenKind::Passkey => "passkey".to_owned(),
     }
@@ -261,52 +255,29 @@ fn state_and_clock(token: &Token) -> String {
     }
 }
 
-fn table(tokens: &[Token]) -> (Table, &'static str) {
-    (rows(tokens), "No tokens yet. Create one: quorate token create USER")
-}
-
-fn stock_table(tokens: &[Token]) -> (Table, &'static str) {
-    (
-        rows(tokens),
-        "No unassigned tokens. Add one: quorate token create --stock --kind hotp",
-    )
-}
-
-fn rows(tokens: &[Token]) -> Table {
-    let mut table = Table::new(&["TOKEN", "NAME", "STATE", "KIND"]);
-    for token in tokens {
-        table.row(vec![
-            token.id.clone(),
-            token.name.clone(),
-            state_and_clock(token),
-            kind(token),
-        ]);
+fn table(none: &'static str) -> impl FnOnce(&[Token]) -> String {
+    move |tokens| {
+        Table::of(tokens)
+            .column("TOKEN", |token| &token.id)
+            .column("NAME", |token| &token.name)
+            .column("STATE", state_and_clock)
+            .column("KIND", kind)
+            .render(none)
     }
-    table
 }
 
 fn text(token: &Token) -> String {
     let mut lines = vec![
         ("token", token.id.clone()),
         ("name", token.name.clone()),
-        (
-            "user",
-            token.user.clone().unwrap_or_else(|| "none, in stock".to_owned()),
-        ),
+        ("user", shown_or(token.user.as_ref(), "none, in stock")),
         ("kind", kind(token)),
         ("state", state(token)),
     ];
-    lines.extend(
-        token
-            .drift
-            .filter(|drift| *drift != 0)
-            .map(|drift| ("clock drift", counted(i32::from(drift), "timestep"))),
-    );
-    lines.extend(
-        token
-            .clock_ahead_s
-            .map(|ahead_s| ("clock of the phone", clock_off(ahead_s))),
-    );
+    let drift = token.drift.filter(|drift| *drift != 0).map(i32::from);
+    lines.extend(drift.map(|drift| ("clock drift", counted(drift, "timestep"))));
+    let clock = token.clock_ahead_s.map(clock_off);
+    lines.extend(clock.map(|clock| ("clock of the phone", clock)));
     lines.extend(token.valid_from_ms.map(|from_ms| ("valid from (UTC)", utc(from_ms))));
     lines.extend(token.expires_ms.map(|expires_ms| ("expires (UTC)", utc(expires_ms))));
     lines.push(("revision", token.revision.to_string()));

@@ -9,7 +9,7 @@ use serde::Serialize;
 use serde_json::{Map, Value, json};
 
 use crate::{
-    exit::{Done, Exit, Failure},
+    exit::{Done, Failure, OrFail},
     options::{given, pair},
     terminal,
 };
@@ -109,17 +109,14 @@ enum Kind {
 impl ConnectionOptions {
     /// The complete settings, with defaults for the options that were not given.
     pub fn whole(self) -> Done<DirectoryConnection> {
-        serde_json::from_value(Value::Object(self.fields()?))
-            .map_err(|e| Failure::system("cannot build the request", e))
+        serde_json::from_value(Value::Object(self.fields()?)).or_fail("cannot build the request")
     }
 
     /// The given options as a JSON merge patch (RFC 7396). An empty value restores the default.
     pub fn patch(self) -> Done<Map<String, Value>> {
         let mut patch = self.fields()?;
-        for value in patch
-            .values_mut()
-            .filter(|value| **value == "" || **value == json!([""]))
-        {
+        let is_empty = |value: &Value| *value == "" || *value == json!([""]);
+        for value in patch.values_mut().filter(|value| is_empty(value)) {
             *value = Value::Null;
         }
         // A directory trusts either CAs or pinned certificates, so setting one removes the other.
@@ -132,19 +129,15 @@ impl ConnectionOptions {
 
     /// The given options, under their names in the API.
     fn fields(self) -> Done<Map<String, Value>> {
+        let password = terminal::secret_if(self.account_password_stdin, "password")?;
+        let ca_pem = self.ca.as_deref().map(terminal::text_from).transpose()?;
         let fields = [
             ("kind", json!(self.kind)),
             ("controllers", json!(given(self.controller))),
             ("base", json!(self.base)),
             ("account", json!(self.account)),
-            (
-                "account_password",
-                json!(terminal::secret_if(self.account_password_stdin, "password")?),
-            ),
-            (
-                "ca_pem",
-                json!(self.ca.as_deref().map(terminal::text_from).transpose()?),
-            ),
+            ("account_password", json!(password)),
+            ("ca_pem", json!(ca_pem)),
             ("pins", json!(given(self.pin))),
             ("user_filter", json!(self.user_filter)),
             ("member_filter", json!(self.member_filter)),
@@ -172,10 +165,8 @@ impl ConnectionOptions {
 fn attributes(typed: Vec<(String, String)>) -> Done<Map<String, Value>> {
     let field = |(what, name): (String, String)| match ATTRIBUTES.contains(&what.as_str()) {
         true => Ok((what.replace('-', "_"), Value::from(name))),
-        false => Err(
-            Failure::new(Exit::Refused, format!("--attribute {what}=… does not exist"))
-                .advise(format!("use one of: {}", ATTRIBUTES.join(", "))),
-        ),
+        false => Err(Failure::refused(format!("--attribute {what}=… does not exist"))
+            .advise(format!("use one of: {}", ATTRIBUTES.join(", ")))),
     };
     typed.into_iter().map(field).collect()
 }

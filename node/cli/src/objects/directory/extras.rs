@@ -148,17 +148,12 @@ fn sync_text(synced: &DirectorySync, dry_run: bool) -> String {
     ];
     if synced.gone > synced.gone_allowed {
         let (gone, allowed) = (synced.gone, synced.gone_allowed);
-        lines.push((
-            "refused",
-            format!("only {allowed} may lose access; to allow all: --allow-leavers {gone}"),
-        ));
+        let text = format!("only {allowed} may lose access; to allow all: --allow-leavers {gone}");
+        lines.push(("refused", text));
     }
-    lines.extend(
-        synced
-            .refused
-            .iter()
-            .map(|[name, why]| ("skipped", format!("{name}: {why}"))),
-    );
+    for [name, why] in &synced.refused {
+        lines.push(("skipped", format!("{name}: {why}")));
+    }
     let unlisted = synced.refused_count.saturating_sub(synced.refused.len() as u64);
     lines.extend((unlisted > 0).then(|| ("skipped", format!("{unlisted} more"))));
     let heading = match dry_run {

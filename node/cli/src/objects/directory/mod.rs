@@ -11,7 +11,7 @@ use self::{connection::ConnectionOptions, extras::DirectoryExtras};
 use crate::{
     exit::Done,
     objects::{Help, Kind, Options},
-    output::{enabled, facts, or_dash, yes_no},
+    output::{Table, enabled, facts, or_dash, shown_or, yes_no},
 };
 
 const DETAILS: &str = "\
@@ -47,20 +47,19 @@ impl Kind for Directory {
             ("disable", "Its users cannot log in where a password is required"),
         ],
     };
-    const COLUMNS: &[&str] = &["DIRECTORY", "DOMAIN", "STATE", "CONTROLLERS"];
 
-    fn row(&self) -> Vec<String> {
-        let well = self.controllers.iter().filter(|one| one.well).count();
-        vec![
-            self.name.clone(),
-            domain(self),
-            enabled(self.enabled),
-            format!("{well} of {} up", self.controllers.len()),
-        ]
+    fn columns(table: Table<&Self>) -> Table<&Self> {
+        let up = |it: &Self| it.controllers.iter().filter(|one| one.well).count();
+        table
+            .column("DIRECTORY", |it| &it.name)
+            .column("DOMAIN", domain)
+            .column("STATE", |it| enabled(it.enabled))
+            .column("CONTROLLERS", |it| format!("{} of {} up", up(it), it.controllers.len()))
     }
 
     fn text(&self) -> String {
         let settings = &self.settings;
+        let schedule = settings.sync_every_s.map(|every_s| format!("every {every_s} s"));
         let mut lines = vec![
             ("directory", self.name.clone()),
             ("id", self.id.clone()),
@@ -71,12 +70,7 @@ impl Kind for Directory {
             ("base", settings.base.clone()),
             ("account", settings.account.clone()),
             ("groups", yes_no(settings.groups.is_some())),
-            (
-                "synchronised",
-                settings
-                    .sync_every_s
-                    .map_or_else(|| "on request".to_owned(), |every_s| format!("every {every_s} s")),
-            ),
+            ("synchronised", shown_or(schedule, "on request")),
             ("state", enabled(self.enabled)),
             ("revision", self.revision.to_string()),
         ];

@@ -8,7 +8,7 @@ use crate::{
     api::Api,
     exit::Done,
     limits,
-    output::{Table, counted, or_dash},
+    output::{Table, counted, joined_or},
 };
 
 #[derive(Debug, Args)]
@@ -50,17 +50,13 @@ fn text(relinked: &RelinkedUsers) -> String {
     if relinked.users.is_empty() {
         return "No user needs to be linked again.".to_owned();
     }
-    let mut table = Table::new(&["USER", "ROLE", "TOKENS", "NEW UNIQUE ID", "DIFFERENCES"]);
-    for user in &relinked.users {
-        table.row(vec![
-            user.name.clone(),
-            user.role.to_string(),
-            user.tokens.to_string(),
-            user.new.unique_id.clone(),
-            or_dash(&differences(user)),
-        ]);
-    }
-    let table = table.render("");
+    let table = Table::of(&relinked.users)
+        .column("USER", |user| &user.name)
+        .column("ROLE", |user| user.role)
+        .column("TOKENS", |user| user.tokens)
+        .column("NEW UNIQUE ID", |user| &user.new.unique_id)
+        .column("DIFFERENCES", differences)
+        .render("");
     let users = counted(relinked.users.len() as u64, "user");
     let result = match relinked.linked {
         true => format!("Linked {users} again."),
@@ -77,11 +73,9 @@ fn text(relinked: &RelinkedUsers) -> String {
 }
 
 fn differences(user: &RelinkedUser) -> String {
-    let changed = user
-        .differences()
-        .map(|(previous, new)| format!("{previous:?} -> {new:?}"));
-    let disabled = user
-        .disabled_in_directory
-        .then(|| "disabled in the directory".to_owned());
-    Vec::from_iter(changed.chain(disabled)).join(", ")
+    let mut changes = Vec::from_iter(user.differences().map(|(old, new)| format!("{old:?} -> {new:?}")));
+    if user.disabled_in_directory {
+        changes.push("disabled in the directory".to_owned());
+    }
+    joined_or(&changes, "-")
 }

@@ -7,10 +7,10 @@ use quorate_api::{Gateway, GatewaySettings, TestGateway, endpoints};
 
 use self::settings::ServerOptions;
 use crate::{
-    exit::{Done, Exit, Failure},
+    exit::{Done, Failure},
     objects::{Extras, Help, Kind, Options, Session, examination},
     options::given,
-    output::{enabled, facts},
+    output::{Table, enabled, facts, shown_or},
 };
 
 const DETAILS: &str = "\
@@ -49,26 +49,16 @@ impl Kind for Gateway {
             ("disable", "No more messages are sent through it"),
         ],
     };
-    const COLUMNS: &[&str] = &[
-        "GATEWAY",
-        "CHANNELS",
-        "PRIORITY",
-        "STATE",
-        "SENT",
-        "FAILED",
-        "THIS NODE",
-    ];
 
-    fn row(&self) -> Vec<String> {
-        vec![
-            self.name.clone(),
-            self.channels.join(", "),
-            self.priority.to_string(),
-            enabled(self.enabled),
-            self.standing.sent.to_string(),
-            self.standing.failed.to_string(),
-            here(self),
-        ]
+    fn columns(table: Table<&Self>) -> Table<&Self> {
+        table
+            .column("GATEWAY", |it| &it.name)
+            .column("CHANNELS", |it| it.channels.join(", "))
+            .column("PRIORITY", |it| it.priority)
+            .column("STATE", |it| enabled(it.enabled))
+            .column("SENT", |it| it.standing.sent)
+            .column("FAILED", |it| it.standing.failed)
+            .column("THIS NODE", here)
     }
 
     fn text(&self) -> String {
@@ -78,13 +68,12 @@ impl Kind for Gateway {
             "{} sent, {} failed, {} unknown, {} rate-limited",
             standing.sent, standing.failed, standing.unknown, standing.rate_limited
         );
-        let at_once = self.at_once.map_or("any number".to_owned(), |limit| limit.to_string());
         let lines = [
             ("gateway", self.name.clone()),
             ("id", self.id.clone()),
             ("channels", self.channels.join(", ")),
             ("priority", self.priority.to_string()),
-            ("at a time", at_once),
+            ("at a time", shown_or(self.at_once, "any number")),
             ("state", enabled(self.enabled)),
             ("on this node", here(self)),
             ("messages here", counts),
@@ -141,7 +130,7 @@ impl Options<GatewaySettings> for NewGateway {
         let request = self.settings.request(name)?;
         match request.settings {
             Some(_) => Ok(request),
-            None => Err(Failure::new(Exit::Refused, "the type of gateway is missing")
+            None => Err(Failure::refused("the type of gateway is missing")
                 .advise("use --smtp, --smpp, --preset, --settings or --console")),
         }
     }

@@ -7,7 +7,7 @@ use quorate_outbound::host_and_port;
 use serde_json::{Map, Value, json};
 
 use crate::{
-    exit::{Done, Exit, Failure},
+    exit::{Done, Failure, OrFail},
     options::pair,
     terminal,
 };
@@ -77,9 +77,8 @@ impl ServerOptions {
     pub fn read(&self) -> Done<Option<Value>> {
         if let Some(file) = &self.settings {
             let text = terminal::text_from(file)?;
-            let parsed = serde_json::from_str(&text);
-            let what = || format!("{} is not valid JSON", file.display());
-            return parsed.map(Some).map_err(|error| Failure::system(what(), error));
+            let parsed = serde_json::from_str(&text).map(Some);
+            return parsed.or_fail(format!("{} is not valid JSON", file.display()));
         }
         let mut settings = self.limits();
         if self.console {
@@ -142,11 +141,8 @@ impl ServerOptions {
     }
 
     fn fields(&self) -> Done<Value> {
-        let mut fields: Map<String, Value> = self
-            .field
-            .iter()
-            .map(|(name, value)| (name.clone(), value.as_str().into()))
-            .collect();
+        let fields = self.field.iter().cloned();
+        let mut fields = Map::from_iter(fields.map(|(name, value)| (name, Value::from(value))));
         if let Some(name) = &self.secret_stdin {
             fields.insert(name.clone(), terminal::secret_from_stdin(name)?.as_str().into());
         }
@@ -156,9 +152,7 @@ impl ServerOptions {
 
 /// Whether the password may be sent unencrypted: writing `plain://` counts as consent.
 fn is_agreed_to_be_clear(servers: &[Value]) -> bool {
-    servers
-        .iter()
-        .any(|server| server["tls"] == "none" || server["tls"] == false)
+    servers.iter().any(|it| it["tls"] == "none" || it["tls"] == false)
 }
 
 fn server(url: &str) -> Done<Value> {
@@ -173,7 +167,7 @@ fn server(url: &str) -> Done<Value> {
     });
     parsed.ok_or_else(|| {
         let advice = "use starttls://host, tls://host or plain://host, optionally with :port";
-        Failure::new(Exit::Refused, format!("{url} is not the URL of a mail server")).advise(advice)
+        Failure::refused(format!("{url} is not the URL of a mail server")).advise(advice)
     })
 }
 
@@ -188,7 +182,7 @@ fn smpp_server(url: &str) -> Done<Value> {
     });
     parsed.ok_or_else(|| {
         let advice = "use tls://host or plain://host, with :port if it is not 2775";
-        Failure::new(Exit::Refused, format!("{url} is not the URL of an SMPP server")).advise(advice)
+        Failure::refused(format!("{url} is not the URL of an SMPP server")).advise(advice)
     })
 }
 
@@ -237,12 +231,9 @@ mod tests {
             let servers: Vec<_> = urls.iter().map(|url| server(url).ok().unwrap()).collect();
             assert_eq!(is_agreed_to_be_clear(&servers), wanted, "{urls:?}");
         }
-        assert!(is_agreed_to_be_clear(&[smpp_server("plain://smsc.example.org")
-            .ok()
-            .unwrap()]));
-        assert!(!is_agreed_to_be_clear(&[smpp_server("tls://smsc.example.org")
-            .ok()
-            .unwrap()]));
+        let is_clear = |url| is_agreed_to_be_clear(&[smpp_server(url).unwrap()]);
+        assert!(is_clear("plain://smsc.example.org"));
+        assert!(!is_clear("tls://smsc.example.org"));
     }
 
     #[test]
