@@ -16,41 +16,23 @@ use zeroize::Zeroizing;
 pub enum TlsError {
     /// A file cannot be read.
     #[error("cannot read {}: {source}", file.display())]
-    Unreadable {
-        /// The file.
-        file: PathBuf,
-        /// The cause.
-        #[source]
-        source: std::io::Error,
-    },
+    Unreadable { file: PathBuf, source: std::io::Error },
     /// A file does not have the expected content.
     #[error("{} {source}", file.display())]
-    Unusable {
-        /// The file.
-        file: PathBuf,
-        /// What is wrong with it.
-        #[source]
-        source: Unusable,
-    },
+    Unusable { file: PathBuf, source: Unusable },
     /// No CA is configured, and the system has none.
     #[error(transparent)]
     NoAuthorities(#[from] NoSystemAuthorities),
     /// The server's certificate is not trusted.
     #[error("the certificate of {server} is not trusted: {source}")]
     Certificate {
-        /// The server's name.
         server: String,
-        /// What is wrong with it.
-        #[source]
         source: Box<CertificateRefused>,
     },
     /// The handshake failed for another reason.
     #[error("TLS handshake with {server} failed: {source}")]
     Handshake {
-        /// The server's name.
         server: String,
-        /// The cause.
-        #[source]
         source: quorate_outbound::TlsError,
     },
 }
@@ -85,16 +67,11 @@ impl Files<'_> {
 
 /// Establishes TLS over `stream` and verifies that the certificate is for `server`.
 pub(crate) async fn connect(stream: TcpStream, tls: &Tls, server: &str) -> Result<BoxStream, TlsError> {
-    match tls.connect(stream, server).await {
+    let (result, server) = (tls.connect(stream, server).await, server.to_owned());
+    match result {
         Ok(stream) => Ok(Box::new(stream)),
-        Err(quorate_outbound::TlsError::Certificate(source)) => Err(TlsError::Certificate {
-            server: server.to_owned(),
-            source,
-        }),
-        Err(source) => Err(TlsError::Handshake {
-            server: server.to_owned(),
-            source,
-        }),
+        Err(quorate_outbound::TlsError::Certificate(source)) => Err(TlsError::Certificate { server, source }),
+        Err(source) => Err(TlsError::Handshake { server, source }),
     }
 }
 

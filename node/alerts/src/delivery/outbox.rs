@@ -24,7 +24,7 @@ pub struct Outbox {
 }
 
 /// The status of a sink.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct OutboxStatus {
     /// The sink's name.
     pub name: String,
@@ -63,13 +63,7 @@ impl Outbox {
     pub fn start(sink: Box<dyn AlertSink>, dice: Dice) -> Outbox {
         let status = OutboxStatus {
             name: sink.name(),
-            queued: 0,
-            delivered: 0,
-            failures: 0,
-            given_up: 0,
-            lost: 0,
-            last_error: None,
-            failing: false,
+            ..OutboxStatus::default()
         };
         let shared = Arc::new(Shared {
             sink,
@@ -211,23 +205,16 @@ mod tests {
     }
 
     fn alerts(count: u64) -> Vec<Arc<Alert>> {
-        let mut machine = Machine::new(
-            vec![Rule {
-                interval_s: 1,
-                after_s: Some(0),
-                ..Rule::of(RuleKind::AuditDamaged)
-            }],
-            "n",
-            0,
-        );
+        let rule = Rule {
+            interval_s: 1,
+            after_s: Some(0),
+            ..Rule::of(RuleKind::AuditDamaged)
+        };
+        let mut machine = Machine::new(vec![rule], "n", 0);
         let mut alerts = Vec::new();
         for second in 0..count {
-            machine.observe(
-                second * 10_000,
-                &Fact::Audit {
-                    damaged: Some("x".to_owned()),
-                },
-            );
+            let damaged = Some("x".to_owned());
+            machine.observe(second * 10_000, &Fact::Audit { damaged });
             alerts.extend(machine.due(second * 10_000));
             machine.observe(second * 10_000 + 1, &Fact::Audit { damaged: None });
             let _ = machine.due(second * 10_000 + 9_000);

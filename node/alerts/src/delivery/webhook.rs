@@ -22,7 +22,6 @@ use bytes::Bytes;
 use hyper::header::{CONTENT_TYPE, HOST, USER_AGENT};
 use hyper::{Method, Request, StatusCode, Uri};
 use quorate_outbound::{BoxStream, ConnectError, Patience, host_and_port, http, resolve};
-use serde::{Deserialize, Serialize};
 use tokio::time::Instant;
 use zeroize::Zeroizing;
 
@@ -37,42 +36,31 @@ const SIGNATURE: &str = "quorate-signature";
 const IDEMPOTENCY_KEY: &str = "idempotency-key";
 
 /// Settings of a webhook receiver.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub struct WebhookSettings {
     /// The URL to post to: `https://…`, or `http://` for a receiver on this machine.
     pub url: String,
     /// File with the shared secret on its first line.
     pub secret_file: PathBuf,
     /// CA that must have signed the receiver's certificate, PEM; the machine's trusted CAs if not set.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ca: Option<PathBuf>,
 }
 
 /// Why a webhook cannot be used.
 #[derive(Debug, thiserror::Error)]
 pub enum WebhookError {
-    /// A setting is invalid.
-    #[error("{}", .0.iter().map(Problem::to_string).collect::<Vec<_>>().join("; "))]
-    Settings(Vec<Problem>),
+    /// The URL is invalid.
+    #[error("{0}")]
+    Settings(Problem),
     /// The secret file cannot be read.
     #[error("cannot read the webhook's secret in {}: {source}", file.display())]
-    Unreadable {
-        /// The secret file.
-        file: PathBuf,
-        /// The cause.
-        #[source]
-        source: std::io::Error,
-    },
+    Unreadable { file: PathBuf, source: std::io::Error },
     /// The secret file contains no secret of a valid length.
     #[error(
         "the webhook's secret in {} must have {min} to {max} bytes on the first line", file.display(),
         min = limits::SECRET_MIN_BYTES, max = limits::SECRET_MAX_BYTES
     )]
-    Secret {
-        /// The secret file.
-        file: PathBuf,
-    },
+    Secret { file: PathBuf },
 }
 
 impl WebhookSettings {
@@ -156,7 +144,7 @@ impl Webhook {
     /// # Errors
     /// [`WebhookError`].
     pub fn new(settings: &WebhookSettings) -> Result<Webhook, WebhookError> {
-        let target = Target::parse(&settings.url).map_err(|problem| WebhookError::Settings(vec![problem]))?;
+        let target = Target::parse(&settings.url).map_err(WebhookError::Settings)?;
         Ok(Webhook {
             target,
             ca: settings.ca.clone(),

@@ -207,16 +207,9 @@ mod tests {
             reported.extend(condition.due(now, TIMING));
         }
         reported.extend(condition.due(3_000_000, TIMING));
-        let phases: Vec<(Phase, u64)> = reported.iter().map(|event| (event.phase, event.count)).collect();
-        assert_eq!(
-            phases,
-            [
-                (Phase::Begun, 1),
-                (Phase::Continues, 450),
-                (Phase::Continues, 450),
-                (Phase::Over, 99)
-            ]
-        );
+        let (phases, counts): (Vec<_>, Vec<_>) = reported.iter().map(|event| (event.phase, event.count)).unzip();
+        assert_eq!(phases, [Phase::Begun, Phase::Continues, Phase::Continues, Phase::Over]);
+        assert_eq!(counts, [1, 450, 450, 99]);
     }
 
     #[test]

@@ -62,23 +62,17 @@ impl Machine {
         self.now_ms = self.now_ms.max(now_ms);
         let mut alerts = Vec::new();
         for (place, watch) in self.watches.iter_mut().enumerate() {
-            let kind = watch.kind();
+            let kind = watch.rule().rule;
             for notification in watch.due(self.now_ms) {
+                let Notification { subject, event, .. } = &notification;
                 alerts.push(Alert {
-                    id: AlertId::of(
-                        &self.node,
-                        place,
-                        &notification.subject,
-                        notification.event.phase,
-                        notification.event.since_ms,
-                        self.now_ms,
-                    ),
+                    id: AlertId::of(&self.node, place, subject, event.phase, event.since_ms, self.now_ms),
                     node: self.node.clone(),
                     rule: kind,
-                    phase: notification.event.phase,
+                    phase: event.phase,
                     urgency: kind.urgency(),
-                    count: notification.event.count,
-                    since_ms: notification.event.since_ms,
+                    count: event.count,
+                    since_ms: event.since_ms,
                     at_ms: self.now_ms,
                     text: text(&notification, self.now_ms),
                     subject: notification.subject,

@@ -20,16 +20,24 @@ fn phases(alerts: &[Alert]) -> Vec<(Phase, u64)> {
     alerts.iter().map(|alert| (alert.phase, alert.count)).collect()
 }
 
-#[test]
-fn a_rule_that_stays_remembers_and_a_new_one_does_not() {
-    let rule = |within_s| Rule {
-        count: Some(2),
+fn lockouts(count: u32, within_s: u64) -> Rule {
+    Rule {
+        count: Some(count),
         within_s: Some(within_s),
         ..Rule::of(RuleKind::Lockouts)
-    };
-    let mut machine = machine([rule(30), rule(60)]);
+    }
+}
+
+fn gateway(name: &str, down: Option<&str>) -> Fact {
+    let (name, down) = (name.to_owned(), down.map(str::to_owned));
+    Fact::Gateway { name, down }
+}
+
+#[test]
+fn a_rule_that_stays_remembers_and_a_new_one_does_not() {
+    let mut machine = machine([lockouts(2, 30), lockouts(2, 60)]);
     machine.observe(0, &Fact::Locked { user: "a".into() });
-    machine.set_rules(&[rule(60), rule(90)], 0);
+    machine.set_rules(&[lockouts(2, 60), lockouts(2, 90)], 0);
     machine.observe(0, &Fact::Locked { user: "b".into() });
     let texts: Vec<String> = machine.due(0).into_iter().map(|alert| alert.text.to_string()).collect();
     assert_eq!(texts, ["2 or more lockouts within 60 s; last user: b"]);
@@ -37,12 +45,7 @@ fn a_rule_that_stays_remembers_and_a_new_one_does_not() {
 
 #[test]
 fn recalled_lockouts_count_only_within_the_window() {
-    let rule = Rule {
-        count: Some(2),
-        within_s: Some(60),
-        ..Rule::of(RuleKind::Lockouts)
-    };
-    let mut machine = Machine::new(vec![rule], "ankara-1", 100_000);
+    let mut machine = Machine::new(vec![lockouts(2, 60)], "ankara-1", 100_000);
     let locked = Fact::Locked { user: "ada".to_owned() };
     for at_ms in [10_000, 40_000, 90_000] {
         machine.recall(at_ms, &locked);
@@ -54,19 +57,10 @@ fn recalled_lockouts_count_only_within_the_window() {
 
 #[test]
 fn lockouts_within_a_time() {
-    let rule = Rule {
-        count: Some(3),
-        within_s: Some(60),
-        ..Rule::of(RuleKind::Lockouts)
-    };
-    let mut machine = machine([rule]);
+    let mut machine = machine([lockouts(3, 60)]);
     let locked = |machine: &mut Machine, second: u64| {
-        machine.observe(
-            second * 1_000,
-            &Fact::Locked {
-                user: format!("u{second}"),
-            },
-        );
+        let user = format!("u{second}");
+        machine.observe(second * 1_000, &Fact::Locked { user });
     };
     for second in [0, 30, 61, 100] {
         locked(&mut machine, second);
@@ -121,10 +115,6 @@ fn a_member_is_down_until_it_is_no_longer_listed() {
 #[test]
 fn each_gateway_by_itself() {
     let mut machine = machine([Rule::of(RuleKind::GatewayDown), Rule::of(RuleKind::DirectoryDown)]);
-    let gateway = |name: &str, down: Option<&str>| Fact::Gateway {
-        name: name.to_owned(),
-        down: down.map(str::to_owned),
-    };
     machine.observe(0, &gateway("sms-a", Some("refused")));
     machine.observe(10_000, &gateway("sms-b", Some("no answer")));
     machine.observe(20_000, &gateway("sms-a", None));
@@ -187,24 +177,11 @@ fn quorum_clock_audit_and_backup() {
     };
     let mut machine = machine(RuleKind::iter().map(rule));
     machine.observe(0, &Fact::Quorum { held: false });
-    machine.observe(
-        0,
-        &Fact::Clock {
-            fenced_ahead_ms: Some(-7_200),
-        },
-    );
-    machine.observe(
-        0,
-        &Fact::Audit {
-            damaged: Some("segment 3".to_owned()),
-        },
-    );
-    machine.observe(
-        0,
-        &Fact::Backup {
-            failed: Some("disk full".to_owned()),
-        },
-    );
+    let fenced_ahead_ms = Some(-7_200);
+    machine.observe(0, &Fact::Clock { fenced_ahead_ms });
+    let (damaged, failed) = (Some("segment 3".to_owned()), Some("disk full".to_owned()));
+    machine.observe(0, &Fact::Audit { damaged });
+    machine.observe(0, &Fact::Backup { failed });
     let alerts = over(&mut machine, 0..60);
     let texts: HashSet<&str> = alerts.iter().map(|alert| &*alert.text).collect();
     let expected = HashSet::from([
@@ -236,14 +213,7 @@ fn subjects_are_bounded() {
         ..Rule::of(RuleKind::GatewayDown)
     }]);
     for number in 0..2 * limits::SUBJECTS_MAX {
-        let name = format!("gateway {number}");
-        machine.observe(
-            0,
-            &Fact::Gateway {
-                name,
-                down: Some("gone".to_owned()),
-            },
-        );
+        machine.observe(0, &gateway(&format!("gateway {number}"), Some("gone")));
     }
     let alerts = machine.due(0);
     assert_eq!(alerts.len(), limits::SUBJECTS_MAX + 1);

@@ -2,43 +2,35 @@
 
 use std::ops::RangeInclusive;
 
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 use super::Urgency;
 use crate::limits;
 use crate::problem::{Problem, none_of};
 
 /// One rule. Omitted fields have the defaults of their kind.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Rule {
     /// What the rule monitors.
     pub rule: RuleKind,
     /// `lockouts`: number of lockouts; `failure_rate`: minimum number of logins.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub count: Option<u32>,
     /// `failure_rate`: percentage of rejected logins.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub percent: Option<u32>,
     /// `lockouts` and `failure_rate`: time window in seconds.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub within_s: Option<u64>,
     /// `certificate_expires` and `disk_filling`: how many days ahead to warn.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub days: Option<u32>,
     /// `backup_old`: hours without a backup.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub hours: Option<u32>,
     /// For states: how long it must last before it is reported, in seconds.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub after_s: Option<u64>,
     /// Hold-down in seconds: at most one message per subject in this time, plus one when it is over.
-    #[serde(default = "default_interval")]
     pub interval_s: u64,
 }
 
 /// What a rule monitors.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize, strum::IntoStaticStr, strum::EnumIter)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, strum::IntoStaticStr, strum::EnumIter)]
 #[serde(rename_all = "snake_case")]
 #[strum(serialize_all = "snake_case", const_into_str)]
 pub enum RuleKind {
@@ -231,10 +223,6 @@ impl Rule {
     }
 }
 
-fn default_interval() -> u64 {
-    limits::INTERVAL_S
-}
-
 #[cfg(test)]
 mod tests {
     use strum::IntoEnumIterator;
@@ -266,9 +254,9 @@ mod tests {
     }
 
     #[test]
-    fn rules_are_data() {
-        let rule: Rule = serde_json::from_str(r#"{"rule":"lockouts","count":3}"#).unwrap();
+    fn omitted_fields_have_their_defaults() {
+        let mut rule = Rule::of(RuleKind::Lockouts);
+        rule.count = Some(3);
         assert_eq!((rule.count(), rule.within_ms(), rule.interval_s), (3, 300_000, 900));
-        assert!(serde_json::from_str::<Rule>(r#"{"rule":"lockouts","cuont":3}"#).is_err());
     }
 }

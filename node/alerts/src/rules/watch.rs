@@ -66,10 +66,6 @@ impl Watch {
         &self.rule
     }
 
-    pub fn kind(&self) -> RuleKind {
-        self.rule.rule
-    }
-
     pub fn observe(&mut self, now_ms: u64, fact: &Fact) {
         match (self.rule.rule, fact) {
             (RuleKind::Lockouts, Fact::Locked { user }) => self.locked(now_ms, user),
@@ -167,10 +163,7 @@ impl Watch {
 
     fn on(&mut self, now_ms: u64, name: &str, sentence: Message, times: u64) {
         let full = self.subjects.len() >= limits::SUBJECTS_MAX && !self.subjects.contains_key(name);
-        let name: String = if full { OTHERS } else { name }
-            .chars()
-            .take(limits::SUBJECT_BYTES / 4)
-            .collect();
+        let name = shortened(if full { OTHERS } else { name });
         // A sentence that is too long loses its code together with its end, so that its arguments are bounded too.
         let sentence = match sentence.char_indices().nth(limits::SENTENCE_BYTES / 4) {
             Some((end, _)) => Message::verbatim(&sentence[..end]),
@@ -186,8 +179,7 @@ impl Watch {
 
     fn off(&mut self, now_ms: u64, name: &str) {
         let timing = self.timing();
-        let name: String = name.chars().take(limits::SUBJECT_BYTES / 4).collect();
-        if let Some(subject) = self.subjects.get_mut(&name) {
+        if let Some(subject) = self.subjects.get_mut(&shortened(name)) {
             subject.condition.off(now_ms, timing);
         }
     }
@@ -202,10 +194,7 @@ impl Watch {
     }
 
     fn former_nodes(&mut self, now_ms: u64, names: &[String]) {
-        let subjects = names.iter().map(|name| {
-            let sentence = msg::alert_former_node(name);
-            (name.as_str(), sentence)
-        });
+        let subjects = names.iter().map(|name| (name.as_str(), msg::alert_former_node(name)));
         self.only(now_ms, subjects.collect());
     }
 
@@ -213,8 +202,7 @@ impl Watch {
     fn only(&mut self, now_ms: u64, on: Vec<(&str, Message)>) {
         let timing = self.timing();
         for (subject, known) in &mut self.subjects {
-            let is_it = |name: &str| name.chars().take(limits::SUBJECT_BYTES / 4).eq(subject.chars());
-            if !on.iter().any(|(name, _)| is_it(name)) {
+            if !on.iter().any(|(name, _)| shortened(name) == *subject) {
                 known.condition.off(now_ms, timing);
             }
         }
@@ -324,6 +312,11 @@ impl Watch {
             }
         }
     }
+}
+
+/// The name of a subject, within its limit.
+fn shortened(name: &str) -> String {
+    name.chars().take(limits::SUBJECT_BYTES / 4).collect()
 }
 
 fn forget_locks(locks: &mut VecDeque<u64>, now_ms: u64, within_ms: u64) {

@@ -37,10 +37,8 @@ pub(super) enum ConnectionError {
     Broken(#[from] io::Error),
 }
 
-pub(super) struct Connection {
-    reading: Reader,
-    writing: Writer,
-}
+/// The two directions of a connection, which are used concurrently.
+pub(super) type Connection = (Reader, Writer);
 
 pub(super) enum Reader {
     Datagrams(Arc<UdpSocket>),
@@ -52,26 +50,16 @@ pub(super) enum Writer {
     Stream(WriteHalf<BoxStream>),
 }
 
-impl Connection {
-    /// Connects within [`limits::CONNECT`].
-    pub async fn open(settings: &ServerSettings) -> Result<Connection, ConnectionError> {
-        let slow = |_| ConnectionError::Slow(settings.address.clone());
-        timeout(limits::CONNECT, open(settings)).await.map_err(slow)?
-    }
-
-    /// Splits it into its two directions, which are used concurrently.
-    pub fn split(self) -> (Reader, Writer) {
-        (self.reading, self.writing)
-    }
+/// Connects within [`limits::CONNECT`].
+pub(super) async fn connect(settings: &ServerSettings) -> Result<Connection, ConnectionError> {
+    let slow = |_| ConnectionError::Slow(settings.address.clone());
+    timeout(limits::CONNECT, open(settings)).await.map_err(slow)?
 }
 
 async fn open(settings: &ServerSettings) -> Result<Connection, ConnectionError> {
     if settings.transport == Transport::Udp {
         let socket = Arc::new(connect_udp(settings).await?);
-        return Ok(Connection {
-            reading: Reader::Datagrams(socket.clone()),
-            writing: Writer::Datagrams(socket),
-        });
+        return Ok((Reader::Datagrams(socket.clone()), Writer::Datagrams(socket)));
     }
     let stream = connect_tcp(settings).await?;
     let stream: BoxStream = match settings.transport {
@@ -85,10 +73,7 @@ async fn open(settings: &ServerSettings) -> Result<Connection, ConnectionError> 
         Transport::Tcp | Transport::Udp => Box::new(stream),
     };
     let (reading, writing) = tokio::io::split(stream);
-    Ok(Connection {
-        reading: Reader::Stream(reading),
-        writing: Writer::Stream(writing),
-    })
+    Ok((Reader::Stream(reading), Writer::Stream(writing)))
 }
 
 async fn addresses(settings: &ServerSettings) -> Result<Vec<SocketAddr>, ConnectionError> {
@@ -108,11 +93,9 @@ async fn connect_tcp(settings: &ServerSettings) -> Result<TcpStream, ConnectionE
     let socket = SockRef::from(&stream);
     socket
         .set_tcp_user_timeout(Some(limits::UNCONFIRMED))
+        .and_then(|()| socket.set_send_buffer_size(limits::SEND_BUFFER_BYTES))
+        .and_then(|()| socket.set_keepalive(true))
         .map_err(refused)?;
-    socket
-        .set_send_buffer_size(limits::SEND_BUFFER_BYTES)
-        .map_err(refused)?;
-    socket.set_keepalive(true).map_err(refused)?;
     Ok(stream)
 }
 

@@ -76,11 +76,8 @@ fn push_data(message: &mut String, record: &Record) {
         message.push(' ');
         push_name(message, name);
         message.push_str("=\"");
-        push_cut(
-            message,
-            value.chars().map(visible).map(Escaped::value),
-            limits::VALUE_BYTES,
-        );
+        let escaped = value.chars().map(visible).map(Escaped::value);
+        push_cut(message, escaped, limits::VALUE_BYTES);
         message.push('"');
         // Keeps room for `left_out`.
         if message.len() - begun > limits::DATA_BYTES - 24 {

@@ -33,5 +33,5 @@ mod settings;
 pub use message::{Origin, encode};
 pub use priority::{Facility, Severity};
 pub use record::{Kind, Record};
-pub use server::{Server, ServerStatus, StartError, Syslog};
+pub use server::{Server, ServerStatus, StartError};
 pub use settings::{ServerSettings, Transport};

@@ -1,11 +1,8 @@
 //! Facility and severity (RFC 5424 §6.2.1).
 
-use serde::{Deserialize, Serialize};
-
 /// The facility of a message. The numbers are those of RFC 5424, table 1.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, strum::IntoStaticStr, strum::EnumIter)]
-#[serde(rename_all = "lowercase")]
-#[strum(serialize_all = "snake_case", const_into_str)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, strum::IntoStaticStr, strum::EnumIter)]
+#[strum(serialize_all = "lowercase", const_into_str)]
 pub enum Facility {
     User = 1,
     Daemon = 3,
@@ -14,21 +11,13 @@ pub enum Facility {
     Authpriv = 10,
     Audit = 13,
     Alert = 14,
-    #[strum(serialize = "local0")]
     Local0 = 16,
-    #[strum(serialize = "local1")]
     Local1 = 17,
-    #[strum(serialize = "local2")]
     Local2 = 18,
-    #[strum(serialize = "local3")]
     Local3 = 19,
-    #[strum(serialize = "local4")]
     Local4 = 20,
-    #[strum(serialize = "local5")]
     Local5 = 21,
-    #[strum(serialize = "local6")]
     Local6 = 22,
-    #[strum(serialize = "local7")]
     Local7 = 23,
 }
 
@@ -65,7 +54,7 @@ mod tests {
     #[test]
     fn words_in_files_are_the_labels() {
         for facility in Facility::iter() {
-            assert_eq!(serde_json::to_value(facility).unwrap(), facility.into_str());
+            assert_eq!(format!("{facility:?}").to_lowercase(), facility.into_str());
         }
     }
 }

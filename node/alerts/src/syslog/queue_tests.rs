@@ -21,10 +21,11 @@ fn loss(gap: &Gap) -> Entry {
 }
 
 fn texts(batch: &[Arc<[u8]>]) -> Vec<String> {
-    batch
-        .iter()
-        .map(|frame| String::from_utf8_lossy(frame).into_owned())
-        .collect()
+    batch.iter().map(|it| String::from_utf8_lossy(it).into()).collect()
+}
+
+fn sent_repeated_lost(queue: &Queue) -> (u64, u64, u64) {
+    (queue.counts.sent, queue.counts.repeated, queue.counts.lost)
 }
 
 #[test]
@@ -33,15 +34,8 @@ fn losses_are_reported_in_their_position() {
     let now = Instant::now();
     let taken: Vec<bool> = (0..5).map(|seq| queue.offer(entry(seq), seq * 10, loss)).collect();
     assert_eq!(taken, [true, true, false, false, false]);
-    assert_eq!(
-        queue.gap,
-        Some(Gap {
-            count: 3,
-            from_ms: 20,
-            to_ms: 40,
-            seqs: Some((2, 4)),
-        })
-    );
+    let gap = queue.gap.unwrap();
+    assert_eq!((gap.count, gap.from_ms, gap.to_ms, gap.seqs), (3, 20, 40, Some((2, 4))));
     queue.wrote(1, now);
     assert!(queue.offer(entry(5), 50, loss));
     assert_eq!(texts(&queue.batch(1_000, loss)), ["1", "lost 3", "5"]);
@@ -59,14 +53,7 @@ fn a_loss_is_reported_even_if_nothing_follows() {
     assert_eq!(texts(&queue.batch(1_000, loss)), ["lost 2"]);
     queue.wrote(1, Instant::now());
     assert!(queue.is_drained());
-    assert_eq!(
-        queue.counts(),
-        Counts {
-            sent: 1,
-            repeated: 0,
-            lost: 2
-        }
-    );
+    assert_eq!(sent_repeated_lost(&queue), (1, 0, 2));
 }
 
 #[test]
@@ -87,14 +74,7 @@ fn a_broken_connection_repeats_what_is_young_and_takes_no_room_for_it() {
     );
     assert_eq!(texts(&queue.batch(1_000, loss)), ["1", "2", "3"]);
     queue.wrote(3, begin + AGE);
-    assert_eq!(
-        queue.counts(),
-        Counts {
-            sent: 4,
-            repeated: 1,
-            lost: 0
-        }
-    );
+    assert_eq!(sent_repeated_lost(&queue), (4, 1, 0));
     queue.arrived();
     assert_eq!(queue.oldest_unsettled(begin), None);
 }

@@ -1,4 +1,4 @@
-//! The syslog servers of a node: offering records, status, and the task that keeps each one connected.
+//! One syslog server: offering records, its status, and the task that keeps it connected.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -7,9 +7,9 @@ use std::time::Duration;
 use parking_lot::Mutex;
 use tokio::sync::{Notify, watch};
 use tokio::task::JoinHandle;
-use tokio::time::{Instant, sleep, timeout, timeout_at};
+use tokio::time::{Instant, sleep, timeout};
 
-use super::link::{Connection, ConnectionError, Reader, Writer};
+use super::link::{Connection, ConnectionError, Reader, Writer, connect};
 use super::message::{encode, frame, visible};
 use super::queue::{Entry, Gap, Queue, Source};
 use super::{Kind, Origin, Record, ServerSettings};
@@ -18,80 +18,17 @@ use crate::limits;
 use crate::problem::Problem;
 use crate::timestamp::rfc3339;
 
-/// Why syslog reporting cannot start.
+/// The settings of a server are invalid.
 #[derive(Debug, thiserror::Error)]
-pub enum StartError {
-    /// A setting is invalid.
-    #[error("syslog server {address}: {}", problems.iter().map(Problem::to_string).collect::<Vec<_>>().join("; "))]
-    Settings {
-        /// The server's address.
-        address: String,
-        /// All invalid fields.
-        problems: Vec<Problem>,
-    },
-    /// More servers than [`limits::SERVERS_MAX`].
-    #[error("{0} syslog servers are configured; the limit is {max}", max = limits::SERVERS_MAX)]
-    TooMany(usize),
-}
-
-/// All syslog servers of a node.
-pub struct Syslog {
-    servers: Vec<Arc<Server>>,
-}
-
-impl Syslog {
-    /// Connects to all servers in the background, and reconnects when needed.
-    ///
-    /// # Errors
-    /// [`StartError`].
-    pub fn start(settings: Vec<ServerSettings>, origin: &Origin, dice: &Dice) -> Result<Syslog, StartError> {
-        if settings.len() > limits::SERVERS_MAX {
-            return Err(StartError::TooMany(settings.len()));
-        }
-        let start = |settings| Server::start(settings, origin.clone(), dice.clone()).map(Arc::new);
-        Ok(Syslog {
-            servers: settings.into_iter().map(start).collect::<Result<_, _>>()?,
-        })
-    }
-
-    /// Offers a record to every server. Never waits; a server whose queue is full counts the record as lost.
-    pub fn offer(&self, record: &Record) {
-        for server in &self.servers {
-            server.offer(record);
-        }
-    }
-
-    /// The individual servers, in the order of the settings.
-    #[must_use]
-    pub fn servers(&self) -> &[Arc<Server>] {
-        &self.servers
-    }
-
-    /// The status of every server.
-    #[must_use]
-    pub fn status(&self) -> Vec<ServerStatus> {
-        self.servers.iter().map(|server| server.status()).collect()
-    }
-
-    /// Sends what is still queued, for at most [`limits::FAREWELL`], and stops.
-    pub async fn stop(&self) {
-        let deadline = Instant::now() + limits::FAREWELL;
-        for server in &self.servers {
-            server.close();
-        }
-        for server in &self.servers {
-            server.stop_by(deadline).await;
-        }
-    }
+#[error("syslog server {address}: {}", problems.iter().map(Problem::to_string).collect::<Vec<_>>().join("; "))]
+pub struct StartError {
+    address: String,
+    problems: Vec<Problem>,
 }
 
 /// The status of a server.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ServerStatus {
-    /// The address as configured.
-    pub address: String,
-    /// `udp`, `tcp` or `tls`.
-    pub transport: &'static str,
     /// Whether there is a connection; over UDP, whether no refusal was received.
     pub connected: bool,
     /// Messages in the queue.
@@ -129,11 +66,11 @@ impl Server {
     /// Connects in the background, and reconnects when needed. Must be called within a tokio runtime.
     ///
     /// # Errors
-    /// [`StartError::Settings`].
+    /// [`StartError`].
     pub fn start(settings: ServerSettings, origin: Origin, dice: Dice) -> Result<Server, StartError> {
         if let Err(problems) = settings.check() {
             let address = settings.address;
-            return Err(StartError::Settings { address, problems });
+            return Err(StartError { address, problems });
         }
         let repeat_age = match settings.transport.is_stream() {
             true => limits::REPEAT_AGE,
@@ -155,12 +92,6 @@ impl Server {
             close,
             task: Mutex::new(Some(task)),
         })
-    }
-
-    /// The settings that it was started with.
-    #[must_use]
-    pub fn settings(&self) -> &ServerSettings {
-        &self.shared.settings
     }
 
     /// Adds a record to the queue. Never waits; returns false, and counts the record as lost, if the queue is full.
@@ -198,8 +129,6 @@ impl Server {
             (queue.len() as u64, queue.counts())
         };
         ServerStatus {
-            address: self.shared.settings.address.clone(),
-            transport: self.shared.settings.transport.into_str(),
             connected: self.shared.connected.load(Ordering::Relaxed),
             queued,
             sent: counts.sent,
@@ -212,18 +141,10 @@ impl Server {
     /// Sends what is still queued, for at most `patience`, and stops. [`Server::oldest_unsettled`] then shows what did
     /// not arrive.
     pub async fn stop(&self, patience: Duration) {
-        self.close();
-        self.stop_by(Instant::now() + patience).await;
-    }
-
-    fn close(&self) {
         self.close.send_replace(true);
-    }
-
-    async fn stop_by(&self, deadline: Instant) {
         let task = self.task.lock().take();
         if let Some(mut task) = task
-            && timeout_at(deadline, &mut task).await.is_err()
+            && timeout(patience, &mut task).await.is_err()
         {
             task.abort();
         }
@@ -290,7 +211,7 @@ async fn keep_connected(shared: Arc<Shared>, dice: Dice, mut closing: watch::Rec
     let mut backoff = Backoff::new(limits::RECONNECT_FIRST, limits::RECONNECT_MAX);
     loop {
         let opened = tokio::select! {
-            opened = Connection::open(&shared.settings) => opened,
+            opened = connect(&shared.settings) => opened,
             () = closed(&mut closing), if shared.queue.lock().is_drained() => return,
         };
         let error = match opened {
@@ -321,7 +242,7 @@ async fn keep_connected(shared: Arc<Shared>, dice: Dice, mut closing: watch::Rec
 
 /// Writes messages until the connection ends, or until the queue is empty and the node stops.
 async fn serve(shared: &Shared, link: Connection, closing: &mut watch::Receiver<bool>) -> Result<(), ConnectionError> {
-    let (mut reading, mut writing) = link.split();
+    let (mut reading, mut writing) = link;
     loop {
         let batch = shared.queue.lock().batch(limits::BATCH_BYTES, |gap| shared.loss(gap));
         if batch.is_empty() {

@@ -2,43 +2,33 @@
 
 use std::path::PathBuf;
 
-use serde::{Deserialize, Serialize};
-
 use super::Facility;
 use crate::limits;
 use crate::problem::{Problem, none_of};
 
 /// One syslog server.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ServerSettings {
     /// `HOST:PORT`. A name is resolved for every connection.
     pub address: String,
     /// The transport protocol.
     pub transport: Transport,
     /// One facility for all records; by default it depends on the kind of record.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub facility: Option<Facility>,
     /// TLS: the CA that must have signed the server's certificate, PEM.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ca: Option<PathBuf>,
     /// TLS: the name in the server's certificate, if it differs from the host in `address`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub server_name: Option<String>,
     /// TLS: this node's certificate chain, PEM, for servers that require client certificates.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub certificate: Option<PathBuf>,
     /// TLS: the key of that certificate, PEM.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub key: Option<PathBuf>,
     /// Capacity of the queue, in messages.
-    #[serde(default = "default_queue")]
     pub queue: usize,
 }
 
 /// How messages are transported.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, strum::IntoStaticStr, strum::EnumIter)]
-#[serde(rename_all = "lowercase")]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, strum::IntoStaticStr, strum::EnumIter)]
 #[strum(serialize_all = "snake_case", const_into_str)]
 pub enum Transport {
     /// One datagram per message (RFC 5426); losses go unnoticed.
@@ -77,39 +67,23 @@ impl ServerSettings {
     /// All invalid fields.
     pub fn check(&self) -> Result<(), Vec<Problem>> {
         let mut problems = Vec::new();
+        let mut complain = |field, problem: &str, right: &str| problems.push(Problem::new(field, problem, right));
         if self.host_and_port().is_none() {
-            problems.push(Problem::new(
-                "address",
-                format!("\"{}\" is not HOST:PORT", self.address),
-                "write a name or an address and a port, as in \"logs.example.org:6514\" or \"[2001:db8::1]:514\"",
-            ));
+            let right =
+                "write a name or an address and a port, as in \"logs.example.org:6514\" or \"[2001:db8::1]:514\"";
+            complain("address", &format!("\"{}\" is not HOST:PORT", self.address), right);
         }
-        if !(limits::QUEUE_MIN..=limits::QUEUE_MAX).contains(&self.queue) {
-            problems.push(Problem::new(
-                "queue",
-                format!("{} is out of range", self.queue),
-                format!(
-                    "write a whole number of messages from {} to {}; the default is {}",
-                    limits::QUEUE_MIN,
-                    limits::QUEUE_MAX,
-                    limits::QUEUE
-                ),
-            ));
+        let (least, most, default) = (limits::QUEUE_MIN, limits::QUEUE_MAX, limits::QUEUE);
+        if !(least..=most).contains(&self.queue) {
+            let right = format!("write a whole number of messages from {least} to {most}; the default is {default}");
+            complain("queue", &format!("{} is out of range", self.queue), &right);
         }
-        self.check_tls(&mut problems);
+        self.check_tls(complain);
         none_of(problems)
     }
 
-    fn check_tls(&self, problems: &mut Vec<Problem>) {
-        if self.transport == Transport::Tls {
-            if self.ca.is_none() {
-                problems.push(Problem::new(
-                    "ca",
-                    "is missing; without it, any server could receive the messages",
-                    "write ca = \"/etc/quorate/syslog-ca.pem\": the CA that signed the server's certificate",
-                ));
-            }
-        } else {
+    fn check_tls(&self, mut complain: impl FnMut(&'static str, &str, &str)) {
+        if self.transport != Transport::Tls {
             let used = [
                 ("ca", self.ca.is_some()),
                 ("server_name", self.server_name.is_some()),
@@ -118,34 +92,23 @@ impl ServerSettings {
             ];
             for (field, _) in used.into_iter().filter(|(_, used)| *used) {
                 let problem = format!("has no effect with transport = \"{}\"", self.transport.into_str());
-                problems.push(Problem::new(
-                    field,
-                    problem,
-                    "write transport = \"tls\", or remove the line",
-                ));
+                complain(field, &problem, "write transport = \"tls\", or remove the line");
             }
+        } else if self.ca.is_none() {
+            let problem = "is missing; without it, any server could receive the messages";
+            let right = "write ca = \"/etc/quorate/syslog-ca.pem\": the CA that signed the server's certificate";
+            complain("ca", problem, right);
         }
         match (&self.certificate, &self.key) {
-            (Some(_), None) => problems.push(Problem::new(
-                "certificate",
-                "needs a key",
-                "add key, or remove certificate",
-            )),
-            (None, Some(_)) => problems.push(Problem::new(
-                "key",
-                "needs a certificate",
-                "add certificate, or remove key",
-            )),
+            (Some(_), None) => complain("certificate", "needs a key", "add key, or remove certificate"),
+            (None, Some(_)) => complain("key", "needs a certificate", "add certificate, or remove key"),
             _ => {}
         }
         if let Some(name) = &self.server_name
             && !quorate_outbound::is_server_name(name)
         {
-            problems.push(Problem::new(
-                "server_name",
-                format!("\"{name}\" is not a valid name for a certificate"),
-                "write a DNS name or an IP address",
-            ));
+            let problem = format!("\"{name}\" is not a valid name for a certificate");
+            complain("server_name", &problem, "write a DNS name or an IP address");
         }
     }
 
@@ -161,22 +124,13 @@ impl ServerSettings {
     }
 }
 
-fn default_queue() -> usize {
-    limits::QUEUE
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
 
     fn fields(settings: &ServerSettings) -> Vec<&'static str> {
-        settings
-            .check()
-            .err()
-            .unwrap_or_default()
-            .iter()
-            .map(|problem| problem.field)
-            .collect()
+        let problems = settings.check().err().unwrap_or_default();
+        problems.iter().map(|problem| problem.field).collect()
     }
 
     #[test]
@@ -194,28 +148,7 @@ mod tests {
             queue: 0,
             ..right
         };
-        assert_eq!(
-            fields(&wrong),
-            [
-                "address",
-                "queue",
-                "ca",
-                "server_name",
-                "certificate",
-                "certificate",
-                "server_name"
-            ]
-        );
-    }
-
-    #[test]
-    fn settings_are_data() {
-        let text = r#"{"address":"h:1","transport":"tls","ca":"/ca.pem","facility":"local3"}"#;
-        let settings: ServerSettings = serde_json::from_str(text).unwrap();
-        assert_eq!(settings.queue, limits::QUEUE);
-        assert_eq!(settings.facility, Some(Facility::Local3));
-        let back = serde_json::to_string(&settings).unwrap();
-        assert_eq!(serde_json::from_str::<ServerSettings>(&back).unwrap(), settings);
-        assert!(serde_json::from_str::<ServerSettings>(r#"{"address":"h:1","transport":"tcp","colour":1}"#).is_err());
+        let wanted = "address queue ca server_name certificate certificate server_name";
+        assert_eq!(fields(&wrong).join(" "), wanted);
     }
 }

@@ -4,9 +4,9 @@ use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::time::Duration;
 
-use crate::world::{Arrived, Ca, Inputs, LIMIT, Rsyslog, dice, until};
+use crate::world::{Arrived, Ca, Inputs, LIMIT, Rsyslog, dice, until, until_true};
 use anyhow::{Context as _, Result, ensure};
-use quorate_alerts::syslog::{Facility, Kind, Origin, Record, Server, ServerSettings, Syslog, Transport};
+use quorate_alerts::syslog::{Facility, Kind, Origin, Record, Server, ServerSettings, Transport};
 use rustix::process::Signal;
 
 const BOM: &str = "\u{feff}";
@@ -64,7 +64,7 @@ async fn arrival(rsyslog: &Rsyslog, seq: u64) -> Result<Arrived> {
     found.await.with_context(|| rsyslog.log())
 }
 
-fn check_hostile(arrived: &Arrived, facility: u8) -> Result<()> {
+fn check_hostile(arrived: &Arrived, facility: u8) {
     for (field, expected) in [
         ("pri", (facility * 8 + 5).to_string()),
         ("version", "1".to_owned()),
@@ -73,15 +73,10 @@ fn check_hostile(arrived: &Arrived, facility: u8) -> Result<()> {
         ("process", "4242".to_owned()),
         ("id", "login_rejected".to_owned()),
     ] {
-        ensure!(
-            arrived.field(field) == expected,
-            "{field} is not {expected}: {arrived:?}"
-        );
+        assert_eq!(arrived.field(field), expected, "{field}: {arrived:?}");
     }
-    ensure!(
-        arrived.field("time").starts_with("2023-11-14T22:13:20.123"),
-        "{arrived:?}"
-    );
+    let time = arrived.field("time");
+    assert!(time.starts_with("2023-11-14T22:13:20.123"), "{arrived:?}");
     let user = "zoë \"]\\ \u{fffd}<0>1 - forged - - - -\u{fffd}\u{fffd}";
     for (fact, expected) in [
         ("user", user),
@@ -92,18 +87,11 @@ fn check_hostile(arrived: &Arrived, facility: u8) -> Result<()> {
         ("source", "2001:db8::1"),
         ("node", "3"),
     ] {
-        ensure!(
-            arrived.fact(fact).as_deref() == Some(expected),
-            "{fact} is not {expected}: {arrived:?}"
-        );
+        assert_eq!(arrived.fact(fact).as_deref(), Some(expected), "{fact}: {arrived:?}");
     }
     let text = arrived.field("text");
     let text = text.strip_prefix(BOM).unwrap_or(text);
-    ensure!(
-        text == "login of zoë\u{fffd}\u{fffd}through vpn rejected",
-        "{arrived:?}"
-    );
-    Ok(())
+    assert_eq!(text, "login of zoë\u{fffd}\u{fffd}through vpn rejected");
 }
 
 #[tokio::test]
@@ -120,16 +108,10 @@ async fn over_udp_and_tcp_what_arrives_is_what_was_sent() -> Result<()> {
         })?;
         ensure!(server.offer(&hostile()));
         ensure!(server.offer(&record(8)));
-        until("both messages to arrive", || {
-            (rsyslog.arrived().len() >= before + 2).then_some(())
-        })
-        .await?;
+        until_true("both messages to arrive", || rsyslog.arrived().len() >= before + 2).await?;
         let arrived = &rsyslog.arrived()[before..];
-        check_hostile(&arrived[0], facility.unwrap_or(Facility::Authpriv) as u8)?;
-        ensure!(
-            arrived.iter().all(|message| message.field("input") == input),
-            "{arrived:?}"
-        );
+        check_hostile(&arrived[0], facility.unwrap_or(Facility::Authpriv) as u8);
+        ensure!(arrived.iter().all(|it| it.field("input") == input), "{arrived:?}");
         ensure!(arrived.len() == 2, "one line each, none forged: {arrived:?}");
         // The datagram may arrive before the sender has counted it.
         let counted = until("both messages to be counted", || {
@@ -162,10 +144,7 @@ async fn every_byte_a_user_name_can_have_arrives_as_one_line() -> Result<()> {
         });
     }
     let count = names.len();
-    until("all messages to arrive", || {
-        (rsyslog.arrived().len() >= count).then_some(())
-    })
-    .await?;
+    until_true("all messages to arrive", || rsyslog.arrived().len() >= count).await?;
     let arrived = rsyslog.arrived();
     ensure!(arrived.len() == count);
     for (seq, message) in arrived.iter().enumerate() {
@@ -194,39 +173,24 @@ async fn losses_during_an_outage_are_reported_exactly() -> Result<()> {
     }
     arrival(&rsyslog, BEFORE - 1).await?;
     rsyslog.end(Signal::TERM)?;
-    until("the disconnection to be noticed", || {
-        (!server.status().connected).then_some(())
-    })
-    .await?;
+    until_true("the disconnection to be noticed", || !server.status().connected).await?;
     let all = BEFORE + ROOM + TOO_MANY;
     let taken = (BEFORE..all).filter(|seq| server.offer(&record(*seq))).count() as u64;
     let status = server.status();
-    ensure!(
-        (taken, status.queued, status.lost) == (ROOM, ROOM, TOO_MANY),
-        "{taken} taken, {status:?}"
-    );
+    assert_eq!((taken, status.queued, status.lost), (ROOM, ROOM, TOO_MANY));
     ensure!(status.last_error.is_some());
 
     rsyslog.start().await?;
-    let lost = until("the loss to be reported", || {
-        rsyslog
-            .arrived()
-            .into_iter()
-            .find(|message| message.field("id") == "messages_lost")
-    });
-    let lost = lost.await?;
+    let is_loss = |message: &Arrived| message.field("id") == "messages_lost";
+    let loss = || rsyslog.arrived().into_iter().find(is_loss);
+    let lost = until("the loss to be reported", loss).await?;
     server.offer(&record(all));
     arrival(&rsyslog, all).await?;
 
-    let facts = ["lost", "first_seq", "last_seq", "from", "to"].map(|name| lost.fact(name).unwrap_or_default());
-    let expected = [
-        "37",
-        "120",
-        "156",
-        "2023-11-14T22:13:20.120Z",
-        "2023-11-14T22:13:20.156Z",
-    ];
-    ensure!(facts == expected, "{lost:?}");
+    let fact = |name| lost.fact(name).unwrap_or_default();
+    assert_eq!(["lost", "first_seq", "last_seq"].map(fact), ["37", "120", "156"]);
+    assert_eq!(fact("from"), "2023-11-14T22:13:20.120Z");
+    assert_eq!(fact("to"), "2023-11-14T22:13:20.156Z");
     ensure!(lost.field("pri") == "43", "syslog.err: {lost:?}");
     let said = "messages lost between 2023-11-14T22:13:20.120Z and 2023-11-14T22:13:20.156Z: 37";
     ensure!(lost.field("text").ends_with(said), "{lost:?}");
@@ -236,23 +200,17 @@ async fn losses_during_an_outage_are_reported_exactly() -> Result<()> {
     let expected: BTreeSet<u64> = (0..BEFORE + ROOM).chain([all]).collect();
     ensure!(distinct == expected, "{distinct:?}");
     let place = |seq| arrived.iter().rposition(|message| message.seq() == Some(seq));
-    let of_loss = arrived
-        .iter()
-        .position(|message| message.field("id") == "messages_lost");
+    let of_loss = arrived.iter().position(is_loss);
     ensure!(
         place(BEFORE + ROOM - 1) < of_loss && of_loss < place(all),
         "the loss is reported in its position"
     );
     let repeated = arrived.iter().filter(|message| message.seq().is_some()).count() as u64 - distinct.len() as u64;
     let status = server.status();
-    ensure!(
-        repeated == status.repeated && repeated <= BEFORE,
-        "{repeated} came twice, {status:?}"
-    );
-    ensure!(
-        (status.sent, status.lost, status.queued) == (BEFORE + ROOM + 1, TOO_MANY, 0),
-        "{status:?}"
-    );
+    assert_eq!(repeated, status.repeated);
+    assert!(repeated <= BEFORE, "{repeated} came twice");
+    assert_eq!(status.sent, BEFORE + ROOM + 1);
+    assert_eq!((status.lost, status.queued), (TOO_MANY, 0));
     Ok(())
 }
 
@@ -284,7 +242,7 @@ async fn a_server_that_is_killed_again_and_again_misses_nothing() -> Result<()> 
         Ok(())
     };
     tokio::try_join!(offering, killing)?;
-    until("the queue to be empty", || (server.status().queued == 0).then_some(())).await?;
+    until_true("the queue to be empty", || server.status().queued == 0).await?;
     server.stop(LIMIT).await;
     ensure!(
         server.oldest_unsettled().is_none(),
@@ -296,16 +254,9 @@ async fn a_server_that_is_killed_again_and_again_misses_nothing() -> Result<()> 
     arrived.sort_unstable();
     arrived.dedup();
     let status = server.status();
-    println!(
-        "{ALL} offered, {} distinct arrived, {} twice, {status:?}",
-        arrived.len(),
-        came - arrived.len()
-    );
-    ensure!(
-        arrived == (0..ALL).collect::<Vec<u64>>(),
-        "{} of {ALL} arrived",
-        arrived.len()
-    );
+    let (distinct, twice) = (arrived.len(), came - arrived.len());
+    println!("{ALL} offered, {distinct} distinct arrived, {twice} twice, {status:?}");
+    ensure!(arrived == Vec::from_iter(0..ALL), "{distinct} of {ALL} arrived");
     ensure!((status.sent, status.lost) == (ALL, 0), "{status:?}");
     Ok(())
 }
@@ -318,21 +269,21 @@ async fn an_unreachable_server_does_not_block_the_others() -> Result<()> {
         queue: 2_000,
         ..ServerSettings::to(&rsyslog.address(), Transport::Tcp)
     };
-    let settings = vec![small(&first), small(&gone), small(&second)];
-    let syslog = Syslog::start(settings, &origin(), &dice())?;
+    let servers = [start(small(&first))?, start(small(&gone))?, start(small(&second))?];
     for seq in 0..3_000 {
         // The two servers that run get time to keep up; the one that is down never would.
-        syslog.servers()[0].room().await;
-        syslog.servers()[2].room().await;
-        syslog.offer(&record(seq));
+        servers[0].room().await;
+        servers[2].room().await;
+        for server in &servers {
+            server.offer(&record(seq));
+        }
     }
     for rsyslog in [&first, &second] {
         arrival(rsyslog, 2_999).await?;
     }
-    let status = syslog.status();
+    let status = servers.each_ref().map(Server::status);
     let counts: Vec<(u64, u64)> = status.iter().map(|server| (server.sent, server.lost)).collect();
     ensure!(counts == [(3_000, 0), (0, 1_000), (3_000, 0)], "{status:?}");
-    syslog.stop().await;
     Ok(())
 }
 
@@ -341,6 +292,15 @@ fn tls(rsyslog: &Rsyslog, ca: PathBuf) -> ServerSettings {
         ca: Some(ca),
         ..ServerSettings::to(&rsyslog.address(), Transport::Tls)
     }
+}
+
+/// An rsyslog with TLS; `clients` says whether it requires client certificates.
+async fn started_with_tls(clients: bool) -> Result<Rsyslog> {
+    let inputs = |folder: &std::path::Path| {
+        let ca = Box::new(Ca::new(folder, "right")?);
+        Ok(Inputs::Tls { ca, clients })
+    };
+    Rsyslog::started(inputs).await
 }
 
 fn own_ca(rsyslog: &Rsyslog) -> Result<&Ca> {
@@ -363,44 +323,28 @@ async fn refused(server: &Server, words: &str) -> Result<()> {
 
 #[tokio::test]
 async fn over_tls_what_arrives_is_what_was_sent_and_a_wrong_ca_is_named() -> Result<()> {
-    let rsyslog = Rsyslog::started(|folder| {
-        Ok(Inputs::Tls {
-            ca: Box::new(Ca::new(folder, "right")?),
-            clients: false,
-        })
-    })
-    .await?;
+    let rsyslog = started_with_tls(false).await?;
     let right = own_ca(&rsyslog)?;
     let server = start(tls(&rsyslog, right.file()))?;
     server.offer(&hostile());
-    check_hostile(&arrival(&rsyslog, 7).await?, 10)?;
+    check_hostile(&arrival(&rsyslog, 7).await?, 10);
     server.stop(Duration::from_secs(10)).await;
     ensure!(server.oldest_unsettled().is_none());
 
     let wrong = Ca::new(rsyslog.folder.path(), "wrong")?;
     let server = start(tls(&rsyslog, wrong.file()))?;
     server.offer(&record(8));
-    refused(
-        &server,
-        "the certificate of localhost is not trusted: its issuer is not a trusted CA",
-    )
-    .await?;
-    ensure!(
-        server.status().queued == 1 && server.status().sent == 0,
-        "{:?}",
-        server.status()
-    );
+    let error = "the certificate of localhost is not trusted: its issuer is not a trusted CA";
+    refused(&server, error).await?;
+    assert_eq!((server.status().queued, server.status().sent), (1, 0));
 
     let server = start(ServerSettings {
         server_name: Some("logs.example.org".to_owned()),
         ..tls(&rsyslog, right.file())
     })?;
     server.offer(&record(9));
-    refused(
-        &server,
-        "the certificate of logs.example.org is not trusted: it is not for logs.example.org",
-    )
-    .await?;
+    let error = "the certificate of logs.example.org is not trusted: it is not for logs.example.org";
+    refused(&server, error).await?;
 
     let server = start(tls(&rsyslog, "/nonexistent/ca.pem".into()))?;
     refused(&server, "cannot read /nonexistent/ca.pem").await?;
@@ -411,13 +355,7 @@ async fn over_tls_what_arrives_is_what_was_sent_and_a_wrong_ca_is_named() -> Res
 
 #[tokio::test]
 async fn a_server_that_wants_a_certificate_gets_one() -> Result<()> {
-    let rsyslog = Rsyslog::started(|folder| {
-        Ok(Inputs::Tls {
-            ca: Box::new(Ca::new(folder, "right")?),
-            clients: true,
-        })
-    })
-    .await?;
+    let rsyslog = started_with_tls(true).await?;
     let right = own_ca(&rsyslog)?;
     let (chain, key) = right.issue("ankara-1")?;
     let without = start(tls(&rsyslog, right.file()))?;
@@ -431,11 +369,8 @@ async fn a_server_that_wants_a_certificate_gets_one() -> Result<()> {
     with.offer(&record(2));
     arrival(&rsyslog, 2).await?;
     println!("without a certificate: {:?}", without.status().last_error);
-    ensure!(
-        rsyslog.arrived().iter().all(|message| message.seq() == Some(2)),
-        "{:?}",
-        rsyslog.arrived()
-    );
+    let arrived = rsyslog.arrived();
+    ensure!(arrived.iter().all(|message| message.seq() == Some(2)), "{arrived:?}");
     Ok(())
 }
 

@@ -63,6 +63,12 @@ async fn reached(outbox: &Outbox, what: &str, condition: impl Fn(&OutboxStatus) 
     found.await.with_context(|| format!("{:?}", outbox.status()))
 }
 
+#[track_caller]
+fn assert_last_error(status: &OutboxStatus, words: &str) {
+    let error = status.last_error.as_deref().unwrap_or_default();
+    assert!(error.contains(words), "{status:?}");
+}
+
 #[tokio::test]
 async fn through_errors_silence_and_death_each_alert_arrives_under_one_id() -> Result<()> {
     let mut receiver = Receiver::prepare(SECRET)?;
@@ -83,10 +89,7 @@ async fn through_errors_silence_and_death_each_alert_arrives_under_one_id() -> R
     receiver.behave("500")?;
     offer(&outbox)?;
     let status = reached(&outbox, "two failures", |status| status.failures >= 2).await?;
-    ensure!(
-        status.last_error.as_deref().is_some_and(|error| error.contains("500")),
-        "{status:?}"
-    );
+    assert_last_error(&status, "500");
     receiver.behave("fine")?;
     reached(&outbox, "the second", |status| status.delivered == 2).await?;
 
@@ -94,13 +97,7 @@ async fn through_errors_silence_and_death_each_alert_arrives_under_one_id() -> R
     offer(&outbox)?;
     let before = outbox.status().failures;
     let status = reached(&outbox, "an attempt to time out", |status| status.failures > before).await?;
-    ensure!(
-        status
-            .last_error
-            .as_deref()
-            .is_some_and(|error| error.contains("no response")),
-        "{status:?}"
-    );
+    assert_last_error(&status, "no response");
     receiver.behave("fine")?;
     reached(&outbox, "the third", |status| status.delivered == 3).await?;
 
@@ -108,10 +105,7 @@ async fn through_errors_silence_and_death_each_alert_arrives_under_one_id() -> R
     offer(&outbox)?;
     offer(&outbox)?;
     let before = outbox.status().failures;
-    reached(&outbox, "a failure without a receiver", |status| {
-        status.failures > before
-    })
-    .await?;
+    reached(&outbox, "a failure without a receiver", |it| it.failures > before).await?;
     receiver.start().await?;
     let status = reached(&outbox, "all five", |status| status.delivered == 5).await?;
     ensure!((status.queued, status.lost, status.given_up) == (0, 0, 0), "{status:?}");
@@ -135,10 +129,8 @@ fn same_whenever_it_came(received: &[Value], alert: &Alert) -> Result<()> {
     for request in received.iter().filter(|request| request["key"] == alert.id.as_str()) {
         ensure!(request["body"] == serde_json::to_value(alert)?, "{request}");
         ensure!(request["body"]["id"] == request["key"], "{request}");
-        ensure!(
-            request["type"] == "application/json" && request["path"] == "/quorate?site=ankara",
-            "{request}"
-        );
+        assert_eq!(request["type"], "application/json");
+        assert_eq!(request["path"], "/quorate?site=ankara");
     }
     Ok(())
 }
@@ -161,31 +153,20 @@ async fn over_https_a_wrong_ca_is_named() -> Result<()> {
     let (right, wrong) = (Ca::new(folder.path(), "right")?, Ca::new(folder.path(), "wrong")?);
     let mut receiver = Receiver::prepare(SECRET)?.with_certificate(right.issue("localhost")?);
     receiver.start().await?;
-    let with = |ca: &Ca| {
-        let settings = settings(&receiver, "https");
-        WebhookSettings {
-            ca: Some(ca.file()),
-            ..settings
-        }
+    let with = |ca: &Ca| WebhookSettings {
+        ca: Some(ca.file()),
+        ..settings(&receiver, "https")
     };
     let refused = outbox(&with(&wrong))?;
     refused.offer(FlappingGateway::new().next()?);
     let status = reached(&refused, "a failure", |status| status.failures > 0).await?;
-    ensure!(
-        status
-            .last_error
-            .as_deref()
-            .is_some_and(|error| error.contains("its issuer is not a trusted CA")),
-        "{status:?}"
-    );
+    assert_last_error(&status, "its issuer is not a trusted CA");
     let fine = outbox(&with(&right))?;
     let alert = FlappingGateway::new().next()?;
     fine.offer(alert.clone());
     reached(&fine, "the alert", |status| status.delivered == 1).await?;
     let received = receiver.received()?;
-    ensure!(
-        received.len() == 1 && received[0]["key"] == alert.id.as_str(),
-        "{received:?}"
-    );
+    assert_eq!(received.len(), 1);
+    assert_eq!(received[0]["key"], alert.id.as_str());
     Ok(())
 }

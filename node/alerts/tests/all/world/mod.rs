@@ -2,8 +2,7 @@
 //! whatever its result.
 
 use std::fs;
-use std::io::Write as _;
-use std::net::{Ipv4Addr, TcpListener, UdpSocket};
+use std::net::{Ipv4Addr, TcpListener, TcpStream, UdpSocket};
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::sync::Arc;
@@ -36,6 +35,22 @@ pub async fn until<T>(what: impl std::fmt::Display, mut probe: impl FnMut() -> O
     }
 }
 
+/// Like [`until`], for a condition without a value.
+pub async fn until_true(what: &str, condition: impl Fn() -> bool) -> Result<()> {
+    until(what, || condition().then_some(())).await
+}
+
+async fn until_listening(what: &str, port: u16) -> Result<()> {
+    until_true(what, || TcpStream::connect((Ipv4Addr::LOCALHOST, port)).is_ok()).await
+}
+
+/// The complete lines of a file that another process is writing.
+fn complete_lines(file: &Path) -> Vec<String> {
+    let text = fs::read_to_string(file).unwrap_or_default();
+    let complete = text.rfind('\n').map_or("", |end| &text[..end]);
+    complete.lines().map(str::to_owned).collect()
+}
+
 /// A constant value, because tests want no jitter.
 pub fn dice() -> Dice {
     Arc::new(|| u32::MAX / 2)
@@ -58,27 +73,15 @@ pub struct Process(Child);
 impl Process {
     pub fn start(command: &mut Command, log: &Path) -> Result<Self> {
         let log = fs::File::options().create(true).append(true).open(log)?;
-        let child = command
-            .stdin(Stdio::null())
-            .stdout(log.try_clone()?)
-            .stderr(log)
-            .spawn();
-        Ok(Process(child.with_context(|| {
-            format!("cannot run {command:?} (ops/test installs what is missing)")
-        })?))
-    }
-
-    pub fn signal(&self, signal: Signal) -> Result<()> {
-        let pid = i32::try_from(self.0.id())
-            .ok()
-            .and_then(Pid::from_raw)
-            .context("a process id")?;
-        Ok(kill_process(pid, signal)?)
+        command.stdin(Stdio::null()).stdout(log.try_clone()?).stderr(log);
+        let child = command.spawn();
+        let failed = || format!("cannot run {command:?} (ops/test installs what is missing)");
+        Ok(Process(child.with_context(failed)?))
     }
 
     /// Sends the signal and waits until the process has ended.
     pub fn end(mut self, signal: Signal) -> Result<()> {
-        self.signal(signal)?;
+        kill_process(Pid::from_child(&self.0), signal)?;
         self.0.wait()?;
         Ok(())
     }
@@ -128,10 +131,7 @@ impl Ca {
         ];
         let key = KeyPair::generate()?;
         let certificate = params.signed_by(&key, &self.issuer)?;
-        let (chain_file, key_file) = (
-            self.folder.join(format!("{name}.pem")),
-            self.folder.join(format!("{name}.key")),
-        );
+        let [chain_file, key_file] = ["pem", "key"].map(|ending| self.folder.join(format!("{name}.{ending}")));
         fs::write(&chain_file, certificate.pem())?;
         fs::write(&key_file, key.serialize_pem())?;
         Ok((chain_file, key_file))
@@ -182,18 +182,11 @@ impl Rsyslog {
     pub async fn start(&mut self) -> Result<()> {
         let folder = self.folder.path();
         let mut command = Command::new("/usr/sbin/rsyslogd");
-        command
-            .arg("-n")
-            .arg("-f")
-            .arg(folder.join("rsyslog.conf"))
-            .arg("-i")
-            .arg(folder.join("pid"));
+        command.args(["-n", "-f"]).arg(folder.join("rsyslog.conf"));
+        command.arg("-i").arg(folder.join("pid"));
         self.process = Some(Process::start(&mut command, &folder.join("log"))?);
-        let port = self.port;
-        let listens = until("rsyslog to listen", || {
-            std::net::TcpStream::connect((Ipv4Addr::LOCALHOST, port)).ok()
-        });
-        listens.await.map(drop).with_context(|| self.log())
+        let listens = until_listening("rsyslog to listen", self.port);
+        listens.await.with_context(|| self.log())
     }
 
     /// Ends rsyslog: with SIGTERM like an operator, or with SIGKILL like a crash.
@@ -207,9 +200,8 @@ impl Rsyslog {
 
     /// All messages received so far, as parsed by rsyslog.
     pub fn arrived(&self) -> Vec<Arrived> {
-        let text = fs::read_to_string(self.folder.path().join("out")).unwrap_or_default();
-        let whole = text.rfind('\n').map_or("", |end| &text[..end]);
-        whole.lines().map(Arrived::read).collect()
+        let lines = complete_lines(&self.folder.path().join("out"));
+        lines.iter().map(|line| Arrived::read(line)).collect()
     }
 
     fn configuration(&self) -> Result<String> {
@@ -335,34 +327,26 @@ impl Receiver {
             command.arg(chain).arg(key);
         }
         self.process = Some(Process::start(&mut command, &folder.join("log"))?);
-        let port = self.port;
-        let listens = until("the receiver to listen", || {
-            std::net::TcpStream::connect((Ipv4Addr::LOCALHOST, port)).ok()
-        });
-        listens.await.map(drop)
+        until_listening("the receiver to listen", self.port).await
     }
 
     pub fn end(&mut self) -> Result<()> {
-        self.process
-            .take()
-            .context("the receiver is not running")?
-            .end(Signal::KILL)
+        let process = self.process.take().context("the receiver is not running")?;
+        process.end(Signal::KILL)
     }
 
     /// Sets the behaviour from the next request on: `fine`, `slow`, or a status.
     pub fn behave(&self, how: &str) -> Result<()> {
         let (next, file) = (self.folder.path().join("next"), self.folder.path().join("behaviour"));
-        let mut written = fs::File::create(&next)?;
-        written.write_all(how.as_bytes())?;
+        fs::write(&next, how)?;
         Ok(fs::rename(next, file)?)
     }
 
     /// The requests received, oldest first, each with the result of its signature check.
     pub fn received(&self) -> Result<Vec<Value>> {
-        let text = fs::read_to_string(self.folder.path().join("received")).unwrap_or_default();
-        let whole = text.rfind('\n').map_or("", |end| &text[..end]);
-        let read = |line| serde_json::from_str(line).map_err(anyhow::Error::from);
-        let received: Vec<Value> = whole.lines().map(read).collect::<Result<_>>()?;
+        let lines = complete_lines(&self.folder.path().join("received"));
+        let parsed = lines.iter().map(|line| serde_json::from_str(line));
+        let received: Vec<Value> = parsed.collect::<Result<_, _>>()?;
         if let Some(bad) = received.iter().find(|request| request["genuine"] != true) {
             bail!("the receiver rejected the signature of {bad}");
         }
