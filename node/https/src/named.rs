@@ -82,12 +82,8 @@ impl Named {
         let state = self.administrator.state();
         let Some(cluster) = state.cluster() else { return Ok(()) };
         let (who, now_s) = (self.certificates.identity(), now_s());
-        let was_renewed = self
-            .of_node
-            .signer
-            .cert
-            .first()
-            .is_none_or(|leaf| **leaf != *who.certificate_der);
+        let leaf = self.of_node.signer.cert.first();
+        let was_renewed = leaf.is_none_or(|leaf| **leaf != *who.certificate_der);
         if was_renewed {
             self.of_node = Pair::of_node(&who)?;
         }
@@ -95,14 +91,9 @@ impl Named {
             .take_if(|issued| !issued.is_valid(now_s) || !issued.is_issued_by(&who.ca_der));
         let current = self.issued.as_ref().unwrap_or(&self.of_node);
         store.put(current.clone());
-        let names = self
-            .of_node
-            .leaf
-            .names
-            .iter()
-            .chain(&self.configured)
-            .map(String::as_str);
+        let names = self.of_node.leaf.names.iter().chain(&self.configured);
         let names = names
+            .map(String::as_str)
             .chain(state.console().hosts())
             .chain(state.portals().map(|portal| portal.host()));
         let names: BTreeSet<String> = names.filter_map(certificate_name).collect();

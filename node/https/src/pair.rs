@@ -29,23 +29,17 @@ impl Pair {
         let read = |file: &Path| {
             read_pem(file).map_err(|error| PairError(format!("{} cannot be used: {}", file.display(), plain(&error))))
         };
-        Pair::from_pem(&read(chain)?, &read(key)?).map_err(|why| {
-            PairError(format!(
-                "{} cannot be used with {}: {why}",
-                chain.display(),
-                key.display()
-            ))
-        })
+        let (chain_name, key_name) = (chain.display(), key.display());
+        let mismatch = |why| PairError(format!("{chain_name} cannot be used with {key_name}: {why}"));
+        Pair::from_pem(&read(chain)?, &read(key)?).map_err(mismatch)
     }
 
     pub fn from_pem(chain: &[u8], key: &[u8]) -> Result<Pair, PairError> {
         let chain: Result<_, _> = CertificateDer::pem_slice_iter(chain).collect();
         let chain = chain.map_err(|_| PairError("the certificate is damaged".to_owned()))?;
         let key = PrivateKeyDer::from_pem_slice(key);
-        Pair::new(
-            chain,
-            key.map_err(|_| PairError("there is no unencrypted private key".to_owned()))?,
-        )
+        let key = key.map_err(|_| PairError("there is no unencrypted private key".to_owned()))?;
+        Pair::new(chain, key)
     }
 
     /// The node's certificate in the cluster.
@@ -75,10 +69,8 @@ impl Pair {
     }
 
     pub fn is_issued_by(&self, ca_der: &[u8]) -> bool {
-        self.signer
-            .cert
-            .first()
-            .is_some_and(|leaf| quorate_raft::signing::is_issued_by(leaf, ca_der))
+        let leaf = self.signer.cert.first();
+        leaf.is_some_and(|leaf| quorate_raft::signing::is_issued_by(leaf, ca_der))
     }
 
     pub fn is_valid(&self, now_s: i64) -> bool {

@@ -57,9 +57,6 @@ pub fn certificate_name(text: &str) -> Option<String> {
 
 /// The names that are not IP addresses. ACME issues certificates only for these.
 pub fn host_names(names: &[String]) -> Vec<String> {
-    names
-        .iter()
-        .filter(|name| name.parse::<IpAddr>().is_err())
-        .cloned()
-        .collect()
+    let hosts = names.iter().filter(|name| name.parse::<IpAddr>().is_err());
+    hosts.cloned().collect()
 }

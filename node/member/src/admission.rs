@@ -53,10 +53,8 @@ impl Admissions {
         let cluster = state
             .cluster()
             .ok_or_else(|| unavailable("the cluster has not been founded yet".to_owned()))?;
-        let key = administrator
-            .cluster
-            .ca_key()
-            .map_err(|error| unavailable(error.to_string()))?;
+        let key = administrator.cluster.ca_key();
+        let key = key.map_err(|error| unavailable(error.to_string()))?;
         ClusterCa::load(cluster.id, &cluster.ca_cert, &key).map_err(|error| unavailable(error.to_string()))
     }
 }
@@ -64,10 +62,8 @@ impl Admissions {
 #[async_trait]
 impl Admission for Admissions {
     async fn token_secret(&self, token_id: u64) -> Option<Zeroizing<[u8; 32]>> {
-        self.administrator
-            .get()?
-            .cluster
-            .join_token_secret(JoinTokenId(token_id))
+        let administrator = self.administrator.get()?;
+        administrator.cluster.join_token_secret(JoinTokenId(token_id))
     }
 
     async fn admit(
@@ -87,15 +83,12 @@ impl Admission for Admissions {
             .admit_node(JoinTokenId(token_id), &node.name, &node.site, key_digest, witness)
             .await
             .map_err(turned_away)?;
+        let state = administrator.state();
         Ok(Admitted {
             node_id: id.0,
-            certificate_der: certify(&authority, &administrator.state(), id, csr_der, node)?,
+            certificate_der: certify(&authority, &state, id, csr_der, node)?,
             ca_der: authority.certificate_der().to_vec(),
-            cluster_id: administrator
-                .state()
-                .cluster()
-                .map(|cluster| cluster.id)
-                .unwrap_or_default(),
+            cluster_id: state.cluster().map(|cluster| cluster.id).unwrap_or_default(),
             secrets: match witness {
                 true => Zeroizing::default(),
                 false => Zeroizing::new(self.keys.to_text().as_bytes().to_vec()),
@@ -129,10 +122,8 @@ impl Admission for Admissions {
     }
 
     fn is_removed(&self, node_id: u64) -> bool {
-        self.published
-            .state()
-            .cluster()
-            .is_some_and(|cluster| cluster.removed.contains(&NodeId(node_id)))
+        let state = self.published.state();
+        state.cluster().is_some_and(|it| it.removed.contains(&NodeId(node_id)))
     }
 }
 
@@ -156,14 +147,8 @@ fn certify(
     csr_der: &[u8],
     node: &NodeInfo,
 ) -> Result<Vec<u8>, AdmissionError> {
-    authority
-        .issue(
-            id.0,
-            csr_der,
-            &certificate_names(node),
-            validity(state.level(), state.stamp().ms),
-        )
-        .map_err(unusable)
+    let (names, validity) = (certificate_names(node), validity(state.level(), state.stamp().ms));
+    authority.issue(id.0, csr_der, &names, validity).map_err(unusable)
 }
 
 fn unusable(error: PkiError) -> AdmissionError {

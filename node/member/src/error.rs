@@ -4,6 +4,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use quorate_raft::StartError;
+use quorate_raft::pki::PkiError;
 use quorate_storage::DataDirError;
 
 /// Why an identity or a key cannot be read, stored or used.
@@ -28,6 +29,12 @@ pub enum MemberError {
     /// The request is not allowed, and nothing was changed.
     #[error("{0}")]
     Refused(String),
+}
+
+impl From<PkiError> for MemberError {
+    fn from(error: PkiError) -> Self {
+        MemberError::Key(error.to_string())
+    }
 }
 
 impl MemberError {

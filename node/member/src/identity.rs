@@ -11,7 +11,7 @@ use std::os::unix::fs::{OpenOptionsExt, PermissionsExt};
 use std::path::{Path, PathBuf};
 
 use quorate_app::pem;
-use quorate_raft::pki::{NodeKey, PkiError};
+use quorate_raft::pki::NodeKey;
 use quorate_raft::signing::is_issued_by;
 use quorate_raft::{Identity, NodeInfo, Trust};
 use quorate_storage::{DataDir, write_whole};
@@ -95,11 +95,8 @@ fn load_trust(folder: &Path, certificate_der: &[u8]) -> Result<(Vec<u8>, Trust),
         true => serde_json::from_slice(&read(&file)?).map_err(damaged)?,
         false => StoredTrust::default(),
     };
-    let ca_der = match stored
-        .authorities
-        .iter()
-        .position(|ca| is_issued_by(certificate_der, ca))
-    {
+    let is_issuer = |ca: &Vec<u8>| is_issued_by(certificate_der, ca);
+    let ca_der = match stored.authorities.iter().position(is_issuer) {
         Some(place) => stored.authorities.remove(place),
         None => read(&folder.join(CA))?,
     };
@@ -146,15 +143,13 @@ pub fn keep_peers(data_dir: &Path, peers: &BTreeMap<u64, NodeInfo>) -> Result<()
 
 /// The key for this node's successor. It is created once, so that a repeated request is the same request.
 pub fn successor_key(data_dir: &DataDir) -> Result<NodeKey, MemberError> {
-    let unusable = |error: PkiError| MemberError::Key(error.to_string());
     let file = folder(data_dir.root()).join(SUCCESSOR_KEY);
-    if let Some(key) = fs::read(&file)
-        .ok()
-        .and_then(|key| NodeKey::load(&Zeroizing::new(key)).ok())
+    if let Ok(saved) = fs::read(&file)
+        && let Ok(key) = NodeKey::load(&Zeroizing::new(saved))
     {
         return Ok(key);
     }
-    let key = NodeKey::generate().map_err(unusable)?;
+    let key = NodeKey::generate()?;
     write_whole(&file, &[&key.private_key_der()]).map_err(MemberError::file("write", &file))?;
     Ok(key)
 }
@@ -180,11 +175,8 @@ pub(crate) fn write(path: &Path, bytes: &[u8], mode: u32) -> Result<(), MemberEr
 }
 
 fn sync_folder(folder: &Path) -> Result<(), MemberError> {
-    let folder = if folder.as_os_str().is_empty() {
-        Path::new(".")
-    } else {
-        folder
-    };
+    let is_current = folder.as_os_str().is_empty();
+    let folder = if is_current { Path::new(".") } else { folder };
     fs::File::open(folder)
         .and_then(|folder| folder.sync_all())
         .map_err(MemberError::file("sync", folder))

@@ -78,10 +78,8 @@ async fn become_voter(raft: Raft, peers: BTreeMap<u64, NodeInfo>) {
             Entering::Promoting => tracing::info!("caught up with the leader; becoming a voter"),
             Entering::Voter => tracing::info!("this node is a voter"),
         };
-        match raft
-            .enter(peers.clone(), Instant::now() + ENTER_WITHIN, &mut progress)
-            .await
-        {
+        let deadline = Instant::now() + ENTER_WITHIN;
+        match raft.enter(peers.clone(), deadline, &mut progress).await {
             Ok(()) => return,
             Err(error) => tracing::warn!(%error, "this node is not a voter yet; retrying"),
         }
@@ -137,11 +135,8 @@ pub async fn complete_removals(raft: Raft, published: Arc<Published>) {
         let Some(cluster) = state.cluster().filter(|_| status.leader == Some(status.id)) else {
             continue;
         };
-        for node in cluster
-            .removed
-            .iter()
-            .filter(|node| node.0 != status.id && status.nodes.contains_key(&node.0))
-        {
+        let is_other_member = |node: &&NodeId| node.0 != status.id && status.nodes.contains_key(&node.0);
+        for node in cluster.removed.iter().filter(is_other_member) {
             match raft.remove(node.0, Instant::now() + REMOVE_WITHIN).await {
                 Ok(()) => tracing::info!(node = node.0, "removed node is no longer a member of the cluster"),
                 Err(error) => {

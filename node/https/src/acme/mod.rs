@@ -75,18 +75,13 @@ pub fn start(settings: &Settings, deps: &Deps<'_>, store: &Arc<CertificateStore>
     let peers = Arc::new(Peers::new(deps.raft.clone(), store.clone()));
     deps.answers.serve(Topic::Certificate, peers.clone());
     let Some(acme) = &settings.acme else { return };
-    let account = Arc::new(SharedAccount::new(
-        file(settings, acme, ACCOUNT),
-        &acme.directory,
-        peers.clone(),
-    ));
+    let account_file = file(settings, acme, ACCOUNT);
+    let account = Arc::new(SharedAccount::new(account_file, &acme.directory, peers.clone()));
     background.spawn(account.clone().share());
     let configured = host_names(&settings.names);
     let (settings, acme, store) = (settings.clone(), acme.clone(), store.clone());
     let renewal = move |portal: Option<String>| {
-        let ending = portal
-            .as_ref()
-            .map_or(CERTIFICATE.to_owned(), |host| portal_ending(host));
+        let ending = portal.as_deref().map_or(CERTIFICATE.to_owned(), portal_ending);
         let renewal = Renewal {
             order: Order {
                 acme: acme.clone(),

@@ -140,11 +140,8 @@ async fn complaints(order: &mut instant_acme::Order) -> Result<String, OrderErro
     let mut authorizations = order.authorizations();
     while let Some(mut authorization) = authorizations.next().await.transpose()? {
         let challenges = &authorization.refresh().await?.challenges;
-        complaints.extend(
-            challenges
-                .iter()
-                .filter_map(|one| Some(one.error.as_ref()?.to_string())),
-        );
+        let errors = challenges.iter().filter_map(|one| one.error.as_ref());
+        complaints.extend(errors.map(ToString::to_string));
     }
     Ok(complaints.join("; "))
 }

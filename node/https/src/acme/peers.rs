@@ -111,11 +111,8 @@ impl Peers {
     pub async fn offers(&self, name: &str) -> Vec<Bundle> {
         let directory = name.to_owned();
         let answers = self.ask(&PeerRequest::Certificate { directory }).await;
-        answers
-            .into_iter()
-            .flatten()
-            .map(|answer| Bundle::new(answer.into()))
-            .collect()
+        let offered = answers.into_iter().flatten();
+        offered.map(|answer| Bundle::new(answer.into())).collect()
     }
 
     /// Prepares every node that answers for the validation of a name.
@@ -157,9 +154,8 @@ impl PeerService for Peers {
                 certificate,
                 retry_after_s,
             }) => {
-                let retry_s = self
-                    .back_off(&certificate, Duration::from_secs(retry_after_s))
-                    .as_secs();
+                let retry_after = Duration::from_secs(retry_after_s);
+                let retry_s = self.back_off(&certificate, retry_after).as_secs();
                 tracing::info!(certificate, retry_s, "the ACME authority refused another node's order");
                 Bytes::new()
             }

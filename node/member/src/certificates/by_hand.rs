@@ -5,7 +5,7 @@ use std::path::Path;
 
 use data_encoding::HEXLOWER;
 use quorate_app::{Clock, pem};
-use quorate_raft::pki::{NodeKey, PkiError, fingerprint};
+use quorate_raft::pki::{NodeKey, fingerprint};
 use quorate_raft::signing::is_issued_by;
 use quorate_storage::DataDir;
 use rustls_pki_types::CertificateDer;
@@ -22,7 +22,7 @@ pub(super) const NO_REQUEST: &str = "this is not the output of `quorate certific
 pub fn request_certificate(data_dir: &Path) -> Result<String, MemberError> {
     let (who, _) = identity::load(&DataDir::open(data_dir)?)?;
     let request = NodeKey::load(&who.private_key_der).and_then(|key| key.csr_der());
-    Ok(pem("CERTIFICATE REQUEST", &request.map_err(unusable)?))
+    Ok(pem("CERTIFICATE REQUEST", &request?))
 }
 
 /// Replaces this node's certificate and the authorities that it trusts. Returns their SHA-256, in hexadecimal.
@@ -43,10 +43,7 @@ pub fn install_certificate(data_dir: &Path, issued: &[u8]) -> Result<Vec<String>
         }
         _ => return refused("this is not the complete output of `quorate certificate issue`"),
     }
-    if !NodeKey::load(&who.private_key_der)
-        .map_err(unusable)?
-        .fits(&who.certificate_der)
-    {
+    if !NodeKey::load(&who.private_key_der)?.fits(&who.certificate_der) {
         return refused("this certificate is for another node");
     }
     if super::left_ms(&who, SystemClock.now_ms()) == 0 {
@@ -54,8 +51,4 @@ pub fn install_certificate(data_dir: &Path, issued: &[u8]) -> Result<Vec<String>
     }
     identity::save_certificates(data_dir.root(), &who)?;
     Ok(who.authorities().map(|ca| HEXLOWER.encode(&fingerprint(ca))).collect())
-}
-
-fn unusable(error: PkiError) -> MemberError {
-    MemberError::Key(error.to_string())
 }

@@ -107,24 +107,11 @@ impl Certifier for Certificates {
             .iter()
             .filter_map(|(peer, answer)| Some((*peer, serde_json::from_slice(answer).ok()?)));
         let all = own.map(|own| (status.id, own)).into_iter().chain(others);
-        all.map(
-            |(
-                node,
-                Held {
-                    authorities,
-                    expires_ms,
-                },
-            )| {
-                (
-                    NodeId(node),
-                    Holding {
-                        authorities,
-                        expires_ms,
-                    },
-                )
-            },
-        )
-        .collect()
+        let holding = |held: Held| Holding {
+            authorities: held.authorities,
+            expires_ms: held.expires_ms,
+        };
+        all.map(|(node, held)| (NodeId(node), holding(held))).collect()
     }
 }
 
