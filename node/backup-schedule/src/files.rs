@@ -58,11 +58,8 @@ pub fn newest(place: &BackupPlace, node: &str, source: &Source) -> Result<Option
         return Ok(None);
     };
     let (About { cluster, at_ms, .. }, bytes) = verify(place, &name, source)?;
-    let is_ours = source
-        .published
-        .state()
-        .cluster()
-        .is_some_and(|ours| ours.id == cluster);
+    let state = source.published.state();
+    let is_ours = state.cluster().is_some_and(|ours| ours.id == cluster);
     Ok(is_ours.then_some(TakenBackup { at_ms, bytes }))
 }
 

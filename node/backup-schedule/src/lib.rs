@@ -13,7 +13,6 @@
 mod credentials;
 mod files;
 mod limits;
-mod metrics;
 mod place;
 mod s3;
 mod settings;
@@ -35,7 +34,6 @@ use tokio::time::{Instant, sleep};
 
 pub use self::files::list;
 use self::limits::{FIRST_DELAY, QUORUM_POLL, RETRY_DELAY, SLEEP_MAX};
-pub use self::metrics::Gauges;
 use self::place::Reserve;
 pub use self::place::open;
 pub use self::settings::{BackupPlace, Bucket, BucketKey, Endpoint, Settings};
@@ -158,11 +156,8 @@ impl Schedule {
     }
 
     async fn attempt(self: &Arc<Self>) -> Result<(), String> {
-        self.administrator
-            .cluster
-            .permit_backup(None)
-            .await
-            .map_err(|error| error.to_string())?;
+        let permitted = self.administrator.cluster.permit_backup(None).await;
+        permitted.map_err(|error| error.to_string())?;
         let this = self.clone();
         let written = tokio::task::spawn_blocking(move || this.write_and_check()).await;
         let taken = written.map_err(|error| error.to_string())??;
@@ -206,6 +201,11 @@ impl Schedule {
             last_bytes: standing.last.map(|last| last.bytes),
             failed: standing.failed,
         }
+    }
+
+    /// How many scheduled backups have failed since this node started.
+    pub fn failures(&self) -> u64 {
+        self.standing.lock().failures
     }
 
     /// The result of the last attempt, and when it ended, in ms since 1970.

@@ -1,15 +1,15 @@
 //! Gateways and directories as seen from this node, for Prometheus, the alert rules and the console.
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use parking_lot::Mutex;
-use prometheus::{IntCounterVec, IntGaugeVec, Opts, Registry};
+use prometheus::{IntCounterVec, Opts, Registry};
 use quorate_adapters::directories::UNTRIED;
 use quorate_alerts::Fact;
 use quorate_app::nodes::Connection;
 use quorate_app::{Administrator, DirectoryStanding, GatewayStanding};
 use quorate_core::{Directory, DirectoryId, Gateway, GatewayId};
+
+use crate::metrics::Scrape;
 
 /// Observes the services outside the cluster that it depends on.
 #[derive(Clone)]
@@ -24,63 +24,62 @@ impl ExternalServices {
 
     /// Whether each of them is available.
     pub fn facts(&self) -> Vec<Fact> {
-        let gateways = self.gateways().into_iter().map(|(name, standing)| Fact::Gateway {
-            name,
+        let gateways = self.gateways().into_iter().map(|(gateway, standing)| Fact::Gateway {
+            name: gateway.name.to_string(),
             down: (!standing.well).then_some(standing.said),
         });
-        let directories = self.directories().into_iter().map(|(name, standing)| Fact::Directory {
-            name,
+        let directories = self.directories().into_iter().map(|(it, standing)| Fact::Directory {
+            name: it.name.to_string(),
             down: why_down(&standing),
         });
         gateways.chain(directories).collect()
     }
 
     pub fn gateway_connections(&self) -> Vec<(GatewayId, Connection)> {
-        let connection = |gateway: &Arc<Gateway>| {
-            let standing = self.administrator.configured.gateway_standing(gateway);
-            let problem = (!standing.well).then_some(standing.said);
-            (
-                gateway.id,
-                Connection::new(gateway.name.to_string(), standing.sent > 0, problem),
-            )
+        let connection = |(gateway, standing): (Arc<Gateway>, GatewayStanding)| {
+            let (name, problem) = (gateway.name.to_string(), (!standing.well).then_some(standing.said));
+            (gateway.id, Connection::new(name, standing.sent > 0, problem))
         };
-        let state = self.administrator.state();
-        state.gateways().filter(|it| it.enabled).map(connection).collect()
+        self.gateways().into_iter().map(connection).collect()
     }
 
     pub fn controller_connections(&self) -> Vec<(DirectoryId, Vec<Connection>)> {
         let connection =
             |(name, well, said): (_, bool, String)| Connection::new(name, said != UNTRIED, (!well).then_some(said));
-        let connections = |directory: &Arc<Directory>| {
-            let controllers = self.administrator.directories.directory_standing(directory).controllers;
-            (directory.id, controllers.into_iter().map(connection).collect())
+        let connections = |(directory, standing): (Arc<Directory>, DirectoryStanding)| {
+            (directory.id, standing.controllers.into_iter().map(connection).collect())
         };
-        let state = self.administrator.state();
-        state.directories().filter(|it| it.enabled).map(connections).collect()
+        self.directories().into_iter().map(connections).collect()
     }
 
-    fn gateways(&self) -> Vec<(String, GatewayStanding)> {
-        let state = self.administrator.state();
-        let enabled = state.gateways().filter(|gateway| gateway.enabled);
-        enabled
-            .map(|gateway| {
-                (
-                    gateway.name.to_string(),
-                    self.administrator.configured.gateway_standing(gateway),
-                )
-            })
-            .collect()
+    pub(crate) fn collect(&self, scrape: &mut Scrape) {
+        let help = "0 if this gateway cannot be used or failed the last message from this node, else 1.";
+        let up = scrape.gauges("quorate_gateway_up", help, &["gateway"]);
+        for (gateway, standing) in self.gateways() {
+            up.with_label_values(&[&*gateway.name]).set(standing.well.into());
+        }
+
+        let help = "0 if this directory controller failed to answer this node's last request, else 1.";
+        let up = scrape.gauges("quorate_directory_controller_up", help, &["directory", "controller"]);
+        for (directory, standing) in self.directories() {
+            for (controller, well, _) in standing.controllers {
+                up.with_label_values(&[&*directory.name, &controller]).set(well.into());
+            }
+        }
     }
 
-    fn directories(&self) -> Vec<(String, DirectoryStanding)> {
+    /// The enabled message gateways.
+    fn gateways(&self) -> Vec<(Arc<Gateway>, GatewayStanding)> {
+        let standing = |it: &Arc<Gateway>| (it.clone(), self.administrator.configured.gateway_standing(it));
         let state = self.administrator.state();
-        let enabled = state.directories().filter(|directory| directory.enabled);
-        enabled
-            .map(|directory| {
-                let standing = self.administrator.directories.directory_standing(directory);
-                (directory.name.to_string(), standing)
-            })
-            .collect()
+        state.gateways().filter(|it| it.enabled).map(standing).collect()
+    }
+
+    /// The enabled directories.
+    fn directories(&self) -> Vec<(Arc<Directory>, DirectoryStanding)> {
+        let standing = |it: &Arc<Directory>| (it.clone(), self.administrator.directories.directory_standing(it));
+        let state = self.administrator.state();
+        state.directories().filter(|it| it.enabled).map(standing).collect()
     }
 }
 
@@ -88,66 +87,31 @@ impl ExternalServices {
 fn why_down(standing: &DirectoryStanding) -> Option<String> {
     let controllers = &standing.controllers;
     let down = !controllers.is_empty() && controllers.iter().all(|(_, well, _)| !well);
-    let said = || {
-        controllers
-            .iter()
-            .map(|(controller, _, said)| format!("{controller}: {said}"))
-    };
-    down.then(|| said().collect::<Vec<_>>().join("; "))
+    let reasons = controllers.iter().map(|(name, _, said)| format!("{name}: {said}"));
+    down.then(|| Vec::from_iter(reasons).join("; "))
 }
 
-/// The same, as metrics.
-pub struct ExternalGauges {
+/// Counts the attempts to send messages. Unlike the other metrics, it keeps the series of a gateway that was disabled
+/// or deleted: a counter that starts again from 0 would look like a restart.
+pub struct GatewayAttempts {
     outside: ExternalServices,
-    gateway_up: IntGaugeVec,
-    messages: IntCounterVec,
-    controller_up: IntGaugeVec,
-    /// Label values that were set, so that deleted objects disappear.
-    shown: Mutex<BTreeSet<(String, Option<String>)>>,
+    attempts: IntCounterVec,
 }
 
-impl ExternalGauges {
+impl GatewayAttempts {
     /// # Errors
     /// A metric of this name is already registered.
     pub fn register(registry: &Registry, outside: ExternalServices) -> prometheus::Result<Self> {
-        let gauges = Self {
-            outside,
-            gateway_up: IntGaugeVec::new(
-                Opts::new(
-                    "quorate_gateway_up",
-                    "0 if this gateway cannot be used or failed the last message from this node, else 1.",
-                ),
-                &["gateway"],
-            )?,
-            messages: IntCounterVec::new(
-                Opts::new(
-                    "quorate_gateway_attempts_total",
-                    "Attempts by this node to send a message through this gateway, by outcome.",
-                ),
-                &["gateway", "outcome"],
-            )?,
-            controller_up: IntGaugeVec::new(
-                Opts::new(
-                    "quorate_directory_controller_up",
-                    "0 if this directory controller failed to answer this node's last request, else 1.",
-                ),
-                &["directory", "controller"],
-            )?,
-            shown: Mutex::default(),
-        };
-        registry.register(Box::new(gauges.gateway_up.clone()))?;
-        registry.register(Box::new(gauges.messages.clone()))?;
-        registry.register(Box::new(gauges.controller_up.clone()))?;
-        Ok(gauges)
+        let help = "Attempts by this node to send a message through this gateway, by outcome.";
+        let options = Opts::new("quorate_gateway_attempts_total", help);
+        let attempts = IntCounterVec::new(options, &["gateway", "outcome"])?;
+        registry.register(Box::new(attempts.clone()))?;
+        Ok(Self { outside, attempts })
     }
 
-    /// Updates all of them.
+    /// Updates the counters, just before a scrape.
     pub fn refresh(&self) {
-        let mut seen = BTreeSet::new();
-        for (name, standing) in self.outside.gateways() {
-            self.gateway_up
-                .with_label_values(&[name.as_str()])
-                .set(i64::from(standing.well));
+        for (gateway, standing) in self.outside.gateways() {
             let counts = [
                 ("sent", standing.sent),
                 ("failed", standing.failed),
@@ -155,29 +119,9 @@ impl ExternalGauges {
                 ("rate_limited", standing.rate_limited),
             ];
             for (outcome, count) in counts {
-                let counter = self.messages.with_label_values(&[name.as_str(), outcome]);
+                let counter = self.attempts.with_label_values(&[&*gateway.name, outcome]);
                 counter.inc_by(count.saturating_sub(counter.get()));
             }
-            seen.insert((name, None));
         }
-        for (name, standing) in self.outside.directories() {
-            for (controller, well, _) in standing.controllers {
-                self.controller_up
-                    .with_label_values(&[name.as_str(), controller.as_str()])
-                    .set(i64::from(well));
-                seen.insert((name.clone(), Some(controller)));
-            }
-        }
-        let mut shown = self.shown.lock();
-        for (name, controller) in shown.difference(&seen) {
-            // Counters stay: one that starts again from 0 would look like a restart.
-            let _ = match controller {
-                None => self.gateway_up.remove_label_values(&[name.as_str()]),
-                Some(controller) => self
-                    .controller_up
-                    .remove_label_values(&[name.as_str(), controller.as_str()]),
-            };
-        }
-        *shown = seen;
     }
 }

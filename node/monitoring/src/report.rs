@@ -21,7 +21,7 @@ use crate::syslog::Servers;
 /// Has the program stop and start again, or says why it would not start.
 pub type Restart = Arc<dyn Fn() -> Result<(), Message> + Send + Sync>;
 
-/// The parts that a report is made from.
+/// The parts from which reports, alerts and metrics are made.
 pub struct Process {
     pub started_ms: u64,
     pub restart: Restart,
@@ -62,12 +62,7 @@ impl Host for Process {
             https_overdue_ms: self.acme_file.as_deref().and_then(overdue_ms),
             backups: self.backups.as_ref().map(|schedule| schedule.report()),
             jobs: self.jobs.iter().map(job).collect(),
-            syslog: self
-                .syslog
-                .all()
-                .into_iter()
-                .map(|(name, server)| syslog(name, &server))
-                .collect(),
+            syslog: self.syslog.all().into_iter().map(syslog).collect(),
             directories: self.outside.controller_connections(),
             gateways: self.outside.gateway_connections(),
             drops: self.drops.list(),
@@ -102,7 +97,7 @@ impl Process {
     }
 }
 
-fn syslog(name: String, server: &Server) -> Connection {
+fn syslog((name, server): (String, Arc<Server>)) -> Connection {
     let status = server.status();
     Connection::new(name, status.connected, status.last_error.filter(|_| !status.connected))
 }

@@ -3,11 +3,13 @@
 use std::io;
 use std::path::{Path, PathBuf};
 
+use quorate_cli::exit::{Exit, Failure};
 use quorate_https::PairError;
 use quorate_member::MemberError;
 use quorate_monitoring::MonitoringError;
 use quorate_net::BindError;
 use quorate_raft::join::{JoinError, TokenError};
+use quorate_raft::pki::PkiError;
 use quorate_raft::{ChangeError, StartError};
 use quorate_storage::{DataDirError, LogOpenError, PostingError, SegmentError, SnapshotError};
 use quorate_web::ListenError;
@@ -68,33 +70,20 @@ pub enum BootError {
     System(#[from] io::Error),
 }
 
-/// Kinds of failure that scripts can tell apart by the exit code.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum BootErrorKind {
-    /// Something failed.
-    Failed,
-    /// The request cannot be granted: wrong directory, wrong token.
-    Refused,
-    /// No node answered, or there is no quorum.
-    Unavailable,
-    /// The operating system denied permission.
-    NotAllowed,
-}
-
 impl BootError {
-    /// The kind that determines the exit code.
-    pub fn kind(&self) -> BootErrorKind {
+    /// The exit code of a command that ends with this error.
+    fn exit(&self) -> Exit {
         match self {
             BootError::DataDir(DataDirError::Io { source, .. }) => of_io(source),
             BootError::Log(LogOpenError::Io { source, .. }) => of_io(source),
             BootError::DataDir(_) | BootError::Quarantine { .. } | BootError::Refused(_) | BootError::Token(_) => {
-                BootErrorKind::Refused
+                Exit::Refused
             }
-            BootError::Join(JoinError::Unreachable { .. }) | BootError::Unavailable(_) => BootErrorKind::Unavailable,
-            BootError::Join(_) => BootErrorKind::Refused,
-            BootError::Http(ListenError::NotPermitted { .. }) => BootErrorKind::NotAllowed,
-            BootError::Radius(BindError::NotPermitted { .. }) => BootErrorKind::NotAllowed,
-            BootError::Membership(ChangeError::NoLeader | ChangeError::Unknown) => BootErrorKind::Unavailable,
+            BootError::Join(JoinError::Unreachable { .. }) | BootError::Unavailable(_) => Exit::Unavailable,
+            BootError::Join(_) => Exit::Refused,
+            BootError::Http(ListenError::NotPermitted { .. }) => Exit::NotAllowed,
+            BootError::Radius(BindError::NotPermitted { .. }) => Exit::NotAllowed,
+            BootError::Membership(ChangeError::NoLeader | ChangeError::Unknown) => Exit::Unavailable,
             BootError::Consensus(StartError::Listen { source, .. })
             | BootError::File { source, .. }
             | BootError::System(source) => of_io(source),
@@ -111,13 +100,25 @@ impl BootError {
             | BootError::Radius(_)
             | BootError::Consensus(_)
             | BootError::Membership(_)
-            | BootError::Key(_) => BootErrorKind::Failed,
+            | BootError::Key(_) => Exit::Failed,
         }
     }
 
     pub(super) fn file(action: &'static str, path: &Path) -> impl FnOnce(io::Error) -> BootError {
         let path = path.to_owned();
         move |source| BootError::File { action, path, source }
+    }
+}
+
+impl From<BootError> for Failure {
+    fn from(error: BootError) -> Self {
+        Failure::new(error.exit(), error.to_string())
+    }
+}
+
+impl From<PkiError> for BootError {
+    fn from(error: PkiError) -> Self {
+        BootError::Key(error.to_string())
     }
 }
 
@@ -149,9 +150,9 @@ impl From<PairError> for BootError {
     }
 }
 
-fn of_io(error: &io::Error) -> BootErrorKind {
+fn of_io(error: &io::Error) -> Exit {
     match error.kind() {
-        io::ErrorKind::PermissionDenied => BootErrorKind::NotAllowed,
-        _ => BootErrorKind::Failed,
+        io::ErrorKind::PermissionDenied => Exit::NotAllowed,
+        _ => Exit::Failed,
     }
 }

@@ -17,10 +17,8 @@ use super::stack::Stack;
 const ANSWER: Duration = Duration::from_secs(4);
 
 pub fn connect(stack: &Stack) -> Arc<Imports> {
-    let imports = Arc::new(Imports::new(Box::new(Asking(
-        stack.raft.clone(),
-        stack.published.clone(),
-    ))));
+    let peers = Asking(stack.raft.clone(), stack.published.clone());
+    let imports = Arc::new(Imports::new(Box::new(peers)));
     stack.answers.serve(Topic::Import, Arc::new(Answering(imports.clone())));
     imports
 }
@@ -34,10 +32,8 @@ impl ImportPeers for Asking {
         if !self.1.state().is_full_node(node) {
             return None;
         }
-        self.0
-            .ask(node.0, Topic::Import.question(question), Instant::now() + ANSWER)
-            .await
-            .map(Vec::from)
+        let (question, deadline) = (Topic::Import.question(question), Instant::now() + ANSWER);
+        self.0.ask(node.0, question, deadline).await.map(Vec::from)
     }
 }
 

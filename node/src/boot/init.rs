@@ -14,7 +14,7 @@ use quorate_member::admission::certificate_names;
 use quorate_member::certificates::validity;
 use quorate_member::{SystemClock, SystemEntropy, identity, keys, random};
 use quorate_monitoring::metrics::Observers;
-use quorate_raft::pki::{self, ClusterCa, NodeKey};
+use quorate_raft::pki::{ClusterCa, NodeKey};
 use quorate_raft::{Identity, NodeInfo, Trust, WallClock};
 use quorate_seal::KeyRing;
 use quorate_setup::{SampleHistory, mark_new_cluster};
@@ -43,27 +43,60 @@ pub struct Initialised {
     pub ca_fingerprint: String,
 }
 
-/// Who a new cluster and its first node will be. The setup draws it early and serves its pages with that certificate,
-/// so that a browser is not warned a second time.
+/// The CA of a new cluster, and the identity of its first node. The setup generates them early and serves its pages
+/// with that certificate, so that a browser does not show a second warning.
 pub(super) struct Seed {
-    authority: ClusterCa,
+    pub authority: ClusterCa,
     pub who: Identity,
     key_digest: [u8; 32],
-    info: NodeInfo,
+    pub info: NodeInfo,
 }
 
 impl Seed {
+    /// For a cluster that starts empty.
     pub fn draw(config: &Config) -> Result<Seed, BootError> {
-        let cluster_id = random();
+        Seed::generate(config, random(), FIRST, Level::CURRENT)
+    }
+
+    pub fn generate(config: &Config, cluster_id: [u8; 16], node_id: u64, level: Level) -> Result<Seed, BootError> {
         let info = node_info(config)?;
-        let authority = ClusterCa::generate(cluster_id).map_err(|error| BootError::Key(error.to_string()))?;
-        let (who, key_digest) = first_identity(&authority, cluster_id, FIRST, &info, Level::CURRENT)?;
+        let authority = ClusterCa::generate(cluster_id)?;
+        let key = NodeKey::generate()?;
+        let validity = validity(level, Clock::now_ms(&SystemClock));
+        let who = Identity {
+            cluster_id,
+            node_id,
+            certificate_der: authority.issue(node_id, &key.csr_der()?, &certificate_names(&info), validity)?,
+            private_key_der: key.private_key_der(),
+            ca_der: authority.certificate_der().to_vec(),
+            trust: Trust::default(),
+        };
         Ok(Seed {
             authority,
             who,
-            key_digest,
+            key_digest: key.digest(),
             info,
         })
+    }
+
+    /// Writes the node's identity, with itself as the only member.
+    pub fn store(&self, data_dir: &DataDir) -> Result<(), BootError> {
+        let members = BTreeMap::from([(self.who.node_id, self.info.clone())]);
+        Ok(identity::store(data_dir, &self.who, &members)?)
+    }
+
+    /// The command that founds the cluster.
+    pub fn genesis(&self, keys: &KeyRing) -> Command {
+        let founding = FoundingNode {
+            cluster_id: self.who.cluster_id,
+            ca_certificate_der: self.authority.certificate_der(),
+            ca_key_der: &self.authority.key_der(),
+            node: NodeId(self.who.node_id),
+            name: &self.info.name,
+            site: &self.info.site,
+            key_digest: self.key_digest,
+        };
+        found_cluster(keys, &SystemEntropy, &founding)
     }
 }
 
@@ -91,14 +124,7 @@ pub(super) async fn init_from(config: &Config, seed: &Seed) -> Result<Initialise
 }
 
 async fn create(config: &Config, seed: &Seed, history: Option<SampleHistory>) -> Result<Initialised, BootError> {
-    let cluster_id = seed.who.cluster_id;
-    let data_dir = DataDir::create(
-        &config.node.data_dir,
-        quorate_storage::Identity {
-            cluster_id,
-            node_id: FIRST,
-        },
-    )?;
+    let data_dir = DataDir::create(&config.node.data_dir, directory_identity(&seed.who))?;
     let root = data_dir.root().to_owned();
     let mut key_file = None;
     let founded = found(config, data_dir, seed, history, &mut key_file).await;
@@ -117,19 +143,10 @@ async fn found(
 ) -> Result<Initialised, BootError> {
     require_room(config, data_dir.root())?;
     let (authority, cluster_id, info) = (&seed.authority, seed.who.cluster_id, seed.info.clone());
-    identity::store(&data_dir, &seed.who, &BTreeMap::from([(FIRST, info.clone())]))?;
+    seed.store(&data_dir)?;
     let (ring, made) = keys::create(&config.key, data_dir.root())?;
     *key_file = made;
-    let founding = FoundingNode {
-        cluster_id,
-        ca_certificate_der: authority.certificate_der(),
-        ca_key_der: &authority.key_der(),
-        node: NodeId(FIRST),
-        name: &info.name,
-        site: &info.site,
-        key_digest: seed.key_digest,
-    };
-    let genesis = found_cluster(&ring, &SystemEntropy, &founding);
+    let genesis = seed.genesis(&ring);
     // Consensus of a single node needs no peers yet, so it listens on loopback only.
     let nowhere = SocketAddr::from(([127, 0, 0, 1], 0));
     let clock: Arc<dyn WallClock> = match &history {
@@ -137,7 +154,7 @@ async fn found(
         None => Arc::new(SystemClock),
     };
     let ring = Arc::new(ring);
-    let stack = Stack::start_with_clock(config, data_dir, nowhere, info, &ring, Observers::none(), clock)?;
+    let stack = Stack::start(config, data_dir, nowhere, info, &ring, Observers::none(), clock)?;
     stack.raft.bootstrap().await?;
     // A new cluster has no member that a higher level could leave behind.
     let raise = Command::RaiseLevel(RaiseLevel {
@@ -170,55 +187,28 @@ async fn record(history: &SampleHistory, config: &Config, stack: &Stack, keys: A
     history.record(deps).await.map_err(BootError::State)
 }
 
-pub(super) fn first_identity(
-    authority: &ClusterCa,
-    cluster_id: [u8; 16],
-    node: u64,
-    info: &NodeInfo,
-    level: Level,
-) -> Result<(Identity, [u8; 32]), BootError> {
-    let unusable = |error: pki::PkiError| BootError::Key(error.to_string());
-    let key = NodeKey::generate().map_err(unusable)?;
-    let csr_der = key.csr_der().map_err(unusable)?;
-    let certificate_der = authority
-        .issue(
-            node,
-            &csr_der,
-            &certificate_names(info),
-            validity(level, Clock::now_ms(&SystemClock)),
-        )
-        .map_err(unusable)?;
-    let identity = Identity {
-        cluster_id,
-        node_id: node,
-        certificate_der,
-        private_key_der: key.private_key_der(),
-        ca_der: authority.certificate_der().to_vec(),
-        trust: Trust::default(),
-    };
-    Ok((identity, key.digest()))
+/// The part of a node's identity that its data directory records.
+pub(super) fn directory_identity(who: &Identity) -> quorate_storage::Identity {
+    let (cluster_id, node_id) = (who.cluster_id, who.node_id);
+    quorate_storage::Identity { cluster_id, node_id }
 }
 
 async fn propose(stack: &Stack, command: &Command) -> Result<(), BootError> {
     let deadline = Instant::now() + FOUNDING;
     loop {
-        match stack.replica.propose(command, deadline).await {
-            Ok(proposed) => match proposed.outcome {
-                Outcome::Done { .. } => return Ok(()),
-                other => {
-                    return Err(BootError::State(format!(
-                        "founding the cluster gave an unexpected result: {other:?}"
-                    )));
-                }
-            },
+        match stack.replica.propose(command, deadline).await.map(|it| it.outcome) {
+            Ok(Outcome::Done { .. }) => return Ok(()),
+            Ok(other) => {
+                let why = format!("founding the cluster gave an unexpected result: {other:?}");
+                return Err(BootError::State(why));
+            }
             // A single node elects itself within one election timeout; until then there is no leader.
             Err(ProposeError::NoLeader | ProposeError::Unknown) if Instant::now() < deadline => {
                 tokio::time::sleep(Duration::from_millis(20)).await;
             }
             Err(error) => {
-                return Err(BootError::Unavailable(format!(
-                    "the cluster could not be founded: {error}"
-                )));
+                let why = format!("the cluster could not be founded: {error}");
+                return Err(BootError::Unavailable(why));
             }
         }
     }
@@ -230,17 +220,12 @@ pub(super) fn remove_partial_node(root: &Path, key_file: Option<&Path>) {
     if let Some(key_file) = key_file {
         let _ = std::fs::remove_file(key_file);
     }
-    if let Ok(entries) = std::fs::read_dir(root) {
-        for entry in entries
-            .flatten()
-            .filter(|entry| entry.path() != DataDir::setup_in(root))
-        {
-            let path = entry.path();
-            let _ = if path.is_dir() {
-                std::fs::remove_dir_all(&path)
-            } else {
-                std::fs::remove_file(&path)
-            };
-        }
+    let entries = std::fs::read_dir(root).into_iter().flatten().flatten();
+    for path in entries.map(|entry| entry.path()) {
+        let _ = match path.is_dir() {
+            _ if path == DataDir::setup_in(root) => continue,
+            true => std::fs::remove_dir_all(&path),
+            false => std::fs::remove_file(&path),
+        };
     }
 }

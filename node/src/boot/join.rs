@@ -7,6 +7,7 @@ use quorate_seal::KeyRing;
 use quorate_setup::is_vacant;
 use quorate_storage::DataDir;
 
+use super::init::directory_identity;
 use super::stack::require_room;
 use super::{BootError, node_info};
 use crate::config::Config;
@@ -41,33 +42,18 @@ pub async fn join(
     progress(&format!(
         "Connecting to {host_port} and verifying the join token on both sides"
     ));
-    let joined = call(
-        host_port,
-        &token,
-        info,
-        &release().to_bytes(),
-        quorate_app::Clock::now_ms(&SystemClock),
-    )
-    .await?;
-    progress(&format!(
-        "Admitted as node {}; writing the identity to {}",
-        joined.identity.node_id,
-        config.node.data_dir.display()
-    ));
+    let now_ms = quorate_app::Clock::now_ms(&SystemClock);
+    let joined = call(host_port, &token, info, &release().to_bytes(), now_ms).await?;
+    let who = &joined.identity;
+    let (id, path) = (who.node_id, config.node.data_dir.display());
+    progress(&format!("Admitted as node {id}; writing the identity to {path}"));
     if token.witness && !joined.secrets.is_empty() {
         let why = "the cluster sent its application key to a witness. The key was not stored; run `quorate key \
              rotate` to replace it";
         return Err(BootError::Key(why.to_owned()));
     }
     let ring = (!token.witness).then(|| key_ring(&joined.secrets)).transpose()?;
-    let who = &joined.identity;
-    let data_dir = DataDir::create(
-        &config.node.data_dir,
-        quorate_storage::Identity {
-            cluster_id: who.cluster_id,
-            node_id: who.node_id,
-        },
-    )?;
+    let data_dir = DataDir::create(&config.node.data_dir, directory_identity(who))?;
     identity::store(&data_dir, who, &joined.peers)?;
     match ring {
         Some(ring) => drop(keys::keep(&config.key, data_dir.root(), &ring)?),
@@ -82,12 +68,9 @@ pub async fn join(
 }
 
 fn key_ring(secrets: &[u8]) -> Result<KeyRing, BootError> {
-    std::str::from_utf8(secrets)
-        .map_err(|_| BootError::Key("the cluster sent an application key that is not text".to_owned()))
-        .and_then(|text| {
-            KeyRing::from_text(text)
-                .map_err(|error| BootError::Key(format!("the cluster sent an invalid application key: {error}")))
-        })
+    let unusable = |what: &str| BootError::Key(format!("the cluster sent {what}"));
+    let text = str::from_utf8(secrets).map_err(|_| unusable("an application key that is not text"))?;
+    KeyRing::from_text(text).map_err(|error| unusable(&format!("an invalid application key: {error}")))
 }
 
 /// The call spends the token, so an unusable data directory must be found before it.

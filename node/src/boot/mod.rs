@@ -19,10 +19,12 @@ mod settings;
 pub mod setup;
 mod stack;
 
+use std::net::SocketAddr;
+
 use quorate_outbound::{authority, host_and_port};
 use quorate_raft::NodeInfo;
 
-pub use self::error::{BootError, BootErrorKind};
+pub use self::error::BootError;
 pub use self::init::{init, init_with_sample_history};
 pub use self::join::join;
 pub use self::life::{Remote, needs_restart};
@@ -34,17 +36,21 @@ use crate::config::Config;
 /// The description of this node that all other nodes receive.
 fn node_info(config: &Config) -> Result<NodeInfo, BootError> {
     let cluster = config.advertised().map_err(BootError::Refused)?;
-    let host = host_and_port(&cluster).map(|(host, _)| host);
-    let reachable = |listen: &[std::net::SocketAddr]| match (listen.first(), host) {
-        (Some(address), Some(host)) if address.ip().is_unspecified() => authority(host, address.port()),
-        (Some(address), _) => address.to_string(),
-        (None, _) => String::new(),
-    };
+    let first = |listen: &[SocketAddr]| reachable(listen.first(), &cluster);
     Ok(NodeInfo {
         name: config.node.name.clone(),
         site: config.node.site.clone(),
-        radius: reachable(&config.radius.listen),
-        https: reachable(&config.https.listen),
+        radius: first(&config.radius.listen),
+        https: first(&config.https.listen),
         cluster,
     })
+}
+
+/// Where other machines reach a listener: at the advertised host, if it listens on all addresses. Empty for none.
+fn reachable(listener: Option<&SocketAddr>, advertised: &str) -> String {
+    match (listener, host_and_port(advertised)) {
+        (Some(address), Some((host, _))) if address.ip().is_unspecified() => authority(host, address.port()),
+        (Some(address), _) => address.to_string(),
+        (None, _) => String::new(),
+    }
 }

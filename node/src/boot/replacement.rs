@@ -10,6 +10,7 @@ use quorate_raft::replacement::{ReplacementError, ask};
 use quorate_raft::{Identity, NodeInfo, Successor};
 use quorate_storage::DataDir;
 
+use super::init::directory_identity;
 use super::{BootError, node_info};
 use crate::config::Config;
 
@@ -31,7 +32,7 @@ pub async fn replace(config: &Config) -> Result<ReplacementResult, BootError> {
     let info = node_info(config)?;
     // Saved before the first call: if the answer is lost, the next request must use the same key.
     let key = identity::successor_key(&data_dir)?;
-    let csr_der = key.csr_der().map_err(|error| BootError::Key(error.to_string()))?;
+    let csr_der = key.csr_der()?;
     let successor = match ask(&damaged, &csr_der, &info, config.cluster.listen, &peers).await {
         Ok(successor) => successor,
         Err(ReplacementError::NotNow(why)) => return Ok(ReplacementResult::NotNow(why)),
@@ -60,10 +61,7 @@ fn become_successor(
         private_key_der: key.private_key_der(),
         ..damaged
     };
-    let directory = data_dir.begin_successor(quorate_storage::Identity {
-        cluster_id: identity.cluster_id,
-        node_id: identity.node_id,
-    })?;
+    let directory = data_dir.begin_successor(directory_identity(&identity))?;
     identity::store(&directory, &identity, peers)?;
     keys::pass_on(data_dir.root(), directory.root())?;
     if witness::is_witness(data_dir.root()) {

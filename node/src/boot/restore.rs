@@ -3,24 +3,22 @@
 //! [`quorate_core::restore`] decides what becomes of the state. This module adds a CA and a first node, and writes the
 //! state as the newest snapshot of a data directory, so that the node starts like any other.
 
-use std::collections::BTreeMap;
 use std::path::PathBuf;
 
 use data_encoding::HEXLOWER;
-use quorate_app::{Clock, FoundingNode, found_cluster};
+use quorate_app::Clock;
 use quorate_backup::About;
 use quorate_core::restore::{self, Restored, Since};
 use quorate_core::{Command, State};
-use quorate_member::{SystemClock, SystemEntropy, identity, keys, random};
-use quorate_raft::pki::ClusterCa;
+use quorate_member::{SystemClock, keys, random};
 use quorate_raft::{NodeInfo, found_on};
 use quorate_replica::write_state;
 use quorate_seal::KeyRing;
 use quorate_storage::{DataDir, SegmentStore, SnapshotStore};
 
-use super::init::{first_identity, remove_partial_node};
+use super::BootError;
+use super::init::{Seed, remove_partial_node};
 use super::stack::require_room;
-use super::{BootError, node_info};
 use crate::config::Config;
 
 /// What to restore.
@@ -86,32 +84,21 @@ pub(super) fn found(
 ) -> Result<RestoredNode, BootError> {
     require_room(config, data_dir.root())?;
     let quorate_storage::Identity { cluster_id, node_id } = data_dir.identity();
-    let info = node_info(config)?;
-    let authority = ClusterCa::generate(cluster_id).map_err(|error| BootError::Key(error.to_string()))?;
-    let (who, key_digest) = first_identity(&authority, cluster_id, node_id, &info, order.state.level())?;
-    identity::store(data_dir, &who, &BTreeMap::from([(node_id, info.clone())]))?;
+    let seed = Seed::generate(config, cluster_id, node_id, order.state.level())?;
+    seed.store(data_dir)?;
     *key_file = keys::keep(&config.key, data_dir.root(), order.keys)?;
     quorate_app::keys::select_for_restore(order.keys);
-    let founding = FoundingNode {
-        cluster_id,
-        ca_certificate_der: authority.certificate_der(),
-        ca_key_der: &authority.key_der(),
-        node: quorate_core::NodeId(node_id),
-        name: &info.name,
-        site: &info.site,
-        key_digest,
-    };
-    let Command::Genesis(genesis) = found_cluster(order.keys, &SystemEntropy, &founding) else {
+    let Command::Genesis(genesis) = seed.genesis(order.keys) else {
         unreachable!("invariant: a cluster is founded by this command");
     };
     let restored = restore::restore(order.state, &genesis, now_ms, order.since);
     let mut restored =
         restored.map_err(|refusal| BootError::Refused(format!("the backup cannot be restored: {refusal}")))?;
-    write(data_dir, &mut restored.state, info)?;
+    write(data_dir, &mut restored.state, seed.info)?;
     Ok(RestoredNode {
         cluster_id: HEXLOWER.encode(&cluster_id),
         node_id,
-        ca_fingerprint: HEXLOWER.encode(&authority.fingerprint()),
+        ca_fingerprint: HEXLOWER.encode(&seed.authority.fingerprint()),
         restored,
     })
 }

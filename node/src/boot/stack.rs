@@ -11,7 +11,7 @@ use quorate_core::Level;
 use quorate_member::admission::Admissions;
 use quorate_member::certificates::Certificates;
 use quorate_member::witness::{Guarded, is_witness};
-use quorate_member::{SystemClock, former, identity, release};
+use quorate_member::{former, identity, release};
 use quorate_monitoring::metrics::Observers;
 use quorate_raft::former::FormerCluster;
 use quorate_raft::{Deps, NodeInfo, Raft, Rank, StartError, WallClock};
@@ -42,20 +42,8 @@ pub struct Stack {
 }
 
 impl Stack {
-    /// Opens everything in `data_dir` and starts consensus on `listen`.
+    /// Opens everything in `data_dir` and starts consensus on `listen`. The time of `clock` is written into the log.
     pub fn start(
-        config: &Config,
-        data_dir: DataDir,
-        listen: SocketAddr,
-        info: NodeInfo,
-        keys: &Arc<KeyRing>,
-        observers: Observers,
-    ) -> Result<Stack, BootError> {
-        Self::start_with_clock(config, data_dir, listen, info, keys, observers, Arc::new(SystemClock))
-    }
-
-    /// The same, with the clock whose time is written into the log.
-    pub fn start_with_clock(
         config: &Config,
         data_dir: DataDir,
         listen: SocketAddr,
@@ -68,9 +56,8 @@ impl Stack {
         let node = who.node_id;
         let quarantine = |damage| BootError::Quarantine { damage, node };
         if let Some(why) = data_dir.diverged()? {
-            return Err(quarantine(format!(
-                "this node's state has diverged from the cluster's: {why}"
-            )));
+            let damage = format!("this node's state has diverged from the cluster's: {why}");
+            return Err(quarantine(damage));
         }
         let options = LogOptions {
             on_fsync: observers.on_fsync,
@@ -86,16 +73,12 @@ impl Stack {
         let published = Arc::new(Published::new(View::empty(), keys.clone()));
         let answers = PeerAnswers::new(archive.clone());
         let admissions = Admissions::new(published.clone(), keys.clone());
+        let machine = StateMachine::new(published.clone(), archive.clone(), Level::CURRENT, Box::new(halt));
         let deps = Deps {
             log: Arc::new(log),
             snapshots,
             space: Arc::new(reserve(config, data_dir.root())),
-            machine: Box::new(StateMachine::new(
-                published.clone(),
-                archive.clone(),
-                Level::CURRENT,
-                Box::new(halt),
-            )),
+            machine: Box::new(machine),
             clock,
             admission: admissions.clone(),
             introduction: release().to_bytes().into(),
@@ -110,13 +93,8 @@ impl Stack {
         })?;
         let former = former::load(data_dir.root()).inspect(|former| raft.turn_away(former.clone()));
         let replica = ClusterReplica::new(raft.clone(), published.clone(), release(), observers.on_commit);
-        let certificates = Certificates::new(
-            who,
-            data_dir.root(),
-            raft.clone(),
-            published.clone(),
-            admissions.clone(),
-        );
+        let root = data_dir.root();
+        let certificates = Certificates::new(who, root, raft.clone(), published.clone(), admissions.clone());
         Ok(Stack {
             data_dir: Arc::new(data_dir),
             raft,
@@ -192,7 +170,7 @@ fn rank(config: &Config) -> Rank {
 fn halt(why: &HaltReason) {
     if let HaltReason::NewerLevel(newer) = why {
         // A refusal, which systemd does not restart: only another program can help.
-        crate::cli::exit_at_once(&BootError::Refused(newer.to_string()));
+        crate::cli::exit_at_once(BootError::Refused(newer.to_string()));
     }
     tracing::error!(%why, "this node is stopping immediately because it cannot apply a committed log entry");
     std::process::abort();

@@ -9,7 +9,7 @@ use data_encoding::{BASE64, HEXLOWER};
 use quorate_api::{AuditHeads, AuditVerification, HeadSignature, SignedHead};
 use quorate_cli::{
     audit_files::{HEADS, read_segment, unreadable},
-    exit::{Done, Exit, Failure},
+    exit::{Done, Exit, Failure, OrFail},
     output::remark,
 };
 use quorate_core::{
@@ -50,24 +50,16 @@ pub fn verify(
         waypoints.add(&read_heads(file)?, "the earlier export: ")?;
     }
     if let Some(head) = expected_head {
-        waypoints.must(heads.now.records, parse_head(&head)?, "the expected head".to_owned());
+        waypoints.must(heads.now.records, parse_array(&head)?, "the expected head".to_owned());
     }
     let cluster = parse_array(&heads.cluster_id)?;
     let all = with_other_authorities(&heads, &trusted)?;
-    let signed = heads
-        .signed
-        .iter()
-        .map(|head| (head, &all))
-        .chain([(&heads.now, &trusted)]);
-    let signed: Vec<SignedHead> = signed
-        .map(|(head, authorities)| checked(head, &cluster, authorities))
-        .collect::<Done<_>>()?;
+    let earlier_heads = heads.signed.iter().map(|head| checked(head, &cluster, &all));
+    let mut signed = earlier_heads.collect::<Done<Vec<SignedHead>>>()?;
+    signed.push(checked(&heads.now, &cluster, &trusted)?);
     let bad = signed.iter().find(|head| !head.good);
-    let bad = bad.map(|bad| {
-        format!(
-            "the signature of node {} over {} records is not from this cluster",
-            bad.node, bad.records
-        )
+    let bad = bad.map(|SignedHead { node, records, .. }| {
+        format!("the signature of node {node} over {records} records is not from this cluster")
     });
     let problem = follow(dir, &heads, &waypoints)?.or(bad);
     Ok(AuditVerification {
@@ -95,11 +87,8 @@ pub enum Source {
 pub fn since(dir: &Path, state: &State, source: Source) -> Done<Since> {
     let heads = read_heads(&dir.join(HEADS))?;
     let refused = |why: String| {
-        let dir = dir.display();
-        Failure::new(
-            Exit::AuditBroken,
-            format!("the audit export in {dir} cannot be used: {why}"),
-        )
+        let message = format!("the audit export in {} cannot be used: {why}", dir.display());
+        Failure::new(Exit::AuditBroken, message)
     };
     let (chain, cluster_id) = (state.audit(), parse_array::<16>(&heads.cluster_id)?);
     let (name, shared) = match source {
@@ -111,9 +100,8 @@ pub fn since(dir: &Path, state: &State, source: Source) -> Done<Since> {
     };
     if heads.first_seq > shared || heads.now.records < shared {
         let (first, last) = (heads.first_seq, heads.now.records);
-        return Err(refused(format!(
-            "it has records {first} to {last}, but {name} ends with {shared}"
-        )));
+        let why = format!("it has records {first} to {last}, but {name} ends with {shared}");
+        return Err(refused(why));
     }
     let mut waypoints = Waypoints::default();
     waypoints.add(&heads, "")?;
@@ -170,10 +158,14 @@ struct Waypoints(BTreeMap<u64, Vec<(Head, String)>>);
 
 impl Waypoints {
     fn add(&mut self, heads: &AuditHeads, of: &str) -> Done {
-        self.must(heads.first_seq, parse_head(&heads.base)?, format!("{of}the checkpoint"));
+        self.must(
+            heads.first_seq,
+            parse_array(&heads.base)?,
+            format!("{of}the checkpoint"),
+        );
         for head in heads.signed.iter().chain([&heads.now]) {
             let who = format!("{of}the head that node {} signed", head.node);
-            self.must(head.records, parse_head(&head.head)?, who);
+            self.must(head.records, parse_array(&head.head)?, who);
         }
         Ok(())
     }
@@ -196,7 +188,7 @@ impl Waypoints {
 fn follow(dir: &Path, heads: &AuditHeads, waypoints: &Waypoints) -> Done<Option<String>> {
     let checkpoint = Checkpoint {
         segment: heads.first_seq / RECORDS_PER_SEGMENT,
-        head: parse_head(&heads.base)?,
+        head: parse_array(&heads.base)?,
     };
     let mut verifier = Verifier::from(checkpoint);
     if let Some(problem) = waypoints.contradiction(heads.first_seq, checkpoint.head) {
@@ -261,7 +253,7 @@ fn with_other_authorities(heads: &AuditHeads, trusted: &[Vec<u8>]) -> Done<Vec<V
 }
 
 fn checked(head: &HeadSignature, cluster: &[u8; 16], authorities: &[Vec<u8>]) -> Done<SignedHead> {
-    let statement = head_statement(cluster, head.records, &parse_head(&head.head)?);
+    let statement = head_statement(cluster, head.records, &parse_array(&head.head)?);
     let (certificate, signature) = (decode(&head.certificate)?, decode(&head.signature)?);
     Ok(SignedHead {
         node: head.node,
@@ -274,17 +266,14 @@ fn checked(head: &HeadSignature, cluster: &[u8; 16], authorities: &[Vec<u8>]) ->
 }
 
 fn read_heads(file: &Path) -> Done<AuditHeads> {
-    let text = fs::read(file).map_err(|error| Failure::system(file.display(), error))?;
+    let text = fs::read(file).or_fail(file.display())?;
     serde_json::from_slice(&text).map_err(|error| unreadable(format_args!("{}: {error}", file.display())))
 }
 
 fn read_certificates(file: &Path) -> Done<Vec<Vec<u8>>> {
-    let bytes = fs::read(file).map_err(|error| Failure::system(file.display(), error))?;
-    let all = Vec::from_iter(
-        CertificateDer::pem_slice_iter(&bytes)
-            .map_while(Result::ok)
-            .map(|der| der.to_vec()),
-    );
+    let bytes = fs::read(file).or_fail(file.display())?;
+    let certificates = CertificateDer::pem_slice_iter(&bytes).map_while(Result::ok);
+    let all = Vec::from_iter(certificates.map(|der| der.to_vec()));
     Ok(if all.is_empty() { vec![bytes] } else { all })
 }
 
@@ -292,15 +281,8 @@ fn decode(text: &str) -> Done<Vec<u8>> {
     BASE64.decode(text.as_bytes()).map_err(unreadable)
 }
 
-fn parse_head(text: &str) -> Done<Head> {
-    parse_array(text)
-}
-
 fn parse_array<const N: usize>(text: &str) -> Done<[u8; N]> {
-    let bytes = HEXLOWER
-        .decode(text.to_ascii_lowercase().as_bytes())
-        .map_err(unreadable)?;
-    bytes
-        .try_into()
-        .map_err(|_| unreadable(format_args!("\"{text}\" does not have {N} bytes")))
+    let bytes = HEXLOWER.decode(text.to_ascii_lowercase().as_bytes());
+    let wrong_length = |_| unreadable(format_args!("\"{text}\" does not have {N} bytes"));
+    bytes.map_err(unreadable)?.try_into().map_err(wrong_length)
 }

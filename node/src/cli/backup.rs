@@ -23,8 +23,8 @@ use quorate_seal::KeyRing;
 use quorate_storage::NewFile;
 use serde::Serialize;
 
-use super::{limits, node};
-use crate::{cli::load_config, config::Config};
+use super::limits;
+use crate::{boot::BootError, cli::load_config, config::Config};
 
 /// Create and verify backups of the whole cluster
 ///
@@ -92,10 +92,8 @@ impl BackupCommand {
             Action::Create { file } => {
                 let api = self.at.api(context)?.with_timeout(limits::BACKUP_TIMEOUT);
                 super::block_on(create(&api, &file))?;
-                let said = format!(
-                    "Wrote the backup to {0}.\nVerify it: quorate backup verify {0}",
-                    file.display()
-                );
+                let path = file.display();
+                let said = format!("Wrote the backup to {path}.\nVerify it: quorate backup verify {path}");
                 context.format.show(&file, |_| said);
                 Ok(())
             }
@@ -115,18 +113,16 @@ impl KeyOption {
             Some(file) if super::key::is_plain(file).unwrap_or(true) => load_config(context)?,
             _ => super::key::with_passphrase(load_config(context)?)?,
         };
+        let advice = "pass the application key of the cluster that was backed up: --key FILE";
         keys::find(&config.key, &config.node.data_dir, self.key.as_deref())
-            .map_err(crate::boot::BootError::from)
-            .map_err(|error| {
-                node::failure(&error).advise("pass the application key of the cluster that was backed up: --key FILE")
-            })
+            .map_err(|error| Failure::from(BootError::from(error)).advise(advice))
     }
 }
 
 async fn create(api: &Api, path: &Path) -> Done {
     if path.exists() {
         let said = format!("{} already exists; backups are never overwritten", path.display());
-        return Err(Failure::new(Exit::Refused, said));
+        return Err(Failure::refused(said));
     }
     let cannot = |error| Failure::system(format_args!("cannot write {}", path.display()), error);
     let mut file = NewFile::create(path).map_err(cannot)?;
@@ -135,7 +131,7 @@ async fn create(api: &Api, path: &Path) -> Done {
 }
 
 fn list(context: &Context) -> Done {
-    let off = || Failure::new(Exit::Refused, "backups are turned off on this node; see backup.enabled");
+    let off = || Failure::refused("backups are turned off on this node; see backup.enabled");
     let place = load_config(context)?.backup.ok_or_else(off)?.place;
     let cannot = |error| Failure::system(format_args!("cannot list {place}"), error);
     let found = quorate_backup_schedule::list(&place).map_err(cannot)?;
@@ -171,7 +167,7 @@ fn open(config: &Config, path: &Path) -> Done<Box<dyn Read>> {
         return Ok(quorate_backup_schedule::open(place, name).map_err(cannot)?.0);
     }
     let said = format!("{address} is not in a configured bucket; set backup.s3_bucket");
-    Err(Failure::new(Exit::Refused, said))
+    Err(Failure::refused(said))
 }
 
 impl Contents {

@@ -3,14 +3,14 @@
 use clap::{Args, Subcommand};
 use quorate_cli::{
     Context,
-    exit::{Done, Exit, Failure},
+    exit::{Done, Exit, Failure, OrFail},
     output::{Format, json, say},
 };
 use serde_json::json;
 
 use crate::{
     cli::load_config,
-    config::{Config, ConfigError},
+    config::{Config, ConfigError, DEFAULT_FILE},
 };
 
 /// Check or show the configuration file
@@ -48,10 +48,7 @@ fn check(context: &Context) -> Done {
         (Ok(config), Format::Text) => {
             say(match &config.file {
                 Some(file) => format!("{} is valid.", file.display()),
-                None => format!(
-                    "{} does not exist; all settings have their defaults.",
-                    crate::config::DEFAULT_FILE
-                ),
+                None => format!("{DEFAULT_FILE} does not exist; all settings have their defaults."),
             });
             Ok(())
         }
@@ -65,10 +62,8 @@ fn check(context: &Context) -> Done {
                 .map(|m| json!({ "line": m.line, "setting": m.setting, "problem": m.problem, "right": m.right }))
                 .collect();
             say(json(&json!({ "ok": false, "file": file, "mistakes": list })));
-            Err(Failure::new(
-                Exit::Configuration,
-                format!("{} is invalid", file.display()),
-            ))
+            let message = format!("{} is invalid", file.display());
+            Err(Failure::new(Exit::Configuration, message))
         }
         (Err(_), _) => load_config(context).map(drop),
     }
@@ -79,8 +74,7 @@ fn show(context: &Context) -> Done {
     match context.format {
         Format::Text => say(text.trim_end()),
         Format::Json => {
-            let value: toml::Value =
-                toml::from_str(&text).map_err(|e| Failure::system("cannot show the settings", e))?;
+            let value: toml::Value = toml::from_str(&text).or_fail("cannot show the settings")?;
             say(json(&value));
         }
     }

@@ -8,8 +8,8 @@ use quorate_cli::{
     Context,
     api::{Api, Connection},
     confirm::Confirm,
-    exit::{Done, Exit, Failure},
-    output::{self, Table, done, facts},
+    exit::{Done, Failure},
+    output::{self, Table, facts},
     terminal,
 };
 use quorate_member::keys;
@@ -17,6 +17,7 @@ use quorate_member::keys::KeySource;
 use quorate_seal::KeyId;
 
 use crate::{
+    boot::BootError,
     cli::{limits, load_config, node},
     config::Config,
 };
@@ -92,9 +93,8 @@ impl Unseal {
             passphrase: passphrase("Passphrase")?,
         };
         let status = api.tell(endpoints::UNSEAL, &[], &order).await?;
-        context
-            .format
-            .show(&status, |status| format!("The node is unsealed.\n\n{}", text(status)));
+        let text = |status: &KeyStatus| format!("The node is unsealed.\n\n{}", text(status));
+        context.format.show(&status, text);
         Ok(())
     }
 }
@@ -118,9 +118,8 @@ impl KeyCommand {
                 let status = status().await?;
                 let newest = status.nodes.iter().map(|node| node.newest).fold(status.key, u32::max);
                 let text = keys::generate(KeyId(newest.saturating_add(1))).to_text();
-                context
-                    .format
-                    .show(&text.lines().last().unwrap_or_default(), ToString::to_string);
+                let line = text.lines().last().unwrap_or_default();
+                context.format.show(&line, ToString::to_string);
             }
             Action::Import { file } => import(context, file)?,
         }
@@ -152,13 +151,11 @@ fn import(context: &Context, file: &Path) -> Done {
     let of_file = (!is_plain(file)?)
         .then(|| passphrase("Passphrase of the file"))
         .transpose()?;
-    let ring = keys::find(&KeySource::Unseal(of_file), &config.node.data_dir, Some(file))
-        .map_err(crate::boot::BootError::from);
-    let ring = ring.map_err(|error| node::failure(&error))?;
+    let ring = keys::find(&KeySource::Unseal(of_file), &config.node.data_dir, Some(file)).map_err(BootError::from)?;
     let config = with_new_passphrase(config)?;
     node::owner::act_as_owner(&config)?;
-    keys::import(&config.key, &config.node.data_dir, &ring).map_err(|error| node::failure(&error.into()))?;
-    done(context.format, "The key is stored. Start the node.");
+    keys::import(&config.key, &config.node.data_dir, &ring).map_err(BootError::from)?;
+    context.done("The key is stored. Start the node.".to_owned());
     Ok(())
 }
 
@@ -180,7 +177,7 @@ pub fn with_new_passphrase(mut config: Config) -> Done<Config> {
     if let KeySource::Unseal(typed) = &mut config.key {
         let first = passphrase("New passphrase of this node")?;
         if terminal::is_interactive() && passphrase("Repeat the passphrase")? != first {
-            return Err(Failure::new(Exit::Refused, "the passphrases do not match"));
+            return Err(Failure::refused("the passphrases do not match"));
         }
         *typed = Some(first);
     }
@@ -205,23 +202,17 @@ fn phase(status: &KeyStatus) -> String {
 }
 
 fn text(status: &KeyStatus) -> String {
-    let mut table = Table::new(&["ID", "NODE", "STATE", "OLD FILES"]);
-    for node in &status.nodes {
-        let state = match node.state {
+    let table = Table::of(&status.nodes)
+        .column("ID", |node| node.id)
+        .column("NODE", |node| &node.name)
+        .column("STATE", |node| match node.state {
             NodeKeyState::Unsealed => "unsealed",
             NodeKeyState::ReadOnly => "unsealed, key is read-only",
             NodeKeyState::Sealed => "SEALED",
             NodeKeyState::NoAnswer => "no answer",
             NodeKeyState::Witness => "witness, has no key",
-        };
-        let files = if node.clean { "none" } else { "not deleted yet" };
-        table.row(vec![
-            node.id.to_string(),
-            node.name.clone(),
-            state.to_owned(),
-            files.to_owned(),
-        ]);
-    }
+        })
+        .column("OLD FILES", |node| if node.clean { "none" } else { "not deleted yet" });
     let facts = facts(&[("key", status.key.to_string()), ("rotation", phase(status))]);
     format!("{facts}\n\n{}", table.render("no nodes"))
 }

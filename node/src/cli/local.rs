@@ -35,10 +35,9 @@ impl Local for ThisMachine {
         const _: () = assert!(Exit::Unavailable as i32 == quorate_statistics::INCONCLUSIVE);
         quorate_statistics::examine(dir).map_err(|error| {
             say(&error);
-            let exit = if error.is_passing() {
-                Exit::Unavailable
-            } else {
-                Exit::Failed
+            let exit = match error.is_passing() {
+                true => Exit::Unavailable,
+                false => Exit::Failed,
             };
             Failure::new(exit, format!("{}: {error}", dir.display()))
         })

@@ -22,7 +22,7 @@ use std::{path::PathBuf, process::ExitCode};
 use clap::{CommandFactory, Parser, Subcommand};
 use quorate_cli::{
     Context,
-    exit::{self, Done, Exit, Failure},
+    exit::{self, Done, Exit, Failure, OrFail},
     output::{self, Format},
 };
 
@@ -145,7 +145,7 @@ fn perform(command: Command, context: &Context) -> Done {
 /// The configuration of the node on this machine.
 fn load_config(context: &Context) -> Done<Config> {
     Config::load(context.config_file.as_deref()).map_err(|e| match e {
-        ConfigError::Unreadable { .. } => Failure::new(Exit::Failed, e.to_string()),
+        ConfigError::Unreadable { .. } => Failure::failed(e.to_string()),
         ConfigError::Mistakes { .. } => Failure::new(Exit::Configuration, e.to_string()),
     })
 }
@@ -155,6 +155,6 @@ fn block_on(command: impl Future<Output = Done>) -> Done {
     tokio::runtime::Builder::new_current_thread()
         .enable_all()
         .build()
-        .map_err(|e| Failure::system("cannot start the async runtime", e))?
+        .or_fail("cannot start the async runtime")?
         .block_on(command)
 }

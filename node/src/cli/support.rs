@@ -1,4 +1,4 @@
-//! `quorate support-bundle`: what somebody else needs to find a fault, in one text file that can be read before it is
+//! `quorate support-bundle`: what another person needs to find a fault, in one text file that can be read before it is
 //! sent.
 //!
 //! It is put together from sources that hold no secret, instead of being searched for secrets. The state, the audit,
@@ -16,12 +16,14 @@ use clap::Args;
 use quorate_cli::{
     Context,
     api::Api,
-    exit::{Done, Failure},
+    exit::{Done, OrFail},
     limits::LOOK_TIMEOUT,
-    output::{done, json, now_ms, utc},
+    output::{json, now_ms, utc},
     status::View,
     terminal,
 };
+
+use url::{Position, Url};
 
 use super::{doctor, limits};
 use crate::cli::load_config;
@@ -75,11 +77,10 @@ impl SupportBundle {
         let text = without_url_paths(&Vec::from_iter(parts).join("\n"));
         let name = self.file.display();
         let written = terminal::create_private(&self.file).and_then(|mut file| file.write_all(text.as_bytes()));
-        written.map_err(|e| Failure::system(format!("cannot write {name}"), e))?;
-        done(
-            context.format,
-            format!("Wrote {name}. It contains names and addresses of machines, but no secrets."),
-        );
+        written.or_fail(format!("cannot write {name}"))?;
+        context.done(format!(
+            "Wrote {name}. It contains names and addresses of machines, but no secrets."
+        ));
         Ok(())
     }
 }
@@ -87,10 +88,8 @@ impl SupportBundle {
 async fn of_node(context: &Context) -> Vec<(&'static str, String)> {
     let Ok(config) = load_config(context) else {
         // The mistakes quote the file, where a secret may stand in the wrong place.
-        return vec![(
-            "configuration",
-            "invalid or unreadable: quorate config check".to_owned(),
-        )];
+        let text = "invalid or unreadable: quorate config check";
+        return vec![("configuration", text.to_owned())];
     };
     let api = Api::at_socket(config.api.socket.clone()).with_timeout(LOOK_TIMEOUT);
     vec![
@@ -100,21 +99,19 @@ async fn of_node(context: &Context) -> Vec<(&'static str, String)> {
             "status",
             View::of(&api).await.map_or_else(|e| e.message, |view| json(&view)),
         ),
-        ("metrics", doctor::metrics(&api).await.unwrap_or_else(|e| e.message)),
+        ("metrics", api.metrics().await.unwrap_or_else(|e| e.message)),
     ]
 }
 
 fn log_file(path: &Path) -> Done<String> {
-    let file = File::open(path).map_err(|e| Failure::system(format!("cannot read {}", path.display()), e))?;
+    let file = File::open(path).or_fail(format!("cannot read {}", path.display()))?;
     Ok(messages(BufReader::new(file)))
 }
 
 fn journal() -> String {
     let lines = format!("--lines={}", limits::SUPPORT_LOG_LINES);
-    match Command::new("journalctl")
-        .args(["--unit=quorate", "--output=cat", &lines])
-        .output()
-    {
+    let arguments = ["--unit=quorate", "--output=cat", &lines];
+    match Command::new("journalctl").args(arguments).output() {
         Ok(output) => messages(&output.stdout[..]),
         Err(e) => format!("cannot run journalctl: {e}; pass the log file with --log"),
     }
@@ -147,18 +144,24 @@ fn message(line: &str) -> Option<String> {
     module.starts_with("quorate").then(|| kept.join(" "))
 }
 
-/// Leaves scheme, host and port of every URL.
+/// Leaves scheme, host and port of every URL, and only the scheme of an invalid one.
 fn without_url_paths(text: &str) -> String {
     let shorten = |word: &str| {
         let Some((scheme, rest)) = word.split_once("://") else {
             return word.to_owned();
         };
-        let (url, behind) = rest.split_at(rest.trim_end_matches(['"', ' ', '\n']).len());
-        let (authority, cut) = url
-            .split_once(['/', '?', '#'])
-            .map_or((url, ""), |(before, _)| (before, "/…"));
-        let host = authority.rsplit('@').next().unwrap_or_default();
-        format!("{scheme}://{host}{cut}{behind}")
+        let (rest, behind) = rest.split_at(rest.trim_end_matches(['"', ' ', '\n', ',', ';', ':', ')']).len());
+        // With an unknown scheme, the parser leaves the host and the port as they were written.
+        let Ok(url) = Url::parse(&format!("any://{rest}")) else {
+            return format!("{scheme}://…{behind}");
+        };
+        let cut = if url[Position::AfterPort..].is_empty() {
+            ""
+        } else {
+            "/…"
+        };
+        let server = &url[Position::BeforeHost..Position::AfterPort];
+        format!("{scheme}://{server}{cut}{behind}")
     };
     text.split_inclusive(['"', ' ', '\n']).map(shorten).collect()
 }
@@ -171,6 +174,9 @@ mod tests {
     fn a_url_keeps_only_its_server() {
         let text = "url = \"https://u:pw@chat.test/T0?k=v\"\nhttp://a.test?k=v ldaps://dc.test:636";
         let wanted = "url = \"https://chat.test/…\"\nhttp://a.test/… ldaps://dc.test:636";
+        assert_eq!(without_url_paths(text), wanted);
+        let text = "(https://A.test:443), https://u:p/w@b.test tls://[::1]:6514";
+        let wanted = "(https://A.test:443), https://… tls://[::1]:6514";
         assert_eq!(without_url_paths(text), wanted);
     }
 

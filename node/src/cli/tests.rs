@@ -4,6 +4,10 @@ use clap::{CommandFactory, Parser};
 
 use super::*;
 
+fn parse(line: &str) -> Result<Cli, clap::Error> {
+    Cli::try_parse_from(line.split(' '))
+}
+
 #[test]
 fn clap_finds_nothing_wrong_with_our_commands() {
     Cli::command().debug_assert();
@@ -16,10 +20,8 @@ fn every_command_and_every_option_explains_itself() {
         if command.get_about().is_none() {
             silent.push(path.to_owned());
         }
-        for argument in command
-            .get_arguments()
-            .filter(|a| !a.is_hide_set() && !a.is_positional())
-        {
+        let arguments = command.get_arguments();
+        for argument in arguments.filter(|a| !a.is_hide_set() && !a.is_positional()) {
             let obvious = ["name", "display_name", "application", "help", "version"];
             if argument.get_help().is_none() && !obvious.contains(&argument.get_id().as_str()) {
                 silent.push(format!("{path} --{}", argument.get_id()));
@@ -52,22 +54,15 @@ fn exit_codes_stay_what_they_are() {
     ];
     for (exit, number) in codes {
         assert_eq!(exit as u8, number);
-        assert!(
-            exit::TABLE.contains(&format!("\n  {number:2}  ")),
-            "{number} is not explained"
-        );
+        let is_explained = exit::TABLE.contains(&format!("\n  {number:2}  "));
+        assert!(is_explained, "{number} is not explained");
     }
-    assert_eq!(
-        Cli::try_parse_from(["quorate", "--nonsense"])
-            .expect_err("is wrong")
-            .exit_code(),
-        2
-    );
+    assert_eq!(parse("quorate --nonsense").expect_err("is wrong").exit_code(), 2);
 }
 
 #[test]
 fn the_table_of_exit_codes_is_in_the_help() {
-    let help = Cli::try_parse_from(["quorate", "help", "exit-codes"]).expect_err("help ends the parsing");
+    let help = parse("quorate help exit-codes").expect_err("help ends the parsing");
     assert!(help.to_string().contains("12  an answer could not be trusted"));
 }
 
@@ -157,7 +152,7 @@ fn the_lines_of_the_manual_parse() {
         "quorate completions bash",
     ];
     for line in lines {
-        if let Err(e) = Cli::try_parse_from(line.split(' ')) {
+        if let Err(e) = parse(line) {
             panic!("{line}: {e}");
         }
     }
@@ -166,13 +161,12 @@ fn the_lines_of_the_manual_parse() {
 /// `change` resets the settings that are not given, so it must not be mistaken for `set`.
 #[test]
 fn directory_change_needs_all_required_settings() {
-    assert!(Cli::try_parse_from("quorate directory change office --sync-every-s 600".split(' ')).is_err());
+    assert!(parse("quorate directory change office --sync-every-s 600").is_err());
 }
 
 #[test]
 fn a_socket_and_a_server_exclude_each_other() {
-    let both = ["quorate", "status", "--socket", "/s", "--server", "https://h"];
-    assert!(Cli::try_parse_from(both).is_err());
+    assert!(parse("quorate status --socket /s --server https://h").is_err());
 }
 
 /// Anyone on a machine can read the arguments of its processes, and often their environment.
@@ -180,24 +174,13 @@ fn a_socket_and_a_server_exclude_each_other() {
 fn no_secret_of_a_login_is_an_argument() {
     for secret in ["--secret x", "--password x", "--seed ABC"] {
         let line = format!("quorate radius test --user alice {secret}");
-        assert!(Cli::try_parse_from(line.split(' ')).is_err(), "{line}");
+        assert!(parse(&line).is_err(), "{line}");
     }
 }
 
 #[test]
 fn an_api_token_gets_its_role_by_name_and_by_nothing_else() {
-    assert!(Cli::try_parse_from(["quorate", "api-token", "create", "script"]).is_err());
-    let both = [
-        "quorate",
-        "api-token",
-        "create",
-        "x",
-        "--role",
-        "admin",
-        "--client",
-        "shop",
-    ];
-    assert!(Cli::try_parse_from(both).is_err());
-    let unknown = ["quorate", "api-token", "create", "script", "--role", "root"];
-    assert!(Cli::try_parse_from(unknown).is_err());
+    for arguments in ["script", "x --role admin --client shop", "script --role root"] {
+        assert!(parse(&format!("quorate api-token create {arguments}")).is_err());
+    }
 }

@@ -38,21 +38,19 @@ impl Backup {
 }
 
 /// `None` if backups are turned off.
-pub(super) fn read_backup(mut section: Section<'_, '_>, data_dir: &Path) -> Option<Backup> {
+pub(super) fn read_backup(section: &mut Section<'_, '_>, data_dir: &Path) -> Option<Backup> {
     let default = Backup::by_default(data_dir);
-    let enabled = section.flag("enabled", true).unwrap_or(true);
+    let enabled = section.flag("enabled", true);
     let directory = section.path("directory", DEFAULT_DIRECTORY).map(BackupPlace::Directory);
     // Backups more than a year apart are hardly useful; more than a thousand make the directory hard to survey.
     let every_hours = section.number("every_hours", 1..=8_760, default.every_hours, "hours");
     let keep = section.number("keep", 1..=1_000, default.keep, "backups");
-    let bucket = read_bucket(&mut section).map(Box::new).map(BackupPlace::Bucket);
-    check_bucket(&mut section);
-    section.close();
-    let small = |number: u64| u32::try_from(number).ok();
+    let bucket = read_bucket(section).map(Box::new).map(BackupPlace::Bucket);
+    check_bucket(section);
     let mut backup = Backup {
         place: bucket.or(directory).unwrap_or_else(|| default.place.clone()),
-        every_hours: every_hours.and_then(small).unwrap_or(default.every_hours),
-        keep: keep.and_then(small).unwrap_or(default.keep),
+        every_hours: every_hours.unwrap_or(default.every_hours),
+        keep: keep.unwrap_or(default.keep),
         is_default: true,
     };
     backup.is_default = backup == default;
@@ -91,12 +89,8 @@ fn read_bucket(section: &mut Section<'_, '_>) -> Option<Bucket> {
 fn check_bucket(section: &mut Section<'_, '_>) {
     let (place, fixed_key) = (["s3_bucket", "s3_endpoint"], ["s3_key_id", "s3_secret_file"]);
     let optional = ["s3_region", "s3_credentials_file", "s3_ca", "s3_proxy"];
-    if !place
-        .into_iter()
-        .chain(fixed_key)
-        .chain(optional)
-        .any(|key| section.has(key))
-    {
+    let mut keys = place.into_iter().chain(fixed_key).chain(optional);
+    if !keys.any(|key| section.has(key)) {
         return;
     }
     let mut required = place.to_vec();
@@ -106,9 +100,7 @@ fn check_bucket(section: &mut Section<'_, '_>) {
         section.complain(key, "cannot be used with s3_credentials_file", "keep only one of them");
     }
     for &key in &required {
-        if !section.has(key) {
-            section.complain(key, "is missing", &format!("S3 needs {}", required.join(", ")));
-        }
+        section.require(key, &format!("S3 needs {}", required.join(", ")));
     }
     if section.has("directory") {
         section.complain("directory", "has no effect with S3", "keep only one of them");
@@ -124,11 +116,8 @@ fn parsed<T>(
 ) -> Option<T> {
     let value = parse(&section.text(key, example)?);
     if value.is_none() {
-        section.complain(
-            key,
-            "has an invalid format",
-            &format!("use this format: {key} = \"{example}\""),
-        );
+        let right = format!("use this format: {key} = \"{example}\"");
+        section.complain(key, "has an invalid format", right);
     }
     value
 }

@@ -13,47 +13,31 @@ pub(super) fn across(config: &Config, lines: &Lines, mistakes: &mut Mistakes<'_>
     ] {
         if is_there && !lines.contains_key("alert.rule") {
             let line = line_of(lines, &[receiver]);
-            let right = "add an [[alert]] section with a rule, as in rule = \"quorum_lost\"".to_owned();
-            mistakes.on_line(
-                line,
-                receiver,
-                "would never receive an alert: there is no alert rule".to_owned(),
-                right,
-            );
+            let right = "add an [[alert]] section with a rule, as in rule = \"quorum_lost\"";
+            let problem = "would never receive an alert: there is no alert rule";
+            mistakes.on_line(line, receiver, problem, right);
         }
     }
 }
 
 /// A follower must miss two heartbeats before it campaigns; otherwise every slow fsync would cause an election.
 fn election_outlasts_heartbeats(config: &Config, lines: &Lines, mistakes: &mut Mistakes<'_>) {
+    const MIN: &str = "cluster.election_timeout_min_ms";
+    const MAX: &str = "cluster.election_timeout_max_ms";
     let cluster = &config.cluster;
-    let (heartbeat, min, max) = (
-        cluster.heartbeat_ms,
-        cluster.election_timeout_min_ms,
-        cluster.election_timeout_max_ms,
-    );
+    let heartbeat = cluster.heartbeat_ms;
+    let (min, max) = (cluster.election_timeout_min_ms, cluster.election_timeout_max_ms);
     if min < heartbeat * 2 {
-        let line = line_of(lines, &["cluster.election_timeout_min_ms", "cluster.heartbeat_ms"]);
-        mistakes.on_line(
-            line,
-            "cluster.election_timeout_min_ms",
-            format!(
-                "{min} is less than two heartbeats of {heartbeat} ms; followers would try to replace a healthy leader"
-            ),
-            format!("use at least {}, or lower heartbeat_ms", heartbeat * 2),
-        );
+        let effect = "followers would try to replace a healthy leader";
+        let problem = format!("{min} is less than two heartbeats of {heartbeat} ms; {effect}");
+        let right = format!("use at least {}, or lower heartbeat_ms", heartbeat * 2);
+        mistakes.on_line(line_of(lines, &[MIN, "cluster.heartbeat_ms"]), MIN, problem, right);
     }
     if max <= min {
-        let line = line_of(
-            lines,
-            &["cluster.election_timeout_max_ms", "cluster.election_timeout_min_ms"],
-        );
-        mistakes.on_line(
-            line,
-            "cluster.election_timeout_max_ms",
-            format!("{max} is not above election_timeout_min_ms = {min}; elections would often end in split votes"),
-            format!("use about twice the minimum: {}", min * 2),
-        );
+        let effect = "elections would often end in split votes";
+        let problem = format!("{max} is not above election_timeout_min_ms = {min}; {effect}");
+        let right = format!("use about twice the minimum: {}", min * 2);
+        mistakes.on_line(line_of(lines, &[MAX, MIN]), MAX, problem, right);
     }
 }
 
@@ -69,12 +53,9 @@ fn ports_are_distinct(config: &Config, lines: &Lines, mistakes: &mut Mistakes<'_
         for (i, (setting, address)) in sockets.iter().enumerate() {
             for (other, earlier) in &sockets[..i] {
                 if overlap(*address, *earlier) {
-                    mistakes.on_line(
-                        line_of(lines, &[setting, other]),
-                        *setting,
-                        format!("{address} and {earlier} ({other}) are the same {transport} port"),
-                        "change the port or the address of one of them".to_owned(),
-                    );
+                    let problem = format!("{address} and {earlier} ({other}) are the same {transport} port");
+                    let right = "change the port or the address of one of them";
+                    mistakes.on_line(line_of(lines, &[setting, other]), *setting, problem, right);
                 }
             }
         }
@@ -91,8 +72,6 @@ fn overlap(a: SocketAddr, b: SocketAddr) -> bool {
 
 /// The line of the first of these settings that is in the file; 0 if all of them are defaults.
 fn line_of(lines: &Lines, settings: &[&str]) -> usize {
-    settings
-        .iter()
-        .find_map(|setting| lines.get(*setting).copied())
-        .unwrap_or(0)
+    let line = settings.iter().find_map(|setting| lines.get(*setting));
+    line.copied().unwrap_or(0)
 }

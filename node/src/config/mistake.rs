@@ -65,11 +65,8 @@ impl<'t> Mistakes<'t> {
 
     /// The line of a byte position, from 1.
     pub(super) fn line_at(&self, position: usize) -> usize {
-        let upto = position.min(self.text.len());
-        1 + self.text.as_bytes()[..upto]
-            .iter()
-            .filter(|byte| **byte == b'\n')
-            .count()
+        let before = self.text.bytes().take(position);
+        1 + before.filter(|byte| *byte == b'\n').count()
     }
 
     pub(super) fn at(

@@ -20,7 +20,6 @@ mod section;
 #[cfg(test)]
 mod tests;
 mod web;
-mod web_push;
 mod write;
 
 use std::{
@@ -142,7 +141,8 @@ pub struct Log {
     pub level: LogLevel,
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, strum::EnumIter)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, strum::EnumIter, strum::IntoStaticStr)]
+#[strum(serialize_all = "lowercase", const_into_str)]
 pub enum LogLevel {
     Error,
     Warn,
@@ -221,18 +221,5 @@ impl Config {
     /// The address cannot be determined; the message names the setting to use.
     pub fn advertised(&self) -> Result<String, String> {
         advertise::advertised(&self.cluster)
-    }
-}
-
-impl LogLevel {
-    /// The name of the level in the file, and in `tracing`.
-    pub fn as_str(self) -> &'static str {
-        match self {
-            LogLevel::Error => "error",
-            LogLevel::Warn => "warn",
-            LogLevel::Info => "info",
-            LogLevel::Debug => "debug",
-            LogLevel::Trace => "trace",
-        }
     }
 }

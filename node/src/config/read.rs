@@ -4,11 +4,10 @@
 use std::path::{Path, PathBuf};
 
 use quorate_adapters::web_push::PushSettings;
-use quorate_alerts::syslog::{Facility, ServerSettings, Transport};
+use quorate_alerts::syslog::{ServerSettings, Transport};
 use quorate_alerts::{Rule, RuleKind, WebhookSettings, limits as alert_limits};
 use quorate_delivery::MailAddress;
 use quorate_member::keys::KeySource;
-use strum::IntoEnumIterator;
 use toml::de::DeTable;
 
 use super::{
@@ -16,9 +15,8 @@ use super::{
     backup::read_backup,
     check,
     mistake::Mistakes,
-    section::{Lines, Section, check_sections},
-    web::{Metrics, Portals, proxies, read_acme, read_console, read_https, read_metrics, read_portals},
-    web_push::read_web_push,
+    section::{Document, Lines, Section, check_sections},
+    web::{Metrics, Portals, proxies, read_acme, read_console, read_https, read_metrics, read_portals, read_web_push},
 };
 
 const SECTIONS: [&str; 14] = [
@@ -40,21 +38,14 @@ pub(super) fn read(file: &Path, text: &str) -> Result<Config, ConfigError> {
     let mut config = Config::defaults();
     config.file = Some(file.to_owned());
     if text.len() > TEXT_MAX_BYTES {
-        mistakes.on_line(
-            0,
-            "",
-            "the file is larger than 256 KiB",
-            "check the path: this is probably not a configuration file",
-        );
+        let right = "check the path: this is probably not a configuration file";
+        mistakes.on_line(0, "", "the file is larger than 256 KiB", right);
     } else {
         let (document, syntax) = DeTable::parse_recoverable(text);
         for error in &syntax {
-            mistakes.at(
-                error.span().unwrap_or(0..0),
-                "",
-                format!("invalid TOML: {}", error.message().replace('\n', "; ")),
-                "write each setting as name = value, with text in \"quotes\"",
-            );
+            let problem = format!("invalid TOML: {}", error.message().replace('\n', "; "));
+            let right = "write each setting as name = value, with text in \"quotes\"";
+            mistakes.at(error.span().unwrap_or(0..0), "", problem, right);
         }
         // The parser recovers on an invalid line with something that nobody wrote; its values there are ignored.
         let unreadable = mistakes.lines();
@@ -70,249 +61,146 @@ pub(super) fn read(file: &Path, text: &str) -> Result<Config, ConfigError> {
     }
 }
 
-fn read_sections<'t>(document: &DeTable<'t>, config: &mut Config, mistakes: &mut Mistakes<'t>) {
-    let mut lines = Lines::new();
-    check_sections(document, &SECTIONS, &LISTS, mistakes);
-    read_node(Section::open(document, "node", &mut lines, mistakes), &mut config.node);
-    read_radius(
-        Section::open(document, "radius", &mut lines, mistakes),
-        &mut config.radius,
-    );
-    read_https(
-        Section::open(document, "https", &mut lines, mistakes),
-        &mut config.https,
-    );
-    read_portals(
-        Section::open(document, "portals", &mut lines, mistakes),
-        &mut config.portals,
-    );
-    read_console(
-        Section::open(document, "console", &mut lines, mistakes),
-        &mut config.console,
-    );
-    read_metrics(
-        Section::open(document, "metrics", &mut lines, mistakes),
-        &mut config.metrics,
-    );
-    config.acme = read_acme(Section::open(document, "acme", &mut lines, mistakes), &config.https);
-    read_web_push(
-        Section::open(document, "web_push", &mut lines, mistakes),
-        &mut config.web_push,
-    );
-    read_cluster(
-        Section::open(document, "cluster", &mut lines, mistakes),
-        &mut config.cluster,
-    );
-    read_key(Section::open(document, "key", &mut lines, mistakes), &mut config.key);
-    read_api(Section::open(document, "api", &mut lines, mistakes), &mut config.api);
-    read_log(Section::open(document, "log", &mut lines, mistakes), &mut config.log);
-    read_limits(
-        Section::open(document, "limits", &mut lines, mistakes),
-        &mut config.limits,
-    );
-    config.backup = read_backup(
-        Section::open(document, "backup", &mut lines, mistakes),
-        &config.node.data_dir,
-    );
-    Section::each(document, "syslog", &mut lines, mistakes, |section| {
-        read_syslog(section, &mut config.syslog);
-    });
-    Section::each(document, "alert", &mut lines, mistakes, |section| {
-        read_alert(section, &mut config.alerts);
-    });
-    Section::each(document, "webhook", &mut lines, mistakes, |section| {
-        read_webhook(section, &mut config.webhooks);
-    });
-    Section::each(document, "mail", &mut lines, mistakes, |section| {
-        read_mail(section, &mut config.mails);
-    });
-    check::across(config, &lines, mistakes);
+fn read_sections<'t>(table: &DeTable<'t>, config: &mut Config, mistakes: &mut Mistakes<'t>) {
+    check_sections(table, &SECTIONS, &LISTS, mistakes);
+    let lines = Lines::new();
+    let mut file = Document { table, lines, mistakes };
+    file.section("node", |it| read_node(it, &mut config.node));
+    file.section("radius", |it| read_radius(it, &mut config.radius));
+    file.section("https", |it| read_https(it, &mut config.https));
+    file.section("portals", |it| read_portals(it, &mut config.portals));
+    file.section("console", |it| read_console(it, &mut config.console));
+    file.section("metrics", |it| read_metrics(it, &mut config.metrics));
+    config.acme = file.section("acme", |it| read_acme(it, &config.https));
+    file.section("web_push", |it| read_web_push(it, &mut config.web_push));
+    file.section("cluster", |it| read_cluster(it, &mut config.cluster));
+    file.section("key", |it| read_key(it, &mut config.key));
+    file.section("api", |it| read_api(it, &mut config.api));
+    file.section("log", |it| set(&mut config.log.level, it.choice("level")));
+    file.section("limits", |it| read_limits(it, &mut config.limits));
+    config.backup = file.section("backup", |it| read_backup(it, &config.node.data_dir));
+    file.each("syslog", |it| read_syslog(it, &mut config.syslog));
+    file.each("alert", |it| read_alert(it, &mut config.alerts));
+    file.each("webhook", |it| read_webhook(it, &mut config.webhooks));
+    file.each("mail", |it| read_mail(it, &mut config.mails));
+    check::across(config, &file.lines, file.mistakes);
 }
 
-fn read_node(mut section: Section<'_, '_>, node: &mut Node) {
+fn read_node(section: &mut Section<'_, '_>, node: &mut Node) {
     if let Some(name) = section.text("name", "ankara-1") {
         match is_label(&name) {
             true => node.name = name,
-            false => section.complain("name", &format!("\"{name}\" is not a node name"), LABEL),
+            false => section.complain("name", format!("\"{name}\" is not a node name"), LABEL),
         }
     }
     if let Some(site) = section.text("site", "ankara") {
         match is_label(&site) {
             true => node.site = site,
-            false => section.complain("site", &format!("\"{site}\" is not a site name"), LABEL),
+            false => section.complain("site", format!("\"{site}\" is not a site name"), LABEL),
         }
     }
     set(&mut node.data_dir, section.path("data_dir", "/var/lib/quorate"));
     // With more, a stop could outlast the 90 s that systemd allows.
-    let wait = section.number("drain_wait_s", 0..=30, node.drain_wait_s, "seconds");
-    set(&mut node.drain_wait_s, wait);
-    section.close();
+    section.set_number("drain_wait_s", &mut node.drain_wait_s, 0..=30, "seconds");
 }
 
-fn read_radius(mut section: Section<'_, '_>, radius: &mut Radius) {
+fn read_radius(section: &mut Section<'_, '_>, radius: &mut Radius) {
     set(&mut radius.listen, section.addresses("listen", "[::]:1812"));
-    radius.proxies = proxies(&mut section, "proxies");
-    let default = u64::from(radius.receive_buffer_bytes);
+    radius.proxies = proxies(section, "proxies");
     // Below 64 KiB a burst of a hundred requests is lost; above 256 MiB the kernel would refuse.
-    let bytes = section.number("receive_buffer_bytes", 65_536..=268_435_456, default, "bytes");
-    set(
-        &mut radius.receive_buffer_bytes,
-        bytes.and_then(|n| u32::try_from(n).ok()),
-    );
-    section.close();
+    let buffer = &mut radius.receive_buffer_bytes;
+    section.set_number("receive_buffer_bytes", buffer, 65_536..=268_435_456, "bytes");
 }
 
-fn read_cluster(mut section: Section<'_, '_>, cluster: &mut Cluster) {
+fn read_cluster(section: &mut Section<'_, '_>, cluster: &mut Cluster) {
     set(&mut cluster.listen, section.address("listen", "[::]:7443"));
     if let Some(text) = section.text("advertise", "10.0.0.1:7443") {
+        let right = "use the address at which other nodes reach this one, such as \"mfa-1:7443\"";
         match is_host_port(&text) {
             true => cluster.advertise = Some(text),
-            false => section.complain(
-                "advertise",
-                &format!("\"{text}\" is not HOST:PORT"),
-                "use the address at which other nodes reach this one, such as \"mfa-1:7443\"",
-            ),
+            false => section.complain("advertise", format!("\"{text}\" is not HOST:PORT"), right),
         }
     }
     // The heartbeat is also the deadline for one append to a peer: no disk keeps up with less than 10 ms; with more
     // than 5 s a dead leader would go unnoticed for half a minute.
-    let heartbeat = section.number("heartbeat_ms", 10..=5_000, cluster.heartbeat_ms, "milliseconds");
-    set(&mut cluster.heartbeat_ms, heartbeat);
-    let (min, max) = (cluster.election_timeout_min_ms, cluster.election_timeout_max_ms);
-    set(
-        &mut cluster.election_timeout_min_ms,
-        section.number("election_timeout_min_ms", 20..=30_000, min, "milliseconds"),
-    );
-    set(
-        &mut cluster.election_timeout_max_ms,
-        section.number("election_timeout_max_ms", 30..=60_000, max, "milliseconds"),
-    );
+    section.set_number("heartbeat_ms", &mut cluster.heartbeat_ms, 10..=5_000, "milliseconds");
+    let min = &mut cluster.election_timeout_min_ms;
+    section.set_number("election_timeout_min_ms", min, 20..=30_000, "milliseconds");
+    let max = &mut cluster.election_timeout_max_ms;
+    section.set_number("election_timeout_max_ms", max, 30..=60_000, "milliseconds");
     // Below half a second, probes over a wide-area network are too inaccurate; above one timestep, a wrong clock would
     // judge codes.
-    let tolerance = section.number(
-        "clock_tolerance_ms",
-        500..=30_000,
-        cluster.clock_tolerance_ms,
-        "milliseconds",
-    );
-    set(&mut cluster.clock_tolerance_ms, tolerance);
-    let replace = section.flag("replace_damaged", cluster.replace_damaged);
-    set(&mut cluster.replace_damaged, replace);
-    let dead = section.number("replace_dead_after_s", 0..=604_800, 0, "seconds");
-    if let Some(1..5) = dead {
-        section.complain(
-            "replace_dead_after_s",
-            "is too short: a node that is only restarting would be replaced",
-            "use at least 5, or 0 to never replace nodes",
-        );
+    let tolerance = &mut cluster.clock_tolerance_ms;
+    section.set_number("clock_tolerance_ms", tolerance, 500..=30_000, "milliseconds");
+    cluster.replace_damaged = section.flag("replace_damaged", cluster.replace_damaged);
+    let dead = &mut cluster.replace_dead_after_s;
+    section.set_number("replace_dead_after_s", dead, 0..=604_800, "seconds");
+    if let 1..5 = *dead {
+        let problem = "is too short: a node that is only restarting would be replaced";
+        let right = "use at least 5, or 0 to never replace nodes";
+        section.complain("replace_dead_after_s", problem, right);
     }
-    set(&mut cluster.replace_dead_after_s, dead);
-    set(&mut cluster.spare, section.flag("spare", false));
+    cluster.spare = section.flag("spare", false);
     let site = |site: &str| (!site.trim().is_empty()).then(|| site.to_owned());
     cluster.preferred_sites = section.list("preferred_sites", "the name of a site", "ankara", site);
-    let finalize = section.number("finalize_after_hours", 0..=8_760, cluster.finalize_after_hours, "hours");
-    set(
-        &mut cluster.finalize_after_hours,
-        finalize.and_then(|n| u32::try_from(n).ok()),
-    );
-    section.close();
+    let finalize = &mut cluster.finalize_after_hours;
+    section.set_number("finalize_after_hours", finalize, 0..=8_760, "hours");
 }
 
-fn read_key(mut section: Section<'_, '_>, key: &mut KeySource) {
-    let unseal = section.flag("unseal", false) == Some(true);
+fn read_key(section: &mut Section<'_, '_>, key: &mut KeySource) {
+    let unseal = section.flag("unseal", false);
+    let file = section.path("file", super::DEFAULT_KEY_FILE);
+    let credential = section.text("credential", "quorate.key");
+    let passphrase_env = section.text("passphrase_env", "QUORATE_PASSPHRASE");
+    let passphrase_file = section.path("passphrase_file", "/etc/quorate/passphrase");
     let sources = [
-        section.path("file", super::DEFAULT_KEY_FILE).map(KeySource::File),
-        section
-            .text("credential", "quorate.key")
-            .map(KeySource::SystemdCredential),
-        section
-            .text("passphrase_env", "QUORATE_PASSPHRASE")
-            .map(KeySource::PassphraseEnv),
-        section
-            .path("passphrase_file", "/etc/quorate/passphrase")
-            .map(KeySource::PassphraseFile),
+        file.map(KeySource::File),
+        credential.map(KeySource::SystemdCredential),
+        passphrase_env.map(KeySource::PassphraseEnv),
+        passphrase_file.map(KeySource::PassphraseFile),
         unseal.then_some(KeySource::Unseal(None)),
     ];
     let names = ["file", "credential", "passphrase_env", "passphrase_file"];
     let mut present: Vec<&'static str> = names.into_iter().filter(|name| section.has(name)).collect();
     present.extend(unseal.then_some("unseal"));
     if present.len() > 1 {
-        section.complain(
-            present[1],
-            &format!("{} key sources are set: {}", present.len(), present.join(", ")),
-            "keep only one of them",
-        );
+        let problem = format!("{} key sources are set: {}", present.len(), present.join(", "));
+        section.complain(present[1], problem, "keep only one of them");
     }
     set(key, sources.into_iter().flatten().next());
-    section.close();
 }
 
-fn read_api(mut section: Section<'_, '_>, api: &mut Api) {
+fn read_api(section: &mut Section<'_, '_>, api: &mut Api) {
     if let Some(path) = section.path("socket", DEFAULT_SOCKET) {
         let bytes = path.as_os_str().len();
         match bytes <= SOCKET_PATH_MAX_BYTES {
             true => api.socket = path,
             false => section.complain(
                 "socket",
-                &format!("the path has {bytes} bytes; the limit for a socket is {SOCKET_PATH_MAX_BYTES}"),
-                &format!("write a shorter path, as in \"{DEFAULT_SOCKET}\""),
+                format!("the path has {bytes} bytes; the limit for a socket is {SOCKET_PATH_MAX_BYTES}"),
+                format!("write a shorter path, as in \"{DEFAULT_SOCKET}\""),
             ),
         }
     }
-    section.close();
 }
 
-fn read_log(mut section: Section<'_, '_>, log: &mut Log) {
-    let levels = Vec::from_iter(LogLevel::iter().map(|level| (level.as_str(), level)));
-    set(&mut log.level, section.choice("level", &levels));
-    section.close();
-}
-
-fn read_limits(mut section: Section<'_, '_>, limits: &mut Limits) {
-    let pending = section.number("pending_requests", 64..=1_000_000, limits.pending_requests, "requests");
-    set(
-        &mut limits.pending_requests,
-        pending.and_then(|n| u32::try_from(n).ok()),
-    );
+fn read_limits(section: &mut Section<'_, '_>, limits: &mut Limits) {
+    let pending = &mut limits.pending_requests;
+    section.set_number("pending_requests", pending, 64..=1_000_000, "requests");
     let threads = section.number("hash_threads", 1..=256, "one per processor", "threads");
-    set(&mut limits.hash_threads, threads.and_then(|n| u32::try_from(n).ok()));
-    let log = section.number(
-        "snapshot_after_log_mib",
-        1..=65_536,
-        limits.snapshot_after_log_mib,
-        "MiB",
-    );
-    set(
-        &mut limits.snapshot_after_log_mib,
-        log.and_then(|n| u32::try_from(n).ok()),
-    );
-    let reserve = section.number("disk_reserve_mib", 1..=65_536, limits.disk_reserve_mib, "MiB");
-    set(
-        &mut limits.disk_reserve_mib,
-        reserve.and_then(|n| u32::try_from(n).ok()),
-    );
-    section.close();
+    set(&mut limits.hash_threads, threads);
+    let log = &mut limits.snapshot_after_log_mib;
+    section.set_number("snapshot_after_log_mib", log, 1..=65_536, "MiB");
+    section.set_number("disk_reserve_mib", &mut limits.disk_reserve_mib, 1..=65_536, "MiB");
 }
 
-fn read_syslog(mut section: Section<'_, '_>, servers: &mut Vec<ServerSettings>) {
+fn read_syslog(section: &mut Section<'_, '_>, servers: &mut Vec<ServerSettings>) {
     let address = section.text("address", "logs.example.org:6514");
-    let transport = section.choice(
-        "transport",
-        &Vec::from_iter(Transport::iter().map(|one| (one.into_str(), one))),
-    );
-    for (key, right) in [
-        ("address", "write address = \"logs.example.org:6514\""),
-        ("transport", "write transport = \"tls\", \"tcp\" or \"udp\""),
-    ] {
-        if !section.has(key) {
-            section.complain(key, "is missing", right);
-        }
-    }
+    let transport = section.choice("transport");
+    section.require("address", "write address = \"logs.example.org:6514\"");
+    section.require("transport", "write transport = \"tls\", \"tcp\" or \"udp\"");
     let server = ServerSettings {
-        facility: section.choice(
-            "facility",
-            &Vec::from_iter(Facility::iter().map(|one| (one.into_str(), one))),
-        ),
+        facility: section.choice("facility"),
         ca: section.path("ca", "/etc/quorate/syslog-ca.pem"),
         server_name: section.text("server_name", "logs.example.org"),
         certificate: section.path("certificate", "/etc/quorate/syslog.crt"),
@@ -323,10 +211,9 @@ fn read_syslog(mut section: Section<'_, '_>, servers: &mut Vec<ServerSettings>) 
         )
     };
     if address.is_some() && transport.is_some() {
-        check_syslog(&mut section, &server, servers);
+        check_syslog(section, &server, servers);
         servers.push(server);
     }
-    section.close();
 }
 
 fn check_syslog(section: &mut Section<'_, '_>, server: &ServerSettings, others: &[ServerSettings]) {
@@ -339,18 +226,14 @@ fn check_syslog(section: &mut Section<'_, '_>, server: &ServerSettings, others: 
             "certificate" | "key" => server.certificate.is_some() != server.key.is_some() && both_are,
             _ => false,
         };
-        if read_wrong {
-            continue;
+        if !read_wrong {
+            section.complain(problem.field, problem.problem, problem.right);
         }
-        section.complain(problem.field, &problem.problem, &problem.right);
     }
-    let same = |other: &&ServerSettings| (&other.address, other.transport) == (&server.address, server.transport);
-    if others.iter().any(|other| same(&other)) {
-        section.complain(
-            "address",
-            "is listed twice with the same transport",
-            "remove one of the two entries",
-        );
+    let is_same = |other: &ServerSettings| (&other.address, other.transport) == (&server.address, server.transport);
+    if others.iter().any(is_same) {
+        let right = "remove one of the two entries";
+        section.complain("address", "is listed twice with the same transport", right);
     }
     if others.len() == alert_limits::SERVERS_MAX {
         let most = format!("remove a server: a node supports at most {}", alert_limits::SERVERS_MAX);
@@ -358,91 +241,71 @@ fn check_syslog(section: &mut Section<'_, '_>, server: &ServerSettings, others: 
     }
 }
 
-fn read_alert(mut section: Section<'_, '_>, rules: &mut Vec<Rule>) {
-    let kind = section.choice(
-        "rule",
-        &Vec::from_iter(RuleKind::iter().map(|one| (one.into_str(), one))),
-    );
-    if !section.has("rule") {
-        section.complain("rule", "is missing", "write rule = \"quorum_lost\" or another rule");
-    }
-    let mut number = |key: &'static str, unit: &str| section.number(key, Rule::bounds(key), "rule-specific", unit);
-    let small = |number: Option<u64>| number.and_then(|number| u32::try_from(number).ok());
+fn read_alert(section: &mut Section<'_, '_>, rules: &mut Vec<Rule>) {
+    let kind = section.choice("rule");
+    section.require("rule", "write rule = \"quorum_lost\" or another rule");
     let mut rule = Rule {
-        count: small(number("count", "events")),
-        percent: small(number("percent", "percent")),
-        within_s: number("within_s", "seconds"),
-        days: small(number("days", "days")),
-        hours: small(number("hours", "hours")),
-        after_s: number("after_s", "seconds"),
+        count: rule_number(section, "count", "events"),
+        percent: rule_number(section, "percent", "percent"),
+        within_s: rule_number(section, "within_s", "seconds"),
+        days: rule_number(section, "days", "days"),
+        hours: rule_number(section, "hours", "hours"),
+        after_s: rule_number(section, "after_s", "seconds"),
         ..Rule::of(kind.unwrap_or(RuleKind::QuorumLost))
     };
-    set(&mut rule.interval_s, number("interval_s", "seconds"));
+    set(&mut rule.interval_s, rule_number(section, "interval_s", "seconds"));
     if kind.is_some() {
         for problem in rule.check().err().unwrap_or_default() {
-            section.complain(problem.field, &problem.problem, &problem.right);
+            section.complain(problem.field, problem.problem, problem.right);
         }
         if rules.len() == alert_limits::RULES_MAX {
-            section.complain(
-                "rule",
-                "exceeds the maximum number of alert rules",
-                "merge or remove some rules",
-            );
+            let right = "merge or remove some rules";
+            section.complain("rule", "exceeds the maximum number of alert rules", right);
         }
         rules.push(rule);
     }
-    section.close();
 }
 
-fn read_webhook(mut section: Section<'_, '_>, webhooks: &mut Vec<WebhookSettings>) {
+fn rule_number<T: TryFrom<u64>>(section: &mut Section<'_, '_>, key: &'static str, unit: &str) -> Option<T> {
+    section.number(key, Rule::bounds(key), "rule-specific", unit)
+}
+
+fn read_webhook(section: &mut Section<'_, '_>, webhooks: &mut Vec<WebhookSettings>) {
     let url = section.text("url", "https://alerts.example.org/quorate");
     let secret_file = section.path("secret_file", "/etc/quorate/webhook.secret");
-    for (key, right) in [
-        ("url", "write url = \"https://alerts.example.org/quorate\""),
-        (
-            "secret_file",
-            "write secret_file = \"/etc/quorate/webhook.secret\"; it signs the alerts",
-        ),
-    ] {
-        if !section.has(key) {
-            section.complain(key, "is missing", right);
-        }
-    }
+    section.require("url", "write url = \"https://alerts.example.org/quorate\"");
+    let right = "write secret_file = \"/etc/quorate/webhook.secret\"; it signs the alerts";
+    section.require("secret_file", right);
     let ca = section.path("ca", "/etc/quorate/webhook-ca.pem");
     if let (Some(url), Some(secret_file)) = (url, secret_file) {
         let url = quorate_address::url::web(&url);
         let webhook = WebhookSettings { url, secret_file, ca };
         for problem in webhook.check().err().unwrap_or_default() {
-            section.complain(problem.field, &problem.problem, &problem.right);
+            section.complain(problem.field, problem.problem, problem.right);
         }
         if webhooks.len() == alert_limits::WEBHOOKS_MAX {
-            section.complain(
-                "url",
-                "exceeds the maximum number of webhooks",
-                "remove a webhook, or have one receiver forward the alerts",
-            );
+            let right = "remove a webhook, or have one receiver forward the alerts";
+            section.complain("url", "exceeds the maximum number of webhooks", right);
         }
         webhooks.push(webhook);
     }
-    section.close();
 }
 
-fn read_mail(mut section: Section<'_, '_>, mails: &mut Vec<MailAddress>) {
+fn read_mail(section: &mut Section<'_, '_>, mails: &mut Vec<MailAddress>) {
     const RIGHT: &str = "write to = \"operators@example.org\"";
-    match section.text("to", "operators@example.org") {
-        Some(to) => match MailAddress::parse(&to) {
-            Ok(to) if mails.len() < alert_limits::MAILS_MAX => mails.push(to),
-            Ok(_) => section.complain(
-                "to",
-                "exceeds the maximum number of email recipients",
-                "use the address of a mailing list",
-            ),
-            Err(error) => section.complain("to", &format!("is not an email address: {error}"), RIGHT),
-        },
-        None if !section.has("to") => section.complain("to", "is missing", RIGHT),
+    section.require("to", RIGHT);
+    match section
+        .text("to", "operators@example.org")
+        .map(|to| MailAddress::parse(&to))
+    {
+        Some(Ok(to)) if mails.len() < alert_limits::MAILS_MAX => mails.push(to),
+        Some(Ok(_)) => {
+            let right = "use the address of a mailing list";
+            section.complain("to", "exceeds the maximum number of email recipients", right);
+        }
+        Some(Err(error)) => section.complain("to", format!("is not an email address: {error}"), RIGHT),
         None => {}
     }
-    section.close();
 }
 
 impl Config {

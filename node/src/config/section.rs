@@ -9,6 +9,7 @@ use std::{
     path::PathBuf,
 };
 
+use strum::IntoEnumIterator;
 use toml::{
     Spanned,
     de::{DeTable, DeValue},
@@ -19,10 +20,67 @@ use super::mistake::Mistakes;
 /// The line of each setting in the file, for checks across settings.
 pub(super) type Lines = BTreeMap<String, usize>;
 
+/// The whole file.
+pub(super) struct Document<'a, 't> {
+    pub table: &'a DeTable<'t>,
+    pub lines: Lines,
+    pub mistakes: &'a mut Mistakes<'t>,
+}
+
+impl<'t> Document<'_, 't> {
+    /// Reads the section `[name]`; a missing one reads as empty.
+    pub(super) fn section<T>(&mut self, name: &'static str, read: impl FnOnce(&mut Section<'_, 't>) -> T) -> T {
+        let value = entry(self.table, name);
+        if let Some(value) = value {
+            if value.get_ref().is_table() {
+                let line = self.mistakes.line_at(value.span().start);
+                self.lines.insert(name.to_owned(), line);
+            } else {
+                let problem = "is a section, not a setting";
+                let right = format!("write [{name}] on its own line, and the settings below it");
+                self.mistakes.at(value.span(), name, problem, right);
+            }
+        }
+        self.read(name, &format!("[{name}]"), value, read)
+    }
+
+    /// Reads each section `[[name]]`.
+    pub(super) fn each(&mut self, name: &'static str, mut read: impl FnMut(&mut Section<'_, 't>)) {
+        let Some(value) = entry(self.table, name) else { return };
+        for item in items_of(value) {
+            if item.get_ref().is_table() && value.get_ref().is_array() {
+                self.read(name, &format!("[[{name}]]"), Some(item), &mut read);
+            } else {
+                let right = format!("write [[{name}]], with double brackets, above each entry's settings");
+                self.mistakes.at(item.span(), name, "must be a list of sections", right);
+            }
+        }
+    }
+
+    /// Reads one section, then reports every key that `read` did not request as unknown.
+    fn read<T>(
+        &mut self,
+        name: &'static str,
+        header: &str,
+        value: Option<&Spanned<DeValue<'t>>>,
+        read: impl FnOnce(&mut Section<'_, 't>) -> T,
+    ) -> T {
+        let mut section = Section {
+            name,
+            head: value.map_or(0..0, Spanned::span),
+            table: value.and_then(|value| value.get_ref().as_table()),
+            asked: Vec::new(),
+            lines: &mut self.lines,
+            mistakes: self.mistakes,
+        };
+        let result = read(&mut section);
+        section.report_unknown_keys(header);
+        result
+    }
+}
+
 pub(super) struct Section<'a, 't> {
     name: &'static str,
-    /// The header as written in the file: `[name]` or `[[name]]`.
-    shown: String,
     head: Range<usize>,
     table: Option<&'a DeTable<'t>>,
     asked: Vec<&'static str>,
@@ -31,101 +89,16 @@ pub(super) struct Section<'a, 't> {
 }
 
 impl<'a, 't> Section<'a, 't> {
-    /// Opens the table `name` of the document; a missing table reads as empty.
-    pub(super) fn open(
-        document: &'a DeTable<'t>,
-        name: &'static str,
-        lines: &'a mut Lines,
-        mistakes: &'a mut Mistakes<'t>,
-    ) -> Self {
-        let value = entry(document, name);
-        let table = match value {
-            None => None,
-            Some(value) => match value.get_ref() {
-                DeValue::Table(table) => {
-                    lines.insert(name.to_owned(), mistakes.line_at(value.span().start));
-                    Some(table)
-                }
-                _ => {
-                    mistakes.at(
-                        value.span(),
-                        name,
-                        "is a section, not a setting",
-                        format!("write [{name}] on its own line, and the settings below it"),
-                    );
-                    None
-                }
-            },
-        };
-        Section {
-            name,
-            shown: format!("[{name}]"),
-            head: value.map_or(0..0, Spanned::span),
-            table,
-            asked: Vec::new(),
-            lines,
-            mistakes,
-        }
-    }
-
-    /// Reads each table of the list `name`, each under its own `[[name]]`.
-    pub(super) fn each(
-        document: &'a DeTable<'t>,
-        name: &'static str,
-        lines: &mut Lines,
-        mistakes: &mut Mistakes<'t>,
-        mut read: impl FnMut(Section<'_, 't>),
-    ) {
-        let Some(value) = entry(document, name) else { return };
-        let items = match value.get_ref() {
-            DeValue::Array(items) => items.iter().collect(),
-            _ => vec![value],
-        };
-        for item in items {
-            match (item.get_ref(), value.get_ref()) {
-                (DeValue::Table(table), DeValue::Array(_)) => read(Section {
-                    name,
-                    shown: format!("[[{name}]]"),
-                    head: item.span(),
-                    table: Some(table),
-                    asked: Vec::new(),
-                    lines: &mut *lines,
-                    mistakes: &mut *mistakes,
-                }),
-                _ => mistakes.at(
-                    item.span(),
-                    name,
-                    "must be a list of sections",
-                    format!("write [[{name}]], with double brackets, above each entry's settings"),
-                ),
-            }
-        }
-    }
-
     /// A non-empty string.
     pub(super) fn text(&mut self, key: &'static str, example: &str) -> Option<String> {
         let value = self.value(key)?;
+        let setting = format!("{key} = \"{example}\"");
         match value.get_ref() {
-            DeValue::String(s) if !s.trim().is_empty() => Some(s.to_string()),
-            DeValue::String(_) => {
-                self.wrong(
-                    key,
-                    value.span(),
-                    "is empty",
-                    format!("write {key} = \"{example}\", or remove the line"),
-                );
-                None
-            }
-            other => {
-                self.wrong_type(
-                    key,
-                    value.span(),
-                    other,
-                    format!("write text in quotes: {key} = \"{example}\""),
-                );
-                None
-            }
+            DeValue::String(text) if !text.trim().is_empty() => return Some(text.to_string()),
+            DeValue::String(_) => self.complain(key, "is empty", format!("write {setting}, or remove the line")),
+            _ => self.wrong_type(key, value, format!("write text in quotes: {setting}")),
         }
+        None
     }
 
     /// An absolute path.
@@ -135,73 +108,62 @@ impl<'a, 't> Section<'a, 't> {
         if path.is_absolute() {
             return Some(path);
         }
-        let span = self.span_of(key);
-        self.wrong(
-            key,
-            span,
-            format!("\"{text}\" is relative to the working directory"),
-            format!("write an absolute path: {key} = \"{example}\""),
-        );
+        let right = format!("write an absolute path: {key} = \"{example}\"");
+        self.complain(key, format!("\"{text}\" is relative to the working directory"), right);
         None
     }
 
-    /// An integer in `range`; `unit` is for the message ("milliseconds").
-    pub(super) fn number(
+    /// An integer in `range`, which must fit into `T`; `unit` is for the message ("milliseconds").
+    pub(super) fn number<T: TryFrom<u64>>(
         &mut self,
         key: &'static str,
         range: RangeInclusive<u64>,
         default: impl Display,
         unit: &str,
-    ) -> Option<u64> {
-        let right = format!(
-            "use a whole number, {} to {} {unit}; default: {default}",
-            range.start(),
-            range.end()
-        );
+    ) -> Option<T> {
+        let (least, most) = (range.start(), range.end());
+        let right = format!("use a whole number, {least} to {most} {unit}; default: {default}");
         let value = self.value(key)?;
         let DeValue::Integer(integer) = value.get_ref() else {
-            self.wrong_type(key, value.span(), value.get_ref(), right);
+            self.wrong_type(key, value, right);
             return None;
         };
-        match i128::from_str_radix(integer.as_str(), integer.radix()) {
-            Ok(n) if u64::try_from(n).is_ok_and(|n| range.contains(&n)) => u64::try_from(n).ok(),
-            _ => {
-                self.wrong(
-                    key,
-                    value.span(),
-                    format!("{} is out of range", integer.as_str()),
-                    right,
-                );
-                None
-            }
+        let number = i128::from_str_radix(integer.as_str(), integer.radix()).ok();
+        let number = number.and_then(|n| u64::try_from(n).ok()).filter(|n| range.contains(n));
+        if number.is_none() {
+            self.complain(key, format!("{} is out of range", integer.as_str()), right);
         }
+        number?.try_into().ok()
+    }
+
+    /// Replaces the default in `setting` if the file has a valid [number](Self::number).
+    pub(super) fn set_number<T>(&mut self, key: &'static str, setting: &mut T, range: RangeInclusive<u64>, unit: &str)
+    where
+        T: TryFrom<u64> + Display + Copy,
+    {
+        *setting = self.number(key, range, *setting, unit).unwrap_or(*setting);
     }
 
     /// `true` or `false`.
-    pub(super) fn flag(&mut self, key: &'static str, default: bool) -> Option<bool> {
-        let value = self.value(key)?;
+    pub(super) fn flag(&mut self, key: &'static str, default: bool) -> bool {
+        let Some(value) = self.value(key) else { return default };
         if let DeValue::Boolean(flag) = value.get_ref() {
-            return Some(*flag);
+            return *flag;
         }
         let right = format!("write {key} = true or {key} = false; the default is {default}");
-        self.wrong_type(key, value.span(), value.get_ref(), right);
-        None
+        self.wrong_type(key, value, right);
+        default
     }
 
-    /// One of several fixed values.
-    pub(super) fn choice<T: Copy>(&mut self, key: &'static str, choices: &[(&str, T)]) -> Option<T> {
-        let names: Vec<&str> = choices.iter().map(|(name, _)| *name).collect();
+    /// The name of one of the variants of `T`.
+    pub(super) fn choice<T: IntoEnumIterator + Into<&'static str>>(&mut self, key: &'static str) -> Option<T> {
+        let names: Vec<&str> = T::iter().map(Into::into).collect();
         let text = self.text(key, names[0])?;
-        if let Some((_, chosen)) = choices.iter().find(|(name, _)| *name == text) {
-            return Some(*chosen);
+        if let Some(place) = names.iter().position(|name| *name == text) {
+            return T::iter().nth(place);
         }
-        let span = self.span_of(key);
-        self.wrong(
-            key,
-            span,
-            format!("\"{text}\" is not a valid value"),
-            format!("{}write one of: {}", did_you_mean(&text, &names), names.join(", ")),
-        );
+        let right = format!("{}write one of: {}", did_you_mean(&text, &names), names.join(", "));
+        self.complain(key, format!("\"{text}\" is not a valid value"), right);
         None
     }
 
@@ -218,29 +180,19 @@ impl<'a, 't> Section<'a, 't> {
         let DeValue::Array(items) = value.get_ref() else {
             return self.address(key, example).map(|one| vec![one]);
         };
-        let mut addresses = Vec::new();
-        let mut complete = !items.is_empty();
+        let right = format!("write {key} = [\"{example}\"]");
         if items.is_empty() {
-            self.wrong(
-                key,
-                value.span(),
-                "is an empty list",
-                format!("write {key} = [\"{example}\"]"),
-            );
+            self.complain(key, "is an empty list", right);
+            return None;
         }
+        let mut addresses = Vec::new();
         for item in items.iter() {
             match item.get_ref() {
-                DeValue::String(s) => match self.parse_address(key, item.span(), s, example) {
-                    Some(address) => addresses.push(address),
-                    None => complete = false,
-                },
-                other => {
-                    self.wrong_type(key, item.span(), other, format!("write {key} = [\"{example}\"]"));
-                    complete = false;
-                }
+                DeValue::String(text) => addresses.extend(self.parse_address(key, item.span(), text, example)),
+                _ => self.wrong_type(key, item, &right),
             }
         }
-        complete.then_some(addresses)
+        (addresses.len() == items.len()).then_some(addresses)
     }
 
     /// A list of texts, each of which `parse` must accept as `what`; a single one may be written without brackets.
@@ -267,10 +219,7 @@ impl<'a, 't> Section<'a, 't> {
             return Vec::new();
         };
         let right = format!("write {key} = [\"{example}\"]");
-        let items = match value.get_ref() {
-            DeValue::Array(items) => items.iter().collect(),
-            _ => vec![value],
-        };
+        let items = items_of(value);
         if items.is_empty() {
             self.wrong(key, value.span(), "is an empty list", &right);
         }
@@ -284,7 +233,7 @@ impl<'a, 't> Section<'a, 't> {
                         self.wrong(key, item.span(), problem, hint.as_ref().unwrap_or(&right));
                     }
                 },
-                other => self.wrong_type(key, item.span(), other, &right),
+                _ => self.wrong_type(key, item, &right),
             }
         }
         list
@@ -307,28 +256,26 @@ impl<'a, 't> Section<'a, 't> {
     }
 
     /// Reports a mistake at `key`, or at the section's header if the key is absent.
-    pub(super) fn complain(&mut self, key: &'static str, problem: &str, right: &str) {
+    pub(super) fn complain(&mut self, key: &'static str, problem: impl Into<String>, right: impl Into<String>) {
         let span = self.span_of(key);
         self.wrong(key, span, problem, right);
     }
 
-    /// Reports every key that was never requested as unknown.
-    pub(super) fn close(self) {
+    /// Reports a mistake if the key is absent.
+    pub(super) fn require(&mut self, key: &'static str, right: &str) {
+        if !self.has(key) {
+            self.complain(key, "is missing", right);
+        }
+    }
+
+    fn report_unknown_keys(&mut self, header: &str) {
         let Some(table) = self.table else { return };
         for (key, _) in table.iter() {
-            let name = key.get_ref().as_ref();
+            let name: &str = key.get_ref().as_ref();
             if !self.asked.contains(&name) {
-                self.mistakes.at(
-                    key.span(),
-                    format!("{}.{name}", self.name),
-                    "unknown setting",
-                    format!(
-                        "{}{} has: {}",
-                        did_you_mean(name, &self.asked),
-                        self.shown,
-                        self.asked.join(", ")
-                    ),
-                );
+                let (suggestion, known) = (did_you_mean(name, &self.asked), self.asked.join(", "));
+                let right = format!("{suggestion}{header} has: {known}");
+                self.wrong(name, key.span(), "unknown setting", right);
             }
         }
     }
@@ -352,12 +299,8 @@ impl<'a, 't> Section<'a, 't> {
             if address.port() != 0 {
                 return Some(address);
             }
-            self.wrong(
-                key,
-                span,
-                format!("\"{text}\" has port 0"),
-                format!("use a fixed port, such as \"{example}\""),
-            );
+            let right = format!("use a fixed port, such as \"{example}\"");
+            self.wrong(key, span, format!("\"{text}\" has port 0"), right);
             return None;
         }
         let port = example.rsplit(':').next().unwrap_or("1812");
@@ -374,8 +317,8 @@ impl<'a, 't> Section<'a, 't> {
         self.mistakes.at(span, format!("{}.{key}", self.name), problem, right);
     }
 
-    fn wrong_type(&mut self, key: &str, span: Range<usize>, found: &DeValue<'_>, right: impl Into<String>) {
-        self.wrong(key, span, format!("is {}", kind_of(found)), right);
+    fn wrong_type(&mut self, key: &str, found: &Spanned<DeValue<'_>>, right: impl Into<String>) {
+        self.wrong(key, found.span(), format!("is {}", kind_of(found.get_ref())), right);
     }
 }
 
@@ -393,20 +336,21 @@ pub(super) fn check_sections(document: &DeTable<'_>, sections: &[&str], lists: &
             DeValue::Table(_) | DeValue::Array(_) => "unknown section",
             _ => "is outside any section",
         };
-        mistakes.at(
-            key.span(),
-            name,
-            problem,
-            format!("{}the sections are: {}", did_you_mean(name, &all), shown.join(", ")),
-        );
+        let right = format!("{}the sections are: {}", did_you_mean(name, &all), shown.join(", "));
+        mistakes.at(key.span(), name, problem, right);
     }
 }
 
 fn entry<'a, 't>(table: &'a DeTable<'t>, name: &str) -> Option<&'a Spanned<DeValue<'t>>> {
-    table
-        .iter()
-        .find(|(key, _)| key.get_ref().as_ref() == name)
-        .map(|(_, value)| value)
+    table.get(name)
+}
+
+/// The items of a list; any other value counts as a list of one.
+fn items_of<'a, 't>(value: &'a Spanned<DeValue<'t>>) -> Vec<&'a Spanned<DeValue<'t>>> {
+    match value.get_ref() {
+        DeValue::Array(items) => items.iter().collect(),
+        _ => vec![value],
+    }
 }
 
 fn kind_of(value: &DeValue<'_>) -> &'static str {

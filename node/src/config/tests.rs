@@ -44,10 +44,8 @@ fn an_empty_file_means_the_defaults() {
     assert_eq!(config.radius.listen, ["[::]:1812".parse().expect("valid")]);
     assert_eq!(config.https.listen, ["[::]:443".parse().expect("valid")]);
     assert_eq!(config.cluster.listen, "[::]:7443".parse().expect("valid"));
-    assert_eq!(
-        (config.cluster.heartbeat_ms, config.cluster.election_timeout_max_ms),
-        (60, 300)
-    );
+    assert_eq!(config.cluster.heartbeat_ms, 60);
+    assert_eq!(config.cluster.election_timeout_max_ms, 300);
     assert_eq!(config.key, KeySource::File("/etc/quorate/application.key".into()));
 }
 
@@ -99,15 +97,10 @@ fn what_is_shown_reads_back_the_same() {
         to = "operators@example.org"
         "#,
     );
-    assert_eq!(
-        (
-            config.syslog.len(),
-            config.alerts.len(),
-            config.webhooks.len(),
-            config.mails.len()
-        ),
-        (2, 2, 1, 1)
-    );
+    assert_eq!((config.syslog.len(), config.alerts.len()), (2, 2));
+    assert_eq!((config.webhooks.len(), config.mails.len()), (1, 1));
+    assert_eq!(config.syslog[0].facility.map(Into::into), Some("local3"));
+    assert_eq!(config.syslog[0].queue, quorate_alerts::limits::QUEUE);
     assert_eq!(read(&config.to_toml()), config);
     config.key = KeySource::SystemdCredential("quorate.key".into());
     config.cluster.advertise = None;
@@ -143,24 +136,16 @@ fn the_settings_of_https_survive_being_written() {
 
 #[test]
 fn a_missing_file_is_only_forgiven_where_nobody_named_it() {
-    let missing = Path::new("/nonexistent/quorate.toml");
-    assert!(matches!(
-        Config::load(Some(missing)),
-        Err(ConfigError::Unreadable { .. })
-    ));
+    let loaded = Config::load(Some(Path::new("/nonexistent/quorate.toml")));
+    assert!(matches!(loaded, Err(ConfigError::Unreadable { .. })));
 }
 
 #[test]
 fn an_explicit_address_is_what_others_are_told() {
-    let advertised = |text: &str| read(text).advertised();
-    assert_eq!(
-        advertised("[cluster]\nlisten = \"10.0.0.1:7443\""),
-        Ok("10.0.0.1:7443".into())
-    );
-    assert_eq!(
-        advertised("[cluster]\nadvertise = \"mfa-1:7443\""),
-        Ok("mfa-1:7443".into())
-    );
+    for (key, address) in [("listen", "10.0.0.1:7443"), ("advertise", "mfa-1:7443")] {
+        let config = read(&format!("[cluster]\n{key} = \"{address}\""));
+        assert_eq!(config.advertised(), Ok(address.into()));
+    }
 }
 
 #[test]

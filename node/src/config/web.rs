@@ -1,8 +1,9 @@
-//! `[https]`, `[console]`, `[portals]`, `[metrics]`, `[acme]`: where the node serves whom, with which certificate.
+//! `[https]`, `[console]`, `[portals]`, `[metrics]`, `[acme]` and `[web_push]`: the node's HTTPS settings.
 
 use std::net::SocketAddr;
 use std::path::PathBuf;
 
+use quorate_adapters::web_push::{PushSettings, parse_service};
 use quorate_address::url;
 use quorate_app::{NetworkError, list_entries, parse_networks};
 use quorate_core::Cidr;
@@ -56,7 +57,7 @@ impl Default for Metrics {
     }
 }
 
-pub(super) fn read_https(mut section: Section<'_, '_>, https: &mut Https) {
+pub(super) fn read_https(section: &mut Section<'_, '_>, https: &mut Https) {
     if let Some(listen) = section.addresses("listen", "[::]:443") {
         https.listen = listen;
     }
@@ -71,25 +72,17 @@ pub(super) fn read_https(mut section: Section<'_, '_>, https: &mut Https) {
     https.certificate = chain
         .zip(key)
         .map(|(chain_file, key_file)| OwnCertificate { chain_file, key_file });
-    https.names = section.list(
-        "names",
-        "a valid name for a certificate",
-        "mfa.example.org",
-        certificate_name,
-    );
-    https.proxies.http = proxies(&mut section, "http_proxies");
-    https.proxies.tcp = proxies(&mut section, "tcp_proxies");
-    section.close();
+    let what = "a valid name for a certificate";
+    https.names = section.list("names", what, "mfa.example.org", certificate_name);
+    https.proxies.http = proxies(section, "http_proxies");
+    https.proxies.tcp = proxies(section, "tcp_proxies");
 }
 
 pub(super) fn proxies(section: &mut Section<'_, '_>, key: &'static str) -> Vec<Cidr> {
     let proxies = networks(section, key);
     if proxies.iter().any(|network| network.prefix() == 0) {
-        section.complain(
-            key,
-            "would allow any client to forge its source address",
-            "list only the addresses of your proxies",
-        );
+        let right = "list only the addresses of your proxies";
+        section.complain(key, "would allow any client to forge its source address", right);
     }
     proxies
 }
@@ -106,66 +99,67 @@ fn networks(section: &mut Section<'_, '_>, key: &'static str) -> Vec<Cidr> {
     lists.concat()
 }
 
-pub(super) fn read_console(mut section: Section<'_, '_>, console: &mut Console) {
+pub(super) fn read_console(section: &mut Section<'_, '_>, console: &mut Console) {
     console.listen = section.addresses("listen", "10.0.0.1:8443").unwrap_or_default();
-    console.networks = networks(&mut section, "networks");
-    section.close();
+    console.networks = networks(section, "networks");
 }
 
-pub(super) fn read_portals(mut section: Section<'_, '_>, portals: &mut Portals) {
+pub(super) fn read_portals(section: &mut Section<'_, '_>, portals: &mut Portals) {
     portals.listen = section.addresses("listen", "192.0.2.1:443").unwrap_or_default();
     portals.geo_file = section.path("geo_file", "/var/lib/GeoIP/GeoLite2-City.mmdb");
-    section.close();
 }
 
-pub(super) fn read_metrics(mut section: Section<'_, '_>, metrics: &mut Metrics) {
+pub(super) fn read_metrics(section: &mut Section<'_, '_>, metrics: &mut Metrics) {
     if section.is_empty_list("networks") {
         metrics.networks.clear();
     } else if section.has("networks") {
-        metrics.networks = networks(&mut section, "networks");
+        metrics.networks = networks(section, "networks");
     }
-    section.close();
 }
 
-pub(super) fn read_acme(mut section: Section<'_, '_>, https: &Https) -> Option<Acme> {
+pub(super) fn read_acme(section: &mut Section<'_, '_>, https: &Https) -> Option<Acme> {
     if !section.exists() {
         return None;
     }
-    let directory = section
-        .text("directory", "https://ca.example.org/directory")
-        .map(|typed| url::web(&typed))
-        .unwrap_or_default();
+    let directory = section.text("directory", "https://ca.example.org/directory");
+    let directory = directory.map(|typed| url::web(&typed)).unwrap_or_default();
     if ServerUrl::parse(&directory).is_none_or(|url| url.scheme != "https") {
         let right = "write the authority's URL, as in directory = \"https://ca.example.org/directory\"";
         section.complain("directory", "must be an https URL", right);
     }
     if https.certificate.is_some() {
-        section.complain(
-            "directory",
-            "has no effect with https.certificate",
-            "keep only one of them",
-        );
+        let right = "keep only one of them";
+        section.complain("directory", "has no effect with https.certificate", right);
     }
     if host_names(&https.names).is_empty() {
         let right = "add names = [\"mfa.example.org\"] to [https]";
         section.complain("directory", "requires at least one host name in https.names", right);
     }
-    if section.flag("agree_to_terms", false) != Some(true) {
+    if !section.flag("agree_to_terms", false) {
         let right = "read the authority's terms of service, then write agree_to_terms = true";
         section.complain("agree_to_terms", "must be true", right);
     }
-    let acme = Acme {
+    Some(Acme {
         directory,
         contact: section.text("contact", "pki@example.org"),
         ca: section.path("ca", "/etc/quorate/acme-ca.pem"),
-        proxy: read_proxy(&mut section),
-        binding: read_binding(&mut section),
-    };
-    section.close();
-    Some(acme)
+        proxy: read_proxy(section),
+        binding: read_binding(section),
+    })
 }
 
-pub(super) fn read_proxy(section: &mut Section<'_, '_>) -> Option<String> {
+pub(super) fn read_web_push(section: &mut Section<'_, '_>, push: &mut PushSettings) {
+    if section.is_empty_list("services") {
+        push.services.clear();
+    } else if section.has("services") {
+        push.services = section.list("services", "a host name", "*.push.example.org", parse_service);
+    }
+    push.contact = section.text("contact", "mfa@example.org");
+    push.ca = section.path("ca", "/etc/quorate/proxy-ca.pem");
+    push.proxy = read_proxy(section);
+}
+
+fn read_proxy(section: &mut Section<'_, '_>) -> Option<String> {
     let proxy = url::server(&section.text("proxy", "proxy.example.org:3128")?, "http");
     if !matches!(host_and_port(&proxy), Some((_, Some(_)))) {
         section.complain("proxy", "is not HOST:PORT", "write proxy = \"proxy.example.org:3128\"");
@@ -177,11 +171,8 @@ fn read_binding(section: &mut Section<'_, '_>) -> Option<AccountBinding> {
     let key_id = section.text("eab_key_id", "kid-1");
     let key_file = section.path("eab_key_file", "/etc/quorate/acme-eab.key");
     if section.has("eab_key_id") != section.has("eab_key_file") {
-        section.complain(
-            "eab_key_id",
-            "must be set together with eab_key_file",
-            "set both, or neither",
-        );
+        let right = "set both, or neither";
+        section.complain("eab_key_id", "must be set together with eab_key_file", right);
     }
     Some(AccountBinding {
         key_id: key_id?,

@@ -21,8 +21,7 @@ use std::time::Duration;
 use parking_lot::Mutex;
 use quorate_adapters::gateways::Gateways;
 use quorate_alerts::{Alert, Fact, Machine, Outbox, Phase, Rule, RuleKind};
-use quorate_app::{AuditFilter, AuditReader, Clock as _, Replica};
-use quorate_backup_schedule::Schedule;
+use quorate_app::{AuditFilter, Clock as _};
 use quorate_core::audit::AuditRecord;
 use quorate_member::SystemClock;
 use quorate_raft::former::FormerCluster;
@@ -35,8 +34,7 @@ pub use self::notice::{Certificates, expiry_ms, overdue_ms};
 use self::notice::{audit, clock, disk, members, of_record, quorum};
 pub use self::settings::{Alerting, Prepared, Settings};
 use crate::MonitoringError;
-use crate::external::ExternalServices;
-use crate::syslog::Servers;
+use crate::report::Process;
 
 /// Time between two evaluations. The shortest wait that a rule can ask for is one second.
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
@@ -44,6 +42,9 @@ const POLL_INTERVAL: Duration = Duration::from_millis(500);
 /// Audit records read at a time.
 const PAGE: usize = 1_000;
 
+/// Audit records from before the start that the rules read again, to fill their time windows. Reading them takes a
+/// fraction of a second; a window with more records starts partly filled.
+const RECALLED: u64 = 50_000;
 /// How far the clock must be set back for the rules to begin again, in ms: more than a time service does in passing.
 const SET_BACK_MS: u64 = 10_000;
 
@@ -54,18 +55,11 @@ const RETRY_DELAY: Duration = Duration::from_secs(5);
 pub struct Deps {
     /// This node's name.
     pub name: String,
-    pub reader: AuditReader,
-    pub replica: Arc<dyn Replica>,
+    pub process: Arc<Process>,
     pub raft: Raft,
     pub certificates: Certificates,
-    pub outside: ExternalServices,
     /// For alerts by mail.
     pub gateways: Arc<Gateways>,
-    /// The scheduled backups of this node, if configured.
-    pub backups: Option<Arc<Schedule>>,
-    /// Alerts are sent as syslog records, too.
-    pub syslog: Servers,
-    pub board: Board,
     pub former: Option<Arc<FormerCluster>>,
 }
 
@@ -87,10 +81,14 @@ pub fn start(settings: Settings<'_>, deps: Deps, background: &mut JoinSet<()>) -
         followed_ms: now_ms,
         outboxes: Vec::new(),
         next: 0,
+        first_own: 0,
         backup_seen_ms: None,
         deps,
     };
     watch.adopt_settings();
+    // How much of its log a node has applied by now is a matter of timing, and must not decide what the rules remember.
+    watch.first_own = watch.next;
+    watch.next = watch.next.saturating_sub(RECALLED);
     background.spawn(watch.run());
     Ok(alerting)
 }
@@ -109,6 +107,8 @@ struct Watch {
     firing: Vec<Alert>,
     /// The first audit record that has not been evaluated.
     next: u64,
+    /// The end of the audit when this node started. Earlier records count, but are not reported again.
+    first_own: u64,
     /// Whether any rule needs the state of the audit archive; finding it counts every segment.
     looks_at_audit: bool,
     /// End of the last backup that the rules have seen, in ms since 1970.
@@ -142,42 +142,36 @@ impl Watch {
 
     /// A rule that stays does not fire anew, and a receiver that stays still gets the alerts that wait for it.
     fn adopt_settings(&mut self) {
-        let Some(Prepared {
-            rules,
-            outboxes,
-            from_record,
-        }) = self.new_settings.lock().take()
-        else {
+        let Some(settings) = self.new_settings.lock().take() else {
             return;
         };
-        let mut former = std::mem::replace(&mut self.outboxes, outboxes);
+        let rules = settings.rules;
+        let mut former = std::mem::replace(&mut self.outboxes, settings.outboxes);
         for outbox in &self.outboxes {
             if let Some(place) = former.iter().position(|it| it.status().name == outbox.status().name) {
                 outbox.succeed(former.remove(place));
             }
         }
-        if rules
-            .iter()
-            .any(|rule| rule.rule == RuleKind::BackupOld && !self.rules.contains(rule))
-        {
+        let mut added = rules.iter().filter(|rule| !self.rules.contains(rule));
+        if added.any(|rule| rule.rule == RuleKind::BackupOld) {
             self.backup_seen_ms = None;
         }
         if !self.follows_audit() {
-            self.next = from_record;
+            self.next = settings.from_record;
         }
         self.rules.retain(|rule| rules.contains(rule));
         self.firing
             .retain(|alert| self.rules.iter().any(|kept| kept.rule == alert.rule));
         self.machine.set_rules(&rules, SystemClock.now_ms());
         self.looks_at_audit = rules.iter().any(|rule| rule.rule == RuleKind::AuditDamaged);
-        self.deps.board.lock().rules = rules.iter().map(board::rule).collect();
+        self.deps.process.alerts.lock().rules = rules.iter().map(board::rule).collect();
         self.rules = rules;
     }
 
     /// Reads on while pages are full, so that a busy cluster does not leave the rules behind.
     async fn follow(&mut self, deadline: Instant) {
         loop {
-            let reader = &self.deps.reader;
+            let reader = &self.deps.process.audit;
             let page = match reader.follow(self.next, AuditFilter::default(), PAGE, deadline).await {
                 Ok(page) => page,
                 Err(error) => {
@@ -196,9 +190,9 @@ impl Watch {
     /// What is due because of records from before this node's leadership counts as sent. A restarted node reads them
     /// again from its log, and may already lead by then.
     fn observe_records(&mut self, records: Vec<&AuditRecord>) {
-        let (leads, state) = (self.note_role(), self.deps.replica.state());
-        let (own, earlier): (Vec<_>, Vec<_>) =
-            (records.into_iter()).partition(|record| leads && record.at_ms >= self.followed_ms);
+        let (leads, state) = (self.note_role(), self.deps.process.replica.state());
+        let is_own = |record: &&AuditRecord| leads && record.at_ms >= self.followed_ms && record.seq >= self.first_own;
+        let (own, earlier): (Vec<_>, Vec<_>) = records.into_iter().partition(is_own);
         for (records, is_own) in [(earlier, false), (own, true)] {
             for record in &records {
                 // The log's time may be ahead, too.
@@ -242,24 +236,25 @@ impl Watch {
         let now_ms = self.look_at_clock();
         let status = self.deps.raft.status();
         let certificates = self.deps.certificates.facts(now_ms);
-        let outside = self.deps.outside.facts();
+        let outside = self.deps.process.outside.facts();
         let own = [quorum(&status), clock(&status), members(&status)];
         if let Some(former) = &self.deps.former {
             let names = former.recent_callers();
             self.machine.observe(now_ms, &Fact::FormerNodes { names });
         }
-        let archive = self.looks_at_audit.then(|| audit(self.deps.reader.archive_standing()));
+        let reader = &self.deps.process.audit;
+        let archive = self.looks_at_audit.then(|| audit(reader.archive_standing()));
         for fact in own.iter().chain(&archive).chain(&certificates).chain(&outside) {
             self.machine.observe(now_ms, fact);
         }
         self.machine
-            .observe(now_ms, &disk(&status, &self.deps.replica.state(), now_ms));
+            .observe(now_ms, &disk(&status, &self.deps.process.replica.state(), now_ms));
         self.observe_backup();
     }
 
     /// Shows each backup to the rules once, with the time at which it ended: its age counts from then.
     fn observe_backup(&mut self) {
-        let ended = self.deps.backups.as_ref().and_then(|schedule| schedule.fact());
+        let ended = self.deps.process.backups.as_ref().and_then(|it| it.fact());
         if let Some((at_ms, fact)) = ended.filter(|(at_ms, _)| Some(*at_ms) != self.backup_seen_ms) {
             self.machine.observe(at_ms, &fact);
             self.backup_seen_ms = Some(at_ms);
@@ -281,11 +276,8 @@ impl Watch {
     }
 
     fn show(&self, leads: bool) {
-        let own = self
-            .firing
-            .iter()
-            .filter(|alert| !alert.rule.is_of_the_cluster() || leads);
-        let mut shown = self.deps.board.lock();
+        let own = self.firing.iter().filter(|it| !it.rule.is_of_the_cluster() || leads);
+        let mut shown = self.deps.process.alerts.lock();
         shown.firing = own.map(board::firing).collect();
         shown.targets = self.outboxes.iter().map(board::target).collect();
     }
@@ -297,7 +289,7 @@ impl Watch {
             "alert"
         );
         let record = alert.to_record();
-        for server in self.deps.syslog.for_alerts() {
+        for server in self.deps.process.syslog.for_alerts() {
             server.offer(&record);
         }
         let alert = Arc::new(alert);

@@ -126,10 +126,8 @@ impl Certificates {
 
     /// When each of them expires; empty if they were read less than an hour ago.
     pub fn facts(&mut self, now_ms: u64) -> Vec<Fact> {
-        if self
-            .read_ms
-            .is_some_and(|read_ms| now_ms.abs_diff(read_ms) < REREAD_INTERVAL_MS)
-        {
+        let is_recent = |read_ms: u64| now_ms.abs_diff(read_ms) < REREAD_INTERVAL_MS;
+        if self.read_ms.is_some_and(is_recent) {
             return Vec::new();
         }
         self.read_ms = Some(now_ms);

@@ -35,7 +35,7 @@ pub struct Alerting {
 pub struct Prepared {
     pub(super) rules: Vec<Rule>,
     pub(super) outboxes: Vec<Outbox>,
-    /// The end of the audit when they were read: earlier records cause no alerts.
+    /// The end of the audit when they were read: earlier records raise no alerts.
     pub(super) from_record: u64,
 }
 
@@ -43,8 +43,8 @@ impl Alerting {
     pub(super) fn new(deps: &Deps) -> Self {
         Self {
             gateways: deps.gateways.clone(),
-            replica: deps.replica.clone(),
-            has_backups: deps.backups.is_some(),
+            replica: deps.process.replica.clone(),
+            has_backups: deps.process.backups.is_some(),
             was_recovered: deps.former.is_some(),
             next: Arc::default(),
         }

@@ -10,7 +10,7 @@ use quorate_core::{NodeId, SyslogProfileId};
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep, timeout};
 
-use super::position::{Position, Start};
+use super::position::Position;
 use super::{Deps, PAUSE, TAKEN_OVER, profiles, shape};
 
 /// How long to wait for new records. This is also about how often the position is saved.
@@ -47,10 +47,7 @@ impl Follower {
         since: u64,
         profile: Option<SyslogProfileId>,
     ) -> Self {
-        let next = match position.read() {
-            Start::From(next) => next,
-            Start::New => since,
-        };
+        let next = position.read().unwrap_or(since);
         Follower {
             reader: deps.reader.clone(),
             replica: deps.replica.clone(),

@@ -36,7 +36,6 @@ use tokio::sync::watch;
 use tokio::task::JoinSet;
 
 use self::follower::Follower;
-pub use self::metrics::Gauges;
 use self::position::Position;
 use self::profiles::Profiles;
 use crate::MonitoringError;
@@ -80,20 +79,15 @@ struct Followed {
 impl Servers {
     /// Each with its name.
     pub fn all(&self) -> Vec<(String, Arc<Server>)> {
-        self.0
-            .lock()
-            .iter()
-            .map(|one| (one.name.clone(), one.server.clone()))
-            .collect()
+        let all = self.0.lock();
+        all.iter().map(|one| (one.name.clone(), one.server.clone())).collect()
     }
 
     /// Those of the configuration file, without those of profiles.
     pub fn for_alerts(&self) -> Vec<Arc<Server>> {
         let all = self.0.lock();
-        all.iter()
-            .filter(|one| one.profile.is_none())
-            .map(|one| one.server.clone())
-            .collect()
+        let configured = all.iter().filter(|one| one.profile.is_none());
+        configured.map(|one| one.server.clone()).collect()
     }
 }
 
@@ -104,29 +98,20 @@ pub struct Reporting {
     followers: JoinSet<()>,
     stop: watch::Sender<bool>,
     servers: Servers,
-    gauges: Arc<Gauges>,
 }
 
 impl Reporting {
     /// Connects and follows in the background. `folder` is where positions are stored.
     ///
     /// # Errors
-    /// A server's settings are unusable, or a metric is already registered.
-    pub fn start(
-        settings: &[ServerSettings],
-        deps: Deps,
-        folder: &Path,
-        registry: &prometheus::Registry,
-    ) -> Result<Reporting, MonitoringError> {
-        let servers = Servers::default();
-        let gauges = Gauges::register(registry, servers.clone(), deps.replica.clone());
+    /// A server's settings are unusable.
+    pub fn start(settings: &[ServerSettings], deps: Deps, folder: &Path) -> Result<Reporting, MonitoringError> {
         let mut reporting = Reporting {
             deps,
             folder: folder.to_owned(),
             followers: JoinSet::new(),
             stop: watch::Sender::new(false),
-            servers,
-            gauges: Arc::new(gauges?),
+            servers: Servers::default(),
         };
         let connected = reporting.connect(settings)?;
         reporting.follow(settings, connected);
@@ -141,7 +126,6 @@ impl Reporting {
         let connected = self.connect(settings)?;
         self.stop().await;
         self.follow(settings, connected);
-        self.gauges.reset();
         Ok(())
     }
 
@@ -173,7 +157,6 @@ impl Reporting {
             deps: self.deps.clone(),
             folder: self.folder.clone(),
             servers: self.servers(),
-            gauges: self.gauges(),
         };
         self.followers.spawn(vital(profiles.run(self.stop.subscribe())));
     }
@@ -181,11 +164,6 @@ impl Reporting {
     /// The servers, so that alerts can be sent to them, too.
     pub fn servers(&self) -> Servers {
         self.servers.clone()
-    }
-
-    /// The metrics, for updating before a scrape.
-    pub fn gauges(&self) -> Arc<Gauges> {
-        self.gauges.clone()
     }
 
     /// Sends the remaining records, for a few seconds at most, and saves the positions.

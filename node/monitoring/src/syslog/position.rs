@@ -20,30 +20,17 @@ pub struct Position {
     pub reached: Arc<AtomicU64>,
 }
 
-/// Where a server's follower starts.
-pub enum Start {
-    /// The server is new and has received nothing.
-    New,
-    /// With this record.
-    From(u64),
-}
-
 impl Position {
     /// The position of this server, stored in the data directory `folder`.
     pub fn of(folder: &Path, settings: &ServerSettings) -> Position {
-        Self::named(
-            folder,
-            format!("{} {}", settings.transport.into_str(), settings.address),
-        )
+        let server = format!("{} {}", settings.transport.into_str(), settings.address);
+        Self::named(folder, server)
     }
 
     /// The position that is stored under this name.
     pub fn named(folder: &Path, server: String) -> Position {
         // An address consists of letters, digits, and the punctuation of IPv6 and ports.
-        let name: String = server
-            .chars()
-            .map(|c| if c.is_ascii_alphanumeric() || c == '.' { c } else { '_' })
-            .collect();
+        let name = server.replace(|c: char| !c.is_ascii_alphanumeric() && c != '.', "_");
         Position {
             file: folder.join(format!("syslog-{name}.position")),
             server,
@@ -52,21 +39,21 @@ impl Position {
         }
     }
 
-    /// Reads the stored position.
-    pub fn read(&mut self) -> Start {
+    /// Reads the stored position; `None` if the server is new and has received nothing.
+    pub fn read(&mut self) -> Option<u64> {
         let text = match std::fs::read_to_string(&self.file) {
             Ok(text) => text,
-            Err(error) if error.kind() == io::ErrorKind::NotFound => return Start::New,
+            Err(error) if error.kind() == io::ErrorKind::NotFound => return None,
             Err(error) => error.to_string(),
         };
         let Some(next) = self.parse(&text) else {
             let file = self.file.display();
             tracing::warn!(%file, "cannot read the syslog position; sending all retained audit records again");
-            return Start::From(0);
+            return Some(0);
         };
         self.kept = Some(next);
         self.reached.store(next, Ordering::Relaxed);
-        Start::From(next)
+        Some(next)
     }
 
     fn parse(&self, text: &str) -> Option<u64> {
@@ -101,16 +88,16 @@ mod tests {
         let folder = tempfile::tempdir().expect("a folder");
         let of = |address: &str| Position::of(folder.path(), &ServerSettings::to(address, Transport::Tcp));
         let mut position = of("[2001:db8::1]:514");
-        assert!(matches!(position.read(), Start::New));
+        assert_eq!(position.read(), None);
         position.keep(u64::MAX).await;
         position.keep(77).await;
         let mut again = of("[2001:db8::1]:514");
-        assert!(matches!(again.read(), Start::From(77)));
+        assert!(matches!(again.read(), Some(77)));
         assert_eq!(again.reached.load(Ordering::Relaxed), 77);
-        assert!(matches!(of("[2001:db8::1]:515").read(), Start::New));
+        assert_eq!(of("[2001:db8::1]:515").read(), None);
         for damaged in ["", "77", "tcp [2001:db8::1]:514 77", "tcp [2001:db8::1]:514 7x\n"] {
             std::fs::write(&again.file, damaged).expect("writable");
-            assert!(matches!(of("[2001:db8::1]:514").read(), Start::From(0)), "{damaged:?}");
+            assert!(matches!(of("[2001:db8::1]:514").read(), Some(0)), "{damaged:?}");
         }
     }
 }

@@ -15,7 +15,7 @@ use tokio::sync::watch;
 use tokio::task::{JoinHandle, block_in_place};
 use tokio::time::timeout;
 
-use super::{Deps, Followed, Follower, Gauges, Position, Servers, dice};
+use super::{Deps, Followed, Follower, Position, Servers, dice};
 
 /// How often the state is looked at for changed profiles. Records of the meantime are sent late, not lost.
 const CHECK: Duration = Duration::from_secs(1);
@@ -24,7 +24,6 @@ pub(super) struct Profiles {
     pub deps: Deps,
     pub folder: PathBuf,
     pub servers: Servers,
-    pub gauges: Arc<Gauges>,
 }
 
 struct Running {
@@ -40,9 +39,7 @@ impl Profiles {
         loop {
             let state = self.deps.replica.state();
             let is_outdated = |id: &SyslogProfileId, one: &mut Running| {
-                state
-                    .syslog_profile(*id)
-                    .is_none_or(|profile| profile.revision != one.revision)
+                state.syslog_profile(*id).is_none_or(|it| it.revision != one.revision)
             };
             let outdated = running.extract_if(.., is_outdated).collect();
             self.stop(outdated).await;
@@ -71,10 +68,9 @@ impl Profiles {
         };
         let mut settings = ServerSettings::to(&profile.address, transport);
         if transport == Transport::Tls {
-            let file = settings
-                .ca
-                .insert(self.folder.join(format!("syslog-{}.pem", profile.id)));
-            block_in_place(|| write_whole(file, &[profile.ca.as_bytes()]))?;
+            let file = self.folder.join(format!("syslog-{}.pem", profile.id));
+            block_in_place(|| write_whole(&file, &[profile.ca.as_bytes()]))?;
+            settings.ca = Some(file);
         }
         let server = Arc::new(Server::start(settings, self.deps.origin(), dice())?);
         // By ID, so that what a wrong address has held up is sent once that is corrected.
@@ -101,7 +97,6 @@ impl Profiles {
         for (id, one) in running {
             let _ = one.task.await;
             self.servers.0.lock().retain(|followed| followed.profile != Some(id));
-            self.gauges.reset();
         }
     }
 }

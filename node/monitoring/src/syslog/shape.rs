@@ -72,14 +72,10 @@ pub fn record(state: &State, stored: &AuditRecord) -> Record {
 /// a position.
 pub fn on_behalf_of(record: Record, judge: NodeId) -> Record {
     let seq = record.seq.map(|seq| ("seq", seq.to_string()));
-    let facts = seq
-        .into_iter()
-        .chain([("for_node", judge.to_string())])
-        .chain(record.facts)
-        .collect();
+    let marks = seq.into_iter().chain([("for_node", judge.to_string())]);
     Record {
         seq: None,
-        facts,
+        facts: marks.chain(record.facts).collect(),
         ..record
     }
 }
@@ -147,51 +143,32 @@ fn is_suspicious(reason: Reason) -> bool {
 }
 
 fn sentence(told: &quorate_api::AuditRecord, entry: &Entry) -> String {
-    let unknown = || "?".to_owned();
+    let detail = |name: &str| told.details.get(name).map_or("?", String::as_str);
+    let [user, client] = [&told.user, &told.client].map(|name| name.as_deref().unwrap_or("?"));
     let what = told.kind.replace('_', " ");
     match entry {
-        Entry::Login(login) => {
-            let (user, client) = (
-                told.user.clone().unwrap_or_else(unknown),
-                told.client.clone().unwrap_or_else(unknown),
-            );
-            match login.verdict {
-                Verdict::Accept => format!("login of {user} through {client} accepted"),
-                Verdict::Reject(reason) => format!("login of {user} through {client} rejected: {reason}"),
-            }
-        }
+        Entry::Login(login) => match login.verdict {
+            Verdict::Accept => format!("login of {user} through {client} accepted"),
+            Verdict::Reject(reason) => format!("login of {user} through {client} rejected: {reason}"),
+        },
         Entry::Changed(_) => {
-            let name = told.details.get("name").cloned().unwrap_or_else(unknown);
-            let owner = told.user.clone().filter(|user| *user != name);
+            let name = detail("name");
+            let owner = told.user.as_deref().filter(|user| *user != name);
             let owner = owner.map_or_else(String::new, |user| format!(" of {user}"));
-            let actor = told.actor_name.clone().or_else(|| told.actor.clone());
-            format!("{what} {name}{owner} by {}", actor.unwrap_or_else(unknown))
+            let actor = told.actor_name.as_deref().or(told.actor.as_deref());
+            format!("{what} {name}{owner} by {}", actor.unwrap_or("?"))
         }
-        Entry::Approval(approval) => {
-            let user = told.user.clone().unwrap_or_else(unknown);
-            format!("{what} for a login of {user}: {}", approval.approvers.join(", "))
-        }
+        Entry::Approval(approval) => format!("{what} for a login of {user}: {}", approval.approvers.join(", ")),
         Entry::PhoneAnswered(PhoneEntry { by_link: true, .. }) | Entry::CodeQueued(SendEntry { is_link: true, .. }) => {
-            format!("{what} for a login of {}", told.user.clone().unwrap_or_else(unknown))
+            format!("{what} for a login of {user}")
         }
         Entry::PhoneAnswered(phone) => {
-            let (user, client) = (told.user.clone(), told.client.clone());
-            let (user, client) = (user.unwrap_or_else(unknown), client.unwrap_or_else(unknown));
             let answer = phone.answer.into_str().replace('_', " ");
             format!("phone of {user} asked about a login through {client}: {answer}")
         }
-        Entry::CodeQueued(send) if send.channel.is_none() => {
-            format!("phone of {} asked", told.user.clone().unwrap_or_else(unknown))
-        }
-        Entry::CodeQueued(_) => {
-            let (user, channel) = (told.user.clone(), told.details.get("channel").cloned());
-            let (user, channel) = (user.unwrap_or_else(unknown), channel.unwrap_or_else(unknown));
-            format!("code for {user} queued, to be sent by {channel}")
-        }
-        Entry::MessageReported(reported) => {
-            let user = told.user.clone().unwrap_or_else(unknown);
-            format!("message to {user}: {}", reported.report.into_str())
-        }
+        Entry::CodeQueued(send) if send.channel.is_none() => format!("phone of {user} asked"),
+        Entry::CodeQueued(_) => format!("code for {user} queued, to be sent by {}", detail("channel")),
+        Entry::MessageReported(reported) => format!("message to {user}: {}", reported.report.into_str()),
         _ => what,
     }
 }

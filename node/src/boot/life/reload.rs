@@ -30,22 +30,17 @@ impl Reloadable<'_> {
 /// The settings, as `section.key`, that differ from those at the start and that a reload does not apply.
 pub fn needs_restart(started_with: &Config, now: &Config) -> Vec<String> {
     let (before, after) = (fixed_settings(started_with), fixed_settings(now));
-    let names: BTreeSet<&String> = before.keys().chain(after.keys()).collect();
-    names
-        .into_iter()
-        .filter(|name| before.get(*name) != after.get(*name))
-        .cloned()
-        .collect()
+    let mut names: BTreeSet<&String> = before.keys().chain(after.keys()).collect();
+    names.retain(|name| before.get(*name) != after.get(*name));
+    names.into_iter().cloned().collect()
 }
 
 fn fixed_settings(config: &Config) -> BTreeMap<String, toml::Value> {
     let sections: toml::Table = config.to_toml().parse().expect("invariant: we write valid TOML");
     let mut settings = BTreeMap::new();
-    for (section, value) in sections
-        .into_iter()
-        .filter(|(name, _)| !RELOADED.contains(&name.as_str()))
-    {
+    for (section, value) in sections {
         match value {
+            _ if RELOADED.contains(&section.as_str()) => {}
             toml::Value::Table(keys) => {
                 settings.extend(keys.into_iter().map(|(key, value)| (format!("{section}.{key}"), value)));
             }

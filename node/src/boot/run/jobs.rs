@@ -17,7 +17,7 @@ use quorate_statistics::Follower;
 use tokio::runtime::Handle;
 use tokio::task::{AbortHandle, JoinSet};
 
-use super::{UseCases, wiring::reader};
+use super::UseCases;
 use crate::boot::stack::Stack;
 use crate::config::Config;
 
@@ -29,7 +29,7 @@ pub(super) fn start(
     chores: &Handle,
     background: &mut JoinSet<()>,
 ) -> Vec<(Job, AbortHandle)> {
-    let node = parts.node;
+    let (node, replica, clock) = (parts.node, &parts.replica, Arc::new(SystemClock));
     let authenticator = parts.authenticator.clone();
     background.spawn(async move { authenticator.summarize_rejects().await });
     background.spawn(take_part(
@@ -46,35 +46,19 @@ pub(super) fn start(
     let synchronising = synchronise(is_leader, administrator, parts.sync_failures.clone());
     let mut jobs = vec![(Job::Synchronisation, background.spawn(synchronising))];
     background.spawn(complete_removals(stack.raft.clone(), stack.published.clone()));
-    let maintenance = ArchiveMaintenance::new(
-        stack.archive.clone(),
-        stack.published.clone(),
-        Arc::new(stack.raft.clone()),
-    );
-    jobs.push((
-        Job::Archive,
-        background.spawn_on(async move { maintenance.run().await }, chores),
-    ));
-    let keeper = AuditKeeper::new(
-        parts.replica.clone(),
-        stack.certificates.clone(),
-        Arc::new(SystemClock),
-        node,
-    );
+    let peers = Arc::new(stack.raft.clone());
+    let maintenance = ArchiveMaintenance::new(stack.archive.clone(), stack.published.clone(), peers);
+    let maintaining = async move { maintenance.run().await };
+    jobs.push((Job::Archive, background.spawn_on(maintaining, chores)));
+    let keeper = AuditKeeper::new(replica.clone(), stack.certificates.clone(), clock.clone(), node);
     jobs.push((Job::Signing, background.spawn(async move { keeper.run().await })));
-    let pending = PendingKeeper::new(parts.replica.clone(), Arc::new(SystemClock), node);
+    let pending = PendingKeeper::new(replica.clone(), clock.clone(), node);
     jobs.push((Job::Undo, background.spawn(async move { pending.run().await })));
-    let time = TimeKeeper::new(
-        parts.replica.clone(),
-        reader(parts, stack),
-        Arc::new(SystemClock),
-        node,
-        limits::TIME_PATIENCE,
-    );
+    let time = TimeKeeper::new(replica.clone(), parts.audit.clone(), clock, node, limits::TIME_PATIENCE);
     background.spawn(async move { time.run().await });
     if config.cluster.replace_dead_after_s > 0 {
         let patience = Duration::from_secs(config.cluster.replace_dead_after_s);
-        background.spawn(quorate_app::spares::replace_dead_nodes(parts.replica.clone(), patience));
+        background.spawn(quorate_app::spares::replace_dead_nodes(replica.clone(), patience));
     }
     background.spawn(key_store::keep(
         stack.data_dir.root(),
@@ -84,7 +68,7 @@ pub(super) fn start(
     ));
     if config.cluster.finalize_after_hours > 0 {
         let patience = Duration::from_secs(u64::from(config.cluster.finalize_after_hours) * 3_600);
-        let levels = LevelKeeper::new(parts.replica.clone(), node, patience);
+        let levels = LevelKeeper::new(replica.clone(), node, patience);
         background.spawn(async move { levels.run().await });
     }
     if let Some(schedule) = &parts.schedule {
@@ -97,8 +81,8 @@ pub(super) fn start(
     }
     let follower = Follower {
         statistics: parts.statistics.clone(),
-        replica: parts.replica.clone(),
-        reader: reader(parts, stack),
+        replica: replica.clone(),
+        reader: parts.audit.clone(),
         dir: stack.data_dir.statistics_dir(),
         examiner: Box::new(examiner),
     };

@@ -12,7 +12,7 @@ use std::time::Duration;
 
 use quorate_app::nodes::Job;
 use quorate_app::{AdminError, Authenticator};
-use quorate_member::{drain, former, key_store};
+use quorate_member::{SystemClock, drain, former, key_store};
 use quorate_monitoring::alerting::Alerting;
 use quorate_monitoring::metrics::Metrics;
 use quorate_monitoring::report::Restart;
@@ -24,7 +24,7 @@ use tokio::task::{self, JoinSet};
 use tokio::time::{sleep, timeout};
 
 use self::use_cases::UseCases;
-use self::wiring::{alert, console, nodes, report, serve_radius, tls, web};
+use self::wiring::{alert, console, nodes, process, report, serve_radius, tls, web};
 use crate::boot::chores::Chores;
 use crate::boot::life::{self, Reloadable, Remote};
 use crate::boot::listeners::Http;
@@ -143,17 +143,11 @@ impl Node {
         let data_dir = DataDir::open(&config.node.data_dir)?;
         let (keys, store) = key_store::Store::open(&config.key, data_dir.root())?;
         let keys = Arc::new(keys);
-        let metrics = Arc::new(Metrics::new()?);
+        let metrics = Metrics::new()?;
         let info = node_info(config)?;
         let join_address = info.cluster.clone();
-        let stack = Stack::start(
-            config,
-            data_dir,
-            config.cluster.listen,
-            info,
-            &keys,
-            metrics.observers(),
-        )?;
+        let (listen, clock) = (config.cluster.listen, Arc::new(SystemClock));
+        let stack = Stack::start(config, data_dir, listen, info, &keys, metrics.observers(), clock)?;
         let parts = UseCases::new(config, &stack, keys.clone(), store, join_address)?;
         check_same_cluster(&stack, &parts)?;
         stack.admissions.serve_with(parts.administrator.clone());
@@ -168,17 +162,19 @@ impl Node {
         let statistics = statistics.map(|(_, task)| task.id());
         panics::register(&metrics.registry)?;
         former::register(&metrics.registry, stack.former.clone())?;
-        let reporting = report(config, &parts, &stack, &metrics)?;
-        let nodes = nodes(config, &parts, &stack, &reporting, jobs, restart.clone());
+        let reporting = report(config, &parts, &stack)?;
+        let process = process(config, &parts, &stack, &reporting, jobs, restart.clone());
+        metrics.collect_from(process.clone(), stack.raft.clone(), parts.hashes.clone())?;
+        let nodes = nodes(&parts, &stack, process.clone());
         stack.answers.report_with(nodes.clone());
-        let alerting = alert(config, &parts, &stack, &reporting, &mut background)?;
+        let alerting = alert(config, &parts, &stack, process, &mut background)?;
         let drain_wait = Duration::from_secs(config.node.drain_wait_s);
         let drain = drain::Steps::new(parts.drain.clone(), drain_wait, &metrics.registry)?;
         background.spawn(drain.clone().follow(stack.raft.clone()));
         background.spawn(drain::stand_in_when_needed(nodes.clone()));
         let (http_stop, stopping) = watch::channel(false);
         let setup = setup::resume(config, &stack, keys, &mut background);
-        let web = web(config, &parts, &stack, &metrics, &reporting, nodes.clone())?;
+        let web = web(config, &parts, &stack, &metrics, nodes.clone())?;
         let console = Arc::new(console(&parts, &stack, &web, nodes, setup));
         let web = web.with_pages(console.router()).with_portals(
             quorate_portal::router(&console.services),

@@ -5,12 +5,14 @@ use std::sync::Arc;
 use quorate_adapters::directories::sync::SyncFailures;
 use quorate_adapters::gateways::Gateways;
 use quorate_app::keys::Keys;
-use quorate_app::{Administrator, Authenticator, ClientSecrets, Drain, HashQueue, Phones, Replica, Sessions};
+use quorate_app::{
+    Administrator, AuditReader, Authenticator, ClientSecrets, Drain, HashQueue, Phones, Replica, Sessions,
+};
 use quorate_backup_schedule::{Schedule, Source};
 use quorate_core::NodeId;
 use quorate_member::witness::is_witness;
 use quorate_member::{SystemClock, key_store};
-use quorate_monitoring::alerting;
+use quorate_monitoring::external::ExternalServices;
 use quorate_net::RecentDrops;
 use quorate_seal::KeyRing;
 use quorate_statistics::Statistics;
@@ -23,6 +25,8 @@ use crate::config::Config;
 pub(super) struct UseCases {
     pub(super) node: NodeId,
     pub(super) replica: Arc<dyn Replica>,
+    pub(super) audit: AuditReader,
+    pub(super) outside: ExternalServices,
     pub(super) hashes: Arc<HashQueue>,
     pub(super) administrator: Arc<Administrator>,
     pub(super) phones: Arc<Phones>,
@@ -38,7 +42,6 @@ pub(super) struct UseCases {
     pub(super) schedule: Option<Arc<Schedule>>,
     pub(super) drain: Arc<Drain>,
     pub(super) sync_failures: SyncFailures,
-    pub(super) alerts: alerting::Board,
     pub(super) drops: Arc<RecentDrops>,
 }
 
@@ -60,9 +63,13 @@ impl UseCases {
             let (backups, administrator) = (backups.clone(), administrator.clone());
             Schedule::new(settings, backups, administrator, replica.clone())
         });
+        let (archive, signer) = (stack.archive.clone(), stack.certificates.clone());
+        let audit = AuditReader::new(replica.clone(), archive, signer, deps.node);
         Ok(UseCases {
             node: deps.node,
             replica,
+            audit,
+            outside: ExternalServices::new(administrator.clone()),
             hashes: deps.hashes.clone(),
             keys: quorate_replica::connect_keys(&deps, Arc::new(store), &stack.raft, &stack.published, &stack.answers),
             phones: Arc::new(Phones::new(&deps)),
@@ -77,7 +84,6 @@ impl UseCases {
             schedule,
             drain: Arc::default(),
             sync_failures: Arc::default(),
-            alerts: Arc::default(),
             drops: Arc::default(),
         })
     }

@@ -5,14 +5,12 @@ use std::sync::Arc;
 
 use quorate_adapters::recaptcha::SiteVerify;
 use quorate_app::nodes::{CertificateUse, Job, Nodes};
-use quorate_app::{AuditReader, Clock as _, IssuedJoinToken};
-use quorate_backup_schedule::{self as backups, Schedule};
+use quorate_app::{Clock as _, IssuedJoinToken};
 use quorate_console::{Console, setup::Machine};
 use quorate_member::{SystemClock, identity};
 use quorate_monitoring::alerting;
-use quorate_monitoring::external::{ExternalGauges, ExternalServices};
-use quorate_monitoring::metrics::statistics::StatisticsGauges;
-use quorate_monitoring::metrics::{Metrics, members};
+use quorate_monitoring::external::GatewayAttempts;
+use quorate_monitoring::metrics::Metrics;
 use quorate_monitoring::report::{Process, Restart};
 use quorate_monitoring::syslog::{self, Reporting};
 use quorate_net::{AppLogins, RadiusServer};
@@ -44,24 +42,14 @@ pub(super) fn tls(
 }
 
 /// Sends the audit to the configured syslog servers.
-pub(super) fn report(
-    config: &Config,
-    parts: &UseCases,
-    stack: &Stack,
-    metrics: &Metrics,
-) -> Result<Reporting, BootError> {
+pub(super) fn report(config: &Config, parts: &UseCases, stack: &Stack) -> Result<Reporting, BootError> {
     let deps = syslog::Deps {
-        reader: reader(parts, stack),
+        reader: parts.audit.clone(),
         replica: parts.replica.clone(),
         node: parts.node,
         name: config.node.name.clone(),
     };
-    Ok(Reporting::start(
-        &config.syslog,
-        deps,
-        stack.data_dir.root(),
-        &metrics.registry,
-    )?)
+    Ok(Reporting::start(&config.syslog, deps, stack.data_dir.root())?)
 }
 
 /// Starts alerting by the configured rules.
@@ -69,7 +57,7 @@ pub(super) fn alert(
     config: &Config,
     parts: &UseCases,
     stack: &Stack,
-    reporting: &Reporting,
+    process: Arc<Process>,
     background: &mut JoinSet<()>,
 ) -> Result<alerting::Alerting, BootError> {
     let https = config.https_settings();
@@ -79,54 +67,53 @@ pub(super) fn alert(
     let of_portals = move || quorate_https::portal_files(&settings, &administrator);
     let deps = alerting::Deps {
         name: config.node.name.clone(),
-        reader: reader(parts, stack),
-        replica: parts.replica.clone(),
+        process,
         raft: stack.raft.clone(),
         certificates: alerting::Certificates::new(certificates)
             .with_acme(quorate_https::acme_file(&https))
             .with_portals(of_portals),
-        outside: ExternalServices::new(parts.administrator.clone()),
         gateways: parts.gateways.clone(),
-        backups: parts.schedule.clone(),
-        syslog: reporting.servers(),
-        board: parts.alerts.clone(),
         former: stack.former.clone(),
     };
     Ok(alerting::start(config.alert_settings(), deps, background)?)
 }
 
-/// Connects this node's report to its parts, and to the other members.
-pub(super) fn nodes(
+/// The parts from which this node's report, alerts and metrics are made.
+pub(super) fn process(
     config: &Config,
     parts: &UseCases,
     stack: &Stack,
     reporting: &Reporting,
     jobs: Vec<(Job, AbortHandle)>,
     restart: Restart,
-) -> Arc<Nodes> {
-    let process = Process {
+) -> Arc<Process> {
+    Arc::new(Process {
         started_ms: SystemClock.now_ms(),
         restart,
         replica: parts.replica.clone(),
         logins: logins(parts),
-        audit: reader(parts, stack),
+        audit: parts.audit.clone(),
         statistics: parts.statistics.clone(),
         certificates: certificates(config, stack),
         acme_file: quorate_https::acme_file(&config.https_settings()),
         backups: parts.schedule.clone(),
         jobs,
         sync_failures: parts.sync_failures.clone(),
-        alerts: parts.alerts.clone(),
+        alerts: Arc::default(),
         syslog: reporting.servers(),
-        outside: ExternalServices::new(parts.administrator.clone()),
+        outside: parts.outside.clone(),
         drain: parts.drain.clone(),
         drops: parts.drops.clone(),
-    };
+    })
+}
+
+/// Connects this node's report to the other members.
+pub(super) fn nodes(parts: &UseCases, stack: &Stack, process: Arc<Process>) -> Arc<Nodes> {
     Arc::new(Nodes {
         replica: parts.replica.clone(),
-        audit: reader(parts, stack),
+        audit: parts.audit.clone(),
         peers: stack.replica.clone(),
-        host: Arc::new(process),
+        host: process,
         drain: parts.drain.clone(),
     })
 }
@@ -145,40 +132,14 @@ fn logins(parts: &UseCases) -> AppLogins {
     AppLogins::new(authenticator, secrets, parts.replica.clone(), Arc::new(SystemClock))
 }
 
-pub(super) fn reader(parts: &UseCases, stack: &Stack) -> AuditReader {
-    AuditReader::new(
-        parts.replica.clone(),
-        stack.archive.clone(),
-        stack.certificates.clone(),
-        parts.node,
-    )
-}
-
 pub(super) fn web(
     config: &Config,
     parts: &UseCases,
     stack: &Stack,
-    metrics: &Arc<Metrics>,
-    reporting: &Reporting,
+    metrics: &Metrics,
     nodes: Arc<Nodes>,
 ) -> Result<Web, BootError> {
-    members::register(&metrics.registry, stack.raft.clone(), certificates(config, stack))?;
-    let outside = ExternalServices::new(parts.administrator.clone());
-    let outside = ExternalGauges::register(&metrics.registry, outside)?;
-    let statistics = StatisticsGauges::register(&metrics.registry, parts.statistics.clone())?;
-    let of_schedule = |schedule: &Arc<Schedule>| backups::Gauges::register(&metrics.registry, schedule.clone());
-    let backups = parts.schedule.as_ref().map(of_schedule).transpose()?;
-    let refresh = {
-        let (metrics, raft, syslog) = (metrics.clone(), stack.raft.clone(), reporting.gauges());
-        let (published, archive, hashes) = (stack.published.clone(), stack.archive.clone(), parts.hashes.clone());
-        move || {
-            metrics.refresh(&raft.status(), &published.state(), &archive, &hashes.figures());
-            syslog.refresh();
-            outside.refresh();
-            statistics.refresh();
-            backups.iter().for_each(backups::Gauges::refresh);
-        }
-    };
+    let attempts = GatewayAttempts::register(&metrics.registry, parts.outside.clone())?;
     let (source, schedule) = (parts.backups.clone(), parts.schedule.clone());
     let deps = Deps {
         administrator: parts.administrator.clone(),
@@ -193,7 +154,7 @@ pub(super) fn web(
         clock: Arc::new(SystemClock),
         node: parts.node,
         registry: metrics.registry.clone(),
-        refresh: Box::new(refresh),
+        refresh: Box::new(move || attempts.refresh()),
         extra_checks: Vec::new(),
         scrape_from: config.metrics.networks.clone(),
         join_address: parts.join_address.clone(),
@@ -217,7 +178,7 @@ pub(super) fn console(
             recaptcha: Box::new(SiteVerify::default()),
             administrator: parts.administrator.clone(),
             sessions: parts.sessions.clone(),
-            audit: reader(parts, stack),
+            audit: parts.audit.clone(),
             statistics: parts.statistics.clone(),
             clock: Arc::new(SystemClock),
             bundle: &quorate_ui_bundle::BUNDLE,

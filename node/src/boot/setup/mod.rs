@@ -10,7 +10,6 @@ use data_encoding::HEXLOWER;
 use quorate_console::setup::{Installation, Machine, Vacant};
 use quorate_member::SystemClock;
 use quorate_member::identity::ca_file;
-use quorate_outbound::{authority, host_and_port};
 use quorate_raft::pki::fingerprint;
 use quorate_seal::KeyRing;
 use quorate_setup::{
@@ -145,16 +144,10 @@ fn addresses(config: &Config) -> impl Iterator<Item = &SocketAddr> {
 
 fn open_notes(config: &Config) -> Result<Arc<Notes>, BootError> {
     let advertised = config.advertised().map_err(BootError::Refused)?;
-    let reachable = addresses(config)
-        .next()
-        .map(|address| match host_and_port(&advertised) {
-            Some((host, _)) if address.ip().is_unspecified() => authority(host, address.port()),
-            _ => address.to_string(),
-        });
-    let url = format!("https://{}/", reachable.unwrap_or_default().trim_end_matches(":443"));
+    let address = crate::boot::reachable(addresses(config).next(), &advertised);
+    let url = format!("https://{}/", address.trim_end_matches(":443"));
     let data_dir = &config.node.data_dir;
+    let folder = DataDir::setup_in(data_dir);
     let notes = Notes::open(data_dir, url, Arc::new(SystemClock));
-    notes
-        .map(Arc::new)
-        .map_err(BootError::file("use", &DataDir::setup_in(data_dir)))
+    notes.map(Arc::new).map_err(BootError::file("use", &folder))
 }

@@ -22,10 +22,8 @@ pub async fn carry_out(config: &Config, seed: &Seed, order: Order) -> Result<Fou
             Ok(Founded::New)
         }
         Order::Join { address, token } => {
-            boot::join(config, &address, &token, false, &mut |sentence| {
-                tracing::info!("{sentence}")
-            })
-            .await?;
+            let mut progress = |sentence: &str| tracing::info!("{sentence}");
+            boot::join(config, &address, &token, false, &mut progress).await?;
             Ok(Founded::Joined)
         }
         Order::Restore { backup, key } => restore(config, &backup, key.as_deref().map(String::as_str)),

@@ -11,7 +11,7 @@ use std::{
     time::Duration,
 };
 
-use quorate_cli::exit::{Done, Exit, Failure};
+use quorate_cli::exit::{Done, Failure, OrFail};
 use rustix::process::{Pid, Signal, getpid, kill_process};
 use tokio::{
     io::{AsyncBufReadExt, BufReader},
@@ -43,7 +43,7 @@ struct Slot {
 impl Children {
     /// No node runs yet.
     pub fn of(home: &Home) -> Done<Children> {
-        let exe = std::env::current_exe().map_err(|e| Failure::system("cannot find this program's executable", e))?;
+        let exe = std::env::current_exe().or_fail("cannot find this program's executable")?;
         let slot = |index| Slot {
             settings: home.settings_file(index),
             log: home.node_dir(index).join("node.log"),
@@ -61,45 +61,31 @@ impl Children {
     /// The command failed; the failure has what it printed.
     pub async fn command(&self, index: usize, words: &[&str], environment: &[(&str, &str)]) -> Done {
         let mut command = self.base(index);
-        command
-            .args(words)
-            .envs(environment.iter().copied())
-            .stdin(Stdio::null());
-        let output = command
-            .output()
-            .await
-            .map_err(|e| Failure::system(format!("cannot run quorate {}", words[0]), e))?;
-        match output.status.success() {
-            true => Ok(()),
-            false => Err(Failure::new(
-                Exit::Failed,
-                format!("quorate {} failed for node {}", words[0], index + 1),
-            )
-            .advise(String::from_utf8_lossy(&output.stderr).trim().to_owned())),
+        command.args(words).envs(environment.iter().copied());
+        let output = command.output().await;
+        let output = output.or_fail(format!("cannot run quorate {}", words[0]))?;
+        if output.status.success() {
+            return Ok(());
         }
+        let failure = Failure::failed(format!("quorate {} failed for node {}", words[0], index + 1));
+        Err(failure.advise(String::from_utf8_lossy(&output.stderr).trim()))
     }
 
     /// Starts `quorate run` for a node, appends to its log, and shows its messages.
     pub fn start(&mut self, plan: &Plan, index: usize) -> Done {
         let log = &self.slots[index].log;
-        let file = File::options()
-            .create(true)
-            .append(true)
-            .open(log)
-            .map_err(|e| Failure::system(format!("cannot open {}", log.display()), e))?;
+        let file = File::options().create(true).append(true).open(log);
+        let file = file.or_fail(format!("cannot open {}", log.display()))?;
         let mut command = self.base(index);
         command
             .args(["run", "--die-with-parent", &getpid().as_raw_nonzero().to_string()])
-            .stdin(Stdio::null())
             .stdout(Stdio::piped())
             .stderr(file)
             // Its own process group: Ctrl-C at the terminal only reaches the demo, which stops its nodes in order.
             .process_group(0)
             .kill_on_drop(true);
         let name = &plan.nodes[index].name;
-        let mut child = command
-            .spawn()
-            .map_err(|e| Failure::system(format!("cannot start {name}"), e))?;
+        let mut child = command.spawn().or_fail(format!("cannot start {name}"))?;
         if let Some(output) = child.stdout.take() {
             tokio::spawn(show_messages(name.clone(), output));
         }
@@ -110,6 +96,7 @@ impl Children {
     fn base(&self, index: usize) -> Command {
         let mut command = Command::new(&self.exe);
         command.arg("--config").arg(&self.slots[index].settings);
+        command.stdin(Stdio::null());
         // Settings that the caller has made for another node must not reach this one.
         for name in ["QUORATE_SOCKET", "QUORATE_SERVER", "QUORATE_CONFIG", "NOTIFY_SOCKET"] {
             command.env_remove(name);
@@ -143,21 +130,15 @@ impl Children {
         let Some(child) = &mut self.slots[index].child else {
             return Ok(());
         };
-        match child.try_wait() {
-            Ok(None) => Ok(()),
-            Ok(Some(status)) => {
-                let log = fs::read_to_string(&self.slots[index].log).unwrap_or_default();
-                let lines: Vec<&str> = log.lines().collect();
-                let tail = &lines[lines.len().saturating_sub(LOG_TAIL_LINES)..];
-                Err(Failure::new(
-                    Exit::Failed,
-                    format!("node {} {} before it was ready", index + 1, how_it_ended(status)),
-                )
-                .advise(tail.join("\n"))
-                .advise(format!("see its log: {}", self.slots[index].log.display())))
-            }
-            Err(e) => Err(Failure::system("cannot watch a node", e)),
-        }
+        let Some(status) = child.try_wait().or_fail("cannot watch a node")? else {
+            return Ok(());
+        };
+        let log = fs::read_to_string(self.log_of(index)).unwrap_or_default();
+        let lines: Vec<&str> = log.lines().collect();
+        let tail = lines[lines.len().saturating_sub(LOG_TAIL_LINES)..].join("\n");
+        let message = format!("node {} {} before it was ready", index + 1, how_it_ended(status));
+        let advice = format!("see its log: {}", self.log_of(index).display());
+        Err(Failure::failed(message).advise(tail).advise(advice))
     }
 
     /// Waits until a node ends, and says how it ended.
@@ -176,13 +157,8 @@ impl Children {
 
     /// Sends SIGTERM to all nodes, gives them time to stop, and kills the rest.
     pub async fn stop_all(&mut self) {
-        for slot in &self.slots {
-            let pid = slot
-                .child
-                .as_ref()
-                .and_then(Child::id)
-                .and_then(|pid| i32::try_from(pid).ok());
-            if let Some(pid) = pid.and_then(Pid::from_raw) {
+        for pid in (0..self.slots.len()).filter_map(|index| self.pid(index)) {
+            if let Some(pid) = i32::try_from(pid).ok().and_then(Pid::from_raw) {
                 // It may have ended in the meantime, which is fine.
                 let _ = kill_process(pid, Signal::TERM);
             }
@@ -191,11 +167,8 @@ impl Children {
         for (index, slot) in self.slots.iter_mut().enumerate() {
             let Some(mut child) = slot.child.take() else { continue };
             if tokio::time::timeout_at(deadline, child.wait()).await.is_err() {
-                eprintln!(
-                    "node {} did not stop within {} s and was killed",
-                    index + 1,
-                    STOP_TIMEOUT.as_secs()
-                );
+                let seconds = STOP_TIMEOUT.as_secs();
+                eprintln!("node {} did not stop within {seconds} s and was killed", index + 1);
                 let _ = child.kill().await;
             }
         }

@@ -10,13 +10,11 @@ use quorate_cli::{
     output::now_ms,
 };
 use quorate_core::{OtpAlgorithm, otp};
+use quorate_member::random;
 use quorate_nas::Request;
 use tokio::{net::UdpSocket, time::timeout};
 
-use super::{
-    content,
-    plan::{Plan, random},
-};
+use super::{content, plan::Plan};
 
 /// Has the password and the seed of the demo's user.
 pub const ADMINISTRATOR: &str = "demo-admin";
@@ -64,14 +62,11 @@ pub async fn portal(api: &Api, plan: &Plan) -> Done<String> {
     };
     if let Some(portal) = api.list(Portal::LIST, &[], 1).await?.0.pop() {
         // Earlier releases gave it the address of the first node.
-        return Ok(match portal.url == url(PORTAL_HOST, plan.nodes[0].https) {
-            true => {
-                api.tell(Portal::CHANGE.without_preview(), &[&portal.name], &at_front)
-                    .await?
-                    .url
-            }
-            false => portal.url,
-        });
+        if portal.url != url(PORTAL_HOST, plan.nodes[0].https) {
+            return Ok(portal.url);
+        }
+        let change = Portal::CHANGE.without_preview();
+        return Ok(api.tell(change, &[&portal.name], &at_front).await?.url);
     }
     let settings = PortalSettings {
         name: Some("demo-portal".to_owned()),
@@ -94,7 +89,7 @@ async fn use_a_code_twice(plan: &Plan) -> Done {
     let field = format!("{}{}", plan.password, otp::code_text(code, 6));
     let request = Request::access(GUEST.as_bytes()).password(field.as_bytes());
     for node in plan.nodes.iter().take(2) {
-        let sent = request.encode(0, random()?, plan.secret.as_bytes()).map_err(failed)?;
+        let sent = request.encode(0, random(), plan.secret.as_bytes()).map_err(failed)?;
         exchange(node.radius, sent.datagram()).await.map_err(failed)?;
     }
     Ok(())

@@ -33,37 +33,24 @@ pub async fn create(api: &Api, home: &Home, plan: &mut Plan) -> Done {
         factors: Some(vec![vec![Way::Password], vec![Way::Code]]),
         ..ApplicationSettings::default()
     };
-    make(api, Application::CREATE.without_preview(), &[], &application).await?;
-    let both = Modes {
-        one_step: true,
-        two_step: true,
-        passcode_only: false,
-    };
-    make(
-        api,
-        Client::CREATE.without_preview(),
-        &[],
-        &client(plan, "demo-gateway", BOTH_STEPS_FROM, both),
-    )
-    .await?;
-    let passcode = Modes {
-        one_step: false,
-        two_step: false,
-        passcode_only: true,
-    };
-    make(
-        api,
-        Client::CREATE.without_preview(),
-        &[],
-        &client(plan, "demo-passcode", PASSCODE_FROM, passcode),
-    )
-    .await?;
+    make(api, Application::CREATE.without_preview(), &application).await?;
+    for client in [
+        client(plan, "demo-gateway", BOTH_STEPS_FROM, false),
+        client(plan, "demo-passcode", PASSCODE_FROM, true),
+    ] {
+        make(api, Client::CREATE.without_preview(), &client).await?;
+    }
     person(api, plan, &plan.user, "Demo User", None).await?;
     plan.filled = true;
     home.remember(plan)
 }
 
-fn client(plan: &Plan, name: &str, network: &str, modes: Modes) -> ClientSettings {
+fn client(plan: &Plan, name: &str, network: &str, passcode_only: bool) -> ClientSettings {
+    let modes = Modes {
+        one_step: !passcode_only,
+        two_step: !passcode_only,
+        passcode_only,
+    };
     ClientSettings {
         name: Some(name.to_owned()),
         device_type: Some("vpn".to_owned()),
@@ -90,7 +77,7 @@ pub async fn newcomer(api: &Api, plan: &Plan, name: &str, display_name: &str, ro
         role,
         must_change_password: false,
     };
-    make(api, endpoints::CREATE_USER, &[], &user).await
+    make(api, endpoints::CREATE_USER, &user).await
 }
 
 /// Token names need not be unique, so a repeated start checks whether the user has a token.
@@ -108,15 +95,9 @@ async fn token(api: &Api, plan: &Plan, user: &str) -> Done {
 }
 
 /// Creates an object. If it already exists, an earlier start got this far.
-async fn make<B: Serialize, T: DeserializeOwned>(
-    api: &Api,
-    endpoint: Endpoint<B, T>,
-    names: &[&str],
-    body: &B,
-) -> Done {
-    match api.tell(endpoint, names, body).await {
-        Ok(_) => Ok(()),
-        Err(failure) if failure.conflict => Ok(()),
-        Err(failure) => Err(failure),
+async fn make<B: Serialize, T: DeserializeOwned>(api: &Api, endpoint: Endpoint<B, T>, body: &B) -> Done {
+    match api.tell(endpoint, &[], body).await {
+        Err(failure) if !failure.conflict => Err(failure),
+        _ => Ok(()),
     }
 }

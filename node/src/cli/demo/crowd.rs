@@ -6,8 +6,7 @@
 
 use std::{
     fs::File,
-    io::{BufRead, BufReader, BufWriter, Write},
-    os::unix::fs::OpenOptionsExt,
+    io::{BufRead, BufReader},
 };
 
 use data_encoding::{BASE32_NOPAD, HEXLOWER};
@@ -15,13 +14,14 @@ use quorate_api::{Argon2idHash, Confidential, CreateToken, ImportRow, ImportedTo
 use quorate_app::counted;
 use quorate_cli::{
     api::Api,
-    exit::{Done, Exit, Failure},
+    exit::{Done, Failure, OrFail},
 };
 use quorate_import::{Format, Report};
 use quorate_importer::OutgoingRow;
+use quorate_member::random;
 use quorate_seal::{HashMemory, PasswordVerifier};
 
-use super::plan::{Home, Plan, random};
+use super::plan::{Home, Plan, private_file};
 use crate::cli::limits;
 
 const HEADER: &str = "username,password,seed_base32";
@@ -32,11 +32,10 @@ pub async fn create(api: &Api, home: &Home, plan: &mut Plan, wanted: u32) -> Don
         return Ok(());
     }
     let rows = rows(home, plan, wanted)?;
-    super::tell(&format!(
-        "importing {} with the same password and its precomputed hash",
-        counted(wanted - plan.crowd, "user")
-    ));
-    let hash = hash(&plan.password)?;
+    let users = counted(wanted - plan.crowd, "user");
+    let progress = format!("importing {users} with the same password and its precomputed hash");
+    super::tell(&progress);
+    let hash = hash(&plan.password);
     for chunk in rows[plan.crowd as usize..].chunks(limits::CROWD_PER_IMPORT) {
         let sent: Vec<OutgoingRow> = chunk.iter().flat_map(|row| user_and_token(row, &hash)).collect();
         let mut report = Report {
@@ -47,10 +46,7 @@ pub async fn create(api: &Api, home: &Home, plan: &mut Plan, wanted: u32) -> Don
         let made = quorate_importer::send(api, &sent, &mut report, false).await?;
         if made.left_out > 0 {
             let why = made.first_left_out.first().map_or("", |row| &row.why);
-            return Err(Failure::new(
-                Exit::Failed,
-                format!("could not import all users and tokens: {why}"),
-            ));
+            return Err(Failure::failed(format!("could not import all users and tokens: {why}")));
         }
         plan.crowd += u32::try_from(chunk.len()).expect("invariant: a chunk is at most CROWD_PER_IMPORT");
         home.remember(plan)?;
@@ -59,16 +55,16 @@ pub async fn create(api: &Api, home: &Home, plan: &mut Plan, wanted: u32) -> Don
 }
 
 /// Anyone who sees one of these hashes can tell that all users have the same password.
-fn hash(password: &str) -> Done<Argon2idHash> {
-    let verifier = PasswordVerifier::compute(password.as_bytes(), random()?, &mut HashMemory::new());
+fn hash(password: &str) -> Argon2idHash {
+    let verifier = PasswordVerifier::compute(password.as_bytes(), random(), &mut HashMemory::new());
     let parts = verifier.parts().expect("invariant: a verifier of our own has parts");
-    Ok(Argon2idHash {
+    Argon2idHash {
         memory_kib: parts.memory_kib,
         passes: parts.passes,
         lanes: parts.lanes,
         salt: Confidential::new(HEXLOWER.encode(&parts.salt)),
         hash: Confidential::new(HEXLOWER.encode(&parts.hash[..])),
-    })
+    }
 }
 
 /// The name and seed of a user.
@@ -100,41 +96,27 @@ fn rows(home: &Home, plan: &Plan, wanted: u32) -> Done<Vec<Row>> {
     let file = home.users_file();
     let cannot = |e: std::io::Error| Failure::system(format!("cannot use {}", file.display()), e);
     let mut rows = read(home, plan.crowd)?;
-    let new = home.path().join("users.csv.new");
-    let out = File::options()
-        .create(true)
-        .truncate(true)
-        .write(true)
-        .mode(0o600)
-        .open(&new)
-        .map_err(cannot)?;
-    let mut out = BufWriter::new(out);
     while rows.len() < wanted as usize {
         let name = format!("u{:06}", rows.len() + 1);
         rows.push(Row {
             name,
-            seed_base32: BASE32_NOPAD.encode(&random::<20>()?),
+            seed_base32: BASE32_NOPAD.encode(&random::<20>()),
         });
     }
-    writeln!(out, "{HEADER}").map_err(cannot)?;
+    let mut text = format!("{HEADER}\n");
     for row in &rows {
-        writeln!(out, "{},{},{}", row.name, plan.password, row.seed_base32).map_err(cannot)?;
+        text += &format!("{},{},{}\n", row.name, plan.password, row.seed_base32);
     }
-    out.into_inner()
-        .map_err(|e| cannot(e.into_error()))?
-        .sync_all()
-        .map_err(cannot)?;
+    let new = home.path().join("users.csv.new");
+    private_file(&new, text.as_bytes()).map_err(cannot)?;
     std::fs::rename(new, &file).map_err(cannot)?;
     Ok(rows)
 }
 
 fn read(home: &Home, at_least: u32) -> Done<Vec<Row>> {
     let broken = || {
-        Failure::new(
-            Exit::Failed,
-            format!("{} was modified or is incomplete", home.users_file().display()),
-        )
-        .advise("to start over: --fresh")
+        let message = format!("{} was modified or is incomplete", home.users_file().display());
+        Failure::failed(message).advise("to start over: --fresh")
     };
     let Ok(file) = File::open(home.users_file()) else {
         return match at_least {
@@ -144,7 +126,7 @@ fn read(home: &Home, at_least: u32) -> Done<Vec<Row>> {
     };
     let mut rows = Vec::new();
     for line in BufReader::new(file).lines().skip(1) {
-        let line = line.map_err(|e| Failure::system("cannot read users.csv", e))?;
+        let line = line.or_fail("cannot read users.csv")?;
         let mut cells = line.split(',');
         let (Some(name), Some(_), Some(seed)) = (cells.next(), cells.next(), cells.next()) else {
             return Err(broken());
@@ -169,11 +151,8 @@ mod tests {
         let dir = tempfile::tempdir().expect("temporary directory");
         let home = Home::open(Some(dir.path().to_owned()), false).expect("opens");
         let plan = home.plan().expect("plans");
-        let few: Vec<String> = rows(&home, &plan, 2)
-            .expect("writes")
-            .into_iter()
-            .map(|r| r.seed_base32)
-            .collect();
+        let few = rows(&home, &plan, 2).expect("writes");
+        let few = Vec::from_iter(few.into_iter().map(|row| row.seed_base32));
         let more = rows(&home, &plan, 5).expect("writes");
         assert_eq!(more.len(), 5);
         assert_eq!(few, [more[0].seed_base32.clone(), more[1].seed_base32.clone()]);

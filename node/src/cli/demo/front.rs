@@ -6,7 +6,7 @@
 
 use std::{fs, net::SocketAddr};
 
-use quorate_cli::exit::{Done, Failure};
+use quorate_cli::exit::{Done, OrFail};
 use quorate_https::issued_file;
 use tokio::{
     io::copy_bidirectional,
@@ -23,7 +23,7 @@ use super::{
 pub async fn open(plan: &Plan) -> Done {
     let listener = TcpListener::bind(plan.front())
         .await
-        .map_err(|e| Failure::system(format!("cannot listen on {}", plan.front()), e))?;
+        .or_fail(format!("cannot listen on {}", plan.front()))?;
     let nodes = Vec::from_iter(plan.nodes.iter().map(|node| node.https));
     tokio::spawn(async move {
         loop {
@@ -56,9 +56,7 @@ pub async fn certificate_is_issued(home: &Home) {
 pub fn share_certificate(home: &Home, index: usize) -> Done {
     let file = |index| issued_file(&home.data_dir(index));
     match fs::read(file(0)) {
-        Ok(pair) if index > 0 => {
-            private_file(&file(index), &pair).map_err(|e| Failure::system("cannot copy the demo's certificate", e))
-        }
+        Ok(pair) if index > 0 => private_file(&file(index), &pair).or_fail("cannot copy the demo's certificate"),
         _ => Ok(()),
     }
 }

@@ -26,11 +26,11 @@ use std::{
 };
 
 use clap::Args;
-use quorate_api::{ClusterStatus, Method, NodeRole, endpoints};
+use quorate_api::{ClusterStatus, NodeRole, endpoints};
 use quorate_cli::{
     Context,
     api::Api,
-    exit::{Done, Exit, Failure},
+    exit::{Done, Exit, Failure, OrFail},
     output::{Format, say},
 };
 use quorate_member::identity;
@@ -85,16 +85,15 @@ impl Demo {
             raised = bring_up(&home, &mut plan, &mut children, self.users) => raised,
             () = stop.told() => {
                 let text = "stopped before all nodes were ready; run it again to continue";
-                Err(Failure::new(Exit::Failed, text))
+                Err(Failure::failed(text))
             }
         };
-        let result = match raised {
-            Ok((status, links)) => match present(context.format, &home, &plan, &children, &status, &links) {
-                Ok(()) => supervise(&plan, &home, &mut children, &mut stop).await,
-                Err(failure) => Err(failure),
-            },
-            Err(failure) => Err(failure),
+        let serve = async {
+            let (status, links) = raised?;
+            present(context.format, &home, &plan, &children, &status, &links)?;
+            supervise(&plan, &home, &mut children, &mut stop).await
         };
+        let result = serve.await;
         children.stop_all().await;
         result
     }
@@ -133,12 +132,10 @@ async fn bring_up(
     content::create(&api, home, plan).await?;
     crowd::create(&api, home, plan, users).await?;
     // The nodes are useful without the links, and the demo's administrator may have been deleted.
+    let reported = |link: Done<String>| link.map_err(|failure| failure.report()).ok();
     let links = report::Links {
-        portal: console::portal(&api, plan)
-            .await
-            .map_err(|failure| failure.report())
-            .ok(),
-        console: console::link(&api, plan).await.map_err(|failure| failure.report()).ok(),
+        portal: reported(console::portal(&api, plan).await),
+        console: reported(console::link(&api, plan).await),
     };
     Ok((status, links))
 }
@@ -146,40 +143,24 @@ async fn bring_up(
 async fn create_cluster(home: &Home, plan: &mut Plan) -> Done {
     tell("creating the cluster, with a month of sample logins");
     home.discard_data(0)?;
-    let config = crate::config::Config::load(Some(&home.settings_file(0)))
-        .map_err(|e| Failure::system("cannot read a node's settings", e))?;
-    crate::boot::init_with_sample_history(&config)
-        .await
-        .map_err(|e| super::node::failure(&e))?;
-    quorate_setup::discard(&home.data_dir(0)).map_err(|e| Failure::system("cannot skip the setup", e))?;
-    std::fs::copy(identity::ca_file(&home.data_dir(0)), home.ca_file())
-        .map_err(|e| Failure::system("cannot copy the cluster's ca.pem", e))?;
+    let config = crate::config::Config::load(Some(&home.settings_file(0))).or_fail("cannot read a node's settings")?;
+    crate::boot::init_with_sample_history(&config).await?;
+    quorate_setup::discard(&home.data_dir(0)).or_fail("cannot skip the setup")?;
+    std::fs::copy(identity::ca_file(&home.data_dir(0)), home.ca_file()).or_fail("cannot copy the cluster's ca.pem")?;
     plan.nodes[0].made = true;
     home.remember(plan)
 }
 
 async fn add_node(home: &Home, plan: &mut Plan, children: &mut Children, index: usize) -> Done {
     let number = index + 1;
-    tell(&format!(
-        "adding node {number}: quorate join-token create, quorate join"
-    ));
+    let progress = format!("adding node {number}: quorate join-token create, quorate join");
+    tell(&progress);
     home.discard_data(index)?;
-    let token = home
-        .api(0)
-        .tell(
-            endpoints::CREATE_JOIN_TOKEN,
-            &[],
-            &quorate_api::CreateJoinToken::default(),
-        )
-        .await?;
+    let (api, create) = (home.api(0), quorate_api::CreateJoinToken::default());
+    let token = api.tell(endpoints::CREATE_JOIN_TOKEN, &[], &create).await?.token;
     let contact = plan.nodes[0].cluster.to_string();
-    children
-        .command(
-            index,
-            &["join", &contact],
-            &[("QUORATE_JOIN_TOKEN", token.token.expose())],
-        )
-        .await?;
+    let environment = [("QUORATE_JOIN_TOKEN", token.expose())];
+    children.command(index, &["join", &contact], &environment).await?;
     plan.nodes[index].made = true;
     home.remember(plan)?;
     front::certificate_is_issued(home).await;
@@ -192,16 +173,14 @@ async fn add_node(home: &Home, plan: &mut Plan, children: &mut Children, index: 
 async fn ready(api: &Api, children: &mut Children, index: usize) -> Done {
     let deadline = tokio::time::Instant::now() + READY_TIMEOUT;
     loop {
-        if let Ok((200, _)) = api.exchange(Method::Get, "/readyz", None::<&()>).await {
+        if let Ok((200, _)) = api.get("/readyz").await {
             return Ok(());
         }
         children.must_live(index)?;
         if tokio::time::Instant::now() > deadline {
-            return Err(Failure::new(
-                Exit::Unavailable,
-                format!("node {} is not ready after {} s", index + 1, READY_TIMEOUT.as_secs()),
-            )
-            .advise(format!("see its log: {}", children.log_of(index).display())));
+            let message = format!("node {} is not ready after {} s", index + 1, READY_TIMEOUT.as_secs());
+            let advice = format!("see its log: {}", children.log_of(index).display());
+            return Err(Failure::new(Exit::Unavailable, message).advise(advice));
         }
         tokio::time::sleep(POLL).await;
     }
@@ -212,12 +191,8 @@ async fn all_vote(home: &Home, plan: &Plan, children: &mut Children) -> Done<Clu
     let deadline = tokio::time::Instant::now() + READY_TIMEOUT;
     loop {
         if let Ok(status) = home.api(0).ask(endpoints::SHOW_CLUSTER, &[]).await {
-            let voters = status
-                .nodes
-                .iter()
-                .filter(|node| node.role != NodeRole::Learner)
-                .count();
-            if voters == plan.nodes.len() && status.leader.is_some() && status.quorum {
+            let voters = status.nodes.iter().filter(|node| node.role != NodeRole::Learner);
+            if voters.count() == plan.nodes.len() && status.leader.is_some() && status.quorum {
                 return Ok(status);
             }
         }
@@ -225,14 +200,10 @@ async fn all_vote(home: &Home, plan: &Plan, children: &mut Children) -> Done<Clu
             children.must_live(index)?;
         }
         if tokio::time::Instant::now() > deadline {
-            return Err(Failure::new(
-                Exit::Unavailable,
-                format!(
-                    "the three nodes did not become voters within {} s",
-                    READY_TIMEOUT.as_secs()
-                ),
-            )
-            .advise(format!("see their logs in {}", home.path().display())));
+            let seconds = READY_TIMEOUT.as_secs();
+            let message = format!("the three nodes did not become voters within {seconds} s");
+            let advice = format!("see their logs in {}", home.path().display());
+            return Err(Failure::new(Exit::Unavailable, message).advise(advice));
         }
         tokio::time::sleep(POLL).await;
     }
@@ -315,7 +286,7 @@ struct Stop {
 
 impl Stop {
     fn listen() -> Done<Stop> {
-        let listen = |kind| signal(kind).map_err(|e| Failure::system("cannot listen for signals", e));
+        let listen = |kind| signal(kind).or_fail("cannot listen for signals");
         Ok(Stop {
             interrupt: listen(SignalKind::interrupt())?,
             terminate: listen(SignalKind::terminate())?,

@@ -24,10 +24,10 @@ use std::{
 use data_encoding::BASE32_NOPAD;
 use quorate_cli::{
     api::Api,
-    exit::{Done, Exit, Failure},
+    exit::{Done, Failure, OrFail},
     output::json,
 };
-use quorate_member::keys::KeySource;
+use quorate_member::{keys::KeySource, random};
 use rustix::fs::{FlockOperation, flock};
 use serde::{Deserialize, Serialize};
 
@@ -85,19 +85,12 @@ impl Home {
         private_dir(&path).map_err(cannot)?;
         let path = path.canonicalize().map_err(cannot)?;
         refuse_foreign(&path)?;
-        let lock = File::options()
-            .create(true)
-            .truncate(false)
-            .write(true)
-            .open(path.join("demo.lock"))
-            .map_err(cannot)?;
-        flock(&lock, FlockOperation::NonBlockingLockExclusive).map_err(|_| {
-            Failure::new(
-                Exit::Refused,
-                format!("a demo is already running in {}", path.display()),
-            )
-            .advise("stop it, or use another directory: --dir DIR")
-        })?;
+        let lock = File::options().create(true).append(true).open(path.join("demo.lock"));
+        let lock = lock.map_err(cannot)?;
+        if flock(&lock, FlockOperation::NonBlockingLockExclusive).is_err() {
+            let failure = Failure::refused(format!("a demo is already running in {}", path.display()));
+            return Err(failure.advise("stop it, or use another directory: --dir DIR"));
+        }
         let home = Home { path, _lock: lock };
         if fresh {
             home.empty()?;
@@ -111,12 +104,6 @@ impl Home {
 
     pub fn ca_file(&self) -> PathBuf {
         self.path.join("ca.pem")
-    }
-
-    /// The file with the shared `secret`, the `password` or the `seed`, for commands that take no secret as an
-    /// argument.
-    pub fn secret_file(&self, which: &str) -> PathBuf {
-        self.path.join(which)
     }
 
     pub fn users_file(&self) -> PathBuf {
@@ -177,21 +164,19 @@ impl Home {
         let (file, new) = (self.path.join("demo.json"), self.path.join("demo.json.new"));
         private_file(&new, text.as_bytes()).map_err(cannot)?;
         fs::rename(new, file).map_err(cannot)?;
-        [
-            ("secret", &plan.secret),
-            ("password", &plan.password),
-            ("seed", &plan.seed_base32),
-        ]
-        .into_iter()
-        .try_for_each(|(which, text)| private_file(&self.secret_file(which), text.as_bytes()))
-        .map_err(|e| Failure::system("cannot write the demo's secrets", e))
+        let write = |name: &str, text: &str| {
+            private_file(&self.path.join(name), text.as_bytes()).or_fail("cannot write the demo's secrets")
+        };
+        write("secret", &plan.secret)?;
+        write("password", &plan.password)?;
+        write("seed", &plan.seed_base32)
     }
 
     /// Writes the node's settings file, anew at each start: it belongs to the demo, not to the user.
     pub fn write_settings(&self, plan: &Plan, index: usize) -> Done {
         let node = &plan.nodes[index];
-        let mut config = Config::from_text(&self.settings_file(index), "")
-            .map_err(|e| Failure::system("cannot create a node's settings", e))?;
+        let mut config =
+            Config::from_text(&self.settings_file(index), "").or_fail("cannot create a node's settings")?;
         config.node.name.clone_from(&node.name);
         config.node.site = "demo".to_owned();
         config.node.data_dir = self.data_dir(index);
@@ -212,7 +197,7 @@ impl Home {
             private_dir(&self.node_dir(index))?;
             private_file(&self.settings_file(index), config.to_toml().as_bytes())
         };
-        write().map_err(|e| Failure::system("cannot write a node's settings", e))
+        write().or_fail("cannot write a node's settings")
     }
 
     /// Writes what the tour refers to: the link to this program, and the text with more to try.
@@ -222,7 +207,7 @@ impl Home {
         let _ = fs::remove_file(&link);
         std::os::unix::fs::symlink(exe, link)
             .and_then(|()| private_file(&self.path.join("more.txt"), more.as_bytes()))
-            .map_err(|e| Failure::system(format!("cannot write to {}", self.path.display()), e))
+            .or_fail(format!("cannot write to {}", self.path.display()))
     }
 
     /// Removes what a failed `init` or `join` left of a node.
@@ -272,10 +257,10 @@ impl Plan {
         Ok(Plan {
             nodes,
             front: None,
-            secret: BASE32_NOPAD.encode(&random::<15>()?).to_ascii_lowercase(),
+            secret: BASE32_NOPAD.encode(&random::<15>()).to_ascii_lowercase(),
             user: "demo".to_owned(),
-            password: pronounceable()?,
-            seed_base32: BASE32_NOPAD.encode(&random::<20>()?),
+            password: pronounceable(),
+            seed_base32: BASE32_NOPAD.encode(&random::<20>()),
             filled: false,
             crowd: 0,
         })
@@ -290,12 +275,10 @@ impl Plan {
         let deadline = tokio::time::Instant::now() + PORT_TIMEOUT;
         while let Some((what, address)) = self.ports().find(|(_, address)| !is_free(*address)) {
             if tokio::time::Instant::now() > deadline {
-                return Err(Failure::new(
-                    Exit::Refused,
-                    format!("{address}, the {what}, is in use by another process"),
-                )
-                .advise(format!("find out which: ss -lnp 'sport = :{}'", address.port()))
-                .advise("if a node of this demo is still running, stop it; to start over: --fresh"));
+                let message = format!("{address}, the {what}, is in use by another process");
+                return Err(Failure::refused(message)
+                    .advise(format!("find out which: ss -lnp 'sport = :{}'", address.port()))
+                    .advise("if a node of this demo is still running, stop it; to start over: --fresh"));
             }
             tokio::time::sleep(super::POLL).await;
         }
@@ -323,30 +306,19 @@ impl Plan {
 }
 
 fn default_dir() -> PathBuf {
-    let under = |name: &str| {
-        std::env::var_os(name)
-            .map(PathBuf::from)
-            .filter(|path| path.is_absolute())
-    };
+    let under = |name: &str| Some(PathBuf::from(std::env::var_os(name)?)).filter(|path| path.is_absolute());
     let state = under("XDG_STATE_HOME").or_else(|| Some(under("HOME")?.join(".local/state")));
-    match state {
-        Some(state) => state.join("quorate/demo"),
-        None => PathBuf::from("quorate-demo"),
-    }
+    state.map_or("quorate-demo".into(), |state| state.join("quorate/demo"))
 }
 
 /// Refuses a directory with other people's files: it is not ours to fill, let alone to empty.
 fn refuse_foreign(path: &Path) -> Done {
-    let entries = fs::read_dir(path).map_err(|e| Failure::system(format!("cannot read {}", path.display()), e))?;
-    let ours = path.join("demo.lock").exists();
-    match ours || entries.count() == 0 {
-        true => Ok(()),
-        false => Err(Failure::new(
-            Exit::Refused,
-            format!("{} contains files that do not belong to a demo", path.display()),
-        )
-        .advise("use an empty directory: --dir DIR")),
+    let entries = fs::read_dir(path).or_fail(format!("cannot read {}", path.display()))?;
+    if path.join("demo.lock").exists() || entries.count() == 0 {
+        return Ok(());
     }
+    let message = format!("{} contains files that do not belong to a demo", path.display());
+    Err(Failure::refused(message).advise("use an empty directory: --dir DIR"))
 }
 
 fn private_dir(path: &Path) -> std::io::Result<()> {
@@ -370,14 +342,14 @@ fn free_address(taken: &mut Vec<u16>) -> Done<SocketAddr> {
     const ATTEMPTS: usize = 1000;
     for _ in 0..ATTEMPTS {
         let spread = PORTS.end - PORTS.start;
-        let port = PORTS.start + u16::from_le_bytes(random::<2>()?) % spread;
+        let port = PORTS.start + u16::from_le_bytes(random::<2>()) % spread;
         let address = SocketAddr::from((Ipv4Addr::LOCALHOST, port));
         if !taken.contains(&port) && is_free(address) {
             taken.push(port);
             return Ok(address);
         }
     }
-    Err(Failure::new(Exit::Failed, "found no free port on 127.0.0.1"))
+    Err(Failure::failed("found no free port on 127.0.0.1"))
 }
 
 fn is_free(address: SocketAddr) -> bool {
@@ -386,11 +358,11 @@ fn is_free(address: SocketAddr) -> bool {
 
 /// `Kemo-7tusa-wira`: easy to type, valid under the password rules of a new cluster, and without a digit at the end
 /// that could be taken for a code.
-fn pronounceable() -> Done<String> {
+fn pronounceable() -> String {
     const CONSONANTS: &[u8; 16] = b"bdfghjklmnprstvw";
     const VOWELS: &[u8; 4] = b"aeio";
     let mut password = String::new();
-    for (i, byte) in random::<6>()?.into_iter().enumerate() {
+    for (i, byte) in random::<6>().into_iter().enumerate() {
         if i > 0 && i % 2 == 0 {
             password.push('-');
         }
@@ -404,13 +376,7 @@ fn pronounceable() -> Done<String> {
         });
         password.push(char::from(VOWELS[usize::from(byte >> 4 & 3)]));
     }
-    Ok(password)
-}
-
-pub(super) fn random<const N: usize>() -> Done<[u8; N]> {
-    let mut bytes = [0; N];
-    getrandom::fill(&mut bytes).map_err(|e| Failure::system("cannot get random numbers from the system", e))?;
-    Ok(bytes)
+    password
 }
 
 /// FNV-1a, only used to name a socket after its directory.
@@ -424,6 +390,8 @@ fn path_digest(path: &Path) -> u64 {
 
 #[cfg(test)]
 mod tests {
+    use quorate_cli::exit::Exit;
+
     use super::*;
 
     #[test]
@@ -457,15 +425,11 @@ mod tests {
     #[test]
     fn fresh_starts_over() {
         let dir = tempfile::tempdir().expect("temporary directory");
-        let before = Home::open(Some(dir.path().to_owned()), false)
-            .expect("opens")
-            .plan()
-            .expect("plans");
-        let after = Home::open(Some(dir.path().to_owned()), true)
-            .expect("opens")
-            .plan()
-            .expect("plans");
-        assert_ne!(before.secret, after.secret);
+        let secret = |fresh| {
+            let home = Home::open(Some(dir.path().to_owned()), fresh).expect("opens");
+            home.plan().expect("plans").secret
+        };
+        assert_ne!(secret(false), secret(true));
     }
 
     #[test]
@@ -479,7 +443,7 @@ mod tests {
 
     #[test]
     fn the_password_ends_in_no_digit() {
-        let password = pronounceable().expect("random");
+        let password = pronounceable();
         assert_eq!(password.len(), 15);
         assert!(password.ends_with(|c: char| c.is_ascii_lowercase()));
         let rules = quorate_core::PasswordRules::default();

@@ -149,10 +149,8 @@ pub fn more(home: &Home, plan: &Plan, children: &Children, status: &ClusterStatu
     // The tour kills the leader.
     out += &commands(nodes.iter().find(|node| !node.leader).unwrap_or(&nodes[0]), plan);
     if plan.crowd > 0 {
-        out += &format!(
-            "\nusers.csv lists {} (u000001, …), with the same password.\n",
-            counted(plan.crowd, "user")
-        );
+        let users = counted(plan.crowd, "user");
+        out += &format!("\nusers.csv lists {users} (u000001, …), with the same password.\n");
     }
     out + &format!(
         "
@@ -165,18 +163,13 @@ Run the demo again to continue after Ctrl-C, or add --fresh to start over.
     )
 }
 
-fn table(nodes: &[Node]) -> Table {
-    let mut table = Table::new(&["NODE", "PID", "RADIUS (UDP)", "HTTPS", "ROLE"]);
-    for node in nodes {
-        table.row(vec![
-            node.name.clone(),
-            node.pid.to_string(),
-            node.radius.clone(),
-            format!("https://{}", node.https),
-            if node.leader { "leader" } else { "voter" }.to_owned(),
-        ]);
-    }
-    table
+fn table(nodes: &[Node]) -> Table<&Node> {
+    Table::of(nodes)
+        .column("NODE", |node| &node.name)
+        .column("PID", |node| node.pid)
+        .column("RADIUS (UDP)", |node| &node.radius)
+        .column("HTTPS", |node| format!("https://{}", node.https))
+        .column("ROLE", |node| if node.leader { "leader" } else { "voter" })
 }
 
 fn commands(node: &Node, plan: &Plan) -> String {
@@ -231,8 +224,5 @@ fn program(exe: &Path) -> String {
         return "quorate".to_owned();
     }
     let here = std::env::current_dir().ok();
-    match here.and_then(|here| exe.strip_prefix(here).ok().map(Path::to_owned)) {
-        Some(relative) => quoted(&relative),
-        None => quoted(exe),
-    }
+    quoted(here.and_then(|here| exe.strip_prefix(here).ok()).unwrap_or(exe))
 }

@@ -40,18 +40,16 @@ pub fn bad(check: &'static str, found: impl Into<String>, advice: impl Into<Stri
 }
 
 pub fn text(findings: &[Finding]) -> String {
-    let (mut table, mut advice) = (Table::new(&["", "CHECK", "FOUND"]), Vec::new());
-    for (at, finding) in findings.iter().enumerate() {
-        let verdict = match (finding.ok, finding.warning) {
+    let table = Table::of(findings)
+        .column("", |finding| match (finding.ok, finding.warning) {
             (false, _) => "FAIL",
             (true, true) => "warn",
             (true, false) => "ok",
-        };
-        table.row(vec![
-            verdict.to_owned(),
-            finding.check.to_owned(),
-            finding.found.clone(),
-        ]);
+        })
+        .column("CHECK", |finding| finding.check)
+        .column("FOUND", |finding| &finding.found);
+    let mut advice = Vec::new();
+    for (at, finding) in findings.iter().enumerate() {
         if findings[..at].iter().all(|earlier| earlier.advice != finding.advice) {
             let names = std::iter::once(finding.check).chain(std::iter::repeat(""));
             advice.extend(names.zip(finding.advice.split_terminator("; ").map(str::to_owned)));

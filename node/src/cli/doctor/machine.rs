@@ -30,19 +30,17 @@ pub fn check(config: &Config) -> Vec<Finding> {
 }
 
 fn data_directory(config: &Config) -> Finding {
-    let path = &config.node.data_dir;
-    match mode_of(path) {
-        Err(e) => bad(
-            "data directory",
-            format!("{}: {e}", path.display()),
-            "run quorate init (new cluster) or quorate join (existing cluster)",
-        ),
-        Ok(mode) if mode & 0o022 != 0 => bad(
-            "data directory",
-            format!("{} is writable by others ({mode:04o})", path.display()),
-            format!("chmod go-w {}", path.display()),
-        ),
-        Ok(_) => good("data directory", path.display().to_string()),
+    let (check, path) = ("data directory", config.node.data_dir.display());
+    match mode_of(&config.node.data_dir) {
+        Err(e) => {
+            let advice = "run quorate init (new cluster) or quorate join (existing cluster)";
+            bad(check, format!("{path}: {e}"), advice)
+        }
+        Ok(mode) if mode & 0o022 != 0 => {
+            let found = format!("{path} is writable by others ({mode:04o})");
+            bad(check, found, format!("chmod go-w {path}"))
+        }
+        Ok(_) => good(check, path.to_string()),
     }
 }
 
@@ -57,25 +55,21 @@ fn application_key(config: &Config) -> Finding {
             return good(check, format!("credential {name}, which only the service can read"));
         }
         KeySource::Unseal(_) => {
-            return good(
-                check,
-                "protected by a passphrase that is entered after each start".to_owned(),
-            );
+            return good(check, "protected by a passphrase that is entered after each start");
         }
         KeySource::PassphraseEnv(name) => return good(check, format!("passphrase in ${name} of the service")),
     };
+    let path = file.display();
     match mode_of(file) {
-        Err(e) => bad(
-            check,
-            format!("{}: {e}", file.display()),
-            "quorate init or join creates it; no secret can be read without it",
-        ),
-        Ok(mode) if mode & 0o077 != 0 => bad(
-            check,
-            format!("{} is accessible to others ({mode:04o})", file.display()),
-            format!("chmod 600 {}", file.display()),
-        ),
-        Ok(_) => good(check, file.display().to_string()),
+        Err(e) => {
+            let advice = "quorate init or join creates it; no secret can be read without it";
+            bad(check, format!("{path}: {e}"), advice)
+        }
+        Ok(mode) if mode & 0o077 != 0 => {
+            let found = format!("{path} is accessible to others ({mode:04o})");
+            bad(check, found, format!("chmod 600 {path}"))
+        }
+        Ok(_) => good(check, path.to_string()),
     }
 }
 
@@ -97,23 +91,12 @@ fn permissions(config: &Config) -> Vec<Finding> {
     let secrets = secrets.chain(config.webhooks.iter().map(|webhook| &webhook.secret_file));
     let secrets = secrets.chain(config.syslog.iter().filter_map(|server| server.key.as_ref()));
     for file in secrets.filter(|file| has(file, 0o007)).map(|file| file.display()) {
-        findings.push(warning(
-            check,
-            format!("{file} is accessible to all users"),
-            format!("chmod o= {file}"),
-        ));
+        let found = format!("{file} is accessible to all users");
+        findings.push(warning(check, found, format!("chmod o= {file}")));
     }
-    if let Some(file) = config
-        .file
-        .as_deref()
-        .filter(|file| has(file, 0o002))
-        .map(Path::display)
-    {
-        findings.push(warning(
-            check,
-            format!("{file} is writable by all users"),
-            format!("chmod o-w {file}"),
-        ));
+    if let Some(file) = config.file.as_deref().filter(|file| has(file, 0o002)) {
+        let found = format!("{} is writable by all users", file.display());
+        findings.push(warning(check, found, format!("chmod o-w {}", file.display())));
     }
     if findings.is_empty() {
         findings.push(good(check, "file owners are correct, and no secret is world-readable"));
@@ -156,21 +139,15 @@ fn flush(measured: io::Result<Duration>, heartbeat_ms: u64) -> Finding {
     let took = match measured {
         Ok(took) => took,
         Err(e) => {
-            return warning(
-                check,
-                format!("not measured: {e}"),
-                "run as root, and check for a full disk",
-            );
+            let advice = "run as root, and check for a full disk";
+            return warning(check, format!("not measured: {e}"), advice);
         }
     };
     let found = format!("{:.1} ms", took.as_secs_f64() * 1e3);
+    let advice = "move the data directory to a local SSD; or raise cluster.heartbeat_ms and the election timeouts";
     match took * 2 <= Duration::from_millis(heartbeat_ms) {
         true => good(check, found),
-        false => warning(
-            check,
-            format!("{found}, and every login waits for a flush"),
-            "move the data directory to a local SSD; or raise cluster.heartbeat_ms and the election timeouts",
-        ),
+        false => warning(check, format!("{found}, and every login waits for a flush"), advice),
     }
 }
 
@@ -178,13 +155,10 @@ fn flush(measured: io::Result<Duration>, heartbeat_ms: u64) -> Finding {
 fn time_service(processes: &Path) -> Finding {
     let entries = fs::read_dir(processes).into_iter().flatten().flatten();
     let mut names = entries.filter_map(|entry| fs::read_to_string(entry.path().join("comm")).ok());
+    let advice = "apt install chrony (in a container: on its host)";
     match names.find(|name| TIME_SERVICES.contains(&name.trim())) {
         Some(name) => good("clock", format!("a time service is running ({})", name.trim())),
-        None => warning(
-            "clock",
-            "no time service is running",
-            "apt install chrony (in a container: on its host)",
-        ),
+        None => warning("clock", "no time service is running", advice),
     }
 }
 

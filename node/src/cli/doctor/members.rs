@@ -32,11 +32,8 @@ fn cluster(status: &ClusterStatus) -> Finding {
         return bad("cluster", "no quorum", remedy);
     }
     if status.nodes.len() < 3 {
-        return bad(
-            "cluster",
-            nodes,
-            "add nodes, because it takes three to survive a failure: quorate join-token create",
-        );
+        let remedy = "add nodes, because it takes three to survive a failure: quorate join-token create";
+        return bad("cluster", nodes, remedy);
     }
     let leader = status.leader.map_or("unknown".into(), |id| id.to_string());
     good("cluster", format!("{nodes}, leader {leader}"))
@@ -46,12 +43,9 @@ fn audit_growth(status: &ClusterStatus) -> Option<Finding> {
     let in_ms = status.audit_fills_disk_in_ms?;
     let days = counted(in_ms.div_ceil(DAY_MS), "day");
     let found = format!("will fill this disk within {days} at the current rate");
+    let remedy = "enlarge the disk, or limit the audit log: quorate audit retention --help";
     Some(match in_ms < limits::DISK_WARNING_MS {
-        true => warning(
-            "audit",
-            found,
-            "enlarge the disk, or limit the audit log: quorate audit retention --help",
-        ),
+        true => warning("audit", found, remedy),
         false => good("audit", found),
     })
 }
@@ -65,12 +59,9 @@ fn member(node: &NodeStatus, report: Option<&NodeVitals>, now_ms: u64) -> Findin
         return bad("member", format!("{name}: {down}"), remedy);
     }
     let silent = node.version.is_none().then_some("did not answer this check");
+    let remedy = format!("on {name}, run: quorate doctor");
     match silent.or_else(|| hindrance(node, report?)) {
-        Some(trouble) => warning(
-            "member",
-            format!("{name}: {trouble}"),
-            format!("on {name}, run: quorate doctor"),
-        ),
+        Some(trouble) => warning("member", format!("{name}: {trouble}"), remedy),
         None => good("member", format!("{name} answers at {cluster}")),
     }
 }
@@ -92,23 +83,16 @@ fn certificate(expiry: &CertificateExpiry, now_ms: u64) -> Finding {
 fn backups(status: Option<&BackupStatus>) -> Finding {
     let check = "backups";
     let Some(status) = status else {
-        return warning(
-            check,
-            "turned off on this node",
-            "turn them on in [backup], unless another node takes them",
-        );
+        let remedy = "turn them on in [backup], unless another node takes them";
+        return warning(check, "turned off on this node", remedy);
     };
+    let place = &status.directory;
     match (&status.failed, status.last_ms) {
-        (Some(why), _) => warning(
-            check,
-            why,
-            format!("check space and permissions of {}", status.directory),
-        ),
-        (None, None) => warning(
-            check,
-            "none verified yet",
-            "the first backup is taken ten minutes after the node starts",
-        ),
+        (Some(why), _) => warning(check, why, format!("check space and permissions of {place}")),
+        (None, None) => {
+            let advice = "the first backup is taken ten minutes after the node starts";
+            warning(check, "none verified yet", advice)
+        }
         (None, Some(at_ms)) => good(check, format!("last verified on {} UTC", utc(at_ms))),
     }
 }

@@ -8,7 +8,7 @@ mod plain_keys;
 mod weakest;
 
 use clap::Args;
-use quorate_api::{Check, Method, Readiness};
+use quorate_api::{Check, Readiness};
 use quorate_cli::{
     Context,
     api::Api,
@@ -43,10 +43,7 @@ impl Doctor {
         context.format.show(&findings, |findings| text(findings));
         match findings.iter().filter(|finding| !finding.ok).count() {
             0 => Ok(()),
-            n => Err(Failure::new(
-                Exit::Failed,
-                format!("{n} of {} checks failed", findings.len()),
-            )),
+            n => Err(Failure::failed(format!("{n} of {} checks failed", findings.len()))),
         }
     }
 }
@@ -56,7 +53,7 @@ pub async fn examine(config: &Config) -> Vec<Finding> {
     let api = Api::at_socket(config.api.socket.clone()).with_timeout(LOOK_TIMEOUT);
     let mut findings = machine::check(config);
     let (mut view, mut buffer_bytes) = (None, None);
-    let answer = api.exchange(Method::Get, "/readyz?verbose", None::<&()>).await;
+    let answer = api.get("/readyz?verbose").await;
     match &answer {
         Err(failure) => findings.push(absent(config, failure)),
         Ok((_, body)) => {
@@ -80,15 +77,9 @@ pub async fn examine(config: &Config) -> Vec<Finding> {
     findings
 }
 
-/// The node's metrics, in the text format of Prometheus.
-pub async fn metrics(api: &Api) -> Done<String> {
-    let body = api.succeed(Method::Get, "/metrics", None::<&()>).await?;
-    Ok(String::from_utf8_lossy(&body).into_owned())
-}
-
 async fn receive_buffer_bytes(api: &Api) -> Option<usize> {
     let value = |line: &str| line.strip_prefix("quorate_radius_receive_buffer_bytes ")?.parse().ok();
-    metrics(api).await.ok()?.lines().find_map(value)
+    api.metrics().await.ok()?.lines().find_map(value)
 }
 
 fn absent(config: &Config, failure: &Failure) -> Finding {

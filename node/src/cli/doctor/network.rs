@@ -69,15 +69,12 @@ pub fn udp_buffers(config: &Config, granted: Option<usize>) -> Option<Finding> {
         // The kernel reports twice what it grants (socket(7)).
         Some(sockopt::socket_recv_buffer_size(&socket).ok()? / 2)
     })?;
+    let (granted_kib, wanted_kib) = (granted >> 10, wanted >> 10);
     Some(match granted >= wanted {
-        true => good(check, format!("{} KiB", granted >> 10)),
+        true => good(check, format!("{granted_kib} KiB")),
         false => warning(
             check,
-            format!(
-                "{} of {} KiB, so a burst may lose requests",
-                granted >> 10,
-                wanted >> 10
-            ),
+            format!("{granted_kib} of {wanted_kib} KiB, so a burst may lose requests"),
             format!("sysctl -w net.core.rmem_max={wanted}; add the setting to /etc/sysctl.d, and restart the node"),
         ),
     })
@@ -121,10 +118,9 @@ async fn resolve(host_port: &str, findings: &mut Vec<Finding>) -> Option<SocketA
 
 /// What the kernel knows of the path. Connecting a UDP socket sends nothing.
 fn route_mtu(to: SocketAddr) -> Option<u32> {
-    let any: IpAddr = if to.is_ipv4() {
-        Ipv4Addr::UNSPECIFIED.into()
-    } else {
-        Ipv6Addr::UNSPECIFIED.into()
+    let any: IpAddr = match to {
+        SocketAddr::V4(_) => Ipv4Addr::UNSPECIFIED.into(),
+        SocketAddr::V6(_) => Ipv6Addr::UNSPECIFIED.into(),
     };
     let socket = UdpSocket::bind((any, 0)).ok()?;
     socket.connect(to).ok()?;
@@ -139,11 +135,8 @@ fn mtu(node: &NodeStatus, ip: IpAddr, route: u32) -> Option<Finding> {
     let least = limits::DATAGRAM_BYTES.start() + headers;
     if route < least {
         let found = format!("{name}: the route's MTU is {route} bytes, but nodes need {least}");
-        return Some(bad(
-            "MTU",
-            found,
-            format!("raise the MTU of the narrowest link: tracepath {ip}"),
-        ));
+        let remedy = format!("raise the MTU of the narrowest link: tracepath {ip}");
+        return Some(bad("MTU", found, remedy));
     }
     let passed = u32::from(node.datagram_bytes.filter(|_| node.down_since_ms.is_none())?) + headers;
     let expected = route.min(limits::DATAGRAM_BYTES.end() + headers);
@@ -168,12 +161,8 @@ pub fn balancers(config: &Config, view: Option<&View>) -> Vec<Finding> {
     for (key, networks) in declared {
         findings.extend(networks.iter().map(|network| good(check, format!("{key}: {network}"))));
     }
-    let reports = view
-        .into_iter()
-        .flat_map(View::nodes)
-        .filter_map(|(node, report)| Some((&node.name, report?)));
-    for (name, report) in reports {
-        for dropped in &report.drops {
+    for (NodeStatus { name, .. }, report) in view.into_iter().flat_map(View::nodes) {
+        for dropped in report.iter().flat_map(|report| &report.drops) {
             let (what, remedy) = match dropped.reason.as_str() {
                 "unknown_client" => ("unknown", "if the sender is a RADIUS device: quorate client create"),
                 "invalid" => (

@@ -24,11 +24,8 @@ fn finding(found: &WaysIn) -> Finding {
     match (found.ways.iter().find(|way| way.single_factor), found.unexamined_users) {
         (Some(way), _) => {
             let count = counted(found.single_factor, "way");
-            warning(
-                CHECK,
-                format!("a single factor is enough for {count} to log in, such as {}", way.chain),
-                ADVICE,
-            )
+            let text = format!("a single factor is enough for {count} to log in, such as {}", way.chain);
+            warning(CHECK, text, ADVICE)
         }
         (None, 0) => good(CHECK, "no single factor is enough to log in"),
         (None, users) => warning(CHECK, format!("the search skipped {}", counted(users, "user")), ADVICE),

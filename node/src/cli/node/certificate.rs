@@ -4,11 +4,14 @@ use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
 use quorate_api::{CertifyNode, endpoints};
-use quorate_cli::{Context, api::Connection, exit::Done, output::done, terminal};
+use quorate_cli::{Context, api::Connection, exit::Done, terminal};
 use quorate_member::certificates::by_hand;
 
-use super::{failure, owner::act_as_owner};
-use crate::cli::{limits::CERTIFICATES_BYTES, load_config};
+use super::owner::act_as_owner;
+use crate::{
+    boot::BootError,
+    cli::{limits::CERTIFICATES_BYTES, load_config},
+};
 
 /// Manually renew the certificate of a node that the other nodes no longer accept
 #[derive(Debug, Args)]
@@ -46,32 +49,28 @@ impl CertificateCommand {
     pub async fn perform(self, context: &Context) -> Done {
         match self.action {
             Action::Request => {
-                let request = by_hand::request_certificate(&load_config(context)?.node.data_dir)
-                    .map_err(|e| failure(&e.into()))?;
-                context
-                    .format
-                    .show(&CertifyNode { request }, |it| it.request.trim_end().to_owned());
+                let data_dir = load_config(context)?.node.data_dir;
+                let request = by_hand::request_certificate(&data_dir).map_err(BootError::from)?;
+                let order = CertifyNode { request };
+                context.format.show(&order, |it| it.request.trim_end().to_owned());
             }
             Action::Issue { at, file } => {
                 let request = String::from_utf8_lossy(&terminal::bytes_from(&file, CERTIFICATES_BYTES)?).into_owned();
-                let issued = at
-                    .api(context)?
-                    .tell(endpoints::CERTIFY_NODE, &[], &CertifyNode { request })
-                    .await?;
+                let api = at.api(context)?;
+                let issued = api.tell(endpoints::CERTIFY_NODE, &[], &CertifyNode { request }).await?;
                 context.format.show(&issued, |it| it.certificates.trim_end().to_owned());
             }
             Action::Install { file } => {
                 let issued = terminal::bytes_from(&file, CERTIFICATES_BYTES)?;
                 let config = load_config(context)?;
                 act_as_owner(&config)?;
-                let trusted =
-                    by_hand::install_certificate(&config.node.data_dir, &issued).map_err(|e| failure(&e.into()))?;
+                let trusted = by_hand::install_certificate(&config.node.data_dir, &issued).map_err(BootError::from)?;
                 let sentence = format!(
                     "The certificate is installed. This node now trusts:\n  {}\n\
                      Compare these fingerprints with `quorate authority show` on another node, then start this node.",
                     trusted.join("\n  ")
                 );
-                done(context.format, sentence);
+                context.done(sentence);
             }
         }
         Ok(())

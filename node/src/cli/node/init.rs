@@ -3,14 +3,13 @@
 use clap::Args;
 use quorate_cli::{
     Context,
-    exit::{Done, Exit, Failure},
+    exit::{Done, Failure},
     output::facts,
 };
 use quorate_member::identity;
 use serde::Serialize;
 
-use super::failure;
-use crate::{boot, cli::load_config};
+use crate::boot;
 
 /// Create a new cluster, with this machine as its first node
 ///
@@ -44,20 +43,13 @@ struct Made {
 
 impl Init {
     pub async fn perform(self, context: &Context) -> Done {
-        let config = crate::cli::key::with_new_passphrase(load_config(context)?)?;
-        super::owner::act_as_owner(&config)?;
-        let address = config
-            .advertised()
-            .map_err(|why| Failure::new(Exit::Configuration, why))?;
-        let made = boot::init(&config).await.map_err(|e| failure(&e))?;
+        let (config, address) = super::prepare_new_node(context)?;
+        let made = boot::init(&config).await?;
         let ca_file = identity::ca_file(&config.node.data_dir);
         if let Some(copy) = &self.ca_out {
             std::fs::write(copy, &made.ca_pem).map_err(|e| {
-                Failure::system(
-                    format!("the cluster was created, but {} cannot be written", copy.display()),
-                    e,
-                )
-                .advise(format!("the same certificate is in {}", ca_file.display()))
+                let what = format!("the cluster was created, but {} cannot be written", copy.display());
+                Failure::system(what, e).advise(format!("the same certificate is in {}", ca_file.display()))
             })?;
         }
         let made = Made {

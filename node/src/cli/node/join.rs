@@ -3,7 +3,7 @@
 use clap::Args;
 use quorate_cli::{
     Context,
-    exit::{Done, Exit, Failure},
+    exit::{Done, OrFail},
     output::facts,
     terminal,
 };
@@ -12,11 +12,8 @@ use quorate_member::witness::is_witness;
 use serde::Serialize;
 use zeroize::Zeroizing;
 
-use super::{failure, run};
-use crate::{
-    boot,
-    cli::{block_on, load_config},
-};
+use super::run;
+use crate::{boot, cli::block_on};
 
 /// Join a cluster with a join token
 ///
@@ -67,23 +64,15 @@ impl Join {
     }
 
     async fn join(&self, context: &Context) -> Done {
-        let config = crate::cli::key::with_new_passphrase(load_config(context)?)?;
-        super::owner::act_as_owner(&config)?;
-        config
-            .advertised()
-            .map_err(|why| Failure::new(Exit::Configuration, why))?;
+        let (config, _) = super::prepare_new_node(context)?;
         let token = match self.token.as_str() {
             "-" => terminal::secret_from_stdin("join token")?,
             given => Zeroizing::new(given.to_owned()),
         };
-        let joined = boot::join(&config, &self.node, &token, self.witness, &mut |sentence| {
-            eprintln!("{sentence}")
-        })
-        .await
-        .map_err(|e| failure(&e))?;
+        let mut progress = |sentence: &str| eprintln!("{sentence}");
+        let joined = boot::join(&config, &self.node, &token, self.witness, &mut progress).await?;
         if let Some(copy) = &self.ca_out {
-            std::fs::write(copy, &joined.ca_pem)
-                .map_err(|e| Failure::system(format!("joined, but cannot write {}", copy.display()), e))?;
+            std::fs::write(copy, &joined.ca_pem).or_fail(format!("joined, but cannot write {}", copy.display()))?;
         }
         let joined = Joined {
             cluster_id: joined.cluster_id,

@@ -33,7 +33,7 @@ impl Log {
 fn filter(level: LogLevel) -> Targets {
     // openraft and quinn log every heartbeat that a dead peer misses, openraft as an error. What matters is in our own
     // log, in `status` and in the metrics.
-    let usual = || format!("{},openraft=off,quinn=warn,quinn_proto=warn", level.as_str()).parse();
+    let usual = || format!("{},openraft=off,quinn=warn,quinn_proto=warn", level.into_str()).parse();
     let filter = from_environment().unwrap_or_else(|| usual().expect("invariant: our levels are levels of tracing"));
     filter.with_target(ANSWER, tracing::Level::INFO)
 }

@@ -1,4 +1,4 @@
-//! Commands that create or run a node. They call `boot` and turn its errors into exit codes.
+//! Commands that create or run a node. The work itself is done in `boot`.
 
 pub mod certificate;
 pub mod init;
@@ -12,24 +12,25 @@ pub mod restore;
 pub mod run;
 mod systemd;
 
-use quorate_cli::exit::{Exit, Failure};
+use quorate_cli::{
+    Context,
+    exit::{Done, Exit, Failure},
+};
 
-use crate::boot::{BootError, BootErrorKind};
+use super::{key, load_config};
+use crate::{boot::BootError, config::Config};
 
-/// The error with its causes, and the exit code that fits.
-pub(super) fn failure(error: &BootError) -> Failure {
-    let exit = match error.kind() {
-        BootErrorKind::Failed => Exit::Failed,
-        BootErrorKind::Refused => Exit::Refused,
-        BootErrorKind::Unavailable => Exit::Unavailable,
-        BootErrorKind::NotAllowed => Exit::NotAllowed,
-    };
-    Failure::new(exit, error.to_string())
+/// Prepares a command that creates a node. Returns the configuration, and the address that the node will advertise.
+fn prepare_new_node(context: &Context) -> Done<(Config, String)> {
+    let config = key::with_new_passphrase(load_config(context)?)?;
+    owner::act_as_owner(&config)?;
+    let address = config.advertised();
+    Ok((config, address.map_err(|why| Failure::new(Exit::Configuration, why))?))
 }
 
 /// Reports the error and ends the process, from any thread and without a clean stop.
-pub fn exit_at_once(error: &BootError) -> ! {
-    let failure = failure(error);
+pub fn exit_at_once(error: BootError) -> ! {
+    let failure = Failure::from(error);
     failure.report();
     std::process::exit(failure.exit as i32)
 }

@@ -2,7 +2,7 @@
 
 use std::os::unix::fs::MetadataExt;
 
-use quorate_cli::exit::{Done, Failure};
+use quorate_cli::exit::{Done, OrFail};
 use rustix::{
     process::{Gid, Uid, geteuid},
     thread::{capabilities, set_capabilities, set_thread_res_gid, set_thread_res_uid},
@@ -25,5 +25,5 @@ pub fn act_as_owner(config: &Config) -> Done {
         set_thread_res_uid(None, Uid::from_raw(directory.uid()), None)?;
         set_capabilities(None, rights)
     };
-    change().map_err(|error| Failure::system("cannot act as the owner of the data directory", error))
+    change().or_fail("cannot act as the owner of the data directory")
 }

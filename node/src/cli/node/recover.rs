@@ -12,10 +12,7 @@ use quorate_core::restore::Since;
 use quorate_raft::recovery::Presence;
 use serde::Serialize;
 
-use super::{
-    failure,
-    restore::{NewCluster, NewerAudit},
-};
+use super::restore::{NewCluster, NewerAudit};
 use crate::{
     boot::Survivor,
     cli::{audit_export, block_on, load_config},
@@ -90,7 +87,7 @@ impl Recover {
     }
 
     async fn recover(self, context: &Context, config: &Config) -> Done {
-        let survivor = Survivor::examine(config).await.map_err(|error| failure(&error))?;
+        let survivor = Survivor::examine(config).await?;
         let findings = Findings::of(&survivor);
         if self.dry_run {
             let gone = survivor.other_names().join(",");
@@ -102,19 +99,15 @@ impl Recover {
             None => Since::default(),
         };
         let audit_records = since.records();
-        let made = survivor
-            .recover(config, &self.gone, self.strict, since)
-            .map_err(|error| failure(&error))?;
+        let made = survivor.recover(config, &self.gone, self.strict, since)?;
         let cluster = NewCluster::of(&made, config);
         let newer = NewerAudit::of(&made, audit_records);
-        context.format.show(
-            &Report {
-                cluster,
-                findings,
-                newer,
-            },
-            |report| report.text(self.strict),
-        );
+        let report = Report {
+            cluster,
+            findings,
+            newer,
+        };
+        context.format.show(&report, |report| report.text(self.strict));
         Ok(())
     }
 }
@@ -140,11 +133,10 @@ impl Findings {
             ("state of", format!("{} UTC, {age} ago", utc(self.state_ms))),
             ("position", self.position.map(|part| part.to_string()).join(".")),
         ]);
-        let mut others = Table::new(&["MEMBER", "ADDRESS", "STATE"]);
-        for member in &self.others {
-            let state = if member.answers { "answers" } else { "no answer" };
-            others.row(vec![member.name.clone(), member.address.clone(), state.to_owned()]);
-        }
+        let others = Table::of(&self.others)
+            .column("MEMBER", |it| &it.name)
+            .column("ADDRESS", |it| &it.address)
+            .column("STATE", |it| if it.answers { "answers" } else { "no answer" });
         format!(
             "This node cannot reach a majority. Nothing was changed.\n\n{head}\n\n{}\n\n{}\n\n\
              A recovery suspends all counter-based tokens (HOTP, YubiKey), and invalidates all\n\

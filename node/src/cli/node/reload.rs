@@ -45,10 +45,8 @@ impl Reloader {
     /// Returns the changed settings that need a restart.
     async fn reload(&self) -> Result<Vec<String>, String> {
         let config = Config::load(self.started_with.file.as_deref()).map_err(|error| error.to_string())?;
-        self.node
-            .reload(config.clone())
-            .await
-            .map_err(|error| error.to_string())?;
+        let reloaded = self.node.reload(config.clone()).await;
+        reloaded.map_err(|error| error.to_string())?;
         self.log.set_level(config.log.level);
         Ok(needs_restart(&self.started_with, &config))
     }

@@ -5,20 +5,18 @@ use std::path::PathBuf;
 use clap::Args;
 use quorate_cli::{
     Context,
-    exit::{Done, Exit, Failure},
-    output::{Table, facts, utc},
+    exit::Done,
+    output::{Table, facts, shown_or, utc},
 };
 use quorate_core::{State, TokenId, UserId, audit::ChangeEntry, restore::Since};
 use quorate_member::identity;
 use serde::Serialize;
 
-use super::failure;
 use crate::{
     boot::{self, RestoreOrder, RestoredNode},
     cli::{
         audit_export,
         backup::{self, KeyOption},
-        load_config,
     },
     config::Config,
 };
@@ -105,11 +103,7 @@ struct Change {
 
 impl Restore {
     pub fn perform(self, context: &Context) -> Done {
-        let config = crate::cli::key::with_new_passphrase(load_config(context)?)?;
-        super::owner::act_as_owner(&config)?;
-        config
-            .advertised()
-            .map_err(|why| Failure::new(Exit::Configuration, why))?;
+        let (config, _) = super::prepare_new_node(context)?;
         let keys = self.key.find(context)?;
         let (about, state) = backup::read(&config, &self.file, &keys)?;
         let since = match &self.audit {
@@ -121,7 +115,7 @@ impl Restore {
             keys: &keys,
             since: &since,
         };
-        let made = boot::restore(&config, &about, order).map_err(|error| failure(&error))?;
+        let made = boot::restore(&config, &about, order)?;
         let report = Report {
             cluster: NewCluster::of(&made, &config),
             backup_ms: about.at_ms,
@@ -134,15 +128,14 @@ impl Restore {
 }
 
 fn tokens(state: &State, ids: &[TokenId]) -> Vec<AffectedToken> {
+    let owner = |id: UserId| Some(state.user(id).filter(|_| id != UserId(0))?.name.to_string());
     let found = ids.iter().filter_map(|id| state.token(*id));
     found
         .map(|token| AffectedToken {
             token: token.id.to_string(),
             kind: token.kind.code_kind().into_str(),
             name: token.name.to_string(),
-            user: (token.user != UserId(0))
-                .then(|| state.user(token.user).map(|user| user.name.to_string()))
-                .flatten(),
+            user: owner(token.user),
         })
         .collect()
 }
@@ -187,9 +180,11 @@ impl NewerAudit {
     /// What was disabled again, and which changes made after `source` are lost.
     pub(super) fn paragraphs(&self, source: &str) -> Vec<String> {
         let of_changes = |changes: &[Change], what: &str| {
-            list(changes, what, &["CHANGE", "OBJECT", "NAME"], |it| {
-                vec![it.kind.to_owned(), it.object.clone(), it.name.clone()]
-            })
+            let table = Table::of(changes.iter().take(SHOWN))
+                .column("CHANGE", |it| it.kind)
+                .column("OBJECT", |it| &it.object)
+                .column("NAME", |it| &it.name);
+            list(changes.len(), what, &table.render(""))
         };
         let lost = format!("changes lost: they were made after {source}; make them again");
         let disabled = of_changes(&self.disabled_again, "disabled again, based on the newer audit export");
@@ -200,6 +195,7 @@ impl NewerAudit {
 impl NewCluster {
     pub(super) fn of(made: &RestoredNode, config: &Config) -> Self {
         let restored = &made.restored;
+        let name = |id: &_| Some(restored.state.application(*id)?.name.to_string());
         NewCluster {
             cluster_id: made.cluster_id.clone(),
             node_id: made.node_id,
@@ -208,11 +204,7 @@ impl NewCluster {
             suspended: tokens(&restored.state, &restored.suspended),
             used_up: tokens(&restored.state, &restored.used_up),
             changes_taken_back: restored.taken_back,
-            applications_narrowed: restored
-                .narrowed
-                .iter()
-                .filter_map(|id| Some(restored.state.application(*id)?.name.to_string()))
-                .collect(),
+            applications_narrowed: restored.narrowed.iter().filter_map(name).collect(),
         }
     }
 
@@ -227,30 +219,26 @@ impl NewCluster {
         ]);
         let mut parts = vec![format!("A new cluster was created from {source}.\n\n{head}")];
         let of_tokens = |tokens: &[AffectedToken], what: &str| {
-            list(tokens, what, &["TOKEN", "KIND", "USER", "NAME"], |it| {
-                vec![
-                    it.token.clone(),
-                    it.kind.to_owned(),
-                    it.user.clone().unwrap_or("-".to_owned()),
-                    it.name.clone(),
-                ]
-            })
+            let table = Table::of(tokens.iter().take(SHOWN))
+                .column("TOKEN", |it| &it.token)
+                .column("KIND", |it| it.kind)
+                .column("USER", |it| shown_or(it.user.as_ref(), "-"))
+                .column("NAME", |it| &it.name);
+            list(tokens.len(), what, &table.render(""))
         };
         parts.extend(of_tokens(
             &self.suspended,
             "suspended until verified with a valid code (quorate token verify;\n\
              quorate token resync if the button was pressed many times)",
         ));
-        parts.extend(of_tokens(
-            &self.used_up,
-            "no longer valid; replace them (quorate token create)",
-        ));
+        let replace = "no longer valid; replace them (quorate token create)";
+        parts.extend(of_tokens(&self.used_up, replace));
+        let narrowed = Table::of(self.applications_narrowed.iter().take(SHOWN));
         parts.extend(list(
-            &self.applications_narrowed,
+            self.applications_narrowed.len(),
             "changed: users without a token can no longer log in with the password\n\
              alone, or enrol with it (to allow this again: quorate application change)",
-            &["APPLICATION"],
-            |name| vec![name.clone()],
+            &narrowed.column("APPLICATION", |name| name).render(""),
         ));
         parts.extend(remarks);
         parts.push(
@@ -262,16 +250,11 @@ impl NewCluster {
     }
 }
 
-/// `None` if there are no items.
-fn list<T>(items: &[T], what: &str, headings: &[&'static str], cells: impl Fn(&T) -> Vec<String>) -> Option<String> {
-    if items.is_empty() {
-        return None;
-    }
-    let mut table = Table::new(headings);
-    items.iter().take(SHOWN).for_each(|item| table.row(cells(item)));
-    let more = match items.len().checked_sub(SHOWN) {
-        Some(more) if more > 0 => format!("\n… and {more} more; --json lists them all"),
-        _ => String::new(),
+/// A heading for `count` items, and the table of the first ones. `None` if there are no items.
+fn list(count: usize, what: &str, table: &str) -> Option<String> {
+    let more = match count.saturating_sub(SHOWN) {
+        0 => String::new(),
+        more => format!("\n… and {more} more; --json lists them all"),
     };
-    Some(format!("{} {what}:\n{}{more}", items.len(), table.render("")))
+    (count > 0).then(|| format!("{count} {what}:\n{table}{more}"))
 }

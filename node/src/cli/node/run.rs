@@ -8,12 +8,12 @@ use std::{sync::Arc, time::Duration};
 use clap::Args;
 use quorate_cli::{
     Context,
-    exit::{Done, Exit, Failure},
+    exit::{Done, Failure, OrFail},
 };
 use rustix::process::{Pid, Signal, getppid, set_parent_process_death_signal};
 use tokio::signal::unix::{SignalKind, signal};
 
-use super::{failure, log::Log, reload::Reloader, restart::Restarter, systemd};
+use super::{log::Log, reload::Reloader, restart::Restarter, systemd};
 use crate::{
     boot::{self, Ready, Remote},
     cli::load_config,
@@ -54,7 +54,7 @@ impl Run {
             .enable_all()
             .thread_name(boot::panics::SERVING_THREAD)
             .build()
-            .map_err(|e| Failure::system("cannot start threads", e))?;
+            .or_fail("cannot start threads")?;
         let restarter = Restarter::new(context);
         let result = runtime.block_on(serve(config, log, &restarter));
         runtime.shutdown_timeout(RUNTIME_SHUTDOWN_TIMEOUT);
@@ -66,25 +66,20 @@ async fn serve(config: Config, log: Log, restarter: &Arc<Restarter>) -> Done {
     let remote = attend(&config, log)?;
     let mut stop = std::pin::pin!(restarter.or_signal(told_to_stop()?));
     // `systemctl start` must return while the setup waits for a person.
-    let waited = boot::setup::wait_for_node(&config, &mut stop, || {
-        systemd::notify("READY=1\nSTATUS=Waiting for the setup")
-    })
-    .await;
-    let Some(hand_over) = waited.map_err(|e| failure(&e))? else {
+    let waiting = || systemd::notify("READY=1\nSTATUS=Waiting for the setup");
+    let Some(hand_over) = boot::setup::wait_for_node(&config, &mut stop, waiting).await? else {
         return Ok(());
     };
     let ready = |ready| {
         announce(ready);
         hand_over.complete();
     };
-    boot::run(config, restarter.trigger(), &remote, stop, ready)
-        .await
-        .map_err(|e| failure(&e))
+    Ok(boot::run(config, restarter.trigger(), &remote, stop, ready).await?)
 }
 
 /// Attends to SIGHUP and the watchdog from now on, also while there is no node yet.
 fn attend(config: &Config, log: Log) -> Done<Arc<Remote>> {
-    let hangups = signal(SignalKind::hangup()).map_err(|e| Failure::system("cannot listen for signals", e))?;
+    let hangups = signal(SignalKind::hangup()).or_fail("cannot listen for signals")?;
     let remote = Arc::new(Remote::default());
     let reloader = Reloader {
         started_with: config.clone(),
@@ -124,14 +119,10 @@ fn announce(ready: Ready) {
 
 /// Stops this node when the demo that started it ends, however it ends. Must be called on the main thread.
 fn die_with(parent: i32) -> Done {
-    set_parent_process_death_signal(Some(Signal::TERM))
-        .map_err(|e| Failure::system("cannot watch the parent process", e))?;
+    set_parent_process_death_signal(Some(Signal::TERM)).or_fail("cannot watch the parent process")?;
     // The parent may have ended before the call above took effect; another process is then our parent.
     match getppid().map(Pid::as_raw_pid) == Some(parent) {
         true => Ok(()),
-        false => Err(Failure::new(
-            Exit::Failed,
-            "the process that started this node has ended",
-        )),
+        false => Err(Failure::failed("the process that started this node has ended")),
     }
 }

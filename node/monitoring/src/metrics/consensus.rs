@@ -1,0 +1,126 @@
+//! Metrics of consensus, as this node sees it.
+
+use quorate_raft::{Counters, LogId, RaftStatus, Role, Standing};
+
+use super::Scrape;
+
+pub fn collect(scrape: &mut Scrape, status: &RaftStatus) {
+    leadership(scrape, status);
+    log(scrape, status);
+    members(scrape, status);
+    machine(scrape, status);
+    proposals(scrape, status);
+    events(scrape, &status.counters);
+}
+
+fn leadership(scrape: &mut Scrape, status: &RaftStatus) {
+    let help = "Current Raft term.";
+    scrape.gauge("quorate_raft_term", help, status.term as f64);
+    let help = "ID of the node that this node knows as leader; 0 if it knows none.";
+    scrape.gauge("quorate_raft_leader", help, status.leader.unwrap_or(0) as f64);
+    let help = "1 if this node is the leader, else 0.";
+    scrape.gauge("quorate_raft_is_leader", help, (status.role == Role::Leader).into());
+    let help = "1 while this node reaches a quorum, else 0. A leader that has lost its followers has none.";
+    scrape.gauge("quorate_quorum", help, status.has_quorum.into());
+    let help = "1 while this node votes and can be elected without restriction, else 0.";
+    scrape.gauge(
+        "quorate_raft_may_vote",
+        help,
+        (status.standing == Standing::Full).into(),
+    );
+    let diverged = status.others_diverged.len() + usize::from(status.diverged);
+    let help = "Nodes, including this one, whose state differs from that of the majority; alert if above 0.";
+    scrape.gauge("quorate_raft_diverged_nodes", help, diverged as f64);
+}
+
+fn log(scrape: &mut Scrape, status: &RaftStatus) {
+    let index = |at: Option<LogId>| at.map_or(0, |at| at.index) as f64;
+    let help = "Index of the last entry in this node's log.";
+    scrape.gauge("quorate_raft_last_log_index", help, index(status.last_log));
+    let help = "Highest log index that this node knows to be committed.";
+    scrape.gauge("quorate_raft_committed_index", help, index(status.committed));
+    let help = "Highest log index applied on this node.";
+    scrape.gauge("quorate_raft_applied_index", help, index(status.applied));
+    let help = "Last log index covered by this node's newest snapshot.";
+    scrape.gauge("quorate_raft_snapshot_index", help, index(status.snapshot));
+    let help = "Size of this node's log on disk.";
+    scrape.gauge("quorate_raft_log_bytes", help, status.log_bytes as f64);
+}
+
+fn members(scrape: &mut Scrape, status: &RaftStatus) {
+    let answering = status.voters.iter().filter(|id| !status.down_since_ms.contains_key(id));
+    let help = "Number of voting nodes.";
+    scrape.gauge("quorate_raft_voters", help, status.voters.len() as f64);
+    let help = "Voters that answer this node, including itself.";
+    scrape.gauge("quorate_raft_voters_up", help, answering.count() as f64);
+
+    let member = ["peer", "name", "peer_site"];
+    let help = "0 while this member does not answer this node, else 1.";
+    let up = scrape.gauges("quorate_member_up", help, &member);
+    let help = "When this member last responded, if it is down; else 0.";
+    let down_since = scrape.gauges("quorate_member_down_since_timestamp_seconds", help, &member);
+    for (id, info) in &status.nodes {
+        let (labels, since_ms) = (&[&id.to_string(), &info.name, &info.site], status.down_since_ms.get(id));
+        up.with_label_values(labels).set(since_ms.is_none().into());
+        let since_s = since_ms.map_or(0, |ms| ms / 1_000);
+        down_since.with_label_values(labels).set(since_s as f64);
+    }
+
+    let help = "On the leader: log entries that this peer has not acknowledged.";
+    let lag = scrape.gauges("quorate_raft_peer_lag_entries", help, &["peer"]);
+    for (peer, entries) in &status.lag {
+        lag.with_label_values(&[peer.to_string()]).set(*entries as f64);
+    }
+
+    let help = "Round-trip time of the last probe of this peer.";
+    let rtt = scrape.gauges("quorate_raft_peer_round_trip_seconds", help, &["peer"]);
+    for (peer, rtt_us) in &status.peers_rtt_us {
+        rtt.with_label_values(&[peer.to_string()]).set(*rtt_us as f64 / 1e6);
+    }
+}
+
+fn machine(scrape: &mut Scrape, status: &RaftStatus) {
+    let (ahead_ms, free_bytes) = (status.clock.ahead_ms.unwrap_or(0), status.disk.free_bytes.unwrap_or(0));
+    let help = "How far this node's clock is ahead of the cluster's time; negative if behind.";
+    scrape.gauge("quorate_clock_ahead_seconds", help, ahead_ms as f64 / 1_000.0);
+    let help = "1 while this node's clock is close enough to the cluster's time to check time-based codes, else 0.";
+    scrape.gauge("quorate_clock_in_time", help, status.clock.in_time.into());
+    let help = "Free space on the disk of the data directory, not counting the reserve.";
+    scrape.gauge("quorate_disk_free_bytes", help, free_bytes as f64);
+    let help = "1 while this node's disk has free space and writes without stalling, else 0.";
+    scrape.gauge("quorate_disk_in_order", help, status.disk.in_order().into());
+}
+
+fn proposals(scrape: &mut Scrape, status: &RaftStatus) {
+    let (counters, in_flight) = (&status.counters, status.batches_in_flight);
+    let help = "Commands waiting for the next batch.";
+    scrape.gauge("quorate_proposals_queued", help, status.queued_commands as f64);
+    let help = "Batches of commands sent but not yet answered.";
+    scrape.gauge("quorate_proposal_batches_in_flight", help, in_flight as f64);
+    let help = "Commands proposed by this node.";
+    scrape.counter("quorate_proposals_total", help, counters.commands as f64);
+    let help = "Commands refused because the queue was full.";
+    scrape.counter("quorate_proposals_overloaded_total", help, counters.overloaded as f64);
+    let help = "Commands that failed because there was no leader.";
+    scrape.counter("quorate_proposals_no_leader_total", help, counters.no_leader as f64);
+    let help = "Commands whose outcome was still unknown at their deadline.";
+    scrape.counter("quorate_proposals_unknown_total", help, counters.unknown as f64);
+}
+
+fn events(scrape: &mut Scrape, sums: &Counters) {
+    let (received, refused) = (sums.snapshots_received, sums.refused_connections);
+    let help = "Log entries that this node proposed as leader.";
+    scrape.counter("quorate_raft_entries_total", help, sums.entries as f64);
+    let help = "Commands in the log entries that this node proposed as leader.";
+    scrape.counter("quorate_raft_entry_commands_total", help, sums.entry_commands as f64);
+    let help = "Elections that this node started.";
+    scrape.counter("quorate_raft_elections_total", help, sums.elections as f64);
+    let help = "Snapshots sent to peers.";
+    scrape.counter("quorate_raft_snapshots_sent_total", help, sums.snapshots_sent as f64);
+    let help = "Snapshots received and installed.";
+    scrape.counter("quorate_raft_snapshots_received_total", help, received as f64);
+    let help = "Cluster connections refused: wrong CA, wrong ID, removed node, or closed to make room.";
+    scrape.counter("quorate_raft_connections_refused_total", help, refused as f64);
+    let help = "Votes refused to candidates that had lost acknowledged log entries.";
+    scrape.counter("quorate_raft_votes_refused_total", help, sums.refused_votes as f64);
+}
