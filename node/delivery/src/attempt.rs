@@ -6,7 +6,7 @@
 //! side may act.
 
 use std::{
-    fmt,
+    fmt, io,
     pin::Pin,
     sync::{
         Arc,
@@ -15,7 +15,8 @@ use std::{
     time::Duration,
 };
 
-use serde::Serialize;
+use quorate_message::{Message, msg};
+use quorate_outbound::plain;
 use tokio::time::Instant;
 
 use crate::mask::Mask;
@@ -60,7 +61,7 @@ impl Sent {
 }
 
 /// One attempt at one server of a gateway.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Attempt {
     /// The gateway's name.
     pub gateway: String,
@@ -68,44 +69,38 @@ pub struct Attempt {
     pub server: String,
     /// Outcome.
     pub outcome: Outcome,
-    /// Duration.
-    #[serde(skip)]
-    pub took: Duration,
 }
 
 /// How an attempt ended. Texts are one line, bounded, and free of codes, numbers and secrets.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
-#[serde(rename_all = "snake_case")]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Outcome {
     /// The gateway accepted the message.
     Accepted {
         /// The gateway's response.
-        answer: String,
+        answer: Message,
         /// The gateway's reference for the message.
         reference: Option<String>,
     },
     /// The gateway refused the message.
     Refused {
         /// The gateway's response.
-        answer: String,
+        answer: Message,
         /// How long until it may accept the message after all, if it refused it only for now.
-        #[serde(skip)]
         retry_after: Option<Duration>,
     },
     /// The gateway could not be reached, and nothing of the message was sent.
     Unreachable {
         /// Why.
-        reason: String,
+        reason: Message,
     },
     /// The message may have been sent.
     Unknown {
         /// What happened instead of a conclusive response.
-        reason: String,
+        reason: Message,
     },
     /// Not tried: the gateway has reached its rate limit, or is busy with as many messages as it takes at a time.
     RateLimited {
         /// How long until the next message is allowed.
-        #[serde(skip)]
         retry_after: Duration,
     },
     /// Not tried: the deadline had passed.
@@ -113,6 +108,19 @@ pub enum Outcome {
 }
 
 impl Outcome {
+    /// The outcome with its code.
+    #[must_use]
+    pub fn message(&self) -> Message {
+        match self {
+            Self::Accepted { answer, .. } => msg::attempt_accepted(answer.clone()),
+            Self::Refused { answer, .. } => msg::attempt_refused(answer.clone()),
+            Self::Unreachable { reason } => msg::attempt_unreachable(reason.clone()),
+            Self::Unknown { reason } => msg::attempt_unknown(reason.clone()),
+            Self::RateLimited { retry_after } => msg::attempt_rate_limited(retry_after.as_millis()),
+            Self::TooLate => msg::attempt_too_late(),
+        }
+    }
+
     /// How long until the gateway may accept the message after all.
     pub(crate) const fn retry_after(&self) -> Option<Duration> {
         match self {
@@ -125,24 +133,17 @@ impl Outcome {
 
 impl fmt::Display for Outcome {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Accepted { answer, .. } => write!(f, "accepted: {answer}"),
-            Self::Refused { answer, .. } => write!(f, "refused: {answer}"),
-            Self::Unreachable { reason } => write!(f, "unreachable: {reason}"),
-            Self::Unknown { reason } => write!(f, "unknown: {reason}"),
-            Self::RateLimited { retry_after } => write!(f, "rate limited, retry in {} ms", retry_after.as_millis()),
-            Self::TooLate => f.write_str("not tried: the deadline had passed"),
-        }
+        f.write_str(&self.message())
     }
 }
 
 /// A step of an attempt, as shown by a gateway test.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Step {
     /// Which step.
     pub name: StepName,
     /// Details: an address, a TLS version, the server's response.
-    pub detail: String,
+    pub detail: Message,
     /// Whether it succeeded.
     pub ok: bool,
     /// How long it took, in milliseconds.
@@ -150,8 +151,8 @@ pub struct Step {
 }
 
 /// All steps; no single attempt has every one.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
-#[serde(rename_all = "snake_case")]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, strum::Display)]
+#[strum(serialize_all = "lowercase")]
 pub enum StepName {
     /// Name resolution and TCP connection.
     Connect,
@@ -169,25 +170,21 @@ pub enum StepName {
     Send,
 }
 
-impl fmt::Display for StepName {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            Self::Connect => "connect",
-            Self::Proxy => "proxy",
-            Self::Tls => "tls",
-            Self::Greeting => "greeting",
-            Self::Token => "token",
-            Self::Authenticate => "authenticate",
-            Self::Send => "send",
-        })
-    }
+pub(crate) struct Accepted {
+    pub(crate) answer: Message,
+    pub(crate) reference: Option<String>,
+    /// Closes the session, which the gateway counts until then. The sender does not wait for it.
+    pub(crate) farewell: Option<Farewell>,
 }
 
-pub(crate) struct Accepted {
-    pub(crate) answer: String,
-    pub(crate) reference: Option<String>,
-    /// Closes the session, which the gateway counts until then. Nobody who sends a message needs to wait for it.
-    pub(crate) farewell: Option<Farewell>,
+impl Accepted {
+    pub(crate) fn new(answer: Message, reference: Option<String>) -> Self {
+        Self {
+            answer,
+            reference,
+            farewell: None,
+        }
+    }
 }
 
 pub(crate) type Farewell = Pin<Box<dyn Future<Output = ()> + Send>>;
@@ -195,19 +192,34 @@ pub(crate) type Farewell = Pin<Box<dyn Future<Output = ()> + Send>>;
 /// Why an attempt ended without the message being accepted.
 pub(crate) enum AttemptError {
     Refused {
-        answer: String,
+        answer: Message,
         blame: Blame,
-    },
-    /// Refused for now: the same message may be accepted after a while.
-    Postponed {
-        answer: String,
-        blame: Blame,
-        retry_after: Duration,
+        /// If it is refused only for now: how long until the same message may be accepted.
+        retry_after: Option<Duration>,
     },
     /// Something failed. [`Trace::is_committed`] tells whether the message may have been sent.
-    Broken(String),
+    Broken(Message),
     /// The response does not tell whether the message was accepted.
-    Uncertain(String),
+    Uncertain(Message),
+}
+
+impl AttemptError {
+    pub(crate) fn refused(answer: Message, blame: Blame) -> Self {
+        Self::postponed(answer, blame, None)
+    }
+
+    /// A refusal that ends after `retry_after`, if there is such a time.
+    pub(crate) fn postponed(answer: Message, blame: Blame, retry_after: Option<Duration>) -> Self {
+        Self::Refused {
+            answer,
+            blame,
+            retry_after,
+        }
+    }
+
+    pub(crate) fn lost(error: io::Error) -> Self {
+        Self::Broken(msg::server_connection_lost(plain(&error)))
+    }
 }
 
 /// What caused a refusal. Numbers that do not exist must not count against a gateway.
@@ -227,8 +239,8 @@ pub(crate) enum Blame {
 pub(crate) struct Trace {
     mask: Mask,
     steps: Vec<Step>,
-    /// The step in progress: name, detail, start.
-    current: Option<(StepName, String, Instant)>,
+    /// The step in progress: its name, the error if it times out, and its start.
+    current: Option<(StepName, Message, Instant)>,
     committed: Arc<AtomicBool>,
 }
 
@@ -242,21 +254,21 @@ impl Trace {
         }
     }
 
-    pub(crate) fn begin(&mut self, name: StepName, with: &str) {
-        self.current = Some((name, with.to_owned(), Instant::now()));
+    pub(crate) fn begin(&mut self, name: StepName, on_timeout: Message) {
+        self.current = Some((name, on_timeout, Instant::now()));
     }
 
-    pub(crate) fn done(&mut self, detail: &str) {
+    pub(crate) fn done(&mut self, detail: &Message) {
         self.end(detail, true);
     }
 
-    pub(crate) fn failed(&mut self, detail: &str) {
+    pub(crate) fn failed(&mut self, detail: &Message) {
         self.end(detail, false);
     }
 
-    fn end(&mut self, detail: &str, ok: bool) {
+    fn end(&mut self, detail: &Message, ok: bool) {
         if let Some((name, _, begun)) = self.current.take() {
-            let detail = self.mask.apply(detail);
+            let detail = self.mask.message(detail);
             let took_ms = u64::try_from(begun.elapsed().as_millis()).unwrap_or(u64::MAX);
             self.steps.push(Step {
                 name,
@@ -267,17 +279,11 @@ impl Trace {
         }
     }
 
-    /// The step in progress, for the error of an attempt that timed out.
-    pub(crate) fn current_step(&self) -> String {
+    /// The error if the attempt times out now.
+    pub(crate) fn timeout(&self) -> Message {
         match &self.current {
-            None => "before the attempt started".to_owned(),
-            Some((StepName::Connect, with, _)) => format!("while connecting to {with}"),
-            Some((StepName::Proxy, with, _)) => format!("while waiting for the proxy to answer {with}"),
-            Some((StepName::Tls, with, _)) => format!("during the TLS handshake with {with}"),
-            Some((StepName::Greeting, with, _)) => format!("while waiting for {with}"),
-            Some((StepName::Token, with, _)) => format!("while fetching a token from {with}"),
-            Some((StepName::Authenticate, with, _)) => format!("while logging in with {with}"),
-            Some((StepName::Send, with, _)) => format!("while waiting for the answer to {with}"),
+            Some((_, on_timeout, _)) => on_timeout.clone(),
+            None => msg::timed_out_before_start(),
         }
     }
 

@@ -3,7 +3,7 @@
 
 use std::{path::Path, time::Duration};
 
-use quorate_message::msg;
+use quorate_message::{Message, msg};
 use quorate_outbound::{
     Authorities, BoxStream, Patience, Stream, Tls, authority, plain,
     proxy::{self, ProxyError},
@@ -63,33 +63,29 @@ impl Connector {
     pub(crate) async fn open(&self, trace: &mut Trace) -> Result<BoxStream, AttemptError> {
         let Some(proxy) = &self.proxy else {
             let stream = tcp(&self.host, self.port, self.connect, trace).await?;
-            return self.secured(stream, trace).await;
+            return secured(stream, &self.host, self.tls.as_ref(), trace).await;
         };
         let mut stream = tcp(&proxy.host, proxy.port, self.connect, trace).await?;
         if self.tls.is_some() {
             self.tunnel(&mut stream, proxy, trace).await?;
         }
-        self.secured(stream, trace).await
+        secured(stream, &self.host, self.tls.as_ref(), trace).await
     }
 
     async fn tunnel(&self, stream: &mut TcpStream, proxy: &Proxy, trace: &mut Trace) -> Result<(), AttemptError> {
-        trace.begin(StepName::Proxy, &format!("CONNECT {}", self.server()));
+        trace.begin(
+            StepName::Proxy,
+            msg::timed_out_after_request(format!("CONNECT {}", self.server())),
+        );
         let credentials = proxy.credentials();
         let credentials = credentials.as_ref().map(|credentials| credentials.as_str());
         let status = proxy::tunnel(stream, &self.host, self.port, credentials).await;
         let status = status.map_err(|error| match error {
-            ProxyError::Refused(_) => AttemptError::Refused {
-                answer: error.to_string(),
-                blame: Blame::Gateway,
-            },
-            _ => AttemptError::Broken(error.to_string()),
+            ProxyError::Refused(_) => AttemptError::refused(error.message(), Blame::Gateway),
+            _ => AttemptError::Broken(error.message()),
         })?;
-        trace.done(&status.to_string());
+        trace.done(&Message::verbatim(status));
         Ok(())
-    }
-
-    async fn secured(&self, stream: TcpStream, trace: &mut Trace) -> Result<BoxStream, AttemptError> {
-        secured(stream, &self.host, self.tls.as_ref(), trace).await
     }
 }
 
@@ -100,19 +96,18 @@ pub(crate) async fn tcp(
     connect: Duration,
     trace: &mut Trace,
 ) -> Result<TcpStream, AttemptError> {
-    trace.begin(StepName::Connect, &authority(host, port));
+    let server = authority(host, port);
+    trace.begin(StepName::Connect, msg::timed_out_connecting(&server));
     let addresses = match timeout(connect, resolve(host, port)).await {
-        Ok(found) => found.map_err(|error| error.to_string()),
-        Err(_) => Err(format!("no answer within {connect:?}")),
+        Ok(found) => found.map_err(|error| msg::host_not_resolved(host, error)),
+        Err(_) => Err(msg::name_server_silent(host, connect.as_millis())),
     };
-    let addresses = addresses.map_err(|why| AttemptError::Broken(format!("cannot resolve {host}: {why}")))?;
+    let addresses = addresses.map_err(AttemptError::Broken)?;
     let connected = quorate_outbound::connect(&addresses, Patience::Each(connect)).await;
-    let stream = connected.map_err(|error| AttemptError::Broken(error.to_string()))?;
-    trace.done(
-        &stream
-            .peer_addr()
-            .map_or_else(|_| authority(host, port), |at| at.to_string()),
-    );
+    let stream = connected.map_err(|error| AttemptError::Broken(Message::verbatim(error)))?;
+    trace.done(&Message::verbatim(
+        stream.peer_addr().map_or(server, |at| at.to_string()),
+    ));
     Ok(stream)
 }
 
@@ -124,16 +119,14 @@ pub(crate) async fn secured(
     trace: &mut Trace,
 ) -> Result<BoxStream, AttemptError> {
     let Some(tls) = tls else { return Ok(Box::new(stream)) };
-    trace.begin(StepName::Tls, host);
+    trace.begin(StepName::Tls, msg::timed_out_in_handshake(host));
     let connected = tls.connect(stream, host).await;
-    let stream =
-        connected.map_err(|error| AttemptError::Broken(format!("TLS handshake with {host} failed: {error}")))?;
+    let stream = connected.map_err(|error| AttemptError::Broken(msg::handshake_failed(host, error.message())))?;
     let (_, session) = stream.get_ref();
     let version = session.protocol_version().map(|version| format!("{version:?}"));
-    let suite = session
-        .negotiated_cipher_suite()
-        .map(|suite| format!("{:?}", suite.suite()));
-    trace.done(&[version, suite].map(Option::unwrap_or_default).join(" "));
+    let suite = session.negotiated_cipher_suite().map(|it| format!("{:?}", it.suite()));
+    let negotiated = [version, suite].map(Option::unwrap_or_default).join(" ");
+    trace.done(&Message::verbatim(negotiated));
     Ok(Box::new(stream))
 }
 

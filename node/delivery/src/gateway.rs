@@ -1,8 +1,9 @@
 //! A gateway in use: its compiled settings, rate limit and health, and the rules for retries.
 
-use std::{io::Write, sync::Arc, time::Duration};
+use std::{io::Write, sync::Arc};
 
 use parking_lot::Mutex;
+use quorate_message::msg;
 use tokio::{
     sync::Semaphore,
     time::{Instant, sleep_until, timeout_at},
@@ -27,6 +28,11 @@ use crate::{
 /// Output of the console gateway.
 pub type ConsoleWriter = Arc<Mutex<dyn Write + Send>>;
 
+/// The gateway is busy with as many messages as it takes at a time.
+const CROWDED: Outcome = Outcome::RateLimited {
+    retry_after: CROWDED_RETRY,
+};
+
 /// The protocol implementation behind a gateway.
 pub(crate) enum Engine {
     Smtp(Box<SmtpEngine>),
@@ -36,23 +42,11 @@ pub(crate) enum Engine {
 }
 
 impl Engine {
-    pub(crate) fn smtp(engine: SmtpEngine) -> Self {
-        Self::Smtp(Box::new(engine))
-    }
-
-    pub(crate) fn http(engine: HttpEngine) -> Self {
-        Self::Http(Box::new(engine))
-    }
-
-    pub(crate) fn smpp(engine: SmppEngine) -> Self {
-        Self::Smpp(Box::new(engine))
-    }
-
     /// Its servers, in the order in which they are tried.
     fn servers(&self) -> Vec<String> {
         match self {
             Self::Smtp(smtp) => smtp.servers(),
-            Self::Http(http) => vec![http.server()],
+            Self::Http(http) => vec![http.connector.server()],
             Self::Smpp(smpp) => smpp.servers(),
             Self::Console => vec!["console".to_owned()],
         }
@@ -72,8 +66,8 @@ impl Engine {
 pub(crate) struct ActiveGateway {
     pub(crate) settings: Gateway,
     /// The engine, or why the settings cannot be used.
-    engine: Result<Engine, String>,
-    servers: Vec<String>,
+    pub(crate) engine: Result<Engine, quorate_message::Message>,
+    pub(crate) servers: Vec<String>,
     secrets: Vec<Zeroizing<String>>,
     bucket: Option<Bucket>,
     slots: Semaphore,
@@ -104,12 +98,13 @@ impl ActiveGateway {
         let mut checker = Checker::default();
         let engine = settings.compile(&mut checker).ok_or_else(|| {
             let (problems, _) = checker.finish();
-            let problems: Vec<String> = problems.iter().map(ToString::to_string).collect();
-            problems.join("; ")
+            let each = problems
+                .into_iter()
+                .map(|it| msg::value_has_problem(it.field, it.problem));
+            each.reduce(msg::with_advice).unwrap_or_else(msg::is_invalid)
         });
-        let of_engine = |of: fn(&Engine) -> Vec<String>| engine.as_ref().map(of).unwrap_or_default();
         Self {
-            servers: of_engine(Engine::servers),
+            servers: engine.as_ref().map(Engine::servers).unwrap_or_default(),
             secrets: engine.as_ref().map(Engine::secrets).unwrap_or_default(),
             bucket: settings.rate.map(Bucket::new),
             slots: Semaphore::new(IN_FLIGHT),
@@ -119,11 +114,6 @@ impl ActiveGateway {
             console,
             turnstile,
         }
-    }
-
-    /// Why the gateway cannot be used; empty if it can.
-    pub(crate) fn unusable(&self) -> &str {
-        self.engine.as_ref().err().map_or("", String::as_str)
     }
 
     /// Sends the message through the first server that accepts it, and appends every attempt to `attempts`.
@@ -139,9 +129,8 @@ impl ActiveGateway {
             if round > 0 {
                 sleep_until(deadline.min(Instant::now() + RETRY_PAUSE)).await;
             }
-            match self.round(message, deadline, attempts).await {
-                Some(next) => return next,
-                None => continue,
+            if let Some(next) = self.round(message, deadline, attempts).await {
+                return next;
             }
         }
         Next::AskAnother
@@ -150,18 +139,15 @@ impl ActiveGateway {
     /// Reserves a slot for one more message if the rate limit and the load allow it.
     fn admit(&self) -> Result<tokio::sync::SemaphorePermit<'_>, Outcome> {
         if let Err(problems) = &self.engine {
-            let reason = format!("its settings cannot be used on this node: {problems}");
+            let reason = msg::settings_unusable(problems.clone());
             return Err(Outcome::Unreachable { reason });
         }
-        let crowded = |_| Outcome::RateLimited {
-            retry_after: CROWDED_RETRY,
-        };
-        let slot = self.slots.try_acquire().map_err(crowded)?;
-        let taken = self
-            .bucket
-            .as_ref()
-            .map_or(Ok(()), |bucket| bucket.take(Instant::now()));
-        taken.map_err(|retry_after| Outcome::RateLimited { retry_after })?;
+        let slot = self.slots.try_acquire().map_err(|_| CROWDED)?;
+        if let Some(bucket) = &self.bucket {
+            bucket
+                .take(Instant::now())
+                .map_err(|retry_after| Outcome::RateLimited { retry_after })?;
+        }
         Ok(slot)
     }
 
@@ -169,8 +155,7 @@ impl ActiveGateway {
     async fn round(&self, message: &Message, deadline: Instant, attempts: &mut Vec<Attempt>) -> Option<Next> {
         let mut refused = false;
         for (at, server) in self.servers.iter().enumerate() {
-            let begun = Instant::now();
-            if begun >= deadline {
+            if Instant::now() >= deadline {
                 self.note(server, Outcome::TooLate, message, attempts);
                 return Some(Next::Late);
             }
@@ -185,7 +170,7 @@ impl ActiveGateway {
                 _ => None,
             };
             refused |= matches!(outcome, Outcome::Refused { .. });
-            self.push(server, outcome, begun.elapsed(), attempts);
+            self.push(server, outcome, attempts);
             if next.is_some() {
                 return next;
             }
@@ -212,15 +197,10 @@ impl ActiveGateway {
                 drop(turn);
             });
         }
-        let (outcome, blame) = match ended {
-            Ok(ended) => outcome_of(ended, &trace),
-            Err(_) => {
-                let reason = format!("timed out {}", trace.current_step());
-                outcome_of(Err(AttemptError::Broken(reason)), &trace)
-            }
-        };
+        let ended = ended.unwrap_or_else(|_| Err(AttemptError::Broken(trace.timeout())));
+        let (outcome, blame) = outcome_of(ended, &trace);
         if !matches!(outcome, Outcome::Accepted { .. }) {
-            trace.failed(&outcome.to_string());
+            trace.failed(&outcome.message());
         }
         (outcome, blame, trace.into_steps())
     }
@@ -234,11 +214,9 @@ impl ActiveGateway {
         let deadline = deadline.min(Instant::now() + TURN_PATIENCE);
         match turnstile.enter(&self.settings.name, lasts, deadline).await {
             Entry::Granted(turn) => Ok(turn),
-            // Without a quorum nobody logs in, so there are no codes to be sent; but there are alerts that say so.
+            // Without a quorum there are no logins and no codes, but the alerts about it must still be sent.
             Entry::Unanswered if message.code.is_empty() => Ok(Turn::unlimited()),
-            Entry::Taken | Entry::Unanswered => Err(Outcome::RateLimited {
-                retry_after: CROWDED_RETRY,
-            }),
+            Entry::Taken | Entry::Unanswered => Err(CROWDED),
         }
     }
 
@@ -253,22 +231,17 @@ impl ActiveGateway {
     }
 
     fn print(&self, message: &Message, trace: &mut Trace) -> Result<Accepted, AttemptError> {
-        trace.begin(StepName::Send, "the console");
-        let subject = if message.subject.is_empty() {
-            String::new()
-        } else {
-            format!(" [{}]", message.subject)
+        trace.begin(StepName::Send, msg::timed_out_sending("console"));
+        let subject = match message.subject.as_str() {
+            "" => String::new(),
+            subject => format!(" [{subject}]"),
         };
         let (channel, to) = (message.channel.name(), message.to.as_str());
         let line = Zeroizing::new(format!("{channel} to {to}{subject}: {}\n", message.text.as_str()));
         let mut console = self.console.lock();
         let printed = console.write_all(line.as_bytes()).and_then(|()| console.flush());
-        printed.map_err(|error| AttemptError::Broken(format!("cannot print: {error}")))?;
-        let accepted = Accepted {
-            answer: "printed".to_owned(),
-            reference: None,
-            farewell: None,
-        };
+        printed.map_err(|error| AttemptError::Broken(msg::message_not_printed(error)))?;
+        let accepted = Accepted::new(msg::message_printed(), None);
         trace.done(&accepted.answer);
         Ok(accepted)
     }
@@ -288,40 +261,36 @@ impl ActiveGateway {
     /// Records a message that was not even tried.
     fn note(&self, server: &str, outcome: Outcome, message: &Message, attempts: &mut Vec<Attempt>) {
         self.record(&outcome, Blame::Gateway, &message.to);
-        self.push(server, outcome, Duration::ZERO, attempts);
+        self.push(server, outcome, attempts);
     }
 
-    fn push(&self, server: &str, outcome: Outcome, took: Duration, attempts: &mut Vec<Attempt>) {
+    fn push(&self, server: &str, outcome: Outcome, attempts: &mut Vec<Attempt>) {
         attempts.push(Attempt {
             gateway: self.settings.name.clone(),
             server: server.to_owned(),
             outcome,
-            took,
         });
-    }
-
-    pub(crate) fn servers(&self) -> &[String] {
-        &self.servers
     }
 }
 
 /// The outcome of an attempt, and the cause if it failed. This is where *unknown* is told apart from *certainly not
 /// sent*.
 fn outcome_of(ended: Result<Accepted, AttemptError>, trace: &Trace) -> (Outcome, Blame) {
-    let mask = |text: &str| trace.mask().apply(text);
-    let refused = |answer, retry_after| Outcome::Refused { answer, retry_after };
+    let mask = |told: &quorate_message::Message| trace.mask().message(told);
     match ended {
         Ok(accepted) => {
-            let reference = accepted.reference.map(|reference| mask(&reference));
+            let reference = accepted.reference.map(|reference| trace.mask().apply(&reference));
             let answer = mask(&accepted.answer);
             (Outcome::Accepted { answer, reference }, Blame::Gateway)
         }
-        Err(AttemptError::Refused { answer, blame }) => (refused(mask(&answer), None), blame),
-        Err(AttemptError::Postponed {
+        Err(AttemptError::Refused {
             answer,
             blame,
             retry_after,
-        }) => (refused(mask(&answer), Some(retry_after)), blame),
+        }) => {
+            let answer = mask(&answer);
+            (Outcome::Refused { answer, retry_after }, blame)
+        }
         Err(AttemptError::Uncertain(reason)) => (Outcome::Unknown { reason: mask(&reason) }, Blame::Gateway),
         Err(AttemptError::Broken(reason)) if trace.is_committed() => {
             (Outcome::Unknown { reason: mask(&reason) }, Blame::Gateway)

@@ -6,12 +6,10 @@
 use std::{
     collections::HashSet,
     hash::{BuildHasher, RandomState},
-    sync::atomic::{AtomicU64, Ordering},
     time::Duration,
 };
 
 use parking_lot::Mutex;
-use serde::Serialize;
 use tokio::time::Instant;
 
 use crate::{
@@ -24,17 +22,14 @@ use crate::{
 #[derive(Default)]
 pub(crate) struct Health {
     now: Mutex<HealthState>,
-    sent: AtomicU64,
-    failed: AtomicU64,
-    unknown: AtomicU64,
-    rate_limited: AtomicU64,
     hasher: RandomState,
 }
 
 #[derive(Default)]
 struct HealthState {
+    counters: Counters,
     consecutive_failures: u32,
-    /// Hashes of people whom it refused without saying why, since it last accepted a message.
+    /// Hashes of the recipients that it refused without saying why, since it last accepted a message.
     refused: HashSet<u64>,
     backing_off_until: Option<Instant>,
     last_success: Option<Instant>,
@@ -42,7 +37,7 @@ struct HealthState {
 }
 
 /// Counters of a gateway since the process started.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Counters {
     /// Messages accepted.
     pub sent: u64,
@@ -59,8 +54,6 @@ pub struct Counters {
 pub struct GatewayStatus {
     /// Name of the gateway.
     pub name: String,
-    /// Whether it is enabled.
-    pub enabled: bool,
     /// Why it cannot be used at all, such as a CA file missing on this node; empty if it can.
     pub unusable: String,
     /// Failures since the last success. A refusal that only concerns one recipient does not count.
@@ -78,15 +71,15 @@ pub struct GatewayStatus {
 impl Health {
     /// Records an attempt. Returns whether the gateway has just started to back off.
     pub(crate) fn record(&self, outcome: &Outcome, blame: Blame, to: &Recipient, now: Instant) -> bool {
-        let counter = match outcome {
-            Outcome::Accepted { .. } => &self.sent,
-            Outcome::Refused { .. } | Outcome::Unreachable { .. } => &self.failed,
-            Outcome::Unknown { .. } => &self.unknown,
-            Outcome::RateLimited { .. } => &self.rate_limited,
-            Outcome::TooLate => return false,
-        };
-        counter.fetch_add(1, Ordering::Relaxed);
         let mut state = self.now.lock();
+        let counters = &mut state.counters;
+        match outcome {
+            Outcome::Accepted { .. } => counters.sent += 1,
+            Outcome::Refused { .. } | Outcome::Unreachable { .. } => counters.failed += 1,
+            Outcome::Unknown { .. } => counters.unknown += 1,
+            Outcome::RateLimited { .. } => counters.rate_limited += 1,
+            Outcome::TooLate => {}
+        }
         match outcome {
             Outcome::Accepted { .. } => {
                 state.consecutive_failures = 0;
@@ -117,13 +110,11 @@ impl Health {
         self.now.lock().backing_off_until.is_some_and(|until| now < until)
     }
 
-    pub(crate) fn status(&self, name: &str, enabled: bool, unusable: &str, now: Instant) -> GatewayStatus {
+    pub(crate) fn status(&self, name: &str, unusable: &str, now: Instant) -> GatewayStatus {
         let state = self.now.lock();
         let ago = |then: Instant| now.saturating_duration_since(then);
-        let read = |counter: &AtomicU64| counter.load(Ordering::Relaxed);
         GatewayStatus {
             name: name.to_owned(),
-            enabled,
             unusable: unusable.to_owned(),
             consecutive_failures: state.consecutive_failures,
             backing_off_for: state
@@ -131,12 +122,7 @@ impl Health {
                 .and_then(|until| until.checked_duration_since(now)),
             last_success: state.last_success.map(ago),
             last_error: state.last_error.clone().map(|(error, then)| (error, ago(then))),
-            counters: Counters {
-                sent: read(&self.sent),
-                failed: read(&self.failed),
-                unknown: read(&self.unknown),
-                rate_limited: read(&self.rate_limited),
-            },
+            counters: state.counters,
         }
     }
 }
@@ -161,18 +147,26 @@ impl HealthState {
 
 #[cfg(test)]
 mod tests {
+    use quorate_message::Message;
+
     use super::*;
     use crate::Phone;
 
     fn unreachable() -> Outcome {
-        Outcome::Unreachable {
-            reason: "gone".to_owned(),
+        let reason = Message::verbatim("gone");
+        Outcome::Unreachable { reason }
+    }
+
+    fn accepted() -> Outcome {
+        Outcome::Accepted {
+            answer: Message::verbatim(""),
+            reference: None,
         }
     }
 
     fn refused(answer: &str) -> Outcome {
         Outcome::Refused {
-            answer: answer.to_owned(),
+            answer: Message::verbatim(answer),
             retry_after: None,
         }
     }
@@ -192,21 +186,11 @@ mod tests {
         assert!(health.is_backing_off(begun + BACKOFF) && !health.is_backing_off(begun + BACKOFF * 2));
         (0..100).for_each(|_| assert!(!fail()));
         assert!(!health.is_backing_off(begun + BACKOFF_MAX));
-        let accepted = Outcome::Accepted {
-            answer: String::new(),
-            reference: None,
-        };
-        health.record(&accepted, Blame::Gateway, &number(1), begun);
+        health.record(&accepted(), Blame::Gateway, &number(1), begun);
         assert!(!health.is_backing_off(begun));
-        let status = health.status("a", true, "", begun);
-        assert_eq!(
-            (
-                status.consecutive_failures,
-                status.counters.sent,
-                status.counters.failed
-            ),
-            (0, 1, 104)
-        );
+        let status = health.status("a", "", begun);
+        assert_eq!(status.consecutive_failures, 0);
+        assert_eq!((status.counters.sent, status.counters.failed), (1, 104));
         assert_eq!(status.last_error.unwrap().0, "unreachable: gone");
     }
 
@@ -227,7 +211,7 @@ mod tests {
         (0..100).for_each(|at| assert!(!refuse(Blame::Message, at % 10)));
         (0..100).for_each(|at| assert!(!refuse(Blame::Unclear, at % 2)));
         assert!(!health.is_backing_off(begun));
-        let status = health.status("a", true, "", begun);
+        let status = health.status("a", "", begun);
         assert_eq!((status.consecutive_failures, status.counters.failed), (0, 200));
     }
 
@@ -238,11 +222,7 @@ mod tests {
         assert!(!refuse(1) && !refuse(2) && !refuse(1));
         assert!(refuse(3), "the third person is one too many");
         assert!(health.is_backing_off(begun));
-        let accepted = Outcome::Accepted {
-            answer: String::new(),
-            reference: None,
-        };
-        health.record(&accepted, Blame::Gateway, &number(1), begun);
+        health.record(&accepted(), Blame::Gateway, &number(1), begun);
         assert!(!refuse(3), "whom it refused before does not matter after a success");
         assert!(!health.is_backing_off(begun));
     }

@@ -59,7 +59,7 @@ pub use health::{Counters, GatewayStatus};
 pub use message::{Channel, Message, MessageError, Recipient};
 pub use problem::Problem;
 pub use quorate_address::{MailAddress, Phone};
-pub use routes::{Routes, ServerTest, TestReport};
+pub use routes::{Routes, ServerTest};
 pub use secret::Secret;
 pub use segments::{Alphabet, Segments};
 pub use settings::{
@@ -67,6 +67,5 @@ pub use settings::{
     LongMessages, Method, NumberingPlan, OAuth2, Proxy, Rate, Smpp, SmppCoding, SmppDestination, SmppSender,
     SmppServer, Smtp, SmtpAuthentication, SmtpServer, SmtpTls, StatusRange, Success, Token, Trust, TypeOfNumber,
 };
-pub use template::{Position, TemplateError};
 pub use texts::{MessageTemplate, PLACEHOLDERS, RenderError, Rendered, SAMPLE, Texts, Values};
 pub use turnstile::{Entering, Entry, Turn, Turnstile};

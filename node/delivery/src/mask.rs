@@ -87,6 +87,16 @@ impl Mask {
         }
     }
 
+    /// Masks the text of a message, and its arguments, from which it is translated.
+    pub(crate) fn message(&self, told: &quorate_message::Message) -> quorate_message::Message {
+        let Some(code) = told.code() else {
+            return quorate_message::Message::verbatim(self.apply(told));
+        };
+        let masked = |(name, value): (&str, _)| (name.to_owned().into(), self.message(value));
+        let arguments = told.arguments().map(masked).collect();
+        quorate_message::Message::from_parts(code.to_owned().into(), self.apply(told).into(), arguments)
+    }
+
     /// Hides the digits of code and number, with or without separators.
     fn without_digits(&self, text: &str) -> String {
         let mut hidden = String::with_capacity(text.len());
@@ -105,12 +115,7 @@ impl Mask {
 
     /// The part of a run of digits that must be hidden.
     fn sensitive_part(&self, run: &str) -> Option<Range<usize>> {
-        let places: Vec<usize> = run
-            .bytes()
-            .enumerate()
-            .filter(|(_, byte)| byte.is_ascii_digit())
-            .map(|(at, _)| at)
-            .collect();
+        let places = Vec::from_iter(digit_places(run));
         let digits = digits_only(run);
         let end_of_number = &self.number[self.number.len().saturating_sub(IDENTIFYING_DIGITS)..];
         let code = (self.code.len() >= WORD_BYTES).then_some(self.code.as_str());
@@ -155,11 +160,14 @@ fn digits_only(text: &str) -> String {
     text.chars().filter(char::is_ascii_digit).collect()
 }
 
+fn digit_places(text: &str) -> impl Iterator<Item = usize> {
+    (0..text.len()).filter(|at| text.as_bytes()[*at].is_ascii_digit())
+}
+
 /// Runs of digits with at most two separators between neighbours.
 fn runs_of_digits(text: &str) -> Vec<Range<usize>> {
     let mut runs: Vec<Range<usize>> = Vec::new();
-    for (at, byte) in text.bytes().enumerate().filter(|(_, byte)| byte.is_ascii_digit()) {
-        debug_assert!(byte.is_ascii_digit());
+    for at in digit_places(text) {
         match runs.last_mut() {
             Some(run) if are_separators(&text.as_bytes()[run.end..at]) => run.end = at + 1,
             _ => runs.push(at..at + 1),
@@ -175,18 +183,15 @@ fn are_separators(between: &[u8]) -> bool {
 #[cfg(test)]
 mod tests {
     use proptest::prelude::*;
+    use quorate_message::msg;
 
     use super::*;
-    use crate::{Phone, message::Channel, secret::Secret};
+    use crate::secret::Secret;
 
     fn mask(code: &str) -> Mask {
-        let to = Recipient::Phone(Phone::parse("+905321234567", "").unwrap());
-        let text = Zeroizing::new(format!("Your code is {code} https://portal.example/r/abcdef"));
-        let message = Message::new(Channel::Sms, to, "r1", text).unwrap();
-        Mask::new(
-            &message.with_code(Secret::new(code)).unwrap(),
-            &encodings("s3cret & word"),
-        )
+        let message = Message::sample(&format!("Your code is {code} https://portal.example/r/abcdef"));
+        let message = message.with_code(Secret::new(code)).unwrap();
+        Mask::new(&message, &encodings("s3cret & word"))
     }
 
     #[test]
@@ -208,6 +213,12 @@ mod tests {
             assert_eq!(mask("492039").apply(answer), wanted);
         }
         assert_eq!(mask("492039").apply(&"x".repeat(300)).chars().count(), QUOTE_CHARS + 1);
+    }
+
+    #[test]
+    fn arguments_are_masked_at_every_depth() {
+        let told = |body| msg::attempt_refused(msg::access_token_refused(401, body));
+        assert_eq!(mask("492039").message(&told("492039 s3cret & word")), told("*** ***"));
     }
 
     proptest! {

@@ -54,15 +54,6 @@ impl Recipient {
             Self::Mail(address) => address.as_str(),
         }
     }
-
-    /// Masked, for logs and errors.
-    #[must_use]
-    pub fn masked(&self) -> String {
-        match self {
-            Self::Phone(phone) => phone.masked(),
-            Self::Mail(address) => address.masked(),
-        }
-    }
 }
 
 /// A message to one person.
@@ -168,22 +159,11 @@ impl Message {
         Ok(self)
     }
 
-    /// The channel.
-    #[must_use]
-    pub const fn channel(&self) -> Channel {
-        self.channel
-    }
-
-    /// The recipient.
-    #[must_use]
-    pub const fn to(&self) -> &Recipient {
-        &self.to
-    }
-
-    /// The reference.
-    #[must_use]
-    pub fn reference(&self) -> &str {
-        &self.reference
+    /// An SMS with this text.
+    #[cfg(test)]
+    pub(crate) fn sample(text: &str) -> Self {
+        let to = Recipient::Phone(Phone::parse("+905321234567", "").unwrap());
+        Self::new(Channel::Sms, to, "r1", Zeroizing::new(text.to_owned())).unwrap()
     }
 }
 
@@ -203,44 +183,30 @@ fn line(part: &'static str, text: String, bytes_max: usize) -> Result<String, Me
 mod tests {
     use super::*;
 
-    fn text(text: &str) -> Zeroizing<String> {
-        Zeroizing::new(text.to_owned())
-    }
-
     #[test]
     fn invalid_messages_are_rejected() {
         let phone = Recipient::Phone(Phone::parse("+905321234567", "").unwrap());
         let mail = Recipient::Mail(MailAddress::parse("a@b.c").unwrap());
-        let error = |made: Result<Message, MessageError>| made.err().unwrap();
-        assert_eq!(
-            error(Message::new(Channel::Email, phone.clone(), "1", text("x"))),
-            MessageError::Recipient(Channel::Email)
-        );
-        assert_eq!(
-            error(Message::new(Channel::Voice, mail.clone(), "1", text("x"))),
-            MessageError::Recipient(Channel::Voice)
-        );
-        for reference in ["", "a b", "a\r\n", "a@b", &"a".repeat(65)] {
-            assert_eq!(
-                error(Message::new(Channel::Email, mail.clone(), reference, text("x"))),
-                MessageError::Reference
-            );
+        let new = |channel, to: &Recipient, reference: &str, text: &str| {
+            Message::new(channel, to.clone(), reference, Zeroizing::new(text.to_owned()))
+                .err()
+                .unwrap()
+        };
+        for (channel, to) in [(Channel::Email, &phone), (Channel::Voice, &mail)] {
+            assert_eq!(new(channel, to, "1", "x"), MessageError::Recipient(channel));
         }
-        assert_eq!(
-            error(Message::new(Channel::Sms, phone.clone(), "1", text(" "))),
-            MessageError::Text
-        );
-        let long = text(&"x".repeat(TEXT_BYTES + 1));
-        assert_eq!(
-            error(Message::new(Channel::Sms, phone.clone(), "1", long)),
-            MessageError::Text
-        );
-        let whole = || Message::new(Channel::Sms, phone.clone(), "1", text("x")).unwrap();
-        assert_eq!(
-            error(whole().with_subject("a\r\nBcc: b@c.d")),
-            MessageError::Part("subject")
-        );
-        assert_eq!(error(whole().with_context("a\nb", "", "")), MessageError::Part("user"));
-        assert_eq!(error(whole().with_code(Secret::new("1\n"))), MessageError::Part("code"));
+        for reference in ["", "a b", "a\r\n", "a@b", &"a".repeat(65)] {
+            assert_eq!(new(Channel::Email, &mail, reference, "x"), MessageError::Reference);
+        }
+        for text in [" ", &"x".repeat(TEXT_BYTES + 1)] {
+            assert_eq!(new(Channel::Sms, &phone, "1", text), MessageError::Text);
+        }
+        for (made, part) in [
+            (Message::sample("x").with_subject("a\r\nBcc: b@c.d"), "subject"),
+            (Message::sample("x").with_context("a\nb", "", ""), "user"),
+            (Message::sample("x").with_code(Secret::new("1\n")), "code"),
+        ] {
+            assert_eq!(made.err(), Some(MessageError::Part(part)));
+        }
     }
 }

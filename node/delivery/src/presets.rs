@@ -14,7 +14,7 @@ use quorate_message::{Message, msg};
 use crate::{
     escape,
     message::Channel,
-    problem::Problem,
+    problem::{Checker, Problem},
     secret::Secret,
     settings::{
         AnswerRule, Body, ClientCredentials, CredentialsIn, Field, Gateway, Grant, Http, HttpAuthentication, Kind,
@@ -70,19 +70,15 @@ const fn field(name: &'static str, about: fn() -> Message) -> PresetField {
 
 const fn secret(name: &'static str, about: fn() -> Message) -> PresetField {
     PresetField {
-        name,
-        about,
         secret: true,
-        default: None,
+        ..field(name, about)
     }
 }
 
 const fn optional(name: &'static str, about: fn() -> Message, default: &'static str) -> PresetField {
     PresetField {
-        name,
-        about,
-        secret: false,
         default: Some(default),
+        ..field(name, about)
     }
 }
 
@@ -278,30 +274,25 @@ impl Preset {
     ///
     /// Fields that are missing, unknown or invalid.
     pub fn fill(&self, name: &str, values: &BTreeMap<String, Secret>) -> Result<Gateway, Vec<Problem>> {
-        let mut problems = Vec::new();
-        let mut problem = |field: &str, problem: Message| {
-            let field = field.to_owned();
-            problems.push(Problem { field, problem });
-        };
+        let mut checker = Checker::default();
         for field in self.fields {
             let filled = values.get(field.name).is_some_and(|value| !value.is_empty());
             if !filled && field.default.is_none() {
-                problem(field.name, msg::preset_field_missing((field.about)()));
+                checker.wrong(field.name, msg::preset_field_missing((field.about)()));
             }
         }
-        for unknown in values
-            .keys()
-            .filter(|name| self.fields.iter().all(|field| field.name != name.as_str()))
-        {
-            problem(unknown, msg::is_not_a_preset_field());
+        for name in values.keys() {
+            checker.require(self.field(name).is_some(), name, msg::is_not_a_preset_field());
         }
-        if !problems.is_empty() {
-            return Err(problems);
-        }
+        checker.into_result()?;
         let filled = Filled { preset: self, values };
         let gateway = Gateway::new(name, [self.channel], Kind::Http(Box::new((self.make)(&filled))));
         gateway.check()?;
         Ok(gateway)
+    }
+
+    fn field(&self, name: &str) -> Option<&PresetField> {
+        self.fields.iter().find(|field| field.name == name)
     }
 }
 
@@ -313,14 +304,7 @@ struct Filled<'a> {
 
 impl Filled<'_> {
     fn secret(&self, name: &str) -> Secret {
-        let default = || {
-            self.preset
-                .fields
-                .iter()
-                .find(|field| field.name == name)?
-                .default
-                .map(Secret::new)
-        };
+        let default = || self.preset.field(name)?.default.map(Secret::new);
         let filled = self.values.get(name).filter(|value| !value.is_empty()).cloned();
         filled.or_else(default).unwrap_or_default()
     }
@@ -601,13 +585,8 @@ mod tests {
         let mut values = filled(preset);
         values.remove("sender");
         values.insert("colour".to_owned(), Secret::new("blue"));
-        let problems: Vec<String> = preset
-            .fill("g", &values)
-            .err()
-            .unwrap()
-            .iter()
-            .map(ToString::to_string)
-            .collect();
+        let problems = preset.fill("g", &values).err().unwrap();
+        let problems = Vec::from_iter(problems.iter().map(ToString::to_string));
         let wanted = [
             "sender is required: one of your numbers (+1…) or an alphanumeric sender",
             "colour is not a field of this provider",

@@ -54,10 +54,19 @@ impl Checker {
         }
     }
 
+    /// Checks the length of a list.
+    pub(crate) fn entries(&mut self, field: &str, len: usize, max: usize) {
+        self.require(len <= max, field, msg::has_more_entries_than(max));
+    }
+
+    pub(crate) fn bytes(&mut self, field: &str, text: &str, max: usize) {
+        self.require(text.len() <= max, field, msg::is_longer_than(max));
+    }
+
     /// Checks a line of text: bounded, printable, and not empty unless allowed.
     pub(crate) fn line(&mut self, field: &str, text: &str, bytes_max: usize, may_be_empty: bool) {
         self.require(may_be_empty || !text.is_empty(), field, msg::is_empty());
-        self.require(text.len() <= bytes_max, field, msg::is_longer_than(bytes_max));
+        self.bytes(field, text, bytes_max);
         self.require(!text.chars().any(char::is_control), field, msg::has_line_break());
     }
 
@@ -67,6 +76,14 @@ impl Checker {
 
     pub(crate) fn finish(self) -> (Vec<Problem>, Vec<Problem>) {
         (self.problems, self.warnings)
+    }
+
+    /// The warnings, if there are no problems.
+    pub(crate) fn into_result(self) -> Result<Vec<Problem>, Vec<Problem>> {
+        match self.problems.is_empty() {
+            true => Ok(self.warnings),
+            false => Err(self.problems),
+        }
     }
 
     fn path_of(&self, field: &str) -> String {

@@ -22,7 +22,7 @@ use crate::{
     health::GatewayStatus,
     limits::GATEWAYS,
     message::Message,
-    problem::Problem,
+    problem::{Checker, Problem},
     settings::Gateway,
     turnstile::Turnstile,
 };
@@ -32,15 +32,6 @@ pub struct Routes {
     gateways: Vec<ActiveGateway>,
     console: ConsoleWriter,
     turnstile: Option<Arc<dyn Turnstile>>,
-}
-
-/// The result of a gateway test, server by server.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct TestReport {
-    /// The gateway's name.
-    pub gateway: String,
-    /// One entry per server. Each server that accepted has sent a message.
-    pub servers: Vec<ServerTest>,
 }
 
 /// The result of testing one server.
@@ -138,40 +129,31 @@ impl Routes {
         }
     }
 
-    /// Whether any gateway serves the message's channel and recipient.
-    #[must_use]
-    pub fn serves(&self, message: &Message) -> bool {
-        self.gateways.iter().any(|gateway| serves(gateway, message))
-    }
-
     /// The state of all gateways, in the order of the settings.
     #[must_use]
     pub fn status(&self) -> Vec<GatewayStatus> {
         let now = Instant::now();
         let status = |gateway: &ActiveGateway| {
-            let settings = &gateway.settings;
-            gateway
-                .health
-                .status(&settings.name, settings.enabled, gateway.unusable(), now)
+            let unusable = gateway.engine.as_ref().err().map_or("", |problems| problems);
+            gateway.health.status(&gateway.settings.name, unusable, now)
         };
         self.gateways.iter().map(status).collect()
     }
 
     /// Sends `message` through every server of one gateway, regardless of its filters, rate limit and health, and
-    /// reports each step. `None` if there is no gateway of this name.
-    pub async fn test(&self, gateway: &str, message: &Message, deadline: Instant) -> Option<TestReport> {
+    /// reports each step. Each server that accepts has sent a message. `None` if there is no gateway of this name.
+    pub async fn test(&self, gateway: &str, message: &Message, deadline: Instant) -> Option<Vec<ServerTest>> {
         let gateway = self.find(gateway)?;
         let mut servers = Vec::new();
-        if !gateway.unusable().is_empty() {
+        if let Err(problems) = &gateway.engine {
+            let reason = problems.clone();
             servers.push(ServerTest {
                 server: String::new(),
                 steps: Vec::new(),
-                outcome: Outcome::Unreachable {
-                    reason: gateway.unusable().to_owned(),
-                },
+                outcome: Outcome::Unreachable { reason },
             });
         }
-        for (at, server) in gateway.servers().iter().enumerate() {
+        for (at, server) in gateway.servers.iter().enumerate() {
             let (outcome, blame, steps) = gateway.attempt(at, message, deadline).await;
             gateway.record(&outcome, blame, &message.to);
             servers.push(ServerTest {
@@ -180,20 +162,14 @@ impl Routes {
                 outcome,
             });
         }
-        Some(TestReport {
-            gateway: gateway.settings.name.clone(),
-            servers,
-        })
+        Some(servers)
     }
 
     /// The gateways for `message`, in the order in which they are tried.
     fn order(&self, message: &Message) -> Vec<&ActiveGateway> {
         let now = Instant::now();
-        let mut serving: Vec<&ActiveGateway> = self
-            .gateways
-            .iter()
-            .filter(|gateway| serves(gateway, message))
-            .collect();
+        let serves = |gateway: &&ActiveGateway| gateway.settings.serves(message.channel, &message.to);
+        let mut serving = Vec::from_iter(self.gateways.iter().filter(serves));
         // A stable sort: with equal priority, the order of the settings decides.
         serving.sort_by_key(|gateway| (gateway.health.is_backing_off(now), gateway.settings.priority));
         serving
@@ -204,38 +180,13 @@ impl Routes {
     }
 }
 
-fn serves(gateway: &ActiveGateway, message: &Message) -> bool {
-    gateway.settings.serves(message.channel(), message.to())
-}
-
 fn check_names(gateways: &[Gateway]) -> Result<(), Vec<Problem>> {
-    let mut problems = Vec::new();
-    if gateways.len() > GATEWAYS {
-        let problem = msg::has_more_entries_than(GATEWAYS);
-        problems.push(Problem {
-            field: "gateways".to_owned(),
-            problem,
-        });
-    }
+    let mut checker = Checker::default();
+    checker.entries("gateways", gateways.len(), GATEWAYS);
     for (index, gateway) in gateways.iter().enumerate() {
         if gateways[..index].iter().any(|before| before.name == gateway.name) {
-            problems.push(Problem {
-                field: format!("gateways[{index}].name"),
-                problem: msg::is_name_of_other_gateway(),
-            });
+            checker.wrong(&format!("gateways[{index}].name"), msg::is_name_of_other_gateway());
         }
     }
-    if problems.is_empty() { Ok(()) } else { Err(problems) }
+    checker.into_result().map(drop)
 }
-
-impl std::fmt::Debug for Routes {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        let names = self.gateways.iter().map(|gateway| &gateway.settings.name);
-        f.debug_list().entries(names).finish()
-    }
-}
-
-const _: fn() = || {
-    fn shared<T: Send + Sync>() {}
-    shared::<Arc<Routes>>();
-};

@@ -5,12 +5,10 @@
 //! outside that alphabet turns the whole text into UCS-2, with 70 and 67 units. A character of the extension table
 //! takes two septets, one beyond the Basic Multilingual Plane two units; neither is split between two messages.
 
-use serde::Serialize;
 use zeroize::Zeroizing;
 
 /// The alphabet of a text message.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
-#[serde(rename_all = "snake_case")]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Alphabet {
     /// 7 bits per character.
     Gsm7,
@@ -19,7 +17,7 @@ pub enum Alphabet {
 }
 
 /// The size of a text in messages.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Segments {
     /// The alphabet it needs.
     pub alphabet: Alphabet,
@@ -52,15 +50,10 @@ impl Segments {
     #[must_use]
     pub fn of(text: &str) -> Self {
         let odd_one = text.chars().find(|character| septets(*character).is_none());
-        let (alphabet, count) = if odd_one.is_none() {
-            let sizes = text.chars().map(|character| septets(character).unwrap_or(1));
-            (Alphabet::Gsm7, parts(sizes, 160, 153).len())
-        } else {
-            (Alphabet::Ucs2, parts(text.chars().map(char::len_utf16), 70, 67).len())
-        };
+        let (alphabet, sizes) = divide(text, false);
         Self {
             alphabet,
-            count,
+            count: sizes.len(),
             odd_one,
         }
     }
@@ -70,13 +63,7 @@ impl EncodedText {
     /// Encodes `text` in the alphabet that it needs, or always in UCS-2. The GSM alphabet is not packed: each septet
     /// takes an octet.
     pub(crate) fn of(text: &str, always_ucs2: bool) -> Self {
-        let is_gsm7 = !always_ucs2 && text.chars().all(|character| septets(character).is_some());
-        let (alphabet, sizes) = if is_gsm7 {
-            let sizes = text.chars().filter_map(septets);
-            (Alphabet::Gsm7, parts(sizes, 160, 153))
-        } else {
-            (Alphabet::Ucs2, parts(text.chars().map(char::len_utf16), 70, 67))
-        };
+        let (alphabet, sizes) = divide(text, always_ucs2);
         let mut rest = text.chars();
         let mut part = |characters: usize| {
             // Enough room for the whole part: a growing buffer would leave copies behind.
@@ -99,6 +86,14 @@ impl EncodedText {
         let mut whole = Zeroizing::new(Vec::with_capacity(length));
         self.parts.iter().for_each(|part| whole.extend_from_slice(part));
         whole
+    }
+}
+
+/// The alphabet of a text, and the number of characters in each of its messages.
+fn divide(text: &str, always_ucs2: bool) -> (Alphabet, Vec<usize>) {
+    match !always_ucs2 && text.chars().all(|character| septets(character).is_some()) {
+        true => (Alphabet::Gsm7, parts(text.chars().filter_map(septets), 160, 153)),
+        false => (Alphabet::Ucs2, parts(text.chars().map(char::len_utf16), 70, 67)),
     }
 }
 
@@ -173,13 +168,7 @@ mod tests {
             ("😀".repeat(35), (Alphabet::Ucs2, 1)),
             ("😀".repeat(67), (Alphabet::Ucs2, 3)),
         ] {
-            assert_eq!(
-                count(&text),
-                wanted,
-                "{} of {:?}",
-                text.chars().count(),
-                text.chars().next()
-            );
+            assert_eq!(count(&text), wanted, "{text}");
         }
         assert_eq!(Segments::of("code ığ").odd_one, Some('ı'));
         assert_eq!(Segments::of("ÄÖÜ ñ @ {}").odd_one, None);

@@ -11,7 +11,6 @@
 use std::borrow::Cow;
 
 use quorate_message::{Message, msg};
-use thiserror::Error;
 use zeroize::Zeroizing;
 
 use crate::{
@@ -38,78 +37,24 @@ enum Filter {
     Url,
 }
 
-/// A position in a template. Line and column count from 1; the column counts characters.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Position {
-    /// Line.
-    pub line: usize,
-    /// Column, in characters.
-    pub column: usize,
-}
-
-/// Why a template is not valid.
-#[derive(Debug, Clone, PartialEq, Eq, Error)]
-#[error("{}", self.message())]
-pub enum TemplateError {
-    /// An unknown placeholder.
-    Unknown {
-        /// As written in the template, with its braces.
-        placeholder: String,
-        /// Where it starts.
-        at: Position,
-    },
-    /// A filter that does not exist.
-    Filter {
-        /// As written in the template, with its braces.
-        placeholder: String,
-        /// Where it starts.
-        at: Position,
-    },
-    /// An unclosed brace or `<%`.
-    Unclosed {
-        /// The opening characters.
-        opening: &'static str,
-        /// Where it starts.
-        at: Position,
-    },
-    /// Too long.
-    TooLong,
-    /// Too many placeholders.
-    TooMany,
-}
-
-impl TemplateError {
-    /// The error with its code.
-    #[must_use]
-    pub fn message(&self) -> Message {
-        match self {
-            Self::Unknown { placeholder, at } => msg::unknown_placeholder_at(at.line, at.column, placeholder),
-            Self::Filter { placeholder, at } => msg::unknown_filter_at(at.line, at.column, placeholder),
-            Self::Unclosed { opening, at } => msg::unclosed_placeholder_at(at.line, at.column, opening, "{{"),
-            Self::TooLong => msg::template_too_long(TEMPLATE_BYTES),
-            Self::TooMany => msg::too_many_placeholders(PLACEHOLDERS),
-        }
-    }
-}
-
 /// The current name of the legacy placeholder `<%TOKEN%>`.
 const LEGACY_TOKEN: &str = "code";
 
 impl Template {
-    /// Parses `text`; only placeholders that are `known` are allowed.
-    pub(crate) fn parse(text: &str, known: impl Fn(&str) -> bool) -> Result<Self, TemplateError> {
+    /// Parses `text`; only placeholders that are `known` are allowed. The error includes its line and column.
+    pub(crate) fn parse(text: &str, known: impl Fn(&str) -> bool) -> Result<Self, Message> {
         if text.len() > TEMPLATE_BYTES {
-            return Err(TemplateError::TooLong);
+            return Err(msg::template_too_long(TEMPLATE_BYTES));
         }
         let mut template = Self::default();
         let mut at = 0;
         while let Some(rest) = text.get(at..).filter(|rest| !rest.is_empty()) {
-            let (part, length) = next_part(text, at, rest, &known)?;
+            let (part, length) = next_part(&text[..at], rest, &known)?;
             template.push(part);
             at += length;
         }
         if template.names().count() > PLACEHOLDERS {
-            return Err(TemplateError::TooMany);
+            return Err(msg::too_many_placeholders(PLACEHOLDERS));
         }
         Ok(template)
     }
@@ -180,8 +125,11 @@ impl Filter {
     }
 }
 
-/// The part that starts at `at`, and its length in bytes, which is never 0.
-fn next_part(text: &str, at: usize, rest: &str, known: impl Fn(&str) -> bool) -> Result<(Part, usize), TemplateError> {
+/// A part, and its length in bytes, which is never 0.
+type Parsed = Result<(Part, usize), Message>;
+
+/// The part at the start of `rest`.
+fn next_part(before: &str, rest: &str, known: impl Fn(&str) -> bool) -> Parsed {
     if rest.starts_with("{{") {
         return Ok((Part::Text("{".to_owned()), 2));
     }
@@ -189,10 +137,10 @@ fn next_part(text: &str, at: usize, rest: &str, known: impl Fn(&str) -> bool) ->
         return Ok((Part::Text("}".to_owned()), 2));
     }
     if rest.starts_with("<%") {
-        return legacy(text, at, rest, known);
+        return legacy(rest, position(before), known);
     }
     if rest.starts_with('{') {
-        return placeholder(text, at, rest, known);
+        return placeholder(rest, position(before), known);
     }
     let special = ["{", "}}", "<%"];
     let length = special.iter().filter_map(|word| rest.find(word)).min();
@@ -200,44 +148,28 @@ fn next_part(text: &str, at: usize, rest: &str, known: impl Fn(&str) -> bool) ->
     Ok((Part::Text(plain.to_owned()), plain.len()))
 }
 
-fn placeholder(
-    text: &str,
-    at: usize,
-    rest: &str,
-    known: impl Fn(&str) -> bool,
-) -> Result<(Part, usize), TemplateError> {
-    let whole = closed(rest, "}").ok_or_else(|| TemplateError::Unclosed {
-        opening: "{",
-        at: position(text, at),
-    })?;
+fn placeholder(rest: &str, (line, column): (usize, usize), known: impl Fn(&str) -> bool) -> Parsed {
+    let whole = closed(rest, "}").ok_or_else(|| msg::unclosed_placeholder_at(line, column, "{", "{{"))?;
     let inside = whole[1..whole.len() - 1].trim();
     let (name, filter) = match inside.split_once('|') {
         None => (inside, None),
         Some((name, filter)) => match Filter::named(filter.trim()) {
             Some(filter) => (name.trim(), Some(filter)),
-            None => {
-                return Err(TemplateError::Filter {
-                    placeholder: whole.to_owned(),
-                    at: position(text, at),
-                });
-            }
+            None => return Err(msg::unknown_filter_at(line, column, whole)),
         },
     };
     if !known(name) {
-        return Err(unknown(text, at, whole));
+        return Err(msg::unknown_placeholder_at(line, column, whole));
     }
     let name = name.to_owned();
     Ok((Part::Value { name, filter }, whole.len()))
 }
 
-fn legacy(text: &str, at: usize, rest: &str, known: impl Fn(&str) -> bool) -> Result<(Part, usize), TemplateError> {
-    let whole = closed(rest, "%>").ok_or_else(|| TemplateError::Unclosed {
-        opening: "<%",
-        at: position(text, at),
-    })?;
+fn legacy(rest: &str, (line, column): (usize, usize), known: impl Fn(&str) -> bool) -> Parsed {
+    let whole = closed(rest, "%>").ok_or_else(|| msg::unclosed_placeholder_at(line, column, "<%", "{{"))?;
     let name = whole[2..].trim_end_matches("%>").trim();
     if !name.eq_ignore_ascii_case("TOKEN") || !known(LEGACY_TOKEN) {
-        return Err(unknown(text, at, whole));
+        return Err(msg::unknown_placeholder_at(line, column, whole));
     }
     let (name, filter) = (LEGACY_TOKEN.to_owned(), None);
     Ok((Part::Value { name, filter }, whole.len()))
@@ -249,20 +181,10 @@ fn closed<'a>(rest: &'a str, closing: &str) -> Option<&'a str> {
     (end <= PLACEHOLDER_BYTES).then(|| &rest[..end])
 }
 
-fn unknown(text: &str, at: usize, whole: &str) -> TemplateError {
-    TemplateError::Unknown {
-        placeholder: whole.to_owned(),
-        at: position(text, at),
-    }
-}
-
-fn position(text: &str, at: usize) -> Position {
-    let before = &text[..at];
-    let line_begins = before.rfind('\n').map_or(0, |end| end + 1);
-    Position {
-        line: before.matches('\n').count() + 1,
-        column: before[line_begins..].chars().count() + 1,
-    }
+/// The line and column that follow this text. Both count from 1; the column counts characters.
+fn position(before: &str) -> (usize, usize) {
+    let last_line = before.rsplit('\n').next().unwrap_or_default();
+    (before.matches('\n').count() + 1, last_line.chars().count() + 1)
 }
 
 #[cfg(test)]
@@ -278,10 +200,7 @@ mod tests {
     fn rendered(text: &str) -> String {
         let template = Template::parse(text, known).unwrap();
         let value = |name: &str| Some(Cow::from(format!("<{name}>")));
-        template
-            .render(value, |value, into| into.push_str(value))
-            .as_str()
-            .to_owned()
+        template.render(value, |value, into| into.push_str(value)).to_string()
     }
 
     #[test]
@@ -324,9 +243,15 @@ mod tests {
             assert_eq!(Template::parse(text, known).unwrap_err().to_string(), wanted, "{text}");
         }
         let long = "x".repeat(TEMPLATE_BYTES + 1);
-        assert_eq!(Template::parse(&long, known), Err(TemplateError::TooLong));
+        assert_eq!(
+            Template::parse(&long, known),
+            Err(msg::template_too_long(TEMPLATE_BYTES))
+        );
         let many = "{code}".repeat(PLACEHOLDERS + 1);
-        assert_eq!(Template::parse(&many, known), Err(TemplateError::TooMany));
+        assert_eq!(
+            Template::parse(&many, known),
+            Err(msg::too_many_placeholders(PLACEHOLDERS))
+        );
     }
 
     proptest! {

@@ -129,25 +129,19 @@ impl MessageTemplate {
     fn compile(&self) -> Result<(Text, Vec<Problem>), Vec<Problem>> {
         let mut checker = Checker::default();
         let text = self.compile_into(&mut checker);
-        match checker.finish() {
-            (problems, warnings) if problems.is_empty() => Ok((text, warnings)),
-            (problems, _) => Err(problems),
-        }
+        Ok((text, checker.into_result()?))
     }
 
     fn compile_into(&self, checker: &mut Checker) -> Text {
-        let has_subject = self.channel == Channel::Email;
-        checker.require(
-            has_subject || self.subject.is_empty(),
-            "subject",
-            msg::is_only_for_email(),
-        );
-        if has_subject {
-            checker.line("subject", &self.subject, SUBJECT_BYTES, false);
+        match self.channel {
+            Channel::Email => checker.line("subject", &self.subject, SUBJECT_BYTES, false),
+            Channel::Sms | Channel::Voice => {
+                checker.require(self.subject.is_empty(), "subject", msg::is_only_for_email())
+            }
         }
         let mut parse = |field: &str, text: &str| {
             Template::parse(text, |name| PLACEHOLDERS.contains(&name)).map_err(|error| {
-                checker.wrong(field, msg::is_invalid_because(error.message()));
+                checker.wrong(field, msg::is_invalid_because(error));
             })
         };
         let subject = parse("subject", &self.subject).unwrap_or_default();
@@ -155,13 +149,11 @@ impl MessageTemplate {
             let text = Template::default();
             return Text { subject, text };
         };
-        checker.require(!self.text.trim().is_empty(), "text", msg::is_empty());
-        let has_code = text.names().any(|name| CODES.contains(&name));
-        checker.require(
-            has_code || self.text.trim().is_empty(),
-            "text",
-            msg::has_no_code("{code}, {code_spoken}"),
-        );
+        if self.text.trim().is_empty() {
+            checker.wrong("text", msg::is_empty());
+        } else if !text.names().any(|name| CODES.contains(&name)) {
+            checker.wrong("text", msg::has_no_code("{code}, {code_spoken}"));
+        }
         match self.channel {
             Channel::Sms => check_segments(&text, checker),
             Channel::Voice if text.names().any(|name| name == "code") => {
@@ -194,11 +186,9 @@ fn check_segments(text: &Template, checker: &mut Checker) {
 
 fn warn_of_segments(segments: Segments, checker: &mut Checker) {
     let count = segments.count;
-    checker.require(
-        count <= SEGMENTS_MAX,
-        "text",
-        msg::needs_too_many_sms(count, SEGMENTS_MAX),
-    );
+    if count > SEGMENTS_MAX {
+        checker.wrong("text", msg::needs_too_many_sms(count, SEGMENTS_MAX));
+    }
     if count <= 1 {
         return;
     }
@@ -274,7 +264,7 @@ impl Texts {
         }
         Ok(Rendered {
             language: language.to_owned(),
-            subject: within_bytes(&subject, SUBJECT_BYTES).to_owned(),
+            subject: subject[..subject.floor_char_boundary(SUBJECT_BYTES)].to_owned(),
             text,
             segments,
         })
@@ -314,19 +304,8 @@ fn clean(value: &str) -> Cow<'_, str> {
 
 /// `4, 9, 2`: voices read the characters one by one, with a pause.
 pub(crate) fn spoken(code: &str) -> String {
-    let characters: Vec<String> = code
-        .chars()
-        .filter(|character| character.is_alphanumeric())
-        .map(String::from)
-        .collect();
-    characters.join(", ")
-}
-
-fn within_bytes(text: &str, bytes_max: usize) -> &str {
-    let end = (0..=bytes_max.min(text.len()))
-        .rev()
-        .find(|end| text.is_char_boundary(*end));
-    &text[..end.unwrap_or_default()]
+    let characters = code.chars().filter(|character| character.is_alphanumeric());
+    Vec::from_iter(characters.map(String::from)).join(", ")
 }
 
 /// The normalised language tag, for comparison. Of several languages, as directories store them (RFC 2798 section 2.7:
@@ -377,6 +356,11 @@ mod tests {
         ..SAMPLE
     };
 
+    fn sms(texts: &Texts, language: &str, user: &str) -> String {
+        let rendered = texts.render(Channel::Sms, language, &Values { user, ..VALUES });
+        rendered.unwrap().text.to_string()
+    }
+
     #[test]
     fn the_nearest_language_is_taken() {
         let texts = three_languages();
@@ -392,11 +376,7 @@ mod tests {
             ("", "VPN: your code is 123456, good for 5 minutes."),
             ("en-GB", "VPN: your code is 123456, good for 5 minutes."),
         ] {
-            assert_eq!(
-                texts.render(Channel::Sms, language, &VALUES).unwrap().text.as_str(),
-                wanted,
-                "{language}"
-            );
+            assert_eq!(sms(&texts, language, "alice"), wanted, "{language}");
         }
         let mail = texts.render(Channel::Email, "tr", &VALUES).unwrap();
         assert_eq!(
@@ -428,18 +408,10 @@ mod tests {
     #[test]
     fn a_name_cannot_write_its_own_lines() {
         let user = "eve\r\nYour account is closed,\u{202E} call +1…";
-        let rendered = three_languages()
-            .render(Channel::Sms, "de", &Values { user, ..VALUES })
-            .unwrap();
-        assert_eq!(
-            rendered.text.as_str(),
-            "Hallo eve  Your account is closed, call +1…: 123456"
-        );
-        let long = "x".repeat(1000);
-        let rendered = three_languages()
-            .render(Channel::Sms, "de", &Values { user: &long, ..VALUES })
-            .unwrap();
-        assert_eq!(rendered.text.chars().count(), "Hallo : 123456".len() + VALUE_CHARS);
+        let cleaned = "Hallo eve  Your account is closed, call +1…: 123456";
+        assert_eq!(sms(&three_languages(), "de", user), cleaned);
+        let long = sms(&three_languages(), "de", &"x".repeat(1000));
+        assert_eq!(long.chars().count(), "Hallo : 123456".len() + VALUE_CHARS);
     }
 
     #[test]
@@ -461,8 +433,7 @@ mod tests {
         );
         let before = texts.clone();
         texts.put(&template("de", Channel::Sms, "", "{pin}")).unwrap_err();
-        let sms = |texts: &Texts| texts.render(Channel::Sms, "de", &VALUES).unwrap().text.to_string();
-        assert_eq!(sms(&texts), sms(&before));
+        assert_eq!(sms(&texts, "de", "alice"), sms(&before, "de", "alice"));
     }
 
     #[test]

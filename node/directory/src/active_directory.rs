@@ -4,7 +4,7 @@
 use std::fmt::Write;
 
 use ldap3::controls::RawControl;
-use zeroize::{Zeroize, Zeroizing};
+use zeroize::Zeroizing;
 
 use crate::{
     connection::Entry,
@@ -163,28 +163,17 @@ fn sid(bytes: &[u8]) -> Option<Vec<u64>> {
     if head.first() != Some(&1) || !(1..=15).contains(&count) || tail.len() != count * 4 {
         return None;
     }
-    let authority = head
-        .iter()
-        .skip(2)
-        .fold(0, |number, byte| number << 8 | u64::from(*byte));
-    let parts = tail
-        .chunks_exact(4)
-        .map(|part| part.iter().rev().fold(0, |number, byte| number << 8 | u64::from(*byte)));
+    let append = |number: u64, byte: &u8| number << 8 | u64::from(*byte);
+    let authority = head[2..].iter().fold(0, append);
+    let parts = tail.chunks_exact(4).map(|part| part.iter().rev().fold(0, append));
     Some(std::iter::once(authority).chain(parts).collect())
 }
 
 /// A password in the format of unicodePwd: in quotation marks, as little-endian UTF-16 ([MS-ADTS] §3.1.1.3.1.5).
 pub(crate) fn unicode_password(password: &str) -> Zeroizing<Vec<u8>> {
     let mut bytes = Zeroizing::new(Vec::with_capacity(password.len() * 2 + 4));
-    let mut units: Vec<u16> = "\""
-        .encode_utf16()
-        .chain(password.encode_utf16())
-        .chain("\"".encode_utf16())
-        .collect();
-    units
-        .iter()
-        .for_each(|unit| bytes.extend_from_slice(&unit.to_le_bytes()));
-    units.zeroize();
+    let units = ["\"", password, "\""].into_iter().flat_map(str::encode_utf16);
+    bytes.extend(units.flat_map(u16::to_le_bytes));
     bytes
 }
 
@@ -229,29 +218,20 @@ mod tests {
     #[test]
     fn states_are_told_apart() {
         let state = |attributes: &[(&str, &[u8])]| super::state(&Entry::with("cn=a", attributes), 1_700_000_000);
-        assert_eq!(state(&[("userAccountControl", b"512")]), AccountState::Enabled);
-        assert_eq!(state(&[("userAccountControl", b"514")]), AccountState::Disabled);
-        assert_eq!(
-            state(&[("msDS-User-Account-Control-Computed", b"16")]),
-            AccountState::Locked
-        );
-        assert_eq!(
-            state(&[("accountExpires", b"132000000000000000")]),
-            AccountState::Expired
-        );
-        assert_eq!(
-            state(&[("accountExpires", b"9223372036854775807")]),
-            AccountState::Enabled
-        );
-        assert_eq!(state(&[("pwdLastSet", b"0")]), AccountState::MustChangePassword);
-        assert_eq!(
-            state(&[("pwdLastSet", b"0"), ("userAccountControl", b"66048")]),
-            AccountState::Enabled
-        );
-        assert_eq!(
-            state(&[("msDS-User-Account-Control-Computed", b"8388608")]),
-            AccountState::PasswordExpired
-        );
+        let computed = "msDS-User-Account-Control-Computed";
+        for (attribute, value, expected) in [
+            ("userAccountControl", "512", AccountState::Enabled),
+            ("userAccountControl", "514", AccountState::Disabled),
+            (computed, "16", AccountState::Locked),
+            (computed, "8388608", AccountState::PasswordExpired),
+            ("accountExpires", "132000000000000000", AccountState::Expired),
+            ("accountExpires", "9223372036854775807", AccountState::Enabled),
+            ("pwdLastSet", "0", AccountState::MustChangePassword),
+        ] {
+            assert_eq!(state(&[(attribute, value.as_bytes())]), expected, "{attribute} {value}");
+        }
+        let never_expires = state(&[("pwdLastSet", b"0"), ("userAccountControl", b"66048")]);
+        assert_eq!(never_expires, AccountState::Enabled);
     }
 
     #[test]

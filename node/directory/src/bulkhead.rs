@@ -92,6 +92,8 @@ impl Bulkhead {
 mod tests {
     use std::time::Duration;
 
+    use futures_util::future::join_all;
+
     use super::*;
 
     #[tokio::test(start_paused = true)]
@@ -99,8 +101,7 @@ mod tests {
         let bulkhead = Bulkhead::new(1);
         let deadline = Instant::now() + Duration::from_secs(5);
         let slot = bulkhead.enter(deadline).await.ok();
-        let waiting = futures_of(&bulkhead, deadline, WAITING_PER_WIDTH);
-        let mut waiting = std::pin::pin!(waiting);
+        let mut waiting = join_all((0..WAITING_PER_WIDTH).map(|_| bulkhead.enter(deadline)));
         tokio::select! {
             biased;
             _ = &mut waiting => panic!("no slot was free"),
@@ -109,34 +110,10 @@ mod tests {
         assert_eq!(bulkhead.load().waiting, WAITING_PER_WIDTH);
         assert_eq!(bulkhead.enter(deadline).await.err(), Some(NoSlot::Full));
         assert_eq!(bulkhead.load().refused_total, 1);
-        assert!(waiting.await.iter().all(|error| *error == Some(NoSlot::TimedOut)));
+        assert!(waiting.await.iter().all(|slot| matches!(slot, Err(NoSlot::TimedOut))));
         assert_eq!(Instant::now(), deadline);
         drop(slot);
         assert_eq!((bulkhead.load().working, bulkhead.load().waiting), (0, 0));
         assert!(bulkhead.enter(deadline + Duration::from_secs(1)).await.is_ok());
-    }
-
-    /// Queues this many operations at once.
-    async fn futures_of(bulkhead: &Bulkhead, deadline: Instant, count: usize) -> Vec<Option<NoSlot>> {
-        let mut entering: Vec<_> = (0..count).map(|_| Box::pin(bulkhead.enter(deadline))).collect();
-        let mut done = vec![None; count];
-        let mut left = count;
-        std::future::poll_fn(|context| {
-            for (at, future) in entering.iter_mut().enumerate() {
-                if done[at].is_none()
-                    && let std::task::Poll::Ready(entered) = future.as_mut().poll(context)
-                {
-                    done[at] = Some(entered.err());
-                    left -= 1;
-                }
-            }
-            if left == 0 {
-                std::task::Poll::Ready(())
-            } else {
-                std::task::Poll::Pending
-            }
-        })
-        .await;
-        done.into_iter().flatten().collect()
     }
 }

@@ -4,7 +4,7 @@
 //! It opens its own connections, asks every controller whatever its health, and bypasses the bulkhead. It does not
 //! change that health either: testing settings must not take a directory out of service.
 
-use std::{fmt, sync::Arc, time::Duration};
+use std::{sync::Arc, time::Duration};
 
 use quorate_message::{Message, msg};
 use tokio::time::{Instant, timeout_at};
@@ -13,7 +13,7 @@ use zeroize::Zeroizing;
 use crate::{
     active_directory,
     attempt::log_in,
-    connection::{Connection, Query, Scope},
+    connection::{Connection, Query},
     controller::Endpoint,
     directory::{Directory, FindError, check},
     failure::Failure,
@@ -23,15 +23,18 @@ use crate::{
 };
 
 /// A step of the test.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, strum::Display)]
+#[strum(serialize_all = "lowercase")]
 pub enum Step {
     /// The controller's host name has an address.
     Resolve,
     /// The address accepts a connection.
     Connect,
     /// The connection is encrypted.
+    #[strum(serialize = "TLS")]
     Tls,
     /// The service account can log in.
+    #[strum(serialize = "service account")]
     ServiceAccount,
     /// The search base exists.
     Base,
@@ -128,7 +131,7 @@ impl Walk<'_> {
         let opened = transport::protect(stream, &endpoint.at, self.directory.endpoints.tls(), self.deadline).await;
         let opened = self.noted(Step::Tls, begun, opened, |opened| {
             match (&opened.leaf, endpoint.at.security) {
-                (Some(leaf), _) => (Outcome::Passed, msg::certificate_presented(leaf)),
+                (Some(leaf), _) => (Outcome::Passed, msg::certificate_presented(leaf.message())),
                 (None, Security::Plain) => (Outcome::Warning, msg::connection_not_encrypted()),
                 (None, _) => (Outcome::Warning, msg::no_certificate_presented()),
             }
@@ -172,9 +175,7 @@ impl Walk<'_> {
     async fn base(&mut self, connection: &mut Connection) -> Option<()> {
         let base = &self.directory.settings.base;
         let begun = Instant::now();
-        let found = connection
-            .search(all_of(base, Scope::Base, "(objectClass=*)", &["1.1"]), self.deadline)
-            .await;
+        let found = connection.search(Query::entry(base, &["1.1"]), self.deadline).await;
         let found = found.and_then(|found| match found.entries.is_empty() {
             false => Ok(()),
             true => Err(Failure::NoBase {
@@ -190,21 +191,20 @@ impl Walk<'_> {
         let settings = &self.directory.settings;
         let filter = settings.filter_for_all();
         let begun = Instant::now();
-        let found = connection
-            .search(all_of(&settings.base, Scope::Subtree, &filter, &["1.1"]), self.deadline)
-            .await;
+        let query = Query::subtree(&settings.base, &filter, &["1.1"], 1);
+        let found = connection.search(query, self.deadline).await;
         self.noted(Step::Search, begun, found, |found| match found.entries.first() {
             Some(first) => (Outcome::Passed, msg::filter_finds_users(&first.dn)),
-            None => (
-                Outcome::Warning,
-                msg::with_advice(
-                    msg::filter_finds_no_one(&filter, &settings.base),
-                    msg::check_filters_and_base(),
-                ),
-            ),
+            None => {
+                let problem = msg::filter_finds_no_one(&filter, &settings.base);
+                (
+                    Outcome::Warning,
+                    msg::with_advice(problem, msg::check_filters_and_base()),
+                )
+            }
         });
         for step in [Step::Attributes, Step::Groups, Step::Password] {
-            self.note(step, Outcome::Skipped, Duration::ZERO, msg::step_needs_user_name());
+            self.skip(step, msg::step_needs_user_name());
         }
     }
 
@@ -230,7 +230,8 @@ impl Walk<'_> {
                 msg::filter_finds_several(settings.filter_for(name)),
                 msg::make_filter_specific(),
             ),
-            Ok(Err(error)) => Message::verbatim(error),
+            Ok(Err(FindError::NoName { dn, attribute })) => msg::entry_lacks_attribute(dn, attribute),
+            Ok(Err(FindError::Unavailable(why))) => Message::verbatim(why),
         };
         self.note(Step::Search, Outcome::Failed, took, says);
         None
@@ -247,15 +248,15 @@ impl Walk<'_> {
             (&wanted.language, &person.language),
             (&wanted.manager, &person.manager),
         ];
-        let missing: Vec<&str> = both
-            .iter()
-            .filter(|(_, has)| has.is_none())
-            .filter_map(|(name, _)| name.as_deref())
-            .collect();
+        let missing = both.iter().filter(|(_, has)| has.is_none());
+        let missing = Vec::from_iter(missing.filter_map(|(name, _)| name.as_deref()));
         let account = match person.state {
             AccountState::Enabled => msg::account_enabled(),
             AccountState::Disabled => msg::account_disabled(),
-            other => msg::account_in_state(other),
+            AccountState::Locked => msg::account_locked(),
+            AccountState::Expired => msg::account_expired(),
+            AccountState::PasswordExpired => msg::account_password_expired(),
+            AccountState::MustChangePassword => msg::account_must_change_password(),
         };
         let (outcome, says) = match (&missing[..], person.state) {
             ([], AccountState::Enabled) => (Outcome::Passed, msg::attributes_present()),
@@ -296,13 +297,7 @@ impl Walk<'_> {
         person: &Person,
     ) {
         let Some(password) = password else {
-            self.note(
-                Step::Password,
-                Outcome::Skipped,
-                Duration::ZERO,
-                msg::step_needs_password(),
-            );
-            return;
+            return self.skip(Step::Password, msg::step_needs_password());
         };
         let begun = Instant::now();
         let attempt = self.directory.endpoints.attempt(endpoint, self.deadline);
@@ -314,7 +309,7 @@ impl Walk<'_> {
         };
         let (outcome, says) = match timeout_at(self.deadline, judged).await {
             Ok(Ok(Ok(_))) => (Outcome::Passed, msg::password_correct(&person.dn)),
-            Ok(Ok(Err(denied))) => (Outcome::Failed, Message::verbatim(denied)),
+            Ok(Ok(Err(denied))) => (Outcome::Failed, denied.message()),
             Ok(Err(failure)) => (Outcome::Failed, advice(&failure)),
             Err(_) => (Outcome::Failed, advice(&Failure::TimedOut(begun.elapsed()))),
         };
@@ -343,6 +338,10 @@ impl Walk<'_> {
         }
     }
 
+    fn skip(&mut self, step: Step, why: Message) {
+        self.note(step, Outcome::Skipped, Duration::ZERO, why);
+    }
+
     fn note(&mut self, step: Step, outcome: Outcome, took: Duration, says: Message) {
         let controller = self.controller.clone();
         self.reports.push(StepReport {
@@ -355,30 +354,21 @@ impl Walk<'_> {
     }
 }
 
-fn all_of<'a>(base: &'a str, scope: Scope, filter: &'a str, attributes: &'a [&'a str]) -> Query<'a> {
-    Query {
-        base,
-        scope,
-        filter,
-        attributes,
-        most: 1,
-        cookie: None,
-    }
-}
-
 /// The failure, with advice on what to do about it.
 fn advice(failure: &Failure) -> Message {
     let what_to_do = match failure {
         Failure::Resolve { .. } => msg::check_name_servers(),
         Failure::Connect { .. } => msg::check_port_and_firewall(),
         Failure::TimedOut(_) => msg::controller_may_be_down(),
-        Failure::Certificate(refused) if refused.why.contains("issuer") => msg::configure_issuer(),
-        Failure::Certificate(refused) if refused.why.contains("not for") => msg::use_certificate_name(),
+        Failure::Certificate(refused) if refused.why == msg::certificate_issuer_unknown() => msg::configure_issuer(),
+        Failure::Certificate(refused) if refused.why.code() == Some("certificate_for_other_host") => {
+            msg::use_certificate_name()
+        }
         Failure::Certificate(_) => msg::renew_or_pin_certificate(),
         Failure::Tls { .. } => msg::port_may_lack_tls(),
         Failure::StartTls { .. } => msg::try_ldaps(),
         Failure::ServiceAccount { answer, .. } => match active_directory::denied(&answer.text) {
-            Some(denied) => return Message::verbatim(format!("{failure}: {denied}")),
+            Some(denied) => return msg::with_detail(failure.message(), denied.message()),
             None => msg::check_service_account(),
         },
         Failure::NoBase { .. } => msg::check_base_and_access(),
@@ -386,20 +376,4 @@ fn advice(failure: &Failure) -> Message {
         _ => return failure.message(),
     };
     msg::with_advice(failure.message(), what_to_do)
-}
-
-impl fmt::Display for Step {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            Self::Resolve => "resolve",
-            Self::Connect => "connect",
-            Self::Tls => "TLS",
-            Self::ServiceAccount => "service account",
-            Self::Base => "base",
-            Self::Search => "search",
-            Self::Attributes => "attributes",
-            Self::Groups => "groups",
-            Self::Password => "password",
-        })
-    }
 }

@@ -29,7 +29,6 @@ pub enum Failure {
         source: Arc<io::Error>,
     },
     /// It refuses StartTLS.
-    #[error("StartTLS was refused: {answer}")]
     StartTls {
         /// Its answer.
         answer: Diagnostic,
@@ -37,7 +36,6 @@ pub enum Failure {
     /// Its certificate is not trusted.
     Certificate(#[source] Box<CertificateRefused>),
     /// TLS failed for another reason: no TLS on that port, no common version.
-    #[error("TLS failed: {source}")]
     Tls {
         /// The underlying error.
         #[source]
@@ -53,22 +51,17 @@ pub enum Failure {
     /// It did not answer in time.
     TimedOut(Duration),
     /// It closed the connection.
-    #[error("the connection was closed: {0}")]
     Closed(String),
     /// It sent something that is not LDAP, or more than was requested.
-    #[error("invalid LDAP message: {0}")]
     Malformed(&'static str),
     /// It is busy or shutting down.
-    #[error("the controller is unavailable: {answer}")]
     Busy {
         /// Its answer.
         answer: Diagnostic,
     },
     /// It refers to other servers.
-    #[error("the controller refers to {}", .0.join(", "))]
     Referred(Vec<String>),
     /// The search base does not exist.
-    #[error("{base} does not exist; {}", exists(.matched))]
     NoBase {
         /// The configured base.
         base: String,
@@ -76,10 +69,8 @@ pub enum Failure {
         matched: String,
     },
     /// The service account may not read everything that was found.
-    #[error("the controller returned only {0} entries; raise its size limit for the service account")]
     SizeLimit(usize),
     /// It refused the operation.
-    #[error("{operation} was refused: {answer}")]
     Refused {
         /// The operation.
         operation: Operation,
@@ -87,7 +78,6 @@ pub enum Failure {
         answer: Diagnostic,
     },
     /// A change was sent, and it is unknown whether it was made.
-    #[error("the change may or may not have been made: {0}")]
     Unknown(#[source] Box<Failure>),
 }
 
@@ -98,16 +88,27 @@ impl Failure {
         match self {
             Self::Resolve { host, source } => msg::host_not_resolved(host, source),
             Self::Connect { source } => msg::connection_failed(source),
-            Self::Certificate(refused) => msg::certificate_not_trusted(refused),
+            Self::Certificate(refused) => msg::certificate_not_trusted(refused.message()),
             Self::ServiceAccount { account, answer } => msg::service_account_rejected(account, answer),
             Self::TimedOut(waited) => msg::no_answer_in_time(waited.as_millis()),
-            _ => Message::verbatim(self),
+            Self::StartTls { answer } => msg::operation_refused("StartTLS", answer),
+            Self::Tls { source } => msg::tls_failed(source),
+            Self::Closed(cause) => msg::connection_closed(cause),
+            Self::Malformed(cause) => msg::ldap_message_invalid(cause),
+            Self::Busy { answer } => msg::controller_unavailable(answer),
+            Self::Referred(servers) => msg::controller_refers_to(servers.join(", ")),
+            Self::NoBase { base, matched } if matched.is_empty() => msg::base_missing(base),
+            Self::NoBase { base, matched } => msg::base_missing_below(base, matched),
+            Self::SizeLimit(count) => msg::controller_size_limit(count),
+            Self::Refused { operation, answer } => msg::operation_refused(operation, answer),
+            Self::Unknown(cause) => msg::change_outcome_unknown(cause.message()),
         }
     }
 }
 
 /// An LDAP operation.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, strum::Display)]
+#[strum(serialize_all = "lowercase")]
 pub enum Operation {
     /// Bind (RFC 4511 §4.2).
     Bind,
@@ -116,6 +117,7 @@ pub enum Operation {
     /// Modify (§4.6).
     Modify,
     /// Password Modify (RFC 3062).
+    #[strum(serialize = "password modify")]
     PasswordModify,
 }
 
@@ -189,24 +191,6 @@ impl std::fmt::Display for Diagnostic {
             "" => Ok(()),
             text => write!(f, ", \u{201c}{text}\u{201d}"),
         }
-    }
-}
-
-impl std::fmt::Display for Operation {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.write_str(match self {
-            Self::Bind => "bind",
-            Self::Search => "search",
-            Self::Modify => "modify",
-            Self::PasswordModify => "password modify",
-        })
-    }
-}
-
-fn exists(matched: &str) -> String {
-    match matched {
-        "" => "no part of it exists".to_owned(),
-        matched => format!("the nearest existing entry is {matched}"),
     }
 }
 

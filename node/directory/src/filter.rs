@@ -5,60 +5,44 @@
 
 use std::fmt::Write;
 
+use quorate_message::{Message, msg};
+
 use crate::limits::{FILTER_BYTES_MAX, FILTER_DEPTH_MAX};
 
 /// Placeholder for the login name.
 pub(crate) const NAME: &str = "{name}";
 
-/// Why a filter is invalid.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
-pub enum Fault {
-    /// The filter is empty.
-    #[error("it is empty")]
-    Empty,
-    /// More than [`FILTER_BYTES_MAX`].
-    #[error("it is longer than {FILTER_BYTES_MAX} bytes")]
-    TooLong,
-    /// More than [`FILTER_DEPTH_MAX`].
-    #[error("it is nested deeper than {FILTER_DEPTH_MAX} levels")]
-    TooDeep,
-    /// Unbalanced parentheses.
-    #[error("its parentheses are not balanced")]
-    Brackets,
-    /// Any other syntax error.
-    #[error("it has a syntax error; a valid example is (&(objectClass=person)(uid=alice))")]
-    Grammar,
-}
+const EXAMPLE: &str = "(&(objectClass=person)(uid=alice))";
 
 /// Checks a filter, with a sample name in place of `{name}`.
-pub(crate) fn check(filter: &str) -> Result<(), Fault> {
+pub(crate) fn check(filter: &str) -> Result<(), Message> {
     if filter.trim().is_empty() {
-        return Err(Fault::Empty);
+        return Err(msg::filter_empty());
     }
     if filter.len() > FILTER_BYTES_MAX {
-        return Err(Fault::TooLong);
+        return Err(msg::filter_too_long(FILTER_BYTES_MAX));
     }
     check_brackets(filter)?;
     match ldap3::parse_filter(with_name(filter, "a")) {
         Ok(_) => Ok(()),
-        Err(()) => Err(Fault::Grammar),
+        Err(()) => Err(msg::filter_syntax_error(EXAMPLE)),
     }
 }
 
 /// Parentheses in values are escaped, so all others are structure.
-fn check_brackets(filter: &str) -> Result<(), Fault> {
+fn check_brackets(filter: &str) -> Result<(), Message> {
     let mut depth = 0_usize;
     for byte in filter.bytes() {
         match byte {
             b'(' => depth += 1,
-            b')' => depth = depth.checked_sub(1).ok_or(Fault::Brackets)?,
+            b')' => depth = depth.checked_sub(1).ok_or_else(msg::filter_unbalanced)?,
             _ => {}
         }
         if depth > FILTER_DEPTH_MAX {
-            return Err(Fault::TooDeep);
+            return Err(msg::filter_too_deep(FILTER_DEPTH_MAX));
         }
     }
-    if depth == 0 { Ok(()) } else { Err(Fault::Brackets) }
+    (depth == 0).then_some(()).ok_or_else(msg::filter_unbalanced)
 }
 
 /// Inserts a name into the filter, and adds the outer parentheses if they are missing.
@@ -72,12 +56,12 @@ pub(crate) fn with_any_name(filter: &str) -> String {
 }
 
 /// Matches if all filters do. A single filter stays as it is.
-pub(crate) fn all<'a>(filters: impl IntoIterator<Item = &'a str>) -> String {
+pub(crate) fn all(filters: impl IntoIterator<Item: AsRef<str>>) -> String {
     joined('&', filters)
 }
 
 /// Matches if any of the filters does.
-pub(crate) fn any<'a>(filters: impl IntoIterator<Item = &'a str>) -> String {
+pub(crate) fn any(filters: impl IntoIterator<Item: AsRef<str>>) -> String {
     joined('|', filters)
 }
 
@@ -86,8 +70,8 @@ pub(crate) fn equals(attribute: &str, value: &[u8]) -> String {
     format!("({attribute}={})", escaped(value))
 }
 
-fn joined<'a>(operator: char, filters: impl IntoIterator<Item = &'a str>) -> String {
-    let filters: Vec<String> = filters.into_iter().map(bracketed).collect();
+fn joined(operator: char, filters: impl IntoIterator<Item: AsRef<str>>) -> String {
+    let filters = Vec::from_iter(filters.into_iter().map(|filter| bracketed(filter.as_ref())));
     match &filters[..] {
         [one] => one.clone(),
         several => format!("({operator}{})", several.concat()),
@@ -135,14 +119,14 @@ mod tests {
         assert_eq!(check("(&(objectClass=person)(uid={name}))"), Ok(()));
         assert_eq!(check("uid={name}"), Ok(()));
         assert_eq!(check("(member:1.2.840.113556.1.4.1941:={name})"), Ok(()));
-        assert_eq!(check("(&(uid={name})"), Err(Fault::Brackets));
-        assert_eq!(check("(uid={name}))("), Err(Fault::Brackets));
-        assert_eq!(check("(uid)"), Err(Fault::Grammar));
-        assert_eq!(check(""), Err(Fault::Empty));
+        assert_eq!(check("(&(uid={name})"), Err(msg::filter_unbalanced()));
+        assert_eq!(check("(uid={name}))("), Err(msg::filter_unbalanced()));
+        assert_eq!(check("(uid)"), Err(msg::filter_syntax_error(EXAMPLE)));
+        assert_eq!(check(""), Err(msg::filter_empty()));
         let deep = "(!".repeat(5_000) + "(uid={name})" + &")".repeat(5_000);
-        assert_eq!(check(&deep), Err(Fault::TooLong));
+        assert_eq!(check(&deep), Err(msg::filter_too_long(FILTER_BYTES_MAX)));
         let deep = "(!".repeat(200) + "(uid={name})" + &")".repeat(200);
-        assert_eq!(check(&deep), Err(Fault::TooDeep));
+        assert_eq!(check(&deep), Err(msg::filter_too_deep(FILTER_DEPTH_MAX)));
     }
 
     #[test]

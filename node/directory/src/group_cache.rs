@@ -12,7 +12,7 @@ use crate::{
 };
 
 /// Groups, and whether there are more.
-#[derive(Clone)]
+#[derive(Clone, Default)]
 pub(crate) struct Groups {
     pub(crate) all: Arc<[Group]>,
     pub(crate) are_cut: bool,
@@ -70,15 +70,11 @@ mod tests {
     #[test]
     fn cached_groups_expire_and_are_bounded() {
         let (cache, begun) = (GroupCache::new(Duration::from_secs(60)), Instant::now());
-        let groups = || Groups {
-            all: Arc::new([]),
-            are_cut: false,
-        };
-        cache.remember("uid=Alice", groups(), begun);
+        cache.remember("uid=Alice", Groups::default(), begun);
         assert!(cache.find("uid=alice", begun + Duration::from_secs(59)).is_some());
         assert!(cache.find("uid=alice", begun + Duration::from_secs(60)).is_none());
         for number in 0..3 * GROUP_CACHE_PEOPLE_MAX {
-            cache.remember(&number.to_string(), groups(), begun);
+            cache.remember(&number.to_string(), Groups::default(), begun);
             assert!(cache.known.lock().len() <= GROUP_CACHE_PEOPLE_MAX);
         }
     }
@@ -86,14 +82,7 @@ mod tests {
     #[test]
     fn an_age_of_zero_disables_the_cache() {
         let (cache, now) = (GroupCache::new(Duration::ZERO), Instant::now());
-        cache.remember(
-            "uid=alice",
-            Groups {
-                all: Arc::new([]),
-                are_cut: false,
-            },
-            now,
-        );
+        cache.remember("uid=alice", Groups::default(), now);
         assert!(cache.find("uid=alice", now).is_none());
     }
 }

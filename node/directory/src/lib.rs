@@ -19,8 +19,7 @@
 //!   malformed message and keeps whatever it is sent. So `wire/screen.rs` first checks shape, size and depth of every
 //!   message.
 //!
-//! The crate depends on no other crate of Quorate but `quorate-outbound`, and knows nothing of its users. The
-//! composition root connects it to the port of the use cases.
+//! The crate knows nothing of Quorate's own users. The crate `adapters` connects it to the port of the use cases.
 //!
 //! Caveats
 //! - ldap3 copies a password into the request it encodes and does not wipe that copy. Our own copies, and messages that
@@ -66,10 +65,8 @@ pub use directory::{
 };
 pub use examine::{Outcome, Step, StepReport};
 pub use failure::{Diagnostic, Failure, Operation};
-pub use filter::Fault as FilterFault;
 pub use person::{AccountState, Group, PasswordWarning, Person};
 pub use quorate_outbound::{CertificateRefused, Leaf};
 pub use settings::{
-    Attributes, Complaint, Controller, Groups, Kind, MemberIs, Problem, Security, ServiceAccount, Settings, Timeouts,
-    Trust,
+    Attributes, Controller, Groups, Kind, MemberIs, Problem, Security, ServiceAccount, Settings, Timeouts, Trust,
 };

@@ -76,19 +76,6 @@ pub enum PasswordWarning {
     GraceLoginsLeft(u32),
 }
 
-impl std::fmt::Display for AccountState {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.write_str(match self {
-            Self::Enabled => "enabled",
-            Self::Disabled => "disabled",
-            Self::Locked => "locked",
-            Self::Expired => "expired",
-            Self::PasswordExpired => "enabled, but its password has expired",
-            Self::MustChangePassword => "enabled, but its password must be changed",
-        })
-    }
-}
-
 /// Attributes that show the state of an account outside Active Directory: OpenLDAP's ppolicy, 389 Directory Server,
 /// eDirectory, and the shadow password suite.
 const STATE_ATTRIBUTES: [&str; 5] = [
@@ -111,11 +98,8 @@ pub(crate) fn wanted(attributes: &Attributes, kind: Kind) -> Vec<&str> {
         Kind::Ldap => &STATE_ATTRIBUTES,
         Kind::ActiveDirectory => &active_directory::STATE_ATTRIBUTES,
     };
-    attributes
-        .named()
-        .map(|(_, name)| name)
-        .chain(state.iter().copied())
-        .collect()
+    let named = attributes.named().map(|(_, name)| name);
+    named.chain(state.iter().copied()).collect()
 }
 
 /// Reads a person from an entry; `None` if it has no login name.
@@ -145,9 +129,7 @@ pub(crate) fn person(entry: &Entry, attributes: &Attributes, kind: Kind, now_s: 
 
 /// Text as it is, a GUID as a GUID, other bytes in hexadecimal.
 fn unique_id(entry: &Entry, name: &str) -> Option<String> {
-    let bytes = entry
-        .bytes(name)
-        .filter(|bytes| !bytes.is_empty() && bytes.len() <= 128)?;
+    let bytes = entry.bytes(name).filter(|bytes| (1..=128).contains(&bytes.len()))?;
     if name.eq_ignore_ascii_case("objectGUID") {
         return active_directory::guid(bytes);
     }
@@ -181,13 +163,8 @@ mod tests {
     use super::*;
 
     fn read(attributes: &[(&str, &[u8])]) -> Option<Person> {
-        let usual = Attributes::usual(Kind::Ldap);
-        person(
-            &Entry::with("uid=alice,dc=x", attributes),
-            &usual,
-            Kind::Ldap,
-            1_700_000_000,
-        )
+        let entry = Entry::with("uid=alice,dc=x", attributes);
+        person(&entry, &Attributes::usual(Kind::Ldap), Kind::Ldap, 1_700_000_000)
     }
 
     #[test]

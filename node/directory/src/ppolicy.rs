@@ -3,7 +3,10 @@
 
 use ldap3::controls::RawControl;
 
-use crate::wire::ber::{Reader, SEQUENCE};
+use crate::{
+    person::PasswordWarning,
+    wire::ber::{Reader, SEQUENCE},
+};
 
 pub(crate) const OID: &str = "1.3.6.1.4.1.42.2.27.8.5.1";
 
@@ -18,16 +21,12 @@ const GRACE_LEFT: u8 = 0x81;
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(crate) struct Response {
     pub(crate) error: Option<Error>,
-    pub(crate) warning: Option<Warning>,
+    pub(crate) warning: Option<PasswordWarning>,
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Warning {
-    SecondsLeft(u32),
-    GraceLoginsLeft(u32),
-}
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+/// The variants are in the order of their numbers in the control.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, strum::FromRepr)]
+#[repr(u32)]
 pub(crate) enum Error {
     PasswordExpired,
     AccountLocked,
@@ -65,33 +64,17 @@ impl Response {
                     let warning = part.elements().next().ok()??;
                     let number = warning.number().ok()?;
                     response.warning = match warning.identifier {
-                        SECONDS_LEFT => Some(Warning::SecondsLeft(number)),
-                        GRACE_LEFT => Some(Warning::GraceLoginsLeft(number)),
+                        SECONDS_LEFT => Some(PasswordWarning::ExpiresInSeconds(number)),
+                        GRACE_LEFT => Some(PasswordWarning::GraceLoginsLeft(number)),
                         _ => None,
                     };
                 }
-                ERROR => response.error = error(part.number().ok()?),
+                ERROR => response.error = Error::from_repr(part.number().ok()?),
                 _ => {}
             }
         }
         Some(response)
     }
-}
-
-fn error(number: u32) -> Option<Error> {
-    Some(match number {
-        0 => Error::PasswordExpired,
-        1 => Error::AccountLocked,
-        2 => Error::ChangeAfterReset,
-        3 => Error::ModificationNotAllowed,
-        4 => Error::MustSupplyOldPassword,
-        5 => Error::InsufficientQuality,
-        6 => Error::TooShort,
-        7 => Error::TooYoung,
-        8 => Error::InHistory,
-        9 => Error::TooLong,
-        _ => return None,
-    })
 }
 
 #[cfg(test)]
@@ -105,10 +88,11 @@ mod tests {
         let locked = Response::read(&[0x30, 3, 0x81, 1, 1]);
         assert_eq!((locked.error, locked.warning), (Some(Error::AccountLocked), None));
         let grace = Response::read(&[0x30, 5, 0xa0, 3, 0x81, 1, 2]);
-        assert_eq!((grace.error, grace.warning), (None, Some(Warning::GraceLoginsLeft(2))));
+        assert_eq!(grace.error, None);
+        assert_eq!(grace.warning, Some(PasswordWarning::GraceLoginsLeft(2)));
         let both = Response::read(&[0x30, 9, 0xa0, 4, 0x80, 2, 1, 0, 0x81, 1, 2]);
         assert_eq!(both.error, Some(Error::ChangeAfterReset));
-        assert_eq!(both.warning, Some(Warning::SecondsLeft(256)));
+        assert_eq!(both.warning, Some(PasswordWarning::ExpiresInSeconds(256)));
         assert_eq!(Response::read(&[0x30, 0]), Response::default());
     }
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use quorate_message::Message;
+use quorate_message::msg;
 
 use crate::{dn, fields, limits, report::Wrong};
 
@@ -51,8 +51,8 @@ pub(crate) fn is_person<'c>(classes: impl Iterator<Item = &'c [u8]>) -> bool {
 /// Adds the group that a value of memberOf names: the CN of a distinguished name, or the text itself.
 pub(crate) fn add_group(groups: &mut BTreeSet<String>, text: &str) -> Result<(), Wrong> {
     if groups.len() >= limits::GROUPS_PER_USER {
-        let sentence = Message::verbatim(format!("has more than {} values", limits::GROUPS_PER_USER));
-        return Err(Wrong::new("memberOf", sentence));
+        let problem = msg::has_more_entries_than(limits::GROUPS_PER_USER);
+        return Err(Wrong::new("memberOf", problem));
     }
     let group = dn::first_value(text).unwrap_or_else(|| text.to_owned());
     groups.insert(fields::group_name("memberOf", &group)?);
@@ -72,11 +72,8 @@ pub(crate) fn refuse_type_name(field: &'static str, text: &str) -> Result<(), Wr
     if !is_type {
         return Ok(());
     }
-    let sentence = Message::verbatim(
-        "has the name of a PowerShell type instead of its values: join them before Export-Csv, as in \
-                    Select-Object *,@{n='memberOf';e={$_.memberOf -join ';'}} -ExcludeProperty memberOf",
-    );
-    Err(Wrong::new(field, sentence))
+    let command = "Select-Object *,@{n='memberOf';e={$_.memberOf -join ';'}} -ExcludeProperty memberOf";
+    Err(Wrong::new(field, msg::has_powershell_type(command)))
 }
 
 #[cfg(test)]

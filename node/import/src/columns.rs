@@ -1,11 +1,13 @@
 //! Table columns, recognised by all the names that people and products give them.
 
+use std::{collections::BTreeMap, sync::LazyLock};
+
 use quorate_message::{Message, msg};
 
 use crate::{
     csv::{Record, Records},
     error::ImportError,
-    limits,
+    fields, limits,
     quote::quoted,
     report::Wrong,
 };
@@ -163,15 +165,18 @@ impl Column {
 
     /// The same with the rank of this name: the best is 0.
     fn ranked(cell: &[u8]) -> Option<(Column, usize)> {
-        let plain = plain(&String::from_utf8_lossy(cell));
-        let rank = |column: Column, name: &str, others: &str| match plain == self::plain(name) {
-            true if column == Column::Name => Some(usize::MAX),
-            true => Some(0),
-            false => Some(1 + others.split_whitespace().position(|other| other == plain)?),
-        };
-        NAMES
-            .iter()
-            .find_map(|(column, name, others)| Some((*column, rank(*column, name, others)?)))
+        static RANKS: LazyLock<BTreeMap<String, (Column, usize)>> = LazyLock::new(|| {
+            let mut ranks = BTreeMap::new();
+            for (column, name, others) in NAMES {
+                let own_rank = if column == Column::Name { usize::MAX } else { 0 };
+                ranks.insert(plain(name), (column, own_rank));
+                for (other, rank) in others.split_whitespace().zip(1..) {
+                    ranks.insert(other.to_owned(), (column, rank));
+                }
+            }
+            ranks
+        });
+        RANKS.get(&plain(&String::from_utf8_lossy(cell))).copied()
     }
 
     /// Whether it describes a person. Directories export several names and addresses, of which the best is enough.
@@ -216,11 +221,10 @@ impl Header {
             let Some(Ok(record)) = ahead.next() else { break };
             if is_header(&record) {
                 let mut header = Header::parse(&record)?;
-                if above > 0 {
-                    let rows = if above == 1 { "row" } else { "rows" };
-                    header
-                        .unused
-                        .insert(0, Message::verbatim(format!("{above} {rows} above the header ignored")));
+                match above {
+                    0 => {}
+                    1 => header.unused.insert(0, msg::row_above_header_ignored()),
+                    _ => header.unused.insert(0, msg::rows_above_header_ignored(above)),
                 }
                 ahead.restart_rows();
                 *records = ahead;
@@ -247,11 +251,9 @@ impl Header {
         for (index, cell) in record.fields.iter().enumerate().filter(|(_, cell)| !is_blank(cell)) {
             match Column::ranked(cell) {
                 Some((column, rank)) => spare.extend(header.add(Cell { column, rank, index }, record.place.line)?),
-                None => {
-                    let cell = quoted(&record.subject(index));
-                    let note = msg::column_unknown(index + 1, &cell);
-                    header.unused.push(note);
-                }
+                None => header
+                    .unused
+                    .push(msg::column_unknown(index + 1, quoted(&record.subject(index)))),
             }
         }
         header.settle_name(&mut spare);
@@ -269,12 +271,8 @@ impl Header {
             return Ok(None);
         };
         if !cell.column.may_repeat() || cell.rank == other.rank {
-            return Err(ImportError::HeaderTwice {
-                line,
-                first: other.index + 1,
-                second: cell.index + 1,
-                field: cell.column.name(),
-            });
+            let twice = msg::header_has_duplicate_column(other.index + 1, cell.index + 1, cell.column.name());
+            return Err(ImportError::document(line, twice));
         }
         Ok(Some(match cell.rank < other.rank {
             true => std::mem::replace(other, cell),
@@ -293,12 +291,9 @@ impl Header {
             spare.extend(self.cells.extract_if(.., |cell| is_plain(cell)));
         }
         if let Some(place) = spare.iter().position(is_plain) {
-            let column = Column::DisplayName;
-            let cell = Cell {
-                column,
-                ..spare.remove(place)
-            };
-            match self.has(column) {
+            let mut cell = spare.remove(place);
+            cell.column = Column::DisplayName;
+            match self.has(cell.column) {
                 true => spare.push(cell),
                 false => self.cells.push(cell),
             }
@@ -307,10 +302,7 @@ impl Header {
 
     /// The position of a column.
     pub(crate) fn index(&self, column: Column) -> Option<usize> {
-        self.cells
-            .iter()
-            .find(|cell| cell.column == column)
-            .map(|cell| cell.index)
+        Some(self.cells.iter().find(|cell| cell.column == column)?.index)
     }
 
     /// Whether the table has this column.
@@ -324,6 +316,16 @@ impl Header {
             Some(index) => record.text(index, column.name()),
             None => Ok(None),
         }
+    }
+
+    /// A field's value; `None` when it is empty.
+    pub(crate) fn parsed<T>(
+        &self,
+        record: &Record,
+        column: Column,
+        read: fn(&'static str, &str) -> Result<T, Wrong>,
+    ) -> Result<Option<T>, Wrong> {
+        fields::optional(column.name(), self.text(record, column)?, read)
     }
 
     /// The text of a field, untrimmed; `None` if it is empty.
@@ -353,39 +355,30 @@ impl Header {
     /// Checks that a record has as many fields as the header.
     pub(crate) fn check_width(&self, record: &Record) -> Result<(), Wrong> {
         let found = record.fields.len();
-        let empty_beyond = record
-            .fields
-            .iter()
-            .skip(self.width)
-            .all(|field| field.trim_ascii().is_empty());
-        if found < self.width || !empty_beyond {
+        let mut beyond = record.fields.iter().skip(self.width);
+        if found < self.width || beyond.any(|field| !field.trim_ascii().is_empty()) {
             return Err(wrong_width(found, self.width));
         }
         Ok(())
     }
 
     /// The error for a required column that is missing.
-    pub(crate) fn missing(record: &Record, missing: &'static str) -> ImportError {
+    pub(crate) fn missing(record: &Record, missing: Message) -> ImportError {
         // A file without a header starts with somebody's data, which may include a password. So only recognised column
         // names are shown.
         let known = record.fields.iter().filter_map(|cell| Column::named(cell));
         let known: Vec<&str> = known.map(Column::name).collect();
         let found = match known.is_empty() {
-            true => "none".to_owned(),
-            false => known.join(", "),
+            true => msg::no_columns(),
+            false => Message::verbatim(known.join(", ")),
         };
-        ImportError::Header {
-            line: record.place.line,
-            missing,
-            found,
-        }
+        ImportError::document(record.place.line, msg::header_lacks_column(missing, found))
     }
 }
 
 /// The error for a row that does not match its header.
 pub(crate) fn wrong_width(found: usize, expected: usize) -> Wrong {
-    let sentence = msg::has_wrong_number_of_fields(found, expected);
-    Wrong::new("row", sentence)
+    Wrong::new("row", msg::has_wrong_number_of_fields(found, expected))
 }
 
 #[cfg(test)]
@@ -450,13 +443,7 @@ mod tests {
     #[test]
     fn two_columns_for_one_secret_are_refused() {
         let record = Records::of(b"name,seed,secret").next().unwrap().ok().unwrap();
-        assert!(matches!(
-            Header::parse(&record),
-            Err(ImportError::HeaderTwice {
-                first: 2,
-                second: 3,
-                ..
-            })
-        ));
+        let twice = ImportError::document(1, msg::header_has_duplicate_column(2, 3, "token_secret"));
+        assert_eq!(Header::parse(&record).err(), Some(twice));
     }
 }

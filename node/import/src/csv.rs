@@ -27,11 +27,8 @@ pub(crate) struct Record<'a> {
 impl Record<'_> {
     /// The text of a field, trimmed; `None` if it is empty or absent.
     pub(crate) fn text(&self, column: usize, name: &'static str) -> Result<Option<&str>, Wrong> {
-        let Some(field) = self.fields.get(column) else {
-            return Ok(None);
-        };
-        let text = crate::text::utf8(name, field)?.trim();
-        Ok((!text.is_empty()).then_some(text))
+        let text = self.verbatim(column, name)?;
+        Ok(text.map(str::trim).filter(|text| !text.is_empty()))
     }
 
     /// Like [`text`](Self::text) but not trimmed: spaces may belong to a password.
@@ -60,6 +57,11 @@ impl Record<'_> {
     pub(crate) fn is_comment(&self) -> bool {
         let first = self.subject(0);
         first.starts_with('#') && !spreadsheet::is_error(&first)
+    }
+
+    /// All fields in lower case, for comparison with the names of columns.
+    pub(crate) fn names(&self) -> Vec<String> {
+        Vec::from_iter((0..self.fields.len()).map(|index| self.subject(index).to_ascii_lowercase()))
     }
 
     /// A field for a report, whatever it contains.
@@ -152,11 +154,7 @@ impl<'a> Records<'a> {
     /// never a title, however short it is.
     pub(crate) fn skip_titles(&mut self) -> Option<Message> {
         let is_title = |record: &Record| {
-            let cells = Zeroizing::new(
-                (0..record.fields.len())
-                    .map(|at| record.subject(at))
-                    .collect::<Vec<_>>(),
-            );
+            let cells = Zeroizing::new(Vec::from_iter((0..record.fields.len()).map(|at| record.subject(at))));
             let may_be_secret = |cell: &String| {
                 is_secret_like(cell) || cell.split_whitespace().any(|word| word.len() >= limits::NEAR_SYMBOLS)
             };
@@ -174,18 +172,6 @@ impl<'a> Records<'a> {
     /// Restarts the row numbers after the header.
     pub(crate) fn restart_rows(&mut self) {
         self.row = 0;
-    }
-
-    fn skip_empty_lines(&mut self) {
-        loop {
-            let end = self
-                .rest
-                .strip_prefix(b"\r\n")
-                .or_else(|| self.rest.strip_prefix(b"\n"));
-            let Some(rest) = end else { return };
-            self.rest = rest;
-            self.line += 1;
-        }
     }
 
     /// Takes `len` bytes and counts their line breaks.
@@ -207,7 +193,6 @@ impl<'a> Iterator for Records<'a> {
 
     fn next(&mut self) -> Option<Self::Item> {
         loop {
-            self.skip_empty_lines();
             if self.rest.is_empty() {
                 return None;
             }

@@ -53,9 +53,7 @@ fn by_first_line(head: &[u8]) -> Option<Format> {
 fn by_table(head: &[u8]) -> Option<Format> {
     let first = || Records::of(head).take(limits::TITLE_ROWS).filter_map(Result::ok);
     for record in first() {
-        let cells: Vec<String> = (0..record.fields.len())
-            .map(|index| record.subject(index).to_ascii_lowercase())
-            .collect();
+        let cells = record.names();
         if cells.iter().any(|cell| cell == "key_enc") {
             return Some(Format::PrivacyideaTables);
         }

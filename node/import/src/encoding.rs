@@ -2,26 +2,22 @@
 
 use std::sync::LazyLock;
 
-use data_encoding::{BASE32_NOPAD, BASE64, BASE64_NOPAD, BASE64URL_NOPAD, Encoding, HEXLOWER};
+use data_encoding::{BASE64, BASE64_NOPAD, BASE64URL_NOPAD, BitOrder, Encoding, HEXLOWER, Specification};
 use zeroize::Zeroizing;
 
-const MODHEX: &[u8; 16] = b"cbdefghijklnrtuv";
+static MODHEX: LazyLock<Encoding> = LazyLock::new(|| alphabet("cbdefghijklnrtuv", BitOrder::MostSignificantFirst));
 
 /// Hexadecimal in upper or lower case, of any length.
 pub(crate) fn hex(text: &str) -> Option<Zeroizing<Vec<u8>>> {
     decode(&HEXLOWER, Zeroizing::new(text.trim().to_ascii_lowercase()))
 }
 
-/// Base 32 (RFC 4648 section 6) in upper or lower case. Unused bits of the last symbol are ignored: generators that
-/// draw symbols instead of bytes leave them random, and every authenticator ignores them.
+/// Base 32 (RFC 4648 section 6) in upper or lower case.
 pub(crate) fn base32(text: &str) -> Option<Zeroizing<Vec<u8>>> {
-    static TOLERANT: LazyLock<Encoding> = LazyLock::new(|| {
-        let mut specification = BASE32_NOPAD.specification();
-        specification.check_trailing_bits = false;
-        specification.encoding().expect("invariant: base 32 can be read so")
-    });
+    const SYMBOLS: &str = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
+    static BASE32: LazyLock<Encoding> = LazyLock::new(|| alphabet(SYMBOLS, BitOrder::MostSignificantFirst));
     let text = text.trim().trim_end_matches('=');
-    decode(&TOLERANT, Zeroizing::new(text.to_ascii_uppercase()))
+    decode(&BASE32, Zeroizing::new(text.to_ascii_uppercase()))
 }
 
 /// Base 64 (RFC 4648 section 4), with line breaks as in XML.
@@ -36,62 +32,35 @@ pub(crate) fn base64_url(text: &str) -> Option<Zeroizing<Vec<u8>>> {
 
 /// The encoding of crypt(3) with SHA-2 and of yescrypt: the lowest bits come first.
 pub(crate) fn crypt64(text: &str) -> Option<Zeroizing<Vec<u8>>> {
-    const SYMBOLS: &[u8; 64] = b"./0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
-    sextets(
-        text,
-        SYMBOLS,
-        |held, bits, value| held | value << bits,
-        |held, _| (held & 0xff, held >> 8),
-    )
+    const SYMBOLS: &str = "./0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
+    static CRYPT: LazyLock<Encoding> = LazyLock::new(|| alphabet(SYMBOLS, BitOrder::LeastSignificantFirst));
+    decode(&CRYPT, Zeroizing::new(text.to_owned()))
 }
 
 /// The encoding of bcrypt: the highest bits come first, as in base 64.
 pub(crate) fn bcrypt64(text: &str) -> Option<Zeroizing<Vec<u8>>> {
-    const SYMBOLS: &[u8; 64] = b"./ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
-    sextets(
-        text,
-        SYMBOLS,
-        |held, _, value| held << 6 | value,
-        |held, left| (held >> left, held & ((1 << left) - 1)),
-    )
+    const SYMBOLS: &str = "./ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
+    static BCRYPT: LazyLock<Encoding> = LazyLock::new(|| alphabet(SYMBOLS, BitOrder::MostSignificantFirst));
+    decode(&BCRYPT, Zeroizing::new(text.to_owned()))
 }
 
-/// Decodes symbols of six bits. Unused bits of the last symbol are ignored: not every product sets them to zero.
-fn sextets(
-    text: &str,
-    symbols: &[u8; 64],
-    add: fn(u32, u32, u32) -> u32,
-    take: fn(u32, u32) -> (u32, u32),
-) -> Option<Zeroizing<Vec<u8>>> {
-    let mut bytes = Zeroizing::new(Vec::with_capacity(text.len() * 3 / 4));
-    let (mut held, mut bits) = (0, 0);
-    for symbol in text.bytes() {
-        let value = symbols.iter().position(|known| *known == symbol)?;
-        held = add(held, bits, value as u32);
-        bits += 6;
-        if bits >= 8 {
-            bits -= 8;
-            let (byte, rest) = take(held, bits);
-            bytes.push(byte as u8);
-            held = rest;
-        }
-    }
-    (bits < 6).then_some(bytes)
+/// An encoding that ignores the unused bits of the last symbol. Not every product sets them to zero: generators that
+/// draw symbols instead of bytes leave them random.
+fn alphabet(symbols: &str, bit_order: BitOrder) -> Encoding {
+    let mut specification = Specification::new();
+    specification.symbols.push_str(symbols);
+    specification.bit_order = bit_order;
+    specification.check_trailing_bits = false;
+    specification.encoding().expect("invariant: the symbols are distinct")
 }
 
 /// Yubico's modhex, whose symbols are the same on every keyboard layout.
 pub(crate) fn modhex(text: &str) -> Option<Zeroizing<Vec<u8>>> {
-    let mut digits = Zeroizing::new(String::with_capacity(text.len()));
-    for symbol in text.trim().bytes() {
-        let value = MODHEX.iter().position(|known| *known == symbol.to_ascii_lowercase())?;
-        digits.push(char::from_digit(value as u32, 16)?);
-    }
-    decode(&HEXLOWER, digits)
+    decode(&MODHEX, Zeroizing::new(text.trim().to_ascii_lowercase()))
 }
 
 pub(crate) fn to_modhex(bytes: &[u8]) -> String {
-    let nibbles = bytes.iter().flat_map(|byte| [byte >> 4, byte & 15]);
-    nibbles.map(|nibble| char::from(MODHEX[usize::from(nibble)])).collect()
+    MODHEX.encode(bytes)
 }
 
 pub(crate) fn to_hex(bytes: &[u8]) -> Zeroizing<String> {
@@ -120,6 +89,7 @@ fn decode(encoding: &Encoding, text: Zeroizing<String>) -> Option<Zeroizing<Vec<
 
 #[cfg(test)]
 mod tests {
+    use data_encoding::BASE32_NOPAD;
     use proptest::prelude::*;
 
     use super::*;

@@ -35,33 +35,8 @@ pub enum ImportError {
         /// The encoding.
         charset: Charset,
     },
-    /// The file starts with a byte order mark of UTF-32.
-    Utf32,
-    /// The content is not there as text.
-    Packed(Message),
-    /// The header lacks a required column.
-    Header {
-        /// The header's line.
-        line: u64,
-        /// What is missing, with the names that are recognised.
-        missing: &'static str,
-        /// The columns that were recognised, or "none".
-        found: String,
-    },
-    /// The header has two columns for the same value.
-    HeaderTwice {
-        /// The header's line.
-        line: u64,
-        /// Number of the first one, from 1.
-        first: usize,
-        /// Number of the second one, from 1.
-        second: usize,
-        /// What both stand for.
-        field: &'static str,
-    },
-    /// The file contains nothing that can be read.
-    #[error("the file has no {0}")]
-    Empty(&'static str),
+    /// The file is not text, or contains nothing that can be read.
+    Unreadable(Message),
     /// The file is encrypted, and no key was given.
     #[error("the file is encrypted{hint}; supply the key or password with --key-file")]
     KeyMissing {
@@ -70,44 +45,39 @@ pub enum ImportError {
     },
     /// The key does not have the form that the file needs.
     #[error("the key file cannot be used: {0}")]
-    KeyForm(&'static str),
+    KeyForm(Message),
     /// The key has the right form, but decrypts nothing.
     #[error("wrong key or password: it does not decrypt this file")]
     WrongKey,
-    /// The document that encloses everything is invalid.
+    /// The header of a table, or the document that encloses everything, is invalid.
     Document {
         /// The line.
         line: u64,
         /// What is wrong.
-        sentence: String,
+        sentence: Message,
     },
 }
 
 impl ImportError {
-    /// The error with its code.
+    /// The error with its code. Errors that name an option of the command line have none, because the console words
+    /// them itself.
     #[must_use]
     pub fn message(&self) -> Message {
         match self {
             Self::TooLarge => msg::file_too_large(limits::INPUT_BYTES >> 20),
             Self::TooManyRows { line } => msg::at_line(line, msg::file_has_too_many_rows(limits::ROWS)),
-            Self::Utf32 => msg::file_is_utf32(),
-            Self::Packed(advice) => advice.clone(),
-            Self::Header { line, missing, found } => msg::at_line(line, msg::header_lacks_column(missing, found)),
-            Self::HeaderTwice {
-                line,
-                first,
-                second,
-                field,
-            } => msg::at_line(line, msg::header_has_duplicate_column(first, second, field)),
-            Self::Document { line, sentence } => msg::at_line(line, Message::verbatim(sentence)),
+            Self::Unreadable(message) => message.clone(),
+            Self::Document { line, sentence } => msg::at_line(line, sentence.clone()),
             _ => Message::verbatim(self),
         }
     }
 
-    pub(crate) fn document(line: u64, sentence: impl Into<String>) -> Self {
-        ImportError::Document {
-            line,
-            sentence: sentence.into(),
-        }
+    pub(crate) fn document(line: u64, sentence: Message) -> Self {
+        Self::Document { line, sentence }
+    }
+
+    /// The error for an invalid `element` on which the whole document depends.
+    pub(crate) fn element(line: u64, element: &str, problem: Message) -> Self {
+        Self::document(line, msg::value_has_problem(element, problem))
     }
 }

@@ -7,6 +7,7 @@ use unicode_normalization::UnicodeNormalization;
 use zeroize::Zeroizing;
 
 use crate::{
+    date, encoding,
     intake::RowRefusal,
     limits,
     model::{Algorithm, TokenKind, UserName},
@@ -144,8 +145,8 @@ pub(crate) fn checked_secret(
     if bytes.contains(&secret.len()) {
         return Ok(secret);
     }
-    let sentence = msg::has_wrong_secret_length(bytes.start(), bytes.end(), secret.len());
-    Err(Wrong::new(field, sentence))
+    let problem = msg::has_wrong_secret_length(bytes.start(), bytes.end(), secret.len());
+    Err(Wrong::new(field, problem))
 }
 
 /// A whole number.
@@ -156,6 +157,31 @@ pub(crate) fn number(field: &'static str, text: &str) -> Result<u64, Wrong> {
         .unwrap_or(text)
         .parse()
         .map_err(|_| Wrong::new(field, about_short(text, msg::is_not_a_number())))
+}
+
+/// Reads a field that may be absent.
+pub(crate) fn optional<T, U>(
+    field: &'static str,
+    value: Option<T>,
+    read: impl FnOnce(&'static str, T) -> Result<U, Wrong>,
+) -> Result<Option<U>, Wrong> {
+    value.map(|value| read(field, value)).transpose()
+}
+
+/// A date and time, in seconds since 1970.
+pub(crate) fn time(field: &'static str, text: &str) -> Result<i64, Wrong> {
+    date::parse(text).ok_or_else(|| Wrong::new(field, msg::is_not_a_date(quoted(text))))
+}
+
+/// The public ID of a YubiKey, from modhex.
+pub(crate) fn public_id(text: &str) -> Option<Vec<u8>> {
+    let id = encoding::modhex(text)?;
+    limits::YUBIKEY_PUBLIC_ID_BYTES.contains(&id.len()).then(|| id.to_vec())
+}
+
+/// The private ID of a YubiKey, from hexadecimal.
+pub(crate) fn private_id(text: &str) -> Option<Zeroizing<[u8; 6]>> {
+    encoding::hex(text)?[..].try_into().ok().map(Zeroizing::new)
 }
 
 /// The number of digits in a code.

@@ -1,13 +1,14 @@
 //! The import formats, and their names on the command line.
 
-use std::{fmt, str::FromStr};
+use std::str::FromStr;
 
 use serde::Serialize;
-use strum::IntoEnumIterator;
+use strum::{Display, EnumIter, IntoEnumIterator, IntoStaticStr};
 
 /// An import format.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, strum::EnumIter)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, EnumIter, Display, IntoStaticStr)]
 #[serde(rename_all = "kebab-case")]
+#[strum(serialize_all = "kebab-case")]
 pub enum Format {
     /// CSV with a header, one user per row, perhaps with a token.
     UsersCsv,
@@ -37,25 +38,7 @@ impl Format {
     /// The name on a command line.
     #[must_use]
     pub fn name(self) -> &'static str {
-        match self {
-            Format::UsersCsv => "users-csv",
-            Format::Ldif => "ldif",
-            Format::PrivacyideaCsv => "privacyidea-csv",
-            Format::PrivacyideaExport => "privacyidea-export",
-            Format::PrivacyideaTables => "privacyidea-tables",
-            Format::Freeradius => "freeradius",
-            Format::Pskc => "pskc",
-            Format::SafenetXml => "safenet-xml",
-            Format::OathCsv => "oath-csv",
-            Format::YubicoCsv => "yubico-csv",
-            Format::Otpauth => "otpauth",
-        }
-    }
-}
-
-impl fmt::Display for Format {
-    fn fmt(&self, to: &mut fmt::Formatter<'_>) -> fmt::Result {
-        to.write_str(self.name())
+        self.into()
     }
 }
 

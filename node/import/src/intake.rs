@@ -17,11 +17,20 @@ use crate::{
 };
 
 /// The content of one row.
-#[derive(Default)]
 pub(crate) struct Content {
     pub(crate) user: Option<ImportedUser>,
     pub(crate) token: Option<ImportedToken>,
     pub(crate) notes: Vec<Message>,
+}
+
+impl Content {
+    pub(crate) fn token(token: ImportedToken, notes: impl IntoIterator<Item = Message>) -> Self {
+        Self {
+            user: None,
+            token: Some(token),
+            notes: Vec::from_iter(notes),
+        }
+    }
 }
 
 /// The import in progress.
@@ -64,24 +73,35 @@ impl<'o> Intake<'o> {
         }
     }
 
-    /// Reports one row and keeps its content. Returns whether the row was accepted.
+    pub(crate) fn notes(&mut self, notes: impl IntoIterator<Item = Message>) {
+        notes.into_iter().for_each(|note| self.note(note));
+    }
+
+    /// Reports one row and keeps its content.
     pub(crate) fn row(
         &mut self,
         place: Place,
         subject: &str,
         taken: Result<Content, RowRefusal>,
-    ) -> Result<bool, ImportError> {
-        let taken = taken.and_then(|taken| {
-            self.refuse_duplicates(place, &taken)?;
-            Ok(taken)
-        });
-        let right = taken.is_ok();
+    ) -> Result<(), ImportError> {
         match taken {
-            Ok(taken) => self.take(place, subject, taken)?,
-            Err(RowRefusal::Wrong(wrong)) => self.report(place, subject, wrong.into(), Vec::new())?,
-            Err(RowRefusal::Skipped(reason)) => self.report(place, subject, Outcome::Skipped { reason }, Vec::new())?,
+            Ok(taken) => match self.refuse_duplicates(place, &taken) {
+                Ok(()) => self.take(place, subject, taken),
+                Err(wrong) => self.refuse(place, subject, wrong),
+            },
+            Err(RowRefusal::Wrong(wrong)) => self.refuse(place, subject, wrong),
+            Err(RowRefusal::Skipped(reason)) => self.report(place, subject, Outcome::Skipped { reason }, Vec::new()),
         }
-        Ok(right)
+    }
+
+    /// Reports an invalid row.
+    pub(crate) fn refuse(&mut self, place: Place, subject: &str, wrong: Wrong) -> Result<(), ImportError> {
+        self.report(place, subject, wrong.into(), Vec::new())
+    }
+
+    /// Whether the row that was reported last is valid.
+    pub(crate) fn accepted_last(&self) -> bool {
+        self.import.report.rows.last().is_some_and(|row| row.outcome.is_ok())
     }
 
     /// Adds a group to a user, by the user's index in the order in which users were accepted.
@@ -178,16 +198,15 @@ impl<'o> Intake<'o> {
     fn refuse_duplicates(&mut self, place: Place, taken: &Content) -> Result<(), Wrong> {
         if let Some(serial) = taken.token.as_ref().and_then(identity) {
             if let Some(line) = self.serials.get(&serial) {
-                let sentence = msg::value_already_in_line(quoted(&serial), line);
-                return Err(Wrong::new("serial", sentence));
+                return Err(Wrong::new("serial", msg::value_already_in_line(quoted(&serial), line)));
             }
             self.serials.insert(serial, place.line);
         }
         if let Some(user) = &taken.user {
             let key = user.name.key();
             if let Some(line) = self.users.get(&key) {
-                let sentence = msg::value_already_in_line(quoted(&user.name.to_string()), line);
-                return Err(Wrong::new("name", sentence));
+                let problem = msg::value_already_in_line(quoted(&user.name.to_string()), line);
+                return Err(Wrong::new("name", problem));
             }
             self.users.insert(key, place.line);
         }
@@ -245,15 +264,11 @@ fn summary(taken: &Content) -> Message {
         None => msg::row_user(),
     });
     let token = taken.token.as_ref().map(|token| match (&token.owner, &user) {
-        (Some(owner), None) => format!("{} of {}", token.kind, quoted(&owner.to_string())),
-        _ => token.kind.to_string(),
+        (Some(owner), None) => msg::row_token_of(token.kind.summary(), quoted(&owner.to_string())),
+        _ => token.kind.summary(),
     });
-    match (user, token) {
-        (Some(user), Some(token)) => msg::listed(user, Message::verbatim(token)),
-        (Some(user), None) => user,
-        (None, Some(token)) => Message::verbatim(token),
-        (None, None) => Message::verbatim("nothing"),
-    }
+    let summary = user.into_iter().chain(token).reduce(msg::listed);
+    summary.expect("invariant: a row has a user or a token")
 }
 
 /// A note for the operator if a password hash cannot be verified or is weak.

@@ -39,34 +39,24 @@ pub(crate) struct Batches {
 impl Batches {
     /// Reads one URI. Reports a row for each account, or one row for an invalid URI.
     pub(crate) fn read(&mut self, uri: &str, line: u64, intake: &mut Intake) -> Result<(), ImportError> {
+        let refuse =
+            |problem, intake: &mut Intake| intake.refuse(intake.next_place(line), "", Wrong::new("data", problem));
         let payload = match data(uri) {
             Ok(payload) => payload,
-            Err(wrong) => return refuse(line, wrong, intake),
+            Err(problem) => return refuse(problem, intake),
         };
         let mut batch = Batch::default();
         let mut accounts = 0;
         for field in Fields::new(&payload) {
             let place = intake.next_place(line);
             match field {
-                None => {
-                    return refuse(
-                        line,
-                        Wrong::new("data", Message::verbatim("is not an export of Google Authenticator")),
-                        intake,
-                    );
-                }
+                None => return refuse(msg::is_not_an_authenticator_export(), intake),
                 Some((1, Value::Bytes(account))) if accounts < limits::MIGRATION_ACCOUNTS => {
                     accounts += 1;
                     let (name, taken) = account_token(account, intake);
                     intake.row(place, &name, taken)?;
                 }
-                Some((1, _)) => {
-                    return refuse(
-                        line,
-                        Wrong::new("data", Message::verbatim("has too many accounts")),
-                        intake,
-                    );
-                }
+                Some((1, _)) => return refuse(msg::has_more_entries_than(limits::MIGRATION_ACCOUNTS), intake),
                 Some((number, Value::Number(value))) => batch.take(number, value),
                 Some(_) => {}
             }
@@ -79,10 +69,7 @@ impl Batches {
         if batch.size > 1 && self.parts.len() < limits::NOTES {
             let (_, parts) = self.parts.entry(batch.id).or_insert((batch.size, BTreeSet::new()));
             if !parts.insert(batch.index) {
-                intake.note(Message::verbatim(format!(
-                    "line {line}: QR code {} of this export is in the file twice",
-                    batch.index + 1
-                )));
+                intake.note(msg::at_line(line, msg::qr_code_duplicate(batch.index + 1)));
             }
         }
     }
@@ -97,10 +84,7 @@ impl Batches {
                 .collect();
             if !missing.is_empty() {
                 let id = *id as i64;
-                intake.note(Message::verbatim(format!(
-                    "export {id} is incomplete: of its {size} QR codes, the file lacks number {}",
-                    missing.join(", ")
-                )));
+                intake.note(msg::qr_codes_missing(id, size, missing.join(", ")));
             }
         }
     }
@@ -124,28 +108,19 @@ impl Batch {
     }
 }
 
-fn refuse(line: u64, wrong: Wrong, intake: &mut Intake) -> Result<(), ImportError> {
-    let place = intake.next_place(line);
-    intake.row(place, "", Err(wrong.into())).map(|_| ())
-}
-
 /// The payload of a URI.
-fn data(uri: &str) -> Result<Zeroizing<Vec<u8>>, Wrong> {
-    let (_, query) = uri
-        .split_once('?')
-        .ok_or_else(|| Wrong::new("data", msg::is_missing()))?;
-    let value = query
-        .split('&')
-        .find_map(|pair| pair.strip_prefix("data="))
-        .ok_or_else(|| Wrong::new("data", msg::is_missing()))?;
+fn data(uri: &str) -> Result<Zeroizing<Vec<u8>>, Message> {
+    let (_, query) = uri.split_once('?').ok_or_else(msg::is_missing)?;
+    let value = query.split('&').find_map(|pair| pair.strip_prefix("data="));
+    let value = value.ok_or_else(msg::is_missing)?;
     if value.len() > limits::ROW_BYTES {
-        return Err(Wrong::new("data", msg::is_longer_than(limits::ROW_BYTES)));
+        return Err(msg::is_longer_than(limits::ROW_BYTES));
     }
     let text = percent_decode(value).map(Zeroizing::new);
     // Web forms turn `+` into a space.
     let text = text.map(|text| Zeroizing::new(text.replace(' ', "+")));
     text.and_then(|text| encoding::base64(&text))
-        .ok_or_else(|| Wrong::new("data", Message::verbatim("is not base 64")))
+        .ok_or_else(|| msg::is_not_encoded_as("base 64"))
 }
 
 /// The fields of one account.
@@ -164,7 +139,7 @@ fn account_token(bytes: &[u8], intake: &Intake) -> (String, Result<Content, RowR
     let Some(account) = Account::parse(bytes) else {
         return (
             String::new(),
-            Err(Wrong::new("account", Message::verbatim("cannot be decoded")).into()),
+            Err(Wrong::new("account", msg::has_invalid_format()).into()),
         );
     };
     let name = String::from_utf8_lossy(account.name).into_owned();
@@ -202,17 +177,12 @@ impl<'a> Account<'a> {
             other => return Err(fields::no_known_codes(&format!("type {other}"))),
         };
         let secret = Zeroizing::new(self.secret.to_vec());
-        let mut token = ImportedToken::new(
-            kind,
-            fields::checked_secret("secret", secret, &intake.options.secret_bytes)?,
-        );
+        let secret = fields::checked_secret("secret", secret, &intake.options.secret_bytes)?;
+        let mut token = ImportedToken::new(kind, secret);
         let issuer = crate::text::utf8("issuer", self.issuer)?;
         let issuer = Some(issuer).filter(|issuer| !issuer.is_empty());
         label_into(&mut token, crate::text::utf8("name", self.name)?, issuer)?;
-        Ok(Content {
-            token: Some(token),
-            ..Content::default()
-        })
+        Ok(Content::token(token, None))
     }
 }
 

@@ -5,6 +5,7 @@
 
 use std::{collections::BTreeSet, fmt};
 
+use quorate_message::{Message, msg};
 use zeroize::Zeroizing;
 
 use crate::password::PasswordHash;
@@ -217,23 +218,28 @@ impl ImportedToken {
     }
 }
 
-/// "TOTP (SHA1, 6 digits, 30 s)".
-impl fmt::Display for TokenKind {
-    fn fmt(&self, to: &mut fmt::Formatter<'_>) -> fmt::Result {
+impl TokenKind {
+    /// The kind with its parameters: "TOTP (SHA1, 6 digits, 30 s)".
+    #[must_use]
+    pub fn summary(&self) -> Message {
         match self {
             TokenKind::Totp {
                 algorithm,
                 digits,
                 period_s,
-            } => write!(to, "TOTP ({}, {digits} digits, {period_s} s)", algorithm.name()),
+            } => msg::row_totp(algorithm.name(), digits, period_s),
             TokenKind::Hotp {
                 algorithm,
                 digits,
                 counter,
-            } => write!(to, "HOTP ({}, {digits} digits, counter {counter})", algorithm.name()),
-            TokenKind::YubikeyOtp { counters, .. } => {
-                write!(to, "Yubico OTP (session {}, use {})", counters.session, counters.uses)
-            }
+            } => msg::row_hotp(algorithm.name(), digits, counter),
+            TokenKind::YubikeyOtp { counters, .. } => msg::row_yubico_otp(counters.session, counters.uses),
         }
+    }
+}
+
+impl fmt::Display for TokenKind {
+    fn fmt(&self, to: &mut fmt::Formatter<'_>) -> fmt::Result {
+        to.write_str(&self.summary())
     }
 }

@@ -9,7 +9,7 @@
 //! plain list   serial secret
 //! ```
 
-use quorate_message::{Message, msg};
+use quorate_message::msg;
 
 use crate::{
     columns::{Column, Header},
@@ -28,32 +28,24 @@ use crate::{
 pub(crate) fn read(input: &[u8], intake: &mut Intake) -> Result<(), ImportError> {
     let mut records = Records::of(input);
     if records.clone().next().is_none() {
-        return Err(ImportError::Empty("rows"));
+        return Err(ImportError::Unreadable(msg::file_is_empty()));
     }
     let header = Header::find(&mut records, is_header)?;
-    for unused in header.iter().flat_map(|header| &header.unused) {
-        intake.note(unused.clone());
-    }
+    intake.notes(header.iter().flat_map(|header| header.unused.clone()));
     let order = match &header {
         Some(_) => Order::Oath,
         None => {
-            records.skip_titles().into_iter().for_each(|note| intake.note(note));
+            intake.notes(records.skip_titles());
             Order::of(records.clone()).unwrap_or(Order::Oath)
         }
     };
     if let Order::MultiOtp = order {
-        let columns = "serial, manufacturer, type, secret, digits, period or counter";
-        intake.note(Message::verbatim(format!(
-            "the columns are in the order of multiOTP: {columns}"
-        )));
+        intake.note(msg::columns_in_multiotp_order());
     }
     for record in records {
         match record {
             Ok(record) => row(header.as_ref(), order, record, intake)?,
-            Err((place, wrong)) => {
-                let place = intake.next_place(place.line);
-                intake.row(place, "", Err(wrong.into()))?;
-            }
+            Err((place, wrong)) => intake.refuse(intake.next_place(place.line), "", wrong)?,
         }
     }
     Ok(())
@@ -83,7 +75,7 @@ fn row(header: Option<&Header>, order: Order, record: Record, intake: &mut Intak
             (record.subject(0), positional(&record, beside, intake))
         }
     };
-    intake.row(place, &subject, taken).map(|_| ())
+    intake.row(place, &subject, taken)
 }
 
 fn named(header: &Header, record: &Record, intake: &Intake) -> Result<Content, RowRefusal> {
@@ -94,11 +86,7 @@ fn named(header: &Header, record: &Record, intake: &Intake) -> Result<Content, R
     if header.text(record, Column::Name)?.is_some() {
         token.owner = Some(users_csv::name(header, record)?);
     }
-    Ok(Content {
-        user: None,
-        token: Some(token),
-        notes: note.into_iter().collect(),
-    })
+    Ok(Content::token(token, note))
 }
 
 /// A row in the order of OATH, with the owner and the manufacturer from beside it.
@@ -117,11 +105,7 @@ fn positional(record: &Record, beside: Result<Beside, Wrong>, intake: &Intake) -
     let mut token = ImportedToken::new(parts.of_type("type", kind)?, secret);
     token.serial = Some(serial);
     (token.owner, token.manufacturer) = beside?;
-    Ok(Content {
-        user: None,
-        token: Some(token),
-        notes: note.into_iter().collect(),
-    })
+    Ok(Content::token(token, note))
 }
 
 /// The digits, and then the moving factor: a period for TOTP, a counter for HOTP. The hash function stands anywhere
@@ -157,12 +141,7 @@ fn positional_parts(record: &Record, kind: &str) -> Result<OathParts, Wrong> {
 /// The error for a row with its secret in another place.
 fn misplaced(record: &Record) -> Option<Wrong> {
     let place = (0..record.fields.len()).find(|index| *index != 1 && is_secret_like(&record.subject(*index)))?;
-    let sentence = Message::verbatim(format!(
-        "has its secret in column {}: put the columns in the order serial, secret, type, digits, period or counter, or \
-         name them in a first row",
-        place + 1
-    ));
-    Some(Wrong::new("row", sentence))
+    Some(Wrong::new("row", msg::has_misplaced_secret(place + 1)))
 }
 
 /// What the columns of a table without a header are.

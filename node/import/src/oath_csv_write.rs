@@ -6,7 +6,7 @@
 
 use zeroize::Zeroizing;
 
-use crate::{csv::push_field, model::ImportedToken, model::TokenKind};
+use crate::{csv::push_field, encoding::to_hex, model::ImportedToken, model::TokenKind};
 
 /// Tokens in clear text, and those that were left out.
 pub struct OathCsv {
@@ -43,10 +43,7 @@ pub fn oath_csv(tokens: &[ImportedToken]) -> OathCsv {
         };
         push_field(&mut text, &serial(token, place));
         text.push(',');
-        for byte in token.secret.iter() {
-            text.push(char::from_digit(u32::from(byte >> 4), 16).unwrap_or('0'));
-            text.push(char::from_digit(u32::from(byte & 15), 16).unwrap_or('0'));
-        }
+        text.push_str(&to_hex(&token.secret));
         let (owner, domain) = match &token.owner {
             Some(owner) => (owner.name.as_str(), owner.domain.as_deref().unwrap_or_default()),
             None => ("", ""),

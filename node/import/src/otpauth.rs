@@ -33,9 +33,7 @@ pub(crate) fn read(input: &[u8], intake: &mut Intake) -> Result<(), ImportError>
                 let (subject, taken) = key_uri(text, intake);
                 intake.row(place, &subject, taken)?;
             }
-            Err(wrong) => {
-                intake.row(place, "", Err(wrong.into()))?;
-            }
+            Err(wrong) => intake.refuse(place, "", wrong)?,
         }
     }
     batches.note_missing(intake);
@@ -51,10 +49,8 @@ pub(crate) fn starts_with(text: &str, scheme: &str) -> bool {
 /// Reads one URI. Also returns its label for the report, as far as it can be read.
 fn key_uri(text: &str, intake: &Intake) -> (String, Result<Content, RowRefusal>) {
     if text.len() > limits::ROW_BYTES || !starts_with(text, KEY_URI) {
-        return (
-            String::new(),
-            Err(Wrong::new("URI", Message::verbatim("does not start with otpauth://")).into()),
-        );
+        let wrong = Wrong::new("URI", msg::does_not_start_with(KEY_URI));
+        return (String::new(), Err(wrong.into()));
     }
     let rest = &text[KEY_URI.len()..];
     let (path, query) = rest.split_once('?').unwrap_or((rest, ""));
@@ -65,7 +61,7 @@ fn key_uri(text: &str, intake: &Intake) -> (String, Result<Content, RowRefusal>)
 }
 
 fn token(kind: &str, label: Option<String>, query: &str, intake: &Intake) -> Result<Content, RowRefusal> {
-    let label = label.ok_or_else(|| Wrong::new("label", Message::verbatim("has invalid percent-encoding")))?;
+    let label = label.ok_or_else(|| Wrong::new("label", msg::has_invalid_percent_encoding()))?;
     // Apps have types of their own.
     if !["totp", "hotp"].iter().any(|known| kind.eq_ignore_ascii_case(known)) {
         return Err(fields::no_known_codes(kind));
@@ -74,16 +70,12 @@ fn token(kind: &str, label: Option<String>, query: &str, intake: &Intake) -> Res
     let secret = query.secret.ok_or_else(|| Wrong::new("secret", msg::is_missing()))?;
     let secret = fields::token_secret("secret", SecretAlphabet::Base32, &secret, &intake.options.secret_bytes)?;
     if kind.eq_ignore_ascii_case("hotp") && query.parts.counter.is_none() {
-        return Err(Wrong::new("counter", Message::verbatim("is missing; an HOTP URI must have one")).into());
+        return Err(Wrong::new("counter", msg::is_missing_in_hotp_uri()).into());
     }
     let mut token = ImportedToken::new(query.parts.of_type("type", kind)?, secret);
     let notes = query.notes;
     label_into(&mut token, &label, query.issuer.as_deref())?;
-    Ok(Content {
-        user: None,
-        token: Some(token),
-        notes,
-    })
+    Ok(Content::token(token, notes))
 }
 
 /// Reads `Issuer:account`. The issuer may be in the query, too.
@@ -126,15 +118,11 @@ impl Query {
             let (name, value) = pair.split_once('=').unwrap_or((pair, ""));
             let name = name.to_ascii_lowercase();
             if seen.contains(&name) {
-                return Err(Wrong::new("query", Message::verbatim(format!("has {} twice", quoted(&name)))).into());
+                return Err(Wrong::new("query", msg::has_parameter_twice(quoted(&name))).into());
             }
             let value = percent_decode(value).map(zeroize::Zeroizing::new);
-            let value = value.ok_or_else(|| {
-                Wrong::new(
-                    "query",
-                    Message::verbatim(format!("has invalid percent-encoding in {}", quoted(&name))),
-                )
-            })?;
+            let value =
+                value.ok_or_else(|| Wrong::new("query", msg::has_invalid_percent_encoding_in(quoted(&name))))?;
             query.take(&name, value)?;
             seen.push(name);
         }
@@ -153,10 +141,7 @@ impl Query {
             "period" => self.parts.period_s = Some(fields::period("period", &value)?),
             "counter" => self.parts.counter = Some(fields::number("counter", &value)?),
             "image" | "icon" | "color" | "lock" | "creator" => {}
-            _ => self.notes.push(Message::verbatim(format!(
-                "parameter {} is unknown and was ignored",
-                quoted(name)
-            ))),
+            _ => self.notes.push(msg::parameter_unknown(quoted(name))),
         }
         Ok(())
     }

@@ -2,6 +2,7 @@
 
 use std::ops::RangeInclusive;
 
+use quorate_message::msg;
 use zeroize::Zeroizing;
 
 use crate::{
@@ -87,7 +88,7 @@ fn read_into(input: &[u8], options: &Options, keep: bool) -> Result<Import, Impo
     let input = &text[..];
     let format = match options.format {
         Some(format) => format,
-        None if input.trim_ascii().is_empty() => return Err(ImportError::Empty("content")),
+        None if input.trim_ascii().is_empty() => return Err(ImportError::Unreadable(msg::file_is_empty())),
         None => detect_text(input).ok_or(ImportError::UnknownFormat)?,
     };
     let mut intake = Intake::new(format, options, keep);

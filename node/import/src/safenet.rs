@@ -8,7 +8,7 @@
 //!
 //! The tokens are event-based. A seed of 32 bytes belongs to one with SHA-256; no element says so.
 
-use quorate_message::{Message, msg};
+use quorate_message::msg;
 
 use crate::{
     error::ImportError,
@@ -32,28 +32,20 @@ pub(crate) fn is_safenet(head: &[u8]) -> bool {
 
 pub(crate) fn read(input: &[u8], intake: &mut Intake) -> Result<(), ImportError> {
     let mut document = Document::new(whole(input)?);
-    let (root, mut open) = document.enter()?;
-    if root.name != "tokens" {
-        return Err(document.error("the document has no list of tokens"));
+    if document.enter()?.name != "tokens" {
+        return Err(document.error(msg::xml_element_missing("Tokens")));
     }
     let mut row = 0;
-    while open {
-        let Some(part) = document.part()? else {
-            open = false;
-            continue;
-        };
+    while let Some(part) = document.part()? {
         if part.name == "token" {
             row += 1;
             let place = Place { line: part.line, row };
-            intake.row(
-                place,
-                part.attribute("serial").unwrap_or_default(),
-                token(&part, intake),
-            )?;
+            let serial = part.attribute("serial").unwrap_or_default();
+            intake.row(place, serial, token(&part, intake))?;
         }
     }
     match row {
-        0 => Err(ImportError::Empty("Token")),
+        0 => Err(ImportError::Unreadable(msg::xml_element_missing("Token"))),
         _ => Ok(()),
     }
 }
@@ -69,9 +61,7 @@ fn token(element: &Element, intake: &Intake) -> Result<Content, RowRefusal> {
     let is_sha256 = secret.len() == 32;
     let parts = OathParts {
         algorithm: is_sha256.then_some(Algorithm::Sha256),
-        counter: text("movingfactor")
-            .map(|counter| fields::number("MovingFactor", counter))
-            .transpose()?,
+        counter: fields::optional("MovingFactor", text("movingfactor"), fields::number)?,
         ..OathParts::default()
     };
     let mut token = ImportedToken::new(parts.hotp(), secret);
@@ -80,12 +70,5 @@ fn token(element: &Element, intake: &Intake) -> Result<Content, RowRefusal> {
     if token.serial.is_none() {
         return Err(Wrong::new("serial", msg::is_missing()).into());
     }
-    let note = Message::verbatim(
-        "the file does not name the hash algorithm; SHA-256 is assumed, because the secret has 32 bytes",
-    );
-    Ok(Content {
-        user: None,
-        token: Some(token),
-        notes: is_sha256.then_some(note).into_iter().collect(),
-    })
+    Ok(Content::token(token, is_sha256.then(msg::sha256_assumed)))
 }

@@ -23,17 +23,6 @@ pub(crate) enum SecretAlphabet {
     Base64,
 }
 
-impl SecretAlphabet {
-    fn name(self) -> &'static str {
-        match self {
-            SecretAlphabet::Guessed => "hexadecimal, base 32 or base 64",
-            SecretAlphabet::Hex => "hexadecimal",
-            SecretAlphabet::Base32 => "base 32",
-            SecretAlphabet::Base64 => "base 64",
-        }
-    }
-}
-
 /// Decodes a token secret. Blanks and dashes between groups are ignored. The error continues a sentence that starts
 /// with the field's name.
 pub(crate) fn secret(alphabet: SecretAlphabet, text: &str) -> Result<Zeroizing<Vec<u8>>, Message> {
@@ -117,8 +106,13 @@ fn mistake(alphabet: SecretAlphabet, text: &str, symbols: &str) -> Message {
             msg::has_odd_digit_count()
         }
         Some((SecretAlphabet::Base32, place)) => msg::has_invalid_base32_character_at(place),
-        Some((meant, place)) => msg::has_invalid_character_at(meant.name(), place),
-        None => Message::verbatim(format!("is not {}", alphabet.name())),
+        Some((_, place)) => msg::has_invalid_character_at(msg::encoding_hexadecimal(), place),
+        None => match alphabet {
+            SecretAlphabet::Guessed => msg::is_in_no_known_encoding(),
+            SecretAlphabet::Hex => msg::is_not_hexadecimal(),
+            SecretAlphabet::Base32 => msg::is_not_encoded_as("base 32"),
+            SecretAlphabet::Base64 => msg::is_not_encoded_as("base 64"),
+        },
     }
 }
 

@@ -37,16 +37,12 @@ const PACKED: [(&[u8], Advice); 8] = [
     (b"\x1f\x8b", || msg::file_is_compressed("gzip", "gunzip FILE")),
     (b"BZh", || msg::file_is_compressed("bzip2", "bunzip2 FILE")),
     (b"\xfd7zXZ", || msg::file_is_compressed("xz", "unxz FILE")),
-    (b"-----BEGIN PGP MESSAGE", || {
-        Message::verbatim("the file is encrypted with PGP; decrypt it first, as in gpg --decrypt FILE")
-    }),
+    (b"-----BEGIN PGP MESSAGE", || msg::file_is_pgp("gpg --decrypt FILE")),
     (b"SQLite format 3", || {
-        Message::verbatim("the file is an SQLite database; write a dump of it, as in sqlite3 FILE .dump")
+        msg::file_is_database("SQLite", "sqlite3 FILE .dump")
     }),
     (b"PGDMP", || {
-        Message::verbatim(
-            "the file is a compressed dump of PostgreSQL; turn it into SQL, as in pg_restore -f dump.sql FILE",
-        )
+        msg::file_is_database("PostgreSQL", "pg_restore -f dump.sql FILE")
     }),
 ];
 
@@ -54,10 +50,10 @@ const PACKED: [(&[u8], Advice); 8] = [
 /// what the operator said; what the file itself says, or proves, comes first.
 pub(crate) fn decoded(input: &[u8], charset: Option<Charset>) -> Result<Bytes<'_>, ImportError> {
     if let Some((_, what)) = PACKED.iter().find(|(start, _)| input.starts_with(start)) {
-        return Err(ImportError::Packed(what()));
+        return Err(ImportError::Unreadable(what()));
     }
     if input.starts_with(b"\xff\xfe\0\0") || input.starts_with(b"\0\0\xfe\xff") {
-        return Err(ImportError::Utf32);
+        return Err(ImportError::Unreadable(msg::file_is_utf32()));
     }
     let (sure, text) = match input {
         [0xef, 0xbb, 0xbf, text @ ..] => (None, text),
@@ -110,13 +106,7 @@ fn with_line_feeds(text: Bytes<'_>) -> Bytes<'_> {
 
 /// A field's text.
 pub(crate) fn utf8<'a>(field: &'static str, bytes: &'a [u8]) -> Result<&'a str, Wrong> {
-    std::str::from_utf8(bytes).map_err(|_| {
-        let sentence = Message::verbatim(
-            "is not UTF-8 but in another encoding, probably a Windows code page: save the file as UTF-8, \
-                        or name the encoding, as in --encoding windows-1252",
-        );
-        Wrong::new(field, sentence)
-    })
+    std::str::from_utf8(bytes).map_err(|_| Wrong::new(field, msg::is_not_utf8()))
 }
 
 /// A whole file's text.

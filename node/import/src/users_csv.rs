@@ -32,23 +32,17 @@ pub(crate) const SECRETS: [(Column, SecretAlphabet); 4] = [
 
 pub(crate) fn read(input: &[u8], intake: &mut Intake) -> Result<(), ImportError> {
     let mut records = Records::of(input);
-    let missing = "a column with login names (username, login, uid, sAMAccountName, …); name is the full name beside \
-                   columns for first and last names";
     let header = match Header::find(&mut records, is_header)? {
         Some(header) if header.has(Column::Name) => header,
         _ => {
             return Err(match Records::of(input).next() {
-                Some(Ok(first)) => Header::missing(&first, missing),
-                Some(Err((place, wrong))) => {
-                    ImportError::document(place.line, format!("the header {}", wrong.sentence))
-                }
-                None => ImportError::Empty("header"),
+                Some(Ok(first)) => Header::missing(&first, msg::login_name_column()),
+                Some(Err((place, wrong))) => ImportError::document(place.line, msg::header_has_problem(wrong.sentence)),
+                None => ImportError::Unreadable(msg::file_is_empty()),
             });
         }
     };
-    for unused in &header.unused {
-        intake.note(unused.clone());
-    }
+    intake.notes(header.unused.clone());
     for record in records {
         match record {
             Ok(record) => {
@@ -56,9 +50,7 @@ pub(crate) fn read(input: &[u8], intake: &mut Intake) -> Result<(), ImportError>
                 let taken = row(&header, &record, intake);
                 intake.row(record.place, &subject, taken)?;
             }
-            Err((place, wrong)) => {
-                intake.row(place, "", Err(wrong.into()))?;
-            }
+            Err((place, wrong)) => intake.refuse(place, "", wrong)?,
         }
     }
     Ok(())
@@ -122,10 +114,7 @@ fn is_enabled(header: &Header, record: &Record) -> Result<bool, RowRefusal> {
             return Err(RowRefusal::Skipped(msg::row_is_not_a_user()));
         }
     }
-    let mut is_enabled = true;
-    if let Some(text) = header.text(record, Column::Enabled)? {
-        is_enabled = fields::boolean(Column::Enabled.name(), text)?;
-    }
+    let mut is_enabled = header.parsed(record, Column::Enabled, fields::boolean)?.unwrap_or(true);
     if let Some(text) = header.text(record, Column::AccountControl)? {
         let account = active_directory::account_control(text)?;
         if account.is_machine {
@@ -202,12 +191,8 @@ pub(crate) fn token(
         if found.is_some() {
             return Err(Wrong::new(column.name(), msg::is_second_secret()).into());
         }
-        found = Some(fields::token_secret(
-            column.name(),
-            alphabet,
-            text,
-            &intake.options.secret_bytes,
-        )?);
+        let lengths = &intake.options.secret_bytes;
+        found = Some(fields::token_secret(column.name(), alphabet, text, lengths)?);
     }
     let Some(secret) = found else {
         no_secret(header, record)?;
@@ -239,19 +224,10 @@ fn no_secret(header: &Header, record: &Record) -> Result<(), Wrong> {
 
 /// The parameters of the token, from the other columns.
 pub(crate) fn oath_parts(header: &Header, record: &Record) -> Result<OathParts, Wrong> {
-    let text = |column: Column| header.text(record, column);
     Ok(OathParts {
-        algorithm: text(Column::Algorithm)?
-            .map(|text| fields::algorithm(Column::Algorithm.name(), text))
-            .transpose()?,
-        digits: text(Column::Digits)?
-            .map(|text| fields::digits(Column::Digits.name(), text))
-            .transpose()?,
-        period_s: text(Column::Period)?
-            .map(|text| fields::period(Column::Period.name(), text))
-            .transpose()?,
-        counter: text(Column::Counter)?
-            .map(|text| fields::number(Column::Counter.name(), text))
-            .transpose()?,
+        algorithm: header.parsed(record, Column::Algorithm, fields::algorithm)?,
+        digits: header.parsed(record, Column::Digits, fields::digits)?,
+        period_s: header.parsed(record, Column::Period, fields::period)?,
+        counter: header.parsed(record, Column::Counter, fields::number)?,
     })
 }

@@ -2,8 +2,10 @@
 
 use quick_xml::{
     Reader, XmlVersion,
+    escape::resolve_xml_entity,
     events::{BytesRef, BytesStart, Event},
 };
+use quorate_message::{Message, msg};
 use zeroize::Zeroizing;
 
 use crate::{error::ImportError, limits, text::newlines};
@@ -71,6 +73,8 @@ pub(crate) struct Document<'a> {
     /// The position up to which lines were counted, and the line there.
     counted: usize,
     line: u64,
+    /// Whether the container is an empty element, which has no end tag.
+    is_empty: bool,
 }
 
 impl<'a> Document<'a> {
@@ -82,25 +86,28 @@ impl<'a> Document<'a> {
             input: input.as_bytes(),
             counted: 0,
             line: 1,
+            is_empty: false,
         }
     }
 
-    /// Enters the container, the outermost element. Returns it, and whether it has any content.
-    pub(crate) fn enter(&mut self) -> Result<(Element, bool), ImportError> {
+    /// Enters the container, the outermost element. Returns it without its children.
+    pub(crate) fn enter(&mut self) -> Result<Element, ImportError> {
         loop {
             let event = self.event()?;
-            let (start, open) = match &event {
-                Event::Start(start) => (start, true),
-                Event::Empty(start) => (start, false),
-                Event::Eof => return Err(ImportError::Empty("elements")),
-                _ => continue,
-            };
-            return Ok((self.element(start)?, open));
+            self.is_empty = matches!(event, Event::Empty(_));
+            match event {
+                Event::Start(start) | Event::Empty(start) => return self.element(&start),
+                Event::Eof => return Err(ImportError::Unreadable(msg::file_is_empty())),
+                _ => {}
+            }
         }
     }
 
     /// The next child of the container; `None` at its end.
     pub(crate) fn part(&mut self) -> Result<Option<Element>, ImportError> {
+        if self.is_empty {
+            return Ok(None);
+        }
         loop {
             match self.event()? {
                 Event::Start(start) => {
@@ -109,7 +116,7 @@ impl<'a> Document<'a> {
                 }
                 Event::Empty(start) => return self.element(&start).map(Some),
                 Event::End(_) => return Ok(None),
-                Event::Eof => return Err(self.error("the document ends before its outermost element is closed")),
+                Event::Eof => return Err(self.error(msg::xml_incomplete())),
                 _ => {}
             }
         }
@@ -140,18 +147,17 @@ impl<'a> Document<'a> {
                     bytes += push_text(&mut open, symbol.encode_utf8(&mut [0; 4]));
                 }
                 Event::End(_) => {
-                    let closed = open.pop();
-                    match (closed, open.last_mut()) {
-                        (Some(closed), Some(parent)) => parent.children.push(closed),
-                        (Some(closed), None) => return Ok(closed),
-                        (None, _) => return Err(self.error("an end tag has no start tag")),
+                    let closed = open.pop().expect("invariant: the end of the outermost element returns");
+                    match open.last_mut() {
+                        Some(parent) => parent.children.push(closed),
+                        None => return Ok(closed),
                     }
                 }
-                Event::Eof => return Err(self.error("the document ends inside an element")),
+                Event::Eof => return Err(self.error(msg::xml_incomplete())),
                 Event::Comment(_) | Event::Decl(_) | Event::PI(_) | Event::DocType(_) => {}
             }
             if open.len() > limits::XML_DEPTH || elements > limits::XML_ELEMENTS || bytes > limits::XML_PART_BYTES {
-                return Err(self.error("the element is nested deeper or is larger than any that describes a token"));
+                return Err(self.error(msg::xml_element_too_large()));
             }
         }
     }
@@ -161,12 +167,12 @@ impl<'a> Document<'a> {
         let position = usize::try_from(self.reader.buffer_position()).unwrap_or(usize::MAX);
         self.count_to(position);
         match self.reader.read_event() {
-            Ok(Event::DocType(_)) => Err(self.error("document types are not supported; remove the DOCTYPE")),
+            Ok(Event::DocType(_)) => Err(self.error(msg::xml_has_doctype())),
             Ok(event) => Ok(event),
             Err(error) => {
                 let position = usize::try_from(self.reader.error_position()).unwrap_or(usize::MAX);
                 self.count_to(position);
-                Err(self.error(&format!("not well-formed XML: {error}")))
+                Err(self.malformed(error))
             }
         }
     }
@@ -182,16 +188,16 @@ impl<'a> Document<'a> {
     fn element(&self, start: &BytesStart) -> Result<Element, ImportError> {
         let mut attributes = Vec::new();
         for attribute in start.attributes().with_checks(false) {
-            let attribute = attribute.map_err(|error| self.error(&format!("invalid attribute: {error}")))?;
+            let attribute = attribute.map_err(|error| self.malformed(error))?;
             let value = attribute
                 .normalized_value(XmlVersion::Implicit1_0)
-                .map_err(|error| self.error(&format!("invalid attribute: {error}")))?;
+                .map_err(|error| self.malformed(error))?;
             let name: &str = attribute.key.as_ref();
             if name.starts_with("xmlns") {
                 continue;
             }
             if attributes.len() >= limits::XML_DEPTH || value.len() > limits::ROW_BYTES {
-                return Err(self.error("an element has too many attributes, or one that is too long"));
+                return Err(self.error(msg::xml_element_too_large()));
             }
             attributes.push((local(name), value.into_owned()));
         }
@@ -206,25 +212,20 @@ impl<'a> Document<'a> {
 
     /// One of the five entities that XML defines itself, or a character by its number.
     fn resolve(&self, reference: &BytesRef) -> Result<char, ImportError> {
-        let number = reference
-            .resolve_char_ref()
-            .map_err(|_| self.error("invalid character reference"))?;
-        if let Some(symbol) = number {
+        if let Some(symbol) = reference.resolve_char_ref().map_err(|error| self.malformed(error))? {
             return Ok(symbol);
         }
-        let name: &str = reference;
-        match name {
-            "amp" => Ok('&'),
-            "lt" => Ok('<'),
-            "gt" => Ok('>'),
-            "quot" => Ok('"'),
-            "apos" => Ok('\''),
-            _ => Err(self.error("unknown entity; only those that XML defines itself are supported")),
-        }
+        let symbol = resolve_xml_entity(reference).and_then(|text| text.chars().next());
+        symbol.ok_or_else(|| self.error(msg::xml_entity_unknown()))
     }
 
-    pub(crate) fn error(&self, sentence: &str) -> ImportError {
-        ImportError::document(self.line, crate::quote::shortened(sentence, 200))
+    pub(crate) fn error(&self, sentence: Message) -> ImportError {
+        ImportError::document(self.line, sentence)
+    }
+
+    /// The parser's error may quote the file.
+    fn malformed(&self, error: impl ToString) -> ImportError {
+        self.error(msg::xml_malformed(crate::quote::shortened(&error.to_string(), 200)))
     }
 }
 

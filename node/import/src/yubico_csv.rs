@@ -12,8 +12,7 @@
 
 use std::collections::BTreeMap;
 
-use quorate_message::{Message, msg};
-use zeroize::Zeroizing;
+use quorate_message::msg;
 
 use crate::{
     csv::{Record, Records},
@@ -29,7 +28,7 @@ use crate::{
 
 pub(crate) fn read(input: &[u8], intake: &mut Intake) -> Result<(), ImportError> {
     let mut records = Records::of(input);
-    records.skip_titles().into_iter().for_each(|note| intake.note(note));
+    intake.notes(records.skip_titles());
     let programmed = records.clone().filter_map(Result::ok);
     let last: BTreeMap<String, u64> = programmed
         .filter_map(|record| Some((identity(&record)?, record.place.line)))
@@ -40,18 +39,13 @@ pub(crate) fn read(input: &[u8], intake: &mut Intake) -> Result<(), ImportError>
             Ok(record) => {
                 let again = identity(&record).and_then(|identity| last.get(&identity));
                 let taken = match again.filter(|line| **line > record.place.line) {
-                    Some(line) => Err(RowRefusal::Skipped(Message::verbatim(format!(
-                        "the key was programmed again in line {line}"
-                    )))),
+                    Some(line) => Err(RowRefusal::Skipped(msg::yubikey_programmed_again(line))),
                     None => row(&record, intake),
                 };
                 let place = intake.next_place(record.place.line);
                 intake.row(place, &subject(&record), taken)?;
             }
-            Err((place, wrong)) => {
-                let place = intake.next_place(place.line);
-                intake.row(place, "", Err(wrong.into()))?;
-            }
+            Err((place, wrong)) => intake.refuse(intake.next_place(place.line), "", wrong)?,
         }
     }
     Ok(())
@@ -60,11 +54,12 @@ pub(crate) fn read(input: &[u8], intake: &mut Intake) -> Result<(), ImportError>
 /// What programming a key again replaces: its public ID, or the token ID of OATH-HOTP. `None` if the row has none: the
 /// two slots of a key cannot be told apart then.
 fn identity(record: &Record) -> Option<String> {
-    let public = match is_traditional(&record.subject(0)) {
-        true => record.subject(3),
-        false => record.subject(1),
-    };
+    let public = public_id(record);
     (!public.is_empty()).then(|| public.to_ascii_lowercase())
+}
+
+fn public_id(record: &Record) -> String {
+    record.subject(if is_traditional(&record.subject(0)) { 3 } else { 1 })
 }
 
 /// Whether the first cell belongs to the traditional layout.
@@ -83,17 +78,8 @@ pub(crate) fn is_traditional(cell: &str) -> bool {
 
 /// The public ID, or else the serial.
 fn subject(record: &Record) -> String {
-    let (serial, public) = if is_traditional(&record.subject(0)) {
-        (0, 3)
-    } else {
-        (0, 1)
-    };
-    let public = record.subject(public);
-    if public.is_empty() {
-        record.subject(serial)
-    } else {
-        public
-    }
+    let public = public_id(record);
+    if public.is_empty() { record.subject(0) } else { public }
 }
 
 fn row(record: &Record, intake: &Intake) -> Result<Content, RowRefusal> {
@@ -103,18 +89,12 @@ fn row(record: &Record, intake: &Intake) -> Result<Content, RowRefusal> {
     }
     let first = &fields::serial("serial", Some(first))?.unwrap_or_default();
     if first.is_empty() || !first.bytes().all(|byte| byte.is_ascii_digit()) {
-        let sentence = Message::verbatim(format!(
-            "{} is neither a configuration type nor a serial number",
-            quoted(first)
-        ));
-        return Err(Wrong::new("type or serial", sentence).into());
+        return Err(Wrong::new("type or serial", msg::is_not_a_type_or_serial(quoted(first))).into());
     }
     let mut taken = match (record.text(1, "public id")?, record.text(2, "private id")?) {
         (None, Some("0")) => hotp(record, 3, None, intake)?,
         (_, None) => {
-            return Err(RowRefusal::Skipped(Message::verbatim(
-                "a static password, not a one-time code",
-            )));
+            return Err(RowRefusal::Skipped(msg::row_is_static_password()));
         }
         (public_id, Some(private_id)) => yubico_otp(public_id, private_id, record.text(3, "key")?)?,
     };
@@ -146,36 +126,28 @@ fn traditional(kind: &str, record: &Record, intake: &Intake) -> Result<Content, 
         Ok(taken)
     } else {
         let shown = quoted(&kind);
-        Err(RowRefusal::Skipped(Message::verbatim(format!(
-            "{shown} contains no token that can be imported"
-        ))))
+        Err(RowRefusal::Skipped(msg::row_has_no_token(shown)))
     }
 }
 
 fn yubico_otp(public_id: Option<&str>, private_id: &str, key: Option<&str>) -> Result<Content, RowRefusal> {
     let public_id = public_id
-        .and_then(encoding::modhex)
-        .filter(|id| limits::YUBIKEY_PUBLIC_ID_BYTES.contains(&id.len()))
-        .ok_or_else(|| Wrong::new("public id", Message::verbatim("is not 1 to 16 bytes in modhex")))?;
-    let private_id = encoding::hex(private_id)
-        .and_then(|id| <[u8; 6]>::try_from(&id[..]).ok())
-        .map(Zeroizing::new)
-        .ok_or_else(|| Wrong::new("private id", Message::verbatim("is not 6 bytes in hexadecimal")))?;
+        .and_then(fields::public_id)
+        .ok_or_else(|| Wrong::new("public id", msg::is_not_a_public_id()))?;
+    let private_id =
+        fields::private_id(private_id).ok_or_else(|| Wrong::new("private id", msg::is_not_hexadecimal_bytes(6)))?;
     let key = key
         .and_then(encoding::hex)
         .filter(|key| key.len() == limits::YUBIKEY_KEY_BYTES)
-        .ok_or_else(|| Wrong::new("key", Message::verbatim("is not 16 bytes in hexadecimal")))?;
+        .ok_or_else(|| Wrong::new("key", msg::is_not_hexadecimal_bytes(16)))?;
     let kind = TokenKind::YubikeyOtp {
-        public_id: public_id.to_vec(),
+        public_id,
         private_id: Some(private_id),
         counters: YubikeyCounters::default(),
     };
     let mut token = ImportedToken::new(kind, key);
     token.manufacturer = Some("Yubico".to_owned());
-    Ok(Content {
-        token: Some(token),
-        ..Content::default()
-    })
+    Ok(Content::token(token, None))
 }
 
 /// OATH-HOTP on a YubiKey.
@@ -185,25 +157,16 @@ fn hotp(record: &Record, key: usize, digits: Option<&str>, intake: &Intake) -> R
         .and_then(encoding::hex)
         .ok_or_else(|| Wrong::new("key", msg::is_not_hexadecimal()))?;
     let secret = fields::checked_secret("key", key, &intake.options.secret_bytes)?;
-    let digits = match digits {
-        Some("0") | None => None,
-        Some(digits) => Some(fields::digits("digits", digits)?),
-    };
+    let digits = fields::optional("digits", digits.filter(|digits| *digits != "0"), fields::digits)?;
     let parts = OathParts {
         digits,
         ..OathParts::default()
     };
     let mut token = ImportedToken::new(parts.hotp(), secret);
     token.manufacturer = Some("Yubico".to_owned());
-    let mut notes = vec![Message::verbatim("the file has no counter; 0 is assumed")];
+    let mut notes = vec![msg::new_counter_assumed()];
     if digits.is_none() {
-        notes.push(Message::verbatim(
-            "the file does not say how many digits; 6 are assumed",
-        ));
+        notes.push(msg::digits_assumed());
     }
-    Ok(Content {
-        token: Some(token),
-        notes,
-        ..Content::default()
-    })
+    Ok(Content::token(token, notes))
 }

@@ -179,8 +179,8 @@ fn token_row(token: quorate_import::ImportedToken, now_ms: u64) -> Result<Import
         } => {
             create.kind = TokenKind::Yubikey;
             create.public_id = Some(quorate_core::method::modhex(&public_id));
-            let missing = "is missing in the file; the YubiKey's codes cannot be verified without it";
-            let private_id = private_id.ok_or_else(|| Unfit::Wrong("private identity", Message::verbatim(missing)))?;
+            let private_id =
+                private_id.ok_or_else(|| Unfit::Wrong("private identity", msg::is_missing_for_yubikey()))?;
             create.private_id = Some(Confidential::new(HEXLOWER.encode(&private_id[..])));
             create.aes_key = Some(Confidential::new(HEXLOWER.encode(&token.secret)));
             let last = counters.number();

@@ -1,7 +1,6 @@
 //! What an operator needs to know of a server's certificate, above all of one that is not trusted.
 
-use std::fmt;
-
+use quorate_message::{Message, msg};
 use rustls::{CertificateError, pki_types::CertificateDer, pki_types::ServerName};
 use sha2::{Digest, Sha256};
 use x509_parser::prelude::{FromDer, GeneralName, X509Certificate};
@@ -25,12 +24,20 @@ pub struct Leaf {
 
 /// A certificate that is not trusted, and why.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[error("{why} ({leaf})")]
+#[error("{}", self.message())]
 pub struct CertificateRefused {
     /// What is wrong with it.
-    pub why: String,
+    pub why: Message,
     /// The certificate.
     pub leaf: Leaf,
+}
+
+impl CertificateRefused {
+    /// The reason and the certificate.
+    #[must_use]
+    pub fn message(&self) -> Message {
+        msg::with_hint(self.why.clone(), self.leaf.message())
+    }
 }
 
 impl Leaf {
@@ -56,17 +63,15 @@ impl Leaf {
             fingerprint,
         }
     }
-}
 
-impl fmt::Display for Leaf {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}", self.subject)?;
+    /// A description for operators.
+    #[must_use]
+    pub fn message(&self) -> Message {
+        let digest = String::from_iter(self.fingerprint.map(|byte| format!("{byte:02x}")));
         match &self.names[..] {
-            [] => f.write_str(", without host names")?,
-            names => write!(f, ", for {}", names.join(", "))?,
+            [] => msg::certificate_without_names(&self.subject, &self.issuer, digest),
+            names => msg::certificate_details(&self.subject, names.join(", "), &self.issuer, digest),
         }
-        write!(f, ", issued by {}, SHA-256 ", self.issuer)?;
-        self.fingerprint.iter().try_for_each(|byte| write!(f, "{byte:02x}"))
     }
 }
 
@@ -79,13 +84,7 @@ fn names(certificate: &X509Certificate<'_>) -> Vec<String> {
         GeneralName::IPAddress(bytes) => address(bytes),
         _ => None,
     };
-    extension
-        .value
-        .general_names
-        .iter()
-        .filter_map(name)
-        .take(NAMES)
-        .collect()
+    Vec::from_iter(extension.value.general_names.iter().filter_map(name).take(NAMES))
 }
 
 fn address(bytes: &[u8]) -> Option<String> {
@@ -97,22 +96,18 @@ fn address(bytes: &[u8]) -> Option<String> {
 }
 
 /// Why rustls rejects a certificate, as a clause about it.
-pub(crate) fn complaint(error: &rustls::Error, asked: &ServerName<'_>) -> String {
+pub(crate) fn complaint(error: &rustls::Error, asked: &ServerName<'_>) -> Message {
     let rustls::Error::InvalidCertificate(error) = error else {
-        return error.to_string();
+        return Message::verbatim(error);
     };
     match error {
-        CertificateError::UnknownIssuer => "its issuer is not a trusted CA".to_owned(),
-        CertificateError::Expired | CertificateError::ExpiredContext { .. } => "it has expired".to_owned(),
-        CertificateError::NotValidYet | CertificateError::NotValidYetContext { .. } => {
-            "it is not valid yet, or this machine's clock is behind".to_owned()
-        }
+        CertificateError::UnknownIssuer => msg::certificate_issuer_unknown(),
+        CertificateError::Expired | CertificateError::ExpiredContext { .. } => msg::certificate_out_of_date(),
+        CertificateError::NotValidYet | CertificateError::NotValidYetContext { .. } => msg::certificate_not_valid_yet(),
         CertificateError::NotValidForName | CertificateError::NotValidForNameContext { .. } => {
-            format!("it is not for {}, the configured host", asked.to_str())
+            msg::certificate_for_other_host(asked.to_str())
         }
-        CertificateError::BadSignature => {
-            "it was signed with another key than that of the trusted CA of the same name".to_owned()
-        }
-        other => other.to_string(),
+        CertificateError::BadSignature => msg::certificate_signature_invalid(),
+        other => Message::verbatim(other),
     }
 }

@@ -2,6 +2,7 @@
 
 use std::io;
 
+use quorate_message::{Message, msg};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use zeroize::Zeroizing;
 
@@ -9,19 +10,29 @@ use crate::{Stream, authority, limits::PROXY_HEAD_BYTES, plain};
 
 /// Why there is no tunnel.
 #[derive(Debug, thiserror::Error)]
+#[error("{}", self.message())]
 pub enum ProxyError {
     /// The proxy returned this status.
-    #[error("the proxy returned {0} to CONNECT")]
     Refused(u16),
     /// It broke the connection.
-    #[error("connection to the proxy lost: {}", plain(.0))]
     Lost(#[from] io::Error),
     /// Its response is longer than [`PROXY_HEAD_BYTES`].
-    #[error("the proxy's response to CONNECT is too long")]
     TooLong,
     /// Its response is not HTTP.
-    #[error("the proxy does not speak HTTP")]
     NotHttp,
+}
+
+impl ProxyError {
+    /// The error with its code.
+    #[must_use]
+    pub fn message(&self) -> Message {
+        match self {
+            Self::Refused(status) => msg::proxy_refused(status),
+            Self::Lost(error) => msg::proxy_connection_lost(plain(error)),
+            Self::TooLong => msg::proxy_response_too_long(),
+            Self::NotHttp => msg::proxy_is_not_http(),
+        }
+    }
 }
 
 /// Asks the proxy at the other end of `stream` for a tunnel to a host, and returns the status of its response.

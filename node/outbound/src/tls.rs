@@ -2,6 +2,7 @@
 
 use std::{io, sync::Arc};
 
+use quorate_message::{Message, msg};
 use rustls::{
     ClientConfig,
     crypto::ring,
@@ -29,16 +30,26 @@ pub struct Identity(SingleCertAndKey);
 
 /// Why a handshake failed.
 #[derive(Debug, thiserror::Error)]
+#[error("{}", self.message())]
 pub enum TlsError {
     /// No certificate can be for this host.
-    #[error("{0} is not a valid name for a certificate")]
     Name(String),
     /// The server's certificate is not trusted.
-    #[error("the certificate is not trusted: {0}")]
     Certificate(#[source] Box<CertificateRefused>),
     /// Another reason: no TLS on that port, no common version, or the server refused.
-    #[error("{}", plain(.0))]
     Handshake(#[source] io::Error),
+}
+
+impl TlsError {
+    /// The error with its code.
+    #[must_use]
+    pub fn message(&self) -> Message {
+        match self {
+            Self::Name(host) => msg::host_invalid_for_certificate(host),
+            Self::Certificate(refused) => msg::certificate_not_trusted(refused.message()),
+            Self::Handshake(error) => Message::verbatim(plain(error)),
+        }
+    }
 }
 
 impl Identity {

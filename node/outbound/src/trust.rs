@@ -178,7 +178,7 @@ impl ServerCertVerifier for Verifier {
             }
             Trusted::Pins(pins) => match pins.contains(&Sha256::digest(end_entity).into()) {
                 true => return Ok(ServerCertVerified::assertion()),
-                false => "it is not the pinned certificate".to_owned(),
+                false => msg::certificate_not_pinned(),
             },
         };
         let leaf = Leaf::of(end_entity);

@@ -20,7 +20,7 @@ use quorate_app::{
 };
 use quorate_core::{Directory, DirectoryId, Revision};
 use quorate_directory::{AccountState, AuthenticateError, FindError, Health, Outcome};
-use quorate_message::Message;
+use quorate_message::{Message, msg};
 use quorate_seal::{Aad, Field, KeyRing};
 use tokio::sync::mpsc;
 use tokio::time::Instant;
@@ -258,7 +258,7 @@ impl Directories for LdapDirectories {
                     step: "settings".to_owned(),
                     outcome: "failed",
                     took_ms: 0,
-                    said: Message::verbatim(said),
+                    said: msg::settings_unusable(Message::verbatim(said)),
                 }];
             }
         };

@@ -81,6 +81,7 @@ pub(super) fn read(bytes: &[u8], name: &str, domain: &str) -> Result<ReadSetting
     let usual = Timeouts::default();
     let ms = |ms: Option<u32>, usual: Duration| ms.map_or(usual, |ms| Duration::from_millis(u64::from(ms)));
     let attributes = attributes(kind, &said.attributes);
+    let password = said.account_password.as_ref().map_or("", |password| password.expose());
     let settings = Settings {
         name: name.to_owned(),
         domain: domain.to_owned(),
@@ -89,12 +90,7 @@ pub(super) fn read(bytes: &[u8], name: &str, domain: &str) -> Result<ReadSetting
         trust,
         account: ServiceAccount {
             name: said.account.clone(),
-            password: Zeroizing::new(
-                said.account_password
-                    .as_ref()
-                    .map_or("", |password| password.expose())
-                    .to_owned(),
-            ),
+            password: Zeroizing::new(password.to_owned()),
         },
         base: said.base.clone(),
         user_filter: said
@@ -117,7 +113,7 @@ pub(super) fn read(bytes: &[u8], name: &str, domain: &str) -> Result<ReadSetting
         let wrong = wrong
             .into_iter()
             .filter(|wrong| !(unread && wrong.field == "controllers"));
-        problems.extend(wrong.map(|wrong| FieldError::new(field_of(&wrong.field), wrong.complaint.message(), None)));
+        problems.extend(wrong.map(|wrong| FieldError::new(field_of(&wrong.field), wrong.complaint, None)));
     }
     let addresses = addresses(&said, &mut problems);
     let sync_interval = said.sync_every_s.map(|every_s| Duration::from_secs(u64::from(every_s)));
@@ -130,12 +126,8 @@ pub(super) fn read(bytes: &[u8], name: &str, domain: &str) -> Result<ReadSetting
     let groups_max_age = said.groups.as_ref().map(|groups| {
         let max_age_s = groups.max_age_s.unwrap_or(DEFAULT_GROUPS_MAX_AGE_S);
         if max_age_s <= groups.remember_s {
-            let hint = msg::raise_or_shorten_cache();
-            problems.push(FieldError::new(
-                "settings.groups.max_age_s",
-                msg::must_exceed_group_cache(),
-                hint,
-            ));
+            let (problem, hint) = (msg::must_exceed_group_cache(), msg::raise_or_shorten_cache());
+            problems.push(FieldError::new("settings.groups.max_age_s", problem, hint));
         }
         Duration::from_secs(max_age_s.saturating_sub(groups.remember_s).into())
     });

@@ -312,24 +312,14 @@ impl Notifier for Gateways {
             return vec![step("settings", "failed", 0, why)];
         };
         let mut steps = Vec::new();
-        for server in tested.servers {
+        for server in tested {
             steps.extend(server.steps.iter().map(|one| {
                 let outcome = if one.ok { "ok" } else { "failed" };
                 let name = format!("{}: {}", server.server, one.name);
-                step(
-                    &name,
-                    outcome,
-                    one.took_ms,
-                    quorate_message::Message::verbatim(&one.detail),
-                )
+                step(&name, outcome, one.took_ms, one.detail.clone())
             }));
             if server.steps.is_empty() || matches!(server.outcome, Outcome::RateLimited { .. }) {
-                steps.push(step(
-                    &server.server,
-                    "failed",
-                    0,
-                    quorate_message::Message::verbatim(&server.outcome),
-                ));
+                steps.push(step(&server.server, "failed", 0, server.outcome.message()));
             }
         }
         steps

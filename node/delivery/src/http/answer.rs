@@ -27,22 +27,16 @@ pub(crate) struct ResponseRules {
 impl ResponseRules {
     pub(crate) fn compile(http: &Http, checker: &mut Checker) -> Self {
         for (field, ranges) in [("success.statuses", &http.success.statuses), ("refused", &http.refused)] {
-            checker.require(ranges.len() <= ENTRIES, field, msg::has_more_entries_than(ENTRIES));
+            checker.entries(field, ranges.len(), ENTRIES);
             let sane =
                 |range: &StatusRange| (100..=599).contains(&range.from) && (range.from..=599).contains(&range.to);
             checker.require(ranges.iter().all(sane), field, msg::has_invalid_status_range());
         }
-        checker.require(
-            !http.success.statuses.is_empty(),
-            "success.statuses",
-            msg::has_no_success_status(),
-        );
-        let overlap = |a: &StatusRange| http.success.statuses.iter().any(|b| a.from <= b.to && b.from <= a.to);
-        checker.require(
-            !http.refused.iter().any(overlap),
-            "refused",
-            msg::overlaps_success_statuses(),
-        );
+        let success = &http.success.statuses;
+        checker.require(!success.is_empty(), "success.statuses", msg::has_no_success_status());
+        let overlap = |a: &StatusRange| success.iter().any(|b| a.from <= b.to && b.from <= a.to);
+        let is_apart = !http.refused.iter().any(overlap);
+        checker.require(is_apart, "refused", msg::overlaps_success_statuses());
         checker.line("reference", &http.reference, TEMPLATE_BYTES, true);
         checker.within("success.body", |checker| check_rule(&http.success.body, checker));
         Self {
@@ -54,25 +48,24 @@ impl ResponseRules {
     }
 
     pub(super) fn judge(&self, answer: &Answer, mask: &Mask) -> Result<Accepted, AttemptError> {
-        let words = format!("HTTP {} {}", answer.status, answer.body);
         let json = serde_json::from_str(&answer.body).ok();
         if contains(&self.refused, answer.status) {
             return Err(refusal(answer, json.as_ref(), mask));
         }
         if !contains(&self.success, answer.status) {
-            return Err(AttemptError::Uncertain(words));
+            return Err(AttemptError::Uncertain(answer.quoted()));
         }
         if fits(&self.rule, &answer.body, json.as_ref()) {
             let reference = json.as_ref().and_then(|json| at_path(json, &self.reference));
-            return Ok(Accepted {
-                answer: words,
-                reference: reference.map(|reference| reference.chars().take(QUOTE_CHARS).collect()),
-                farewell: None,
-            });
+            let reference = reference.map(|reference| reference.chars().take(QUOTE_CHARS).collect());
+            return Ok(Accepted::new(answer.quoted(), reference));
         }
         match &answer.cut {
             // The missing part might have contained the match.
-            Some(why) => Err(AttemptError::Uncertain(format!("HTTP {}, {why}", answer.status))),
+            Some(why) => Err(AttemptError::Uncertain(msg::http_response_incomplete(
+                answer.status,
+                why,
+            ))),
             None => Err(refusal(answer, json.as_ref(), mask)),
         }
     }
@@ -83,27 +76,16 @@ fn check_rule(rule: &AnswerRule, checker: &mut Checker) {
         AnswerRule::Any => {}
         AnswerRule::Contains(text) => {
             checker.require(!text.is_empty(), "contains", msg::matches_every_response());
-            checker.require(
-                text.len() <= TEMPLATE_BYTES,
-                "contains",
-                msg::is_longer_than(TEMPLATE_BYTES),
-            );
+            checker.bytes("contains", text, TEMPLATE_BYTES);
         }
         AnswerRule::Wildcard(pattern) => {
             checker.require(!pattern.trim().is_empty(), "wildcard", msg::is_empty());
-            checker.require(
-                pattern.len() <= TEMPLATE_BYTES,
-                "wildcard",
-                msg::is_longer_than(TEMPLATE_BYTES),
-            );
+            checker.bytes("wildcard", pattern, TEMPLATE_BYTES);
         }
         AnswerRule::Json { path, one_of } => {
             checker.line("json.path", path, TEMPLATE_BYTES, false);
-            checker.require(
-                (1..=ENTRIES).contains(&one_of.len()),
-                "json.one_of",
-                msg::must_have_entries(ENTRIES),
-            );
+            let fits = (1..=ENTRIES).contains(&one_of.len());
+            checker.require(fits, "json.one_of", msg::must_have_entries(ENTRIES));
         }
     }
 }
@@ -171,14 +153,9 @@ fn matches_wildcard(pattern: &str, text: &str) -> bool {
 #[cfg(test)]
 mod tests {
     use proptest::prelude::*;
-    use zeroize::Zeroizing;
 
     use super::*;
-    use crate::{
-        Phone,
-        attempt::Blame,
-        message::{Channel, Message, Recipient},
-    };
+    use crate::{attempt::Blame, message::Message};
 
     fn verdict(rule: AnswerRule, status: u16, body: &str, cut: Option<&str>) -> &'static str {
         let mut http = Http::new("http://localhost/");
@@ -194,16 +171,14 @@ mod tests {
             cut,
             retry_after: None,
         };
-        let to = Recipient::Phone(Phone::parse("+905321234567", "").unwrap());
-        let message = Message::new(Channel::Sms, to, "r1", Zeroizing::new("Your code".to_owned())).unwrap();
-        match rules.judge(&answer, &Mask::new(&message, &[])) {
-            Ok(Accepted { reference: Some(_), .. }) => "accepted with a reference",
+        match rules.judge(&answer, &Mask::new(&Message::sample("Your code"), &[])) {
+            Ok(accepted) if accepted.reference.is_some() => "accepted with a reference",
             Ok(_) => "accepted",
+            Err(AttemptError::Refused { retry_after, .. }) if retry_after.is_some() => "refused for now",
             Err(AttemptError::Refused {
                 blame: Blame::Gateway, ..
             }) => "refused, gateway at fault",
             Err(AttemptError::Refused { .. }) => "refused",
-            Err(AttemptError::Postponed { .. }) => "refused for now",
             Err(AttemptError::Uncertain(_)) => "unknown",
             Err(AttemptError::Broken(_)) => "broken",
         }
@@ -212,6 +187,7 @@ mod tests {
     #[test]
     fn status_and_body_decide() {
         let contains = || AnswerRule::Contains("OK".to_owned());
+        let wildcard = || AnswerRule::Wildcard("?: Accepted*".to_owned());
         let json = || AnswerRule::Json {
             path: "messages.0.status".to_owned(),
             one_of: vec!["0".to_owned(), "true".to_owned()],
@@ -235,18 +211,8 @@ mod tests {
             (contains(), 200, "status: OK", "accepted"),
             (contains(), 200, "ERROR 12", "refused"),
             (contains(), 500, "OK", "unknown"),
-            (
-                AnswerRule::Wildcard("?: Accepted*".to_owned()),
-                202,
-                "0: Accepted for delivery\n",
-                "accepted",
-            ),
-            (
-                AnswerRule::Wildcard("?: Accepted*".to_owned()),
-                202,
-                "no: Accepted",
-                "refused",
-            ),
+            (wildcard(), 202, "0: Accepted for delivery\n", "accepted"),
+            (wildcard(), 202, "no: Accepted", "refused"),
             (json(), 200, "{\"messages\":[{\"status\":\"0\"}]}", "accepted"),
             (json(), 200, "{\"messages\":[{\"status\":0}]}", "accepted"),
             (

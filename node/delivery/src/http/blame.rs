@@ -77,21 +77,8 @@ pub(super) fn refusal(answer: &Answer, json: Option<&Value>, mask: &Mask) -> Att
     } else {
         Blame::Unclear
     };
-    let told = format!("HTTP {} {}", answer.status, answer.body);
     let retry_after = pause(answer).or(is_busy.then_some(REFUSED_RETRY));
-    refused(told, blame, retry_after)
-}
-
-/// The refusal of a server that wants to be asked again after this time, if there is one.
-pub(super) fn refused(answer: String, blame: Blame, retry_after: Option<Duration>) -> AttemptError {
-    match retry_after {
-        None => AttemptError::Refused { answer, blame },
-        Some(retry_after) => AttemptError::Postponed {
-            answer,
-            blame,
-            retry_after,
-        },
-    }
+    AttemptError::postponed(answer.quoted(), blame, retry_after)
 }
 
 /// After what time the server accepts the same request, going by its status and headers: 429 (RFC 6585 section 4) and
@@ -126,18 +113,12 @@ fn add_values(json: &Value, values: &mut String) {
 
 #[cfg(test)]
 mod tests {
-    use zeroize::Zeroizing;
-
     use super::*;
-    use crate::{
-        Phone,
-        message::{Channel, Message, Recipient},
-    };
+    use crate::message::Message;
 
     fn refused(status: u16, body: &str, retry_after: Option<u64>) -> (Blame, Option<u64>) {
-        let to = Recipient::Phone(Phone::parse("+905321234567", "").unwrap());
-        let text = Zeroizing::new("Your code is 492039. Never tell your \"password\".".to_owned());
-        let mask = Mask::new(&Message::new(Channel::Sms, to, "r1", text).unwrap(), &[]);
+        let message = Message::sample("Your code is 492039. Never tell your \"password\".");
+        let mask = Mask::new(&message, &[]);
         let answer = Answer {
             status,
             body: body.to_owned(),
@@ -145,8 +126,7 @@ mod tests {
             retry_after: retry_after.map(Duration::from_secs),
         };
         match refusal(&answer, serde_json::from_str(body).ok().as_ref(), &mask) {
-            AttemptError::Refused { blame, .. } => (blame, None),
-            AttemptError::Postponed { blame, retry_after, .. } => (blame, Some(retry_after.as_secs())),
+            AttemptError::Refused { blame, retry_after, .. } => (blame, retry_after.map(|pause| pause.as_secs())),
             _ => panic!("a refusal is neither broken nor uncertain"),
         }
     }
@@ -191,10 +171,8 @@ mod tests {
         assert_eq!(refused(429, "", Some(7)), (Blame::Gateway, Some(7)));
         assert_eq!(refused(429, "", None), (Blame::Gateway, default));
         assert_eq!(refused(503, "", None), (Blame::Gateway, default));
-        assert_eq!(
-            refused(200, r#"{"error-text":"Throughput Rate Exceeded"}"#, None),
-            (Blame::Gateway, default)
-        );
+        let throttled = r#"{"error-text":"Throughput Rate Exceeded"}"#;
+        assert_eq!(refused(200, throttled, None), (Blame::Gateway, default));
         assert_eq!(refused(400, "invalid number", Some(1)), (Blame::Message, Some(1)));
     }
 }

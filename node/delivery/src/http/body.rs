@@ -12,8 +12,8 @@ use crate::{
     escape,
     limits::{ENTRIES, TEMPLATE_BYTES},
     problem::Checker,
-    settings::Body,
-    template::{Template, TemplateError},
+    settings::{Body, Field},
+    template::Template,
 };
 
 /// A compiled request body.
@@ -83,19 +83,15 @@ impl BodyTemplate {
 }
 
 fn parsed(field: &str, text: &str, known: &dyn Fn(&str) -> bool, checker: &mut Checker) -> Template {
-    Template::parse(text, known).unwrap_or_else(|error: TemplateError| {
-        checker.wrong(field, msg::is_invalid_because(error.message()));
+    Template::parse(text, known).unwrap_or_else(|error| {
+        checker.wrong(field, msg::is_invalid_because(error));
         Template::default()
     })
 }
 
-fn form(
-    fields: &[crate::settings::Field],
-    known: &dyn Fn(&str) -> bool,
-    checker: &mut Checker,
-) -> Vec<(String, Template)> {
+fn form(fields: &[Field], known: &dyn Fn(&str) -> bool, checker: &mut Checker) -> Vec<(String, Template)> {
     checker.require(fields.len() <= ENTRIES, "body.form", msg::has_more_fields_than(ENTRIES));
-    let compile = |(index, field): (usize, &crate::settings::Field)| {
+    let compile = |(index, field): (usize, &Field)| {
         let path = format!("body.form[{index}]");
         checker.require(!field.name.is_empty(), &format!("{path}.name"), msg::is_empty());
         let mut name = String::new();
@@ -125,20 +121,14 @@ impl Json {
             Value::String(text) => {
                 let template = Template::parse(&text, known);
                 Self::Text(template.unwrap_or_else(|error| {
-                    checker.wrong(
-                        "body.json",
-                        msg::is_invalid_at(path.trim_start_matches('.'), error.message()),
-                    );
+                    checker.wrong("body.json", msg::is_invalid_at(path.trim_start_matches('.'), error));
                     Template::default()
                 }))
             }
             Value::Array(values) => {
                 let values = values.into_iter().enumerate();
-                Self::Array(
-                    values
-                        .map(|(at, value)| Self::compile(value, &format!("{path}.{at}"), known, checker))
-                        .collect(),
-                )
+                let compile = |(at, value)| Self::compile(value, &format!("{path}.{at}"), known, checker);
+                Self::Array(values.map(compile).collect())
             }
             Value::Object(fields) => Self::object(fields, path, known, checker),
             fixed => Self::Fixed(fixed),
@@ -147,12 +137,9 @@ impl Json {
 
     fn object(fields: Map<String, Value>, path: &str, known: &dyn Fn(&str) -> bool, checker: &mut Checker) -> Self {
         let compile = |(name, value): (String, Value)| {
-            let placeholder = name.contains('{') || name.contains("<%");
-            checker.require(
-                !placeholder,
-                "body.json",
-                msg::has_placeholder_in_field_name(format!("{name:?}")),
-            );
+            if name.contains('{') || name.contains("<%") {
+                checker.wrong("body.json", msg::has_placeholder_in_field_name(format!("{name:?}")));
+            }
             let value = Self::compile(value, &format!("{path}.{name}"), known, checker);
             (name, value)
         };
@@ -220,11 +207,7 @@ fn check_xml(text: &str) -> Result<(), Message> {
         let length = if braces { 2 } else { step(&mut place, rest, character) };
         rest = &rest[length..];
     }
-    if place == Place::Text {
-        Ok(())
-    } else {
-        Err(msg::is_incomplete_xml())
-    }
+    (place == Place::Text).then_some(()).ok_or_else(msg::is_incomplete_xml)
 }
 
 /// Consumes one character or one delimiter; returns its length in bytes.
@@ -264,11 +247,9 @@ mod tests {
     fn compiled(body: &Body) -> Result<BodyTemplate, Vec<String>> {
         let mut checker = Checker::default();
         let template = BodyTemplate::compile(body, &known, &mut checker);
-        let (problems, _) = checker.finish();
-        if problems.is_empty() {
-            Ok(template)
-        } else {
-            Err(problems.iter().map(ToString::to_string).collect())
+        match checker.into_result() {
+            Ok(_) => Ok(template),
+            Err(problems) => Err(problems.iter().map(ToString::to_string).collect()),
         }
     }
 
@@ -325,11 +306,8 @@ mod tests {
 
     #[test]
     fn numbers_stay_numbers() {
-        let body = compiled(&Body::Json(
-            "{\"a\": [1, true, null, 2.5], \"b\": {\"c\": \"x{{{text}\"}}".to_owned(),
-        ))
-        .ok()
-        .unwrap();
+        let json = r#"{"a": [1, true, null, 2.5], "b": {"c": "x{{{text}"}}"#;
+        let body = compiled(&Body::Json(json.to_owned())).unwrap();
         let text = body.render(&|_| Some(Cow::from("\"")));
         assert_eq!(text.as_str(), "{\"a\":[1,true,null,2.5],\"b\":{\"c\":\"x{\\\"\"}}");
     }
@@ -343,7 +321,7 @@ mod tests {
             let parsed: Value = serde_json::from_str(&body.render(&value)).unwrap();
             prop_assert_eq!(parsed, json!({"to": [user], "t": format!("a \"{text}\" b")}));
 
-            let field = |name: &str, value: &str| crate::settings::Field {
+            let field = |name: &str, value: &str| Field {
                 name: name.to_owned(),
                 value: value.to_owned(),
             };

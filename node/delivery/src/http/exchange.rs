@@ -13,6 +13,7 @@ use std::{
 
 use bytes::Bytes;
 use hyper::{Request, header::RETRY_AFTER};
+use quorate_message::{Message, msg};
 use quorate_outbound::{BoxStream, http};
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 
@@ -29,6 +30,12 @@ pub(super) struct Answer {
     pub(super) retry_after: Option<Duration>,
 }
 
+impl Answer {
+    pub(super) fn quoted(&self) -> Message {
+        Message::verbatim(format!("HTTP {} {}", self.status, self.body))
+    }
+}
+
 /// Sends `request` on `stream` and reads the response. `commitment` is set when the first byte of the request is
 /// written.
 pub(super) async fn exchange(
@@ -37,7 +44,7 @@ pub(super) async fn exchange(
     commitment: Option<Arc<AtomicBool>>,
 ) -> Result<Answer, AttemptError> {
     let response = http::exchange(TrackedStream { stream, commitment }, request).await;
-    let response = response.map_err(|error| AttemptError::Broken(format!("no response: {error}")))?;
+    let response = response.map_err(|error| AttemptError::Broken(msg::http_no_response(error)))?;
     let status = response.status().as_u16();
     let retry_after = response
         .header(RETRY_AFTER)

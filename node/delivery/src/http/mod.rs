@@ -12,11 +12,12 @@ mod request;
 mod token;
 mod url;
 
+use quorate_message::msg;
 use zeroize::Zeroizing;
 
 pub(crate) use answer::ResponseRules;
 pub(crate) use request::RequestTemplate;
-pub(crate) use token::{Fetcher, TokenSource};
+pub(crate) use token::TokenSource;
 pub(crate) use url::Url;
 
 use crate::{
@@ -29,10 +30,10 @@ use crate::{
 
 /// A configured HTTP gateway.
 pub(crate) struct HttpEngine {
-    request: RequestTemplate,
-    authorization: Option<Authorization>,
-    rules: ResponseRules,
-    connector: Connector,
+    pub(crate) request: RequestTemplate,
+    pub(crate) authorization: Option<Authorization>,
+    pub(crate) rules: ResponseRules,
+    pub(crate) connector: Connector,
 }
 
 /// Credentials for the Authorization header.
@@ -71,24 +72,6 @@ impl Authorization {
 }
 
 impl HttpEngine {
-    pub(crate) const fn new(
-        request: RequestTemplate,
-        authorization: Option<Authorization>,
-        rules: ResponseRules,
-        connector: Connector,
-    ) -> Self {
-        Self {
-            request,
-            authorization,
-            rules,
-            connector,
-        }
-    }
-
-    pub(crate) fn server(&self) -> String {
-        self.connector.server()
-    }
-
     /// All secrets, in every encoding in which they are sent.
     pub(crate) fn secrets(&self) -> Vec<Zeroizing<String>> {
         let mut all = self.request.secrets();
@@ -122,7 +105,7 @@ impl HttpEngine {
             .request
             .render(message, authorization, self.connector.forward_proxy())?;
         let stream = self.connector.open(trace).await?;
-        trace.begin(StepName::Send, &format!("the request to {}", self.connector.server()));
+        trace.begin(StepName::Send, msg::timed_out_sending(self.connector.server()));
         exchange::exchange(stream, request, Some(trace.commitment())).await
     }
 }

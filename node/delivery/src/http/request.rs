@@ -4,7 +4,7 @@ use std::{borrow::Cow, collections::BTreeMap};
 
 use bytes::Bytes;
 use hyper::{
-    Method, Request, Uri,
+    Method, Request,
     header::{AUTHORIZATION, CONNECTION, CONTENT_TYPE, HOST, HeaderName, HeaderValue, PROXY_AUTHORIZATION, USER_AGENT},
 };
 use quorate_message::msg;
@@ -66,24 +66,17 @@ pub(crate) struct RequestTemplate {
 
 impl RequestTemplate {
     pub(crate) fn compile(http: &Http, checker: &mut Checker) -> Option<Self> {
-        let known = |name: &str| {
-            PLACEHOLDERS.contains(&name)
-                || name
-                    .strip_prefix("parameter.")
-                    .is_some_and(|name| http.parameters.contains_key(name))
-                || name
-                    .strip_prefix("secret.")
-                    .is_some_and(|name| http.secrets.contains_key(name))
+        let known = |name: &str| match name.split_once('.') {
+            Some(("parameter", name)) => http.parameters.contains_key(name),
+            Some(("secret", name)) => http.secrets.contains_key(name),
+            _ => PLACEHOLDERS.contains(&name),
         };
         let url = Url::parse(&http.url, known).inspect_err(|problem| checker.wrong("url", problem.clone()));
         let headers = headers(&http.headers, &known, checker);
         let body = BodyTemplate::compile(&http.body, &known, checker);
-        let bodiless = matches!(http.body, settings::Body::None);
-        checker.require(
-            bodiless || http.method != settings::Method::Get,
-            "body",
-            msg::is_not_allowed_with_get(),
-        );
+        if http.method == settings::Method::Get && http.body != settings::Body::None {
+            checker.wrong("body", msg::is_not_allowed_with_get());
+        }
         Some(Self {
             method: match http.method {
                 settings::Method::Get => Method::GET,
@@ -118,12 +111,7 @@ impl RequestTemplate {
         proxy: Option<&Proxy>,
     ) -> Result<Request<Bytes>, AttemptError> {
         let value = |name: &str| self.value(name, message);
-        let uri = match proxy {
-            None => self.url.relative(value),
-            Some(_) => self.url.absolute(value),
-        };
-        let body = self.body.render(&value);
-        let mut request = request(self.method.clone(), &self.url, &uri, body)?;
+        let mut request = request(self.method.clone(), &self.url, value, proxy, self.body.render(&value))?;
         let fields = request.headers_mut();
         if let Some(content_type) = self.body.content_type() {
             fields.insert(CONTENT_TYPE, HeaderValue::from_static(content_type));
@@ -134,7 +122,6 @@ impl RequestTemplate {
         if let Some(authorization) = authorization {
             fields.insert(AUTHORIZATION, sensitive(&authorization)?);
         }
-        authorize_at_proxy(&mut request, proxy)?;
         Ok(request)
     }
 
@@ -172,7 +159,7 @@ fn headers(
     known: &dyn Fn(&str) -> bool,
     checker: &mut Checker,
 ) -> Vec<(HeaderName, Template)> {
-    checker.require(fields.len() <= ENTRIES, "headers", msg::has_more_entries_than(ENTRIES));
+    checker.entries("headers", fields.len(), ENTRIES);
     let mut compiled = Vec::new();
     for (index, field) in fields.iter().enumerate().take(ENTRIES) {
         checker.within(&format!("headers[{index}]"), |checker| {
@@ -183,7 +170,7 @@ fn headers(
             checker.line("value", &field.value, crate::limits::TEMPLATE_BYTES, true);
             match (name, Template::parse(&field.value, known)) {
                 (Ok(name), Ok(template)) => compiled.push((name, template)),
-                (_, Err(error)) => checker.wrong("value", msg::is_invalid_because(error.message())),
+                (_, Err(error)) => checker.wrong("value", msg::is_invalid_because(error)),
                 (Err(_), _) => {}
             }
         });
@@ -191,47 +178,41 @@ fn headers(
     compiled
 }
 
-/// A request with the headers common to all requests.
-pub(super) fn request(
+/// A request with the headers common to all requests. If a `proxy` forwards it, the URL is absolute.
+pub(super) fn request<'a>(
     method: Method,
     url: &Url,
-    uri: &str,
+    value: impl Fn(&str) -> Option<Cow<'a, str>>,
+    proxy: Option<&Proxy>,
     body: Zeroizing<String>,
 ) -> Result<Request<Bytes>, AttemptError> {
-    let uri: Uri = uri
-        .parse()
-        .map_err(|_| AttemptError::Broken("the values do not form a valid URL".to_owned()))?;
+    let uri = match proxy {
+        None => url.relative(value),
+        Some(_) => url.absolute(value),
+    };
     // Wiped when the last copy is dropped here; the connection's own buffers are not.
     let body = Bytes::from_owner(WipedBytes(body));
     let mut request = Request::new(body);
     *request.method_mut() = method;
-    *request.uri_mut() = uri;
+    *request.uri_mut() = uri.parse().map_err(invalid)?;
     let fields = request.headers_mut();
-    let host = HeaderValue::from_str(url.authority());
-    fields.insert(
-        HOST,
-        host.map_err(|_| AttemptError::Broken("the host is invalid".to_owned()))?,
-    );
+    fields.insert(HOST, HeaderValue::from_str(url.authority()).map_err(invalid)?);
     fields.insert(USER_AGENT, HeaderValue::from_static("Quorate"));
     fields.insert(CONNECTION, HeaderValue::from_static("close"));
+    if let Some(credentials) = proxy.and_then(Proxy::credentials) {
+        fields.insert(PROXY_AUTHORIZATION, sensitive(&credentials)?);
+    }
     Ok(request)
 }
 
-/// Adds the credentials for a proxy that forwards the request itself.
-pub(super) fn authorize_at_proxy(request: &mut Request<Bytes>, proxy: Option<&Proxy>) -> Result<(), AttemptError> {
-    if let Some(credentials) = proxy.and_then(Proxy::credentials) {
-        request
-            .headers_mut()
-            .insert(PROXY_AUTHORIZATION, sensitive(&credentials)?);
-    }
-    Ok(())
+/// The error is dropped, because it could quote a secret.
+fn invalid<E>(_: E) -> AttemptError {
+    AttemptError::Broken(msg::http_request_invalid())
 }
 
 /// A header value that is left out of debug output.
 pub(super) fn sensitive(value: &str) -> Result<HeaderValue, AttemptError> {
-    let value = HeaderValue::from_bytes(value.as_bytes());
-    let mut value = value
-        .map_err(|_| AttemptError::Broken("a header value contains a character that is not allowed".to_owned()))?;
+    let mut value = HeaderValue::from_bytes(value.as_bytes()).map_err(invalid)?;
     value.set_sensitive(true);
     Ok(value)
 }

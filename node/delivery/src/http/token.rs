@@ -3,20 +3,21 @@
 //! Fetching a token is not sending: if the token server is down, nothing of the message has left this node. Only one
 //! fetch runs at a time; others wait for its result.
 
-use std::{collections::BTreeMap, time::Duration};
+use std::time::Duration;
 
 use hyper::{
     Method, StatusCode,
     header::{AUTHORIZATION, CONTENT_TYPE, HeaderValue},
 };
+use quorate_message::{Message, msg};
 use serde::Deserialize;
 use tokio::{sync::Mutex, time::Instant};
 use zeroize::Zeroizing;
 
 use super::{
-    blame::{pause, refused},
+    blame::pause,
     exchange,
-    request::{authorize_at_proxy, request, sensitive},
+    request::{request, sensitive},
     url::Url,
 };
 use crate::{
@@ -32,28 +33,20 @@ use crate::{
 /// The source of access tokens.
 pub(crate) enum TokenSource {
     Fixed(Secret),
-    Fetched(Box<Fetched>),
+    Fetched(Box<Fetcher>),
 }
 
-/// A fetcher with its cached token.
-pub(crate) struct Fetched {
-    fetcher: Fetcher,
+/// Fetches tokens from a token server, and caches the latest.
+pub(crate) struct Fetcher {
+    url: Url,
+    connector: Connector,
+    settings: OAuth2,
     kept: Mutex<Option<CachedToken>>,
 }
 
 struct CachedToken {
     token: Secret,
     until: Instant,
-}
-
-/// Fetches tokens from a token server.
-pub(crate) struct Fetcher {
-    url: Url,
-    connector: Connector,
-    client: ClientCredentials,
-    grant: Grant,
-    scope: String,
-    parameters: BTreeMap<String, String>,
 }
 
 /// RFC 6749 section 5.1; the other fields are not needed.
@@ -73,9 +66,13 @@ enum Lifetime {
 }
 
 impl TokenSource {
-    pub(crate) fn fetched(fetcher: Fetcher) -> Self {
-        let kept = Mutex::new(None);
-        Self::Fetched(Box::new(Fetched { fetcher, kept }))
+    pub(crate) fn fetched(url: Url, connector: Connector, settings: OAuth2) -> Self {
+        Self::Fetched(Box::new(Fetcher {
+            url,
+            connector,
+            settings,
+            kept: Mutex::new(None),
+        }))
     }
 
     /// A token that is valid now, as far as is known.
@@ -89,7 +86,7 @@ impl TokenSource {
         let token = match good {
             Some(kept) => kept.token.clone(),
             None => {
-                let fresh = source.fetcher.fetch(trace).await?;
+                let fresh = source.fetch(trace).await?;
                 kept.insert(fresh).token.clone()
             }
         };
@@ -109,13 +106,13 @@ impl TokenSource {
         match self {
             Self::Fixed(token) => encodings(token.expose()),
             Self::Fetched(source) => {
-                let client = &source.fetcher.client;
+                let client = &source.settings.client;
                 let mut all = encodings(client.secret.expose());
                 all.push(basic_of(client));
-                if let Grant::RefreshToken(token) = &source.fetcher.grant {
+                if let Grant::RefreshToken(token) = &source.settings.grant {
                     all.extend(encodings(token.expose()));
                 }
-                all.extend(source.fetcher.connector.secrets());
+                all.extend(source.connector.secrets());
                 all
             }
         }
@@ -123,47 +120,27 @@ impl TokenSource {
 }
 
 impl Fetcher {
-    pub(crate) fn new(url: Url, connector: Connector, settings: &OAuth2) -> Self {
-        Self {
-            url,
-            connector,
-            client: settings.client.clone(),
-            grant: settings.grant.clone(),
-            scope: settings.scope.clone(),
-            parameters: settings.parameters.clone(),
-        }
-    }
-
     async fn fetch(&self, trace: &mut Trace) -> Result<CachedToken, AttemptError> {
         let proxy = self.connector.forward_proxy();
-        let uri = if proxy.is_some() {
-            self.url.absolute(|_| None)
-        } else {
-            self.url.relative(|_| None)
-        };
-        let mut request = request(Method::POST, &self.url, &uri, self.form())?;
+        let mut request = request(Method::POST, &self.url, |_| None, proxy, self.form())?;
         let fields = request.headers_mut();
-        fields.insert(
-            CONTENT_TYPE,
-            HeaderValue::from_static("application/x-www-form-urlencoded"),
-        );
-        if self.client.sent_in == CredentialsIn::Header {
-            let basic = Zeroizing::new(format!("Basic {}", basic_of(&self.client).as_str()));
+        let form = HeaderValue::from_static("application/x-www-form-urlencoded");
+        fields.insert(CONTENT_TYPE, form);
+        if self.settings.client.sent_in == CredentialsIn::Header {
+            let basic = Zeroizing::new(format!("Basic {}", basic_of(&self.settings.client).as_str()));
             fields.insert(AUTHORIZATION, sensitive(&basic)?);
         }
-        authorize_at_proxy(&mut request, proxy)?;
         let stream = self.connector.open(trace).await?;
-        trace.begin(StepName::Token, &self.connector.server());
+        trace.begin(StepName::Token, msg::timed_out_fetching_token(self.connector.server()));
         let answer = exchange::exchange(stream, request, None).await?;
         let retry_after = pause(&answer);
         let body = Zeroizing::new(answer.body);
         if answer.status != StatusCode::OK {
-            let told = format!("the token server returned HTTP {} {}", answer.status, body.as_str());
-            return Err(refused(told, Blame::Gateway, retry_after));
+            let told = msg::access_token_refused(answer.status, body.as_str());
+            return Err(AttemptError::postponed(told, Blame::Gateway, retry_after));
         }
-        let kept =
-            parse_token(&body).map_err(|why| AttemptError::Broken(format!("the token server's response {why}")))?;
-        trace.done("HTTP 200, token received");
+        let kept = parse_token(&body).map_err(AttemptError::Broken)?;
+        trace.done(&msg::access_token_received());
         Ok(kept)
     }
 
@@ -177,21 +154,24 @@ impl Fetcher {
             form.push('=');
             escape::url(value, &mut form);
         };
-        match &self.grant {
+        match &self.settings.grant {
             Grant::ClientCredentials => add("grant_type", "client_credentials"),
             Grant::RefreshToken(token) => {
                 add("grant_type", "refresh_token");
                 add("refresh_token", token.expose());
             }
         }
-        if !self.scope.is_empty() {
-            add("scope", &self.scope);
+        if !self.settings.scope.is_empty() {
+            add("scope", &self.settings.scope);
         }
-        if self.client.sent_in == CredentialsIn::Body {
-            add("client_id", &self.client.id);
-            add("client_secret", self.client.secret.expose());
+        if self.settings.client.sent_in == CredentialsIn::Body {
+            add("client_id", &self.settings.client.id);
+            add("client_secret", self.settings.client.secret.expose());
         }
-        self.parameters.iter().for_each(|(name, value)| add(name, value));
+        self.settings
+            .parameters
+            .iter()
+            .for_each(|(name, value)| add(name, value));
         form
     }
 }
@@ -204,17 +184,15 @@ fn basic_of(client: &ClientCredentials) -> Zeroizing<String> {
     basic(&id, &secret)
 }
 
-fn parse_token(body: &str) -> Result<CachedToken, &'static str> {
-    let granted: TokenResponse = serde_json::from_str(body).map_err(|_| "has no readable token")?;
+fn parse_token(body: &str) -> Result<CachedToken, Message> {
+    let granted: TokenResponse = serde_json::from_str(body).map_err(|_| msg::access_token_missing())?;
     let token = granted.access_token.expose();
     if token.is_empty() || token.len() > TOKEN_BYTES || !token.bytes().all(|byte| byte.is_ascii_graphic()) {
-        return Err("has a token that is empty, too long, or not valid in a header");
+        return Err(msg::access_token_invalid());
     }
-    if granted
-        .token_type
-        .is_some_and(|kind| !kind.eq_ignore_ascii_case("bearer"))
-    {
-        return Err("has a token whose type is not bearer");
+    let token_type = granted.token_type.as_deref().unwrap_or("bearer");
+    if !token_type.eq_ignore_ascii_case("bearer") {
+        return Err(msg::access_token_not_bearer());
     }
     let seconds = match granted.expires_in {
         None => None,

@@ -1,5 +1,9 @@
 //! URLs with placeholders in path and query. Scheme, host and port are fixed by the operator: a placeholder there could
 //! send a code, and the password with it, to a host chosen by someone else.
+//!
+//! The crate `url` is not used, because a provider must get the request as the operator wrote it. That crate would
+//! encode the braces of placeholders, remove `.` and `..` from the path, encode `'` in the query, and drop a default
+//! port from the Host header.
 
 use std::borrow::Cow;
 
@@ -42,17 +46,16 @@ impl Url {
         let in_path = |name: &str| {
             known(name) && (IN_PATH.contains(&name) || name.starts_with("parameter.") || name.starts_with("secret."))
         };
-        let template = |error: crate::TemplateError| msg::is_invalid_because(error.message());
+        let path = if path.is_empty() { "/" } else { path };
+        let path = Template::parse(path, in_path).map_err(msg::is_invalid_because)?;
+        let query = query.map(|query| Template::parse(query, known)).transpose();
         let url = Self {
             secure,
             host,
             port: port.unwrap_or(if secure { 443 } else { 80 }),
             authority: authority.to_owned(),
-            path: Template::parse(if path.is_empty() { "/" } else { path }, in_path).map_err(template)?,
-            query: query
-                .map(|query| Template::parse(query, known))
-                .transpose()
-                .map_err(template)?,
+            path,
+            query: query.map_err(msg::is_invalid_because)?,
         };
         let sample = url.absolute(|_| Some(Cow::from("x")));
         match sample.parse::<Uri>() {
@@ -84,11 +87,7 @@ impl Url {
     /// The full URL, as a proxy expects it.
     pub(crate) fn absolute<'a>(&self, value: impl Fn(&str) -> Option<Cow<'a, str>>) -> Zeroizing<String> {
         let scheme = if self.secure { "https" } else { "http" };
-        Zeroizing::new(format!(
-            "{scheme}://{}{}",
-            self.authority,
-            self.relative(value).as_str()
-        ))
+        Zeroizing::new(format!("{scheme}://{}{}", self.authority, *self.relative(value)))
     }
 }
 

@@ -4,9 +4,7 @@
 
 use serde::Serialize;
 
-use super::{
-    Body, Gateway, Http, HttpAuthentication, Kind, OAuth2, Proxy, Smpp, Smtp, SmtpAuthentication, Token, Trust,
-};
+use super::{Body, Gateway, Http, HttpAuthentication, Kind, OAuth2, Proxy, Smpp, Smtp, Trust};
 
 /// Paths of settings with their values. Each server of a list has a pair of its own.
 type Pairs = Vec<(String, String)>;
@@ -37,11 +35,7 @@ fn smtp(settings: &Smtp) -> Pairs {
         helo_name: _,
     } = settings;
     let mut pairs = servers_and_trust(servers, trust);
-    if let SmtpAuthentication::Xoauth2 {
-        token: Token::OAuth2(settings),
-        ..
-    } = authentication
-    {
+    if let Some(settings) = authentication.oauth2() {
         pairs.extend(under("authentication.token", oauth2(settings)));
     }
     pairs

@@ -1,6 +1,6 @@
 //! Settings of an HTTP gateway: a request template, and rules for the response.
 
-use std::{collections::BTreeMap, time::Duration};
+use std::{collections::BTreeMap, net::IpAddr, time::Duration};
 
 use quorate_message::msg;
 use serde::{Deserialize, Serialize};
@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use super::{Proxy, Trust, check_secret};
 use crate::{
     connect::{Connector, tls},
-    http::{HttpEngine, RequestTemplate, ResponseRules, TokenSource, Url},
+    http::{Authorization, HttpEngine, RequestTemplate, ResponseRules, TokenSource, Url},
     limits::{ENTRIES, NAME_BYTES},
     problem::Checker,
     secret::{Secret, omit, omit_values},
@@ -311,10 +311,15 @@ impl Http {
         let rules = ResponseRules::compile(self, checker);
         let url = request.as_ref().map(RequestTemplate::url);
         let connector = url.and_then(|url| connector(url, self.proxy.as_ref(), &self.trust, connect, checker));
-        if let Some(url) = url.filter(|url| !url.secure) {
+        if let Some(url) = url {
             warn_of_plaintext(url, "url", checker);
         }
-        Some(HttpEngine::new(request?, authentication?, rules, connector?))
+        Some(HttpEngine {
+            request: request?,
+            authorization: authentication?,
+            rules,
+            connector: connector?,
+        })
     }
 
     fn check_own_values(&self, checker: &mut Checker) {
@@ -340,12 +345,8 @@ fn is_name(name: &str) -> bool {
 }
 
 fn warn_of_plaintext(url: &Url, field: &str, checker: &mut Checker) {
-    let here = url.host == "localhost"
-        || url
-            .host
-            .parse::<std::net::IpAddr>()
-            .is_ok_and(|address| address.is_loopback());
-    if !here {
+    let is_local = url.host == "localhost" || url.host.parse().is_ok_and(|address: IpAddr| address.is_loopback());
+    if !url.secure && !is_local {
         checker.warn(field, msg::uses_plain_http());
     }
 }
@@ -368,8 +369,7 @@ fn connector(
 }
 
 impl HttpAuthentication {
-    fn compile(&self, connect: Duration, checker: &mut Checker) -> Option<Option<crate::http::Authorization>> {
-        use crate::http::Authorization;
+    fn compile(&self, connect: Duration, checker: &mut Checker) -> Option<Option<Authorization>> {
         Some(match self {
             Self::None => None,
             Self::Basic { user, password } => {
@@ -383,9 +383,7 @@ impl HttpAuthentication {
                 checker.require(token.expose().is_ascii(), "token", msg::has_non_ascii_for_header());
                 Some(Authorization::Bearer(TokenSource::Fixed(token.clone())))
             }
-            Self::OAuth2(oauth2) => Some(Authorization::Bearer(TokenSource::fetched(
-                oauth2.compile(connect, checker)?,
-            ))),
+            Self::OAuth2(oauth2) => Some(Authorization::Bearer(oauth2.compile(connect, checker)?)),
         })
     }
 }
@@ -401,25 +399,19 @@ impl OAuth2 {
         }
     }
 
-    pub(super) fn compile(&self, connect: Duration, checker: &mut Checker) -> Option<crate::http::Fetcher> {
+    pub(super) fn compile(&self, connect: Duration, checker: &mut Checker) -> Option<TokenSource> {
         checker.line("client.id", &self.client.id, NAME_BYTES, false);
         check_secret("client.secret", &self.client.secret, false, checker);
         if let Grant::RefreshToken(token) = &self.grant {
             check_secret("grant.refresh_token", token, false, checker);
         }
         checker.line("scope", &self.scope, crate::limits::TEMPLATE_BYTES, true);
-        checker.require(
-            self.parameters.len() <= ENTRIES,
-            "parameters",
-            msg::has_more_entries_than(ENTRIES),
-        );
+        checker.entries("parameters", self.parameters.len(), ENTRIES);
         let url = Url::parse_plain(&self.token_url)
             .inspect_err(|problem| checker.wrong("token_url", problem.clone()))
             .ok()?;
-        if !url.secure {
-            warn_of_plaintext(&url, "token_url", checker);
-        }
+        warn_of_plaintext(&url, "token_url", checker);
         let connector = connector(&url, self.proxy.as_ref(), &self.trust, connect, checker)?;
-        Some(crate::http::Fetcher::new(url, connector, self))
+        Some(TokenSource::fetched(url, connector, self.clone()))
     }
 }

@@ -129,15 +129,12 @@ const fn yes() -> bool {
 }
 
 const fn connect_timeout_ms() -> u32 {
-    5_000
+    limits::CONNECT.as_millis() as u32
 }
 
 const fn timeout_ms() -> u32 {
-    15_000
+    limits::ATTEMPT.as_millis() as u32
 }
-
-const _: () = assert!(timeout_ms() as u128 == limits::ATTEMPT.as_millis());
-const _: () = assert!(connect_timeout_ms() as u128 == limits::CONNECT.as_millis());
 
 impl Gateway {
     /// A gateway with default settings.
@@ -167,8 +164,7 @@ impl Gateway {
     pub fn check(&self) -> Result<(), Vec<Problem>> {
         let mut checker = Checker::default();
         self.compile(&mut checker);
-        let (problems, _) = checker.finish();
-        if problems.is_empty() { Ok(()) } else { Err(problems) }
+        checker.into_result().map(drop)
     }
 
     /// Settings that are allowed but unwise, above all missing TLS.
@@ -194,15 +190,9 @@ impl Gateway {
     #[must_use]
     pub fn is_of_first_release(&self) -> bool {
         let oauth2 = match &self.kind {
-            Kind::Smtp(smtp) => match &smtp.authentication {
-                SmtpAuthentication::Xoauth2 {
-                    token: Token::OAuth2(oauth2),
-                    ..
-                } => Some(oauth2),
-                _ => None,
-            },
+            Kind::Smtp(smtp) => smtp.authentication.oauth2(),
             Kind::Http(http) => match &http.authentication {
-                HttpAuthentication::OAuth2(oauth2) => Some(oauth2),
+                HttpAuthentication::OAuth2(oauth2) => Some(&**oauth2),
                 _ => None,
             },
             Kind::Smpp(_) | Kind::Console => None,
@@ -243,15 +233,15 @@ impl Gateway {
         self.check_frame(checker);
         let connect = self.connect_timeout();
         let engine = match &self.kind {
-            Kind::Smtp(smtp) => checker.within("kind.smtp", |checker| smtp.compile(connect, checker).map(Engine::smtp)),
-            Kind::Http(http) => checker.within("kind.http", |checker| http.compile(connect, checker).map(Engine::http)),
-            Kind::Smpp(smpp) => checker.within("kind.smpp", |checker| smpp.compile(connect, checker).map(Engine::smpp)),
+            Kind::Smtp(smtp) => Engine::Smtp(checker.within("kind.smtp", |it| smtp.compile(connect, it))?.into()),
+            Kind::Http(http) => Engine::Http(checker.within("kind.http", |it| http.compile(connect, it))?.into()),
+            Kind::Smpp(smpp) => Engine::Smpp(checker.within("kind.smpp", |it| smpp.compile(connect, it))?.into()),
             Kind::Console => {
                 checker.warn("kind", msg::prints_codes());
-                Some(Engine::Console)
+                Engine::Console
             }
         };
-        engine.filter(|_| !checker.has_problems())
+        (!checker.has_problems()).then_some(engine)
     }
 
     fn check_frame(&self, checker: &mut Checker) {
@@ -287,12 +277,8 @@ impl Gateway {
     }
 
     fn check_filters(&self, checker: &mut Checker) {
-        for (field, entries) in [
-            ("country_codes", &self.country_codes),
-            ("mail_domains", &self.mail_domains),
-        ] {
-            checker.require(entries.len() <= ENTRIES, field, msg::has_more_entries_than(ENTRIES));
-        }
+        checker.entries("country_codes", self.country_codes.len(), ENTRIES);
+        checker.entries("mail_domains", self.mail_domains.len(), ENTRIES);
         for (index, code) in self.country_codes.iter().enumerate() {
             let digits = code.len() <= 7 && code.bytes().all(|byte| byte.is_ascii_digit());
             let known = digits && calling_code(code).is_some();

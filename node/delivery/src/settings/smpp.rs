@@ -6,7 +6,7 @@ use quorate_address::limits::PHONE_DIGITS;
 use quorate_message::msg;
 use serde::{Deserialize, Serialize};
 
-use super::{Trust, check_host, check_secret};
+use super::{Trust, check_host, check_secret, yes};
 use crate::{
     connect::tls,
     limits::{
@@ -71,28 +71,23 @@ pub struct SmppServer {
 
 /// The sender (SMPP 3.4 sections 5.2.5, 5.2.6, 5.2.8). Without an address, the server uses its own default.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
+#[serde(deny_unknown_fields, default)]
 pub struct SmppSender {
     /// Digits without a plus sign, or a name of at most eleven characters.
-    #[serde(default)]
     pub address: String,
     /// The type of the address.
-    #[serde(default)]
     pub ton: TypeOfNumber,
     /// The numbering plan of the address.
-    #[serde(default)]
     pub npi: NumberingPlan,
 }
 
 /// How the recipient's number is declared. It is always sent in international form, without a plus sign.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
+#[serde(deny_unknown_fields, default)]
 pub struct SmppDestination {
     /// The type of number.
-    #[serde(default = "international")]
     pub ton: TypeOfNumber,
     /// The numbering plan.
-    #[serde(default = "isdn")]
     pub npi: NumberingPlan,
 }
 
@@ -167,28 +162,16 @@ pub(super) const fn port() -> u16 {
     2_775
 }
 
-const fn yes() -> bool {
-    true
-}
-
 /// Most accounts allow one or two binds.
 const fn sessions() -> u8 {
     2
 }
 
-const fn international() -> TypeOfNumber {
-    TypeOfNumber::International
-}
-
-const fn isdn() -> NumberingPlan {
-    NumberingPlan::Isdn
-}
-
 impl Default for SmppDestination {
     fn default() -> Self {
         Self {
-            ton: international(),
-            npi: isdn(),
+            ton: TypeOfNumber::International,
+            npi: NumberingPlan::Isdn,
         }
     }
 }
@@ -220,17 +203,12 @@ impl Smpp {
         self.check_servers(checker);
         self.check_account(checker);
         checker.within("sender", |checker| self.sender.check(checker));
-        checker.require(
-            self.destination.ton != TypeOfNumber::Alphanumeric,
-            "destination.ton",
-            msg::is_alphanumeric_destination(),
-        );
-        let most = SMPP_SESSIONS_MAX;
-        checker.require(
-            (1..=most).contains(&self.sessions),
-            "sessions",
-            msg::must_be_in_range(1, most),
-        );
+        if self.destination.ton == TypeOfNumber::Alphanumeric {
+            checker.wrong("destination.ton", msg::is_alphanumeric_destination());
+        }
+        if !(1..=SMPP_SESSIONS_MAX).contains(&self.sessions) {
+            checker.wrong("sessions", msg::must_be_in_range(1, SMPP_SESSIONS_MAX));
+        }
         let tls = match self.servers.iter().any(|server| server.tls) {
             true => Some(checker.within("trust", |checker| tls(&self.trust, checker))?),
             false => None,
@@ -240,11 +218,7 @@ impl Smpp {
 
     fn check_servers(&self, checker: &mut Checker) {
         checker.require(!self.servers.is_empty(), "servers", msg::is_empty());
-        checker.require(
-            self.servers.len() <= SERVERS,
-            "servers",
-            msg::has_more_entries_than(SERVERS),
-        );
+        checker.entries("servers", self.servers.len(), SERVERS);
         for (index, server) in self.servers.iter().enumerate().take(SERVERS) {
             checker.within(&format!("servers[{index}]"), |checker| {
                 server.check(self.allow_clear_authentication, checker);
@@ -267,9 +241,7 @@ impl SmppServer {
         checker.require(self.port != 0, "port", msg::is_zero());
         match self.tls {
             true => {}
-            false if clear_is_allowed => {
-                checker.warn("tls", msg::smpp_tls_off());
-            }
+            false if clear_is_allowed => checker.warn("tls", msg::smpp_tls_off()),
             false => checker.wrong("tls", msg::smpp_password_unencrypted()),
         }
     }

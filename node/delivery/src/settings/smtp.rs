@@ -113,6 +113,19 @@ pub enum Token {
     OAuth2(Box<OAuth2>),
 }
 
+impl SmtpAuthentication {
+    /// The settings for fetching a token, if one is fetched.
+    pub(super) fn oauth2(&self) -> Option<&OAuth2> {
+        match self {
+            Self::Xoauth2 {
+                token: Token::OAuth2(oauth2),
+                ..
+            } => Some(oauth2),
+            _ => None,
+        }
+    }
+}
+
 impl Smtp {
     pub(super) fn secrets(&mut self, visit: &mut dyn FnMut(&str, &mut Secret)) {
         match &mut self.authentication {
@@ -152,11 +165,7 @@ impl Smtp {
 
     fn check_servers(&self, checker: &mut Checker) {
         checker.require(!self.servers.is_empty(), "servers", msg::is_empty());
-        checker.require(
-            self.servers.len() <= SERVERS,
-            "servers",
-            msg::has_more_entries_than(SERVERS),
-        );
+        checker.entries("servers", self.servers.len(), SERVERS);
         let authenticates = !matches!(self.authentication, SmtpAuthentication::None);
         for (index, server) in self.servers.iter().enumerate().take(SERVERS) {
             checker.within(&format!("servers[{index}]"), |checker| {
@@ -178,25 +187,27 @@ impl Smtp {
     }
 
     fn authentication(&self, connect: Duration, checker: &mut Checker) -> Option<Authentication> {
-        let user = match &self.authentication {
-            SmtpAuthentication::None => return Some(Authentication::None),
-            SmtpAuthentication::Plain { user, password } | SmtpAuthentication::Login { user, password } => {
-                check_secret("password", password, false, checker);
-                user
-            }
-            SmtpAuthentication::Xoauth2 { user, .. } => user,
-        };
-        checker.line("user", user, NAME_BYTES, false);
-        let user = user.clone();
-        match &self.authentication {
-            SmtpAuthentication::None => None,
-            SmtpAuthentication::Plain { password, .. } => Some(Authentication::Plain(user, password.clone())),
-            SmtpAuthentication::Login { password, .. } => Some(Authentication::Login(user, password.clone())),
-            SmtpAuthentication::Xoauth2 { token, .. } => {
-                let source = checker.within("token", |checker| token.compile(connect, checker))?;
-                Some(Authentication::Xoauth2(user, source))
-            }
+        if let SmtpAuthentication::Plain { password, .. } | SmtpAuthentication::Login { password, .. } =
+            &self.authentication
+        {
+            check_secret("password", password, false, checker);
         }
+        let mut checked = |user: &String| {
+            checker.line("user", user, NAME_BYTES, false);
+            user.clone()
+        };
+        Some(match &self.authentication {
+            SmtpAuthentication::None => Authentication::None,
+            SmtpAuthentication::Plain { user, password } => Authentication::Plain(checked(user), password.clone()),
+            SmtpAuthentication::Login { user, password } => Authentication::Login(checked(user), password.clone()),
+            SmtpAuthentication::Xoauth2 { user, token } => {
+                let user = checked(user);
+                Authentication::Xoauth2(
+                    user,
+                    checker.within("token", |checker| token.compile(connect, checker))?,
+                )
+            }
+        })
     }
 }
 
@@ -207,9 +218,7 @@ impl SmtpServer {
         match self.tls {
             SmtpTls::None if authentication_needs_tls => checker.wrong("tls", msg::smtp_password_unencrypted()),
             SmtpTls::None => checker.warn("tls", msg::smtp_tls_off()),
-            SmtpTls::Starttls if self.port == 465 => {
-                checker.warn("tls", msg::starttls_on_implicit_port());
-            }
+            SmtpTls::Starttls if self.port == 465 => checker.warn("tls", msg::starttls_on_implicit_port()),
             SmtpTls::Implicit if self.port == 25 || self.port == 587 => {
                 checker.warn("tls", msg::implicit_on_starttls_port(self.port));
             }
@@ -225,7 +234,7 @@ impl Token {
                 check_secret("", token, false, checker);
                 Some(TokenSource::Fixed(token.clone()))
             }
-            Self::OAuth2(oauth2) => Some(TokenSource::fetched(oauth2.compile(connect, checker)?)),
+            Self::OAuth2(oauth2) => oauth2.compile(connect, checker),
         }
     }
 }

@@ -22,6 +22,7 @@ mod status;
 
 use std::{sync::Arc, time::Duration};
 
+use quorate_message::msg;
 use quorate_outbound::Tls;
 use rusmpp_core::{CommandId, CommandStatus};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
@@ -77,20 +78,18 @@ impl SmppEngine {
         trace: &mut Trace,
     ) -> Result<Accepted, AttemptError> {
         let Recipient::Phone(to) = &message.to else {
-            return Err(AttemptError::Broken("SMPP cannot carry email".to_owned()));
+            return Err(AttemptError::Broken(msg::channel_not_carried("SMPP")));
         };
-        let server = self.settings.servers.get(at);
-        let server = server.ok_or_else(|| AttemptError::Broken("no such server".to_owned()))?;
+        let server = &self.settings.servers[at];
         let (alphabet, texts) = self.texts(message)?;
-        let permit = self.acquire_session(trace).await?;
+        let permit = self.acquire_session(trace).await;
         let mut session = self.open(server, trace).await?;
         self.bind(&mut session, trace).await?;
-        let submissions = texts.submitted().map(|text| Submission {
+        let submissions = Vec::from_iter(texts.iter().map(|text| Submission {
             to: to.digits(),
             alphabet,
             text,
-        });
-        let submissions: Vec<_> = submissions.collect();
+        }));
         let mut accepted = self.submit(&mut session, &submissions, trace).await?;
         accepted.farewell = Some(Box::pin(async move {
             let _ = session.unbind().await;
@@ -100,28 +99,27 @@ impl SmppEngine {
     }
 
     /// The text as it is submitted, in one `submit_sm` or several.
-    fn texts(&self, message: &Message) -> Result<(Alphabet, Texts), AttemptError> {
+    fn texts(&self, message: &Message) -> Result<(Alphabet, Vec<SubmittedText>), AttemptError> {
         let coded = EncodedText::of(&message.text, self.settings.coding == SmppCoding::Ucs2);
         let count = coded.parts.len();
         if count > SEGMENTS_MAX {
-            let answer = format!("the text needs {count} messages; the limit is {SEGMENTS_MAX}");
-            let blame = Blame::Message;
-            return Err(AttemptError::Refused { answer, blame });
+            let answer = msg::smpp_too_many_parts(count, SEGMENTS_MAX);
+            return Err(AttemptError::refused(answer, Blame::Message));
         }
         let texts = match self.settings.long_messages {
-            _ if count == 1 => Texts::Whole(coded.whole()),
-            LongMessages::MessagePayload => Texts::Payload(coded.whole()),
-            LongMessages::Udh => Texts::Parts(with_headers(&coded.parts, &message.reference)),
+            _ if count == 1 => vec![SubmittedText::Whole(coded.whole())],
+            LongMessages::MessagePayload => vec![SubmittedText::Payload(coded.whole())],
+            LongMessages::Udh => with_headers(&coded.parts, &message.reference),
         };
         Ok((coded.alphabet, texts))
     }
 
     /// Waits until one of the allowed sessions is free.
-    async fn acquire_session(&self, trace: &mut Trace) -> Result<OwnedSemaphorePermit, AttemptError> {
-        let sessions = self.settings.sessions;
-        trace.begin(StepName::Greeting, &format!("a free session (limit: {sessions})"));
+    async fn acquire_session(&self, trace: &mut Trace) -> OwnedSemaphorePermit {
+        let on_timeout = msg::timed_out_without_session(self.settings.sessions);
+        trace.begin(StepName::Greeting, on_timeout);
         let permit = self.sessions.clone().acquire_owned().await;
-        permit.map_err(|_| AttemptError::Broken("its sessions are closed".to_owned()))
+        permit.expect("invariant: the semaphore is never closed")
     }
 
     async fn open(&self, server: &SmppServer, trace: &mut Trace) -> Result<Session, AttemptError> {
@@ -131,13 +129,13 @@ impl SmppEngine {
     }
 
     async fn bind(&self, session: &mut Session, trace: &mut Trace) -> Result<(), AttemptError> {
-        trace.begin(StepName::Authenticate, "bind_transmitter");
+        trace.begin(StepName::Authenticate, msg::timed_out_logging_in("bind_transmitter"));
         let bind = |sequence| pdu::bind(&self.settings, sequence);
         let answer = session.ask(CommandId::BindTransmitterResp, bind).await?;
         if answer.status != CommandStatus::EsmeRok {
             return Err(status::bind_refusal(answer.status));
         }
-        trace.done(&format!("bound as {}", self.settings.system_id));
+        trace.done(&msg::smpp_bound(&self.settings.system_id));
         Ok(())
     }
 
@@ -148,7 +146,7 @@ impl SmppEngine {
         submissions: &[Submission<'_>],
         trace: &mut Trace,
     ) -> Result<Accepted, AttemptError> {
-        trace.begin(StepName::Send, "submit_sm");
+        trace.begin(StepName::Send, msg::timed_out_after_request("submit_sm"));
         let count = submissions.len();
         let mut reference = None;
         for (taken, submission) in submissions.iter().enumerate() {
@@ -157,16 +155,12 @@ impl SmppEngine {
             let id = id.map_err(|error| after_partial_submission(taken, count, error))?;
             reference = reference.or(id);
         }
-        let accepted = Accepted {
-            answer: match count {
-                1 => "ESME_ROK".to_owned(),
-                _ => format!("ESME_ROK, {count} parts"),
-            },
-            reference,
-            farewell: None,
+        let answer = match count {
+            1 => quorate_message::Message::verbatim("ESME_ROK"),
+            _ => msg::smpp_parts_accepted(count),
         };
-        trace.done(&accepted.answer);
-        Ok(accepted)
+        trace.done(&answer);
+        Ok(Accepted::new(answer, reference))
     }
 
     /// Submits one part. Returns the server's `message_id`.
@@ -184,27 +178,7 @@ impl SmppEngine {
     }
 }
 
-/// The texts of all submissions of one message.
-enum Texts {
-    Whole(Zeroizing<Vec<u8>>),
-    Payload(Zeroizing<Vec<u8>>),
-    Parts(Vec<Zeroizing<Vec<u8>>>),
-}
-
-impl Texts {
-    fn submitted(&self) -> impl Iterator<Item = SubmittedText<'_>> {
-        let (alone, parts) = match self {
-            Self::Whole(text) => (Some(SubmittedText::Whole(text)), &[][..]),
-            Self::Payload(text) => (Some(SubmittedText::Payload(text)), &[][..]),
-            Self::Parts(parts) => (None, parts.as_slice()),
-        };
-        alone
-            .into_iter()
-            .chain(parts.iter().map(|part| SubmittedText::Part(part)))
-    }
-}
-
-fn with_headers(parts: &[Zeroizing<Vec<u8>>], reference: &str) -> Vec<Zeroizing<Vec<u8>>> {
+fn with_headers(parts: &[Zeroizing<Vec<u8>>], reference: &str) -> Vec<SubmittedText> {
     // The telephone uses it to tell the parts of two messages apart. That it repeats after 256 messages is a limit of
     // the standard.
     let reference = reference
@@ -213,7 +187,7 @@ fn with_headers(parts: &[Zeroizing<Vec<u8>>], reference: &str) -> Vec<Zeroizing<
     let count = u8::try_from(parts.len()).expect("invariant: at most SEGMENTS_MAX parts");
     let with_header = |(number, part): (u8, &Zeroizing<Vec<u8>>)| {
         let header = part_header(reference, count, number);
-        Zeroizing::new([header.as_slice(), part.as_slice()].concat())
+        SubmittedText::Part(Zeroizing::new([header.as_slice(), part.as_slice()].concat()))
     };
     (1..=count).zip(parts).map(with_header).collect()
 }
@@ -221,11 +195,8 @@ fn with_headers(parts: &[Zeroizing<Vec<u8>>], reference: &str) -> Vec<Zeroizing<
 /// The error, given that `taken` of `count` parts were accepted before it.
 fn after_partial_submission(taken: usize, count: usize, error: AttemptError) -> AttemptError {
     match error {
-        AttemptError::Refused { answer, .. } | AttemptError::Postponed { answer, .. } if taken > 0 => {
-            let part = taken + 1;
-            AttemptError::Uncertain(format!(
-                "part {part} of {count} was refused, but earlier parts were accepted: {answer}"
-            ))
+        AttemptError::Refused { answer, .. } if taken > 0 => {
+            AttemptError::Uncertain(msg::smpp_part_refused(taken + 1, count, answer))
         }
         error => error,
     }

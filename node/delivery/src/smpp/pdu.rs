@@ -91,26 +91,26 @@ pub(super) struct Submission<'a> {
     /// The recipient's digits.
     pub(super) to: &'a str,
     pub(super) alphabet: Alphabet,
-    pub(super) text: SubmittedText<'a>,
+    pub(super) text: &'a SubmittedText,
 }
 
 /// Where a submission carries its text.
-pub(super) enum SubmittedText<'a> {
+pub(super) enum SubmittedText {
     /// In `short_message`, as the whole text.
-    Whole(&'a [u8]),
+    Whole(Octets),
     /// In `short_message`, as one part that starts with its user data header.
-    Part(&'a [u8]),
+    Part(Octets),
     /// In the `message_payload` parameter.
-    Payload(&'a [u8]),
+    Payload(Octets),
 }
 
 /// `submit_sm` (section 4.4.1).
 pub(super) fn submit(settings: &Smpp, submission: &Submission<'_>, sequence: u32) -> Octets {
     let [sender, to] = [settings.sender.address.as_str(), submission.to].map(terminated);
     let (short_message, esm_class, payload) = match submission.text {
-        SubmittedText::Whole(text) => (text, 0, None),
-        SubmittedText::Part(text) => (text, UDH_INDICATOR, None),
-        SubmittedText::Payload(text) => (&[][..], 0, Some(text)),
+        SubmittedText::Whole(text) => (&text[..], 0, None),
+        SubmittedText::Part(text) => (&text[..], UDH_INDICATOR, None),
+        SubmittedText::Payload(text) => (&[][..], 0, Some(&text[..])),
     };
     let mut submit = SubmitSm::builder()
         .source_addr_ton(Ton::from(settings.sender.ton as u8))
@@ -197,35 +197,28 @@ mod tests {
 
     #[test]
     fn a_submission_is_the_one_of_the_specification() {
-        let submission = |alphabet, text| Submission {
-            to: "905321234567",
-            alphabet,
-            text,
-        };
+        let ab = || Zeroizing::new(b"ab".to_vec());
         let head = b"\0\0\0\0\x04\0\0\0\0\0\0\0\x02\0\x05\0Example\0\x01\x01905321234567\0";
         for (alphabet, text, wanted) in [
             (
                 Alphabet::Gsm7,
-                SubmittedText::Whole(b"ab"),
+                SubmittedText::Whole(ab()),
                 &b"\0\0\0\0\0\0\0\0\0\x02ab"[..],
             ),
             (
                 Alphabet::Ucs2,
-                SubmittedText::Whole(b"\0a"),
+                SubmittedText::Whole(b"\0a".to_vec().into()),
                 b"\0\0\0\0\0\0\0\x08\0\x02\0a",
             ),
+            (Alphabet::Gsm7, SubmittedText::Part(ab()), b"\x40\0\0\0\0\0\0\0\0\x02ab"),
             (
                 Alphabet::Gsm7,
-                SubmittedText::Part(b"ab"),
-                b"\x40\0\0\0\0\0\0\0\0\x02ab",
-            ),
-            (
-                Alphabet::Gsm7,
-                SubmittedText::Payload(b"ab"),
+                SubmittedText::Payload(ab()),
                 b"\0\0\0\0\0\0\0\0\0\0\x04\x24\0\x02ab",
             ),
         ] {
-            let octets = submit(&settings(), &submission(alphabet, text), 2);
+            let (to, text) = ("905321234567", &text);
+            let octets = submit(&settings(), &Submission { to, alphabet, text }, 2);
             assert_eq!(usize::from(octets[3]), octets.len());
             assert_eq!(octets[4..4 + head.len() - 1], head[1..]);
             assert_eq!(&octets[3 + head.len()..], wanted);

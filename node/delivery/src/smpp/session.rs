@@ -3,7 +3,8 @@
 //! Only a response with our sequence number counts (SMPP 3.4 section 3.2); duplicate, late and unrelated PDUs are
 //! ignored.
 
-use quorate_outbound::{BoxStream, plain};
+use quorate_message::msg;
+use quorate_outbound::BoxStream;
 use rusmpp_core::{CommandId, CommandStatus, pdus::borrowed::Pdu};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 
@@ -49,8 +50,7 @@ impl Session {
                 _ => {}
             }
         }
-        let reason = format!("the server sent {SMPP_PDUS} other PDUs instead of a response");
-        Err(AttemptError::Broken(reason))
+        Err(AttemptError::Broken(msg::smpp_no_response(SMPP_PDUS)))
     }
 
     /// Ends the session (section 4.2).
@@ -62,16 +62,10 @@ impl Session {
     /// Handles a `generic_nack` (section 4.3). It concerns our request if it has its sequence number. With sequence
     /// number 0, the server could not read the header, and it is unclear which PDU was meant.
     fn nacked(&self, header: Header) -> Result<(), AttemptError> {
-        let answer = format!(
-            "generic_nack: the server did not understand the request ({:#010X})",
-            u32::from(header.status)
-        );
+        let answer = msg::smpp_not_understood(format!("{:#010X}", u32::from(header.status)));
         match header.sequence {
             0 => Err(AttemptError::Broken(answer)),
-            sequence if sequence == self.sequence => {
-                let blame = Blame::Gateway;
-                Err(AttemptError::Refused { answer, blame })
-            }
+            sequence if sequence == self.sequence => Err(AttemptError::refused(answer, Blame::Gateway)),
             _ => Ok(()),
         }
     }
@@ -85,35 +79,23 @@ impl Session {
         };
         self.write(&bare(reply, status, header.sequence)).await?;
         match header.command {
-            CommandId::Unbind => Err(AttemptError::Broken("the server ended the session (unbind)".to_owned())),
+            CommandId::Unbind => Err(AttemptError::Broken(msg::smpp_unbound())),
             _ => Ok(()),
         }
     }
 
     async fn write(&mut self, octets: &Octets) -> Result<(), AttemptError> {
-        let written = self.stream.write_all(octets).await;
-        written.map_err(|error| AttemptError::Broken(format!("connection to the server lost: {}", plain(&error))))?;
-        let flushed = self.stream.flush().await;
-        flushed.map_err(|error| AttemptError::Broken(format!("connection to the server lost: {}", plain(&error))))
+        self.stream.write_all(octets).await.map_err(AttemptError::lost)?;
+        self.stream.flush().await.map_err(AttemptError::lost)
     }
 
     async fn read(&mut self) -> Result<(Header, Vec<u8>), AttemptError> {
         let mut octets = [0; HEADER_BYTES];
-        self.fill(&mut octets).await?;
-        let header = Header::read(octets).map_err(|length| {
-            let reason = "the server does not speak SMPP, or sent a PDU of invalid length";
-            AttemptError::Broken(format!(
-                "{reason}: {length} octets, not {HEADER_BYTES} to {SMPP_PDU_BYTES}"
-            ))
-        })?;
+        self.stream.read_exact(&mut octets).await.map_err(AttemptError::lost)?;
+        let invalid = |length| AttemptError::Broken(msg::smpp_invalid_length(length, HEADER_BYTES, SMPP_PDU_BYTES));
+        let header = Header::read(octets).map_err(invalid)?;
         let mut body = vec![0; header.body];
-        self.fill(&mut body).await?;
+        self.stream.read_exact(&mut body).await.map_err(AttemptError::lost)?;
         Ok((header, body))
-    }
-
-    async fn fill(&mut self, octets: &mut [u8]) -> Result<(), AttemptError> {
-        let read = self.stream.read_exact(octets).await;
-        read.map(drop)
-            .map_err(|error| AttemptError::Broken(format!("connection to the server lost: {}", plain(&error))))
     }
 }

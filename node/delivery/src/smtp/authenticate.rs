@@ -4,6 +4,7 @@
 //! password in a form that the operator did not agree to.
 
 use data_encoding::BASE64;
+use quorate_message::msg;
 use zeroize::Zeroizing;
 
 use super::{reply::Reply, session::Session};
@@ -54,17 +55,12 @@ impl Authentication {
         let mechanism = self.mechanism();
         let offered = session.mechanisms();
         if !offered.contains(&mechanism) {
-            trace.begin(StepName::Authenticate, mechanism);
-            let offered = if offered.is_empty() {
-                "nothing".to_owned()
-            } else {
-                offered.join(", ")
+            trace.begin(StepName::Authenticate, msg::timed_out_logging_in(mechanism));
+            let answer = match offered.is_empty() {
+                true => msg::smtp_no_authentication(),
+                false => msg::smtp_other_mechanisms(offered.join(", "), mechanism),
             };
-            let answer = format!("the server offers {offered} for authentication, not {mechanism}");
-            return Err(AttemptError::Refused {
-                answer,
-                blame: Blame::Gateway,
-            });
+            return Err(AttemptError::refused(answer, Blame::Gateway));
         }
         let mut reply = self.converse(session, trace).await?;
         if let (Self::Xoauth2(_, source), true) = (self, reply.code == 535)
@@ -85,7 +81,7 @@ impl Authentication {
             Self::Plain(user, password) | Self::Login(user, password) => (user.as_str(), password.clone()),
             Self::Xoauth2(user, source) => (user.as_str(), source.token(trace).await?),
         };
-        trace.begin(StepName::Authenticate, self.mechanism());
+        trace.begin(StepName::Authenticate, msg::timed_out_logging_in(self.mechanism()));
         match self {
             Self::None | Self::Plain(..) => {
                 let response = plain_response(user, &secret);
@@ -97,10 +93,9 @@ impl Authentication {
                 trace.hide(&encoded(&response));
                 let reply = one_response(session, "XOAUTH2", &response).await?;
                 // The server explains the error in a challenge, which an empty line completes.
-                if reply.code == 334 {
-                    session.command("").await
-                } else {
-                    Ok(reply)
+                match reply.code {
+                    334 => session.command("").await,
+                    _ => Ok(reply),
                 }
             }
         }

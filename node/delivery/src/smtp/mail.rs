@@ -38,10 +38,8 @@ pub(super) fn compose(engine: &SmtpEngine, to: &MailAddress, message: &Message, 
     }
     header("To", to.as_str());
     header("Subject", &words(&message.subject));
-    header(
-        "Message-ID",
-        &format!("<{}@{}>", message.reference, engine.from.domain()),
-    );
+    let id = format!("<{}@{}>", message.reference, engine.from.domain());
+    header("Message-ID", &id);
     header("Auto-Submitted", "auto-generated");
     header("MIME-Version", "1.0");
     header("Content-Type", "text/plain; charset=utf-8");
@@ -80,24 +78,14 @@ fn words(text: &str) -> String {
 }
 
 fn encoded_words(text: &str) -> String {
-    let mut words = vec![String::new()];
-    for character in text
-        .chars()
-        .map(|character| if character.is_control() { ' ' } else { character })
-    {
-        if words
-            .last()
-            .is_some_and(|word| word.len() + character.len_utf8() > ENCODED_WORD_BYTES)
-        {
-            words.push(String::new());
-        }
-        words.last_mut().expect("invariant: there is a word").push(character);
+    let text = text.replace(char::is_control, " ");
+    let (mut words, mut rest) = (Vec::new(), text.as_str());
+    while !rest.is_empty() {
+        let (word, after) = rest.split_at(rest.floor_char_boundary(ENCODED_WORD_BYTES));
+        words.push(format!("=?utf-8?B?{}?=", BASE64.encode(word.as_bytes())));
+        rest = after;
     }
-    let encoded: Vec<String> = words
-        .iter()
-        .map(|word| format!("=?utf-8?B?{}?=", BASE64.encode(word.as_bytes())))
-        .collect();
-    encoded.join("\r\n ")
+    words.join("\r\n ")
 }
 
 /// The text in its transfer encoding, ending with a line break.
@@ -181,20 +169,15 @@ mod tests {
 
     #[test]
     fn other_scripts_are_encoded() {
-        let mail = composed(
-            "Güvenlik, \"MFA\"",
-            "Doğrulama kodunuz, lütfen kimseyle paylaşmayın",
-            "Kodunuz 492039 ş",
-        );
-        assert!(
-            mail.contains("From: =?utf-8?B?R8O8dmVubGlrLCAiTUZBIg==?= <mfa@example.com>\r\n"),
-            "{mail}"
-        );
-        assert!(mail.contains("Subject: =?utf-8?B?"), "{mail}");
-        assert!(
-            mail.contains("Content-Transfer-Encoding: base64\r\n\r\nS29kdW51eiA0OTIwMzkgxZ8NCg==\r\n"),
-            "{mail}"
-        );
+        let subject = "Doğrulama kodunuz, lütfen kimseyle paylaşmayın";
+        let mail = composed("Güvenlik, \"MFA\"", subject, "Kodunuz 492039 ş");
+        for part in [
+            "From: =?utf-8?B?R8O8dmVubGlrLCAiTUZBIg==?= <mfa@example.com>\r\n",
+            "Subject: =?utf-8?B?",
+            "Content-Transfer-Encoding: base64\r\n\r\nS29kdW51eiA0OTIwMzkgxZ8NCg==\r\n",
+        ] {
+            assert!(mail.contains(part), "{mail}");
+        }
     }
 
     proptest! {

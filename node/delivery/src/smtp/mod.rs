@@ -14,6 +14,7 @@ mod session;
 
 use std::time::{Duration, SystemTime};
 
+use quorate_message::msg;
 use quorate_outbound::Tls;
 use zeroize::Zeroizing;
 
@@ -59,15 +60,12 @@ impl SmtpEngine {
         trace: &mut Trace,
     ) -> Result<Accepted, AttemptError> {
         let Recipient::Mail(to) = &message.to else {
-            return Err(AttemptError::Broken("SMTP can only carry email".to_owned()));
+            return Err(AttemptError::Broken(msg::channel_not_carried("SMTP")));
         };
-        let server = self
-            .servers
-            .get(at)
-            .ok_or_else(|| AttemptError::Broken("no such server".to_owned()))?;
+        let server = &self.servers[at];
         let mut session = self.open(server, trace).await?;
         self.authentication.log_in(&mut session, trace).await?;
-        trace.begin(StepName::Send, "the email");
+        trace.begin(StepName::Send, msg::timed_out_sending(&server.host));
         let content = mail::compose(self, to, message, SystemTime::now());
         let mut accepted = self.send(&mut session, to, &content, trace).await?;
         trace.done(&accepted.answer);
@@ -81,9 +79,9 @@ impl SmtpEngine {
         let stream = tcp(&server.host, server.port, self.connect, trace).await?;
         let implicit = self.tls.as_ref().filter(|_| server.tls == SmtpTls::Implicit);
         let stream = secured(stream, &server.host, implicit, trace).await?;
-        trace.begin(StepName::Greeting, &format!("the greeting of {}", server.host));
-        let mut session = Session::greeted(stream, &self.helo_name).await?;
-        trace.done(session.greeting());
+        trace.begin(StepName::Greeting, msg::timed_out_before_greeting(&server.host));
+        let (mut session, greeting) = Session::greeted(stream, &self.helo_name).await?;
+        trace.done(&greeting.text());
         if server.tls == SmtpTls::Starttls {
             let tls = self.tls.as_ref().expect("invariant: there is TLS if a server uses it");
             session = session.start_tls(&server.host, tls, &self.helo_name, trace).await?;
@@ -100,10 +98,8 @@ impl SmtpEngine {
     ) -> Result<Accepted, AttemptError> {
         let utf8 = self.utf8(to, session)?;
         let by_message = Blame::Message;
-        let mail = session
-            .command(&format!("MAIL FROM:<{}>{utf8}", self.from.as_str()))
-            .await?;
-        mail.positive(by_message)?;
+        let from = format!("MAIL FROM:<{}>{utf8}", self.from.as_str());
+        session.command(&from).await?.positive(by_message)?;
         let recipient = session.command(&format!("RCPT TO:<{}>", to.as_str())).await?;
         recipient.positive(by_message)?;
         session.command("DATA").await?.code(354, by_message)?;
@@ -111,11 +107,7 @@ impl SmtpEngine {
         trace.commit();
         let reply = session.command(".").await?;
         reply.positive(by_message)?;
-        Ok(Accepted {
-            reference: reply.queued_as(),
-            answer: reply.text(),
-            farewell: None,
-        })
+        Ok(Accepted::new(reply.text(), reply.queued_as()))
     }
 
     /// The MAIL parameter for non-ASCII addresses (RFC 6531).
@@ -127,10 +119,6 @@ impl SmtpEngine {
         if session.offers("SMTPUTF8") {
             return Ok(" SMTPUTF8");
         }
-        let answer = "the server does not accept non-ASCII addresses".to_owned();
-        Err(AttemptError::Refused {
-            answer,
-            blame: Blame::Message,
-        })
+        Err(AttemptError::refused(msg::smtp_ascii_only(), Blame::Message))
     }
 }

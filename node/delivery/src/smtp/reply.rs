@@ -1,5 +1,7 @@
 //! Replies of a mail server (RFC 5321 section 4.2): a three-digit code with one or more lines of text.
 
+use quorate_message::Message;
+
 use crate::{
     attempt::{AttemptError, Blame},
     limits::REFUSED_RETRY,
@@ -38,16 +40,15 @@ impl Line {
 
 impl Reply {
     /// Code and text on one line.
-    pub(super) fn text(&self) -> String {
-        format!("{} {}", self.code, self.lines.join(" "))
+    pub(super) fn text(&self) -> Message {
+        Message::verbatim(format!("{} {}", self.code, self.lines.join(" ")))
     }
 
     /// Expects success (2xx).
     pub(super) fn positive(&self, blame: Blame) -> Result<(), AttemptError> {
-        if (200..300).contains(&self.code) {
-            Ok(())
-        } else {
-            Err(self.refusal(blame))
+        match self.code {
+            200..300 => Ok(()),
+            _ => Err(self.refusal(blame)),
         }
     }
 
@@ -63,15 +64,8 @@ impl Reply {
     /// 4xx means that the same command may succeed later (RFC 5321 section 4.2.1).
     pub(super) fn refusal(&self, blame: Blame) -> AttemptError {
         let blame = if self.is_of_server() { Blame::Gateway } else { blame };
-        let answer = self.text();
-        match self.code {
-            400..500 => AttemptError::Postponed {
-                answer,
-                blame,
-                retry_after: REFUSED_RETRY,
-            },
-            _ => AttemptError::Refused { answer, blame },
-        }
+        let retry_after = (400..500).contains(&self.code).then_some(REFUSED_RETRY);
+        AttemptError::postponed(self.text(), blame, retry_after)
     }
 
     /// Whether the cause is the server, whatever the command was: 421 (RFC 5321 section 3.8), or an enhanced status of
@@ -87,12 +81,7 @@ impl Reply {
         let text = self.lines.join(" ");
         let (_, rest) = text.split_once("queued as ")?;
         let id = rest.split_whitespace().next()?;
-        Some(
-            id.chars()
-                .filter(|character| !character.is_control())
-                .take(64)
-                .collect(),
-        )
+        Some(id.chars().filter(|symbol| !symbol.is_control()).take(64).collect())
     }
 }
 
@@ -133,8 +122,7 @@ mod tests {
         ] {
             let lines = vec![text.to_owned()];
             let refused = match (Reply { code, lines }).refusal(Blame::Message) {
-                AttemptError::Refused { blame, .. } => Some((blame, false)),
-                AttemptError::Postponed { blame, .. } => Some((blame, true)),
+                AttemptError::Refused { blame, retry_after, .. } => Some((blame, retry_after.is_some())),
                 _ => None,
             };
             assert_eq!(refused, Some(wanted), "{code} {text}");

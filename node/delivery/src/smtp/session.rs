@@ -3,7 +3,8 @@
 //! Anything that the server, or an attacker in between, sends unencrypted after its reply to STARTTLS would be taken
 //! for a reply under TLS. If there is such data, the session is ended (the injection of CVE-2021-38371 and similar).
 
-use quorate_outbound::{BoxStream, Tls, plain};
+use quorate_message::msg;
+use quorate_outbound::{BoxStream, Tls};
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 use zeroize::Zeroizing;
 
@@ -17,28 +18,25 @@ use crate::{
 /// A connection whose EHLO was accepted.
 pub(super) struct Session {
     stream: BufReader<BoxStream>,
-    greeting: String,
     /// From the last EHLO, in upper case.
     extensions: Vec<String>,
 }
 
 impl Session {
-    /// Waits for the greeting and sends EHLO.
-    pub(super) async fn greeted(stream: BoxStream, helo_name: &str) -> Result<Self, AttemptError> {
-        let mut session = Self {
+    fn new(stream: BoxStream) -> Self {
+        Self {
             stream: BufReader::new(stream),
-            greeting: String::new(),
             extensions: Vec::new(),
-        };
-        let greeting = session.reply().await?;
-        greeting.code(220, Blame::Gateway)?;
-        session.greeting = greeting.text();
-        session.ehlo(helo_name).await?;
-        Ok(session)
+        }
     }
 
-    pub(super) fn greeting(&self) -> &str {
-        &self.greeting
+    /// Waits for the greeting, which is returned too, and sends EHLO.
+    pub(super) async fn greeted(stream: BoxStream, helo_name: &str) -> Result<(Self, Reply), AttemptError> {
+        let mut session = Self::new(stream);
+        let greeting = session.reply().await?;
+        greeting.code(220, Blame::Gateway)?;
+        session.ehlo(helo_name).await?;
+        Ok((session, greeting))
     }
 
     async fn ehlo(&mut self, name: &str) -> Result<(), AttemptError> {
@@ -56,26 +54,16 @@ impl Session {
         helo_name: &str,
         trace: &mut Trace,
     ) -> Result<Self, AttemptError> {
-        trace.begin(StepName::Tls, host);
+        trace.begin(StepName::Tls, msg::timed_out_in_handshake(host));
         if !self.offers("STARTTLS") {
-            let answer = format!("{host} does not offer STARTTLS; nothing was sent unencrypted");
-            return Err(AttemptError::Refused {
-                answer,
-                blame: Blame::Gateway,
-            });
+            return Err(AttemptError::refused(msg::smtp_no_starttls(host), Blame::Gateway));
         }
         self.command("STARTTLS").await?.code(220, Blame::Gateway)?;
         if !self.stream.buffer().is_empty() {
-            let why =
-                format!("{host}, or someone in between, sent unencrypted data after STARTTLS; the session was ended");
-            return Err(AttemptError::Broken(why));
+            return Err(AttemptError::Broken(msg::smtp_data_injected(host)));
         }
         let stream = secured(self.stream.into_inner(), host, Some(tls), trace).await?;
-        let mut session = Self {
-            stream: BufReader::new(stream),
-            greeting: self.greeting,
-            extensions: Vec::new(),
-        };
+        let mut session = Self::new(stream);
         session.ehlo(helo_name).await?;
         Ok(session)
     }
@@ -97,7 +85,7 @@ impl Session {
     /// Sends one line and waits for the reply.
     pub(super) async fn command(&mut self, line: &str) -> Result<Reply, AttemptError> {
         if line.contains(['\r', '\n', '\0']) {
-            return Err(AttemptError::Broken("an SMTP command contains a line break".to_owned()));
+            return Err(AttemptError::Broken(msg::smtp_command_invalid()));
         }
         let line = Zeroizing::new(format!("{line}\r\n"));
         self.write(line.as_bytes()).await?;
@@ -105,10 +93,8 @@ impl Session {
     }
 
     pub(super) async fn write(&mut self, bytes: &[u8]) -> Result<(), AttemptError> {
-        let hung_up =
-            |error: std::io::Error| AttemptError::Broken(format!("connection to the server lost: {}", plain(&error)));
-        self.stream.write_all(bytes).await.map_err(hung_up)?;
-        self.stream.flush().await.map_err(hung_up)
+        self.stream.write_all(bytes).await.map_err(AttemptError::lost)?;
+        self.stream.flush().await.map_err(AttemptError::lost)
     }
 
     async fn reply(&mut self) -> Result<Reply, AttemptError> {
@@ -120,23 +106,21 @@ impl Session {
                 return Ok(Reply { code: line.code, lines });
             }
         }
-        Err(AttemptError::Broken("the server's reply is too long".to_owned()))
+        Err(AttemptError::Broken(msg::server_reply_too_long()))
     }
 
     async fn line(&mut self) -> Result<Line, AttemptError> {
         let mut line = Vec::new();
         let limit = u64::try_from(REPLY_LINE_BYTES).unwrap_or(u64::MAX);
         let read = (&mut self.stream).take(limit).read_until(b'\n', &mut line).await;
-        read.map_err(|error| AttemptError::Broken(format!("connection to the server lost: {}", plain(&error))))?;
+        read.map_err(AttemptError::lost)?;
         let Some(line) = line.strip_suffix(b"\n") else {
-            let why = if line.len() < REPLY_LINE_BYTES {
-                "the server closed the connection"
-            } else {
-                "the server's reply is too long"
-            };
-            return Err(AttemptError::Broken(why.to_owned()));
+            return Err(AttemptError::Broken(match line.len() < REPLY_LINE_BYTES {
+                true => msg::server_closed_connection(),
+                false => msg::server_reply_too_long(),
+            }));
         };
         let line = line.strip_suffix(b"\r").unwrap_or(line);
-        Line::parse(line).ok_or_else(|| AttemptError::Broken("the server does not speak SMTP".to_owned()))
+        Line::parse(line).ok_or_else(|| AttemptError::Broken(msg::smtp_not_spoken()))
     }
 }

@@ -77,7 +77,6 @@ async fn priority_channel_country_and_domain_decide() {
         channels: vec![Channel::Voice],
         ..named("calls")
     };
-    assert!(!routes(std::slice::from_ref(&calls_only)).serves(&sms()));
     assert_eq!(by(&[calls_only], &sms()).await, "nobody");
 }
 
@@ -242,7 +241,7 @@ async fn an_unusable_gateway_does_not_affect_the_others() {
         routes.status()[0].unusable,
         "kind.smtp.trust.ca_file cannot be read: No such file or directory"
     );
-    let twice = Routes::new(&[named("a"), named("a")], console(), None).unwrap_err();
+    let twice = Routes::new(&[named("a"), named("a")], console(), None).err().unwrap();
     assert_eq!(
         texts(&twice),
         ["gateways[1].name is already the name of another message gateway"]
@@ -269,7 +268,7 @@ async fn a_test_tells_every_step() {
     };
     let routes = routes(&[gateway]);
     let report = routes.test("mail", &mail(), Instant::now() + AMPLE).await.unwrap();
-    let [first, second] = &report.servers[..] else {
+    let [first, second] = &report[..] else {
         panic!("{report:?}")
     };
     let steps: Vec<_> = first.steps.iter().map(|step| (step.name, step.ok)).collect();

@@ -444,10 +444,10 @@ async fn a_test_tells_every_step() {
     let gateway = smpp_gateway("sms", &[server.port("port")]);
     let routes = routes(std::slice::from_ref(&gateway));
     let report = routes.test("sms", &sms(), Instant::now() + AMPLE).await.unwrap();
-    let steps: Vec<_> = report.servers[0]
+    let steps: Vec<_> = report[0]
         .steps
         .iter()
-        .map(|step| (step.name, step.ok, step.detail.as_str()))
+        .map(|step| (step.name, step.ok, &*step.detail))
         .collect();
     assert_eq!(steps[0].0, StepName::Connect);
     assert_eq!(

@@ -1,7 +1,7 @@
 //! A directory entry. Attribute names are compared without regard to case, because controllers answer in their own
 //! spelling.
 
-use ldap3::asn1::{PL, StructureTag};
+use ldap3::asn1::StructureTag;
 
 use crate::limits::VALUE_BYTES_MAX;
 
@@ -14,9 +14,9 @@ pub(crate) struct Entry {
 impl Entry {
     /// `None` if it does not have the form of an entry.
     pub(super) fn of(tag: StructureTag) -> Option<Self> {
-        let mut parts = constructed(tag)?.into_iter();
+        let mut parts = tag.expect_constructed()?.into_iter();
         let dn = text(parts.next()?)?;
-        let attributes = constructed(parts.next()?)?.into_iter().map(attribute);
+        let attributes = parts.next()?.expect_constructed()?.into_iter().map(attribute);
         Some(Self {
             dn,
             attributes: attributes.collect::<Option<_>>()?,
@@ -74,31 +74,17 @@ fn readable(value: &[u8]) -> Option<&str> {
 
 /// Addresses of other servers.
 pub(super) fn references(tag: StructureTag) -> Vec<String> {
-    let addresses = constructed(tag).unwrap_or_default();
+    let addresses = tag.expect_constructed().unwrap_or_default();
     addresses.into_iter().filter_map(text).collect()
 }
 
 fn attribute(tag: StructureTag) -> Option<(String, Vec<Vec<u8>>)> {
-    let mut parts = constructed(tag)?.into_iter();
+    let mut parts = tag.expect_constructed()?.into_iter();
     let name = text(parts.next()?)?;
-    let values = constructed(parts.next()?)?.into_iter().map(primitive);
-    Some((name, values.collect::<Option<_>>()?))
+    let values = parts.next()?.expect_constructed()?.into_iter();
+    Some((name, values.map(StructureTag::expect_primitive).collect::<Option<_>>()?))
 }
 
 fn text(tag: StructureTag) -> Option<String> {
-    String::from_utf8(primitive(tag)?).ok()
-}
-
-fn constructed(tag: StructureTag) -> Option<Vec<StructureTag>> {
-    match tag.payload {
-        PL::C(parts) => Some(parts),
-        PL::P(_) => None,
-    }
-}
-
-fn primitive(tag: StructureTag) -> Option<Vec<u8>> {
-    match tag.payload {
-        PL::P(bytes) => Some(bytes),
-        PL::C(_) => None,
-    }
+    String::from_utf8(tag.expect_primitive()?).ok()
 }

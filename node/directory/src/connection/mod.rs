@@ -11,7 +11,7 @@ pub mod fuzzing;
 use std::{os::unix::net::UnixStream as StdUnixStream, time::Duration};
 
 use ldap3::{
-    Ldap, LdapConnAsync, LdapConnSettings, LdapError, Mod, SearchOptions, StdStream,
+    Ldap, LdapConnAsync, LdapConnSettings, LdapError, Mod, Scope, SearchOptions, StdStream,
     controls::{MakeCritical, PagedResults, RawControl},
     exop::PasswordModify,
 };
@@ -29,8 +29,6 @@ use crate::{
     transport::Opened,
     wire::{Ended, carry},
 };
-
-pub(crate) use ldap3::Scope;
 
 pub(crate) struct Connection {
     ldap: Ldap,
@@ -54,7 +52,30 @@ pub(crate) struct Query<'a> {
     pub(crate) cookie: Option<Vec<u8>>,
 }
 
+impl<'a> Query<'a> {
+    /// Up to `most` entries at or below `base`, without paging.
+    pub(crate) fn subtree(base: &'a str, filter: &'a str, attributes: &'a [&'a str], most: usize) -> Self {
+        Self {
+            base,
+            scope: Scope::Subtree,
+            filter,
+            attributes,
+            most,
+            cookie: None,
+        }
+    }
+
+    /// The entry with this name.
+    pub(crate) fn entry(dn: &'a str, attributes: &'a [&'a str]) -> Self {
+        Self {
+            scope: Scope::Base,
+            ..Self::subtree(dn, "(objectClass=*)", attributes, 1)
+        }
+    }
+}
+
 /// Result of a search.
+#[derive(Default)]
 pub(crate) struct Found {
     pub(crate) entries: Vec<Entry>,
     /// Other servers that may know more (RFC 4511 §4.5.3).
@@ -204,12 +225,7 @@ fn pair() -> std::io::Result<(UnixStream, StdUnixStream)> {
 
 /// Collects entries until the result arrives, or until there are more than were requested.
 async fn collect(ldap: &mut Ldap, query: Query<'_>, until: Instant) -> Result<(Found, Option<Answer>), LdapError> {
-    let mut found = Found {
-        entries: Vec::new(),
-        references: Vec::new(),
-        is_cut: false,
-        cookie: None,
-    };
+    let mut found = Found::default();
     ldap.with_search_options(options(&query, until));
     if let Some(cookie) = query.cookie {
         ldap.with_controls(page(query.most, cookie));

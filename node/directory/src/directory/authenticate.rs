@@ -6,6 +6,7 @@
 //! password was accepted, for directories that do not check it themselves: without the password, nobody learns anything
 //! about the account.
 
+use quorate_message::{Message, msg};
 use tokio::time::Instant;
 use zeroize::Zeroizing;
 
@@ -16,7 +17,7 @@ use super::{
 };
 use crate::{
     active_directory,
-    attempt::Attempt,
+    attempt::{Attempt, Work},
     connection::Answer,
     failure::{Failure, Operation},
     limits::PASSWORD_BYTES_MAX,
@@ -26,37 +27,47 @@ use crate::{
 
 /// Why a login is denied. Who is told which of these reasons is decided elsewhere.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
+#[error("{}", self.message())]
 pub enum Denied {
     /// No such user, or the user does not match the member filter.
-    #[error("no such user")]
     NotFound,
     /// More than one entry matches the name.
-    #[error("more than one entry matches that name")]
     Ambiguous,
     /// The password is wrong; or it is empty, and was not even sent.
-    #[error("wrong password")]
     WrongPassword,
     /// An administrator has disabled the account.
-    #[error("the account is disabled")]
     Disabled,
     /// Too many wrong passwords.
-    #[error("the account is locked")]
     Locked,
     /// The account has expired.
-    #[error("the account has expired")]
     Expired,
     /// The password has expired.
-    #[error("the password has expired")]
     PasswordExpired,
     /// The password must be changed first.
-    #[error("the password must be changed")]
     MustChangePassword,
     /// Not at this time.
-    #[error("the account may not log in at this time")]
     NotPermittedNow,
     /// Not from this machine, or not in this way.
-    #[error("the account may not log in from this machine")]
     NotPermittedHere,
+}
+
+impl Denied {
+    /// The reason with its code.
+    #[must_use]
+    pub fn message(self) -> Message {
+        match self {
+            Self::NotFound => msg::account_not_found(),
+            Self::Ambiguous => msg::account_ambiguous(),
+            Self::WrongPassword => msg::account_password_wrong(),
+            Self::Disabled => msg::account_disabled(),
+            Self::Locked => msg::account_locked(),
+            Self::Expired => msg::account_expired(),
+            Self::PasswordExpired => msg::account_password_expired(),
+            Self::MustChangePassword => msg::account_must_change_password(),
+            Self::NotPermittedNow => msg::account_not_permitted_now(),
+            Self::NotPermittedHere => msg::account_not_permitted_here(),
+        }
+    }
 }
 
 /// Why a login failed.
@@ -97,13 +108,8 @@ impl Directory {
         deadline: Instant,
     ) -> Result<Person, AuthenticateError> {
         check(name, password)?;
-        let verdict = self
-            .endpoints
-            .run(deadline, |attempt| {
-                Box::pin(self.authenticate_at(attempt, name, password))
-            })
-            .await?;
-        verdict.map_err(AuthenticateError::Denied)
+        let work = |attempt| Box::pin(self.authenticate_at(attempt, name, password)) as Work<Result<Person, Denied>>;
+        Ok(self.endpoints.run(deadline, work).await??)
     }
 
     pub(crate) async fn authenticate_at(
@@ -191,12 +197,7 @@ fn accepted(policy: ppolicy::Response, state: AccountState) -> PasswordVerdict {
         AccountState::Expired => Err(Denied::Expired),
         AccountState::MustChangePassword => Err(Denied::MustChangePassword),
         // The bind succeeded: a lock has ended in the meantime, and grace logins are up to the directory.
-        AccountState::Enabled | AccountState::Locked | AccountState::PasswordExpired => {
-            Ok(policy.warning.map(|warning| match warning {
-                ppolicy::Warning::SecondsLeft(seconds) => PasswordWarning::ExpiresInSeconds(seconds),
-                ppolicy::Warning::GraceLoginsLeft(logins) => PasswordWarning::GraceLoginsLeft(logins),
-            }))
-        }
+        AccountState::Enabled | AccountState::Locked | AccountState::PasswordExpired => Ok(policy.warning),
     }
 }
 

@@ -5,7 +5,7 @@ use std::collections::HashSet;
 use ldap3::Mod;
 use tokio::time::Instant;
 
-use super::{Denied, Directory, Unavailable, find::is_name, passwords::unknown, referral::Location};
+use super::{Denied, Directory, Unavailable, find::is_name, passwords::unknown};
 use crate::{
     attempt::Attempt,
     failure::{Diagnostic, Failure, Operation},
@@ -71,19 +71,10 @@ impl Directory {
             Ok(hit) => hit,
             Err(error) => return Ok(Err(error.denied().into())),
         };
-        let mut elsewhere;
-        let connection = match &hit.location {
-            Location::Here => &mut *service,
-            there @ Location::Elsewhere(_) => {
-                elsewhere = there.connect(&attempt).await?;
-                attempt.log_in(&mut elsewhere).await?;
-                &mut elsewhere
-            }
-        };
-        let written = connection
-            .modify(&hit.person.dn, changes.to_vec(), attempt.soon())
-            .await;
-        let answer = written.map_err(unknown)?;
+        let mut elsewhere = hit.location.service_elsewhere(&attempt).await?;
+        let connection = elsewhere.as_mut().unwrap_or(&mut service);
+        let written = connection.modify(&hit.person.dn, changes.to_vec(), attempt.soon());
+        let answer = written.await.map_err(unknown)?;
         match answer.code {
             0 => Ok(Ok(())),
             10 | 51 | 52 => Err(answer.refusal(Operation::Modify)),

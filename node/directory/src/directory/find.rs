@@ -9,7 +9,7 @@ use super::{
 use crate::{
     attempt::Attempt,
     clock,
-    connection::{Connection, Entry, Query, Scope},
+    connection::{Connection, Entry, Query},
     failure::Failure,
     limits::{NAME_BYTES_MAX, PERSON_ENTRIES_MAX},
     person::Person,
@@ -129,14 +129,7 @@ pub(super) struct Search<'a> {
 
 impl Search<'_> {
     pub(super) fn under<'s>(&'s self, base: &'s str) -> Query<'s> {
-        Query {
-            base,
-            scope: Scope::Subtree,
-            filter: self.filter,
-            attributes: self.attributes,
-            most: PERSON_ENTRIES_MAX,
-            cookie: None,
-        }
+        Query::subtree(base, self.filter, self.attributes, PERSON_ENTRIES_MAX)
     }
 }
 

@@ -9,11 +9,11 @@ use std::{collections::HashSet, sync::Arc};
 
 use tokio::time::Instant;
 
-use super::{Directory, SearchSettings, find::Hit, referral::Location};
+use super::{Directory, SearchSettings, find::Hit};
 use crate::{
     active_directory::{self, IN_CHAIN},
     attempt::Attempt,
-    connection::{Connection, Entry, Query, Scope},
+    connection::{Connection, Entry, Query},
     dn,
     failure::Failure,
     filter, group_cache,
@@ -33,21 +33,18 @@ impl Directory {
         service: &mut Connection,
         attempt: &Attempt,
     ) -> Result<Person, Failure> {
-        let mut person = hit.person;
         let Some(settings) = &self.settings.groups else {
-            return Ok(person);
+            return Ok(hit.person);
         };
-        let known = self.group_cache.find(&person.dn, Instant::now());
-        let groups = match known {
+        let groups = match self.group_cache.find(&hit.person.dn, Instant::now()) {
             Some(known) => known,
             None => {
-                let found = self
-                    .find_groups(&hit.entry, &person, &hit.location, settings, service, attempt)
-                    .await?;
-                self.group_cache.remember(&person.dn, found.clone(), Instant::now());
+                let found = self.find_groups(&hit, settings, service, attempt).await?;
+                self.group_cache.remember(&hit.person.dn, found.clone(), Instant::now());
                 found
             }
         };
+        let mut person = hit.person;
         groups.give_to(&mut person);
         Ok(person)
     }
@@ -59,25 +56,16 @@ impl Directory {
 
     async fn find_groups(
         &self,
-        entry: &Entry,
-        person: &Person,
-        location: &Location,
+        hit: &Hit,
         settings: &Groups,
         service: &mut Connection,
         attempt: &Attempt,
     ) -> Result<group_cache::Groups, Failure> {
-        let mut elsewhere;
-        let connection = match location {
-            Location::Here => service,
-            Location::Elsewhere(_) => {
-                elsewhere = location.connect(attempt).await?;
-                attempt.log_in(&mut elsewhere).await?;
-                &mut elsewhere
-            }
-        };
+        let mut elsewhere = hit.location.service_elsewhere(attempt).await?;
+        let connection = elsewhere.as_mut().unwrap_or(service);
         let mut walk = Walk::new(&self.settings, settings);
-        let mut begin = vec![member(person, settings)];
-        if let Some(sid) = active_directory::primary_group(entry).filter(|_| walk.kind == Kind::ActiveDirectory) {
+        let mut begin = vec![member(&hit.person, settings)];
+        if let Some(sid) = active_directory::primary_group(&hit.entry).filter(|_| walk.kind == Kind::ActiveDirectory) {
             let primary = walk.primary(&sid, connection, attempt).await?;
             begin.extend(primary.filter(|_| walk.is_nested()));
         }
@@ -186,30 +174,18 @@ impl<'a> Walk<'a> {
         connection: &mut Connection,
         attempt: &Attempt,
     ) -> Result<Vec<String>, Failure> {
-        let each = Vec::from_iter(
-            members
-                .iter()
-                .map(|member| filter::equals(attribute, member.as_bytes())),
-        );
-        let mut terms = vec![
-            self.settings.filter.clone(),
-            filter::any(each.iter().map(String::as_str)),
-        ];
+        let each = members
+            .iter()
+            .map(|member| filter::equals(attribute, member.as_bytes()));
+        let mut terms = vec![self.settings.filter.clone(), filter::any(each)];
         let dn_attribute = match self.kind {
             Kind::Ldap => "entryDN",
             Kind::ActiveDirectory => "distinguishedName",
         };
         let (mut new, mut returned) = (Vec::new(), HashSet::new());
         loop {
-            let filter = filter::all(terms.iter().map(String::as_str));
-            let query = Query {
-                base: self.base,
-                scope: Scope::Subtree,
-                filter: &filter,
-                attributes: &["cn"],
-                most: GROUPS_MAX,
-                cookie: None,
-            };
+            let filter = filter::all(&terms);
+            let query = Query::subtree(self.base, &filter, &["cn"], GROUPS_MAX);
             let found = connection.search(query, attempt.soon()).await?;
             let before = returned.len();
             for entry in found.entries {
@@ -259,14 +235,7 @@ impl<'a> Walk<'a> {
         connection: &mut Connection,
         attempt: &Attempt,
     ) -> Result<Option<String>, Failure> {
-        let query = Query {
-            base,
-            scope: Scope::Base,
-            filter: "(objectClass=*)",
-            attributes: &["cn"],
-            most: 1,
-            cookie: None,
-        };
+        let query = Query::entry(base, &["cn"]);
         match connection.search(query, attempt.soon()).await {
             Ok(found) => Ok(found.entries.into_iter().next().and_then(|entry| self.take(entry))),
             Err(Failure::NoBase { .. } | Failure::Referred(_)) => Ok(None),

@@ -36,7 +36,7 @@ impl Directory {
     async fn identify_at(&self, attempt: Attempt, claims: &[String]) -> Result<Result<Person, FindError>, Failure> {
         let mut connection = attempt.service().await?;
         // One search is enough unless several entries have a claim.
-        let any = filter::any(claims.iter().map(String::as_str));
+        let any = filter::any(claims);
         let mut found = self.seek_by(&mut connection, &attempt, &any).await?;
         if matches!(found, Err(FindError::Ambiguous)) {
             for claim in claims {

@@ -12,7 +12,7 @@ mod people;
 mod recovery;
 mod referral;
 
-use std::{sync::Arc, time::Duration};
+use std::sync::Arc;
 
 pub(crate) use self::authenticate::check;
 pub use self::{
@@ -46,8 +46,6 @@ pub struct Directory {
 
 /// What every search of a directory has in common.
 pub(crate) struct SearchSettings {
-    pub(crate) name: String,
-    pub(crate) domain: String,
     pub(crate) kind: Kind,
     pub(crate) base: String,
     pub(crate) user_filter: String,
@@ -92,10 +90,6 @@ pub enum Unavailable {
 /// Status of a directory, for operators.
 #[derive(Debug, Clone)]
 pub struct Status {
-    /// The directory's name.
-    pub name: String,
-    /// The domain of its users.
-    pub domain: String,
     /// Its controllers, in order.
     pub controllers: Vec<ControllerStatus>,
     /// Load of the bulkhead.
@@ -110,12 +104,9 @@ impl Directory {
     pub fn new(settings: Settings) -> Result<Self, NotUsable> {
         settings.check().map_err(NotUsable::Settings)?;
         let tls = transport::tls(&settings.trust).map_err(NotUsable::Trust)?;
-        let remember = settings
-            .groups
-            .as_ref()
-            .map_or(Duration::ZERO, |groups| groups.remember);
+        let remember = settings.groups.as_ref().map(|groups| groups.remember);
         let endpoints = Endpoints::new(
-            settings.name.clone(),
+            settings.name,
             settings.controllers,
             tls,
             settings.account,
@@ -123,8 +114,6 @@ impl Directory {
             settings.width,
         );
         let settings = SearchSettings {
-            name: settings.name,
-            domain: settings.domain,
             kind: settings.kind,
             base: settings.base,
             user_filter: settings.user_filter,
@@ -137,7 +126,7 @@ impl Directory {
         Ok(Self {
             endpoints,
             settings: Arc::new(settings),
-            group_cache: GroupCache::new(remember),
+            group_cache: GroupCache::new(remember.unwrap_or_default()),
         })
     }
 
@@ -145,8 +134,6 @@ impl Directory {
     #[must_use]
     pub fn status(&self) -> Status {
         Status {
-            name: self.settings.name.clone(),
-            domain: self.settings.domain.clone(),
             controllers: self.endpoints.status(),
             load: self.endpoints.bulkhead().load(),
         }
@@ -168,10 +155,7 @@ impl SearchSettings {
     /// Reads a person from an entry; `None` if it has no login name.
     fn person(&self, entry: &Entry, now_s: i64) -> Option<Person> {
         let mut person = person::person(entry, &self.attributes, self.kind, now_s)?;
-        let addresses = self
-            .login_attributes
-            .iter()
-            .flat_map(|attribute| entry.texts(attribute));
+        let addresses = self.login_attributes.iter().flat_map(|name| entry.texts(name));
         let names = entry.texts(&self.attributes.name).skip(1);
         let all = names.chain(addresses.filter(|address| address.contains('@')));
         person.other_names = all.map(str::to_owned).collect();
@@ -191,11 +175,8 @@ impl SearchSettings {
         if self.user_filter.to_ascii_lowercase().contains(&term) {
             return own;
         }
-        let (anyone, is_named) = (
-            filter::with_any_name(&self.user_filter),
-            filter::equals(attribute, name.as_bytes()),
-        );
-        filter::any([own.as_str(), &filter::all([anyone.as_str(), &is_named])])
+        let anyone = filter::with_any_name(&self.user_filter);
+        filter::any([own, filter::all([anyone, filter::equals(attribute, name.as_bytes())])])
     }
 
     /// The filter that finds everybody.

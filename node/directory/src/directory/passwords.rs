@@ -4,20 +4,21 @@
 //! directory, even if the directory does not. Others have the operation of RFC 3062. After a change was sent, no other
 //! controller is asked, because it may have been made already.
 
-use ldap3::Mod;
 use std::collections::HashSet;
+
+use ldap3::Mod;
 use tokio::time::Instant;
 use zeroize::Zeroizing;
 
 use super::{
-    AuthenticateError, Denied, Directory, FindError, Unavailable,
+    Denied, Directory, Unavailable,
     find::{Hit, is_name},
 };
 use crate::{
     active_directory,
     attempt::Attempt,
     clock,
-    connection::{Answer, Connection, Query, Scope},
+    connection::{Answer, Connection, Query},
     failure::{Diagnostic, Failure, Operation},
     limits::PASSWORD_BYTES_MAX,
     ppolicy,
@@ -215,15 +216,8 @@ impl Directory {
             By::Owner(old) => vec![Mod::Delete(name(), value(old)), Mod::Add(name(), value(change.new))],
             By::Recovery | By::Administrator => vec![Mod::Replace(name(), value(change.new))],
         };
-        let mut elsewhere;
-        let connection = match &hit.location {
-            super::referral::Location::Here => service,
-            there @ super::referral::Location::Elsewhere(_) => {
-                elsewhere = there.connect(attempt).await?;
-                attempt.log_in(&mut elsewhere).await?;
-                &mut elsewhere
-            }
-        };
+        let mut elsewhere = hit.location.service_elsewhere(attempt).await?;
+        let connection = elsewhere.as_mut().unwrap_or(service);
         let control = (change.by == By::Recovery).then(active_directory::enforce_history);
         let answer = connection
             .modify_with(control, &hit.person.dn, changes, attempt.soon())
@@ -286,35 +280,10 @@ pub(super) async fn reset_as_service(
 /// Asks the controller that has just set a password when it did so. Another controller may not know it yet. The change
 /// is made, so if the time cannot be read, the end of the current second stands in for it.
 async fn read_set_ms(connection: &mut Connection, hit: &Hit, attempt: &Attempt) -> u64 {
-    let query = Query {
-        base: &hit.person.dn,
-        scope: Scope::Base,
-        filter: "(objectClass=*)",
-        attributes: &["pwdLastSet"],
-        most: 1,
-        cookie: None,
-    };
+    let query = Query::entry(&hit.person.dn, &["pwdLastSet"]);
     let found = connection.search(query, attempt.soon()).await.ok();
     let set_ms = found.and_then(|found| active_directory::password_set_ms(found.entries.first()?));
     set_ms.unwrap_or_else(|| clock::now_s().unsigned_abs().saturating_add(1).saturating_mul(1_000))
-}
-
-impl From<FindError> for ChangeError {
-    fn from(error: FindError) -> Self {
-        match error {
-            FindError::Unavailable(unavailable) => Self::Unavailable(unavailable),
-            other => Self::Denied(other.denied()),
-        }
-    }
-}
-
-impl From<AuthenticateError> for ChangeError {
-    fn from(error: AuthenticateError) -> Self {
-        match error {
-            AuthenticateError::Denied(denied) => Self::Denied(denied),
-            AuthenticateError::Unavailable(unavailable) => Self::Unavailable(unavailable),
-        }
-    }
 }
 
 /// The failure of a change that was sent but not answered.

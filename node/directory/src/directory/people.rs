@@ -9,7 +9,7 @@ use super::{
 use crate::{
     attempt::Attempt,
     clock,
-    connection::{Found, Query, Scope},
+    connection::{Found, Query},
     controller::Lease,
     failure::Failure,
     limits::{PAGE_PEOPLE, PAGES_MAX},
@@ -94,12 +94,8 @@ impl People<'_> {
         let mut attributes = settings.wanted();
         attributes.extend((self.groups.is_some() && settings.kind == Kind::ActiveDirectory).then_some(MEMBER_OF));
         let query = Query {
-            base: &settings.base,
-            scope: Scope::Subtree,
-            filter: &filter,
-            attributes: &attributes,
-            most: PAGE_PEOPLE,
             cookie: Some(std::mem::take(&mut self.cookie)),
+            ..Query::subtree(&settings.base, &filter, &attributes, PAGE_PEOPLE)
         };
         let found = connection.search(query, deadline).await;
         let found = found.and_then(|found| self.check(found));

@@ -25,7 +25,17 @@ pub(crate) enum Location {
 }
 
 impl Location {
-    /// Opens a connection to that place, on which nobody is logged in.
+    /// A connection on which the service account is logged in, if the place is another server.
+    pub(super) async fn service_elsewhere(&self, attempt: &Attempt) -> Result<Option<Connection>, Failure> {
+        let Self::Elsewhere(controller) = self else {
+            return Ok(None);
+        };
+        let mut connection = attempt.fresh_at(controller).await?;
+        attempt.log_in(&mut connection).await?;
+        Ok(Some(connection))
+    }
+
+    /// Opens a connection to that place, on which no one is logged in.
     pub(super) async fn connect(&self, attempt: &Attempt) -> Result<Connection, Failure> {
         match self {
             Self::Here => attempt.fresh().await,

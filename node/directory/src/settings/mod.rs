@@ -1,5 +1,4 @@
-//! The settings of a directory, as plain data. [`Settings::check`] reports every invalid field, not only the first;
-//! [`Settings::warnings`] reports settings that work but should be changed.
+//! The settings of a directory, as plain data. [`Settings::check`] reports every invalid field, not only the first.
 
 mod check;
 
@@ -7,7 +6,7 @@ use std::{fmt, time::Duration};
 
 use zeroize::Zeroizing;
 
-pub use self::check::{Complaint, Problem};
+pub use self::check::Problem;
 
 /// One directory. Has no `Debug`, because it holds the service account's password.
 pub struct Settings {

@@ -75,11 +75,7 @@ impl<'a> Reader<'a> {
 
     /// Fails if there are more elements.
     pub(crate) fn end(&self, otherwise: &'static str) -> Result<(), Malformed> {
-        if self.is_empty() {
-            Ok(())
-        } else {
-            Err(Malformed(otherwise))
-        }
+        self.is_empty().then_some(()).ok_or(Malformed(otherwise))
     }
 
     fn length(&mut self) -> Result<usize, Malformed> {
@@ -170,15 +166,9 @@ mod tests {
         for bytes in refused {
             assert!(Reader::new(bytes).next().is_err(), "{bytes:?}");
         }
-        assert!(Reader::new(&[INTEGER, 0]).next().unwrap().unwrap().number().is_err());
-        assert!(
-            Reader::new(&[INTEGER, 1, 0x80])
-                .next()
-                .unwrap()
-                .unwrap()
-                .number()
-                .is_err()
-        );
+        for bytes in [&[INTEGER, 0][..], &[INTEGER, 1, 0x80]] {
+            assert!(Reader::new(bytes).next().unwrap().unwrap().number().is_err());
+        }
     }
 
     proptest! {

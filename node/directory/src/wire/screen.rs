@@ -269,7 +269,11 @@ mod tests {
     }
 
     fn entry() -> Vec<u8> {
-        let values = element(SET, &element(OCTET_STRING, b"alice"));
+        entry_with(b"alice")
+    }
+
+    fn entry_with(value: &[u8]) -> Vec<u8> {
+        let values = element(SET, &element(OCTET_STRING, value));
         let attribute = element(SEQUENCE, &[element(OCTET_STRING, b"uid"), values].concat());
         let parts = [element(OCTET_STRING, b"uid=alice"), element(SEQUENCE, &attribute)].concat();
         element(SEARCH_ENTRY, &parts)
@@ -340,12 +344,7 @@ mod tests {
     #[test]
     fn the_result_of_a_search_is_bounded() {
         let mut screen = screen(SEARCH);
-        let value = element(SET, &element(OCTET_STRING, &vec![0; 1 << 20]));
-        let attribute = element(SEQUENCE, &[element(OCTET_STRING, b"photo"), value].concat());
-        let entry = element(
-            SEARCH_ENTRY,
-            &[element(OCTET_STRING, b""), element(SEQUENCE, &attribute)].concat(),
-        );
+        let entry = entry_with(&vec![0; 1 << 20]);
         let admitted = (0..100)
             .take_while(|_| screen.admit(&mut message(7, &[&entry])).is_ok())
             .count();

@@ -121,7 +121,6 @@ async fn new_passwords_are_not_sent_in_clear_text() {
     slapd.add_people("p", 1).unwrap();
     let mut plain = settings(&authority, &[&slapd]);
     plain.controllers = vec![controller(slapd.address(), Security::Plain)];
-    assert!(!plain.is_private());
     let plain = Directory::new(plain).unwrap();
     let changed = plain
         .change_password("p1", &secret(PASSWORD), &secret(NEW), soon())

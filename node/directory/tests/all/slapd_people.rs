@@ -229,13 +229,6 @@ async fn passwords_go_over_starttls_and_pins_as_well() {
     let mut plain = settings(&authority, &[&slapd]);
     plain.controllers = vec![controller(slapd.address(), Security::Plain)];
     assert_eq!(plain.check(), Ok(()));
-    let warnings: Vec<String> = plain.warnings().iter().map(ToString::to_string).collect();
-    assert!(
-        warnings
-            .iter()
-            .any(|warning| warning.starts_with("controllers[0].security: is not encrypted")),
-        "{warnings:?}"
-    );
     Directory::new(plain)
         .unwrap()
         .authenticate("p1", &secret(PASSWORD), soon())

@@ -1,7 +1,7 @@
 //! The meaning of `radcheck` attributes for an import.
 
 use data_encoding::BASE64;
-use quorate_message::Message;
+use quorate_message::{Message, msg};
 use zeroize::Zeroizing;
 
 use crate::{
@@ -55,14 +55,13 @@ pub(super) fn meaning(attribute: &str, op: &str, value: &str, options: &Options)
         return Ok(Meaning::Reject);
     }
     if !matches!(op, ":=" | "==" | "=" | "+=") {
-        let sentence = Message::verbatim(format!("must be := to set a value, not {}", quoted(op)));
-        return Err(Wrong::new("op", sentence).into());
+        return Err(Wrong::new("op", msg::must_be_assignment(quoted(op))).into());
     }
     if is("Auth-Type") {
-        return Err(RowRefusal::Skipped(Message::verbatim(format!(
-            "Auth-Type {} is not supported",
-            quoted(value)
-        ))));
+        return Err(RowRefusal::Skipped(msg::is_unsupported_except(
+            quoted(value),
+            "Auth-Type := Reject",
+        )));
     }
     if is("TOTP-Secret") {
         let secret = fields::token_secret("value", SecretAlphabet::Base32, value, &options.secret_bytes)?;
@@ -83,13 +82,11 @@ pub(super) fn is_reject(attribute: &str, value: &str) -> bool {
 pub(super) fn not_taken_over(attribute: &str, op: &str) -> Message {
     let shown = quoted(attribute);
     if attribute.eq_ignore_ascii_case("Expiration") {
-        Message::verbatim(format!(
-            "{shown} is not imported; disable the user if the date has passed"
-        ))
+        msg::expiry_not_imported(shown)
     } else if matches!(op, "==" | "!=" | "<" | "<=" | ">" | ">=" | "=~" | "!~" | "=*" | "!*") {
-        Message::verbatim(format!("{shown} is a login condition, which is not imported"))
+        msg::condition_not_imported(shown)
     } else {
-        Message::verbatim(format!("{shown} is neither a password nor a TOTP secret"))
+        msg::attribute_not_imported(shown)
     }
 }
 
@@ -173,24 +170,20 @@ fn crypt(value: &str) -> Result<ImportedPassword, Wrong> {
     let value = value.trim();
     let scheme = password::crypt_scheme(value).unwrap_or(PasswordScheme::Other);
     if scheme == PasswordScheme::Other && !value.starts_with('$') {
-        return Err(Wrong::new("value", Message::verbatim("is not a crypt(3) hash")));
+        return Err(Wrong::new("value", msg::is_not_a_valid_hash("crypt(3)")));
     }
     password::checked("value", scheme, value)
 }
 
 /// A digest whose hash function is recognised by its length.
 fn sha2(value: &str, names: [&str; 3], salted: bool) -> Result<ImportedPassword, Wrong> {
-    let bytes = digest_bytes(value)
-        .ok_or_else(|| Wrong::new("value", Message::verbatim("is neither hexadecimal nor base 64")))?;
+    let bytes = digest_bytes(value).ok_or_else(|| Wrong::new("value", msg::is_not_hexadecimal_or_base64()))?;
     let (len, name) = match bytes.len() {
         32..48 => (32, names[0]),
         48..64 => (48, names[1]),
         64.. => (64, names[2]),
         len => {
-            return Err(Wrong::new(
-                "value",
-                Message::verbatim(format!("must have at least 32 bytes for a SHA-2 digest, not {len}")),
-            ));
+            return Err(Wrong::new("value", msg::has_short_digest(32, "SHA-2", len)));
         }
     };
     let scheme = password::scheme(&format!("{{{name}}}")).unwrap_or(PasswordScheme::Other);
@@ -205,17 +198,13 @@ fn digest(
     len: usize,
     salted: bool,
 ) -> Result<ImportedPassword, Wrong> {
-    let bytes = digest_bytes(value)
-        .ok_or_else(|| Wrong::new("value", Message::verbatim("is neither hexadecimal nor base 64")))?;
-    let right = if salted { bytes.len() > len } else { bytes.len() == len };
-    if !right {
-        let and = if salted { " and a salt" } else { "" };
-        let sentence = Message::verbatim(format!(
-            "must have {len} bytes{and} for a {} hash, not {}",
-            scheme.name(),
-            bytes.len()
-        ));
-        return Err(Wrong::new("value", sentence));
+    let bytes = digest_bytes(value).ok_or_else(|| Wrong::new("value", msg::is_not_hexadecimal_or_base64()))?;
+    let wrong = match salted {
+        true => (bytes.len() <= len).then(|| msg::has_short_digest(len + 1, scheme.name(), bytes.len())),
+        false => (bytes.len() != len).then(|| msg::has_wrong_digest_length(len, scheme.name(), bytes.len())),
+    };
+    if let Some(problem) = wrong {
+        return Err(Wrong::new("value", problem));
     }
     let text = match scheme {
         PasswordScheme::NtHash | PasswordScheme::LmHash => data_encoding::HEXUPPER.encode(&bytes),
@@ -242,10 +231,6 @@ fn digest_bytes(value: &str) -> Option<Zeroizing<Vec<u8>>> {
 fn totp_key(value: &str, options: &Options) -> Result<Zeroizing<Vec<u8>>, Wrong> {
     match value.strip_prefix("0x") {
         Some(digits) => fields::token_secret("value", SecretAlphabet::Hex, digits, &options.secret_bytes),
-        None => fields::checked_secret(
-            "value",
-            Zeroizing::new(value.as_bytes().to_vec()),
-            &options.secret_bytes,
-        ),
+        None => fields::checked_secret("value", Zeroizing::new(value.into()), &options.secret_bytes),
     }
 }

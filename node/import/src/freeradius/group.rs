@@ -22,7 +22,7 @@ impl RejectedGroups {
             return Err(RowRefusal::Skipped(reason));
         }
         self.0.insert(group.to_lowercase());
-        Ok(Message::verbatim("group, whose users are disabled"))
+        Ok(msg::row_group_disabled())
     }
 
     /// Disables a user of one of them. Whether the group applied to a login could depend on more, but whoever may have

@@ -97,7 +97,9 @@ pub(crate) fn read(input: &[u8], intake: &mut Intake) -> Result<(), ImportError>
         read_csv(input, &mut users, intake)?;
     }
     if intake.is_empty() {
-        return Err(ImportError::Empty("rows of the tables radcheck and radusergroup"));
+        return Err(ImportError::Unreadable(msg::file_lacks_tables(
+            "radcheck, radusergroup",
+        )));
     }
     users.import_into(intake);
     Ok(())
@@ -113,17 +115,17 @@ fn read_csv(input: &[u8], users: &mut Users, intake: &mut Intake) -> Result<(), 
                 continue;
             }
         };
-        let cells = || (0..record.fields.len()).map(|index| record.subject(index).to_ascii_lowercase());
+        let cells = record.names();
         // A second table may follow the first.
-        if is_header(&cells().collect::<Vec<_>>()) {
-            header = Some(cells().collect());
+        if is_header(&cells) {
+            header = Some(cells);
             continue;
         }
         let Some(columns) = &header else {
             if record.is_title() {
                 continue;
             }
-            let missing = "the columns username, attribute and value, or username and groupname";
+            let missing = msg::table_columns("username, attribute, value; username, groupname");
             return Err(crate::columns::Header::missing(&record, missing));
         };
         let place = intake.next_place(record.place.line);
@@ -155,18 +157,14 @@ pub(crate) fn is_header(cells: &[String]) -> bool {
 impl Users {
     /// Processes and reports one row.
     fn row(&mut self, place: Place, row: Result<Row, Wrong>, intake: &mut Intake) -> Result<(), ImportError> {
-        let subject = row
-            .as_ref()
-            .ok()
-            .and_then(|row| row.username.or(row.groupname))
-            .unwrap_or_default()
-            .to_owned();
-        let taken = row
-            .map_err(RowRefusal::from)
-            .and_then(|row| self.take(place.row, &row, intake));
-        match taken {
-            Ok((summary, notes)) => intake.part(place, &subject, summary, notes),
-            Err(refusal) => intake.row(place, &subject, Err(refusal)).map(|_| ()),
+        let row = match row {
+            Ok(row) => row,
+            Err(wrong) => return intake.refuse(place, "", wrong),
+        };
+        let subject = row.username.or(row.groupname).unwrap_or_default();
+        match self.take(place.row, &row, intake) {
+            Ok((summary, notes)) => intake.part(place, subject, summary, notes),
+            Err(refusal) => intake.row(place, subject, Err(refusal)),
         }
     }
 
@@ -181,26 +179,17 @@ impl Users {
             return self.add_group(number, name, group);
         }
         let attribute = row.attribute.ok_or_else(|| Wrong::new("attribute", msg::is_empty()))?;
-        let meaning = meaning(
-            attribute,
-            row.op.unwrap_or(":="),
-            row.value.unwrap_or_default(),
-            intake.options,
-        )?;
-        self.apply(number, name, attribute, meaning)
+        let (op, value) = (row.op.unwrap_or(":="), row.value.unwrap_or_default());
+        self.apply(number, name, attribute, meaning(attribute, op, value, intake.options)?)
     }
 
     fn add_group(&mut self, number: u64, name: UserName, group: String) -> Result<(Message, Vec<Message>), RowRefusal> {
         let user = &mut self.of(name, number).user;
         if user.groups.len() >= limits::GROUPS_PER_USER {
-            let sentence = Message::verbatim(format!(
-                "exceeds the limit of {} groups for one user",
-                limits::GROUPS_PER_USER
-            ));
-            return Err(Wrong::new("groupname", sentence).into());
+            return Err(Wrong::new("groupname", msg::exceeds_group_limit(limits::GROUPS_PER_USER)).into());
         }
         user.groups.insert(group);
-        Ok((Message::verbatim("group"), Vec::new()))
+        Ok((msg::row_group(), Vec::new()))
     }
 
     fn apply(
@@ -215,22 +204,18 @@ impl Users {
             Meaning::Password(password) => pending.password(attribute, password),
             Meaning::Reject => {
                 pending.user.enabled = false;
-                Ok((Message::verbatim("user, disabled"), Vec::new()))
+                Ok((msg::row_user_disabled(), Vec::new()))
             }
             Meaning::TotpSecret(secret) => {
                 if pending.token.is_some() {
-                    return Err(Wrong::new(
-                        "attribute",
-                        Message::verbatim("gives this user a second TOTP secret; remove one"),
-                    )
-                    .into());
+                    return Err(Wrong::new("attribute", msg::is_second_totp_secret()).into());
                 }
                 let kind = OathParts::default().totp();
-                let summary = kind.to_string();
+                let summary = kind.summary();
                 let notes: Vec<Message> = fields::hash_note(false, &secret).into_iter().collect();
                 pending.token = Some(ImportedToken::new(kind, secret));
                 pending.token_row = number;
-                Ok((Message::verbatim(summary), notes))
+                Ok((summary, notes))
             }
         }
     }
@@ -278,12 +263,10 @@ impl PendingUser {
         if let Some(former) = &self.user.password
             && rank(former) >= rank(&password)
         {
-            return Err(RowRefusal::Skipped(Message::verbatim(
-                "another password of this user takes precedence",
-            )));
+            return Err(RowRefusal::Skipped(msg::other_password_preferred()));
         }
         self.user.password = Some(password);
-        let summary = Message::verbatim(format!("user, {attribute}"));
+        let summary = msg::listed(msg::row_user(), Message::verbatim(attribute));
         Ok((summary, password_note(&self.user).into_iter().collect()))
     }
 }

@@ -82,7 +82,7 @@ impl Replies {
         let subject = owner.find_map(|column| row.text(column).ok()?).unwrap_or_default();
         match self.take(row) {
             Ok(summary) => intake.part(row.place, subject, summary, Vec::new()),
-            Err(wrong) => intake.row(row.place, subject, Err(wrong.into())).map(|_| ()),
+            Err(wrong) => intake.refuse(row.place, subject, wrong),
         }
     }
 
@@ -112,13 +112,10 @@ impl Replies {
         let value = row.text("value")?.ok_or_else(missing("value"))?;
         let op = row.text("op")?.unwrap_or_default();
         if !matches!(op, "=" | ":=" | "+=") {
-            let sentence = Message::verbatim(format!("must be =, := or += to send an attribute, not {}", quoted(op)));
-            return Err(Wrong::new("op", sentence));
+            return Err(Wrong::new("op", msg::must_be_reply_operator(quoted(op))));
         }
         if value.contains("%{") || value.starts_with('`') {
-            let sentence =
-                Message::verbatim("is computed by FreeRADIUS; create a reply rule with placeholders instead");
-            return Err(Wrong::new("value", sentence));
+            return Err(Wrong::new("value", msg::is_computed_by_freeradius()));
         }
         let value = unquoted(value);
         if attribute.eq_ignore_ascii_case("Fall-Through") {
@@ -129,12 +126,9 @@ impl Replies {
         let (name, tag) = match attribute.split_once(':') {
             None => (attribute, None),
             Some((name, tag)) => {
-                let tag: u8 = tag.parse().map_err(|_| {
-                    Wrong::new(
-                        "attribute",
-                        Message::verbatim(format!("{} has no valid tag", quoted(attribute))),
-                    )
-                })?;
+                let tag: u8 = tag
+                    .parse()
+                    .map_err(|_| Wrong::new("attribute", msg::value_has_invalid_tag(quoted(attribute))))?;
                 (name, (tag > 0).then_some(tag))
             }
         };
@@ -145,7 +139,7 @@ impl Replies {
             adds: op == "+=",
             row: row.place.row,
         });
-        Ok(Message::verbatim(format!("reply, {attribute}")))
+        Ok(msg::row_reply(attribute))
     }
 
     fn of(&mut self, whose: ReplyOwner) -> &mut Pending {

@@ -1,6 +1,6 @@
 //! Turns lines into records: folding, comments, base 64.
 
-use quorate_message::{Message, msg};
+use quorate_message::msg;
 use zeroize::Zeroizing;
 
 use crate::{
@@ -101,10 +101,7 @@ impl<'a> Entry<'a> {
             self.ranges.push(range);
         }
         let taken = if self.lines > limits::ENTRY_LINES {
-            Err(Wrong::new(
-                "entry",
-                Message::verbatim(format!("has more than {} lines", limits::ENTRY_LINES)),
-            ))
+            Err(Wrong::new("entry", msg::has_more_lines_than(limits::ENTRY_LINES)))
         } else {
             attribute(number, line)
         };
@@ -127,15 +124,12 @@ fn attribute(number: u64, line: Bytes) -> Result<Option<(&'static str, Bytes)>, 
     let colon = line
         .iter()
         .position(|byte| *byte == b':')
-        .ok_or_else(|| Wrong::new("line", Message::verbatim(format!("{number} has no colon"))))?;
+        .ok_or_else(|| Wrong::new("line", msg::line_has_no_colon(number)))?;
     let name = name(&line[..colon]);
     let encoded = line.get(colon + 1) == Some(&b':');
     if line.get(colon + 1) == Some(&b'<') {
         let shown = quoted_bytes(&line[..colon]);
-        return Err(Wrong::new(
-            "line",
-            Message::verbatim(format!("{number}: {shown} is given as a URL, which is not supported")),
-        ));
+        return Err(Wrong::new("line", msg::line_has_url(number, shown)));
     }
     let Some(name) = name else { return Ok(None) };
     let start = colon + 1 + usize::from(encoded);
@@ -145,12 +139,8 @@ fn attribute(number: u64, line: Bytes) -> Result<Option<(&'static str, Bytes)>, 
     if encoded {
         let text = std::str::from_utf8(&line[start..]).ok();
         let value = text.and_then(encoding::base64);
-        let value = value.ok_or_else(|| {
-            Wrong::new(
-                name,
-                Message::verbatim(format!("in line {number} is not valid base 64")),
-            )
-        })?;
+        let problem = || msg::has_problem_in_line(number, msg::is_not_encoded_as("base 64"));
+        let value = value.ok_or_else(|| Wrong::new(name, problem()))?;
         return Ok(Some((name, Bytes::Owned(value))));
     }
     Ok(Some((name, trimmed(line, start))))
@@ -263,10 +253,7 @@ impl<'a> Iterator for Entries<'a> {
         let mut entry = entry?;
         let has_name = entry.values.first().is_some_and(|(name, _)| *name == "dn");
         if entry.problem.is_none() && !has_name && !entry.is_about_search() {
-            entry.problem = Some(Wrong::new(
-                "dn",
-                Message::verbatim("is not the first line of the entry"),
-            ));
+            entry.problem = Some(Wrong::new("dn", msg::is_not_first_line()));
         }
         Some(entry)
     }

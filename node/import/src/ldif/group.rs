@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use quorate_message::{Message, msg};
+use quorate_message::msg;
 
 use super::entry::Entry;
 use crate::{dn, error::ImportError, fields, intake::Intake, quote::quoted, report::Wrong, text::utf8};
@@ -48,7 +48,7 @@ impl Groups {
     pub(crate) fn read(&mut self, entry: &Entry, subject: &str, intake: &mut Intake) -> Result<(), ImportError> {
         match group(entry) {
             Ok(group) => {
-                let summary = Message::verbatim(format!("group of {}", group.members.len()));
+                let summary = msg::row_group_of(group.members.len());
                 intake.part(entry.place, subject, summary, Vec::new())?;
                 if !entry.ranges.is_empty() {
                     let ranges = self.ranges.entry(group.name.clone()).or_default();
@@ -56,9 +56,7 @@ impl Groups {
                 }
                 self.groups.push(group);
             }
-            Err(wrong) => {
-                intake.row(entry.place, subject, Err(wrong.into()))?;
-            }
+            Err(wrong) => intake.refuse(entry.place, subject, wrong)?,
         }
         Ok(())
     }
@@ -79,12 +77,7 @@ impl Groups {
     pub(crate) fn assign(self, intake: &mut Intake) {
         for (group, ranges) in self.ranges {
             if let Some(first) = first_missing(ranges) {
-                intake.note(Message::verbatim(format!(
-                    "group {}: members are missing from number {} on, because Active Directory lists only some at a \
-                     time; users whose memberOf is in the file have the group all the same",
-                    quoted(&group),
-                    first + 1
-                )));
+                intake.note(msg::group_members_missing(quoted(&group), first + 1));
             }
         }
         for group in &self.groups {
@@ -101,9 +94,7 @@ impl Groups {
             }
             if unknown > 0 {
                 let (name, all) = (quoted(&group.name), group.members.len());
-                intake.note(Message::verbatim(format!(
-                    "group {name}: {unknown} of {all} members ignored, because the file has no such user"
-                )));
+                intake.note(msg::group_members_ignored(name, unknown, all));
             }
         }
     }

@@ -9,13 +9,14 @@ mod group;
 mod person;
 mod write;
 
-use quorate_message::{Message, msg};
+use quorate_message::msg;
 
 pub use self::write::ldif;
 use self::{entry::Entries, group::Groups};
 use crate::{
     error::ImportError,
     intake::{Intake, RowRefusal},
+    quote::quoted,
     report::Wrong,
 };
 
@@ -27,18 +28,10 @@ pub(crate) fn read(input: &[u8], intake: &mut Intake) -> Result<(), ImportError>
             if let Ok(Some(result)) = entry.text("result")
                 && !result.starts_with('0')
             {
-                let result = crate::quote::quoted(result);
-                intake.note(Message::verbatim(format!(
-                    "the search ended with {result}, so users may be missing"
-                )));
+                let result = quoted(result);
+                intake.note(msg::search_incomplete(result));
             }
-            intake.row(
-                entry.place,
-                "",
-                Err(RowRefusal::Skipped(Message::verbatim(
-                    "the result of the search, not an entry",
-                ))),
-            )?;
+            intake.row(entry.place, "", Err(RowRefusal::Skipped(msg::row_is_search_result())))?;
             continue;
         }
         let sound = match (&entry.problem, entry.text("changetype")) {
@@ -46,21 +39,16 @@ pub(crate) fn read(input: &[u8], intake: &mut Intake) -> Result<(), ImportError>
             (None, Err(wrong)) => Err(wrong),
             (None, Ok(Some(change))) if change != "add" => Err(Wrong::new(
                 "changetype",
-                Message::verbatim(format!(
-                    "{} is not supported; only add is",
-                    crate::quote::quoted(change)
-                )),
+                msg::is_unsupported_except(quoted(change), "add"),
             )),
             (None, Ok(_)) => Ok(()),
         };
         match sound {
-            Err(wrong) => {
-                intake.row(entry.place, &subject, Err(wrong.into()))?;
-            }
+            Err(wrong) => intake.refuse(entry.place, &subject, wrong)?,
             Ok(()) if group::is_group(&entry) => groups.read(&entry, &subject, intake)?,
             Ok(()) if person::is_person(&entry) => {
-                let person = person::read(&entry);
-                if intake.row(entry.place, &subject, person)? {
+                intake.row(entry.place, &subject, person::read(&entry))?;
+                if intake.accepted_last() {
                     groups.remember_user(&entry);
                 }
             }

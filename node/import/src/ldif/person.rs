@@ -51,16 +51,12 @@ pub(crate) fn read(entry: &Entry) -> Result<Content, RowRefusal> {
 fn notes(entry: &Entry) -> Result<Vec<Message>, Wrong> {
     let mut notes = Vec::new();
     if entry.values("uid").count() > 1 {
-        notes.push(Message::verbatim(
-            "uid has several values; the first one is used as the name",
-        ));
+        notes.push(msg::first_uid_used());
     }
     for attribute in ["accountexpires", "shadowexpire"] {
         let expires = entry.text(attribute)?.is_some_and(|at| !NEVER.contains(&at));
         if expires {
-            notes.push(Message::verbatim(format!(
-                "{attribute} is not imported; disable the user if the date has passed"
-            )));
+            notes.push(msg::expiry_not_imported(attribute));
         }
     }
     Ok(notes)
@@ -73,10 +69,7 @@ fn name(entry: &Entry) -> Result<UserName, Wrong> {
             return fields::user_name(attribute, text);
         }
     }
-    Err(Wrong::new(
-        "uid",
-        Message::verbatim("is missing, and so are sAMAccountName and userPrincipalName; one of them is required"),
-    ))
+    Err(Wrong::new("uid", msg::is_missing_like_other_names()))
 }
 
 /// displayName, or the cn if it differs from the name.
@@ -122,12 +115,9 @@ fn is_disabled_in_samba(flags: &str) -> Result<bool, Wrong> {
             .bytes()
             .all(|letter| letter == b' ' || letter.is_ascii_uppercase())
     });
-    letters.map(|letters| letters.contains(['D', 'L'])).ok_or_else(|| {
-        Wrong::new(
-            "sambaAcctFlags",
-            Message::verbatim("is not a set of letters in square brackets"),
-        )
-    })
+    letters
+        .map(|letters| letters.contains(['D', 'L']))
+        .ok_or_else(|| Wrong::new("sambaAcctFlags", msg::is_not_samba_flags()))
 }
 
 fn is_enabled(entry: &Entry) -> Result<bool, Wrong> {

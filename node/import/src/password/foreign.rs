@@ -53,6 +53,15 @@ pub struct ForeignHash {
 }
 
 impl ForeignHash {
+    fn new(scheme: ForeignScheme, cost: u32, salt: &[u8], digest: &[u8]) -> Self {
+        Self {
+            scheme,
+            cost,
+            salt: salt.to_vec(),
+            digest: Zeroizing::new(digest.to_vec()),
+        }
+    }
+
     /// Whether a login may cost this much.
     pub(super) fn is_within_bounds(&self) -> bool {
         let cost_max = match self.scheme {
@@ -108,23 +117,13 @@ fn plain(scheme: ForeignScheme, text: &str, digest_len: usize) -> Option<Foreign
     let (_, encoded) = text.split_once('}')?;
     let bytes = encoding::base64(encoded)?;
     let (digest, salt) = bytes.split_at_checked(digest_len)?;
-    Some(ForeignHash {
-        scheme,
-        cost: 0,
-        salt: salt.to_vec(),
-        digest: Zeroizing::new(digest.to_vec()),
-    })
+    Some(ForeignHash::new(scheme, 0, salt, digest))
 }
 
 fn nt(text: &str) -> Option<ForeignHash> {
     let (_, digits) = text.split_once('}')?;
     let digest = encoding::hex(digits).filter(|digest| digest.len() == 16)?;
-    Some(ForeignHash {
-        scheme: ForeignScheme::Nt,
-        cost: 0,
-        salt: Vec::new(),
-        digest,
-    })
+    Some(ForeignHash::new(ForeignScheme::Nt, 0, &[], &digest))
 }
 
 /// `rounds=N$salt$digest`, or without the rounds.
@@ -141,12 +140,7 @@ fn sha_crypt(scheme: ForeignScheme, text: &str) -> Option<ForeignHash> {
         _ => sha512_crypt_order(),
     };
     let sound = salt.len() <= 16 && digest.len() == order.len();
-    sound.then(|| ForeignHash {
-        scheme,
-        cost,
-        salt: salt.as_bytes().to_vec(),
-        digest: sorted(&digest, &order),
-    })
+    sound.then(|| ForeignHash::new(scheme, cost, salt.as_bytes(), &sorted(&digest, &order)))
 }
 
 /// `salt$digest`.
@@ -155,12 +149,7 @@ fn md5_crypt(scheme: ForeignScheme, text: &str) -> Option<ForeignHash> {
     let (salt, encoded) = text.split_once('$')?;
     let digest = crypt64(encoded)?;
     let sound = salt.len() <= 8 && digest.len() == ORDER.len();
-    sound.then(|| ForeignHash {
-        scheme,
-        cost: 0,
-        salt: salt.as_bytes().to_vec(),
-        digest: sorted(&digest, &ORDER),
-    })
+    sound.then(|| ForeignHash::new(scheme, 0, salt.as_bytes(), &sorted(&digest, &ORDER)))
 }
 
 /// Moves each byte to its place in the digest.
@@ -207,12 +196,7 @@ fn bcrypt(text: &str) -> Option<ForeignHash> {
         .filter(|cost| (4..32).contains(cost))?;
     let (salt, digest) = rest.split_at_checked(22)?;
     let (salt, digest) = (bcrypt64(salt)?, bcrypt64(digest)?);
-    (digest.len() == 23).then(|| ForeignHash {
-        scheme: ForeignScheme::Bcrypt,
-        cost,
-        salt: salt.to_vec(),
-        digest,
-    })
+    (digest.len() == 23).then(|| ForeignHash::new(ForeignScheme::Bcrypt, cost, &salt, &digest))
 }
 
 /// `j9T$salt$digest`: the variant that all distributions use, with N as one symbol and blocks of 4 KiB. Hashes with
@@ -231,12 +215,7 @@ fn yescrypt(text: &str) -> Option<ForeignHash> {
     };
     let (salt, digest) = (crypt64(salt)?, crypt64(digest)?);
     let sound = fields.next().is_none() && cost >= 10 && !salt.is_empty() && digest.len() == 32;
-    sound.then(|| ForeignHash {
-        scheme: ForeignScheme::Yescrypt,
-        cost,
-        salt: salt.to_vec(),
-        digest,
-    })
+    sound.then(|| ForeignHash::new(ForeignScheme::Yescrypt, cost, &salt, &digest))
 }
 
 /// In the form of passlib and OpenLDAP, 389 Directory Server, or FreeRADIUS.
@@ -296,12 +275,8 @@ fn pbkdf2_of(scheme: ForeignScheme, cost: u32, salt: &[u8], digest: &[u8]) -> Op
         ForeignScheme::Pbkdf2Sha256 => 32,
         _ => 64,
     };
-    Some(ForeignHash {
-        scheme,
-        cost: Some(cost).filter(|cost| *cost > 0)?,
-        salt: salt.to_vec(),
-        digest: Zeroizing::new(digest.get(..block)?.to_vec()),
-    })
+    let digest = digest.get(..block)?;
+    (cost > 0).then(|| ForeignHash::new(scheme, cost, salt, digest))
 }
 
 /// Only digits: no sign is allowed.

@@ -7,7 +7,7 @@
 mod foreign;
 
 use data_encoding::BASE64_NOPAD;
-use quorate_message::{Message, msg};
+use quorate_message::msg;
 use zeroize::Zeroizing;
 
 pub use self::foreign::{ForeignHash, ForeignScheme};
@@ -46,20 +46,10 @@ impl Argon2id {
     /// The hash as text, as other products take it: `$argon2id$v=19$…`.
     #[must_use]
     pub fn hash(&self) -> PasswordHash {
-        let (salt, tag) = (
-            BASE64_NOPAD.encode(&self.salt),
-            Zeroizing::new(BASE64_NOPAD.encode(&self.hash[..])),
-        );
-        let Argon2id {
-            memory_kib,
-            passes,
-            lanes,
-            ..
-        } = self;
-        let text = format!(
-            "$argon2id$v=19$m={memory_kib},t={passes},p={lanes}${salt}${}",
-            tag.as_str()
-        );
+        let (memory_kib, passes, lanes) = (self.memory_kib, self.passes, self.lanes);
+        let salt = BASE64_NOPAD.encode(&self.salt);
+        let tag = Zeroizing::new(BASE64_NOPAD.encode(&self.hash[..]));
+        let text = format!("$argon2id$v=19$m={memory_kib},t={passes},p={lanes}${salt}${}", *tag);
         PasswordHash {
             scheme: PasswordScheme::Argon2id,
             text: Zeroizing::new(text),
@@ -238,12 +228,7 @@ pub(crate) fn hashed(field: &'static str, text: &str) -> Result<ImportedPassword
     if let Some(clear) = braced(text, "CLEARTEXT").or_else(|| braced(text, "CLEAR")) {
         return clear_password(field, clear).map(ImportedPassword::Clear);
     }
-    let scheme = scheme(text).ok_or_else(|| {
-        Wrong::new(
-            field,
-            Message::verbatim("names no hash scheme; it must start with {…} or $…$"),
-        )
-    })?;
+    let scheme = scheme(text).ok_or_else(|| Wrong::new(field, msg::names_no_hash_scheme("{…}, $…$")))?;
     checked(field, scheme, text)
 }
 
@@ -264,16 +249,14 @@ fn has_form_of_hash(text: &str) -> bool {
     let Some((id, rest)) = braced.or_else(modular) else {
         return false;
     };
-    let schemes = BRACED
+    let mut schemes = BRACED
         .iter()
-        .map(|(scheme, _)| *scheme)
-        .chain(WRAPPERS)
-        .chain(["CLEARTEXT", "CLEAR"]);
-    let is_known = braced.is_some() && schemes.into_iter().any(|scheme| scheme.eq_ignore_ascii_case(id));
-    let is_id = !id.is_empty()
-        && id
-            .bytes()
-            .all(|byte| byte.is_ascii_alphanumeric() || b"-_.+".contains(&byte));
+        .map(|(scheme, _)| scheme)
+        .chain(&WRAPPERS)
+        .chain(&["CLEARTEXT", "CLEAR"]);
+    let is_known = braced.is_some() && schemes.any(|scheme| scheme.eq_ignore_ascii_case(id));
+    let is_id_symbol = |byte: u8| byte.is_ascii_alphanumeric() || b"-_.+".contains(&byte);
+    let is_id = !id.is_empty() && id.bytes().all(is_id_symbol);
     is_known || is_id && rest.len() >= HASH_SYMBOLS && rest.bytes().all(|byte| byte.is_ascii_graphic())
 }
 

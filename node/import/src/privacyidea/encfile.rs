@@ -5,7 +5,7 @@
 //! wrote that text in hexadecimal once more, followed by 01 02 and zeros. Nothing authenticates it: a wrong key only
 //! shows by invalid padding, or by text that is not hexadecimal.
 
-use quorate_message::{Message, msg};
+use quorate_message::msg;
 use zeroize::Zeroizing;
 
 use crate::{crypto, encoding, error::ImportError, report::Wrong};
@@ -22,12 +22,12 @@ impl EncFile {
     pub(crate) fn parse(file: &[u8]) -> Result<Self, ImportError> {
         // privacyIDEA, too, recognises an encrypted file by its length: IV and text in hexadecimal.
         if file.len() > 100 {
-            let hint = "it is encrypted with a password; decrypt it first with pi-manage setup decrypt_enckey";
+            let hint = msg::key_file_has_password("pi-manage setup decrypt_enckey");
             return Err(ImportError::KeyForm(hint));
         }
-        let key = file.get(..KEY).ok_or(ImportError::KeyForm(
-            "it must be privacyIDEA's encryption key file (PI_ENCFILE), with at least 32 bytes",
-        ))?;
+        let key = file
+            .get(..KEY)
+            .ok_or(ImportError::KeyForm(msg::key_file_is_not_encfile()))?;
         Ok(Self {
             key: Zeroizing::new(key.to_vec()),
         })
@@ -38,13 +38,13 @@ impl EncFile {
         let text = encoding::hex(key_enc).ok_or_else(|| Wrong::new("key_enc", msg::is_not_hexadecimal()))?;
         let iv = encoding::hex(key_iv)
             .filter(|iv| iv.len() == crypto::BLOCK)
-            .ok_or_else(|| Wrong::new("key_iv", Message::verbatim("is not 16 bytes in hexadecimal")))?;
+            .ok_or_else(|| Wrong::new("key_iv", msg::is_not_hexadecimal_bytes(16)))?;
         let padded = crypto::decrypt_cbc(&self.key, &iv, &text)
-            .ok_or_else(|| Wrong::new("key_enc", Message::verbatim("is not made of whole AES blocks")))?;
+            .ok_or_else(|| Wrong::new("key_enc", msg::has_partial_aes_block()))?;
         crypto::without_padding(&padded)
             .map(|plain| Zeroizing::new(plain.to_vec()))
             .or_else(|| without_old_padding(&padded))
-            .ok_or_else(|| Wrong::new("key_enc", Message::verbatim("cannot be decrypted with this key")))
+            .ok_or_else(|| Wrong::new("key_enc", msg::cannot_be_decrypted()))
     }
 }
 

@@ -5,6 +5,7 @@
 //! key: 16 bytes for HMAC ‖ 16 bytes for AES, as 44 characters of base 64
 //! ```
 
+use quorate_message::msg;
 use zeroize::Zeroizing;
 
 use crate::{crypto, encoding, error::ImportError, model::Algorithm};
@@ -16,12 +17,12 @@ const MAC: usize = 32;
 /// Decrypts an envelope with the content of a key file.
 pub(crate) fn open(envelope: &[u8], key_file: &[u8]) -> Result<Zeroizing<Vec<u8>>, ImportError> {
     let key = std::str::from_utf8(key_file).ok().and_then(encoding::base64_url);
-    let key = key.filter(|key| key.len() == 32).ok_or(ImportError::KeyForm(
-        "it must contain the key of 44 characters that privacyIDEA printed with the export",
-    ))?;
+    let key = key
+        .filter(|key| key.len() == 32)
+        .ok_or(ImportError::KeyForm(msg::key_file_is_not_export_key()))?;
     let (mac_key, text_key) = key.split_at(16);
     let text = std::str::from_utf8(envelope).ok().and_then(encoding::base64_url);
-    let broken = || ImportError::document(1, "the privacyIDEA export is incomplete or damaged");
+    let broken = || ImportError::document(1, msg::privacyidea_export_damaged());
     let envelope = text
         .filter(|envelope| envelope.first() == Some(&VERSION))
         .ok_or_else(broken)?;

@@ -37,6 +37,10 @@ impl Text {
         (!text.is_empty() && text != "None").then_some(text)
     }
 
+    fn required(&self, field: &'static str, problem: fn() -> Message) -> Result<&str, Wrong> {
+        self.get().ok_or_else(|| Wrong::new(field, problem()))
+    }
+
     fn number(&self, field: &'static str) -> Result<Option<u64>, Wrong> {
         self.get().map(|text| fields::number(field, text)).transpose()
     }
@@ -85,17 +89,15 @@ struct Owner {
 }
 
 pub(crate) fn read(input: &[u8], intake: &mut Intake) -> Result<(), ImportError> {
-    let key = intake
-        .options
-        .key_file
-        .as_ref()
-        .ok_or(ImportError::KeyMissing { hint: String::new() })?;
+    let Some(key) = &intake.options.key_file else {
+        return Err(ImportError::KeyMissing { hint: String::new() });
+    };
     if key.len() > limits::KEY_FILE_BYTES {
-        return Err(ImportError::KeyForm("it is too long"));
+        return Err(ImportError::KeyForm(msg::key_file_too_long()));
     }
     let json = envelope::open(input.trim_ascii(), key.trim_ascii())?;
     let tokens: Vec<Exported> = serde_json::from_slice(&json)
-        .map_err(|error| ImportError::document(error.line() as u64, "the decrypted export is not a list of tokens"))?;
+        .map_err(|error| ImportError::document(error.line() as u64, msg::privacyidea_export_has_no_tokens()))?;
     for (exported, row) in tokens.into_iter().zip(1..) {
         // The lines inside the envelope are invisible to the operator.
         let place = Place { line: 1, row };
@@ -116,16 +118,10 @@ fn token(exported: &Exported, intake: &Intake) -> Result<Content, RowRefusal> {
         yubikey_prefix: exported.info_list.yubikey_prefix.get().map(str::to_owned),
         yubikey_id: exported.info_list.yubikey_id.get().map(str::to_owned),
     };
-    let kind = facts.kind()?.map_err(RowRefusal::Skipped)?;
-    let key = exported
-        .otpkey
-        .get()
-        .ok_or_else(|| Wrong::new("otpkey", msg::is_empty()))?;
+    let kind = facts.kind()?;
+    let key = exported.otpkey.required("otpkey", msg::is_empty)?;
     let secret = fields::token_secret("otpkey", SecretAlphabet::Hex, key, &intake.options.secret_bytes)?;
-    let serial = exported
-        .serial
-        .get()
-        .ok_or_else(|| Wrong::new("serial", msg::is_missing()))?;
+    let serial = exported.serial.required("serial", msg::is_missing)?;
     let mut token = ImportedToken::new(kind, secret);
     token.serial = fields::description("serial", Some(serial))?;
     token.name = fields::description("description", exported.description.get())?;
@@ -138,11 +134,7 @@ fn token(exported: &Exported, intake: &Intake) -> Result<Content, RowRefusal> {
         && exported.locked.get() != Some("true");
     let mut notes = notes(exported, &token, &facts);
     token.drift = facts.drift(&mut notes)?;
-    Ok(Content {
-        user: None,
-        token: Some(token),
-        notes,
-    })
+    Ok(Content::token(token, notes))
 }
 
 fn owner(exported: &Exported) -> Result<Option<crate::model::UserName>, Wrong> {
@@ -162,9 +154,7 @@ fn notes(exported: &Exported, token: &ImportedToken, facts: &Facts) -> Vec<Messa
         notes.push(msg::token_stays_disabled());
     }
     if matches!(token.kind, TokenKind::YubikeyOtp { private_id: None, .. }) {
-        notes.push(Message::verbatim(
-            "use the YubiKey once with privacyIDEA, then export again",
-        ));
+        notes.push(msg::use_yubikey_before_export());
     }
     if exported.info_list.hashlib.get().is_none() && facts.yubikey_prefix.is_none() {
         notes.extend(fields::hash_note(false, &token.secret));

@@ -17,16 +17,14 @@ use crate::{
 
 pub(crate) fn read(input: &[u8], intake: &mut Intake) -> Result<(), ImportError> {
     let mut records = Records::of(input);
-    records.skip_titles().into_iter().for_each(|note| intake.note(note));
+    intake.notes(records.skip_titles());
     for record in records {
         match record {
             Ok(record) => {
                 let taken = token(&record, intake);
                 intake.row(record.place, &record.subject(1), taken)?;
             }
-            Err((place, wrong)) => {
-                intake.row(place, "", Err(wrong.into()))?;
-            }
+            Err((place, wrong)) => intake.refuse(place, "", wrong)?,
         }
     }
     Ok(())
@@ -58,9 +56,5 @@ fn token(record: &Record, intake: &Intake) -> Result<Content, RowRefusal> {
     if matches!(token.kind, TokenKind::Hotp { .. }) {
         notes.push(msg::counter_assumed());
     }
-    Ok(Content {
-        user: None,
-        token: Some(token),
-        notes,
-    })
+    Ok(Content::token(token, notes))
 }

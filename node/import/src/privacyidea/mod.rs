@@ -28,7 +28,9 @@ pub(crate) use self::{
 use crate::{
     drift,
     fields::{self, OathParts},
+    intake::RowRefusal,
     model::{TokenKind, YubikeyCounters},
+    quote::quoted,
     report::Wrong,
 };
 
@@ -50,33 +52,17 @@ pub(crate) const PERIOD: [&str; 2] = ["validity_period_start", "validity_period_
 
 /// One of [`PERIOD`], in seconds since 1970.
 pub(crate) fn period(field: &'static str, text: Option<&str>) -> Result<Option<i64>, Wrong> {
-    let wrong = |text| {
-        Wrong::new(
-            field,
-            Message::verbatim(format!("{} is not a date and time", crate::quote::quoted(text))),
-        )
-    };
-    text.filter(|text| !text.is_empty())
-        .map(|text| crate::date::parse(text).ok_or_else(|| wrong(text)))
-        .transpose()
-}
-
-/// Why a token is skipped whose type has no counterpart.
-fn skipped(kind: &str) -> Message {
-    Message::verbatim(format!(
-        "type {} is not supported; only totp, hotp and yubikey are",
-        crate::quote::quoted(kind)
-    ))
+    fields::optional(field, text.filter(|text| !text.is_empty()), fields::time)
 }
 
 impl Facts {
-    /// The kind of token; the inner `Err` is the reason why there is no counterpart.
-    pub(crate) fn kind(&self) -> Result<Result<TokenKind, Message>, Wrong> {
+    /// The kind of token. A type that has no counterpart is skipped.
+    pub(crate) fn kind(&self) -> Result<TokenKind, RowRefusal> {
         match self.kind.to_ascii_lowercase().as_str() {
-            "totp" => self.oath().map(|parts| Ok(parts.totp())),
-            "hotp" => self.oath().map(|parts| Ok(parts.hotp())),
-            "yubikey" => self.yubikey().map(Ok),
-            other => Ok(Err(skipped(other))),
+            "totp" => Ok(self.oath()?.totp()),
+            "hotp" => Ok(self.oath()?.hotp()),
+            "yubikey" => Ok(self.yubikey()?),
+            other => Err(RowRefusal::Skipped(msg::privacyidea_type_unsupported(quoted(other)))),
         }
     }
 
@@ -92,10 +78,7 @@ impl Facts {
         let Some(seconds) = self.time_shift.as_ref().filter(|_| totp) else {
             return Ok(0);
         };
-        let period_s = self
-            .period_s
-            .and_then(|period_s| u32::try_from(period_s).ok())
-            .unwrap_or(30);
+        let period_s = u32::try_from(self.period_s.unwrap_or(30)).unwrap_or(30);
         let steps =
             drift::of_time_shift(seconds, period_s).ok_or_else(|| Wrong::new("timeShift", msg::is_not_a_number()))?;
         Ok(drift::bounded(steps).unwrap_or_else(|note| {
@@ -106,42 +89,22 @@ impl Facts {
 
     fn oath(&self) -> Result<OathParts, Wrong> {
         Ok(OathParts {
-            algorithm: self
-                .algorithm
-                .as_ref()
-                .map(|name| fields::algorithm("hashlib", name))
-                .transpose()?,
-            digits: self
-                .digits
-                .map(|digits| fields::digits_of("otplen", digits))
-                .transpose()?,
-            period_s: self
-                .period_s
-                .map(|period_s| fields::period_of("timeStep", period_s))
-                .transpose()?,
+            algorithm: fields::optional("hashlib", self.algorithm.as_deref(), fields::algorithm)?,
+            digits: fields::optional("otplen", self.digits, fields::digits_of)?,
+            period_s: fields::optional("timeStep", self.period_s, fields::period_of)?,
             counter: self.counter,
         })
     }
 
     /// A YubiKey in AES mode. Its counter is the next one: 256 times the session, plus the uses.
     fn yubikey(&self) -> Result<TokenKind, Wrong> {
-        let prefix = self.yubikey_prefix.as_deref().unwrap_or_default();
-        let public_id = crate::encoding::modhex(prefix)
-            .filter(|id| crate::limits::YUBIKEY_PUBLIC_ID_BYTES.contains(&id.len()))
-            .ok_or_else(|| {
-                Wrong::new(
-                    "yubikey.prefix",
-                    Message::verbatim("is unknown until the key has been used once; use it, or import the Yubico CSV"),
-                )
-            })?;
-        let private_id = self.yubikey_id.as_deref().and_then(crate::encoding::hex);
-        let private_id = private_id.and_then(|id| <[u8; 6]>::try_from(&id[..]).ok());
+        let public_id = self.yubikey_prefix.as_deref().and_then(fields::public_id);
+        let public_id = public_id.ok_or_else(|| Wrong::new("yubikey.prefix", msg::is_unknown_before_first_use()))?;
         let last = self.counter.unwrap_or(0).saturating_sub(1);
-        let session = u16::try_from(last >> 8)
-            .map_err(|_| Wrong::new("count", Message::verbatim("exceeds the range of a YubiKey's counter")))?;
+        let session = u16::try_from(last >> 8).map_err(|_| Wrong::new("count", msg::exceeds_yubikey_counter()))?;
         Ok(TokenKind::YubikeyOtp {
-            public_id: public_id.to_vec(),
-            private_id: private_id.map(zeroize::Zeroizing::new),
+            public_id,
+            private_id: self.yubikey_id.as_deref().and_then(fields::private_id),
             counters: YubikeyCounters {
                 session,
                 uses: (last & 0xff) as u8,

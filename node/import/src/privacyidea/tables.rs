@@ -91,13 +91,10 @@ struct Owner {
 }
 
 pub(crate) fn read(input: &[u8], intake: &mut Intake) -> Result<(), ImportError> {
-    let key = intake
-        .options
-        .key_file
-        .as_ref()
-        .ok_or_else(|| ImportError::KeyMissing {
-            hint: " with privacyIDEA's encryption key file (PI_ENCFILE)".to_owned(),
-        })?;
+    let Some(key) = &intake.options.key_file else {
+        let hint = " with privacyIDEA's encryption key file (PI_ENCFILE)".to_owned();
+        return Err(ImportError::KeyMissing { hint });
+    };
     let key = EncFile::parse(key)?;
     let mut tables = Tables::default();
     if sql::mentions(input, &["token"]) {
@@ -114,9 +111,9 @@ impl Tables {
             match row {
                 Ok(row) => {
                     let taken = self.take(&row.table.name, row.place, &|column| row.text(column));
-                    refuse(row.place, &row.table.name, taken, intake)?;
+                    taken.or_else(|wrong| intake.refuse(row.place, &row.table.name, wrong))?;
                 }
-                Err((place, wrong)) => refuse(place, "", Err(wrong), intake)?,
+                Err((place, wrong)) => intake.refuse(place, "", wrong)?,
             }
         }
         Ok(())
@@ -135,23 +132,20 @@ impl Tables {
                         if record.is_title() {
                             continue;
                         }
-                        return Err(crate::columns::Header::missing(
-                            &record,
-                            "the columns of a known table \
-                             (serial and key_enc, token_id and user_id, or token_id, Key and Value)",
-                        ));
+                        let missing = msg::table_columns("serial, key_enc; token_id, user_id; token_id, Key, Value");
+                        return Err(crate::columns::Header::missing(&record, missing));
                     };
                     let get = |column: &'static str| section.text(&record, column);
                     let taken = self.take(section.table, record.place, &get);
-                    refuse(record.place, section.table, taken, intake)?;
+                    taken.or_else(|wrong| intake.refuse(record.place, section.table, wrong))?;
                 }
-                Err((place, wrong)) => refuse(place, "", Err(wrong), intake)?,
+                Err((place, wrong)) => intake.refuse(place, "", wrong)?,
             }
         }
         Ok(())
     }
 
-    /// Adds one row of one table.
+    /// Adds one row of one table. A valid row is reported later, with its token.
     fn take(&mut self, table: &str, place: Place, get: &Get) -> Result<(), Wrong> {
         let number = |column: &'static str| number(column, get);
         match table {
@@ -189,7 +183,7 @@ impl Tables {
             return Err(ImportError::WrongKey);
         }
         if self.tokens.is_empty() {
-            return Err(ImportError::Empty("rows of the table token"));
+            return Err(ImportError::Unreadable(msg::file_lacks_tables("token")));
         }
         for (token, secret) in self.tokens.iter().zip(opened) {
             let taken = self.token(token, secret, intake);
@@ -212,15 +206,12 @@ impl Tables {
             digits: known.digits,
             counter: known.counter,
             algorithm: fact("hashlib").or(known.algorithm.clone()),
-            period_s: match fact("timeStep") {
-                Some(text) => Some(fields::number("timeStep", &text)?),
-                None => known.period_s,
-            },
+            period_s: fields::optional("timeStep", fact("timeStep").as_deref(), fields::number)?.or(known.period_s),
             time_shift: fact("timeShift"),
             yubikey_prefix: fact("yubikey.prefix"),
             yubikey_id: fact("yubikey.tokenid"),
         };
-        let kind = facts.kind()?.map_err(RowRefusal::Skipped)?;
+        let kind = facts.kind()?;
         let secret = fields::checked_secret("key_enc", secret?, &intake.options.secret_bytes)?;
         let mut notes = Vec::new();
         if facts.algorithm.is_none() && facts.yubikey_prefix.is_none() {
@@ -240,11 +231,7 @@ impl Tables {
         if !token.enabled {
             notes.push(msg::token_stays_disabled());
         }
-        Ok(Content {
-            user: None,
-            token: Some(token),
-            notes,
-        })
+        Ok(Content::token(token, notes))
     }
 
     fn owner_of(&self, stored: &TokenRow) -> Result<(Option<UserName>, Option<Message>), Wrong> {
@@ -254,9 +241,7 @@ impl Tables {
         };
         if !can_be_a_name(&owner.user_id) {
             let id = quoted(&owner.user_id);
-            let note = Message::verbatim(format!(
-                "the owner is {id}, not a name; assign the token, or export with --format pi"
-            ));
+            let note = msg::owner_is_not_a_name(id);
             return Ok((None, Some(note)));
         }
         let realm = owner.realm.as_ref().or_else(|| self.realms.get(&owner.realm_id?));
@@ -268,14 +253,6 @@ impl Tables {
     }
 }
 
-/// Reports a row that is invalid. A valid one is reported with its token.
-fn refuse(place: Place, table: &str, taken: Result<(), Wrong>, intake: &mut Intake) -> Result<(), ImportError> {
-    match taken {
-        Ok(()) => Ok(()),
-        Err(wrong) => intake.row(place, table, Err(wrong.into())).map(|_| ()),
-    }
-}
-
 fn number(column: &'static str, get: &Get) -> Result<Option<u64>, Wrong> {
     get(column)?.map(|text| fields::number(column, text)).transpose()
 }
@@ -283,9 +260,9 @@ fn number(column: &'static str, get: &Get) -> Result<Option<u64>, Wrong> {
 fn token_row(place: Place, get: &Get) -> Result<TokenRow, Wrong> {
     let boolean = |column: &'static str| get(column)?.map(|text| fields::boolean(column, text)).transpose();
     let text = |column: &'static str| Ok::<_, Wrong>(get(column)?.unwrap_or_default().to_owned());
-    let joined = match (get("username")?, get("login")?) {
-        (Some(name), _) | (None, Some(name)) => Some(name),
-        (None, None) => get("user_id")?,
+    let joined = match get("username")?.or(get("login")?) {
+        None => get("user_id")?,
+        name => name,
     };
     Ok(TokenRow {
         place,
@@ -297,9 +274,7 @@ fn token_row(place: Place, get: &Get) -> Result<TokenRow, Wrong> {
             counter: number("count", get)?,
             algorithm: get("hashlib")?.map(str::to_owned),
             period_s: number("timestep", get)?,
-            time_shift: None,
-            yubikey_prefix: None,
-            yubikey_id: None,
+            ..Facts::default()
         },
         description: fields::description("description", get("description")?)?,
         key_enc: text("key_enc")?,
@@ -340,7 +315,7 @@ fn open(key: &EncFile, stored: &TokenRow) -> Result<Zeroizing<Vec<u8>>, Wrong> {
     std::str::from_utf8(&text)
         .ok()
         .and_then(encoding::hex)
-        .ok_or_else(|| Wrong::new("key_enc", Message::verbatim("cannot be decrypted with this key")))
+        .ok_or_else(|| Wrong::new("key_enc", msg::cannot_be_decrypted()))
 }
 
 /// Whether it is neither a number nor a UUID nor a distinguished name.
@@ -361,9 +336,7 @@ struct Section {
 impl Section {
     /// The table that starts with this record, if the record consists of column names.
     fn header(record: &Record) -> Option<Section> {
-        let columns: Vec<String> = (0..record.fields.len())
-            .map(|index| record.subject(index).to_ascii_lowercase())
-            .collect();
+        let columns = record.names();
         let has = |name: &str| columns.iter().any(|column| column == name);
         let table = if has("serial") && has("key_enc") {
             "token"

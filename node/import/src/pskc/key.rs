@@ -1,9 +1,9 @@
 //! The key that encrypts a document's secrets, and the one that authenticates them.
 
-use quorate_message::Message;
+use quorate_message::msg;
 use zeroize::Zeroizing;
 
-use super::package::{Encrypted, encrypted_value};
+use super::package::{Encrypted, algorithm_of, encrypted_value};
 use crate::{
     crypto, encoding,
     error::ImportError,
@@ -54,7 +54,7 @@ impl Keys {
             });
         };
         if file.len() > limits::KEY_FILE_BYTES {
-            return Err(ImportError::KeyForm("it is too long"));
+            return Err(ImportError::KeyForm(msg::key_file_too_long()));
         }
         let key = match derived {
             Some(derived) => derive(derived, file)?,
@@ -92,51 +92,39 @@ impl UnlockedKeys {
     /// Authenticates one value, then decrypts it.
     pub(super) fn value(&self, encrypted: &Encrypted) -> Result<Zeroizing<Vec<u8>>, Refusal> {
         let Encrypted { method, text, mac } = encrypted;
-        check_method(method, self.key.len())?;
+        check_method(method, self.key.len()).map_err(Refusal::Other)?;
         if let Some(key) = &self.mac {
-            let mac = mac.as_ref().ok_or_else(|| {
-                Refusal::Other(Wrong::new(
-                    "ValueMAC",
-                    Message::verbatim("is missing, although the file has a MAC method"),
-                ))
-            })?;
+            let wrong = |problem| Wrong::new("ValueMAC", problem);
+            let mac = mac
+                .as_ref()
+                .ok_or_else(|| Refusal::Other(wrong(msg::is_missing_despite_mac_method())))?;
             if !crypto::is_hmac(key.algorithm, &key.key, text, mac) {
-                return Err(Refusal::NotAuthentic(Wrong::new(
-                    "ValueMAC",
-                    Message::verbatim("does not match: the value was altered"),
-                )));
+                return Err(Refusal::NotAuthentic(wrong(msg::was_altered())));
             }
         }
         let plain = decrypt(&self.key, text);
-        plain.ok_or_else(|| {
-            Refusal::NotAuthentic(Wrong::new(
-                "EncryptedValue",
-                Message::verbatim("cannot be decrypted with this key"),
-            ))
-        })
+        plain.ok_or_else(|| Refusal::NotAuthentic(Wrong::new("EncryptedValue", msg::cannot_be_decrypted())))
     }
 }
 
-fn check_method(method: &str, key_len: usize) -> Result<(), Refusal> {
+fn check_method(method: &str, key_len: usize) -> Result<(), Wrong> {
     let needed = match method {
         "aes128-cbc" => 16,
         "aes192-cbc" => 24,
         "aes256-cbc" => 32,
-        _ => {
-            let sentence = Message::verbatim(format!(
-                "is {}; only AES-CBC with a key or a password is supported",
-                quoted(method)
-            ));
-            return Err(Refusal::Other(Wrong::new("EncryptionMethod", sentence)));
-        }
+        _ => return Err(unsupported(method)),
     };
-    if needed == key_len {
-        return Ok(());
+    match needed == key_len {
+        true => Ok(()),
+        false => Err(Wrong::new(
+            "EncryptionMethod",
+            msg::needs_other_key_length(needed, key_len),
+        )),
     }
-    let sentence = Message::verbatim(format!(
-        "requires a key of {needed} bytes, but the given one has {key_len}"
-    ));
-    Err(Refusal::Other(Wrong::new("EncryptionMethod", sentence)))
+}
+
+pub(super) fn unsupported(method: &str) -> Wrong {
+    Wrong::new("EncryptionMethod", msg::is_unsupported_encryption(quoted(method)))
 }
 
 /// Initialisation vector and ciphertext (XML Encryption section 5.2).
@@ -165,46 +153,46 @@ pub fn shared_key(file: &[u8]) -> Result<Zeroizing<Vec<u8>>, ImportError> {
         .or_else(|| encoding::base64(text).filter(is_key));
     written
         .or_else(|| Some(Zeroizing::new(file.to_vec())).filter(is_key))
-        .ok_or(ImportError::KeyForm(
-            "it must contain an AES key of 16, 24 or 32 bytes: raw, in hexadecimal or in base 64",
-        ))
+        .ok_or(ImportError::KeyForm(msg::key_file_is_not_aes_key()))
 }
 
 /// Derives the key from a password (RFC 6030 section 6.2). The key file contains the password; a line break at its end
 /// is ignored.
 fn derive(derived: &Element, file: &[u8]) -> Result<Zeroizing<Vec<u8>>, ImportError> {
-    let document = |sentence: &str| ImportError::document(derived.line, sentence);
-    let method = derived.child("keyderivationmethod");
-    let name = method
-        .and_then(|method| method.attribute("algorithm"))
+    let wrong = |element, problem| ImportError::element(derived.line, element, problem);
+    let method = derived
+        .child("keyderivationmethod")
+        .map(algorithm_of)
         .unwrap_or_default();
-    if fragment(name) != "pbkdf2" {
-        return Err(document("the key derivation method is not supported; only PBKDF2 is"));
+    if method != "pbkdf2" {
+        return Err(wrong(
+            "KeyDerivationMethod",
+            msg::is_unsupported_except(quoted(&method), "PBKDF2"),
+        ));
     }
-    let number = |name: &str| {
-        derived
-            .find(name)
-            .and_then(|element| element.text().parse::<u32>().ok())
-    };
-    let salt = derived
-        .find("salt")
-        .and_then(|salt| salt.find("specified").or(Some(salt)));
+    let number = |name: &str| derived.find(name)?.text().parse::<u32>().ok();
+    let salt = derived.find("salt").map(|salt| salt.find("specified").unwrap_or(salt));
     let salt = salt
         .and_then(|salt| encoding::base64(salt.text()))
         .filter(|salt| (1..=limits::SALT_BYTES_MAX).contains(&salt.len()))
-        .ok_or_else(|| document("PBKDF2 has no salt in base 64"))?;
+        .ok_or_else(|| wrong("Salt", msg::is_missing_or_malformed()))?;
     let rounds = number("iterationcount")
         .filter(|rounds| (1..=limits::PBKDF2_ITERATIONS_MAX).contains(rounds))
-        .ok_or_else(|| document("the iteration count of PBKDF2 is missing or out of range"))?;
+        .ok_or_else(|| {
+            wrong(
+                "IterationCount",
+                msg::must_be_in_range(1, limits::PBKDF2_ITERATIONS_MAX),
+            )
+        })?;
     let len = match number("keylength") {
         None | Some(16) => 16,
         Some(24) => 24,
         Some(32) => 32,
-        Some(_) => return Err(document("the key length of PBKDF2 is not 16, 24 or 32 bytes")),
+        Some(_) => return Err(wrong("KeyLength", msg::is_not_supported())),
     };
     let prf = derived.find("prf").and_then(|prf| prf.attribute("algorithm"));
     let algorithm = match prf {
-        Some(uri) => fields::algorithm("PRF", &fragment(uri)).map_err(|_| document("PBKDF2's PRF is unknown"))?,
+        Some(uri) => fields::algorithm("PRF", &fragment(uri)).map_err(|_| wrong("PRF", msg::is_not_supported()))?,
         None => Algorithm::Sha1,
     };
     let password = file.strip_suffix(b"\n").unwrap_or(file);
@@ -215,11 +203,12 @@ fn derive(derived: &Element, file: &[u8]) -> Result<Zeroizing<Vec<u8>>, ImportEr
 /// The key for the MAC, which is encrypted with the other key. If the document has none, the other key is used (RFC
 /// 6030 section 6.1.1).
 fn mac_key(method: &Element, key: &Zeroizing<Vec<u8>>) -> Result<MacKey, ImportError> {
-    let name = fragment(method.attribute("algorithm").unwrap_or_default());
+    let name = algorithm_of(method);
+    let unsupported = msg::value_has_problem(quoted(&name), msg::is_not_supported());
     let algorithm = fields::algorithm("MACMethod", &name)
         .ok()
         .filter(|_| name.starts_with("hmac"))
-        .ok_or_else(|| ImportError::document(method.line, format!("MAC method {} is unsupported", quoted(&name))))?;
+        .ok_or_else(|| ImportError::element(method.line, "MACMethod", unsupported))?;
     let Some(encrypted) = method.child("mackey") else {
         return Ok(MacKey {
             algorithm,
@@ -227,16 +216,10 @@ fn mac_key(method: &Element, key: &Zeroizing<Vec<u8>>) -> Result<MacKey, ImportE
             sure: false,
         });
     };
-    let (cipher, text) = encrypted_value(encrypted)
-        .ok_or_else(|| ImportError::document(encrypted.line, "MACKey has no CipherValue in base 64"))?;
-    if let Err(Refusal::Other(wrong) | Refusal::NotAuthentic(wrong)) = check_method(&cipher, key.len()) {
-        return Err(ImportError::document(
-            encrypted.line,
-            format!("{} {}", wrong.field, wrong.sentence),
-        ));
-    }
-    let padded = decrypt_padded(key, &text)
-        .ok_or_else(|| ImportError::document(encrypted.line, "MACKey is not made of whole AES blocks"))?;
+    let invalid = |element: &str, problem| ImportError::element(encrypted.line, element, problem);
+    let (cipher, text) = encrypted_value(encrypted).ok_or_else(|| invalid("MACKey", msg::has_no_cipher_value()))?;
+    check_method(&cipher, key.len()).map_err(|wrong| invalid(&wrong.field, wrong.sentence))?;
+    let padded = decrypt_padded(key, &text).ok_or_else(|| invalid("MACKey", msg::has_partial_aes_block()))?;
     let sure = crypto::without_padding(&padded).is_some_and(|plain| padded.len() - plain.len() >= 4);
     let plain = crypto::without_xml_padding(&padded).ok_or(ImportError::WrongKey)?;
     Ok(MacKey {

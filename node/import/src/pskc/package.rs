@@ -11,7 +11,7 @@ use zeroize::Zeroizing;
 
 use super::policy;
 use crate::{
-    date, dn, encoding,
+    dn, encoding,
     fields::{self, OathParts},
     intake::RowRefusal,
     limits,
@@ -66,22 +66,26 @@ pub(super) struct Encrypted {
     pub(super) method: String,
     /// Initialisation vector and ciphertext.
     pub(super) text: Vec<u8>,
-    pub(super) mac: Option<Vec<u8>>,
+    pub(super) mac: Option<Zeroizing<Vec<u8>>>,
 }
 
 impl Data {
     /// The encrypted values.
     pub(super) fn encrypted(&self) -> impl Iterator<Item = &Encrypted> {
         let numbers = [&self.counter, &self.interval, &self.drift].into_iter().flatten();
-        let numbers = numbers.filter_map(|number| match number {
+        self.secret
+            .encrypted()
+            .into_iter()
+            .chain(numbers.filter_map(Value::encrypted))
+    }
+}
+
+impl<T> Value<T> {
+    fn encrypted(&self) -> Option<&Encrypted> {
+        match self {
             Value::Encrypted(encrypted) => Some(encrypted),
             Value::Plain(_) => None,
-        });
-        let secret = match &self.secret {
-            Value::Encrypted(encrypted) => Some(encrypted),
-            Value::Plain(_) => None,
-        };
-        secret.into_iter().chain(numbers)
+        }
     }
 }
 
@@ -103,13 +107,8 @@ pub(super) fn read(package: &Element) -> Result<Key, RowRefusal> {
     let kind_name = fragment(algorithm);
     match kind_name.as_str() {
         "hotp" | "totp" | YUBIKEY => {}
-        "pin" => return Err(RowRefusal::Skipped(Message::verbatim("a PIN, which is not a token"))),
-        _ => {
-            let shown = quoted(algorithm);
-            return Err(RowRefusal::Skipped(Message::verbatim(format!(
-                "algorithm {shown} is not supported; only TOTP, HOTP and Yubico OTP are"
-            ))));
-        }
+        "pin" => return Err(RowRefusal::Skipped(msg::row_is_pin())),
+        _ => return Err(RowRefusal::Skipped(msg::pskc_algorithm_unsupported(quoted(algorithm)))),
     }
     let notes = policy::check(key)?;
     let (device, parts) = match kind_name.as_str() {
@@ -146,14 +145,10 @@ fn parts(key: &Element) -> Result<OathParts, Wrong> {
     if let Some(format) = key.at(&["algorithmparameters", "responseformat"]) {
         let encoding = format.attribute("encoding").unwrap_or("DECIMAL");
         if !encoding.eq_ignore_ascii_case("DECIMAL") {
-            return Err(Wrong::new(
-                "Encoding",
-                Message::verbatim(format!("is {}; only decimal codes are supported", quoted(encoding))),
-            ));
+            let problem = msg::is_unsupported_except(quoted(encoding), "DECIMAL");
+            return Err(Wrong::new("Encoding", problem));
         }
-        if let Some(length) = format.attribute("length") {
-            parts.digits = Some(fields::digits("Length", length)?);
-        }
+        parts.digits = fields::optional("Length", format.attribute("length"), fields::digits)?;
     }
     if let Some(suite) = key.at(&["algorithmparameters", "suite"]) {
         let name = Some(suite.text())
@@ -166,24 +161,11 @@ fn parts(key: &Element) -> Result<OathParts, Wrong> {
 
 fn yubikey(key: &Element) -> Result<Device, Wrong> {
     let said = |attribute: &str| dn::value_of(key.text_at(&["userid"]).unwrap_or_default(), &[attribute]);
-    let public_id = said("cn").and_then(|id| encoding::modhex(&id));
-    let private_id = said("uid").and_then(|id| <[u8; 6]>::try_from(&encoding::hex(&id)?[..]).ok());
+    let public_id = said("cn").as_deref().and_then(fields::public_id);
+    let private_id = said("uid").as_deref().and_then(fields::private_id);
     Ok(Device::Yubikey {
-        public_id: public_id
-            .filter(|id| limits::YUBIKEY_PUBLIC_ID_BYTES.contains(&id.len()))
-            .ok_or_else(|| {
-                Wrong::new(
-                    "UserId",
-                    Message::verbatim("has no CN with the public ID: 1 to 16 bytes in modhex"),
-                )
-            })?
-            .to_vec(),
-        private_id: Zeroizing::new(private_id.ok_or_else(|| {
-            Wrong::new(
-                "UserId",
-                Message::verbatim("has no UID with the private ID: 6 bytes in hexadecimal"),
-            )
-        })?),
+        public_id: public_id.ok_or_else(|| Wrong::new("UserId", msg::has_no_public_id()))?,
+        private_id: private_id.ok_or_else(|| Wrong::new("UserId", msg::has_no_private_id()))?,
     })
 }
 
@@ -202,18 +184,17 @@ fn number(key: &Element, name: &str, field: &'static str) -> Result<Option<Value
 fn secret(key: &Element) -> Result<Value<Zeroizing<Vec<u8>>>, Wrong> {
     let Some(secret) = key.at(&["data", "secret"]) else {
         let sentence = match key.child("keyreference") {
-            Some(_) => Message::verbatim(
-                "is missing: the key is derived from a master key that is not in the file (KeyReference)",
-            ),
+            Some(_) => msg::is_derived_from_master_key(),
             None => msg::is_missing(),
         };
         return Err(Wrong::new("Secret", sentence));
     };
     if let Some(plain) = secret.child("plainvalue") {
-        let bytes = encoding::base64(plain.text()).filter(|bytes| bytes.len() <= limits::SECRET_BYTES_MAX);
-        return bytes
-            .map(Value::Plain)
-            .ok_or_else(|| Wrong::new("PlainValue", Message::verbatim("is not valid base 64, or is too long")));
+        let bytes = encoding::base64(plain.text()).ok_or_else(|| not_base64("PlainValue"))?;
+        return match bytes.len() <= limits::SECRET_BYTES_MAX {
+            true => Ok(Value::Plain(bytes)),
+            false => Err(Wrong::new("PlainValue", msg::is_too_long_for_secret())),
+        };
     }
     encrypted(secret, "Secret").map(Value::Encrypted)
 }
@@ -221,30 +202,28 @@ fn secret(key: &Element) -> Result<Value<Zeroizing<Vec<u8>>>, Wrong> {
 /// The encrypted value of a data element.
 fn encrypted(element: &Element, field: &'static str) -> Result<Encrypted, Wrong> {
     let value = element.child("encryptedvalue");
-    let value = value.ok_or_else(|| {
-        Wrong::new(
-            field,
-            Message::verbatim("has neither a PlainValue nor an EncryptedValue"),
-        )
-    })?;
-    let mac = element.child("valuemac").map(|mac| {
-        let mac =
-            encoding::base64(mac.text()).ok_or_else(|| Wrong::new("ValueMAC", Message::verbatim("is not base 64")));
-        mac.map(|mac| mac.to_vec())
-    });
-    let (method, text) = encrypted_value(value)
-        .ok_or_else(|| Wrong::new("EncryptedValue", Message::verbatim("has no CipherValue in base 64")))?;
-    let mac = mac.transpose()?;
+    let value = value.ok_or_else(|| Wrong::new(field, msg::has_no_pskc_value()))?;
+    let (method, text) =
+        encrypted_value(value).ok_or_else(|| Wrong::new("EncryptedValue", msg::has_no_cipher_value()))?;
+    let decode = |mac: &Element| encoding::base64(mac.text()).ok_or_else(|| not_base64("ValueMAC"));
+    let mac = element.child("valuemac").map(decode).transpose()?;
     Ok(Encrypted { method, text, mac })
 }
 
 /// Method and ciphertext of an encrypted value (XML Encryption section 3).
 pub(super) fn encrypted_value(element: &Element) -> Option<(String, Vec<u8>)> {
-    let method = element
-        .child("encryptionmethod")
-        .and_then(|method| method.attribute("algorithm"));
+    let method = element.child("encryptionmethod").map(algorithm_of);
     let text = encoding::base64(element.find("ciphervalue")?.text())?;
-    Some((fragment(method.unwrap_or_default()), text.to_vec()))
+    Some((method.unwrap_or_default(), text.to_vec()))
+}
+
+/// The last part of the element's Algorithm attribute.
+pub(super) fn algorithm_of(element: &Element) -> String {
+    fragment(element.attribute("algorithm").unwrap_or_default())
+}
+
+fn not_base64(field: &'static str) -> Wrong {
+    Wrong::new(field, msg::is_not_encoded_as("base 64"))
 }
 
 /// The owner of the key: a name, or the uid or cn of a distinguished name.
@@ -258,23 +237,12 @@ fn owner(package: &Element, key: &Element, device: &Device) -> Result<Option<Use
     if !text.contains('=') {
         return fields::user_name("UserId", text).map(Some);
     }
-    match dn::value_of(text, &["uid", "cn"]) {
-        Some(name) => fields::user_name("UserId", &name).map(Some),
-        None => Ok(None),
-    }
+    let name = dn::value_of(text, &["uid", "cn"]);
+    fields::optional("UserId", name.as_deref(), fields::user_name)
 }
 
 /// A date from the key's policy or from the device, which use the same names.
 fn date_of(package: &Element, key: &Element, name: &str, field: &'static str) -> Result<Option<i64>, Wrong> {
     let of_device = package.text_at(&["deviceinfo", name]);
-    let Some(text) = key.text_at(&["policy", name]).or(of_device) else {
-        return Ok(None);
-    };
-    let date = date::parse(text);
-    date.map(Some).ok_or_else(|| {
-        Wrong::new(
-            field,
-            Message::verbatim(format!("{} is not a date and time", quoted(text))),
-        )
-    })
+    fields::optional(field, key.text_at(&["policy", name]).or(of_device), fields::time)
 }

@@ -1,6 +1,6 @@
 //! What a document allows to do with a key (RFC 6030 section 5). A key whose policy is not understood must not be used.
 
-use quorate_message::Message;
+use quorate_message::{Message, msg};
 
 use crate::{quote::quoted, report::Wrong, xml::Element};
 
@@ -15,8 +15,7 @@ pub(super) fn check(key: &Element) -> Result<Vec<Message>, Wrong> {
             "keyusage" => usages.push(part.text()),
             "pinpolicy" => notes.extend(pin(part)?),
             "numberoftransactions" => {
-                let sentence = Message::verbatim("limits how often the key may be used, which Quorate cannot count");
-                return Err(Wrong::new("NumberOfTransactions", sentence));
+                return Err(Wrong::new("NumberOfTransactions", msg::limits_transactions()));
             }
             other => return Err(not_understood(other)),
         }
@@ -26,10 +25,7 @@ pub(super) fn check(key: &Element) -> Result<Vec<Message>, Wrong> {
     }
     match usages.is_empty() || usages.contains(&"OTP") {
         true => Ok(notes),
-        false => Err(Wrong::new(
-            "KeyUsage",
-            Message::verbatim("does not allow one-time codes"),
-        )),
+        false => Err(Wrong::new("KeyUsage", msg::forbids_one_time_codes())),
     }
 }
 
@@ -64,21 +60,12 @@ fn pin(policy: &Element) -> Result<Option<Message>, Wrong> {
     }
     match policy.attribute("pinusagemode").unwrap_or("Local") {
         "Local" => Ok(None),
-        "Prepend" | "Append" => Ok(Some(Message::verbatim(
-            "the PIN of the token is not imported: use an application with a password, or PINs",
-        ))),
-        "Algorithmic" => Err(Wrong::new(
-            "PINUsageMode",
-            Message::verbatim("makes the PIN a part of the code, which is not supported"),
-        )),
+        "Prepend" | "Append" => Ok(Some(msg::pin_not_imported())),
+        "Algorithmic" => Err(Wrong::new("PINUsageMode", msg::includes_pin_in_code())),
         other => Err(not_understood(other)),
     }
 }
 
 fn not_understood(what: &str) -> Wrong {
-    let sentence = Message::verbatim(format!(
-        "has {}, which is unknown: the key must not be used (RFC 6030 section 5)",
-        quoted(what)
-    ));
-    Wrong::new("Policy", sentence)
+    Wrong::new("Policy", msg::has_unknown_policy(quoted(what)))
 }

@@ -7,7 +7,7 @@ use quorate_message::{Message, msg};
 use zeroize::Zeroizing;
 
 use super::{
-    key::{Keys, Refusal, UnlockedKeys},
+    key::{Keys, Refusal, UnlockedKeys, unsupported},
     package::{self, Device, Encrypted, Key, Value},
 };
 use crate::{
@@ -32,13 +32,8 @@ pub(crate) fn read(input: &[u8], intake: &mut Intake) -> Result<(), ImportError>
     let mut document = Document::new(whole(input)?);
     let mut keys = Keys::default();
     let mut packages = Vec::new();
-    let (container, mut open) = document.enter()?;
-    check_container(&container).map_err(|sentence| document.error(sentence))?;
-    while open {
-        let Some(part) = document.part()? else {
-            open = false;
-            continue;
-        };
+    check_container(&document.enter()?).map_err(|sentence| document.error(sentence))?;
+    while let Some(part) = document.part()? {
         match part.name.as_str() {
             "encryptionkey" => keys.encryption = Some(part),
             "macmethod" => keys.mac = Some(part),
@@ -60,17 +55,17 @@ pub(crate) fn read(input: &[u8], intake: &mut Intake) -> Result<(), ImportError>
         }
     }
     if packages.is_empty() {
-        return Err(ImportError::Empty("KeyPackage"));
+        return Err(ImportError::Unreadable(msg::xml_element_missing("KeyPackage")));
     }
     import_packages(packages, &keys, intake)
 }
 
-fn check_container(container: &Element) -> Result<(), &'static str> {
+fn check_container(container: &Element) -> Result<(), Message> {
     let version = container.attribute("version");
     if container.name != "keycontainer" {
-        Err("the document is not a KeyContainer (RFC 6030)")
+        Err(msg::xml_element_missing("KeyContainer"))
     } else if version.is_some_and(|version| !version.starts_with("1.")) {
-        Err("the version of the KeyContainer is not supported; only 1.0 is")
+        Err(msg::pskc_version_unsupported())
     } else {
         Ok(())
     }
@@ -115,13 +110,7 @@ struct Opener<'k>(Option<&'k UnlockedKeys>);
 
 impl Opener<'_> {
     fn open(&self, value: &Encrypted) -> Result<Zeroizing<Vec<u8>>, Wrong> {
-        let Some(opened) = self.0 else {
-            let method = crate::quote::quoted(&value.method);
-            let sentence = Message::verbatim(format!(
-                "is {method}; only AES-CBC with a key or a password is supported"
-            ));
-            return Err(Wrong::new("EncryptionMethod", sentence));
-        };
+        let opened = self.0.ok_or_else(|| unsupported(&value.method))?;
         let value = opened.value(value);
         value.map_err(|(Refusal::NotAuthentic(wrong) | Refusal::Other(wrong))| wrong)
     }
@@ -139,7 +128,7 @@ impl Opener<'_> {
             _ => String::from_utf8_lossy(&value).into_owned(),
         };
         let is_number = text.parse::<i64>().is_ok();
-        let wrong = || Wrong::new(field, Message::verbatim("is no number after decryption"));
+        let wrong = || Wrong::new(field, msg::is_not_a_number_when_decrypted());
         is_number.then_some(Some(text)).ok_or_else(wrong)
     }
 }
@@ -153,7 +142,7 @@ fn token(key: Key, opened: Option<&UnlockedKeys>, intake: &Intake) -> Result<Con
     let secret = match key.device {
         Device::Yubikey { .. } if secret.len() == limits::YUBIKEY_KEY_BYTES => secret,
         Device::Yubikey { .. } => {
-            return Err(Wrong::new("Secret", Message::verbatim("is not an AES key of 16 bytes")).into());
+            return Err(Wrong::new("Secret", msg::is_not_a_yubikey_key()).into());
         }
         Device::Totp | Device::Hotp => fields::checked_secret("Secret", secret, &intake.options.secret_bytes)?,
     };
@@ -162,14 +151,12 @@ fn token(key: Key, opened: Option<&UnlockedKeys>, intake: &Intake) -> Result<Con
     notes.extend(fields::hash_note(is_hash_given, &secret));
     let number = |field: &'static str, value: &Option<Value<String>>| opener.number(field, value.as_ref());
     let counter = number("Counter", &key.data.counter)?;
-    let counter = counter.map(|counter| fields::number("Counter", &counter)).transpose()?;
+    let counter = fields::optional("Counter", counter.as_deref(), fields::number)?;
     let parts = OathParts { counter, ..key.parts };
     let mut token = match key.device {
         Device::Totp => {
             let period = number("TimeInterval", &key.data.interval)?;
-            let period_s = period
-                .map(|period| fields::period("TimeInterval", &period))
-                .transpose()?;
+            let period_s = fields::optional("TimeInterval", period.as_deref(), fields::period)?;
             let mut token = ImportedToken::new(OathParts { period_s, ..parts }.totp(), secret);
             let said = number("TimeDrift", &key.data.drift)?;
             match drift::bounded(steps(said.as_deref(), period_s.unwrap_or(30))?) {
@@ -186,9 +173,7 @@ fn token(key: Key, opened: Option<&UnlockedKeys>, intake: &Intake) -> Result<Con
             let kind = TokenKind::YubikeyOtp {
                 public_id,
                 private_id: Some(private_id),
-                counters: counters.ok_or_else(|| {
-                    Wrong::new("Counter", Message::verbatim("exceeds the range of a YubiKey's counter"))
-                })?,
+                counters: counters.ok_or_else(|| Wrong::new("Counter", msg::exceeds_yubikey_counter()))?,
             };
             ImportedToken::new(kind, secret)
         }
@@ -201,11 +186,7 @@ fn token(key: Key, opened: Option<&UnlockedKeys>, intake: &Intake) -> Result<Con
     token.valid_from_s = key.valid_from_s;
     token.valid_until_s = key.valid_until_s;
     token.enabled = key.enabled;
-    Ok(Content {
-        user: None,
-        token: Some(token),
-        notes,
-    })
+    Ok(Content::token(token, notes))
 }
 
 /// TimeDrift is a number of timesteps; only privacyIDEA writes its `timeShift` there, in seconds with a fraction.

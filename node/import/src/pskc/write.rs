@@ -8,6 +8,7 @@
 //! `package`). It only shows whether a code was decrypted correctly. Without the AES key, which is encrypted, nobody
 //! can generate codes from it.
 
+use quick_xml::escape::partial_escape;
 use zeroize::Zeroizing;
 
 use crate::{
@@ -105,9 +106,8 @@ impl Writer {
         entropy(&mut mac_key);
         let mut writer = Self { xml, key, mac, mac_key };
         let (_, encrypted) = writer.encrypted(&writer.mac_key.clone(), entropy);
-        writer.xml.push_str(&format!(
-            "  <MACMethod Algorithm=\"{mac_uri}\">\n    <MACKey>{encrypted}</MACKey>\n  </MACMethod>\n"
-        ));
+        writer.xml +=
+            &format!("  <MACMethod Algorithm=\"{mac_uri}\">\n    <MACKey>{encrypted}</MACKey>\n  </MACMethod>\n");
         Ok(writer)
     }
 
@@ -127,22 +127,15 @@ impl Writer {
         };
         self.xml.push_str("  <KeyPackage>\n");
         self.device(token, of_device.as_deref());
-        self.xml.push_str(&format!(
-            "    <Key Id=\"{}\" Algorithm=\"{}\">\n",
-            escaped(&id),
-            kind.algorithm
-        ));
+        self.xml += &format!("    <Key Id=\"{}\" Algorithm=\"{}\">\n", escaped(&id), kind.algorithm);
         self.text("Issuer", token.issuer.as_deref());
-        self.xml.push_str(&format!(
-            "      <AlgorithmParameters>{}</AlgorithmParameters>\n",
-            kind.parameters
-        ));
+        self.xml += &format!("      <AlgorithmParameters>{}</AlgorithmParameters>\n", kind.parameters);
         self.text("FriendlyName", token.name.as_deref());
-        self.xml.push_str(&format!(
+        self.xml += &format!(
             "      <Data><Secret><EncryptedValue>{encrypted}</EncryptedValue>\
              <ValueMAC>{}</ValueMAC></Secret>{}</Data>\n",
             &*mac, kind.data
-        ));
+        );
         self.text("UserId", of_key.as_deref());
         self.policy(token);
         if !token.enabled {
@@ -177,8 +170,7 @@ impl Writer {
 
     fn text(&mut self, name: &str, text: Option<&str>) {
         if let Some(text) = text {
-            self.xml
-                .push_str(&format!("      <{name}>{}</{name}>\n", escaped(text)));
+            self.xml += &format!("      <{name}>{}</{name}>\n", escaped(text));
         }
     }
 
@@ -276,7 +268,7 @@ fn push_derivation(xml: &mut String, password: &str, entropy: &mut dyn FnMut(&mu
     let mut salt = [0; limits::SALT_BYTES_WRITTEN];
     entropy(&mut salt);
     let rounds = limits::PBKDF2_ITERATIONS_WRITTEN;
-    xml.push_str(&format!(
+    *xml += &format!(
         concat!(
             "  <EncryptionKey><xenc11:DerivedKey>\n",
             "    <xenc11:KeyDerivationMethod \
@@ -290,20 +282,10 @@ fn push_derivation(xml: &mut String, password: &str, entropy: &mut dyn FnMut(&mu
         ),
         &*to_base64(&salt),
         rounds
-    ));
+    );
     crypto::pbkdf2(Algorithm::Sha256, password.as_bytes(), &salt, rounds, 32)
 }
 
 fn escaped(text: &str) -> String {
-    let mut escaped = String::with_capacity(text.len());
-    for symbol in text.chars() {
-        match symbol {
-            '&' => escaped.push_str("&amp;"),
-            '<' => escaped.push_str("&lt;"),
-            '>' => escaped.push_str("&gt;"),
-            '"' => escaped.push_str("&quot;"),
-            other => escaped.push(other),
-        }
-    }
-    escaped
+    partial_escape(text).replace('"', "&quot;")
 }

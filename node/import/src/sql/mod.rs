@@ -9,7 +9,7 @@ mod scanner;
 
 use std::{collections::BTreeMap, rc::Rc};
 
-use quorate_message::Message;
+use quorate_message::msg;
 
 use self::scanner::Scanner;
 use crate::{
@@ -166,9 +166,7 @@ impl<'a> Rows<'a> {
             return Some(Ok((table(columns, name), Form::Values)));
         }
         self.scanner.skip_statement();
-        let sentence = Message::verbatim(format!(
-            "of table {name} are not written as INSERT … VALUES or COPY … FROM stdin"
-        ));
+        let sentence = msg::has_unsupported_statement(name);
         Some(Err(Wrong::new("rows", sentence)))
     }
 
@@ -199,10 +197,10 @@ impl Table {
             return Ok(values);
         }
         let name = &self.name;
-        let sentence = Message::verbatim(format!(
-            "has the wrong number of values for table {name} ({found} instead of {expected})"
-        ));
-        Err(Wrong::new("row", sentence))
+        Err(Wrong::new(
+            "row",
+            msg::has_wrong_number_of_values(name, found, expected),
+        ))
     }
 }
 

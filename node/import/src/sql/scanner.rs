@@ -1,6 +1,6 @@
 //! The words, names and texts of SQL.
 
-use quorate_message::Message;
+use quorate_message::msg;
 use zeroize::Zeroizing;
 
 use crate::{
@@ -13,6 +13,10 @@ use crate::{
 fn bare(name: &str) -> String {
     let last = name.rsplit('.').next().unwrap_or(name);
     last.trim_matches(['`', '"', '[', ']', '\'']).to_ascii_lowercase()
+}
+
+fn is_word(byte: &u8) -> bool {
+    byte.is_ascii_alphanumeric() || *byte == b'_'
 }
 
 pub(super) struct Scanner<'a> {
@@ -73,22 +77,14 @@ impl<'a> Scanner<'a> {
     }
 
     fn word(&mut self) -> &'a [u8] {
-        let len = self
-            .rest
-            .iter()
-            .take_while(|byte| byte.is_ascii_alphanumeric() || **byte == b'_')
-            .count();
-        self.advance(len)
+        self.advance(self.rest.iter().take_while(|byte| is_word(byte)).count())
     }
 
     pub(super) fn keyword(&mut self, word: &str) -> Option<()> {
         self.skip_blanks();
         let head = self.rest.get(..word.len())?;
-        let ends = self
-            .rest
-            .get(word.len())
-            .is_none_or(|byte| !byte.is_ascii_alphanumeric());
-        if !ends || !head.eq_ignore_ascii_case(word.as_bytes()) {
+        let continues = self.rest.get(word.len()).is_some_and(u8::is_ascii_alphanumeric);
+        if continues || !head.eq_ignore_ascii_case(word.as_bytes()) {
             return None;
         }
         self.advance(word.len());
@@ -223,8 +219,7 @@ impl<'a> Scanner<'a> {
 
     /// Skips `$$ … $$` or `$body$ … $body$`, in which PostgreSQL writes functions.
     fn skip_dollars(&mut self) {
-        let is_tag = |byte: &&u8| byte.is_ascii_alphanumeric() || **byte == b'_';
-        let tag = self.rest[1..].iter().take_while(is_tag).count() + 2;
+        let tag = self.rest[1..].iter().take_while(|byte| is_word(byte)).count() + 2;
         match self.rest.get(tag - 1) {
             Some(b'$') => {
                 let tag = self.advance(tag);
@@ -238,7 +233,7 @@ impl<'a> Scanner<'a> {
 
     /// `(value, value, …)`.
     pub(super) fn tuple(&mut self) -> Result<Vec<Option<Bytes<'a>>>, Wrong> {
-        let broken = || Wrong::new("row", Message::verbatim("is not a valid list of values"));
+        let broken = || Wrong::new("row", msg::is_not_a_value_list());
         if !self.takes(b'(') {
             return Err(broken());
         }

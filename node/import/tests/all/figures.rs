@@ -297,6 +297,6 @@ fn invalid_documents_are_reported_with_the_line() {
     assert!(failed("<KeyContainer Version='2.0'/>").to_string().contains("version"));
     assert_eq!(
         failed("<KeyContainer Version='1.0'/>"),
-        ImportError::Empty("KeyPackage")
+        ImportError::Unreadable(quorate_message::msg::xml_element_missing("KeyPackage"))
     );
 }

@@ -24,14 +24,11 @@ messages! {
     create_another_directory() = "create a new directory instead";
     is_not_a_dn() = "must be a distinguished name, such as ou=people,dc=example,dc=com";
     is_not_an_attribute_name() = "is not a valid attribute name";
-    is_not_a_filter(reason) = "is not a valid LDAP filter (RFC 4515): {reason}";
+    is_not_a_filter(reason: Message) = "is not a valid LDAP filter (RFC 4515): {reason}";
     must_contain_login_name(placeholder) = "must contain {placeholder}, which is replaced by the login name";
     must_not_contain_login_name(placeholder) = "must not contain {placeholder}, because no login name is inserted here";
     has_no_pem_certificate() = "contains no PEM certificate";
     has_unusable_certificate(reason) = "has an unusable certificate: {reason}";
-    has_single_controller() = "has only one entry, so no one can log in while that controller is down";
-    is_not_encrypted() = "is not encrypted, so passwords can be read in transit and cannot be changed";
-    is_pinned() = "is pinned, so a renewed certificate is rejected until you add its fingerprint here";
     is_not_a_controller() = "is not a controller address";
     use_controller_address() = "use ldaps://host, starttls://host or plain://host, with :port if it is not the default";
     needs_encryption() = "requires encryption, but a controller uses plain://";
@@ -42,4 +39,9 @@ messages! {
     raise_or_shorten_cache() = "increase it, or cache groups for a shorter time";
     is_required_after_change(setting) = "is required because {setting} has changed";
     enter_secret_again() = "enter the secret again; a stored secret is never sent to a new destination";
+    filter_empty() = "it is empty";
+    filter_too_long(max) = "it is longer than {max} bytes";
+    filter_too_deep(max) = "it is nested deeper than {max} levels";
+    filter_unbalanced() = "its parentheses are not balanced";
+    filter_syntax_error(example) = "it has a syntax error; a valid example is {example}";
 }

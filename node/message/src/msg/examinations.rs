@@ -18,7 +18,7 @@ messages! {
     step_send() = "send";
     host_resolves(host, addresses) = "{host} resolves to {addresses}";
     port_is_open(port) = "port {port} is open";
-    certificate_presented(certificate) = "certificate: {certificate}";
+    certificate_presented(certificate: Message) = "certificate: {certificate}";
     no_certificate_presented() = "the controller presented no certificate";
     connection_not_encrypted() = "not encrypted, so passwords can be read in transit";
     logged_in_as(account) = "logged in as {account}";
@@ -37,7 +37,6 @@ messages! {
         "{entry} has no {attributes}, or the service account is not allowed to read it";
     account_enabled() = "the account is enabled";
     account_disabled() = "the account is disabled";
-    account_in_state(state) = "the account is {state}";
     groups_not_configured() = "groups are not configured";
     no_groups_found() = "no groups found";
     check_group_settings() = "check the base, filter and member attribute of the groups";
@@ -46,7 +45,7 @@ messages! {
     password_correct(entry) = "the password of {entry} is correct";
     host_not_resolved(host, cause) = "{host} cannot be resolved: {cause}";
     connection_failed(cause) = "the connection failed: {cause}";
-    certificate_not_trusted(cause) = "the certificate is not trusted: {cause}";
+    certificate_not_trusted(cause: Message) = "the certificate is not trusted: {cause}";
     service_account_rejected(account, cause) = "the service account {account} cannot log in: {cause}";
     no_answer_in_time(milliseconds) = "no answer within {milliseconds} ms";
     check_name_servers() = "check the host name and the name servers of this machine";
@@ -60,4 +59,37 @@ messages! {
     check_service_account() = "check its name (a DN, or a UPN in Active Directory) and its password";
     check_base_and_access() = "check the base, and whether the service account is allowed to read it";
     controller_requires_encryption() = "the controller requires encryption: use ldaps or starttls";
+    with_detail(summary: Message, detail: Message) = "{summary}: {detail}";
+    certificate_details(subject, names, issuer, digest) =
+        "{subject}, for {names}, issued by {issuer}, SHA-256 {digest}";
+    certificate_without_names(subject, issuer, digest) =
+        "{subject}, without host names, issued by {issuer}, SHA-256 {digest}";
+    certificate_issuer_unknown() = "its issuer is not a trusted CA";
+    certificate_out_of_date() = "it has expired";
+    certificate_not_valid_yet() = "it is not valid yet, or this machine's clock is behind";
+    certificate_for_other_host(host) = "it is not for {host}, the configured host";
+    certificate_signature_invalid() = "it was signed with another key than that of the trusted CA of the same name";
+    certificate_not_pinned() = "it is not the pinned certificate";
+    host_invalid_for_certificate(host) = "{host} is not a valid name for a certificate";
+    account_locked() = "the account is locked";
+    account_expired() = "the account has expired";
+    account_password_expired() = "the password has expired";
+    account_must_change_password() = "the password must be changed";
+    account_not_permitted_now() = "the account may not log in at this time";
+    account_not_permitted_here() = "the account may not log in from this machine";
+    account_not_found() = "no such user";
+    account_ambiguous() = "more than one entry matches that name";
+    account_password_wrong() = "wrong password";
+    entry_lacks_attribute(entry, attribute) = "{entry} has no attribute {attribute}";
+    operation_refused(operation, answer) = "{operation} was refused: {answer}";
+    tls_failed(cause) = "TLS failed: {cause}";
+    connection_closed(cause) = "the connection was closed: {cause}";
+    ldap_message_invalid(cause) = "invalid LDAP message: {cause}";
+    controller_unavailable(answer) = "the controller is unavailable: {answer}";
+    controller_refers_to(servers) = "the controller refers to {servers}";
+    controller_size_limit(count) =
+        "the controller returned only {count} entries; raise its size limit for the service account";
+    base_missing(base) = "{base} does not exist; no part of it exists";
+    base_missing_below(base, nearest) = "{base} does not exist; the nearest existing entry is {nearest}";
+    change_outcome_unknown(cause: Message) = "the change may or may not have been made: {cause}";
 }

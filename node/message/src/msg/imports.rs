@@ -26,7 +26,7 @@ messages! {
     file_is_excel() = "the file is an Excel workbook; save the sheet as CSV UTF-8";
     file_is_compressed(format, command) =
         "the file is compressed with {format}; unpack it first, for example with {command}";
-    header_lacks_column(missing, found) = "the header lacks {missing}; recognised columns: {found}";
+    header_lacks_column(missing: Message, found: Message) = "the header lacks {missing}; recognised columns: {found}";
     header_has_duplicate_column(first, second, field) =
         "columns {first} and {second} of the header both stand for {field}; remove one";
     column_unknown(number, name) = "column {number} {name} is unknown and was ignored";
@@ -81,7 +81,7 @@ messages! {
     is_not_totp_or_hotp() = "is neither totp nor hotp";
     is_too_long_for_secret() = "is too long for a token secret";
     has_odd_digit_count() = "has an odd number of hexadecimal digits, so one digit is missing or extra";
-    has_invalid_character_at(encoding, position) =
+    has_invalid_character_at(encoding: Message, position) =
         "is {encoding} except for character {position}: correct that character";
     has_invalid_base32_character_at(position) =
         "is base 32 except for character {position}: correct that character (base 32 has no 0, 1, 8 or 9, and does \
@@ -89,4 +89,37 @@ messages! {
     conflicts_with_password_hash() = "and password_hash are both set; leave one of them empty";
     is_second_secret() = "is a second secret in this row; remove one";
     is_empty_with_serial() = "is empty, but the row has a token serial";
+    encoding_hexadecimal() = "hexadecimal";
+    is_not_encoded_as(encoding) = "is not valid {encoding}";
+    is_in_no_known_encoding() = "is not hexadecimal, base 32 or base 64";
+    is_not_hexadecimal_or_base64() = "is neither hexadecimal nor base 64";
+    is_not_hexadecimal_bytes(count) = "is not {count} bytes in hexadecimal";
+    has_invalid_percent_encoding() = "has invalid percent-encoding";
+    is_not_utf8() =
+        "is not UTF-8 but in another encoding, probably a Windows code page: save the file as UTF-8, or name the \
+         encoding, as in --encoding windows-1252";
+    is_not_a_date(value) = "{value} is not a date and time";
+    is_unsupported_except(value, supported) = "{value} is not supported; only {supported} is";
+    names_no_hash_scheme(prefixes) = "names no hash scheme; it must start with one of these: {prefixes}";
+    file_is_empty() = "the file has no content";
+    file_is_pgp(command) = "the file is encrypted with PGP; decrypt it first, as in {command}";
+    file_is_database(product, command) =
+        "the file is in the binary format of {product}; turn it into SQL, as in {command}";
+    file_lacks_tables(tables) = "the file has no rows of the tables to import ({tables})";
+    header_has_problem(problem: Message) = "the header {problem}";
+    login_name_column() =
+        "a column with login names (username, login, uid, sAMAccountName, …); name is the full name beside columns \
+         for first and last names";
+    table_columns(columns) = "a set of columns that identifies a table ({columns})";
+    no_columns() = "none";
+    row_above_header_ignored() = "1 row above the header ignored";
+    rows_above_header_ignored(count) = "{count} rows above the header ignored";
+    row_totp(algorithm, digits, period_s) = "TOTP ({algorithm}, {digits} digits, {period_s} s)";
+    row_hotp(algorithm, digits, counter) = "HOTP ({algorithm}, {digits} digits, counter {counter})";
+    row_yubico_otp(session, uses) = "Yubico OTP (session {session}, use {uses})";
+    row_token_of(token: Message, owner) = "{token} of {owner}";
+    row_user_disabled() = "user, disabled";
+    row_group() = "group";
+    row_group_of(count) = "group of {count}";
+    expiry_not_imported(attribute) = "{attribute} is not imported; disable the user if the date has passed";
 }

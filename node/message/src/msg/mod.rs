@@ -10,6 +10,7 @@
 
 mod alerts;
 mod applications;
+mod attempts;
 mod changes;
 mod clients;
 mod cluster;
@@ -17,6 +18,8 @@ mod directories;
 mod examinations;
 mod fields;
 mod gateways;
+mod imported_tokens;
+mod imported_users;
 mod imports;
 mod limits;
 mod passwords;
@@ -28,9 +31,9 @@ mod tokens;
 mod users;
 
 pub use self::{
-    alerts::*, applications::*, changes::*, clients::*, cluster::*, directories::*, examinations::*, fields::*,
-    gateways::*, imports::*, limits::*, passwords::*, portals::*, presets::*, requests::*, templates::*, tokens::*,
-    users::*,
+    alerts::*, applications::*, attempts::*, changes::*, clients::*, cluster::*, directories::*, examinations::*,
+    fields::*, gateways::*, imported_tokens::*, imported_users::*, imports::*, limits::*, passwords::*, portals::*,
+    presets::*, requests::*, templates::*, tokens::*, users::*,
 };
 use crate::Declaration;
 
@@ -39,6 +42,7 @@ pub fn all() -> impl Iterator<Item = &'static Declaration> {
     let subjects = [
         alerts::DECLARED,
         applications::DECLARED,
+        attempts::DECLARED,
         changes::DECLARED,
         clients::DECLARED,
         cluster::DECLARED,
@@ -46,6 +50,8 @@ pub fn all() -> impl Iterator<Item = &'static Declaration> {
         examinations::DECLARED,
         fields::DECLARED,
         gateways::DECLARED,
+        imported_tokens::DECLARED,
+        imported_users::DECLARED,
         imports::DECLARED,
         limits::DECLARED,
         passwords::DECLARED,
