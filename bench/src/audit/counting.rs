@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use anyhow::Result;
-use quorate_app::{Dimension, LoginQuestion, LoginStatistics, count_logins};
+use quorate_app::{Dimension, LoginQuery, LoginStatistics, count_logins};
 use quorate_replica::{Archive, Published};
 use quorate_statistics::{Follower, Statistics};
 
@@ -46,7 +46,7 @@ pub fn count(archive: &Arc<Archive>, published: &Arc<Published>, dir: &Path) -> 
         took.as_secs_f64(),
         whole(records as f64 / took.as_secs_f64())
     );
-    let question = LoginQuestion {
+    let question = LoginQuery {
         hours: 0..u64::MAX,
         client: None,
         by: vec![Dimension::Day, Dimension::Client, Dimension::Result],

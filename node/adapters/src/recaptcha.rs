@@ -43,7 +43,7 @@ impl Default for SiteVerify {
 
 #[async_trait]
 impl Recaptcha for SiteVerify {
-    async fn judge(
+    async fn verify(
         &self,
         profile: &CaptchaSettings,
         secret_key: &[u8],

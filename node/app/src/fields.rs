@@ -203,7 +203,7 @@ impl FieldErrors {
 
     /// Finds a RADIUS attribute that rules can test.
     pub fn read_attribute(&mut self, field: &str, name: &str) -> Option<AttributeKind> {
-        let kind = AttributeKind::of_label(name);
+        let kind = name.parse::<AttributeKind>().ok();
         if kind.is_none() {
             let names = Vec::from_iter(AttributeKind::iter().map(|kind| kind.into_str())).join(", ");
             self.add(field, msg::is_not_for_rules(), msg::use_one_of(names));

@@ -16,28 +16,30 @@ use crate::{
     event::{AdminEvent, Event, UserEvent},
     ids::{NodeId, Revision},
     outcome::Refusal,
-    records::{Former, Pending, Policy},
+    records::{Pending, Policy, PreviousObject},
     state::State,
 };
 
-impl Former {
+impl PreviousObject {
     /// The object that this event changes, as it was before. None if such a change cannot be pending. That applies to
     /// users and tokens, whose counters change with every login, and to new objects that cannot lock anyone out.
-    pub(crate) fn of(state: &State, event: &Event) -> Option<Former> {
+    pub(crate) fn of(state: &State, event: &Event) -> Option<PreviousObject> {
         let object = match event {
-            Event::Admin(AdminEvent::PolicySet(_)) => return Some(Former::Policy(Box::new(state.policy().clone()))),
+            Event::Admin(AdminEvent::PolicySet(_)) => {
+                return Some(PreviousObject::Policy(Box::new(state.policy().clone())));
+            }
             Event::Saved(record) => record.as_any().object(),
             Event::Deleted(object) => *object,
             _ => return None,
         };
         match object {
-            Object::Rule(id) => Some(Former::Rule {
+            Object::Rule(id) => Some(PreviousObject::Rule {
                 id,
                 former: copy(id, state),
             }),
-            Object::Client(id) => copy(id, state).map(Former::Client),
-            Object::Application(id) => copy(id, state).map(Former::Application),
-            Object::Directory(id) => copy(id, state).map(Former::Directory),
+            Object::Client(id) => copy(id, state).map(PreviousObject::Client),
+            Object::Application(id) => copy(id, state).map(PreviousObject::Application),
+            Object::Directory(id) => copy(id, state).map(PreviousObject::Directory),
             _ => None,
         }
     }
@@ -67,19 +69,19 @@ impl Former {
     /// Whether the event takes a domain name that this object had before the change.
     fn loses_domain_by(&self, event: &Event) -> bool {
         match (self, event) {
-            (Former::Policy(policy), Event::Saved(ConfiguredRecord::Directory(directory))) => {
+            (PreviousObject::Policy(policy), Event::Saved(ConfiguredRecord::Directory(directory))) => {
                 policy.local_domains.are_shared(directory)
             }
-            (Former::Policy(policy), Event::User(UserEvent::UserSaved(user))) => {
+            (PreviousObject::Policy(policy), Event::User(UserEvent::UserSaved(user))) => {
                 policy.local_domains.contains(&user.name.domain)
             }
-            (Former::Directory(directory), Event::Saved(ConfiguredRecord::Directory(other))) => {
+            (PreviousObject::Directory(directory), Event::Saved(ConfiguredRecord::Directory(other))) => {
                 names_conflict(directory, other)
             }
-            (Former::Directory(directory), Event::Admin(AdminEvent::PolicySet(policy))) => {
+            (PreviousObject::Directory(directory), Event::Admin(AdminEvent::PolicySet(policy))) => {
                 policy.local_domains.are_shared(directory)
             }
-            (Former::Directory(directory), Event::User(UserEvent::UserSaved(user))) => {
+            (PreviousObject::Directory(directory), Event::User(UserEvent::UserSaved(user))) => {
                 directory.naming.aliases.contains(&user.name.domain)
             }
             _ => false,
@@ -90,15 +92,15 @@ impl Former {
     /// the change was pending have to be evaluated again.
     pub(crate) fn restored(&self, state: &State, revision: Revision) -> Event {
         match self {
-            Former::Policy(policy) => Event::Admin(AdminEvent::PolicySet(Policy {
+            PreviousObject::Policy(policy) => Event::Admin(AdminEvent::PolicySet(Policy {
                 revision,
                 ..Policy::clone(policy)
             })),
-            Former::Rule { id, former: None } => Event::Deleted(Object::Rule(*id)),
-            Former::Rule { former: Some(rule), .. } => saved_again(&**rule, state, revision),
-            Former::Client(client) => saved_again(&**client, state, revision),
-            Former::Application(application) => saved_again(&**application, state, revision),
-            Former::Directory(directory) => saved_again(&**directory, state, revision),
+            PreviousObject::Rule { id, former: None } => Event::Deleted(Object::Rule(*id)),
+            PreviousObject::Rule { former: Some(rule), .. } => saved_again(&**rule, state, revision),
+            PreviousObject::Client(client) => saved_again(&**client, state, revision),
+            PreviousObject::Application(application) => saved_again(&**application, state, revision),
+            PreviousObject::Directory(directory) => saved_again(&**directory, state, revision),
         }
     }
 }

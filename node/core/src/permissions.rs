@@ -12,7 +12,7 @@ use minicbor::{Decode, Encode};
 use strum::IntoEnumIterator;
 
 use crate::records::{
-    Former,
+    PreviousObject,
     Role::{self, Admin, Auditor, Helpdesk, SuperAdmin},
 };
 
@@ -183,14 +183,14 @@ impl Role {
     }
 }
 
-impl Former {
+impl PreviousObject {
     /// The permission needed to confirm or take back a change of such an object: the one that the change itself needs.
     pub fn permission(&self) -> Permission {
         match self {
-            Former::Rule { .. } | Former::Application(_) => Permission::ManageApplications,
-            Former::Policy(_) => Permission::ManagePolicy,
-            Former::Client(_) => Permission::ManageClients,
-            Former::Directory(_) => Permission::ManageDirectories,
+            PreviousObject::Rule { .. } | PreviousObject::Application(_) => Permission::ManageApplications,
+            PreviousObject::Policy(_) => Permission::ManagePolicy,
+            PreviousObject::Client(_) => Permission::ManageClients,
+            PreviousObject::Directory(_) => Permission::ManageDirectories,
         }
     }
 }

@@ -94,7 +94,7 @@ impl PeerService for PeerAnswers {
             return self.segments.first_kept();
         }
         match self.logins.get() {
-            Some(logins) if *topic == Topic::Login as u8 => logins.judge_passed(about).await.into(),
+            Some(logins) if *topic == Topic::Login as u8 => logins.evaluate_forwarded(about).await.into(),
             _ => Bytes::new(),
         }
     }

@@ -166,7 +166,11 @@ fn allowed(said: &DirectoryConnection, problems: &mut Vec<FieldError>) -> Allowe
 fn addresses(said: &DirectoryConnection, problems: &mut Vec<FieldError>) -> Addresses {
     let mut channels = Vec::new();
     for (place, label) in said.send_codes_to.iter().enumerate() {
-        match Channel::of_label(label).filter(|channel| !channels.contains(channel)) {
+        match label
+            .parse::<Channel>()
+            .ok()
+            .filter(|channel| !channels.contains(channel))
+        {
             Some(channel) => channels.push(channel),
             None => problems.push(FieldError::new(
                 format!("settings.send_codes_to[{place}]"),

@@ -195,7 +195,7 @@ async fn acknowledged_changes_are_readable_on_a_node_that_was_behind() {
     let (user, _) = world.admin.users.create_user(ROOT, alice()).await.unwrap();
     assert_eq!(
         world.replica.take_calls(),
-        [Call::Propose("administer"), Call::WaitApplied]
+        [Call::Propose("Administer"), Call::WaitApplied]
     );
     assert!(world.admin.state().user(user.id).is_some());
 }

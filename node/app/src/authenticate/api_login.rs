@@ -239,7 +239,7 @@ fn check_attributes(errors: &mut FieldErrors, given: &[(String, String)]) -> Vec
     let mut attributes: Vec<Attribute> = Vec::new();
     for (name, text) in given {
         let field = format!("attributes.{name}");
-        let Some(kind) = AttributeKind::of_label(name).filter(|kind| kind.is_listed()) else {
+        let Some(kind) = name.parse::<AttributeKind>().ok().filter(|kind| kind.is_listed()) else {
             errors.add(field, msg::is_not_supported(), msg::use_one_of(listed()));
             continue;
         };

@@ -84,7 +84,7 @@ impl Authenticator {
                 Step::SealState(seal) => Box::pin(self.seal_state(&state, login, seal)).await,
                 Step::MakeKey(make) => Ok(make.answer(&Zeroizing::new(self.deps.random()))),
                 Step::EnrolToken(enrol) => self.enrol_token(enrol),
-                Step::JudgeNewPassword(check) => Box::pin(self.check_new_password(login, check)).await,
+                Step::CheckNewPassword(check) => Box::pin(self.check_new_password(login, check)).await,
                 Step::RenewPassword(set) => Box::pin(self.set_new_password(login, set)).await,
                 Step::Propose(propose) => return self.propose(state, login, propose).await,
                 Step::JudgeAgain => Err(Interrupted::StateChanged),
@@ -345,7 +345,7 @@ fn settle(propose: Propose, outcome: &Outcome) -> Result<Answer, Interrupted> {
         | Step::HearPhone(_)
         | Step::HearApprovers(_)
         | Step::SealState(_)
-        | Step::JudgeNewPassword(_)
+        | Step::CheckNewPassword(_)
         | Step::RenewPassword(_)
         | Step::MakeKey(_)
         | Step::EnrolToken(_)

@@ -1,7 +1,7 @@
 //! Changing an expired password during a login, either here or in the user's directory.
 
 use quorate_core::change::AskStage;
-use quorate_core::login::{JudgeNewPassword, SetNewPassword};
+use quorate_core::login::{CheckNewPassword, SetNewPassword};
 use quorate_core::{Command, Fingerprint, Outcome, Refusal, User};
 use quorate_message::msg;
 use tokio::time::Instant;
@@ -16,7 +16,7 @@ use crate::ports::{ChosenBy, Deps, NotChanged, Proposed};
 
 impl Authenticator {
     /// Checks a new password against the rules and, if it follows them, against earlier passwords.
-    pub(super) async fn check_new_password(&self, login: &Login, check: JudgeNewPassword) -> Performed {
+    pub(super) async fn check_new_password(&self, login: &Login, check: CheckNewPassword) -> Performed {
         let user = check.user().ok_or(Silence::Refused)?;
         let Ok(typed) = std::str::from_utf8(check.candidate()) else {
             return Ok(check.answer(vec![msg::password_not_printable()]));

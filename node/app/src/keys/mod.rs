@@ -20,6 +20,7 @@ use std::sync::Arc;
 use async_trait::async_trait;
 use quorate_core::command::{KeepKey, KeyStep};
 use quorate_core::{Actor, Command, NodeId, Permission, State};
+use quorate_message::{Message, msg};
 use quorate_seal::{AddKeyError, KeyId, KeyRing};
 use tokio::time::Instant;
 
@@ -63,12 +64,6 @@ pub trait KeyPort: Send + Sync + 'static {
     /// [`AddKeyError`].
     fn unseal(&self, keys: &KeyRing) -> Result<(), AddKeyError>;
 }
-
-/// Why a node that waits for its passphrase serves no requests.
-pub const SEALED: &str = "this node is sealed and accepts no logins; run `quorate unseal` on it";
-
-/// Why a witness serves no requests.
-pub const WITNESS: &str = "this node is a witness and serves no requests; use a full node";
 
 /// The use cases of the application key.
 pub struct Keys {
@@ -121,13 +116,16 @@ impl Keys {
     /// Why this node serves no requests, and the remedy; none if it has the current key.
     #[must_use]
     pub fn hindrance(&self) -> Option<String> {
+        self.hindrance_message().map(|why| why.to_string())
+    }
+
+    /// The same with a code, for clients of the API.
+    #[must_use]
+    pub fn hindrance_message(&self) -> Option<Message> {
         self.deps.keys.is_empty().then(|| match self.is_keyless() {
-            true if self.is_witness() => WITNESS.to_owned(),
-            true => SEALED.to_owned(),
-            false => format!(
-                "this node lacks application key {}; give it the key file of another node, and restart it",
-                self.current()
-            ),
+            true if self.is_witness() => msg::this_node_is_a_witness(),
+            true => msg::this_node_is_sealed(),
+            false => msg::this_node_lacks_key(self.current()),
         })
     }
 
@@ -138,11 +136,9 @@ impl Keys {
     pub async fn unseal(&self, actor: Actor, node: NodeId, passphrase: &str) -> Result<(), AdminError> {
         self.submitter.permit(actor, Permission::ManageCluster)?;
         let holding = self.ask(node, &KeyRequest::Unseal(passphrase)).await;
-        let holding = holding.map_err(|why| AdminError::Key(format!("The node was not unsealed: {why}")))?;
+        let holding = holding.map_err(|why| AdminError::Key(msg::node_was_not_unsealed(why)))?;
         if holding.is_sealed {
-            return Err(AdminError::Key(
-                "The passphrase is wrong; the node stays sealed".to_owned(),
-            ));
+            return Err(AdminError::Key(msg::node_passphrase_is_wrong()));
         }
         let record = self.command(self.current(), KeyStep::Unsealed(actor, node));
         if let Err(error) = self.submitter.submit(&record, limits::KEY_REPORT_PATIENCE).await {

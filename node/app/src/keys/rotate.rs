@@ -36,7 +36,7 @@ impl Keys {
         }
         let holders = self.holders().await;
         let key = self.hand_out(&holders).await;
-        let key = key.map_err(|why| AdminError::Key(format!("The key was not rotated: {why}")))?;
+        let key = key.map_err(|why| AdminError::Key(msg::key_was_not_rotated(why)))?;
         let holders = holders.iter().map(|holder| holder.id).collect();
         let step = KeyStep::Switch {
             actor,

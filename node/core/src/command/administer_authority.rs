@@ -15,7 +15,7 @@ use crate::{
     limits,
     outcome::{Field, Refusal},
     permissions::Permission,
-    records::{Cluster, FormerAuthority, NextAuthority},
+    records::{Cluster, NextAuthority, PreviousAuthority},
     state::State,
 };
 
@@ -118,7 +118,7 @@ fn prepare(cluster: &mut Cluster, next: &NextAuthority, keys: &Sealed) -> Result
 fn switch(cluster: &mut Cluster, key: &Sealed) -> Result<AuthorityAct, Refusal> {
     let authorities = cluster.authorities.get_or_insert_default();
     let next = authorities.next.take().ok_or(Refusal::Conflict)?;
-    authorities.former.push(FormerAuthority {
+    authorities.former.push(PreviousAuthority {
         certificate: std::mem::replace(&mut cluster.ca_cert, next.certificate),
         retired_at: None,
     });

@@ -24,7 +24,7 @@ use crate::{
     method,
     outcome::{Field, Outcome, Reason, Refusal},
     permissions::Permission,
-    records::{BegunLogin, Dispatch, PhoneQuestion, Role, SentCode, Standing, Token, TokenKind, User},
+    records::{Dispatch, PhoneQuestion, Role, SentCode, Standing, StartedLogin, Token, TokenKind, User},
     state::{SendCount, State},
 };
 
@@ -257,12 +257,12 @@ impl QueueCode {
         }))
     }
 
-    fn login(&self, state: &State, now_ms: u64) -> Option<BegunLogin> {
+    fn login(&self, state: &State, now_ms: u64) -> Option<StartedLogin> {
         let Asker::Login { judged, .. } = &self.asker else {
             return None;
         };
         let client = state.client(judged.client)?;
-        Some(BegunLogin {
+        Some(StartedLogin {
             digest: judged.login?,
             until_ms: now_ms.saturating_add(client.same_login_ms()),
         })

@@ -12,7 +12,7 @@ use crate::{
     ids::{Fingerprint, NodeId, PendingId},
     limits,
     outcome::{Field, Outcome, Refusal},
-    records::{Former, Pending},
+    records::{Pending, PreviousObject},
     state::State,
 };
 
@@ -59,7 +59,7 @@ impl TryChange {
         }
         Refusal::IdTaken.unless(state.pending_change(self.pending).is_none())?;
         Refusal::LimitReached.unless(state.pending().count() < limits::PENDING)?;
-        let former = Former::of(state, changed).ok_or(Refusal::Invalid(Field::ConfirmWithin))?;
+        let former = PreviousObject::of(state, changed).ok_or(Refusal::Invalid(Field::ConfirmWithin))?;
         let pending = Pending {
             id: self.pending,
             actor: self.actor,

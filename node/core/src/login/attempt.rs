@@ -19,7 +19,7 @@ use crate::{
     },
     method::{self, ClockOff, Moment},
     plan::{LoginContext, Plan, Refused, plan},
-    records::{BegunLogin, Browser, DeviceClaim, Pin, Policy, SentCode, Token, TokenKind, User},
+    records::{Browser, DeviceClaim, Pin, Policy, SentCode, StartedLogin, Token, TokenKind, User},
     reply::{ReplyKind, text_for_strangers},
     state::State,
 };
@@ -96,7 +96,7 @@ impl Account {
 
     /// The conversation of the same login, if a code was sent or a phone asked for it and its device has sent it again.
     fn begun_before(&self, state: &State, login: LoginDigest, now_ms: u64) -> Option<ConversationId> {
-        let is_same = |begun: &BegunLogin| begun.digest == login && now_ms < begun.until_ms;
+        let is_same = |begun: &StartedLogin| begun.digest == login && now_ms < begun.until_ms;
         let mut sent = self.sent.iter().map(|(_, sent)| sent);
         let former = sent.find(|sent| sent.login.as_ref().is_some_and(is_same))?;
         former.conversation.filter(|id| !state.is_spent(*id))

@@ -70,7 +70,7 @@ pub use self::{
     passkey::PasskeyAnswer,
     phone::{HearPhone, ShowNumber},
     qr::{QR_WORD, Qr, QrOffer},
-    renewal::{JudgeNewPassword, SetNewPassword},
+    renewal::{CheckNewPassword, SetNewPassword},
     request::{Credential, Request},
     step::{CheckPassword, Decision, DirectorySays, MatchCode, NewCode, Opening, Propose, SealState, SendCode, Step},
 };

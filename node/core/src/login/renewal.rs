@@ -92,7 +92,7 @@ pub(super) fn resume(mut attempt: Attempt, renewal: Renewal, state: &State) -> S
     }
     let answers = &state.memory().answers;
     match renewal.first {
-        None => Step::JudgeNewPassword(JudgeNewPassword { attempt, renewal }),
+        None => Step::CheckNewPassword(CheckNewPassword { attempt, renewal }),
         Some(first) if first != attempt.request.proof => ask_again(attempt, renewal, vec![msg::passwords_differ()]),
         Some(_) if answers.find(&renewal.refusal(&attempt)).is_some() => {
             ask_again(attempt, renewal, vec![msg::password_rejected_by_directory()])
@@ -179,12 +179,12 @@ fn challenge(attempt: Attempt, proofs: &[Proven], renewal: Renewal, prompt: Prom
 }
 
 /// Check a new password: by the rules, and against the previous ones.
-pub struct JudgeNewPassword {
+pub struct CheckNewPassword {
     attempt: Attempt,
     renewal: Renewal,
 }
 
-impl JudgeNewPassword {
+impl CheckNewPassword {
     /// The user. Always present.
     pub fn user(&self) -> Option<&User> {
         self.attempt.user()
@@ -203,7 +203,7 @@ impl JudgeNewPassword {
 
     /// Continues with one sentence for each rule that the password breaks.
     pub fn answer(self, wrong: Vec<Message>) -> Step {
-        let JudgeNewPassword { attempt, renewal } = self;
+        let CheckNewPassword { attempt, renewal } = self;
         if !wrong.is_empty() {
             return ask_again(attempt, renewal, wrong);
         }

@@ -9,7 +9,7 @@ use crate::{
     configured::{Directory, Factor, Portal, RememberedPassword},
     ids::{CodeId, Sealed, TokenId, UserId},
     login::{
-        Asks, Conversation, EnrolToken, HearApprovers, HearPhone, JudgeNewPassword, MakeKey, Proven, SetNewPassword,
+        Asks, CheckNewPassword, Conversation, EnrolToken, HearApprovers, HearPhone, MakeKey, Proven, SetNewPassword,
         ShowNumber,
         attempt::Attempt,
         conversation::TypedInput,
@@ -44,7 +44,7 @@ pub enum Step {
     /// Create a first token, if its code is right.
     EnrolToken(EnrolToken),
     /// Check a new password.
-    JudgeNewPassword(JudgeNewPassword),
+    CheckNewPassword(CheckNewPassword),
     /// Set a new password.
     RenewPassword(SetNewPassword),
     /// Write a command to the log.

@@ -62,11 +62,6 @@ impl AttributeKind {
         }
     }
 
-    /// The kind with this name, in any case.
-    pub fn of_label(label: &str) -> Option<AttributeKind> {
-        label.parse().ok()
-    }
-
     /// Whether a login's facts keep it in their list of attributes. The other two kinds have fields of their own there.
     pub fn is_listed(self) -> bool {
         !matches!(self, AttributeKind::CallingStationId | AttributeKind::NasIdentifier)

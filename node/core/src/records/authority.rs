@@ -9,7 +9,7 @@ use super::Cluster;
 pub struct Authorities {
     /// Those that no longer sign, the oldest first. They are kept for the signatures in the audit.
     #[n(0)]
-    pub former: Vec<FormerAuthority>,
+    pub former: Vec<PreviousAuthority>,
     /// The one that is trusted already, and does not sign yet.
     #[n(1)]
     pub next: Option<NextAuthority>,
@@ -17,7 +17,7 @@ pub struct Authorities {
 
 /// An authority that no longer signs.
 #[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
-pub struct FormerAuthority {
+pub struct PreviousAuthority {
     /// DER.
     #[cbor(n(0), with = "minicbor::bytes")]
     pub certificate: Box<[u8]>,

@@ -86,11 +86,6 @@ impl CodeKind {
             CodeKind::Temporary | CodeKind::Static | CodeKind::Recovery | CodeKind::Registration
         )
     }
-
-    /// The kind with this label.
-    pub fn of_label(label: &str) -> Option<CodeKind> {
-        label.parse().ok()
-    }
 }
 
 /// A set of kinds of code, any of which is accepted.

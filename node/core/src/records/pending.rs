@@ -37,12 +37,12 @@ pub struct Pending {
     pub name: Box<str>,
     /// What is restored if the change is taken back.
     #[n(8)]
-    pub former: Former,
+    pub former: PreviousObject,
 }
 
 /// An object as it was before a change.
 #[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
-pub enum Former {
+pub enum PreviousObject {
     /// A rule; `former` is none if the change created it.
     #[n(0)]
     Rule {
@@ -67,26 +67,26 @@ pub enum Former {
     Directory(#[n(0)] Box<Directory>),
 }
 
-impl Former {
+impl PreviousObject {
     /// The object.
     pub fn object(&self) -> Object {
         match self {
-            Former::Rule { id, .. } => Object::Rule(*id),
-            Former::Policy(_) => Object::Policy,
-            Former::Client(client) => Object::Client(client.id),
-            Former::Application(application) => Object::Application(application.id),
-            Former::Directory(directory) => Object::Directory(directory.id),
+            PreviousObject::Rule { id, .. } => Object::Rule(*id),
+            PreviousObject::Policy(_) => Object::Policy,
+            PreviousObject::Client(client) => Object::Client(client.id),
+            PreviousObject::Application(application) => Object::Application(application.id),
+            PreviousObject::Directory(directory) => Object::Directory(directory.id),
         }
     }
 
     /// The previous record, if this is a configured object that existed before the change.
     pub(crate) fn record(&self) -> Option<&dyn AnyRecord> {
         match self {
-            Former::Rule { former, .. } => Some(former.as_deref()?),
-            Former::Policy(_) => None,
-            Former::Client(client) => Some(&**client),
-            Former::Application(application) => Some(&**application),
-            Former::Directory(directory) => Some(&**directory),
+            PreviousObject::Rule { former, .. } => Some(former.as_deref()?),
+            PreviousObject::Policy(_) => None,
+            PreviousObject::Client(client) => Some(&**client),
+            PreviousObject::Application(application) => Some(&**application),
+            PreviousObject::Directory(directory) => Some(&**directory),
         }
     }
 }

@@ -150,13 +150,6 @@ pub enum Pins {
     Required,
 }
 
-impl Pins {
-    /// The value with this label.
-    pub fn of_label(label: &str) -> Option<Pins> {
-        label.parse().ok()
-    }
-}
-
 impl Default for Policy {
     fn default() -> Self {
         Policy {

@@ -32,11 +32,6 @@ pub enum Role {
 }
 
 impl Role {
-    /// The role with this label.
-    pub fn of_label(label: &str) -> Option<Role> {
-        label.parse().ok()
-    }
-
     /// The setting for a new user of this role: anyone with power over others needs more than one factor.
     pub fn default_mfa(self) -> Mfa {
         match self {

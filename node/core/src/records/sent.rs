@@ -24,11 +24,6 @@ pub enum Channel {
 }
 
 impl Channel {
-    /// The channel with this label.
-    pub fn of_label(label: &str) -> Option<Channel> {
-        label.parse().ok()
-    }
-
     /// The kind of codes that it delivers.
     pub fn code_kind(self) -> CodeKind {
         match self {
@@ -66,13 +61,13 @@ pub struct SentCode {
     pub question: Option<PhoneQuestion>,
     /// The login that it was sent for, if a device may send that again as another request.
     #[n(7)]
-    pub login: Option<BegunLogin>,
+    pub login: Option<StartedLogin>,
 }
 
 /// A login that has begun, as a device may send it again: then it continues, and no one is sent or asked anything
 /// twice.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
-pub struct BegunLogin {
+pub struct StartedLogin {
     /// What stays the same.
     #[n(0)]
     pub digest: LoginDigest,

@@ -13,7 +13,7 @@ use crate::{
     configured::{CaptchaId, ClientId, ConfiguredKind, DirectoryId, GatewayId},
     event::{AdminEvent, ClusterEvent, Event, MessageEvent, UserEvent},
     ids::{ApiTokenId, CodeId, JoinTokenId, Sealed, TokenId, UserId},
-    records::{Cluster, Former, KeysInUse, User},
+    records::{Cluster, KeysInUse, PreviousObject, User},
     state::{State, expiring::Expiring},
 };
 
@@ -130,9 +130,9 @@ impl State {
     fn reseal_pending(&mut self, swap: impl Fn(&mut Sealed)) {
         for id in Vec::from_iter(self.pending.keys().copied()) {
             edit(self.pending.get_mut(&id), |pending| match &mut pending.former {
-                Former::Client(client) => client.settings.secrets.iter_mut().for_each(&swap),
-                Former::Directory(directory) => swap(&mut directory.settings.adapter),
-                Former::Rule { .. } | Former::Policy(_) | Former::Application(_) => {}
+                PreviousObject::Client(client) => client.settings.secrets.iter_mut().for_each(&swap),
+                PreviousObject::Directory(directory) => swap(&mut directory.settings.adapter),
+                PreviousObject::Rule { .. } | PreviousObject::Policy(_) | PreviousObject::Application(_) => {}
             });
         }
     }

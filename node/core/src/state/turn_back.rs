@@ -17,7 +17,7 @@ use crate::{
     configured::{Directory, DirectorySettings},
     ids::{Stamp, TokenId, UserId},
     limits, otp,
-    records::{Device, Former, JoinToken, Node, Pending, SentCode, Token, TokenKind, Used, UsedAhead, User},
+    records::{Device, JoinToken, Node, Pending, PreviousObject, SentCode, Token, TokenKind, Used, UsedAhead, User},
     state::{Delay, Memory, State, expiring::Expiring},
 };
 
@@ -155,7 +155,7 @@ impl State {
             let mut pending = Pending::clone(&pending);
             pending.until_ms = turn.end(pending.until_ms, pending.until_ms.saturating_sub(pending.changed_ms));
             pending.changed_ms = turn.past(pending.changed_ms);
-            if let Former::Directory(directory) = &mut pending.former {
+            if let PreviousObject::Directory(directory) = &mut pending.former {
                 turn.directory(&mut directory.settings);
             }
             self.put_pending(Arc::new(pending));

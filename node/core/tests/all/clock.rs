@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use proptest::{collection::vec, prelude::*};
 use quorate_core::{
-    CodeProof, Command, Former, NodeId, PendingId, Stamp, State, TokenId, apply, command::TakeBackOverdue, limits,
-    method::Use,
+    CodeProof, Command, NodeId, PendingId, PreviousObject, Stamp, State, TokenId, apply, command::TakeBackOverdue,
+    limits, method::Use,
 };
 
 use crate::{
@@ -76,7 +76,7 @@ fn too_long(state: &State) -> Vec<String> {
     }
     for pending in state.pending() {
         check("a pending change", pending.until_ms, *limits::CONFIRM_WITHIN_MS.end());
-        if let Former::Directory(former) = &pending.former {
+        if let PreviousObject::Directory(former) = &pending.former {
             check("forgetting passwords", former.memory.forgotten_ms, 0);
         }
     }

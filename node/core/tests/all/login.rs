@@ -62,7 +62,7 @@ fn all_wrong(state: &State, first: Request, second: Request) -> (Vec<String>, De
             Step::SendCode(_) | Step::ShowNumber(_) | Step::HearPhone(_) | Step::HearApprovers(_) => {
                 panic!("no user here has an address")
             }
-            Step::JudgeNewPassword(_) | Step::RenewPassword(_) | Step::MakeKey(_) | Step::EnrolToken(_) => {
+            Step::CheckNewPassword(_) | Step::RenewPassword(_) | Step::MakeKey(_) | Step::EnrolToken(_) => {
                 panic!("no password was right")
             }
             Step::MatchCode(code) => {
@@ -184,7 +184,7 @@ proptest! {
                 | Step::ShowNumber(_)
                 | Step::HearPhone(_) | Step::HearApprovers(_)
                 | Step::SealState(_)
-                | Step::JudgeNewPassword(_)
+                | Step::CheckNewPassword(_)
                 | Step::RenewPassword(_)
                 | Step::MakeKey(_)
                 | Step::EnrolToken(_)

@@ -65,7 +65,7 @@ fn every_permission_and_role_has_a_word_of_its_own() {
     let labels: BTreeSet<_> = Permission::iter().map(|it| it.into_str()).collect();
     assert_eq!(labels.len(), Permission::iter().len());
     for role in Role::iter() {
-        assert_eq!(Role::of_label(role.into_str()), Some(role));
+        assert_eq!(role.into_str().parse::<Role>().ok(), Some(role));
     }
-    assert_eq!(Role::of_label("root"), None, "what is unknown is no role");
+    assert_eq!("root".parse::<Role>().ok(), None, "what is unknown is no role");
 }

@@ -169,7 +169,7 @@ impl Run<'_> {
                 Step::SendCode(_) | Step::ShowNumber(_) | Step::HearPhone(_) | Step::HearApprovers(_) => {
                     panic!("no user here has an address")
                 }
-                Step::JudgeNewPassword(_) | Step::RenewPassword(_) => panic!("no password here is due"),
+                Step::CheckNewPassword(_) | Step::RenewPassword(_) => panic!("no password here is due"),
                 Step::MakeKey(make) => {
                     self.note(plan.enrols, "a token is enrolled that is not in the plan");
                     make.answer(&enrolling::KEY)

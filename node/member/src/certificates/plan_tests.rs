@@ -1,4 +1,4 @@
-use quorate_core::{Authorities, Cluster, FormerAuthority, Level, NextAuthority, NodeId};
+use quorate_core::{Authorities, Cluster, Level, NextAuthority, NodeId, PreviousAuthority};
 use quorate_raft::pki::{ClusterCa, NodeKey, Validity};
 use quorate_raft::{Identity, Trust};
 
@@ -43,7 +43,7 @@ fn rotation(old: &[u8], new: &[u8]) -> [Cluster; 4] {
         key_at: 0,
     };
     let former = |retired_at| {
-        vec![FormerAuthority {
+        vec![PreviousAuthority {
             certificate: old.into(),
             retired_at,
         }]

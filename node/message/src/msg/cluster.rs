@@ -33,4 +33,15 @@ messages! {
     use_groupings() = "use hour, day, client, method, result or reason, separated by commas";
     returns_too_many_groups(max) = "returns more than {max} groups";
     use_shorter_period() = "use a shorter period, or group by fewer values";
+    ca_rotation_in_progress() = "a rotation is in progress; run `quorate authority finish`";
+    no_ca_rotation() = "no rotation is in progress; start one with `quorate authority rotate`";
+    node_lacks_new_ca(node) = "{node} has not saved the new CA yet; check its log, then try again";
+    node_holds_up_ca_rotation(node) = "{node} does not answer; start it, remove it, or use --force";
+    node_was_not_unsealed(reason) = "The node was not unsealed: {reason}.";
+    node_passphrase_is_wrong() = "The passphrase is wrong; the node stays sealed.";
+    key_was_not_rotated(reason) = "The key was not rotated: {reason}.";
+    this_node_is_sealed() = "this node is sealed and accepts no logins; run `quorate unseal` on it";
+    this_node_is_a_witness() = "this node is a witness and serves no requests; use a full node";
+    this_node_lacks_key(key) =
+        "this node lacks application key {key}; give it the key file of another node, and restart it";
 }

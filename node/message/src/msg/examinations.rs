@@ -92,4 +92,17 @@ messages! {
     base_missing(base) = "{base} does not exist; no part of it exists";
     base_missing_below(base, nearest) = "{base} does not exist; the nearest existing entry is {nearest}";
     change_outcome_unknown(cause: Message) = "the change may or may not have been made: {cause}";
+    tested_name_is_invalid(problem: Message) = "the name {problem}";
+    tested_user_is_elsewhere(name, user) = "{name} logs in as {user}, who is not a user of this directory";
+    tested_user_has_other_directory(name, directory) = "{name} logs in through the directory {directory}";
+    tested_address_lookup_busy(address) = "a directory is too busy to say whose address {address} is";
+    tested_name_has_other_domain(domain, name) =
+        "{domain} is not a name of this directory's domain, and {name} is not the address of exactly one user";
+    tested_entry_has_other_name(login_name, name) =
+        "the entry's login name is {login_name}; a login as {name} is rejected";
+    tested_user_has_other_entry(user) =
+        "the user {user} belongs to another entry, which may have been deleted; see `quorate directory relink`";
+    tested_user_logs_in(names: Message) = "logs in as {names}";
+    tested_name_or(names: Message, other_name) = "{names} or {other_name}";
+    tested_groups_are_cut(result: Message, count) = "{result}; only {count} of the groups are stored";
 }

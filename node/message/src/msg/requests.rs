@@ -18,4 +18,9 @@ messages! {
     use_next_of_previous_page() = "use the value of `next` from the previous page";
     send_as_received() = "send the value exactly as you received it";
     temporarily_unavailable() = "The service is temporarily unavailable. Try again in a minute.";
+    unknown_body_field(name) = "unknown field `{name}`";
+    missing_body_field(name) = "missing field `{name}`";
+    duplicate_body_field(name) = "duplicate field `{name}`";
+    unknown_body_variant(value) = "unknown variant `{value}`";
+    expected_in_body(expected) = "expected {expected}";
 }

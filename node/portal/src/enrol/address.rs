@@ -24,7 +24,11 @@ pub(super) fn other(kind: CodeKind, replaces: Option<TokenId>) -> Link {
 }
 
 pub(super) async fn ask(visit: Visit) -> Outcome {
-    let channel = Channel::of_label(visit.query.get("method")).ok_or(ProblemKind::NotFound)?;
+    let channel = visit
+        .query
+        .get("method")
+        .parse::<Channel>()
+        .map_err(|_| ProblemKind::NotFound)?;
     show(&visit, channel, form(&visit, channel))
 }
 

@@ -74,7 +74,7 @@ fn choice(visit: &Visit, problem: Option<Notice>) -> Outcome {
 
 async fn begin(visit: Visit) -> Outcome {
     let method = visit.form.get("method");
-    let (kind, material) = match (method, Channel::of_label(method)) {
+    let (kind, material) = match (method, method.parse::<Channel>().ok()) {
         ("totp", _) => (TokenKind::DEFAULT, Material::Drawn),
         ("push", _) => (TokenKind::Push, Material::Drawn),
         (_, Some(channel)) => (

@@ -6,7 +6,6 @@ mod remedies;
 use quorate_api::TokenState;
 use quorate_core::plan::Waiver;
 use quorate_core::{CodeKind, Method, Reason, Role, Standing, Token, User, Verdict};
-use strum::IntoEnumIterator;
 
 use crate::prelude::*;
 
@@ -31,7 +30,7 @@ pub fn reason(reason: Reason) -> Rejection {
 
 /// The reason that the API names by this label.
 pub fn reason_of(label: &str) -> Option<Reason> {
-    Reason::iter().find(|reason| reason.into_str() == label)
+    label.parse::<Reason>().ok()
 }
 
 pub fn verdict(verdict: Verdict) -> Badge {

@@ -1,9 +1,8 @@
 //! Mistakes in the settings of a client's device, as shown by the reasons for its failed logins.
 
 use quorate_api::DeviceProblem;
-use quorate_app::{Dimension, LoginQuestion, count_logins};
+use quorate_app::{Dimension, LoginQuery, count_logins};
 use quorate_core::{ClientId, Reason};
-use strum::IntoEnumIterator;
 
 use super::statistics::{HOUR_MS, read};
 use crate::site::Site;
@@ -14,7 +13,7 @@ const HOURS: u64 = 24;
 /// The problems of the last day. None while this node's statistics cannot be read: they are rebuilt automatically.
 pub(super) async fn of(site: &Site, client: ClientId) -> Vec<DeviceProblem> {
     let end = site.clock.now_ms().div_ceil(HOUR_MS);
-    let question = LoginQuestion {
+    let question = LoginQuery {
         hours: end.saturating_sub(HOURS)..end,
         client: Some(client),
         by: vec![Dimension::Reason],
@@ -27,7 +26,7 @@ pub(super) async fn of(site: &Site, client: ClientId) -> Vec<DeviceProblem> {
 }
 
 fn problem(label: &str, logins: u64) -> Option<DeviceProblem> {
-    let reason = Reason::iter().find(|reason| reason.into_str() == label)?;
+    let reason = label.parse::<Reason>().ok()?;
     Some(DeviceProblem {
         reason: label.to_owned(),
         text: reason.to_string(),

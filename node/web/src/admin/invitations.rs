@@ -1,7 +1,7 @@
 //! Invitations and reminders.
 
 use quorate_api::{Invitation, Invite, Invited, Nothing, Page, PageQuery};
-use quorate_app::lists::{FactorState, PeopleFilter, PeopleOrder, Window, open_invitation};
+use quorate_app::lists::{FactorState, UserFilter, UserOrder, Window, open_invitation};
 use quorate_app::{Fate, InvitationRound};
 use quorate_core::{State, User, UserId, plan};
 use quorate_message::msg;
@@ -13,12 +13,12 @@ use crate::failure::Failure;
 pub(crate) async fn list(call: Call<Nothing>) -> Answer<Page<Invitation>> {
     let query: PageQuery = call.query()?;
     let after = cursor(query.after.as_deref())?;
-    let filter = PeopleFilter {
+    let filter = UserFilter {
         factor: Some(FactorState::Awaited),
-        ..PeopleFilter::default()
+        ..UserFilter::default()
     };
     let window = Window {
-        order: PeopleOrder::Name,
+        order: UserOrder::Name,
         descending: false,
         page: 0,
         rows_per_page: usize::MAX,

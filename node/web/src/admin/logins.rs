@@ -4,7 +4,7 @@ use data_encoding::BASE64URL_NOPAD;
 use quorate_api::{
     AskForPasskey, JudgeLogin, JudgedLogin, LoginPasskey, LoginVerdict, PasskeyOptions, ProblemKind, RememberedBrowser,
 };
-use quorate_app::{ApiLogin, ApiLoginError, Decision, InquiringBrowser, PasskeyProof, TrustedDevice, passkey_json};
+use quorate_app::{ApiBrowser, ApiLogin, ApiLoginError, Decision, PasskeyProof, TrustedDevice, passkey_json};
 use quorate_core::login::{Asks, CodeAsked, Qr};
 use quorate_message::msg;
 
@@ -82,7 +82,7 @@ fn api_login(asked: JudgeLogin) -> Result<ApiLogin, Failure> {
         state: state(asked.state)?,
         address: asked.address,
         attributes: asked.attributes.into_iter().collect(),
-        browser: asked.browser.map(|browser| InquiringBrowser {
+        browser: asked.browser.map(|browser| ApiBrowser {
             device: browser.device.as_ref().map(clear),
             remember_as: browser.remember_as,
         }),

@@ -21,7 +21,10 @@ pub(crate) async fn list(call: Call<Nothing>) -> Answer<Page<RoleRule>> {
 pub(crate) async fn change(call: Call<ChangeRole>) -> Answer<Previewed<RoleRule>> {
     let options = lockouts::options(&call, Safeguard::LockoutCheck)?;
     let access = call.site.administrator.access.with_options(options);
-    let role = quorate_core::Role::of_label(call.name()).ok_or_else(|| Failure::not_found("role", call.name()))?;
+    let role = call
+        .name()
+        .parse::<quorate_core::Role>()
+        .map_err(|_| Failure::not_found("role", call.name()))?;
     let policy = call.site.replica.state().policy().clone();
     let (former, asked) = (policy.role(role), &call.body);
     let rule = quorate_core::RoleRule {

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use quorate_api::{
     ClientUse, LoginCount, LoginResult, Nothing, Page, PageQuery, Statistics, StatisticsQuery, TokenUse, TokenUseQuery,
 };
-use quorate_app::{Dimension, LoginGroup, LoginQuestion, LoginStatistics, StatisticsError, count_logins};
+use quorate_app::{Dimension, LoginGroup, LoginQuery, LoginStatistics, StatisticsError, count_logins};
 use quorate_core::{State, Token, TokenId, UserId};
 use quorate_message::msg;
 
@@ -26,7 +26,7 @@ pub(crate) async fn logins(call: Call<Nothing>) -> Answer<Statistics> {
     let hours = hours(&query, call.site.clock.now_ms())?;
     let state = call.site.replica.state();
     let client = query.client.as_deref().map(|text| audit::client(&state, text));
-    let question = LoginQuestion {
+    let question = LoginQuery {
         hours: hours.clone(),
         client: client.transpose()?,
         by: dimensions(query.by.as_deref().unwrap_or_default())?,

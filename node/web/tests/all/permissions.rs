@@ -56,7 +56,7 @@ async fn every_route_refuses_exactly_the_roles_that_the_table_does_not_name() {
         let refused = node.with_token(&bearers[0].1, method, &path, None).await;
         let named = refused.problem().permission;
         let named = named.unwrap_or_else(|| panic!("{id}: no permission is named in the response"));
-        let permission = Permission::iter().find(|one| one.into_str() == named).unwrap();
+        let permission = named.parse::<Permission>().unwrap();
         let mut passed = Vec::new();
         for (role, bearer) in &bearers {
             let answer = node.with_token(bearer, method, &path, None).await;

@@ -36,7 +36,7 @@ impl Access {
     ) -> Result<ConsoleSettings, AdminError> {
         settings.urls = settings.urls.iter().map(|url| origin(url).into()).collect();
         let mut errors = FieldErrors::default();
-        errors.judge(settings.check(&self.submitter.state()));
+        errors.add_violations(settings.check(&self.submitter.state()));
         errors.finish()?;
         let change = Change::SetConsole(SetConsole { expected, settings });
         self.submitter.administer(actor, vec![change]).await?;

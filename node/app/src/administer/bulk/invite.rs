@@ -16,7 +16,7 @@ use zeroize::Zeroizing;
 
 use super::{BulkAction, BulkActions, BulkJob, BulkRow, Fate, PeopleAction};
 use crate::administer::tokens::spec::REGISTRATION_MS;
-use crate::lists::{FactorState, PersonState, open_invitation};
+use crate::lists::{FactorState, UserState, open_invitation};
 use crate::{AdminError, Message, Occasion, WelcomeLink, address};
 
 /// Whether people can enrol with a registration code in this application.
@@ -58,7 +58,7 @@ fn way(state: &State, user: &User, now_ms: u64) -> Fate {
         || state
             .tokens_of(user.id)
             .any(|token| token.kind.channel() == Some(Channel::Email));
-    if PersonState::of(user, now_ms) == PersonState::Disabled {
+    if UserState::of(user, now_ms) == UserState::Disabled {
         Fate::Disabled
     } else if needs_enrolment_allowed(state, user) {
         Fate::HadFactor

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use quorate_core::{Actor, State, UserId};
 
 use super::{BulkAction, BulkActions, BulkJob, PeopleAction};
-use crate::lists::{FactorState, PeopleFilter};
+use crate::lists::{FactorState, UserFilter};
 use crate::{AdminError, limits};
 
 /// Who is invited or reminded, among those without a factor.
@@ -32,10 +32,10 @@ impl BulkActions {
             false => (PeopleAction::Invite, FactorState::Missing),
         };
         if users.is_empty() {
-            let filter = PeopleFilter {
+            let filter = UserFilter {
                 factor: Some(factor),
                 group: round.group,
-                ..PeopleFilter::default()
+                ..UserFilter::default()
             };
             let find =
                 move |state: &Arc<State>, now_ms| Vec::from_iter(filter.matches(state, now_ms).map(|user| user.id));

@@ -7,9 +7,9 @@ use tokio::time::Instant;
 use zeroize::Zeroizing;
 
 use super::UserDirectories;
+use crate::directory_user::{Identified, identify, is_same_name};
 use crate::limits;
 use crate::names::{fold_name, is_address};
-use crate::person::{Identified, identify, is_same_name};
 use crate::ports::ExaminedStep;
 
 /// A step's outcome and its sentence.
@@ -65,15 +65,15 @@ impl UserDirectories {
         let deadline = Instant::now() + limits::DIRECTORY_LOOKUP;
         let identified = match is_address(typed) {
             true => identify(state, &*self.directories, &folded, deadline).await,
-            false => Identified::Nobody,
+            false => Identified::Unknown,
         };
         match identified {
             Identified::Person(found, person) if found.id == directory.id => Ok(person.name),
             Identified::Person(other, _) => Err(msg::tested_user_has_other_directory(typed, &other.name)),
             Identified::User(user) => of_user(&user),
             Identified::Busy => Err(msg::tested_address_lookup_busy(typed)),
-            Identified::Nobody if name.domain == directory.domain => Ok(name.name.into()),
-            Identified::Nobody => Err(msg::tested_name_has_other_domain(&name.domain, typed)),
+            Identified::Unknown if name.domain == directory.domain => Ok(name.name.into()),
+            Identified::Unknown => Err(msg::tested_name_has_other_domain(&name.domain, typed)),
         }
     }
 

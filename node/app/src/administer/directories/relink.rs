@@ -18,8 +18,8 @@ use sha2::{Digest, Sha256};
 use super::UserDirectories;
 use super::batches::{batches, next_page};
 use crate::administer::{AdminError, Submitter};
+use crate::directory_user::user_name;
 use crate::limits;
-use crate::person::user_name;
 use crate::ports::Person;
 
 /// Which users to consider.

@@ -20,7 +20,7 @@ use unicode_normalization::char::is_combining_mark;
 
 use super::Helpdesk;
 use super::story::{StoryError, newest};
-use crate::address::{self, SoughtMail, SoughtNumber};
+use crate::address::{self, SoughtEmail, SoughtNumber};
 use crate::administer::AdminError;
 use crate::audit::{AuditFilter, AuditReader};
 use crate::limits;
@@ -164,7 +164,7 @@ async fn seen_at(audit: &AuditReader, address: IpAddr) -> Result<Vec<UserId>, St
 struct Sought {
     /// Folded; all of them have to occur.
     words: Vec<String>,
-    mail: Option<SoughtMail>,
+    mail: Option<SoughtEmail>,
     number: Option<SoughtNumber>,
     address: Option<IpAddr>,
     token: Option<TokenId>,
@@ -184,7 +184,7 @@ impl Sought {
                 .filter(|word| !word.is_empty())
                 .map(str::to_owned)
                 .collect(),
-            mail: SoughtMail::new(text),
+            mail: SoughtEmail::new(text),
             number: SoughtNumber::new(text, country),
             address: text.parse().ok(),
             token: text.parse().ok(),

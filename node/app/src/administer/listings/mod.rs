@@ -10,7 +10,7 @@ use quorate_core::{Actor, Change, Permission, State, User};
 pub use self::export::{TakenToken, TakenTokens, TakenUser};
 use super::{AdminError, Submitter};
 use crate::fields::FieldErrors;
-use crate::lists::{Listed, ListedToken, PeopleFilter, PeopleOrder, TokenFilter, TokenOrder, Window};
+use crate::lists::{Listed, ListedToken, TokenFilter, TokenOrder, UserFilter, UserOrder, Window};
 use crate::ports::LoginStatistics;
 
 /// Lists and exports of users and tokens.
@@ -33,8 +33,8 @@ impl Listings {
     pub async fn list_people(
         &self,
         actor: Actor,
-        filter: PeopleFilter,
-        window: Window<PeopleOrder>,
+        filter: UserFilter,
+        window: Window<UserOrder>,
     ) -> Result<Listed<Arc<User>>, AdminError> {
         self.scan(actor, move |state, now_ms| filter.list(state, now_ms, window))
             .await
@@ -44,7 +44,7 @@ impl Listings {
     ///
     /// # Errors
     /// [`AdminError::Missing`].
-    pub async fn count_people(&self, actor: Actor, filter: PeopleFilter) -> Result<usize, AdminError> {
+    pub async fn count_people(&self, actor: Actor, filter: UserFilter) -> Result<usize, AdminError> {
         self.scan(actor, move |state, now_ms| filter.count(state, now_ms)).await
     }
 

@@ -16,7 +16,7 @@ impl GlobalSettings {
     /// [`AdminError`].
     pub async fn set_appearance(&self, actor: Actor, appearance: Appearance) -> Result<(), AdminError> {
         let mut errors = FieldErrors::default();
-        errors.judge(appearance.check());
+        errors.add_violations(appearance.check());
         let contrast = appearance.accent.map(contrast_with_white);
         if contrast.is_some_and(|contrast| contrast < limits::ACCENT_CONTRAST) {
             errors.add("accent", msg::is_too_light(), msg::choose_darker_colour());

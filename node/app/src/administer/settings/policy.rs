@@ -22,7 +22,7 @@ impl GlobalSettings {
             settings: policy,
             mut errors,
         } = policy.into();
-        errors.judge(policy.check(&self.submitter.state()));
+        errors.add_violations(policy.check(&self.submitter.state()));
         errors.finish()?;
         let change = Change::SetPolicy(SetPolicy::to(&policy, expected));
         self.submitter.administer(actor, vec![change]).await?;

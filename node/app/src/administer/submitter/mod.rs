@@ -20,7 +20,7 @@ pub(super) use self::weakening::can_weaken;
 pub use self::weakening::{is_weakening_watched, watch_weakening};
 use super::AdminError;
 use crate::courier::Courier;
-use crate::person::sync_person;
+use crate::directory_user::sync_person;
 use crate::ports::{Clock, Deps, Entropy, Person, Replica, random, random_id};
 
 /// How changes are made. By default they are permanent at once, even if they lock out users.

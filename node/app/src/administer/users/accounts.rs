@@ -378,7 +378,7 @@ impl Users {
             let history = History::open(&self.submitter.keys, &rules, user)?;
             let deadline = Instant::now() + limits::ADMINISTRATION_DEADLINE;
             let typed = in_normal_form(password.as_bytes());
-            let used = history.judge(&self.hashes, lane, &typed, deadline);
+            let used = history.check(&self.hashes, lane, &typed, deadline);
             broken.extend(used.await?);
         }
         let mut errors = FieldErrors::default();

@@ -40,8 +40,8 @@ fn exactly(mut left_ms: u64) -> Text {
 
 /// A number or the tag of a language stays as it is.
 fn word(label: &str) -> Text {
-    let role = || Role::of_label(label).map(words::role);
-    let kind = || CodeKind::of_label(label).map(words::kind);
+    let role = || label.parse::<Role>().ok().map(words::role);
+    let kind = || label.parse::<CodeKind>().ok().map(words::kind);
     known(label).or_else(role).or_else(kind).unwrap_or_else(|| label.text())
 }
 

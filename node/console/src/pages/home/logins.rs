@@ -8,7 +8,6 @@ use quorate_core::Method;
 use quorate_core::audit::AuditRecord;
 use quorate_ui::parts::{Chart, Column};
 use quorate_ui::words;
-use strum::IntoEnumIterator;
 
 use super::findings::Finding;
 use crate::limits;
@@ -174,7 +173,7 @@ fn table(days: &[(Text, [Share; 2])]) -> Table {
 }
 
 fn method(label: &str) -> Text {
-    let method = Method::iter().find(|method| method.into_str() == label);
+    let method = label.parse::<Method>().ok();
     method.map(words::method).text()
 }
 

@@ -7,7 +7,7 @@ mod logins;
 mod services;
 
 use quorate_app::AuditFilter;
-use quorate_app::lists::PeopleFilter;
+use quorate_app::lists::UserFilter;
 use quorate_app::nodes::Survey;
 
 use self::findings::Finding;
@@ -104,7 +104,7 @@ fn unreadable(refused: Refused) -> Html {
 async fn people(visit: &Visit) -> Result<(Html, Option<Link>), Refused> {
     let listings = &visit.services.administrator.listings;
     let count = |filter| listings.count_people(visit.actor(), filter);
-    let (locked, without) = tokio::try_join!(count(PeopleFilter::locked()), count(PeopleFilter::without_factor()))?;
+    let (locked, without) = tokio::try_join!(count(UserFilter::locked()), count(UserFilter::without_factor()))?;
     let tiles = Html::all([
         tile("lock", t("Locked users"), locked, "/people?state=locked"),
         tile("key", t("Without a factor"), without, "/people?factor=none"),

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use quorate_app::lists::{FactorState, PeopleFilter, PeopleOrder, PersonState, Roles, factors_of};
+use quorate_app::lists::{FactorState, Roles, UserFilter, UserOrder, UserState, factors_of};
 use quorate_core::{CodeKind, Role, State, User};
 use quorate_ui::words;
 use strum::IntoEnumIterator;
@@ -13,11 +13,11 @@ use crate::prelude::*;
 pub(super) async fn sheet(visit: &Visit, mut query: Query) -> Result<Sheet, Refused> {
     let filter = filter(&visit.state(), &mut query);
     let window = query.window(&[
-        (t("User name"), Some(("name", PeopleOrder::Name))),
+        (t("User name"), Some(("name", UserOrder::Name))),
         (t("Display name"), None),
-        (t("Status"), Some(("state", PeopleOrder::State))),
-        (t("Factors"), Some(("factors", PeopleOrder::Factors))),
-        (t("Role"), Some(("role", PeopleOrder::Role))),
+        (t("Status"), Some(("state", UserOrder::State))),
+        (t("Factors"), Some(("factors", UserOrder::Factors))),
+        (t("Role"), Some(("role", UserOrder::Role))),
         (t("Directory"), None),
     ]);
     let listings = &visit.services.administrator.listings;
@@ -36,11 +36,11 @@ pub(super) fn invitation(query: &Values) -> Option<Link> {
     Some(Link::new(label, query.at(path)).class("button"))
 }
 
-fn filter(state: &State, query: &mut Query) -> PeopleFilter {
+fn filter(state: &State, query: &mut Query) -> UserFilter {
     let states = [
-        ("active", t("Active"), PersonState::Active),
-        ("locked", t("Locked"), PersonState::Locked),
-        ("disabled", t("Disabled"), PersonState::Disabled),
+        ("active", t("Active"), UserState::Active),
+        ("locked", t("Locked"), UserState::Locked),
+        ("disabled", t("Disabled"), UserState::Disabled),
     ];
     let factors = [
         ("none", t("No factor"), FactorState::Missing),
@@ -54,7 +54,7 @@ fn filter(state: &State, query: &mut Query) -> PeopleFilter {
     let roles = roles.chain([("privileged", t("Privileged users"), Roles::Privileged)]);
     let directories = state.directories().map(|it| (&*it.name, it.name.text(), Some(it.id)));
     let directories = directories.chain([("-", t("Local"), None)]);
-    PeopleFilter {
+    UserFilter {
         text: query.line("q", t("Name contains")).unwrap_or_default(),
         state: query.choice("state", t("Status"), states),
         factor: query.choice("factor", t("Factors"), factors),

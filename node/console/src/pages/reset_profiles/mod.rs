@@ -35,7 +35,13 @@ fn people(_: &Visit, profile: &ResetProfile) -> Text {
 }
 
 fn channel(_: &Visit, profile: &ResetProfile) -> Text {
-    Text::list(Channel::of_label(&profile.channel).map(|it| words::kind(it.code_kind())))
+    Text::list(
+        profile
+            .channel
+            .parse::<Channel>()
+            .ok()
+            .map(|it| words::kind(it.code_kind())),
+    )
 }
 
 fn addresses(visit: &Visit, profile: &ResetProfile) -> Html {

@@ -111,7 +111,7 @@ impl World {
         let domain = self.state.directory(directory).map_or("", |found| &found.domain);
         let number = words.or("mobile", "");
         let address = |label: &str| SyncedAddress {
-            channel: Channel::of_label(label).unwrap(),
+            channel: label.parse::<Channel>().unwrap(),
             id: TokenId(id(&format!("{name}-{label}-{number}"))),
             address: sealed(&number),
             hint: number.as_str().into(),
@@ -320,7 +320,7 @@ pub(super) fn change(world: &World, words: &Words) -> Change {
             sent_code_ms: duration_ms(&words.or("sent", "300s")),
             sends_per_user: words.number("per-user", 20) as u32,
             sends_per_prefix: words.number("per-prefix", 10_000) as u32,
-            pins: Pins::of_label(&words.or("pins", "if_set")).unwrap(),
+            pins: words.or("pins", "if_set").parse::<Pins>().unwrap(),
             passwords: passwords::rules(words),
             local_domains: words.list::<Box<str>>("local", |name| name.into()).into(),
             password_enrolment: words.key("password-enrols").map(|word| word == "yes"),
@@ -343,14 +343,14 @@ pub(super) fn change(world: &World, words: &Words) -> Change {
         "set-role-rule" => roles::rule(words, expected),
         "set-local" => rules::local(world, words, user, expected),
         "set-text" => Change::SetText(SetText {
-            channel: Channel::of_label(name).unwrap(),
+            channel: name.parse::<Channel>().unwrap(),
             language: words.plain[2].as_str().into(),
             expected,
             subject: words.or("subject", "").into(),
             text: words.or("text", "Code {code}").into(),
         }),
         "remove-text" => Change::RemoveText(RemoveText {
-            channel: Channel::of_label(name).unwrap(),
+            channel: name.parse::<Channel>().unwrap(),
             language: words.plain[2].as_str().into(),
             expected,
         }),

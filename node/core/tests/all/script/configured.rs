@@ -98,7 +98,7 @@ fn factors(words: &Words) -> Box<[Factor]> {
         "password" => Factor::Password,
         "code" => Factor::ANY_CODE,
         "nothing" => Factor::Code(CodeKinds::default()),
-        kinds => Factor::Code(kinds.split('|').map(|kind| CodeKind::of_label(kind).unwrap()).collect()),
+        kinds => Factor::Code(kinds.split('|').map(|kind| kind.parse::<CodeKind>().unwrap()).collect()),
     };
     let names = words.key("factors").unwrap_or("password,code").split(',');
     names.filter(|name| !name.is_empty()).map(factor).collect()

@@ -99,7 +99,7 @@ impl World {
                     None => return self.say("=> silence"),
                 },
                 Step::HearApprovers(hear) => self.hear_approvers(hear, &words),
-                Step::JudgeNewPassword(judge) => self.judge_new_password(judge),
+                Step::CheckNewPassword(judge) => self.judge_new_password(judge),
                 Step::RenewPassword(set) => match self.set_new_password(set) {
                     // What the shell does once its own state contains the change.
                     Step::JudgeAgain => {

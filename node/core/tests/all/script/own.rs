@@ -51,7 +51,7 @@ impl World {
                     "static" => TokenKind::Static,
                     "recovery" => TokenKind::Recovery { codes: 10 },
                     label => TokenKind::Sent {
-                        channel: Channel::of_label(label).unwrap(),
+                        channel: label.parse::<Channel>().unwrap(),
                     },
                 },
                 secret: sealed(name),

@@ -4,7 +4,7 @@ use quorate_core::{
     Command, NodeId, Outcome, PasswordRules, Revision, UserId,
     change::AskStage,
     command::{ChangeOwnPassword, OwnPassword, RehashPassword},
-    login::{Decision, JudgeNewPassword, SetNewPassword, Step},
+    login::{CheckNewPassword, Decision, SetNewPassword, Step},
 };
 use quorate_message::Message;
 
@@ -25,7 +25,7 @@ pub fn rules(words: &Words) -> PasswordRules {
 
 impl World {
     /// In scripts, the rules refuse `weak`, and every former password.
-    pub fn judge_new_password(&mut self, judge: JudgeNewPassword) -> Step {
+    pub fn judge_new_password(&mut self, judge: CheckNewPassword) -> Step {
         let user = judge.user().unwrap();
         let typed = String::from_utf8(judge.candidate().to_vec()).unwrap();
         let mut verifiers = user.password.iter().chain(&user.former_passwords);

@@ -12,7 +12,8 @@ use super::{
 
 /// `client=web url=URL methods=totp own-addresses=sms geo=home syslog=soc`.
 pub fn portal(words: &Words, name: &str) -> PortalSettings {
-    let labelled = |labels: &str| CodeKinds::from_iter(labels.split(',').filter_map(CodeKind::of_label));
+    let labelled =
+        |labels: &str| CodeKinds::from_iter(labels.split(',').filter_map(|label| label.parse::<CodeKind>().ok()));
     let kinds = |key| words.key(key).map(labelled);
     let usual = PortalSettings::default();
     PortalSettings {

@@ -17,7 +17,7 @@ pub fn profile(words: &Words, name: &str) -> ResetProfileSettings {
     ResetProfileSettings {
         name: name.into(),
         directories: words.key("directory").map(id).map(DirectoryId).into_iter().collect(),
-        channel: Channel::of_label(&words.or("channel", "email")).unwrap(),
+        channel: words.or("channel", "email").parse::<Channel>().unwrap(),
         gateway: words.key("gateway").map(id).map(GatewayId),
         expiry_s: words.number("expiry", 180) as u32,
         require_factor: words.has("factor"),

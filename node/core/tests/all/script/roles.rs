@@ -1,18 +1,17 @@
 //! Roles, and what the policy says for them, in scripts.
 
 use quorate_core::{Change, Mfa, Revision, Role, RoleRule, Trust, UserId, change::*};
-use strum::IntoEnumIterator;
 
 use super::words::{Words, duration_ms};
 
 pub fn role(words: &Words) -> Option<Role> {
-    words.key("role").map(|label| Role::of_label(label).unwrap())
+    words.key("role").map(|label| label.parse::<Role>().unwrap())
 }
 
 /// `set-access alice role=admin mfa=exempt trust=allowed`
 pub fn access(words: &Words, user: UserId, expected: Option<Revision>) -> Change {
-    let mfa = |label: &str| Mfa::iter().find(|mfa| mfa.into_str() == label).unwrap();
-    let trust = |label: &str| Trust::iter().find(|trust| trust.into_str() == label).unwrap();
+    let mfa = |label: &str| label.parse::<Mfa>().unwrap();
+    let trust = |label: &str| label.parse::<Trust>().unwrap();
     Change::SetUserAccess(SetUserAccess {
         user,
         expected,
@@ -26,7 +25,7 @@ pub fn access(words: &Words, user: UserId, expected: Option<Revision>) -> Change
 pub fn rule(words: &Words, expected: Option<Revision>) -> Change {
     Change::SetRoleRule(SetRoleRule {
         expected,
-        role: Role::of_label(&words.plain[1]).unwrap(),
+        role: words.plain[1].parse::<Role>().unwrap(),
         rule: RoleRule {
             mfa_required: words.key("mfa") == Some("yes"),
             may_trust: words.key("trust") == Some("yes"),

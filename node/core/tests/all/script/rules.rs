@@ -82,7 +82,7 @@ pub fn attributes(words: &Words) -> Box<[Attribute]> {
 
 fn attribute(text: &str) -> (AttributeKind, &str) {
     let (name, value) = text.split_once(':').unwrap();
-    (AttributeKind::of_label(name).unwrap(), value)
+    (name.parse::<AttributeKind>().unwrap(), value)
 }
 
 impl World {

@@ -127,7 +127,10 @@ pub fn gateway(words: &Words, name: Box<str>) -> GatewaySettings {
     let channels = words.or("channels", "sms");
     GatewaySettings {
         name,
-        channels: channels.split('|').filter_map(Channel::of_label).collect(),
+        channels: channels
+            .split('|')
+            .filter_map(|label| label.parse::<Channel>().ok())
+            .collect(),
         priority: words.number("priority", 10) as u16,
         adapter: sealed(&words.or("settings", "settings")),
         at_once: words.parsed("at-once"),

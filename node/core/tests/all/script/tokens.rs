@@ -47,7 +47,9 @@ pub fn create(words: &Words, name: &str, now_ms: u64) -> CreateToken {
             suspends: words.has("suspends"),
         },
         channel => TokenKind::Sent {
-            channel: Channel::of_label(channel).unwrap_or_else(|| panic!("no such kind: {channel}")),
+            channel: channel
+                .parse::<Channel>()
+                .unwrap_or_else(|_| panic!("no such kind: {channel}")),
         },
     };
     CreateToken {

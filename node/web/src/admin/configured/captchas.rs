@@ -5,7 +5,6 @@ use quorate_api::{Captcha, CaptchaSettings, Confidential};
 use quorate_app::{Draft, Edit};
 use quorate_core::{CaptchaId, CaptchaKind, State};
 use quorate_message::msg;
-use strum::IntoEnumIterator;
 
 use super::Served;
 use super::read::{set, set_or_remove};
@@ -31,7 +30,7 @@ impl Served for Captcha {
         set_or_remove(&mut settings.ca_pem, asked.ca_pem);
         if let Some(label) = asked.kind {
             let hint = msg::use_one_of("built_in, recaptcha_v2, recaptcha_v3");
-            match CaptchaKind::iter().find(|kind| kind.into_str() == label) {
+            match label.parse::<CaptchaKind>().ok() {
                 Some(kind) => settings.kind = kind,
                 None => errors.add("kind", msg::is_invalid(), hint),
             }

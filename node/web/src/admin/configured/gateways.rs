@@ -119,7 +119,7 @@ fn summary(site: &Site, gateway: &quorate_core::Gateway, now_ms: u64) -> Gateway
 fn channels(errors: &mut FieldErrors, labels: &[String]) -> Box<[Channel]> {
     let numbered = labels.iter().enumerate();
     let read = numbered.filter_map(|(place, label)| {
-        let channel = Channel::of_label(label);
+        let channel = label.parse::<Channel>().ok();
         if channel.is_none() {
             let field = format!("channels[{place}]");
             errors.add(field, msg::is_not_a_channel(), msg::use_channel());
@@ -130,7 +130,9 @@ fn channels(errors: &mut FieldErrors, labels: &[String]) -> Box<[Channel]> {
 }
 
 pub(crate) fn channel(field: &str, label: &str) -> Result<Channel, Failure> {
-    Channel::of_label(label).ok_or_else(|| Failure::field(field, msg::is_not_a_channel(), msg::use_channel()))
+    label
+        .parse::<Channel>()
+        .map_err(|_| Failure::field(field, msg::is_not_a_channel(), msg::use_channel()))
 }
 
 fn bytes(settings: &Value) -> Zeroizing<Vec<u8>> {

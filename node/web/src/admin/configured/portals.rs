@@ -55,6 +55,6 @@ impl Served for Portal {
 
 /// An unknown label becomes a kind that no portal offers, and is reported together with those that it does.
 fn kinds(labels: &[String]) -> CodeKinds {
-    let kinds = labels.iter().map(|label| CodeKind::of_label(label));
+    let kinds = labels.iter().map(|label| label.parse::<CodeKind>().ok());
     kinds.map(|kind| kind.unwrap_or(CodeKind::Registration)).collect()
 }

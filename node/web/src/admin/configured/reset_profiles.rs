@@ -31,7 +31,7 @@ impl Served for ResetProfile {
         set(&mut settings.require_factor, asked.require_factor);
         set(&mut settings.per_user, asked.per_user);
         set(&mut settings.per_address, asked.per_address);
-        match asked.channel.as_deref().map(Channel::of_label) {
+        match asked.channel.as_deref().map(|label| label.parse::<Channel>().ok()) {
             Some(None) => errors.add("channel", msg::is_invalid(), msg::use_one_of("sms, email")),
             channel => set(&mut settings.channel, channel.flatten()),
         }

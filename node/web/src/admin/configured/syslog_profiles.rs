@@ -6,7 +6,6 @@ use quorate_core::{State, SyslogProfileId, SyslogTransport};
 use quorate_message::msg;
 use rustls::RootCertStore;
 use rustls::pki_types::{CertificateDer, pem::PemObject};
-use strum::IntoEnumIterator;
 
 use super::Served;
 use super::read::set;
@@ -24,7 +23,7 @@ impl Served for SyslogProfile {
         let Draft { settings, errors } = &mut edit.draft;
         set(&mut settings.name, asked.name);
         if let Some(label) = asked.transport {
-            match SyslogTransport::iter().find(|known| known.into_str() == label) {
+            match label.parse::<SyslogTransport>().ok() {
                 Some(transport) => settings.transport = transport,
                 None => errors.add("transport", msg::is_invalid(), msg::use_one_of("tls, tcp, udp")),
             }
