@@ -108,16 +108,12 @@ fn lockouts_are_not_reported_again_after_a_restart() {
         cluster.nodes.iter_mut().try_for_each(Node::start)?;
         cluster.nodes.iter().try_for_each(Node::ready)?;
         lock_out(cluster, "later", 1)?;
-        // A node that replays the first lockout continues its alert. One that has already applied it when its rules
-        // start knows nothing of it, and starts a new alert for the later user alone.
-        let names = |alert: &Value, user: &str| alert["text"].to_string().contains(user);
-        let alerts = wait::until_ok("the later lockout to be reported", limits::VOTER, || {
-            let alerts = receiver.alerts()?;
-            ensure!(alerts.iter().any(|alert| names(alert, "later")), "{alerts:?}");
-            Ok(alerts)
+        receiver.until("lockouts", "continues", |alert| {
+            alert["text"].to_string().contains("later")
         })?;
-        let is_first = |alert: &&Value| alert["phase"] == "begun" && names(alert, "u000001");
-        ensure!(alerts.iter().filter(is_first).count() == 1, "{alerts:?}");
+        let alerts = receiver.alerts()?;
+        let begun = alerts.iter().filter(|alert| alert["phase"] == "begun");
+        ensure!(begun.count() == 1, "{alerts:?}");
         Ok(())
     });
 }
