@@ -50,7 +50,7 @@ impl CertificateStore {
     /// Replaces the usual certificate. Open connections continue.
     pub(crate) fn put(&self, pair: Pair) {
         if pair.signer.cert != self.usual.read().signer.cert {
-            tracing::info!(certificate = %pair.leaf, "HTTPS uses a new certificate");
+            tracing::info!(certificate = %pair.leaf.message(), "HTTPS uses a new certificate");
             *self.usual.write() = pair;
         }
     }

@@ -236,7 +236,7 @@ impl Renewal {
     }
 
     fn serve(&self, pair: Pair, bundle: Bundle) {
-        tracing::info!(certificate = %pair.leaf, "HTTPS uses a certificate from ACME");
+        tracing::info!(certificate = %pair.leaf.message(), "HTTPS uses a certificate from ACME");
         self.store.ordered.write().insert(self.portal.clone(), pair);
         self.peers.offer(&self.offered_as(), bundle);
     }
