@@ -2,18 +2,22 @@
 
 use std::collections::HashMap;
 use std::net::IpAddr;
+use std::pin::Pin;
 use std::sync::Arc;
 
 use parking_lot::RwLock;
-use quorate_app::keys::{SEALED, WITNESS};
 use quorate_app::{
     AccessRequest, Answer, Authenticator, ClientSecrets, Clock, Replica, Silence, Standstill, TimeAhead,
 };
 use quorate_core::{ClientId, Revision};
+use quorate_message::msg;
 use quorate_radius::SharedSecret;
 
 use crate::limits::SIGNING_KEYS_MAX;
 use crate::port::{Candidate, Logins};
+use crate::{BindError, Config, Metrics, RadiusServer};
+
+type Started = Result<RadiusServer, BindError>;
 
 /// Processes logins with [`Authenticator`], and finds clients in the replicated state.
 pub struct AppLogins {
@@ -39,6 +43,15 @@ impl AppLogins {
             clock,
             signing_keys: SigningKeys::default(),
         }
+    }
+
+    /// Starts a RADIUS server for these logins.
+    ///
+    /// The future is boxed so that the server's generic code is compiled in this crate, which release builds optimise
+    /// fully, and not in the caller's.
+    #[inline(never)]
+    pub fn serve(self, config: Config, metrics: Metrics) -> Pin<Box<dyn Future<Output = Started> + Send>> {
+        Box::pin(RadiusServer::start(config, self, metrics))
     }
 }
 
@@ -69,7 +82,11 @@ impl Logins for AppLogins {
         if self.is_sealed() {
             let node = self.replica.status().node;
             let is_witness = self.replica.state().node(node).is_some_and(|node| node.witness);
-            return Some(if is_witness { WITNESS } else { SEALED }.to_owned());
+            let why = match is_witness {
+                true => msg::this_node_is_a_witness(),
+                false => msg::this_node_is_sealed(),
+            };
+            return Some(why.to_string());
         }
         let status = self.replica.status();
         if let Some(standstill) = Standstill::of(&status) {

@@ -219,5 +219,5 @@ pub(super) async fn serve_radius(
         drops: parts.drops.clone(),
         ..quorate_net::Config::listening_on(config.radius.listen.clone())
     };
-    Ok(RadiusServer::start(radius, logins(parts), counts).await?)
+    Ok(logins(parts).serve(radius, counts).await?)
 }
