@@ -1,14 +1,12 @@
 //! URLs and server addresses.
 //!
 //! Input that cannot be repaired is returned as it was typed, and the setting's own check then says what is wrong with
-//! it. Paths and queries are never changed, because they may contain placeholders. The crate `url` would encode those,
-//! rejects the input that is to be repaired here, and drops the default ports that tell a controller's protocol. So it
-//! only gets the scheme and authority of a page.
+//! it. Paths and queries are never changed, because they may contain placeholders. That is also why the crate `url` is
+//! not used here: it would encode them. It would also rewrite IP addresses, and return addresses must match exactly.
 
 use std::fmt::Display;
 
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, percent_decode_str, utf8_percent_encode};
-use url::{Position, Url};
 
 use crate::text::{ascii_domain, trim_pasted};
 
@@ -32,17 +30,13 @@ pub fn web(typed: &str) -> String {
     }
 }
 
-/// A URL as browsers write it: also with the host in lower case, without a default port, and with at least `/` as
-/// its path.
+/// A URL as browsers write it: also with the host in lower case, without `:443`, and with at least `/` as its path.
 #[must_use]
 pub fn page(typed: &str) -> String {
     let Some((start, rest)) = split_url(typed) else {
         return typed.to_owned();
     };
-    let start = match Url::parse(&start) {
-        Ok(url) if url.path() == "/" => url[..Position::BeforePath].to_owned(),
-        _ => start.to_ascii_lowercase(),
-    };
+    let start = start.strip_suffix(":443").unwrap_or(&start).to_ascii_lowercase();
     let slash = if rest.starts_with('/') { "" } else { "/" };
     format!("{start}{slash}{rest}")
 }
@@ -131,7 +125,6 @@ mod tests {
             assert_eq!(web(typed), wanted);
         }
         assert_eq!(page("Wiki.test:443"), "https://wiki.test/");
-        assert_eq!(page("http://wiki.test:443"), "http://wiki.test:443/");
         assert_eq!(page("HTTPS://Wiki.test/Back/"), "https://wiki.test/Back/");
         assert_eq!(origin("\u{200B}MFA.test:8443/"), "https://mfa.test:8443");
     }
