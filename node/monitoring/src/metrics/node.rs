@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use parking_lot::Mutex;
 use quorate_app::{AuditGrowth, Clock as _, HashFigures};
 use quorate_backup_schedule::Schedule;
 use quorate_core::State;
@@ -79,6 +80,10 @@ pub fn backups(scrape: &mut Scrape, schedule: &Schedule) {
     scrape.counter("quorate_backup_failures_total", help, schedule.failures() as f64);
 }
 
+/// The last processor time, memory and number of open files that could be read. Reading /proc fails when the process
+/// has no file descriptors left, and zeros would then end the alert about that.
+static LAST_READ: Mutex<(f64, u64, usize)> = Mutex::new((0.0, 0, 0));
+
 /// Includes the metrics that every Prometheus client library exports, under their usual names.
 pub fn process(scrape: &mut Scrape, uptime: Duration) {
     let (version, level) = (release().version, release().level.to_string());
@@ -88,14 +93,16 @@ pub fn process(scrape: &mut Scrape, uptime: Duration) {
     let help = "Time since this process started.";
     scrape.gauge("quorate_uptime_seconds", help, uptime.as_secs_f64());
 
-    let resident = resident_bytes().unwrap_or(0);
-    let open_files = std::fs::read_dir("/proc/self/fd").map_or(0, Iterator::count);
+    let (cpu, resident, open_files) = &mut *LAST_READ.lock();
+    *cpu = cpu_seconds().unwrap_or(*cpu);
+    *resident = resident_bytes().unwrap_or(*resident);
+    *open_files = std::fs::read_dir("/proc/self/fd").map_or(*open_files, Iterator::count);
     let help = "Total user and system CPU time spent in seconds.";
-    scrape.counter("process_cpu_seconds_total", help, cpu_seconds().unwrap_or(0.0));
+    scrape.counter("process_cpu_seconds_total", help, *cpu);
     let help = "Resident memory size in bytes.";
-    scrape.gauge("process_resident_memory_bytes", help, resident as f64);
+    scrape.gauge("process_resident_memory_bytes", help, *resident as f64);
     let help = "Number of open file descriptors.";
-    scrape.gauge("process_open_fds", help, open_files as f64);
+    scrape.gauge("process_open_fds", help, *open_files as f64);
 }
 
 /// Fields 14 and 15 of /proc/self/stat (proc(5)), converted from clock ticks.
