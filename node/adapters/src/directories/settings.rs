@@ -324,3 +324,14 @@ fn groups(kind: Kind, said: &DirectoryGroups) -> Groups {
         remember: Duration::from_secs(u64::from(said.remember_s)),
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::controller;
+
+    #[test]
+    fn an_ipv4_address_in_brackets_is_still_read() {
+        let read = controller("ldaps://[192.0.2.1]").unwrap();
+        assert_eq!((read.host.as_str(), read.port), ("192.0.2.1", 636));
+    }
+}
