@@ -36,7 +36,7 @@ pub(crate) async fn administrators(State(site): State<Site>, mut request: Reques
 
 /// A node without the application key cannot authenticate anyone. Root may still read from it, and manage the cluster.
 pub(crate) async fn unsealed(State(site): State<Site>, request: Request, next: Next) -> Response {
-    let Some(why) = site.keys.hindrance_message().filter(|_| !needs_no_key(&request)) else {
+    let Some(why) = site.keys.hindrance().filter(|_| !needs_no_key(&request)) else {
         return next.run(request).await;
     };
     let detail = match request.extensions().get::<Arc<quorate_core::Portal>>() {

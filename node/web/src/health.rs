@@ -112,7 +112,7 @@ async fn check(site: &Site) -> Vec<Check> {
         time(ahead.as_ref()),
     ];
     let name = if site.keys.is_witness() { "witness" } else { "key" };
-    checks.extend(site.keys.hindrance().map(|why| finding(name, false, why)));
+    checks.extend(site.keys.hindrance().map(|why| finding(name, false, &*why)));
     checks.extend(site.extra_checks.iter().map(|extra| extra()));
     checks
 }

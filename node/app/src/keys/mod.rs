@@ -115,13 +115,7 @@ impl Keys {
 
     /// Why this node serves no requests, and the remedy; none if it has the current key.
     #[must_use]
-    pub fn hindrance(&self) -> Option<String> {
-        self.hindrance_message().map(|why| why.to_string())
-    }
-
-    /// The same with a code, for clients of the API.
-    #[must_use]
-    pub fn hindrance_message(&self) -> Option<Message> {
+    pub fn hindrance(&self) -> Option<Message> {
         self.deps.keys.is_empty().then(|| match self.is_keyless() {
             true if self.is_witness() => msg::this_node_is_a_witness(),
             true => msg::this_node_is_sealed(),
@@ -151,7 +145,7 @@ impl Keys {
     async fn unseal_here(&self, passphrase: &str) -> Result<(), String> {
         let _storing = self.storing.lock().await;
         if !self.is_keyless() || self.is_witness() {
-            return Err(self.hindrance().unwrap_or_else(|| "it is not sealed".to_owned()));
+            return Err(self.hindrance().as_deref().unwrap_or("it is not sealed").to_owned());
         }
         let Some(ring) = self.store.unlock(passphrase).await? else {
             tracing::warn!("a wrong passphrase was given; this node stays sealed");

@@ -268,7 +268,8 @@ fn check_same_cluster(stack: &Stack, parts: &UseCases) -> Result<(), BootError> 
         )));
     }
     if let Some(why) = parts.keys.hindrance() {
-        return parts.keys.is_keyless().then_some(()).ok_or(BootError::Refused(why));
+        let refused = BootError::Refused(why.to_string());
+        return parts.keys.is_keyless().then_some(()).ok_or(refused);
     }
     match parts.administrator.cluster.ca_key() {
         Err(AdminError::Seal(_)) => Err(BootError::Refused(format!(
