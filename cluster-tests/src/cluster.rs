@@ -38,13 +38,13 @@ impl Sources {
 pub struct Cluster {
     pub nodes: Vec<Node>,
     pub sources: Sources,
-    pub ground: Ground,
+    pub ground: Environment,
     folder: TempDir,
 }
 
 /// What new nodes run on, so that a test can inject faults.
 #[derive(Default)]
-pub struct Ground {
+pub struct Environment {
     /// A relay between all nodes.
     pub relay: Option<Relay>,
     /// Whether each node's data directory is a [`Disk`].
@@ -57,7 +57,7 @@ pub struct Ground {
     pub program: Option<PathBuf>,
 }
 
-impl Ground {
+impl Environment {
     pub fn with_sections(sections: impl Into<String>) -> Self {
         Self {
             sections: sections.into(),
@@ -78,14 +78,14 @@ impl Ground {
 /// # Panics
 /// If the test fails, with its error.
 pub fn with_cluster(size: usize, test: impl FnOnce(&mut Cluster) -> Result<()>) {
-    with_cluster_on(Ground::default(), size, test);
+    with_cluster_on(Environment::default(), size, test);
 }
 
-/// The same with another [`Ground`].
+/// The same with another [`Environment`].
 ///
 /// # Panics
 /// If the test fails, with its error.
-pub fn with_cluster_on(ground: Ground, size: usize, test: impl FnOnce(&mut Cluster) -> Result<()>) {
+pub fn with_cluster_on(ground: Environment, size: usize, test: impl FnOnce(&mut Cluster) -> Result<()>) {
     let mut cluster = Cluster::empty(Sources::LOOPBACK).expect("a folder for the cluster");
     cluster.ground = ground;
     let built = cluster.grow_to(size).context("cannot build the cluster");
@@ -99,7 +99,7 @@ impl Cluster {
         Ok(Self {
             nodes: Vec::new(),
             sources,
-            ground: Ground::default(),
+            ground: Environment::default(),
             folder,
         })
     }

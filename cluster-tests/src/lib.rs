@@ -52,7 +52,7 @@ pub mod wire;
 
 use std::path::{Path, PathBuf};
 
-pub use cluster::{Cluster, Ground, with_cluster, with_cluster_on};
+pub use cluster::{Cluster, Environment, with_cluster, with_cluster_on};
 pub use expect::Expect;
 pub use node::Node;
 pub use users::Person;

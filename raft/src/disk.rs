@@ -25,7 +25,7 @@ use crate::types::Engine;
 
 /// The condition of a node's disk.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct DiskStanding {
+pub struct DiskStatus {
     /// Too little space is left: the node accepts nothing new.
     pub short: bool,
     /// A majority of the voters answer, but too few of them have space: the cluster accepts nothing new.
@@ -38,7 +38,7 @@ pub struct DiskStanding {
     pub waiting_ms: u64,
 }
 
-impl DiskStanding {
+impl DiskStatus {
     /// Whether the node may lead and campaign, as far as its disk is concerned.
     #[must_use]
     pub fn in_order(&self) -> bool {
@@ -92,14 +92,14 @@ impl Disk {
         }
     }
 
-    pub fn standing(&self) -> DiskStanding {
+    pub fn standing(&self) -> DiskStatus {
         let state = self.0.lock();
         let waiting = state
             .waiting
             .first_key_value()
             .map_or(Duration::ZERO, |(_, since)| since.elapsed());
         let waiting_ms = u64::try_from(waiting.as_millis()).unwrap_or(u64::MAX);
-        DiskStanding {
+        DiskStatus {
             short: state.short,
             majority_short: state.majority_short,
             free_bytes: state.free_bytes,
@@ -208,6 +208,6 @@ mod tests {
         tokio::time::advance(stall / 2).await;
         assert!(disk.standing().stalled);
         drop(second);
-        assert_eq!(disk.standing(), DiskStanding::default());
+        assert_eq!(disk.standing(), DiskStatus::default());
     }
 }

@@ -21,7 +21,7 @@ use crate::{WallClock, limits};
 
 /// A node's clock compared with the cluster's time.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct ClockStanding {
+pub struct ClockStatus {
     /// Whether the clock is within the tolerance of the cluster's time; true while that is unknown.
     pub in_time: bool,
     /// How far the clock is ahead of the cluster's time, in ms; none while that is unknown.
@@ -119,16 +119,16 @@ impl Fence {
         self.anchor.lock().is_some()
     }
 
-    pub fn standing(&self) -> ClockStanding {
+    pub fn standing(&self) -> ClockStatus {
         let Some(cluster_ms) = self.cluster_ms() else {
-            return ClockStanding {
+            return ClockStatus {
                 in_time: true,
                 ahead_ms: None,
                 agreed: false,
             };
         };
         let ahead_ms = self.wall_ms().wrapping_sub(cluster_ms).cast_signed();
-        ClockStanding {
+        ClockStatus {
             in_time: ahead_ms.unsigned_abs() <= self.tolerance_ms,
             ahead_ms: Some(ahead_ms),
             agreed: self.is_agreed(),
@@ -263,7 +263,7 @@ mod tests {
         fence.compare(vec![1_000_000, 1_030_000, 1_030_100], 3);
         assert_eq!(
             fence.standing(),
-            ClockStanding {
+            ClockStatus {
                 in_time: false,
                 ahead_ms: Some(-30_000),
                 agreed: true,

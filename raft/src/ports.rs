@@ -9,7 +9,7 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use bytes::Bytes;
-use quorate_storage::{Done, DurableLog, LogId, Reserve, Room, SnapshotFile, Vote};
+use quorate_storage::{Done, DurableLog, FreeSpace, LogId, Reserve, SnapshotFile, Vote};
 
 use crate::{Identity, StartError};
 
@@ -42,7 +42,7 @@ pub trait Network: Send + Sync + 'static {
     }
 
     /// See [`crate::Raft::turn_away`]. A simulated network has no certificates to recognise anyone by.
-    fn turn_away(&self, _former: Arc<crate::former::FormerCluster>) {}
+    fn turn_away(&self, _former: Arc<crate::previous_cluster::PreviousCluster>) {}
 
     /// The address at which others reach this node, with the port that the system chose.
     fn local_addr(&self) -> SocketAddr;
@@ -132,11 +132,11 @@ pub trait Space: Send + Sync + 'static {
     ///
     /// # Errors
     /// As there.
-    fn look(&self) -> io::Result<Room>;
+    fn look(&self) -> io::Result<FreeSpace>;
 }
 
 impl Space for Reserve {
-    fn look(&self) -> io::Result<Room> {
+    fn look(&self) -> io::Result<FreeSpace> {
         self.look()
     }
 }

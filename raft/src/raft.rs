@@ -14,18 +14,18 @@ use tokio::runtime::{Handle, Runtime};
 use tokio::time::{Instant, timeout_at};
 
 use crate::absence;
-use crate::disk::DiskStanding;
+use crate::disk::DiskStatus;
 use crate::errors::{BarrierError, ChangeError, ProposeError, StartError};
-use crate::fence::ClockStanding;
-use crate::former::FormerCluster;
+use crate::fence::ClockStatus;
 use crate::hand_over::hand_over;
 use crate::membership;
 use crate::node::Identity;
 use crate::ports::{Log, Space};
-use crate::rank::StandingBack;
+use crate::previous_cluster::PreviousCluster;
+use crate::rank::ReluctanceGuard;
 use crate::service::on_this_runtime;
 use crate::shared::Shared;
-use crate::start::{self, Ground};
+use crate::start::{self, Environment};
 use crate::status::{RaftStatus, Role};
 use crate::transport::serve;
 use crate::transport::wire::{Change, Request, Response};
@@ -63,7 +63,7 @@ pub struct Committed {
 
 /// Progress of a new node towards becoming a voter.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Entering {
+pub enum PromotionProgress {
     /// Asking to become a learner.
     Asked,
     /// A learner that has applied `applied` of `of` entries.
@@ -163,7 +163,7 @@ impl Raft {
     /// # Errors
     /// See [`StartError`].
     pub async fn start_on(
-        ground: Ground,
+        ground: Environment,
         config: Config,
         identity: Identity,
         info: NodeInfo,
@@ -275,15 +275,15 @@ impl Raft {
         &self,
         peers: BTreeMap<u64, NodeInfo>,
         deadline: Instant,
-        progress: &mut (dyn FnMut(Entering) + Send),
+        progress: &mut (dyn FnMut(PromotionProgress) + Send),
     ) -> Result<(), ChangeError> {
-        progress(Entering::Asked);
+        progress(PromotionProgress::Asked);
         let id = self.owner.shared.id;
         self.follow(peers, deadline).await?;
         self.catch_up(deadline, progress).await?;
-        progress(Entering::Promoting);
+        progress(PromotionProgress::Promoting);
         self.promote(id, deadline).await?;
-        progress(Entering::Voter);
+        progress(PromotionProgress::Voter);
         Ok(())
     }
 
@@ -304,7 +304,7 @@ impl Raft {
     async fn catch_up(
         &self,
         deadline: Instant,
-        progress: &mut (dyn FnMut(Entering) + Send),
+        progress: &mut (dyn FnMut(PromotionProgress) + Send),
     ) -> Result<(), ChangeError> {
         let shared = &self.owner.shared;
         let mut told = None;
@@ -315,7 +315,7 @@ impl Raft {
                 if applied > 0 && applied + limits::ENTER_LAG_ENTRIES >= of {
                     return Ok(());
                 }
-                let step = Entering::CatchingUp { applied, of };
+                let step = PromotionProgress::CatchingUp { applied, of };
                 if told.replace(step) != Some(step) {
                     progress(step);
                 }
@@ -336,8 +336,8 @@ impl Raft {
     }
 
     /// Leaves leadership to any other full node that is fit for it, until the result is dropped.
-    pub fn stand_back(&self) -> StandingBack {
-        StandingBack::begin(&self.owner.shared)
+    pub fn stand_back(&self) -> ReluctanceGuard {
+        ReluctanceGuard::begin(&self.owner.shared)
     }
 
     /// Returns once the threads of consensus have run a task, which they do without a quorum or a disk.
@@ -355,7 +355,7 @@ impl Raft {
     }
 
     /// From now on, tells the nodes of that cluster of the recovery when they call, and notes their calls there.
-    pub fn turn_away(&self, former: Arc<FormerCluster>) {
+    pub fn turn_away(&self, former: Arc<PreviousCluster>) {
         self.owner.shared.network.turn_away(former);
     }
 
@@ -470,13 +470,13 @@ impl Raft {
 
     /// This node's clock compared with the cluster's time, now.
     #[must_use]
-    pub fn clock(&self) -> ClockStanding {
+    pub fn clock(&self) -> ClockStatus {
         self.owner.shared.fence.standing()
     }
 
     /// The condition of this node's disk, now.
     #[must_use]
-    pub fn disk(&self) -> DiskStanding {
+    pub fn disk(&self) -> DiskStatus {
         self.owner.shared.disk.standing()
     }
 

@@ -36,16 +36,16 @@ pub enum Rank {
 
 /// While this exists, the node is [`Rank::Reluctant`] at best.
 #[must_use = "the node stands back only until this is dropped"]
-pub struct StandingBack(Arc<AtomicUsize>);
+pub struct ReluctanceGuard(Arc<AtomicUsize>);
 
-impl StandingBack {
+impl ReluctanceGuard {
     pub(crate) fn begin(shared: &Shared) -> Self {
         shared.standing_back.fetch_add(1, Ordering::Relaxed);
         Self(shared.standing_back.clone())
     }
 }
 
-impl Drop for StandingBack {
+impl Drop for ReluctanceGuard {
     fn drop(&mut self) {
         self.0.fetch_sub(1, Ordering::Relaxed);
     }

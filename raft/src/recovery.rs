@@ -19,7 +19,7 @@ use crate::errors::StartError;
 use crate::ports::{Link, Log, Network};
 use crate::transport::quic::{self, Quic};
 use crate::transport::tls;
-use crate::{Identity, NodeInfo, batch, former, limits};
+use crate::{Identity, NodeInfo, batch, limits, previous_cluster};
 
 /// Where a node's log ends, and who the members were by then.
 #[derive(Debug, Clone)]
@@ -143,5 +143,5 @@ async fn call(network: &Quic, id: u64, address: &str) -> Presence {
 /// A recovered node completes the handshake under its former name, and then closes the connection.
 async fn was_recovered(link: &dyn Link) -> bool {
     let closed = timeout(Duration::from_millis(limits::CONNECT_TIMEOUT_MS), link.closed()).await;
-    closed.is_ok_and(|reason| reason.contains(former::RECOVERED))
+    closed.is_ok_and(|reason| reason.contains(previous_cluster::RECOVERED))
 }

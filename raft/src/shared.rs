@@ -40,7 +40,7 @@ pub struct Shared {
     pub digests: Arc<Digests>,
     pub tally: Arc<Tally>,
     pub proposer: Arc<Proposer>,
-    /// How many [`crate::StandingBack`] exist.
+    /// How many [`crate::ReluctanceGuard`] exist.
     pub standing_back: Arc<AtomicUsize>,
     /// Held during a hand-over: the end of one would release the proposals and heartbeats that another holds.
     pub handing_over: Mutex<()>,

@@ -49,7 +49,7 @@ pub async fn start(
     let credentials = Credentials::new(&identity)?;
     let endpoint = tls::endpoint(listen, &identity, &credentials)?;
     let network = Arc::new(Quic::sharing(credentials, endpoint.clone(), identity.clone())?);
-    let ground = Ground {
+    let ground = Environment {
         network: network.clone(),
         waiting: Waiting::OnThreads,
     };
@@ -60,7 +60,7 @@ pub async fn start(
 }
 
 /// What differs between a real node and a simulated one.
-pub struct Ground {
+pub struct Environment {
     pub network: Arc<dyn Network>,
     pub waiting: Waiting,
 }
@@ -70,13 +70,13 @@ pub struct Ground {
 /// # Errors
 /// See [`StartError`].
 pub async fn start_on(
-    ground: Ground,
+    ground: Environment,
     config: Config,
     identity: Identity,
     info: NodeInfo,
     deps: Deps,
 ) -> Result<Arc<Shared>, StartError> {
-    let Ground { network, waiting } = ground;
+    let Environment { network, waiting } = ground;
     let id = identity.node_id;
     let peers = Arc::new(Peers::new(id, network.clone()));
     let fence = Arc::new(Fence::new(deps.clock, config.clock_tolerance_ms));

@@ -9,8 +9,8 @@ use parking_lot::Mutex;
 use quorate_storage::LogId;
 use tokio::time::Instant;
 
-use crate::disk::DiskStanding;
-use crate::fence::ClockStanding;
+use crate::disk::DiskStatus;
+use crate::fence::ClockStatus;
 use crate::{NodeInfo, limits};
 
 /// A node's current role in the cluster.
@@ -74,9 +74,9 @@ pub struct RaftStatus {
     /// Whether this node may vote and campaign, or why not.
     pub standing: Standing,
     /// This node's clock compared with the cluster's time.
-    pub clock: ClockStanding,
+    pub clock: ClockStatus,
     /// This node's disk.
-    pub disk: DiskStanding,
+    pub disk: DiskStatus,
     /// Bytes of log on disk.
     pub log_bytes: u64,
     /// Totals since the start of the process.

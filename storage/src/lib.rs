@@ -35,6 +35,6 @@ pub use durable::{NewFile, write_whole};
 pub use ids::{LogId, Vote};
 pub use log::{Done, DurableLog, FsyncObserver, LogOpenError, LogOptions};
 pub use postings::{PostingError, PostingList, PostingStore, PostingWriter, Postings, Span};
-pub use reserve::{Reserve, Room};
+pub use reserve::{FreeSpace, Reserve};
 pub use segments::{SegmentError, SegmentStore};
 pub use snapshot::{Incoming, SnapshotError, SnapshotFile, SnapshotStore, SnapshotWriter};

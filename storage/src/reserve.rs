@@ -16,7 +16,7 @@ use crate::{durable, limits};
 
 /// The result of a check of the disk.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Room {
+pub struct FreeSpace {
     /// Whether the reserve is in place and there is enough space besides.
     pub enough: bool,
     /// Bytes free for this process, not counting the reserve.
@@ -49,7 +49,7 @@ impl Reserve {
     ///
     /// # Errors
     /// When the file system cannot be queried.
-    pub fn look(&self) -> io::Result<Room> {
+    pub fn look(&self) -> io::Result<FreeSpace> {
         let _one = self.looking.lock();
         let free_bytes = self.free_bytes()?;
         let in_place = fs::metadata(&self.path).is_ok_and(|file| file.len() == self.bytes);
@@ -61,7 +61,7 @@ impl Reserve {
             durable::remove(&self.path)?;
             false
         };
-        Ok(Room {
+        Ok(FreeSpace {
             enough,
             free_bytes: self.free_bytes()?,
         })
@@ -71,9 +71,9 @@ impl Reserve {
     ///
     /// # Errors
     /// When the file system cannot be queried.
-    pub fn would_fit(&self) -> io::Result<Room> {
+    pub fn would_fit(&self) -> io::Result<FreeSpace> {
         let free_bytes = self.free_bytes()?;
-        Ok(Room {
+        Ok(FreeSpace {
             enough: free_bytes >= self.needed(),
             free_bytes,
         })

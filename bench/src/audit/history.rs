@@ -8,8 +8,8 @@ use bytes::Bytes;
 use quorate_core::change::{Create, CreateUser};
 use quorate_core::command::{AcceptSingleFactor, Administer, Genesis, RecordFailure};
 use quorate_core::{
-    Actor, ApplicationId, ApplicationSettings, Change, ClientId, ClientSettings, Command, Factor, Failure, Fingerprint,
-    Judged, LoginFacts, Method, NodeId, Outcome, Sealed, State, UserId, UserName,
+    Actor, ApplicationId, ApplicationSettings, Change, ClientId, ClientSettings, Command, Evaluation, Factor, Failure,
+    Fingerprint, LoginFacts, Method, NodeId, Outcome, Sealed, State, UserId, UserName,
 };
 use quorate_raft::{LogId, Machine};
 use quorate_replica::{Archive, Published, StateMachine};
@@ -190,10 +190,10 @@ impl Writer<'_> {
         })
     }
 
-    fn judged(&mut self, state: &State, user: Option<UserId>, name: &str, client: ClientId) -> Judged {
+    fn judged(&mut self, state: &State, user: Option<UserId>, name: &str, client: ClientId) -> Evaluation {
         let revision = |client| state.client(client).map(|client| client.revision).unwrap_or_default();
         let user = user.and_then(|id| state.user(id));
-        Judged {
+        Evaluation {
             fingerprint: Fingerprint((u128::from(self.roll(u64::MAX)) << 64 | u128::from(self.now_ms)).to_be_bytes()),
             conversation: None,
             proof: None,

@@ -17,7 +17,7 @@ use std::time::{Duration, Instant};
 use anyhow::{Context, Result, ensure};
 use clap::Args;
 use cluster_tests::process::Usage;
-use quorate_app::{ArchiveStanding, AuditArchive, INDEX_VERSION};
+use quorate_app::{ArchiveStatus, AuditArchive, INDEX_VERSION};
 use quorate_core::State;
 use quorate_replica::{Archive, ArchiveMaintenance, Published, SegmentPeers};
 use quorate_storage::{PostingStore, SegmentStore};
@@ -111,7 +111,7 @@ fn build_index(archive: &Arc<Archive>, published: &Arc<Published>) -> Result<Dur
     Ok(took)
 }
 
-fn sizes(dir: &Path, standing: &ArchiveStanding, indexing: Duration) -> Result<()> {
+fn sizes(dir: &Path, standing: &ArchiveStatus, indexing: Duration) -> Result<()> {
     ensure!(
         standing.indexed == standing.segments,
         "the index is not whole: {standing:?}"

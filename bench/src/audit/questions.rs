@@ -7,8 +7,8 @@ use std::{path::Path, sync::Arc};
 use anyhow::Result;
 use async_trait::async_trait;
 use quorate_app::{
-    AuditFilter, AuditQuery, AuditReader, ClockStanding, ClusterStatus, DiskStanding, HeadSigner, Late, LoginResult,
-    Order, ProposalCounts, ProposeError, Proposed, Replica, Role,
+    AuditFilter, AuditQuery, AuditReader, ClockStatus, ClusterStatus, DeadlineExceeded, DiskStatus, HeadSigner,
+    LoginResult, Order, ProposalCounts, ProposeError, Proposed, Replica, Role,
 };
 use quorate_core::audit::{Head, HeadSignature};
 use quorate_core::{ClientId, Command, NodeId, State, UserId, UserName};
@@ -188,8 +188,8 @@ impl Replica for Still {
         Err(ProposeError::NoLeader)
     }
 
-    async fn wait_applied(&self, _: u64, _: tokio::time::Instant) -> Result<(), Late> {
-        Err(Late)
+    async fn wait_applied(&self, _: u64, _: tokio::time::Instant) -> Result<(), DeadlineExceeded> {
+        Err(DeadlineExceeded)
     }
 
     async fn barrier(&self, _: tokio::time::Instant) -> Result<u64, ProposeError> {
@@ -210,13 +210,13 @@ impl Replica for Still {
             members: Vec::new(),
             has_quorum: true,
             proposals: ProposalCounts::default(),
-            clock: ClockStanding::UNQUESTIONED,
-            disk: DiskStanding::default(),
+            clock: ClockStatus::UNQUESTIONED,
+            disk: DiskStatus::default(),
         }
     }
 
-    fn clock(&self) -> ClockStanding {
-        ClockStanding::UNQUESTIONED
+    fn clock(&self) -> ClockStatus {
+        ClockStatus::UNQUESTIONED
     }
 
     async fn pass_on(&self, _: Zeroizing<Vec<u8>>, _: tokio::time::Instant) -> Option<Vec<u8>> {
@@ -231,8 +231,8 @@ impl Replica for Still {
         Err(ProposeError::NoLeader)
     }
 
-    async fn hand_over(&self, _: tokio::time::Instant) -> Result<(), Late> {
-        Err(Late)
+    async fn hand_over(&self, _: tokio::time::Instant) -> Result<(), DeadlineExceeded> {
+        Err(DeadlineExceeded)
     }
 }
 

@@ -7,7 +7,7 @@ use std::sync::LazyLock;
 
 use data_encoding::BASE64URL_NOPAD;
 use quorate_app::limits::CREDENTIAL_ID_BYTES;
-use quorate_app::webauthn::{Assertion, Attestation, Ceremony, Credential, Flaw, Purpose, json};
+use quorate_app::webauthn::{Assertion, Attestation, Ceremony, Credential, FailedCheck, Purpose, json};
 use quorate_core::UserId;
 use ring::signature::{Ed25519KeyPair, KeyPair};
 use serde_json::json;
@@ -73,7 +73,7 @@ fn check_answer(answer: &str) -> bool {
 fn check_registration(attestation: &Attestation) -> bool {
     let strict = attestation.verify(&ceremony(Purpose::Register(UserId(1))));
     let lenient = attestation.verify(&ceremony(Purpose::RegisterAny(UserId(1))));
-    assert!(strict == lenient || strict == Err(Flaw::NotVerified));
+    assert!(strict == lenient || strict == Err(FailedCheck::NotVerified));
     let Ok((credential, _)) = lenient else {
         return false;
     };
@@ -94,7 +94,7 @@ fn check_registration(attestation: &Attestation) -> bool {
 /// A login must fail until it is signed. If only the signature was missing, it must then succeed.
 fn check_login(mut assertion: Assertion) -> bool {
     let verify = |assertion: &Assertion| assertion.verify(&ceremony(Purpose::LogIn(None)), &REGISTERED, USER_HANDLE);
-    if verify(&assertion).expect_err("a login without a valid signature") != Flaw::Signature {
+    if verify(&assertion).expect_err("a login without a valid signature") != FailedCheck::Signature {
         return false;
     }
     let data = &assertion.authenticator_data;

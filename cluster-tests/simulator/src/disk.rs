@@ -14,7 +14,7 @@ use bytes::Bytes;
 use parking_lot::Mutex;
 use quorate_raft::LogId;
 use quorate_raft::ports::{Log, Space};
-use quorate_storage::{Done, Room, Vote};
+use quorate_storage::{Done, FreeSpace, Vote};
 
 use crate::dice::Dice;
 
@@ -216,10 +216,10 @@ fn no_room() -> io::Error {
 }
 
 impl Space for Disk {
-    fn look(&self) -> io::Result<Room> {
+    fn look(&self) -> io::Result<FreeSpace> {
         let inner = self.0.lock();
         let enough = !inner.short && !inner.full;
-        Ok(Room {
+        Ok(FreeSpace {
             enough,
             free_bytes: match (inner.full, inner.short) {
                 (true, _) => 0,

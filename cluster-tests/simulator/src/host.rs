@@ -13,7 +13,9 @@ use quorate_app::{Administrator, AuditReader, Authenticator, Deps, HashQueue, He
 use quorate_core::audit::{Head, HeadSignature};
 use quorate_core::{Level, NodeId, Release};
 use quorate_raft::ports::{Log, Network, Space, Waiting};
-use quorate_raft::{Admission, AdmissionError, Admitted, Config, Ground, Identity, NodeInfo, Raft, Rank, Successor};
+use quorate_raft::{
+    Admission, AdmissionError, Admitted, Config, Environment, Identity, NodeInfo, Raft, Rank, Successor,
+};
 use quorate_replica::{Archive, ClusterReplica, Halt, PeerAnswers, Published, StateMachine, View};
 use quorate_seal::KeyRing;
 use quorate_storage::{PostingStore, SegmentStore, SnapshotStore};
@@ -107,7 +109,7 @@ impl Parts {
             introduction,
             service: Some(answers.clone()),
         };
-        let ground = Ground {
+        let ground = Environment {
             network: platform.network,
             waiting: platform.waiting,
         };

@@ -10,10 +10,10 @@ use std::sync::Arc;
 
 use anyhow::{Context, Result, bail, ensure};
 use quorate_app::Decision;
-use quorate_core::restore::{Since, Survival, restore};
+use quorate_core::restore::{LaterAudit, RecoveryDetails, restore};
 use quorate_core::{Command, TokenId, UserId};
 use quorate_raft::found_on;
-use quorate_replica::{Remains, write_state};
+use quorate_replica::{SurvivingData, write_state};
 
 use crate::clients::{Clients, ROOT, USERS, code_of, timestep_at};
 use crate::clock::{BEGIN_MS, NodeEntropy};
@@ -88,14 +88,14 @@ fn serve_until_lost(world: &mut World, clients: &mut Clients, dice: &mut Dice) {
 /// What `quorate recover` does. Returns the tokens that are suspended.
 fn found_again(world: &mut World, dice: Dice) -> Result<Vec<TokenId>> {
     let survivor = &world.hosts[0];
-    let Remains { state, end } = Remains::read(&survivor.disk, &survivor.snapshots()?)?;
+    let SurvivingData { state, end } = SurvivingData::read(&survivor.disk, &survivor.snapshots()?)?;
     ensure!(
         end.last >= survivor.disk.durable_last(),
         "the log was read only up to {:?}",
         end.last
     );
     let others = end.members.iter().filter(|(id, _)| **id != world.first_id());
-    let since = Since::default().of_survivor(Survival {
+    let since = LaterAudit::default().of_survivor(RecoveryDetails {
         gone: others.map(|(_, node)| node.name.as_str().into()).collect(),
         first_segment: 0,
         strict: false,

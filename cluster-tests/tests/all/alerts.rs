@@ -5,7 +5,7 @@ use std::{fs, path::PathBuf, process::Command};
 
 use anyhow::{Context, Result, ensure};
 use cluster_tests::{
-    Cluster, Expect, Ground, Node, crowd::Login, limits, ports, process::Background, radclient, repository, wait,
+    Cluster, Environment, Expect, Node, crowd::Login, limits, ports, process::Background, radclient, repository, wait,
     with_cluster_on,
 };
 use quorate_gateways::{ClosedPort, mail_server};
@@ -43,9 +43,9 @@ impl Receiver {
     }
 
     /// Nodes with these rules, which send their alerts to this path of the receiver.
-    pub fn ground(&self, rules: &str, path: &str) -> Ground {
+    pub fn ground(&self, rules: &str, path: &str) -> Environment {
         let (url, secret) = (format!("http://{}/{path}", self.address), self.secret_file());
-        Ground::with_sections(format!(
+        Environment::with_sections(format!(
             "{rules}\n[[webhook]]\nurl = {url:?}\nsecret_file = {secret:?}\n"
         ))
     }
@@ -169,7 +169,7 @@ fn a_gateway_and_a_directory_that_are_down_are_reported_by_mail() {
     let sections = "\n[[alert]]\nrule = \"gateway_down\"\nafter_s = 1\n\
                    \n[[alert]]\nrule = \"directory_down\"\nafter_s = 1\n\
                    \n[[mail]]\nto = \"operators@example.org\"\n";
-    with_cluster_on(Ground::with_sections(sections), 1, |cluster| {
+    with_cluster_on(Environment::with_sections(sections), 1, |cluster| {
         let (api, nobody) = (cluster.api()?, ClosedPort::new());
         api.add_mail_gateway(mailbox.port("port"))?;
         let url = format!("http://127.0.0.1:{}/ok", nobody.number());

@@ -3,7 +3,7 @@
 use std::fs;
 
 use anyhow::{Context, Result, ensure};
-use cluster_tests::{Cluster, Ground, Node, cluster::audit_of, limits, wait, with_cluster, with_cluster_on};
+use cluster_tests::{Cluster, Environment, Node, cluster::audit_of, limits, wait, with_cluster, with_cluster_on};
 use tempfile::TempDir;
 
 #[test]
@@ -15,7 +15,7 @@ fn a_node_takes_scheduled_backups_and_reports_failures() {
         "\n[backup]\ndirectory = \"{}\"\n\n[[alert]]\nrule = \"backup_failed\"\n\n[[alert]]\nrule = \"backup_old\"\n",
         directory.display()
     );
-    with_cluster_on(Ground::with_sections(sections), 1, |cluster| {
+    with_cluster_on(Environment::with_sections(sections), 1, |cluster| {
         wait::until_ok("a backup", limits::READY, || {
             let taken = cluster.nodes[0].metric("quorate_backup_last_success_timestamp_seconds")?;
             ensure!(taken > 0.0, "none yet");

@@ -5,7 +5,8 @@ use std::{fs, net::Ipv4Addr, time::Duration};
 
 use anyhow::{Context, Result, ensure};
 use cluster_tests::{
-    Cluster, Expect, Ground, Node, cluster::audit_of, faketime::Clocks, limits, ports, process, wait, with_cluster_on,
+    Cluster, Environment, Expect, Node, cluster::audit_of, faketime::Clocks, limits, ports, process, wait,
+    with_cluster_on,
 };
 use serde_json::json;
 
@@ -18,7 +19,7 @@ const WITNESS: usize = 2;
 
 #[test]
 fn certificates_renew_themselves_and_every_node_has_a_way_back() {
-    let ground = Ground::with_clocks(Clocks::Realtime);
+    let ground = Environment::with_clocks(Clocks::Realtime);
     with_cluster_on(ground, 1, |cluster| {
         add_nodes_without_a_key(cluster)?;
         set_day(&cluster.nodes, 2)?;

@@ -7,7 +7,7 @@ use anyhow::{Result, ensure};
 use cluster_tests::cluster::{SECRET, audit_of};
 use cluster_tests::trial::{PER_SECOND, costs_no_login};
 use cluster_tests::{
-    Cluster, Expect, Ground, Person, crowd::Login, faketime::Clocks, limits, load::Load, otp, users, wait,
+    Cluster, Environment, Expect, Person, crowd::Login, faketime::Clocks, limits, load::Load, otp, users, wait,
     with_cluster_on,
 };
 use serde_json::json;
@@ -16,7 +16,7 @@ const HOUR: Duration = Duration::from_secs(3_600);
 
 #[test]
 fn a_leader_whose_wall_clock_jumps_judges_nothing_until_it_is_corrected() {
-    with_cluster_on(Ground::with_clocks(Clocks::Realtime), 3, |cluster| {
+    with_cluster_on(Environment::with_clocks(Clocks::Realtime), 3, |cluster| {
         costs_no_login(
             cluster,
             "the leader's wall clock an hour ahead, then 30 s behind",
@@ -34,7 +34,7 @@ fn a_leader_whose_wall_clock_jumps_judges_nothing_until_it_is_corrected() {
 
 #[test]
 fn a_leader_whose_clocks_all_jump_judges_nothing_until_it_is_restarted() {
-    with_cluster_on(Ground::with_clocks(Clocks::All), 3, |cluster| {
+    with_cluster_on(Environment::with_clocks(Clocks::All), 3, |cluster| {
         costs_no_login(cluster, "all clocks of the leader 90 s ahead", |cluster, load| {
             let leader = cluster.leader()?;
             cluster.nodes[leader].clock()?.ahead(Duration::from_secs(90))?;
@@ -49,7 +49,7 @@ fn a_leader_whose_clocks_all_jump_judges_nothing_until_it_is_restarted() {
 /// As after a wrong time server. The code of the second user is one of the time that was wrong.
 #[test]
 fn logins_go_on_after_all_clocks_were_ahead() {
-    with_cluster_on(Ground::with_clocks(Clocks::Realtime), 3, |cluster| {
+    with_cluster_on(Environment::with_clocks(Clocks::Realtime), 3, |cluster| {
         let mut people = users::import(&cluster.api()?, "user", 2)?;
         let used = log_in_an_hour_ahead(cluster, &people[1])?;
         cluster.nodes[0].stop()?;
@@ -69,7 +69,7 @@ fn logins_go_on_after_all_clocks_were_ahead() {
 
 #[test]
 fn a_single_node_goes_on_once_its_clock_is_set_right() {
-    with_cluster_on(Ground::with_clocks(Clocks::Realtime), 1, |cluster| {
+    with_cluster_on(Environment::with_clocks(Clocks::Realtime), 1, |cluster| {
         let mut people = users::import(&cluster.api()?, "user", 2)?;
         let used = log_in_an_hour_ahead(cluster, &people[1])?;
         cluster.nodes[0].clock()?.set_right()?;

@@ -3,7 +3,7 @@
 use anyhow::{Result, ensure};
 use cluster_tests::disk::{Counts, Health};
 use cluster_tests::trial::{PER_SECOND, costs_no_login, under_load};
-use cluster_tests::{Cluster, Ground, Node, limits, load::Load, wait, with_cluster_on};
+use cluster_tests::{Cluster, Environment, Node, limits, load::Load, wait, with_cluster_on};
 
 #[test]
 fn a_leader_whose_disk_stalls_does_not_hold_up_the_others() {
@@ -152,9 +152,9 @@ fn a_node_that_reads_flipped_bits_is_quarantined_and_serves_nothing() {
 }
 
 fn on_disks(test: impl FnOnce(&mut Cluster) -> Result<()>) {
-    let ground = Ground {
+    let ground = Environment {
         disks: true,
-        ..Ground::default()
+        ..Environment::default()
     };
     with_cluster_on(ground, 3, test);
 }

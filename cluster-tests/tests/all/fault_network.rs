@@ -5,7 +5,7 @@ use std::{net::Ipv4Addr, time::Duration};
 use anyhow::{Context, Result, ensure};
 use cluster_tests::relay::{Conditions, Counts, Relay};
 use cluster_tests::trial::{PER_SECOND, costs_no_login};
-use cluster_tests::{Cluster, Ground, namespaces::Network, rolling::with_machines, with_cluster_on};
+use cluster_tests::{Cluster, Environment, namespaces::Network, rolling::with_machines, with_cluster_on};
 
 #[test]
 fn slow_and_uneven_links_cost_no_login() {
@@ -96,9 +96,9 @@ fn under_conditions(name: &str, conditions: Conditions, took_effect: fn(Counts) 
 
 fn on_a_relay(test: impl FnOnce(&mut Cluster) -> Result<()>) {
     let relay = Relay::start(3, Ipv4Addr::LOCALHOST.into(), 1).expect("a relay on loopback");
-    let ground = Ground {
+    let ground = Environment {
         relay: Some(relay),
-        ..Ground::default()
+        ..Environment::default()
     };
     with_cluster_on(ground, 3, test);
 }

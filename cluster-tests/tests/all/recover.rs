@@ -4,7 +4,7 @@ use std::fs;
 
 use anyhow::{Result, ensure};
 use cluster_tests::cluster::{audit_of, user_names};
-use cluster_tests::{Cluster, Expect, Ground, Node, released, users, with_cluster};
+use cluster_tests::{Cluster, Environment, Expect, Node, released, users, with_cluster};
 
 use crate::backup::{create_users, refuse, use_codes, verify_the_device};
 use crate::repairs::{invite_and_join, serves};
@@ -129,7 +129,7 @@ fn a_former_node_of_release_0_2_is_stopped_and_reported_too() {
     let Some(program) = released::V0_2.program() else {
         return;
     };
-    let ground = Ground {
+    let ground = Environment {
         program: Some(program),
         ..Default::default()
     };

@@ -4,7 +4,7 @@ use std::{fs, net::Ipv4Addr, time::Duration};
 
 use anyhow::{Context, Result, ensure};
 use cluster_tests::{
-    Cluster, Ground, Node,
+    Cluster, Environment, Node,
     cluster::{audit_of, user_names},
     disk::Health,
     faketime::Clocks,
@@ -25,10 +25,10 @@ fn a_cluster_is_repaired_after_losing_a_disk_a_node_a_join_token_and_everything(
 
 #[test]
 fn a_node_is_repaired_after_a_wrong_clock_and_a_full_disk() {
-    let ground = Ground {
+    let ground = Environment {
         disks: true,
         clocks: Some(Clocks::Realtime),
-        ..Ground::default()
+        ..Environment::default()
     };
     with_cluster_on(ground, 3, |cluster| {
         a_clock_is_wrong(cluster)?;

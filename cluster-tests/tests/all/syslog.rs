@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use anyhow::{Context, Result, ensure};
 use cluster_tests::{
-    Cluster, Ground, Person, cluster::audit_of, crowd::Login, limits, rsyslog::Rsyslog, wait, with_cluster_on,
+    Cluster, Environment, Person, cluster::audit_of, crowd::Login, limits, rsyslog::Rsyslog, wait, with_cluster_on,
 };
 use serde_json::Value;
 
@@ -13,7 +13,7 @@ use serde_json::Value;
 fn every_record_arrives_despite_dead_nodes_and_restarts() {
     let mut rsyslog = Rsyslog::started().expect("rsyslog");
     let sections = format!("\n[[syslog]]\naddress = \"{}\"\ntransport = \"tcp\"\n", rsyslog.address);
-    with_cluster_on(Ground::with_sections(sections), 3, |cluster| {
+    with_cluster_on(Environment::with_sections(sections), 3, |cluster| {
         let mut people = cluster.add_users("u", 30)?;
         logins(cluster, &mut people[..6])?;
         hostile_login(cluster)?;

@@ -3,7 +3,7 @@
 use std::{collections::BTreeSet, fs, net::Ipv4Addr, path::PathBuf, time::Duration};
 
 use anyhow::{Context, Result, ensure};
-use cluster_tests::cluster::{ACCEPTED, Ground, audit};
+use cluster_tests::cluster::{ACCEPTED, Environment, audit};
 use cluster_tests::radclient::{self, Habits};
 use cluster_tests::released::{self, CURRENT_LEVEL, Release};
 use cluster_tests::trial::{PER_SECOND, costs_no_login};
@@ -110,9 +110,9 @@ fn release_0_2_is_upgraded_without_losing_a_login() {
 /// Upgrades a cluster of this release, takes it back, upgrades it again, and finalizes the upgrade.
 fn upgrade_under_load(release: Release) {
     let Some(former) = release.program() else { return };
-    let ground = Ground {
+    let ground = Environment {
         program: Some(former.clone()),
-        ..Ground::default()
+        ..Environment::default()
     };
     with_cluster_on(ground, 3, |cluster| {
         costs_no_login(
@@ -215,11 +215,11 @@ fn side_by_side(release: Release, third: Newcomer) {
         Newcomer::Current => (Some(former.clone()), None),
         Newcomer::Released => (None, Some(former.clone())),
     };
-    let ground = Ground {
+    let ground = Environment {
         program: Some(former),
         clocks: Some(Clocks::Realtime),
         sections: "\n[limits]\nsnapshot_after_log_mib = 1\n".to_owned(),
-        ..Ground::default()
+        ..Environment::default()
     };
     with_cluster_on(ground, 1, |cluster| {
         lengthen_log(cluster, WORTH_A_PURGE)?;

@@ -5,7 +5,7 @@ use std::process::{Command, Stdio};
 
 use anyhow::{Context, Result, ensure};
 use cluster_tests::{
-    Cluster, Expect, Ground, Node, cluster::SECRET, limits, process, users, wait, with_cluster, with_cluster_on,
+    Cluster, Environment, Expect, Node, cluster::SECRET, limits, process, users, wait, with_cluster, with_cluster_on,
 };
 
 use crate::guide::{Stage, perform};
@@ -15,7 +15,7 @@ const REMOVED: &str = "this node was removed from its cluster";
 #[test]
 fn a_dead_member_is_named_on_every_node_and_told_of_its_removal() {
     let sections = "[[alert]]\nrule = \"member_down\"\nafter_s = 0\n";
-    with_cluster_on(Ground::with_sections(sections), 3, |cluster| {
+    with_cluster_on(Environment::with_sections(sections), 3, |cluster| {
         cluster.nodes[2].kill()?;
         cluster.nodes[..2].iter().try_for_each(says_down)?;
 

@@ -15,7 +15,8 @@ use quorate_core::command::ReportMessage;
 use quorate_core::login::NewCode;
 use quorate_core::method::{self, SALT_BYTES};
 use quorate_core::{
-    Asker, Channel, CodeId, Command, Fingerprint, Outcome, Report, SentCode, Token, TokenId, limits as core_limits,
+    Channel, CodeId, CodeRequester, Command, Fingerprint, Outcome, Report, SentCode, Token, TokenId,
+    limits as core_limits,
 };
 use quorate_seal::{Aad, Field, SealError};
 use tokio::time::{Instant, sleep_until};
@@ -23,7 +24,7 @@ use zeroize::Zeroizing;
 
 use crate::limits;
 use crate::phones;
-use crate::ports::{Delivery, Deps, Message, Occasion, Wording, aad};
+use crate::ports::{CustomTemplates, Delivery, Deps, Message, SendReason, aad};
 
 /// Generates codes and has them sent.
 #[derive(Clone)]
@@ -72,7 +73,7 @@ impl Courier {
                 code,
                 lifetime_ms: state.policy().sent_code_ms,
                 user: user.map_or_else(String::new, |user| user.name.to_string()),
-                occasion: Occasion::Login,
+                occasion: SendReason::Login,
                 application: String::new(),
                 client: String::new(),
                 language: user.map_or_else(String::new, |user| user.language().to_owned()),
@@ -117,10 +118,10 @@ impl Courier {
     }
 
     /// Adds who asked for the code: an administrator, or a login to an application through a client.
-    fn with_asker(&self, message: Message, asker: &Asker) -> Message {
-        let Asker::Login { judged, .. } = asker else {
+    fn with_asker(&self, message: Message, asker: &CodeRequester) -> Message {
+        let CodeRequester::Login { judged, .. } = asker else {
             return Message {
-                occasion: Occasion::Requested,
+                occasion: SendReason::Requested,
                 ..message
             };
         };
@@ -201,7 +202,7 @@ impl Courier {
     async fn try_gateways(&self, message: &Message, deadline: Instant) -> Delivery {
         let state = self.deps.state();
         let gateways: Vec<_> = state.gateways().cloned().collect();
-        let wording = Wording::of(&state);
+        let wording = CustomTemplates::of(&state);
         self.deps.notifier.send(&gateways, &wording, message, deadline).await
     }
 

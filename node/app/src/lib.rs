@@ -22,6 +22,7 @@ mod audit;
 mod authenticate;
 mod buckets;
 mod client_secrets;
+mod commit_blocker;
 mod counted;
 mod courier;
 mod directory_passwords;
@@ -49,7 +50,6 @@ mod received;
 mod secret_text;
 mod sessions;
 pub mod spares;
-mod standstill;
 mod statistics;
 #[cfg(test)]
 mod testing;
@@ -59,12 +59,13 @@ pub mod webauthn;
 pub use self::sessions::reset;
 pub use administer::*;
 pub use audit::{
-    AuditCount, AuditError, AuditFilter, AuditGrowth, AuditKeeper, AuditPage, AuditQuery, AuditReader, AuditStanding,
-    CONFIGURATION, FailureSpike, HeadNow, INDEX_VERSION, LoginResult, SignedHead, VerifiedAudit, index_keys,
+    AuditCount, AuditError, AuditFilter, AuditGrowth, AuditKeeper, AuditPage, AuditQuery, AuditReader, CONFIGURATION,
+    CurrentHead, FailureSpike, INDEX_VERSION, LocalAuditStatus, LoginResult, SignedHead, VerifiedAudit, index_keys,
 };
 pub use authenticate::*;
 pub use buckets::{Buckets, Rate};
 pub use client_secrets::{Candidate, ClientSecrets, Secrets};
+pub use commit_blocker::CommitBlocker;
 pub use counted::{clock_off, counted, utc};
 pub use drain::{Drain, DrainStage, LoginInProgress};
 pub use fields::{Draft, FieldError, FieldErrors};
@@ -81,7 +82,6 @@ pub use ports::*;
 pub use quorate_seal::{Argon2idParts, ForeignHash, ForeignScheme, PasswordVerifier};
 pub use received::received_text;
 pub use sessions::*;
-pub use standstill::Standstill;
 pub use statistics::{Dimension, LoginGroup, LoginQuery, StatisticsError, count_logins};
 pub use turns::{NoTurn, Turn, Turns};
 pub use webauthn::{

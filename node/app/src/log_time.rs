@@ -188,7 +188,7 @@ impl TimeKeeper {
 
 #[cfg(test)]
 mod tests {
-    use quorate_core::command::Leap;
+    use quorate_core::command::ClockJump;
     use quorate_core::{Factor, Refusal};
 
     use super::*;
@@ -268,7 +268,7 @@ mod tests {
         let expected = TurnBackTime {
             node: NodeId(1),
             from_ms: now_ms + HOUR_MS,
-            leap: Some(Leap {
+            leap: Some(ClockJump {
                 before_ms: now_ms,
                 after_ms: now_ms + HOUR_MS,
             }),

@@ -16,7 +16,7 @@ use zeroize::Zeroizing;
 use crate::fields::FieldError;
 use crate::limits;
 use crate::ports::{
-    Allowed, ChosenBy, Claim, Contact, Directories, DirectoryRefused, DirectoryStanding, ExaminedStep, NotChanged,
+    Allowed, ChosenBy, Claim, Contact, Directories, DirectoryRefused, DirectoryStatus, ExaminedStep, NotChanged,
     People, Person,
 };
 
@@ -213,7 +213,7 @@ impl Directories for WatchedDirectories {
         self.directories.examine(directory, person).await
     }
 
-    fn standing(&self, directory: &Directory) -> DirectoryStanding {
+    fn standing(&self, directory: &Directory) -> DirectoryStatus {
         self.directories.standing(directory)
     }
 }

@@ -4,7 +4,7 @@
 use std::io;
 
 use quorate_alerts::rfc3339;
-use quorate_backup::{About, BackupError};
+use quorate_backup::{BackupError, BackupMetadata};
 
 use crate::place::{self, Reserve};
 use crate::settings::BackupPlace;
@@ -30,7 +30,7 @@ pub fn write(place: &BackupPlace, node: &str, at_ms: u64, source: &Source, reser
     })
 }
 
-fn verify(place: &BackupPlace, name: &str, source: &Source) -> Result<(About, u64), BackupError> {
+fn verify(place: &BackupPlace, name: &str, source: &Source) -> Result<(BackupMetadata, u64), BackupError> {
     let (content, bytes) = place::open(place, name).map_err(BackupError::Io)?;
     Ok((quorate_backup::check(&source.keys, content)?, bytes))
 }
@@ -57,7 +57,7 @@ pub fn newest(place: &BackupPlace, node: &str, source: &Source) -> Result<Option
     let Some(name) = own(place, node, SUFFIX).map_err(BackupError::Io)?.pop() else {
         return Ok(None);
     };
-    let (About { cluster, at_ms, .. }, bytes) = verify(place, &name, source)?;
+    let (BackupMetadata { cluster, at_ms, .. }, bytes) = verify(place, &name, source)?;
     let state = source.published.state();
     let is_ours = state.cluster().is_some_and(|ours| ours.id == cluster);
     Ok(is_ours.then_some(TakenBackup { at_ms, bytes }))

@@ -9,16 +9,16 @@
 //! size. `check` (the first bytes of the SHA-256 of everything before it) and the sealed empty block distinguish a
 //! damaged header from a wrong key. All blocks but the last have [`limits::BLOCK_BYTES`], each followed by a tag. Each
 //! block opens only in its own position, so truncated, spliced or modified files are detected. The blocks contain
-//! [`About`] and then the rows of the state, each preceded by its length.
+//! [`BackupMetadata`] and then the rows of the state, each preceded by its length.
 //!
 //! The crate opens no files: it reads from and writes to what the caller passes in.
 
 #![forbid(unsafe_code)]
 
-mod about;
 mod blocks;
 mod head;
 pub mod limits;
+mod metadata;
 mod records;
 
 use std::io::{self, Read, Write};
@@ -26,9 +26,9 @@ use std::io::{self, Read, Write};
 use quorate_core::{State, StateBuilder};
 use quorate_seal::{BLOCK_SALT_LEN, KeyRing};
 
-pub use about::About;
 use blocks::{Opener, Sealer};
 use head::Head;
+pub use metadata::BackupMetadata;
 
 /// Why a backup cannot be used.
 #[derive(Debug, thiserror::Error)]
@@ -72,7 +72,7 @@ pub fn write(
     to.write_all(&head.to_bytes(keys).map_err(io::Error::other)?)?;
     let cipher = head.cipher(keys).map_err(io::Error::other)?;
     let mut sealer = Sealer::new(cipher, to);
-    records::write(&mut sealer, &[&About::of(state, log_index).to_bytes()])?;
+    records::write(&mut sealer, &[&BackupMetadata::of(state, log_index).to_bytes()])?;
     for (key, value) in state.rows() {
         records::write(&mut sealer, &[&key, &value])?;
     }
@@ -83,11 +83,11 @@ pub fn write(
 ///
 /// # Errors
 /// [`BackupError`]: no part of the backup may be used.
-pub fn read(keys: &KeyRing, from: impl Read) -> Result<(About, State), BackupError> {
+pub fn read(keys: &KeyRing, from: impl Read) -> Result<(BackupMetadata, State), BackupError> {
     let mut builder = StateBuilder::default();
     let about = walk(keys, from, |key, value| builder.row(key, value).map_err(unreadable))?;
     let state = builder.finish().map_err(unreadable)?;
-    match about == About::of(&state, about.log_index) {
+    match about == BackupMetadata::of(&state, about.log_index) {
         true => Ok((about, state)),
         false => Err(unreadable("its metadata does not match its content")),
     }
@@ -97,7 +97,7 @@ pub fn read(keys: &KeyRing, from: impl Read) -> Result<(About, State), BackupErr
 ///
 /// # Errors
 /// [`BackupError`]: the backup is damaged, incomplete or sealed under another key.
-pub fn check(keys: &KeyRing, from: impl Read) -> Result<About, BackupError> {
+pub fn check(keys: &KeyRing, from: impl Read) -> Result<BackupMetadata, BackupError> {
     walk(keys, from, |_, _| Ok(()))
 }
 
@@ -105,7 +105,7 @@ fn walk(
     keys: &KeyRing,
     mut from: impl Read,
     mut row: impl FnMut(&[u8], &[u8]) -> Result<(), BackupError>,
-) -> Result<About, BackupError> {
+) -> Result<BackupMetadata, BackupError> {
     let head = Head::read(&mut from)?;
     head.check_key(keys)?;
     let cipher = head.cipher(keys).map_err(|_| BackupError::WrongKey)?;
@@ -114,7 +114,7 @@ fn walk(
     while let Some([key, value]) = records::read(&mut opener)? {
         row(&key, &value)?;
     }
-    About::from_bytes(&about).map_err(unreadable)
+    BackupMetadata::from_bytes(&about).map_err(unreadable)
 }
 
 fn unreadable(why: impl ToString) -> BackupError {

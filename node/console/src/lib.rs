@@ -31,7 +31,7 @@ use axum::Router;
 use quorate_app::nodes::Nodes;
 use quorate_core::NodeId;
 use quorate_ui::Services;
-use quorate_web::Inside;
+use quorate_web::InProcessApi;
 
 pub use crate::pages::gateways::{Preset, PresetField};
 pub use crate::pages::imports::{ImportPeers, Imports};
@@ -40,7 +40,7 @@ pub use crate::pages::setup;
 /// What the console of a node works with.
 pub struct Console {
     pub services: Arc<Services>,
-    pub api: Inside,
+    pub api: InProcessApi,
     /// On the first node of a cluster, if its setup was not finished when it started.
     pub setup: Option<Arc<dyn setup::Machine>>,
     pub imports: Arc<Imports>,

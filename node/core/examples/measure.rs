@@ -163,7 +163,7 @@ fn consume(state: &State, round: u64, users: u64) -> Vec<u8> {
     let application = state.application(APPLICATION).expect("created");
     let mut fingerprint = [0; 16];
     fingerprint[..8].copy_from_slice(&spread(round).to_be_bytes());
-    let judged = Judged {
+    let judged = Evaluation {
         recalled_ms: None,
         browser: None,
         login: None,

@@ -62,7 +62,7 @@ pub mod weakest;
 pub use self::{
     change::Change,
     codec::Undecodable,
-    command::{Actor, Asker, CodeProof, Command, Failure, Judged, LoginFacts, Method},
+    command::{Actor, CodeProof, CodeRequester, Command, Evaluation, Failure, LoginFacts, Method},
     configured::*,
     decide::{Decided, advance, apply, apply_decoded, decide},
     event::{AdminEvent, ClusterEvent, Event, LoginEvent, MessageEvent, SessionEvent, UserEvent, evolve},
@@ -79,7 +79,7 @@ pub use self::{
         Awaited, Browser, Channel, Cidr, ClientKind, Cluster, CodeKind, CodeKinds, ConsoleSettings, DefaultLanguage,
         Device, DeviceClaim, DeviceDigest, Dispatch, Entrance, FactorKind, Group, GroupKeys, Guesses, JoinToken,
         KeyAct, KeysInUse, Local, LocalDomains, MalformedCidr, MessageText, Mfa, NextAuthority, Node, OtpAlgorithm,
-        Outline, PasswordRules, Pending, PhoneAnswer, PhoneQuestion, PhoneSays, Pin, Pins, Policy, Position,
+        Outline, PasswordRules, Pending, PhoneAnswer, PhoneQuestion, PhoneVerdict, Pin, Pins, Policy, Position,
         PreviousAuthority, PreviousObject, Proof, ProvenCode, Replacement, Report, Reset, ResetAddress, ResetClaim,
         ResetStage, Retention, Role, RoleRule, SavedView, SentCode, SessionOffer, SessionRecord, SpentForm, Standing,
         StartedLogin, Station, Token, TokenKind, Trust, Trusted, Used, UsedAhead, User, UserName, WaitingLogin,

@@ -5,7 +5,7 @@ use std::{path::Path, time::Duration};
 
 use quorate_message::{Message, msg};
 use quorate_outbound::{
-    Authorities, BoxStream, Patience, Stream, Tls, authority, plain,
+    Authorities, BoxStream, ConnectTimeout, Stream, Tls, authority, plain,
     proxy::{self, ProxyError},
     read_pem, resolve,
 };
@@ -103,7 +103,7 @@ pub(crate) async fn tcp(
         Err(_) => Err(msg::name_server_silent(host, connect.as_millis())),
     };
     let addresses = addresses.map_err(AttemptError::Broken)?;
-    let connected = quorate_outbound::connect(&addresses, Patience::Each(connect)).await;
+    let connected = quorate_outbound::connect(&addresses, ConnectTimeout::Each(connect)).await;
     let stream = connected.map_err(|error| AttemptError::Broken(Message::verbatim(error)))?;
     trace.done(&Message::verbatim(
         stream.peer_addr().map_or(server, |at| at.to_string()),

@@ -63,7 +63,7 @@ pub use routes::{Routes, ServerTest};
 pub use secret::Secret;
 pub use segments::{Alphabet, Segments};
 pub use settings::{
-    AnswerRule, Body, ClientCredentials, CredentialsIn, Field, Gateway, Grant, Http, HttpAuthentication, Kind,
+    AnswerRule, Body, ClientCredentials, CredentialsLocation, Field, Gateway, Grant, Http, HttpAuthentication, Kind,
     LongMessages, Method, NumberingPlan, OAuth2, Proxy, Rate, Smpp, SmppCoding, SmppDestination, SmppSender,
     SmppServer, Smtp, SmtpAuthentication, SmtpServer, SmtpTls, StatusRange, Success, Token, Trust, TypeOfNumber,
 };

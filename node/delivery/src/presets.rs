@@ -17,8 +17,8 @@ use crate::{
     problem::{Checker, Problem},
     secret::Secret,
     settings::{
-        AnswerRule, Body, ClientCredentials, CredentialsIn, Field, Gateway, Grant, Http, HttpAuthentication, Kind,
-        Method, OAuth2, StatusRange, Success, Trust,
+        AnswerRule, Body, ClientCredentials, CredentialsLocation, Field, Gateway, Grant, Http, HttpAuthentication,
+        Kind, Method, OAuth2, StatusRange, Success, Trust,
     },
 };
 
@@ -524,7 +524,7 @@ fn microsoft_graph_mail(filled: &Filled<'_>) -> Http {
         client: ClientCredentials {
             id: filled.text("client_id"),
             secret: filled.secret("client_secret"),
-            sent_in: CredentialsIn::Body,
+            sent_in: CredentialsLocation::Body,
         },
         grant: Grant::ClientCredentials,
         scope: "https://graph.microsoft.com/.default".to_owned(),

@@ -68,5 +68,5 @@ pub use failure::{Diagnostic, Failure, Operation};
 pub use person::{AccountState, Group, PasswordWarning, Person};
 pub use quorate_outbound::{CertificateRefused, Leaf};
 pub use settings::{
-    Attributes, Controller, Groups, Kind, MemberIs, Problem, Security, ServiceAccount, Settings, Timeouts, Trust,
+    Attributes, Controller, Groups, Kind, MemberFormat, Problem, Security, ServiceAccount, Settings, Timeouts, Trust,
 };

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use quorate_message::msg;
 
-use crate::{dn, fields, limits, report::Wrong};
+use crate::{dn, fields, limits, report::RowError};
 
 /// Bits of userAccountControl: the account is disabled, and it belongs to a machine or to another domain.
 const ACCOUNT_DISABLED: u64 = 0x0002;
@@ -29,7 +29,7 @@ pub(crate) struct AccountControl {
     pub(crate) is_machine: bool,
 }
 
-pub(crate) fn account_control(text: &str) -> Result<AccountControl, Wrong> {
+pub(crate) fn account_control(text: &str) -> Result<AccountControl, RowError> {
     let bits = fields::number("userAccountControl", text)?;
     Ok(AccountControl {
         is_disabled: bits & ACCOUNT_DISABLED != 0,
@@ -49,10 +49,10 @@ pub(crate) fn is_person<'c>(classes: impl Iterator<Item = &'c [u8]>) -> bool {
 }
 
 /// Adds the group that a value of memberOf names: the CN of a distinguished name, or the text itself.
-pub(crate) fn add_group(groups: &mut BTreeSet<String>, text: &str) -> Result<(), Wrong> {
+pub(crate) fn add_group(groups: &mut BTreeSet<String>, text: &str) -> Result<(), RowError> {
     if groups.len() >= limits::GROUPS_PER_USER {
         let problem = msg::has_more_entries_than(limits::GROUPS_PER_USER);
-        return Err(Wrong::new("memberOf", problem));
+        return Err(RowError::new("memberOf", problem));
     }
     let group = dn::first_value(text).unwrap_or_else(|| text.to_owned());
     groups.insert(fields::group_name("memberOf", &group)?);
@@ -60,20 +60,20 @@ pub(crate) fn add_group(groups: &mut BTreeSet<String>, text: &str) -> Result<(),
 }
 
 /// The values of memberOf in one cell, between `;` or `|`, or on lines of their own. Commas belong to the names.
-pub(crate) fn add_groups(groups: &mut BTreeSet<String>, cell: &str) -> Result<(), Wrong> {
+pub(crate) fn add_groups(groups: &mut BTreeSet<String>, cell: &str) -> Result<(), RowError> {
     let names = quorate_address::dn::split(cell, &[';', '|', '\n']);
     let mut names = names.map(str::trim).filter(|name| !name.is_empty());
     names.try_for_each(|name| add_group(groups, name))
 }
 
 /// Export-Csv writes the name of a type where a value is a list.
-pub(crate) fn refuse_type_name(field: &'static str, text: &str) -> Result<(), Wrong> {
+pub(crate) fn refuse_type_name(field: &'static str, text: &str) -> Result<(), RowError> {
     let is_type = text.starts_with("Microsoft.ActiveDirectory.") || text.starts_with("System.") && text.ends_with("[]");
     if !is_type {
         return Ok(());
     }
     let command = "Select-Object *,@{n='memberOf';e={$_.memberOf -join ';'}} -ExcludeProperty memberOf";
-    Err(Wrong::new(field, msg::has_powershell_type(command)))
+    Err(RowError::new(field, msg::has_powershell_type(command)))
 }
 
 #[cfg(test)]

@@ -12,7 +12,7 @@ use zeroize::Zeroizing;
 
 use crate::{
     limits,
-    report::{Place, Wrong},
+    report::{Place, RowError},
     secret::is_secret_like,
     spreadsheet,
     text::{Bytes, newlines},
@@ -26,13 +26,13 @@ pub(crate) struct Record<'a> {
 
 impl Record<'_> {
     /// The text of a field, trimmed; `None` if it is empty or absent.
-    pub(crate) fn text(&self, column: usize, name: &'static str) -> Result<Option<&str>, Wrong> {
+    pub(crate) fn text(&self, column: usize, name: &'static str) -> Result<Option<&str>, RowError> {
         let text = self.verbatim(column, name)?;
         Ok(text.map(str::trim).filter(|text| !text.is_empty()))
     }
 
     /// Like [`text`](Self::text) but not trimmed: spaces may belong to a password.
-    pub(crate) fn verbatim(&self, column: usize, name: &'static str) -> Result<Option<&str>, Wrong> {
+    pub(crate) fn verbatim(&self, column: usize, name: &'static str) -> Result<Option<&str>, RowError> {
         let Some(field) = self.fields.get(column) else {
             return Ok(None);
         };
@@ -189,7 +189,7 @@ impl<'a> Records<'a> {
 }
 
 impl<'a> Iterator for Records<'a> {
-    type Item = Result<Record<'a>, (Place, Wrong)>;
+    type Item = Result<Record<'a>, (Place, RowError)>;
 
     fn next(&mut self) -> Option<Self::Item> {
         loop {
@@ -212,7 +212,7 @@ impl<'a> Iterator for Records<'a> {
                 Err(sentence) => {
                     self.skip_line();
                     self.row += 1;
-                    return Some(Err((place, Wrong::new("row", sentence))));
+                    return Some(Err((place, RowError::new("row", sentence))));
                 }
             }
         }

@@ -12,13 +12,13 @@ use crate::{
     limits,
     model::{Algorithm, TokenKind, UserName},
     quote::{about_short, quoted},
-    report::Wrong,
+    report::RowError,
     secret::{SecretAlphabet, secret},
     spreadsheet,
 };
 
 /// A user's name: `name`, `name@domain` or `DOMAIN\name`.
-pub(crate) fn user_name(field: &'static str, text: &str) -> Result<UserName, Wrong> {
+pub(crate) fn user_name(field: &'static str, text: &str) -> Result<UserName, RowError> {
     let (domain, name) = match (text.split_once('\\'), text.rsplit_once('@')) {
         (Some((domain, name)), _) | (None, Some((name, domain))) => (Some(domain), name),
         (None, None) => (None, text),
@@ -27,13 +27,13 @@ pub(crate) fn user_name(field: &'static str, text: &str) -> Result<UserName, Wro
         .iter()
         .any(|part| part.contains(['\\', '@']))
     {
-        return Err(Wrong::new(field, msg::value_has_several_domains(quoted(text))));
+        return Err(RowError::new(field, msg::value_has_several_domains(quoted(text))));
     }
     name_in(field, domain, name)
 }
 
 /// A name, and its domain from another column.
-pub(crate) fn name_in(field: &'static str, domain: Option<&str>, name: &str) -> Result<UserName, Wrong> {
+pub(crate) fn name_in(field: &'static str, domain: Option<&str>, name: &str) -> Result<UserName, RowError> {
     let domain = domain.filter(|domain| !domain.is_empty());
     let name = spreadsheet::whole_number(name).unwrap_or(name);
     for part in [domain, Some(name)].into_iter().flatten() {
@@ -41,7 +41,7 @@ pub(crate) fn name_in(field: &'static str, domain: Option<&str>, name: &str) -> 
     }
     refuse_spoilt(field, name)?;
     if domain.map_or(0, str::len) + name.len() > limits::NAME_BYTES {
-        return Err(Wrong::new(field, msg::is_too_long_with_domain(limits::NAME_BYTES)));
+        return Err(RowError::new(field, msg::is_too_long_with_domain(limits::NAME_BYTES)));
     }
     Ok(UserName {
         domain: domain.map(str::to_owned),
@@ -50,13 +50,13 @@ pub(crate) fn name_in(field: &'static str, domain: Option<&str>, name: &str) -> 
 }
 
 /// Checks any kind of name: not empty, not too long, no control characters, no spaces at its ends.
-pub(crate) fn checked_name<'t>(field: &'static str, text: &'t str) -> Result<&'t str, Wrong> {
+pub(crate) fn checked_name<'t>(field: &'static str, text: &'t str) -> Result<&'t str, RowError> {
     if text.is_empty() {
-        Err(Wrong::new(field, msg::is_empty()))
+        Err(RowError::new(field, msg::is_empty()))
     } else if text.len() > limits::NAME_BYTES {
-        Err(Wrong::new(field, msg::is_longer_than(limits::NAME_BYTES)))
+        Err(RowError::new(field, msg::is_longer_than(limits::NAME_BYTES)))
     } else if text.trim() != text || text.chars().any(char::is_control) {
-        Err(Wrong::new(
+        Err(RowError::new(
             field,
             msg::value_has_control_character_or_space(quoted(text)),
         ))
@@ -66,7 +66,7 @@ pub(crate) fn checked_name<'t>(field: &'static str, text: &'t str) -> Result<&'t
 }
 
 /// The name of a group as keyboards write it. Rules compare it as it is, and a Mac may save `é` as `e` and an accent.
-pub(crate) fn group_name(field: &'static str, text: &str) -> Result<String, Wrong> {
+pub(crate) fn group_name(field: &'static str, text: &str) -> Result<String, RowError> {
     checked_name(field, text).map(as_typed)
 }
 
@@ -77,35 +77,35 @@ fn as_typed(text: &str) -> String {
 }
 
 /// A descriptive text. Line breaks, which spreadsheets allow in a cell, become spaces.
-pub(crate) fn description(field: &'static str, text: Option<&str>) -> Result<Option<String>, Wrong> {
+pub(crate) fn description(field: &'static str, text: Option<&str>) -> Result<Option<String>, RowError> {
     let Some(text) = text.map(str::trim).filter(|text| !text.is_empty()) else {
         return Ok(None);
     };
     if text.len() > limits::TEXT_BYTES {
-        return Err(Wrong::new(field, msg::is_longer_than(limits::TEXT_BYTES)));
+        return Err(RowError::new(field, msg::is_longer_than(limits::TEXT_BYTES)));
     }
     let text = text.replace("\r\n", " ").replace(['\n', '\t'], " ");
     if text.chars().any(char::is_control) {
-        return Err(Wrong::new(field, msg::value_has_control_character(quoted(&text))));
+        return Err(RowError::new(field, msg::value_has_control_character(quoted(&text))));
     }
     Ok(Some(as_typed(&text)))
 }
 
 /// The serial of a token.
-pub(crate) fn serial(field: &'static str, text: Option<&str>) -> Result<Option<String>, Wrong> {
+pub(crate) fn serial(field: &'static str, text: Option<&str>) -> Result<Option<String>, RowError> {
     let text = text.map(spreadsheet::unforced);
     refuse_spoilt(field, text.unwrap_or_default())?;
     description(field, text.map(|text| spreadsheet::whole_number(text).unwrap_or(text)))
 }
 
 /// A phone number.
-pub(crate) fn phone_number(field: &'static str, text: Option<&str>) -> Result<Option<String>, Wrong> {
+pub(crate) fn phone_number(field: &'static str, text: Option<&str>) -> Result<Option<String>, RowError> {
     let text = text.map(spreadsheet::unforced);
     refuse_spoilt(field, text.unwrap_or_default())?;
     description(field, text)
 }
 
-fn refuse_spoilt(field: &'static str, text: &str) -> Result<(), Wrong> {
+fn refuse_spoilt(field: &'static str, text: &str) -> Result<(), RowError> {
     let why = if spreadsheet::is_rounded(text) {
         msg::was_rounded()
     } else if spreadsheet::is_error(text) {
@@ -113,16 +113,16 @@ fn refuse_spoilt(field: &'static str, text: &str) -> Result<(), Wrong> {
     } else {
         return Ok(());
     };
-    Err(Wrong::new(field, msg::value_has_problem(quoted(text), why)))
+    Err(RowError::new(field, msg::value_has_problem(quoted(text), why)))
 }
 
 /// A clear-text password.
-pub(crate) fn clear_password(field: &'static str, text: &str) -> Result<Zeroizing<String>, Wrong> {
+pub(crate) fn clear_password(field: &'static str, text: &str) -> Result<Zeroizing<String>, RowError> {
     if limits::PASSWORD_BYTES.contains(&text.len()) {
         return Ok(Zeroizing::new(text.to_owned()));
     }
     let (least, most) = limits::PASSWORD_BYTES.into_inner();
-    Err(Wrong::new(field, msg::has_wrong_byte_count(least, most, text.len())))
+    Err(RowError::new(field, msg::has_wrong_byte_count(least, most, text.len())))
 }
 
 /// Decodes a token secret.
@@ -131,8 +131,8 @@ pub(crate) fn token_secret(
     alphabet: SecretAlphabet,
     text: &str,
     bytes: &RangeInclusive<usize>,
-) -> Result<Zeroizing<Vec<u8>>, Wrong> {
-    let secret = secret(alphabet, text).map_err(|sentence| Wrong::new(field, sentence))?;
+) -> Result<Zeroizing<Vec<u8>>, RowError> {
+    let secret = secret(alphabet, text).map_err(|sentence| RowError::new(field, sentence))?;
     checked_secret(field, secret, bytes)
 }
 
@@ -141,36 +141,36 @@ pub(crate) fn checked_secret(
     field: &'static str,
     secret: Zeroizing<Vec<u8>>,
     bytes: &RangeInclusive<usize>,
-) -> Result<Zeroizing<Vec<u8>>, Wrong> {
+) -> Result<Zeroizing<Vec<u8>>, RowError> {
     if bytes.contains(&secret.len()) {
         return Ok(secret);
     }
     let problem = msg::has_wrong_secret_length(bytes.start(), bytes.end(), secret.len());
-    Err(Wrong::new(field, problem))
+    Err(RowError::new(field, problem))
 }
 
 /// A whole number.
-pub(crate) fn number(field: &'static str, text: &str) -> Result<u64, Wrong> {
+pub(crate) fn number(field: &'static str, text: &str) -> Result<u64, RowError> {
     let text = text.trim();
     refuse_spoilt(field, text)?;
     spreadsheet::whole_number(text)
         .unwrap_or(text)
         .parse()
-        .map_err(|_| Wrong::new(field, about_short(text, msg::is_not_a_number())))
+        .map_err(|_| RowError::new(field, about_short(text, msg::is_not_a_number())))
 }
 
 /// Reads a field that may be absent.
 pub(crate) fn optional<T, U>(
     field: &'static str,
     value: Option<T>,
-    read: impl FnOnce(&'static str, T) -> Result<U, Wrong>,
-) -> Result<Option<U>, Wrong> {
+    read: impl FnOnce(&'static str, T) -> Result<U, RowError>,
+) -> Result<Option<U>, RowError> {
     value.map(|value| read(field, value)).transpose()
 }
 
 /// A date and time, in seconds since 1970.
-pub(crate) fn time(field: &'static str, text: &str) -> Result<i64, Wrong> {
-    date::parse(text).ok_or_else(|| Wrong::new(field, msg::is_not_a_date(quoted(text))))
+pub(crate) fn time(field: &'static str, text: &str) -> Result<i64, RowError> {
+    date::parse(text).ok_or_else(|| RowError::new(field, msg::is_not_a_date(quoted(text))))
 }
 
 /// The public ID of a YubiKey, from modhex.
@@ -185,33 +185,33 @@ pub(crate) fn private_id(text: &str) -> Option<Zeroizing<[u8; 6]>> {
 }
 
 /// The number of digits in a code.
-pub(crate) fn digits(field: &'static str, text: &str) -> Result<u8, Wrong> {
+pub(crate) fn digits(field: &'static str, text: &str) -> Result<u8, RowError> {
     digits_of(field, number(field, text)?)
 }
 
-pub(crate) fn digits_of(field: &'static str, number: u64) -> Result<u8, Wrong> {
+pub(crate) fn digits_of(field: &'static str, number: u64) -> Result<u8, RowError> {
     let digits = u8::try_from(number)
         .ok()
         .filter(|digits| limits::DIGITS.contains(digits));
     let (least, most) = limits::DIGITS.into_inner();
-    digits.ok_or_else(|| Wrong::new(field, msg::is_outside_range(least, most, number)))
+    digits.ok_or_else(|| RowError::new(field, msg::is_outside_range(least, most, number)))
 }
 
 /// The seconds of a TOTP period.
-pub(crate) fn period(field: &'static str, text: &str) -> Result<u32, Wrong> {
+pub(crate) fn period(field: &'static str, text: &str) -> Result<u32, RowError> {
     period_of(field, number(field, text)?)
 }
 
-pub(crate) fn period_of(field: &'static str, number: u64) -> Result<u32, Wrong> {
+pub(crate) fn period_of(field: &'static str, number: u64) -> Result<u32, RowError> {
     let period = u32::try_from(number)
         .ok()
         .filter(|period| limits::PERIOD_S.contains(period));
     let (least, most) = limits::PERIOD_S.into_inner();
-    period.ok_or_else(|| Wrong::new(field, msg::is_outside_range_seconds(least, most, number)))
+    period.ok_or_else(|| RowError::new(field, msg::is_outside_range_seconds(least, most, number)))
 }
 
 /// A hash function in any of its spellings: `sha1`, `HMAC-SHA-256`, `hmacWithSHA512`.
-pub(crate) fn algorithm(field: &'static str, text: &str) -> Result<Algorithm, Wrong> {
+pub(crate) fn algorithm(field: &'static str, text: &str) -> Result<Algorithm, RowError> {
     let plain: String = text
         .chars()
         .filter(char::is_ascii_alphanumeric)
@@ -223,12 +223,12 @@ pub(crate) fn algorithm(field: &'static str, text: &str) -> Result<Algorithm, Wr
         "sha1" | "sha" => Ok(Algorithm::Sha1),
         "sha256" | "sha2256" => Ok(Algorithm::Sha256),
         "sha512" | "sha2512" => Ok(Algorithm::Sha512),
-        _ => Err(Wrong::new(field, about_short(text, msg::is_not_a_hash_algorithm()))),
+        _ => Err(RowError::new(field, about_short(text, msg::is_not_a_hash_algorithm()))),
     }
 }
 
 /// A Boolean value as products and people write it. Spreadsheets translate theirs.
-pub(crate) fn boolean(field: &'static str, text: &str) -> Result<bool, Wrong> {
+pub(crate) fn boolean(field: &'static str, text: &str) -> Result<bool, RowError> {
     const YES: &str = "1 true t yes y on enabled active x wahr ja j vrai oui verdadero sí si vero waar verdadeiro sim \
                        prawda tak doğru evet sant sand tosi pravda igaz истина да";
     const NO: &str = "0 false f no n off disabled inactive falsch nein faux non falso falso onwaar nee não fałsz nie \
@@ -240,7 +240,7 @@ pub(crate) fn boolean(field: &'static str, text: &str) -> Result<bool, Wrong> {
         (false, true) => Ok(false),
         (false, false) => {
             let sentence = about_short(text, msg::is_not_yes_or_no());
-            Err(Wrong::new(field, sentence))
+            Err(RowError::new(field, sentence))
         }
     }
 }
@@ -284,7 +284,7 @@ impl OathParts {
             "totp" | "time" | "time-based" | "oath-totp" => Ok(self.totp()),
             "hotp" | "hmac" | "event" | "counter" | "counter-based" | "oath-hotp" => Ok(self.hotp()),
             other if OTHERS.split_whitespace().any(|known| known == other) => Err(no_known_codes(name)),
-            _ => Err(Wrong::new(field, about_short(name, msg::is_not_totp_or_hotp())).into()),
+            _ => Err(RowError::new(field, about_short(name, msg::is_not_totp_or_hotp())).into()),
         }
     }
 }

@@ -13,7 +13,7 @@ use crate::{
     model::{ImportedPassword, ImportedToken, ImportedUser, TokenKind, UserName},
     quote::quoted,
     read::{Import, Options},
-    report::{Outcome, Place, Report, RowReport, Wrong},
+    report::{Outcome, Place, Report, RowError, RowReport},
 };
 
 /// The content of one row.
@@ -95,7 +95,7 @@ impl<'o> Intake<'o> {
     }
 
     /// Reports an invalid row.
-    pub(crate) fn refuse(&mut self, place: Place, subject: &str, wrong: Wrong) -> Result<(), ImportError> {
+    pub(crate) fn refuse(&mut self, place: Place, subject: &str, wrong: RowError) -> Result<(), ImportError> {
         self.report(place, subject, wrong.into(), Vec::new())
     }
 
@@ -195,10 +195,13 @@ impl<'o> Intake<'o> {
         Ok(())
     }
 
-    fn refuse_duplicates(&mut self, place: Place, taken: &Content) -> Result<(), Wrong> {
+    fn refuse_duplicates(&mut self, place: Place, taken: &Content) -> Result<(), RowError> {
         if let Some(serial) = taken.token.as_ref().and_then(identity) {
             if let Some(line) = self.serials.get(&serial) {
-                return Err(Wrong::new("serial", msg::value_already_in_line(quoted(&serial), line)));
+                return Err(RowError::new(
+                    "serial",
+                    msg::value_already_in_line(quoted(&serial), line),
+                ));
             }
             self.serials.insert(serial, place.line);
         }
@@ -206,7 +209,7 @@ impl<'o> Intake<'o> {
             let key = user.name.key();
             if let Some(line) = self.users.get(&key) {
                 let problem = msg::value_already_in_line(quoted(&user.name.to_string()), line);
-                return Err(Wrong::new("name", problem));
+                return Err(RowError::new("name", problem));
             }
             self.users.insert(key, place.line);
         }
@@ -238,12 +241,12 @@ impl<'o> Intake<'o> {
 /// Why nothing is imported from a row.
 #[derive(Debug)]
 pub(crate) enum RowRefusal {
-    Wrong(Wrong),
+    Wrong(RowError),
     Skipped(Message),
 }
 
-impl From<Wrong> for RowRefusal {
-    fn from(wrong: Wrong) -> Self {
+impl From<RowError> for RowRefusal {
+    fn from(wrong: RowError) -> Self {
         RowRefusal::Wrong(wrong)
     }
 }

@@ -24,7 +24,7 @@ use crate::{
     model::{Algorithm, ImportedToken},
     otpauth::label_into,
     protobuf::{Fields, Value},
-    report::Wrong,
+    report::RowError,
 };
 
 pub(crate) const MIGRATION: &str = "otpauth-migration://";
@@ -40,7 +40,7 @@ impl Batches {
     /// Reads one URI. Reports a row for each account, or one row for an invalid URI.
     pub(crate) fn read(&mut self, uri: &str, line: u64, intake: &mut Intake) -> Result<(), ImportError> {
         let refuse =
-            |problem, intake: &mut Intake| intake.refuse(intake.next_place(line), "", Wrong::new("data", problem));
+            |problem, intake: &mut Intake| intake.refuse(intake.next_place(line), "", RowError::new("data", problem));
         let payload = match data(uri) {
             Ok(payload) => payload,
             Err(problem) => return refuse(problem, intake),
@@ -139,7 +139,7 @@ fn account_token(bytes: &[u8], intake: &Intake) -> (String, Result<Content, RowR
     let Some(account) = Account::parse(bytes) else {
         return (
             String::new(),
-            Err(Wrong::new("account", msg::has_invalid_format()).into()),
+            Err(RowError::new("account", msg::has_invalid_format()).into()),
         );
     };
     let name = String::from_utf8_lossy(account.name).into_owned();

@@ -12,7 +12,7 @@ use crate::{
     migration::{Batches, MIGRATION},
     model::ImportedToken,
     quote::quoted,
-    report::Wrong,
+    report::RowError,
     secret::SecretAlphabet,
     text::lines,
 };
@@ -49,7 +49,7 @@ pub(crate) fn starts_with(text: &str, scheme: &str) -> bool {
 /// Reads one URI. Also returns its label for the report, as far as it can be read.
 fn key_uri(text: &str, intake: &Intake) -> (String, Result<Content, RowRefusal>) {
     if text.len() > limits::ROW_BYTES || !starts_with(text, KEY_URI) {
-        let wrong = Wrong::new("URI", msg::does_not_start_with(KEY_URI));
+        let wrong = RowError::new("URI", msg::does_not_start_with(KEY_URI));
         return (String::new(), Err(wrong.into()));
     }
     let rest = &text[KEY_URI.len()..];
@@ -61,16 +61,16 @@ fn key_uri(text: &str, intake: &Intake) -> (String, Result<Content, RowRefusal>)
 }
 
 fn token(kind: &str, label: Option<String>, query: &str, intake: &Intake) -> Result<Content, RowRefusal> {
-    let label = label.ok_or_else(|| Wrong::new("label", msg::has_invalid_percent_encoding()))?;
+    let label = label.ok_or_else(|| RowError::new("label", msg::has_invalid_percent_encoding()))?;
     // Apps have types of their own.
     if !["totp", "hotp"].iter().any(|known| kind.eq_ignore_ascii_case(known)) {
         return Err(fields::no_known_codes(kind));
     }
     let query = Query::parse(query)?;
-    let secret = query.secret.ok_or_else(|| Wrong::new("secret", msg::is_missing()))?;
+    let secret = query.secret.ok_or_else(|| RowError::new("secret", msg::is_missing()))?;
     let secret = fields::token_secret("secret", SecretAlphabet::Base32, &secret, &intake.options.secret_bytes)?;
     if kind.eq_ignore_ascii_case("hotp") && query.parts.counter.is_none() {
-        return Err(Wrong::new("counter", msg::is_missing_in_hotp_uri()).into());
+        return Err(RowError::new("counter", msg::is_missing_in_hotp_uri()).into());
     }
     let mut token = ImportedToken::new(query.parts.of_type("type", kind)?, secret);
     let notes = query.notes;
@@ -79,7 +79,7 @@ fn token(kind: &str, label: Option<String>, query: &str, intake: &Intake) -> Res
 }
 
 /// Reads `Issuer:account`. The issuer may be in the query, too.
-pub(crate) fn label_into(token: &mut ImportedToken, label: &str, issuer: Option<&str>) -> Result<(), Wrong> {
+pub(crate) fn label_into(token: &mut ImportedToken, label: &str, issuer: Option<&str>) -> Result<(), RowError> {
     let (before, account) = match label.split_once(':') {
         Some((issuer, account)) => (Some(issuer.trim()), account.trim()),
         None => (None, label.trim()),
@@ -118,11 +118,11 @@ impl Query {
             let (name, value) = pair.split_once('=').unwrap_or((pair, ""));
             let name = name.to_ascii_lowercase();
             if seen.contains(&name) {
-                return Err(Wrong::new("query", msg::has_parameter_twice(quoted(&name))).into());
+                return Err(RowError::new("query", msg::has_parameter_twice(quoted(&name))).into());
             }
             let value = percent_decode(value).map(zeroize::Zeroizing::new);
             let value =
-                value.ok_or_else(|| Wrong::new("query", msg::has_invalid_percent_encoding_in(quoted(&name))))?;
+                value.ok_or_else(|| RowError::new("query", msg::has_invalid_percent_encoding_in(quoted(&name))))?;
             query.take(&name, value)?;
             seen.push(name);
         }

@@ -144,12 +144,12 @@ impl Outcome {
 
 /// Why a row is not read: a field, and a message that continues after its name ("digits" "must be 6 to 8, not 9").
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Wrong {
+pub(crate) struct RowError {
     pub(crate) field: Cow<'static, str>,
     pub(crate) sentence: Message,
 }
 
-impl Wrong {
+impl RowError {
     pub(crate) fn new(field: impl Into<Cow<'static, str>>, sentence: Message) -> Self {
         Self {
             field: field.into(),
@@ -177,8 +177,8 @@ impl RowReport {
     }
 }
 
-impl From<Wrong> for Outcome {
-    fn from(wrong: Wrong) -> Self {
+impl From<RowError> for Outcome {
+    fn from(wrong: RowError) -> Self {
         Outcome::Wrong {
             field: wrong.field,
             sentence: wrong.sentence,

@@ -15,7 +15,7 @@ use crate::{
     fields::{self, OathParts},
     intake::{Content, Intake, RowRefusal},
     model::{Algorithm, ImportedToken},
-    report::{Place, Wrong},
+    report::{Place, RowError},
     secret::SecretAlphabet,
     text::whole,
     xml::{Document, Element},
@@ -54,9 +54,9 @@ fn token(element: &Element, intake: &Intake) -> Result<Content, RowRefusal> {
     let applications = element.child("applications");
     let mut applications = applications.into_iter().flat_map(|all| &all.children);
     let application = applications.find(|one| one.child("seed").is_some());
-    let application = application.ok_or_else(|| Wrong::new("Seed", msg::is_missing()))?;
+    let application = application.ok_or_else(|| RowError::new("Seed", msg::is_missing()))?;
     let text = |name: &str| application.text_at(&[name]);
-    let seed = text("seed").ok_or_else(|| Wrong::new("Seed", msg::is_empty()))?;
+    let seed = text("seed").ok_or_else(|| RowError::new("Seed", msg::is_empty()))?;
     let secret = fields::token_secret("Seed", SecretAlphabet::Hex, seed, &intake.options.secret_bytes)?;
     let is_sha256 = secret.len() == 32;
     let parts = OathParts {
@@ -68,7 +68,7 @@ fn token(element: &Element, intake: &Intake) -> Result<Content, RowRefusal> {
     token.serial = fields::serial("serial", element.attribute("serial"))?;
     token.name = fields::description("ProductName", element.text_at(&["productname"]))?;
     if token.serial.is_none() {
-        return Err(Wrong::new("serial", msg::is_missing()).into());
+        return Err(RowError::new("serial", msg::is_missing()).into());
     }
     Ok(Content::token(token, is_sha256.then(msg::sha256_assumed)))
 }

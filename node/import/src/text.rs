@@ -8,7 +8,7 @@ use std::ops::Deref;
 use quorate_message::{Message, msg};
 use zeroize::Zeroizing;
 
-use crate::{charset::Charset, error::ImportError, report::Wrong};
+use crate::{charset::Charset, error::ImportError, report::RowError};
 
 /// A value of the input: borrowed if it appears there unchanged, otherwise a copy that is wiped.
 pub(crate) enum Bytes<'a> {
@@ -105,8 +105,8 @@ fn with_line_feeds(text: Bytes<'_>) -> Bytes<'_> {
 }
 
 /// A field's text.
-pub(crate) fn utf8<'a>(field: &'static str, bytes: &'a [u8]) -> Result<&'a str, Wrong> {
-    std::str::from_utf8(bytes).map_err(|_| Wrong::new(field, msg::is_not_utf8()))
+pub(crate) fn utf8<'a>(field: &'static str, bytes: &'a [u8]) -> Result<&'a str, RowError> {
+    std::str::from_utf8(bytes).map_err(|_| RowError::new(field, msg::is_not_utf8()))
 }
 
 /// A whole file's text.

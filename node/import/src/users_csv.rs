@@ -17,7 +17,7 @@ use crate::{
     limits,
     model::{ImportedPassword, ImportedToken, ImportedUser, UserName},
     password,
-    report::Wrong,
+    report::RowError,
     secret::SecretAlphabet,
     spreadsheet::unguarded,
 };
@@ -93,12 +93,12 @@ fn row(header: &Header, record: &Record, intake: &Intake) -> Result<Content, Row
 }
 
 /// The user's name, with its domain from the same cell or from a column of its own.
-pub(crate) fn name(header: &Header, record: &Record) -> Result<UserName, Wrong> {
+pub(crate) fn name(header: &Header, record: &Record) -> Result<UserName, RowError> {
     let field = Column::Name.name();
     let name = &header
         .text(record, Column::Name)?
         .map(unguarded)
-        .ok_or_else(|| Wrong::new(field, msg::is_empty()))?;
+        .ok_or_else(|| RowError::new(field, msg::is_empty()))?;
     match header.text(record, Column::Domain)?.map(unguarded).as_deref() {
         Some(domain) => fields::name_in(field, Some(domain), name),
         None => fields::user_name(field, name),
@@ -125,7 +125,7 @@ fn is_enabled(header: &Header, record: &Record) -> Result<bool, RowRefusal> {
     Ok(is_enabled)
 }
 
-fn user(header: &Header, record: &Record, name: UserName, enabled: bool) -> Result<ImportedUser, Wrong> {
+fn user(header: &Header, record: &Record, name: UserName, enabled: bool) -> Result<ImportedUser, RowError> {
     let text = |column| header.text(record, column).map(|text| text.map(unguarded));
     let description = |column: Column| fields::description(column.name(), text(column)?.as_deref());
     let mut user = ImportedUser::named(name);
@@ -154,23 +154,29 @@ fn user(header: &Header, record: &Record, name: UserName, enabled: bool) -> Resu
 }
 
 /// Group names between `;` or `|`, or between commas if neither occurs.
-fn add_groups(user: &mut ImportedUser, text: &str) -> Result<(), Wrong> {
+fn add_groups(user: &mut ImportedUser, text: &str) -> Result<(), RowError> {
     let field = Column::Groups.name();
     let between: &[char] = if text.contains([';', '|']) { &[';', '|'] } else { &[','] };
     for group in text.split(between).map(str::trim).filter(|group| !group.is_empty()) {
         if user.groups.len() >= limits::GROUPS_PER_USER {
-            return Err(Wrong::new(field, msg::has_more_entries_than(limits::GROUPS_PER_USER)));
+            return Err(RowError::new(
+                field,
+                msg::has_more_entries_than(limits::GROUPS_PER_USER),
+            ));
         }
         user.groups.insert(fields::group_name(field, group)?);
     }
     Ok(())
 }
 
-fn password(header: &Header, record: &Record) -> Result<Option<ImportedPassword>, Wrong> {
+fn password(header: &Header, record: &Record) -> Result<Option<ImportedPassword>, RowError> {
     let clear = header.verbatim(record, Column::Password)?;
     let hash = header.text(record, Column::PasswordHash)?;
     match (clear, hash) {
-        (Some(_), Some(_)) => Err(Wrong::new(Column::Password.name(), msg::conflicts_with_password_hash())),
+        (Some(_), Some(_)) => Err(RowError::new(
+            Column::Password.name(),
+            msg::conflicts_with_password_hash(),
+        )),
         (Some(clear), None) => password::clear_or_hashed(Column::Password.name(), clear).map(Some),
         (None, Some(hash)) => password::hashed(Column::PasswordHash.name(), hash).map(Some),
         (None, None) => Ok(None),
@@ -189,7 +195,7 @@ pub(crate) fn token(
             continue;
         };
         if found.is_some() {
-            return Err(Wrong::new(column.name(), msg::is_second_secret()).into());
+            return Err(RowError::new(column.name(), msg::is_second_secret()).into());
         }
         let lengths = &intake.options.secret_bytes;
         found = Some(fields::token_secret(column.name(), alphabet, text, lengths)?);
@@ -215,15 +221,15 @@ pub(crate) fn token(
 }
 
 /// A serial without a secret is an error, because the token would be lost.
-fn no_secret(header: &Header, record: &Record) -> Result<(), Wrong> {
+fn no_secret(header: &Header, record: &Record) -> Result<(), RowError> {
     match header.text(record, Column::TokenSerial)? {
-        Some(_) => Err(Wrong::new(Column::Secret.name(), msg::is_empty_with_serial())),
+        Some(_) => Err(RowError::new(Column::Secret.name(), msg::is_empty_with_serial())),
         None => Ok(()),
     }
 }
 
 /// The parameters of the token, from the other columns.
-pub(crate) fn oath_parts(header: &Header, record: &Record) -> Result<OathParts, Wrong> {
+pub(crate) fn oath_parts(header: &Header, record: &Record) -> Result<OathParts, RowError> {
     Ok(OathParts {
         algorithm: header.parsed(record, Column::Algorithm, fields::algorithm)?,
         digits: header.parsed(record, Column::Digits, fields::digits)?,

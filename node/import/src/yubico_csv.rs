@@ -23,7 +23,7 @@ use crate::{
     limits,
     model::{ImportedToken, TokenKind, YubikeyCounters},
     quote::quoted,
-    report::Wrong,
+    report::RowError,
 };
 
 pub(crate) fn read(input: &[u8], intake: &mut Intake) -> Result<(), ImportError> {
@@ -89,7 +89,7 @@ fn row(record: &Record, intake: &Intake) -> Result<Content, RowRefusal> {
     }
     let first = &fields::serial("serial", Some(first))?.unwrap_or_default();
     if first.is_empty() || !first.bytes().all(|byte| byte.is_ascii_digit()) {
-        return Err(Wrong::new("type or serial", msg::is_not_a_type_or_serial(quoted(first))).into());
+        return Err(RowError::new("type or serial", msg::is_not_a_type_or_serial(quoted(first))).into());
     }
     let mut taken = match (record.text(1, "public id")?, record.text(2, "private id")?) {
         (None, Some("0")) => hotp(record, 3, None, intake)?,
@@ -133,13 +133,13 @@ fn traditional(kind: &str, record: &Record, intake: &Intake) -> Result<Content, 
 fn yubico_otp(public_id: Option<&str>, private_id: &str, key: Option<&str>) -> Result<Content, RowRefusal> {
     let public_id = public_id
         .and_then(fields::public_id)
-        .ok_or_else(|| Wrong::new("public id", msg::is_not_a_public_id()))?;
+        .ok_or_else(|| RowError::new("public id", msg::is_not_a_public_id()))?;
     let private_id =
-        fields::private_id(private_id).ok_or_else(|| Wrong::new("private id", msg::is_not_hexadecimal_bytes(6)))?;
+        fields::private_id(private_id).ok_or_else(|| RowError::new("private id", msg::is_not_hexadecimal_bytes(6)))?;
     let key = key
         .and_then(encoding::hex)
         .filter(|key| key.len() == limits::YUBIKEY_KEY_BYTES)
-        .ok_or_else(|| Wrong::new("key", msg::is_not_hexadecimal_bytes(16)))?;
+        .ok_or_else(|| RowError::new("key", msg::is_not_hexadecimal_bytes(16)))?;
     let kind = TokenKind::YubikeyOtp {
         public_id,
         private_id: Some(private_id),
@@ -155,7 +155,7 @@ fn hotp(record: &Record, key: usize, digits: Option<&str>, intake: &Intake) -> R
     let key = record
         .text(key, "key")?
         .and_then(encoding::hex)
-        .ok_or_else(|| Wrong::new("key", msg::is_not_hexadecimal()))?;
+        .ok_or_else(|| RowError::new("key", msg::is_not_hexadecimal()))?;
     let secret = fields::checked_secret("key", key, &intake.options.secret_bytes)?;
     let digits = fields::optional("digits", digits.filter(|digits| *digits != "0"), fields::digits)?;
     let parts = OathParts {

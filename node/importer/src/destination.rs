@@ -17,7 +17,7 @@ pub trait Destination {
 
     fn reply_rules(&self) -> impl Future<Output = Result<Vec<ReplyRule>, Self::Error>>;
 
-    fn setback(error: &Self::Error) -> Setback;
+    fn setback(error: &Self::Error) -> ErrorImpact;
 
     /// Adds to an error that a part was imported, and that repeating the import continues it.
     fn interrupted(error: Self::Error, _phase: Phase) -> Self::Error {
@@ -30,7 +30,7 @@ pub trait Destination {
 
 /// What an error means for the import.
 #[derive(Debug, PartialEq, Eq)]
-pub enum Setback {
+pub enum ErrorImpact {
     /// The same request may succeed later.
     Passing,
     /// This one object is invalid, for this reason.

@@ -25,7 +25,7 @@ use quorate_import::{Import, Report};
 use serde::{Deserialize, Serialize};
 use zeroize::Zeroizing;
 
-pub use destination::{Destination, Phase, Setback};
+pub use destination::{Destination, ErrorImpact, Phase};
 pub use passwords::password_rules;
 pub use rows::{Omitted, OutgoingRow};
 pub use send::send;

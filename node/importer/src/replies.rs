@@ -7,11 +7,11 @@ use quorate_api::{
 };
 use quorate_import::{ImportedAttribute, ImportedReply, ReplyOwner, Report};
 
-use crate::{Destination, Phase, Setback, rows};
+use crate::{Destination, ErrorImpact, Phase, rows};
 
 /// What became of the reply rules.
 #[derive(Debug, Default)]
-pub struct Made {
+pub struct ReplyRuleCounts {
     pub created: u64,
     pub there: u64,
     pub left_out: u64,
@@ -90,8 +90,8 @@ fn escaped(text: &str) -> String {
 ///
 /// # Errors
 /// No node answers, or this is not the time or the caller for reply rules. What was created until then stays.
-pub async fn send<D: Destination>(api: &D, rules: &[ReplyRuleSettings]) -> Result<Made, D::Error> {
-    let mut made = Made::default();
+pub async fn send<D: Destination>(api: &D, rules: &[ReplyRuleSettings]) -> Result<ReplyRuleCounts, D::Error> {
+    let mut made = ReplyRuleCounts::default();
     if rules.is_empty() {
         return Ok(made);
     }
@@ -108,7 +108,7 @@ pub async fn send<D: Destination>(api: &D, rules: &[ReplyRuleSettings]) -> Resul
             made.created += 1;
             continue;
         };
-        let Setback::Invalid(why) = D::setback(&error) else {
+        let ErrorImpact::Invalid(why) = D::setback(&error) else {
             return Err(D::interrupted(error, Phase::ReplyRules));
         };
         made.left_out += 1;

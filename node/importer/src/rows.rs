@@ -29,11 +29,11 @@ pub fn rows_of(import: Import, channels: &[Channel], now_ms: u64) -> (Vec<Outgoi
     for (token, from) in import.tokens.into_iter().zip(import.token_rows) {
         match token_row(token, now_ms) {
             Ok(row) => rows.push(OutgoingRow { row, from }),
-            Err(Unfit::Expired) => {
+            Err(InvalidRow::Expired) => {
                 let reason = msg::token_expired();
                 set(&mut report, from, Outcome::Skipped { reason });
             }
-            Err(Unfit::Wrong(field, sentence)) => make_wrong(&mut report, from, field, sentence),
+            Err(InvalidRow::Wrong(field, sentence)) => make_wrong(&mut report, from, field, sentence),
         }
     }
     (rows, report, left_out)
@@ -124,18 +124,18 @@ fn foreign(hash: &quorate_import::ForeignHash) -> ForeignHash {
 }
 
 /// Why a token cannot be imported.
-enum Unfit {
+enum InvalidRow {
     Expired,
     Wrong(&'static str, Message),
 }
 
 /// A token as the API creates it. It is active at once, because its secret is already in a device.
-fn token_row(token: quorate_import::ImportedToken, now_ms: u64) -> Result<ImportRow, Unfit> {
+fn token_row(token: quorate_import::ImportedToken, now_ms: u64) -> Result<ImportRow, InvalidRow> {
     let expires_ms = token
         .valid_until_s
         .map(|until_s| u64::try_from(until_s).unwrap_or(0).saturating_mul(1_000));
     if expires_ms.is_some_and(|end_ms| end_ms <= now_ms) {
-        return Err(Unfit::Expired);
+        return Err(InvalidRow::Expired);
     }
     let name = token.name.or(token.serial).unwrap_or_else(|| "imported".to_owned());
     let mut create = CreateToken {
@@ -180,7 +180,7 @@ fn token_row(token: quorate_import::ImportedToken, now_ms: u64) -> Result<Import
             create.kind = TokenKind::Yubikey;
             create.public_id = Some(quorate_core::method::modhex(&public_id));
             let private_id =
-                private_id.ok_or_else(|| Unfit::Wrong("private identity", msg::is_missing_for_yubikey()))?;
+                private_id.ok_or_else(|| InvalidRow::Wrong("private identity", msg::is_missing_for_yubikey()))?;
             create.private_id = Some(Confidential::new(HEXLOWER.encode(&private_id[..])));
             create.aes_key = Some(Confidential::new(HEXLOWER.encode(&token.secret)));
             let last = counters.number();

@@ -7,7 +7,7 @@ use quorate_import::Report;
 use quorate_message::msg;
 
 use crate::rows::{self, OutgoingRow};
-use crate::{Destination, Phase, Setback, limits};
+use crate::{Destination, ErrorImpact, Phase, limits};
 
 /// Has a node check all rows without keeping them. Invalid rows are marked in the report and removed from `rows`.
 ///
@@ -118,7 +118,7 @@ async fn commit<D: Destination>(api: &D, import: &str, rows: usize, skip_wrong: 
                 patience = limits::IMPORT_ORDERS;
                 waiting = standing.waiting as usize;
             }
-            Err(error) if D::setback(&error) != Setback::Passing => return Err(error),
+            Err(error) if D::setback(&error) != ErrorImpact::Passing => return Err(error),
             Err(error) if patience == 1 => return Err(D::interrupted(error, Phase::Creating)),
             Err(_) => {
                 patience -= 1;

@@ -11,7 +11,7 @@ use prometheus::{PullingGauge, Registry};
 use quorate_app::limits::HAND_OVER_DEADLINE;
 use quorate_app::nodes::Nodes;
 use quorate_app::{Drain, DrainStage};
-use quorate_raft::{Raft, Role, StandingBack};
+use quorate_raft::{Raft, ReluctanceGuard, Role};
 use tokio::time::{Instant, sleep, sleep_until};
 
 /// How long a stopping leader tries to hand over leadership before it stops anyway. An election takes less than a
@@ -65,7 +65,7 @@ impl Steps {
     }
 
     /// Drains up to the point where the listeners can close; they finish their logins themselves.
-    pub async fn before_stop(&self, raft: &Raft) -> Option<StandingBack> {
+    pub async fn before_stop(&self, raft: &Raft) -> Option<ReluctanceGuard> {
         self.drain.advance(|_| true, DrainStage::Stopping);
         if raft.status().fatal.is_some() {
             return None;

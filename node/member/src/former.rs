@@ -1,5 +1,5 @@
 //! The identity that a recovered node had in its previous cluster. It is kept to recognise the nodes of that cluster if
-//! they return: see [`quorate_raft::former`]. The file contains a private key, so only its owner can read it.
+//! they return: see [`quorate_raft::previous_cluster`]. The file contains a private key, so only its owner can read it.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use prometheus::{PullingGauge, Registry};
-use quorate_raft::former::FormerCluster;
+use quorate_raft::previous_cluster::PreviousCluster;
 use quorate_raft::{Identity, NodeInfo, Trust};
 use serde::{Deserialize, Serialize};
 use zeroize::Zeroizing;
@@ -42,7 +42,7 @@ pub fn store(data_dir: &Path, who: &Identity, members: &BTreeMap<u64, NodeInfo>)
 }
 
 /// None if this node was not recovered. A damaged file is only logged, because logins do not depend on it.
-pub fn load(data_dir: &Path) -> Option<Arc<FormerCluster>> {
+pub fn load(data_dir: &Path) -> Option<Arc<PreviousCluster>> {
     let file = Some(file(data_dir)).filter(|file| file.exists())?;
     let former = read(&file).inspect_err(|error| {
         tracing::warn!(
@@ -54,7 +54,7 @@ pub fn load(data_dir: &Path) -> Option<Arc<FormerCluster>> {
 }
 
 /// Registers the number of former nodes that have called recently.
-pub fn register(registry: &Registry, former: Option<Arc<FormerCluster>>) -> prometheus::Result<()> {
+pub fn register(registry: &Registry, former: Option<Arc<PreviousCluster>>) -> prometheus::Result<()> {
     let callers = move || former.as_ref().map_or(0, |former| former.recent_callers().len()) as f64;
     registry.register(Box::new(PullingGauge::new(
         "quorate_former_nodes",
@@ -63,7 +63,7 @@ pub fn register(registry: &Registry, former: Option<Arc<FormerCluster>>) -> prom
     )?))
 }
 
-fn read(file: &Path) -> Result<FormerCluster, Box<dyn std::error::Error>> {
+fn read(file: &Path) -> Result<PreviousCluster, Box<dyn std::error::Error>> {
     let stored: Stored = serde_json::from_slice(&Zeroizing::new(fs::read(file)?))?;
     let identity = Identity {
         cluster_id: stored.cluster_id,
@@ -76,7 +76,7 @@ fn read(file: &Path) -> Result<FormerCluster, Box<dyn std::error::Error>> {
             ..Trust::default()
         },
     };
-    Ok(FormerCluster::new(identity, stored.names)?)
+    Ok(PreviousCluster::new(identity, stored.names)?)
 }
 
 fn file(data_dir: &Path) -> PathBuf {

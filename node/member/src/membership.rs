@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use quorate_app::Administrator;
 use quorate_core::{NodeId, Replacement};
-use quorate_raft::{Entering, NodeInfo, Raft};
+use quorate_raft::{NodeInfo, PromotionProgress, Raft};
 use quorate_replica::Published;
 use quorate_storage::DataDir;
 use tokio::time::{Instant, sleep};
@@ -72,11 +72,11 @@ async fn become_voter(raft: Raft, peers: BTreeMap<u64, NodeInfo>) {
         if status.voters.contains(&status.id) {
             return;
         }
-        let mut progress = |step: Entering| match step {
-            Entering::Asked => tracing::info!("asked the cluster to become a learner"),
-            Entering::CatchingUp { applied, of } => tracing::info!(applied, of, "catching up"),
-            Entering::Promoting => tracing::info!("caught up with the leader; becoming a voter"),
-            Entering::Voter => tracing::info!("this node is a voter"),
+        let mut progress = |step: PromotionProgress| match step {
+            PromotionProgress::Asked => tracing::info!("asked the cluster to become a learner"),
+            PromotionProgress::CatchingUp { applied, of } => tracing::info!(applied, of, "catching up"),
+            PromotionProgress::Promoting => tracing::info!("caught up with the leader; becoming a voter"),
+            PromotionProgress::Voter => tracing::info!("this node is a voter"),
         };
         let deadline = Instant::now() + ENTER_WITHIN;
         match raft.enter(peers.clone(), deadline, &mut progress).await {

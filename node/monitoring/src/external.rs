@@ -6,7 +6,7 @@ use prometheus::{IntCounterVec, Opts, Registry};
 use quorate_adapters::directories::UNTRIED;
 use quorate_alerts::Fact;
 use quorate_app::nodes::Connection;
-use quorate_app::{Administrator, DirectoryStanding, GatewayStanding};
+use quorate_app::{Administrator, DirectoryStatus, GatewayStanding};
 use quorate_core::{Directory, DirectoryId, Gateway, GatewayId};
 
 use crate::metrics::Scrape;
@@ -46,7 +46,7 @@ impl ExternalServices {
     pub fn controller_connections(&self) -> Vec<(DirectoryId, Vec<Connection>)> {
         let connection =
             |(name, well, said): (_, bool, String)| Connection::new(name, said != UNTRIED, (!well).then_some(said));
-        let connections = |(directory, standing): (Arc<Directory>, DirectoryStanding)| {
+        let connections = |(directory, standing): (Arc<Directory>, DirectoryStatus)| {
             (directory.id, standing.controllers.into_iter().map(connection).collect())
         };
         self.directories().into_iter().map(connections).collect()
@@ -76,7 +76,7 @@ impl ExternalServices {
     }
 
     /// The enabled directories.
-    fn directories(&self) -> Vec<(Arc<Directory>, DirectoryStanding)> {
+    fn directories(&self) -> Vec<(Arc<Directory>, DirectoryStatus)> {
         let standing = |it: &Arc<Directory>| (it.clone(), self.administrator.directories.directory_standing(it));
         let state = self.administrator.state();
         state.directories().filter(|it| it.enabled).map(standing).collect()
@@ -84,7 +84,7 @@ impl ExternalServices {
 }
 
 /// A directory is down when all of its controllers are down.
-fn why_down(standing: &DirectoryStanding) -> Option<String> {
+fn why_down(standing: &DirectoryStatus) -> Option<String> {
     let controllers = &standing.controllers;
     let down = !controllers.is_empty() && controllers.iter().all(|(_, well, _)| !well);
     let reasons = controllers.iter().map(|(name, _, said)| format!("{name}: {said}"));

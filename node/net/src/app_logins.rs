@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use parking_lot::RwLock;
 use quorate_app::{
-    AccessRequest, Answer, Authenticator, ClientSecrets, Clock, Replica, Silence, Standstill, TimeAhead,
+    AccessRequest, Answer, Authenticator, ClientSecrets, Clock, CommitBlocker, Replica, Silence, TimeAhead,
 };
 use quorate_core::{ClientId, Revision};
 use quorate_message::msg;
@@ -89,7 +89,7 @@ impl Logins for AppLogins {
             return Some(why.to_string());
         }
         let status = self.replica.status();
-        if let Some(standstill) = Standstill::of(&status) {
+        if let Some(standstill) = CommitBlocker::of(&status) {
             return Some(standstill.to_string());
         }
         let ahead = TimeAhead::of(&self.replica.state(), &status, self.clock.now_ms());

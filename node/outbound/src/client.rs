@@ -6,7 +6,7 @@ use bytes::Bytes;
 use hyper::{Request, header};
 use tokio::net::TcpStream;
 
-use crate::{Authorities, Patience, Tls, Trust, connect, host_and_port, http, proxy, resolve};
+use crate::{Authorities, ConnectTimeout, Tls, Trust, connect, host_and_port, http, proxy, resolve};
 
 /// The error of any step.
 pub type BoxError = Box<dyn Error + Send + Sync>;
@@ -55,7 +55,7 @@ impl HttpsClient {
 /// The name cannot be resolved, no address accepts the connection, or the proxy refuses the tunnel.
 pub async fn reach(server: (&str, u16), proxy: Option<(&str, u16)>, timeout: Duration) -> Result<TcpStream, BoxError> {
     let (host, port) = proxy.unwrap_or(server);
-    let mut stream = connect(&resolve(host, port).await?, Patience::Each(timeout)).await?;
+    let mut stream = connect(&resolve(host, port).await?, ConnectTimeout::Each(timeout)).await?;
     if proxy.is_some() {
         proxy::tunnel(&mut stream, server.0, server.1, None).await?;
     }

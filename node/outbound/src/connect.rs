@@ -11,7 +11,7 @@ use crate::limits::ADDRESSES;
 
 /// How long to wait for a host with several addresses.
 #[derive(Debug, Clone, Copy)]
-pub enum Patience {
+pub enum ConnectTimeout {
     /// So long for each address.
     Each(Duration),
     /// Until then for all of them; each gets an equal share of the time that is left.
@@ -62,7 +62,7 @@ pub async fn resolve(host: &str, port: u16) -> io::Result<Vec<SocketAddr>> {
 ///
 /// # Errors
 /// [`ConnectError`], with what happened at each address.
-pub async fn connect(addresses: &[SocketAddr], patience: Patience) -> Result<TcpStream, ConnectError> {
+pub async fn connect(addresses: &[SocketAddr], patience: ConnectTimeout) -> Result<TcpStream, ConnectError> {
     let mut failures = Vec::new();
     for (at, address) in addresses.iter().enumerate() {
         let most = patience.share(addresses.len() - at);
@@ -83,7 +83,7 @@ pub async fn connect(addresses: &[SocketAddr], patience: Patience) -> Result<Tcp
     Err(ConnectError { failures })
 }
 
-impl Patience {
+impl ConnectTimeout {
     /// For the next address, with so many left.
     fn share(self, left: usize) -> Duration {
         match self {
@@ -113,7 +113,7 @@ mod tests {
     async fn the_next_address_is_tried_and_every_failure_is_told() {
         let closed = TcpListener::bind("127.0.0.1:0").await.unwrap().local_addr().unwrap();
         let open = TcpListener::bind("127.0.0.1:0").await.unwrap();
-        let patience = Patience::Until(Instant::now() + Duration::from_secs(10));
+        let patience = ConnectTimeout::Until(Instant::now() + Duration::from_secs(10));
         let stream = connect(&[closed, open.local_addr().unwrap()], patience).await.unwrap();
         assert_eq!(stream.peer_addr().unwrap(), open.local_addr().unwrap());
         let error = connect(&[closed, closed], patience).await.unwrap_err();
@@ -126,7 +126,7 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn addresses_share_the_time_that_is_left() {
-        let patience = Patience::Until(Instant::now() + Duration::from_secs(4));
+        let patience = ConnectTimeout::Until(Instant::now() + Duration::from_secs(4));
         assert_eq!(patience.share(4), Duration::from_secs(1));
         tokio::time::advance(Duration::from_secs(1)).await;
         assert_eq!(patience.share(3), Duration::from_secs(1));

@@ -32,7 +32,7 @@ use tokio::io::{AsyncRead, AsyncWrite};
 
 pub use certificate::{CertificateRefused, Leaf};
 pub use client::{BoxError, HttpsClient, reach};
-pub use connect::{ConnectError, Patience, connect, plain, resolve};
+pub use connect::{ConnectError, ConnectTimeout, connect, plain, resolve};
 pub use host::{ServerUrl, authority, host_and_port};
 pub use tls::{Identity, Tls, TlsError, is_server_name};
 pub use trust::{Authorities, NoSystemAuthorities, Trust, Unusable, read_pem};

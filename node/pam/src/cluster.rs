@@ -14,7 +14,7 @@ use bytes::Bytes;
 use hyper::header::{AUTHORIZATION, CONTENT_TYPE, HOST};
 use hyper::{Request, StatusCode};
 use quorate_api::{JudgeLogin, JudgedLogin};
-use quorate_outbound::{Authorities, Patience, Tls, Trust, authority, connect, http};
+use quorate_outbound::{Authorities, ConnectTimeout, Tls, Trust, authority, connect, http};
 use tokio::runtime::{Builder, Runtime};
 use tokio::time::{Instant, timeout, timeout_at};
 use zeroize::Zeroizing;
@@ -84,7 +84,7 @@ impl<'a> Cluster<'a> {
         // Blocks, because the runtime would resolve it on a thread that may outlive this module.
         let addresses: Vec<_> = (host, port).to_socket_addrs()?.collect();
         let deadline = Instant::now() + limits::CONNECT;
-        let stream = connect(&addresses, Patience::Until(deadline)).await?;
+        let stream = connect(&addresses, ConnectTimeout::Until(deadline)).await?;
         let stream = timeout_at(deadline, self.tls.connect(stream, host)).await??;
         *was_reached = true;
         let mut body = Zeroizing::new(Vec::with_capacity(limits::BODY_BYTES));

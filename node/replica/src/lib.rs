@@ -23,8 +23,8 @@ mod maintenance;
 mod peer;
 mod port;
 mod published;
-mod remains;
 mod rows;
+mod surviving_data;
 
 pub use answers::{PeerAnswers, Topic};
 pub use archive::Archive;
@@ -33,4 +33,4 @@ pub use machine::{Halt, HaltReason, StateMachine, write_state};
 pub use maintenance::{ArchiveMaintenance, SegmentPeers};
 pub use port::{ClusterReplica, CommitObserver};
 pub use published::{Published, View};
-pub use remains::Remains;
+pub use surviving_data::SurvivingData;

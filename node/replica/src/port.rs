@@ -7,8 +7,8 @@ use async_trait::async_trait;
 use bytes::Bytes;
 use quorate_app::nodes::Peers;
 use quorate_app::{
-    ClockStanding, ClusterStatus, DiskStanding, Late, Member, MemberKind, ProposalCounts, ProposeError, Proposed,
-    Replica, Role,
+    ClockStatus, ClusterStatus, DeadlineExceeded, DiskStatus, Member, MemberKind, ProposalCounts, ProposeError,
+    Proposed, Replica, Role,
 };
 use quorate_core::{Command, Level, NodeId, Outcome, Refusal, Release, State};
 use quorate_raft::{BarrierError, ChangeError, Raft, RaftStatus};
@@ -82,10 +82,10 @@ impl Replica for ClusterReplica {
         }
     }
 
-    async fn wait_applied(&self, index: u64, deadline: Instant) -> Result<(), Late> {
+    async fn wait_applied(&self, index: u64, deadline: Instant) -> Result<(), DeadlineExceeded> {
         match self.raft.wait_applied(index, deadline).await {
             true => Ok(()),
-            false => Err(Late),
+            false => Err(DeadlineExceeded),
         }
     }
 
@@ -110,7 +110,7 @@ impl Replica for ClusterReplica {
         seen_by_use_cases(self.raft.status(), &self.published.state(), &self.release)
     }
 
-    fn clock(&self) -> ClockStanding {
+    fn clock(&self) -> ClockStatus {
         clock_of(self.raft.clock())
     }
 
@@ -146,8 +146,12 @@ impl Replica for ClusterReplica {
         })
     }
 
-    async fn hand_over(&self, deadline: Instant) -> Result<(), Late> {
-        self.raft.hand_over(deadline).await.map(|_| ()).map_err(|_| Late)
+    async fn hand_over(&self, deadline: Instant) -> Result<(), DeadlineExceeded> {
+        self.raft
+            .hand_over(deadline)
+            .await
+            .map(|_| ())
+            .map_err(|_| DeadlineExceeded)
     }
 }
 
@@ -218,28 +222,28 @@ fn seen_by_use_cases(status: RaftStatus, state: &State, own: &Release) -> Cluste
     }
 }
 
-fn clock_of(standing: quorate_raft::ClockStanding) -> ClockStanding {
-    let quorate_raft::ClockStanding {
+fn clock_of(standing: quorate_raft::ClockStatus) -> ClockStatus {
+    let quorate_raft::ClockStatus {
         in_time,
         ahead_ms,
         agreed,
     } = standing;
-    ClockStanding {
+    ClockStatus {
         in_time,
         ahead_ms,
         agreed,
     }
 }
 
-fn disk_of(standing: quorate_raft::DiskStanding) -> DiskStanding {
-    let quorate_raft::DiskStanding {
+fn disk_of(standing: quorate_raft::DiskStatus) -> DiskStatus {
+    let quorate_raft::DiskStatus {
         short,
         majority_short,
         free_bytes,
         stalled,
         waiting_ms,
     } = standing;
-    DiskStanding {
+    DiskStatus {
         short,
         majority_short,
         free_bytes,

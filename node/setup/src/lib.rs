@@ -34,7 +34,7 @@ pub use self::announce::announce_certificate;
 pub use self::machine::FirstNode;
 pub use self::notes::{Notes, discard, is_new_cluster, mark_new_cluster};
 pub use self::sample_history::{SampleHistory, SetClock};
-pub use self::waiting::{Desk, HandOver, Waiting};
+pub use self::waiting::{HandOver, SetupQueue, Waiting};
 
 /// Whether the data directory is known to hold nothing of a node. One that cannot be read is not.
 pub fn is_vacant(data_dir: &Path) -> bool {

@@ -8,7 +8,7 @@ use async_trait::async_trait;
 use quorate_app::Replica;
 use quorate_console::setup::{Gate, Installation, Machine, Probe, Step};
 use quorate_core::State;
-use quorate_outbound::{Authorities, Leaf, Patience, Tls, TlsError, Trust, connect, host_and_port, resolve};
+use quorate_outbound::{Authorities, ConnectTimeout, Leaf, Tls, TlsError, Trust, connect, host_and_port, resolve};
 use quorate_seal::{KeyRing, constant_time_eq};
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, timeout};
@@ -94,7 +94,7 @@ impl Machine for FirstNode {
         let Ok(Ok(addresses)) = timeout(limits::PROBE, resolve(host, port.unwrap_or(443))).await else {
             return Probe::UnknownName;
         };
-        let stream = match connect(&addresses, Patience::Until(Instant::now() + limits::PROBE)).await {
+        let stream = match connect(&addresses, ConnectTimeout::Until(Instant::now() + limits::PROBE)).await {
             Ok(stream) => stream,
             Err(error) => return Probe::NoAnswer(error.to_string()),
         };

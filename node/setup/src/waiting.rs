@@ -10,20 +10,20 @@ use tokio::time::{sleep, timeout};
 
 use crate::{is_vacant, limits};
 
-/// Receives what the setup pages order through the [`Desk`].
+/// Receives what the setup pages order through the [`SetupQueue`].
 pub struct Waiting {
     orders: mpsc::Receiver<(Order, Answer)>,
     hand_over: HandOver,
 }
 
 impl Waiting {
-    pub fn new() -> (Waiting, Desk) {
+    pub fn new() -> (Waiting, SetupQueue) {
         let (sender, orders) = mpsc::channel(1);
         let (hand_over, started) = watch::channel(false);
         let hand_over = HandOver(hand_over);
         (
             Waiting { orders, hand_over },
-            Desk {
+            SetupQueue {
                 orders: sender,
                 started,
             },
@@ -86,13 +86,13 @@ fn taken() -> NotFounded {
 type Answer = oneshot::Sender<Result<Founded, NotFounded>>;
 
 /// Takes orders from the pages to the waiting loop.
-pub struct Desk {
+pub struct SetupQueue {
     orders: mpsc::Sender<(Order, Answer)>,
     started: watch::Receiver<bool>,
 }
 
 #[async_trait]
-impl Founder for Desk {
+impl Founder for SetupQueue {
     async fn found(&self, order: Order) -> Result<Founded, NotFounded> {
         let (answer, answered) = oneshot::channel();
         // If the loop has ended, `answer` is dropped.

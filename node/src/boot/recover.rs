@@ -8,12 +8,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use quorate_core::State;
-use quorate_core::restore::{Since, Survival};
+use quorate_core::restore::{LaterAudit, RecoveryDetails};
 use quorate_member::witness::is_witness;
 use quorate_member::{former, identity, keys};
 use quorate_raft::NodeInfo;
 use quorate_raft::recovery::{Presence, call_roll};
-use quorate_replica::Remains;
+use quorate_replica::SurvivingData;
 use quorate_storage::{DataDir, DurableLog, LogOptions, SegmentStore, SnapshotStore};
 
 use super::BootError;
@@ -24,7 +24,7 @@ use crate::config::Config;
 pub struct Survivor {
     /// Locked, so that the node cannot start meanwhile.
     data_dir: DataDir,
-    pub remains: Remains,
+    pub remains: SurvivingData,
     /// The other members, by their numbers.
     pub others: BTreeMap<u64, (NodeInfo, Presence)>,
 }
@@ -73,7 +73,7 @@ impl Survivor {
     }
 
     /// Turns the node into the first one of a new cluster. `gone` are the members that, as the operator knows, will
-    /// never run again with their data. For `strict`, see [`Survival`]; `since` is what a newer audit says.
+    /// never run again with their data. For `strict`, see [`RecoveryDetails`]; `since` is what a newer audit says.
     ///
     /// # Errors
     /// See [`BootError`]; the node is then as it was.
@@ -82,13 +82,13 @@ impl Survivor {
         config: &Config,
         gone: &[String],
         strict: bool,
-        since: Since,
+        since: LaterAudit,
     ) -> Result<RestoredNode, BootError> {
         if let Some(why) = self.objection(gone) {
             return Err(BootError::Refused(why));
         }
         let gone = self.other_names().into_iter().map(Into::into).collect();
-        let (data_dir, Remains { state, end }) = (self.data_dir, self.remains);
+        let (data_dir, SurvivingData { state, end }) = (self.data_dir, self.remains);
         let (who, _) = identity::load(&data_dir)?;
         let keys = keys::load(&config.key, data_dir.root())?;
         if !quorate_app::is_key_of(&keys, &state) {
@@ -99,7 +99,7 @@ impl Survivor {
         let now_ms = restore::now_after(state.stamp().ms.max(since.until_ms()))?;
         let successor = data_dir.begin_successor(restore::new_identity(&state))?;
         let founded = carry_audit(&state, &data_dir, &successor).and_then(|first_segment| {
-            let since = &since.of_survivor(Survival {
+            let since = &since.of_survivor(RecoveryDetails {
                 gone,
                 first_segment,
                 strict,
@@ -159,7 +159,7 @@ impl Survivor {
     }
 }
 
-fn read(data_dir: &DataDir) -> Result<Remains, Box<dyn std::error::Error>> {
+fn read(data_dir: &DataDir) -> Result<SurvivingData, Box<dyn std::error::Error>> {
     if is_witness(data_dir.root()) {
         return Err("a witness has no application key".into());
     }
@@ -167,7 +167,7 @@ fn read(data_dir: &DataDir) -> Result<Remains, Box<dyn std::error::Error>> {
         return Err(format!("its state had diverged from the cluster's ({why})").into());
     }
     let log = DurableLog::open(&data_dir.log_dir(), LogOptions::default())?;
-    let remains = Remains::read(&log, &SnapshotStore::open(&data_dir.snapshots_dir())?)?;
+    let remains = SurvivingData::read(&log, &SnapshotStore::open(&data_dir.snapshots_dir())?)?;
     log.close()?;
     match remains.state.cluster() {
         Some(_) => Ok(remains),

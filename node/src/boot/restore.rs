@@ -7,8 +7,8 @@ use std::path::PathBuf;
 
 use data_encoding::HEXLOWER;
 use quorate_app::Clock;
-use quorate_backup::About;
-use quorate_core::restore::{self, Restored, Since};
+use quorate_backup::BackupMetadata;
+use quorate_core::restore::{self, LaterAudit, Restored};
 use quorate_core::{Command, State};
 use quorate_member::{SystemClock, keys, random};
 use quorate_raft::{NodeInfo, found_on};
@@ -26,7 +26,7 @@ pub struct RestoreOrder<'a> {
     pub state: State,
     pub keys: &'a KeyRing,
     /// What is known about the time after the backup.
-    pub since: &'a Since,
+    pub since: &'a LaterAudit,
 }
 
 /// The result of `restore`.
@@ -43,7 +43,7 @@ pub struct RestoredNode {
 ///
 /// # Errors
 /// See [`BootError`]; everything written so far is removed.
-pub fn restore(config: &Config, about: &About, order: RestoreOrder<'_>) -> Result<RestoredNode, BootError> {
+pub fn restore(config: &Config, about: &BackupMetadata, order: RestoreOrder<'_>) -> Result<RestoredNode, BootError> {
     let now_ms = now_after(about.at_ms.max(order.since.until_ms()))?;
     let data_dir = DataDir::create(&config.node.data_dir, new_identity(&order.state))?;
     let root = data_dir.root().to_owned();

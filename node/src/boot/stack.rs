@@ -13,7 +13,7 @@ use quorate_member::certificates::Certificates;
 use quorate_member::witness::{Guarded, is_witness};
 use quorate_member::{former, identity, release};
 use quorate_monitoring::metrics::Observers;
-use quorate_raft::former::FormerCluster;
+use quorate_raft::previous_cluster::PreviousCluster;
 use quorate_raft::{Deps, NodeInfo, Raft, Rank, StartError, WallClock};
 use quorate_replica::{Archive, ClusterReplica, HaltReason, PeerAnswers, Published, StateMachine, View};
 use quorate_seal::KeyRing;
@@ -38,7 +38,7 @@ pub struct Stack {
     /// The last known members, for use until consensus knows better.
     pub peers: BTreeMap<u64, NodeInfo>,
     /// The cluster that this node was recovered from, if any.
-    pub former: Option<Arc<FormerCluster>>,
+    pub former: Option<Arc<PreviousCluster>>,
 }
 
 impl Stack {

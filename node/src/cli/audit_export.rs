@@ -16,7 +16,7 @@ use quorate_core::{
     State,
     audit::{AuditRecord, Chain, ChainFault, Checkpoint, Head, Segment, Verifier, head_statement},
     limits::RECORDS_PER_SEGMENT,
-    restore::Since,
+    restore::LaterAudit,
 };
 use quorate_raft::{pki, signing::signer_of};
 use rustls_pki_types::{CertificateDer, pem::PemObject};
@@ -84,7 +84,7 @@ pub enum Source {
 ///
 /// # Errors
 /// The files are not an export, or it is not valid, or it does not continue from the state.
-pub fn since(dir: &Path, state: &State, source: Source) -> Done<Since> {
+pub fn since(dir: &Path, state: &State, source: Source) -> Done<LaterAudit> {
     let heads = read_heads(&dir.join(HEADS))?;
     let refused = |why: String| {
         let message = format!("the audit export in {} cannot be used: {why}", dir.display());
@@ -138,8 +138,8 @@ fn first_difference(dir: &Path, heads: &AuditHeads, chain: &Chain) -> Done<u64> 
 }
 
 /// Reads the wanted records of a valid chain.
-fn read_since(dir: &Path, wanted: Range<u64>) -> Done<Since> {
-    let mut since = Since::default();
+fn read_since(dir: &Path, wanted: Range<u64>) -> Done<LaterAudit> {
+    let mut since = LaterAudit::default();
     for number in wanted.start / RECORDS_PER_SEGMENT..wanted.end.div_ceil(RECORDS_PER_SEGMENT) {
         let segment = read_segment(dir, number)?.ok_or_else(|| unreadable("a segment is missing"))?;
         for record in segment.records() {

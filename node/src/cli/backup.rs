@@ -9,7 +9,7 @@ use std::{
 use clap::{Args, Subcommand};
 use quorate_api::endpoints;
 use quorate_app::counted;
-use quorate_backup::{About, BackupError};
+use quorate_backup::{BackupError, BackupMetadata};
 use quorate_backup_schedule::BackupPlace;
 use quorate_cli::{
     Context,
@@ -146,7 +146,7 @@ fn list(context: &Context) -> Done {
 ///
 /// # Errors
 /// The file cannot be read, or is not a valid backup for these keys.
-pub fn read(config: &Config, path: &Path, keys: &KeyRing) -> Done<(About, State)> {
+pub fn read(config: &Config, path: &Path, keys: &KeyRing) -> Done<(BackupMetadata, State)> {
     quorate_backup::read(keys, open(config, path)?).map_err(|error| {
         let exit = match error {
             BackupError::Io(_) => Exit::Failed,
@@ -171,7 +171,7 @@ fn open(config: &Config, path: &Path) -> Done<Box<dyn Read>> {
 }
 
 impl Contents {
-    fn of(about: &About, state: &State) -> Contents {
+    fn of(about: &BackupMetadata, state: &State) -> Contents {
         let hex = |bytes: &[u8]| data_encoding::HEXLOWER.encode(bytes);
         Contents {
             at_ms: about.at_ms,

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use parking_lot::{Mutex, RwLock};
-use quorate_app::{LoginCount, LoginResult, LoginStatistics, Replica, StatisticsStanding};
+use quorate_app::{LoginCount, LoginResult, LoginStatistics, Replica, StatisticsStatus};
 use quorate_core::{ClientId, TokenId};
 
 use crate::store::{Reached, Store, Table, Unusable};
@@ -87,10 +87,10 @@ impl LoginStatistics for Statistics {
         self.read(|store| store.used_ms(Table::Clients, client.0))
     }
 
-    fn standing(&self) -> StatisticsStanding {
+    fn standing(&self) -> StatisticsStatus {
         let records = self.replica.state().audit().next_seq();
         let reached = *self.reached.lock();
-        StatisticsStanding {
+        StatisticsStatus {
             behind: records.saturating_sub(reached.next_seq),
             complete_from_ms: reached.complete_from_ms,
             recounts: self.recounts.load(Ordering::Relaxed),

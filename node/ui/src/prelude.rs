@@ -7,7 +7,7 @@ pub use quorate_core::Permission;
 
 pub use crate::browser::{Browser, Values};
 pub use crate::form::{Field, Form};
-pub use crate::layout::{InTemplates, Page};
+pub use crate::layout::{Page, TemplateFunctions};
 pub use crate::parts::{Action, Badge, Card, Facts, Html, IntoHtml, Link, Notice, Shown, Table, Tone};
 pub use crate::routes::{Outcome, Routes};
 pub use crate::text::{Text, ToText, t};

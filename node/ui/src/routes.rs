@@ -4,7 +4,7 @@
 //! |---|---|---|---|---|
 //! | none: [`Routes::open`] | GET, POST | | | |
 //! | `Shows` | GET | yes | | |
-//! | `Asks` | POST | yes | valid | |
+//! | `ChallengeKind` | POST | yes | valid | |
 //! | `Changes` | POST | yes | used up | |
 //! | `IsDangerous` | POST | yes | used up | yes |
 //! | `Reveals` | POST | yes | valid | yes |

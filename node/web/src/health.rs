@@ -11,7 +11,7 @@ use axum::response::{IntoResponse, Response};
 use axum::routing::get;
 use axum::{Extension, Json, Router};
 use quorate_api::{Check, ProblemKind, Readiness, health::ReadinessQuery};
-use quorate_app::{ClockStanding, DiskStanding, ProposeError, Role, TimeAhead};
+use quorate_app::{ClockStatus, DiskStatus, ProposeError, Role, TimeAhead};
 use quorate_message::msg;
 use tokio::time::Instant;
 
@@ -158,8 +158,8 @@ async fn quorum(site: &Site) -> Check {
 }
 
 /// Whether this node can verify time-based codes.
-fn clock(standing: ClockStanding) -> Check {
-    let ClockStanding { in_time, ahead_ms, .. } = standing;
+fn clock(standing: ClockStatus) -> Check {
+    let ClockStatus { in_time, ahead_ms, .. } = standing;
     let detail = match ahead_ms {
         None => "the cluster's time is not known: the clocks of most nodes must agree".to_owned(),
         Some(ahead_ms) if in_time => format!("{ahead_ms:+} ms from the cluster's time"),
@@ -182,8 +182,8 @@ fn time(ahead: Option<&TimeAhead>) -> Check {
 }
 
 /// Whether this node can write what other nodes send it.
-fn disk(standing: DiskStanding) -> Check {
-    let DiskStanding {
+fn disk(standing: DiskStatus) -> Check {
+    let DiskStatus {
         short,
         majority_short,
         free_bytes,

@@ -21,7 +21,7 @@ use tokio::time::sleep;
 use super::{quic, tls};
 use crate::errors::StartError;
 use crate::fence::Fence;
-use crate::former::FormerCluster;
+use crate::previous_cluster::PreviousCluster;
 use crate::trust::Dates;
 use crate::{Identity, limits};
 
@@ -32,7 +32,7 @@ pub struct Credentials {
     /// Not set where consensus does not run.
     fence: OnceLock<Arc<Fence>>,
     /// Only set on a node that was recovered.
-    former: OnceLock<Arc<FormerCluster>>,
+    former: OnceLock<Arc<PreviousCluster>>,
 }
 
 struct Current {
@@ -91,13 +91,13 @@ impl Credentials {
     }
 
     /// From now on, nodes of that cluster can complete a handshake.
-    pub fn recognise(&self, former: Arc<FormerCluster>) {
+    pub fn recognise(&self, former: Arc<PreviousCluster>) {
         let _ = self.former.set(former);
     }
 
     /// The former cluster and its node, if the certificate is from there. TLS accepts such a client, so this must be
     /// asked before a client counts as a member.
-    pub fn former_node(&self, shown: &[u8]) -> Option<(&FormerCluster, u64)> {
+    pub fn former_node(&self, shown: &[u8]) -> Option<(&PreviousCluster, u64)> {
         let former = self.former.get()?;
         Some((former, former.node_of(shown)?))
     }

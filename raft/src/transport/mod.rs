@@ -7,7 +7,7 @@
 //! ([`lobby`]).
 
 pub mod credentials;
-pub mod lobby;
+pub mod handshakes;
 pub mod network;
 mod notice;
 pub mod peers;

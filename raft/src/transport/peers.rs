@@ -18,7 +18,7 @@ use tokio::time::{Instant, timeout};
 use super::wire::{self, Request, Response};
 use crate::digest::StateDigest;
 use crate::ports::{CallError, Link, Network};
-use crate::{NodeInfo, Rank, absence, former, limits};
+use crate::{NodeInfo, Rank, absence, limits, previous_cluster};
 
 /// The result of a peer's last probe.
 #[derive(Clone, Debug)]
@@ -277,8 +277,8 @@ async fn keep_connected(
                 if reason.contains(absence::REMOVED) {
                     dialer
                         .farewell
-                        .get_or_init(|| match reason.contains(former::RECOVERED) {
-                            true => former::farewell(&dialer.name),
+                        .get_or_init(|| match reason.contains(previous_cluster::RECOVERED) {
+                            true => previous_cluster::farewell(&dialer.name),
                             false => absence::FAREWELL.to_owned(),
                         });
                     return;

@@ -17,9 +17,9 @@ use tokio::time::timeout;
 use super::credentials::Credentials;
 use super::tls;
 use crate::errors::StartError;
-use crate::former::FormerCluster;
 use crate::node::Identity;
 use crate::ports::{CallError, Link, Network};
+use crate::previous_cluster::PreviousCluster;
 use crate::{limits, pki};
 
 /// Why there is no connection if nothing at all came back.
@@ -104,7 +104,7 @@ impl Network for Quic {
         self.credentials.replace(identity)
     }
 
-    fn turn_away(&self, former: Arc<FormerCluster>) {
+    fn turn_away(&self, former: Arc<PreviousCluster>) {
         self.credentials.recognise(former);
     }
 

@@ -14,7 +14,7 @@ use quinn::{Connection, Endpoint, Incoming, RecvStream, SendStream};
 use quorate_storage::{LogId, Vote};
 use tokio::time::{Instant, timeout};
 
-use super::lobby::Lobby;
+use super::handshakes::PendingHandshakes;
 use super::quic::{self, Quic};
 use super::wire::{self, Appended, BadFrame, Change, ChangeDeclined, Declined, Request, Response};
 use super::{snapshot, tls};
@@ -23,12 +23,12 @@ use crate::errors::ProposeError;
 use crate::shared::Shared;
 use crate::status::Tally;
 use crate::types::{EngineEntry, engine_log_id, engine_vote, stored_log_id, stored_vote};
-use crate::{batch, campaign, former, join, limits, membership, replacement};
+use crate::{batch, campaign, join, limits, membership, previous_cluster, replacement};
 
 /// Accepts connections until the endpoint is closed.
 pub async fn accept(endpoint: Endpoint, network: Arc<Quic>, shared: Arc<Shared>) {
     // Members have a lobby of their own, so that strangers cannot keep them out.
-    let (mut members, mut strangers) = (Lobby::default(), Lobby::default());
+    let (mut members, mut strangers) = (PendingHandshakes::default(), PendingHandshakes::default());
     while let Some(incoming) = endpoint.accept().await {
         let lobby = match network.has_member_at(incoming.remote_address()) {
             true => &mut members,
@@ -65,7 +65,7 @@ async fn identify(incoming: Incoming, network: Arc<Quic>, shared: Arc<Shared>) {
     if let Some((cluster, node)) = shown.and_then(|shown| network.credentials.former_node(&shown)) {
         Tally::one(&shared.tally.refused_connections);
         cluster.note_call(node, from);
-        return connection.close(1u32.into(), former::RECOVERED.as_bytes());
+        return connection.close(1u32.into(), previous_cluster::RECOVERED.as_bytes());
     }
     if protocol(&connection).as_deref() == Some(tls::JOIN_ALPN) {
         return join::server::hear(connection, shared).await;

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use crate::common::{Book, Node, cluster, cluster_of, config, eventually, leader_of, soon};
 use bytes::Bytes;
-use quorate_raft::{ChangeError, Config, Entering, ProposeError, Standing};
+use quorate_raft::{ChangeError, Config, PromotionProgress, ProposeError, Standing};
 use tokio::time::Instant;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -112,8 +112,8 @@ async fn a_new_node_learns_catches_up_and_votes_and_another_leaves() {
     let peers = BTreeMap::from([(2, nodes[1].info.clone())]);
     let progress = &mut |step| steps.push(step);
     fourth.raft.enter(peers, soon(), progress).await.unwrap();
-    assert_eq!(steps.first(), Some(&Entering::Asked));
-    assert_eq!(steps.last(), Some(&Entering::Voter));
+    assert_eq!(steps.first(), Some(&PromotionProgress::Asked));
+    assert_eq!(steps.last(), Some(&PromotionProgress::Voter));
     assert!(fourth.has("command 0") && fourth.has("command 199"));
     eventually("four voters", || fourth.status().voters == [1, 2, 3, 4]).await;
     nodes.push(fourth);

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use quorate_raft::Identity;
-use quorate_raft::former::FormerCluster;
 use quorate_raft::pki::{ClusterCa, Validity};
+use quorate_raft::previous_cluster::PreviousCluster;
 use quorate_raft::recovery::{Presence, call_roll};
 
 use crate::common::{CLUSTER, Node, cluster_of, eventually, identity_in};
@@ -18,9 +18,9 @@ fn former_node(ca: &ClusterCa, node_id: u64) -> Identity {
 }
 
 /// Has the node say that it was number 1 of the cluster with this authority.
-fn recovered(node: &Node, ca: &ClusterCa) -> Arc<FormerCluster> {
+fn recovered(node: &Node, ca: &ClusterCa) -> Arc<PreviousCluster> {
     let names = BTreeMap::from([(2, "izmir".to_owned())]);
-    let former = Arc::new(FormerCluster::new(former_node(ca, 1), names).unwrap());
+    let former = Arc::new(PreviousCluster::new(former_node(ca, 1), names).unwrap());
     node.raft.turn_away(former.clone());
     former
 }
@@ -64,7 +64,7 @@ async fn a_recovery_is_believed_only_with_a_certificate_of_the_own_authority() {
     let mut claimed = former_node(&ClusterCa::generate(FORMER).unwrap(), 1);
     claimed.trust.other_ca_der = Some(ca.certificate_der().to_vec());
     node.raft
-        .turn_away(Arc::new(FormerCluster::new(claimed, BTreeMap::new()).unwrap()));
+        .turn_away(Arc::new(PreviousCluster::new(claimed, BTreeMap::new()).unwrap()));
     let found = call(&former_node(&ca, 2), &node).await;
     assert!(
         matches!(&found, Presence::Other(why) if why.contains("certificate")),

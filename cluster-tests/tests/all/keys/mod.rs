@@ -8,13 +8,13 @@ mod sources;
 use std::process::{Command, Output};
 
 use anyhow::{Context, Result, ensure};
-use cluster_tests::{Cluster, Expect, Node, Person, cluster::Ground, crowd::Login, limits, process, wait};
+use cluster_tests::{Cluster, Expect, Node, Person, cluster::Environment, crowd::Login, limits, process, wait};
 
 const ROTATE: [&str; 4] = ["key", "rotate", "--grace", "0"];
 
 /// Nodes whose files are small enough to be read to their ends.
-fn ground() -> Ground {
-    Ground::with_sections("\n[limits]\ndisk_reserve_mib = 1\n")
+fn ground() -> Environment {
+    Environment::with_sections("\n[limits]\ndisk_reserve_mib = 1\n")
 }
 
 /// Runs a command with these lines on its standard input.

@@ -4,7 +4,7 @@ mod recording;
 
 use anyhow::{Result, ensure};
 use cluster_tests::{
-    Cluster, Ground, Node, Person, crowd::Login, limits, process, users, wait, wire::Request, with_cluster,
+    Cluster, Environment, Node, Person, crowd::Login, limits, process, users, wait, wire::Request, with_cluster,
     with_cluster_on,
 };
 
@@ -154,10 +154,10 @@ fn warns_weeks_ahead(node: &Node) -> Result<()> {
 }
 
 fn on_disks(test: impl FnOnce(&mut Cluster) -> Result<()>) {
-    let ground = Ground {
+    let ground = Environment {
         disks: true,
         sections: "[[alert]]\nrule = \"disk_filling\"\n[[alert]]\nrule = \"disk_full\"\n".to_owned(),
-        ..Ground::default()
+        ..Environment::default()
     };
     with_cluster_on(ground, 3, test);
 }

@@ -15,7 +15,7 @@ use std::time::Duration;
 use async_trait::async_trait;
 use parking_lot::Mutex;
 use quorate_app::{
-    Allowed, ChosenBy, Claim, Contact, Directories, DirectoryRefused, DirectoryStanding, ExaminedStep, FieldError,
+    Allowed, ChosenBy, Claim, Contact, Directories, DirectoryRefused, DirectoryStatus, ExaminedStep, FieldError,
     ListedGroup, NotChanged, People, Person, counted,
 };
 use quorate_core::{Directory, DirectoryId, Revision};
@@ -281,9 +281,9 @@ impl Directories for LdapDirectories {
         reports.into_iter().map(step).collect()
     }
 
-    fn standing(&self, directory: &Directory) -> DirectoryStanding {
+    fn standing(&self, directory: &Directory) -> DirectoryStatus {
         let Ok(adapter) = self.adapter(directory) else {
-            return DirectoryStanding::default();
+            return DirectoryStatus::default();
         };
         let status = adapter.status();
         let controller = |one: quorate_directory::ControllerStatus| {
@@ -297,7 +297,7 @@ impl Directories for LdapDirectories {
             };
             (one.controller.to_string(), well, said)
         };
-        DirectoryStanding {
+        DirectoryStatus {
             controllers: status.controllers.into_iter().map(controller).collect(),
         }
     }

@@ -7,7 +7,7 @@ use quorate_app::{Allowed, FieldError};
 use quorate_core::Channel;
 use quorate_delivery::{MailAddress, Phone};
 use quorate_directory::{
-    Attributes, Controller, Groups, Kind, MemberIs, Security, ServiceAccount, Settings, Timeouts, Trust,
+    Attributes, Controller, Groups, Kind, MemberFormat, Security, ServiceAccount, Settings, Timeouts, Trust,
 };
 use quorate_message::msg;
 use zeroize::Zeroizing;
@@ -317,8 +317,8 @@ fn groups(kind: Kind, said: &DirectoryGroups) -> Groups {
         filter: said.filter.clone().unwrap_or(usual.filter),
         member_attribute: said.member_attribute.clone().unwrap_or(usual.member_attribute),
         member_is: match said.members_are_names {
-            true => MemberIs::Name,
-            false => MemberIs::Dn,
+            true => MemberFormat::Name,
+            false => MemberFormat::Dn,
         },
         nested: said.nested.unwrap_or(usual.nested),
         remember: Duration::from_secs(u64::from(said.remember_s)),

@@ -14,8 +14,8 @@ use std::time::Duration;
 use async_trait::async_trait;
 use parking_lot::Mutex;
 use quorate_app::{
-    AskedGateway, Delivery, ExaminedStep, FieldError, GatewayStanding, Message, Notifier, Occasion, Preview, Reach,
-    ReadGateway, ShownGateway, Turns, Wording, WrittenText,
+    CustomTemplates, Delivery, ExaminedStep, FieldError, GatewayRequest, GatewayStanding, Message, Notifier, Preview,
+    Reach, ReadGateway, SendReason, ShownGateway, Turns, WrittenText,
 };
 use quorate_core::{Channel, Gateway, GatewayId, Level, Report, Revision};
 use quorate_delivery::{
@@ -146,7 +146,7 @@ impl Gateways {
         }
     }
 
-    fn message(&self, wording: &Wording, message: &Message) -> Result<quorate_delivery::Message, String> {
+    fn message(&self, wording: &CustomTemplates, message: &Message) -> Result<quorate_delivery::Message, String> {
         let channel = delivery_channel(message.channel);
         let minutes = message.lifetime_ms.div_ceil(60_000).to_string();
         let values = Values {
@@ -162,15 +162,15 @@ impl Gateways {
         };
         let default_language = &wording.default_language;
         let text = match message.occasion {
-            Occasion::Reset(ref profile) => render(texts::resets::of(profile, default_language)?)?,
-            Occasion::Login => render(texts::under(&self.texts, wording, channel))?,
-            Occasion::Link => render(texts::of_mails(texts::links::OWN, default_language))?,
-            Occasion::Approval => render(texts::of_mails(texts::links::APPROVAL, default_language))?,
-            Occasion::Requested => render(texts::under(&self.requested_texts, wording, channel))?,
-            Occasion::Invitation { is_link, is_reminder } => {
+            SendReason::Reset(ref profile) => render(texts::resets::of(profile, default_language)?)?,
+            SendReason::Login => render(texts::under(&self.texts, wording, channel))?,
+            SendReason::Link => render(texts::of_mails(texts::links::OWN, default_language))?,
+            SendReason::Approval => render(texts::of_mails(texts::links::APPROVAL, default_language))?,
+            SendReason::Requested => render(texts::under(&self.requested_texts, wording, channel))?,
+            SendReason::Invitation { is_link, is_reminder } => {
                 render(texts::invitations(default_language, is_link, is_reminder))?
             }
-            Occasion::AddressChanged => {
+            SendReason::AddressChanged => {
                 texts::address_notices::render(message.channel, &message.user, [&message.language, default_language])
             }
         };
@@ -187,7 +187,7 @@ impl Notifier for Gateways {
         Some(self.push.as_ref()?)
     }
 
-    fn read(&self, asked: &AskedGateway<'_>, former: Option<&[u8]>) -> Result<ReadGateway, Vec<FieldError>> {
+    fn read(&self, asked: &GatewayRequest<'_>, former: Option<&[u8]>) -> Result<ReadGateway, Vec<FieldError>> {
         let mut gateway = adapter_settings(asked)?;
         gateway.repair();
         let former = former.and_then(|kept| serde_json::from_slice::<StoredSettings>(kept).ok());
@@ -238,7 +238,7 @@ impl Notifier for Gateways {
         texts::built_in()
     }
 
-    fn preview(&self, wording: &Wording, channel: Channel, language: &str) -> Result<Preview, String> {
+    fn preview(&self, wording: &CustomTemplates, channel: Channel, language: &str) -> Result<Preview, String> {
         let texts = texts::under(&self.texts, wording, delivery_channel(channel));
         texts::preview(&texts, delivery_channel(channel), language)
     }
@@ -246,7 +246,7 @@ impl Notifier for Gateways {
     async fn send(
         &self,
         gateways: &[Arc<Gateway>],
-        wording: &Wording,
+        wording: &CustomTemplates,
         message: &Message,
         deadline: Instant,
     ) -> Delivery {
@@ -263,7 +263,7 @@ impl Notifier for Gateways {
             }
         };
         let only = match &message.occasion {
-            Occasion::Reset(profile) => profile.gateway.map(|id| id.to_string()),
+            SendReason::Reset(profile) => profile.gateway.map(|id| id.to_string()),
             _ => None,
         };
         let sent = self

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use quorate_api::Confidential;
-use quorate_app::{AskedGateway, Destination, FieldError, RedirectedSecret};
+use quorate_app::{Destination, FieldError, GatewayRequest, RedirectedSecret};
 use quorate_core::Channel;
 use quorate_delivery::presets::Preset;
 use quorate_delivery::{Problem, Secret};
@@ -23,7 +23,7 @@ pub(super) struct StoredSettings {
 }
 
 /// Settings in the adapter's form; a preset is expanded.
-pub(super) fn adapter_settings(asked: &AskedGateway<'_>) -> Result<quorate_delivery::Gateway, Vec<FieldError>> {
+pub(super) fn adapter_settings(asked: &GatewayRequest<'_>) -> Result<quorate_delivery::Gateway, Vec<FieldError>> {
     let unread = |error: serde_json::Error| vec![problem("settings", msg::cannot_be_read(&error))];
     let mut settings: serde_json::Map<String, Value> = serde_json::from_slice(asked.settings).map_err(unread)?;
     if let Some(twice) = RECORD_FIELDS.iter().find(|name| settings.contains_key(**name)) {

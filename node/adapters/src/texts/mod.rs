@@ -5,7 +5,7 @@ mod invitations;
 pub mod links;
 pub mod resets;
 
-use quorate_app::{FieldError, Preview, Wording, WrittenText};
+use quorate_app::{CustomTemplates, FieldError, Preview, WrittenText};
 use quorate_delivery::{Channel, MessageTemplate, PLACEHOLDERS, Problem, Rendered, SAMPLE, Texts};
 use quorate_message::msg;
 use zeroize::Zeroizing;
@@ -174,7 +174,7 @@ pub fn built_in() -> Vec<WrittenText> {
 
 /// The built-in texts, overridden by those that operators set for this channel. A text that this node cannot read (it
 /// was written by another release) is skipped: a message in other words is better than none.
-pub fn under(shipped: &Texts, wording: &Wording, channel: Channel) -> Texts {
+pub fn under(shipped: &Texts, wording: &CustomTemplates, channel: Channel) -> Texts {
     let mut texts = shipped.clone();
     texts.prefer(&wording.default_language);
     for set in wording
@@ -338,7 +338,7 @@ mod tests {
                 revision: Revision(1),
             })
         };
-        let wording = Wording {
+        let wording = CustomTemplates {
             default_language: "pt".to_owned(),
             texts: vec![
                 set("de", "Code <%TOKEN%>"),

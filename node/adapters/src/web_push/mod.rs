@@ -11,7 +11,7 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use hyper::{Request, StatusCode, header};
-use quorate_app::{Clock, Subscription, WebPush, Woken};
+use quorate_app::{Clock, PushOutcome, Subscription, WebPush};
 use quorate_core::limits::QUESTION_MS;
 use quorate_outbound::{Authorities, BoxError, HttpsClient, read_pem};
 use tokio::sync::Semaphore;
@@ -54,7 +54,7 @@ impl PushServices {
         })
     }
 
-    async fn send(&self, subscription: &Subscription, portals: &[String]) -> Result<Woken, BoxError> {
+    async fn send(&self, subscription: &Subscription, portals: &[String]) -> Result<PushOutcome, BoxError> {
         let (url, keys) = message::split_endpoint(&subscription.endpoint);
         let origin = self.settings.origin_of(url);
         let origin = origin.ok_or("the phone's push service is not listed in web_push.services")?;
@@ -81,9 +81,9 @@ impl PushServices {
         let client = self.client()?;
         let response = client.send(request).await?;
         Ok(match response.status() {
-            status if status.is_success() => Woken::Sent,
-            StatusCode::NOT_FOUND | StatusCode::GONE => Woken::Gone,
-            status => Woken::Failed(refusal(status, &response.read(REASON_BYTES).await.bytes, &contact)),
+            status if status.is_success() => PushOutcome::Sent,
+            StatusCode::NOT_FOUND | StatusCode::GONE => PushOutcome::Gone,
+            status => PushOutcome::Failed(refusal(status, &response.read(REASON_BYTES).await.bytes, &contact)),
         })
     }
 
@@ -107,11 +107,11 @@ impl WebPush for PushServices {
         self.settings.origin_of(&subscription.endpoint).is_some() && vapid::key_pair(subscription).is_some()
     }
 
-    async fn wake(&self, subscription: &Subscription, portals: &[String]) -> Woken {
+    async fn wake(&self, subscription: &Subscription, portals: &[String]) -> PushOutcome {
         match timeout(DEADLINE, self.send(subscription, portals)).await {
             Ok(Ok(woken)) => woken,
-            Ok(Err(why)) => Woken::Failed(why.to_string()),
-            Err(_) => Woken::Failed("the phone's push service did not respond in time".into()),
+            Ok(Err(why)) => PushOutcome::Failed(why.to_string()),
+            Err(_) => PushOutcome::Failed("the phone's push service did not respond in time".into()),
         }
     }
 }

@@ -21,7 +21,7 @@ use async_trait::async_trait;
 use bytes::Bytes;
 use hyper::header::{CONTENT_TYPE, HOST, USER_AGENT};
 use hyper::{Method, Request, StatusCode, Uri};
-use quorate_outbound::{BoxStream, ConnectError, Patience, host_and_port, http, resolve};
+use quorate_outbound::{BoxStream, ConnectError, ConnectTimeout, host_and_port, http, resolve};
 use tokio::time::Instant;
 use zeroize::Zeroizing;
 
@@ -163,7 +163,7 @@ impl Webhook {
 
     async fn connect(&self) -> Result<BoxStream, ConnectionError> {
         let Target { host, port, .. } = &self.target;
-        let patience = Patience::Until(Instant::now() + limits::CONNECT);
+        let patience = ConnectTimeout::Until(Instant::now() + limits::CONNECT);
         let stream = quorate_outbound::connect(&resolve(host, *port).await?, patience).await?;
         if !self.target.secure {
             return Ok(Box::new(stream));

@@ -8,7 +8,7 @@ use std::io;
 use std::net::SocketAddr;
 use std::sync::Arc;
 
-use quorate_outbound::{BoxStream, Patience};
+use quorate_outbound::{BoxStream, ConnectTimeout};
 use socket2::SockRef;
 use tokio::io::{AsyncReadExt, AsyncWriteExt, ReadHalf, WriteHalf};
 use tokio::net::{TcpStream, UdpSocket};
@@ -86,7 +86,7 @@ async fn addresses(settings: &ServerSettings) -> Result<Vec<SocketAddr>, Connect
 
 async fn connect_tcp(settings: &ServerSettings) -> Result<TcpStream, ConnectionError> {
     let refused = |error| ConnectionError::Connect(settings.address.clone(), error);
-    let patience = Patience::Until(Instant::now() + limits::CONNECT);
+    let patience = ConnectTimeout::Until(Instant::now() + limits::CONNECT);
     let stream = quorate_outbound::connect(&addresses(settings).await?, patience).await;
     let stream = stream.map_err(|error| refused(error.into_last()))?;
     // What the module documentation says about repeating relies on these two.

@@ -4,7 +4,7 @@ use quorate_core::weakest::Ways;
 use quorate_core::{Field, Lockouts, Outcome, PendingId, Permission, Refusal};
 use quorate_message::{Message, msg};
 
-use super::{Holdouts, Referrers};
+use super::{Referrers, UpgradeBlockers};
 use crate::counted;
 use crate::fields::FieldError;
 use crate::hash_queue::HashRefused;
@@ -105,7 +105,7 @@ pub enum AdminError {
     RowsWrong(u64),
     /// Some members prevent a higher level. Nothing was changed.
     #[error("the cluster level was not raised: {0}")]
-    HeldBack(Holdouts),
+    HeldBack(UpgradeBlockers),
     /// The change needs a higher level than the one in force. Nothing was changed.
     #[error("this needs a newer cluster level: upgrade every node, then run `quorate upgrade finalize`")]
     LevelTooLow,

@@ -45,12 +45,12 @@ pub use self::access::{Access, AccessChange, BearerRefused, IssuedApiToken, Sign
 pub use self::admission::{Admission, GeoAdmission};
 pub use self::analysis::{Analysis, ExplainSpec, Explained, Outage, Rerouted, WhatIf, WhatIfError, WhatIfSpec};
 pub use self::bulk::{
-    BulkAction, BulkActions, BulkJob, BulkRow, Fate, InvitationRound, PeopleAction, TokenAction,
+    BulkAction, BulkActions, BulkJob, BulkRow, InvitationRound, RowOutcome, TokenAction, UserAction,
     needs_enrolment_allowed, takes_registration_codes,
 };
 pub(crate) use self::cluster::ca_key_aad;
 pub use self::cluster::{
-    Certifier, ClusterOperations, FoundingNode, Holding, Holdouts, IssuedJoinToken, LevelKeeper,
+    CertificateReport, Certifier, ClusterOperations, FoundingNode, IssuedJoinToken, LevelKeeper, UpgradeBlockers,
     certificate_fingerprint, common_level, found_cluster, is_key_of, pem, trusted_pem,
 };
 pub(crate) use self::configured::secret_aad;
@@ -61,11 +61,9 @@ pub use self::helpdesk::{
     AskedCaller, EarlierUse, FactorOutcome, Findings, FoundBy, Helpdesk, Identification, LoginStory, RecentLogins,
     StoryError,
 };
-pub use self::imports::{
-    ImportRow, ImportStanding, ImportedPassword, ImportedToken, ImportedUser, Imports, RowVerdict,
-};
-pub use self::listings::{Listings, TakenToken, TakenTokens, TakenUser};
-pub use self::own_account::{Disowned, FirstCode, OwnAccount};
+pub use self::imports::{ImportRow, ImportStatus, ImportedPassword, ImportedToken, ImportedUser, Imports, RowVerdict};
+pub use self::listings::{Listings, TokenExportPage, TokenExportRow, UserExportRow};
+pub use self::own_account::{DisputedLogin, FirstCode, OwnAccount};
 pub use self::pending::{PendingChanges, PendingKeeper};
 pub use self::settings::{GlobalSettings, TextInUse};
 pub(crate) use self::submitter::Submitter;

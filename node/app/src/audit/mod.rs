@@ -25,7 +25,7 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use quorate_core::audit::{AuditRecord, ChainFault, Head, HeadSignature, Segment};
-use quorate_core::command::Leap;
+use quorate_core::command::ClockJump;
 use quorate_core::limits::RECORDS_PER_SEGMENT;
 use quorate_core::{NodeId, State};
 use tokio::time::{Instant, timeout_at};
@@ -39,7 +39,7 @@ use self::search::Search;
 pub use self::verify::{SignedHead, VerifiedAudit};
 use self::walk::Walk;
 use crate::limits;
-use crate::ports::{ArchiveStanding, AuditArchive, HeadSigner, Order, Replica};
+use crate::ports::{ArchiveStatus, AuditArchive, HeadSigner, Order, Replica};
 
 /// The audit of the cluster as this node holds it.
 #[derive(Clone)]
@@ -83,17 +83,17 @@ pub struct AuditCount {
 
 /// The status of the audit on this node.
 #[derive(Debug, Clone)]
-pub struct AuditStanding {
+pub struct LocalAuditStatus {
     /// The state that this status describes.
     pub state: Arc<State>,
-    pub archive: ArchiveStanding,
+    pub archive: ArchiveStatus,
     /// Signed heads, each with the result of checking its signature.
     pub signed: Vec<SignedHead>,
 }
 
 /// The current head with this node's signature, for safe-keeping elsewhere.
 #[derive(Debug, Clone)]
-pub struct HeadNow {
+pub struct CurrentHead {
     pub records: u64,
     pub head: Head,
     pub node: NodeId,
@@ -138,10 +138,10 @@ impl AuditReader {
 
     /// The current head, signed by this node.
     #[must_use]
-    pub fn head(&self) -> HeadNow {
+    pub fn head(&self) -> CurrentHead {
         let state = self.replica.state();
         let (records, head) = (state.audit().next_seq(), state.audit().head());
-        HeadNow {
+        CurrentHead {
             records,
             head,
             node: self.node,
@@ -159,9 +159,9 @@ impl AuditReader {
 
     /// The status of the audit on this node.
     #[must_use]
-    pub fn standing(&self) -> AuditStanding {
+    pub fn standing(&self) -> LocalAuditStatus {
         let state = self.replica.state();
-        AuditStanding {
+        LocalAuditStatus {
             archive: self.archive.standing(state.audit()),
             signed: verify::signed_heads(state.audit(), &*self.signer),
             state,
@@ -170,7 +170,7 @@ impl AuditReader {
 
     /// How much of the audit is on this node. Cheap enough to call with every listing.
     #[must_use]
-    pub fn archive_standing(&self) -> ArchiveStanding {
+    pub fn archive_standing(&self) -> ArchiveStatus {
         self.archive.standing(self.replica.state().audit())
     }
 
@@ -251,7 +251,7 @@ impl AuditReader {
     ///
     /// # Errors
     /// [`AuditError`].
-    pub(crate) async fn leap(&self, beyond_ms: u64) -> Result<Option<Leap>, AuditError> {
+    pub(crate) async fn leap(&self, beyond_ms: u64) -> Result<Option<ClockJump>, AuditError> {
         let walk = self.walk();
         blocking(move || walk.leap(beyond_ms)).await
     }

@@ -4,7 +4,7 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use quorate_core::audit::{AuditRecord, Chain, Segment};
-use quorate_core::command::Leap;
+use quorate_core::command::ClockJump;
 use quorate_core::limits as core_limits;
 
 use super::AuditError;
@@ -92,7 +92,7 @@ impl Walk {
 
     /// The times of the last record until this time and of the first one after it, among the newest run of records.
     /// `None` if that run begins only after the jump.
-    pub(super) fn leap(&self, beyond_ms: u64) -> Result<Option<Leap>, AuditError> {
+    pub(super) fn leap(&self, beyond_ms: u64) -> Result<Option<ClockJump>, AuditError> {
         let Some(run) = self.runs(&self.records()).pop() else {
             return Ok(None);
         };
@@ -105,7 +105,7 @@ impl Walk {
             Some(before) if after > run.start => self.record(before)?.at_ms,
             Some(_) => return Ok(None),
         };
-        Ok(Some(Leap {
+        Ok(Some(ClockJump {
             before_ms,
             after_ms: self.record(after)?.at_ms,
         }))

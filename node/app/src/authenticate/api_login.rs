@@ -17,7 +17,7 @@ use strum::IntoEnumIterator;
 use tokio::time::Instant;
 use zeroize::Zeroizing;
 
-use super::devices::{self, DeviceWish, TrustedDevice};
+use super::devices::{self, TrustRequest, TrustedDevice};
 use super::evaluate::silence_of;
 use super::{AccessRequest, Answer, Authenticator, Decision, PasskeyProof, PresentedBrowser};
 use crate::fields::{FieldError, FieldErrors};
@@ -156,7 +156,7 @@ impl Authenticator {
     }
 
     /// If the browser cannot be remembered, the user is logged in all the same.
-    pub(crate) async fn remember_browser(&self, wish: DeviceWish) -> Option<TrustedDevice> {
+    pub(crate) async fn remember_browser(&self, wish: TrustRequest) -> Option<TrustedDevice> {
         let trusted = self.trust_device(wish).await;
         trusted
             .inspect_err(|why| tracing::info!(%why, "a browser could not be remembered"))
@@ -190,9 +190,9 @@ impl Authenticator {
 }
 
 impl ApiLogin {
-    fn wish(&self, login: Fingerprint) -> Option<DeviceWish> {
+    fn wish(&self, login: Fingerprint) -> Option<TrustRequest> {
         let browser = self.browser.as_ref()?;
-        Some(DeviceWish {
+        Some(TrustRequest {
             login,
             name: browser.remember_as.clone()?,
             presented: browser.device.clone(),

@@ -1,7 +1,7 @@
 //! Logins that wait for their approvers. Whichever node first claims it in the log tells them, so they are told once.
 
 use quorate_core::command::{AdvanceApproval, ApprovalStep};
-use quorate_core::login::HearApprovers;
+use quorate_core::login::AwaitApprovers;
 use quorate_core::{CodeId, Command, Outcome, State, WaitingLogin};
 
 use super::evaluate::Performed;
@@ -10,7 +10,7 @@ use super::{Authenticator, Login};
 use crate::ports::ProposeError;
 
 impl Authenticator {
-    pub(super) async fn hear_approvers(&self, login: &Login, hear: HearApprovers) -> Performed {
+    pub(super) async fn hear_approvers(&self, login: &Login, hear: AwaitApprovers) -> Performed {
         // A wrong clock would end the wait at the wrong time.
         self.require_clock()?;
         let waiting = hear.waiting();

@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 use std::fmt;
 
-use quorate_core::login::Asks;
+use quorate_core::login::ChallengeKind;
 use quorate_core::reply::Reply;
 use quorate_core::{Method, Reason};
 use zeroize::Zeroizing;
@@ -79,7 +79,7 @@ pub enum Decision {
         /// Whether the answer must not be shown while it is typed.
         is_secret: bool,
         /// The same as the prompt, for a page.
-        asks: Asks,
+        asks: ChallengeKind,
     },
     /// No reply: the NAS asks another node.
     Silent(Silence),

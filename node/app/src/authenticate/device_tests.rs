@@ -67,7 +67,7 @@ impl Page {
     }
 
     async fn trust(&self, login: Fingerprint, presented: Shown<'_>) -> Result<TrustedDevice, TrustError> {
-        let wish = DeviceWish {
+        let wish = TrustRequest {
             login,
             name: "Firefox on Linux".to_owned(),
             presented: presented.map(secret),
@@ -146,7 +146,7 @@ async fn a_device_is_trusted_only_once_and_after_a_code_from_a_browser() {
     assert!(refused(page.trust(radius, None).await));
 
     let login = page.by_code("alice", Some(None)).await;
-    let long = DeviceWish {
+    let long = TrustRequest {
         login,
         name: "x".repeat(129),
         presented: None,

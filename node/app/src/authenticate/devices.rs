@@ -24,7 +24,7 @@ use crate::secret_text::{self, SECRET_BYTES};
 const PREFIX: &str = "qbd1";
 
 /// A user's wish, right after a login, to have the browser remembered.
-pub struct DeviceWish {
+pub struct TrustRequest {
     /// The fingerprint of the accepted login.
     pub login: Fingerprint,
     /// The display name of the device, such as `Firefox on Linux`; may be empty.
@@ -64,7 +64,7 @@ impl Authenticator {
     ///
     /// # Errors
     /// [`TrustError`].
-    pub async fn trust_device(&self, wish: DeviceWish) -> Result<TrustedDevice, TrustError> {
+    pub async fn trust_device(&self, wish: TrustRequest) -> Result<TrustedDevice, TrustError> {
         let mut errors = FieldErrors::default();
         check_name(&mut errors, "name", &wish.name);
         errors.finish().map_err(TrustError::Name)?;

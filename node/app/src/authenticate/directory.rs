@@ -8,7 +8,7 @@
 use std::sync::atomic::Ordering;
 
 use quorate_core::change::SyncPerson;
-use quorate_core::login::{CheckPassword, DirectorySays};
+use quorate_core::login::{CheckPassword, DirectoryVerdict};
 use quorate_core::{Directory, Failure, Level, Outcome, Reason, Refusal, State};
 use tokio::time::Instant;
 use zeroize::Zeroizing;
@@ -39,7 +39,7 @@ impl Authenticator {
             let set_ms = login.known.lock().as_ref().and_then(|known| known.set_ms);
             return self.accept_if_current(state, login, directory, check, set_ms).await;
         }
-        let wrong = |check: CheckPassword| Ok(check.answer_of_directory(DirectorySays::Wrong));
+        let wrong = |check: CheckPassword| Ok(check.answer_of_directory(DirectoryVerdict::Wrong));
         let Ok(typed) = std::str::from_utf8(check.candidate()) else {
             return wrong(check);
         };
@@ -76,7 +76,7 @@ impl Authenticator {
             Ok(person) => person,
             Err(DirectoryRefused::Wrong) => return wrong(check),
             Err(DirectoryRefused::Account(failure)) => {
-                return Ok(check.answer_of_directory(DirectorySays::Refuses(failure)));
+                return Ok(check.answer_of_directory(DirectoryVerdict::Refuses(failure)));
             }
             // [`crate::WatchedDirectories`] logs the outage.
             Err(DirectoryRefused::Unavailable(_)) => return Err(Silence::Directory.into()),
@@ -99,12 +99,12 @@ impl Authenticator {
         if let Some(user) = user.filter(|user| sync.changes_nothing(state, user)) {
             self.note_read(directory, user.id);
             return match is_due {
-                true => Ok(check.answer_of_directory(DirectorySays::Due)),
+                true => Ok(check.answer_of_directory(DirectoryVerdict::Due)),
                 false => self.accept_if_current(state, login, directory, check, set_ms).await,
             };
         }
         if let Err(failure) = self.sync_user(login, directory, sync).await? {
-            return Ok(check.answer_of_directory(DirectorySays::Refuses(failure)));
+            return Ok(check.answer_of_directory(DirectoryVerdict::Refuses(failure)));
         }
         *login.known.lock() = (!is_due).then(|| AcceptedPassword {
             directory: directory.clone(),

@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use quorate_core::login::{self, CheckPassword, EnrolToken, MatchCode, Opening, Propose, SealState, SendCode, Step};
 use quorate_core::{
-    Asker, Command, ConversationId, Level, Method, Outcome, Reason, Refusal, Sealed, Stamp, State, TokenId, TokenKind,
-    UserId, Verdict,
+    CodeRequester, Command, ConversationId, Level, Method, Outcome, Reason, Refusal, Sealed, Stamp, State, TokenId,
+    TokenKind, UserId, Verdict,
 };
 use quorate_seal::{Field, NONCE_LEN, PasswordVerifier, SealError, StateBinding};
 use tokio::time::Instant;
@@ -15,7 +15,7 @@ use super::{Answer, Authenticator, Decision, Login, Silence};
 use crate::hash_queue::HashRefused;
 use crate::passwords::in_normal_form;
 use crate::phones::qr_link;
-use crate::ports::{Late, ProposeError, Proposed, aad};
+use crate::ports::{DeadlineExceeded, ProposeError, Proposed, aad};
 use crate::received::as_received;
 use crate::sessions::WelcomeLink;
 
@@ -43,8 +43,8 @@ impl From<ProposeError> for Interrupted {
     }
 }
 
-impl From<Late> for Interrupted {
-    fn from(_: Late) -> Self {
+impl From<DeadlineExceeded> for Interrupted {
+    fn from(_: DeadlineExceeded) -> Self {
         Self::Silent(Silence::Late)
     }
 }
@@ -428,8 +428,11 @@ const fn method_of(command: &Command) -> Option<Method> {
         Command::EnrolToken(enrol) => Some(enrol.proven.judged.facts.method),
         Command::RenewPassword(renew) => Some(renew.judged.facts.method),
         Command::QueueCode(queue) => match &queue.asker {
-            Asker::Login { judged, .. } => Some(judged.facts.method),
-            Asker::Administrator(_) | Asker::Helpdesk(_) | Asker::Owner(_) | Asker::Scan(_) => None,
+            CodeRequester::Login { judged, .. } => Some(judged.facts.method),
+            CodeRequester::Administrator(_)
+            | CodeRequester::Helpdesk(_)
+            | CodeRequester::Owner(_)
+            | CodeRequester::Scan(_) => None,
         },
     }
 }

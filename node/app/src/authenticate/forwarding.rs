@@ -8,7 +8,7 @@ use std::net::IpAddr;
 use std::time::Duration;
 
 use minicbor::{Decode, Encode};
-use quorate_core::login::{Asks, Credential};
+use quorate_core::login::{ChallengeKind, Credential};
 use quorate_core::{Attribute, ClientId, Fingerprint, Method, Reason};
 use tokio::time::Instant;
 use zeroize::{Zeroize, Zeroizing};
@@ -93,7 +93,7 @@ enum ForwardedDecision {
         #[n(2)]
         is_secret: Option<bool>,
         #[n(3)]
-        asks: Option<Asks>,
+        asks: Option<ChallengeKind>,
     },
 }
 

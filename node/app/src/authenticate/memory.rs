@@ -11,7 +11,7 @@ use std::collections::BTreeMap;
 use std::hash::BuildHasher;
 
 use quorate_core::command::RememberPassword;
-use quorate_core::login::{CheckPassword, DirectorySays};
+use quorate_core::login::{CheckPassword, DirectoryVerdict};
 use quorate_core::{Command, Directory, RememberedPassword, State, User, UserId};
 use quorate_seal::Field;
 use tokio::time::Instant;
@@ -45,8 +45,8 @@ impl Authenticator {
         let verifier = self.open_verifier(Field::RememberedPassword, user, &remembered.verifier)?;
         let typed = in_normal_form(check.candidate());
         let says = match self.verify_password(login, verifier, typed).await? {
-            true => DirectorySays::Recalled,
-            false => DirectorySays::Wrong,
+            true => DirectoryVerdict::Recalled,
+            false => DirectoryVerdict::Wrong,
         };
         Ok(check.answer_of_directory(says))
     }

@@ -77,7 +77,7 @@ pub use self::api_login::{ApiBrowser, ApiLogin, ApiLoginError, ApiLoginResult};
 use self::average::Average;
 pub(crate) use self::budget::Budgets;
 pub use self::decision::{Answer, Decision, SessionKeys, Silence};
-pub use self::devices::{DeviceWish, TrustError, TrustedDevice};
+pub use self::devices::{TrustError, TrustRequest, TrustedDevice};
 use self::directory::AcceptedPassword;
 use self::equal_work::PasswordChecks;
 use self::evaluate::Interrupted;
@@ -164,7 +164,7 @@ impl Authenticator {
             return seen;
         };
         let status = self.deps.replica.status();
-        if let Some(standstill) = crate::Standstill::of(&status) {
+        if let Some(standstill) = crate::CommitBlocker::of(&status) {
             return standstill.silence();
         }
         match crate::TimeAhead::of(&self.deps.state(), &status, self.deps.now_ms()) {

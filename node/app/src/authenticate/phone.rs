@@ -10,7 +10,7 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use parking_lot::Mutex;
-use quorate_core::login::{HearPhone, ShowNumber};
+use quorate_core::login::{AwaitPhone, ShowNumber};
 use quorate_core::{CodeId, ConversationId, State};
 use tokio::time::{Instant, timeout_at};
 
@@ -81,7 +81,7 @@ impl Authenticator {
         Ok(show.answer(Some(number)))
     }
 
-    pub(super) async fn hear_phone(&self, login: &Login, hear: HearPhone) -> Performed {
+    pub(super) async fn hear_phone(&self, login: &Login, hear: AwaitPhone) -> Performed {
         let awaited = Awaited {
             question: hear.question(),
             conversation: hear.conversation(),

@@ -6,7 +6,7 @@
 
 use quorate_core::command::{NotePasswordChange, RecentPassword};
 use quorate_core::limits::PREVIOUS_PASSWORD_MS;
-use quorate_core::login::{CheckPassword, DirectorySays};
+use quorate_core::login::{CheckPassword, DirectoryVerdict};
 use quorate_core::{Command, Directory, Level, State, UserId};
 use quorate_seal::Field;
 use tokio::time::Instant;
@@ -28,7 +28,7 @@ impl Authenticator {
         set_ms: Option<u64>,
     ) -> Performed {
         let (Some(user), now_ms) = (check.user(), self.deps.now_ms()) else {
-            return Ok(check.answer_of_directory(DirectorySays::Wrong));
+            return Ok(check.answer_of_directory(DirectoryVerdict::Wrong));
         };
         // An earlier time comes from a controller that the change has not reached yet.
         let is_latest = |recent: &&RecentPassword| set_ms.is_none_or(|set_ms| set_ms <= recent.set_ms);
@@ -36,14 +36,14 @@ impl Authenticator {
             let verifier = self.open_verifier(Field::RecentPassword, user, &recent.verifier)?;
             let typed = in_normal_form(check.candidate());
             if !self.verify_password(login, verifier, typed).await? {
-                return Ok(check.answer_of_directory(DirectorySays::Wrong));
+                return Ok(check.answer_of_directory(DirectoryVerdict::Wrong));
             }
         } else if set_ms.is_some_and(|set_ms| now_ms < set_ms.saturating_add(PREVIOUS_PASSWORD_MS)) {
             self.forget_previous(state, login, user).await;
-            return Ok(check.answer_of_directory(DirectorySays::Right));
+            return Ok(check.answer_of_directory(DirectoryVerdict::Right));
         }
         self.remember(state, login, directory, &check).await;
-        Ok(check.answer_of_directory(DirectorySays::Right))
+        Ok(check.answer_of_directory(DirectoryVerdict::Right))
     }
 
     /// Forgets the password that was remembered before the change. If this fails, the next login tries again.

@@ -15,7 +15,7 @@ use quorate_core::{Attribute, Client, State, UserName};
 use tokio::time::Instant;
 
 use super::{AccessRequest, Answer, Authenticator, Decision};
-use crate::ports::Late;
+use crate::ports::DeadlineExceeded;
 
 /// What rules look at, kept while the login is evaluated.
 pub(super) struct Asked {
@@ -47,7 +47,7 @@ impl Authenticator {
         verdict: u64,
         replayed: bool,
         deadline: Instant,
-    ) -> Result<(), Late> {
+    ) -> Result<(), DeadlineExceeded> {
         if replayed || self.deps.state().reply_rule_count() > 0 {
             self.deps.replica.wait_applied(verdict, deadline).await?;
         }

@@ -15,7 +15,7 @@ use quorate_seal::{Aad, Field, SealError};
 use zeroize::Zeroizing;
 
 use super::{Courier, Draft};
-use crate::ports::{Message, Occasion, aad};
+use crate::ports::{Message, SendReason, aad};
 
 pub(crate) const LINK: Aad = aad(Field::Link, 0);
 
@@ -48,7 +48,7 @@ impl Courier {
         let message = Message {
             id: new.id,
             code: self.url(portal, "link", &Link::Own(token.id, new.id)),
-            occasion: Occasion::Link,
+            occasion: SendReason::Link,
             ..self.draft(token, Channel::Email)?.message
         };
         Ok(Draft { new, message })
@@ -102,7 +102,7 @@ impl Courier {
             code: self.url(state.first_portal()?, "approve", &link),
             lifetime_ms: waiting.expires_ms.saturating_sub(waiting.question.asked_ms),
             user: shown.user,
-            occasion: Occasion::Approval,
+            occasion: SendReason::Approval,
             application: shown.application,
             client: shown.client,
             language: person.language().to_owned(),

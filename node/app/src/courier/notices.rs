@@ -15,7 +15,7 @@ use tokio::time::{Instant, sleep};
 use zeroize::Zeroizing;
 
 use super::Courier;
-use crate::ports::{Message, Occasion, ProposeError, Proposed};
+use crate::ports::{Message, ProposeError, Proposed, SendReason};
 use crate::{address, limits};
 
 /// The notices that wait to be sent.
@@ -92,7 +92,7 @@ impl Courier {
             code: Zeroizing::default(),
             lifetime_ms: 0,
             user: user.name.to_string(),
-            occasion: Occasion::AddressChanged,
+            occasion: SendReason::AddressChanged,
             application: String::new(),
             client: String::new(),
             language: user.language().to_owned(),

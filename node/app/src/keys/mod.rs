@@ -25,7 +25,7 @@ use quorate_seal::{AddKeyError, KeyId, KeyRing};
 use tokio::time::Instant;
 
 use self::talk::KeyRequest;
-pub use self::talk::{Holder, Holding};
+pub use self::talk::{Holder, KeyReport};
 use crate::administer::is_key_of;
 use crate::ports::Deps;
 use crate::{AdminError, Submitter, limits};

@@ -21,7 +21,7 @@ pub(super) enum KeyRequest<'a> {
 
 /// What a node says about its keys.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
-pub struct Holding {
+pub struct KeyReport {
     /// It does not have the current key.
     #[n(0)]
     pub is_sealed: bool,
@@ -39,7 +39,7 @@ pub struct Holder {
     pub id: NodeId,
     pub name: String,
     /// None if it does not answer.
-    pub holding: Option<Holding>,
+    pub holding: Option<KeyReport>,
 }
 
 impl Keys {
@@ -63,7 +63,7 @@ impl Keys {
         }
     }
 
-    pub(super) async fn ask(&self, node: NodeId, question: &KeyRequest<'_>) -> Result<Holding, String> {
+    pub(super) async fn ask(&self, node: NodeId, question: &KeyRequest<'_>) -> Result<KeyReport, String> {
         if node == self.deps.node {
             return self.carry_out(question).await;
         }
@@ -80,13 +80,13 @@ impl Keys {
         answer.unwrap_or_else(|| Err("it does not answer".to_owned()))
     }
 
-    async fn carry_out(&self, question: &KeyRequest<'_>) -> Result<Holding, String> {
+    async fn carry_out(&self, question: &KeyRequest<'_>) -> Result<KeyReport, String> {
         match question {
             KeyRequest::Report => {}
             KeyRequest::Take(sealed) => self.take(sealed).await?,
             KeyRequest::Unseal(passphrase) => self.unseal_here(passphrase).await?,
         }
-        Ok(Holding {
+        Ok(KeyReport {
             is_sealed: self.deps.keys.is_empty(),
             is_writable: self.store.is_writable(),
             newest: self.deps.keys.ids().max().map_or(0, |id| id.0),

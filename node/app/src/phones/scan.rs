@@ -3,7 +3,7 @@
 use quorate_core::command::QueueCode;
 use quorate_core::login::QrOffer;
 use quorate_core::phone::Shown;
-use quorate_core::{Asker, Command, State, Token};
+use quorate_core::{CodeRequester, Command, State, Token};
 use quorate_seal::{Aad, Field};
 
 use super::{PhoneRefused, Phones};
@@ -32,7 +32,7 @@ impl Phones {
         let (request, new) = (QrOffer::request(offer.conversation), self.courier.question());
         let command = Command::QueueCode(QueueCode {
             request,
-            asker: Asker::Scan(offer),
+            asker: CodeRequester::Scan(offer),
             token: phone.id,
             token_revision: phone.revision,
             code: new.id,

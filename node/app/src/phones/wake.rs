@@ -10,7 +10,7 @@ use zeroize::Zeroizing;
 use super::{PhoneRefused, Phones};
 use crate::limits;
 use crate::phone_signature::PHONE_KEY_BYTES;
-use crate::ports::{Deps, Subscription, Woken, aad};
+use crate::ports::{Deps, PushOutcome, Subscription, aad};
 
 /// Wakes a phone in the background, if it has a subscription.
 pub(crate) fn wake(deps: &Deps, phone: &Token) {
@@ -25,9 +25,9 @@ async fn push(deps: Deps, phone: Token, subscription: Subscription) {
     };
     let portal_urls = portal_urls(&deps.state());
     match push.wake(&subscription, &portal_urls).await {
-        Woken::Sent => tracing::debug!(token = %phone.id, "a phone was woken"),
-        Woken::Failed(why) => tracing::warn!(token = %phone.id, why, "a phone could not be woken"),
-        Woken::Gone => {
+        PushOutcome::Sent => tracing::debug!(token = %phone.id, "a phone was woken"),
+        PushOutcome::Failed(why) => tracing::warn!(token = %phone.id, why, "a phone could not be woken"),
+        PushOutcome::Gone => {
             tracing::info!(token = %phone.id, "a phone's subscription has ended; opening the app renews it");
             if let Some(command) = set_wake_up(&deps, &phone, None) {
                 // If this is lost, the next question finds out again.

@@ -38,7 +38,7 @@ pub trait AuditArchive: Send + Sync + 'static {
     ) -> io::Result<()>;
 
     /// How much of this chain is on this node.
-    fn standing(&self, chain: &Chain) -> ArchiveStanding;
+    fn standing(&self, chain: &Chain) -> ArchiveStatus;
 }
 
 /// The order in which records are read.
@@ -50,7 +50,7 @@ pub enum Order {
 
 /// How much of the audit is on this node.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
-pub struct ArchiveStanding {
+pub struct ArchiveStatus {
     /// Closed segments that should exist.
     pub segments: u64,
     /// Segments that are missing or damaged on this node.

@@ -101,7 +101,7 @@ pub trait Directories: Send + Sync + 'static {
     ) -> Vec<ExaminedStep>;
 
     /// The status of a directory's controllers, as seen by this node.
-    fn standing(&self, directory: &Directory) -> DirectoryStanding;
+    fn standing(&self, directory: &Directory) -> DirectoryStatus;
 }
 
 /// Who has chosen a new password.
@@ -239,7 +239,7 @@ pub struct ExaminedStep {
 
 /// The status of a directory, as seen by one node.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
-pub struct DirectoryStanding {
+pub struct DirectoryStatus {
     /// In their configured order: address, whether the controller is considered healthy, and its last problem.
     pub controllers: Vec<(String, bool, String)>,
 }
@@ -317,7 +317,7 @@ impl Directories for NoDirectories {
         Vec::new()
     }
 
-    fn standing(&self, _: &Directory) -> DirectoryStanding {
-        DirectoryStanding::default()
+    fn standing(&self, _: &Directory) -> DirectoryStatus {
+        DirectoryStatus::default()
     }
 }

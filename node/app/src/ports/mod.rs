@@ -19,20 +19,20 @@ use tokio::sync::watch;
 use tokio::time::Instant;
 use zeroize::Zeroizing;
 
-pub use audit::{ArchiveStanding, AuditArchive, HeadSigner, Order};
+pub use audit::{ArchiveStatus, AuditArchive, HeadSigner, Order};
 pub use deps::Deps;
 pub(crate) use deps::aad;
 pub use directory::{
-    Allowed, ChosenBy, Claim, Contact, Directories, DirectoryRefused, DirectoryStanding, ExaminedStep, ListedGroup,
+    Allowed, ChosenBy, Claim, Contact, Directories, DirectoryRefused, DirectoryStatus, ExaminedStep, ListedGroup,
     NoDirectories, NotChanged, People, Person,
 };
 pub use notifier::{
-    AskedGateway, Delivery, GatewayStanding, Message, NoGateways, Notifier, Occasion, Preview, Reach, ReadGateway,
-    ShownGateway, Wording, WrittenText,
+    CustomTemplates, Delivery, GatewayRequest, GatewayStanding, Message, NoGateways, Notifier, Preview, Reach,
+    ReadGateway, SendReason, ShownGateway, WrittenText,
 };
-pub use statistics::{LoginCount, LoginStatistics, StatisticsStanding};
-pub use status::{ClockStanding, ClusterStatus, DiskStanding, Member, MemberKind, ProposalCounts, Role};
-pub use web_push::{Subscription, WebPush, Woken};
+pub use statistics::{LoginCount, LoginStatistics, StatisticsStatus};
+pub use status::{ClockStatus, ClusterStatus, DiskStatus, Member, MemberKind, ProposalCounts, Role};
+pub use web_push::{PushOutcome, Subscription, WebPush};
 
 /// The replicated state machine as the use cases see it. Cheap to share; every method may be called from any thread.
 #[async_trait]
@@ -50,8 +50,8 @@ pub trait Replica: Send + Sync + 'static {
     /// Waits until the local state has applied this log index.
     ///
     /// # Errors
-    /// [`Late`] if the deadline passes first.
-    async fn wait_applied(&self, index: u64, deadline: Instant) -> Result<(), Late>;
+    /// [`DeadlineExceeded`] if the deadline passes first.
+    async fn wait_applied(&self, index: u64, deadline: Instant) -> Result<(), DeadlineExceeded>;
 
     /// Asks a quorum how far the log is committed and waits until the local state has caught up, so that later reads
     /// are linearizable. Returns the index.
@@ -65,7 +65,7 @@ pub trait Replica: Send + Sync + 'static {
     fn status(&self) -> ClusterStatus;
 
     /// This node's clock compared with the cluster's. Cheap: every login calls it.
-    fn clock(&self) -> ClockStanding;
+    fn clock(&self) -> ClockStatus;
 
     /// Has a node with a correct clock evaluate a login (see [`crate::Authenticator::evaluate_forwarded`]). `None` if
     /// no node answered in time.
@@ -83,8 +83,8 @@ pub trait Replica: Send + Sync + 'static {
     /// Hands leadership, if this node has it, to an up-to-date voter: the first half of a drain.
     ///
     /// # Errors
-    /// [`Late`] if no other node took over before the deadline.
-    async fn hand_over(&self, deadline: Instant) -> Result<(), Late>;
+    /// [`DeadlineExceeded`] if no other node took over before the deadline.
+    async fn hand_over(&self, deadline: Instant) -> Result<(), DeadlineExceeded>;
 }
 
 /// A command that was committed and applied.
@@ -123,7 +123,7 @@ pub enum ProposeError {
 /// A deadline passed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[error("the deadline passed")]
-pub struct Late;
+pub struct DeadlineExceeded;
 
 /// Wall-clock time. For monotonic time, use `tokio::time::Instant`, which tests can pause.
 pub trait Clock: Send + Sync + 'static {

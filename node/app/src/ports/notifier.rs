@@ -19,7 +19,7 @@ pub trait Notifier: Send + Sync + 'static {
     ///
     /// # Errors
     /// All invalid fields.
-    fn read(&self, asked: &AskedGateway<'_>, former: Option<&[u8]>) -> Result<ReadGateway, Vec<FieldError>>;
+    fn read(&self, asked: &GatewayRequest<'_>, former: Option<&[u8]>) -> Result<ReadGateway, Vec<FieldError>>;
 
     /// Stored settings without their secrets.
     fn shown(&self, kept: &[u8]) -> ShownGateway;
@@ -37,14 +37,14 @@ pub trait Notifier: Send + Sync + 'static {
     ///
     /// # Errors
     /// Why there would be no message, as a sentence.
-    fn preview(&self, wording: &Wording, channel: Channel, language: &str) -> Result<Preview, String>;
+    fn preview(&self, wording: &CustomTemplates, channel: Channel, language: &str) -> Result<Preview, String>;
 
     /// Sends one message once, through the first of `gateways` that accepts it. If a gateway may have accepted it, no
     /// other gateway is tried. Returns by the deadline.
     async fn send(
         &self,
         gateways: &[Arc<Gateway>],
-        wording: &Wording,
+        wording: &CustomTemplates,
         message: &Message,
         deadline: Instant,
     ) -> Delivery;
@@ -79,7 +79,7 @@ pub trait Notifier: Send + Sync + 'static {
 pub type Reach = Box<dyn Fn(Channel, &str) -> bool>;
 
 /// The requested settings of a gateway.
-pub struct AskedGateway<'a> {
+pub struct GatewayRequest<'a> {
     pub name: &'a str,
     /// The channels it should carry; `None` for all that it supports.
     pub channels: Option<&'a [Channel]>,
@@ -125,16 +125,16 @@ pub struct WrittenText {
 
 /// The custom texts of operators, which replace the built-in ones.
 #[derive(Debug, Clone, Default)]
-pub struct Wording {
+pub struct CustomTemplates {
     /// For users whose own language has no text.
     pub default_language: String,
     pub texts: Vec<Arc<MessageText>>,
 }
 
-impl Wording {
+impl CustomTemplates {
     #[must_use]
     pub fn of(state: &State) -> Self {
-        Wording {
+        CustomTemplates {
             default_language: state.default_language().language.to_string(),
             texts: state.texts().cloned().collect(),
         }
@@ -167,7 +167,7 @@ pub struct Message {
     pub lifetime_ms: u64,
     /// The user's name.
     pub user: String,
-    pub occasion: Occasion,
+    pub occasion: SendReason,
     /// The application and RADIUS client that the user logs in to; empty if an administrator requested the code.
     pub application: String,
     pub client: String,
@@ -177,7 +177,7 @@ pub struct Message {
 
 /// Why a code is sent.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Occasion {
+pub enum SendReason {
     /// A password is being reset. The profile may have its own text and gateway.
     Reset(Arc<quorate_core::ResetProfile>),
     Login,
@@ -235,7 +235,7 @@ pub struct NoGateways;
 
 #[async_trait]
 impl Notifier for NoGateways {
-    fn read(&self, _: &AskedGateway<'_>, _: Option<&[u8]>) -> Result<ReadGateway, Vec<FieldError>> {
+    fn read(&self, _: &GatewayRequest<'_>, _: Option<&[u8]>) -> Result<ReadGateway, Vec<FieldError>> {
         Err(Vec::new())
     }
 
@@ -251,11 +251,11 @@ impl Notifier for NoGateways {
         Vec::new()
     }
 
-    fn preview(&self, _: &Wording, _: Channel, _: &str) -> Result<Preview, String> {
+    fn preview(&self, _: &CustomTemplates, _: Channel, _: &str) -> Result<Preview, String> {
         Err("this node sends no messages".to_owned())
     }
 
-    async fn send(&self, _: &[Arc<Gateway>], _: &Wording, _: &Message, _: Instant) -> Delivery {
+    async fn send(&self, _: &[Arc<Gateway>], _: &CustomTemplates, _: &Message, _: Instant) -> Delivery {
         Delivery {
             report: Report::Failed,
             attempts: 0,

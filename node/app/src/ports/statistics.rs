@@ -34,7 +34,7 @@ pub trait LoginStatistics: Send + Sync + 'static {
     fn client_used_ms(&self, client: ClientId) -> io::Result<Option<u64>>;
 
     /// How far the counts reach. Does not block.
-    fn standing(&self) -> StatisticsStanding;
+    fn standing(&self) -> StatisticsStatus;
 }
 
 /// The logins of one hour that have all of this in common.
@@ -53,7 +53,7 @@ pub struct LoginCount {
 
 /// How much of the audit is counted.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
-pub struct StatisticsStanding {
+pub struct StatisticsStatus {
     /// Audit records that are not counted yet.
     pub behind: u64,
     /// Counts before this time are incomplete, in ms since 1970: they are too old, or their records were deleted before

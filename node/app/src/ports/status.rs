@@ -26,13 +26,13 @@ pub struct ClusterStatus {
     /// Whether this node reaches a quorum, as far as it can tell without a round trip.
     pub has_quorum: bool,
     pub proposals: ProposalCounts,
-    pub clock: ClockStanding,
-    pub disk: DiskStanding,
+    pub clock: ClockStatus,
+    pub disk: DiskStatus,
 }
 
 /// A node's clock compared with the cluster's time, on which a majority of the voters agree.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct ClockStanding {
+pub struct ClockStatus {
     /// Whether the clock is within the tolerance, as far as the cluster's time is known.
     pub in_time: bool,
     /// How far this clock is ahead, in ms; `None` while the cluster's time is unknown.
@@ -43,7 +43,7 @@ pub struct ClockStanding {
 
 /// The state of a node's disk, as far as it affects whether the node takes part.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
-pub struct DiskStanding {
+pub struct DiskStatus {
     /// Too little space is left: the node accepts nothing new.
     pub short: bool,
     /// A majority of the voters answer, but too few of them have space: the cluster accepts nothing new.
@@ -56,9 +56,9 @@ pub struct DiskStanding {
     pub waiting_ms: u64,
 }
 
-impl ClockStanding {
+impl ClockStatus {
     /// A clock that counts as correct because the cluster's time is unknown.
-    pub const UNQUESTIONED: ClockStanding = ClockStanding {
+    pub const UNQUESTIONED: ClockStatus = ClockStatus {
         in_time: true,
         ahead_ms: None,
         agreed: true,

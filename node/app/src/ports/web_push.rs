@@ -10,7 +10,7 @@ pub trait WebPush: Send + Sync {
     fn serves(&self, subscription: &Subscription) -> bool;
 
     /// Sends one message, once. `portals` are the URLs at which the service might find the operator.
-    async fn wake(&self, subscription: &Subscription, portals: &[String]) -> Woken;
+    async fn wake(&self, subscription: &Subscription, portals: &[String]) -> PushOutcome;
 }
 
 /// Where a browser is reached, and the P-256 key pair to which its push service restricts that (RFC 8292, section 4).
@@ -22,7 +22,7 @@ pub struct Subscription {
 
 /// What became of a message.
 #[derive(Debug, PartialEq, Eq)]
-pub enum Woken {
+pub enum PushOutcome {
     Sent,
     /// The subscription no longer exists.
     Gone,

@@ -1,6 +1,6 @@
 //! What only the nodes know about answers and passes: their times, lost commands, and nodes that are behind.
 
-use quorate_core::{ClientId, ClientSettings, Factor, NodeId, RuleId, RuleSettings, Then};
+use quorate_core::{ClientId, ClientSettings, Factor, NodeId, RuleAction, RuleId, RuleSettings};
 
 use super::*;
 use crate::testing::{Fault, HOME, PASSWORD, ROOT, World, user_with_password};
@@ -49,7 +49,7 @@ impl Wiki {
     }
 
     fn answer(&self, verifier: &str, source: IpAddr) -> Option<String> {
-        let wanted = AnswerWanted {
+        let wanted = LoginPageRequest {
             recipient: self.to,
             issuer: PORTAL,
             code_challenge: &code_challenge(verifier),
@@ -129,7 +129,7 @@ async fn a_password_stops_being_enough_where_a_code_is_required() {
     let require_code_from = async |name: &str, network: &str| {
         let mut rule = RuleSettings {
             name: name.into(),
-            then: Then::Application(strict),
+            then: RuleAction::Application(strict),
             ..RuleSettings::after(0)
         };
         rule.when.networks = [network.parse().unwrap()].into();

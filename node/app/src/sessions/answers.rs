@@ -35,7 +35,7 @@ pub struct Recipient<'a> {
 
 /// What a web application asks of the login page.
 #[derive(Clone, Copy)]
-pub struct AnswerWanted<'a> {
+pub struct LoginPageRequest<'a> {
     pub recipient: Recipient<'a>,
     /// The origin of the portal.
     pub issuer: &'a str,
@@ -88,7 +88,7 @@ impl Sessions {
 
     /// A new answer; `None` if the client does not admit the user, or not from there.
     #[must_use]
-    pub fn answer(&self, session: &Session, wanted: AnswerWanted<'_>, source: IpAddr) -> Option<String> {
+    pub fn answer(&self, session: &Session, wanted: LoginPageRequest<'_>, source: IpAddr) -> Option<String> {
         let (state, to, now_s) = (self.deps.state(), wanted.recipient, self.now_ms() / 1000);
         let admitted = self.admitted(&state, to, (session.user.id, session.id))?;
         if !state.session_holds(state.session(session.user.id, session.id)?, source, self.now_ms()) {

@@ -3,11 +3,11 @@
 use std::net::IpAddr;
 
 use quorate_core::command::{AdvanceApproval, AnswerQuestion, ApprovalStep};
-use quorate_core::login::Asks;
+use quorate_core::login::ChallengeKind;
 use quorate_core::method::Code;
 use quorate_core::phone::Shown;
 use quorate_core::{
-    ApprovalStage, ClientKind, Command, PhoneAnswer, PhoneSays, Revision, State, TokenId, UserId, WaitingLogin,
+    ApprovalStage, ClientKind, Command, PhoneAnswer, PhoneVerdict, Revision, State, TokenId, UserId, WaitingLogin,
 };
 use quorate_seal::constant_time_eq;
 use zeroize::Zeroizing;
@@ -35,7 +35,7 @@ impl OwnLink {
     /// Whether this is the challenge that the link was sent for.
     #[must_use]
     pub fn belongs_to(&self, challenge: &Challenge) -> bool {
-        matches!(&challenge.asks, Asks::Code(asked) if asked.link == Some(self.shown.question))
+        matches!(&challenge.asks, ChallengeKind::Code(asked) if asked.link == Some(self.shown.question))
     }
 }
 
@@ -74,8 +74,8 @@ impl Sessions {
         let &Link::Own(token, question) = link else { return None };
         let is_confirmed = match state.phone_says(token, question, state.stamp().ms.max(self.now_ms())) {
             None => false,
-            Some(PhoneSays::Yes) => true,
-            Some(PhoneSays::No | PhoneSays::Nothing) => return None,
+            Some(PhoneVerdict::Yes) => true,
+            Some(PhoneVerdict::No | PhoneVerdict::Nothing) => return None,
         };
         let (sent, token) = (state.sent_code(token)?, state.token(token)?);
         let client = sent.question.as_ref()?.client;

@@ -36,7 +36,7 @@ use sha2::{Digest, Sha256};
 use tokio::time::{Instant, sleep};
 use zeroize::Zeroizing;
 
-pub use self::answers::{Admitted, AnswerWanted, Recipient, code_challenge};
+pub use self::answers::{Admitted, LoginPageRequest, Recipient, code_challenge};
 pub use self::captcha::{CaptchaAnswer, CaptchaRefused, Puzzle, Recaptcha, RecaptchaVerdict};
 pub use self::forms::FormRefused;
 pub use self::links::{ApprovalLink, LinkProof, OwnLink};

@@ -4,7 +4,7 @@ use std::net::IpAddr;
 use std::sync::Arc;
 
 use minicbor::{Decode, Encode};
-use quorate_core::login::{Asks, Conversation, Credential, QR_WORD};
+use quorate_core::login::{ChallengeKind, Conversation, Credential, QR_WORD};
 use quorate_core::{
     Client, ClientId, ClientKind, Command, Fingerprint, Level, Reason, Report, State, Used, limits as core_limits, otp,
 };
@@ -14,7 +14,7 @@ use zeroize::Zeroizing;
 
 use super::{Session, SessionRefused, Sessions};
 use crate::ports::aad;
-use crate::{AccessRequest, Decision, DeviceWish, PasskeyProof, PresentedBrowser, Silence, TrustedDevice, limits};
+use crate::{AccessRequest, Decision, PasskeyProof, PresentedBrowser, Silence, TrustRequest, TrustedDevice, limits};
 
 const CHALLENGE: Aad = aad(Field::SignIn, 0);
 
@@ -78,7 +78,7 @@ pub enum SignInStep {
 #[derive(Encode, Decode)]
 pub struct Challenge {
     #[n(0)]
-    pub asks: Asks,
+    pub asks: ChallengeKind,
     /// Whether the answer must not be shown while it is typed.
     #[n(1)]
     pub is_secret: bool,
@@ -155,7 +155,7 @@ impl Sessions {
                 let session = self
                     .begin(fingerprint, entry.source, entry.browser, entry.current)
                     .await?;
-                let wish = DeviceWish {
+                let wish = TrustRequest {
                     login: fingerprint,
                     name: entry.browser.to_owned(),
                     presented: entry.device.map(|text| Zeroizing::new(text.to_owned())),
@@ -230,7 +230,7 @@ impl Sessions {
         let state = self.deps.state();
         let conversation = self.conversation(challenge)?;
         let (user, policy) = (state.user(conversation.user()?)?, state.policy());
-        let may = matches!(challenge.asks, Asks::Code(_))
+        let may = matches!(challenge.asks, ChallengeKind::Code(_))
             && !state.application(conversation.application())?.refuses_trust
             && state.client_kind(challenge.client)?.has_sessions()
             && counts_trust(&state, challenge.client, current);
@@ -256,7 +256,7 @@ impl Sessions {
         token.kind.seconds(drift)
     }
 
-    /// The key to show with [`Asks::FirstCode`].
+    /// The key to show with [`ChallengeKind::FirstCode`].
     #[must_use]
     pub fn first_key(&self, challenge: &Challenge, user_name: &str) -> Option<FirstKey> {
         let state = self.deps.state();

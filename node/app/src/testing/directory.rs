@@ -13,7 +13,7 @@ use zeroize::Zeroizing;
 
 use crate::fields::FieldError;
 use crate::ports::{
-    Allowed, ChosenBy, Claim, Contact, Directories, DirectoryRefused, DirectoryStanding, ExaminedStep, ListedGroup,
+    Allowed, ChosenBy, Claim, Contact, Directories, DirectoryRefused, DirectoryStatus, ExaminedStep, ListedGroup,
     NotChanged, People, Person,
 };
 
@@ -216,7 +216,7 @@ impl Directories for TestDirectories {
         Vec::new()
     }
 
-    fn standing(&self, _: &Directory) -> DirectoryStanding {
-        DirectoryStanding::default()
+    fn standing(&self, _: &Directory) -> DirectoryStatus {
+        DirectoryStatus::default()
     }
 }

@@ -22,9 +22,9 @@ use super::TestReplica;
 use crate::audit::index_keys;
 use crate::fields::FieldError;
 use crate::ports::{
-    ArchiveStanding, AskedGateway, AuditArchive, Clock, Delivery, Entropy, ExaminedStep, GatewayStanding, HeadSigner,
-    LoginCount, LoginStatistics, Message, Notifier, Order, Preview, ReadGateway, ShownGateway, StatisticsStanding,
-    Wording, WrittenText,
+    ArchiveStatus, AuditArchive, Clock, CustomTemplates, Delivery, Entropy, ExaminedStep, GatewayRequest,
+    GatewayStanding, HeadSigner, LoginCount, LoginStatistics, Message, Notifier, Order, Preview, ReadGateway,
+    ShownGateway, StatisticsStatus, WrittenText,
 };
 
 /// A wall clock that stands still until a test moves it.
@@ -142,10 +142,10 @@ impl AuditArchive for TestArchive {
         Ok(())
     }
 
-    fn standing(&self, chain: &Chain) -> ArchiveStanding {
-        ArchiveStanding {
+    fn standing(&self, chain: &Chain) -> ArchiveStatus {
+        ArchiveStatus {
             segments: chain.seals().count() as u64,
-            ..ArchiveStanding::default()
+            ..ArchiveStatus::default()
         }
     }
 }
@@ -205,7 +205,7 @@ impl TestNotifier {
 
 #[async_trait]
 impl Notifier for TestNotifier {
-    fn read(&self, asked: &AskedGateway<'_>, _former: Option<&[u8]>) -> Result<ReadGateway, Vec<FieldError>> {
+    fn read(&self, asked: &GatewayRequest<'_>, _former: Option<&[u8]>) -> Result<ReadGateway, Vec<FieldError>> {
         Ok(ReadGateway {
             channels: asked
                 .channels
@@ -248,7 +248,7 @@ impl Notifier for TestNotifier {
         }]
     }
 
-    fn preview(&self, wording: &Wording, channel: Channel, language: &str) -> Result<Preview, String> {
+    fn preview(&self, wording: &CustomTemplates, channel: Channel, language: &str) -> Result<Preview, String> {
         let mut texts = wording.texts.iter().rev();
         let found = texts.find(|text| text.channel == channel && *text.language == *language);
         let text = found.ok_or("nothing")?;
@@ -260,7 +260,7 @@ impl Notifier for TestNotifier {
         })
     }
 
-    async fn send(&self, _: &[Arc<Gateway>], _: &Wording, message: &Message, _deadline: Instant) -> Delivery {
+    async fn send(&self, _: &[Arc<Gateway>], _: &CustomTemplates, message: &Message, _deadline: Instant) -> Delivery {
         self.sent.lock().push(message.clone());
         let less = |left: usize| left.checked_sub(1);
         let is_postponed = self
@@ -305,7 +305,7 @@ impl LoginStatistics for TestStatistics {
         Ok(None)
     }
 
-    fn standing(&self) -> StatisticsStanding {
-        StatisticsStanding::default()
+    fn standing(&self) -> StatisticsStatus {
+        StatisticsStatus::default()
     }
 }

@@ -15,7 +15,7 @@ use zeroize::Zeroizing;
 use super::{ROOT, TestClock};
 use crate::authenticate::Authenticator;
 use crate::ports::{
-    Clock, ClockStanding, ClusterStatus, DiskStanding, Late, Member, MemberKind, ProposalCounts, ProposeError,
+    Clock, ClockStatus, ClusterStatus, DeadlineExceeded, DiskStatus, Member, MemberKind, ProposalCounts, ProposeError,
     Proposed, Replica, Role,
 };
 
@@ -213,7 +213,7 @@ impl Replica for TestReplica {
         }
     }
 
-    async fn wait_applied(&self, index: u64, deadline: Instant) -> Result<(), Late> {
+    async fn wait_applied(&self, index: u64, deadline: Instant) -> Result<(), DeadlineExceeded> {
         {
             let mut inner = self.inner.lock();
             inner.calls.push(Call::WaitApplied);
@@ -221,7 +221,7 @@ impl Replica for TestReplica {
         }
         let mut applied = self.applied.subscribe();
         let reached = timeout_at(deadline, applied.wait_for(|now| *now >= index)).await;
-        reached.map(drop).map_err(|_| Late)
+        reached.map(drop).map_err(|_| DeadlineExceeded)
     }
 
     async fn barrier(&self, _deadline: Instant) -> Result<u64, ProposeError> {
@@ -249,13 +249,13 @@ impl Replica for TestReplica {
             has_quorum: true,
             proposals: ProposalCounts::default(),
             clock: self.clock(),
-            disk: DiskStanding::default(),
+            disk: DiskStatus::default(),
         }
     }
 
-    fn clock(&self) -> ClockStanding {
+    fn clock(&self) -> ClockStatus {
         let inner = self.inner.lock();
-        ClockStanding {
+        ClockStatus {
             in_time: !inner.is_clock_wrong,
             ahead_ms: None,
             agreed: !inner.is_disputed,
@@ -279,7 +279,7 @@ impl Replica for TestReplica {
         Ok(())
     }
 
-    async fn hand_over(&self, _deadline: Instant) -> Result<(), Late> {
+    async fn hand_over(&self, _deadline: Instant) -> Result<(), DeadlineExceeded> {
         Ok(())
     }
 }

@@ -69,7 +69,7 @@ pub struct Assertion {
 
 /// The check that an answer fails.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Flaw {
+pub enum FailedCheck {
     Malformed,
     Kind,
     Challenge,
@@ -127,15 +127,18 @@ pub fn user_handle(user: UserId) -> [u8; 8] {
 
 impl Attestation {
     /// Returns the new credential and its signature counter.
-    pub fn verify(&self, ceremony: &Ceremony) -> Result<(Credential, u32), Flaw> {
+    pub fn verify(&self, ceremony: &Ceremony) -> Result<(Credential, u32), FailedCheck> {
         self.client.verify("webauthn.create", ceremony)?;
-        let data = authenticator_data(&self.object).ok_or(Flaw::Malformed)?;
+        let data = authenticator_data(&self.object).ok_or(FailedCheck::Malformed)?;
         let data = AuthenticatorData::verify(data, ceremony)?;
-        require(data.has(flag::CREDENTIAL), Flaw::Malformed)?;
-        let (id, rest) = credential_id(data.rest).ok_or(Flaw::Malformed)?;
-        require(limits::CREDENTIAL_ID_BYTES.contains(&id.len()), Flaw::CredentialId)?;
+        require(data.has(flag::CREDENTIAL), FailedCheck::Malformed)?;
+        let (id, rest) = credential_id(data.rest).ok_or(FailedCheck::Malformed)?;
+        require(
+            limits::CREDENTIAL_ID_BYTES.contains(&id.len()),
+            FailedCheck::CredentialId,
+        )?;
         let mut rest = Decoder::new(rest);
-        let key = PublicKey::read(&mut rest).ok_or(Flaw::Algorithm)?;
+        let key = PublicKey::read(&mut rest).ok_or(FailedCheck::Algorithm)?;
         data.verify_end(rest)?;
         let (id, may_back_up) = (id.to_vec(), data.has(flag::MAY_BACK_UP));
         let needs_password = !data.has(flag::VERIFIED);
@@ -151,30 +154,33 @@ impl Attestation {
 
 impl Assertion {
     /// Returns the signature counter.
-    pub fn verify(&self, ceremony: &Ceremony, credential: &Credential, handle: &[u8]) -> Result<u32, Flaw> {
-        require(self.credential_id == credential.id, Flaw::CredentialId)?;
+    pub fn verify(&self, ceremony: &Ceremony, credential: &Credential, handle: &[u8]) -> Result<u32, FailedCheck> {
+        require(self.credential_id == credential.id, FailedCheck::CredentialId)?;
         // An authenticator that was told which passkeys to choose from need not name the user.
         let is_known = self.user_handle.is_empty() && ceremony.purpose.user().is_some();
-        require(is_known || self.user_handle == handle, Flaw::UserHandle)?;
+        require(is_known || self.user_handle == handle, FailedCheck::UserHandle)?;
         self.client.verify("webauthn.get", ceremony)?;
         let data = AuthenticatorData::verify(&self.authenticator_data, ceremony)?;
-        require(!data.has(flag::CREDENTIAL), Flaw::Malformed)?;
+        require(!data.has(flag::CREDENTIAL), FailedCheck::Malformed)?;
         data.verify_end(Decoder::new(data.rest))?;
         let is_alone = ceremony.purpose.verifies_user();
-        require(!credential.needs_password || !is_alone, Flaw::NotVerified)?;
+        require(!credential.needs_password || !is_alone, FailedCheck::NotVerified)?;
         let signed = self.client.signed(&self.authenticator_data);
-        require(credential.key.has_signed(&signed, &self.signature), Flaw::Signature)?;
+        require(
+            credential.key.has_signed(&signed, &self.signature),
+            FailedCheck::Signature,
+        )?;
         Ok(data.counter)
     }
 }
 
 impl ClientData {
-    fn verify(&self, kind: &str, ceremony: &Ceremony) -> Result<(), Flaw> {
-        require(self.kind == kind, Flaw::Kind)?;
+    fn verify(&self, kind: &str, ceremony: &Ceremony) -> Result<(), FailedCheck> {
+        require(self.kind == kind, FailedCheck::Kind)?;
         let challenge = BASE64URL_NOPAD.encode(&ceremony.challenge);
-        require(self.challenge == challenge, Flaw::Challenge)?;
-        require(self.origin == ceremony.origin, Flaw::Origin)?;
-        require(!self.is_framed, Flaw::Framed)
+        require(self.challenge == challenge, FailedCheck::Challenge)?;
+        require(self.origin == ceremony.origin, FailedCheck::Origin)?;
+        require(!self.is_framed, FailedCheck::Framed)
     }
 
     /// What an authenticator signs.
@@ -191,27 +197,30 @@ struct AuthenticatorData<'a> {
 }
 
 impl<'a> AuthenticatorData<'a> {
-    fn verify(bytes: &'a [u8], ceremony: &Ceremony) -> Result<Self, Flaw> {
-        let (party, rest) = bytes.split_first_chunk::<32>().ok_or(Flaw::Malformed)?;
-        let (&[flags, counter @ ..], rest) = rest.split_first_chunk::<5>().ok_or(Flaw::Malformed)?;
+    fn verify(bytes: &'a [u8], ceremony: &Ceremony) -> Result<Self, FailedCheck> {
+        let (party, rest) = bytes.split_first_chunk::<32>().ok_or(FailedCheck::Malformed)?;
+        let (&[flags, counter @ ..], rest) = rest.split_first_chunk::<5>().ok_or(FailedCheck::Malformed)?;
         let counter = u32::from_be_bytes(counter);
         let data = Self { flags, counter, rest };
         let expected_party = Sha256::digest(&ceremony.relying_party);
-        require(party[..] == expected_party[..], Flaw::RelyingParty)?;
-        require(data.has(flag::PRESENT), Flaw::NotPresent)?;
+        require(party[..] == expected_party[..], FailedCheck::RelyingParty)?;
+        require(data.has(flag::PRESENT), FailedCheck::NotPresent)?;
         let must_verify = ceremony.purpose.verifies_user();
-        require(data.has(flag::VERIFIED) || !must_verify, Flaw::NotVerified)?;
-        require(data.has(flag::MAY_BACK_UP) || !data.has(flag::BACKED_UP), Flaw::Backup)?;
+        require(data.has(flag::VERIFIED) || !must_verify, FailedCheck::NotVerified)?;
+        require(
+            data.has(flag::MAY_BACK_UP) || !data.has(flag::BACKED_UP),
+            FailedCheck::Backup,
+        )?;
         Ok(data)
     }
 
     /// Browsers ask for extensions of their own accord, such as `credProtect`. They are ignored.
-    fn verify_end(&self, mut rest: Decoder<'_>) -> Result<(), Flaw> {
+    fn verify_end(&self, mut rest: Decoder<'_>) -> Result<(), FailedCheck> {
         if self.has(flag::EXTENSIONS) {
             let is_map = matches!(rest.datatype(), Ok(Type::Map));
-            require(is_map && rest.skip().is_ok(), Flaw::Malformed)?;
+            require(is_map && rest.skip().is_ok(), FailedCheck::Malformed)?;
         }
-        require(rest.position() == rest.input().len(), Flaw::Malformed)
+        require(rest.position() == rest.input().len(), FailedCheck::Malformed)
     }
 
     fn has(&self, flag: u8) -> bool {
@@ -258,6 +267,6 @@ impl<'a, Name: PartialEq> Members<'a, Name> {
     }
 }
 
-fn require(holds: bool, flaw: Flaw) -> Result<(), Flaw> {
+fn require(holds: bool, flaw: FailedCheck) -> Result<(), FailedCheck> {
     if holds { Ok(()) } else { Err(flaw) }
 }

@@ -19,7 +19,7 @@ const SIGNATURE: &str = "\
 /// An attestation statement with `alg`, `sig` and a chain of one certificate.
 const PACKED: &[u8] = b"\xa3\x63alg\x26\x63sig\x41s\x63x5c\x81\x41c";
 
-type Case = (fn(&mut Device), Option<Flaw>);
+type Case = (fn(&mut Device), Option<FailedCheck>);
 
 fn ceremony() -> Ceremony {
     Ceremony {
@@ -32,20 +32,23 @@ fn ceremony() -> Ceremony {
     }
 }
 
-fn check(cases: &[Case], verify: fn(&Device, &Credential) -> Option<Flaw>) {
+fn check(cases: &[Case], verify: fn(&Device, &Credential) -> Option<FailedCheck>) {
     let of_both: &[Case] = &[
         (|_| (), None),
-        (|it| it.challenge[15] = 2, Some(Flaw::Challenge)),
-        (|it| it.origin = "https://mfa.example.org:8443", Some(Flaw::Origin)),
-        (|it| it.origin = "https://a.mfa.example.org", Some(Flaw::Origin)),
-        (|it| it.is_framed = true, Some(Flaw::Framed)),
-        (|it| it.party = "example.org", Some(Flaw::RelyingParty)),
-        (|it| it.flags = flag::VERIFIED, Some(Flaw::NotPresent)),
-        (|it| it.flags = flag::PRESENT, Some(Flaw::NotVerified)),
-        (|it| it.flags |= flag::BACKED_UP, Some(Flaw::Backup)),
-        (|it| it.flags |= flag::CREDENTIAL, Some(Flaw::Malformed)),
-        (|it| it.flags |= flag::EXTENSIONS, Some(Flaw::Malformed)),
-        (|it| it.extensions = b"\xa0", Some(Flaw::Malformed)),
+        (|it| it.challenge[15] = 2, Some(FailedCheck::Challenge)),
+        (
+            |it| it.origin = "https://mfa.example.org:8443",
+            Some(FailedCheck::Origin),
+        ),
+        (|it| it.origin = "https://a.mfa.example.org", Some(FailedCheck::Origin)),
+        (|it| it.is_framed = true, Some(FailedCheck::Framed)),
+        (|it| it.party = "example.org", Some(FailedCheck::RelyingParty)),
+        (|it| it.flags = flag::VERIFIED, Some(FailedCheck::NotPresent)),
+        (|it| it.flags = flag::PRESENT, Some(FailedCheck::NotVerified)),
+        (|it| it.flags |= flag::BACKED_UP, Some(FailedCheck::Backup)),
+        (|it| it.flags |= flag::CREDENTIAL, Some(FailedCheck::Malformed)),
+        (|it| it.flags |= flag::EXTENSIONS, Some(FailedCheck::Malformed)),
+        (|it| it.extensions = b"\xa0", Some(FailedCheck::Malformed)),
         (
             |it| (it.flags, it.extensions) = (0x85, b"\xa1\x6bcredProtect\x02"),
             None,
@@ -63,15 +66,15 @@ fn check(cases: &[Case], verify: fn(&Device, &Credential) -> Option<Flaw>) {
 #[test]
 fn every_check_of_a_registration() {
     let cases: &[Case] = &[
-        (|it| it.kind = Some("webauthn.get"), Some(Flaw::Kind)),
+        (|it| it.kind = Some("webauthn.get"), Some(FailedCheck::Kind)),
         (|it| it.flags |= flag::MAY_BACK_UP | flag::BACKED_UP, None),
         (|it| it.id = vec![1; 1_023], None),
-        (|it| it.id = vec![1; 1_024], Some(Flaw::CredentialId)),
-        (|it| it.id.clear(), Some(Flaw::CredentialId)),
+        (|it| it.id = vec![1; 1_024], Some(FailedCheck::CredentialId)),
+        (|it| it.id.clear(), Some(FailedCheck::CredentialId)),
         // Another key type, algorithm, and curve.
-        (|it| it.cose[2] = 3, Some(Flaw::Algorithm)),
-        (|it| it.cose[4] = 0x25, Some(Flaw::Algorithm)),
-        (|it| it.cose[6] = 2, Some(Flaw::Algorithm)),
+        (|it| it.cose[2] = 3, Some(FailedCheck::Algorithm)),
+        (|it| it.cose[4] = 0x25, Some(FailedCheck::Algorithm)),
+        (|it| it.cose[6] = 2, Some(FailedCheck::Algorithm)),
         (|it| (it.format, it.statement) = ("packed", PACKED), None),
         (|it| it.format = "tpm", None),
     ];
@@ -81,12 +84,12 @@ fn every_check_of_a_registration() {
 #[test]
 fn every_check_of_an_assertion() {
     let cases: &[Case] = &[
-        (|it| it.kind = Some("webauthn.create"), Some(Flaw::Kind)),
-        (|it| it.id.push(0), Some(Flaw::CredentialId)),
-        (|it| it.handle = b"bob".to_vec(), Some(Flaw::UserHandle)),
-        (|it| it.handle.clear(), Some(Flaw::UserHandle)),
-        (|it| it.sign = Device::p256().sign, Some(Flaw::Signature)),
-        (|it| it.sign = Device::ed25519(2).sign, Some(Flaw::Signature)),
+        (|it| it.kind = Some("webauthn.create"), Some(FailedCheck::Kind)),
+        (|it| it.id.push(0), Some(FailedCheck::CredentialId)),
+        (|it| it.handle = b"bob".to_vec(), Some(FailedCheck::UserHandle)),
+        (|it| it.handle.clear(), Some(FailedCheck::UserHandle)),
+        (|it| it.sign = Device::p256().sign, Some(FailedCheck::Signature)),
+        (|it| it.sign = Device::ed25519(2).sign, Some(FailedCheck::Signature)),
     ];
     check(cases, |device, known| {
         device.get().verify(&ceremony(), known, b"alice").err()
@@ -109,7 +112,7 @@ fn nothing_can_be_cut_off_or_changed() {
     let mut made = device.create();
     let (known, _) = made.verify(&ceremony()).unwrap();
     while made.object.pop().is_some() {
-        assert_eq!(made.verify(&ceremony()), Err(Flaw::Malformed));
+        assert_eq!(made.verify(&ceremony()), Err(FailedCheck::Malformed));
     }
     for place in 0..37 {
         let mut answers = [device.get(), device.get(), device.get()];
@@ -174,6 +177,6 @@ fn a_key_that_was_made_without_a_pin_never_logs_in_alone() {
     key.flags |= flag::VERIFIED;
     assert_eq!(
         key.get().verify(&ceremony(), &credential, b"alice"),
-        Err(Flaw::NotVerified)
+        Err(FailedCheck::NotVerified)
     );
 }

@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use quorate_outbound::{Authorities, BoxStream, Patience, Tls, TlsError, Trust, authority, read_pem, resolve};
+use quorate_outbound::{Authorities, BoxStream, ConnectTimeout, Tls, TlsError, Trust, authority, read_pem, resolve};
 use tokio::{net::UnixStream, time::Instant};
 use zeroize::Zeroizing;
 
@@ -113,7 +113,7 @@ impl Target {
             Target::Tls { host, port, tls, .. } => {
                 let unreachable = |why: String| unreachable(&authority(host, *port), &why);
                 let addresses = resolve(host, *port).await.map_err(|e| unreachable(e.to_string()))?;
-                let patience = Patience::Until(Instant::now() + limits::CONNECT_TIMEOUT);
+                let patience = ConnectTimeout::Until(Instant::now() + limits::CONNECT_TIMEOUT);
                 let stream = quorate_outbound::connect(&addresses, patience).await;
                 let stream = stream.map_err(|e| unreachable(e.to_string()))?;
                 let stream = tls.connect(stream, host).await;

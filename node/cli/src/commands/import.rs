@@ -11,7 +11,7 @@ use quorate_api::{ConfiguredObject, Endpoint, ReplyRule};
 use quorate_app::limits::IMPORT_ROWS;
 use quorate_core::PasswordRules;
 use quorate_import::{Charset, Format, Import, Options, Outcome, Report, limits::INPUT_BYTES};
-use quorate_importer::{Destination, ImportResult, Phase, Plan, Setback, password_rules, unmarked};
+use quorate_importer::{Destination, ErrorImpact, ImportResult, Phase, Plan, password_rules, unmarked};
 use quorate_message::Message;
 use serde::{Serialize, de::DeserializeOwned};
 
@@ -158,11 +158,11 @@ impl Destination for Api {
         Ok(self.list(ReplyRule::LIST, &[], usize::MAX).await?.0)
     }
 
-    fn setback(failure: &Failure) -> Setback {
+    fn setback(failure: &Failure) -> ErrorImpact {
         match failure.exit {
-            Exit::Unavailable | Exit::OutcomeUnknown => Setback::Passing,
-            Exit::Refused if !failure.conflict => Setback::Invalid(failure.to_string()),
-            _ => Setback::Final,
+            Exit::Unavailable | Exit::OutcomeUnknown => ErrorImpact::Passing,
+            Exit::Refused if !failure.conflict => ErrorImpact::Invalid(failure.to_string()),
+            _ => ErrorImpact::Final,
         }
     }
 

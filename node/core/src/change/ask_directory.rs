@@ -30,7 +30,7 @@ pub struct AskDirectory {
     pub expected: Option<Revision>,
     /// What is to be changed.
     #[n(2)]
-    pub what: AskedOfDirectory,
+    pub what: DirectoryWrite,
     /// The stage of the request.
     #[n(3)]
     pub stage: AskStage,
@@ -39,7 +39,7 @@ pub struct AskDirectory {
 /// What a directory can be asked to change.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
 #[cbor(index_only)]
-pub enum AskedOfDirectory {
+pub enum DirectoryWrite {
     /// A new password.
     #[n(0)]
     Password,
@@ -79,10 +79,10 @@ impl Decide for AskDirectory {
         match (self.stage, self.what) {
             (AskStage::Ordered, _) if !may_order => Err(Refusal::NotAllowed),
             // Whatever the directory answers, proofs of the previous password are void from here on.
-            (AskStage::Ordered, AskedOfDirectory::Password) => {
+            (AskStage::Ordered, DirectoryWrite::Password) => {
                 Ok(saved(user.without_password_proofs(revision)).with([Event::delays_forgotten(user.id)]))
             }
-            (AskStage::Ordered, AskedOfDirectory::Contact)
+            (AskStage::Ordered, DirectoryWrite::Contact)
             | (AskStage::Done | AskStage::Refused | AskStage::Unknown, _) => Ok(Effect::of_user(user, Vec::new())),
         }
     }
@@ -91,14 +91,14 @@ impl Decide for AskDirectory {
 impl AskDirectory {
     fn kind(&self) -> ChangeKind {
         match (self.what, self.stage) {
-            (AskedOfDirectory::Password, AskStage::Ordered) => ChangeKind::OrderDirectoryPassword,
-            (AskedOfDirectory::Password, AskStage::Done) => ChangeKind::DirectoryPasswordSet,
-            (AskedOfDirectory::Password, AskStage::Refused) => ChangeKind::DirectoryPasswordRefused,
-            (AskedOfDirectory::Password, AskStage::Unknown) => ChangeKind::DirectoryPasswordUnknown,
-            (AskedOfDirectory::Contact, AskStage::Ordered) => ChangeKind::OrderDirectoryContact,
-            (AskedOfDirectory::Contact, AskStage::Done) => ChangeKind::DirectoryContactWritten,
-            (AskedOfDirectory::Contact, AskStage::Refused) => ChangeKind::DirectoryContactRefused,
-            (AskedOfDirectory::Contact, AskStage::Unknown) => ChangeKind::DirectoryContactUnknown,
+            (DirectoryWrite::Password, AskStage::Ordered) => ChangeKind::OrderDirectoryPassword,
+            (DirectoryWrite::Password, AskStage::Done) => ChangeKind::DirectoryPasswordSet,
+            (DirectoryWrite::Password, AskStage::Refused) => ChangeKind::DirectoryPasswordRefused,
+            (DirectoryWrite::Password, AskStage::Unknown) => ChangeKind::DirectoryPasswordUnknown,
+            (DirectoryWrite::Contact, AskStage::Ordered) => ChangeKind::OrderDirectoryContact,
+            (DirectoryWrite::Contact, AskStage::Done) => ChangeKind::DirectoryContactWritten,
+            (DirectoryWrite::Contact, AskStage::Refused) => ChangeKind::DirectoryContactRefused,
+            (DirectoryWrite::Contact, AskStage::Unknown) => ChangeKind::DirectoryContactUnknown,
         }
     }
 }

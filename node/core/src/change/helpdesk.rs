@@ -15,7 +15,7 @@ use crate::{
     method::{self, Moment},
     outcome::{Field, Refusal},
     permissions::Permission,
-    records::{CodeKind, PhoneQuestion, PhoneSays, Standing, Token, User},
+    records::{CodeKind, PhoneQuestion, PhoneVerdict, Standing, Token, User},
     state::State,
 };
 
@@ -115,7 +115,7 @@ fn moment(state: &State, token: &Token) -> Moment {
     let sent = state.sent_code(token.id).map(|sent| &**sent);
     let asked = sent.filter(|sent| sent.question.as_ref().is_some_and(PhoneQuestion::is_about_call));
     Moment {
-        is_approved: asked.and_then(|sent| state.phone_says(token.id, sent.id, now_ms)) == Some(PhoneSays::Yes),
+        is_approved: asked.and_then(|sent| state.phone_says(token.id, sent.id, now_ms)) == Some(PhoneVerdict::Yes),
         ..Moment::new(now_ms, state.policy()).after(sent)
     }
 }

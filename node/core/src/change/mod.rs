@@ -32,7 +32,7 @@ pub use self::{
     access::{SetRoleRule, SetUserAccess},
     api_token::{CreateApiToken, DeleteApiToken},
     appearance::SetAppearance,
-    ask_directory::{AskDirectory, AskStage, AskedOfDirectory},
+    ask_directory::{AskDirectory, AskStage, DirectoryWrite},
     configured::{Configure, Create, Delete, Disable, Enable},
     console::SetConsole,
     device::{RevokeDevice, RevokeDevices},

@@ -4,7 +4,7 @@ use minicbor::{Decode, Encode};
 
 use crate::{
     command::{
-        Judged,
+        Evaluation,
         verdict::{Subject, accept, decide_verdict, reject},
     },
     decide::Decided,
@@ -17,7 +17,7 @@ use crate::{
 pub struct AcceptSingleFactor {
     /// What it was judged by; `user` and `password_revision` are set.
     #[n(0)]
-    pub judged: Judged,
+    pub judged: Evaluation,
 }
 
 impl AcceptSingleFactor {

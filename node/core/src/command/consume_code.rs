@@ -8,7 +8,7 @@ use crate::{
     audit::{ChangeEntry, ChangeKind, Object},
     change::require,
     command::{
-        Actor, Judged, LoginFacts, Method,
+        Actor, Evaluation, LoginFacts, Method,
         verdict::{Subject, conclude, decide_verdict},
     },
     decide::Decided,
@@ -19,7 +19,7 @@ use crate::{
     login::Conversation,
     method::{self, Moment, Use},
     outcome::{Field, Reason, Refusal, Verdict},
-    records::{CodeKind, PhoneSays, SentCode, Token, User},
+    records::{CodeKind, PhoneVerdict, SentCode, Token, User},
     state::State,
 };
 
@@ -28,7 +28,7 @@ use crate::{
 pub struct ConsumeCode {
     /// What it was judged by; `user` is set.
     #[n(0)]
-    pub judged: Judged,
+    pub judged: Evaluation,
     /// One for each code that must be proven, in the order of the plan, each from a different token.
     #[n(1)]
     pub codes: Box<[CodeProof]>,
@@ -181,7 +181,7 @@ fn moment(subject: &Subject<'_>, token: &Token) -> Moment {
     // The approval is for this login, and not for another one with the same password.
     let is_its_own = |sent: &&SentCode| sent.conversation == Some(Conversation::id_in(judged));
     Moment {
-        is_approved: sent.filter(is_its_own).and_then(says) == Some(PhoneSays::Yes)
+        is_approved: sent.filter(is_its_own).and_then(says) == Some(PhoneVerdict::Yes)
             && is_asked_so(subject, token, sent),
         ..Moment::new(subject.now_ms, &subject.policy).after(sent)
     }

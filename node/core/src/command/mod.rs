@@ -27,11 +27,11 @@ mod consume_code;
 mod delete_join_token;
 mod enrol_phone;
 mod enrol_token;
+mod evaluation;
 mod fold_groups;
 mod genesis;
 mod hold_turn;
 mod issue_join_token;
-mod judged;
 mod keep_key;
 mod maintain;
 mod note_password_change;
@@ -81,18 +81,18 @@ pub use self::{
     delete_join_token::DeleteJoinToken,
     enrol_phone::EnrolPhone,
     enrol_token::EnrolToken,
+    evaluation::{Evaluation, LoginFacts, Method},
     fold_groups::FoldGroups,
     genesis::Genesis,
     hold_turn::HoldTurn,
     issue_join_token::IssueJoinToken,
-    judged::{Judged, LoginFacts, Method},
     keep_key::{KeepKey, KeyStep, Resealed},
     maintain::{Maintain, Maintenance, RestartTurn},
     note_password_change::{NotePasswordChange, RecentPassword},
     note_sync::NoteSync,
-    own::{ChangeOwn, NewFactor, NewPasskey, Own, Owner},
+    own::{ChangeOwn, NewFactor, NewPasskey, OwnAction, Owner},
     prune_audit::PruneAudit,
-    queue_code::{Asker, QueueCode},
+    queue_code::{CodeRequester, QueueCode},
     raise_level::RaiseLevel,
     record_failure::{Failure, RecordFailure},
     rehash_password::RehashPassword,
@@ -111,7 +111,7 @@ pub use self::{
     take_back::{TakeBack, TakeBackOverdue},
     trust_device::TrustDevice,
     try_change::TryChange,
-    turn_back_time::{Leap, TurnBackTime},
+    turn_back_time::{ClockJump, TurnBackTime},
 };
 pub(crate) use self::{open_console::open_console, own::is_enough_to_enrol, record_failure::counted};
 use crate::{

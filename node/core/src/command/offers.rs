@@ -7,7 +7,7 @@ use crate::{
     level::Level,
     limits,
     outcome::Verdict,
-    plan::{Grounds, Waiver},
+    plan::{PlanSummary, Waiver},
     records::{ClientKind, Proof, SessionOffer, User},
 };
 
@@ -59,7 +59,7 @@ impl Subject<'_> {
     }
 
     /// None below the level that stores proofs.
-    fn proof(&self, tokens: &[TokenId], grounds: &Grounds) -> Option<Proof> {
+    fn proof(&self, tokens: &[TokenId], grounds: &PlanSummary) -> Option<Proof> {
         // After an approval, the plan is a later one than that of the login. The grounds are the login's.
         let is_password_waived = grounds.waiver == Some(Waiver::TrustedNetwork) && !tokens.is_empty();
         (self.state.level() >= Level::THIRD).then(|| Proof {

@@ -12,7 +12,7 @@ use crate::{
     audit::SendEntry,
     change::{is_sealed, require},
     command::{
-        Actor, Judged, Owner,
+        Actor, Evaluation, Owner,
         verdict::{Subject, decide_verdict, reject},
     },
     decide::Decided,
@@ -38,7 +38,7 @@ pub struct QueueCode {
     pub request: Fingerprint,
     /// On whose behalf.
     #[n(1)]
-    pub asker: Asker,
+    pub asker: CodeRequester,
     /// The token whose address the code is sent to.
     #[n(2)]
     pub token: TokenId,
@@ -68,13 +68,13 @@ pub struct QueueCode {
     clippy::large_enum_variant,
     reason = "nearly all are logins, and one lives as long as its command"
 )]
-pub enum Asker {
+pub enum CodeRequester {
     /// A login that has proven the factors before the code.
     #[n(0)]
     Login {
         /// What it was judged by; `user` is set.
         #[n(0)]
-        judged: Judged,
+        judged: Evaluation,
         /// The login's conversation, even if this is its first packet.
         #[n(1)]
         conversation: ConversationId,
@@ -93,13 +93,13 @@ pub enum Asker {
     Owner(#[n(0)] Actor),
 }
 
-impl Asker {
+impl CodeRequester {
     /// See [`crate::Command::required_level`].
     pub(super) fn required_level(&self) -> Level {
         match self {
-            Asker::Login { judged, .. } => judged.required_level(),
-            Asker::Administrator(_) => Level::FIRST,
-            Asker::Helpdesk(_) | Asker::Owner(_) | Asker::Scan(_) => Level::SECOND,
+            CodeRequester::Login { judged, .. } => judged.required_level(),
+            CodeRequester::Administrator(_) => Level::FIRST,
+            CodeRequester::Helpdesk(_) | CodeRequester::Owner(_) | CodeRequester::Scan(_) => Level::SECOND,
         }
     }
 }
@@ -111,13 +111,13 @@ impl QueueCode {
         }
         require(is_sealed(&self.verifier), Field::Verifier)?;
         match &self.asker {
-            Asker::Login { judged, .. } => {
+            CodeRequester::Login { judged, .. } => {
                 decide_verdict(state, judged, now_ms, |subject| self.for_login(subject, judged))
             }
-            Asker::Helpdesk(actor) => self.for_helpdesk(state, actor, now_ms),
-            Asker::Scan(offer) => self.for_scan(state, offer, now_ms),
-            Asker::Owner(actor) => self.for_owner(state, *actor, now_ms),
-            Asker::Administrator(actor) => {
+            CodeRequester::Helpdesk(actor) => self.for_helpdesk(state, actor, now_ms),
+            CodeRequester::Scan(offer) => self.for_scan(state, offer, now_ms),
+            CodeRequester::Owner(actor) => self.for_owner(state, *actor, now_ms),
+            CodeRequester::Administrator(actor) => {
                 actor.permit(state, Permission::SendCodes)?;
                 actor.reach(state, self.owner_role(state))?;
                 self.for_administrator(state, now_ms)
@@ -125,7 +125,7 @@ impl QueueCode {
         }
     }
 
-    fn for_login(&self, subject: &Subject<'_>, judged: &Judged) -> Result<Decided, Refusal> {
+    fn for_login(&self, subject: &Subject<'_>, judged: &Evaluation) -> Result<Decided, Refusal> {
         let user = subject.user.ok_or(Refusal::Invalid(Field::Judgement))?;
         let token = self.token(subject.state)?;
         if token.user != user.id || !subject.plan.takes(token.kind.code_kind()) || !subject.password_settled() {
@@ -258,7 +258,7 @@ impl QueueCode {
     }
 
     fn login(&self, state: &State, now_ms: u64) -> Option<StartedLogin> {
-        let Asker::Login { judged, .. } = &self.asker else {
+        let CodeRequester::Login { judged, .. } = &self.asker else {
             return None;
         };
         let client = state.client(judged.client)?;
@@ -270,9 +270,9 @@ impl QueueCode {
 
     fn conversation(&self) -> Option<ConversationId> {
         match &self.asker {
-            Asker::Login { conversation, .. } => Some(*conversation),
-            Asker::Scan(offer) => Some(offer.conversation),
-            Asker::Administrator(_) | Asker::Helpdesk(_) | Asker::Owner(_) => None,
+            CodeRequester::Login { conversation, .. } => Some(*conversation),
+            CodeRequester::Scan(offer) => Some(offer.conversation),
+            CodeRequester::Administrator(_) | CodeRequester::Helpdesk(_) | CodeRequester::Owner(_) => None,
         }
     }
 
@@ -288,9 +288,11 @@ impl QueueCode {
 
     fn entry(&self, token: &Token, is_question: bool) -> SendEntry {
         let (actor, client, facts) = match &self.asker {
-            Asker::Login { judged, .. } => (None, Some(judged.client), Some(judged.facts.clone())),
-            Asker::Scan(offer) => (None, Some(offer.client), None),
-            Asker::Administrator(actor) | Asker::Helpdesk(actor) | Asker::Owner(actor) => (Some(*actor), None, None),
+            CodeRequester::Login { judged, .. } => (None, Some(judged.client), Some(judged.facts.clone())),
+            CodeRequester::Scan(offer) => (None, Some(offer.client), None),
+            CodeRequester::Administrator(actor) | CodeRequester::Helpdesk(actor) | CodeRequester::Owner(actor) => {
+                (Some(*actor), None, None)
+            }
         };
         SendEntry {
             code: self.code,

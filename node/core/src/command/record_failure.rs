@@ -7,7 +7,7 @@ use minicbor::{Decode, Encode};
 use crate::{
     change::require,
     command::{
-        Judged,
+        Evaluation,
         verdict::{Subject, decide_verdict, reject},
     },
     configured::DirectoryId,
@@ -26,7 +26,7 @@ use crate::{
 pub struct RecordFailure {
     /// What it was judged by.
     #[n(0)]
-    pub judged: Judged,
+    pub judged: Evaluation,
     /// How it failed.
     #[n(1)]
     pub failure: Failure,
@@ -380,7 +380,7 @@ fn has_future_token(subject: &Subject<'_>, user: &User) -> bool {
 }
 
 /// Counts another wrong password from its source.
-fn wrong_password(state: &State, user: &User, judged: &Judged, now_ms: u64) -> Event {
+fn wrong_password(state: &State, user: &User, judged: &Evaluation, now_ms: u64) -> Event {
     let (user, source) = (user.id, SourceDigest::of(judged, state.level()));
     let delay = Delay::after(state.memory().delays.find(&(user, source)), now_ms);
     Event::Login(LoginEvent::WrongPasswordCounted { user, source, delay })

@@ -13,7 +13,7 @@ use crate::{
     audit::ChangeKind,
     change::{AskStage, is_sealed},
     command::{
-        Judged,
+        Evaluation,
         change_own_password::{concluded_there, record_only, set_own},
         verdict::{Subject, decide_verdict, reject},
     },
@@ -32,7 +32,7 @@ pub struct RenewPassword {
     pub request: Fingerprint,
     /// What it was judged by; `user` and `password_revision` are set.
     #[n(1)]
-    pub judged: Judged,
+    pub judged: Evaluation,
     /// The stage of the change.
     #[n(2)]
     pub what: Renewed,

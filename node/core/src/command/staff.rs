@@ -4,7 +4,7 @@
 use crate::{
     audit::Object,
     command::Actor,
-    configured::{ApplicationId, ClientId, ConfiguredRecord, OwnRules, Rule, RuleId, Then},
+    configured::{ApplicationId, ClientId, ConfiguredRecord, OwnRules, Rule, RuleAction, RuleId},
     event::Event,
     level::Level,
     outcome::Refusal,
@@ -43,7 +43,7 @@ fn guards_staff(state: &State, event: &Event) -> bool {
     let is_guarding_rule = |id: RuleId| state.rule(id).is_some_and(|rule| names_guarded(rule));
     let is_guarding_application = |id: ApplicationId| {
         let uses_it = |client| state.client(client).is_some_and(|client| client.application == id);
-        let chooses_it = |rule: &Rule| names_guarded(rule) && rule.then == Then::Application(id);
+        let chooses_it = |rule: &Rule| names_guarded(rule) && rule.then == RuleAction::Application(id);
         // The built-in ones are used again if their client is created again.
         matches!(id, ApplicationId::CONSOLE | ApplicationId::RESET)
             || [ClientId::CONSOLE, ClientId::RESET].into_iter().any(uses_it)

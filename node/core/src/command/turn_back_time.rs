@@ -24,12 +24,12 @@ pub struct TurnBackTime {
     pub from_ms: u64,
     /// Where the audit shows how the time jumped ahead, if it still does.
     #[n(2)]
-    pub leap: Option<Leap>,
+    pub leap: Option<ClockJump>,
 }
 
 /// A span of time in which nothing was decided, because the clocks jumped over it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
-pub struct Leap {
+pub struct ClockJump {
     /// The time of the last audit record before it, in ms since 1970; 0 if there is none.
     #[n(0)]
     pub before_ms: u64,

@@ -14,13 +14,13 @@ use std::sync::Arc;
 
 use crate::{
     change::require,
-    command::{CodeProof, Judged, Method, approval},
+    command::{CodeProof, Evaluation, Method, approval},
     configured::Client,
     decide::Decided,
     event::{Event, LoginEvent, SessionEvent},
     limits,
     outcome::{Field, Reason, Refusal, Verdict},
-    plan::{Grounds, LoginContext, Plan, plan},
+    plan::{LoginContext, Plan, PlanSummary, plan},
     records::{ClientKind, Policy, User},
     state::{RememberedVerdict, SourceDigest, State},
 };
@@ -28,7 +28,7 @@ use crate::{
 /// Everything that a verdict depends on, as it is now.
 pub(super) struct Subject<'a> {
     pub state: &'a State,
-    pub judged: &'a Judged,
+    pub judged: &'a Evaluation,
     pub now_ms: u64,
     pub client: &'a Arc<Client>,
     pub plan: Plan,
@@ -40,7 +40,7 @@ pub(super) struct Subject<'a> {
 /// Steps 1 to 4 and 6; `verdict` is step 5.
 pub(super) fn decide_verdict(
     state: &State,
-    judged: &Judged,
+    judged: &Evaluation,
     now_ms: u64,
     verdict: impl FnOnce(&Subject<'_>) -> Result<Decided, Refusal>,
 ) -> Result<Decided, Refusal> {
@@ -54,7 +54,7 @@ pub(super) fn decide_verdict(
 /// As [`decide_verdict`], but no accept is held back: only for the verdict after an approval.
 pub(super) fn decide_final_verdict(
     state: &State,
-    judged: &Judged,
+    judged: &Evaluation,
     now_ms: u64,
     verdict: impl FnOnce(&Subject<'_>) -> Result<Decided, Refusal>,
 ) -> Result<Decided, Refusal> {
@@ -74,7 +74,7 @@ pub(super) fn decide_final_verdict(
 }
 
 /// Adds to the audit by which plan a login was judged.
-fn with_grounds(mut decided: Decided, by: Grounds) -> Decided {
+fn with_grounds(mut decided: Decided, by: PlanSummary) -> Decided {
     for event in &mut decided.events {
         if let Event::Login(LoginEvent::LoginJudged { grounds, .. }) = event {
             *grounds = by;
@@ -85,7 +85,7 @@ fn with_grounds(mut decided: Decided, by: Grounds) -> Decided {
 
 impl Decided {
     /// What the audit will say about the login, if it is rejected for one of these reasons.
-    pub(super) fn grounds_of_reject(&mut self, reasons: &[Reason]) -> Option<&mut Grounds> {
+    pub(super) fn grounds_of_reject(&mut self, reasons: &[Reason]) -> Option<&mut PlanSummary> {
         self.events.iter_mut().find_map(|event| match event {
             Event::Login(LoginEvent::LoginJudged {
                 verdict: Verdict::Reject(reason),
@@ -97,19 +97,19 @@ impl Decided {
     }
 }
 
-fn check_shape(judged: &Judged) -> Result<(), Refusal> {
+fn check_shape(judged: &Evaluation) -> Result<(), Refusal> {
     require(judged.facts.is_bounded(), Field::Fact)?;
     let has_both_or_neither = judged.conversation.is_some() == judged.proof.is_some();
     require(has_both_or_neither, Field::Judgement)
 }
 
-fn check_age(judged: &Judged, now_ms: u64) -> Result<(), Refusal> {
+fn check_age(judged: &Evaluation, now_ms: u64) -> Result<(), Refusal> {
     Refusal::TooOld.unless(judged.received_ms.saturating_add(limits::JUDGEMENT_MS) >= now_ms)?;
     Refusal::ClockAhead.unless(judged.received_ms <= now_ms.saturating_add(limits::JUDGEMENT_MS))?;
     Ok(())
 }
 
-fn remembered(state: &State, judged: &Judged, now_ms: u64) -> Option<Decided> {
+fn remembered(state: &State, judged: &Evaluation, now_ms: u64) -> Option<Decided> {
     #[cfg(feature = "mutants")]
     if quorate_mutants::is_planted(quorate_mutants::Mutant::ForgetFingerprint) {
         return None;
@@ -137,7 +137,7 @@ fn remembered(state: &State, judged: &Judged, now_ms: u64) -> Option<Decided> {
     })
 }
 
-fn repeat_verdict(state: &State, judged: &Judged, former: &RememberedVerdict) -> Decided {
+fn repeat_verdict(state: &State, judged: &Evaluation, former: &RememberedVerdict) -> Decided {
     #[cfg(feature = "mutants")]
     if quorate_mutants::is_planted(quorate_mutants::Mutant::RememberAcceptsOfTheDisabled) {
         return Decided::replayed(former.verdict);
@@ -150,7 +150,7 @@ fn repeat_verdict(state: &State, judged: &Judged, former: &RememberedVerdict) ->
 }
 
 /// Everything that the login was judged by, if none of it has changed.
-fn current<'a>(state: &'a State, judged: &'a Judged, now_ms: u64) -> Option<Subject<'a>> {
+fn current<'a>(state: &'a State, judged: &'a Evaluation, now_ms: u64) -> Option<Subject<'a>> {
     let (client, policy) = (state.client(judged.client)?, state.policy());
     if client.revision != judged.client_revision || policy.revision != judged.policy_revision {
         return None;
@@ -189,22 +189,22 @@ fn current<'a>(state: &'a State, judged: &'a Judged, now_ms: u64) -> Option<Subj
 }
 
 /// A reject after these events; it is remembered and audited.
-pub(super) fn reject(judged: &Judged, reason: Reason, events: Vec<Event>) -> Decided {
+pub(super) fn reject(judged: &Evaluation, reason: Reason, events: Vec<Event>) -> Decided {
     conclude(judged, &[], Verdict::Reject(reason), events)
 }
 
 /// An accept after these events; it is remembered and audited.
-pub(super) fn accept(judged: &Judged, events: Vec<Event>) -> Decided {
+pub(super) fn accept(judged: &Evaluation, events: Vec<Event>) -> Decided {
     conclude(judged, &[], Verdict::Accept, events)
 }
 
 /// A verdict on these codes after these events; it is remembered and audited.
-pub(super) fn conclude(judged: &Judged, codes: &[CodeProof], verdict: Verdict, mut events: Vec<Event>) -> Decided {
+pub(super) fn conclude(judged: &Evaluation, codes: &[CodeProof], verdict: Verdict, mut events: Vec<Event>) -> Decided {
     events.push(Event::Login(LoginEvent::LoginJudged {
         judged: judged.clone(),
         tokens: codes.iter().map(|code| code.token).collect(),
         verdict,
-        grounds: Grounds::default(),
+        grounds: PlanSummary::default(),
     }));
     Decided::judged(verdict, events)
 }

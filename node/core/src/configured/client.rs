@@ -60,7 +60,7 @@ impl Modes {
 
 /// How a field that contains password and code is split.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default, Encode, Decode)]
-pub enum Cut {
+pub enum PasscodeSplit {
     /// By the possible lengths of the codes of the user's tokens.
     #[default]
     #[n(0)]
@@ -73,13 +73,13 @@ pub enum Cut {
     Length(#[n(0)] u8),
 }
 
-impl Cut {
+impl PasscodeSplit {
     /// Whether the value is valid.
     pub fn is_valid(self) -> bool {
         match self {
-            Cut::ByToken => true,
-            Cut::At(character) => character == b' ' || character.is_ascii_punctuation(),
-            Cut::Length(length) => limits::CUT_LENGTH.contains(&length),
+            PasscodeSplit::ByToken => true,
+            PasscodeSplit::At(character) => character == b' ' || character.is_ascii_punctuation(),
+            PasscodeSplit::Length(length) => limits::CUT_LENGTH.contains(&length),
         }
     }
 }
@@ -128,7 +128,7 @@ pub struct ClientSettings {
     pub entrance: Entrance,
     /// How its fields are split that contain password and code.
     #[n(11)]
-    pub cut: Cut,
+    pub cut: PasscodeSplit,
     /// A note, such as where the device is.
     #[n(12)]
     pub note: Option<Box<str>>,
@@ -158,7 +158,7 @@ impl Default for ClientSettings {
             retry_timeout_ms: 3_000,
             retry_tries: 3,
             entrance: Entrance::default(),
-            cut: Cut::ByToken,
+            cut: PasscodeSplit::ByToken,
             note: None,
             return_urls: None,
             portal: None,
@@ -272,9 +272,9 @@ impl Behavior for ClientId {
             values.put(format!("networks_without_{}", kind.into_str()), networks);
         }
         match *cut {
-            Cut::ByToken => {}
-            Cut::At(separator) => values.put("separator", text(char::from(separator))),
-            Cut::Length(length) => values.put("code_length", number(length)),
+            PasscodeSplit::ByToken => {}
+            PasscodeSplit::At(separator) => values.put("separator", text(char::from(separator))),
+            PasscodeSplit::Length(length) => values.put("code_length", number(length)),
         }
         values.put("note", list(note));
         values.put("portal", portal.and_then(|id| text(&state.portal(id)?.name)));
@@ -349,14 +349,14 @@ impl ClientSettings {
             found.advise(Field::Modes, msg::needs_code_factor(), hint);
         }
         let path = match self.cut {
-            Cut::ByToken => return,
-            Cut::At(_) => {
+            PasscodeSplit::ByToken => return,
+            PasscodeSplit::At(_) => {
                 if !self.cut.is_valid() {
                     found.add(Field::Cut.named("separator"), msg::is_invalid(), msg::use_separator());
                 }
                 "separator"
             }
-            Cut::Length(length) => {
+            PasscodeSplit::Length(length) => {
                 let place = Field::Cut.named("code_length");
                 found.within(place, length, limits::CUT_LENGTH, msg::use_range_characters);
                 "code_length"

@@ -39,7 +39,7 @@ pub struct RuleSettings {
     pub when: When,
     /// What happens to matching logins.
     #[n(3)]
-    pub then: Then,
+    pub then: RuleAction,
 }
 
 impl RuleSettings {
@@ -49,7 +49,7 @@ impl RuleSettings {
             name: Box::default(),
             position: position.saturating_add(limits::RULE_STEP),
             when: When::default(),
-            then: Then::Application(ApplicationId(0)),
+            then: RuleAction::Application(ApplicationId(0)),
         }
     }
 }
@@ -71,7 +71,7 @@ impl Settings for RuleSettings {
         let mut found = Violations::default();
         found.name::<RuleId>(&self.name);
         found.append("when.", self.when.check(state));
-        if let Then::Application(application) = self.then
+        if let RuleAction::Application(application) = self.then
             && state.application(application).is_none()
         {
             let hint = msg::use_application_id_or_name();
@@ -89,7 +89,7 @@ impl Behavior for RuleId {
             rule.when.client == Some(ClientId(id))
         }),
         (ConfiguredKind::Application, |rule, id| {
-            rule.then == Then::Application(ApplicationId(id))
+            rule.then == RuleAction::Application(ApplicationId(id))
         }),
     ];
 
@@ -119,8 +119,8 @@ impl Behavior for RuleId {
             .map(|test| format!("{}={}", test.kind.into_str(), test.value));
         values.put("attributes", list(tests));
         match *then {
-            Then::Application(id) => values.put("application", text(name_or_id(state, id))),
-            Then::Refuse => values.put("refuse", flag(true)),
+            RuleAction::Application(id) => values.put("application", text(name_or_id(state, id))),
+            RuleAction::Refuse => values.put("refuse", flag(true)),
         }
     }
 }
@@ -180,7 +180,7 @@ pub struct AttributeTest {
 
 /// What a rule does with a matching login.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
-pub enum Then {
+pub enum RuleAction {
     /// The login must prove what this application asks for.
     #[n(0)]
     Application(#[n(0)] ApplicationId),

@@ -2,7 +2,7 @@
 
 use crate::{
     audit::{Checkpoint, Entry, HeadSignature},
-    command::{Actor, AuthorityAct, Leap, Maintain, Resealed},
+    command::{Actor, AuthorityAct, ClockJump, Maintain, Resealed},
     ids::{JoinTokenId, NodeId},
     level::Level,
     records::{Cluster, JoinToken, KeyAct, KeysInUse, Node},
@@ -129,7 +129,7 @@ pub enum ClusterEvent {
         /// The time from now on, in ms since 1970.
         to_ms: u64,
         /// Where the time had jumped ahead, if that is known.
-        leap: Option<Leap>,
+        leap: Option<ClockJump>,
     },
     /// A step of a machine's maintenance was taken.
     Maintained(Maintain),

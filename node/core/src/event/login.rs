@@ -2,11 +2,11 @@
 
 use crate::{
     audit::{ApprovalEntry, Entry, LoginEntry, RejectsEntry},
-    command::{Judged, SpendTicket},
+    command::{Evaluation, SpendTicket},
     configured::ClientId,
     ids::{TokenId, UserId},
     outcome::Verdict,
-    plan::Grounds,
+    plan::PlanSummary,
     records::{Guesses, Used, WaitingLogin},
     state::{Delay, SourceDigest, State},
 };
@@ -16,12 +16,12 @@ pub enum LoginEvent {
     /// A login got its verdict: the verdict is remembered, the conversation is spent, and the audit has a record.
     LoginJudged {
         /// What it was judged by.
-        judged: Judged,
+        judged: Evaluation,
         /// The tokens whose codes were right when they were judged.
         tokens: Box<[TokenId]>,
         verdict: Verdict,
         /// Why these factors were required.
-        grounds: Grounds,
+        grounds: PlanSummary,
     },
     /// A code was accepted and is used up.
     CodeConsumed {
@@ -74,7 +74,7 @@ pub enum LoginEvent {
     /// A ticket was used up.
     TicketSpent(SpendTicket),
     /// This user's login has proven its factors, and waits for approval.
-    LoginHeldBack(Judged, UserId),
+    LoginHeldBack(Evaluation, UserId),
     /// A login has begun to wait, or its approval has advanced.
     WaitingLoginSaved(Box<WaitingLogin>),
     /// A step of an approval was added to the audit.
@@ -141,7 +141,7 @@ impl LoginEvent {
     }
 }
 
-fn login_entry(judged: &Judged, tokens: &[TokenId], verdict: Verdict, grounds: Grounds) -> LoginEntry {
+fn login_entry(judged: &Evaluation, tokens: &[TokenId], verdict: Verdict, grounds: PlanSummary) -> LoginEntry {
     LoginEntry {
         verdict,
         user: judged.user.map(|(id, _)| id),

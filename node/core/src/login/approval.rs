@@ -4,9 +4,9 @@
 //! packet waits for the approvers, and ends with the verdict or with the same challenge.
 
 use crate::{
-    command::{Command, ConcludeApproval, Judged},
+    command::{Command, ConcludeApproval, Evaluation},
     ids::{ConversationId, ProofDigest, UserId},
-    login::{ApprovalAsked, Asks, Conversation, Step, attempt::Attempt, step::Prompt},
+    login::{ApprovalAsked, ChallengeKind, Conversation, Step, attempt::Attempt, step::Prompt},
     records::{ApprovalStage, WaitingLogin},
     state::State,
 };
@@ -24,7 +24,7 @@ pub(super) fn take_over(state: &State, mut attempt: Attempt, otherwise: impl FnO
     match (waiting.map(Box::new), awaited) {
         (Some(waiting), _) => {
             attempt.method = waiting.proven.method;
-            Step::HearApprovers(HearApprovers { attempt, waiting })
+            Step::HearApprovers(AwaitApprovers { attempt, waiting })
         }
         // It is over, or this node is behind. The log knows which.
         (None, Some(conversation)) => conclude(&attempt, conversation, false),
@@ -33,12 +33,12 @@ pub(super) fn take_over(state: &State, mut attempt: Attempt, otherwise: impl FnO
 }
 
 /// Tell the approvers, unless another node has, and wait for their answers.
-pub struct HearApprovers {
+pub struct AwaitApprovers {
     attempt: Attempt,
     waiting: Box<WaitingLogin>,
 }
 
-impl HearApprovers {
+impl AwaitApprovers {
     /// The login, as it was when this packet arrived.
     pub fn waiting(&self) -> &WaitingLogin {
         &self.waiting
@@ -66,7 +66,7 @@ impl HearApprovers {
         if self.waits() && (self.is_settled(state) || !self.can_challenge()) {
             return conclude(&self.attempt, self.waiting.conversation(), true);
         }
-        let HearApprovers { attempt, waiting } = self;
+        let AwaitApprovers { attempt, waiting } = self;
         let conversation = Conversation {
             id: waiting.conversation(),
             awaits_approval: true,
@@ -76,7 +76,7 @@ impl HearApprovers {
             1 => "Your sign-in needs approval, which has been requested. Send anything here to wait for it",
             _ => "Your sign-in needs two approvals, which have been requested. Send anything here to wait for them",
         };
-        let asks = Asks::Approval(ApprovalAsked {
+        let asks = ChallengeKind::Approval(ApprovalAsked {
             user: waiting.user,
             login: waiting.id,
         });
@@ -88,7 +88,7 @@ fn conclude(attempt: &Attempt, conversation: ConversationId, gives_up: bool) -> 
     let (judged, request) = (attempt.judged(), &attempt.request);
     // Every request that a device has sent for the login gets the same verdict.
     let same = ProofDigest(request.login.map_or(request.fingerprint.0, |login| login.0));
-    let judged = Judged {
+    let judged = Evaluation {
         conversation: Some(conversation),
         proof: judged.proof.or(Some(same)),
         login: None,

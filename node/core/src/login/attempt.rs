@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use crate::{
     command::{
-        AcceptSingleFactor, CodeProof, Command, ConsumeCode, Failure, Judged, LoginFacts, Method, RecordFailure,
+        AcceptSingleFactor, CodeProof, Command, ConsumeCode, Evaluation, Failure, LoginFacts, Method, RecordFailure,
     },
     configured::{Client, Directory, Factor, RememberedPassword},
     ids::{ConversationId, LoginDigest, ProofDigest, TokenId, UserId},
@@ -400,7 +400,7 @@ impl Attempt {
             return Step::Finish(Decision::Reject { reason });
         }
         // A failure is valid even if the remembered password has changed meanwhile.
-        let judged = Judged {
+        let judged = Evaluation {
             recalled_ms: None,
             ..self.judged()
         };
@@ -512,7 +512,7 @@ impl Attempt {
     }
 
     /// What the login is judged by.
-    pub fn judged(&self) -> Judged {
+    pub fn judged(&self) -> Evaluation {
         let request = &self.request;
         let user = self.user();
         let absent = if user.is_none() { request.user.clone() } else { None };
@@ -521,7 +521,7 @@ impl Attempt {
         let awaited = request.login.filter(|_| conversation.is_none() && self.awaits_phone);
         let password_checked =
             self.checked.contains(&Factor::Password) || self.previous_proofs().iter().any(Proven::is_password);
-        Judged {
+        Evaluation {
             fingerprint: request.fingerprint,
             conversation: (conversation.is_some() || awaited.is_some()).then(|| self.conversation_id()),
             proof: match conversation {

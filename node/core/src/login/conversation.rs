@@ -3,7 +3,7 @@ use zeroize::{Zeroize, ZeroizeOnDrop, Zeroizing};
 
 use crate::{
     codec::{self, Undecodable},
-    command::{CodeProof, Judged},
+    command::{CodeProof, Evaluation},
     configured::{ApplicationId, ClientId},
     digest::digest_16,
     ids::{ConversationId, Fingerprint, Revision, UserId},
@@ -185,7 +185,7 @@ impl Conversation {
     }
 
     /// The ID of a login's conversation, even if this is its first packet.
-    pub(crate) fn id_in(judged: &Judged) -> ConversationId {
+    pub(crate) fn id_in(judged: &Evaluation) -> ConversationId {
         judged.conversation.unwrap_or(Self::id_of(judged.fingerprint))
     }
 

@@ -7,10 +7,10 @@
 use zeroize::Zeroizing;
 
 use crate::{
-    configured::{Cut, Factor},
+    configured::{Factor, PasscodeSplit},
     limits,
     login::{
-        Asks, Credential, Step,
+        ChallengeKind, Credential, Step,
         attempt::Attempt,
         conversation::TypedInput,
         reading::{Part, Reading},
@@ -37,14 +37,14 @@ fn is_joined(attempt: &Attempt) -> bool {
     let field: &[u8] = attempt.typed();
     let typed = Code::read(field);
     match attempt.client.cut {
-        Cut::At(character) => match field.iter().position(|byte| *byte == character) {
+        PasscodeSplit::At(character) => match field.iter().position(|byte| *byte == character) {
             None => false,
             // The character may also be a gap in a code: then what is in front of it is too short for one.
             Some(place) => {
                 !is_code(&typed) || Code::read(&field[..place]).len() >= usize::from(*limits::CODE_DIGITS.start())
             }
         },
-        Cut::ByToken | Cut::Length(_) => !is_code(&typed) && CodeKind::of_keyword(&typed).is_none(),
+        PasscodeSplit::ByToken | PasscodeSplit::Length(_) => !is_code(&typed) && CodeKind::of_keyword(&typed).is_none(),
     }
 }
 
@@ -67,9 +67,9 @@ pub(super) fn keep(attempt: &Attempt) -> Step {
     kept.push(TypedInput::new(if fits { &typed } else { b"-" }));
     // The same for every name, whether or not its user has a PIN.
     let prompt = match (kept.len() < attempt.plan.typed_before, attempt.policy.pins) {
-        (false, _) => Prompt::secret(Asks::Password, PASSWORD),
-        (true, Pins::Off) => Prompt::plain(Asks::default(), NEXT),
-        (true, Pins::IfSet | Pins::Required) => Prompt::secret(Asks::default(), NEXT),
+        (false, _) => Prompt::secret(ChallengeKind::Password, PASSWORD),
+        (true, Pins::Off) => Prompt::plain(ChallengeKind::default(), NEXT),
+        (true, Pins::IfSet | Pins::Required) => Prompt::secret(ChallengeKind::default(), NEXT),
     };
     let conversation = attempt.conversation_unjudged(kept.into());
     Step::challenge(conversation, prompt)

@@ -12,7 +12,7 @@ use crate::{
     ids::{Sealed, TokenId},
     level::Level,
     limits,
-    login::{Asks, Conversation, Proven, Step, attempt::Attempt, step::Prompt},
+    login::{ChallengeKind, Conversation, Proven, Step, attempt::Attempt, step::Prompt},
     method::{self, ClockOff, Code, Moment, Use},
     otp,
     records::{CodeKind, Token},
@@ -97,7 +97,7 @@ impl MakeKey {
         };
         let enrolling = Enrolling { key: *key, asked: 1 };
         let conversation = attempt.conversation_enrolling(&account.user, &proofs, enrolling);
-        let prompt = Prompt::plain(Asks::FirstCode { is_again: false }, invitation(key));
+        let prompt = Prompt::plain(ChallengeKind::FirstCode { is_again: false }, invitation(key));
         Step::challenge(conversation, prompt)
     }
 }
@@ -170,6 +170,9 @@ impl EnrolToken {
         };
         enrolling.asked += 1;
         let conversation = attempt.conversation_enrolling(user, &[], enrolling);
-        Step::challenge(conversation, Prompt::plain(Asks::FirstCode { is_again: true }, AGAIN))
+        Step::challenge(
+            conversation,
+            Prompt::plain(ChallengeKind::FirstCode { is_again: true }, AGAIN),
+        )
     }
 }

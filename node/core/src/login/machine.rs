@@ -7,7 +7,7 @@ use crate::{
     configured::Factor,
     ids::CodeId,
     login::{
-        HearPhone, SendCode, Step,
+        AwaitPhone, SendCode, Step,
         attempt::Attempt,
         early, enrolling,
         factor::{self, Proven},
@@ -109,7 +109,7 @@ impl Machine {
     pub fn await_phone(self, factor: Factor, phone: Arc<Token>, question: CodeId) -> Step {
         let Machine { attempt, proofs, .. } = self;
         let asked = SendCode::new(attempt, proofs, factor, phone, false);
-        Step::HearPhone(HearPhone::new(asked, question))
+        Step::HearPhone(AwaitPhone::new(asked, question))
     }
 
     /// Rejects the login without checking the password in any of the readings that are left.

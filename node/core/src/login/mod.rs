@@ -42,8 +42,8 @@
 //! - A challenge is not stored anywhere: its State attribute carries what was proven, sealed.
 
 mod approval;
-mod asks;
 mod attempt;
+mod challenge_kind;
 mod clock;
 mod conversation;
 mod early;
@@ -62,17 +62,19 @@ mod untyped;
 mod welcome;
 
 pub use self::{
-    approval::HearApprovers,
-    asks::{ApprovalAsked, Asks, CodeAsked},
+    approval::AwaitApprovers,
+    challenge_kind::{ApprovalAsked, ChallengeKind, CodeAsked},
     conversation::{Conversation, OpenedState},
     enrolling::{EnrolToken, MakeKey},
     factor::Proven,
     passkey::PasskeyAnswer,
-    phone::{HearPhone, ShowNumber},
+    phone::{AwaitPhone, ShowNumber},
     qr::{QR_WORD, Qr, QrOffer},
     renewal::{CheckNewPassword, SetNewPassword},
     request::{Credential, Request},
-    step::{CheckPassword, Decision, DirectorySays, MatchCode, NewCode, Opening, Propose, SealState, SendCode, Step},
+    step::{
+        CheckPassword, Decision, DirectoryVerdict, MatchCode, NewCode, Opening, Propose, SealState, SendCode, Step,
+    },
 };
 use self::{attempt::Attempt, machine::Machine, qr::Scan};
 use crate::{

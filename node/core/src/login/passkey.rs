@@ -5,7 +5,7 @@
 //! one does not count towards a lock.
 
 use crate::{
-    command::{CodeProof, Command, ConsumeCode, Failure, Judged, Method, RecordFailure},
+    command::{CodeProof, Command, ConsumeCode, Evaluation, Failure, Method, RecordFailure},
     configured::Factor,
     ids::{ConversationId, ProofDigest, TokenId},
     login::{OpenedState, Proven, Step, attempt::Attempt},
@@ -26,7 +26,7 @@ pub struct PasskeyAnswer {
 /// Evaluates a login by a passkey alone. Only the same fingerprint makes it a repetition.
 pub(super) fn begin(state: &State, mut attempt: Attempt, answer: PasskeyAnswer) -> Step {
     attempt.method = Method::Passkey;
-    let judged = Judged {
+    let judged = Evaluation {
         conversation: answer.ceremony,
         proof: answer.ceremony.map(|_| ProofDigest(attempt.request.fingerprint.0)),
         ..attempt.judged()

@@ -13,7 +13,7 @@ use crate::{
         sending::{self, Sent},
     },
     method::Use,
-    records::{PhoneSays, Token},
+    records::{PhoneVerdict, Token},
     state::State,
 };
 
@@ -49,15 +49,15 @@ impl ShowNumber {
 }
 
 /// Wait for the phone's answer.
-pub struct HearPhone {
+pub struct AwaitPhone {
     asked: SendCode,
     question: CodeId,
 }
 
-impl HearPhone {
+impl AwaitPhone {
     pub(super) fn new(mut asked: SendCode, question: CodeId) -> Self {
         asked.attempt.awaits_phone = true;
-        HearPhone { asked, question }
+        AwaitPhone { asked, question }
     }
 
     /// The conversation that asked it. If the login is judged again, it continues with that, even if the same login has
@@ -76,7 +76,7 @@ impl HearPhone {
 
     /// The phone's answer according to this state; none while it may still answer. The state must already contain the
     /// question.
-    pub fn says(&self, state: &State) -> Option<PhoneSays> {
+    pub fn says(&self, state: &State) -> Option<PhoneVerdict> {
         let now_ms = state.stamp().ms.max(self.asked.attempt.now_ms);
         state.phone_says(self.asked.token.id, self.question, now_ms)
     }
@@ -90,15 +90,15 @@ impl HearPhone {
     pub fn give_up(self) -> Step {
         match self.asked.token.kind.channel() {
             Some(_) => Step::ShowNumber(ShowNumber::new(self.asked, self.question)),
-            None => self.answer(PhoneSays::Nothing),
+            None => self.answer(PhoneVerdict::Nothing),
         }
     }
 
     /// Continues with the phone's answer.
-    pub fn answer(self, says: PhoneSays) -> Step {
+    pub fn answer(self, says: PhoneVerdict) -> Step {
         let (attempt, proofs, token) = (self.asked.attempt, self.asked.proofs, self.asked.token);
         match says {
-            PhoneSays::Yes => {
+            PhoneVerdict::Yes => {
                 let approved = CodeProof {
                     token: token.id,
                     revision: token.revision,
@@ -106,9 +106,9 @@ impl HearPhone {
                 };
                 attempt.after_phone(proofs, approved)
             }
-            PhoneSays::No if token.kind.channel().is_some() => attempt.fail(Failure::LinkDenied),
-            PhoneSays::No => attempt.fail(Failure::PhoneDenied),
-            PhoneSays::Nothing => attempt.fail(unanswered(&token)),
+            PhoneVerdict::No if token.kind.channel().is_some() => attempt.fail(Failure::LinkDenied),
+            PhoneVerdict::No => attempt.fail(Failure::PhoneDenied),
+            PhoneVerdict::Nothing => attempt.fail(unanswered(&token)),
         }
     }
 }

@@ -1,7 +1,7 @@
 //! Logins with a QR code: the page shows it, and the phone that scans it is asked about that very login.
 //!
 //! Nothing is stored until a phone scans. The code is a sealed [`QrOffer`]; the first phone that may take it gets the
-//! login's one question ([`crate::Asker::Scan`]), and from there on all goes as with any question. The answer `qr` asks
+//! login's one question ([`crate::CodeRequester::Scan`]), and from there on all goes as with any question. The answer `qr` asks
 //! how things stand, and gets the same challenge again until the phone has answered.
 //!
 //! ```text
@@ -23,14 +23,14 @@ use crate::{
     digest::digest_16,
     ids::{CodeId, ConversationId, Fingerprint, TokenId, UserId},
     login::{
-        Asks, CodeAsked, Conversation, Decision, HearPhone, Proven, SealState, SendCode, Step,
+        AwaitPhone, ChallengeKind, CodeAsked, Conversation, Decision, Proven, SealState, SendCode, Step,
         attempt::Attempt,
         machine,
         sending::{self, Sent},
         step::Prompt,
     },
     outcome::Reason,
-    records::{CodeKind, PhoneQuestion, PhoneSays, Token, User},
+    records::{CodeKind, PhoneQuestion, PhoneVerdict, Token, User},
     state::State,
 };
 
@@ -112,7 +112,7 @@ pub(super) struct Scan {
     user: UserId,
     phone: TokenId,
     question: CodeId,
-    says: PhoneSays,
+    says: PhoneVerdict,
 }
 
 impl Scan {
@@ -166,12 +166,12 @@ pub(super) fn resume(state: &State, mut attempt: Attempt, conversation: Conversa
     let Some(user) = named.filter(|user| user.id == scan.user) else {
         return match (scan.says, state.user(scan.user)) {
             _ if !attempt.request.user_name.is_empty() => end(Reason::ConversationMismatch),
-            (PhoneSays::Yes, Some(user)) => {
+            (PhoneVerdict::Yes, Some(user)) => {
                 let scanned = asks(Qr::ScannedBy(user.name.to_string().into()));
                 let prompt = Prompt::plain(scanned, "Confirm that it was your phone that scanned the code");
                 Step::challenge(conversation, prompt)
             }
-            (PhoneSays::No, _) => end(Reason::PhoneDenied),
+            (PhoneVerdict::No, _) => end(Reason::PhoneDenied),
             _ => end(Reason::PhoneSilent),
         };
     };
@@ -185,10 +185,10 @@ pub(super) fn resume(state: &State, mut attempt: Attempt, conversation: Conversa
     super::approval::take_over(state, attempt, |attempt| {
         match (scan.says, attempt.plan.factors.first().copied()) {
             _ if state.is_spent(id) => attempt.fail(Failure::Voided),
-            (PhoneSays::No, _) => attempt.fail(Failure::PhoneDenied),
-            (PhoneSays::Nothing, _) => attempt.fail(Failure::PhoneSilent),
-            (PhoneSays::Yes, None) => attempt.fail(Failure::NothingToProve),
-            (PhoneSays::Yes, first) => machine::continue_login(attempt, &[], first),
+            (PhoneVerdict::No, _) => attempt.fail(Failure::PhoneDenied),
+            (PhoneVerdict::Nothing, _) => attempt.fail(Failure::PhoneSilent),
+            (PhoneVerdict::Yes, None) => attempt.fail(Failure::NothingToProve),
+            (PhoneVerdict::Yes, first) => machine::continue_login(attempt, &[], first),
         }
     })
 }
@@ -212,7 +212,7 @@ pub(super) fn hear(mut attempt: Attempt, proofs: &[Proven], factor: Factor) -> S
     match phones(&attempt, proofs).into_iter().find(|it| it.id == scan.phone) {
         Some(phone) => {
             let asked = SendCode::new(attempt, proofs.to_vec(), factor, phone, false);
-            Step::HearPhone(HearPhone::new(asked, scan.question))
+            Step::HearPhone(AwaitPhone::new(asked, scan.question))
         }
         None => attempt.fail(Failure::NoToken),
     }
@@ -226,7 +226,7 @@ pub(super) fn is_offered(attempt: &Attempt, factor: Factor, proofs: &[Proven]) -
 /// Adds the QR code to a challenge for this factor, if it is a way to prove it.
 pub(super) fn add(mut prompt: Prompt, attempt: &Attempt, factor: Factor, proofs: &[Proven]) -> Prompt {
     let account = attempt.account.as_ref().filter(|_| is_offered(attempt, factor, proofs));
-    if let (Some(account), Asks::Code(asked)) = (account, &mut prompt.asks) {
+    if let (Some(account), ChallengeKind::Code(asked)) = (account, &mut prompt.asks) {
         let is_only = sending::unproven(attempt, factor, proofs).is_empty() && !asked.takes_passkey;
         asked.qr = Some(Qr::Shown {
             link: "".into(),
@@ -243,7 +243,7 @@ pub(super) fn add(mut prompt: Prompt, attempt: &Attempt, factor: Factor, proofs:
 impl SealState {
     /// Has the link of the challenge's QR code made, if it has one: the offer in it must be sealed.
     pub fn draw(&mut self, link_of: impl FnOnce(&QrOffer) -> String) {
-        if let (Some(offer), Asks::Code(asked)) = (&self.prompt.offer, &mut self.prompt.asks)
+        if let (Some(offer), ChallengeKind::Code(asked)) = (&self.prompt.offer, &mut self.prompt.asks)
             && let Some(Qr::Shown { link, .. }) = &mut asked.qr
         {
             *link = link_of(offer).into();
@@ -258,8 +258,8 @@ fn show(attempt: &Attempt, conversation: Conversation) -> Step {
     Step::challenge(conversation, prompt)
 }
 
-fn asks(qr: Qr) -> Asks {
-    Asks::Code(CodeAsked {
+fn asks(qr: Qr) -> ChallengeKind {
+    ChallengeKind::Code(CodeAsked {
         qr: Some(qr),
         ..CodeAsked::default()
     })

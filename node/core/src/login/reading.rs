@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use crate::{
-    configured::{Cut, Factor, Modes},
+    configured::{Factor, Modes, PasscodeSplit},
     login::{attempt::Attempt, factor},
     method::typed,
 };
@@ -92,7 +92,7 @@ fn rests(attempt: &Attempt, side: Side, first: Factor, range: Range<usize>) -> V
         Side::Front => range.end - text.trim_start_matches(typed::is_blank).len()..range.end,
         Side::End => range.start..range.start + text.trim_end_matches(typed::is_blank).len(),
     };
-    let has_own_gap = matches!(attempt.client.cut, Cut::At(_));
+    let has_own_gap = matches!(attempt.client.cut, PasscodeSplit::At(_));
     match first != Factor::Password || has_own_gap || bare.is_empty() || bare == range {
         true => vec![range],
         false => vec![bare, range],
@@ -118,14 +118,14 @@ fn cuts(attempt: &Attempt, side: Side, code: Factor, range: Range<usize>) -> Vec
     let is_code =
         |(typed, _): &(Range<usize>, Range<usize>)| factor::may_be_joined(code, account, &field[typed.clone()]);
     match attempt.client.cut {
-        Cut::ByToken => {
+        PasscodeSplit::ByToken => {
             let places = factor::lengths(code, account).into_iter().filter_map(counted);
             let stands_out = |(typed, _): &(Range<usize>, Range<usize>)| {
                 factor::stands_out(code, account, &text[typed.start - start..typed.end - start])
             };
             places.map(|place| apart(place, place)).filter(stands_out).collect()
         }
-        Cut::Length(length) => {
+        PasscodeSplit::Length(length) => {
             let length = usize::from(length);
             // The number may also include the dashes of a recovery code.
             let exact = match side {
@@ -136,7 +136,7 @@ fn cuts(attempt: &Attempt, side: Side, code: Factor, range: Range<usize>) -> Vec
             let places = [counted(length), exact].into_iter().flatten();
             Vec::from_iter(places.map(|place| apart(place, place)).find(is_code))
         }
-        Cut::At(character) => {
+        PasscodeSplit::At(character) => {
             let mut places = Vec::from_iter(text.match_indices(char::from(character)).map(|(place, _)| place));
             if side == Side::End {
                 places.reverse();

@@ -22,7 +22,7 @@ use crate::{
     ids::{ConversationId, Fingerprint, ProofDigest, Sealed},
     limits,
     login::{
-        Asks, Conversation, Decision, Proven, Request, Step,
+        ChallengeKind, Conversation, Decision, Proven, Request, Step,
         attempt::Attempt,
         conversation::TypedInput,
         factor, machine,
@@ -153,7 +153,10 @@ fn ask(attempt: Attempt, proofs: &[Proven], renewal: Renewal, why: Vec<Message>)
     let room = limits::PROMPT_BYTES - ENTER_NEW.len() - 1;
     let text = Vec::from_iter(why.iter().map(Message::to_string)).join(" ");
     let text = &text[..text.floor_char_boundary(room)];
-    let prompt = Prompt::secret(Asks::NewPassword(text.into(), Some(why)), format!("{text} {ENTER_NEW}"));
+    let prompt = Prompt::secret(
+        ChallengeKind::NewPassword(text.into(), Some(why)),
+        format!("{text} {ENTER_NEW}"),
+    );
     challenge(attempt, proofs, renewal, prompt)
 }
 
@@ -211,7 +214,7 @@ impl CheckNewPassword {
             first: Some(attempt.request.proof),
             ..renewal
         };
-        let prompt = Prompt::secret(Asks::NewPasswordAgain, ENTER_AGAIN);
+        let prompt = Prompt::secret(ChallengeKind::NewPasswordAgain, ENTER_AGAIN);
         challenge(attempt, &[], renewal, prompt)
     }
 }

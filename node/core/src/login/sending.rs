@@ -12,7 +12,7 @@ use crate::{
     ids::CodeId,
     limits,
     login::{
-        Asks, CodeAsked, Proven,
+        ChallengeKind, CodeAsked, Proven,
         attempt::{Account, Attempt},
         factor,
         machine::Machine,
@@ -116,7 +116,7 @@ pub(super) fn prompt(attempt: &Attempt, asked: Factor, proofs: &[Proven], sent: 
     qr::add(prompt, attempt, asked, proofs)
 }
 
-fn asks(attempt: &Attempt, asked: Factor, proofs: &[Proven], sent: Sent<'_>) -> Asks {
+fn asks(attempt: &Attempt, asked: Factor, proofs: &[Proven], sent: Sent<'_>) -> ChallengeKind {
     let (sent_to, number) = match sent {
         Sent::Nothing => (None, None),
         Sent::Code(token) => (Some(token.hint.clone()), None),
@@ -125,9 +125,9 @@ fn asks(attempt: &Attempt, asked: Factor, proofs: &[Proven], sent: Sent<'_>) -> 
     };
     let choice = |token: &Arc<Token>| (token.kind.channel(), token.hint.clone());
     match asked {
-        Factor::Password => Asks::Password,
-        Factor::Code(CodeKinds::REGISTRATION) => Asks::RegistrationCode,
-        Factor::Code(_) => Asks::Code(CodeAsked {
+        Factor::Password => ChallengeKind::Password,
+        Factor::Code(CodeKinds::REGISTRATION) => ChallengeKind::RegistrationCode,
+        Factor::Code(_) => ChallengeKind::Code(CodeAsked {
             has_pin: attempt.has_pin(),
             takes_passkey: attempt.takes_passkey(asked),
             lacks_code: !others(attempt, asked, proofs),

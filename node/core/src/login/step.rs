@@ -5,12 +5,12 @@ use std::sync::Arc;
 use zeroize::Zeroizing;
 
 use crate::{
-    command::{Asker, CodeProof, Command, Failure, QueueCode},
+    command::{CodeProof, CodeRequester, Command, Failure, QueueCode},
     configured::{Directory, Factor, Portal, RememberedPassword},
     ids::{CodeId, Sealed, TokenId, UserId},
     login::{
-        Asks, CheckNewPassword, Conversation, EnrolToken, HearApprovers, HearPhone, MakeKey, Proven, SetNewPassword,
-        ShowNumber,
+        AwaitApprovers, AwaitPhone, ChallengeKind, CheckNewPassword, Conversation, EnrolToken, MakeKey, Proven,
+        SetNewPassword, ShowNumber,
         attempt::Attempt,
         conversation::TypedInput,
         factor,
@@ -36,9 +36,9 @@ pub enum Step {
     /// Unseal the number of a question; it is shown to the user.
     ShowNumber(ShowNumber),
     /// Wait for the phone's answer.
-    HearPhone(HearPhone),
+    HearPhone(AwaitPhone),
     /// Tell the approvers, unless another node has, and wait for their answers.
-    HearApprovers(HearApprovers),
+    HearApprovers(AwaitApprovers),
     /// Generate the key of a first token; it is shown to the user.
     MakeKey(MakeKey),
     /// Create a first token, if its code is right.
@@ -89,7 +89,7 @@ pub enum Decision {
         /// Whether the answer must not be shown while it is typed.
         is_secret: bool,
         /// The same as the message, for a page.
-        asks: Asks,
+        asks: ChallengeKind,
     },
     /// No reply at all, so that the client tries another node.
     Silent,
@@ -143,21 +143,21 @@ impl CheckPassword {
     }
 
     /// Continues with the directory's answer. For an unknown name, the password is always wrong.
-    pub fn answer_of_directory(mut self, said: DirectorySays) -> Step {
-        let right = matches!(said, DirectorySays::Right | DirectorySays::Due)
+    pub fn answer_of_directory(mut self, said: DirectoryVerdict) -> Step {
+        let right = matches!(said, DirectoryVerdict::Right | DirectoryVerdict::Due)
             && self.user().is_some()
             && self.directory().is_some();
-        if right && said == DirectorySays::Due {
+        if right && said == DirectoryVerdict::Due {
             self.machine.attempt.due_there = Some(TypedInput::new(self.machine.typed()));
         }
         match said {
-            DirectorySays::Refuses(failure) => self.machine.attempt.fail(failure),
-            DirectorySays::Recalled => {
+            DirectoryVerdict::Refuses(failure) => self.machine.attempt.fail(failure),
+            DirectoryVerdict::Recalled => {
                 let at_ms = self.recalled().map(|remembered| remembered.at_ms);
                 self.machine.attempt.recalled_ms = at_ms;
                 self.machine.settle(at_ms.map(Proven::Recalled))
             }
-            DirectorySays::Right | DirectorySays::Due | DirectorySays::Wrong => {
+            DirectoryVerdict::Right | DirectoryVerdict::Due | DirectoryVerdict::Wrong => {
                 self.machine.settle(right.then_some(Proven::Password))
             }
         }
@@ -166,7 +166,7 @@ impl CheckPassword {
 
 /// A directory's answer about a password.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum DirectorySays {
+pub enum DirectoryVerdict {
     /// It is right, and the account may log in.
     Right,
     /// It is right but must be changed before the user can log in. The change can be made from here.
@@ -341,7 +341,7 @@ impl SendCode {
         let conversation = self.attempt.conversation_id();
         Command::QueueCode(QueueCode {
             request: Conversation::send_request(conversation, self.attempt.sends()),
-            asker: Asker::Login {
+            asker: CodeRequester::Login {
                 judged: self.attempt.judged(),
                 conversation,
             },
@@ -360,7 +360,7 @@ impl SendCode {
         match outcome {
             Outcome::Queued { code } if self.is_question() => match self.attempt.client.modes.two_step {
                 true => Step::ShowNumber(ShowNumber::new(self, *code)),
-                false => Step::HearPhone(HearPhone::new(self, *code)),
+                false => Step::HearPhone(AwaitPhone::new(self, *code)),
             },
             Outcome::Queued { .. } => self.challenge(),
             Outcome::Refused(Refusal::SendLimit) => self.over_limit(),
@@ -448,14 +448,14 @@ pub(super) fn after_outcome(outcome: &Outcome) -> Step {
 pub(super) struct Prompt {
     pub text: Box<str>,
     is_secret: bool,
-    pub asks: Asks,
+    pub asks: ChallengeKind,
     /// What its QR code says.
     pub offer: Option<Box<QrOffer>>,
 }
 
 impl Prompt {
     /// Something that no one else may see: a password, a PIN, or a code that works more than once.
-    pub fn secret(asks: Asks, text: impl Into<Box<str>>) -> Self {
+    pub fn secret(asks: ChallengeKind, text: impl Into<Box<str>>) -> Self {
         Prompt {
             is_secret: true,
             ..Prompt::plain(asks, text)
@@ -463,7 +463,7 @@ impl Prompt {
     }
 
     /// Something that is worth nothing once it is typed.
-    pub fn plain(asks: Asks, text: impl Into<Box<str>>) -> Self {
+    pub fn plain(asks: ChallengeKind, text: impl Into<Box<str>>) -> Self {
         Prompt {
             text: text.into(),
             is_secret: false,
@@ -488,7 +488,7 @@ impl SealState {
     /// If the challenge names a portal, replaces its address by a link for this user.
     #[must_use]
     pub fn with_link(mut self, link: impl FnOnce(&str, UserId) -> String) -> Self {
-        if let Asks::Portal(url) = &self.prompt.asks {
+        if let ChallengeKind::Portal(url) = &self.prompt.asks {
             self.prompt = super::welcome::prompt(&link(url, self.conversation.user));
         }
         self

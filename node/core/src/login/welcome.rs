@@ -11,7 +11,7 @@ use crate::{
     configured::{Client, Factor, Portal},
     limits,
     login::{
-        Asks, Proven, Step,
+        ChallengeKind, Proven, Step,
         attempt::{Account, Attempt},
         step::Prompt,
     },
@@ -63,5 +63,5 @@ pub(super) fn lead(attempt: &Attempt, proofs: &[Proven], next: Factor) -> Option
 
 pub(super) fn prompt(link: &str) -> Prompt {
     let text = format!("You need a second factor. Set it up at {link} and then enter its next code here.");
-    Prompt::plain(Asks::Portal(link.into()), text)
+    Prompt::plain(ChallengeKind::Portal(link.into()), text)
 }

@@ -7,7 +7,7 @@
 use std::sync::Arc;
 
 use crate::{
-    configured::{Application, ApplicationSettings, Enrolment, Factor, Rule, RuleId, Then},
+    configured::{Application, ApplicationSettings, Enrolment, Factor, Rule, RuleAction, RuleId},
     level::Level,
     plan::{LoginContext, Mismatch, matching},
     records::{ClientKind, CodeKind, CodeKinds},
@@ -37,11 +37,11 @@ pub(super) fn choose<'a>(
     };
     // A refused login is still asked for its factors first. A reset always has its own application.
     let application_of = |rule: Option<&Arc<Rule>>| match rule.map(|rule| rule.then) {
-        Some(Then::Application(id)) if !kind.follows_pin() => state.application(id),
+        Some(RuleAction::Application(id)) if !kind.follows_pin() => state.application(id),
         Some(_) | None => state.application(context.client.application),
     };
     let first = rules.find(&mut matches);
-    let is_general = first.is_some_and(|rule| rule.when.client.is_none() && rule.then != Then::Refuse);
+    let is_general = first.is_some_and(|rule| rule.when.client.is_none() && rule.then != RuleAction::Refuse);
     let only_tightens = is_general && kind.controls_accounts() && state.level() >= Level::THIRD;
     #[cfg(feature = "mutants")]
     let only_tightens = only_tightens && !quorate_mutants::is_planted(quorate_mutants::Mutant::GeneralRuleReplaces);

@@ -3,7 +3,7 @@
 use std::net::{IpAddr, Ipv4Addr};
 
 use crate::{
-    command::{Judged, LoginFacts},
+    command::{Evaluation, LoginFacts},
     configured::Client,
     level::Level,
     login::Request,
@@ -46,7 +46,7 @@ impl<'a> LoginContext<'a> {
     }
 
     /// For a proposed verdict.
-    pub(crate) fn of_verdict(client: &'a Client, user: Option<&'a User>, judged: &'a Judged, now_ms: u64) -> Self {
+    pub(crate) fn of_verdict(client: &'a Client, user: Option<&'a User>, judged: &'a Evaluation, now_ms: u64) -> Self {
         let name = user.map(|user| &user.name).or(judged.absent.as_ref());
         LoginContext {
             device: judged.browser.and_then(|browser| browser.device),

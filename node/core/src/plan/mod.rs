@@ -34,7 +34,7 @@ pub(crate) use self::matching::is_named_like;
 pub use self::{context::LoginContext, matching::Mismatch};
 use crate::{
     command::Failure,
-    configured::{Application, Client, DirectoryId, Factor, OwnRules, Rule, RuleId, Then},
+    configured::{Application, Client, DirectoryId, Factor, OwnRules, Rule, RuleAction, RuleId},
     ids::{DeviceId, UserId},
     level::Level,
     limits,
@@ -145,7 +145,7 @@ impl Refused {
 
 /// What the audit records about a plan, and about codes that do not fit it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
-pub struct Grounds {
+pub struct PlanSummary {
     /// The rule that matched.
     pub rule: Option<RuleId>,
     /// Why fewer factors were required than the application asks for.
@@ -202,13 +202,13 @@ impl Plan {
     }
 
     /// For the audit. A password that the client checks is left out: that is how the client always works.
-    pub(crate) fn grounds(&self) -> Grounds {
+    pub(crate) fn grounds(&self) -> PlanSummary {
         let waivers = self.waived.iter().map(|(_, waiver)| *waiver);
-        Grounds {
+        PlanSummary {
             rule: self.rule.as_ref().map(|rule| rule.id),
             waiver: waivers.into_iter().find(|waiver| *waiver != Waiver::CheckedByClient),
             device: self.device,
-            ..Grounds::default()
+            ..PlanSummary::default()
         }
     }
 
@@ -277,7 +277,7 @@ fn refused(rule: Option<&Arc<Rule>>, context: &LoginContext<'_>, level: Level) -
     let required = &entrance.required_groups;
     if context.address(level).is_some_and(is_blocked) {
         Some(Refused::NetworkBlocked)
-    } else if rule.is_some_and(|rule| rule.then == Then::Refuse) {
+    } else if rule.is_some_and(|rule| rule.then == RuleAction::Refuse) {
         Some(Refused::ByRule)
     } else if !required.is_empty() && context.user.is_some_and(|user| !is_in_any(user, required)) {
         Some(Refused::NotInGroups)

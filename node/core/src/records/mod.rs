@@ -60,7 +60,7 @@ pub use self::{
     pending::{Pending, PreviousObject},
     policy::{Pins, Policy},
     proof::{Proof, ProvenCode},
-    question::{PhoneAnswer, PhoneQuestion, PhoneSays},
+    question::{PhoneAnswer, PhoneQuestion, PhoneVerdict},
     reset::{Reset, ResetAddress, ResetClaim, ResetStage},
     retention::Retention,
     role::{Mfa, Role, RoleRule, Trust, is_multi_factor},

@@ -1,7 +1,7 @@
 use minicbor::{Decode, Encode};
 
 use crate::{
-    command::Judged,
+    command::Evaluation,
     configured::{ApplicationId, ClientId},
     ids::UserId,
     level::Level,
@@ -62,7 +62,7 @@ pub enum PhoneAnswer {
 
 /// What a phone's answer, or its silence, means for the login.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum PhoneSays {
+pub enum PhoneVerdict {
     /// The login is the user's.
     Yes,
     /// The login is not the user's.
@@ -131,7 +131,7 @@ impl PhoneQuestion {
         epochs != Some(self.epochs)
     }
 
-    pub(crate) fn of(judged: &Judged, epochs: u32, is_numbered: bool, now_ms: u64, level: Level) -> Self {
+    pub(crate) fn of(judged: &Evaluation, epochs: u32, is_numbered: bool, now_ms: u64, level: Level) -> Self {
         PhoneQuestion {
             client: judged.client,
             application: judged.application,

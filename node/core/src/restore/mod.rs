@@ -15,27 +15,27 @@
 //! backup's head. Segments that were closed earlier stay with the previous cluster: the chain begins at the open one,
 //! as if a retention rule had dropped them.
 //!
-//! If the previous cluster's audit of the time after the backup is available, it is taken into account too ([`Since`]).
+//! If the previous cluster's audit of the time after the backup is available, it is taken into account too ([`LaterAudit`]).
 //!
 //! A node that has survived the majority of its cluster knows as little about what happened without it, so a recovery
-//! takes the same way ([`Survival`]).
+//! takes the same way ([`RecoveryDetails`]).
 //!
 //! Caveats
 //! - A password, permission or API token that was withdrawn after the backup is valid again, unless the newer audit is
 //!   available and says so.
 //! - A static code is always the same, so no used code of it needs to be refused.
 
+mod later_audit;
 mod meaning;
-mod since;
 mod tokens;
 
 use std::sync::Arc;
 
-pub use self::since::{Since, Survival};
+pub use self::later_audit::{LaterAudit, RecoveryDetails};
 use crate::{
     audit::{ChangeEntry, Entry, RestoreEntry},
     command::Genesis,
-    configured::{Application, ApplicationId, Enrolment, Factor, ResetProfile, Then},
+    configured::{Application, ApplicationId, Enrolment, Factor, ResetProfile, RuleAction},
     event::evolve,
     ids::{NodeId, Stamp, TokenId},
     level::Level,
@@ -75,7 +75,7 @@ pub fn first_node(backup: &State) -> NodeId {
 /// # Errors
 /// [`Refusal::NotFounded`] if the backup contains no cluster; [`Refusal::AlreadyFounded`] if the new cluster has the
 /// same ID; otherwise an invalid field of `founding`.
-pub fn restore(backup: State, founding: &Genesis, now_ms: u64, since: &Since) -> Result<Restored, Refusal> {
+pub fn restore(backup: State, founding: &Genesis, now_ms: u64, since: &LaterAudit) -> Result<Restored, Refusal> {
     founding.check()?;
     let former = backup.cluster().cloned().ok_or(Refusal::NotFounded)?;
     Refusal::AlreadyFounded.unless(former.id != founding.cluster_id)?;
@@ -192,7 +192,9 @@ fn end_password_only_access(state: &mut State) -> Vec<ApplicationId> {
 /// Whether it is the application of a portal, or of a rule for one.
 fn serves_portal(state: &State, application: ApplicationId) -> bool {
     let clients = state.clients().filter(|client| client.application == application);
-    let rules = state.rules().filter(|rule| rule.then == Then::Application(application));
+    let rules = state
+        .rules()
+        .filter(|rule| rule.then == RuleAction::Application(application));
     let mut served = clients
         .map(|client| client.id)
         .chain(rules.filter_map(|rule| rule.when.client));

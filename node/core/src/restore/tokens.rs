@@ -6,7 +6,7 @@ use crate::{
     ids::{Revision, TokenId},
     limits, otp,
     records::{Standing, Token, TokenKind, Used},
-    restore::Since,
+    restore::LaterAudit,
     state::State,
 };
 
@@ -22,7 +22,7 @@ enum RestoreEffect {
 
 /// Invalidates the codes that may have been used. Returns the tokens that are suspended, and those that are used up, as
 /// far as they were in use. `window` is the widest window that existed.
-pub(super) fn invalidate_used_codes(state: &mut State, since: &Since, window: u8) -> (Vec<TokenId>, Vec<TokenId>) {
+pub(super) fn invalidate_used_codes(state: &mut State, since: &LaterAudit, window: u8) -> (Vec<TokenId>, Vec<TokenId>) {
     let (mut suspended, mut used_up) = (Vec::new(), Vec::new());
     let revision = state.next_revision();
     for token in state.tokens_after(None).map(Arc::clone).collect::<Vec<_>>() {
@@ -38,7 +38,7 @@ pub(super) fn invalidate_used_codes(state: &mut State, since: &Since, window: u8
     (suspended, used_up)
 }
 
-fn after(token: &Token, revision: Revision, state: &State, since: &Since, window: u8) -> (Token, RestoreEffect) {
+fn after(token: &Token, revision: Revision, state: &State, since: &LaterAudit, window: u8) -> (Token, RestoreEffect) {
     let mut next = token.revised(revision);
     let was_good = token.active_at(state.stamp().ms);
     let used_up = |was_used: bool| match was_good && !was_used {
@@ -87,7 +87,7 @@ fn after(token: &Token, revision: Revision, state: &State, since: &Since, window
 /// Uses up all timesteps that were valid until now, and one more: a clock between two timesteps may have moved the
 /// window since. If the token was resynchronised according to the newer audit, it uses up as many as the largest drift
 /// allows.
-fn not_before(token: &Token, period_s: u32, state: &State, since: &Since, window: u8) -> Used {
+fn not_before(token: &Token, period_s: u32, state: &State, since: &LaterAudit, window: u8) -> Used {
     let Used::Time { last, drift, off, .. } = token.used else {
         return token.used;
     };

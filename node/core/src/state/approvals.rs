@@ -1,7 +1,7 @@
 //! Logins that wait for approval, by their users and by their approvers.
 
 use crate::{
-    command::Judged,
+    command::Evaluation,
     configured::ClientId,
     digest::digest_16,
     ids::{Fingerprint, UserId},
@@ -26,7 +26,7 @@ impl State {
     }
 
     /// The waiting login whose factors this very request has proven before.
-    pub(crate) fn waiting_since(&self, judged: &Judged, now_ms: u64) -> Option<&WaitingLogin> {
+    pub(crate) fn waiting_since(&self, judged: &Evaluation, now_ms: u64) -> Option<&WaitingLogin> {
         let waiting = self.waiting_login(judged.user?.0, judged.client)?;
         let client = self.client(judged.client)?;
         // After the verdict it is a new login, unless the device may have missed the accept of this request.
@@ -39,7 +39,7 @@ impl State {
     }
 
     /// What stays the same if a device signs this request again. API clients name their repetitions.
-    pub(crate) fn resent_as(&self, judged: &Judged) -> Option<Fingerprint> {
+    pub(crate) fn resent_as(&self, judged: &Evaluation) -> Option<Fingerprint> {
         let client = self
             .client(judged.client)
             .filter(|client| self.kind_of(client).signs_repetitions())?;
@@ -52,7 +52,7 @@ impl State {
     }
 
     /// Spends the conversation of a login that now waits, and counts it as a message of its user.
-    pub(crate) fn hold_back(&mut self, judged: &Judged, user: UserId) {
+    pub(crate) fn hold_back(&mut self, judged: &Evaluation, user: UserId) {
         let now_ms = self.stamp.ms;
         self.memory.count(&[SendCount::of_user(user, now_ms)], now_ms);
         let Some((conversation, proof)) = judged.conversation.zip(judged.proof) else {

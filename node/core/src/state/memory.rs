@@ -6,7 +6,7 @@ use minicbor::{Decode, Encode};
 use sha2::{Digest, Sha256};
 
 use crate::{
-    command::Judged,
+    command::Evaluation,
     configured::{ClientId, GatewayId},
     digest::digest_16,
     ids::{ConversationId, Fingerprint, LoginDigest, NodeId, ProofDigest, Revision, SessionId, TokenId, UserId},
@@ -72,7 +72,7 @@ impl Delay {
 pub struct SourceDigest(#[cbor(n(0), with = "minicbor::bytes")] pub [u8; 16]);
 
 impl SourceDigest {
-    pub fn of(judged: &Judged, level: Level) -> Self {
+    pub fn of(judged: &Evaluation, level: Level) -> Self {
         let mut hash = Sha256::new();
         hash.update(judged.client.0.to_be_bytes());
         match &judged.facts.calling_station_id {
@@ -290,7 +290,7 @@ impl Memory {
     }
 
     /// Remembers a verdict, and marks the conversation that it ends as spent.
-    pub fn remember(&mut self, judged: &Judged, remembered: RememberedVerdict, now_ms: u64) {
+    pub fn remember(&mut self, judged: &Evaluation, remembered: RememberedVerdict, now_ms: u64) {
         let (least, most) = (limits::RETENTION_MS_MIN, limits::RETENTION_MS_MAX);
         let expires_ms = now_ms.saturating_add(judged.retention_ms.clamp(least, most));
         self.verdicts.insert(judged.fingerprint, remembered, expires_ms);

@@ -35,7 +35,7 @@ pub use self::sealed::SealedPlace;
 use self::{devices::Devices, networks::Networks, table::Table};
 use crate::{
     audit::Chain,
-    command::{Judged, RestartTurn},
+    command::{Evaluation, RestartTurn},
     configured::{ApplicationId, Client, ClientId, Configured, Directory, DirectoryId, Gateway, ReplyTexts, Stores},
     ids::{
         ApiTokenId, CodeId, ConversationId, Fingerprint, JoinTokenId, NodeId, PendingId, Revision, Stamp, TokenId,
@@ -44,7 +44,7 @@ use crate::{
     level::Level,
     records::{
         ApiToken, Appearance, Channel, Cluster, ConsoleSettings, DefaultLanguage, Dispatch, JoinToken, MessageText,
-        Node, Pending, PhoneAnswer, PhoneSays, Policy, Retention, SentCode, Token, User, UserName,
+        Node, Pending, PhoneAnswer, PhoneVerdict, Policy, Retention, SentCode, Token, User, UserName,
     },
 };
 
@@ -371,17 +371,17 @@ impl State {
     }
 
     /// What a phone's answer to a question means; none while it may still answer.
-    pub fn phone_says(&self, phone: TokenId, question: CodeId, now_ms: u64) -> Option<PhoneSays> {
+    pub fn phone_says(&self, phone: TokenId, question: CodeId, now_ms: u64) -> Option<PhoneVerdict> {
         let sent = self.sent_code(phone).filter(|sent| sent.id == question);
         let (Some(sent), Some(token)) = (sent, self.token(phone)) else {
-            return Some(PhoneSays::Nothing);
+            return Some(PhoneVerdict::Nothing);
         };
         let asked = sent.question.as_ref()?;
         let is_over = sent.expires_ms <= now_ms || asked.is_void(self, token.user);
         match asked.answer {
-            Some(PhoneAnswer::Denied | PhoneAnswer::WrongNumber | PhoneAnswer::Reported) => Some(PhoneSays::No),
-            _ if is_over => Some(PhoneSays::Nothing),
-            Some(PhoneAnswer::Approved) => Some(PhoneSays::Yes),
+            Some(PhoneAnswer::Denied | PhoneAnswer::WrongNumber | PhoneAnswer::Reported) => Some(PhoneVerdict::No),
+            _ if is_over => Some(PhoneVerdict::Nothing),
+            Some(PhoneAnswer::Approved) => Some(PhoneVerdict::Yes),
             None => None,
         }
     }
@@ -403,7 +403,7 @@ impl State {
     }
 
     /// The accept of this login, if its device sends it again as another request.
-    pub(crate) fn accepted_login(&self, judged: &Judged, now_ms: u64) -> Option<&RememberedVerdict> {
+    pub(crate) fn accepted_login(&self, judged: &Evaluation, now_ms: u64) -> Option<&RememberedVerdict> {
         self.memory.logins.find_at(&judged.login?, now_ms)
     }
 
@@ -481,7 +481,7 @@ impl State {
 
     /// Whether the source of a login has to wait after wrong passwords. Those from before a directory user's first
     /// login count too, or a right guess among parallel ones would be accepted.
-    pub(crate) fn password_delayed(&self, user: UserId, judged: &Judged, now_ms: u64) -> bool {
+    pub(crate) fn password_delayed(&self, user: UserId, judged: &Evaluation, now_ms: u64) -> bool {
         let delay = self.memory.delays.find(&(user, SourceDigest::of(judged, self.level)));
         let by_name = |user: &Arc<User>| user.origin.is_some() && self.name_delayed(&user.name, judged, now_ms);
         delay.is_some_and(|delay| now_ms < delay.until_ms)
@@ -489,7 +489,7 @@ impl State {
     }
 
     /// Whether the source of a login has to wait after wrong passwords for a name that no user had.
-    pub(crate) fn name_delayed(&self, name: &UserName, judged: &Judged, now_ms: u64) -> bool {
+    pub(crate) fn name_delayed(&self, name: &UserName, judged: &Evaluation, now_ms: u64) -> bool {
         let source = SourceDigest::of(judged, self.level).with_name(name);
         let delay = self.memory.name_delays.find(&source);
         delay.is_some_and(|delay| now_ms < delay.until_ms)

@@ -3,7 +3,7 @@
 use std::{net::IpAddr, sync::Arc};
 
 use crate::{
-    command::Judged,
+    command::Evaluation,
     configured::{Application, ClientId, PortalId, ResetProfile},
     digest::digest_16,
     ids::ResetId,
@@ -118,7 +118,7 @@ impl State {
     }
 
     /// A verdict of [`ClientId::RESET`] advances its reset, or costs it a try.
-    pub(crate) fn note_reset_login(&mut self, judged: &Judged, verdict: Verdict) {
+    pub(crate) fn note_reset_login(&mut self, judged: &Evaluation, verdict: Verdict) {
         let (user, now_ms) = (judged.user.and_then(|(id, _)| self.user(id)), self.stamp.ms);
         let named = judged.facts.nas_identifier.as_deref().unwrap_or_default();
         if let Some((id, reset, _)) = user.and_then(|user| self.reset_awaiting(named, user, now_ms)) {

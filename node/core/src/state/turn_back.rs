@@ -13,7 +13,7 @@
 use std::sync::Arc;
 
 use crate::{
-    command::Leap,
+    command::ClockJump,
     configured::{Directory, DirectorySettings},
     ids::{Stamp, TokenId, UserId},
     limits, otp,
@@ -58,7 +58,7 @@ impl Turn {
 
 impl State {
     /// Turns the time back to `to_ms`.
-    pub(crate) fn turn_back(&mut self, to_ms: u64, leap: Option<Leap>) {
+    pub(crate) fn turn_back(&mut self, to_ms: u64, leap: Option<ClockJump>) {
         let turn = Turn {
             from_ms: self.stamp.ms,
             to_ms,
@@ -100,7 +100,7 @@ impl State {
         }
     }
 
-    fn turn_tokens(&mut self, turn: Turn, leap: Option<Leap>) {
+    fn turn_tokens(&mut self, turn: Turn, leap: Option<ClockJump>) {
         let window = self.widest_totp_window();
         let turned = self.tokens.values().filter_map(|token| {
             let turned_end = |end_ms| turn.end(end_ms, limits::TEMPORARY_MS_MAX);
@@ -219,7 +219,7 @@ impl Memory {
 ///
 /// Every timestep that can have been used before the clocks jumped counts as used, and those that can have been used
 /// since are remembered apart. If it is not known when the clocks jumped, these are all from now on.
-fn used_too_early(token: &Token, turn: Turn, leap: Option<Leap>, window: u8) -> Option<(Used, Option<UsedAhead>)> {
+fn used_too_early(token: &Token, turn: Turn, leap: Option<ClockJump>, window: u8) -> Option<(Used, Option<UsedAhead>)> {
     let mut used = token.used;
     let (TokenKind::Totp { period_s, .. }, Used::Time { last, drift, .. }) = (token.kind, &mut used) else {
         return None;

@@ -7,7 +7,7 @@ use imbl::OrdMap;
 
 use crate::{
     audit::{Chain, Entry, Segment},
-    command::{Judged, RestartTurn},
+    command::{Evaluation, RestartTurn},
     configured::{ClientId, DirectoryId, Origin, Stores},
     ids::{ApiTokenId, DeviceId, Fingerprint, JoinTokenId, NodeId, PendingId, Revision, Stamp, TokenId, UserId},
     level::Level,
@@ -273,7 +273,7 @@ impl State {
     }
 
     /// Remembers a verdict under the current epochs of the client and the user.
-    pub(crate) fn remember_verdict(&mut self, judged: &Judged, verdict: Verdict) {
+    pub(crate) fn remember_verdict(&mut self, judged: &Evaluation, verdict: Verdict) {
         let user = judged.user.map_or(UserId(0), |(id, _)| id);
         let epochs = self.epochs(judged.client, user).unwrap_or(0);
         let remembered = RememberedVerdict {
@@ -286,7 +286,7 @@ impl State {
     }
 
     /// Remembers an accepted login for as long as its device may send it again as another request.
-    pub(crate) fn remember_login(&mut self, judged: &Judged) {
+    pub(crate) fn remember_login(&mut self, judged: &Evaluation) {
         let accepted = self.memory.verdicts.find(&judged.fingerprint).copied();
         let (Some(login), Some(accepted), Some(client)) = (judged.login, accepted, self.client(judged.client)) else {
             return;

@@ -12,7 +12,7 @@ use crate::{
     method, plan,
     records::{Channel, CodeKind, Group, Role, Token, User, UserName},
     state::State,
-    weakest::Thing,
+    weakest::Capability,
 };
 
 /// The users that [`with_new_users`] adds. Real IDs are random.
@@ -94,7 +94,7 @@ struct Look<'a> {
     flags: [bool; 10],
     groups: Vec<&'a Group>,
     patterns: Vec<bool>,
-    tokens: Vec<(CodeKind, Thing, u8, [bool; 4])>,
+    tokens: Vec<(CodeKind, Capability, u8, [bool; 4])>,
 }
 
 impl<'a> Look<'a> {
@@ -108,7 +108,7 @@ impl<'a> Look<'a> {
                 token.expired_at(now_ms),
                 token.of_directory,
             ];
-            let (kind, thing) = (token.kind.code_kind(), Thing::of_token(token));
+            let (kind, thing) = (token.kind.code_kind(), Capability::of_token(token));
             (kind, thing, token.standing as u8, flags)
         };
         let mut tokens = Vec::from_iter(state.tokens_of(user.id).map(look));

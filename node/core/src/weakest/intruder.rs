@@ -17,8 +17,8 @@ use crate::{
     },
     state::State,
     weakest::{
-        Action, Fix, Step, Thing, Things, Way,
-        door::{Approach, Door},
+        Action, Capabilities, Capability, Fix, Step, Way,
+        client_class::{Approach, ClientClass},
         login::{Gains, Login, logins},
     },
 };
@@ -43,7 +43,7 @@ const ENROLLABLE: [TokenKind; 7] = [
 struct Position {
     state: State,
     gains: Gains,
-    things: Things,
+    things: Capabilities,
     steps: Vec<Step>,
 }
 
@@ -51,7 +51,7 @@ struct Position {
 type Progress = (bool, Vec<(CodeKind, u8, bool)>);
 
 struct Search<'a> {
-    doors: &'a [Door],
+    doors: &'a [ClientClass],
     user: UserId,
     now_ms: u64,
     budget: &'a mut u64,
@@ -59,14 +59,20 @@ struct Search<'a> {
     copies: usize,
     /// Positions that are still to be explored, the one with the fewest things and steps first.
     open: BTreeMap<(u32, usize, usize), Position>,
-    seen: BTreeMap<Progress, Vec<Things>>,
+    seen: BTreeMap<Progress, Vec<Capabilities>>,
     added: usize,
     /// For each door, the smallest ways through it.
-    found: Vec<Vec<(Things, Vec<Step>)>>,
+    found: Vec<Vec<(Capabilities, Vec<Step>)>>,
 }
 
 /// The smallest ways in as this user, with no users counted yet. None if the budget of plans runs out.
-pub(super) fn ways(state: &State, doors: &[Door], user: UserId, now_ms: u64, budget: &mut u64) -> Option<Vec<Way>> {
+pub(super) fn ways(
+    state: &State,
+    doors: &[ClientClass],
+    user: UserId,
+    now_ms: u64,
+    budget: &mut u64,
+) -> Option<Vec<Way>> {
     let Some(user) = state.user(user).filter(|user| user.enabled && user.is_active()) else {
         return Some(Vec::new());
     };
@@ -85,7 +91,7 @@ pub(super) fn ways(state: &State, doors: &[Door], user: UserId, now_ms: u64, bud
     search.add(Position {
         state: state.clone(),
         gains: Gains::default(),
-        things: Things::default(),
+        things: Capabilities::default(),
         steps: Vec::new(),
     });
     while let Some((_, position)) = search.open.pop_first() {
@@ -213,7 +219,7 @@ impl Search<'_> {
             |token: &Arc<Token>| at.gains.tokens.contains(&token.id) && token.kind.channel() == Some(profile.channel);
         let is_fixed = matches!(address, ResetAddress::Token(token) if token.of_directory);
         let receives = !is_fixed && state.tokens_of(user.id).any(is_theirs);
-        let pin = Things::from_iter((!receives).then(|| Thing::of_channel(profile.channel)));
+        let pin = Capabilities::from_iter((!receives).then(|| Capability::of_channel(profile.channel)));
         let (waiting, named) = with_reset(state, user, profile);
         let offers = |portal: &PortalId| state.reset_profiles_at(*portal).any(|it| it.id == profile.id);
         let is_offered = |by: &&Approach| by.portals.iter().any(offers);
@@ -225,7 +231,7 @@ impl Search<'_> {
                     ..by.question(&door.client, user, now_ms)
                 };
                 let (fix, factors) = match state.resets_without_factor(profile, user) {
-                    true => (Fix::RequireFactor(profile.id), vec![Things::default()]),
+                    true => (Fix::RequireFactor(profile.id), vec![Capabilities::default()]),
                     false => {
                         let logins = logins(&waiting, &self.plan(&waiting, &question)?, &question, &at.gains);
                         let things = logins.iter().map(|login| login.things).collect();
@@ -295,9 +301,12 @@ impl Search<'_> {
 }
 
 impl Position {
-    fn after(&self, action: Action, by: &Approach, fix: Option<Fix>, things: Things) -> Position {
+    fn after(&self, action: Action, by: &Approach, fix: Option<Fix>, things: Capabilities) -> Position {
         let (mut next, network) = (self.clone(), by.network);
-        next.things = self.things.with(things.iter()).with(network.map(|_| Thing::Network));
+        next.things = self
+            .things
+            .with(things.iter())
+            .with(network.map(|_| Capability::Network));
         next.steps.push(Step { action, network, fix });
         next
     }
@@ -370,7 +379,7 @@ impl Position {
             });
             next.gains.tokens.push(id);
         }
-        next.things = self.things.with([Thing::Helpdesk]);
+        next.things = self.things.with([Capability::Helpdesk]);
         next.steps.push(Step {
             action,
             network: None,

@@ -9,7 +9,7 @@ use crate::{
     plan::{LoginContext, Plan, Waiver},
     records::{ClientKind, CodeKind, Proof, ProvenCode, Token, TokenKind, User},
     state::State,
-    weakest::{Fix, Thing, Things},
+    weakest::{Capabilities, Capability, Fix},
 };
 
 /// What an intruder has gained in earlier steps, and so need not have taken from the user.
@@ -22,7 +22,7 @@ pub(super) struct Gains {
 /// A login that succeeds.
 pub(super) struct Login<'a> {
     /// What it takes besides the gains.
-    pub things: Things,
+    pub things: Capabilities,
     /// The tokens that the intruder can use in it.
     pub tokens: Vec<&'a Token>,
 }
@@ -38,14 +38,14 @@ pub(super) fn logins<'a>(state: &'a State, plan: &Plan, question: &LoginContext<
     };
     let needs_pin = user.pin_by(state.policy()).is_some();
     let cost = |token: &Token| {
-        let thing = (!gains.tokens.contains(&token.id)).then(|| Thing::of_token(token));
-        Things::from_iter(thing).with((needs_pin && token.kind != TokenKind::Passkey).then_some(Thing::Pin))
+        let thing = (!gains.tokens.contains(&token.id)).then(|| Capability::of_token(token));
+        Capabilities::from_iter(thing).with((needs_pin && token.kind != TokenKind::Passkey).then_some(Capability::Pin))
     };
     let tokens = Vec::from_iter(askable(state, &plan, question, user).map(|token| (token, cost(token))));
-    let password = Things::from_iter((!gains.has_password).then_some(Thing::Password));
-    let always = Things::default()
-        .with(plan.application.approval.as_ref().map(|_| Thing::Approval))
-        .with(plan.device.map(|_| Thing::TrustedBrowser))
+    let password = Capabilities::from_iter((!gains.has_password).then_some(Capability::Password));
+    let always = Capabilities::default()
+        .with(plan.application.approval.as_ref().map(|_| Capability::Approval))
+        .with(plan.device.map(|_| Capability::TrustedBrowser))
         .with(password.iter().filter(|_| question.client.modes.passcode_only));
     let mut found: Vec<Login<'a>> = Vec::new();
     for subset in password.with(tokens.iter().flat_map(|(_, cost)| cost.iter())).subsets() {
@@ -102,8 +102,8 @@ impl Login<'_> {
             Waiver::CheckedByClient | Waiver::Passkey => None,
         });
         let is_single = plan.factors.len() < 2 && !question.client.modes.passcode_only;
-        let is_sent = self.things.contains(Thing::Mailbox) || self.things.contains(Thing::PhoneNumber);
-        let is_weak = (is_single || is_sent) && !self.things.contains(Thing::Passkey);
+        let is_sent = self.things.contains(Capability::Mailbox) || self.things.contains(Capability::PhoneNumber);
+        let is_weak = (is_single || is_sent) && !self.things.contains(Capability::Passkey);
         let setting = plan
             .rule
             .as_ref()

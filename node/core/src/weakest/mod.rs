@@ -11,16 +11,16 @@
 //!   Locks and delays end by themselves, so it ignores them.
 //! - Administrators can change the configuration, so their roles are not among the things.
 
+mod capabilities;
+mod client_class;
 mod cohort;
-mod door;
 mod intruder;
 mod login;
-mod things;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-pub use self::things::{Thing, Things};
-use self::{cohort::Cohort, door::Door};
+pub use self::capabilities::{Capabilities, Capability};
+use self::{client_class::ClientClass, cohort::Cohort};
 use crate::{
     command::{Administer, Command},
     configured::{ApplicationId, ClientId, ResetProfileId, RuleId},
@@ -49,7 +49,7 @@ pub struct Way {
     /// The role of the users.
     pub role: Role,
     /// What the intruder needs.
-    pub things: Things,
+    pub things: Capabilities,
     /// How many users it works for. If none, it would work for a new user, before or after enrolling an app.
     pub users: u64,
     /// One of these users.
@@ -112,7 +112,7 @@ pub enum Fix {
 impl Way {
     /// Whether one thing alone is enough. A passkey verifies its user, so it is two things in one.
     pub fn is_single_factor(&self) -> bool {
-        self.things.len() < 2 && !self.things.contains(Thing::Passkey)
+        self.things.len() < 2 && !self.things.contains(Capability::Passkey)
     }
 
     /// The first setting that breaks the chain.
@@ -140,8 +140,9 @@ pub fn weakened(state: &State, command: &Administer, now_ms: u64) -> Result<Ways
     let [before, after] = [state, &after].map(|state| prepared(state, now_ms));
     let cohorts = cohort::cohorts(&[&after.0, &before.0], affected.as_ref(), now_ms);
     Ok(collect(cohorts, |user, budget| {
-        let mut ways_in = |(state, doors): &(State, Vec<Door>)| intruder::ways(state, doors, user, now_ms, budget);
-        let mut known: BTreeMap<ClientId, Vec<Things>> = BTreeMap::new();
+        let mut ways_in =
+            |(state, doors): &(State, Vec<ClientClass>)| intruder::ways(state, doors, user, now_ms, budget);
+        let mut known: BTreeMap<ClientId, Vec<Capabilities>> = BTreeMap::new();
         for way in ways_in(&before)? {
             known.entry(way.client).or_default().push(way.things);
         }
@@ -152,22 +153,22 @@ pub fn weakened(state: &State, command: &Administer, now_ms: u64) -> Result<Ways
 }
 
 /// The state to search in, with its doors. It has the console, which anyone's first attempt to sign in would create.
-fn prepared(state: &State, now_ms: u64) -> (State, Vec<Door>) {
+fn prepared(state: &State, now_ms: u64) -> (State, Vec<ClientClass>) {
     let mut state = cohort::with_new_users(state, now_ms);
     let stamp = state.stamp();
     apply_decoded(&mut state, stamp, &Command::OpenConsole);
-    let doors = door::doors(&state);
+    let doors = client_class::doors(&state);
     (state, doors)
 }
 
 /// Whether a way is weaker than those that a user had into the same client. Access that is new is meant, unless it has
 /// a single factor, and a token in place of something else is no weaker.
-fn is_weaker(way: &Way, before: &[Things]) -> bool {
+fn is_weaker(way: &Way, before: &[Capabilities]) -> bool {
     let Some(fewest) = before.iter().map(|things| things.len()).min() else {
         return way.is_single_factor();
     };
-    let has_token = way.things.contains(Thing::Token) && way.things.len() >= fewest;
-    !has_token && !way.things.contains(Thing::Passkey) && !before.iter().any(|things| way.things.includes(*things))
+    let has_token = way.things.contains(Capability::Token) && way.things.len() >= fewest;
+    !has_token && !way.things.contains(Capability::Passkey) && !before.iter().any(|things| way.things.includes(*things))
 }
 
 /// Adds up the ways of each cohort, for as long as the budget of plans lasts.

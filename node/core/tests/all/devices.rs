@@ -4,7 +4,8 @@ use std::collections::BTreeMap;
 
 use proptest::{collection::vec, prelude::*};
 use quorate_core::{
-    Change, Command, DeviceDigest, DeviceId, Fingerprint, Judged, Mfa, Outcome, Revision, Role, State, Trust, UserId,
+    Change, Command, DeviceDigest, DeviceId, Evaluation, Fingerprint, Mfa, Outcome, Revision, Role, State, Trust,
+    UserId,
     command::{Administer, TrustDevice},
     limits,
 };
@@ -107,7 +108,7 @@ impl Model {
 
     /// A login that is accepted with a device needs one that this user has trusted, with the user unchanged since, and
     /// the password.
-    fn accepted(&mut self, judged: &Judged, state: &State) {
+    fn accepted(&mut self, judged: &Evaluation, state: &State) {
         let login = last_login(state).expect("an accept is the last record");
         let Some(id) = login.device else { return };
         self.by_device += 1;

@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use proptest::{collection::vec, prelude::*};
 use quorate_core::{
-    Command, Configured, Directory, Level, NodeId, Outcome, PendingId, Record, Refusal, Revision, Stamp, State, Then,
-    apply,
+    Command, Configured, Directory, Level, NodeId, Outcome, PendingId, Record, Refusal, Revision, RuleAction, Stamp,
+    State, apply,
     audit::Entry,
     command::{Actor, Administer, TakeBackOverdue},
 };
@@ -52,7 +52,7 @@ fn unsound(state: &State) -> Vec<String> {
         }
     }
     for rule in state.rules() {
-        if let Then::Application(application) = rule.then
+        if let RuleAction::Application(application) = rule.then
             && state.application(application).is_none()
         {
             faults.push(format!("{} leads nowhere", rule.name));

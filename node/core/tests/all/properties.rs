@@ -7,8 +7,8 @@ use std::{
 
 use proptest::{collection::vec, prelude::*};
 use quorate_core::{
-    Actor, CodeId, CodeProof, Command, Factor, Fingerprint, Judged, Level, Outcome, PhoneAnswer, Reason, Role, Stamp,
-    State, TokenId, Verdict, apply,
+    Actor, CodeId, CodeProof, Command, Evaluation, Factor, Fingerprint, Level, Outcome, PhoneAnswer, Reason, Role,
+    Stamp, State, TokenId, Verdict, apply,
     audit::{AuditRecord, Segment},
     limits,
     login::Conversation,
@@ -337,7 +337,7 @@ proptest! {
 }
 
 /// The login that a command proposes to accept, if it does.
-fn accepted(command: &Command) -> Option<(&Judged, &[CodeProof])> {
+fn accepted(command: &Command) -> Option<(&Evaluation, &[CodeProof])> {
     match command {
         Command::ConsumeCode(consume) => Some((&consume.judged, &consume.codes)),
         Command::AcceptSingleFactor(accept) => Some((&accept.judged, &[])),
@@ -346,7 +346,7 @@ fn accepted(command: &Command) -> Option<(&Judged, &[CodeProof])> {
 }
 
 /// What is wrong with an accept, computed independently of the code that decides.
-fn unproven(state: &State, now_ms: u64, (judged, codes): (&Judged, &[CodeProof])) -> Vec<String> {
+fn unproven(state: &State, now_ms: u64, (judged, codes): (&Evaluation, &[CodeProof])) -> Vec<String> {
     let client = state.client(judged.client).unwrap();
     let user = state.user(judged.user.unwrap().0).unwrap();
     let question = LoginContext {

@@ -27,7 +27,7 @@ use crate::{
     limits::{TOKEN_BYTES, TOKEN_LIFETIME, TOKEN_LIFETIME_MAX, TOKEN_MARGIN},
     mask::{basic, encodings},
     secret::Secret,
-    settings::{ClientCredentials, CredentialsIn, Grant, OAuth2},
+    settings::{ClientCredentials, CredentialsLocation, Grant, OAuth2},
 };
 
 /// The source of access tokens.
@@ -126,7 +126,7 @@ impl Fetcher {
         let fields = request.headers_mut();
         let form = HeaderValue::from_static("application/x-www-form-urlencoded");
         fields.insert(CONTENT_TYPE, form);
-        if self.settings.client.sent_in == CredentialsIn::Header {
+        if self.settings.client.sent_in == CredentialsLocation::Header {
             let basic = Zeroizing::new(format!("Basic {}", basic_of(&self.settings.client).as_str()));
             fields.insert(AUTHORIZATION, sensitive(&basic)?);
         }
@@ -164,7 +164,7 @@ impl Fetcher {
         if !self.settings.scope.is_empty() {
             add("scope", &self.settings.scope);
         }
-        if self.settings.client.sent_in == CredentialsIn::Body {
+        if self.settings.client.sent_in == CredentialsLocation::Body {
             add("client_id", &self.settings.client.id);
             add("client_secret", self.settings.client.secret.expose());
         }

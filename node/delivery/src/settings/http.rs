@@ -178,13 +178,13 @@ pub struct ClientCredentials {
     pub secret: Secret,
     /// Where both are sent.
     #[serde(default)]
-    pub sent_in: CredentialsIn,
+    pub sent_in: CredentialsLocation,
 }
 
 /// Where the token request carries the client's credentials.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum CredentialsIn {
+pub enum CredentialsLocation {
     /// In the Authorization header (basic authentication), which every server must support.
     #[default]
     Header,

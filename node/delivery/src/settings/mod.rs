@@ -17,7 +17,7 @@ use serde::{Deserialize, Serialize};
 use zeroize::Zeroizing;
 
 pub use http::{
-    AnswerRule, Body, ClientCredentials, CredentialsIn, Field, Grant, Http, HttpAuthentication, Method, OAuth2,
+    AnswerRule, Body, ClientCredentials, CredentialsLocation, Field, Grant, Http, HttpAuthentication, Method, OAuth2,
     StatusRange, Success,
 };
 pub use smpp::{LongMessages, NumberingPlan, Smpp, SmppCoding, SmppDestination, SmppSender, SmppServer, TypeOfNumber};

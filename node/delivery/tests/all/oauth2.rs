@@ -3,15 +3,15 @@
 use std::collections::BTreeMap;
 
 use quorate_delivery::{
-    ClientCredentials, CredentialsIn, Gateway, Grant, HttpAuthentication, OAuth2, Secret, SmtpAuthentication, SmtpTls,
-    Token, Trust,
+    ClientCredentials, CredentialsLocation, Gateway, Grant, HttpAuthentication, OAuth2, Secret, SmtpAuthentication,
+    SmtpTls, Token, Trust,
 };
 use quorate_gateways::{ClosedPort, Server, http_server, mail_server};
 use tokio::time::Instant;
 
 use crate::fixtures::{AMPLE, gateway, http_at, last, mail, mail_gateway, outcomes, routes, send, sms};
 
-fn oauth2(port: u16, path: &str, secret: &str, sent_in: CredentialsIn) -> Box<OAuth2> {
+fn oauth2(port: u16, path: &str, secret: &str, sent_in: CredentialsLocation) -> Box<OAuth2> {
     Box::new(OAuth2 {
         token_url: format!("http://127.0.0.1:{port}{path}"),
         client: ClientCredentials {
@@ -46,7 +46,7 @@ const REFRESH_TOKEN: &str = "r3fresh & token";
 
 #[tokio::test]
 async fn a_token_is_fetched_once_and_kept() {
-    for sent_in in [CredentialsIn::Header, CredentialsIn::Body] {
+    for sent_in in [CredentialsLocation::Header, CredentialsLocation::Body] {
         let server = http_server(&[], None);
         let routes = routes(&[guarded(&server, oauth2(server.port("port"), "/token", SECRET, sent_in))]);
         for _ in 0..3 {
@@ -72,7 +72,7 @@ async fn a_token_that_expires_is_renewed() {
     ] {
         let server = http_server(&[], None);
         // Valid for 31 seconds, less a margin of 30: renewed after one.
-        let mut token = oauth2(server.port("port"), "/short-token", SECRET, CredentialsIn::Header);
+        let mut token = oauth2(server.port("port"), "/short-token", SECRET, CredentialsLocation::Header);
         token.grant = grant;
         let routes = routes(&[guarded(&server, token)]);
         let deadline = Instant::now() + AMPLE;
@@ -88,7 +88,10 @@ async fn a_token_that_expires_is_renewed() {
 async fn a_token_that_was_revoked_is_replaced_within_the_attempt() {
     let server = http_server(&[], None);
     let port = server.port("port");
-    let routes = routes(&[guarded(&server, oauth2(port, "/token", SECRET, CredentialsIn::Header))]);
+    let routes = routes(&[guarded(
+        &server,
+        oauth2(port, "/token", SECRET, CredentialsLocation::Header),
+    )]);
     let message = sms();
     let send = || routes.send(&message, Instant::now() + AMPLE);
     assert_eq!(outcomes(&send().await), [("sms", "accepted")]);
@@ -112,23 +115,23 @@ async fn without_a_token_nothing_is_sent() {
     let port = server.port("port");
     for (token, wanted) in [
         (
-            oauth2(port, "/token", "wr0ng-secret", CredentialsIn::Header),
+            oauth2(port, "/token", "wr0ng-secret", CredentialsLocation::Header),
             "refused: the token server returned HTTP 401",
         ),
         (
-            oauth2(port, "/token", "wr0ng-secret", CredentialsIn::Body),
+            oauth2(port, "/token", "wr0ng-secret", CredentialsLocation::Body),
             "refused: the token server returned HTTP 401",
         ),
         (
-            oauth2(port, "/ok", SECRET, CredentialsIn::Body),
+            oauth2(port, "/ok", SECRET, CredentialsLocation::Body),
             "unreachable: the token server's response has no readable token",
         ),
         (
-            oauth2(port, "/close", SECRET, CredentialsIn::Body),
+            oauth2(port, "/close", SECRET, CredentialsLocation::Body),
             "unreachable: no response",
         ),
         (
-            oauth2(closed.number(), "/token", SECRET, CredentialsIn::Body),
+            oauth2(closed.number(), "/token", SECRET, CredentialsLocation::Body),
             "unreachable: 127.0.0.1:",
         ),
     ] {
@@ -149,7 +152,7 @@ async fn mail_servers_are_shown_fetched_tokens_too() {
     let mails = mail_server(&["--user", "mfa@example.com", "--password", "token-0"], None);
     let authentication = SmtpAuthentication::Xoauth2 {
         user: "mfa@example.com".to_owned(),
-        token: Token::OAuth2(oauth2(tokens.port("port"), "/token", SECRET, CredentialsIn::Body)),
+        token: Token::OAuth2(oauth2(tokens.port("port"), "/token", SECRET, CredentialsLocation::Body)),
     };
     let routes = routes(&[mail_gateway(&[(mails.port("port"), SmtpTls::None)], authentication, "")]);
     for _ in 0..2 {
@@ -165,7 +168,7 @@ async fn a_refresh_token_opens_a_mailbox() {
     let tokens = http_server(&[], None);
     let mails = mail_server(&["--user", "mfa@example.com", "--password", "token-0"], None);
     let with = |refresh_token: &str| {
-        let mut oauth2 = oauth2(tokens.port("port"), "/token", SECRET, CredentialsIn::Body);
+        let mut oauth2 = oauth2(tokens.port("port"), "/token", SECRET, CredentialsLocation::Body);
         oauth2.grant = Grant::RefreshToken(Secret::new(refresh_token));
         let authentication = SmtpAuthentication::Xoauth2 {
             user: "mfa@example.com".to_owned(),
@@ -204,7 +207,7 @@ async fn a_refresh_token_opens_a_mailbox() {
 #[test]
 fn release_0_1_reads_what_it_can_read() {
     let with = |grant| {
-        let mut oauth2 = oauth2(1, "/token", SECRET, CredentialsIn::Body);
+        let mut oauth2 = oauth2(1, "/token", SECRET, CredentialsLocation::Body);
         oauth2.grant = grant;
         let mut http = http_at(1, "/ok");
         http.authentication = HttpAuthentication::OAuth2(oauth2);

@@ -19,7 +19,7 @@ use crate::{
     filter, group_cache,
     limits::{GROUP_DEPTH_MAX, GROUPS_MAX, GROUPS_PER_SEARCH},
     person::{Group, Person},
-    settings::{Groups, Kind, MemberIs},
+    settings::{Groups, Kind, MemberFormat},
 };
 
 /// The result code insufficientAccessRights (RFC 4511 §4.1.9).
@@ -77,8 +77,8 @@ impl Directory {
 /// The person's value in the member attribute of a group.
 pub(super) fn member(person: &Person, settings: &Groups) -> String {
     match settings.member_is {
-        MemberIs::Dn => person.dn.clone(),
-        MemberIs::Name => person.name.clone(),
+        MemberFormat::Dn => person.dn.clone(),
+        MemberFormat::Name => person.name.clone(),
     }
 }
 
@@ -106,7 +106,7 @@ impl<'a> Walk<'a> {
 
     /// Whether groups count through other groups.
     pub(super) fn is_nested(&self) -> bool {
-        self.settings.nested && self.settings.member_is == MemberIs::Dn
+        self.settings.nested && self.settings.member_is == MemberFormat::Dn
     }
 
     /// Finds the groups of these members, and those above them if groups are nested.

@@ -124,7 +124,7 @@ pub struct Groups {
     /// Attribute of a group that lists its members.
     pub member_attribute: String,
     /// What the values of that attribute are.
-    pub member_is: MemberIs,
+    pub member_is: MemberFormat,
     /// Whether members of a group also belong to the groups that contain it.
     pub nested: bool,
     /// How long a person's groups are cached. Zero disables the cache.
@@ -133,7 +133,7 @@ pub struct Groups {
 
 /// What the member attribute of a group contains.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum MemberIs {
+pub enum MemberFormat {
     /// Distinguished names: `member`, `uniqueMember`.
     Dn,
     /// Login names: `memberUid`. Such groups cannot contain groups.
@@ -209,7 +209,7 @@ impl Groups {
             base: None,
             filter: filter.to_owned(),
             member_attribute: "member".to_owned(),
-            member_is: MemberIs::Dn,
+            member_is: MemberFormat::Dn,
             nested: true,
             remember: Duration::ZERO,
         }

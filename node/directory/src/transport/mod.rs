@@ -6,7 +6,7 @@ mod starttls;
 
 use std::{io, net::SocketAddr, sync::Arc};
 
-use quorate_outbound::{Authorities, BoxStream, Leaf, Patience, Tls, TlsError};
+use quorate_outbound::{Authorities, BoxStream, ConnectTimeout, Leaf, Tls, TlsError};
 use tokio::{
     net::TcpStream,
     time::{Instant, timeout_at},
@@ -56,7 +56,7 @@ pub(crate) async fn open(
 /// Connects to the first address that accepts. Each gets its share of the time.
 pub(crate) async fn connect(addresses: &[SocketAddr], until: Instant) -> Result<TcpStream, Failure> {
     let begun = Instant::now();
-    let connected = quorate_outbound::connect(addresses, Patience::Until(until)).await;
+    let connected = quorate_outbound::connect(addresses, ConnectTimeout::Until(until)).await;
     connected.map_err(|error| match error.into_last() {
         last if last.kind() == io::ErrorKind::TimedOut => Failure::TimedOut(begun.elapsed()),
         last => Failure::Connect { source: Arc::new(last) },

@@ -3,7 +3,7 @@ use std::time::Duration;
 
 use crate::support::{settings, slapd, soon};
 use quorate_directories::{SUFFIX, Slapd};
-use quorate_directory::{Directory, Groups, Kind, MemberIs, Person};
+use quorate_directory::{Directory, Groups, Kind, MemberFormat, Person};
 
 fn group(name: &str, members: &[&str]) -> String {
     let members: String = members
@@ -75,7 +75,7 @@ async fn groups_of_login_names_are_found() {
         base: Some(format!("ou=groups,{SUFFIX}")),
         filter: "(objectClass=posixGroup)".to_owned(),
         member_attribute: "memberUid".to_owned(),
-        member_is: MemberIs::Name,
+        member_is: MemberFormat::Name,
         ..Groups::usual(Kind::Ldap)
     });
     let directory = Directory::new(posix).unwrap();

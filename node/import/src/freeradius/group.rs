@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use quorate_message::{Message, msg};
 
 use super::{Row, attribute};
-use crate::{fields, intake::RowRefusal, model::ImportedUser, report::Wrong};
+use crate::{fields, intake::RowRefusal, model::ImportedUser, report::RowError};
 
 /// The groups with `Auth-Type := Reject`, in lower case, because databases compare them so.
 #[derive(Default)]
@@ -14,9 +14,13 @@ pub(super) struct RejectedGroups(BTreeSet<String>);
 impl RejectedGroups {
     /// Reads a row of the table. Returns its summary.
     pub(super) fn take(&mut self, row: &Row) -> Result<Message, RowRefusal> {
-        let group = row.groupname.ok_or_else(|| Wrong::new("groupname", msg::is_empty()))?;
+        let group = row
+            .groupname
+            .ok_or_else(|| RowError::new("groupname", msg::is_empty()))?;
         let group = fields::group_name("groupname", group)?;
-        let name = row.attribute.ok_or_else(|| Wrong::new("attribute", msg::is_empty()))?;
+        let name = row
+            .attribute
+            .ok_or_else(|| RowError::new("attribute", msg::is_empty()))?;
         if !attribute::is_reject(name, row.value.unwrap_or_default()) {
             let reason = attribute::not_taken_over(name, row.op.unwrap_or(":="));
             return Err(RowRefusal::Skipped(reason));

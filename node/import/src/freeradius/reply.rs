@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 
 use quorate_message::{Message, msg};
 
-use crate::{error::ImportError, fields, intake::Intake, model::UserName, quote::quoted, report::Wrong, sql};
+use crate::{error::ImportError, fields, intake::Intake, model::UserName, quote::quoted, report::RowError, sql};
 
 /// Columns in the order of FreeRADIUS's own schema.
 pub(super) const TABLES: [(&str, &[&str]); 2] = [
@@ -96,8 +96,8 @@ impl Replies {
         }
     }
 
-    fn take(&mut self, row: &sql::Row) -> Result<Message, Wrong> {
-        let missing = |field: &'static str| move || Wrong::new(field, msg::is_empty());
+    fn take(&mut self, row: &sql::Row) -> Result<Message, RowError> {
+        let missing = |field: &'static str| move || RowError::new(field, msg::is_empty());
         let whose = match row.table.name.as_str() {
             "radreply" => {
                 let name = row.text("username")?.ok_or_else(missing("username"))?;
@@ -112,10 +112,10 @@ impl Replies {
         let value = row.text("value")?.ok_or_else(missing("value"))?;
         let op = row.text("op")?.unwrap_or_default();
         if !matches!(op, "=" | ":=" | "+=") {
-            return Err(Wrong::new("op", msg::must_be_reply_operator(quoted(op))));
+            return Err(RowError::new("op", msg::must_be_reply_operator(quoted(op))));
         }
         if value.contains("%{") || value.starts_with('`') {
-            return Err(Wrong::new("value", msg::is_computed_by_freeradius()));
+            return Err(RowError::new("value", msg::is_computed_by_freeradius()));
         }
         let value = unquoted(value);
         if attribute.eq_ignore_ascii_case("Fall-Through") {
@@ -128,7 +128,7 @@ impl Replies {
             Some((name, tag)) => {
                 let tag: u8 = tag
                     .parse()
-                    .map_err(|_| Wrong::new("attribute", msg::value_has_invalid_tag(quoted(attribute))))?;
+                    .map_err(|_| RowError::new("attribute", msg::value_has_invalid_tag(quoted(attribute))))?;
                 (name, (tag > 0).then_some(tag))
             }
         };

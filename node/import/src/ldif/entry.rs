@@ -6,7 +6,7 @@ use zeroize::Zeroizing;
 use crate::{
     encoding, limits,
     quote::quoted_bytes,
-    report::{Place, Wrong},
+    report::{Place, RowError},
     text::{Bytes, utf8},
 };
 
@@ -46,7 +46,7 @@ pub(crate) struct Entry<'a> {
     /// Values of the attributes that are read, in the record's order.
     values: Vec<(&'static str, Bytes<'a>)>,
     /// The first error in its lines.
-    pub(crate) problem: Option<Wrong>,
+    pub(crate) problem: Option<RowError>,
     /// Which of a group's members it has, if Active Directory gave only a part of them: from 0, and up to the last one.
     pub(crate) ranges: Vec<(u64, Option<u64>)>,
     lines: usize,
@@ -62,7 +62,7 @@ impl<'a> Entry<'a> {
     }
 
     /// The first value of an attribute as text, trimmed; `None` if it is absent or empty.
-    pub(crate) fn text(&self, name: &'static str) -> Result<Option<&str>, Wrong> {
+    pub(crate) fn text(&self, name: &'static str) -> Result<Option<&str>, RowError> {
         let Some(value) = self.values(name).next() else {
             return Ok(None);
         };
@@ -101,7 +101,7 @@ impl<'a> Entry<'a> {
             self.ranges.push(range);
         }
         let taken = if self.lines > limits::ENTRY_LINES {
-            Err(Wrong::new("entry", msg::has_more_lines_than(limits::ENTRY_LINES)))
+            Err(RowError::new("entry", msg::has_more_lines_than(limits::ENTRY_LINES)))
         } else {
             attribute(number, line)
         };
@@ -116,7 +116,7 @@ impl<'a> Entry<'a> {
 }
 
 /// Reads `name: value` or `name:: base 64`; `None` if the attribute is not read.
-fn attribute(number: u64, line: Bytes) -> Result<Option<(&'static str, Bytes)>, Wrong> {
+fn attribute(number: u64, line: Bytes) -> Result<Option<(&'static str, Bytes)>, RowError> {
     // Separates the changes of a record that is refused anyway.
     if &line[..] == b"-" {
         return Ok(None);
@@ -124,23 +124,23 @@ fn attribute(number: u64, line: Bytes) -> Result<Option<(&'static str, Bytes)>, 
     let colon = line
         .iter()
         .position(|byte| *byte == b':')
-        .ok_or_else(|| Wrong::new("line", msg::line_has_no_colon(number)))?;
+        .ok_or_else(|| RowError::new("line", msg::line_has_no_colon(number)))?;
     let name = name(&line[..colon]);
     let encoded = line.get(colon + 1) == Some(&b':');
     if line.get(colon + 1) == Some(&b'<') {
         let shown = quoted_bytes(&line[..colon]);
-        return Err(Wrong::new("line", msg::line_has_url(number, shown)));
+        return Err(RowError::new("line", msg::line_has_url(number, shown)));
     }
     let Some(name) = name else { return Ok(None) };
     let start = colon + 1 + usize::from(encoded);
     if line.len() - start > limits::ROW_BYTES {
-        return Err(Wrong::new(name, msg::is_longer_than(limits::ROW_BYTES)));
+        return Err(RowError::new(name, msg::is_longer_than(limits::ROW_BYTES)));
     }
     if encoded {
         let text = std::str::from_utf8(&line[start..]).ok();
         let value = text.and_then(encoding::base64);
         let problem = || msg::has_problem_in_line(number, msg::is_not_encoded_as("base 64"));
-        let value = value.ok_or_else(|| Wrong::new(name, problem()))?;
+        let value = value.ok_or_else(|| RowError::new(name, problem()))?;
         return Ok(Some((name, Bytes::Owned(value))));
     }
     Ok(Some((name, trimmed(line, start))))
@@ -253,7 +253,7 @@ impl<'a> Iterator for Entries<'a> {
         let mut entry = entry?;
         let has_name = entry.values.first().is_some_and(|(name, _)| *name == "dn");
         if entry.problem.is_none() && !has_name && !entry.is_about_search() {
-            entry.problem = Some(Wrong::new("dn", msg::is_not_first_line()));
+            entry.problem = Some(RowError::new("dn", msg::is_not_first_line()));
         }
         Some(entry)
     }

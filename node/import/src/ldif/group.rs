@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use quorate_message::msg;
 
 use super::entry::Entry;
-use crate::{dn, error::ImportError, fields, intake::Intake, quote::quoted, report::Wrong, text::utf8};
+use crate::{dn, error::ImportError, fields, intake::Intake, quote::quoted, report::RowError, text::utf8};
 
 const GROUP: [&str; 5] = [
     "groupofnames",
@@ -114,8 +114,10 @@ fn first_missing(mut ranges: Vec<(u64, Option<u64>)>) -> Option<u64> {
     Some(next)
 }
 
-fn group(entry: &Entry) -> Result<Group, Wrong> {
-    let name = entry.text("cn")?.ok_or_else(|| Wrong::new("cn", msg::is_missing()))?;
+fn group(entry: &Entry) -> Result<Group, RowError> {
+    let name = entry
+        .text("cn")?
+        .ok_or_else(|| RowError::new("cn", msg::is_missing()))?;
     let name = fields::group_name("cn", name)?;
     let mut members = Vec::new();
     for member in entry.values("member").filter(|member| !member.is_empty()) {

@@ -17,7 +17,7 @@ use crate::{
     error::ImportError,
     intake::{Intake, RowRefusal},
     quote::quoted,
-    report::Wrong,
+    report::RowError,
 };
 
 pub(crate) fn read(input: &[u8], intake: &mut Intake) -> Result<(), ImportError> {
@@ -37,7 +37,7 @@ pub(crate) fn read(input: &[u8], intake: &mut Intake) -> Result<(), ImportError>
         let sound = match (&entry.problem, entry.text("changetype")) {
             (Some(wrong), _) => Err(wrong.clone()),
             (None, Err(wrong)) => Err(wrong),
-            (None, Ok(Some(change))) if change != "add" => Err(Wrong::new(
+            (None, Ok(Some(change))) if change != "add" => Err(RowError::new(
                 "changetype",
                 msg::is_unsupported_except(quoted(change), "add"),
             )),

@@ -8,7 +8,7 @@ use crate::{
     intake::{Content, RowRefusal},
     model::{ImportedPassword, ImportedUser, UserName},
     password::{self, PasswordScheme},
-    report::Wrong,
+    report::RowError,
     text::utf8,
 };
 
@@ -48,7 +48,7 @@ pub(crate) fn read(entry: &Entry) -> Result<Content, RowRefusal> {
     })
 }
 
-fn notes(entry: &Entry) -> Result<Vec<Message>, Wrong> {
+fn notes(entry: &Entry) -> Result<Vec<Message>, RowError> {
     let mut notes = Vec::new();
     if entry.values("uid").count() > 1 {
         notes.push(msg::first_uid_used());
@@ -62,18 +62,18 @@ fn notes(entry: &Entry) -> Result<Vec<Message>, Wrong> {
     Ok(notes)
 }
 
-fn name(entry: &Entry) -> Result<UserName, Wrong> {
+fn name(entry: &Entry) -> Result<UserName, RowError> {
     // Users of Active Directory log in with sAMAccountName, whatever their uid for Unix is.
     for attribute in ["samaccountname", "uid", "userprincipalname"] {
         if let Some(text) = entry.text(attribute)? {
             return fields::user_name(attribute, text);
         }
     }
-    Err(Wrong::new("uid", msg::is_missing_like_other_names()))
+    Err(RowError::new("uid", msg::is_missing_like_other_names()))
 }
 
 /// displayName, or the cn if it differs from the name.
-fn display_name(entry: &Entry, name: &UserName) -> Result<Option<String>, Wrong> {
+fn display_name(entry: &Entry, name: &UserName) -> Result<Option<String>, RowError> {
     if let Some(text) = entry.text("displayname")? {
         return fields::description("displayName", Some(text));
     }
@@ -84,7 +84,7 @@ fn display_name(entry: &Entry, name: &UserName) -> Result<Option<String>, Wrong>
 }
 
 /// The first verifiable password, or else the first one; the NT hash if there is no other.
-fn password(entry: &Entry) -> Result<Option<ImportedPassword>, Wrong> {
+fn password(entry: &Entry) -> Result<Option<ImportedPassword>, RowError> {
     let mut best: Option<ImportedPassword> = None;
     for value in entry.values("userpassword") {
         let text = utf8("userPassword", value)?;
@@ -108,7 +108,7 @@ fn password(entry: &Entry) -> Result<Option<ImportedPassword>, Wrong> {
 }
 
 /// `[UD         ]`: disabled (D) or locked (L), among letters for the type of account.
-fn is_disabled_in_samba(flags: &str) -> Result<bool, Wrong> {
+fn is_disabled_in_samba(flags: &str) -> Result<bool, RowError> {
     let letters = flags.trim().strip_prefix('[').and_then(|flags| flags.strip_suffix(']'));
     let letters = letters.filter(|letters| {
         letters
@@ -117,10 +117,10 @@ fn is_disabled_in_samba(flags: &str) -> Result<bool, Wrong> {
     });
     letters
         .map(|letters| letters.contains(['D', 'L']))
-        .ok_or_else(|| Wrong::new("sambaAcctFlags", msg::is_not_samba_flags()))
+        .ok_or_else(|| RowError::new("sambaAcctFlags", msg::is_not_samba_flags()))
 }
 
-fn is_enabled(entry: &Entry) -> Result<bool, Wrong> {
+fn is_enabled(entry: &Entry) -> Result<bool, RowError> {
     if let Some(lock) = entry.text("nsaccountlock")?
         && fields::boolean("nsAccountLock", lock)?
     {

@@ -11,7 +11,7 @@ use quorate_message::msg;
 use zeroize::Zeroizing;
 
 pub use self::foreign::{ForeignHash, ForeignScheme};
-use crate::{encoding, fields::clear_password, limits, model::ImportedPassword, report::Wrong};
+use crate::{encoding, fields::clear_password, limits, model::ImportedPassword, report::RowError};
 
 /// Argon2id parameters that Quorate accepts (`quorate-seal` has the same): KiB, passes, bytes of salt and of hash.
 const ARGON2_MEMORY_KIB_MAX: u32 = 64 * 1024;
@@ -222,19 +222,19 @@ fn argon2_parameters(text: &str) -> Option<[u32; 3]> {
 /// hash, or a clear-text password that is marked as such.
 ///
 /// # Errors
-/// [`Wrong`] if the text names no scheme, or does not have the form of the scheme it names.
-pub(crate) fn hashed(field: &'static str, text: &str) -> Result<ImportedPassword, Wrong> {
+/// [`RowError`] if the text names no scheme, or does not have the form of the scheme it names.
+pub(crate) fn hashed(field: &'static str, text: &str) -> Result<ImportedPassword, RowError> {
     let text = text.trim();
     if let Some(clear) = braced(text, "CLEARTEXT").or_else(|| braced(text, "CLEAR")) {
         return clear_password(field, clear).map(ImportedPassword::Clear);
     }
-    let scheme = scheme(text).ok_or_else(|| Wrong::new(field, msg::names_no_hash_scheme("{…}, $…$")))?;
+    let scheme = scheme(text).ok_or_else(|| RowError::new(field, msg::names_no_hash_scheme("{…}, $…$")))?;
     checked(field, scheme, text)
 }
 
 /// Reads what stands where a clear-text password is expected. The form of a hash is taken as one, whatever the column
 /// is called: otherwise its text would log the user in.
-pub(crate) fn clear_or_hashed(field: &'static str, text: &str) -> Result<ImportedPassword, Wrong> {
+pub(crate) fn clear_or_hashed(field: &'static str, text: &str) -> Result<ImportedPassword, RowError> {
     match has_form_of_hash(text.trim()) {
         true => hashed(field, text),
         false => clear_password(field, text).map(ImportedPassword::Clear),
@@ -264,12 +264,12 @@ fn has_form_of_hash(text: &str) -> bool {
 const HASH_SYMBOLS: usize = 22;
 
 /// Checks a hash whose scheme is already known.
-pub(crate) fn checked(field: &'static str, scheme: PasswordScheme, text: &str) -> Result<ImportedPassword, Wrong> {
+pub(crate) fn checked(field: &'static str, scheme: PasswordScheme, text: &str) -> Result<ImportedPassword, RowError> {
     if text.len() > limits::HASH_BYTES {
-        return Err(Wrong::new(field, msg::is_longer_than(limits::HASH_BYTES)));
+        return Err(RowError::new(field, msg::is_longer_than(limits::HASH_BYTES)));
     }
     if !is_well_formed(scheme, text) {
-        return Err(Wrong::new(field, msg::is_not_a_valid_hash(scheme.name())));
+        return Err(RowError::new(field, msg::is_not_a_valid_hash(scheme.name())));
     }
     Ok(ImportedPassword::Hash(PasswordHash {
         scheme,

@@ -12,7 +12,7 @@ use crate::{
     intake::{Content, Intake, RowRefusal},
     limits,
     model::{ImportedToken, TokenKind},
-    report::{Place, Wrong},
+    report::{Place, RowError},
     secret::SecretAlphabet,
 };
 
@@ -37,11 +37,11 @@ impl Text {
         (!text.is_empty() && text != "None").then_some(text)
     }
 
-    fn required(&self, field: &'static str, problem: fn() -> Message) -> Result<&str, Wrong> {
-        self.get().ok_or_else(|| Wrong::new(field, problem()))
+    fn required(&self, field: &'static str, problem: fn() -> Message) -> Result<&str, RowError> {
+        self.get().ok_or_else(|| RowError::new(field, problem()))
     }
 
-    fn number(&self, field: &'static str) -> Result<Option<u64>, Wrong> {
+    fn number(&self, field: &'static str) -> Result<Option<u64>, RowError> {
         self.get().map(|text| fields::number(field, text)).transpose()
     }
 }
@@ -137,7 +137,7 @@ fn token(exported: &Exported, intake: &Intake) -> Result<Content, RowRefusal> {
     Ok(Content::token(token, notes))
 }
 
-fn owner(exported: &Exported) -> Result<Option<crate::model::UserName>, Wrong> {
+fn owner(exported: &Exported) -> Result<Option<crate::model::UserName>, RowError> {
     let Some(owner) = &exported.user else { return Ok(None) };
     match owner.login.get() {
         Some(login) => fields::name_in("user", owner.realm.get(), login).map(Some),

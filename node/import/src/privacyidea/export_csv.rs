@@ -11,7 +11,7 @@ use crate::{
     fields::{self, OathParts},
     intake::{Content, Intake, RowRefusal},
     model::{ImportedToken, TokenKind},
-    report::Wrong,
+    report::RowError,
     secret::SecretAlphabet,
 };
 
@@ -34,7 +34,7 @@ fn token(record: &Record, intake: &Intake) -> Result<Content, RowRefusal> {
     let needed = |column: usize, name: &'static str| {
         record
             .text(column, name)?
-            .ok_or_else(|| Wrong::new(name, msg::is_empty()))
+            .ok_or_else(|| RowError::new(name, msg::is_empty()))
     };
     let (serial, key, kind) = (needed(1, "serial")?, needed(2, "otpkey")?, needed(3, "type")?);
     OathParts::default().of_type("type", kind)?;

@@ -31,7 +31,7 @@ use crate::{
     intake::RowRefusal,
     model::{TokenKind, YubikeyCounters},
     quote::quoted,
-    report::Wrong,
+    report::RowError,
 };
 
 /// What privacyIDEA stores about a token besides its key, in any of its formats.
@@ -51,7 +51,7 @@ pub(crate) struct Facts {
 pub(crate) const PERIOD: [&str; 2] = ["validity_period_start", "validity_period_end"];
 
 /// One of [`PERIOD`], in seconds since 1970.
-pub(crate) fn period(field: &'static str, text: Option<&str>) -> Result<Option<i64>, Wrong> {
+pub(crate) fn period(field: &'static str, text: Option<&str>) -> Result<Option<i64>, RowError> {
     fields::optional(field, text.filter(|text| !text.is_empty()), fields::time)
 }
 
@@ -73,21 +73,21 @@ impl Facts {
     }
 
     /// How many timesteps the clock of a TOTP token is ahead. Adds a note if that is too much.
-    pub(crate) fn drift(&self, notes: &mut Vec<Message>) -> Result<i8, Wrong> {
+    pub(crate) fn drift(&self, notes: &mut Vec<Message>) -> Result<i8, RowError> {
         let totp = self.kind.eq_ignore_ascii_case("totp");
         let Some(seconds) = self.time_shift.as_ref().filter(|_| totp) else {
             return Ok(0);
         };
         let period_s = u32::try_from(self.period_s.unwrap_or(30)).unwrap_or(30);
-        let steps =
-            drift::of_time_shift(seconds, period_s).ok_or_else(|| Wrong::new("timeShift", msg::is_not_a_number()))?;
+        let steps = drift::of_time_shift(seconds, period_s)
+            .ok_or_else(|| RowError::new("timeShift", msg::is_not_a_number()))?;
         Ok(drift::bounded(steps).unwrap_or_else(|note| {
             notes.push(note);
             0
         }))
     }
 
-    fn oath(&self) -> Result<OathParts, Wrong> {
+    fn oath(&self) -> Result<OathParts, RowError> {
         Ok(OathParts {
             algorithm: fields::optional("hashlib", self.algorithm.as_deref(), fields::algorithm)?,
             digits: fields::optional("otplen", self.digits, fields::digits_of)?,
@@ -97,11 +97,11 @@ impl Facts {
     }
 
     /// A YubiKey in AES mode. Its counter is the next one: 256 times the session, plus the uses.
-    fn yubikey(&self) -> Result<TokenKind, Wrong> {
+    fn yubikey(&self) -> Result<TokenKind, RowError> {
         let public_id = self.yubikey_prefix.as_deref().and_then(fields::public_id);
-        let public_id = public_id.ok_or_else(|| Wrong::new("yubikey.prefix", msg::is_unknown_before_first_use()))?;
+        let public_id = public_id.ok_or_else(|| RowError::new("yubikey.prefix", msg::is_unknown_before_first_use()))?;
         let last = self.counter.unwrap_or(0).saturating_sub(1);
-        let session = u16::try_from(last >> 8).map_err(|_| Wrong::new("count", msg::exceeds_yubikey_counter()))?;
+        let session = u16::try_from(last >> 8).map_err(|_| RowError::new("count", msg::exceeds_yubikey_counter()))?;
         Ok(TokenKind::YubikeyOtp {
             public_id,
             private_id: self.yubikey_id.as_deref().and_then(fields::private_id),

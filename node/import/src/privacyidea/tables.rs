@@ -21,7 +21,7 @@ use crate::{
     limits,
     model::{ImportedToken, UserName},
     quote::quoted,
-    report::{Place, Wrong},
+    report::{Place, RowError},
     sql,
 };
 
@@ -60,7 +60,7 @@ const TABLES: [(&str, &[&str]); 4] = [
 ];
 
 /// Reads a column of one row, whatever the format of the row.
-type Get<'r> = dyn Fn(&'static str) -> Result<Option<&'r str>, Wrong> + 'r;
+type Get<'r> = dyn Fn(&'static str) -> Result<Option<&'r str>, RowError> + 'r;
 
 /// The content of the tables.
 #[derive(Default)]
@@ -146,7 +146,7 @@ impl Tables {
     }
 
     /// Adds one row of one table. A valid row is reported later, with its token.
-    fn take(&mut self, table: &str, place: Place, get: &Get) -> Result<(), Wrong> {
+    fn take(&mut self, table: &str, place: Place, get: &Get) -> Result<(), RowError> {
         let number = |column: &'static str| number(column, get);
         match table {
             "token" => self.tokens.push(token_row(place, get)?),
@@ -195,7 +195,7 @@ impl Tables {
     fn token(
         &self,
         stored: &TokenRow,
-        secret: Result<Zeroizing<Vec<u8>>, Wrong>,
+        secret: Result<Zeroizing<Vec<u8>>, RowError>,
         intake: &Intake,
     ) -> Result<Content, RowRefusal> {
         let info = stored.id.and_then(|id| self.info.get(&id));
@@ -234,7 +234,7 @@ impl Tables {
         Ok(Content::token(token, notes))
     }
 
-    fn owner_of(&self, stored: &TokenRow) -> Result<(Option<UserName>, Option<Message>), Wrong> {
+    fn owner_of(&self, stored: &TokenRow) -> Result<(Option<UserName>, Option<Message>), RowError> {
         let owner = stored.owner.as_ref().or_else(|| self.owners.get(&stored.id?));
         let Some(owner) = owner else {
             return Ok((None, Some(msg::token_has_no_owner())));
@@ -253,13 +253,13 @@ impl Tables {
     }
 }
 
-fn number(column: &'static str, get: &Get) -> Result<Option<u64>, Wrong> {
+fn number(column: &'static str, get: &Get) -> Result<Option<u64>, RowError> {
     get(column)?.map(|text| fields::number(column, text)).transpose()
 }
 
-fn token_row(place: Place, get: &Get) -> Result<TokenRow, Wrong> {
+fn token_row(place: Place, get: &Get) -> Result<TokenRow, RowError> {
     let boolean = |column: &'static str| get(column)?.map(|text| fields::boolean(column, text)).transpose();
-    let text = |column: &'static str| Ok::<_, Wrong>(get(column)?.unwrap_or_default().to_owned());
+    let text = |column: &'static str| Ok::<_, RowError>(get(column)?.unwrap_or_default().to_owned());
     let joined = match get("username")?.or(get("login")?) {
         None => get("user_id")?,
         name => name,
@@ -293,7 +293,7 @@ fn token_row(place: Place, get: &Get) -> Result<TokenRow, Wrong> {
     })
 }
 
-fn owner(get: &Get) -> Result<Option<Owner>, Wrong> {
+fn owner(get: &Get) -> Result<Option<Owner>, RowError> {
     let Some(user_id) = get("user_id")? else {
         return Ok(None);
     };
@@ -310,12 +310,12 @@ fn has_secret(stored: &TokenRow) -> bool {
 }
 
 /// Decrypts the secret, which was encrypted as hexadecimal text.
-fn open(key: &EncFile, stored: &TokenRow) -> Result<Zeroizing<Vec<u8>>, Wrong> {
+fn open(key: &EncFile, stored: &TokenRow) -> Result<Zeroizing<Vec<u8>>, RowError> {
     let text = key.open(&stored.key_enc, &stored.key_iv)?;
     std::str::from_utf8(&text)
         .ok()
         .and_then(encoding::hex)
-        .ok_or_else(|| Wrong::new("key_enc", msg::cannot_be_decrypted()))
+        .ok_or_else(|| RowError::new("key_enc", msg::cannot_be_decrypted()))
 }
 
 /// Whether it is neither a number nor a UUID nor a distinguished name.
@@ -352,7 +352,7 @@ impl Section {
         Some(Section { table, columns })
     }
 
-    fn text<'r>(&self, record: &'r Record, column: &'static str) -> Result<Option<&'r str>, Wrong> {
+    fn text<'r>(&self, record: &'r Record, column: &'static str) -> Result<Option<&'r str>, RowError> {
         if record.fields.len() != self.columns.len() {
             return Err(crate::columns::wrong_width(record.fields.len(), self.columns.len()));
         }

@@ -11,7 +11,7 @@ use crate::{
     model::Algorithm,
     quote::quoted,
     read::Options,
-    report::Wrong,
+    report::RowError,
     xml::{Element, fragment},
 };
 
@@ -39,9 +39,9 @@ struct MacKey {
 #[derive(Debug)]
 pub(super) enum Refusal {
     /// Its MAC or its padding is wrong: it was altered, or the key is another one.
-    NotAuthentic(Wrong),
+    NotAuthentic(RowError),
     /// Its encryption is not supported.
-    Other(Wrong),
+    Other(RowError),
 }
 
 impl Keys {
@@ -94,7 +94,7 @@ impl UnlockedKeys {
         let Encrypted { method, text, mac } = encrypted;
         check_method(method, self.key.len()).map_err(Refusal::Other)?;
         if let Some(key) = &self.mac {
-            let wrong = |problem| Wrong::new("ValueMAC", problem);
+            let wrong = |problem| RowError::new("ValueMAC", problem);
             let mac = mac
                 .as_ref()
                 .ok_or_else(|| Refusal::Other(wrong(msg::is_missing_despite_mac_method())))?;
@@ -103,11 +103,11 @@ impl UnlockedKeys {
             }
         }
         let plain = decrypt(&self.key, text);
-        plain.ok_or_else(|| Refusal::NotAuthentic(Wrong::new("EncryptedValue", msg::cannot_be_decrypted())))
+        plain.ok_or_else(|| Refusal::NotAuthentic(RowError::new("EncryptedValue", msg::cannot_be_decrypted())))
     }
 }
 
-fn check_method(method: &str, key_len: usize) -> Result<(), Wrong> {
+fn check_method(method: &str, key_len: usize) -> Result<(), RowError> {
     let needed = match method {
         "aes128-cbc" => 16,
         "aes192-cbc" => 24,
@@ -116,15 +116,15 @@ fn check_method(method: &str, key_len: usize) -> Result<(), Wrong> {
     };
     match needed == key_len {
         true => Ok(()),
-        false => Err(Wrong::new(
+        false => Err(RowError::new(
             "EncryptionMethod",
             msg::needs_other_key_length(needed, key_len),
         )),
     }
 }
 
-pub(super) fn unsupported(method: &str) -> Wrong {
-    Wrong::new("EncryptionMethod", msg::is_unsupported_encryption(quoted(method)))
+pub(super) fn unsupported(method: &str) -> RowError {
+    RowError::new("EncryptionMethod", msg::is_unsupported_encryption(quoted(method)))
 }
 
 /// Initialisation vector and ciphertext (XML Encryption section 5.2).

@@ -17,7 +17,7 @@ use crate::{
     limits,
     model::UserName,
     quote::quoted,
-    report::Wrong,
+    report::RowError,
     xml::{Element, fragment},
 };
 
@@ -102,7 +102,7 @@ pub(super) fn subject(package: &Element) -> String {
 pub(super) fn read(package: &Element) -> Result<Key, RowRefusal> {
     let key = package
         .child("key")
-        .ok_or_else(|| Wrong::new("Key", msg::is_missing()))?;
+        .ok_or_else(|| RowError::new("Key", msg::is_missing()))?;
     let algorithm = key.attribute("algorithm").unwrap_or_default();
     let kind_name = fragment(algorithm);
     match kind_name.as_str() {
@@ -140,13 +140,13 @@ pub(super) fn read(package: &Element) -> Result<Key, RowRefusal> {
     })
 }
 
-fn parts(key: &Element) -> Result<OathParts, Wrong> {
+fn parts(key: &Element) -> Result<OathParts, RowError> {
     let mut parts = OathParts::default();
     if let Some(format) = key.at(&["algorithmparameters", "responseformat"]) {
         let encoding = format.attribute("encoding").unwrap_or("DECIMAL");
         if !encoding.eq_ignore_ascii_case("DECIMAL") {
             let problem = msg::is_unsupported_except(quoted(encoding), "DECIMAL");
-            return Err(Wrong::new("Encoding", problem));
+            return Err(RowError::new("Encoding", problem));
         }
         parts.digits = fields::optional("Length", format.attribute("length"), fields::digits)?;
     }
@@ -159,18 +159,18 @@ fn parts(key: &Element) -> Result<OathParts, Wrong> {
     Ok(parts)
 }
 
-fn yubikey(key: &Element) -> Result<Device, Wrong> {
+fn yubikey(key: &Element) -> Result<Device, RowError> {
     let said = |attribute: &str| dn::value_of(key.text_at(&["userid"]).unwrap_or_default(), &[attribute]);
     let public_id = said("cn").as_deref().and_then(fields::public_id);
     let private_id = said("uid").as_deref().and_then(fields::private_id);
     Ok(Device::Yubikey {
-        public_id: public_id.ok_or_else(|| Wrong::new("UserId", msg::has_no_public_id()))?,
-        private_id: private_id.ok_or_else(|| Wrong::new("UserId", msg::has_no_private_id()))?,
+        public_id: public_id.ok_or_else(|| RowError::new("UserId", msg::has_no_public_id()))?,
+        private_id: private_id.ok_or_else(|| RowError::new("UserId", msg::has_no_private_id()))?,
     })
 }
 
 /// A number of the key's data. privacyIDEA writes `None` for one that it does not have.
-fn number(key: &Element, name: &str, field: &'static str) -> Result<Option<Value<String>>, Wrong> {
+fn number(key: &Element, name: &str, field: &'static str) -> Result<Option<Value<String>>, RowError> {
     let Some(element) = key.at(&["data", name]) else {
         return Ok(None);
     };
@@ -181,30 +181,30 @@ fn number(key: &Element, name: &str, field: &'static str) -> Result<Option<Value
     Ok(plain.map(|text| Value::Plain(text.to_owned())))
 }
 
-fn secret(key: &Element) -> Result<Value<Zeroizing<Vec<u8>>>, Wrong> {
+fn secret(key: &Element) -> Result<Value<Zeroizing<Vec<u8>>>, RowError> {
     let Some(secret) = key.at(&["data", "secret"]) else {
         let sentence = match key.child("keyreference") {
             Some(_) => msg::is_derived_from_master_key(),
             None => msg::is_missing(),
         };
-        return Err(Wrong::new("Secret", sentence));
+        return Err(RowError::new("Secret", sentence));
     };
     if let Some(plain) = secret.child("plainvalue") {
         let bytes = encoding::base64(plain.text()).ok_or_else(|| not_base64("PlainValue"))?;
         return match bytes.len() <= limits::SECRET_BYTES_MAX {
             true => Ok(Value::Plain(bytes)),
-            false => Err(Wrong::new("PlainValue", msg::is_too_long_for_secret())),
+            false => Err(RowError::new("PlainValue", msg::is_too_long_for_secret())),
         };
     }
     encrypted(secret, "Secret").map(Value::Encrypted)
 }
 
 /// The encrypted value of a data element.
-fn encrypted(element: &Element, field: &'static str) -> Result<Encrypted, Wrong> {
+fn encrypted(element: &Element, field: &'static str) -> Result<Encrypted, RowError> {
     let value = element.child("encryptedvalue");
-    let value = value.ok_or_else(|| Wrong::new(field, msg::has_no_pskc_value()))?;
+    let value = value.ok_or_else(|| RowError::new(field, msg::has_no_pskc_value()))?;
     let (method, text) =
-        encrypted_value(value).ok_or_else(|| Wrong::new("EncryptedValue", msg::has_no_cipher_value()))?;
+        encrypted_value(value).ok_or_else(|| RowError::new("EncryptedValue", msg::has_no_cipher_value()))?;
     let decode = |mac: &Element| encoding::base64(mac.text()).ok_or_else(|| not_base64("ValueMAC"));
     let mac = element.child("valuemac").map(decode).transpose()?;
     Ok(Encrypted { method, text, mac })
@@ -222,12 +222,12 @@ pub(super) fn algorithm_of(element: &Element) -> String {
     fragment(element.attribute("algorithm").unwrap_or_default())
 }
 
-fn not_base64(field: &'static str) -> Wrong {
-    Wrong::new(field, msg::is_not_encoded_as("base 64"))
+fn not_base64(field: &'static str) -> RowError {
+    RowError::new(field, msg::is_not_encoded_as("base 64"))
 }
 
 /// The owner of the key: a name, or the uid or cn of a distinguished name.
-fn owner(package: &Element, key: &Element, device: &Device) -> Result<Option<UserName>, Wrong> {
+fn owner(package: &Element, key: &Element, device: &Device) -> Result<Option<UserName>, RowError> {
     let of_device = package.text_at(&["deviceinfo", "userid"]);
     let of_key = key.text_at(&["userid"]);
     let of_key = of_key.filter(|_| !matches!(device, Device::Yubikey { .. }));
@@ -242,7 +242,7 @@ fn owner(package: &Element, key: &Element, device: &Device) -> Result<Option<Use
 }
 
 /// A date from the key's policy or from the device, which use the same names.
-fn date_of(package: &Element, key: &Element, name: &str, field: &'static str) -> Result<Option<i64>, Wrong> {
+fn date_of(package: &Element, key: &Element, name: &str, field: &'static str) -> Result<Option<i64>, RowError> {
     let of_device = package.text_at(&["deviceinfo", name]);
     fields::optional(field, key.text_at(&["policy", name]).or(of_device), fields::time)
 }

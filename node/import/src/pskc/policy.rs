@@ -2,10 +2,10 @@
 
 use quorate_message::{Message, msg};
 
-use crate::{quote::quoted, report::Wrong, xml::Element};
+use crate::{quote::quoted, report::RowError, xml::Element};
 
 /// Refuses a key whose policy cannot be kept. Returns notes on what an operator has to see to.
-pub(super) fn check(key: &Element) -> Result<Vec<Message>, Wrong> {
+pub(super) fn check(key: &Element) -> Result<Vec<Message>, RowError> {
     let mut notes = Vec::new();
     let mut usages = Vec::new();
     for part in key.child("policy").into_iter().flat_map(|policy| &policy.children) {
@@ -15,7 +15,7 @@ pub(super) fn check(key: &Element) -> Result<Vec<Message>, Wrong> {
             "keyusage" => usages.push(part.text()),
             "pinpolicy" => notes.extend(pin(part)?),
             "numberoftransactions" => {
-                return Err(Wrong::new("NumberOfTransactions", msg::limits_transactions()));
+                return Err(RowError::new("NumberOfTransactions", msg::limits_transactions()));
             }
             other => return Err(not_understood(other)),
         }
@@ -25,7 +25,7 @@ pub(super) fn check(key: &Element) -> Result<Vec<Message>, Wrong> {
     }
     match usages.is_empty() || usages.contains(&"OTP") {
         true => Ok(notes),
-        false => Err(Wrong::new("KeyUsage", msg::forbids_one_time_codes())),
+        false => Err(RowError::new("KeyUsage", msg::forbids_one_time_codes())),
     }
 }
 
@@ -44,7 +44,7 @@ const USAGES: [&str; 11] = [
 ];
 
 /// A PIN that the device checks is none of our business. One that is typed with the code is not imported.
-fn pin(policy: &Element) -> Result<Option<Message>, Wrong> {
+fn pin(policy: &Element) -> Result<Option<Message>, RowError> {
     const ATTRIBUTES: [&str; 6] = [
         "pinkeyid",
         "pinusagemode",
@@ -61,11 +61,11 @@ fn pin(policy: &Element) -> Result<Option<Message>, Wrong> {
     match policy.attribute("pinusagemode").unwrap_or("Local") {
         "Local" => Ok(None),
         "Prepend" | "Append" => Ok(Some(msg::pin_not_imported())),
-        "Algorithmic" => Err(Wrong::new("PINUsageMode", msg::includes_pin_in_code())),
+        "Algorithmic" => Err(RowError::new("PINUsageMode", msg::includes_pin_in_code())),
         other => Err(not_understood(other)),
     }
 }
 
-fn not_understood(what: &str) -> Wrong {
-    Wrong::new("Policy", msg::has_unknown_policy(quoted(what)))
+fn not_understood(what: &str) -> RowError {
+    RowError::new("Policy", msg::has_unknown_policy(quoted(what)))
 }

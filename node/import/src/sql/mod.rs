@@ -14,7 +14,7 @@ use quorate_message::msg;
 use self::scanner::Scanner;
 use crate::{
     limits,
-    report::{Place, Wrong},
+    report::{Place, RowError},
     text::Bytes,
 };
 
@@ -33,7 +33,7 @@ pub(crate) struct Table {
 
 impl Row<'_> {
     /// A column's value as text; `None` if it is NULL or empty, or if there is no such column.
-    pub(crate) fn text(&self, column: &'static str) -> Result<Option<&str>, Wrong> {
+    pub(crate) fn text(&self, column: &'static str) -> Result<Option<&str>, RowError> {
         let index = self.table.columns.iter().position(|name| name == column);
         match index.and_then(|index| self.values.get(index)) {
             Some(Some(value)) => {
@@ -117,7 +117,7 @@ fn target(word: &[u8], scanner: &mut Scanner) -> Option<String> {
 type Open = (Rc<Table>, Form);
 
 /// The line of a row, and its values.
-type Values<'a> = (u64, Result<Vec<Option<Bytes<'a>>>, Wrong>);
+type Values<'a> = (u64, Result<Vec<Option<Bytes<'a>>>, RowError>);
 
 impl<'a> Rows<'a> {
     /// `known` lists the tables to read, with their columns in case the file does not name them.
@@ -136,7 +136,7 @@ impl<'a> Rows<'a> {
 
     /// Reads the start of a statement, from its first word. `None` if it fills none of the tables: then it is skipped,
     /// like one that is refused.
-    fn begin(&mut self, word: &[u8]) -> Option<Result<Open, Wrong>> {
+    fn begin(&mut self, word: &[u8]) -> Option<Result<Open, RowError>> {
         let name = target(word, &mut self.scanner);
         let known = name.and_then(|name| Some((self.columns.get(&name)?.clone(), name)));
         let table = |columns, name| Rc::new(Table { name, columns });
@@ -167,7 +167,7 @@ impl<'a> Rows<'a> {
         }
         self.scanner.skip_statement();
         let sentence = msg::has_unsupported_statement(name);
-        Some(Err(Wrong::new("rows", sentence)))
+        Some(Err(RowError::new("rows", sentence)))
     }
 
     /// The next row of a list. It ends its statement if it is invalid or the last one.
@@ -191,13 +191,13 @@ impl<'a> Rows<'a> {
 }
 
 impl Table {
-    fn checked<'a>(&self, values: Vec<Option<Bytes<'a>>>) -> Result<Vec<Option<Bytes<'a>>>, Wrong> {
+    fn checked<'a>(&self, values: Vec<Option<Bytes<'a>>>) -> Result<Vec<Option<Bytes<'a>>>, RowError> {
         let (found, expected) = (values.len(), self.columns.len());
         if found == expected {
             return Ok(values);
         }
         let name = &self.name;
-        Err(Wrong::new(
+        Err(RowError::new(
             "row",
             msg::has_wrong_number_of_values(name, found, expected),
         ))
@@ -205,7 +205,7 @@ impl Table {
 }
 
 impl<'a> Iterator for Rows<'a> {
-    type Item = Result<Row<'a>, (Place, Wrong)>;
+    type Item = Result<Row<'a>, (Place, RowError)>;
 
     fn next(&mut self) -> Option<Self::Item> {
         loop {

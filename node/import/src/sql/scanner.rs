@@ -5,7 +5,7 @@ use zeroize::Zeroizing;
 
 use crate::{
     encoding, limits,
-    report::Wrong,
+    report::RowError,
     text::{Bytes, newlines},
 };
 
@@ -232,8 +232,8 @@ impl<'a> Scanner<'a> {
     }
 
     /// `(value, value, …)`.
-    pub(super) fn tuple(&mut self) -> Result<Vec<Option<Bytes<'a>>>, Wrong> {
-        let broken = || Wrong::new("row", msg::is_not_a_value_list());
+    pub(super) fn tuple(&mut self) -> Result<Vec<Option<Bytes<'a>>>, RowError> {
+        let broken = || RowError::new("row", msg::is_not_a_value_list());
         if !self.takes(b'(') {
             return Err(broken());
         }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use async_trait::async_trait;
 use bytes::Bytes;
-use quorate_app::{Certifier, Holding, pem, trusted_pem};
+use quorate_app::{CertificateReport, Certifier, pem, trusted_pem};
 use quorate_core::NodeId;
 use quorate_raft::PeerService;
 use quorate_raft::pki::{ClusterCa, fingerprint};
@@ -99,7 +99,7 @@ impl Certifier for Certificates {
         ))
     }
 
-    async fn holdings(&self) -> BTreeMap<NodeId, Holding> {
+    async fn holdings(&self) -> BTreeMap<NodeId, CertificateReport> {
         let status = self.raft.status();
         let question = CertificateRequest::Holding(status.committed.map_or(0, |at| at.index));
         let (own, answers) = tokio::join!(self.held(), self.ask(&question));
@@ -107,7 +107,7 @@ impl Certifier for Certificates {
             .iter()
             .filter_map(|(peer, answer)| Some((*peer, serde_json::from_slice(answer).ok()?)));
         let all = own.map(|own| (status.id, own)).into_iter().chain(others);
-        let holding = |held: Held| Holding {
+        let holding = |held: Held| CertificateReport {
             authorities: held.authorities,
             expires_ms: held.expires_ms,
         };

@@ -24,7 +24,7 @@ use quorate_alerts::{Alert, Fact, Machine, Outbox, Phase, Rule, RuleKind};
 use quorate_app::{AuditFilter, Clock as _};
 use quorate_core::audit::AuditRecord;
 use quorate_member::SystemClock;
-use quorate_raft::former::FormerCluster;
+use quorate_raft::previous_cluster::PreviousCluster;
 use quorate_raft::{Raft, Role};
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, timeout};
@@ -60,7 +60,7 @@ pub struct Deps {
     pub certificates: Certificates,
     /// For alerts by mail.
     pub gateways: Arc<Gateways>,
-    pub former: Option<Arc<FormerCluster>>,
+    pub former: Option<Arc<PreviousCluster>>,
 }
 
 /// Starts evaluating the rules, as a task in `background`.

@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 
 use quorate_alerts::Fact;
 use quorate_app::limits::NODE_CERTIFICATE_OVERDUE_MS;
-use quorate_app::{ArchiveStanding, AuditGrowth};
+use quorate_app::{ArchiveStatus, AuditGrowth};
 use quorate_core::audit::{AuditRecord, ChangeKind, Entry, LoginEntry};
 use quorate_core::{State, Verdict};
 use quorate_member::identity::OWN_PURPOSE;
@@ -49,7 +49,7 @@ pub fn disk(status: &RaftStatus, state: &State, now_ms: u64) -> Fact {
 
 /// Whether this node has the whole audit. Missing or damaged segments are fetched from other nodes within minutes, as
 /// long as one of them has them.
-pub fn audit(standing: ArchiveStanding) -> Fact {
+pub fn audit(standing: ArchiveStatus) -> Fact {
     let segments = match standing.missing {
         1 => "a segment is".to_owned(),
         several => format!("{several} segments are"),
@@ -200,13 +200,13 @@ mod tests {
 
     #[test]
     fn what_is_missing_of_the_audit_is_damage_and_what_is_not_indexed_is_not() {
-        let standing = ArchiveStanding {
+        let standing = ArchiveStatus {
             segments: 5,
             indexed: 3,
-            ..ArchiveStanding::default()
+            ..ArchiveStatus::default()
         };
         assert_eq!(audit(standing), Fact::Audit { damaged: None });
-        let Fact::Audit { damaged: Some(what) } = audit(ArchiveStanding { missing: 2, ..standing }) else {
+        let Fact::Audit { damaged: Some(what) } = audit(ArchiveStatus { missing: 2, ..standing }) else {
             panic!("two segments are missing");
         };
         assert!(what.starts_with("2 segments are missing"), "{what}");

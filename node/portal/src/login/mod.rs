@@ -13,11 +13,11 @@ use std::sync::Arc;
 
 use axum::http::StatusCode;
 use data_encoding::BASE64URL_NOPAD;
-use quorate_app::{AnswerWanted, Recipient, Session, SessionRefused};
+use quorate_app::{LoginPageRequest, Recipient, Session, SessionRefused};
 use quorate_core::Client;
 use quorate_ui::prelude::*;
 use quorate_ui::routes::resume_at;
-use quorate_ui::sign_in::{Door, SignedIn};
+use quorate_ui::sign_in::{SignInContext, SignedIn};
 use quorate_ui::{protect, sign_in, trouble};
 use url::{Position, Url};
 
@@ -137,9 +137,9 @@ async fn login(services: Arc<Services>, browser: Browser) -> Response {
         Ok(session) if sign_in::is_done_by(&services, &browser, &session) => SignedIn::from(session),
         Err(SessionRefused::NoQuorum) => return NoSite::NoQuorum.show(&browser),
         Ok(_) | Err(SessionRefused::Ended) => {
-            let door = Door {
+            let door = SignInContext {
                 lead: Some(t("After signing in, you will return to {site}.").with("site", &site.host)),
-                ..Door::new(site.client.id, browser.address.clone())
+                ..SignInContext::new(site.client.id, browser.address.clone())
             };
             match sign_in::converse(&services, &browser, &door).await {
                 ControlFlow::Continue(signed_in) => signed_in,
@@ -177,7 +177,7 @@ fn encoded_len(value: &str) -> usize {
 }
 
 fn answer(services: &Services, browser: &Browser, site: &Site, session: &Session, news: Option<String>) -> Response {
-    let wanted = AnswerWanted {
+    let wanted = LoginPageRequest {
         recipient: site.recipient(),
         issuer: &site.portal,
         code_challenge: browser.query.get("code_challenge"),

@@ -9,10 +9,10 @@ use std::sync::Arc;
 
 use quorate_app::reset::{FactorStep, Progress, Ticket};
 use quorate_app::{Challenge, SessionRefused, SignIn, Silence};
-use quorate_core::login::Asks;
+use quorate_core::login::ChallengeKind;
 use quorate_core::{ClientId, ResetProfile, ResetStage, State};
 use quorate_ui::prelude::*;
-use quorate_ui::sign_in::Door;
+use quorate_ui::sign_in::SignInContext;
 use quorate_ui::{captcha, passkeys, protect, sign_in};
 
 const BEGIN: &str = "/reset";
@@ -143,9 +143,9 @@ impl Resetting<'_> {
         let Some(user) = progress.user.as_ref().filter(|_| self.awaits_factor(&progress)) else {
             return Ok(None);
         };
-        let door = Door {
+        let door = SignInContext {
             user: Some(user.name.to_string()),
-            ..Door::new(ClientId::RESET, NEXT)
+            ..SignInContext::new(ClientId::RESET, NEXT)
         };
         let asked = services.sessions.open_challenge(browser.form.get("challenge"));
         if let Some(response) = sign_in::aside(services, browser, &door, asked.as_ref()).await {
@@ -163,9 +163,9 @@ impl Resetting<'_> {
     }
 
     /// A phone that has not approved is asked again only on request.
-    async fn ask_again(&self, door: &Door, previous: &Challenge) -> Result<Response, SessionRefused> {
+    async fn ask_again(&self, door: &SignInContext, previous: &Challenge) -> Result<Response, SessionRefused> {
         let progress = self.progress().await?;
-        let was_phone = matches!(&previous.asks, Asks::Code(code) if code.number.is_some());
+        let was_phone = matches!(&previous.asks, ChallengeKind::Code(code) if code.number.is_some());
         if !was_phone
             && self.awaits_factor(&progress)
             && let FactorStep::Asks(asked) = self.evaluate(door, None).await?
@@ -175,7 +175,11 @@ impl Resetting<'_> {
         Ok(self.show(&progress, Some(view::wrong(&progress))))
     }
 
-    async fn evaluate(&self, door: &Door, challenge: Option<&Challenge>) -> Result<FactorStep, SessionRefused> {
+    async fn evaluate(
+        &self,
+        door: &SignInContext,
+        challenge: Option<&Challenge>,
+    ) -> Result<FactorStep, SessionRefused> {
         let (typed, passkey) = (sign_in::typed(&self.browser.form), passkeys::proof(self.browser));
         let entry = SignIn {
             user_name: door.user_name(self.browser),
@@ -197,7 +201,7 @@ impl Resetting<'_> {
         is_here.then_some(progress).ok_or(SessionRefused::Ended)
     }
 
-    fn ask(&self, door: &Door, challenge: &Challenge, fault: Option<Notice>) -> Response {
+    fn ask(&self, door: &SignInContext, challenge: &Challenge, fault: Option<Notice>) -> Response {
         let page = sign_in::challenge(self.services, self.browser, door, challenge, fault);
         self.respond(view::at_step(page, view::LAST_STEP))
     }

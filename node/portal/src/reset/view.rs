@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use quorate_app::reset::{Progress, Unwritten};
+use quorate_app::reset::{Progress, ResetPasswordError};
 use quorate_app::{NotChanged, Silence};
 use quorate_core::{Channel, PasswordRules, ResetProfile, ResetStage, User};
 use quorate_ui::prelude::*;
@@ -201,20 +201,22 @@ pub(super) fn wrong(progress: &Progress) -> Notice {
 }
 
 /// A directory's own words can name servers and accounts, so users get only the rule that it has named.
-pub(super) fn unwritten(browser: &Browser, why: Unwritten) -> Notice {
+pub(super) fn unwritten(browser: &Browser, why: ResetPasswordError) -> Notice {
     Notice::bad(match why {
-        Unwritten::Unfit(rules) => Text::Joined(rules.into_iter().map(Text::Message).collect(), " "),
-        Unwritten::Directory(NotChanged::Refused(problem)) => {
+        ResetPasswordError::Unfit(rules) => Text::Joined(rules.into_iter().map(Text::Message).collect(), " "),
+        ResetPasswordError::Directory(NotChanged::Refused(problem)) => {
             t("Your organisation has additional rules: this password {problem}. Choose another.")
                 .with("problem", problem)
         }
-        Unwritten::Directory(NotChanged::NotPossible(_) | NotChanged::WrongOld) => {
+        ResetPasswordError::Directory(NotChanged::NotPossible(_) | NotChanged::WrongOld) => {
             t("Your organisation does not allow a change now, possibly due to a recent one. Ask your helpdesk.")
         }
-        Unwritten::Directory(NotChanged::Unknown(_)) => {
+        ResetPasswordError::Directory(NotChanged::Unknown(_)) => {
             t("We could not confirm the change. If the new password does not work, enter it here again.")
         }
-        Unwritten::Directory(NotChanged::Unavailable(_)) | Unwritten::Busy | Unwritten::Refused(_) => {
+        ResetPasswordError::Directory(NotChanged::Unavailable(_))
+        | ResetPasswordError::Busy
+        | ResetPasswordError::Refused(_) => {
             return sign_in::unanswered(browser, Silence::Directory);
         }
     })

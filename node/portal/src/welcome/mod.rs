@@ -6,7 +6,7 @@ use quorate_app::WelcomeRefused;
 use quorate_core::plan;
 use quorate_ui::prelude::*;
 use quorate_ui::routes::resume;
-use quorate_ui::sign_in::Door;
+use quorate_ui::sign_in::SignInContext;
 use quorate_ui::{sign_in, trouble};
 
 pub(super) fn routes(routes: Routes) -> Routes {
@@ -18,12 +18,12 @@ async fn welcome(services: Arc<Services>, browser: Browser) -> Response {
         Ok(welcome) => welcome,
         Err(refused) => return without_link(&services, &browser, refused).await,
     };
-    let door = Door {
+    let door = SignInContext {
         lead: Some(t("Welcome! Sign in to set up your second factor.")),
         user: Some(welcome.user.name.to_string()),
         is_for_newcomer: plan::is_newcomer(&services.administrator.state(), &welcome.user),
         invitation: browser.query.all("code").next().map(|code| code.to_owned().into()),
-        ..Door::new(browser.client(), &browser.address)
+        ..SignInContext::new(browser.client(), &browser.address)
     };
     let signed_in = match sign_in::converse(&services, &browser, &door).await {
         ControlFlow::Continue(signed_in) => signed_in,

@@ -24,7 +24,7 @@ use std::sync::mpsc::{Sender, channel};
 use std::thread::JoinHandle;
 
 use parking_lot::Mutex;
-use quorate_app::{ArchiveStanding, AuditArchive, Order};
+use quorate_app::{ArchiveStatus, AuditArchive, Order};
 use quorate_core::audit::{AuditRecord, Chain, Head, Located, Segment, slots};
 use quorate_core::limits::RECORDS_PER_SEGMENT;
 use quorate_storage::{PostingStore, SegmentError, SegmentStore};
@@ -236,10 +236,10 @@ impl AuditArchive for Archive {
         self.shared.search(range, keys, order == Order::OldestFirst, visit)
     }
 
-    fn standing(&self, chain: &Chain) -> ArchiveStanding {
+    fn standing(&self, chain: &Chain) -> ArchiveStatus {
         let shelf = self.shared.shelf.lock();
         let count = |wanted: &dyn Fn(u64) -> bool| chain.seals().filter(|(number, _)| wanted(*number)).count() as u64;
-        ArchiveStanding {
+        ArchiveStatus {
             segments: count(&|_| true),
             missing: count(&|number| !shelf.is_here(number)),
             checked: count(&|number| shelf.checked.contains(&number)),

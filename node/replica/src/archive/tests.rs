@@ -128,7 +128,7 @@ impl Node {
         while maintenance.step().await {}
     }
 
-    fn standing(&self, history: &History) -> ArchiveStanding {
+    fn standing(&self, history: &History) -> ArchiveStatus {
         self.archive.standing(history.state.audit())
     }
 }

@@ -7,13 +7,13 @@ use std::path::Path;
 use std::sync::Arc;
 
 use data_encoding::HEXLOWER;
-use quorate_console::setup::{Installation, Machine, Vacant};
+use quorate_console::setup::{Installation, Machine, UninitialisedNode};
 use quorate_member::SystemClock;
 use quorate_member::identity::ca_file;
 use quorate_raft::pki::fingerprint;
 use quorate_seal::KeyRing;
 use quorate_setup::{
-    Desk, FirstNode, HandOver, Notes, Waiting, announce_certificate, discard, is_new_cluster, is_vacant, limits,
+    FirstNode, HandOver, Notes, SetupQueue, Waiting, announce_certificate, discard, is_new_cluster, is_vacant, limits,
 };
 use quorate_storage::DataDir;
 use quorate_web::{Entrance, bind_tls};
@@ -97,9 +97,9 @@ struct Listeners {
 }
 
 impl Listeners {
-    async fn start(config: &Config, seed: &Seed, desk: Desk) -> Result<Listeners, BootError> {
+    async fn start(config: &Config, seed: &Seed, desk: SetupQueue) -> Result<Listeners, BootError> {
         let notes = open_notes(config)?;
-        let vacant = Vacant {
+        let vacant = UninitialisedNode {
             bundle: &quorate_ui_bundle::BUNDLE,
             gate: notes.clone(),
             founder: Box::new(desk),

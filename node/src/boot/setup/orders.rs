@@ -2,7 +2,7 @@
 
 use quorate_backup::BackupError;
 use quorate_console::setup::{Cause, Founded, NotFounded, Order};
-use quorate_core::restore::Since;
+use quorate_core::restore::LaterAudit;
 use quorate_member::keys;
 use quorate_raft::join::JoinError;
 use quorate_seal::KeyRing;
@@ -43,7 +43,7 @@ fn restore(config: &Config, backup: &[u8], key: Option<&str>) -> Result<Founded,
     let order = RestoreOrder {
         state,
         keys: &keys,
-        since: &Since::default(),
+        since: &LaterAudit::default(),
     };
     let restored = Box::new(boot::restore(config, &about, order)?.restored);
     Ok(Founded::Restored { backup_ms, restored })

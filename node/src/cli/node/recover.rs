@@ -8,7 +8,7 @@ use quorate_cli::{
     exit::Done,
     output::{Table, duration, facts, now_ms, utc},
 };
-use quorate_core::restore::Since;
+use quorate_core::restore::LaterAudit;
 use quorate_raft::recovery::Presence;
 use serde::Serialize;
 
@@ -96,7 +96,7 @@ impl Recover {
         }
         let since = match &self.audit {
             Some(dir) => audit_export::since(dir, &survivor.remains.state, audit_export::Source::Survivor)?,
-            None => Since::default(),
+            None => LaterAudit::default(),
         };
         let audit_records = since.records();
         let made = survivor.recover(config, &self.gone, self.strict, since)?;

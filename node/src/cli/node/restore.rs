@@ -8,7 +8,7 @@ use quorate_cli::{
     exit::Done,
     output::{Table, facts, shown_or, utc},
 };
-use quorate_core::{State, TokenId, UserId, audit::ChangeEntry, restore::Since};
+use quorate_core::{State, TokenId, UserId, audit::ChangeEntry, restore::LaterAudit};
 use quorate_member::identity;
 use serde::Serialize;
 
@@ -108,7 +108,7 @@ impl Restore {
         let (about, state) = backup::read(&config, &self.file, &keys)?;
         let since = match &self.audit {
             Some(dir) => audit_export::since(dir, &state, audit_export::Source::Backup)?,
-            None => Since::default(),
+            None => LaterAudit::default(),
         };
         let order = RestoreOrder {
             state,

@@ -159,7 +159,7 @@ impl Context {
 }
 
 /// Functions for templates, which call them as methods of their own type.
-pub trait InTemplates {
+pub trait TemplateFunctions {
     fn t(&self, english: &'static str) -> Text {
         t(english)
     }
@@ -180,4 +180,4 @@ pub trait InTemplates {
     }
 }
 
-impl<T: Template> InTemplates for T {}
+impl<T: Template> TemplateFunctions for T {}

@@ -5,7 +5,7 @@ use quorate_api::{
     Algorithm, Argon2idHash, Confidential, ExportTokens, ExportUsers, ExportedToken, ExportedTokens, ExportedUser,
     ExportedUsers,
 };
-use quorate_app::{PasswordVerifier, TakenToken, TakenUser, limits};
+use quorate_app::{PasswordVerifier, TokenExportRow, UserExportRow, limits};
 use quorate_core::{Standing, TokenKind, Used, method};
 
 use super::mirror::Mirror;
@@ -27,7 +27,7 @@ pub(crate) async fn users(call: Call<ExportUsers>) -> Answer<ExportedUsers> {
     }))
 }
 
-fn user(taken: &TakenUser) -> ExportedUser {
+fn user(taken: &UserExportRow) -> ExportedUser {
     let user = &taken.user;
     let said = |text: &str| (!text.is_empty()).then(|| text.to_owned());
     let kept = user.local.iter().flat_map(|local| local.groups.iter());
@@ -72,7 +72,7 @@ pub(crate) async fn tokens(call: Call<ExportTokens>) -> Answer<ExportedTokens> {
     }))
 }
 
-fn token(taken: &TakenToken) -> ExportedToken {
+fn token(taken: &TokenExportRow) -> ExportedToken {
     let token = &taken.token;
     let (algorithm, digits, period_s, public_id) = match token.kind {
         TokenKind::Totp {

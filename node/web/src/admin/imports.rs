@@ -5,7 +5,7 @@ use quorate_api::{
     Argon2idHash, CommitImport, Confidential, FieldProblem, ForeignHash, GatherRows, GatheredRows, Import, ImportRow,
     ImportedToken, ImportedUser, LeftOut, Nothing, WrongRow, limits,
 };
-use quorate_app::{Argon2idParts, FieldError, ImportStanding, ImportedPassword, PasswordVerifier, RowVerdict};
+use quorate_app::{Argon2idParts, FieldError, ImportStatus, ImportedPassword, PasswordVerifier, RowVerdict};
 use quorate_core::Channel;
 use quorate_message::msg;
 use zeroize::Zeroizing;
@@ -18,7 +18,7 @@ use crate::secret;
 
 pub(crate) async fn begin(call: Call<Nothing>) -> Answer<Import> {
     let id = call.site.administrator.imports.begin_import(call.actor)?;
-    Ok(Reply::plain(shape(&id, ImportStanding::default())))
+    Ok(Reply::plain(shape(&id, ImportStatus::default())))
 }
 
 pub(crate) async fn show(call: Call<Nothing>) -> Answer<Import> {
@@ -162,7 +162,7 @@ fn hex(text: &Confidential) -> Option<Zeroizing<Vec<u8>>> {
     bytes.ok().map(Zeroizing::new)
 }
 
-fn shape(id: &str, standing: ImportStanding) -> Import {
+fn shape(id: &str, standing: ImportStatus) -> Import {
     let left_out = standing.first_left_out.into_iter();
     Import {
         id: id.to_owned(),

@@ -2,7 +2,7 @@
 
 use quorate_api::{Invitation, Invite, Invited, Nothing, Page, PageQuery};
 use quorate_app::lists::{FactorState, UserFilter, UserOrder, Window, open_invitation};
-use quorate_app::{Fate, InvitationRound};
+use quorate_app::{InvitationRound, RowOutcome};
 use quorate_core::{State, User, UserId, plan};
 use quorate_message::msg;
 
@@ -77,24 +77,29 @@ fn shape(state: &State, user: &User, now_ms: u64) -> Invitation {
     }
 }
 
-fn label(fate: Fate) -> &'static str {
+fn label(fate: RowOutcome) -> &'static str {
     match fate {
-        Fate::Mailed => "mailed",
-        Fate::MailUnconfirmed => "mail_unconfirmed",
-        Fate::NoAddress => "no_address",
-        Fate::AddressWaiting => "address_waiting",
-        Fate::NoGateway => "no_gateway",
-        Fate::NoPassword => "no_password",
-        Fate::AlreadyInvited => "already_invited",
-        Fate::NotInvited => "not_invited",
-        Fate::NotMailable => "not_mailable",
-        Fate::HasEnrolled => "has_enrolled",
-        Fate::HadFactor => "had_factor",
-        Fate::Disabled => "disabled",
-        Fate::AboveRole => "above_role",
-        Fate::NoRoom => "too_many_tokens",
-        Fate::Changed | Fate::Gone => "changed",
+        RowOutcome::Mailed => "mailed",
+        RowOutcome::MailUnconfirmed => "mail_unconfirmed",
+        RowOutcome::NoAddress => "no_address",
+        RowOutcome::AddressWaiting => "address_waiting",
+        RowOutcome::NoGateway => "no_gateway",
+        RowOutcome::NoPassword => "no_password",
+        RowOutcome::AlreadyInvited => "already_invited",
+        RowOutcome::NotInvited => "not_invited",
+        RowOutcome::NotMailable => "not_mailable",
+        RowOutcome::HasEnrolled => "has_enrolled",
+        RowOutcome::HadFactor => "had_factor",
+        RowOutcome::Disabled => "disabled",
+        RowOutcome::AboveRole => "above_role",
+        RowOutcome::NoRoom => "too_many_tokens",
+        RowOutcome::Changed | RowOutcome::Gone => "changed",
         // These belong to other bulk actions.
-        Fate::Applied | Fate::AlreadySo | Fate::Own | Fate::Unverified | Fate::NoDevice | Fate::Lost => "skipped",
+        RowOutcome::Applied
+        | RowOutcome::AlreadySo
+        | RowOutcome::Own
+        | RowOutcome::Unverified
+        | RowOutcome::NoDevice
+        | RowOutcome::Lost => "skipped",
     }
 }

@@ -5,7 +5,7 @@ use quorate_api::{
     AskForPasskey, JudgeLogin, JudgedLogin, LoginPasskey, LoginVerdict, PasskeyOptions, ProblemKind, RememberedBrowser,
 };
 use quorate_app::{ApiBrowser, ApiLogin, ApiLoginError, Decision, PasskeyProof, TrustedDevice, passkey_json};
-use quorate_core::login::{Asks, CodeAsked, Qr};
+use quorate_core::login::{ChallengeKind, CodeAsked, Qr};
 use quorate_message::msg;
 
 use super::field_problem;
@@ -20,10 +20,10 @@ pub(crate) async fn judge(call: Call<JudgeLogin>) -> Answer<JudgedLogin> {
     let login = authenticator.authenticate_api_login(call.actor, api_login).await?;
     call.site.counts.judged(&login.decision);
     let takes_passkey =
-        matches!(&login.decision, Decision::Challenge { asks: Asks::Code(code), .. } if code.takes_passkey);
+        matches!(&login.decision, Decision::Challenge { asks: ChallengeKind::Code(code), .. } if code.takes_passkey);
     let (qr, scanned_by) = match &login.decision {
         Decision::Challenge {
-            asks: Asks::Code(CodeAsked { qr: Some(qr), .. }),
+            asks: ChallengeKind::Code(CodeAsked { qr: Some(qr), .. }),
             ..
         } => match qr {
             Qr::Shown { link, .. } => (Some(link.to_string()), None),

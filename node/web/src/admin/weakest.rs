@@ -2,7 +2,7 @@
 
 use axum::http::HeaderValue;
 use quorate_api::{Nothing, Role, WayAction, WayFix, WayIn, WaySetting, WayStep, WayThing, WaysIn, WaysInQuery};
-use quorate_core::weakest::{Action, Fix, Step, Thing, Way, Ways};
+use quorate_core::weakest::{Action, Capability, Fix, Step, Way, Ways};
 use quorate_core::{Actor, ApplicationId, ClientId, Permission, ResetProfileId, State};
 
 use super::mirror::Mirror;
@@ -73,18 +73,18 @@ fn way_in(state: &State, way: &Way, names_users: bool) -> WayIn {
     }
 }
 
-fn thing(thing: Thing) -> WayThing {
+fn thing(thing: Capability) -> WayThing {
     match thing {
-        Thing::Password => WayThing::Password,
-        Thing::Mailbox => WayThing::Mailbox,
-        Thing::PhoneNumber => WayThing::PhoneNumber,
-        Thing::TrustedBrowser => WayThing::TrustedBrowser,
-        Thing::Network => WayThing::Network,
-        Thing::Helpdesk => WayThing::HelpdeskRole,
-        Thing::Token => WayThing::Token,
-        Thing::Passkey => WayThing::Passkey,
-        Thing::Pin => WayThing::Pin,
-        Thing::Approval => WayThing::Approval,
+        Capability::Password => WayThing::Password,
+        Capability::Mailbox => WayThing::Mailbox,
+        Capability::PhoneNumber => WayThing::PhoneNumber,
+        Capability::TrustedBrowser => WayThing::TrustedBrowser,
+        Capability::Network => WayThing::Network,
+        Capability::Helpdesk => WayThing::HelpdeskRole,
+        Capability::Token => WayThing::Token,
+        Capability::Passkey => WayThing::Passkey,
+        Capability::Pin => WayThing::Pin,
+        Capability::Approval => WayThing::Approval,
     }
 }
 

@@ -8,7 +8,7 @@ use quorate_app::Replica;
 use quorate_core::command::{ConsumeCode, TrustDevice};
 use quorate_core::method::Use;
 use quorate_core::{
-    Browser, CodeProof, Command, DeviceDigest, DeviceId, Fingerprint, Judged, LoginFacts, Method, NodeId, Outcome,
+    Browser, CodeProof, Command, DeviceDigest, DeviceId, Evaluation, Fingerprint, LoginFacts, Method, NodeId, Outcome,
     Role, Verdict, otp,
 };
 use serde_json::json;
@@ -22,7 +22,7 @@ async fn trust(node: &Node, number: u64) {
     let client = state.clients().next().unwrap();
     let application = state.application(client.application).unwrap();
     let login = Fingerprint(u128::from(number).to_be_bytes());
-    let judged = Judged {
+    let judged = Evaluation {
         fingerprint: login,
         conversation: None,
         proof: None,

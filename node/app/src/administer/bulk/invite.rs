@@ -14,10 +14,10 @@ use quorate_seal::Field;
 use ring::hmac;
 use zeroize::Zeroizing;
 
-use super::{BulkAction, BulkActions, BulkJob, BulkRow, Fate, PeopleAction};
+use super::{BulkAction, BulkActions, BulkJob, BulkRow, RowOutcome, UserAction};
 use crate::administer::tokens::spec::REGISTRATION_MS;
 use crate::lists::{FactorState, UserState, open_invitation};
-use crate::{AdminError, Message, Occasion, WelcomeLink, address};
+use crate::{AdminError, Message, SendReason, WelcomeLink, address};
 
 /// Whether people can enrol with a registration code in this application.
 #[must_use]
@@ -35,49 +35,49 @@ pub fn needs_enrolment_allowed(state: &State, user: &User) -> bool {
     user.had_factor && plan::has_never_enrolled(state, &allowed())
 }
 
-pub(super) fn judge(state: &State, user: &User, now_ms: u64) -> Fate {
+pub(super) fn judge(state: &State, user: &User, now_ms: u64) -> RowOutcome {
     match way(state, user, now_ms) {
-        Fate::Disabled => Fate::Disabled,
-        _ if FactorState::of(state, user, now_ms) == FactorState::Invited => Fate::AlreadyInvited,
+        RowOutcome::Disabled => RowOutcome::Disabled,
+        _ if FactorState::of(state, user, now_ms) == FactorState::Invited => RowOutcome::AlreadyInvited,
         fate => fate,
     }
 }
 
-pub(super) fn judge_reminder(state: &State, user: &User, now_ms: u64) -> Fate {
+pub(super) fn judge_reminder(state: &State, user: &User, now_ms: u64) -> RowOutcome {
     match way(state, user, now_ms) {
         fate if !fate.takes_effect() => fate,
-        _ if open_invitation(state, user, now_ms).is_none() => Fate::NotInvited,
-        Fate::Mailed => Fate::Mailed,
-        _ => Fate::NotMailable,
+        _ if open_invitation(state, user, now_ms).is_none() => RowOutcome::NotInvited,
+        RowOutcome::Mailed => RowOutcome::Mailed,
+        _ => RowOutcome::NotMailable,
     }
 }
 
 /// How an invitation would reach the user.
-fn way(state: &State, user: &User, now_ms: u64) -> Fate {
+fn way(state: &State, user: &User, now_ms: u64) -> RowOutcome {
     let has_address = user.listed_address(Channel::Email, now_ms).is_some()
         || state
             .tokens_of(user.id)
             .any(|token| token.kind.channel() == Some(Channel::Email));
     if UserState::of(user, now_ms) == UserState::Disabled {
-        Fate::Disabled
+        RowOutcome::Disabled
     } else if needs_enrolment_allowed(state, user) {
-        Fate::HadFactor
+        RowOutcome::HadFactor
     } else if !plan::has_never_enrolled(state, user) {
-        Fate::HasEnrolled
+        RowOutcome::HasEnrolled
     } else if !has_address {
         match user.origin.as_ref().is_some_and(|origin| !origin.mail.is_empty()) {
-            true => Fate::AddressWaiting,
-            false => Fate::NoAddress,
+            true => RowOutcome::AddressWaiting,
+            false => RowOutcome::NoAddress,
         }
     } else if !state
         .gateways()
         .any(|gateway| gateway.enabled && gateway.channels.contains(&Channel::Email))
     {
-        Fate::NoGateway
+        RowOutcome::NoGateway
     } else if !would_prove_password(state, user) {
-        Fate::NoPassword
+        RowOutcome::NoPassword
     } else {
-        Fate::Mailed
+        RowOutcome::Mailed
     }
 }
 
@@ -118,7 +118,7 @@ impl BulkJob {
 impl BulkActions {
     /// The mail of a row, if it gets one.
     pub(super) fn letter(&self, state: &State, job: &BulkJob, row: BulkRow) -> Result<Option<Message>, AdminError> {
-        let Some(user) = state.user(UserId(row.id)).filter(|_| row.fate == Fate::Mailed) else {
+        let Some(user) = state.user(UserId(row.id)).filter(|_| row.fate == RowOutcome::Mailed) else {
             return Ok(None);
         };
         let (code, now_ms) = (job.code_of(row.id), self.submitter.clock.now_ms());
@@ -128,9 +128,9 @@ impl BulkActions {
                 WelcomeLink::new(user.id, expires_ms, job.token_of(row.id)).at(&portal.url, &self.submitter.keys);
             Zeroizing::new(format!("{link}?code={}", *code))
         });
-        let occasion = Occasion::Invitation {
+        let occasion = SendReason::Invitation {
             is_link: link.is_some(),
-            is_reminder: job.action == BulkAction::People(PeopleAction::Remind),
+            is_reminder: job.action == BulkAction::People(UserAction::Remind),
         };
         let address = match user.listed_address(Channel::Email, now_ms) {
             Some(listed) => Some(listed.to_owned().into()),

@@ -13,14 +13,14 @@ use crate::{Message, limits};
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
 pub enum BulkAction {
     #[n(0)]
-    People(#[n(0)] PeopleAction),
+    People(#[n(0)] UserAction),
     #[n(1)]
     Tokens(#[n(0)] TokenAction),
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
 #[cbor(index_only)]
-pub enum PeopleAction {
+pub enum UserAction {
     #[n(0)]
     Invite,
     #[n(1)]
@@ -53,7 +53,7 @@ pub enum TokenAction {
 /// What will become of a row, or has.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Encode, Decode)]
 #[cbor(index_only)]
-pub enum Fate {
+pub enum RowOutcome {
     #[n(0)]
     Applied,
     /// Invited by mail.
@@ -118,11 +118,11 @@ pub enum Fate {
     AddressWaiting,
 }
 
-impl Fate {
+impl RowOutcome {
     /// Whether the row is changed, rather than skipped.
     #[must_use]
     pub fn takes_effect(self) -> bool {
-        matches!(self, Fate::Applied | Fate::Mailed) || self.is_handed_over()
+        matches!(self, RowOutcome::Applied | RowOutcome::Mailed) || self.is_handed_over()
     }
 
     /// Whether the administrator gets a registration code to hand over.
@@ -130,14 +130,18 @@ impl Fate {
     pub fn is_handed_over(self) -> bool {
         matches!(
             self,
-            Fate::MailUnconfirmed | Fate::NoAddress | Fate::AddressWaiting | Fate::NoGateway | Fate::NoPassword
+            RowOutcome::MailUnconfirmed
+                | RowOutcome::NoAddress
+                | RowOutcome::AddressWaiting
+                | RowOutcome::NoGateway
+                | RowOutcome::NoPassword
         )
     }
 
     /// The result of an invitation that the same job has made before. Its node may have failed before the mail was out.
-    pub(super) fn repeated(self) -> Fate {
-        if self == Fate::Mailed {
-            Fate::MailUnconfirmed
+    pub(super) fn repeated(self) -> RowOutcome {
+        if self == RowOutcome::Mailed {
+            RowOutcome::MailUnconfirmed
         } else {
             self
         }
@@ -149,7 +153,7 @@ impl BulkAction {
     #[must_use]
     pub fn withdraws(self) -> bool {
         match self {
-            BulkAction::People(action) => matches!(action, PeopleAction::Disable | PeopleAction::Delete),
+            BulkAction::People(action) => matches!(action, UserAction::Disable | UserAction::Delete),
             BulkAction::Tokens(action) => action != TokenAction::Enable,
         }
     }
@@ -158,7 +162,7 @@ impl BulkAction {
     pub(super) fn former_name(self, state: &State, id: u64) -> Option<String> {
         let person = |id| state.user(id).map(|user| user.name.to_string());
         let parts = match (self, state.token(TokenId(id))) {
-            (BulkAction::People(PeopleAction::Delete), _) => [person(UserId(id)), None],
+            (BulkAction::People(UserAction::Delete), _) => [person(UserId(id)), None],
             (BulkAction::Tokens(TokenAction::Delete), token) => [
                 token.and_then(|token| person(token.user)),
                 token.map(|token| token.name.to_string()),
@@ -182,70 +186,76 @@ impl BulkAction {
 
 impl BulkJob {
     /// What the action would do to a row in this state.
-    pub(super) fn judge(&self, state: &State, actor: Actor, id: u64, now_ms: u64) -> Fate {
+    pub(super) fn judge(&self, state: &State, actor: Actor, id: u64, now_ms: u64) -> RowOutcome {
         let found = match self.action {
             BulkAction::People(action) => state
                 .user(UserId(id))
                 .map(|user| (user.id, action.judge(state, user, now_ms))),
             BulkAction::Tokens(action) => state.token(TokenId(id)).map(|token| (token.user, action.judge(token))),
         };
-        let Some((owner, fate)) = found else { return Fate::Gone };
+        let Some((owner, fate)) = found else {
+            return RowOutcome::Gone;
+        };
         if owner == self.administrator && self.action.withdraws() {
-            Fate::Own
+            RowOutcome::Own
         } else if actor.reach(state, state.user(owner).map(|user| user.role)).is_err() {
-            Fate::AboveRole
+            RowOutcome::AboveRole
         } else {
             fate
         }
     }
 
     /// The result of a row for which the preview no longer holds.
-    pub(super) fn overtaken(&self, state: &State, actor: Actor, row: BulkRow, now_ms: u64) -> Option<Fate> {
+    pub(super) fn overtaken(&self, state: &State, actor: Actor, row: BulkRow, now_ms: u64) -> Option<RowOutcome> {
         let is_unchanged = self.action.revision_of(state, row.id) <= Some(self.revision);
         match self.judge(state, actor, row.id, now_ms) {
-            Fate::AlreadyInvited | Fate::Mailed if state.token(self.token_of(row.id)).is_some() => {
+            RowOutcome::AlreadyInvited | RowOutcome::Mailed if state.token(self.token_of(row.id)).is_some() => {
                 Some(row.fate.repeated())
             }
             fate if !fate.takes_effect() => Some(fate),
-            fate => (fate != row.fate || !is_unchanged).then_some(Fate::Changed),
+            fate => (fate != row.fate || !is_unchanged).then_some(RowOutcome::Changed),
         }
     }
 }
 
-impl PeopleAction {
-    fn judge(self, state: &State, user: &User, now_ms: u64) -> Fate {
+impl UserAction {
+    fn judge(self, state: &State, user: &User, now_ms: u64) -> RowOutcome {
         applied_if(match self {
-            PeopleAction::Invite => return invite::judge(state, user, now_ms),
-            PeopleAction::Remind => return invite::judge_reminder(state, user, now_ms),
-            PeopleAction::Unlock => user.locked_at(now_ms) || user.passwordless_lock_at(now_ms).is_some(),
-            PeopleAction::RevokeDevices => state.devices_of(user.id).next().is_some(),
-            PeopleAction::Enable => !user.enabled,
-            PeopleAction::Disable => user.enabled,
-            PeopleAction::Delete => true,
+            UserAction::Invite => return invite::judge(state, user, now_ms),
+            UserAction::Remind => return invite::judge_reminder(state, user, now_ms),
+            UserAction::Unlock => user.locked_at(now_ms) || user.passwordless_lock_at(now_ms).is_some(),
+            UserAction::RevokeDevices => state.devices_of(user.id).next().is_some(),
+            UserAction::Enable => !user.enabled,
+            UserAction::Disable => user.enabled,
+            UserAction::Delete => true,
         })
     }
 }
 
 impl TokenAction {
     /// A lost token stays as it is: somebody else may have it, so it is enabled only on its own page.
-    fn judge(self, token: &Token) -> Fate {
+    fn judge(self, token: &Token) -> RowOutcome {
         match self {
-            TokenAction::Enable if token.standing.waits_for_code() => Fate::Unverified,
-            TokenAction::Enable if token.standing == Standing::Lost => Fate::Lost,
+            TokenAction::Enable if token.standing.waits_for_code() => RowOutcome::Unverified,
+            TokenAction::Enable if token.standing == Standing::Lost => RowOutcome::Lost,
             TokenAction::Enable => applied_if(token.standing == Standing::Disabled),
             TokenAction::Disable if (token.kind, token.standing) == (TokenKind::Push, Standing::Unverified) => {
-                Fate::Unverified
+                RowOutcome::Unverified
             }
             TokenAction::Disable => applied_if(!matches!(token.standing, Standing::Disabled | Standing::Lost)),
-            TokenAction::ReturnToStock if !token.kind.is_device() => Fate::NoDevice,
+            TokenAction::ReturnToStock if !token.kind.is_device() => RowOutcome::NoDevice,
             TokenAction::ReturnToStock => applied_if(token.user != UserId(0)),
-            TokenAction::Delete => Fate::Applied,
+            TokenAction::Delete => RowOutcome::Applied,
         }
     }
 }
 
-fn applied_if(is_needed: bool) -> Fate {
-    if is_needed { Fate::Applied } else { Fate::AlreadySo }
+fn applied_if(is_needed: bool) -> RowOutcome {
+    if is_needed {
+        RowOutcome::Applied
+    } else {
+        RowOutcome::AlreadySo
+    }
 }
 
 impl BulkActions {
@@ -253,12 +263,12 @@ impl BulkActions {
         use BulkAction::{People, Tokens};
         let (user, token, expected) = (UserId(id), TokenId(id), job.action.revision_of(state, id));
         vec![match job.action {
-            People(PeopleAction::Invite | PeopleAction::Remind) => return self.invitation(state, job, user, letter),
-            People(PeopleAction::Unlock) => Change::UnlockUser(UnlockUser { user, expected }),
-            People(PeopleAction::RevokeDevices) => Change::RevokeDevices(RevokeDevices { user, expected }),
-            People(PeopleAction::Enable) => Change::EnableUser(EnableUser { user, expected }),
-            People(PeopleAction::Disable) => Change::DisableUser(DisableUser { user, expected }),
-            People(PeopleAction::Delete) => Change::DeleteUser(DeleteUser { user, expected }),
+            People(UserAction::Invite | UserAction::Remind) => return self.invitation(state, job, user, letter),
+            People(UserAction::Unlock) => Change::UnlockUser(UnlockUser { user, expected }),
+            People(UserAction::RevokeDevices) => Change::RevokeDevices(RevokeDevices { user, expected }),
+            People(UserAction::Enable) => Change::EnableUser(EnableUser { user, expected }),
+            People(UserAction::Disable) => Change::DisableUser(DisableUser { user, expected }),
+            People(UserAction::Delete) => Change::DeleteUser(DeleteUser { user, expected }),
             Tokens(TokenAction::Enable) => Change::EnableToken(EnableToken { token, expected }),
             Tokens(TokenAction::Disable) => Change::DisableToken(DisableToken { token, expected }),
             Tokens(TokenAction::ReturnToStock) => Change::AssignToken(AssignToken {

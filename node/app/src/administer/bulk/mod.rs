@@ -22,7 +22,7 @@ use tokio::time::Instant;
 use zeroize::{Zeroize, Zeroizing};
 
 pub use self::invite::{needs_enrolment_allowed, takes_registration_codes};
-pub use self::judge::{BulkAction, Fate, PeopleAction, TokenAction};
+pub use self::judge::{BulkAction, RowOutcome, TokenAction, UserAction};
 pub use self::rounds::InvitationRound;
 use super::{AdminError, Listings, Submitter};
 use crate::limits;
@@ -60,7 +60,7 @@ pub struct BulkRow {
     #[n(0)]
     pub id: u64,
     #[n(1)]
-    pub fate: Fate,
+    pub fate: RowOutcome,
 }
 
 impl Drop for BulkJob {
@@ -200,9 +200,9 @@ impl BulkActions {
             }
         }
         self.commit_rows(actor, &mut rows, changes).await?;
-        letters.retain(|(place, _)| rows[*place].fate == Fate::Mailed);
+        letters.retain(|(place, _)| rows[*place].fate == RowOutcome::Mailed);
         for place in self.unconfirmed(letters).await {
-            rows[place].fate = Fate::MailUnconfirmed;
+            rows[place].fate = RowOutcome::MailUnconfirmed;
         }
         job.rows[job.finished..][..rows.len()].copy_from_slice(&rows);
         job.finished += rows.len();
@@ -224,9 +224,9 @@ impl BulkActions {
             let place = changes.get(index).ok_or(AdminError::Unknown)?.0;
             rows[place].fate = match refusal {
                 Refusal::IdTaken => rows[place].fate.repeated(),
-                Refusal::Conflict | Refusal::NotFound => Fate::Changed,
-                Refusal::AboveRole => Fate::AboveRole,
-                Refusal::LimitReached => Fate::NoRoom,
+                Refusal::Conflict | Refusal::NotFound => RowOutcome::Changed,
+                Refusal::AboveRole => RowOutcome::AboveRole,
+                Refusal::LimitReached => RowOutcome::NoRoom,
                 other => return Err(other.into()),
             };
             changes.retain(|(of, _)| *of != place);

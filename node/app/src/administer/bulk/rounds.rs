@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use quorate_core::{Actor, State, UserId};
 
-use super::{BulkAction, BulkActions, BulkJob, PeopleAction};
+use super::{BulkAction, BulkActions, BulkJob, UserAction};
 use crate::lists::{FactorState, UserFilter};
 use crate::{AdminError, limits};
 
@@ -28,8 +28,8 @@ impl BulkActions {
     pub async fn invite(&self, actor: Actor, round: InvitationRound) -> Result<(BulkJob, Option<UserId>), AdminError> {
         let mut users = round.users;
         let (action, factor) = match round.is_reminder {
-            true => (PeopleAction::Remind, FactorState::Awaited),
-            false => (PeopleAction::Invite, FactorState::Missing),
+            true => (UserAction::Remind, FactorState::Awaited),
+            false => (UserAction::Invite, FactorState::Missing),
         };
         if users.is_empty() {
             let filter = UserFilter {

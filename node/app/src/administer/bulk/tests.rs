@@ -5,7 +5,7 @@ use crate::administer::fixtures::named;
 use crate::testing::{ROOT, World, secret};
 use crate::{Draft, Material, NewUser, TokenSpec, WelcomeRefused};
 
-const INVITE: BulkAction = BulkAction::People(PeopleAction::Invite);
+const INVITE: BulkAction = BulkAction::People(UserAction::Invite);
 const ME: UserId = UserId(1);
 
 async fn person(world: &World, name: &str, has_password: bool, token: Option<TokenSpec>) -> u64 {
@@ -41,7 +41,7 @@ async fn with_gateway() -> World {
     world
 }
 
-async fn finish(world: &World, job: &mut BulkJob) -> Vec<Fate> {
+async fn finish(world: &World, job: &mut BulkJob) -> Vec<RowOutcome> {
     while !job.is_finished() {
         world.admin.bulk.continue_bulk(ROOT, job).await.unwrap();
     }
@@ -56,7 +56,7 @@ async fn only_what_was_previewed_is_done_over_several_batches() {
         ids.push(person(&world, &format!("user{number}"), false, None).await);
     }
     let [changed, deleted, enabled_later, own] = [0, 1, 2, 3].map(|place| UserId(ids[place]));
-    let (admin, action) = (&world.admin, BulkAction::People(PeopleAction::Disable));
+    let (admin, action) = (&world.admin, BulkAction::People(UserAction::Disable));
     admin.users.disable_user(ROOT, enabled_later, None).await.unwrap();
     let mut job = admin.bulk.preview_bulk(ROOT, own, action, ids).await.unwrap();
     admin.users.unlock_user(ROOT, changed, None).await.unwrap();
@@ -67,7 +67,13 @@ async fn only_what_was_previewed_is_done_over_several_batches() {
     fates.dedup();
     assert_eq!(
         fates,
-        [Fate::Changed, Fate::Gone, Fate::Applied, Fate::AlreadySo, Fate::Own]
+        [
+            RowOutcome::Changed,
+            RowOutcome::Gone,
+            RowOutcome::Applied,
+            RowOutcome::AlreadySo,
+            RowOutcome::Own
+        ]
     );
     let state = admin.state();
     let enabled = state.users_after(None).filter(|user| user.enabled);
@@ -89,9 +95,14 @@ async fn a_repeated_invitation_sends_no_second_mail_and_loses_no_code() {
     let mut again = bulk.open_bulk(ME, &bulk.seal_bulk(&job)).unwrap();
     assert_eq!(
         finish(&world, &mut job).await,
-        [Fate::Mailed, Fate::NoAddress, Fate::NoPassword, Fate::HasEnrolled]
+        [
+            RowOutcome::Mailed,
+            RowOutcome::NoAddress,
+            RowOutcome::NoPassword,
+            RowOutcome::HasEnrolled
+        ]
     );
-    assert_eq!(finish(&world, &mut again).await[0], Fate::MailUnconfirmed);
+    assert_eq!(finish(&world, &mut again).await[0], RowOutcome::MailUnconfirmed);
 
     let letters = world.letters.take().await;
     assert_eq!(letters.len(), 1);
@@ -118,9 +129,9 @@ async fn a_code_that_cannot_be_mailed_is_shown_and_replaced_once_it_has_expired(
     world.letters.fail();
     let id = person(&world, "alice", true, address(false)).await;
     for (days, fate) in [
-        (0, Fate::MailUnconfirmed),
-        (6, Fate::AlreadyInvited),
-        (2, Fate::MailUnconfirmed),
+        (0, RowOutcome::MailUnconfirmed),
+        (6, RowOutcome::AlreadyInvited),
+        (2, RowOutcome::MailUnconfirmed),
     ] {
         world.clock.advance_ms(days * 86_400_000);
         let mut job = world.admin.bulk.preview_bulk(ROOT, ME, INVITE, vec![id]).await.unwrap();
@@ -164,7 +175,7 @@ async fn rounds_reach_everybody_once() {
     );
     assert_eq!(world.admin.state().token_count(), limits::BULK_BATCH + 1);
     let (reminded, _) = world.admin.bulk.invite(ROOT, everybody(true, next)).await.unwrap();
-    assert_eq!(reminded.rows[0].fate, Fate::NotMailable);
+    assert_eq!(reminded.rows[0].fate, RowOutcome::NotMailable);
 }
 
 #[tokio::test]
@@ -197,7 +208,7 @@ async fn a_link_lasts_a_week_and_until_its_reminder() {
     }
 
     // A step that is sent twice reminds once.
-    let remind = BulkAction::People(PeopleAction::Remind);
+    let remind = BulkAction::People(UserAction::Remind);
     let mut job = bulk.preview_bulk(ROOT, ME, remind, vec![id]).await.unwrap();
     let mut again = bulk.open_bulk(ME, &bulk.seal_bulk(&job)).unwrap();
     finish(&world, &mut job).await;

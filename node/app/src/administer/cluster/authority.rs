@@ -36,12 +36,12 @@ pub trait Certifier: Send + Sync + 'static {
     fn certify(&self, request: &str) -> Result<(NodeId, String), String>;
 
     /// What the members that answer have on their disks.
-    async fn holdings(&self) -> BTreeMap<NodeId, Holding>;
+    async fn holdings(&self) -> BTreeMap<NodeId, CertificateReport>;
 }
 
 /// A node's certificate and what it trusts.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Holding {
+pub struct CertificateReport {
     /// SHA-256 of each authority's certificate, that of its own issuer first.
     pub authorities: Vec<[u8; 32]>,
     /// In ms since 1970.
@@ -117,7 +117,7 @@ impl ClusterOperations {
             let step = AuthorityStep::Switch(self.seal_ca_keys(&cluster, &key));
             self.take_step(actor, &cluster, step).await?;
         }
-        let has_certificate = |held: &Holding| held.authorities.first() == Some(&new);
+        let has_certificate = |held: &CertificateReport| held.authorities.first() == Some(&new);
         self.until_all_hold(certifier, force, deadline, has_certificate).await?;
         self.take_step(actor, &cluster, AuthorityStep::Retire).await
     }
@@ -162,7 +162,7 @@ impl ClusterOperations {
         certifier: &dyn Certifier,
         force: bool,
         deadline: Instant,
-        is_ready: impl Fn(&Holding) -> bool,
+        is_ready: impl Fn(&CertificateReport) -> bool,
     ) -> Result<(), AdminError> {
         loop {
             let holdings = certifier.holdings().await;

@@ -18,14 +18,14 @@ use crate::ports::{ClusterStatus, Proposed, Replica};
 
 /// Members that prevent a higher level.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
-pub struct Holdouts {
+pub struct UpgradeBlockers {
     /// Names of members that do not answer, so that their release is not known.
     pub silent: Vec<String>,
     /// Names of members that know no higher level, with their versions.
     pub outdated: Vec<(String, String)>,
 }
 
-impl fmt::Display for Holdouts {
+impl fmt::Display for UpgradeBlockers {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let outdated = self.outdated.iter();
         let outdated = outdated.map(|(name, version)| format!("{name} still runs version {version}: upgrade it"));
@@ -39,8 +39,8 @@ impl fmt::Display for Holdouts {
 ///
 /// # Errors
 /// The members that know no level above the one in force, or do not answer.
-pub fn common_level(status: &ClusterStatus, in_force: Level) -> Result<Level, Holdouts> {
-    let mut holdouts = Holdouts::default();
+pub fn common_level(status: &ClusterStatus, in_force: Level) -> Result<Level, UpgradeBlockers> {
+    let mut holdouts = UpgradeBlockers::default();
     let mut common = Level::CURRENT;
     for member in &status.members {
         match &member.release {
@@ -52,7 +52,7 @@ pub fn common_level(status: &ClusterStatus, in_force: Level) -> Result<Level, Ho
             Some(release) => common = common.min(release.level),
         }
     }
-    match holdouts == Holdouts::default() {
+    match holdouts == UpgradeBlockers::default() {
         true => Ok(common),
         false => Err(holdouts),
     }

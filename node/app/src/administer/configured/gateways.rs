@@ -13,7 +13,7 @@ use zeroize::Zeroizing;
 use super::{ConfiguredObjects, Edit};
 use crate::administer::AdminError;
 use crate::fields::Draft;
-use crate::ports::{AskedGateway, ExaminedStep, GatewayStanding, ReadGateway, ShownGateway};
+use crate::ports::{ExaminedStep, GatewayRequest, GatewayStanding, ReadGateway, ShownGateway};
 use crate::{address, limits};
 
 impl ConfiguredObjects {
@@ -52,7 +52,7 @@ impl ConfiguredObjects {
 
     fn read_adapter(&self, draft: &mut Draft<GatewaySettings>, adapter: &[u8], previous: Option<&[u8]>) -> ReadGateway {
         let Draft { settings, errors } = draft;
-        let asked = AskedGateway {
+        let asked = GatewayRequest {
             name: &settings.name,
             channels: (!settings.channels.is_empty()).then_some(&settings.channels),
             priority: settings.priority,

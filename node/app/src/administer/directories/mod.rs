@@ -16,7 +16,7 @@ pub use self::relink::{Relink, RelinkPlan, RelinkSelection};
 pub use self::sync::{SyncOrder, SyncReport};
 use super::configured::read;
 use super::{AdminError, Submitter};
-use crate::ports::{Deps, Directories, DirectoryStanding};
+use crate::ports::{Deps, Directories, DirectoryStatus};
 
 /// Tests and synchronisation of directories.
 #[derive(Clone)]
@@ -56,7 +56,7 @@ impl UserDirectories {
 
     /// The status of a directory, as seen by this node.
     #[must_use]
-    pub fn directory_standing(&self, directory: &Directory) -> DirectoryStanding {
+    pub fn directory_standing(&self, directory: &Directory) -> DirectoryStatus {
         self.directories.standing(directory)
     }
 }

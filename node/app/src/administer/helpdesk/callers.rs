@@ -7,7 +7,7 @@ use std::sync::Arc;
 use quorate_core::change::IdentifyCaller;
 use quorate_core::method::{self, Code, Moment, Use};
 use quorate_core::{
-    Actor, Asker, Change, CodeId, CodeProof, Permission, PhoneSays, Refusal, State, Token, TokenKind, UserId,
+    Actor, Change, CodeId, CodeProof, CodeRequester, Permission, PhoneVerdict, Refusal, State, Token, TokenKind, UserId,
 };
 use quorate_message::msg;
 use zeroize::Zeroizing;
@@ -67,7 +67,7 @@ impl Helpdesk {
             question: new.id,
             number: number.map(|number| Zeroizing::new(String::from_utf8_lossy(&number).into_owned())),
         };
-        let command = self.tokens.queue_code(Asker::Helpdesk(actor), token, new);
+        let command = self.tokens.queue_code(CodeRequester::Helpdesk(actor), token, new);
         let outcome = self.submitter.submit(&command, limits::ADMINISTRATION_DEADLINE).await?;
         match draft {
             Some(draft) => self.submitter.courier.send_if_confirmed(draft, &command, &outcome),
@@ -114,9 +114,9 @@ impl Helpdesk {
         };
         match state.phone_says(phone.id, question, self.submitter.clock.now_ms()) {
             None => Ok(Identification::Waiting),
-            Some(PhoneSays::No) => Ok(Identification::Denied),
-            Some(PhoneSays::Nothing) => Ok(Identification::Unanswered),
-            Some(PhoneSays::Yes) => self.identify(actor, user, Some((phone, Use::Pending(question)))).await,
+            Some(PhoneVerdict::No) => Ok(Identification::Denied),
+            Some(PhoneVerdict::Nothing) => Ok(Identification::Unanswered),
+            Some(PhoneVerdict::Yes) => self.identify(actor, user, Some((phone, Use::Pending(question)))).await,
         }
     }
 

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use quorate_core::{Actor, State, UserId, limits as core_limits};
 use tokio::time::Instant;
 
-use super::{ImportStanding, Imports, Planned, PlannedObject, Staged};
+use super::{ImportStatus, Imports, Planned, PlannedObject, Staged};
 use crate::administer::AdminError;
 use crate::limits;
 
@@ -32,7 +32,7 @@ impl Imports {
         actor: Actor,
         import: &str,
         skip_wrong: bool,
-    ) -> Result<ImportStanding, AdminError> {
+    ) -> Result<ImportStatus, AdminError> {
         let staged = self.find_import(actor, import)?;
         let mut staged = staged.try_lock().map_err(|_| AdminError::Conflict)?;
         if !staged.committing {
@@ -96,7 +96,7 @@ impl Imports {
         &self,
         actor: Actor,
         batch: &mut Vec<Planned>,
-        standing: &mut ImportStanding,
+        standing: &mut ImportStatus,
     ) -> Result<(), AdminError> {
         while !batch.is_empty() {
             let changes = batch.iter().flat_map(|row| row.changes.iter().cloned()).collect();
@@ -179,7 +179,7 @@ impl Planned {
     }
 }
 
-impl ImportStanding {
+impl ImportStatus {
     fn made(&mut self, row: &Planned) {
         match row.what {
             PlannedObject::User { .. } => self.users_created += 1,

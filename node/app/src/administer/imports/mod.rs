@@ -88,7 +88,7 @@ pub enum RowVerdict {
 
 /// The status of an import.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct ImportStanding {
+pub struct ImportStatus {
     /// Rows that are waiting to be created.
     pub waiting: u64,
     /// Rows that were wrong when they were gathered.
@@ -129,7 +129,7 @@ struct Staged {
     rows: std::collections::VecDeque<Planned>,
     /// All rows that were sent, whether they were kept or not.
     seen: usize,
-    standing: ImportStanding,
+    standing: ImportStatus,
     committing: bool,
 }
 
@@ -252,7 +252,7 @@ impl Imports {
     ///
     /// # Errors
     /// [`AdminError::NotFound`]; [`AdminError::Conflict`] while another request is working on it.
-    pub fn import_standing(&self, actor: Actor, import: &str) -> Result<ImportStanding, AdminError> {
+    pub fn import_standing(&self, actor: Actor, import: &str) -> Result<ImportStatus, AdminError> {
         let staged = self.find_import(actor, import)?;
         let standing = staged.try_lock().map(|staged| staged.standing.clone());
         standing.map_err(|_| AdminError::Conflict)
@@ -290,7 +290,7 @@ fn import_owner(actor: Actor) -> Result<ImportOwner, AdminError> {
     }
 }
 
-impl ImportStanding {
+impl ImportStatus {
     fn count(&mut self, verdict: &RowVerdict, row: &ImportRow) {
         match (verdict, row) {
             (RowVerdict::New, _) => (),

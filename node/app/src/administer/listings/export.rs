@@ -18,7 +18,7 @@ use crate::administer::AdminError;
 use crate::limits;
 
 /// An exported user.
-pub struct TakenUser {
+pub struct UserExportRow {
     pub user: Arc<User>,
     /// The user's email address: from the directory, or else where codes are sent.
     pub mail: Option<Zeroizing<String>>,
@@ -30,7 +30,7 @@ pub struct TakenUser {
 }
 
 /// An exported token.
-pub struct TakenToken {
+pub struct TokenExportRow {
     pub token: Arc<Token>,
     pub owner: Option<Arc<User>>,
     /// The seed. For a YubiKey: the AES key, followed by the private ID.
@@ -38,8 +38,8 @@ pub struct TakenToken {
 }
 
 /// One page of exported tokens.
-pub struct TakenTokens {
-    pub tokens: Vec<TakenToken>,
+pub struct TokenExportPage {
+    pub tokens: Vec<TokenExportRow>,
     /// Tokens that were left out: suspended ones, and those whose secret no other product can use (addresses and
     /// verifiers of codes).
     pub left_out: usize,
@@ -57,7 +57,7 @@ impl Listings {
         actor: Actor,
         after: Option<&UserName>,
         with_passwords: bool,
-    ) -> Result<Vec<TakenUser>, AdminError> {
+    ) -> Result<Vec<UserExportRow>, AdminError> {
         let state = self.submitter.state();
         let users = Vec::from_iter(state.users_after(after).take(limits::EXPORTED_PER_COMMAND).cloned());
         let mut changes = Vec::with_capacity(users.len());
@@ -84,7 +84,7 @@ impl Listings {
         actor: Actor,
         of: Option<UserId>,
         after: Option<TokenId>,
-    ) -> Result<TakenTokens, AdminError> {
+    ) -> Result<TokenExportPage, AdminError> {
         let state = self.submitter.state();
         let mut all = state
             .tokens_after(after)
@@ -100,13 +100,13 @@ impl Listings {
         self.record_export(actor, changes.collect()).await?;
         let left_out = looked_at - found.len();
         let taken = found.into_iter().map(|token| {
-            Ok(TakenToken {
+            Ok(TokenExportRow {
                 secret: self.submitter.open(Field::TokenSecret, token.id.0, &token.secret)?,
                 owner: state.user(token.user).cloned(),
                 token,
             })
         });
-        Ok(TakenTokens {
+        Ok(TokenExportPage {
             tokens: taken.collect::<Result<_, AdminError>>()?,
             left_out,
             next,
@@ -133,7 +133,7 @@ impl Listings {
         }
     }
 
-    fn taken_user(&self, state: &State, user: Arc<User>, with_passwords: bool) -> Result<TakenUser, AdminError> {
+    fn taken_user(&self, state: &State, user: Arc<User>, with_passwords: bool) -> Result<UserExportRow, AdminError> {
         let said = |text: &str| (!text.is_empty()).then(|| Zeroizing::new(text.to_owned()));
         let origin = user.origin.as_deref();
         let mail = match origin.and_then(|origin| said(&origin.mail)) {
@@ -150,7 +150,7 @@ impl Listings {
             None => None,
         };
         let verifier = verifier.map(|bytes| PasswordVerifier::decode(&bytes));
-        Ok(TakenUser {
+        Ok(UserExportRow {
             verifier: verifier
                 .transpose()
                 .map_err(|_| quorate_seal::SealError::NotAuthentic)?,

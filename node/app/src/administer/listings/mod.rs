@@ -7,7 +7,7 @@ use std::sync::Arc;
 use quorate_core::change::SetView;
 use quorate_core::{Actor, Change, Permission, State, User};
 
-pub use self::export::{TakenToken, TakenTokens, TakenUser};
+pub use self::export::{TokenExportPage, TokenExportRow, UserExportRow};
 use super::{AdminError, Submitter};
 use crate::fields::FieldErrors;
 use crate::lists::{Listed, ListedToken, TokenFilter, TokenOrder, UserFilter, UserOrder, Window};

@@ -1,7 +1,7 @@
 //! Users look after their own logins, trusted browsers and language, and the helpdesk reads what they report.
 
 use quorate_core::audit::{AuditRecord, ChangeKind, Entry, Object, Value};
-use quorate_core::command::Own;
+use quorate_core::command::OwnAction;
 use quorate_core::{Actor, DeviceId, UserId};
 
 use super::OwnAccount;
@@ -11,7 +11,7 @@ use crate::{AuditFilter, AuditReader, LoginResult, Session, limits};
 
 /// A user has said that a login was somebody else's.
 #[derive(Debug, Clone)]
-pub struct Disowned {
+pub struct DisputedLogin {
     pub user: UserId,
     /// When it was reported, in ms since 1970.
     pub at_ms: u64,
@@ -52,7 +52,7 @@ impl OwnAccount {
             .await?;
         let login = page.records.first().and_then(|record| tell(record, &[]));
         login.ok_or(AdminError::NotFound { what: "login" })?;
-        Ok(self.change_own(session, Own::DisownLogin(seq)).await?)
+        Ok(self.change_own(session, OwnAction::DisownLogin(seq)).await?)
     }
 
     /// The recent reports of one user or of everybody, as far as the actor may read their logins. The newest first.
@@ -64,7 +64,7 @@ impl OwnAccount {
         actor: Actor,
         audit: &AuditReader,
         user: Option<UserId>,
-    ) -> Result<Vec<Disowned>, StoryError> {
+    ) -> Result<Vec<DisputedLogin>, StoryError> {
         let filter = AuditFilter {
             user,
             kind: Some(ChangeKind::DisownLogin.into_str().into()),
@@ -84,7 +84,7 @@ impl OwnAccount {
     /// # Errors
     /// [`AdminError`].
     pub async fn revoke_own_device(&self, session: &Session, device: DeviceId) -> Result<(), AdminError> {
-        self.change_own(session, Own::RevokeDevice(device)).await
+        self.change_own(session, OwnAction::RevokeDevice(device)).await
     }
 
     /// Sets the language of the messages to the user.
@@ -92,11 +92,12 @@ impl OwnAccount {
     /// # Errors
     /// [`AdminError::OfDirectory`] if the user's directory states one, or another [`AdminError`].
     pub async fn choose_own_language(&self, session: &Session, language: &str) -> Result<(), AdminError> {
-        self.change_own(session, Own::ChooseLanguage(language.into())).await
+        self.change_own(session, OwnAction::ChooseLanguage(language.into()))
+            .await
     }
 }
 
-fn disowned(record: &AuditRecord) -> Option<Disowned> {
+fn disowned(record: &AuditRecord) -> Option<DisputedLogin> {
     let Entry::Changed(change) = &record.entry else {
         return None;
     };
@@ -105,7 +106,7 @@ fn disowned(record: &AuditRecord) -> Option<Disowned> {
         Some(Value::Number(seq)) => Some(seq),
         _ => None,
     });
-    Some(Disowned {
+    Some(DisputedLogin {
         user,
         at_ms: record.at_ms,
         login,

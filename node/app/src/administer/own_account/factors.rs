@@ -1,9 +1,9 @@
 //! Users add, resynchronise, rename and remove their own tokens. Adding or removing one needs a fresh session. The log
 //! enforces all other rules ([`Owner`]).
 
-use quorate_core::command::{ChangeOwn, NewFactor, Own, Owner};
+use quorate_core::command::{ChangeOwn, NewFactor, OwnAction, Owner};
 use quorate_core::method::{self, Code, Moment};
-use quorate_core::{Asker, Command, Refusal, State, TokenId, TokenKind, otp};
+use quorate_core::{CodeRequester, Command, Refusal, State, TokenId, TokenKind, otp};
 use zeroize::Zeroizing;
 
 use super::OwnAccount;
@@ -51,7 +51,7 @@ impl OwnAccount {
         spec.check(&mut errors);
         errors.finish()?;
         let (new, enrolment) = self.tokens.draft_token(session.user.id, Some(&session.user.name), spec);
-        let add = Own::Add(NewFactor {
+        let add = OwnAction::Add(NewFactor {
             token: new.id,
             name: new.name,
             kind: new.kind,
@@ -68,7 +68,7 @@ impl OwnAccount {
     /// # Errors
     /// [`AdminError`].
     pub async fn disown_replaced(&self, session: &Session, new: TokenId) -> Result<(), AdminError> {
-        self.change_own(session, Own::DisownReplaced(new)).await
+        self.change_own(session, OwnAction::DisownReplaced(new)).await
     }
 
     /// What a phone needs of an awaited token. Only the session that began it gets this, and only until it is in use.
@@ -108,7 +108,9 @@ impl OwnAccount {
     /// [`AdminError`]; [`Refusal::SendLimit`] if a limit of the day is reached.
     pub async fn send_own_code(&self, session: &Session, token: TokenId) -> Result<(), AdminError> {
         self.as_owner(&self.submitter.state(), session)?.awaited(token)?;
-        self.tokens.send_code_for(Asker::Owner(session.actor), token).await?;
+        self.tokens
+            .send_code_for(CodeRequester::Owner(session.actor), token)
+            .await?;
         Ok(())
     }
 
@@ -137,7 +139,7 @@ impl OwnAccount {
         if used.is_none() && sent.is_none() {
             return Ok(off_by_s(token, &secret, &code, at).map_or(FirstCode::Wrong, FirstCode::ClockOff));
         }
-        match self.change_own(session, Own::Confirm(id, used)).await {
+        match self.change_own(session, OwnAction::Confirm(id, used)).await {
             Ok(()) => Ok(used.map_or(FirstCode::Wrong, |_| FirstCode::Right)),
             Err(AdminError::Refused(Refusal::TooOld | Refusal::NoTriesLeft)) => Ok(FirstCode::Void),
             Err(error) => Err(error),
@@ -152,13 +154,13 @@ impl OwnAccount {
         let used = self
             .tokens
             .in_step_by(self.as_owner(&self.submitter.state(), session)?.token(id)?, codes)?;
-        self.change_own(session, Own::Resync(id, used)).await
+        self.change_own(session, OwnAction::Resync(id, used)).await
     }
 
     /// # Errors
     /// [`AdminError`].
     pub async fn rename_own_factor(&self, session: &Session, token: TokenId, name: &str) -> Result<(), AdminError> {
-        self.change_own(session, Own::Rename(token, checked(name)?)).await
+        self.change_own(session, OwnAction::Rename(token, checked(name)?)).await
     }
 
     /// Also ends the sessions that were begun with it.
@@ -167,10 +169,10 @@ impl OwnAccount {
     /// [`AdminError::InUse`] if the user depends on it, or another [`AdminError`].
     pub async fn remove_own_factor(&self, session: &Session, token: TokenId) -> Result<(), AdminError> {
         require_fresh(session)?;
-        self.change_own(session, Own::Remove(token)).await
+        self.change_own(session, OwnAction::Remove(token)).await
     }
 
-    pub(super) async fn change_own(&self, session: &Session, change: Own) -> Result<(), AdminError> {
+    pub(super) async fn change_own(&self, session: &Session, change: OwnAction) -> Result<(), AdminError> {
         let command = Command::ChangeOwn(ChangeOwn {
             request: self.submitter.request(),
             actor: session.actor,

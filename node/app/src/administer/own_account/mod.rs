@@ -6,7 +6,7 @@ mod passkeys;
 
 use std::sync::Arc;
 
-pub use self::activity::Disowned;
+pub use self::activity::DisputedLogin;
 pub use self::factors::FirstCode;
 use super::{Submitter, Tokens};
 

@@ -1,7 +1,7 @@
 //! A user's own passkeys. Every role may have them; adding and removing one needs a fresh session.
 
 use quorate_core::change::DeleteToken;
-use quorate_core::command::{NewPasskey, Own};
+use quorate_core::command::{NewPasskey, OwnAction};
 use quorate_core::{Actor, Change, Fingerprint, Refusal, TokenId};
 use quorate_message::msg;
 use quorate_seal::Field;
@@ -44,7 +44,7 @@ impl OwnAccount {
             secret: self.submitter.seal(Field::TokenSecret, token.0, &plain),
             counter,
         };
-        match self.change_own(session, Own::AddPasskey(add)).await {
+        match self.change_own(session, OwnAction::AddPasskey(add)).await {
             Err(AdminError::Refused(Refusal::TooOld)) => Err(too_late()),
             Err(AdminError::Conflict | AdminError::Refused(Refusal::IdTaken)) => {
                 Err(AdminError::field("passkey", msg::was_already_added(), None))

@@ -1,5 +1,5 @@
 use quorate_core::{
-    Actor, ApplicationId, ApplicationSettings, Factor, NodeId, Refusal, Role, RuleId, RuleSettings, Then, When,
+    Actor, ApplicationId, ApplicationSettings, Factor, NodeId, Refusal, Role, RuleAction, RuleId, RuleSettings, When,
 };
 
 use crate::administer::*;
@@ -15,7 +15,7 @@ fn guests(application: Option<ApplicationId>) -> RuleSettings {
             user: Some("guest-*".into()),
             ..When::default()
         },
-        then: application.map_or(Then::Refuse, Then::Application),
+        then: application.map_or(RuleAction::Refuse, RuleAction::Application),
         ..RuleSettings::after(7)
     }
 }
@@ -45,7 +45,7 @@ fn for_a_minute(world: &World) -> ConfiguredObjects {
 }
 
 fn refuses(world: &World, rule: RuleId) -> bool {
-    world.admin.state().rule(rule).unwrap().then == Then::Refuse
+    world.admin.state().rule(rule).unwrap().then == RuleAction::Refuse
 }
 
 #[tokio::test]

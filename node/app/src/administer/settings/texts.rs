@@ -11,7 +11,7 @@ use quorate_message::{Message, msg};
 use super::GlobalSettings;
 use crate::administer::AdminError;
 use crate::fields::{FieldError, FieldErrors};
-use crate::ports::{Preview, Wording, WrittenText};
+use crate::ports::{CustomTemplates, Preview, WrittenText};
 
 /// A text that is in use.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -132,7 +132,7 @@ impl GlobalSettings {
         language: &str,
         draft: Option<WrittenText>,
     ) -> Result<(Preview, Vec<FieldError>), AdminError> {
-        let mut wording = Wording::of(&self.submitter.state());
+        let mut wording = CustomTemplates::of(&self.submitter.state());
         let mut warnings = Vec::new();
         if let Some(draft) = draft {
             let (draft, unwise) = self.checked(draft)?;

@@ -6,9 +6,9 @@ use quorate_core::{Channel, DirectoryId, Policy, TokenKind, User};
 use quorate_message::msg;
 
 use crate::administer::fixtures::{create_office, synchronised_alice};
-use crate::administer::{AdminError, Fate, InvitationRound, TokenSpec};
+use crate::administer::{AdminError, InvitationRound, RowOutcome, TokenSpec};
 use crate::limits;
-use crate::ports::{Clock, Message, Occasion, Person};
+use crate::ports::{Clock, Message, Person, SendReason};
 use crate::testing::{ROOT, World};
 
 const NUMBER: &str = "+491711111111";
@@ -58,7 +58,7 @@ async fn sent(world: &World) -> Vec<Message> {
     }
 }
 
-async fn invite(world: &World, user: &User) -> Fate {
+async fn invite(world: &World, user: &User) -> RowOutcome {
     let round = InvitationRound {
         users: vec![user.id],
         group: None,
@@ -79,7 +79,7 @@ async fn only_the_previous_address_is_notified_once() {
     let [notice] = &sent(&world).await[..] else {
         panic!("one notice is expected");
     };
-    assert_eq!(notice.occasion, Occasion::AddressChanged);
+    assert_eq!(notice.occasion, SendReason::AddressChanged);
     assert_eq!(
         (notice.address.as_str(), notice.code.as_str(), &*notice.language),
         (NUMBER, "", "de")
@@ -119,16 +119,16 @@ async fn an_administrator_ends_the_wait_of_a_token() {
 async fn an_invitation_is_not_sent_to_a_waiting_address() {
     let world = office(email("first@example.org")).await;
     let alice = change(&world, email("second@example.org")).await;
-    assert_eq!(invite(&world, &alice).await, Fate::AddressWaiting);
+    assert_eq!(invite(&world, &alice).await, RowOutcome::AddressWaiting);
     world.clock.advance_ms(2 * WAIT_MS);
-    assert_eq!(invite(&world, &alice).await, Fate::NoGateway);
+    assert_eq!(invite(&world, &alice).await, RowOutcome::NoGateway);
 }
 
 #[tokio::test]
 async fn a_user_whose_number_was_removed_is_invited_after_enrolment_is_allowed() {
     let world = office(number(NUMBER)).await;
     let alice = change(&world, number("")).await;
-    assert_eq!(invite(&world, &alice).await, Fate::HadFactor);
+    assert_eq!(invite(&world, &alice).await, RowOutcome::HadFactor);
     let code = TokenSpec {
         kind: TokenKind::Registration,
         ..TokenSpec::default()
@@ -139,5 +139,5 @@ async fn a_user_whose_number_was_removed_is_invited_after_enrolment_is_allowed()
     );
     let allowed = world.admin.users.allow_enrolment(ROOT, alice.id, None).await;
     assert!(!allowed.unwrap().had_factor);
-    assert_eq!(invite(&world, &alice).await, Fate::NoAddress);
+    assert_eq!(invite(&world, &alice).await, RowOutcome::NoAddress);
 }

@@ -8,7 +8,9 @@ use quorate_core::change::{
 use quorate_core::command::QueueCode;
 use quorate_core::login::NewCode;
 use quorate_core::method::{self, Code, Moment};
-use quorate_core::{Actor, Asker, Change, Command, Revision, Standing, Token, TokenId, TokenKind, Used, User, UserId};
+use quorate_core::{
+    Actor, Change, CodeRequester, Command, Revision, Standing, Token, TokenId, TokenKind, Used, User, UserId,
+};
 use quorate_message::{Message, msg};
 use quorate_seal::Field;
 use zeroize::Zeroizing;
@@ -108,10 +110,10 @@ impl Tokens {
     /// # Errors
     /// [`AdminError`]; [`SendLimit`](quorate_core::Refusal::SendLimit) if the day's limit for messages is reached.
     pub async fn send_code(&self, actor: Actor, token: TokenId) -> Result<Arc<Token>, AdminError> {
-        self.send_code_for(Asker::Administrator(actor), token).await
+        self.send_code_for(CodeRequester::Administrator(actor), token).await
     }
 
-    pub(crate) async fn send_code_for(&self, asker: Asker, token: TokenId) -> Result<Arc<Token>, AdminError> {
+    pub(crate) async fn send_code_for(&self, asker: CodeRequester, token: TokenId) -> Result<Arc<Token>, AdminError> {
         let found = self.read_token(token)?;
         let Some(channel) = found.kind.channel() else {
             let hint = msg::codes_are_sent_only_to();
@@ -125,7 +127,7 @@ impl Tokens {
     }
 
     /// The command that queues a new code or push request for a token.
-    pub(crate) fn queue_code(&self, asker: Asker, token: &Token, new: &NewCode) -> Command {
+    pub(crate) fn queue_code(&self, asker: CodeRequester, token: &Token, new: &NewCode) -> Command {
         Command::QueueCode(QueueCode {
             request: self.submitter.request(),
             asker,

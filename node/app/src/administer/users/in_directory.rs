@@ -8,7 +8,7 @@
 use std::net::IpAddr;
 use std::sync::Arc;
 
-use quorate_core::change::{AskDirectory, AskStage, AskedOfDirectory};
+use quorate_core::change::{AskDirectory, AskStage, DirectoryWrite};
 use quorate_core::command::OwnPassword;
 use quorate_core::{Actor, Change, Directory, Revision, User};
 use quorate_message::msg;
@@ -41,7 +41,7 @@ impl Users {
         let (problem, hint) = (msg::is_not_for_directory_users(), msg::require_change_in_directory());
         errors.require(!must_change, "must_change_password", problem, hint);
         errors.finish()?;
-        let what = AskedOfDirectory::Password;
+        let what = DirectoryWrite::Password;
         let deadline = Instant::now() + limits::DIRECTORY_CHANGE_DEADLINE;
         self.check_identity(&directory, user, deadline).await?;
         self.order(actor, user, expected, what).await?;
@@ -119,7 +119,7 @@ impl Users {
         contact: Contact,
     ) -> Result<(), AdminError> {
         let directory = self.directory_that_allows(user, |allowed| allowed.write_contacts)?;
-        let what = AskedOfDirectory::Contact;
+        let what = DirectoryWrite::Contact;
         let deadline = Instant::now() + limits::DIRECTORY_CHANGE_DEADLINE;
         self.check_identity(&directory, user, deadline).await?;
         self.order(actor, user, expected, what).await?;
@@ -187,7 +187,7 @@ impl Users {
         actor: Actor,
         user: &User,
         expected: Option<Revision>,
-        what: AskedOfDirectory,
+        what: DirectoryWrite,
     ) -> Result<(), AdminError> {
         let change = Change::AskDirectory(AskDirectory {
             user: user.id,
@@ -199,7 +199,7 @@ impl Users {
     }
 
     /// Records the result of a request. Without this record, the audit shows a request with an unknown result.
-    async fn conclude(&self, actor: Actor, user: &User, what: AskedOfDirectory, asked: &Result<(), NotChanged>) {
+    async fn conclude(&self, actor: Actor, user: &User, what: DirectoryWrite, asked: &Result<(), NotChanged>) {
         let stage = stage_of(asked);
         let change = Change::AskDirectory(AskDirectory {
             user: user.id,

@@ -1,7 +1,7 @@
 //! Rules, applied to logins in progress and tried on past logins.
 
 use quorate_core::plan::Waiver;
-use quorate_core::{ApplicationId, RuleId, RuleSettings, Then};
+use quorate_core::{ApplicationId, RuleAction, RuleId, RuleSettings};
 
 use super::*;
 use crate::administer::{ExplainSpec, WhatIfError, WhatIfSpec};
@@ -9,7 +9,7 @@ use crate::administer::{ExplainSpec, WhatIfError, WhatIfSpec};
 fn everybody(application: ApplicationId) -> RuleSettings {
     RuleSettings {
         name: "everybody".into(),
-        then: Then::Application(application),
+        then: RuleAction::Application(application),
         ..RuleSettings::after(0)
     }
 }
@@ -48,7 +48,7 @@ async fn changes_by_draft_rules_are_reported_by_user_and_client() {
 
     let mut refuse = RuleSettings {
         name: "no alice".into(),
-        then: Then::Refuse,
+        then: RuleAction::Refuse,
         ..RuleSettings::after(0)
     };
     refuse.when.user = Some("al*".into());

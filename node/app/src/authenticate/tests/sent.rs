@@ -4,7 +4,7 @@
 use quorate_core::{Channel, Report, Token, TokenKind};
 
 use super::*;
-use crate::Occasion;
+use crate::SendReason;
 
 const ADDRESS: &str = "+49 171 234 56 67";
 
@@ -54,7 +54,7 @@ async fn one_request_sent_to_every_node_is_one_message_and_its_code_works_once()
     let letter = letters.remove(0);
     assert_eq!(letter.address.as_str(), "+491712345667");
     assert_eq!((letter.channel, letter.code.len()), (Channel::Sms, 6));
-    assert_eq!(letter.occasion, Occasion::Login);
+    assert_eq!(letter.occasion, SendReason::Login);
     assert_eq!(reports(&gateway), [Report::Sent { gateway: None }]);
 
     // The challenge of either node can be answered, on any node.
@@ -161,7 +161,7 @@ async fn an_address_is_verified_by_a_code_that_was_sent_to_it() {
     tokens.send_code(ROOT, token.id).await.unwrap();
     let letters = gateway.world.letters.take().await;
     assert_eq!(letters[0].address.as_str(), "alice@example.org");
-    assert_eq!(letters[0].occasion, Occasion::Requested);
+    assert_eq!(letters[0].occasion, SendReason::Requested);
     assert!(tokens.verify_token(ROOT, token.id, None, "x").await.is_err());
     let verified = tokens
         .verify_token(ROOT, token.id, None, &letters[0].code)

@@ -20,7 +20,7 @@ use ring::hmac;
 use zeroize::Zeroizing;
 
 pub use self::factor::FactorStep;
-pub use self::password::Unwritten;
+pub use self::password::ResetPasswordError;
 use super::{SessionRefused, Sessions};
 use crate::ports::aad;
 

@@ -21,7 +21,7 @@ use crate::ports::{ChosenBy, DirectoryRefused, NotChanged};
 
 /// Why a password was not taken. Unless the reset has ended, the user can try again.
 #[derive(Debug, thiserror::Error)]
-pub enum Unwritten {
+pub enum ResetPasswordError {
     /// It breaks rules of the policy: one sentence for each.
     #[error("the password breaks a rule: {0:?}")]
     Unfit(Vec<Message>),
@@ -33,7 +33,7 @@ pub enum Unwritten {
     Refused(#[from] SessionRefused),
 }
 
-impl From<HashRefused> for Unwritten {
+impl From<HashRefused> for ResetPasswordError {
     fn from(_: HashRefused) -> Self {
         Self::Busy
     }
@@ -43,13 +43,13 @@ impl Sessions {
     /// Puts a password that follows the rules into the ticket, and has the second code asked for if it is still due.
     ///
     /// # Errors
-    /// [`Unwritten`].
+    /// [`ResetPasswordError`].
     pub async fn choose_password(
         self: &Arc<Self>,
         ticket: &mut Ticket,
         progress: &Progress,
         password: &str,
-    ) -> Result<(), Unwritten> {
+    ) -> Result<(), ResetPasswordError> {
         let (user, profile) = (progress.user.as_ref().ok_or(SessionRefused::Ended)?, &progress.profile);
         let rules = self.deps.state().policy().passwords;
         self.refuse_unfit(ticket, &broken_rules(&rules, &user.name, password))
@@ -69,8 +69,8 @@ impl Sessions {
     /// Takes the password out of the ticket and writes it. Does nothing without one, or before everything is proven.
     ///
     /// # Errors
-    /// [`Unwritten`].
-    pub async fn write_password(&self, ticket: &mut Ticket) -> Result<(), Unwritten> {
+    /// [`ResetPasswordError`].
+    pub async fn write_password(&self, ticket: &mut Ticket) -> Result<(), ResetPasswordError> {
         let Progress { reset, user, .. } = self.reset_progress(ticket).await?;
         let is_due = matches!(reset.stage, ResetStage::Proven { .. }) && reset.is_open_at(self.now_ms());
         let Some(user) = user.filter(|_| is_due && !ticket.password.is_empty()) else {
@@ -83,7 +83,7 @@ impl Sessions {
         }
     }
 
-    async fn write_here(&self, ticket: &Ticket, user: &User, password: &str) -> Result<(), Unwritten> {
+    async fn write_here(&self, ticket: &Ticket, user: &User, password: &str) -> Result<(), ResetPasswordError> {
         let (deps, deadline) = (&self.deps, Instant::now() + limits::ADMINISTRATION_DEADLINE);
         let lane = HashLane {
             client: quorate_core::ClientId::RESET,
@@ -92,7 +92,7 @@ impl Sessions {
         };
         let password = in_normal_form(password.as_bytes());
         let rules = deps.state().policy().passwords;
-        let history = History::open(&deps.keys, &rules, user).map_err(|_| Unwritten::Busy)?;
+        let history = History::open(&deps.keys, &rules, user).map_err(|_| ResetPasswordError::Busy)?;
         let used = history.check(&deps.hashes, lane, &password, deadline).await?;
         self.refuse_unfit(ticket, used.as_slice()).await?;
         let aad = verifier_aad(user.id);
@@ -107,7 +107,7 @@ impl Sessions {
         user: &User,
         origin: &Origin,
         password: &Zeroizing<String>,
-    ) -> Result<(), Unwritten> {
+    ) -> Result<(), ResetPasswordError> {
         let state = self.step(ticket, ResetStep::InDirectory(AskStage::Ordered)).await?;
         let directory = state.directory(origin.directory).ok_or(SessionRefused::Ended)?;
         let (directories, name) = (&self.deps.directories, user.directory_name());
@@ -138,11 +138,11 @@ impl Sessions {
         Ok(())
     }
 
-    async fn refuse_unfit(&self, ticket: &Ticket, broken: &[BrokenRule]) -> Result<(), Unwritten> {
+    async fn refuse_unfit(&self, ticket: &Ticket, broken: &[BrokenRule]) -> Result<(), ResetPasswordError> {
         if broken.is_empty() {
             return Ok(());
         }
         self.step(ticket, ResetStep::Unfit).await?;
-        Err(Unwritten::Unfit(sentences(broken)))
+        Err(ResetPasswordError::Unfit(sentences(broken)))
     }
 }

@@ -11,7 +11,7 @@ use zeroize::Zeroizing;
 use super::{Sessions, Ticket};
 use crate::directory_user::{sync_command, sync_person};
 use crate::names::{fold_name, user_named};
-use crate::ports::{DirectoryRefused, Message, Occasion};
+use crate::ports::{DirectoryRefused, Message, SendReason};
 use crate::{address, limits};
 
 /// Strangers can have all users read, so that gets one thread, and none of those that answer logins.
@@ -66,7 +66,7 @@ impl Sessions {
             code: self.authenticator.courier.digits(),
             lifetime_ms: u64::from(lifetime_s) * 1_000,
             user: user.name.to_string(),
-            occasion: Occasion::Reset(profile.clone()),
+            occasion: SendReason::Reset(profile.clone()),
             application: profile.name.to_string(),
             client: String::new(),
             language: user.language().to_owned(),

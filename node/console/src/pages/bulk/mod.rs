@@ -5,18 +5,18 @@
 
 mod view;
 
-use quorate_app::{BulkAction, BulkJob, PeopleAction, limits::BULK_JOB_BYTES};
+use quorate_app::{BulkAction, BulkJob, UserAction, limits::BULK_JOB_BYTES};
 use quorate_ui::{sign_in, trouble};
 use strum::IntoEnumIterator;
 
 use crate::pages::lists::{self, Extent, List, offers};
 use crate::prelude::*;
 
-const INVITE: BulkAction = BulkAction::People(PeopleAction::Invite);
+const INVITE: BulkAction = BulkAction::People(UserAction::Invite);
 
 pub(super) fn routes(routes: Routes) -> Routes {
-    let invite_all = |visit| invite(visit, PeopleAction::Invite, "none");
-    let remind_all = |visit| invite(visit, PeopleAction::Remind, "awaited");
+    let invite_all = |visit| invite(visit, UserAction::Invite, "none");
+    let remind_all = |visit| invite(visit, UserAction::Remind, "awaited");
     let routes = routes.page("/people/invite", Permission::ManageUsers, invite_all);
     let routes = routes.page("/people/remind", Permission::ManageUsers, remind_all);
     List::iter().fold(routes, |routes, list| {
@@ -27,7 +27,7 @@ pub(super) fn routes(routes: Routes) -> Routes {
 }
 
 /// All users who have no factor, or have not enrolled yet, within the other filters of the query.
-async fn invite(visit: Visit, action: PeopleAction, factor: &str) -> Outcome {
+async fn invite(visit: Visit, action: UserAction, factor: &str) -> Outcome {
     let query = visit.query.with("factor", factor);
     let sheet = List::People.sheet(&visit, &query, Extent::Whole).await?;
     preview(&visit, BulkAction::People(action), sheet.ids().await?).await

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use quorate_app::{BulkAction, BulkJob, Fate, takes_registration_codes};
+use quorate_app::{BulkAction, BulkJob, RowOutcome, takes_registration_codes};
 use quorate_core::{State, TokenId, UserId};
 use quorate_ui::words;
 use zeroize::Zeroizing;
@@ -63,7 +63,7 @@ pub(super) fn page(visit: &Visit, job: &BulkJob, failure: Option<Notice>) -> Pag
     let page = visit.form.get("page").parse().unwrap_or(1).clamp(1, pages);
     // Rows that need attention come first: codes to hand over, then those that were skipped.
     let mut places = Vec::from_iter(0..total);
-    let urgency = |fate: Fate| (!fate.is_handed_over(), fate.takes_effect());
+    let urgency = |fate: RowOutcome| (!fate.is_handed_over(), fate.takes_effect());
     places[..job.finished].sort_by_key(|place| urgency(job.rows[*place].fate));
     let places = places.chunks(limits::LIST_ROWS).nth(page - 1).unwrap_or_default();
     Page::new(label)
@@ -120,7 +120,7 @@ fn sums(job: &BulkJob) -> Vec<(Text, Badge)> {
     for row in &job.rows[..counted] {
         *counts.entry(row.fate).or_insert(0_usize) += 1;
     }
-    let sum = |(fate, count): (Fate, usize)| (count.text(), offers::fate(job.action, fate, has_begun));
+    let sum = |(fate, count): (RowOutcome, usize)| (count.text(), offers::fate(job.action, fate, has_begun));
     counts.into_iter().map(sum).collect()
 }
 

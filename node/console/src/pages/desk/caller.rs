@@ -5,7 +5,7 @@ use quorate_api::{CallerOutcome, Identification, IdentifyCaller};
 use quorate_core::{Channel, Token, User, UserId, method};
 use quorate_ui::words;
 
-use super::{Desk, Job};
+use super::{HelpdeskCard, Job};
 use crate::prelude::*;
 use crate::users;
 
@@ -137,7 +137,7 @@ fn result(visit: &Visit, user: &User, known: &Identification) -> Result<Html, Re
             "Too many wrong codes. No more codes are checked until the lockout ends.",
         )),
     };
-    Ok(notice.html().and(Html::of(Desk::named(visit, user))))
+    Ok(notice.html().and(Html::of(HelpdeskCard::named(visit, user))))
 }
 
 fn show(visit: &Visit, user: &User, part: Html) -> Outcome {

@@ -20,7 +20,7 @@ pub(crate) fn routes(routes: Routes) -> Routes {
 /// The last login of a person, and the jobs that the visitor may do for them.
 #[derive(Template)]
 #[template(path = "pages/desk/desk.html")]
-pub(crate) struct Desk {
+pub(crate) struct HelpdeskCard {
     /// Name, states and details, unless the page's title has them.
     header: Option<(Link, Html, Text)>,
     last_login: Html,
@@ -35,7 +35,7 @@ struct Job {
     controls: Html,
 }
 
-impl Desk {
+impl HelpdeskCard {
     pub(crate) fn of(visit: &Visit, user: &User) -> Self {
         let jobs = [
             (Permission::IdentifyCallers, caller::job(visit, user)),

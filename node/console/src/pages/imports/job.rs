@@ -5,7 +5,7 @@ use std::sync::Arc;
 use quorate_api::{CodedMessage, Endpoint, Problem, ReplyRule};
 use quorate_app::limits::IMPORT_LIFETIME;
 use quorate_import::{Outcome as RowOutcome, RowReport};
-use quorate_importer::{Destination, ImportResult, Phase, Plan, Setback};
+use quorate_importer::{Destination, ErrorImpact, ImportResult, Phase, Plan};
 use quorate_message::Message;
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use tokio::sync::{OwnedSemaphorePermit, watch};
@@ -207,15 +207,15 @@ impl Destination for Runner {
         self.visit.api(ReplyRule::LIST).all().await
     }
 
-    fn setback(refused: &Refused) -> Setback {
+    fn setback(refused: &Refused) -> ErrorImpact {
         use ProblemKind::*;
         match refused.kind {
-            NoQuorum | Overloaded | NoVerdict | TooManyRequests | OutcomeUnknown => Setback::Passing,
-            Invalid => Setback::Invalid(match refused.errors.first() {
+            NoQuorum | Overloaded | NoVerdict | TooManyRequests | OutcomeUnknown => ErrorImpact::Passing,
+            Invalid => ErrorImpact::Invalid(match refused.errors.first() {
                 Some(error) => format!("{} {}", error.field, error.problem),
                 None => refused.detail.as_ref().unwrap_or(&refused.title).clone(),
             }),
-            _ => Setback::Final,
+            _ => ErrorImpact::Final,
         }
     }
 

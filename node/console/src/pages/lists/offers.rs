@@ -1,20 +1,20 @@
 //! The bulk actions and their results in words.
 
 use quorate_app::BulkAction::{self, People, Tokens};
-use quorate_app::{Fate, PeopleAction, TokenAction};
+use quorate_app::{RowOutcome, TokenAction, UserAction};
 
 use super::List;
 use crate::prelude::*;
 
 pub(crate) fn offered(list: List) -> impl Iterator<Item = BulkAction> {
     let all = [
-        People(PeopleAction::Invite),
-        People(PeopleAction::Remind),
-        People(PeopleAction::Unlock),
-        People(PeopleAction::RevokeDevices),
-        People(PeopleAction::Enable),
-        People(PeopleAction::Disable),
-        People(PeopleAction::Delete),
+        People(UserAction::Invite),
+        People(UserAction::Remind),
+        People(UserAction::Unlock),
+        People(UserAction::RevokeDevices),
+        People(UserAction::Enable),
+        People(UserAction::Disable),
+        People(UserAction::Delete),
         Tokens(TokenAction::Enable),
         Tokens(TokenAction::Disable),
         Tokens(TokenAction::ReturnToStock),
@@ -26,32 +26,30 @@ pub(crate) fn offered(list: List) -> impl Iterator<Item = BulkAction> {
 /// The value of an action in the form, and its label.
 pub(crate) fn name(action: BulkAction) -> (&'static str, Text) {
     match action {
-        People(PeopleAction::Invite) => ("invite", t("Invite")),
-        People(PeopleAction::Remind) => ("remind", t("Remind")),
-        People(PeopleAction::Unlock) => ("unlock", t("Unlock")),
-        People(PeopleAction::RevokeDevices) => ("revoke", t("Revoke trusted browsers")),
-        People(PeopleAction::Enable) | Tokens(TokenAction::Enable) => ("enable", t("Enable")),
-        People(PeopleAction::Disable) | Tokens(TokenAction::Disable) => ("disable", t("Disable")),
-        People(PeopleAction::Delete) | Tokens(TokenAction::Delete) => ("delete", t("Delete")),
+        People(UserAction::Invite) => ("invite", t("Invite")),
+        People(UserAction::Remind) => ("remind", t("Remind")),
+        People(UserAction::Unlock) => ("unlock", t("Unlock")),
+        People(UserAction::RevokeDevices) => ("revoke", t("Revoke trusted browsers")),
+        People(UserAction::Enable) | Tokens(TokenAction::Enable) => ("enable", t("Enable")),
+        People(UserAction::Disable) | Tokens(TokenAction::Disable) => ("disable", t("Disable")),
+        People(UserAction::Delete) | Tokens(TokenAction::Delete) => ("delete", t("Delete")),
         Tokens(TokenAction::ReturnToStock) => ("stock", t("Unassign")),
     }
 }
 
 pub(crate) fn consequence(action: BulkAction) -> Text {
     match action {
-        People(PeopleAction::Invite) => {
+        People(UserAction::Invite) => {
             t("Each user gets a registration code for a first factor, valid for a week. Emails link to the portal.")
         }
-        People(PeopleAction::Remind) => {
+        People(UserAction::Remind) => {
             t("Each user gets a new email invitation, valid for a week. It replaces the previous one.")
         }
-        People(PeopleAction::Unlock) => t("These users can enter codes again immediately."),
-        People(PeopleAction::RevokeDevices) => t("These users must enter a code again in every browser."),
-        People(PeopleAction::Enable) => t("These users can log in again, unless they are disabled in their directory."),
-        People(PeopleAction::Disable) => t("These users cannot log in on any node until they are enabled again."),
-        People(PeopleAction::Delete) => {
-            t("These accounts and all their tokens will be deleted. This cannot be undone.")
-        }
+        People(UserAction::Unlock) => t("These users can enter codes again immediately."),
+        People(UserAction::RevokeDevices) => t("These users must enter a code again in every browser."),
+        People(UserAction::Enable) => t("These users can log in again, unless they are disabled in their directory."),
+        People(UserAction::Disable) => t("These users cannot log in on any node until they are enabled again."),
+        People(UserAction::Delete) => t("These accounts and all their tokens will be deleted. This cannot be undone."),
         Tokens(TokenAction::Enable) => t("Codes from these tokens will be accepted again."),
         Tokens(TokenAction::Disable) => {
             t("Codes from these tokens will be rejected. Owners without another factor cannot log in.")
@@ -63,34 +61,34 @@ pub(crate) fn consequence(action: BulkAction) -> Text {
     }
 }
 
-pub(crate) fn fate(action: BulkAction, fate: Fate, is_result: bool) -> Badge {
+pub(crate) fn fate(action: BulkAction, fate: RowOutcome, is_result: bool) -> Badge {
     let skipped = |why: Text| Badge(Tone::Neutral, t("Skipped: {why}").with("why", why));
     let by_hand = |why: Text| Badge(Tone::Warning, t("Give the code to the user: {why}").with("why", why));
     match fate {
-        Fate::Applied if is_result => Badge(Tone::Good, t("Done")),
-        Fate::Applied if action.withdraws() => Badge(Tone::Bad, name(action).1),
-        Fate::Applied => Badge(Tone::Good, name(action).1),
-        Fate::Mailed if is_result => Badge(Tone::Good, t("Email sent")),
-        Fate::Mailed => Badge(Tone::Good, t("Code will be emailed")),
-        Fate::MailUnconfirmed => by_hand(t("no message gateway confirmed the email")),
-        Fate::NoAddress => by_hand(t("no email address")),
-        Fate::AddressWaiting => by_hand(t("the new address is in its waiting period")),
-        Fate::NoGateway => by_hand(t("no message gateway for email")),
-        Fate::NoPassword => by_hand(t("no password would be checked")),
-        Fate::AlreadySo => skipped(t("nothing to change")),
-        Fate::AlreadyInvited => skipped(t("already invited")),
-        Fate::NotInvited => skipped(t("not invited")),
-        Fate::NotMailable => skipped(t("cannot be invited by email")),
-        Fate::HasEnrolled => skipped(t("already has or had a factor")),
-        Fate::HadFactor => skipped(t("allow enrolment on the user’s page first")),
-        Fate::Disabled => skipped(t("the account is disabled")),
-        Fate::Own => skipped(t("your own account")),
-        Fate::AboveRole => skipped(t("has a higher role than yours")),
-        Fate::Unverified => skipped(t("must be verified first")),
-        Fate::NoDevice => skipped(t("this kind of token must have an owner")),
-        Fate::NoRoom => skipped(t("too many tokens")),
-        Fate::Changed => skipped(t("changed since the preview")),
-        Fate::Gone => skipped(t("no longer exists")),
-        Fate::Lost => skipped(t("reported lost")),
+        RowOutcome::Applied if is_result => Badge(Tone::Good, t("Done")),
+        RowOutcome::Applied if action.withdraws() => Badge(Tone::Bad, name(action).1),
+        RowOutcome::Applied => Badge(Tone::Good, name(action).1),
+        RowOutcome::Mailed if is_result => Badge(Tone::Good, t("Email sent")),
+        RowOutcome::Mailed => Badge(Tone::Good, t("Code will be emailed")),
+        RowOutcome::MailUnconfirmed => by_hand(t("no message gateway confirmed the email")),
+        RowOutcome::NoAddress => by_hand(t("no email address")),
+        RowOutcome::AddressWaiting => by_hand(t("the new address is in its waiting period")),
+        RowOutcome::NoGateway => by_hand(t("no message gateway for email")),
+        RowOutcome::NoPassword => by_hand(t("no password would be checked")),
+        RowOutcome::AlreadySo => skipped(t("nothing to change")),
+        RowOutcome::AlreadyInvited => skipped(t("already invited")),
+        RowOutcome::NotInvited => skipped(t("not invited")),
+        RowOutcome::NotMailable => skipped(t("cannot be invited by email")),
+        RowOutcome::HasEnrolled => skipped(t("already has or had a factor")),
+        RowOutcome::HadFactor => skipped(t("allow enrolment on the user’s page first")),
+        RowOutcome::Disabled => skipped(t("the account is disabled")),
+        RowOutcome::Own => skipped(t("your own account")),
+        RowOutcome::AboveRole => skipped(t("has a higher role than yours")),
+        RowOutcome::Unverified => skipped(t("must be verified first")),
+        RowOutcome::NoDevice => skipped(t("this kind of token must have an owner")),
+        RowOutcome::NoRoom => skipped(t("too many tokens")),
+        RowOutcome::Changed => skipped(t("changed since the preview")),
+        RowOutcome::Gone => skipped(t("no longer exists")),
+        RowOutcome::Lost => skipped(t("reported lost")),
     }
 }

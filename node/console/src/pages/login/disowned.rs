@@ -1,6 +1,6 @@
 //! Logins that their users have reported as someone else's.
 
-use quorate_app::Disowned;
+use quorate_app::DisputedLogin;
 use quorate_core::UserId;
 use quorate_ui::{trouble, words};
 
@@ -15,7 +15,7 @@ pub(crate) async fn disowned(visit: &Visit, user: Option<UserId>) -> Html {
         Ok(reports) => reports,
         Err(error) => return Notice::warning(trouble::sentence(&error.into())).html(),
     };
-    let row = |&Disowned { user, at_ms, login }: &Disowned| {
+    let row = |&DisputedLogin { user, at_ms, login }: &DisputedLogin| {
         let who = Link::new(words::person(state.user(user)?), users::address(user));
         let login = login.map(|seq| Link::new(t("Show the login"), format!("/logins/{seq}?person={user}")));
         Some([who.html(), Text::Ago(at_ms).html(), Html::all(login)])

@@ -8,7 +8,7 @@ use quorate_core::{Role, User};
 use quorate_ui::words;
 use strum::IntoEnumIterator;
 
-use crate::pages::desk::Desk;
+use crate::pages::desk::HelpdeskCard;
 use crate::prelude::*;
 use crate::users::{address, badges, details, may, of_path};
 
@@ -25,7 +25,7 @@ pub(crate) fn routes(routes: Routes) -> Routes {
 
 async fn show(visit: Visit) -> Outcome {
     let user = of_path(&visit)?;
-    let desk = Desk::of(&visit, &user).with_last_login(&visit, &user).await?;
+    let desk = HelpdeskCard::of(&visit, &user).with_last_login(&visit, &user).await?;
     let logins = cards::logins(&visit, &user).await?;
     let disowned = super::login::disowned(&visit, Some(user.id)).await;
     let devices = cards::devices(&visit, &user).await?;

@@ -4,7 +4,7 @@ use quorate_app::{Findings, FoundBy};
 use quorate_core::User;
 use quorate_ui::words;
 
-use crate::pages::{desk::Desk, login, token};
+use crate::pages::{desk::HelpdeskCard, login, token};
 use crate::prelude::*;
 use crate::users;
 
@@ -26,7 +26,7 @@ async fn show(visit: Visit) -> Outcome {
     }
     let meant = meant(&found);
     if let Some(user) = meant {
-        page = page.part(Desk::named(&visit, user).with_last_login(&visit, user).await?);
+        page = page.part(HelpdeskCard::named(&visit, user).with_last_login(&visit, user).await?);
     }
     let people = people(&visit, &found, meant.is_some()).await?;
     let cards = Html::all(people).and(tokens(&visit, &found)).and(clients(&found));

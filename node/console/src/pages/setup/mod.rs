@@ -28,7 +28,7 @@ use quorate_ui::protect::redirect;
 pub use self::ports::{
     Cause, CodeRefused, Founded, Founder, Gate, Installation, Machine, NotFounded, Order, Probe, Step,
 };
-pub use self::vacant::Vacant;
+pub use self::vacant::UninitialisedNode;
 use crate::prelude::*;
 
 const START: &str = "/setup";

@@ -21,21 +21,21 @@ const JOIN: &str = "/setup/join";
 const RESTORE: &str = "/setup/restore";
 
 /// What these pages work with.
-pub struct Vacant {
+pub struct UninitialisedNode {
     pub gate: Arc<dyn Gate>,
     pub founder: Box<dyn Founder>,
     pub clock: Arc<dyn Clock>,
     pub bundle: &'static Bundle,
 }
 
-impl Vacant {
+impl UninitialisedNode {
     /// Every address leads to the setup. Each request needs its [`quorate_web::Peer`] in the extensions.
     pub fn router(self) -> Router {
         protect::around(self.bundle, Router::new().fallback(serve).with_state(Arc::new(self)))
     }
 }
 
-async fn serve(State(vacant): State<Arc<Vacant>>, request: Request) -> Response {
+async fn serve(State(vacant): State<Arc<UninitialisedNode>>, request: Request) -> Response {
     let (mut parts, body) = request.into_parts();
     let mut browser = Browser::of(&mut parts, vacant.bundle, Arc::new(frame::Bare), vacant.clock.now_ms()).await;
     let is_admitted = gate::admits(&*vacant.gate, &browser);

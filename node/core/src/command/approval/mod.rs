@@ -10,7 +10,7 @@ pub(super) use self::hold::hold;
 use crate::{
     audit::{ApprovalAct, ApprovalEntry},
     command::{
-        Judged,
+        Evaluation,
         verdict::{Subject, decide_final_verdict, reject},
     },
     configured::ClientId,
@@ -19,7 +19,7 @@ use crate::{
     ids::{CodeId, NodeId, Revision, TokenId, UserId},
     method,
     outcome::{Field, Outcome, Reason, Refusal, Verdict},
-    plan::Grounds,
+    plan::PlanSummary,
     records::{ApprovalStage, TokenKind, User, WaitingLogin},
     state::State,
 };
@@ -131,7 +131,7 @@ fn is_phone_of(state: &State, user: UserId, phone: (TokenId, Revision), now_ms: 
 pub struct ConcludeApproval {
     /// What it was judged by; its conversation is that of the waiting login.
     #[n(0)]
-    pub judged: Judged,
+    pub judged: Evaluation,
     /// Whether its device can wait no longer.
     #[n(1)]
     pub gives_up: bool,
@@ -176,13 +176,13 @@ impl ConcludeApproval {
         }
         let mut approvers = waiting.approved_by(subject.state, subject.now_ms);
         events.push(Event::Login(LoginEvent::LoginJudged {
-            judged: Judged {
+            judged: Evaluation {
                 recalled_ms: proven.recalled_ms,
                 ..self.judged.clone()
             },
             tokens: proven.tokens.clone(),
             verdict,
-            grounds: Grounds {
+            grounds: PlanSummary {
                 waiver: proven.waiver,
                 device: proven.device,
                 approvers: std::array::from_fn(|_| approvers.next()),

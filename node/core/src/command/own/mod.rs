@@ -42,12 +42,12 @@ pub struct ChangeOwn {
     pub node: NodeId,
     /// What happens.
     #[n(3)]
-    pub change: Own,
+    pub change: OwnAction,
 }
 
 /// What users can do for themselves.
 #[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
-pub enum Own {
+pub enum OwnAction {
     /// Registers a passkey, and ends its ceremony.
     #[n(0)]
     AddPasskey(#[n(0)] NewPasskey),
@@ -89,23 +89,23 @@ impl ChangeOwn {
         let owner = Owner::of(state, self.actor, self.node, now_ms)?;
         let count = SendCount::of_own_changes(owner.user.id, now_ms);
         // An intruder must not be able to use up the means of throwing them out.
-        let protects = matches!(self.change, Own::RevokeDevice(_) | Own::DisownLogin(_));
+        let protects = matches!(self.change, OwnAction::RevokeDevice(_) | OwnAction::DisownLogin(_));
         Refusal::ChangeLimit.unless(protects || memory.sends(count) < limits::OWN_CHANGES_PER_DAY)?;
         // Half of the remembered answers are reserved for administrators.
         if memory.answers.len() >= limits::ANSWERS / 2 || !(protects || memory.has_room_to_send()) {
             return Err(Refusal::LimitReached);
         }
         let mut events = match &self.change {
-            Own::AddPasskey(new) => owner.add_passkey(new),
-            Own::Rename(token, name) => owner.rename(*token, name),
-            Own::Remove(token) => owner.remove(*token),
-            Own::Add(new) => owner.add(new),
-            Own::Confirm(token, used) => owner.confirm(*token, *used),
-            Own::DisownReplaced(token) => owner.disown_replaced(*token),
-            Own::Resync(token, used) => owner.resync(*token, *used),
-            Own::RevokeDevice(device) => owner.revoke(*device),
-            Own::ChooseLanguage(language) => owner.choose(language),
-            Own::DisownLogin(seq) => Ok(disowned(state, self.actor, self.node, owner.user, Some(*seq))),
+            OwnAction::AddPasskey(new) => owner.add_passkey(new),
+            OwnAction::Rename(token, name) => owner.rename(*token, name),
+            OwnAction::Remove(token) => owner.remove(*token),
+            OwnAction::Add(new) => owner.add(new),
+            OwnAction::Confirm(token, used) => owner.confirm(*token, *used),
+            OwnAction::DisownReplaced(token) => owner.disown_replaced(*token),
+            OwnAction::Resync(token, used) => owner.resync(*token, *used),
+            OwnAction::RevokeDevice(device) => owner.revoke(*device),
+            OwnAction::ChooseLanguage(language) => owner.choose(language),
+            OwnAction::DisownLogin(seq) => Ok(disowned(state, self.actor, self.node, owner.user, Some(*seq))),
         }?;
         let revision = state.next_revision();
         events.extend((!protects).then(|| Event::counted([count])));

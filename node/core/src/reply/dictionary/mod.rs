@@ -13,7 +13,7 @@ use std::{borrow::Cow, collections::BTreeMap, sync::LazyLock};
 
 use quorate_message::{Message, msg};
 
-pub use self::value::{Kind, Unfit};
+pub use self::value::{InvalidValue, Kind};
 
 /// An attribute of the dictionary.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

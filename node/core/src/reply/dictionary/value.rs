@@ -33,7 +33,7 @@ pub enum Kind {
 
 /// Why an attribute cannot have a value.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Unfit {
+pub struct InvalidValue {
     /// What is wrong, as the rest of a sentence that begins with the attribute.
     pub problem: Message,
     /// What would be right.
@@ -53,9 +53,9 @@ impl Definition {
     /// The value for a packet, with its tag.
     ///
     /// # Errors
-    /// [`Unfit`], if this attribute has no such value.
-    pub fn encode(&self, tag: Option<u8>, text: &str) -> Result<Box<[u8]>, Unfit> {
-        let unfit = |problem, hint| Err(Unfit { problem, hint });
+    /// [`InvalidValue`], if this attribute has no such value.
+    pub fn encode(&self, tag: Option<u8>, text: &str) -> Result<Box<[u8]>, InvalidValue> {
+        let unfit = |problem, hint| Err(InvalidValue { problem, hint });
         let Some(mut value) = self.octets(text) else {
             return unfit(msg::has_wrong_type(), self.expected());
         };

@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use quorate_core::{
     Channel, CodeKind, Command, NodeId, Outcome, ResetAddress, ResetId, ResetStage, SessionId, Standing, TokenId,
     command::BeginSession,
-    weakest::{Thing, Things},
+    weakest::{Capabilities, Capability},
 };
 
 use super::site::{Site, victim};
@@ -27,11 +27,11 @@ pub struct Held {
     pub name: String,
     pub kind: CodeKind,
     /// What it takes to have them; none if the intruder has made the token.
-    pub thing: Option<Thing>,
+    pub thing: Option<Capability>,
 }
 
 impl Held {
-    pub fn new(name: &str, kind: CodeKind, thing: Option<Thing>) -> Self {
+    pub fn new(name: &str, kind: CodeKind, thing: Option<Capability>) -> Self {
         Held {
             name: name.into(),
             kind,
@@ -49,7 +49,7 @@ pub struct Intruder {
     pub world: World,
     pub tokens: Vec<Held>,
     pub browsers: Vec<String>,
-    things: Things,
+    things: Capabilities,
     name: &'static str,
     clients: Vec<&'static str>,
     sessions: Vec<(String, &'static str)>,
@@ -80,9 +80,12 @@ struct Dialogue {
 }
 
 impl Intruder {
-    pub fn new(site: &Site, things: Things) -> Self {
+    pub fn new(site: &Site, things: Capabilities) -> Self {
         let is_held = |token: &&Held| token.thing.is_some_and(|thing| things.contains(thing));
-        let browsers = site.browsers.iter().filter(|_| things.contains(Thing::TrustedBrowser));
+        let browsers = site
+            .browsers
+            .iter()
+            .filter(|_| things.contains(Capability::TrustedBrowser));
         let sessions = site.sessions.iter().filter(|(.., needed)| things.includes(*needed));
         Intruder {
             world: site.world.clone(),
@@ -92,7 +95,7 @@ impl Intruder {
             name: site.name,
             clients: site.clients.clone(),
             sessions: sessions.map(|(name, client, _)| (name.clone(), *client)).collect(),
-            has_password: things.contains(Thing::Password),
+            has_password: things.contains(Capability::Password),
         }
     }
 
@@ -142,7 +145,7 @@ impl Intruder {
     fn places(&self) -> impl Iterator<Item = &'static str> {
         PLACES
             .into_iter()
-            .filter(|from| *from != OFFICE || self.things.contains(Thing::Network))
+            .filter(|from| *from != OFFICE || self.things.contains(Capability::Network))
     }
 
     /// Every login that a client accepts at once, from any place and with any browser.
@@ -283,7 +286,7 @@ impl Intruder {
     }
 
     fn helpdesk(&self) -> Vec<Intruder> {
-        if !self.things.contains(Thing::Helpdesk) {
+        if !self.things.contains(Capability::Helpdesk) {
             return Vec::new();
         }
         let create = |settings| format!("admin create-token NEW user=victim by=desk lasts=86400s {settings}");
@@ -310,8 +313,8 @@ impl Intruder {
         let (user, channel) = (state.user(victim())?, profile.channel);
         let reads_pin = match state.reset_address(user, channel, self.world.now_ms)? {
             ResetAddress::Token(token) => self.tokens.iter().any(|held| held.id() == token.id),
-            ResetAddress::Listed(_) if channel == Channel::Email => self.things.contains(Thing::Mailbox),
-            ResetAddress::Listed(_) => self.things.contains(Thing::PhoneNumber),
+            ResetAddress::Listed(_) if channel == Channel::Email => self.things.contains(Capability::Mailbox),
+            ResetAddress::Listed(_) => self.things.contains(Capability::PhoneNumber),
         };
         if !reads_pin {
             return None;

@@ -17,7 +17,7 @@ use std::{
 
 use quorate_core::{
     ClientId,
-    weakest::{Action, Thing, Things, Way, weakest},
+    weakest::{Action, Capabilities, Capability, Way, weakest},
 };
 
 use self::{actions::Intruder, site::Site};
@@ -29,15 +29,15 @@ const SEEDS: u64 = 16;
 /// Further sites up to this seed are searched only if they have a kind of chain that was not seen yet.
 const LAST_SEED_FOR_COVERAGE: u64 = 120;
 
-const THINGS: [Thing; 8] = [
-    Thing::Password,
-    Thing::Mailbox,
-    Thing::PhoneNumber,
-    Thing::TrustedBrowser,
-    Thing::Network,
-    Thing::Helpdesk,
-    Thing::Token,
-    Thing::Passkey,
+const THINGS: [Capability; 8] = [
+    Capability::Password,
+    Capability::Mailbox,
+    Capability::PhoneNumber,
+    Capability::TrustedBrowser,
+    Capability::Network,
+    Capability::Helpdesk,
+    Capability::Token,
+    Capability::Passkey,
 ];
 
 const KINDS_OF_ACTION: usize = 6;
@@ -85,13 +85,13 @@ fn search(seed: u64, site: &Site, ways: &[Way]) {
 
 /// More things never open fewer clients. So the listed sets are tried, and the largest sets that include none.
 fn compare(site: &Site, ways: &[Way]) -> Result<(), String> {
-    let is_listed = |client: &str, things: Things| {
+    let is_listed = |client: &str, things: Capabilities| {
         let mut of_client = ways.iter().filter(|way| way.client == ClientId(id(client)));
         of_client.any(|way| things.includes(way.things))
     };
     let mut sets = BTreeSet::from_iter(ways.iter().map(|way| way.things));
     for client in &site.clients {
-        let cannot_grow = |things: Things| {
+        let cannot_grow = |things: Capabilities| {
             let mut others = site.things.iter().filter(|thing| !things.contains(*thing));
             others.all(|thing| is_listed(client, things.with([thing])))
         };

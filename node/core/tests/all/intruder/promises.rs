@@ -2,7 +2,7 @@
 
 use quorate_core::{
     CodeKind,
-    weakest::{Thing, Things},
+    weakest::{Capabilities, Capability},
 };
 
 use super::{actions::Intruder, site::Site};
@@ -14,8 +14,8 @@ pub fn check(site: &Site) -> Result<(), String> {
     a_mailbox_replaces_no_token(site)
 }
 
-fn with(site: &Site, things: &[Thing]) -> Intruder {
-    Intruder::new(site, Things::from_iter(things.iter().copied()))
+fn with(site: &Site, things: &[Capability]) -> Intruder {
+    Intruder::new(site, Capabilities::from_iter(things.iter().copied()))
 }
 
 fn enters(intruder: &Intruder, client: &str) -> bool {
@@ -33,7 +33,7 @@ fn ensure(holds: bool, otherwise: impl FnOnce() -> String) -> Result<(), String>
 
 fn trust_replaces_only_what_was_proven(site: &Site) -> Result<(), String> {
     for (browser, proven) in &site.browsers {
-        let mut by_browser = with(site, &[Thing::Password, Thing::Network]);
+        let mut by_browser = with(site, &[Capability::Password, Capability::Network]);
         let mut by_tokens = by_browser.clone();
         by_browser.browsers.push(browser.clone());
         let tokens = site.tokens.iter().filter(|token| proven.contains(&token.id()));
@@ -50,14 +50,17 @@ fn trust_replaces_only_what_was_proven(site: &Site) -> Result<(), String> {
 fn a_password_enrols_only_where_allowed(site: &Site) -> Result<(), String> {
     let is_forbidden = site.has_lost_number || site.world.state.policy().password_enrolment == Some(false);
     ensure(
-        !is_forbidden || !with(site, &[Thing::Password, Thing::Network]).search().has_own_token,
+        !is_forbidden
+            || !with(site, &[Capability::Password, Capability::Network])
+                .search()
+                .has_own_token,
         || "a password alone enrols a factor, against the policy or for a user who has had one".into(),
     )
 }
 
 fn general_rules_only_tighten(site: &Site) -> Result<(), String> {
-    for more in [Thing::Network, Thing::Mailbox, Thing::PhoneNumber] {
-        let with_rules = with(site, &[Thing::Password, Thing::Network, more]);
+    for more in [Capability::Network, Capability::Mailbox, Capability::PhoneNumber] {
+        let with_rules = with(site, &[Capability::Password, Capability::Network, more]);
         let mut without = with_rules.clone();
         for rule in &site.general_rules {
             without.world.answer(&format!("admin delete-rule {rule}"));
@@ -74,7 +77,7 @@ fn general_rules_only_tighten(site: &Site) -> Result<(), String> {
 fn a_mailbox_replaces_no_token(site: &Site) -> Result<(), String> {
     let mut tokens = site.tokens.iter();
     let holds_token = tokens.any(|it| matches!(it.kind, CodeKind::Totp | CodeKind::Yubikey | CodeKind::Passkey));
-    let intruder = with(site, &[Thing::Password, Thing::Mailbox, Thing::Network]);
+    let intruder = with(site, &[Capability::Password, Capability::Mailbox, Capability::Network]);
     for client in account_clients(site).filter(|_| holds_token) {
         ensure(!enters(&intruder, client), || {
             format!("an emailed code stands in for a token at {client}")

@@ -3,7 +3,7 @@
 
 use quorate_core::{
     CodeKind, Level, TokenId, UserId,
-    weakest::{Thing, Things},
+    weakest::{Capabilities, Capability},
 };
 
 use super::actions::{Held, Intruder, Login, OFFICE, PLACES};
@@ -21,7 +21,7 @@ pub struct Site {
     /// What the victim types as a name.
     pub name: &'static str,
     /// The things that can matter here.
-    pub things: Things,
+    pub things: Capabilities,
     pub tokens: Vec<Held>,
     /// Whether a directory has taken the victim's only token.
     pub has_lost_number: bool,
@@ -29,7 +29,7 @@ pub struct Site {
     /// Trusted browsers, each with the tokens that were proven in it.
     pub browsers: Vec<(String, Vec<TokenId>)>,
     /// Sessions that the password alone started before the change, each with its client and what it took.
-    pub sessions: Vec<(String, &'static str, Things)>,
+    pub sessions: Vec<(String, &'static str, Capabilities)>,
     dice: u64,
 }
 
@@ -58,7 +58,9 @@ impl Site {
             history: Vec::new(),
             clients: vec!["vpn", "home", "shop", "console"],
             name: "victim",
-            things: [Thing::Password, Thing::Network, Thing::Helpdesk].into_iter().collect(),
+            things: [Capability::Password, Capability::Network, Capability::Helpdesk]
+                .into_iter()
+                .collect(),
             tokens: Vec::new(),
             has_lost_number: false,
             general_rules: Vec::new(),
@@ -153,7 +155,7 @@ impl Site {
     }
 
     /// Gives the victim a token whose codes need this thing.
-    fn hold(&mut self, name: &str, kind: CodeKind, thing: Thing) {
+    fn hold(&mut self, name: &str, kind: CodeKind, thing: Capability) {
         self.tokens.push(Held::new(name, kind, Some(thing)));
         self.things = self.things.with([thing]);
     }
@@ -193,9 +195,9 @@ impl Site {
             self.name = "victim@corp";
             let sends = self.pick(&["", "sends=sms", "sends=sms"]);
             self.run(format!("sync hq victim mail=victim@example.org mobile=4171 {sends}"));
-            self.things = self.things.with([Thing::Mailbox, Thing::PhoneNumber]);
+            self.things = self.things.with([Capability::Mailbox, Capability::PhoneNumber]);
             if !sends.is_empty() {
-                self.hold("victim-sms-4171", CodeKind::Sms, Thing::PhoneNumber);
+                self.hold("victim-sms-4171", CodeKind::Sms, Capability::PhoneNumber);
             }
         } else {
             self.run("admin create-user victim password=pw".into());
@@ -212,13 +214,13 @@ impl Site {
         ]);
         self.run(format!("admin set-access victim role={access}"));
         let tokens = [
-            ("app", CodeKind::Totp, Thing::Token, ""),
-            ("key", CodeKind::Yubikey, Thing::Token, ""),
-            ("inbox", CodeKind::Email, Thing::Mailbox, ""),
+            ("app", CodeKind::Totp, Capability::Token, ""),
+            ("key", CodeKind::Yubikey, Capability::Token, ""),
+            ("inbox", CodeKind::Email, Capability::Mailbox, ""),
             (
                 "invitation",
                 CodeKind::Registration,
-                Thing::Mailbox,
+                Capability::Mailbox,
                 "lasts=86400s hint=v…@example.org",
             ),
         ];
@@ -234,7 +236,7 @@ impl Site {
         // A sign-in link lets staff register a passkey.
         if !access.starts_with("user") && self.roll(3) == 0 {
             self.run("passkey add laptop by=victim".into());
-            self.hold("laptop", CodeKind::Passkey, Thing::Passkey);
+            self.hold("laptop", CodeKind::Passkey, Capability::Passkey);
         }
     }
 
@@ -246,7 +248,8 @@ impl Site {
 
     fn start_sessions(&mut self) {
         for (client, from) in self.pages() {
-            let things = Things::from_iter([Thing::Password]).with((from == OFFICE).then_some(Thing::Network));
+            let things =
+                Capabilities::from_iter([Capability::Password]).with((from == OFFICE).then_some(Capability::Network));
             let logins = Intruder::new(self, things).logins(client, from, "");
             let by_password = |login: &Login| login.tokens.is_empty() && !login.has_enrolled;
             if let Some(mut login) = logins.into_iter().find(by_password) {
@@ -289,7 +292,7 @@ impl Site {
                 self.history.push(format!("{name} is trusted at {client} from {from}"));
                 self.browsers.push((name, login.tokens));
                 self.world = login.intruder.world;
-                self.things = self.things.with([Thing::TrustedBrowser]);
+                self.things = self.things.with([Capability::TrustedBrowser]);
             }
         }
     }

@@ -227,7 +227,11 @@ impl Dice<'_> {
             application: ApplicationId(self.roll(2)),
             retry_timeout_ms: self.number() as u32,
             retry_tries: self.number() as u8,
-            cut: self.pick(&[Cut::ByToken, Cut::At(b','), Cut::Length(6)]),
+            cut: self.pick(&[
+                PasscodeSplit::ByToken,
+                PasscodeSplit::At(b','),
+                PasscodeSplit::Length(6),
+            ]),
             entrance: if self.roll(3) > 0 {
                 Entrance::default()
             } else {

@@ -211,13 +211,13 @@ impl Dice<'_> {
         let asker = match self.roll(3) {
             _ if token == PHONE => {
                 let client = ClientId(self.roll(3));
-                Asker::Login {
+                CodeRequester::Login {
                     judged: self.judged_of(state, now_ms, client, Some(UserId(2))),
                     conversation: ConversationId(self.digest(100)),
                 }
             }
-            0 => Asker::Administrator(self.actor()),
-            _ => Asker::Login {
+            0 => CodeRequester::Administrator(self.actor()),
+            _ => CodeRequester::Login {
                 judged: self.judged(state, now_ms),
                 conversation: ConversationId(self.digest(100)),
             },

@@ -11,7 +11,7 @@ use super::{Dice, planned};
 
 impl Dice<'_> {
     /// Mostly a device of the user's that an honest node would rely on, if there is one; otherwise anything.
-    pub(super) fn browser(&mut self, state: &State, judged: &Judged, honest: bool, now_ms: u64) -> Browser {
+    pub(super) fn browser(&mut self, state: &State, judged: &Evaluation, honest: bool, now_ms: u64) -> Browser {
         let own = judged.user.and_then(|(user, _)| state.devices_of(user).last());
         let shown = match self.roll(4) {
             0 => Some(self.claim()),
@@ -50,7 +50,7 @@ impl Dice<'_> {
         if let (Some(device), Some(client)) = (device, state.client(ClientId(0))) {
             let user = state.user(device.user).unwrap();
             let application = planned(state, client, Some(user), &judged.facts, now_ms);
-            judged = Judged {
+            judged = Evaluation {
                 client: client.id,
                 client_revision: client.revision,
                 application,

@@ -6,13 +6,19 @@ use super::{Dice, PHONE, planned};
 
 impl Dice<'_> {
     /// Mostly judged by what exists, as an honest node would; otherwise by anything.
-    pub(super) fn judged(&mut self, state: &State, now_ms: u64) -> Judged {
+    pub(super) fn judged(&mut self, state: &State, now_ms: u64) -> Evaluation {
         let client = ClientId(self.roll(3));
         let user = self.maybe(|dice| UserId(dice.roll(4)));
         self.judged_of(state, now_ms, client, user)
     }
 
-    pub(super) fn judged_of(&mut self, state: &State, now_ms: u64, client: ClientId, user: Option<UserId>) -> Judged {
+    pub(super) fn judged_of(
+        &mut self,
+        state: &State,
+        now_ms: u64,
+        client: ClientId,
+        user: Option<UserId>,
+    ) -> Evaluation {
         let client_now = state.client(client).cloned();
         let facts = self.facts();
         let user_now = user.and_then(|user| state.user(user)).cloned();
@@ -26,7 +32,7 @@ impl Dice<'_> {
             _ => Revision(dice.number()),
         };
         let conversation = self.maybe(|dice| ConversationId(dice.digest(100)));
-        let mut judged = Judged {
+        let mut judged = Evaluation {
             browser: None,
             login: None,
             recalled_ms: (self.roll(16) == 0).then(|| self.number()),
@@ -67,7 +73,7 @@ impl Dice<'_> {
     }
 
     /// Mostly a code of one of the user's tokens, and mostly one that could be right.
-    pub(super) fn code(&mut self, state: &State, judged: &Judged, now_ms: u64) -> CodeProof {
+    pub(super) fn code(&mut self, state: &State, judged: &Evaluation, now_ms: u64) -> CodeProof {
         let own = judged.user.and_then(|(user, _)| state.tokens_of(user).next());
         let token = match self.roll(4) {
             0 => state.token(TokenId(self.roll(5))),

@@ -32,7 +32,7 @@ pub fn objects() -> Vec<Change> {
             retry_timeout_ms: 1,
             retry_tries: 1,
             entrance: rules::entrance_of(id),
-            cut: Cut::default(),
+            cut: PasscodeSplit::default(),
             ..dice.settings()
         };
         changes.push(ClientId(id).create(settings));

@@ -48,8 +48,8 @@ pub(super) fn objects() -> Vec<Change> {
         })
     };
     vec![
-        rule(0, "1", Then::Application(ApplicationId(1))),
-        rule(1, "2", Then::Refuse),
+        rule(0, "1", RuleAction::Application(ApplicationId(1))),
+        rule(1, "2", RuleAction::Refuse),
         Change::SetLocal(SetLocal {
             user: UserId(1),
             expected: None,
@@ -167,8 +167,8 @@ impl Dice<'_> {
                 attributes: attributes.into(),
             },
             then: match self.roll(4) {
-                0 => Then::Refuse,
-                _ => Then::Application(ApplicationId(self.roll(2))),
+                0 => RuleAction::Refuse,
+                _ => RuleAction::Application(ApplicationId(self.roll(2))),
             },
         }
     }

@@ -224,7 +224,7 @@ pub fn changes() -> Vec<Change> {
         Change::AskDirectory(AskDirectory {
             user,
             expected,
-            what: AskedOfDirectory::Contact,
+            what: DirectoryWrite::Contact,
             stage: AskStage::Unknown,
         }),
         reset.create(Default::default()),
@@ -262,7 +262,7 @@ pub fn changes() -> Vec<Change> {
         rule.configure(
             expected,
             RuleSettings {
-                then: Then::Refuse,
+                then: RuleAction::Refuse,
                 ..rule_settings()
             },
         ),
@@ -357,7 +357,7 @@ fn rule_settings() -> RuleSettings {
             }]
             .into(),
         },
-        then: Then::Application(ApplicationId(4)),
+        then: RuleAction::Application(ApplicationId(4)),
     }
 }
 
@@ -412,7 +412,7 @@ fn settings() -> ClientSettings {
         application: ApplicationId(4),
         retry_timeout_ms: 3_000,
         retry_tries: 3,
-        cut: Cut::At(b','),
+        cut: PasscodeSplit::At(b','),
         entrance: Entrance {
             required_groups: vec!["vpn".into()].into(),
             blocked: vec!["203.0.113.0/24".parse().unwrap()].into(),

@@ -116,7 +116,7 @@ pub fn commands() -> Vec<Command> {
         Command::PruneAudit(PruneAudit { node, first_segment: 7 }),
         Command::QueueCode(QueueCode {
             request,
-            asker: Asker::Login {
+            asker: CodeRequester::Login {
                 judged: judged(),
                 conversation: ConversationId([2; 16]),
             },
@@ -254,7 +254,7 @@ pub fn commands() -> Vec<Command> {
             request,
             actor: actor(),
             node,
-            change: Own::AddPasskey(NewPasskey {
+            change: OwnAction::AddPasskey(NewPasskey {
                 token: TokenId(26),
                 ceremony: Fingerprint([27; 16]),
                 expires_ms: 1_760_011_500_000,
@@ -280,7 +280,7 @@ pub fn commands() -> Vec<Command> {
         Command::TurnBackTime(TurnBackTime {
             node,
             from_ms: 1_760_014_800_000,
-            leap: Some(Leap {
+            leap: Some(ClockJump {
                 before_ms: 1_760_011_200_000,
                 after_ms: 1_760_014_800_000,
             }),
@@ -379,7 +379,7 @@ fn code(used: Use) -> CodeProof {
     }
 }
 
-fn unknown() -> Judged {
+fn unknown() -> Evaluation {
     let facts = LoginFacts {
         calling_station_id: None,
         nas_identifier: None,
@@ -388,7 +388,7 @@ fn unknown() -> Judged {
         ..judged().facts
     };
     let absent = Some(UserName::new("example.org", "alice"));
-    Judged {
+    Evaluation {
         recalled_ms: None,
         browser: None,
         conversation: None,

@@ -14,8 +14,8 @@ pub use self::{
     states::{state, state_of_second_level},
 };
 
-pub fn judged() -> Judged {
-    Judged {
+pub fn judged() -> Evaluation {
+    Evaluation {
         recalled_ms: Some(1_760_000_000_000),
         fingerprint: Fingerprint([1; 16]),
         conversation: Some(ConversationId([2; 16])),

@@ -288,8 +288,8 @@ pub(super) fn change(world: &World, words: &Words) -> Change {
             user,
             expected,
             what: match words.key("for") {
-                Some("contact") => AskedOfDirectory::Contact,
-                _ => AskedOfDirectory::Password,
+                Some("contact") => DirectoryWrite::Contact,
+                _ => DirectoryWrite::Password,
             },
             stage: match words.key("stage") {
                 Some("done") => AskStage::Done,

@@ -3,7 +3,7 @@
 use quorate_core::{
     Approval, Approver, ClientId, CodeId, Command, NodeId, UserId,
     command::{AdvanceApproval, ApprovalStep},
-    login::{HearApprovers, Step},
+    login::{AwaitApprovers, Step},
 };
 
 use super::{
@@ -47,7 +47,7 @@ impl World {
     }
 
     /// What a node does: tells the approvers and waits. With `approves=boss` or `denies=boss`, one answers meanwhile.
-    pub fn hear_approvers(&mut self, hear: HearApprovers, words: &Words) -> Step {
+    pub fn hear_approvers(&mut self, hear: AwaitApprovers, words: &Words) -> Step {
         let waiting = hear.waiting();
         if waiting.announced.is_none() {
             let claim = AdvanceApproval::new(waiting, NodeId(1), ApprovalStep::Announce(CodeId(1)));

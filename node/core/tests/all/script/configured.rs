@@ -3,7 +3,7 @@
 
 use quorate_core::{
     ApplicationId, ApplicationSettings, CaptchaId, Change, ClientId, ClientSettings, CodeKind, CodeKinds, Configured,
-    Cut, DirectoryId, DirectorySettings, Enrolment, Factor, GatewayId, GeoProfileId, Modes, Naming, OwnRules,
+    DirectoryId, DirectorySettings, Enrolment, Factor, GatewayId, GeoProfileId, Modes, Naming, OwnRules, PasscodeSplit,
     PasswordMemory, PortalId, ReplyRuleId, ReplyTexts, ResetProfileId, RuleId, SyslogProfileId,
 };
 
@@ -126,9 +126,9 @@ fn client(words: &Words, name: Box<str>) -> ClientSettings {
         retry_tries: words.number("tries", 3) as u8,
         entrance: rules::entrance(words),
         cut: match (words.key("at"), words.key("length")) {
-            (Some(character), _) => Cut::At(character.as_bytes()[0]),
-            (None, Some(length)) => Cut::Length(length.parse().unwrap()),
-            (None, None) => Cut::ByToken,
+            (Some(character), _) => PasscodeSplit::At(character.as_bytes()[0]),
+            (None, Some(length)) => PasscodeSplit::Length(length.parse().unwrap()),
+            (None, None) => PasscodeSplit::ByToken,
         },
         note: words.key("note").map(Into::into),
         portal: words.key("portal").map(|name| PortalId(id(name))),

@@ -2,7 +2,7 @@
 
 use quorate_core::{
     ClientId, Command, Failure, LoginDigest, Outcome, ProofDigest, TokenId, Used, UserName, limits,
-    login::{self, Credential, Decision, DirectorySays, OpenedState, Opening, Request, Step},
+    login::{self, Credential, Decision, DirectoryVerdict, OpenedState, Opening, Request, Step},
     method::Use,
 };
 use zeroize::Zeroizing;
@@ -35,8 +35,8 @@ impl World {
                         return;
                     };
                     let said = match remembered.verifier.as_bytes() == check.candidate() {
-                        true => DirectorySays::Recalled,
-                        false => DirectorySays::Wrong,
+                        true => DirectoryVerdict::Recalled,
+                        false => DirectoryVerdict::Wrong,
                     };
                     self.say(format_args!(
                         "ask directory about {name}: it is down; by memory: {said:?}"
@@ -46,12 +46,14 @@ impl World {
                 Step::CheckPassword(check) if check.directory().is_some() => {
                     let name = check.name().to_owned();
                     let said = match (check.candidate(), &*name) {
-                        (b"pw", name) if name.ends_with("locked") => DirectorySays::Refuses(Failure::LockedInDirectory),
-                        (b"pw", name) if name.ends_with("old") => DirectorySays::Refuses(Failure::PasswordExpired),
-                        (b"pw", name) if name.ends_with("due") => DirectorySays::Due,
-                        (typed, name) if name.ends_with("due") && typed.len() > 100 => DirectorySays::Due,
-                        (b"pw", _) => DirectorySays::Right,
-                        _ => DirectorySays::Wrong,
+                        (b"pw", name) if name.ends_with("locked") => {
+                            DirectoryVerdict::Refuses(Failure::LockedInDirectory)
+                        }
+                        (b"pw", name) if name.ends_with("old") => DirectoryVerdict::Refuses(Failure::PasswordExpired),
+                        (b"pw", name) if name.ends_with("due") => DirectoryVerdict::Due,
+                        (typed, name) if name.ends_with("due") && typed.len() > 100 => DirectoryVerdict::Due,
+                        (b"pw", _) => DirectoryVerdict::Right,
+                        _ => DirectoryVerdict::Wrong,
                     };
                     let known = check.user().map_or(", who is nobody here", |_| "");
                     self.say(format_args!("ask directory about {name}{known}: {said:?}"));

@@ -4,7 +4,7 @@
 
 use quorate_core::{
     Channel, CodeId, Command, DeviceId, NodeId, Token, TokenId, TokenKind,
-    command::{ChangeOwn, NewFactor, Own, Owner},
+    command::{ChangeOwn, NewFactor, OwnAction, Owner},
     method::{self, Use},
     otp,
 };
@@ -37,12 +37,12 @@ impl World {
         self.say(said);
     }
 
-    fn own(&self, words: &Words) -> Own {
+    fn own(&self, words: &Words) -> OwnAction {
         let name = words.word(2);
         let token = TokenId(id(name));
         let timestep = otp::timestep(self.now_ms, 30) + words.number("ahead", 0);
         match &*words.plain[1] {
-            "add" => Own::Add(NewFactor {
+            "add" => OwnAction::Add(NewFactor {
                 token,
                 name: name.into(),
                 kind: match &*words.or("kind", "totp") {
@@ -58,18 +58,18 @@ impl World {
                 hint: "".into(),
                 replaces: words.key("replaces").map(|old| TokenId(id(old))),
             }),
-            "confirm" if words.has("wrong") => Own::Confirm(token, None),
+            "confirm" if words.has("wrong") => OwnAction::Confirm(token, None),
             "confirm" => {
                 let sent = words.key("code").map(|_| Use::Pending(CodeId(words.number("code", 0))));
-                Own::Confirm(token, sent.or(Some(Use::Counter(timestep))))
+                OwnAction::Confirm(token, sent.or(Some(Use::Counter(timestep))))
             }
-            "resync" => Own::Resync(token, method::in_step(timestep, self.now_ms, 30).unwrap()),
-            "rename" => Own::Rename(token, words.or("to", "").into()),
-            "remove" => Own::Remove(token),
-            "revoke" => Own::RevokeDevice(DeviceId(id(name))),
-            "language" => Own::ChooseLanguage(name.into()),
-            "disown-replaced" => Own::DisownReplaced(token),
-            "disown" => Own::DisownLogin(7),
+            "resync" => OwnAction::Resync(token, method::in_step(timestep, self.now_ms, 30).unwrap()),
+            "rename" => OwnAction::Rename(token, words.or("to", "").into()),
+            "remove" => OwnAction::Remove(token),
+            "revoke" => OwnAction::RevokeDevice(DeviceId(id(name))),
+            "language" => OwnAction::ChooseLanguage(name.into()),
+            "disown-replaced" => OwnAction::DisownReplaced(token),
+            "disown" => OwnAction::DisownLogin(7),
             other => panic!("no such thing to do for oneself: {other}"),
         }
     }

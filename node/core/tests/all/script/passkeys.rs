@@ -3,7 +3,7 @@
 
 use quorate_core::{
     Actor, Command, ConversationId, Failure, NodeId, SessionId, TokenId, UserId,
-    command::{BeginSession, ChangeOwn, IssueSignInLink, NewPasskey, Own},
+    command::{BeginSession, ChangeOwn, IssueSignInLink, NewPasskey, OwnAction},
     login::PasskeyAnswer,
 };
 
@@ -21,7 +21,7 @@ impl World {
         };
         let token = TokenId(id(name));
         let change = match &*words.plain[0] {
-            "add" => Own::AddPasskey(NewPasskey {
+            "add" => OwnAction::AddPasskey(NewPasskey {
                 token,
                 ceremony: fingerprint(&words.or("ceremony", name)),
                 expires_ms: self.now_ms - words.number("late", 0),
@@ -29,8 +29,8 @@ impl World {
                 secret: sealed("a public key"),
                 counter: words.number("counter", 0) as u32,
             }),
-            "rename" => Own::Rename(token, words.or("to", "").into()),
-            _ => Own::Remove(token),
+            "rename" => OwnAction::Rename(token, words.or("to", "").into()),
+            _ => OwnAction::Remove(token),
         };
         self.apply_and_say(&Command::ChangeOwn(ChangeOwn {
             request,

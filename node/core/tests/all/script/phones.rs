@@ -1,9 +1,9 @@
 //! Phones in scripts: enrolling them, their answers, and logins that wait for them.
 
 use quorate_core::{
-    Asker, CodeId, Command, NodeId, PhoneAnswer, PhoneSays, Revision, Sealed, TokenId,
+    CodeId, CodeRequester, Command, NodeId, PhoneAnswer, PhoneVerdict, Revision, Sealed, TokenId,
     command::{AnswerQuestion, EnrolPhone, QueueCode, SetWakeUp},
-    login::{HearPhone, QrOffer, ShowNumber, Step},
+    login::{AwaitPhone, QrOffer, ShowNumber, Step},
 };
 
 use super::{
@@ -58,7 +58,7 @@ impl World {
         self.codes_made += 1;
         let outcome = self.apply(&Command::QueueCode(QueueCode {
             request,
-            asker: Asker::Scan(offer),
+            asker: CodeRequester::Scan(offer),
             token,
             token_revision: self.revision_of(token, words),
             code: CodeId(self.codes_made),
@@ -98,7 +98,7 @@ impl World {
 
     /// What a node does: waits. The phone gives the answer that the login states as `phone=approves` or `phone=denies`;
     /// none if it does not answer in time.
-    pub fn hear_phone(&mut self, hear: HearPhone, words: &Words) -> Option<Step> {
+    pub fn hear_phone(&mut self, hear: AwaitPhone, words: &Words) -> Option<Step> {
         if hear.says(&self.state).is_none()
             && let Some(said) = words.key("phone")
         {
@@ -107,9 +107,9 @@ impl World {
         }
         let says = hear.says(&self.state);
         self.say(match says {
-            Some(PhoneSays::Yes) => "hear phone: yes",
-            Some(PhoneSays::No) => "hear phone: no",
-            Some(PhoneSays::Nothing) => "hear phone: nothing any more",
+            Some(PhoneVerdict::Yes) => "hear phone: yes",
+            Some(PhoneVerdict::No) => "hear phone: no",
+            Some(PhoneVerdict::Nothing) => "hear phone: nothing any more",
             None => "hear phone: nothing yet",
         });
         says.map(|says| hear.answer(says))

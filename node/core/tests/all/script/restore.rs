@@ -5,7 +5,7 @@ use quorate_core::{
     Command, NodeId, Sealed, TokenId,
     audit::{AuditRecord, ChangeEntry},
     command::{BackUp, Genesis},
-    restore::{self, Since, Survival},
+    restore::{self, LaterAudit, RecoveryDetails},
 };
 
 use super::{
@@ -23,8 +23,8 @@ impl World {
     /// The current state is the former cluster's. Its audit is taken into account if the script says so.
     pub fn restore(&mut self, words: &Words) {
         let backup = self.backup.clone().unwrap();
-        let mut since = words.key("gone").map_or_else(Since::default, |gone| {
-            Since::default().of_survivor(Survival {
+        let mut since = words.key("gone").map_or_else(LaterAudit::default, |gone| {
+            LaterAudit::default().of_survivor(RecoveryDetails {
                 gone: [gone.into()].into(),
                 first_segment: 0,
                 strict: words.has("strict"),

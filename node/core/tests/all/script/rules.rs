@@ -2,7 +2,7 @@
 
 use quorate_core::{
     ApplicationId, Attribute, AttributeKind, AttributeTest, Change, ClientId, Entrance, Factor, FactorKind, Local,
-    Revision, RuleSettings, Then, Trusted, UserId, UserName, When,
+    Revision, RuleAction, RuleSettings, Trusted, UserId, UserName, When,
     change::SetLocal,
     plan::{LoginContext, Mismatch, plan},
 };
@@ -29,8 +29,8 @@ pub fn settings(words: &Words, name: Box<str>) -> RuleSettings {
             attributes: words.list("with", |text| test(attribute(text))),
         },
         then: match &*words.or("then", "app") {
-            "refuse" => Then::Refuse,
-            application => Then::Application(ApplicationId(id(application))),
+            "refuse" => RuleAction::Refuse,
+            application => RuleAction::Application(ApplicationId(id(application))),
         },
     }
 }

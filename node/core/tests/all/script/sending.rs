@@ -1,8 +1,8 @@
 //! Sent codes in scripts: the shell that generates them, administrators who request one, reports, gateways.
 
 use quorate_core::{
-    Actor, Asker, Channel, CodeId, Command, ConversationId, GatewayId, GatewaySettings, Level, NodeId, Outcome, Report,
-    Sealed, TokenId,
+    Actor, Channel, CodeId, CodeRequester, Command, ConversationId, GatewayId, GatewaySettings, Level, NodeId, Outcome,
+    Report, Sealed, TokenId,
     command::{HoldTurn, QueueCode, ReportMessage},
     login::{NewCode, SendCode, Step},
     method,
@@ -43,13 +43,13 @@ impl World {
         let new = self.make_code(channel);
         let request = self.fingerprint(words);
         let asker = match verb {
-            "queue" => Asker::Login {
+            "queue" => CodeRequester::Login {
                 judged: self.judged(words),
                 conversation: ConversationId(digest(&words.or("conversation", "conversation"))),
             },
-            "ask-caller" => Asker::Helpdesk(self.actor(words)),
-            _ if words.has("owner") => Asker::Owner(super::sessions::actor(&words.or("owner", ""))),
-            _ => Asker::Administrator(Actor::Root { uid: 0 }),
+            "ask-caller" => CodeRequester::Helpdesk(self.actor(words)),
+            _ if words.has("owner") => CodeRequester::Owner(super::sessions::actor(&words.or("owner", ""))),
+            _ => CodeRequester::Administrator(Actor::Root { uid: 0 }),
         };
         let command = Command::QueueCode(QueueCode {
             request,

@@ -1,7 +1,7 @@
 //! Verdicts in scripts: what a judging node would propose, where every revision can also be wrong.
 
 use quorate_core::{
-    ApplicationId, ClientId, Command, ConversationId, Failure, Judged, LoginDigest, LoginFacts, Method, NodeId,
+    ApplicationId, ClientId, Command, ConversationId, Evaluation, Failure, LoginDigest, LoginFacts, Method, NodeId,
     ProofDigest, Revision, TokenId, UserId, UserName, command::*, method::Use, otp,
 };
 
@@ -50,7 +50,7 @@ impl World {
         }
     }
 
-    pub fn judged(&mut self, words: &Words) -> Judged {
+    pub fn judged(&mut self, words: &Words) -> Evaluation {
         let fingerprint = self.fingerprint(words);
         let state = &self.state;
         let (client, user) = (&words.plain[0], &words.plain[1]);
@@ -66,7 +66,7 @@ impl World {
             (_, Some(ahead)) => self.now_ms + duration_ms(ahead),
             _ => self.now_ms,
         };
-        Judged {
+        Evaluation {
             recalled_ms: None,
             fingerprint,
             conversation,

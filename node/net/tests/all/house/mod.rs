@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use prometheus::Registry;
 use quorate_app::{AccessRequest, Decision, SessionKeys};
-use quorate_core::login::Asks;
+use quorate_core::login::ChallengeKind;
 use quorate_core::reply::Reply;
 use quorate_core::{ApplicationId, Client, ClientId, ClientSettings, Reason, Revision};
 use quorate_nas::{Answer, Request, Sent};
@@ -203,7 +203,7 @@ pub fn challenge(state: &[u8], prompt: &'static str) -> Decision {
         state: state.to_vec(),
         prompt: prompt.into(),
         is_secret: false,
-        asks: Asks::default(),
+        asks: ChallengeKind::default(),
     }
 }
 

@@ -8,7 +8,7 @@ use data_encoding::BASE64URL_NOPAD;
 use quorate_app::{Challenge, PasskeyChallenge, PasskeyProof, passkey_json as json, relying_party_of};
 use serde_json::Value;
 
-use crate::pages::sign_in::Door;
+use crate::pages::sign_in::SignInContext;
 use crate::prelude::*;
 use crate::{protect, routes};
 
@@ -72,7 +72,12 @@ pub fn registration(visit: &Visit, next: &str) -> Html {
 }
 
 /// The button for a sign-in or a step-up, which passes these values on.
-pub(crate) fn sign_in_button(services: &Services, browser: &Browser, door: &Door, values: &Values) -> Option<Html> {
+pub(crate) fn sign_in_button(
+    services: &Services,
+    browser: &Browser,
+    door: &SignInContext,
+    values: &Values,
+) -> Option<Html> {
     is_possible(services, browser).then(|| {
         Html::of(Button {
             label: match values.has("challenge") {
@@ -137,7 +142,7 @@ fn first_name(visit: &Visit) -> String {
 pub(crate) fn begin_signing_in(
     services: &Services,
     browser: &Browser,
-    door: &Door,
+    door: &SignInContext,
     asked: Option<&Challenge>,
 ) -> Response {
     let begun = services

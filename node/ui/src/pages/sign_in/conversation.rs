@@ -6,7 +6,7 @@ use axum::http::StatusCode;
 use axum::response::IntoResponse;
 use quorate_app::{Challenge, Session, SessionRefused, SignIn, SignInStep, Silence, TrustedDevice};
 use quorate_core::ClientId;
-use quorate_core::login::{Asks, QR_WORD};
+use quorate_core::login::{ChallengeKind, QR_WORD};
 use zeroize::Zeroizing;
 
 use super::{browser_name, show, view, waiting, without_cookies, words};
@@ -19,7 +19,7 @@ const TRUST: &str = "trust";
 
 /// Where a conversation is held.
 #[derive(Clone)]
-pub struct Door {
+pub struct SignInContext {
     pub client: ClientId,
     /// The address of all its forms.
     pub path: String,
@@ -37,7 +37,7 @@ pub struct Door {
     pub is_for_newcomer: bool,
 }
 
-impl Door {
+impl SignInContext {
     pub fn new(client: ClientId, path: impl Into<String>) -> Self {
         Self {
             client,
@@ -96,13 +96,13 @@ pub fn enter(signed_in: &SignedIn, to: &str) -> Response {
 }
 
 /// The first form.
-pub fn first(services: &Services, browser: &Browser, door: &Door, notice: Option<Notice>) -> Response {
+pub fn first(services: &Services, browser: &Browser, door: &SignInContext, notice: Option<Notice>) -> Response {
     let page = view::first(services, browser, door, notice);
     show(browser, page.captcha(services, captcha::of_sign_in(services, browser)))
 }
 
 /// Takes one request of a conversation: answers it with the next page, or ends with a session.
-pub async fn converse(services: &Services, browser: &Browser, door: &Door) -> ControlFlow<Response, SignedIn> {
+pub async fn converse(services: &Services, browser: &Browser, door: &SignInContext) -> ControlFlow<Response, SignedIn> {
     let form = &browser.form;
     if !browser.is_post || form.has("anew") {
         return Break(first(services, browser, door, None));
@@ -124,7 +124,12 @@ pub async fn converse(services: &Services, browser: &Browser, door: &Door) -> Co
 
 /// Answers the requests that enter nothing: for a passkey's challenge, for news of a phone or a message, for
 /// the other ways.
-pub async fn aside(services: &Services, browser: &Browser, door: &Door, asked: Option<&Challenge>) -> Option<Response> {
+pub async fn aside(
+    services: &Services,
+    browser: &Browser,
+    door: &SignInContext,
+    asked: Option<&Challenge>,
+) -> Option<Response> {
     let form = &browser.form;
     if form.has("options") {
         return Some(passkeys::begin_signing_in(services, browser, door, asked));
@@ -151,7 +156,7 @@ pub async fn aside(services: &Services, browser: &Browser, door: &Door, asked: O
 }
 
 /// Takes the first form.
-async fn begin(services: &Services, browser: &Browser, door: &Door) -> ControlFlow<Response, SignedIn> {
+async fn begin(services: &Services, browser: &Browser, door: &SignInContext) -> ControlFlow<Response, SignedIn> {
     let is_unreadable = browser.form.has("challenge");
     if let Some(notice) = without_cookies(browser).or(is_unreadable.then(words::expired)) {
         return Break(first(services, browser, door, Some(notice)));
@@ -163,7 +168,7 @@ async fn begin(services: &Services, browser: &Browser, door: &Door) -> ControlFl
 }
 
 /// Checks the CAPTCHA of the first form. A passkey's valid signature replaces it, because that cannot be guessed.
-async fn pass_captcha(services: &Services, browser: &Browser, door: &Door) -> Result<(), Notice> {
+async fn pass_captcha(services: &Services, browser: &Browser, door: &SignInContext) -> Result<(), Notice> {
     let passkey = passkeys::proof(browser);
     if passkey.is_none() && wants_qr(services, browser, door) {
         return Ok(());
@@ -181,7 +186,7 @@ async fn pass_captcha(services: &Services, browser: &Browser, door: &Door) -> Re
 }
 
 /// Whether the form only asks for a QR code. With another user's name, that could count as their wrong password.
-fn wants_qr(services: &Services, browser: &Browser, door: &Door) -> bool {
+fn wants_qr(services: &Services, browser: &Browser, door: &SignInContext) -> bool {
     let (name, own) = (door.user_name(browser), door.current.as_ref());
     let is_harmless = name.is_empty() || own.is_some_and(|session| session.user.name.to_string() == name);
     browser.form.get("choice") == QR_WORD
@@ -192,7 +197,7 @@ fn wants_qr(services: &Services, browser: &Browser, door: &Door) -> bool {
 async fn judge(
     services: &Services,
     browser: &Browser,
-    door: &Door,
+    door: &SignInContext,
     asked: Option<Challenge>,
 ) -> ControlFlow<Response, SignedIn> {
     let (name, typed, passkey) = (browser_name(browser), typed(&browser.form), passkeys::proof(browser));
@@ -211,7 +216,7 @@ async fn judge(
         ..entry()
     };
     let step = match (services.sessions.sign_in(entered).await, &door.invitation) {
-        (SignInStep::Asks(asked), Some(code)) if asked.asks == Asks::RegistrationCode => {
+        (SignInStep::Asks(asked), Some(code)) if asked.asks == ChallengeKind::RegistrationCode => {
             let invited = SignIn {
                 typed: code,
                 challenge: Some(&asked),

@@ -17,7 +17,7 @@ use quorate_app::{Session, SessionRefused};
 use quorate_core::ClientId;
 
 pub use self::agent::browser_name;
-pub use self::conversation::{Door, SignedIn, aside, converse, enter, first, typed};
+pub use self::conversation::{SignInContext, SignedIn, aside, converse, enter, first, typed};
 use self::onward::Onward;
 pub use self::{view::challenge, words::unanswered};
 use crate::pages::trouble;
@@ -69,7 +69,7 @@ pub async fn sign_in(services: Arc<Services>, browser: Browser) -> Response {
         Ok(session) if is_enough(&services, &browser, &session) => return finish(services, browser, &session.into()),
         other => other.ok(),
     };
-    let door = Door {
+    let door = SignInContext {
         current,
         ..Onward::of(&browser).door(&browser)
     };

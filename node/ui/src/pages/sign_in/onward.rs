@@ -1,6 +1,6 @@
 //! What a sign-in has interrupted: a page, or a form with all that was typed in it.
 
-use super::Door;
+use super::SignInContext;
 use crate::layout::FORM_TOKEN;
 use crate::pages::trouble::Held;
 use crate::prelude::*;
@@ -52,11 +52,11 @@ impl Onward {
         self.values.all("step_up").next()
     }
 
-    pub(super) fn door(&self, browser: &Browser) -> Door {
-        Door {
+    pub(super) fn door(&self, browser: &Browser) -> SignInContext {
+        SignInContext {
             carried: self.values.clone(),
             user: self.step_up_of().map(str::to_owned),
-            ..Door::new(browser.client(), "/sign-in")
+            ..SignInContext::new(browser.client(), "/sign-in")
         }
     }
 

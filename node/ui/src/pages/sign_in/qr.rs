@@ -3,7 +3,7 @@
 use quorate_core::login::{CodeAsked, QR_WORD, Qr};
 use quorate_core::{CodeKind, State};
 
-use super::Door;
+use super::SignInContext;
 use crate::parts::QrCode;
 use crate::prelude::*;
 
@@ -25,7 +25,7 @@ struct Scanned {
 }
 
 /// For the first form, if the client's application begins with a QR code.
-pub(super) fn button(state: &State, door: &Door, hidden: &Values) -> Option<Html> {
+pub(super) fn button(state: &State, door: &SignInContext, hidden: &Values) -> Option<Html> {
     let application = state.application(state.client(door.client)?.application)?;
     let (action, hidden) = (door.path.clone(), hidden.clone());
     let is_first = application.factors.first()?.takes(CodeKind::Qr) && door.invitation.is_none();
@@ -55,7 +55,7 @@ pub(super) fn code(browser: &Browser, asked: &CodeAsked) -> Option<Page> {
 struct OpenApp(String);
 
 /// The page for a login without a name that a phone has approved.
-pub(super) fn scanned(door: &Door, hidden: &Values, asked: &CodeAsked) -> Option<Page> {
+pub(super) fn scanned(door: &SignInContext, hidden: &Values, asked: &CodeAsked) -> Option<Page> {
     let Some(Qr::ScannedBy(user)) = &asked.qr else {
         return None;
     };

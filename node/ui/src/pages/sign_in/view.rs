@@ -1,10 +1,10 @@
 //! The forms of a sign-in: the first one, and one for each kind of challenge.
 
 use quorate_app::{Challenge, FirstKey};
-use quorate_core::login::{Asks, CodeAsked, QR_WORD, Qr};
-use quorate_core::{Channel, Factor, Level, Then};
+use quorate_core::login::{ChallengeKind, CodeAsked, QR_WORD, Qr};
+use quorate_core::{Channel, Factor, Level, RuleAction};
 
-use super::{Door, Onward, PROBE, qr, words};
+use super::{Onward, PROBE, SignInContext, qr, words};
 use crate::pages::passkeys;
 use crate::parts::QrCode;
 use crate::prelude::*;
@@ -58,7 +58,7 @@ enum Help {
     Device,
 }
 
-pub(super) fn first(services: &Services, browser: &Browser, door: &Door, notice: Option<Notice>) -> Page {
+pub(super) fn first(services: &Services, browser: &Browser, door: &SignInContext, notice: Option<Notice>) -> Page {
     let state = services.administrator.state();
     if state.level() < Level::SECOND {
         let why = t("The console will be available once the cluster upgrade is finalised.");
@@ -104,7 +104,7 @@ pub(super) fn first(services: &Services, browser: &Browser, door: &Door, notice:
 }
 
 /// By the client's own application, because the user is not known yet. A portal asks for the password first, if at all.
-pub(super) fn begins_with_password(services: &Services, door: &Door) -> bool {
+pub(super) fn begins_with_password(services: &Services, door: &SignInContext) -> bool {
     let state = services.administrator.state();
     let client = state.client(door.client);
     let application = client.and_then(|client| state.application(client.application));
@@ -115,14 +115,14 @@ pub(super) fn begins_with_password(services: &Services, door: &Door) -> bool {
 }
 
 /// Whether anyone could sign in here with a passkey alone.
-fn may_take_passkey(services: &Services, browser: &Browser, door: &Door) -> bool {
+fn may_take_passkey(services: &Services, browser: &Browser, door: &SignInContext) -> bool {
     let state = services.administrator.state();
     let rules = state
         .rules()
         .filter(|rule| rule.when.client.is_none_or(|client| client == door.client));
     let chosen = rules.filter_map(|rule| match rule.then {
-        Then::Application(application) => Some(application),
-        Then::Refuse => None,
+        RuleAction::Application(application) => Some(application),
+        RuleAction::Refuse => None,
     });
     let own = state.client(door.client).map(|client| client.application);
     let mut applications = chosen.chain(own).filter_map(|id| state.application(id));
@@ -132,7 +132,7 @@ fn may_take_passkey(services: &Services, browser: &Browser, door: &Door) -> bool
 pub fn challenge(
     services: &Services,
     browser: &Browser,
-    door: &Door,
+    door: &SignInContext,
     challenge: &Challenge,
     fault: Option<Notice>,
 ) -> Page {
@@ -149,11 +149,11 @@ pub fn challenge(
     };
     let new_password = || Page::new(t("Choose a new password"));
     let (page, label, autocomplete) = match &challenge.asks {
-        Asks::Password => (Page::new(t("Sign in")), t("Password"), PASSWORD),
-        Asks::RegistrationCode => (Page::new(t("Enter your code")), t("Registration code"), CODE),
-        Asks::Portal(link) => (signpost(link), t("Code"), CODE),
-        Asks::Code(asked) => return for_code(services, browser, door, asked, question, fault),
-        Asks::Approval(asked) => {
+        ChallengeKind::Password => (Page::new(t("Sign in")), t("Password"), PASSWORD),
+        ChallengeKind::RegistrationCode => (Page::new(t("Enter your code")), t("Registration code"), CODE),
+        ChallengeKind::Portal(link) => (signpost(link), t("Code"), CODE),
+        ChallengeKind::Code(asked) => return for_code(services, browser, door, asked, question, fault),
+        ChallengeKind::Approval(asked) => {
             // After a passkey, no name was typed.
             let state = services.administrator.state();
             let name = state.user(asked.user).map(|user| user.name.to_string());
@@ -161,15 +161,15 @@ pub fn challenge(
             let page = super::waiting::for_approval(services, door, *asked).script("phone.js");
             return page.part(Html::all(fault)).part(Html::of(question));
         }
-        Asks::NewPassword(english, sentences) => {
+        ChallengeKind::NewPassword(english, sentences) => {
             let why = Notice::warning(match sentences {
                 Some(sentences) => Text::Joined(sentences.iter().map(ToText::text).collect(), " "),
                 None => english.text(),
             });
             (new_password().part(why), t("New password"), NEW_PASSWORD)
         }
-        Asks::NewPasswordAgain => (new_password(), t("Repeat the new password"), NEW_PASSWORD),
-        Asks::FirstCode { is_again } => {
+        ChallengeKind::NewPasswordAgain => (new_password(), t("Repeat the new password"), NEW_PASSWORD),
+        ChallengeKind::FirstCode { is_again } => {
             let key = services.sessions.first_key(challenge, user);
             (enrolment(key, *is_again), t("Code"), CODE)
         }
@@ -183,7 +183,7 @@ pub fn challenge(
 fn for_code(
     services: &Services,
     browser: &Browser,
-    door: &Door,
+    door: &SignInContext,
     asked: &CodeAsked,
     mut question: PromptView,
     fault: Option<Notice>,

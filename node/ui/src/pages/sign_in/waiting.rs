@@ -4,10 +4,10 @@
 //! no other browser has it.
 
 use quorate_app::{Challenge, LinkProof, OwnLink, SessionRefused};
-use quorate_core::login::{ApprovalAsked, Asks, CodeAsked};
+use quorate_core::login::{ApprovalAsked, ChallengeKind, CodeAsked};
 use quorate_core::{Approver, Reason};
 
-use super::{Door, PROBE};
+use super::{PROBE, SignInContext};
 use crate::prelude::*;
 use crate::{limits, protect, words};
 
@@ -42,11 +42,11 @@ pub(super) fn for_link(browser: &Browser, asked: &CodeAsked) -> Option<Page> {
 pub(super) fn keep(
     services: &Services,
     browser: &Browser,
-    door: &Door,
+    door: &SignInContext,
     challenge: &Challenge,
     response: &mut Response,
 ) {
-    if browser.portal.is_none() || !matches!(&challenge.asks, Asks::Code(asked) if asked.link.is_some()) {
+    if browser.portal.is_none() || !matches!(&challenge.asks, ChallengeKind::Code(asked) if asked.link.is_some()) {
         return;
     }
     let sealed = services.sessions.seal_challenge(challenge);
@@ -103,7 +103,7 @@ pub(super) async fn confirm(
 }
 
 /// The page above the spinner while approvers are asked. The user has proven every factor, and may know whom to call.
-pub(super) fn for_approval(services: &Services, door: &Door, asked: ApprovalAsked) -> Page {
+pub(super) fn for_approval(services: &Services, door: &SignInContext, asked: ApprovalAsked) -> Page {
     let page = Page::new(t("Waiting for approval")).symbol("people");
     let state = services.administrator.state();
     let waiting = state.waiting_login(asked.user, door.client);

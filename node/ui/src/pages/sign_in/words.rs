@@ -3,7 +3,7 @@
 
 use quorate_app::{SignedIn, Silence};
 use quorate_core::Reason;
-use quorate_core::login::Asks;
+use quorate_core::login::ChallengeKind;
 
 use crate::pages::trouble;
 use crate::prelude::*;
@@ -24,7 +24,7 @@ pub(super) fn passkey_rejected() -> Notice {
 }
 
 /// `is_known` says that no code is sent for a name alone, so a word about sending gives no name away.
-pub fn rejected(browser: &Browser, reason: Reason, asked: Option<&Asks>, is_known: bool) -> Notice {
+pub fn rejected(browser: &Browser, reason: Reason, asked: Option<&ChallengeKind>, is_known: bool) -> Notice {
     if let Some(notice) = super::waiting::rejected(reason) {
         return notice;
     }
@@ -38,15 +38,15 @@ pub fn rejected(browser: &Browser, reason: Reason, asked: Option<&Asks>, is_know
         )),
         (Reason::SendLimit, _) if is_known => Notice::bad(t("No more messages can be sent to you for now."))
             .part(t("Try again later, or ask your helpdesk for a temporary code.")),
-        (_, Some(Asks::Code(code))) if code.sent_to.is_some() => wrong_code(t(
+        (_, Some(ChallengeKind::Code(code))) if code.sent_to.is_some() => wrong_code(t(
             "Only the latest code works, and only for a few minutes. Sign in again to get a new one.",
         )),
         // The time helps only in the zone of its reader.
-        (_, Some(Asks::Code(code))) if code.takes_two_codes && browser.cookie("zone").is_some() => wrong_code(
+        (_, Some(ChallengeKind::Code(code))) if code.takes_two_codes && browser.cookie("zone").is_some() => wrong_code(
             t("It is now {time}. If your phone shows a different time, sign in again and open “My codes do not work”.")
                 .with("time", Text::Clock(browser.reader.now_ms)),
         ),
-        (_, Some(Asks::Code(_) | Asks::FirstCode { .. })) => wrong_code(t(
+        (_, Some(ChallengeKind::Code(_) | ChallengeKind::FirstCode { .. })) => wrong_code(t(
             "Each code works only once. Use the next code, and check your phone’s clock.",
         )),
         _ => Notice::bad(t("The sign-in failed.")).part(match browser.portal {

@@ -2,7 +2,7 @@
 
 use quorate_api::{Client, ClientSettings, Confidential, Modes, RotateSecret, ShownClient, TrustedNetwork, Waives};
 use quorate_app::{Credentials, Draft, Edit, FieldErrors, SecretChange};
-use quorate_core::{ApplicationId, ClientId, Cut, PortalId, State, Trusted};
+use quorate_core::{ApplicationId, ClientId, PasscodeSplit, PortalId, State, Trusted};
 use quorate_message::msg;
 
 use super::read::{groups, referenced, set, set_or_remove};
@@ -57,12 +57,12 @@ impl Served for Client {
                 passcode_only: client.modes.passcode_only,
             },
             separator: match client.cut {
-                Cut::At(character) => Some(char::from(character).to_string()),
-                Cut::ByToken | Cut::Length(_) => None,
+                PasscodeSplit::At(character) => Some(char::from(character).to_string()),
+                PasscodeSplit::ByToken | PasscodeSplit::Length(_) => None,
             },
             code_length: match client.cut {
-                Cut::Length(length) => Some(length),
-                Cut::ByToken | Cut::At(_) => None,
+                PasscodeSplit::Length(length) => Some(length),
+                PasscodeSplit::ByToken | PasscodeSplit::At(_) => None,
             },
             require_message_authenticator: client.require_message_authenticator,
             application: client.application.to_string(),
@@ -157,13 +157,13 @@ fn portal(site: &Site, named: Option<&str>, former: Option<PortalId>) -> Option<
 }
 
 /// Where to split password and code in one field; `None` if the request does not say.
-fn cut(errors: &mut FieldErrors, separator: Option<&str>, code_length: Option<u8>) -> Option<Cut> {
+fn cut(errors: &mut FieldErrors, separator: Option<&str>, code_length: Option<u8>) -> Option<PasscodeSplit> {
     match (separator, code_length) {
         (None, None) => None,
-        (Some("") | None, Some(0)) | (Some(""), None) => Some(Cut::ByToken),
-        (None | Some(""), Some(length)) => Some(Cut::Length(length)),
+        (Some("") | None, Some(0)) | (Some(""), None) => Some(PasscodeSplit::ByToken),
+        (None | Some(""), Some(length)) => Some(PasscodeSplit::Length(length)),
         (Some(text), None | Some(0)) => match text.as_bytes() {
-            [character] => Some(Cut::At(*character)),
+            [character] => Some(PasscodeSplit::At(*character)),
             _ => {
                 let hint = msg::use_separator();
                 errors.add("separator", msg::is_not_one_character(), hint);

@@ -2,7 +2,7 @@
 
 use quorate_api::{Rule, RuleConditions, RuleSettings};
 use quorate_app::{Draft, Edit, FieldErrors};
-use quorate_core::{ApplicationId, AttributeTest, RuleId, State, Then, When};
+use quorate_core::{ApplicationId, AttributeTest, RuleAction, RuleId, State, When};
 use quorate_message::msg;
 
 use super::read::{groups, referenced, set};
@@ -44,10 +44,10 @@ impl Served for Rule {
                     .collect(),
             },
             application: match rule.then {
-                Then::Application(application) => Some(application.to_string()),
-                Then::Refuse => None,
+                RuleAction::Application(application) => Some(application.to_string()),
+                RuleAction::Refuse => None,
             },
-            refuse: rule.then == Then::Refuse,
+            refuse: rule.then == RuleAction::Refuse,
             revision: rule.revision.0,
         })
     }
@@ -61,8 +61,8 @@ pub(crate) fn read_settings(site: &Site, asked: RuleSettings, draft: &mut Draft<
     set(&mut settings.when, when);
     match (asked.application, asked.refuse) {
         (None, false) => {}
-        (None, true) => settings.then = Then::Refuse,
-        (Some(text), false) => settings.then = Then::Application(referenced::<ApplicationId>(site, &text)),
+        (None, true) => settings.then = RuleAction::Refuse,
+        (Some(text), false) => settings.then = RuleAction::Application(referenced::<ApplicationId>(site, &text)),
         (Some(_), true) => errors.add("application", msg::cannot_be_combined("refuse"), msg::set_only_one()),
     }
 }

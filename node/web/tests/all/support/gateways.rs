@@ -11,7 +11,7 @@ pub struct IdleGateways;
 
 #[async_trait]
 impl Notifier for IdleGateways {
-    fn read(&self, asked: &AskedGateway<'_>, previous: Option<&[u8]>) -> Result<ReadGateway, Vec<FieldError>> {
+    fn read(&self, asked: &GatewayRequest<'_>, previous: Option<&[u8]>) -> Result<ReadGateway, Vec<FieldError>> {
         NoGateways.read(asked, previous)
     }
 
@@ -30,14 +30,14 @@ impl Notifier for IdleGateways {
         Vec::new()
     }
 
-    fn preview(&self, wording: &Wording, channel: Channel, language: &str) -> Result<Preview, String> {
+    fn preview(&self, wording: &CustomTemplates, channel: Channel, language: &str) -> Result<Preview, String> {
         NoGateways.preview(wording, channel, language)
     }
 
     async fn send(
         &self,
         gateways: &[Arc<Gateway>],
-        wording: &Wording,
+        wording: &CustomTemplates,
         message: &Message,
         deadline: Instant,
     ) -> Delivery {

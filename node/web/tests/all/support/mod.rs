@@ -43,8 +43,8 @@ impl Certifier for PaperAuthority {
         Ok((NODE, request.to_owned()))
     }
 
-    async fn holdings(&self) -> std::collections::BTreeMap<NodeId, Holding> {
-        let held = Holding {
+    async fn holdings(&self) -> std::collections::BTreeMap<NodeId, CertificateReport> {
+        let held = CertificateReport {
             authorities: vec![certificate_fingerprint(b"next")],
             expires_ms: NOW_MS,
         };
@@ -342,7 +342,7 @@ pub struct OneState {
     applied: watch::Sender<u64>,
     /// While set, there is no quorum.
     pub alone: AtomicBool,
-    pub clock: std::sync::Mutex<ClockStanding>,
+    pub clock: std::sync::Mutex<ClockStatus>,
     pub barriers: AtomicU64,
 }
 
@@ -352,7 +352,7 @@ impl OneState {
             state: Mutex::new(Arc::new(State::new())),
             applied: watch::Sender::new(0),
             alone: AtomicBool::new(false),
-            clock: std::sync::Mutex::new(ClockStanding::UNQUESTIONED),
+            clock: std::sync::Mutex::new(ClockStatus::UNQUESTIONED),
             barriers: AtomicU64::new(0),
         };
         let founding = FoundingNode {
@@ -395,7 +395,7 @@ impl Replica for OneState {
         Ok(self.apply(command))
     }
 
-    async fn wait_applied(&self, _index: u64, _deadline: Instant) -> Result<(), Late> {
+    async fn wait_applied(&self, _index: u64, _deadline: Instant) -> Result<(), DeadlineExceeded> {
         Ok(())
     }
 
@@ -440,11 +440,11 @@ impl Replica for OneState {
             has_quorum: !self.alone.load(Ordering::SeqCst),
             proposals: ProposalCounts::default(),
             clock: self.clock(),
-            disk: quorate_app::DiskStanding::default(),
+            disk: quorate_app::DiskStatus::default(),
         }
     }
 
-    fn clock(&self) -> ClockStanding {
+    fn clock(&self) -> ClockStatus {
         *self.clock.lock().unwrap()
     }
 
@@ -460,8 +460,8 @@ impl Replica for OneState {
         Ok(())
     }
 
-    async fn hand_over(&self, _deadline: Instant) -> Result<(), Late> {
-        Err(Late)
+    async fn hand_over(&self, _deadline: Instant) -> Result<(), DeadlineExceeded> {
+        Err(DeadlineExceeded)
     }
 }
 
@@ -515,8 +515,8 @@ impl AuditArchive for EmptyArchive {
         Ok(())
     }
 
-    fn standing(&self, _chain: &Chain) -> ArchiveStanding {
-        ArchiveStanding::default()
+    fn standing(&self, _chain: &Chain) -> ArchiveStatus {
+        ArchiveStatus::default()
     }
 }
 
@@ -552,8 +552,8 @@ impl LoginStatistics for OneHour {
         Ok(None)
     }
 
-    fn standing(&self) -> StatisticsStanding {
-        StatisticsStanding {
+    fn standing(&self) -> StatisticsStatus {
+        StatisticsStatus {
             behind: 3,
             complete_from_ms: NOW_MS,
             recounts: 0,

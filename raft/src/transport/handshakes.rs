@@ -12,9 +12,9 @@ use crate::limits;
 
 /// The tasks that find out who has connected, the oldest first.
 #[derive(Default)]
-pub struct Lobby(VecDeque<AbortHandle>);
+pub struct PendingHandshakes(VecDeque<AbortHandle>);
 
-impl Lobby {
+impl PendingHandshakes {
     /// Whether there are so many that others first have to show that they receive what is sent to their address.
     pub fn is_crowded(&mut self) -> bool {
         self.count() >= limits::VALIDATE_FROM
@@ -40,7 +40,7 @@ mod tests {
 
     #[tokio::test]
     async fn the_oldest_makes_room() {
-        let mut lobby = Lobby::default();
+        let mut lobby = PendingHandshakes::default();
         let mut tasks: VecDeque<_> = (0..=limits::MAX_UNIDENTIFIED)
             .map(|_| tokio::spawn(std::future::pending::<()>()))
             .collect();
@@ -54,7 +54,7 @@ mod tests {
 
     #[tokio::test]
     async fn whoever_is_known_leaves() {
-        let mut lobby = Lobby::default();
+        let mut lobby = PendingHandshakes::default();
         for _ in 0..=limits::MAX_UNIDENTIFIED {
             let task = tokio::spawn(async {});
             assert!(!lobby.enter(task.abort_handle()));

@@ -7,7 +7,7 @@ use crate::records::{Channel, Token, TokenKind};
 /// One thing that an intruder may have taken from a user, or have access to.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, strum::IntoStaticStr, strum::EnumIter)]
 #[strum(serialize_all = "snake_case", const_into_str)]
-pub enum Thing {
+pub enum Capability {
     /// The user's password.
     Password,
     /// The user's mailbox.
@@ -31,58 +31,58 @@ pub enum Thing {
     Approval,
 }
 
-impl Thing {
+impl Capability {
     /// What receives the messages of a channel.
-    pub(super) fn of_channel(channel: Channel) -> Thing {
+    pub(super) fn of_channel(channel: Channel) -> Capability {
         match channel {
-            Channel::Email => Thing::Mailbox,
-            Channel::Sms | Channel::Voice => Thing::PhoneNumber,
+            Channel::Email => Capability::Mailbox,
+            Channel::Sms | Channel::Voice => Capability::PhoneNumber,
         }
     }
 
     /// What gives the codes of a token.
-    pub(super) fn of_token(token: &Token) -> Thing {
+    pub(super) fn of_token(token: &Token) -> Capability {
         match token.kind {
-            TokenKind::Sent { channel } => Thing::of_channel(channel),
-            TokenKind::Passkey => Thing::Passkey,
+            TokenKind::Sent { channel } => Capability::of_channel(channel),
+            TokenKind::Passkey => Capability::Passkey,
             // The hint of an invitation is the masked address that it was sent to.
-            TokenKind::Registration if token.hint.starts_with('+') => Thing::PhoneNumber,
-            TokenKind::Registration if token.is_mailed_registration() => Thing::Mailbox,
-            _ => Thing::Token,
+            TokenKind::Registration if token.hint.starts_with('+') => Capability::PhoneNumber,
+            TokenKind::Registration if token.is_mailed_registration() => Capability::Mailbox,
+            _ => Capability::Token,
         }
     }
 }
 
 /// A set of things.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Things(u16);
+pub struct Capabilities(u16);
 
-impl Things {
+impl Capabilities {
     /// Whether the set contains the thing.
-    pub fn contains(self, thing: Thing) -> bool {
+    pub fn contains(self, thing: Capability) -> bool {
         self.0 & (1 << thing as u16) != 0
     }
 
     /// Whether the set contains all things of the other one.
-    pub fn includes(self, other: Things) -> bool {
+    pub fn includes(self, other: Capabilities) -> bool {
         self.0 & other.0 == other.0
     }
 
     /// The things in the set.
-    pub fn iter(self) -> impl Iterator<Item = Thing> {
-        Thing::iter().filter(move |thing| self.contains(*thing))
+    pub fn iter(self) -> impl Iterator<Item = Capability> {
+        Capability::iter().filter(move |thing| self.contains(*thing))
     }
 
     /// The same set with more things.
     #[must_use]
-    pub fn with(self, more: impl IntoIterator<Item = Thing>) -> Things {
-        Things(more.into_iter().fold(self.0, |bits, thing| bits | 1 << thing as u16))
+    pub fn with(self, more: impl IntoIterator<Item = Capability>) -> Capabilities {
+        Capabilities(more.into_iter().fold(self.0, |bits, thing| bits | 1 << thing as u16))
     }
 
     /// Every subset. Each comes after all of its own subsets.
-    pub fn subsets(self) -> impl Iterator<Item = Things> {
+    pub fn subsets(self) -> impl Iterator<Item = Capabilities> {
         let next = move |bits: &u16| Some(bits.wrapping_sub(self.0) & self.0).filter(|next| *next != 0);
-        std::iter::successors(Some(0), next).map(Things)
+        std::iter::successors(Some(0), next).map(Capabilities)
     }
 
     pub(super) fn len(self) -> u32 {
@@ -90,8 +90,8 @@ impl Things {
     }
 }
 
-impl FromIterator<Thing> for Things {
-    fn from_iter<I: IntoIterator<Item = Thing>>(things: I) -> Self {
-        Things::default().with(things)
+impl FromIterator<Capability> for Capabilities {
+    fn from_iter<I: IntoIterator<Item = Capability>>(things: I) -> Self {
+        Capabilities::default().with(things)
     }
 }

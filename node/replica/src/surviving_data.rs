@@ -10,19 +10,19 @@ use quorate_storage::SnapshotStore;
 use crate::rows::{read_record, state_from_rows};
 
 /// Everything that a node has received.
-pub struct Remains {
+pub struct SurvivingData {
     /// After the last entry of the log, committed or not. Still holds the segments that closed after the snapshot.
     pub state: State,
     /// That entry, and the members.
     pub end: LogEnd,
 }
 
-impl Remains {
+impl SurvivingData {
     /// Loads the newest snapshot, and applies the log to it. Writes nothing.
     ///
     /// # Errors
     /// When the files are damaged, or a newer version wrote them.
-    pub fn read(log: &dyn Log, snapshots: &SnapshotStore) -> io::Result<Remains> {
+    pub fn read(log: &dyn Log, snapshots: &SnapshotStore) -> io::Result<SurvivingData> {
         let snapshot = snapshots.latest().map_err(io::Error::other)?;
         let mut state = match &snapshot {
             Some(file) => {
@@ -37,6 +37,6 @@ impl Remains {
                 .map_err(io::Error::other)
         })?;
         state.level().within(Level::CURRENT).map_err(io::Error::other)?;
-        Ok(Remains { state, end })
+        Ok(SurvivingData { state, end })
     }
 }

@@ -3,7 +3,7 @@ use quorate_core::State;
 
 /// Metadata of a backup.
 #[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
-pub struct About {
+pub struct BackupMetadata {
     /// The cluster that it was taken from.
     #[cbor(n(0), with = "minicbor::bytes")]
     pub cluster: [u8; 16],
@@ -21,9 +21,9 @@ pub struct About {
     pub audit_head: [u8; 32],
 }
 
-impl About {
-    pub(crate) fn of(state: &State, log_index: u64) -> About {
-        About {
+impl BackupMetadata {
+    pub(crate) fn of(state: &State, log_index: u64) -> BackupMetadata {
+        BackupMetadata {
             cluster: state.cluster().map(|cluster| cluster.id).unwrap_or_default(),
             log_index,
             at_ms: state.stamp().ms,
@@ -36,7 +36,7 @@ impl About {
         minicbor::to_vec(self).expect("invariant: writing to memory does not fail")
     }
 
-    pub(crate) fn from_bytes(bytes: &[u8]) -> Result<About, minicbor::decode::Error> {
+    pub(crate) fn from_bytes(bytes: &[u8]) -> Result<BackupMetadata, minicbor::decode::Error> {
         minicbor::decode(bytes)
     }
 }

@@ -14,7 +14,7 @@ use crate::{
 
 /// How a login was judged, and by which revisions.
 #[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
-pub struct Judged {
+pub struct Evaluation {
     /// The fingerprint of the request.
     #[n(0)]
     pub fingerprint: Fingerprint,
@@ -67,7 +67,7 @@ pub struct Judged {
     pub login: Option<LoginDigest>,
 }
 
-impl Judged {
+impl Evaluation {
     /// See [`crate::Command::required_level`].
     pub(crate) fn required_level(&self) -> Level {
         match self.login.is_some() || matches!(self.facts.method, Method::Passkey | Method::QrCode) {

@@ -4,7 +4,7 @@ use crate::{ClusterStatus, Silence};
 
 /// What keeps every login and change at this node from being committed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
-pub enum Standstill {
+pub enum CommitBlocker {
     /// This node's disk is full.
     #[error("this node's disk is full")]
     DiskFull,
@@ -16,7 +16,7 @@ pub enum Standstill {
     NoQuorum,
 }
 
-impl Standstill {
+impl CommitBlocker {
     /// The cause, if there is one.
     #[must_use]
     pub fn of(status: &ClusterStatus) -> Option<Self> {

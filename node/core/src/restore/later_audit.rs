@@ -18,7 +18,7 @@ use crate::{
 
 /// The summary of a newer audit. Empty if there is only the backup.
 #[derive(Debug, Clone, Default)]
-pub struct Since {
+pub struct LaterAudit {
     records: Option<u64>,
     until_ms: u64,
     withdrawn: BTreeMap<Object, ChangeEntry>,
@@ -32,12 +32,12 @@ pub struct Since {
     resynced: BTreeSet<TokenId>,
     /// Whether a window for time-based codes may have been wider for a while than the backup knows.
     may_widen: bool,
-    survival: Option<Survival>,
+    survival: Option<RecoveryDetails>,
 }
 
 /// What differs if the state is that of a surviving node, and not of a backup.
 #[derive(Debug, Clone)]
-pub struct Survival {
+pub struct RecoveryDetails {
     /// The names of the members that the operator declared gone.
     pub gone: Box<[Box<str>]>,
     /// The node has the audit from this segment on, and the new cluster keeps it.
@@ -46,18 +46,18 @@ pub struct Survival {
     pub strict: bool,
 }
 
-impl Since {
+impl LaterAudit {
     /// The same for the time after the last entry of a surviving node.
     #[must_use]
-    pub fn of_survivor(self, survival: Survival) -> Self {
-        Since {
+    pub fn of_survivor(self, survival: RecoveryDetails) -> Self {
+        LaterAudit {
             may_widen: self.may_widen || survival.strict,
             survival: Some(survival),
             ..self
         }
     }
 
-    pub(super) fn survival(&self) -> Option<&Survival> {
+    pub(super) fn survival(&self) -> Option<&RecoveryDetails> {
         self.survival.as_ref()
     }
 

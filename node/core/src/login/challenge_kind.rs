@@ -12,7 +12,7 @@ use crate::{
 
 /// What a challenge asks for.
 #[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
-pub enum Asks {
+pub enum ChallengeKind {
     /// The password.
     #[n(0)]
     Password,
@@ -90,8 +90,8 @@ pub struct CodeAsked {
     pub mails_links: bool,
 }
 
-impl Default for Asks {
+impl Default for ChallengeKind {
     fn default() -> Self {
-        Asks::Code(CodeAsked::default())
+        ChallengeKind::Code(CodeAsked::default())
     }
 }

@@ -34,7 +34,7 @@ pub(crate) fn farewell(survivor: &str) -> String {
 }
 
 /// The cluster that this node belonged to before it was recovered.
-pub struct FormerCluster {
+pub struct PreviousCluster {
     identity: Identity,
     server_name: String,
     certificate: Arc<CertifiedKey>,
@@ -43,7 +43,7 @@ pub struct FormerCluster {
     calls: Mutex<BTreeMap<u64, Instant>>,
 }
 
-impl FormerCluster {
+impl PreviousCluster {
     /// `identity` is the one that this node had, and `names` are those of the members that it knew.
     ///
     /// # Errors

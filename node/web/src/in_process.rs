@@ -10,16 +10,16 @@ use quorate_core::{Actor, State};
 use crate::{Web, admin::audit, failure::Failure, routes};
 
 /// The API without a listener. Every endpoint checks its permission as usual.
-pub struct Inside(TowerToHyperService<Router>);
+pub struct InProcessApi(TowerToHyperService<Router>);
 
 impl Web {
     /// The API for the console's pages.
-    pub fn inside(&self) -> Inside {
-        Inside(TowerToHyperService::new(routes::inside(self.site.clone())))
+    pub fn inside(&self) -> InProcessApi {
+        InProcessApi(TowerToHyperService::new(routes::inside(self.site.clone())))
     }
 }
 
-impl Inside {
+impl InProcessApi {
     /// Makes a request as this actor.
     ///
     /// # Errors

@@ -20,7 +20,7 @@ const ANYWHERE: [IpAddr; 2] = [
 ];
 
 /// Clients that treat every login alike.
-pub(super) struct Door {
+pub(super) struct ClientClass {
     /// The first of them, which stands for all.
     pub client: Arc<Client>,
     pub clients: Vec<ClientId>,
@@ -40,7 +40,7 @@ pub(super) struct Approach {
 }
 
 /// A door for all enabled clients.
-pub(super) fn doors(state: &State) -> Vec<Door> {
+pub(super) fn doors(state: &State) -> Vec<ClientClass> {
     let mut doors = BTreeMap::new();
     for client in state.clients().filter(|client| client.enabled) {
         let (kind, entrance, modes) = (state.kind_of(client), &client.entrance, client.modes);
@@ -55,7 +55,7 @@ pub(super) fn doors(state: &State) -> Vec<Door> {
             modes,
             entrance,
         );
-        let door = doors.entry(key).or_insert_with(|| Door {
+        let door = doors.entry(key).or_insert_with(|| ClientClass {
             client: client.clone(),
             clients: Vec::new(),
             kind,
