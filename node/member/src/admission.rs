@@ -52,7 +52,7 @@ impl Admissions {
         let state = administrator.state();
         let cluster = state
             .cluster()
-            .ok_or_else(|| unavailable("the cluster has not been founded yet".to_owned()))?;
+            .ok_or_else(|| unavailable("the cluster has not been initialised yet".to_owned()))?;
         let key = administrator.cluster.ca_key();
         let key = key.map_err(|error| unavailable(error.to_string()))?;
         ClusterCa::load(cluster.id, &cluster.ca_cert, &key).map_err(|error| unavailable(error.to_string()))

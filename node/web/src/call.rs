@@ -427,7 +427,7 @@ fn shape_problem(path: &serde_path_to_error::Path, error: &serde_json::Error) ->
         Some(("missing field", name)) => msg::missing_body_field(name),
         Some(("duplicate field", name)) => msg::duplicate_body_field(name),
         Some(("unknown variant", name)) => msg::unknown_body_variant(name),
-        _ => Message::verbatim(problem),
+        _ => msg::is_invalid_because(Message::verbatim(problem)),
     };
     match path.iter().len() {
         0 => Failure::field("body", problem, hint),
@@ -441,7 +441,8 @@ pub(crate) fn parse_query<Q: DeserializeOwned>(query: &str) -> Result<Q, Failure
     serde_path_to_error::deserialize(pairs).map_err(|error| {
         let path = error.path().to_string();
         let field = if path == "." { "query".to_owned() } else { path };
-        Failure::field(field, Message::verbatim(error.inner()), msg::see_api_documentation())
+        let problem = msg::is_invalid_because(Message::verbatim(error.inner()));
+        Failure::field(field, problem, msg::see_api_documentation())
     })
 }
 

@@ -120,7 +120,11 @@ impl Directories for LdapDirectories {
             Err(problems) => problems,
             Ok(read) => match quorate_directory::Directory::new(read.settings) {
                 Ok(_) => Vec::new(),
-                Err(error) => vec![FieldError::new("settings.ca_pem", Message::verbatim(error), None)],
+                Err(error) => vec![FieldError::new(
+                    "settings.ca_pem",
+                    msg::is_invalid_because(Message::verbatim(error)),
+                    None,
+                )],
             },
         }
     }

@@ -7,16 +7,16 @@ use crate::{ids::PendingId, outcome::Field, permissions::Permission};
 
 /// Why a command changed nothing.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode, thiserror::Error, strum::EnumCount)]
+#[error("{}", self.message())]
 pub enum Refusal {
-    /// Judged by a revision that is no longer current; the node has to judge again.
+    /// Evaluated against a revision that is no longer current, so the node has to evaluate it again.
     #[error("evaluated against a state that has changed since")]
     #[n(0)]
     Stale,
-    /// Judged more than ten seconds ago.
-    #[error("evaluated too long ago")]
+    /// Evaluated more than ten seconds ago.
     #[n(1)]
     TooOld,
-    #[error("evaluated with a clock that runs ahead of the cluster's")]
+    /// Evaluated with a clock that is ahead of the cluster's.
     #[n(2)]
     ClockAhead,
     /// The object has a different revision from the expected one.
@@ -35,36 +35,31 @@ pub enum Refusal {
     #[error("the name is taken")]
     #[n(7)]
     NameTaken,
-    #[error("the identifier is taken")]
     #[n(8)]
     IdTaken,
     /// A bounded table is full.
-    #[error("{}", self.message())]
     #[n(9)]
     LimitReached,
     #[error("the object is still in use")]
     #[n(10)]
     InUse,
-    #[error("the cluster has not been founded")]
     #[n(11)]
     NotFounded,
-    #[error("the cluster has been founded already")]
     #[n(12)]
     AlreadyFounded,
-    #[error("the join token has expired")]
+    /// A join token, a ticket or a password reset has expired.
     #[n(13)]
     Expired,
-    #[error("the join token was used before")]
+    /// A join token, a ticket or a form was already used.
     #[n(14)]
     Spent,
-    #[error("another damaged node is being replaced, or was within the last hour")]
+    /// Only one node may be replaced per hour.
     #[n(15)]
     NotYet,
     #[error("a directory owns this: change it there")]
     #[n(16)]
     OfDirectory,
     /// The daily limit of messages is reached.
-    #[error("{}", self.message())]
     #[n(17)]
     SendLimit,
     #[error("the permission {} is missing", .0.into_str())]
@@ -80,18 +75,16 @@ pub enum Refusal {
     #[error("there were too many wrong passwords: wait a while")]
     #[n(18)]
     PasswordDelayed,
-    #[error("there were too many wrong codes: wait until the lock ends")]
     #[n(36)]
     NoTriesLeft,
     /// A user has made as many changes to the own account as one day allows.
-    #[error("{}", self.message())]
     #[n(46)]
     ChangeLimit,
     /// A pending change is in the way: it has changed the same object, or could not be taken back after this.
-    #[error("a change waits for its confirmation: confirm {0} or take it back first")]
+    #[error("another change is pending; confirm or undo {0} first")]
     #[n(22)]
     Waits(#[n(0)] PendingId),
-    #[error("the change may still be confirmed")]
+    /// A pending change has not reached its deadline.
     #[n(23)]
     NotOverdue,
     #[error("the cluster's feature level is too low for this: see `quorate upgrade status`")]
@@ -105,14 +98,37 @@ impl Refusal {
         if holds { Ok(()) } else { Err(self) }
     }
 
-    /// The refusal as a message. Those that administrators can run into have a code.
+    /// The refusal as a message. Those without a code reach the API as errors of their own, with more context.
     #[must_use]
     pub fn message(self) -> Message {
         match self {
             Refusal::LimitReached => msg::limit_reached(),
             Refusal::SendLimit => msg::send_limit_reached(),
             Refusal::ChangeLimit => msg::change_limit_reached(),
-            other => Message::verbatim(other),
+            Refusal::TooOld => msg::request_too_old(),
+            Refusal::ClockAhead => msg::request_clock_ahead(),
+            Refusal::IdTaken => msg::id_taken(),
+            Refusal::NotFounded => msg::cluster_not_initialised(),
+            Refusal::AlreadyFounded => msg::cluster_already_initialised(),
+            Refusal::Expired => msg::request_expired(),
+            Refusal::Spent => msg::request_already_used(),
+            Refusal::NotYet => msg::replacement_too_soon(),
+            Refusal::NoTriesLeft => msg::no_attempts_left(),
+            Refusal::NotOverdue => msg::change_not_overdue(),
+            Refusal::Stale
+            | Refusal::Conflict
+            | Refusal::NotFound
+            | Refusal::NotAllowed
+            | Refusal::Invalid(_)
+            | Refusal::NameTaken
+            | Refusal::InUse
+            | Refusal::OfDirectory
+            | Refusal::Missing(_)
+            | Refusal::AboveRole
+            | Refusal::LastSuperAdmin
+            | Refusal::PasswordDelayed
+            | Refusal::Waits(_)
+            | Refusal::LevelTooLow => Message::verbatim(self),
         }
     }
 }

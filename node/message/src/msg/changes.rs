@@ -24,4 +24,14 @@ messages! {
     is_not_supported_for_change() = "is not supported for this change";
     use_confirmation_elsewhere() =
         "use it for changes to rules, clients, applications, directories and the policy, and for new rules";
+    request_too_old() = "it took too long; try again";
+    request_clock_ahead() = "this node's clock is ahead of the cluster's time";
+    id_taken() = "the ID is already in use";
+    cluster_not_initialised() = "the cluster has not been initialised";
+    cluster_already_initialised() = "the cluster has already been initialised";
+    request_expired() = "it has already expired";
+    request_already_used() = "it has already been used";
+    replacement_too_soon() = "another damaged node is being replaced, or was within the last hour";
+    no_attempts_left() = "there were too many wrong codes; wait until the lockout ends";
+    change_not_overdue() = "the change can still be confirmed";
 }

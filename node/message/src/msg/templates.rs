@@ -25,4 +25,5 @@ messages! {
     needs_several_unicode_sms(count, character) =
         "needs {count} messages, each charged separately: {character} is not in the GSM alphabet, so only 70 \
          characters fit into a message";
+    has_unusable_template(reason) = "has no usable template: {reason}";
 }

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use quorate_core::change::{RemoveText, SetDefaultLanguage, SetText};
 use quorate_core::{Actor, Change, Channel, DefaultLanguage, MessageText, Revision, limits as core_limits};
-use quorate_message::{Message, msg};
+use quorate_message::msg;
 
 use super::GlobalSettings;
 use crate::administer::AdminError;
@@ -146,8 +146,13 @@ impl GlobalSettings {
             }));
         }
         let preview = self.notifier.preview(&wording, channel, language);
-        let preview = preview
-            .map_err(|why| AdminError::field("language", Message::verbatim(why), msg::use_language_with_templates()))?;
+        let preview = preview.map_err(|why| {
+            AdminError::field(
+                "language",
+                msg::has_unusable_template(why),
+                msg::use_language_with_templates(),
+            )
+        })?;
         Ok((preview, warnings))
     }
 
