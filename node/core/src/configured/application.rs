@@ -206,6 +206,7 @@ impl Settings for ApplicationSettings {
 
 impl Behavior for ApplicationId {
     const MAX_COUNT: usize = limits::HAND_MADE;
+    const LEVEL: Level = Level::FIRST;
 
     fn audit_values(application: &Application, _: &State, values: &mut Values) {
         let ApplicationSettings {

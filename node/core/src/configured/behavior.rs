@@ -62,13 +62,13 @@ pub(crate) trait Registered: Configured + Encode<()> + for<'b> Decode<'b, ()> {
     fn saved(record: RecordOf<Self>) -> Event;
 }
 
-/// Everything in which one kind of object differs from the others, apart from its [`Settings`]. Only `MAX_COUNT` and
-/// `audit_values` are required.
+/// Everything in which one kind of object differs from the others, apart from its [`Settings`]. Only `MAX_COUNT`,
+/// `LEVEL` and `audit_values` are required.
 pub(crate) trait Behavior: Registered {
     /// How many objects of this kind there may be.
     const MAX_COUNT: usize;
     /// The lowest feature level that has this kind.
-    const LEVEL: Level = Level::FIRST;
+    const LEVEL: Level;
     /// Lists the objects by rank and then by ID, instead of by name.
     const RANK: Option<fn(&Self::Settings) -> Rank> = None;
     /// The configured objects that the settings can refer to. An object cannot be deleted while another refers to it.

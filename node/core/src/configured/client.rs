@@ -220,6 +220,7 @@ impl Settings for ClientSettings {
 
 impl Behavior for ClientId {
     const MAX_COUNT: usize = 100_000;
+    const LEVEL: Level = Level::FIRST;
     const REFERENCES: &'static [Reference<Self>] = &[
         (ConfiguredKind::Application, |client, id| {
             client.application == ApplicationId(id)

@@ -112,6 +112,7 @@ impl Settings for DirectorySettings {
 
 impl Behavior for DirectoryId {
     const MAX_COUNT: usize = limits::DIRECTORIES;
+    const LEVEL: Level = Level::FIRST;
     /// All have the same rank, so they are listed by ID.
     const RANK: Option<fn(&DirectorySettings) -> Rank> = Some(|_| Rank::default());
     const SECRETS: Option<Secrets<Self>> = Some(Secrets {

@@ -88,6 +88,7 @@ impl Settings for GatewaySettings {
 
 impl Behavior for GatewayId {
     const MAX_COUNT: usize = limits::GATEWAYS;
+    const LEVEL: Level = Level::FIRST;
     const RANK: Option<fn(&GatewaySettings) -> Rank> = Some(|gateway| Rank::at(gateway.priority.into()));
     const SECRETS: Option<Secrets<Self>> = Some(Secrets {
         place: SealedPlace::Gateway,

@@ -83,6 +83,7 @@ impl Settings for RuleSettings {
 
 impl Behavior for RuleId {
     const MAX_COUNT: usize = limits::RULES;
+    const LEVEL: Level = Level::FIRST;
     const RANK: Option<fn(&RuleSettings) -> Rank> = Some(|rule| Rank::at(rule.position));
     const REFERENCES: &'static [Reference<Self>] = &[
         (ConfiguredKind::Client, |rule, id| {
