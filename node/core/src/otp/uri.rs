@@ -1,6 +1,5 @@
-use std::fmt::Write;
-
 use data_encoding::BASE32_NOPAD;
+use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, PercentEncode, utf8_percent_encode};
 use zeroize::Zeroizing;
 
 use crate::{
@@ -69,15 +68,11 @@ pub fn fits_label(text: &str) -> bool {
     text.len() <= limits::ISSUER_BYTES && !text.contains(':')
 }
 
-/// Percent-encodes everything that RFC 3986 does not call unreserved.
-fn escape(text: &str) -> String {
-    text.bytes().fold(String::with_capacity(text.len()), |mut out, byte| {
-        match byte {
-            b'a'..=b'z' | b'A'..=b'Z' | b'0'..=b'9' | b'-' | b'.' | b'_' | b'~' => out.push(char::from(byte)),
-            _ => write!(out, "%{byte:02X}").expect("invariant: writing to memory does not fail"),
-        }
-        out
-    })
+/// Percent-encodes everything that RFC 3986 does not call unreserved. `decide` never builds a URI, so its results do
+/// not depend on the version of this library.
+fn escape(text: &str) -> PercentEncode<'_> {
+    const ENCODED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'.').remove(b'_').remove(b'~');
+    utf8_percent_encode(text, ENCODED)
 }
 
 /// Base 32 without padding (RFC 4648, section 6): padding confuses some apps.
