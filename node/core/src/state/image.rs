@@ -276,7 +276,8 @@ impl StateBuilder {
             table::LEVEL => {
                 let level: Level = codec::from_bytes(value)?;
                 level.within(Level::CURRENT)?;
-                state.set_level(level);
+                // Not `set_level`, which would migrate the rows that were read before this one.
+                state.level = level;
             }
             table::HEAD => self.take_head(codec::from_bytes(value)?),
             table::CLUSTER => state.put_cluster(codec::from_bytes(value)?),

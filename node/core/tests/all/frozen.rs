@@ -176,3 +176,18 @@ fn a_recent_password_keeps_its_bytes() {
     assert_eq!(frozen.len(), 1);
     assert!(State::from_rows(world.state.rows()).unwrap() == world.state);
 }
+
+#[test]
+fn a_session_keeps_its_proof_if_the_level_is_read_last() {
+    let mut world = World::founded(Level::THIRD);
+    world.run_lines(&[
+        "session open",
+        "admin create-user alice password=pw ; set-access alice role=admin ; create-token phone user=alice",
+        "login console alice pw save=asked",
+        "login console alice {phone} state=asked request=whole",
+        "wait 5s",
+        "session begin alice/desk whole",
+    ]);
+    let rows = Vec::from_iter(world.state.rows());
+    assert!(State::from_rows(rows.into_iter().rev()).unwrap() == world.state);
+}
