@@ -157,24 +157,11 @@ impl<Req, Res> Endpoint<Req, Res> {
     /// # Panics
     /// If the number of segments differs from the number of names, which is a bug in the caller.
     pub fn path_with(&self, segments: &[&str]) -> String {
-        let mut path = ROOT.to_owned();
-        let mut segments = segments.iter();
-        for part in self.path.split('/').skip(1) {
-            path.push('/');
-            match part.starts_with('{') {
-                true => escape(segments.next().expect("invariant: a segment for each name"), &mut path),
-                false => path.push_str(part),
-            }
-        }
-        assert!(segments.next().is_none(), "more segments than names in {}", self.path);
-        path
+        fill_path(self.path, segments)
     }
-}
 
-impl<Req, Res> Endpoint<Req, Previewed<Res>> {
-    /// The same endpoint for a caller that does not ask for a preview, and so always gets a `Res`.
-    #[must_use]
-    pub const fn without_preview(self) -> Endpoint<Req, Res> {
+    /// The same endpoint with other types.
+    pub(crate) const fn cast<NewReq, NewRes>(self) -> Endpoint<NewReq, NewRes> {
         Endpoint {
             id: self.id,
             method: self.method,
@@ -189,6 +176,28 @@ impl<Req, Res> Endpoint<Req, Previewed<Res>> {
             query: self.query,
             shape: PhantomData,
         }
+    }
+}
+
+fn fill_path(template: &str, segments: &[&str]) -> String {
+    let mut path = ROOT.to_owned();
+    let mut segments = segments.iter();
+    for part in template.split('/').skip(1) {
+        path.push('/');
+        match part.starts_with('{') {
+            true => escape(segments.next().expect("invariant: a segment for each name"), &mut path),
+            false => path.push_str(part),
+        }
+    }
+    assert!(segments.next().is_none(), "more segments than names in {template}");
+    path
+}
+
+impl<Req, Res> Endpoint<Req, Previewed<Res>> {
+    /// The same endpoint for a caller that does not ask for a preview, and so always gets a `Res`.
+    #[must_use]
+    pub const fn without_preview(self) -> Endpoint<Req, Res> {
+        self.cast()
     }
 }
 

@@ -91,21 +91,32 @@ struct Gathered {
 
 impl Visitor for Gathered {
     fn visit<Req: Shape, Res: Shape>(&mut self, endpoint: &Endpoint<Req, Res>) {
+        let request = Req::describe(&mut self.schemas);
+        let response = Res::describe(&mut self.schemas);
+        self.add(&endpoint.cast(), request, response);
+    }
+}
+
+/// An endpoint without its types, so that the code below is compiled once instead of once for each endpoint.
+type AnyEndpoint = Endpoint<(), ()>;
+
+impl Gathered {
+    fn add(&mut self, endpoint: &AnyEndpoint, request: Option<RefOr<Schema>>, response: Option<RefOr<Schema>>) {
         let path = format!("{ROOT}{}", endpoint.path);
-        let operation = operation(endpoint, &mut self.schemas);
+        let operation = operation(endpoint, request, response);
         self.paths
             .add_path_operation(path, vec![http_method(endpoint.method)], operation);
     }
 }
 
-fn operation<Req: Shape, Res: Shape>(endpoint: &Endpoint<Req, Res>, schemas: &mut Schemas) -> Operation {
-    let body = Req::describe(schemas).map(|schema| {
+fn operation(endpoint: &AnyEndpoint, request: Option<RefOr<Schema>>, response: Option<RefOr<Schema>>) -> Operation {
+    let body = request.map(|schema| {
         RequestBodyBuilder::new()
             .content(JSON, content(Some(schema)))
             .required(Some(Required::True))
             .build()
     });
-    let success = success(endpoint, Res::describe(schemas));
+    let success = success(endpoint, response);
     let nobody_asked = endpoint.is_open.then(|| [SecurityRequirement::default()]);
     let operation = OperationBuilder::new()
         .securities(nobody_asked)
@@ -134,7 +145,7 @@ fn content(schema: Option<RefOr<Schema>>) -> utoipa::openapi::Content {
     ContentBuilder::new().schema(schema).build()
 }
 
-fn success<Req, Res>(endpoint: &Endpoint<Req, Res>, schema: Option<RefOr<Schema>>) -> Response {
+fn success(endpoint: &AnyEndpoint, schema: Option<RefOr<Schema>>) -> Response {
     let response = ResponseBuilder::new().description("Success.");
     let response = match schema {
         Some(schema) if endpoint.binary => response.content(BINARY, content(Some(schema))),
@@ -151,7 +162,7 @@ fn success<Req, Res>(endpoint: &Endpoint<Req, Res>, schema: Option<RefOr<Schema>
     .build()
 }
 
-fn parameters<Req, Res>(endpoint: &Endpoint<Req, Res>) -> Vec<Parameter> {
+fn parameters(endpoint: &AnyEndpoint) -> Vec<Parameter> {
     let mut parameters: Vec<Parameter> = endpoint.path.split('/').filter_map(path_parameter).collect();
     if endpoint.conditional {
         parameters.push(if_match());

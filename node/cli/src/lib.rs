@@ -32,7 +32,10 @@ use std::{
 pub use commands::{Command, audit::export as audit_files, status};
 use quorate_api::AuditVerification;
 
-use self::{exit::Done, output::Format};
+use self::{
+    exit::{Done, OrFail},
+    output::Format,
+};
 
 /// The options that all commands share.
 #[derive(Debug, Clone)]
@@ -70,4 +73,13 @@ pub trait Local: Debug + Sync {
 
     /// Prints the message providers that this release has presets for.
     fn show_gateway_presets(&self, format: Format);
+}
+
+/// Runs a command on a single-threaded runtime; a node has its own runtime.
+pub fn block_on(command: impl Future<Output = Done>) -> Done {
+    tokio::runtime::Builder::new_current_thread()
+        .enable_all()
+        .build()
+        .or_fail("cannot start the async runtime")?
+        .block_on(command)
 }

@@ -48,12 +48,7 @@ impl<'a, Req, Res> Call<'a, Req, Res> {
 
     /// Fills in the next `{placeholder}` of the path, if there is one.
     pub(crate) fn at(mut self, segment: &str) -> Self {
-        let path = &mut self.untyped.path;
-        if let (Some(from), Some(to)) = (path.find('{'), path.find('}')) {
-            let mut escaped = String::new();
-            escape(segment, &mut escaped);
-            path.replace_range(from..=to, &escaped);
-        }
+        self.untyped.fill_in(segment);
         self
     }
 
@@ -114,6 +109,15 @@ impl<Req, Item: DeserializeOwned> Call<'_, Req, Page<Item>> {
 }
 
 impl Untyped<'_> {
+    fn fill_in(&mut self, segment: &str) {
+        let path = &mut self.path;
+        if let (Some(from), Some(to)) = (path.find('{'), path.find('}')) {
+            let mut escaped = String::new();
+            escape(segment, &mut escaped);
+            path.replace_range(from..=to, &escaped);
+        }
+    }
+
     async fn read(&self, body: &Value) -> Result<axum::body::Bytes, Refused> {
         let bytes = axum::body::to_bytes(self.call(body).await?, usize::MAX).await;
         let bytes = bytes.map_err(Refused::internal)?;

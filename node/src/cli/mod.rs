@@ -21,8 +21,8 @@ use std::{path::PathBuf, process::ExitCode};
 
 use clap::{CommandFactory, Parser, Subcommand};
 use quorate_cli::{
-    Context,
-    exit::{self, Done, Exit, Failure, OrFail},
+    Context, block_on,
+    exit::{self, Done, Exit, Failure},
     output::{self, Format},
 };
 
@@ -120,7 +120,7 @@ fn perform(command: Command, context: &Context) -> Done {
         Command::Init(it) => block_on(it.perform(context)),
         Command::Run(it) => it.perform(context),
         Command::Join(it) => it.perform(context),
-        Command::Remote(it) => block_on(it.perform(context)),
+        Command::Remote(it) => it.perform(context),
         Command::Certificate(it) => block_on(it.perform(context)),
         Command::Backup(it) => it.perform(context),
         Command::Key(it) => block_on(it.perform(context)),
@@ -148,13 +148,4 @@ fn load_config(context: &Context) -> Done<Config> {
         ConfigError::Unreadable { .. } => Failure::failed(e.to_string()),
         ConfigError::Mistakes { .. } => Failure::new(Exit::Configuration, e.to_string()),
     })
-}
-
-/// Runs a command on a single-threaded runtime; a node has its own runtime.
-fn block_on(command: impl Future<Output = Done>) -> Done {
-    tokio::runtime::Builder::new_current_thread()
-        .enable_all()
-        .build()
-        .or_fail("cannot start the async runtime")?
-        .block_on(command)
 }

@@ -99,7 +99,7 @@ impl Api {
         query: &impl Serialize,
     ) -> Done<T> {
         let path = endpoint.path_with(names) + &query_string(query);
-        read(self.succeed(endpoint.method, &path, None::<&()>).await?)
+        read(self.succeed(endpoint.method, &path, None).await?)
     }
 
     /// Sends a body and returns the answer.
@@ -110,13 +110,15 @@ impl Api {
         body: &B,
     ) -> Done<T> {
         let path = endpoint.path_with(names);
-        read(self.succeed(endpoint.method, &path, Some(body)).await?)
+        read(self.succeed(endpoint.method, &path, Some(encode(body)?)).await?)
     }
 
     /// Sends a body to an endpoint that returns nothing.
     pub async fn tell_silent<B: Serialize>(&self, endpoint: Endpoint<B, Nothing>, names: &[&str], body: &B) -> Done {
         let path = endpoint.path_with(names);
-        self.succeed(endpoint.method, &path, Some(body)).await.map(drop)
+        self.succeed(endpoint.method, &path, Some(encode(body)?))
+            .await
+            .map(drop)
     }
 
     /// Makes a change that could lock out users. With `--preview`, shows whom it would lock out and returns `None`.
@@ -130,10 +132,10 @@ impl Api {
         let path = endpoint.path_with(names) + &query_string(&lockouts.query());
         let answer = match lockouts.is_preview() {
             true => {
-                self.check_previews(endpoint).await?;
-                self.answer(endpoint.method, &path, Some(body)).await?
+                self.check_previews(endpoint.id, endpoint.safeguard).await?;
+                self.answer(endpoint.method, &path, Some(encode(body)?)).await?
             }
-            false => self.succeed(endpoint.method, &path, Some(body)).await?,
+            false => self.succeed(endpoint.method, &path, Some(encode(body)?)).await?,
         };
         match read(answer)? {
             Previewed::Made(made) => Ok(Some(made)),
@@ -147,12 +149,12 @@ impl Api {
 
     /// For configured objects, releases 0.1 and 0.2 can only preview changes that have a lockout check. They make all
     /// other changes despite `preview`, so the node's own OpenAPI document is consulted first. Release 0.1 has none.
-    async fn check_previews<B, T>(&self, endpoint: Endpoint<B, T>) -> Done {
-        if matches!(endpoint.safeguard, None | Some(Safeguard::LockoutCheck)) {
+    async fn check_previews(&self, operation_id: &str, safeguard: Option<Safeguard>) -> Done {
+        if matches!(safeguard, None | Some(Safeguard::LockoutCheck)) {
             return Ok(());
         }
         let (_, body) = self.get(&format!("{ROOT}/openapi.json")).await?;
-        match offers_preview(&serde_json::from_slice(&body).unwrap_or_default(), endpoint.id) {
+        match offers_preview(&serde_json::from_slice(&body).unwrap_or_default(), operation_id) {
             true => Ok(()),
             false => Err(
                 Failure::refused("this node cannot preview this change; nothing was changed")
@@ -164,7 +166,7 @@ impl Api {
     /// Calls an endpoint that takes no body and returns nothing.
     pub async fn order(&self, endpoint: Endpoint<Nothing, Nothing>, names: &[&str]) -> Done {
         let path = endpoint.path_with(names);
-        self.succeed(endpoint.method, &path, None::<&()>).await.map(drop)
+        self.succeed(endpoint.method, &path, None).await.map(drop)
     }
 
     /// Up to `limit` items of a list, fetched page by page, and whether there are more.
@@ -203,7 +205,7 @@ impl Api {
     }
 
     /// Sends a request to any path, and returns the body of a successful response.
-    pub async fn succeed<B: Serialize>(&self, method: Method, path: &str, body: Option<&B>) -> Done<Bytes> {
+    pub async fn succeed(&self, method: Method, path: &str, body: Option<Bytes>) -> Done<Bytes> {
         if self.is_preview && method != Method::Get {
             return Err(Failure::refused(
                 "this command does not support --preview; nothing was changed",
@@ -219,14 +221,14 @@ impl Api {
         Ok(answer)
     }
 
-    async fn answer<B: Serialize>(&self, method: Method, path: &str, body: Option<&B>) -> Done<Bytes> {
+    async fn answer(&self, method: Method, path: &str, body: Option<Bytes>) -> Done<Bytes> {
         successful(self.send(self.request(method, path, body)?, read_answer).await?)
     }
 
     /// Tells how to confirm the newest pending change. The change has already been made, so errors are ignored here.
     async fn announce(&self) {
         let list = endpoints::LIST_PENDING_CHANGES;
-        let Ok(answer) = self.answer(list.method, &list.path_with(&[]), None::<&()>).await else {
+        let Ok(answer) = self.answer(list.method, &list.path_with(&[]), None).await else {
             return;
         };
         let waiting = read::<Page<PendingChange>>(answer).map_or(Vec::new(), |page| page.items);
@@ -237,7 +239,7 @@ impl Api {
 
     /// Writes the file that an endpoint returns to `to`, piece by piece.
     pub async fn fetch(&self, endpoint: Endpoint<Nothing, Binary>, to: &mut (dyn Write + Send)) -> Done {
-        let request = self.request(endpoint.method, &endpoint.path_with(&[]), None::<&()>)?;
+        let request = self.request(endpoint.method, &endpoint.path_with(&[]), None)?;
         let answer = self.send(request, async |response| write_answer(response, to).await);
         successful(answer.await?).map(drop)
     }
@@ -247,7 +249,7 @@ impl Api {
     /// # Errors
     /// No answer came.
     pub async fn get(&self, path: &str) -> Done<(u16, Bytes)> {
-        let request = self.request(Method::Get, path, None::<&()>)?;
+        let request = self.request(Method::Get, path, None)?;
         self.send(request, read_answer).await
     }
 
@@ -272,7 +274,7 @@ impl Api {
         answer.unwrap_or_else(|_| Err(outcome_unknown(late)))
     }
 
-    fn request<B: Serialize>(&self, method: Method, path: &str, body: Option<&B>) -> Done<Request<Bytes>> {
+    fn request(&self, method: Method, path: &str, body: Option<Bytes>) -> Done<Request<Bytes>> {
         let mut request = Request::builder()
             .method(method.as_str())
             .uri(path)
@@ -293,7 +295,7 @@ impl Api {
             None => Bytes::new(),
             Some(body) => {
                 request = request.header(header::CONTENT_TYPE, "application/json");
-                serde_json::to_vec(body).or_fail("cannot encode the request")?.into()
+                body
             }
         };
         request
@@ -371,6 +373,10 @@ fn query_string(query: &impl Serialize) -> String {
         escape(&text, &mut out);
     }
     out
+}
+
+pub(crate) fn encode(body: &impl Serialize) -> Done<Bytes> {
+    Ok(serde_json::to_vec(body).or_fail("cannot encode the request")?.into())
 }
 
 /// Parses an answer; an empty one counts as `null`.

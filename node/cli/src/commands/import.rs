@@ -17,7 +17,7 @@ use serde::{Serialize, de::DeserializeOwned};
 
 use crate::{
     Context,
-    api::{Api, Connection, read},
+    api::{Api, Connection, encode, read},
     exit::{Done, Exit, Failure},
     limits,
     output::{Table, counted, facts, now_ms},
@@ -151,6 +151,7 @@ impl Destination for Api {
         names: &[&str],
         body: Option<&Req>,
     ) -> Done<Res> {
+        let body = body.map(encode).transpose()?;
         read(self.succeed(endpoint.method, &endpoint.path_with(names), body).await?)
     }
 

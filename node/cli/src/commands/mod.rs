@@ -71,7 +71,12 @@ impl Command {
     ///
     /// # Errors
     /// The failure has the message and the exit code.
-    pub async fn perform(self, context: &Context) -> Done {
+    pub fn perform(self, context: &Context) -> Done {
+        // An async function is compiled in the crate that awaits it, so a public one would slow down the binary's build.
+        crate::block_on(self.dispatch(context))
+    }
+
+    async fn dispatch(self, context: &Context) -> Done {
         match self {
             Self::Status(it) => it.perform(context).await,
             Self::JoinToken(it) => it.perform(context).await,

@@ -11,13 +11,13 @@ use crate::{
     state::State,
 };
 
-/// The objects of one kind, with their indexes.
+/// The objects of one kind, with their indexes. The indexes hold IDs as numbers, so that all kinds share their code.
 #[derive(Debug, Clone)]
 pub(crate) struct Store<Id: Ord, S> {
     records: OrdMap<Id, Arc<Record<Id, S>>>,
-    names: OrdMap<Box<str>, Id>,
+    names: OrdMap<Box<str>, u64>,
     /// Empty if the kind is listed by name.
-    ranks: OrdSet<(Rank, Id)>,
+    ranks: OrdSet<(Rank, u64)>,
 }
 
 /// The place of an object in the list of its kind.
@@ -55,7 +55,7 @@ impl<Id: Behavior<Settings = S>, S: Settings> Store<Id, S> {
     }
 
     pub fn named(&self, name: &str) -> Option<&Arc<Record<Id, S>>> {
-        self.find(*self.names.get(name)?)
+        self.find(Id::from(*self.names.get(name)?))
     }
 
     pub fn by_id(&self) -> impl Iterator<Item = &Arc<Record<Id, S>>> {
@@ -67,16 +67,16 @@ impl<Id: Behavior<Settings = S>, S: Settings> Store<Id, S> {
         let mut by_name = Id::RANK.is_none().then(|| self.names.values());
         let mut by_rank = Id::RANK.is_some().then(|| self.ranks.iter());
         std::iter::from_fn(move || match &mut by_name {
-            Some(ids) => self.find(*ids.next()?),
-            None => self.find(by_rank.as_mut()?.next()?.1),
+            Some(ids) => self.find(Id::from(*ids.next()?)),
+            None => self.find(Id::from(by_rank.as_mut()?.next()?.1)),
         })
     }
 
     /// The objects whose rank has this group.
     pub fn group(&self, group: u64) -> impl Iterator<Item = &Arc<Record<Id, S>>> {
-        let bound = |position: u32, id: u64| (Rank { group, position }, Id::from(id));
+        let bound = |position: u32, id: u64| (Rank { group, position }, id);
         let ranks = self.ranks.range(bound(0, 0)..=bound(u32::MAX, u64::MAX));
-        ranks.filter_map(|(_, id)| self.find(*id))
+        ranks.filter_map(|(_, id)| self.find(Id::from(*id)))
     }
 
     /// The objects that refer to another one.
@@ -90,9 +90,9 @@ impl<Id: Behavior<Settings = S>, S: Settings> Store<Id, S> {
 
     fn insert(&mut self, record: Arc<Record<Id, S>>) -> Option<Arc<Record<Id, S>>> {
         let old = self.remove(record.id);
-        self.names.insert(record.settings.name().into(), record.id);
+        self.names.insert(record.settings.name().into(), record.id.into());
         if let Some(rank) = Id::RANK {
-            self.ranks.insert((rank(&record.settings), record.id));
+            self.ranks.insert((rank(&record.settings), record.id.into()));
         }
         self.records.insert(record.id, record);
         old
@@ -102,7 +102,7 @@ impl<Id: Behavior<Settings = S>, S: Settings> Store<Id, S> {
         let old = self.records.remove(&id)?;
         self.names.remove(old.settings.name());
         if let Some(rank) = Id::RANK {
-            self.ranks.remove(&(rank(&old.settings), id));
+            self.ranks.remove(&(rank(&old.settings), id.into()));
         }
         Some(old)
     }

@@ -57,7 +57,14 @@ pub(super) fn try_reply<T, Res>(
 ) -> Answer<Previewed<Res>> {
     match made {
         Ok(made) => Ok(show(made)?.map(Previewed::Made)),
-        Err(AdminError::Previewed(found, weakened)) => {
+        Err(error) => Ok(preview(site, actor, error)?.map(Previewed::Preview)),
+    }
+}
+
+/// The response to a change that was not made: its preview if one was requested, or else the failure.
+fn preview(site: &Site, actor: Actor, error: AdminError) -> Answer<Lockouts> {
+    match error {
+        AdminError::Previewed(found, weakened) => {
             let state = site.replica.state();
             let mut lockouts = shape(&state, &found);
             // Released clients reject a preview with a field that they do not know, so only those who ask get it.
@@ -69,15 +76,15 @@ pub(super) fn try_reply<T, Res>(
                 }
                 false => weakened.and_then(|ways| weakest::header(&state, actor, &ways)),
             };
-            Ok(Reply::previewed(Previewed::Preview(lockouts), header))
+            Ok(Reply::previewed(lockouts, header))
         }
-        Err(AdminError::WouldLockOut(found)) => {
+        AdminError::WouldLockOut(found) => {
             let lockouts = shape(&site.replica.state(), &found);
             let mut failure = Failure::from(AdminError::WouldLockOut(found));
             failure.problem.lockouts = Some(lockouts);
             Err(failure)
         }
-        Err(error) => Err(error.into()),
+        error => Err(error.into()),
     }
 }
 
