@@ -1,11 +1,5 @@
-//! The `quorate` binary: a cluster node, and the command line that runs and administers it.
-//!
-//! `cli` parses the command line, `config` reads a node's configuration file, `boot` wires the parts of a node
-//! together. Everything else is in the crates beside this one.
-
-mod boot;
-mod cli;
-mod config;
+//! The entry point. The program itself is a library, because cargo can compile a library while its dependencies are
+//! still being optimised, but a binary only after them.
 
 /// Much is allocated on one thread and freed on another. The system allocator would keep that memory in its arenas;
 /// mimalloc returns it.
@@ -13,5 +7,5 @@ mod config;
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 fn main() -> std::process::ExitCode {
-    cli::main()
+    quorate::main()
 }
