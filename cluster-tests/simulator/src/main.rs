@@ -205,7 +205,7 @@ fn run_one(seed: u64, told: &[String]) -> Result<Report> {
             child.wait()?;
             bail!("it did not finish");
         }
-        std::thread::sleep(Duration::from_millis(5));
+        std::thread::sleep(Duration::from_millis(25));
     }
     let output = child.wait_with_output()?;
     if !output.status.success() {

@@ -2,8 +2,10 @@
 
 use std::process::{Command, Output};
 
+/// A simulation has its own clock, so it can use the processor time that the tests of real clusters leave over.
 fn simulate(arguments: &[&str]) -> Output {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_simulate"));
+    let mut command = Command::new("nice");
+    command.args(["-n", "12", env!("CARGO_BIN_EXE_simulate")]);
     command.args(arguments).env("RUST_LIB_BACKTRACE", "0");
     command.output().expect("simulate runs")
 }

@@ -188,9 +188,9 @@ const IMPURE: [&str; 11] = [
     "std::env",
     "SystemTime",
     "Instant::now",
-    // The crate `time` is used for its calendar.
-    "now_utc",
-    "now_local",
+    // The crate `jiff` is used for its calendar.
+    "Timestamp::now",
+    "Zoned::now",
     "println!",
 ];
 
@@ -213,11 +213,10 @@ fn no_crate_depends_on_test_tools_or_on_the_binary() {
     let tools = ["cluster-tests", "bench"];
     // Test directories, planted bugs, and the binary with its configuration.
     let others = ["quorate-directories", "quorate-mutants", "quorate"];
-    for member in members().keys().filter(|name| !tools.contains(&name.as_str())) {
-        let reached = reached_by(member);
-        for forbidden in tools.into_iter().chain(others) {
-            assert!(!reached.contains(forbidden), "{member} depends on {forbidden}");
-        }
+    for forbidden in tools.into_iter().chain(others) {
+        let mut dependents = tree("--workspace --invert", forbidden);
+        dependents.retain(|name| !tools.contains(&name.as_str()));
+        assert!(dependents.is_empty(), "{dependents:?} depend on {forbidden}");
     }
 }
 
@@ -261,7 +260,14 @@ fn every_crate_inherits_the_workspace_lints() {
 /// The names of all crates that `package` is built from. `cargo metadata` would unite the features of all members, so
 /// that one crate's dependency would appear in all; `cargo tree` resolves each package separately.
 fn reached_by(package: &str) -> BTreeSet<String> {
-    let tree = cargo(&format!("tree -p {package} -e normal --prefix none --format {{p}}"));
+    tree("-p", package)
+}
+
+/// The other crates that `cargo tree OPTIONS PACKAGE` lists.
+fn tree(options: &str, package: &str) -> BTreeSet<String> {
+    let tree = cargo(&format!(
+        "tree {options} {package} -e normal --prefix none --format {{p}}"
+    ));
     let names = tree.lines().filter_map(|line| line.split(' ').next());
     names
         .filter(|name| !name.is_empty() && *name != package)
