@@ -72,7 +72,7 @@ impl Command {
     /// # Errors
     /// The failure has the message and the exit code.
     pub fn perform(self, context: &Context) -> Done {
-        // An async function is compiled in the crate that awaits it, so a public one would slow down the binary's build.
+        // An async function is compiled in the crate that awaits it, so this one is not async.
         crate::block_on(self.dispatch(context))
     }
 
