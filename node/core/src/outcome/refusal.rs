@@ -10,7 +10,6 @@ use crate::{ids::PendingId, outcome::Field, permissions::Permission};
 #[error("{}", self.message())]
 pub enum Refusal {
     /// Evaluated against a revision that is no longer current, so the node has to evaluate it again.
-    #[error("evaluated against a state that has changed since")]
     #[n(0)]
     Stale,
     /// Evaluated more than ten seconds ago.
@@ -20,19 +19,14 @@ pub enum Refusal {
     #[n(2)]
     ClockAhead,
     /// The object has a different revision from the expected one.
-    #[error("the object was changed meanwhile")]
     #[n(3)]
     Conflict,
-    #[error("there is no such object")]
     #[n(4)]
     NotFound,
-    #[error("not allowed")]
     #[n(5)]
     NotAllowed,
-    #[error("the value of {} is out of range", .0.into_str())]
     #[n(6)]
     Invalid(#[n(0)] Field),
-    #[error("the name is taken")]
     #[n(7)]
     NameTaken,
     #[n(8)]
@@ -40,7 +34,6 @@ pub enum Refusal {
     /// A bounded table is full.
     #[n(9)]
     LimitReached,
-    #[error("the object is still in use")]
     #[n(10)]
     InUse,
     #[n(11)]
@@ -56,23 +49,18 @@ pub enum Refusal {
     /// Only one node may be replaced per hour.
     #[n(15)]
     NotYet,
-    #[error("a directory owns this: change it there")]
     #[n(16)]
     OfDirectory,
     /// The daily limit of messages is reached.
     #[n(17)]
     SendLimit,
-    #[error("the permission {} is missing", .0.into_str())]
     #[n(19)]
     Missing(#[n(0)] Permission),
     /// The account or API token has a role above the actor's.
-    #[error("its role is above that of the requester")]
     #[n(20)]
     AboveRole,
-    #[error("it is the last super admin")]
     #[n(21)]
     LastSuperAdmin,
-    #[error("there were too many wrong passwords: wait a while")]
     #[n(18)]
     PasswordDelayed,
     #[n(36)]
@@ -81,13 +69,11 @@ pub enum Refusal {
     #[n(46)]
     ChangeLimit,
     /// A pending change is in the way: it has changed the same object, or could not be taken back after this.
-    #[error("another change is pending; confirm or undo {0} first")]
     #[n(22)]
     Waits(#[n(0)] PendingId),
     /// A pending change has not reached its deadline.
     #[n(23)]
     NotOverdue,
-    #[error("the cluster's feature level is too low for this: see `quorate upgrade status`")]
     #[n(24)]
     LevelTooLow,
 }
@@ -115,20 +101,28 @@ impl Refusal {
             Refusal::NotYet => msg::replacement_too_soon(),
             Refusal::NoTriesLeft => msg::no_attempts_left(),
             Refusal::NotOverdue => msg::change_not_overdue(),
-            Refusal::Stale
-            | Refusal::Conflict
-            | Refusal::NotFound
-            | Refusal::NotAllowed
-            | Refusal::Invalid(_)
-            | Refusal::NameTaken
-            | Refusal::InUse
-            | Refusal::OfDirectory
-            | Refusal::Missing(_)
-            | Refusal::AboveRole
-            | Refusal::LastSuperAdmin
-            | Refusal::PasswordDelayed
-            | Refusal::Waits(_)
-            | Refusal::LevelTooLow => Message::verbatim(self),
+            Refusal::Stale => Message::verbatim("evaluated against a state that has changed since"),
+            Refusal::Conflict => Message::verbatim("the object was changed meanwhile"),
+            Refusal::NotFound => Message::verbatim("there is no such object"),
+            Refusal::NotAllowed => Message::verbatim("not allowed"),
+            Refusal::Invalid(field) => {
+                Message::verbatim(format_args!("the value of {} is out of range", field.into_str()))
+            }
+            Refusal::NameTaken => Message::verbatim("the name is taken"),
+            Refusal::InUse => Message::verbatim("the object is still in use"),
+            Refusal::OfDirectory => Message::verbatim("a directory owns this: change it there"),
+            Refusal::Missing(permission) => {
+                Message::verbatim(format_args!("the permission {} is missing", permission.into_str()))
+            }
+            Refusal::AboveRole => Message::verbatim("its role is above that of the requester"),
+            Refusal::LastSuperAdmin => Message::verbatim("it is the last super admin"),
+            Refusal::PasswordDelayed => Message::verbatim("there were too many wrong passwords: wait a while"),
+            Refusal::Waits(id) => {
+                Message::verbatim(format_args!("another change is pending; confirm or undo {id} first"))
+            }
+            Refusal::LevelTooLow => {
+                Message::verbatim("the cluster's feature level is too low for this: see `quorate upgrade status`")
+            }
         }
     }
 }
