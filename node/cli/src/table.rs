@@ -30,10 +30,7 @@ impl<T: Copy> Table<T> {
     /// Adds a column, with the text that `cell` returns for each item.
     #[must_use]
     pub fn column<C: Display>(mut self, heading: &'static str, cell: impl Fn(T) -> C) -> Self {
-        self.grid.headings.push(heading);
-        for (row, item) in self.grid.rows.iter_mut().zip(&self.items) {
-            row.push(cell(*item).to_string());
-        }
+        self.grid.add_column(heading, &|row| cell(self.items[row]).to_string());
         self
     }
 
@@ -54,6 +51,13 @@ struct Grid {
 }
 
 impl Grid {
+    fn add_column(&mut self, heading: &'static str, cell: &dyn Fn(usize) -> String) {
+        self.headings.push(heading);
+        for (row, cells) in self.rows.iter_mut().enumerate() {
+            cells.push(cell(row));
+        }
+    }
+
     fn render(&self, most: usize, none: &str) -> String {
         if self.rows.is_empty() {
             return none.to_owned();

@@ -8,13 +8,13 @@ use crate::{
     audit::Object,
     configured::{AnyRecord, Behavior, Record, RecordOf, Settings},
     ids::Sealed,
-    state::State,
+    state::{State, Table},
 };
 
 /// The objects of one kind, with their indexes. The indexes hold IDs as numbers, so that all kinds share their code.
 #[derive(Debug, Clone)]
-pub(crate) struct Store<Id: Ord, S> {
-    records: OrdMap<Id, Arc<Record<Id, S>>>,
+pub(crate) struct Store<Id, S> {
+    records: Table<u64, Arc<Record<Id, S>>>,
     names: OrdMap<Box<str>, u64>,
     /// Empty if the kind is listed by name.
     ranks: OrdSet<(Rank, u64)>,
@@ -35,10 +35,10 @@ impl Rank {
     }
 }
 
-impl<Id: Ord, S> Default for Store<Id, S> {
+impl<Id, S> Default for Store<Id, S> {
     fn default() -> Self {
         Store {
-            records: OrdMap::new(),
+            records: Table::default(),
             names: OrdMap::new(),
             ranks: OrdSet::new(),
         }
@@ -51,7 +51,7 @@ impl<Id: Behavior<Settings = S>, S: Settings> Store<Id, S> {
     }
 
     pub fn find(&self, id: Id) -> Option<&Arc<Record<Id, S>>> {
-        self.records.get(&id)
+        self.records.get(&id.into())
     }
 
     pub fn named(&self, name: &str) -> Option<&Arc<Record<Id, S>>> {
@@ -94,12 +94,12 @@ impl<Id: Behavior<Settings = S>, S: Settings> Store<Id, S> {
         if let Some(rank) = Id::RANK {
             self.ranks.insert((rank(&record.settings), record.id.into()));
         }
-        self.records.insert(record.id, record);
+        self.records.insert(record.id.into(), record);
         old
     }
 
     fn remove(&mut self, id: Id) -> Option<Arc<Record<Id, S>>> {
-        let old = self.records.remove(&id)?;
+        let old = self.records.remove(&id.into())?;
         self.names.remove(old.settings.name());
         if let Some(rank) = Id::RANK {
             self.ranks.remove(&(rank(&old.settings), id.into()));
@@ -132,7 +132,7 @@ impl State {
 
     /// Changes the sealed fields of an object in place.
     pub(crate) fn with_secrets<Id: Behavior>(&mut self, id: Id, change: impl Fn(&mut Sealed)) {
-        if let (Some(record), Some(secrets)) = (Id::store_mut(self).records.get_mut(&id), Id::SECRETS) {
+        if let (Some(record), Some(secrets)) = (Id::store_mut(self).records.get_mut(&id.into()), Id::SECRETS) {
             (secrets.write)(&mut Arc::make_mut(record).settings)
                 .into_iter()
                 .for_each(change);

@@ -32,7 +32,8 @@ use imbl::{OrdMap, OrdSet};
 pub use self::image::{DamagedImage, StateBuilder};
 pub(crate) use self::memory::{Delay, Memory, RememberedVerdict, SendCount, SourceDigest, TrustOffer};
 pub use self::sealed::SealedPlace;
-use self::{devices::Devices, networks::Networks, table::Table};
+pub(crate) use self::table::Table;
+use self::{devices::Devices, networks::Networks};
 use crate::{
     audit::Chain,
     command::{Evaluation, RestartTurn},
