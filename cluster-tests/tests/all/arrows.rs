@@ -179,7 +179,7 @@ const PERFORMS_IO: &[&str] = &[
 ];
 
 /// What the sources of a pure crate may not mention.
-const IMPURE: [&str; 11] = [
+const IMPURE: [&str; 13] = [
     "std::fs",
     "std::net::Udp",
     "std::net::Tcp",
@@ -188,9 +188,11 @@ const IMPURE: [&str; 11] = [
     "std::env",
     "SystemTime",
     "Instant::now",
-    // The crate `jiff` is used for its calendar.
+    // The clocks of the crates `jiff` and `time`.
     "Timestamp::now",
     "Zoned::now",
+    "now_utc",
+    "now_local",
     "println!",
 ];
 

@@ -3,7 +3,7 @@
 
 use std::marker::PhantomData;
 
-use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
+use quorate_address::url::percent_encode;
 use serde::{Deserialize, Serialize};
 use utoipa::openapi::path::{Parameter, ParameterIn};
 use utoipa::openapi::{RefOr, Schema};
@@ -185,7 +185,7 @@ fn fill_path(template: &str, segments: &[&str]) -> String {
     for part in template.split('/').skip(1) {
         path.push('/');
         match part.starts_with('{') {
-            true => escape(segments.next().expect("invariant: a segment for each name"), &mut path),
+            true => path += &percent_encode(segments.next().expect("invariant: a segment for each name")).to_string(),
             false => path.push_str(part),
         }
     }
@@ -203,12 +203,6 @@ impl<Req, Res> Endpoint<Req, Previewed<Res>> {
 
 pub(crate) fn query_parameters<Q: IntoParams>() -> Vec<Parameter> {
     Q::into_params(|| Some(ParameterIn::Query))
-}
-
-/// Percent-encodes all but the unreserved characters (RFC 3986 section 2.3), for path segments and query values.
-pub fn escape(text: &str, into: &mut String) {
-    const RESERVED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'.').remove(b'_').remove(b'~');
-    into.extend(utf8_percent_encode(text, RESERVED));
 }
 
 #[cfg(test)]

@@ -39,6 +39,7 @@ mod log_time;
 mod names;
 mod networks;
 pub mod nodes;
+pub mod otpauth;
 mod outages;
 mod passwords;
 mod phone_signature;

@@ -4,7 +4,8 @@
 //! `quorate radius test` say what an app says, and not what the server expects.
 
 use data_encoding::BASE32_NOPAD;
-use quorate_core::{OtpAlgorithm, TokenKind, otp};
+use quorate_app::otpauth;
+use quorate_core::{OtpAlgorithm, TokenKind};
 use quorate_import::{Algorithm, ImportedToken};
 use totp_rs::{Builder, Secret, TotpError};
 use zeroize::Zeroizing;
@@ -88,7 +89,7 @@ fn plain(text: &str) -> Zeroizing<String> {
 /// The URI of a 6-digit, 30-second SHA-1 token, for a QR code.
 pub fn uri(user: &str, seed_base32: &str) -> String {
     let seed = BASE32_NOPAD.decode(seed_base32.as_bytes()).unwrap_or_default();
-    let uri = otp::otpauth_uri(Some("Quorate"), user, TokenKind::DEFAULT, 0, &seed);
+    let uri = otpauth::uri(Some("Quorate"), user, TokenKind::DEFAULT, 0, &seed);
     uri.expect("invariant: apps know TOTP").to_string()
 }
 
@@ -128,10 +129,10 @@ pub fn of_token(token: &ImportedToken, is_further: bool) -> Option<Zeroizing<Str
     let further = id.filter(|_| is_further);
     let further = further.map(|id| (token.name.as_deref().unwrap_or_default(), id));
     let owner = token.owner.as_ref();
-    let owner = owner.map(|owner| otp::account(&owner.to_string(), further));
+    let owner = owner.map(|owner| otpauth::account(&owner.to_string(), further));
     let account = owner.or_else(|| token.name.clone()).or_else(|| token.serial.clone());
     let account = account.as_deref().unwrap_or("token");
-    otp::otpauth_uri(token.issuer.as_deref(), account, kind, counter, &token.secret)
+    otpauth::uri(token.issuer.as_deref(), account, kind, counter, &token.secret)
 }
 
 #[cfg(test)]

@@ -4,7 +4,8 @@ use std::marker::PhantomData;
 
 use axum::body::Body;
 use axum::http::{Request, header};
-use quorate_api::endpoint::{ROOT, escape};
+use quorate_address::url::percent_encode;
+use quorate_api::endpoint::ROOT;
 use quorate_api::{Endpoint, Method, Page, ProblemKind, WEAKENED_HEADER, limits::PAGE_MAX};
 use quorate_core::Role;
 use quorate_ui::Refused;
@@ -112,9 +113,7 @@ impl Untyped<'_> {
     fn fill_in(&mut self, segment: &str) {
         let path = &mut self.path;
         if let (Some(from), Some(to)) = (path.find('{'), path.find('}')) {
-            let mut escaped = String::new();
-            escape(segment, &mut escaped);
-            path.replace_range(from..=to, &escaped);
+            path.replace_range(from..=to, &percent_encode(segment).to_string());
         }
     }
 

@@ -14,7 +14,9 @@ use zeroize::Zeroizing;
 
 use super::{Session, SessionRefused, Sessions};
 use crate::ports::aad;
-use crate::{AccessRequest, Decision, PasskeyProof, PresentedBrowser, Silence, TrustRequest, TrustedDevice, limits};
+use crate::{
+    AccessRequest, Decision, PasskeyProof, PresentedBrowser, Silence, TrustRequest, TrustedDevice, limits, otpauth,
+};
 
 const CHALLENGE: Aad = aad(Field::SignIn, 0);
 
@@ -264,7 +266,7 @@ impl Sessions {
         let (kind, key) = conversation.first_token()?;
         Some(FirstKey {
             base32: otp::base32(key),
-            uri: otp::otpauth_uri(state.policy().issuer.as_deref(), user_name, kind, 0, key)?,
+            uri: otpauth::uri(state.policy().issuer.as_deref(), user_name, kind, 0, key)?,
         })
     }
 

@@ -9,12 +9,10 @@ mod problem;
 use std::{io::Write, path::PathBuf, sync::Once, time::Duration};
 
 use hyper::{Request, body::Bytes, header};
+use quorate_address::url::percent_encode;
 use quorate_api::{
     Binary, Endpoint, Method, Nothing, Page, PageQuery, PendingChange, Previewed, Safeguard, UNCONFIRMED_HEADER,
-    WEAKENED_HEADER,
-    endpoint::{ROOT, escape},
-    endpoints,
-    limits::PAGE_MAX,
+    WEAKENED_HEADER, endpoint::ROOT, endpoints, limits::PAGE_MAX,
 };
 use quorate_outbound::http::{self, Response};
 use serde::{Serialize, de::DeserializeOwned};
@@ -368,9 +366,7 @@ fn query_string(query: &impl Serialize) -> String {
             other => other.to_string(),
         };
         out.push(if out.is_empty() { '?' } else { '&' });
-        out.push_str(name);
-        out.push('=');
-        escape(&text, &mut out);
+        out += &format!("{name}={}", percent_encode(&text));
     }
     out
 }

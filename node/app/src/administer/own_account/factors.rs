@@ -12,6 +12,7 @@ use crate::administer::tokens::lifecycle::off_by_s;
 use crate::administer::tokens::spec::phone_uri;
 use crate::administer::{AdminError, Enrolment, TokenSpec};
 use crate::fields::FieldErrors;
+use crate::otpauth;
 
 /// What became of the first code of a factor.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -82,9 +83,9 @@ impl OwnAccount {
         let secret = self.tokens.open_secret(token)?;
         // Some apps overwrite an account of the same name, and the old token has to work until this one does.
         let has_another = owner.tokens().any(|other| other.id != id && other.kind.is_device());
-        let account = otp::account(&session.user.name.to_string(), has_another.then_some(("", id)));
+        let account = otpauth::account(&session.user.name.to_string(), has_another.then_some(("", id)));
         Ok(Enrolment {
-            otpauth_uri: otp::otpauth_uri(Some(state.policy().issuer()), &account, token.kind, 0, &secret),
+            otpauth_uri: otpauth::uri(Some(state.policy().issuer()), &account, token.kind, 0, &secret),
             seed_base32: token.kind.is_device().then(|| otp::base32(&secret)),
             phone_uri: (token.kind == TokenKind::Push).then(|| phone_uri(id, &secret)),
             ..Enrolment::default()

@@ -13,6 +13,7 @@ use super::Tokens;
 use crate::address;
 use crate::fields::FieldErrors;
 use crate::limits;
+use crate::otpauth;
 
 /// The settings of a new token.
 pub struct TokenSpec {
@@ -247,7 +248,7 @@ impl Tokens {
         let state = self.submitter.state();
         let is_in_app = |kind| matches!(kind, TokenKind::Totp { .. } | TokenKind::Hotp { .. });
         let has_another = owner.is_some() && state.tokens_of(user).any(|token| is_in_app(token.kind));
-        otp::account(&label, has_another.then_some((&spec.name, id)))
+        otpauth::account(&label, has_another.then_some((&spec.name, id)))
     }
 
     /// The sealed secret in the format that [`method`] defines, and the enrolment data for its owner.
@@ -266,7 +267,7 @@ impl Tokens {
                     Material::Seed(seed) => seed,
                     _ => self.draw(recommended_seed_bytes(algorithm)),
                 };
-                enrolment.otpauth_uri = otp::otpauth_uri(Some(&caption.issuer), &caption.account, kind, counter, &seed);
+                enrolment.otpauth_uri = otpauth::uri(Some(&caption.issuer), &caption.account, kind, counter, &seed);
                 enrolment.seed_base32 = Some(otp::base32(&seed));
                 seed
             }

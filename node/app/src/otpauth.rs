@@ -1,17 +1,13 @@
-use data_encoding::BASE32_NOPAD;
-use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, PercentEncode, utf8_percent_encode};
-use zeroize::Zeroizing;
+//! The `otpauth://` URI that carries a seed to an authenticator app.
 
-use crate::{
-    ids::TokenId,
-    limits,
-    records::{OtpAlgorithm, TokenKind},
-};
+use quorate_address::url::percent_encode;
+use quorate_core::{OtpAlgorithm, TokenId, TokenKind, otp::base32};
+use zeroize::Zeroizing;
 
 /// The `otpauth://` URI of a token, as authenticator apps read it (Google Authenticator's Key Uri Format). `issuer`
 /// names the service and `account` the user; `counter` is the next one of a HOTP token. The URI contains the seed in
 /// clear text, so treat it as a secret. None for a kind that these apps do not support.
-pub fn otpauth_uri(
+pub fn uri(
     issuer: Option<&str>,
     account: &str,
     kind: TokenKind,
@@ -40,11 +36,11 @@ pub fn otpauth_uri(
         OtpAlgorithm::Sha512 => "SHA512",
     };
     let (mut before, mut after) = (String::new(), String::new());
-    if let Some(issuer) = issuer.map(escape) {
+    if let Some(issuer) = issuer.map(percent_encode) {
         before = format!("{issuer}:");
         after = format!("&issuer={issuer}");
     }
-    let (account, secret) = (escape(account), base32(seed));
+    let (account, secret) = (percent_encode(account), base32(seed));
     Some(Zeroizing::new(format!(
         "otpauth://{scheme}/{before}{account}?secret={}{after}&algorithm={algorithm}&digits={digits}&{moving}",
         secret.as_str()
@@ -63,30 +59,44 @@ pub fn account(user: &str, further: Option<(&str, TokenId)>) -> String {
     format!("{user} ({})", own.trim_start())
 }
 
-/// Whether this can be the issuer or the account of a URI. A colon separates the two.
-pub fn fits_label(text: &str) -> bool {
-    text.len() <= limits::ISSUER_BYTES && !text.contains(':')
-}
-
-/// Percent-encodes everything that RFC 3986 does not call unreserved. `decide` never builds a URI, so its results do
-/// not depend on the version of this library.
-fn escape(text: &str) -> PercentEncode<'_> {
-    const ENCODED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'.').remove(b'_').remove(b'~');
-    utf8_percent_encode(text, ENCODED)
-}
-
-/// Base 32 without padding (RFC 4648, section 6): padding confuses some apps.
-pub fn base32(bytes: &[u8]) -> Zeroizing<String> {
-    Zeroizing::new(BASE32_NOPAD.encode(bytes))
-}
-
 #[cfg(test)]
 mod tests {
+    use proptest::{prelude::*, test_runner::RngSeed};
+    use totp_rs::{Algorithm, Totp};
+
     use super::*;
+
+    const ALGORITHMS: [(OtpAlgorithm, Algorithm); 3] = [
+        (OtpAlgorithm::Sha1, Algorithm::SHA1),
+        (OtpAlgorithm::Sha256, Algorithm::SHA256),
+        (OtpAlgorithm::Sha512, Algorithm::SHA512),
+    ];
+
+    proptest! {
+        #![proptest_config(ProptestConfig { cases: 2_000, rng_seed: RngSeed::Fixed(4226), ..ProptestConfig::default() })]
+
+        #[test]
+        fn another_implementation_reads_our_uris(
+            seed in proptest::collection::vec(any::<u8>(), 16..=64),
+            (algorithm, theirs) in proptest::sample::select(&ALGORITHMS[..]),
+            digits in 6..=8u8,
+            period_s in 15..=300u32,
+            // Names with a colon cannot be told apart, and a lone dot is a folder to readers of URLs.
+            issuer in proptest::option::of("[^:.]{1,20}"),
+            account in "[^:.]{1,20}",
+        ) {
+            let kind = TokenKind::Totp { algorithm, digits, period_s };
+            let uri = uri(issuer.as_deref(), &account, kind, 0, &seed).unwrap();
+            let read = Totp::from_url(uri.as_str()).unwrap();
+            prop_assert_eq!((read.issuer(), read.account_name()), (issuer.as_deref(), &account[..]));
+            prop_assert_eq!((read.algorithm(), read.digits(), read.step()), (theirs, digits, period_s.into()));
+            prop_assert_eq!(read.secret().as_bytes(), &seed[..]);
+        }
+    }
 
     #[test]
     fn the_uri_is_what_authenticators_read() {
-        let uri = |issuer, kind| otpauth_uri(issuer, "alice@example.org", kind, 7, b"foobar");
+        let uri = |issuer, kind| uri(issuer, "alice@example.org", kind, 7, b"foobar");
         assert_eq!(
             uri(Some("Example & Co"), TokenKind::DEFAULT).unwrap().as_str(),
             "otpauth://totp/Example%20%26%20Co:alice%40example.org?secret=MZXW6YTBOI&issuer=Example%20%26%20Co\

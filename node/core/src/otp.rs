@@ -1,13 +1,12 @@
-//! One-time codes: HOTP (RFC 4226), TOTP (RFC 6238), and the URI that carries a seed to a phone.
+//! One-time codes: HOTP (RFC 4226) and TOTP (RFC 6238).
 
-mod uri;
-
+use data_encoding::BASE32_NOPAD;
 use hmac::{Hmac, KeyInit, Mac};
 use sha1::Sha1;
 use sha2::{Sha256, Sha512};
 use subtle::{Choice, ConditionallySelectable, ConstantTimeEq, ConstantTimeLess};
+use zeroize::Zeroizing;
 
-pub use self::uri::{account, base32, fits_label, otpauth_uri};
 use crate::{
     limits,
     records::{OtpAlgorithm, TokenKind},
@@ -111,6 +110,16 @@ impl TotpWindow {
 
 fn clamp_digits(digits: u8) -> u8 {
     digits.clamp(*limits::CODE_DIGITS.start(), *limits::CODE_DIGITS.end())
+}
+
+/// Whether this can be the issuer or the account of an `otpauth://` URI. A colon separates the two.
+pub fn fits_label(text: &str) -> bool {
+    text.len() <= limits::ISSUER_BYTES && !text.contains(':')
+}
+
+/// Base 32 without padding (RFC 4648, section 6): padding confuses some apps.
+pub fn base32(bytes: &[u8]) -> Zeroizing<String> {
+    Zeroizing::new(BASE32_NOPAD.encode(bytes))
 }
 
 #[cfg(test)]
