@@ -16,11 +16,10 @@ use crate::harness::{Scenario, Stage};
 
 pub const SCENARIOS: &[Scenario] = &[
     ("tour: roles are offered what they may do, and refused the rest", roles),
-    ("tour: accessible in light and dark", |stage| each_page(stage, "en")),
-    ("tour: German keeps the layout", |stage| each_page(stage, "de")),
-    ("tour: right-to-left keeps the layout", |stage| {
-        each_page(stage, "ar-XB")
-    }),
+    (
+        "tour: accessible in light and dark, in German and from right to left",
+        pages,
+    ),
 ];
 
 /// Someone with a name that is hard on a layout.
@@ -92,15 +91,17 @@ fn roles(stage: &mut Stage) -> Result<()> {
     Ok(())
 }
 
-fn each_page(stage: &Stage, language: &str) -> Result<()> {
+fn pages(stage: &mut Stage) -> Result<()> {
     let wanted = env::var("QUORATE_PAGES").unwrap_or_default();
     let pages = one_of_each_kind(crawl(stage, "super_admin", 1)?);
     let mut findings = Vec::new();
     let mut inspect = |kind: &str, address: &str| -> Result<()> {
-        if wanted.split(',').any(|part| kind.starts_with(part)) {
+        if !wanted.split(',').any(|part| kind.starts_with(part)) {
+            return Ok(());
+        }
+        for (language, direction) in [("en", "ltr"), ("de", "ltr"), ("ar-XB", "rtl")] {
             stage.language(language)?;
             stage.open(address)?;
-            let direction = if language == "ar-XB" { "rtl" } else { "ltr" };
             assert_eq!(stage.script("return document.dir", json!([]))?, direction);
             let name = format!("tour-{language}{}", kind.replace('/', "-"));
             let result = if language == "en" {

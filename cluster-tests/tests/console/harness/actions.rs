@@ -10,8 +10,7 @@ use super::{Browser, webdriver::string};
 
 pub const TAB: &str = "\u{e004}";
 pub const ENTER: &str = "\u{e007}";
-/// Control and A, then Backspace.
-const ERASE: &str = "\u{e009}a\u{e000}\u{e003}";
+const BACKSPACE: &str = "\u{e003}";
 
 const CONTROLS: &str = "a[href], button, summary, input[type=submit], input[type=checkbox], input[type=radio]";
 const FIELDS: &str = "input:not([type=checkbox], [type=radio], [type=submit]), textarea";
@@ -45,22 +44,23 @@ impl Browser {
     pub fn click_in(&self, near: &str, label: &str) -> Result<()> {
         let control = self.step_to(CONTROLS, label, near)?;
         if self.keyboard_only.get() {
-            let is_box = self.script("return arguments[0].matches('input')", json!([control]))? == true;
-            return self.press(if is_box { " " } else { ENTER });
+            self.strike(&string(&self.call("keyFor", json!([control]))?)?)?;
+        } else {
+            self.on(&self.call("aim", json!([control]))?, "click", json!({}))?;
         }
-        let target = self.call("aim", json!([control]))?;
-        self.call("anticipate", json!([control]))?;
-        self.on(&target, "click", json!({}))?;
         self.settle()
     }
 
-    /// Replaces the content of a field.
+    /// Replaces the content of a field in one piece, like a phone's keyboard. [`Browser::press`] types key by key.
     pub fn fill(&self, label: &str, text: &str) -> Result<()> {
         let field = self.step_to(FIELDS, label, "")?;
-        if self.call("pick", json!([field, text]))? == true {
+        if self.call("prepare", json!([field, text]))? == false {
             return Ok(());
         }
-        self.on(&field, "value", json!({"text": format!("{ERASE}{text}")}))
+        match text {
+            "" => self.strike(BACKSPACE),
+            _ => self.devtools("Input.insertText", json!({"text": text})).map(drop),
+        }
     }
 
     /// Chooses an option of a list.
@@ -91,13 +91,13 @@ impl Browser {
 
     /// The content of a field, or the value of a list.
     pub fn value(&self, label: &str) -> Result<String> {
-        let field = self.find(&format!("{FIELDS}, select"), label, "")?;
+        let (field, _) = self.approach(&format!("{FIELDS}, select"), label, "")?;
         string(&self.script("return arguments[0].value", json!([field]))?)
     }
 
     /// The URL that a link leads to.
     pub fn href(&self, label: &str) -> Result<String> {
-        let link = self.find("a[href]", label, "")?;
+        let (link, _) = self.approach("a[href]", label, "")?;
         string(&self.script(
             "return new URL(arguments[0].getAttribute('href'), location).href",
             json!([link]),
@@ -105,23 +105,24 @@ impl Browser {
     }
 
     fn step_to(&self, selector: &str, label: &str, near: &str) -> Result<Value> {
-        let element = self.find(selector, label, near)?;
+        let (element, mut next) = self.approach(selector, label, near)?;
         self.steps.set(self.steps.get() + 1);
         if !self.keyboard_only.get() {
             return Ok(element);
         }
         for _ in 0..TAB_STOPS {
-            match self.call("keyTowards", json!([element]))?.as_str() {
-                Some(key) => self.strike(key)?,
-                None => return Ok(element),
-            }
+            let Some(key) = next.as_str() else { return Ok(element) };
+            self.strike(key)?;
+            next = self.call("keyTowards", json!([element]))?;
         }
         bail!("the keyboard does not reach {label:?}")
     }
 
-    fn find(&self, selector: &str, label: &str, near: &str) -> Result<Value> {
+    /// Waits for an element. Returns it, and the first key that leads to it.
+    fn approach(&self, selector: &str, label: &str, near: &str) -> Result<(Value, Value)> {
         wait::until_ok("the page", limits::PAGE, || {
-            self.call("find", json!([selector, label, near]))
+            let found = self.call("approach", json!([selector, label, near]))?;
+            Ok(serde_json::from_value(found)?)
         })
     }
 
@@ -131,6 +132,11 @@ impl Browser {
     }
 
     fn strike(&self, keys: &str) -> Result<()> {
+        if keys == TAB {
+            // By far the most frequent key. One event takes a fraction of the time of a WebDriver action.
+            let tab = json!({"type": "rawKeyDown", "key": "Tab", "code": "Tab", "windowsVirtualKeyCode": 9});
+            return self.devtools("Input.dispatchKeyEvent", tab).map(drop);
+        }
         let stroke = |key| ["keyDown", "keyUp"].map(|kind| json!({"type": kind, "value": key}));
         let strokes: Vec<Value> = keys.chars().flat_map(stroke).collect();
         let keyboard = json!({"type": "key", "id": "keyboard", "actions": strokes});

@@ -48,17 +48,24 @@ function option(list, label) {
 
 // Scrolls to a control, and returns what to click: its label, if the control is drawn by that.
 function aim(control) {
+  anticipate(control);
   control.scrollIntoView({ block: "center", behavior: "instant" });
   const { x, y, width, height } = control.getBoundingClientRect();
   const isOnTop = document.elementFromPoint(x + width / 2, y + height / 2) === control;
   return isOnTop ? control : (control.labels?.[0] ?? control);
 }
 
-// Sets a field whose picker belongs to the browser, and says whether it is one.
-function pick(field, value) {
-  if (!["date", "time", "datetime-local", "color"].includes(field.type)) return false;
-  field.value = value;
-  for (const kind of ["input", "change"]) field.dispatchEvent(new Event(kind, { bubbles: true }));
+// Selects the content of a field, so that new text replaces it. A field whose picker belongs to the browser takes no
+// text: it gets its value here, and the result is false.
+function prepare(field, value) {
+  if (["date", "time", "datetime-local", "color"].includes(field.type)) {
+    field.value = value;
+    for (const kind of ["input", "change"]) field.dispatchEvent(new Event(kind, { bubbles: true }));
+    return false;
+  }
+  field.focus();
+  field.select();
+  if (document.activeElement !== field || field.readOnly) throw new Error(`${field.name} does not take text`);
   return true;
 }
 
@@ -67,6 +74,18 @@ function keyTowards(element) {
   const focused = document.activeElement;
   if (focused === element) return null;
   return element.type === "radio" && focused.name === element.name ? "\ue015" : "\ue004";
+}
+
+// Finds a control, and the first key that leads to it.
+function approach(selector, label, near) {
+  const control = find(selector, label, near);
+  return [control, keyTowards(control)];
+}
+
+// The key that operates a control: the space bar or Enter.
+function keyFor(control) {
+  anticipate(control);
+  return control.matches("input") ? " " : "\ue007";
 }
 
 // A browser sends a form only after the click has returned, and without scripts no event tells of it. So a page whose
