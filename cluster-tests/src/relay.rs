@@ -404,7 +404,7 @@ mod tests {
         }
         let mut seen = Vec::new();
         wait::until("all datagrams, some of them twice", Duration::from_secs(5), || {
-            seen.extend(received(&b).map(|(bytes, _)| bytes[0]));
+            seen.extend(std::iter::from_fn(|| received(&b)).map(|(bytes, _)| bytes[0]));
             (seen.len() as u64 >= 100 + relay.counts().duplicated && relay.counts().passed == 100).then_some(())
         })
         .unwrap();

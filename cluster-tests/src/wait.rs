@@ -27,12 +27,13 @@ pub fn for_command<T>(what: &str, limit: Duration, probe: impl FnMut() -> Result
 }
 
 fn poll<T>(what: &str, limit: Duration, pause: Duration, mut probe: impl FnMut() -> Result<T>) -> Result<T> {
-    let deadline = Instant::now() + limit;
+    let begun = Instant::now();
     loop {
         let result = probe();
-        if result.is_ok() || Instant::now() >= deadline {
+        if result.is_ok() || begun.elapsed() >= limit {
             return result.with_context(|| format!("timed out after {limit:?} waiting for {what}"));
         }
-        std::thread::sleep(pause);
+        // Each probe takes processor time from the nodes, so a long wait probes less often.
+        std::thread::sleep((begun.elapsed() / 50).clamp(pause, 5 * pause));
     }
 }

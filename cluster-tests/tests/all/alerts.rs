@@ -28,7 +28,7 @@ impl Receiver {
         let address = ports::free();
         fs::write(folder.path().join("secret"), "a secret of the cluster tests\n")?;
         fs::write(folder.path().join("behaviour"), "fine")?;
-        let mut python = Command::new("python3");
+        let mut python = Command::new("/usr/bin/python3");
         python.arg(repository("node/alerts/tests/receiver.py"));
         python.arg(address.port().to_string()).arg(folder.path());
         let _process = Background::logging_to(&folder.path().join("log"), &mut python)?;

@@ -81,7 +81,7 @@ fn the_example_of_a_receiver_verifies_signatures(receiver: &Receiver) -> Result<
          assert not genuine(header, body, b'another secret'), 'another secret was accepted'\n",
         block("alerts", "python")?
     );
-    let mut python = Command::new("python3");
+    let mut python = Command::new("/usr/bin/python3");
     python.args(["-c", &program]);
     python.args([receiver.file(), receiver.secret_file()]);
     process::succeed(python).map(drop)

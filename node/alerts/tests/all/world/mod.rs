@@ -321,7 +321,7 @@ impl Receiver {
     pub async fn start(&mut self) -> Result<()> {
         let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/receiver.py");
         let folder = self.folder.path();
-        let mut command = Command::new("python3");
+        let mut command = Command::new("/usr/bin/python3");
         command.arg(script).arg(self.port.to_string()).arg(folder);
         if let Some((chain, key)) = &self.tls {
             command.arg(chain).arg(key);
