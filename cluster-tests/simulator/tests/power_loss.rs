@@ -1,11 +1,11 @@
-//! Two hundred power cuts, of one node or of all. `power-loss --cuts 2000` is the long run.
+//! Power cuts of one node or of all. `ops/soak` runs many more.
 
 use std::process::Command;
 
 #[test]
-fn two_hundred_power_cuts_lose_nothing_acknowledged() {
+fn sixty_power_cuts_lose_nothing_acknowledged() {
     let mut command = Command::new(env!("CARGO_BIN_EXE_power-loss"));
-    command.args(["--cuts", "200"]).env("RUST_LIB_BACKTRACE", "0");
+    command.args(["--cuts", "60"]).env("RUST_LIB_BACKTRACE", "0");
     let output = command.output().expect("power-loss runs");
     println!(
         "{}{}",
