@@ -72,8 +72,12 @@ fn the_chapter_on_installing_works_as_it_is_written() {
 }
 
 #[test]
-fn the_chapter_on_the_login_page_works_as_it_is_written() {
-    with_cluster(1, |cluster| perform(cluster, "login-page", &Stage::default()));
+fn the_chapters_on_the_login_page_and_single_sign_on_work_as_they_are_written() {
+    with_cluster(1, |cluster| {
+        perform(cluster, "login-page", &Stage::default())?;
+        cluster.api()?.add_user("alice")?;
+        perform(cluster, "single-sign-on", &Stage::default())
+    });
 }
 
 #[test]

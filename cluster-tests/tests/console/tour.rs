@@ -68,8 +68,9 @@ fn roles(stage: &mut Stage) -> Result<()> {
         assert_eq!(withheld.is_empty(), role == "super_admin");
         let statuses: Vec<u16> = call(stage, "statuses", json!([withheld]))?;
         for (Stop { method, address, .. }, status) in withheld.into_iter().zip(statuses) {
-            // Everyone has an account, and what it offers depends on its sessions and passkeys.
-            if status != 403 && !address.starts_with("/account") {
+            // Everyone has an account, and what it offers depends on its sessions and passkeys. Likewise, a user's page
+            // offers to end sessions only while there are any.
+            if status != 403 && !address.starts_with("/account") && !address.ends_with("/end-sessions") {
                 findings.push(format!(
                     "{role}: {method} {address} is not offered, but answers {status}"
                 ));

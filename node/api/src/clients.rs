@@ -71,6 +71,9 @@ pub struct Client {
     /// The ID of the portal at which its login page is.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub portal: Option<String>,
+    /// Whether its login page shares sign-ins with the other such clients at the portal.
+    #[serde(default)]
+    pub single_sign_on: bool,
     /// A note, such as where the device is.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub note: Option<String>,
@@ -187,6 +190,10 @@ pub struct ClientSettings {
     /// With return addresses: ID or name of the portal at which the login page is. Default: the first by name.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub portal: Option<String>,
+    /// With return addresses: whether the login page shares sign-ins with the other such clients at the portal.
+    /// Default: true, unless an upgrade from release 0.2 has yet to be finalised.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub single_sign_on: Option<bool>,
     /// A note, such as where the device is. An empty value removes it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub note: Option<String>,

@@ -74,6 +74,12 @@ endpoints! {
         "revokeDevices" "Users" "Revoke all trusted devices of a user".success(204).conditional();
     REVOKE_DEVICE: Nothing => Nothing = Delete "/devices/{device}"
         "revokeDevice" "Users" "Revoke a trusted device".success(204);
+    LIST_SESSIONS: Nothing => Page<UserSession> = Get "/users/{user}/sessions"
+        "listSessions" "Users" "List a user's sessions, the newest first".query::<PageQuery>();
+    END_SESSIONS: Nothing => Nothing = Delete "/users/{user}/sessions"
+        "endSessions" "Users" "End all sessions of a user".success(204);
+    END_SESSION: Nothing => Nothing = Delete "/users/{user}/sessions/{session}"
+        "endSession" "Users" "End a session of a user".success(204);
     EXPORT_USERS: ExportUsers => ExportedUsers = Post "/export/users"
         "exportUsers" "Users" "Export users; each one is audited";
     BEGIN_IMPORT: Nothing => Import = Post "/imports"

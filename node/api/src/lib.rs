@@ -62,6 +62,7 @@ pub mod replies;
 mod reset_profiles;
 pub mod roles;
 pub mod rules;
+pub mod sessions;
 pub mod statistics;
 pub mod texts;
 pub mod tokens;
@@ -129,6 +130,7 @@ pub use replies::{
 pub use reset_profiles::{ResetProfile, ResetProfileSettings};
 pub use roles::{ChangeAccess, ChangeRole, MfaRule, Role, RoleRule, TrustRule};
 pub use rules::{Rule, RuleConditions, RuleSettings};
+pub use sessions::UserSession;
 pub use statistics::{ClientUse, LoginCount, Statistics, StatisticsQuery, TokenUse, TokenUseQuery};
 pub use texts::{DefaultLanguage, MessageText, PreviewText, SetDefaultLanguage, SetText, TextPreview, TextSegments};
 pub use tokens::{

@@ -185,6 +185,7 @@ fn path_parameter(segment: &str) -> Option<Parameter> {
     let what = match name {
         "node" => "The number of the node.",
         "token" => "The ID of the token.",
+        "session" => "The ID of the session.",
         "device" => "The ID of the device.",
         "phone" => "The ID of the token that was created for the phone.",
         "change" => "The ID of the pending change.",

@@ -44,6 +44,12 @@ pub struct Portal {
     /// The name of the CAPTCHA profile that guards its sign-ins.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub captcha: Option<String>,
+    /// The idle timeout of single sign-on sessions, in milliseconds; absent for that of the console.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub sso_idle_ms: Option<u64>,
+    /// The maximum length of single sign-on sessions, in milliseconds; absent for that of the console.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub sso_absolute_ms: Option<u64>,
     pub enabled: bool,
     pub revision: u64,
 }
@@ -79,6 +85,12 @@ pub struct PortalSettings {
     /// Name or ID of a CAPTCHA profile; empty for none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub captcha: Option<String>,
+    /// The idle timeout of single sign-on sessions, in milliseconds; 0 for that of the console.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub sso_idle_ms: Option<u64>,
+    /// The maximum length of single sign-on sessions, in milliseconds; 0 for that of the console.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub sso_absolute_ms: Option<u64>,
 }
 
 configured!(GeoProfile {

@@ -78,7 +78,7 @@ identifier!(
 );
 
 identifier!(
-    /// A session of the console.
+    /// A session of a browser.
     SessionId, "e-"
 );
 

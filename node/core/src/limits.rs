@@ -419,7 +419,7 @@ pub const SESSION_OFFER_MS: u64 = 60_000;
 /// How long a sign-in link works, in ms: long enough to carry it from a terminal to a browser.
 pub const SIGN_IN_LINK_MS: u64 = 900_000;
 
-/// Sessions at once, about 250 bytes each: five for each of 100,000 users.
+/// Sessions at once, about 250 bytes each: five for each of 100,000 users. There can be as many SSO sessions.
 pub const SESSIONS: usize = 500_000;
 
 /// Offers of a session at once. All but links are taken within moments.

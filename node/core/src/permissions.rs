@@ -112,7 +112,7 @@ pub enum Permission {
     /// Export secrets: those of tokens, and the verifiers of local passwords.
     #[n(25)]
     ExportSecrets,
-    /// Revoke trusted devices, so that codes are required again.
+    /// Revoke trusted devices, so that codes are required again, and end sessions.
     #[n(27)]
     RevokeDevices,
     /// Have logins judged. No role has this permission. An API token that is bound to a client has it, for that client

@@ -13,7 +13,9 @@ mod frame;
 mod limits;
 mod login;
 mod me;
+mod my_apps;
 mod reset;
+mod sso;
 mod trouble;
 mod welcome;
 
@@ -54,13 +56,14 @@ fn host(services: &Arc<Services>) -> Host {
 fn routes() -> Routes {
     let mut routes = Routes::default()
         .open("/sign-in", sign_in::sign_in)
-        .open("/sign-out", sign_in::sign_out)
+        .open("/sign-out", sso::sign_out)
         .own_dangerous(passkeys::PAGE, passkeys::add);
     routes = passkeys::routes(routes);
     routes = captcha::routes(routes);
     routes = app::routes(routes);
     routes = enrol::routes(routes);
     routes = me::routes(routes);
+    routes = my_apps::routes(routes);
     routes = reset::routes(routes);
     routes = trouble::routes(routes);
     routes = login::routes(routes);

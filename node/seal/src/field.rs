@@ -38,6 +38,8 @@ pub enum Field {
     ApplicationPass = 106,
     /// The right to end such a session, and nothing else.
     SignOutTicket = 107,
+    /// The cookie of a single sign-on session; the record is its portal.
+    SsoCookie = 109,
     /// A bulk action between two of its steps; the record is its administrator.
     BulkJob = 58,
     /// The cookie of a password reset.
@@ -72,6 +74,7 @@ impl Field {
             | Field::FormToken
             | Field::ApplicationPass
             | Field::SignOutTicket
+            | Field::SsoCookie
             | Field::QrOffer
             | Field::Link
             | Field::PasswordReset

@@ -116,6 +116,12 @@ pub fn set_cookie(response: &mut Response, name: &str, value: &str, lifetime_s: 
     }
 }
 
+/// The name of the cookie with the sealed single sign-on session at a portal.
+pub const SSO_COOKIE: &str = "sso";
+
+/// The cookie of a trusted browser. There is one, so a browser is trusted by one user.
+pub const TRUST_COOKIE: &str = "trust";
+
 /// The name of the cookie with the sealed session at a client.
 pub fn session_cookie(client: ClientId) -> String {
     match client {

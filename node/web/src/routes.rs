@@ -33,8 +33,8 @@ use serde::de::DeserializeOwned;
 use crate::admin::configured::{self, Served, clients, gateways, geo_profiles, replies};
 use crate::admin::{
     api_tokens, audit, authority, backups, cluster, console, devices, directories, drain, exports, helpdesk, imports,
-    invitations, join_tokens, keys, logins, pending, plans, policy, restart_turn, roles, statistics, texts, tokens,
-    upgrade, users, vitals, weakest,
+    invitations, join_tokens, keys, logins, pending, plans, policy, restart_turn, roles, sessions, statistics, texts,
+    tokens, upgrade, users, vitals, weakest,
 };
 use crate::call::{self, Answer, Call, Handler, OpenCall};
 use crate::failure::Failure;
@@ -134,6 +134,9 @@ fn administrators() -> Table {
         .at(ReadUsers, LIST_DEVICES, devices::list)
         .at(RevokeDevices, REVOKE_DEVICES, devices::revoke_all)
         .at(RevokeDevices, REVOKE_DEVICE, devices::revoke)
+        .at(ReadLogins, LIST_SESSIONS, sessions::list)
+        .at(RevokeDevices, END_SESSIONS, sessions::end_all)
+        .at(RevokeDevices, END_SESSION, sessions::end)
         .at(ExportUsers, EXPORT_USERS, exports::users)
         .at(ManageUsers, BEGIN_IMPORT, imports::begin)
         .at(ManageUsers, SHOW_IMPORT, imports::show)

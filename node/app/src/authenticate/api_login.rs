@@ -113,9 +113,10 @@ impl Authenticator {
             nas: None,
             received,
             received_ms,
-            browser: api_login
-                .browser
-                .map(|browser| PresentedBrowser { device: browser.device }),
+            browser: api_login.browser.map(|browser| PresentedBrowser {
+                device: browser.device,
+                sso: None,
+            }),
         };
         let passkey = api_login.passkey.as_ref();
         let user = passkey.and_then(|proof| self.present_passkey(&mut access, proof, None));

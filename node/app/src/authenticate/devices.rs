@@ -76,7 +76,7 @@ impl Authenticator {
             device: id,
             digest: digest(&*secret),
             name: wish.name.into(),
-            former: wish.presented.and_then(|text| proof(&text)),
+            former: wish.presented.and_then(|text| device_claim(&text)),
             node: self.deps.node,
         });
         let deadline = Instant::now() + limits::LOGIN_DEADLINE;
@@ -98,16 +98,17 @@ impl Authenticator {
 /// What the login conversation learns about a browser. Any text that is not one of ours counts as no device.
 pub(super) fn read(presented: &PresentedBrowser) -> Browser {
     Browser {
-        device: presented.device.as_ref().and_then(|text| proof(text)),
+        device: presented.device.as_ref().and_then(|text| device_claim(text)),
+        sso: presented.sso,
     }
 }
 
 /// Whether a text has the format of what browsers store.
 pub(super) fn is_device_text(text: &str) -> bool {
-    proof(text).is_some()
+    device_claim(text).is_some()
 }
 
-fn proof(text: &str) -> Option<DeviceClaim> {
+pub(crate) fn device_claim(text: &str) -> Option<DeviceClaim> {
     let (id, secret) = secret_text::parse(PREFIX, text)?;
     Some(DeviceClaim {
         device: DeviceId(id),

@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use minicbor::{Decode, Encode};
 use quorate_core::login::{ChallengeKind, Credential};
-use quorate_core::{Attribute, ClientId, Fingerprint, Method, Reason};
+use quorate_core::{Attribute, ClientId, Fingerprint, Method, Reason, SsoClaim};
 use tokio::time::Instant;
 use zeroize::{Zeroize, Zeroizing};
 
@@ -55,12 +55,14 @@ struct ForwardedLogin {
 struct ForwardedBrowser {
     #[n(0)]
     device: Option<String>,
+    #[n(1)]
+    sso: Option<SsoClaim>,
 }
 
 impl Drop for ForwardedLogin {
     fn drop(&mut self) {
         self.password.zeroize();
-        if let Some(ForwardedBrowser { device }) = &mut self.browser {
+        if let Some(ForwardedBrowser { device, .. }) = &mut self.browser {
             device.zeroize();
         }
     }
@@ -182,6 +184,7 @@ impl Authenticator {
             received_ms: self.deps.now_ms().saturating_sub(age.as_millis() as u64),
             browser: passed.browser.as_mut().map(|browser| PresentedBrowser {
                 device: browser.device.take().map(Zeroizing::new),
+                sso: browser.sso,
             }),
         })
     }
@@ -213,6 +216,7 @@ pub(super) fn pack(access: &AccessRequest) -> Option<Zeroizing<Vec<u8>>> {
                 .as_deref()
                 .filter(|text| devices::is_device_text(text))
                 .cloned(),
+            sso: browser.sso,
         }),
         age_ms: u64::try_from(access.received.elapsed().as_millis()).unwrap_or(u64::MAX),
     };

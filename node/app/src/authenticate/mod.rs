@@ -77,6 +77,7 @@ pub use self::api_login::{ApiBrowser, ApiLogin, ApiLoginError, ApiLoginResult};
 use self::average::Average;
 pub(crate) use self::budget::Budgets;
 pub use self::decision::{Answer, Decision, SessionKeys, Silence};
+pub(crate) use self::devices::device_claim;
 pub use self::devices::{TrustError, TrustRequest, TrustedDevice};
 use self::directory::AcceptedPassword;
 use self::equal_work::PasswordChecks;

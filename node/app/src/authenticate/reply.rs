@@ -80,6 +80,7 @@ impl Authenticator {
             nas_identifier: asked.nas_identifier.as_deref(),
             attributes: &asked.attributes,
             device: None,
+            sso: None,
             now_ms: self.deps.now_ms(),
         };
         let application = plan(state, &question)?.application;

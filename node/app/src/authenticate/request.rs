@@ -4,7 +4,7 @@ use std::net::IpAddr;
 use std::sync::Arc;
 
 use quorate_core::login::Credential;
-use quorate_core::{Attribute, Client, ClientId, Fingerprint};
+use quorate_core::{Attribute, Client, ClientId, Fingerprint, SsoClaim};
 use sha2::{Digest, Sha256};
 use tokio::time::Instant;
 use zeroize::Zeroizing;
@@ -49,6 +49,8 @@ pub struct AccessRequest {
 pub struct PresentedBrowser {
     /// What the browser stored when it was remembered as a device, if it presents something. Not verified yet.
     pub device: Option<Zeroizing<String>>,
+    /// The single sign-on session that the login relies on, from its sealed cookie.
+    pub sso: Option<SsoClaim>,
 }
 
 /// Identifies a repeated packet on every node: the first half of SHA-256 over client and datagram. `datagram` must end

@@ -15,8 +15,8 @@ use std::net::IpAddr;
 use std::sync::Arc;
 
 use data_encoding::BASE64URL_NOPAD;
-use quorate_core::command::{EndSession, SpendForm};
-use quorate_core::{Actor, Channel, Client, ClientId, Command, SessionId, SpentForm, State, User, UserId};
+use quorate_core::command::SpendForm;
+use quorate_core::{Channel, Client, ClientId, Command, SessionId, SpentForm, State, User, UserId};
 use quorate_seal::{Field, constant_time_eq};
 use serde_json::{Value, json};
 use sha2::{Digest, Sha256};
@@ -183,12 +183,7 @@ impl Sessions {
         let (user, session) = opened.ok_or(SessionRefused::Ended)?;
         let state = self.confirmed_state().await?;
         state.session(user, session).ok_or(SessionRefused::Ended)?;
-        let end = EndSession {
-            actor: Actor::Session { user, session, source },
-            node: self.deps.node,
-            session,
-        };
-        self.commit(&Command::EndSession(end)).await.map(drop)
+        self.end_itself(user, session, source).await
     }
 
     /// The command that spends an answer, if that is ours, in time, and for this recipient and verifier.
@@ -225,7 +220,7 @@ impl Sessions {
         (holds && is_theirs).then_some(Admitted {
             user: state.user(user)?.clone(),
             begun_ms: record.proof.as_ref().map_or(record.begun_ms, |proof| proof.at_ms),
-            ends_ms: record.ends_ms(state.console()),
+            ends_ms: state.session_ends_ms(record),
         })
     }
 }

@@ -18,6 +18,9 @@ mod passkey_tests;
 mod passkeys;
 pub mod reset;
 mod sign_in;
+mod sso;
+#[cfg(test)]
+mod sso_tests;
 #[cfg(test)]
 mod tests;
 mod welcome;
@@ -28,8 +31,8 @@ use std::sync::Arc;
 use minicbor::{Decode, Encode};
 use quorate_core::command::{BeginSession, EndSession};
 use quorate_core::{
-    Actor, ClientId, ClientKind, Command, Fingerprint, Outcome, Permission, SessionId, SessionRecord, State, User,
-    UserId, limits as core_limits, plan,
+    ActiveSession, Actor, ClientId, ClientKind, Command, Fingerprint, Outcome, Permission, SessionId, SessionRecord,
+    SsoClaim, State, User, UserId, limits as core_limits, plan,
 };
 use quorate_seal::{Aad, Field};
 use sha2::{Digest, Sha256};
@@ -41,6 +44,7 @@ pub use self::captcha::{CaptchaAnswer, CaptchaRefused, Puzzle, Recaptcha, Recapt
 pub use self::forms::FormRefused;
 pub use self::links::{ApprovalLink, LinkProof, OwnLink};
 pub use self::sign_in::{Challenge, FirstKey, SignIn, SignInStep, SignedIn};
+pub use self::sso::{SingleSignOn, SsoCoverage};
 pub(crate) use self::welcome::WelcomeLink;
 pub use self::welcome::{Welcome, WelcomeRefused};
 use crate::ports::{Deps, aad};
@@ -118,7 +122,10 @@ impl Sessions {
     pub async fn resume(&self, client: ClientId, cookie: &str, source: IpAddr) -> Result<Session, SessionRefused> {
         let cookie: Cookie = self.deps.open_text(COOKIE, cookie).ok_or(SessionRefused::Ended)?;
         let state = self.confirmed_state().await?;
-        if self.now_ms().saturating_sub(cookie.used_ms) >= cookie.idle_ms.min(state.console().idle_ms) {
+        let record = state
+            .session(cookie.user, cookie.session)
+            .ok_or(SessionRefused::Ended)?;
+        if self.now_ms().saturating_sub(cookie.used_ms) >= cookie.idle_ms.min(state.session_idle_ms(record)) {
             return Err(SessionRefused::Ended);
         }
         let session = self.session(&state, (cookie.user, cookie.session), cookie.proven_ms, source)?;
@@ -133,7 +140,8 @@ impl Sessions {
     /// [`SessionRefused`].
     pub async fn redeem_link(&self, code: &str, source: IpAddr, browser: &str) -> Result<Session, SessionRefused> {
         let (user, secret) = secret_text::parse(LINK_PREFIX, code).ok_or(SessionRefused::Ended)?;
-        self.begin(link_digest(user, &secret), source, browser, None).await
+        self.begin(link_digest(user, &secret), source, browser, None, None)
+            .await
     }
 
     /// Begins a session after a login that this node has just had accepted. If the same user has a `current` session,
@@ -147,6 +155,7 @@ impl Sessions {
         source: IpAddr,
         browser: &str,
         current: Option<&Session>,
+        sso: Option<SsoClaim>,
     ) -> Result<Session, SessionRefused> {
         // Looking first keeps guessed links out of the log.
         let state = self.confirmed_state().await?;
@@ -163,6 +172,7 @@ impl Sessions {
             offer: login,
             source,
             browser: browser.trim().into(),
+            sso,
             node: self.deps.node,
         };
         let state = self.commit(&Command::BeginSession(begin)).await?;
@@ -171,12 +181,8 @@ impl Sessions {
 
     /// The sessions of the same user, the newest first.
     #[must_use]
-    pub fn list(&self, own: &Session) -> Vec<SessionRecord> {
-        let (state, now_ms) = (self.deps.state(), self.now_ms());
-        let lasts = |session: &&SessionRecord| state.session_at(session.user, session.id, now_ms).is_some();
-        let mut sessions: Vec<_> = state.sessions_of(own.user.id).filter(lasts).cloned().collect();
-        sessions.sort_by_key(|session| std::cmp::Reverse(session.begun_ms));
-        sessions
+    pub fn list(&self, own: &Session) -> Vec<ActiveSession> {
+        self.deps.state().active_sessions(own.user.id, self.now_ms())
     }
 
     /// Ends a session of the same user. Once this returns, every node refuses it.
@@ -186,6 +192,16 @@ impl Sessions {
     pub async fn end(&self, own: &Session, session: SessionId) -> Result<(), SessionRefused> {
         let end = EndSession {
             actor: own.actor,
+            node: self.deps.node,
+            session,
+        };
+        self.commit(&Command::EndSession(end)).await.map(drop)
+    }
+
+    /// Ends a session on its own behalf.
+    async fn end_itself(&self, user: UserId, session: SessionId, source: IpAddr) -> Result<(), SessionRefused> {
+        let end = EndSession {
+            actor: Actor::Session { user, session, source },
             node: self.deps.node,
             session,
         };
@@ -228,7 +244,7 @@ impl Sessions {
             session,
             proven_ms,
             used_ms: now_ms,
-            idle_ms: settings.idle_ms,
+            idle_ms: state.session_idle_ms(record),
         };
         Ok(Session {
             id: session,

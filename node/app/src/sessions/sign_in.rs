@@ -38,6 +38,10 @@ pub struct SignIn<'a> {
     pub device: Option<&'a str>,
     /// Whether the user wants the browser to be trusted from now on.
     pub trusts: bool,
+    /// The cookie of the browser's single sign-on session, whichever user it belongs to.
+    pub sso: Option<&'a str>,
+    /// Whether the login starts with what that session has proven, instead of with something typed.
+    pub starts_by_sso: bool,
 }
 
 impl SignIn<'_> {
@@ -55,7 +59,16 @@ impl SignIn<'_> {
             current: None,
             device: None,
             trusts: false,
+            sso: None,
+            starts_by_sso: false,
         }
+    }
+
+    /// Whether the login relies on single sign-on. Its first entry decides that.
+    #[must_use]
+    pub fn relies_on_sso(&self) -> bool {
+        self.challenge
+            .map_or(self.starts_by_sso, |challenge| challenge.relies_on_sso)
     }
 }
 
@@ -64,6 +77,8 @@ pub struct SignedIn {
     pub session: Session,
     /// The browser, if it has become a trusted one.
     pub trusted: Option<TrustedDevice>,
+    /// The new cookie of its single sign-on session, if the client uses one.
+    pub sso_cookie: Option<Zeroizing<String>>,
 }
 
 /// How a sign-in continues.
@@ -88,6 +103,9 @@ pub struct Challenge {
     pub(super) state: Vec<u8>,
     #[n(3)]
     pub(super) client: ClientId,
+    /// Earlier releases do not say.
+    #[cbor(n(4), default)]
+    pub(super) relies_on_sso: bool,
 }
 
 /// The key of a first token, as authenticator apps take it.
@@ -126,6 +144,10 @@ impl Sessions {
             }
         };
         let device = entry.device.map(|text| Zeroizing::new(text.to_owned()));
+        let sso = entry
+            .relies_on_sso()
+            .then(|| self.presented_sso(entry).ok_or(SessionRefused::Ended));
+        let sso = sso.transpose()?;
         let mut access = AccessRequest {
             client,
             user_name: entry.user_name.into(),
@@ -141,7 +163,7 @@ impl Sessions {
             received: Instant::now(),
             received_ms: self.now_ms(),
             browser: counts_trust(&self.deps.state(), entry.client, entry.current)
-                .then_some(PresentedBrowser { device }),
+                .then_some(PresentedBrowser { device, sso }),
         };
         let expected = entry.current.map(|session| session.user.id);
         if let Some(proof) = entry.passkey {
@@ -155,7 +177,13 @@ impl Sessions {
         Ok(match self.decision(&entry, fingerprint, None).await? {
             Decision::Accept => {
                 let session = self
-                    .begin(fingerprint, entry.source, entry.browser, entry.current)
+                    .begin(
+                        fingerprint,
+                        entry.source,
+                        entry.browser,
+                        entry.current,
+                        self.presented_sso(&entry),
+                    )
                     .await?;
                 let wish = TrustRequest {
                     login: fingerprint,
@@ -166,7 +194,11 @@ impl Sessions {
                     true => self.authenticator.remember_browser(wish).await,
                     false => None,
                 };
-                SignInStep::Done(SignedIn { session, trusted })
+                SignInStep::Done(SignedIn {
+                    sso_cookie: self.sso_cookie_after(&session),
+                    session,
+                    trusted,
+                })
             }
             Decision::Challenge {
                 state, is_secret, asks, ..
@@ -175,6 +207,7 @@ impl Sessions {
                 is_secret,
                 state,
                 client: entry.client,
+                relies_on_sso: entry.relies_on_sso(),
             }),
             Decision::Reject(reason) => SignInStep::Rejected(reason),
             Decision::Silent(silence) => SignInStep::Unanswered(silence),

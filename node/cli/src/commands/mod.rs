@@ -23,6 +23,7 @@ pub mod policy;
 mod radius;
 mod restart_turn;
 mod role;
+mod session;
 mod statistics;
 pub mod status;
 mod text;

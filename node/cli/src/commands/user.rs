@@ -13,6 +13,7 @@ use crate::{
         device,
         export::UserExport,
         role::{self, Access, RoleArg},
+        session,
     },
     confirm::Confirm,
     exit::{Done, Failure},
@@ -152,6 +153,19 @@ Examples:
     RevokeDevice { device: String },
     /// Revoke all trusted browsers of a user
     RevokeDevices { user: String },
+    /// List a user's sessions in browsers, with their clients
+    Sessions {
+        user: String,
+        #[command(flatten)]
+        listing: Listing,
+    },
+    /// End a user's sessions at login pages, portals and the console
+    SignOut {
+        user: String,
+        /// End only the session with this ID
+        #[arg(long, value_name = "ID")]
+        session: Option<String>,
+    },
     /// Export all users as CSV or LDIF. Each exported user is recorded in the audit log
     #[command(after_help = "\
 Examples:
@@ -218,6 +232,8 @@ impl UserCommand {
             Action::Devices { user, listing } => return device::list(&api, &user, &listing).await,
             Action::RevokeDevice { device } => return device::revoke(&api, context, &device).await,
             Action::RevokeDevices { user } => return device::revoke_all(&api, context, &user).await,
+            Action::Sessions { user, listing } => return session::list(&api, &user, &listing).await,
+            Action::SignOut { user, session } => return session::end(&api, context, &user, session).await,
             Action::List { listing, without_token } => {
                 let query = |page: PageQuery| UserQuery {
                     limit: page.limit,

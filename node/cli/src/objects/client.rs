@@ -191,6 +191,9 @@ pub struct Settings {
     /// Name or ID of the portal that hosts the login page [default: the first portal by name]
     #[arg(long)]
     portal: Option<String>,
+    /// Whether the login page shares sign-ins with the other such clients at the portal [default: true]
+    #[arg(long, value_name = "true|false")]
+    single_sign_on: Option<bool>,
     /// Note for administrators, such as the location of the device; "" removes it
     #[arg(long, value_name = "TEXT")]
     note: Option<String>,
@@ -215,6 +218,7 @@ impl Options<ClientSettings> for Settings {
             trusted_networks: given(self.trusted_network).map(|all| all.into_iter().filter_map(|it| it.0).collect()),
             return_urls: given(self.return_url).map(filled),
             portal: self.portal,
+            single_sign_on: self.single_sign_on,
             note: self.note,
             ..ClientSettings::default()
         })
@@ -300,6 +304,7 @@ fn facts_of(client: &Client) -> String {
         ("trusted networks", or_dash(&trusted_text(&client.trusted_networks))),
         ("return addresses", or_dash(&client.return_urls.join(", "))),
         ("portal", or_dash(client.portal.as_deref().unwrap_or_default())),
+        ("single sign-on", yes_no(client.single_sign_on)),
         ("note", or_dash(client.note.as_deref().unwrap_or_default())),
         ("revision", client.revision.to_string()),
     ])

@@ -8,8 +8,8 @@ use crate::{
     api::Api,
     commands::policy,
     exit::Done,
-    options::filled,
-    output::{Table, enabled, facts, or_dash, remark, shown_or},
+    options::{filled, seconds_to_ms},
+    output::{Table, duration, enabled, facts, or_dash, remark, shown_or},
 };
 
 const DETAILS: &str = "\
@@ -43,6 +43,7 @@ impl Kind for Portal {
     }
 
     fn text(&self) -> String {
+        let timeout = |ms: Option<u64>| shown_or(ms.map(duration), "same as the console");
         facts(&[
             ("name", self.name.clone()),
             ("id", self.id.clone()),
@@ -54,6 +55,8 @@ impl Kind for Portal {
             ("geographic profile", shown_or(self.geo_profile.as_ref(), "-")),
             ("syslog profile", shown_or(self.syslog_profile.as_ref(), "-")),
             ("CAPTCHA", shown_or(self.captcha.as_ref(), "-")),
+            ("SSO idle timeout", timeout(self.sso_idle_ms)),
+            ("SSO session length", timeout(self.sso_absolute_ms)),
             ("help text", or_dash(&self.help)),
             ("state", enabled(self.enabled)),
         ])
@@ -105,6 +108,12 @@ pub struct Settings {
     /// CAPTCHA profile that protects sign-ins; "" for none
     #[arg(long, value_name = "PROFILE")]
     captcha: Option<String>,
+    /// End single sign-on sessions after this much inactivity; 0 for the console's timeout [default: 0]
+    #[arg(long, value_name = "SECONDS")]
+    sso_idle_s: Option<u32>,
+    /// End single sign-on sessions this long after the first sign-in; 0 for the console's timeout [default: 0]
+    #[arg(long, value_name = "SECONDS")]
+    sso_absolute_s: Option<u32>,
     /// Contact details of the helpdesk, shown on every page
     #[arg(long, value_name = "TEXT")]
     help_text: Option<String>,
@@ -121,6 +130,8 @@ impl Options<PortalSettings> for Settings {
             geo_profile: self.geo_profile,
             syslog_profile: self.syslog_profile,
             captcha: self.captcha,
+            sso_idle_ms: seconds_to_ms(self.sso_idle_s),
+            sso_absolute_ms: seconds_to_ms(self.sso_absolute_s),
             help: self.help_text,
         })
     }

@@ -33,6 +33,7 @@ mod reports;
 mod reset_profiles;
 mod rules;
 mod search;
+mod sessions;
 pub mod setup;
 #[cfg(test)]
 mod tests;

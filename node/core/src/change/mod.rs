@@ -20,6 +20,7 @@ mod person;
 mod policy;
 mod relink;
 mod retention;
+mod session;
 mod text;
 mod token;
 mod user;
@@ -44,6 +45,7 @@ pub use self::{
     policy::SetPolicy,
     relink::RelinkUser,
     retention::SetRetention,
+    session::EndSessions,
     text::{RemoveText, SetDefaultLanguage, SetText},
     token::{
         AssignToken, ChangeToken, CreateToken, DeleteToken, DisableToken, EnableToken, LoseToken, ResyncToken,
@@ -313,6 +315,9 @@ with_dispatch! {
         /// Revokes all trusted devices of a user.
         #[n(61)]
         RevokeDevices(#[n(0)] RevokeDevices),
+        /// Ends one or all sessions of a user.
+        #[n(224)]
+        EndSessions(#[n(0)] EndSessions),
         #[n(83)]
         CreatePortal(#[n(0)] Create<PortalId, PortalSettings>),
         #[n(84)]

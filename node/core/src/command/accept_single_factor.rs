@@ -15,7 +15,7 @@ use crate::{
 /// Every factor of the login's plan was proven, and none of them is used up by it.
 #[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
 pub struct AcceptSingleFactor {
-    /// What it was judged by; `user` and `password_revision` are set.
+    /// What it was judged by; `user` is set.
     #[n(0)]
     pub judged: Evaluation,
 }
@@ -27,8 +27,8 @@ impl AcceptSingleFactor {
 
     fn judge(&self, subject: &Subject<'_>) -> Result<Decided, Refusal> {
         let user = subject.user.ok_or(Refusal::Invalid(Field::Judgement))?;
-        if subject.plan.enrols || subject.asks_for_code() || !subject.asks_for_password() || !subject.password_settled()
-        {
+        let has_factor = subject.asks_for_password() || subject.plan.sso.is_some();
+        if subject.plan.enrols || subject.asks_for_code() || !has_factor || !subject.password_settled() {
             return Err(Refusal::Invalid(Field::Judgement));
         }
         Ok(match subject.barred_from_accept(user) {

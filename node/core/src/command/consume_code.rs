@@ -50,7 +50,7 @@ pub struct CodeProof {
 impl ConsumeCode {
     pub(crate) fn required_level(&self) -> Level {
         match self.codes.iter().any(|code| matches!(code.used, Use::InStep(_))) {
-            true => Level::SECOND,
+            true => Level::SECOND.max(self.judged.required_level()),
             false => self.judged.required_level(),
         }
     }
@@ -127,6 +127,7 @@ impl ConsumeCode {
         };
         subject.password_settled()
             && tokens.iter().all(fits)
+            && !tokens.iter().any(|token| subject.plan.inherits_token(token.id))
             && subject.plan.code_count() == tokens.len()
             && asked.zip(tokens).all(proves)
     }

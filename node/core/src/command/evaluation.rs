@@ -43,7 +43,7 @@ pub struct Evaluation {
     /// The canonical name that no user had; set if `user` is none and the name could be made canonical.
     #[n(9)]
     pub absent: Option<UserName>,
-    /// The revision of the password that was checked, right or wrong.
+    /// The revision of the password that was checked, right or wrong, or that single sign-on covers.
     #[n(10)]
     pub password_revision: Option<Revision>,
     /// When the request was received, by the clock of the judging node, in ms since 1970.
@@ -70,6 +70,9 @@ pub struct Evaluation {
 impl Evaluation {
     /// See [`crate::Command::required_level`].
     pub(crate) fn required_level(&self) -> Level {
+        if self.facts.method == Method::SingleSignOn || self.browser.is_some_and(|browser| browser.sso.is_some()) {
+            return Level::THIRD;
+        }
         match self.login.is_some() || matches!(self.facts.method, Method::Passkey | Method::QrCode) {
             false => Level::FIRST,
             true => Level::SECOND,
@@ -127,6 +130,9 @@ pub enum Method {
     /// A phone has scanned the login's QR code, perhaps after the password.
     #[n(42)]
     QrCode,
+    /// A single sign-on session in place of the password, perhaps followed by a code.
+    #[n(43)]
+    SingleSignOn,
 }
 
 impl LoginFacts {

@@ -55,6 +55,7 @@ mod set_wake_up;
 mod sign_head;
 mod spend_join_token;
 mod spend_ticket;
+mod sso;
 mod staff;
 mod summarize_rejects;
 mod take_back;
@@ -299,15 +300,16 @@ Command::SpendJoinToken(SpendJoinToken { witness: true, .. }) | Command::Replace
             Command::RenewPassword(renew) => renew.judged.required_level(),
             Command::AnswerQuestion(answer) => answer.required_level(),
             Command::SetWakeUp(_) => Level::SECOND,
-Command::ResetPassword(_) => Level::SECOND,
+            Command::ResetPassword(_) => Level::SECOND,
             Command::QueueCode(queue) => queue.asker.required_level(),
             Command::ChangeOwn(_) | Command::HoldTurn(_) | Command::TurnBackTime(_) => Level::SECOND,
+            Command::BeginSession(begin) if begin.sso.is_some() => Level::THIRD,
             Command::OpenConsole
             | Command::IssueSignInLink(_)
             | Command::BeginSession(_)
             | Command::EndSession(_)
             | Command::Maintain(_)
-| Command::SpendTicket(_)
+            | Command::SpendTicket(_)
             | Command::SpendForm(_) => Level::SECOND,
             Command::Genesis(_)
             | Command::SummarizeRejects(_)

@@ -1,14 +1,14 @@
 //! What an accepted login leaves behind: its proof, in the offer of a session or of trusting the browser.
 
 use crate::{
-    command::verdict::Subject,
+    command::{Evaluation, Method, verdict::Subject},
     event::{Event, LoginEvent, SessionEvent, UserEvent},
     ids::TokenId,
     level::Level,
     limits,
     outcome::Verdict,
     plan::{PlanSummary, Waiver},
-    records::{ClientKind, Proof, SessionOffer, User},
+    records::{ClientKind, CodeKind, CodeKinds, Proof, SessionOffer, SharedProof, User},
 };
 
 impl Subject<'_> {
@@ -28,7 +28,10 @@ impl Subject<'_> {
             Event::User(UserEvent::TokenSaved(token)) if self.plan.enrols => Some(token),
             _ => None,
         });
-        let proof = self.proof(tokens, grounds);
+        let proof = self.proof(tokens, grounds).map(|proof| match enrolled {
+            Some(token) => proof.with(self.state, token),
+            None => proof,
+        });
         let is_recalled_alone = judged.recalled_ms.is_some() && tokens.is_empty();
         let offer = SessionOffer {
             user: self.user?.id,
@@ -36,11 +39,14 @@ impl Subject<'_> {
             is_link: false,
             client: judged.client,
             device: grounds.device,
+            sso: grounds.sso.map(|sso| sso.session),
             is_proven: grounds.device.is_none() && (self.plan.kind == ClientKind::Console || !is_recalled_alone),
-            proof: match enrolled {
-                Some(token) => proof.map(|proof| proof.with(self.state, token)),
-                None => proof,
-            },
+            shared: self
+                .client
+                .sso_portal()
+                .and(proof.as_ref())
+                .map(|proof| self.shared(judged, proof)),
+            proof,
         };
         Some(Event::Session(SessionEvent::SessionOffered(judged.fingerprint, offer)))
     }
@@ -58,13 +64,38 @@ impl Subject<'_> {
         })
     }
 
+    /// Other clients ask for their own approval, and decide for themselves whether to accept a trusted browser. A
+    /// cached password counts only while its directory is down, and a registration code only once.
+    fn shared(&self, judged: &Evaluation, proof: &Proof) -> SharedProof {
+        let factors = Proof {
+            has_password: proof.has_password && judged.recalled_ms.is_none(),
+            is_from_trust: false,
+            is_approved: false,
+            ..proof.with_codes_where(|code| !proof.is_from_trust && code.kinds != CodeKinds::REGISTRATION)
+        };
+        let kinds = factors.codes.iter().flat_map(|code| code.kinds.iter());
+        let methods = kinds.filter_map(|kind| match (kind, judged.facts.method) {
+            (CodeKind::Push, Method::QrCode) => Some(CodeKind::Qr),
+            (CodeKind::Push, _) | (CodeKind::Passkey, Method::Passkey) => Some(kind),
+            (CodeKind::Email, _) if self.plan.mails_links => Some(CodeKind::Link),
+            _ => None,
+        });
+        SharedProof {
+            methods: methods.collect(),
+            factors,
+        }
+    }
+
     /// None below the level that stores proofs.
     fn proof(&self, tokens: &[TokenId], grounds: &PlanSummary) -> Option<Proof> {
         // After an approval, the plan is a later one than that of the login. The grounds are the login's.
         let is_password_waived = grounds.waiver == Some(Waiver::TrustedNetwork) && !tokens.is_empty();
         (self.state.level() >= Level::THIRD).then(|| Proof {
             at_ms: self.now_ms,
-            has_password: self.asks_for_password() && !is_password_waived,
+            has_password: match grounds.sso {
+                Some(sso) => sso.asked_password,
+                None => self.asks_for_password() && !is_password_waived,
+            },
             is_approved: grounds.approvers[0].is_some(),
             ..self.state.proof_of_codes(tokens, grounds.device)
         })

@@ -16,7 +16,7 @@ use crate::{
     ids::{Fingerprint, NodeId, SessionId, TokenId, UserId},
     limits, names,
     outcome::{Field, Refusal},
-    records::{ClientKind, SessionOffer, SessionRecord, SpentForm, User},
+    records::{ClientKind, SessionOffer, SessionRecord, SpentForm, SsoClaim, User},
     state::State,
 };
 
@@ -59,6 +59,9 @@ pub struct BeginSession {
     /// The node that received the request.
     #[n(6)]
     pub node: NodeId,
+    /// The browser's single sign-on session at the client's portal, whichever user it belongs to.
+    #[n(7)]
+    pub sso: Option<SsoClaim>,
 }
 
 /// Ends one of the actor's own sessions.
@@ -106,6 +109,8 @@ impl IssueSignInLink {
             device: None,
             is_proven: true,
             proof: None,
+            shared: None,
+            sso: None,
         };
         let record = recorded(self.actor, self.node, ChangeKind::IssueSignInLink, user);
         Ok(vec![
@@ -127,7 +132,7 @@ impl BeginSession {
         let user = user.ok_or(Refusal::NotAllowed)?;
         let mut events = match (former, self.goes_on) {
             (None, false) => self.begun(state, offer, now_ms)?,
-            (Some(former), true) if former.client != offer.client || !offer.is_proven => {
+            (Some(former), true) if former.client != offer.client || !offer.is_proven || offer.sso.is_some() => {
                 return Err(Refusal::NotAllowed);
             }
             (Some(former), true) => vec![Event::Session(SessionEvent::SessionSaved(SessionRecord {
@@ -172,7 +177,7 @@ impl BeginSession {
         } else if !state.has_room_for_session(offer.client) {
             return Err(Refusal::LimitReached);
         }
-        events.push(Event::Session(SessionEvent::SessionSaved(SessionRecord {
+        let mut session = SessionRecord {
             id: self.session,
             user: self.user,
             offer: self.offer,
@@ -187,23 +192,28 @@ impl BeginSession {
             device: offer.device,
             is_proven: offer.is_proven,
             proof: offer.proof.clone(),
-        })));
+            sso: None,
+        };
+        events.extend(self.join_sso(state, offer, &mut session)?);
+        events.push(Event::Session(SessionEvent::SessionSaved(session)));
         Ok(events)
     }
 }
 
 impl EndSession {
     pub(crate) fn decide(&self, state: &State) -> Result<Decided, Refusal> {
-        let Actor::Session { user, .. } = self.actor else {
+        let Actor::Session { user, session, .. } = self.actor else {
             return Err(Refusal::NotAllowed);
         };
-        let (Some(user), Some(_)) = (state.user(user), state.session(user, self.session)) else {
+        let (Some(user), Some(ended)) = (state.user(user), SessionEvent::end_of(state, user, self.session)) else {
             return Ok(done(state, Vec::new()));
         };
-        self.actor.authorize(state)?;
+        // Ending itself is the only thing that a single sign-on session may do.
+        if session != self.session {
+            self.actor.authorize(state)?;
+        }
         let record = recorded(self.actor, self.node, ChangeKind::EndSession, user);
-        let ended = Event::Session(SessionEvent::SessionEnded(user.id, self.session));
-        Ok(done(state, vec![ended, record]))
+        Ok(done(state, vec![Event::Session(ended), record]))
     }
 }
 

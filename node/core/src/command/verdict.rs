@@ -177,7 +177,8 @@ fn current<'a>(state: &'a State, judged: &'a Evaluation, now_ms: u64) -> Option<
     // If a device replaced the codes on the judging node but does not here, the codes are required after all.
     let device = judged.browser.and_then(|browser| browser.device);
     let same_device = device.map(|proof| proof.device) == plan.device;
-    (same_device && still_absent && same_password && still_recalled).then_some(Subject {
+    let same_sso = judged.browser.is_some_and(|browser| browser.sso.is_some()) == plan.sso.is_some();
+    (same_device && same_sso && still_absent && same_password && still_recalled).then_some(Subject {
         state,
         judged,
         now_ms,

@@ -138,6 +138,9 @@ pub struct ClientSettings {
     /// Where its login page is; only with return addresses.
     #[n(14)]
     pub portal: Option<PortalId>,
+    /// Whether its login page shares sign-ins with the other such clients at the portal.
+    #[cbor(n(15), skip_if = "crate::codec::is_false")]
+    pub single_sign_on: bool,
 }
 
 impl Default for ClientSettings {
@@ -162,6 +165,7 @@ impl Default for ClientSettings {
             note: None,
             return_urls: None,
             portal: None,
+            single_sign_on: false,
         }
     }
 }
@@ -177,6 +181,7 @@ impl Settings for ClientSettings {
 
     fn required_level(&self) -> Level {
         let level = match self.note.is_some() || self.has_login_page() || self.portal.is_some() {
+            _ if self.single_sign_on => Level::THIRD,
             false => Level::FIRST,
             true => Level::SECOND,
         };
@@ -250,6 +255,7 @@ impl Behavior for ClientId {
             note,
             return_urls,
             portal,
+            single_sign_on,
         } = &client.settings;
         values.put("name", text(name));
         values.put("enabled", flag(client.enabled));
@@ -279,6 +285,8 @@ impl Behavior for ClientId {
         }
         values.put("note", list(note));
         values.put("portal", portal.and_then(|id| text(&state.portal(id)?.name)));
+        // Earlier levels have no such value, and their audit records must keep their bytes.
+        values.put("single_sign_on", flag(true).filter(|_| *single_sign_on));
         values.put("return_urls", list(return_urls.iter().flatten()));
     }
 

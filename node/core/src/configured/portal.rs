@@ -6,7 +6,7 @@ use minicbor::{Decode, Encode};
 use quorate_message::msg;
 
 use crate::{
-    audit::values::{Values, flag, labels, name_or_id, text},
+    audit::values::{Values, duration, flag, labels, name_or_id, text},
     change::require,
     configured::{
         Behavior, CaptchaId, ClientId, ClientSettings, ConfiguredKind, GeoProfileId, Record, Reference, Registered,
@@ -60,6 +60,12 @@ pub struct PortalSettings {
     /// What a browser has to pass before it signs in here, also for an application.
     #[n(8)]
     pub captcha: Option<CaptchaId>,
+    /// A single sign-on session ends when it was not used for so long; none for the timeout of the console.
+    #[n(9)]
+    pub sso_idle_ms: Option<u64>,
+    /// A single sign-on session ends so long after it started; none for the timeout of the console.
+    #[n(10)]
+    pub sso_absolute_ms: Option<u64>,
 }
 
 impl Default for PortalSettings {
@@ -74,6 +80,8 @@ impl Default for PortalSettings {
             syslog_profile: None,
             help: Box::default(),
             captcha: None,
+            sso_idle_ms: None,
+            sso_absolute_ms: None,
         }
     }
 }
@@ -115,6 +123,12 @@ impl Settings for PortalSettings {
         &self.name
     }
 
+    fn required_level(&self) -> Level {
+        self.sso_idle_ms
+            .or(self.sso_absolute_ms)
+            .map_or(Level::SECOND, |_| Level::THIRD)
+    }
+
     fn check(&self, state: &State) -> Violations {
         let mut found = Violations::default();
         found.name::<PortalId>(&self.name);
@@ -135,6 +149,14 @@ impl Settings for PortalSettings {
         for (name, exists) in [("geo_profile", has_geo_profile), ("syslog_profile", has_syslog_profile)] {
             if !exists {
                 found.add(Field::Settings.named(name), msg::does_not_exist(), None);
+            }
+        }
+        for (name, ms) in [
+            ("sso_idle_ms", self.sso_idle_ms),
+            ("sso_absolute_ms", self.sso_absolute_ms),
+        ] {
+            if let Some(ms) = ms {
+                found.within(Field::Expiry.named(name), ms, limits::SESSION_MS, msg::use_range);
             }
         }
         found.label(Field::Text.named("help"), &self.help);
@@ -169,6 +191,8 @@ impl Behavior for PortalId {
             syslog_profile,
             help,
             captcha,
+            sso_idle_ms,
+            sso_absolute_ms,
         } = &portal.settings;
         values.captcha_in_use(state, *captcha);
         values.put("name", text(name));
@@ -182,6 +206,8 @@ impl Behavior for PortalId {
         let syslog_profile = syslog_profile.and_then(|id| text(&state.syslog_profile(id)?.name));
         values.put("syslog_profile", syslog_profile);
         values.put("help", text(help));
+        values.put("sso_idle_ms", sso_idle_ms.and_then(duration));
+        values.put("sso_absolute_ms", sso_absolute_ms.and_then(duration));
     }
 
     fn check_change(previous: &PortalSettings, settings: &PortalSettings) -> Result<(), Refusal> {
@@ -198,6 +224,12 @@ impl Behavior for PortalId {
         };
         let has_challenges = state.client(id).is_some_and(|client| client.modes.two_step);
         require(is_free && has_challenges, Field::Client)
+    }
+
+    fn reindex(self, old: Option<&PortalSettings>, _: Option<&PortalSettings>, state: &mut State) {
+        if let Some(old) = old {
+            state.keep_sso_ends(self, old);
+        }
     }
 
     fn on_disabled(portal: &Portal, state: &mut State) {

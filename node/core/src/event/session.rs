@@ -5,7 +5,7 @@ use std::sync::Arc;
 use crate::{
     configured::ClientId,
     ids::{DeviceId, Fingerprint, SessionId, UserId},
-    records::{Device, Proof, SessionOffer, SessionRecord, User},
+    records::{Device, Proof, SessionOffer, SessionRecord, SsoSession, User},
     state::State,
 };
 
@@ -17,6 +17,10 @@ pub enum SessionEvent {
     SessionSaved(SessionRecord),
     /// A session was ended.
     SessionEnded(UserId, SessionId),
+    /// A single sign-on session was started, or its proof has changed.
+    SsoSessionSaved(SsoSession),
+    /// A single sign-on session was ended, with its sessions at clients.
+    SsoSessionEnded(UserId, SessionId),
     /// All sessions of a user have ended, because someone else may have one of them.
     SessionsEnded(UserId),
     /// Every session has ended, and every sign-in link is void.
@@ -47,11 +51,23 @@ pub enum SessionEvent {
 }
 
 impl SessionEvent {
+    /// The end of a session, if it exists. If it is part of a single sign-on session, all of that ends, because the
+    /// browser would otherwise be signed in again at once.
+    pub(crate) fn end_of(state: &State, user: UserId, id: SessionId) -> Option<Self> {
+        match state.session(user, id).map(|session| session.sso_id()) {
+            Some(None) => Some(Self::SessionEnded(user, id)),
+            Some(Some(sso)) => Some(Self::SsoSessionEnded(user, sso)),
+            None => state.sso_session(user, id, 0).map(|_| Self::SsoSessionEnded(user, id)),
+        }
+    }
+
     pub(super) fn apply(&self, state: &mut State) {
         match self {
             Self::SessionOffered(key, offer) => state.offer_session(*key, offer.clone()),
             Self::SessionSaved(session) => state.put_session(session.clone()),
             Self::SessionEnded(user, session) => state.memory_mut().sessions.remove(&(*user, *session)),
+            Self::SsoSessionSaved(session) => state.put_sso_session(session.clone()),
+            Self::SsoSessionEnded(user, session) => state.end_sso_session(*user, *session),
             Self::SessionsEnded(user) => state.end_sessions(*user, None),
             Self::AllSessionsEnded => state.end_all_sessions(),
             Self::TrustOffered {

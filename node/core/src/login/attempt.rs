@@ -115,7 +115,7 @@ impl Attempt {
         request.user = request.user.map(|name| state.meant(&name));
         let now_ms = state.stamp().ms.max(request.received_ms);
         let user = request.user.as_ref().and_then(|name| state.user_by_name(name));
-        let account = user.map(|user| Account::of(state, user, now_ms));
+        let mut account = user.map(|user| Account::of(state, user, now_ms));
         let known = account.as_ref().map(|account| &*account.user);
         let plan = plan(state, &LoginContext::of_request(&client, known, &request, now_ms))?;
         let directory = match (known, &request.user) {
@@ -123,6 +123,9 @@ impl Attempt {
             (None, name) => name.as_ref().and_then(|name| state.directory_of_domain(&name.domain)),
         };
         let directory = directory.filter(|directory| directory.enabled).cloned();
+        if let Some(account) = account.as_mut().filter(|_| plan.sso.is_some()) {
+            account.tokens.retain(|token| !plan.inherits_token(token.id));
+        }
         let user = account.as_ref().map_or(UserId(0), |account| account.user.id);
         let level = state.level();
         request.login = request.login.filter(|_| level >= Level::SECOND);
@@ -384,6 +387,12 @@ impl Attempt {
         self.plan.refused == Some(Refused::NetworkBlocked)
     }
 
+    /// Whether the login relies on a single sign-on session that no longer counts. Its input was then meant for another
+    /// factor than the one that is due, and must not be counted as wrong.
+    pub fn has_lost_sso(&self) -> bool {
+        self.plan.sso.is_none() && self.request.browser.is_some_and(|browser| browser.sso.is_some())
+    }
+
     /// The step that proposes a failure.
     pub fn fail(self, failure: Failure) -> Step {
         let is_name_guess = failure == Failure::WrongPassword && self.account.is_none() && self.level >= Level::THIRD;
@@ -519,8 +528,9 @@ impl Attempt {
         let conversation = self.conversation.as_ref();
         // The phone approves this login, as whichever request its device sends it.
         let awaited = request.login.filter(|_| conversation.is_none() && self.awaits_phone);
-        let password_checked =
-            self.checked.contains(&Factor::Password) || self.previous_proofs().iter().any(Proven::is_password);
+        let password_checked = self.checked.contains(&Factor::Password)
+            || self.plan.inherits_password()
+            || self.previous_proofs().iter().any(Proven::is_password);
         Evaluation {
             fingerprint: request.fingerprint,
             conversation: (conversation.is_some() || awaited.is_some()).then(|| self.conversation_id()),
@@ -553,11 +563,12 @@ impl Attempt {
         }
     }
 
-    /// The browser; with its device only if the plan relies on that.
+    /// The browser; with its device and its single sign-on session only if the plan relies on them.
     fn browser(&self) -> Option<Browser> {
         let is_counted = |proof: &DeviceClaim| self.plan.device == Some(proof.device);
         self.request.browser.map(|browser| Browser {
             device: browser.device.filter(is_counted),
+            sso: browser.sso.filter(|_| self.plan.sso.is_some()),
         })
     }
 }
@@ -566,6 +577,8 @@ impl Attempt {
 fn first_method(client: &Client, plan: &Plan) -> Method {
     if client.modes.passcode_only {
         Method::PasscodeOnly
+    } else if plan.sso.is_some() && !plan.asks_for_password() {
+        Method::SingleSignOn
     } else if plan.factors.len() > 1 || plan.enrols {
         Method::TwoStep
     } else if plan.asks_for_password() {

@@ -36,6 +36,15 @@ impl Machine {
         if attempt.is_blocked() {
             return attempt.fail(Failure::NetworkBlocked);
         }
+        if attempt.has_lost_sso() {
+            return attempt.fail(Failure::Voided);
+        }
+        if starts_by_sso(&attempt) {
+            return match attempt.due().first() {
+                Some(missing) => challenge(attempt, &[], *missing),
+                None => attempt.succeed(&[]),
+            };
+        }
         if early::is_early(&attempt) {
             return early::keep(&attempt);
         }
@@ -157,6 +166,11 @@ impl Machine {
     }
 }
 
+/// Whether this is the first packet of a login by single sign-on, in which the user has entered nothing.
+fn starts_by_sso(attempt: &Attempt) -> bool {
+    attempt.plan.sso.is_some() && attempt.conversation.is_none()
+}
+
 /// What follows once all input was right: the accept, a first token, or a challenge for the next factor.
 pub(super) fn continue_login(attempt: Attempt, proofs: &[Proven], next: Option<Factor>) -> Step {
     match next {
@@ -180,7 +194,8 @@ fn challenge(attempt: Attempt, proven: &[Proven], next: Factor) -> Step {
     if may_scan && attempt.scan.is_some() {
         return qr::hear(attempt, proven, next);
     }
-    let obvious = sending::obvious(&attempt, next, proven);
+    // Any site can link to a login page, so nothing is sent until the user asks for it.
+    let obvious = sending::obvious(&attempt, next, proven).filter(|_| !starts_by_sso(&attempt));
     // A phone can also be asked without a challenge: then the reply waits for its answer.
     let is_phone = obvious.as_ref().is_some_and(|token| token.kind == TokenKind::Push);
     if !attempt.client.modes.two_step && !is_phone {

@@ -7,7 +7,7 @@ use crate::{
     configured::Client,
     level::Level,
     login::Request,
-    records::{Attribute, AttributeKind, DeviceClaim, Station, Trusted, User, UserName},
+    records::{Attribute, AttributeKind, DeviceClaim, SsoClaim, Station, Trusted, User, UserName},
 };
 
 /// A login, as far as rules look at it. All of it travels with the verdict, so every node makes the same plan.
@@ -26,6 +26,8 @@ pub struct LoginContext<'a> {
     pub attributes: &'a [Attribute],
     /// What a browser presents to identify itself as a device.
     pub device: Option<DeviceClaim>,
+    /// The single sign-on session that a browser presents.
+    pub sso: Option<SsoClaim>,
     /// The time, in ms since 1970.
     pub now_ms: u64,
 }
@@ -41,6 +43,7 @@ impl<'a> LoginContext<'a> {
             nas_identifier: request.nas_identifier.as_deref(),
             attributes: &request.attributes,
             device: request.browser.and_then(|browser| browser.device),
+            sso: request.browser.and_then(|browser| browser.sso),
             now_ms,
         }
     }
@@ -50,6 +53,7 @@ impl<'a> LoginContext<'a> {
         let name = user.map(|user| &user.name).or(judged.absent.as_ref());
         LoginContext {
             device: judged.browser.and_then(|browser| browser.device),
+            sso: judged.browser.and_then(|browser| browser.sso),
             ..Self::of_facts(client, user, name, &judged.facts, now_ms)
         }
     }
@@ -64,6 +68,7 @@ impl<'a> LoginContext<'a> {
             nas_identifier: None,
             attributes: &[],
             device: None,
+            sso: None,
             now_ms,
         }
     }
@@ -84,6 +89,7 @@ impl<'a> LoginContext<'a> {
             nas_identifier: facts.nas_identifier.as_deref(),
             attributes: &facts.attributes,
             device: None,
+            sso: None,
             now_ms,
         }
     }

@@ -4,11 +4,12 @@
 //! claims), by *explain*, and by *what-if* with draft rules. A login that no rule matches gets its client's
 //! application.
 //!
-//! Every plan takes the same three steps:
+//! Every plan takes the same four steps:
 //!
 //! 1. The rules choose an application (`choice`).
 //! 2. The kind of client waives factors, or asks for others (`waivers`, `account`).
 //! 3. The guards run (`guards`).
+//! 4. Single sign-on covers the factors that the browser has proven already (`sso`).
 //!
 //! Caveats
 //! - Values of attributes are compared without regard to ASCII case. Beyond ASCII, case matters, because `decide` has
@@ -24,6 +25,7 @@ mod guards;
 mod link;
 mod matching;
 mod proof;
+mod sso;
 mod waivers;
 
 use std::sync::Arc;
@@ -31,7 +33,7 @@ use std::sync::Arc;
 use minicbor::{Decode, Encode};
 
 pub(crate) use self::matching::is_named_like;
-pub use self::{context::LoginContext, matching::Mismatch};
+pub use self::{context::LoginContext, matching::Mismatch, sso::Inherited};
 use crate::{
     command::Failure,
     configured::{Application, Client, DirectoryId, Factor, OwnRules, Rule, RuleAction, RuleId},
@@ -39,7 +41,7 @@ use crate::{
     level::Level,
     limits,
     outcome::Reason,
-    records::{ClientKind, CodeKind, CodeKinds, Group, Policy, Standing, TokenKind, User},
+    records::{ClientKind, CodeKind, CodeKinds, Group, Policy, SsoUse, Standing, TokenKind, User},
     state::State,
 };
 
@@ -76,6 +78,8 @@ pub struct Plan {
     pub is_open_to_guesses: bool,
     /// The trusted device that replaces the codes.
     pub device: Option<DeviceId>,
+    /// The single sign-on session that covers some or all of the factors.
+    pub sso: Option<Inherited>,
     /// Why this login is refused, whatever is proven.
     pub refused: Option<Refused>,
 }
@@ -100,6 +104,9 @@ pub enum Waiver {
     /// A passkey replaces the password: it has verified its user itself.
     #[n(10)]
     Passkey,
+    /// The factor was proven earlier in the same single sign-on session.
+    #[n(11)]
+    SingleSignOn,
 }
 
 /// Why a login is refused by what is known before anything is proven.
@@ -152,6 +159,8 @@ pub struct PlanSummary {
     pub waiver: Option<Waiver>,
     /// The device that replaced the codes.
     pub device: Option<DeviceId>,
+    /// How the login relies on single sign-on.
+    pub sso: Option<SsoUse>,
     /// How many seconds the phone's clock is ahead, if a code was refused for that.
     pub clock_s: Option<i32>,
     /// Whether the code is not valid yet after a restore, and only counts as used.
@@ -164,6 +173,11 @@ impl Plan {
     /// Whether the login must prove a password.
     pub fn asks_for_password(&self) -> bool {
         self.factors.contains(&Factor::Password)
+    }
+
+    /// Whether a password comes before any code: in this login, or earlier in its single sign-on session.
+    pub(crate) fn follows_password(&self) -> bool {
+        self.asks_for_password() || self.inherits_password()
     }
 
     /// Whether the login must prove a code.
@@ -180,14 +194,14 @@ impl Plan {
     /// client, and not where codes require a PIN, because there is no place to enter one.
     /// In a password reset, the PIN that was sent stands for the password.
     pub fn may_ask_phone(&self, client: &Client, user: &User, policy: &Policy) -> bool {
-        (self.asks_for_password() || client.modes.passcode_only || self.kind.follows_pin())
+        (self.follows_password() || client.modes.passcode_only || self.kind.follows_pin())
             && user.pin_by(policy).is_none()
     }
 
     /// Whether a passkey may answer the challenge for the code. It need not verify its user then, so this is allowed
     /// only after a password, or the PIN of a reset.
     pub fn may_ask_passkey(&self) -> bool {
-        self.takes_passkey && (self.asks_for_password() || self.kind.follows_pin()) && self.kind.has_browser()
+        self.takes_passkey && (self.follows_password() || self.kind.follows_pin()) && self.kind.has_browser()
     }
 
     /// Whether wrong codes have locked this login.
@@ -201,13 +215,23 @@ impl Plan {
         self.factors.iter().filter(is_code).count()
     }
 
-    /// For the audit. A password that the client checks is left out: that is how the client always works.
+    /// For the audit. A password that the client checks is left out: that is how the client always works. So is
+    /// one that single sign-on covers, because the method of the login says that.
     pub(crate) fn grounds(&self) -> PlanSummary {
-        let waivers = self.waived.iter().map(|(_, waiver)| *waiver);
+        let is_implied = |it: &_| matches!(it, (Factor::Password, Waiver::CheckedByClient | Waiver::SingleSignOn));
         PlanSummary {
             rule: self.rule.as_ref().map(|rule| rule.id),
-            waiver: waivers.into_iter().find(|waiver| *waiver != Waiver::CheckedByClient),
+            waiver: self
+                .waived
+                .iter()
+                .copied()
+                .find(|it| !is_implied(it))
+                .map(|(_, waiver)| waiver),
             device: self.device,
+            sso: self.sso.as_ref().map(|sso| SsoUse {
+                session: sso.session,
+                asked_password: self.asks_for_password(),
+            }),
             ..PlanSummary::default()
         }
     }
@@ -226,6 +250,7 @@ impl Plan {
             waived: Vec::from_iter(has_password.then_some((Factor::Password, Waiver::Passkey))),
             enrols: false,
             device: None,
+            sso: None,
             refused: self
                 .refused
                 .filter(|why| !matches!(why, Refused::MfaRequired | Refused::NoPin)),
@@ -265,10 +290,11 @@ pub fn plan_by<'a>(
         enrols: false,
         is_open_to_guesses: false,
         device: None,
+        sso: None,
     };
     let is_multi_factor = plan.apply_kind(state, context, choice.base.as_deref());
     plan.guard(state, context, is_multi_factor);
-    Some(plan)
+    plan.with_sso(state, context).or(Some(plan))
 }
 
 fn refused(rule: Option<&Arc<Rule>>, context: &LoginContext<'_>, level: Level) -> Option<Refused> {

@@ -13,7 +13,7 @@ impl Plan {
         self.is_met_by(state, proof) || (self.takes_passkey && self.clone().by_passkey().is_met_by(state, proof))
     }
 
-    fn is_met_by(&self, state: &State, proof: &Proof) -> bool {
+    pub(super) fn is_met_by(&self, state: &State, proof: &Proof) -> bool {
         let is_in_use = |id| state.token(id).is_some_and(|token| token.standing == Standing::Enabled);
         let counts =
             |code: &&ProvenCode| code.token.is_none_or(is_in_use) && (self.accepts_trust || !proof.is_from_trust);
@@ -33,10 +33,11 @@ fn has_code_for_each(asked: &[CodeKinds], codes: &[&ProvenCode]) -> bool {
     let Some((kinds, rest)) = asked.split_first() else {
         return true;
     };
-    let suits = |code: &ProvenCode| code.kinds.iter().all(|kind| kinds.suit(kind));
-    (0..codes.len()).filter(|place| suits(codes[*place])).any(|place| {
-        let mut others = codes.to_vec();
-        others.remove(place);
-        has_code_for_each(rest, &others)
-    })
+    (0..codes.len())
+        .filter(|place| codes[*place].suits(*kinds))
+        .any(|place| {
+            let mut others = codes.to_vec();
+            others.remove(place);
+            has_code_for_each(rest, &others)
+        })
 }

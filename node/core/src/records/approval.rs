@@ -10,7 +10,7 @@ use crate::{
     limits, names,
     outcome::Field,
     plan::{self, Waiver},
-    records::{Group, PhoneQuestion, User},
+    records::{Group, PhoneQuestion, SsoUse, User},
     state::State,
     violation::Violations,
 };
@@ -184,6 +184,8 @@ pub(crate) struct Proven {
     pub recalled_ms: Option<u64>,
     #[n(9)]
     pub offers_trust: bool,
+    #[n(10)]
+    pub sso: Option<SsoUse>,
 }
 
 /// Where a waiting login stands.

@@ -9,7 +9,7 @@ use subtle::ConstantTimeEq;
 
 use crate::{
     ids::{DeviceId, UserId},
-    records::{Proof, RoleRule, User},
+    records::{Proof, RoleRule, SsoClaim, User},
 };
 
 /// SHA-256 of a device's secret. Always compared in constant time.
@@ -47,6 +47,9 @@ pub struct Browser {
     /// The device that the browser is. In a verdict: only the one that the plan relied on.
     #[n(0)]
     pub device: Option<DeviceClaim>,
+    /// The single sign-on session that the login relies on.
+    #[n(1)]
+    pub sso: Option<SsoClaim>,
 }
 
 /// A trusted device.

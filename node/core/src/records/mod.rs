@@ -31,6 +31,7 @@ mod return_url;
 mod role;
 mod sent;
 mod session;
+mod sso;
 mod station;
 mod text;
 mod token;
@@ -65,7 +66,8 @@ pub use self::{
     retention::Retention,
     role::{Mfa, Role, RoleRule, Trust, is_multi_factor},
     sent::{Channel, Dispatch, Report, SentCode, StartedLogin},
-    session::{SessionOffer, SessionRecord, SpentForm},
+    session::{ActiveSession, SessionOffer, SessionRecord, SpentForm},
+    sso::{SharedProof, SsoClaim, SsoSession, SsoUse},
     station::Station,
     text::{DefaultLanguage, MessageText},
     token::{Awaited, OtpAlgorithm, Standing, Token, TokenKind, Used, UsedAhead},

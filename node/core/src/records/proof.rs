@@ -41,6 +41,11 @@ pub struct ProvenCode {
 }
 
 impl ProvenCode {
+    /// Whether it proves a factor that accepts these kinds.
+    pub(crate) fn suits(&self, accepted: CodeKinds) -> bool {
+        self.kinds.iter().all(|kind| accepted.suit(kind))
+    }
+
     /// A code of this token.
     pub fn of(token: &Token) -> Self {
         ProvenCode {
@@ -51,6 +56,31 @@ impl ProvenCode {
 }
 
 impl Proof {
+    /// The same proof, with only some of its codes.
+    pub(crate) fn with_codes_where(&self, counts: impl Fn(&ProvenCode) -> bool) -> Proof {
+        let codes = self.codes.iter().copied().filter(counts).collect();
+        Proof { codes, ..*self }
+    }
+
+    /// The same proof, with the password and the codes of another one. Its time is that of the later proof that has
+    /// a factor.
+    pub(crate) fn joined(&self, other: &Proof) -> Proof {
+        let is_new = |code: &&ProvenCode| self.codes.iter().all(|own| own.token != code.token);
+        let has_factor = |proof: &&Proof| proof.has_password || !(proof.codes.is_empty() || proof.is_from_trust);
+        let times = [self, other].into_iter().filter(has_factor).map(|proof| proof.at_ms);
+        Proof {
+            at_ms: times.max().unwrap_or(self.at_ms),
+            has_password: self.has_password || other.has_password,
+            codes: self
+                .codes
+                .iter()
+                .chain(other.codes.iter().filter(is_new))
+                .copied()
+                .collect(),
+            ..*self
+        }
+    }
+
     /// The same proof, with a code of one more token. Codes of deleted tokens are dropped, so that it cannot grow
     /// without limit.
     pub(crate) fn with(&self, state: &State, token: &Token) -> Proof {

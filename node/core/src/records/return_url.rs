@@ -4,13 +4,23 @@
 use quorate_message::msg;
 
 use crate::{
-    configured::ClientSettings, limits, outcome::Field, records::host_of, state::State, violation::Violations,
+    configured::{ClientSettings, PortalId},
+    limits,
+    outcome::Field,
+    records::host_of,
+    state::State,
+    violation::Violations,
 };
 
 impl ClientSettings {
     /// Whether it is a web application whose users sign in at the login page.
     pub fn has_login_page(&self) -> bool {
         self.return_urls.is_some()
+    }
+
+    /// The portal whose single sign-on sessions it uses, if it uses any.
+    pub fn sso_portal(&self) -> Option<PortalId> {
+        self.portal.filter(|_| self.single_sign_on && self.has_login_page())
     }
 
     /// Its return addresses.

@@ -5,7 +5,7 @@ use minicbor::{Decode, Encode};
 use crate::{
     configured::ClientId,
     ids::{DeviceId, Fingerprint, SessionId, TokenId, UserId},
-    records::{ConsoleSettings, Proof, Role, User},
+    records::{Proof, Role, SharedProof, SsoClaim, User},
 };
 
 /// A session at one client. When it was last used is known only to its cookie, so that using it writes nothing.
@@ -53,13 +53,33 @@ pub struct SessionRecord {
     /// See [`SessionOffer::proof`]. The session counts only while this satisfies the plan of its client.
     #[n(13)]
     pub proof: Option<Proof>,
+    /// The single sign-on session that it belongs to, as of its own start. The timeouts of that session apply.
+    #[n(14)]
+    pub sso: Option<SsoClaim>,
 }
 
 impl SessionRecord {
-    /// Its actual end. Later settings can shorten it but not extend it.
-    pub fn ends_ms(&self, settings: &ConsoleSettings) -> u64 {
-        self.expires_ms.min(self.begun_ms.saturating_add(settings.absolute_ms))
+    /// The ID of the single sign-on session that it belongs to.
+    pub fn sso_id(&self) -> Option<SessionId> {
+        self.sso.map(|claim| claim.session)
     }
+}
+
+/// A session as users and administrators see it: a single sign-on session is listed once, with all its clients.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ActiveSession {
+    pub id: SessionId,
+    pub is_sso: bool,
+    /// The names of its clients, sorted.
+    pub clients: Vec<Box<str>>,
+    /// The address from which it started.
+    pub source: IpAddr,
+    /// A description of the browser; may be empty.
+    pub browser: Box<str>,
+    /// When it started, in ms since 1970.
+    pub begun_ms: u64,
+    /// When it ends at the latest, in ms since 1970.
+    pub ends_ms: u64,
 }
 
 /// A form that was sent.
@@ -100,6 +120,12 @@ pub struct SessionOffer {
     /// What the login has proven. None for a sign-in link, and below the level that stores proofs.
     #[n(6)]
     pub proof: Option<Proof>,
+    /// The single sign-on session that has covered the other factors.
+    #[n(7)]
+    pub sso: Option<SessionId>,
+    /// What the login adds to a single sign-on session; none if its client does not use one.
+    #[n(8)]
+    pub shared: Option<SharedProof>,
 }
 
 impl User {

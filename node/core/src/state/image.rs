@@ -83,6 +83,7 @@ mod table {
     pub const WAITING_LOGINS: u8 = 76;
     pub const NAME_DELAYS: u8 = 96;
     pub const RECENT_PASSWORDS: u8 = 97;
+    pub const SSO_SESSIONS: u8 = 98;
 }
 
 /// The one row that changes with every command.
@@ -160,6 +161,7 @@ impl State {
             .chain(table_rows(table::RESETS, self.memory.resets.rows()))
             .chain(table_rows(table::NAME_DELAYS, self.memory.name_delays.rows()))
             .chain(table_rows(table::RECENT_PASSWORDS, self.memory.recent_passwords.rows()))
+            .chain(table_rows(table::SSO_SESSIONS, self.memory.sso_sessions.rows()))
             .chain(self.configured_rows(96..=u8::MAX))
     }
 
@@ -312,6 +314,7 @@ impl StateBuilder {
             table::TRUST_OFFERS => take_expiring_row(&mut state.memory.offers, key, value)?,
             table::SESSIONS => take_expiring_row(&mut state.memory.sessions, key, value)?,
             table::SESSION_OFFERS => take_expiring_row(&mut state.memory.session_offers, key, value)?,
+            table::SSO_SESSIONS => take_expiring_row(&mut state.memory.sso_sessions, key, value)?,
             table::CONSOLE => state.console = codec::from_bytes(value)?,
             table::LOGINS => take_expiring_row(&mut state.memory.logins, key, value)?,
             table::TURNS => take_expiring_row(&mut state.memory.turns, key, value)?,

@@ -13,7 +13,10 @@ use crate::{
     level::Level,
     limits,
     outcome::Verdict,
-    records::{Dispatch, PhoneAnswer, SentCode, SessionOffer, SessionRecord, Station, UserName, WaitingLogin, site_of},
+    records::{
+        Dispatch, PhoneAnswer, SentCode, SessionOffer, SessionRecord, SsoSession, Station, UserName, WaitingLogin,
+        site_of,
+    },
     state::expiring::Expiring,
 };
 
@@ -202,6 +205,7 @@ pub(crate) struct Memory {
     /// Keyed by the login after which a device may be trusted.
     pub offers: Expiring<Fingerprint, TrustOffer>,
     pub sessions: Expiring<(UserId, SessionId), SessionRecord>,
+    pub sso_sessions: Expiring<(UserId, SessionId), SsoSession>,
     /// Keyed by the accepted login, or by the digest of the link.
     pub session_offers: Expiring<Fingerprint, SessionOffer>,
     /// Accepted logins, by what stays the same if their device sends them again as another request.
@@ -227,6 +231,7 @@ impl Memory {
         self.recent_passwords.prune(now_ms, limits::PRUNED_PER_COMMAND);
         self.tickets.prune(now_ms, limits::PRUNED_PER_COMMAND);
         self.sessions.prune(now_ms, limits::PRUNED_PER_COMMAND);
+        self.sso_sessions.prune(now_ms, limits::PRUNED_PER_COMMAND);
         self.session_offers.prune(now_ms, limits::PRUNED_PER_COMMAND);
         self.offers.prune(now_ms, limits::PRUNED_PER_COMMAND);
         self.logins.prune(now_ms, limits::PRUNED_PER_COMMAND);

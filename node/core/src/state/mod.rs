@@ -20,6 +20,7 @@ mod recent_passwords;
 mod resets;
 mod sealed;
 mod sessions;
+mod sso;
 mod table;
 mod tickets;
 mod turn_back;

@@ -29,10 +29,15 @@ impl State {
     /// Whether a session is at a login page that would refuse its user from this address, whatever was proven. Signing
     /// in again would not help.
     pub fn is_session_barred(&self, session: &SessionRecord, source: IpAddr, now_ms: u64) -> bool {
+        self.is_barred_at(session.client, session.user, source, now_ms)
+    }
+
+    /// The same for a user who has no session at the client yet.
+    pub fn is_barred_at(&self, client: ClientId, user: UserId, source: IpAddr, now_ms: u64) -> bool {
         use Refused::{ByRule, NetworkBlocked, NotInGroups, TooManyGroups};
         let bars = |why| matches!(why, NetworkBlocked | ByRule | NotInGroups | TooManyGroups);
-        let plan = || self.plan_on_page(session.client, session.user, Some(source), now_ms);
-        self.client_kind(session.client) == Some(ClientKind::LoginPage)
+        let plan = || self.plan_on_page(client, user, Some(source), now_ms);
+        self.client_kind(client) == Some(ClientKind::LoginPage)
             && plan().is_none_or(|plan| !plan.application.enabled || plan.refused.is_some_and(bars))
     }
 

@@ -143,6 +143,7 @@ impl State {
 
     pub(crate) fn end_all_sessions(&mut self) {
         self.memory.sessions = Expiring::default();
+        self.memory.sso_sessions = Expiring::default();
         self.memory.session_offers = Expiring::default();
     }
 

@@ -1,13 +1,13 @@
 //! Sessions, and offers of one. A session that has ended has no row.
 
-use std::sync::Arc;
+use std::{cmp::Reverse, collections::BTreeSet, sync::Arc};
 
 use crate::{
     configured::{Client, ClientId, DirectoryId, Portal},
     ids::{Fingerprint, SessionId, TokenId, UserId},
     level::Level,
     limits,
-    records::{ClientKind, ConsoleSettings, SessionOffer, SessionRecord},
+    records::{ActiveSession, ClientKind, ConsoleSettings, SessionOffer, SessionRecord, SsoSession},
     state::State,
 };
 
@@ -35,7 +35,62 @@ impl State {
         };
         let is_trusted = session.device.is_none_or(|device| self.device(device).is_some());
         let holds = || !kind.controls_accounts() || self.session_holds(session, session.source, now_ms);
-        (is_open && is_trusted && now_ms < session.ends_ms(&self.console) && holds()).then_some(session)
+        (is_open && is_trusted && now_ms < self.session_ends_ms(session) && holds()).then_some(session)
+    }
+
+    /// The actual end of a session. Later settings can shorten it but not extend it.
+    pub fn session_ends_ms(&self, session: &SessionRecord) -> u64 {
+        session.expires_ms.min(match session.sso_id() {
+            Some(id) => self
+                .sso_session(session.user, id, 0)
+                .map_or(0, |sso| self.sso_ends_ms(sso)),
+            None => session.begun_ms.saturating_add(self.console.absolute_ms),
+        })
+    }
+
+    /// After how much inactivity the cookie of a session is no longer accepted, in ms.
+    pub fn session_idle_ms(&self, session: &SessionRecord) -> u64 {
+        let sso = session.sso_id().and_then(|id| self.sso_session(session.user, id, 0));
+        sso.map_or(self.console.idle_ms, |sso| self.sso_idle_ms(sso.portal))
+    }
+
+    /// The sessions of a user that have not ended, the newest first.
+    pub fn active_sessions(&self, user: UserId, now_ms: u64) -> Vec<ActiveSession> {
+        let lasting = Vec::from_iter(
+            self.sessions_of(user)
+                .filter_map(|it| self.session_at(user, it.id, now_ms)),
+        );
+        let clients = |id| {
+            let members = lasting
+                .iter()
+                .filter(|session| session.sso_id().unwrap_or(session.id) == id);
+            let names = members.filter_map(|session| Some(self.client(session.client)?.name.clone()));
+            Vec::from_iter(BTreeSet::from_iter(names))
+        };
+        let separate = lasting.iter().filter(|session| session.sso_id().is_none());
+        let mut all = Vec::from_iter(separate.map(|session| ActiveSession {
+            id: session.id,
+            is_sso: false,
+            clients: clients(session.id),
+            source: session.source,
+            browser: session.browser.clone(),
+            begun_ms: session.begun_ms,
+            ends_ms: self.session_ends_ms(session),
+        }));
+        let shared = self
+            .sso_sessions_of(user)
+            .filter_map(|it| self.sso_session(user, it.id, now_ms));
+        all.extend(shared.map(|session| ActiveSession {
+            id: session.id,
+            is_sso: true,
+            clients: clients(session.id),
+            source: session.source,
+            browser: session.browser.clone(),
+            begun_ms: session.begun_ms,
+            ends_ms: self.sso_ends_ms(session),
+        }));
+        all.sort_by_key(|session| Reverse(session.begun_ms));
+        all
     }
 
     /// The sessions of a user; some may have expired.
@@ -51,9 +106,13 @@ impl State {
 
     /// Sessions keep the end that the previous settings gave them, so that longer limits bring none back.
     pub(crate) fn put_console(&mut self, settings: ConsoleSettings) {
-        let former = std::mem::replace(&mut self.console, settings);
+        let previous = self.clone();
+        for portal in previous.portals() {
+            self.keep_sso_ends(portal.id, portal);
+        }
+        self.console = settings;
         self.memory.sessions.revise(|session| {
-            let expires_ms = session.ends_ms(&former);
+            let expires_ms = previous.session_ends_ms(session);
             (expires_ms < session.expires_ms).then(|| SessionRecord {
                 expires_ms,
                 ..session.clone()
@@ -88,12 +147,18 @@ impl State {
         for id in sessions.map(|session| session.id).collect::<Vec<_>>() {
             self.memory.sessions.remove(&(user, id));
         }
+        let has_token =
+            |sso: &&SsoSession| token.is_none() || sso.proof.factors.codes.iter().any(|code| code.token == token);
+        for id in Vec::from_iter(self.sso_sessions_of(user).filter(has_token).map(|sso| sso.id)) {
+            self.end_sso_session(user, id);
+        }
         let offers = &mut self.memory.session_offers;
         offers.remove_where(|offer| offer.user == user && ends(&offer.tokens));
     }
 
     /// Ends the sessions that were started at a portal, including its login pages, when it is disabled.
     pub(crate) fn end_sessions_at(&mut self, portal: &Portal) {
+        self.end_sso_sessions_where(|_, session| session.portal == portal.id);
         self.end_sessions_where(|state, _, client| {
             client == portal.client || state.client(client).is_some_and(|it| it.portal == Some(portal.id))
         });
@@ -101,10 +166,12 @@ impl State {
 
     /// Ends the sessions of a directory's users when it is disabled.
     pub(crate) fn end_sessions_of(&mut self, directory: DirectoryId) {
-        self.end_sessions_where(|state, user, _| {
+        let is_its_user = |state: &State, user| {
             let origin = state.user(user).and_then(|user| user.origin.as_ref());
             origin.is_some_and(|origin| origin.directory == directory)
-        });
+        };
+        self.end_sso_sessions_where(|state, session| is_its_user(state, session.user));
+        self.end_sessions_where(|state, user, _| is_its_user(state, user));
     }
 
     /// Earlier levels keep such sessions.

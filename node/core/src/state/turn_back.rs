@@ -204,6 +204,7 @@ impl Memory {
         self.recent_passwords.expire_by(in_ms(limits::PREVIOUS_PASSWORD_MS));
         // Cookies carry times that cannot be turned back, and signing in again costs little.
         self.sessions = Expiring::default();
+        self.sso_sessions = Expiring::default();
         self.session_offers = Expiring::default();
         self.waiting = Expiring::default();
         self.approvers = Expiring::default();

@@ -99,7 +99,7 @@ impl Login<'_> {
             Waiver::TrustedNetwork => Some(Fix::TrustedNetworks(question.client.id)),
             Waiver::Migration => Some(Fix::Migration(application)),
             Waiver::Device => Some(Fix::Trust(application)),
-            Waiver::CheckedByClient | Waiver::Passkey => None,
+            Waiver::CheckedByClient | Waiver::Passkey | Waiver::SingleSignOn => None,
         });
         let is_single = plan.factors.len() < 2 && !question.client.modes.passcode_only;
         let is_sent = self.things.contains(Capability::Mailbox) || self.things.contains(Capability::PhoneNumber);

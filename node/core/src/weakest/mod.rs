@@ -9,6 +9,7 @@
 //! - This is a read-only query that reads every user. No command in the log uses it.
 //! - It assumes that messages are delivered, that approvers can be reached, and that a passkey works at every host.
 //!   Locks and delays end by themselves, so it ignores them.
+//! - Single sign-on only moves the proof of a factor to an earlier login, so the search leaves it out.
 //! - Administrators can change the configuration, so their roles are not among the things.
 
 mod capabilities;

@@ -135,6 +135,23 @@ fn the_image_of_the_third_level_keeps_its_bytes() {
 }
 
 #[test]
+fn a_single_sign_on_session_keeps_its_bytes() {
+    let pages = "secrets=none networks=none modes=two";
+    let mut world = World::founded(Level::THIRD);
+    world.run_lines(&[
+        &format!("admin create-application app factors=password ; create-client home {pages}"),
+        "admin create-portal home sso-absolute=3600s ; create-user alice password=pw",
+        &format!("admin create-client wiki {pages} portal=home return=https://wiki.example.com/back sso=yes"),
+        "login wiki alice pw request=first",
+        "session begin alice/desk first",
+        "login wiki alice \"\" sso=alice/desk",
+    ]);
+    assert!(world.last_words().contains("Access-Accept"), "{}", world.last_words());
+    let frozen = thaw_rows("image_sso.txt", &world.state, |_| true);
+    assert!(State::from_rows(frozen).unwrap() == world.state);
+}
+
+#[test]
 fn a_login_that_waits_for_approval_is_in_the_image_and_found_by_its_approver() {
     let mut world = World::founded(Level::SECOND);
     world.run_lines(&[

@@ -136,7 +136,7 @@ impl Run<'_> {
             2 => None,
             _ => return None,
         };
-        Some(Browser { device })
+        Some(Browser { device, sso: None })
     }
 
     /// True if another packet follows.
@@ -223,6 +223,7 @@ impl Run<'_> {
             nas_identifier: None,
             attributes: &[],
             device: request.browser.and_then(|browser| browser.device),
+            sso: None,
             now_ms: self.world.now_ms,
         };
         plan(state, &question).unwrap()

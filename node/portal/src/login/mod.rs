@@ -13,7 +13,7 @@ use std::sync::Arc;
 
 use axum::http::StatusCode;
 use data_encoding::BASE64URL_NOPAD;
-use quorate_app::{LoginPageRequest, Recipient, Session, SessionRefused};
+use quorate_app::{LoginPageRequest, Recipient, Session, SessionRefused, SingleSignOn, SsoCoverage};
 use quorate_core::Client;
 use quorate_ui::prelude::*;
 use quorate_ui::routes::resume_at;
@@ -21,10 +21,13 @@ use quorate_ui::sign_in::{SignInContext, SignedIn};
 use quorate_ui::{protect, sign_in, trouble};
 use url::{Position, Url};
 
-use crate::limits;
+use crate::{limits, sso};
 
 /// The field with the return address, named as in OAuth 2.0.
 const RETURN: &str = "redirect_uri";
+
+/// The field of the form with which a user agrees that approvers are asked.
+const ASK_APPROVERS: &str = "ask_approvers";
 
 pub(super) fn routes(routes: Routes) -> Routes {
     routes
@@ -133,23 +136,73 @@ async fn login(services: Arc<Services>, browser: Browser) -> Response {
     if let Some(why) = fault(&site, &browser.query) {
         return browser.show(faulty(why).part(site.back()));
     }
-    let mut signed_in = match resume_at(&services, &browser, site.client.id).await {
-        Ok(session) if sign_in::is_done_by(&services, &browser, &session) => SignedIn::from(session),
+    let shared = match sso::resume(&services, &browser).await {
         Err(SessionRefused::NoQuorum) => return NoSite::NoQuorum.show(&browser),
-        Ok(_) | Err(SessionRefused::Ended) => {
-            let door = SignInContext {
-                lead: Some(t("After signing in, you will return to {site}.").with("site", &site.host)),
-                ..SignInContext::new(site.client.id, browser.address.clone())
-            };
-            match sign_in::converse(&services, &browser, &door).await {
-                ControlFlow::Continue(signed_in) => signed_in,
-                ControlFlow::Break(page) => return page,
-            }
-        }
+        resumed => resumed.ok().filter(|_| site.client.single_sign_on),
     };
-    let mut response = answer(&services, &browser, &site, &signed_in.session, signed_in.news.take());
+    let mut response = admit(&services, &browser, &site, shared.as_ref()).await;
+    // A request that waits, such as for a phone, would overwrite a cookie that another tab has received meanwhile.
+    if let Some(shared) = shared.filter(|_| !browser.is_post) {
+        sso::renew(&mut response, &shared);
+    }
+    response
+}
+
+/// Sends the browser back with an answer, or shows the next page of its sign-in.
+async fn admit(services: &Services, browser: &Browser, site: &Site, shared: Option<&SingleSignOn>) -> Response {
+    let mut signed_in = match resume_at(services, browser, site.client.id).await {
+        Ok(session) if sign_in::is_done_by(services, browser, &session.user) => SignedIn::from(session),
+        Err(SessionRefused::NoQuorum) => return NoSite::NoQuorum.show(browser),
+        Ok(_) | Err(SessionRefused::Ended) => match converse(services, browser, site, shared).await {
+            ControlFlow::Continue(signed_in) => signed_in,
+            ControlFlow::Break(page) => return page,
+        },
+    };
+    let mut response = answer(services, browser, site, &signed_in.session, signed_in.news.take());
     signed_in.remember(&mut response);
     response
+}
+
+/// Continues the sign-in, or starts it with the factors that single sign-on covers.
+async fn converse(
+    services: &Services,
+    browser: &Browser,
+    site: &Site,
+    shared: Option<&SingleSignOn>,
+) -> ControlFlow<Response, SignedIn> {
+    let mut context = SignInContext {
+        lead: Some(t("After signing in, you will return to {site}.").with("site", &site.host)),
+        ..SignInContext::new(site.client.id, browser.address.clone())
+    };
+    if let Some(shared) = shared {
+        let (form, device) = (&browser.form, browser.cookie(protect::TRUST_COOKIE));
+        context.starts_by_sso = match services
+            .sessions
+            .sso_coverage(shared, &site.client, browser.source, device)
+        {
+            SsoCoverage::Nothing => false,
+            // Any site can link to this page, and that must not be enough to have approvers asked.
+            SsoCoverage::NeedsApproval if !browser.is_post => {
+                return ControlFlow::Break(browser.show(before_approval(browser, site, shared)));
+            }
+            // The form was opened before the user signed in in another tab.
+            SsoCoverage::Everything if form.has("typed") && !form.has("anew") => {
+                sign_in::is_done_by(services, browser, &shared.user)
+            }
+            _ => !browser.is_post || form.has(ASK_APPROVERS),
+        };
+        context.user = context.starts_by_sso.then(|| shared.user.name.to_string());
+    }
+    sign_in::converse(services, browser, &context).await
+}
+
+fn before_approval(browser: &Browser, site: &Site, shared: &SingleSignOn) -> Page {
+    let button = |label, field| Action::new(label, browser.address.as_str()).with(field, 1);
+    let lead = t("Signing in to {site} as {name} requires approval.");
+    Page::new(t("Sign in"))
+        .lead(lead.with("site", &site.host).with("name", &shared.user.name))
+        .part(button(t("Continue"), ASK_APPROVERS).class("primary"))
+        .part(button(t("Use another account"), "anew"))
 }
 
 /// What is wrong with a request, found before anyone types a password for it.

@@ -8,13 +8,19 @@ use quorate_ui::protect;
 use quorate_ui::routes::resume_at;
 
 use super::{RETURN, Site};
+use crate::sso;
 
 pub(super) async fn page(services: Arc<Services>, browser: Browser) -> Response {
     let site = match Site::of(&services, &browser, browser.query.get(RETURN)).await {
         Ok(site) => site,
         Err(why) => return why.show(&browser),
     };
-    let page = Page::new(t("Sign out")).lead(&site.host);
+    let also = Notice::warning(t(
+        "You will also be signed out of the other apps that share this sign-in.",
+    ));
+    let page = Page::new(t("Sign out"))
+        .lead(&site.host)
+        .part(also.only_if(site.client.single_sign_on));
     let button = Action::new(t("Sign out"), browser.address.as_str()).class("primary");
     if !browser.is_post {
         return browser.show(page.part(button).part(site.back()));
@@ -31,7 +37,7 @@ pub(super) async fn page(services: Arc<Services>, browser: Browser) -> Response 
     response
 }
 
-/// Ends the application's session, and the login page's if that is another: it would sign the browser in again.
+/// Ends the application's session, and the browser's own ones if those are others: they would sign it in again.
 async fn end(services: &Services, browser: &Browser, site: &Site) -> bool {
     let (sessions, ticket) = (&services.sessions, browser.query.get("ticket"));
     if sessions.end_by_ticket(site.client.id, ticket, browser.source).await == Err(SessionRefused::NoQuorum) {
@@ -41,5 +47,5 @@ async fn end(services: &Services, browser: &Browser, site: &Site) -> bool {
         Ok(session) => sessions.end(&session, session.id).await,
         Err(refused) => Err(refused),
     };
-    ended != Err(SessionRefused::NoQuorum)
+    ended != Err(SessionRefused::NoQuorum) && (!site.client.single_sign_on || sso::end(services, browser).await)
 }

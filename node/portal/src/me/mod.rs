@@ -1,7 +1,8 @@
-//! My account: the ways in which I sign in, the browsers I trust, my last logins and my language.
+//! My account: my apps, sign-in methods, sessions, trusted browsers, recent logins and language.
 
 mod factors;
 mod logins;
+mod sessions;
 
 use quorate_core::{Device, TokenKind};
 use quorate_ui::prelude::*;
@@ -9,11 +10,13 @@ use quorate_ui::text::Language;
 use quorate_ui::{limits, protect};
 
 use super::enrol::{self, ENROL, account, recovery};
+use crate::my_apps;
 
 pub(super) fn routes(routes: Routes) -> Routes {
     logins::routes(factors::routes(routes))
         .own_page("/", show)
         .own_change("/browsers/{id}/revoke", revoke)
+        .own_change("/sessions/{id}/end", sessions::end)
         .own_change("/my-language", choose_language)
 }
 
@@ -42,9 +45,12 @@ async fn show(visit: Visit) -> Outcome {
     if quorate_core::plan::is_newcomer(&state, &visit.session.user) {
         return Ok(protect::redirect(ENROL));
     }
+    let apps = my_apps::tiles(&visit.services, &visit, &visit.session.user);
     let page = Page::new(t("My account"))
+        .part(Html::all(apps.map(|tiles| Card::new(t("My apps")).part(tiles))))
         .part(factors::card(&visit, &owner, &tokens).await?)
         .part(Html::all(recovery::second_way(&visit, &owner)))
+        .part(Html::all(sessions::card(&visit)))
         .part(Html::all(browsers(&visit)))
         .part(logins::card(&visit).await);
     visit.show(page.part(language(&visit)))

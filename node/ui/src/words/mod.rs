@@ -46,6 +46,7 @@ pub fn method(method: Method) -> Text {
         Method::OneStep => t("Password and code together"),
         Method::TwoStep => t("Password, then code"),
         Method::Passkey => t("Passkey"),
+        Method::SingleSignOn => t("Single sign-on"),
         Method::QrCode => t("QR code"),
         Method::PasswordOnly => t("Password only"),
     }
@@ -57,6 +58,7 @@ pub fn waiver(waiver: Waiver) -> Text {
         Waiver::TrustedNetwork => t("Not required from a trusted network"),
         Waiver::Migration => t("Not required until the enrolment deadline"),
         Waiver::Passkey => t("Not required with a passkey"),
+        Waiver::SingleSignOn => t("Covered by single sign-on"),
         Waiver::Device => t("Not required in a trusted browser"),
     }
 }

@@ -29,6 +29,7 @@ pub(crate) mod policy;
 pub(crate) mod relink;
 pub(crate) mod restart_turn;
 pub(crate) mod roles;
+pub(crate) mod sessions;
 pub(crate) mod statistics;
 pub(crate) mod texts;
 mod token_spec;

@@ -22,6 +22,7 @@ mod portals;
 mod replies;
 mod request_log;
 mod rules;
+mod sessions;
 mod statistics;
 mod support;
 mod typed;

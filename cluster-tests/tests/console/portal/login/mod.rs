@@ -5,6 +5,7 @@ mod conversations;
 mod large_requests;
 mod nodes;
 mod proxies;
+mod sso;
 mod wanted_pages;
 mod wiki;
 
@@ -41,6 +42,12 @@ pub const SCENARIOS: &[Scenario] = &[
     ("login: set up in the console", |portal| alone(portal, answers::console)),
     ("login: an address counts once it is confirmed", |portal| {
         alone(portal, proxies::own_address)
+    }),
+    ("login: single sign-on, while a node dies", |portal| {
+        alone(portal, sso::only_what_is_missing)
+    }),
+    ("login: single sign-on sessions are listed and ended", |portal| {
+        alone(portal, sso::sessions)
     }),
     ("login: behind nginx", |portal| {
         alone(portal, |portal| proxies::guards(portal, Proxy::Nginx, "nginx"))

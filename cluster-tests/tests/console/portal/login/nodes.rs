@@ -40,7 +40,10 @@ fn long_chain_and_sealed_node(portal: &mut Portal) -> Result<()> {
         }
         let wiki = Wiki::trusting(&authorities, proxy, portal, name, only_a_password())?;
         portal.open(&wiki.url)?;
-        enter(portal, "wanda", PASSWORD)?;
+        // Single sign-on opens the others.
+        if wikis.is_empty() {
+            enter(portal, "wanda", PASSWORD)?;
+        }
         arrives(portal, "wanda")?;
         wikis.push(wiki);
     }

@@ -92,6 +92,7 @@ impl Analysis {
             nas_identifier: spec.nas_identifier.as_deref().map(str::as_bytes),
             attributes: &attributes,
             device: None,
+            sso: None,
             now_ms: self.submitter.clock.now_ms(),
         };
         let plan = plan(&state, &question).ok_or(AdminError::NotFound { what: "application" })?;

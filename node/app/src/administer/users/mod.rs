@@ -10,6 +10,7 @@ mod own_password;
 #[cfg(test)]
 mod password_tests;
 mod pins;
+mod sessions;
 
 use std::sync::Arc;
 

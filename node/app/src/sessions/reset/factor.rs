@@ -33,6 +33,7 @@ impl Sessions {
                 is_secret,
                 state,
                 client: ClientId::RESET,
+                relies_on_sso: false,
             }),
             Decision::Reject(_) => FactorStep::Rejected,
             Decision::Silent(silence) => FactorStep::Unanswered(silence),

@@ -34,7 +34,7 @@ pub(super) fn name(permission: Permission) -> Text {
         Permission::SettleChanges => t("Confirm and undo changes"),
         Permission::ExportUsers => t("Export users"),
         Permission::ExportSecrets => t("Export secrets"),
-        Permission::RevokeDevices => t("Revoke trusted browsers"),
+        Permission::RevokeDevices => t("Revoke trusted browsers and end sessions"),
         Permission::JudgeLogins => t("Submit logins"),
         Permission::TakeBackups => t("Take backups"),
     }

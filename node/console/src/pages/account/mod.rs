@@ -1,7 +1,6 @@
 //! The visitor's own account: sessions and password.
 
-use quorate_app::{OwnPasswordChange, SessionRefused};
-use quorate_core::SessionRecord;
+use quorate_app::OwnPasswordChange;
 
 use crate::prelude::*;
 
@@ -37,27 +36,15 @@ fn page(visit: &Visit, form: Form) -> Outcome {
 fn sessions(visit: &Visit) -> Card {
     let (state, sessions) = (visit.state(), visit.services.sessions.list(&visit.session));
     let end = |label| Action::new(label, "/account/end-sessions");
-    let row = |session: &SessionRecord| {
-        let browser = Some(&*session.browser).filter(|name| !name.is_empty());
-        let [begun, ends] = [session.begun_ms, session.ends_ms(state.console())].map(Text::Time);
-        let ending = match session.id == visit.session.id {
-            true => Badge(Tone::Good, t("This session")).html(),
-            false => end(t("End session")).with("session", session.id).class("small").html(),
-        };
-        cells![browser, session.source.to_canonical(), begun, ends, ending]
-    };
-    let columns = [
-        t("Browser"),
-        t("Address"),
-        t("Signed in"),
-        t("Expires by"),
-        t("Session"),
-    ];
+    let table = super::sessions::table(&sessions, |session| match session.id == visit.session.id {
+        true => Badge(Tone::Good, t("This session")).html(),
+        false => end(t("End session")).with("session", session.id).class("small").html(),
+    });
     let lead = t("Sessions also end after {duration} of inactivity.");
     Card::new(t("Sessions"))
         .lead(lead.with("duration", Text::duration(state.console().idle_ms)))
         .action(end(t("End all other sessions")).only_if(sessions.len() > 1))
-        .part(Table::new(columns, sessions.iter().map(row)))
+        .part(table)
 }
 
 /// Ends the session that the form names, or all but this one.
@@ -66,11 +53,7 @@ async fn end_sessions(visit: Visit) -> Outcome {
     let mut ending = sessions.list(&visit.session);
     ending.retain(|session| session.id != visit.session.id && (named.is_empty() || named.parse() == Ok(session.id)));
     for session in &ending {
-        let ended = sessions.end(&visit.session, session.id).await;
-        ended.map_err(|refused| match refused {
-            SessionRefused::Ended => ProblemKind::Unauthorized,
-            SessionRefused::NoQuorum => ProblemKind::NoQuorum,
-        })?;
+        visit.end_own_session(session.id).await?;
     }
     let sentence = t("{n} session was ended.|{n} sessions were ended.");
     visit.done("/account", sentence.with("n", ending.len()))

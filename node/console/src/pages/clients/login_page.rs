@@ -1,6 +1,7 @@
 //! The login page of a client that is a web application.
 
 use quorate_api::Client;
+use quorate_core::Level;
 
 use crate::prelude::*;
 
@@ -15,7 +16,12 @@ pub(super) fn fields(visit: &Visit) -> Field {
     let hint = t("For web applications: where users return after signing in. One URL per line.");
     let urls = Field::list("return_urls", t("Return URLs")).hint(hint);
     let urls = urls.example("https://wiki.example.org/.quorate/return");
-    Field::folded(t("Login page"), vec![urls, portal])
+    let sso = Field::switch("single_sign_on", t("Single sign-on"))
+        .initially(state.level() >= Level::THIRD)
+        .hint(t(
+            "Users are not asked again for factors that they have proven for other clients at this portal.",
+        ));
+    Field::folded(t("Login page"), vec![urls, portal, sso])
 }
 
 /// What to enter in the application or its proxy.

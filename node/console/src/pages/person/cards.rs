@@ -4,7 +4,7 @@ use quorate_core::{User, plan::groups_of};
 use quorate_ui::words;
 
 use crate::limits;
-use crate::pages::{login, token};
+use crate::pages::{login, sessions, token};
 use crate::prelude::*;
 use crate::users::may;
 
@@ -55,6 +55,25 @@ pub(super) async fn devices(visit: &Visit, user: &User) -> Result<Card, Refused>
     });
     let table = Table::new([t("Browser"), t("Last login"), t("Valid until")], rows);
     Ok(card.action(revoke(t("Revoke all"), "")).part(table))
+}
+
+/// None if the user has no session, or if the visitor may not see where the user signs in.
+pub(super) fn sessions(visit: &Visit, user: &User) -> Option<Card> {
+    let all = visit
+        .services
+        .administrator
+        .users
+        .sessions(visit.actor(), user.id)
+        .ok()?;
+    let end = |label, session: String| {
+        let button = Action::new(label, format!("/people/{}/end-sessions", user.id)).with("session", session);
+        button
+            .class("small")
+            .only_if(may(visit, Permission::RevokeDevices, user.id))
+    };
+    let table = sessions::table(&all, |session| end(t("End session"), session.id.to_string()));
+    let card = Card::new(t("Sessions")).action(end(t("End all sessions"), String::new()));
+    (!all.is_empty()).then(|| card.part(table))
 }
 
 pub(super) fn account(visit: &Visit, user: &User) -> Card {

@@ -21,6 +21,7 @@ pub(crate) fn routes(routes: Routes) -> Routes {
         .dangerous(enrolment, Permission::ManageTokens, allow_enrolment)
         .dangerous("/people/{id}/delete", Permission::ManageUsers, delete)
         .change("/people/{id}/revoke", Permission::RevokeDevices, revoke)
+        .change("/people/{id}/end-sessions", Permission::RevokeDevices, end_sessions)
 }
 
 async fn show(visit: Visit) -> Outcome {
@@ -39,6 +40,7 @@ async fn show(visit: Visit) -> Outcome {
         .part(desk)
         .part(tokens)
         .part(Html::all(logins).and(cards::account(&visit, &user)).within("columns"))
+        .part(Html::all(cards::sessions(&visit, &user)))
         .part(devices);
     visit.show(badges(&visit, &user).into_iter().fold(page, Page::badge))
 }
@@ -98,6 +100,15 @@ async fn revoke(visit: Visit) -> Outcome {
     };
     call.call().await?;
     let sentence = t("The trust was revoked. The next login from that browser requires a code.");
+    back(&visit, sentence)
+}
+
+async fn end_sessions(visit: Visit) -> Outcome {
+    let (call, sentence) = match visit.form.get("session") {
+        "" => (visit.api_here(END_SESSIONS), t("All sessions were ended.")),
+        session => (visit.api_here(END_SESSION).at(session), t("The session was ended.")),
+    };
+    call.call().await?;
     back(&visit, sentence)
 }
 

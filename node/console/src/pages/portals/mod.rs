@@ -60,6 +60,15 @@ fn fields(visit: &Visit, portal: Option<&Portal>) -> Vec<Field> {
             .initially(Vec::from_iter(methods.iter().map(|kind| kind.into_str()))),
         kinds("own_addresses", t("Addresses that users can change"), addresses),
     ];
+    let timeout = |name, label| {
+        Field::duration(name, label)
+            .if_empty(0)
+            .hint(t("Leave empty to use the console’s setting."))
+    };
+    let sso = vec![
+        timeout("sso_idle_ms", t("Idle timeout")),
+        timeout("sso_absolute_ms", t("Maximum session length")),
+    ];
     vec![
         Field::line("name", t("Name")).example("staff").required(),
         Field::line("url", t("Address"))
@@ -71,6 +80,7 @@ fn fields(visit: &Visit, portal: Option<&Portal>) -> Vec<Field> {
         Field::line("help", t("Helpdesk contact")).if_empty(""),
         Field::group(t("Access restrictions"), entry),
         Field::group(t("Self-service options"), own),
+        Field::group(t("Single sign-on"), sso),
     ]
 }
 

@@ -79,6 +79,7 @@ fn proven(subject: &Subject<'_>, user: &User, tokens: Box<[TokenId]>, offers_tru
         tokens,
         waiver: grounds.waiver,
         device: grounds.device,
+        sso: grounds.sso,
         recalled_ms: judged.recalled_ms,
         offers_trust,
     }

@@ -185,6 +185,7 @@ impl ConcludeApproval {
             grounds: PlanSummary {
                 waiver: proven.waiver,
                 device: proven.device,
+                sso: proven.sso,
                 approvers: std::array::from_fn(|_| approvers.next()),
                 ..subject.plan.grounds()
             },

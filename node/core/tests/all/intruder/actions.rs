@@ -346,6 +346,7 @@ impl Login {
             source: from.parse().unwrap(),
             browser: "".into(),
             node: NodeId(1),
+            sso: None,
         }));
         assert!(matches!(outcome, Outcome::Done { .. }), "{outcome:?}");
         name

@@ -31,7 +31,7 @@ impl Dice<'_> {
             true => shown.filter(|proof| counted() == Some(proof.device)),
             false => shown,
         };
-        Browser { device }
+        Browser { device, sso: None }
     }
 
     /// Once there is a device, mostly uses it.
@@ -63,6 +63,7 @@ impl Dice<'_> {
                 recalled_ms: None,
                 browser: Some(Browser {
                     device: Some(device.claim()),
+                    sso: None,
                 }),
                 ..judged
             };

@@ -221,6 +221,10 @@ pub fn changes() -> Vec<Change> {
         }),
         Change::RevokeDevice(RevokeDevice { device: DeviceId(21) }),
         Change::RevokeDevices(RevokeDevices { user, expected }),
+        Change::EndSessions(EndSessions {
+            user,
+            session: Some(quorate_core::SessionId(31)),
+        }),
         Change::AskDirectory(AskDirectory {
             user,
             expected,
@@ -424,6 +428,7 @@ fn settings() -> ClientSettings {
         },
         note: None,
         return_urls: None,
+        single_sign_on: false,
         portal: None,
     }
 }

@@ -308,6 +308,7 @@ pub fn commands() -> Vec<Command> {
             source: [192, 0, 2, 9].into(),
             browser: "Firefox".into(),
             node,
+            sso: None,
         }),
         Command::EndSession(EndSession {
             actor: Actor::Session {

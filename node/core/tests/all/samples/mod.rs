@@ -44,6 +44,7 @@ pub fn judged() -> Evaluation {
             .into(),
         },
         browser: Some(Browser {
+            sso: None,
             device: Some(DeviceClaim {
                 device: DeviceId(21),
                 digest: DeviceDigest([22; 32]),

@@ -302,6 +302,10 @@ pub(super) fn change(world: &World, words: &Words) -> Change {
             device: DeviceId(id(name)),
         }),
         "revoke-devices" => Change::RevokeDevices(RevokeDevices { user, expected }),
+        "end-sessions" => Change::EndSessions(EndSessions {
+            user,
+            session: words.key("session").map(|name| quorate_core::SessionId(id(name))),
+        }),
         "forget-passwords" => Change::ForgetPasswords(ForgetPasswords { directory, expected }),
         "relink-user" => Change::RelinkUser(RelinkUser {
             user,

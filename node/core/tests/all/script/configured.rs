@@ -132,6 +132,7 @@ fn client(words: &Words, name: Box<str>) -> ClientSettings {
         },
         note: words.key("note").map(Into::into),
         portal: words.key("portal").map(|name| PortalId(id(name))),
+        single_sign_on: words.has("sso"),
         return_urls: words.has("return").then(|| words.list("return", |url| url.into())),
     }
 }

@@ -20,7 +20,8 @@ pub fn proof(device: &str, secret: &str) -> DeviceClaim {
 /// browser that only pretends to be one.
 pub fn browser(words: &Words) -> Option<Browser> {
     let device = words.key("device").map(|name| proof(name, &words.or("secret", name)));
-    (device.is_some() || words.has("browser")).then_some(Browser { device })
+    let sso = super::sessions::sso(words);
+    (device.is_some() || sso.is_some() || words.has("browser")).then_some(Browser { device, sso })
 }
 
 impl World {

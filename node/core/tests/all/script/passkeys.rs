@@ -59,6 +59,7 @@ impl World {
                 source,
                 browser: "".into(),
                 node,
+                sso: None,
             }));
         }
         Actor::Session { user, session, source }

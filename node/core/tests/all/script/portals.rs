@@ -7,7 +7,7 @@ use quorate_core::{
 
 use super::{
     World, configured,
-    words::{Words, id},
+    words::{Words, duration_ms, id},
 };
 
 /// `client=web url=URL methods=totp own-addresses=sms geo=home syslog=soc`.
@@ -24,6 +24,7 @@ pub fn portal(words: &Words, name: &str) -> PortalSettings {
         own_addresses: kinds("own-addresses").unwrap_or_default(),
         geo_profile: words.key("geo").map(|name| GeoProfileId(id(name))),
         syslog_profile: words.key("syslog").map(|name| SyslogProfileId(id(name))),
+        sso_absolute_ms: words.key("sso-absolute").map(duration_ms),
         ..usual
     }
 }

@@ -100,6 +100,7 @@ impl World {
             nas_identifier: words.key("nas").map(str::as_bytes),
             attributes: &attributes,
             device: super::devices::browser(words).and_then(|browser| browser.device),
+            sso: super::sessions::sso(words),
             now_ms: self.now_ms,
         };
         let plan = plan(&self.state, &question).unwrap();

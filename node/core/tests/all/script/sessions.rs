@@ -1,7 +1,7 @@
 //! Sessions of the console in scripts. `alice/desk` is the session `desk` of the user `alice`.
 
 use quorate_core::{
-    Actor, Change, Command, ConsoleSettings, NodeId, Revision, SessionId, SpentForm, UserId,
+    Actor, Change, Command, ConsoleSettings, NodeId, Revision, SessionId, SpentForm, SsoClaim, UserId,
     change::SetConsole,
     command::{BeginSession, EndSession, IssueSignInLink, SpendForm},
 };
@@ -27,6 +27,17 @@ pub fn actor(name: &str) -> Actor {
     }
 }
 
+/// `sso=alice/desk [generation=2]` for a browser that presents a single sign-on session.
+pub fn sso(words: &Words) -> Option<SsoClaim> {
+    let (user, session) = ids(words.key("sso")?);
+    let generation = words.or("generation", "1").parse().unwrap();
+    Some(SsoClaim {
+        user,
+        session,
+        generation,
+    })
+}
+
 /// `set-console [url=…] [absolute=60s]`.
 pub fn set_console(words: &Words, expected: Option<Revision>) -> Change {
     let settings = ConsoleSettings {
@@ -41,7 +52,7 @@ pub fn set_console(words: &Words, expected: Option<Revision>) -> Change {
 impl World {
     /// `session open`, `session link alice NAME`, `session begin|step-up alice/desk OFFER`, `session end alice/desk
     /// by=…`, `session form alice/desk FORM REQUEST`, `session role|rights alice/desk`,
-    /// `session holds alice/desk [from=ADDRESS]`.
+    /// `session holds alice/desk [from=ADDRESS]`, `session list alice`.
     pub fn session(&mut self, words: &Words) {
         let word = |place| words.word(place);
         let ((user, session), node) = (ids(word(1)), NodeId(1));
@@ -60,6 +71,7 @@ impl World {
                 offer: fingerprint(word(2)),
                 source: SOURCE.into(),
                 browser: "Firefox".into(),
+                sso: sso(words),
                 node,
             }),
             "end" => Command::EndSession(EndSession {
@@ -89,6 +101,14 @@ impl World {
                 let record = self.state.session_at(user, session, self.now_ms);
                 let holds = record.is_some_and(|record| self.state.session_holds(record, source, self.now_ms));
                 return self.say(if holds { "holds" } else { "does not hold" });
+            }
+            "list" => {
+                let all = self.state.active_sessions(user, self.now_ms).into_iter();
+                let mut all = Vec::from_iter(
+                    all.map(|it| format!("{}{}", if it.is_sso { "sso: " } else { "" }, it.clients.join("+"))),
+                );
+                all.sort();
+                return self.say(format_args!("[{}]", all.join(", ")));
             }
             "role" => return self.say(actor(word(1)).role(&self.state).map_or("ended", |role| role.into_str())),
             other => panic!("no such thing to do with a session: {other}"),

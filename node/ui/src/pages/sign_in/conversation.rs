@@ -14,9 +14,6 @@ use crate::pages::passkeys;
 use crate::prelude::*;
 use crate::{captcha, protect};
 
-/// The cookie of a trusted browser. There is one, so a browser is trusted by one user.
-const TRUST: &str = "trust";
-
 /// Where a conversation is held.
 #[derive(Clone)]
 pub struct SignInContext {
@@ -35,6 +32,8 @@ pub struct SignInContext {
     pub invitation: Option<Zeroizing<String>>,
     /// The user is known to have no factor, so none is offered in place of the password.
     pub is_for_newcomer: bool,
+    /// The conversation starts with what single sign-on has proven for `user`, instead of with the first form.
+    pub starts_by_sso: bool,
 }
 
 impl SignInContext {
@@ -48,6 +47,7 @@ impl SignInContext {
             current: None,
             invitation: None,
             is_for_newcomer: false,
+            starts_by_sso: false,
         }
     }
 
@@ -60,6 +60,7 @@ impl SignInContext {
 pub struct SignedIn {
     pub session: Session,
     trusted: Option<TrustedDevice>,
+    sso_cookie: Option<Zeroizing<String>>,
     /// For the next page, in the reader's language.
     pub news: Option<String>,
 }
@@ -69,6 +70,7 @@ impl From<Session> for SignedIn {
         Self {
             session,
             trusted: None,
+            sso_cookie: None,
             news: None,
         }
     }
@@ -80,7 +82,10 @@ impl SignedIn {
         protect::set_session(response, &self.session);
         if let Some(TrustedDevice { device, text }) = &self.trusted {
             let lifetime_s = device.expires_ms.saturating_sub(device.trusted_ms) / 1_000;
-            protect::set_cookie(response, TRUST, text, lifetime_s.try_into().ok());
+            protect::set_cookie(response, protect::TRUST_COOKIE, text, lifetime_s.try_into().ok());
+        }
+        if let Some(cookie) = &self.sso_cookie {
+            protect::set_cookie(response, protect::SSO_COOKIE, cookie, None);
         }
         if let Some(news) = &self.news {
             crate::layout::carry(response, news);
@@ -104,6 +109,9 @@ pub fn first(services: &Services, browser: &Browser, door: &SignInContext, notic
 /// Takes one request of a conversation: answers it with the next page, or ends with a session.
 pub async fn converse(services: &Services, browser: &Browser, door: &SignInContext) -> ControlFlow<Response, SignedIn> {
     let form = &browser.form;
+    if door.starts_by_sso {
+        return judge(services, browser, door, None).await;
+    }
     if !browser.is_post || form.has("anew") {
         return Break(first(services, browser, door, None));
     }
@@ -205,8 +213,10 @@ async fn judge(
         user_name: door.user_name(browser),
         browser: &name,
         current: door.current.as_ref(),
-        device: browser.cookie(TRUST),
+        device: browser.cookie(protect::TRUST_COOKIE),
         trusts: browser.form.has("trust"),
+        sso: browser.cookie(protect::SSO_COOKIE),
+        starts_by_sso: door.starts_by_sso,
         ..SignIn::at(door.client, browser.source)
     };
     let entered = SignIn {
@@ -215,6 +225,7 @@ async fn judge(
         challenge: asked.as_ref(),
         ..entry()
     };
+    let relies_on_sso = entered.relies_on_sso();
     let step = match (services.sessions.sign_in(entered).await, &door.invitation) {
         (SignInStep::Asks(asked), Some(code)) if asked.asks == ChallengeKind::RegistrationCode => {
             let invited = SignIn {
@@ -231,19 +242,24 @@ async fn judge(
         waiting::keep(services, browser, door, asked, &mut response);
         response
     };
-    let again = |notice| first(services, browser, door, Some(notice));
+    let again = |notice| match relies_on_sso {
+        true => browser.show(view::after_failed_sso(browser, door, notice)),
+        false => first(services, browser, door, Some(notice)),
+    };
     Break(match (step, asked) {
         (SignInStep::Done(done), _) => {
             let news = words::news(services, browser, &done).map(|news| news.read_by(&browser.reader));
             return Continue(SignedIn {
                 session: done.session,
                 trusted: done.trusted,
+                sso_cookie: done.sso_cookie,
                 news,
             });
         }
         (SignInStep::Asks(asked), _) | (SignInStep::Unanswered(Silence::Phone), Some(asked)) => ask(&asked, None),
         (SignInStep::Unanswered(silence), Some(asked)) => ask(&asked, Some(words::unanswered(browser, silence))),
         (SignInStep::Unanswered(silence), None) => again(words::unanswered(browser, silence)),
+        (SignInStep::Rejected(reason), None) if relies_on_sso => again(words::sso_rejected(reason)),
         (SignInStep::Rejected(reason), asked) => {
             let is_known = asked.is_some() || view::begins_with_password(services, door);
             let asks = asked.as_ref().map(|asked| &asked.asks);

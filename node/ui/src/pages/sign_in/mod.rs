@@ -14,7 +14,7 @@ pub mod words;
 use std::{ops::ControlFlow, sync::Arc};
 
 use quorate_app::{Session, SessionRefused};
-use quorate_core::ClientId;
+use quorate_core::{ClientId, SessionId, User};
 
 pub use self::agent::browser_name;
 pub use self::conversation::{SignInContext, SignedIn, aside, converse, enter, first, typed};
@@ -31,6 +31,17 @@ impl Browser {
     /// The client of the console or the portal that is asked.
     pub fn client(&self) -> ClientId {
         self.portal.as_ref().map_or(ClientId::CONSOLE, |portal| portal.client)
+    }
+}
+
+impl Visit {
+    /// Ends another session of the visitor.
+    pub async fn end_own_session(&self, session: SessionId) -> Result<(), ProblemKind> {
+        let ended = self.services.sessions.end(&self.session, session).await;
+        ended.map_err(|refused| match refused {
+            SessionRefused::Ended => ProblemKind::Unauthorized,
+            SessionRefused::NoQuorum => ProblemKind::NoQuorum,
+        })
     }
 }
 
@@ -81,13 +92,13 @@ pub async fn sign_in(services: Arc<Services>, browser: Browser) -> Response {
 
 /// Whether another tab has done what this one asks for.
 fn is_enough(services: &Services, browser: &Browser, session: &Session) -> bool {
-    is_done_by(services, browser, session) && (session.is_fresh || Onward::of(browser).step_up_of().is_none())
+    is_done_by(services, browser, &session.user) && (session.is_fresh || Onward::of(browser).step_up_of().is_none())
 }
 
-/// Whether this request is part of a sign-in that the session makes needless.
-pub fn is_done_by(services: &Services, browser: &Browser, session: &Session) -> bool {
+/// Whether this request is part of a sign-in that is needless, because this user is signed in.
+pub fn is_done_by(services: &Services, browser: &Browser, signed_in: &User) -> bool {
     let named = services.administrator.users.find_user(browser.form.get("user").trim());
-    let is_same = !browser.form.has("user") || named.is_ok_and(|user| user.id == session.user.id);
+    let is_same = !browser.form.has("user") || named.is_ok_and(|user| user.id == signed_in.id);
     // A script that begins a ceremony cannot follow a redirect.
     is_same && !browser.form.has("options")
 }

@@ -103,6 +103,15 @@ pub(super) fn first(services: &Services, browser: &Browser, door: &SignInContext
         .part(links)
 }
 
+/// Takes the place of the first form, so that a wrong code does not cost the factors that single sign-on covers.
+pub(super) fn after_failed_sso(browser: &Browser, door: &SignInContext, notice: Notice) -> Page {
+    Page::new(t("Sign in"))
+        .part(notice)
+        .part(Html::of(Who(door.user_name(browser).to_owned())))
+        .part(Link::new(t("Try again"), door.path.as_str()).class("button primary"))
+        .part(Action::new(t("Use another account"), door.path.as_str()).with("anew", 1))
+}
+
 /// By the client's own application, because the user is not known yet. A portal asks for the password first, if at all.
 pub(super) fn begins_with_password(services: &Services, door: &SignInContext) -> bool {
     let state = services.administrator.state();

@@ -56,6 +56,15 @@ pub fn rejected(browser: &Browser, reason: Reason, asked: Option<&ChallengeKind>
     }
 }
 
+/// For a login by single sign-on that was rejected before the user entered anything.
+pub(super) fn sso_rejected(reason: Reason) -> Notice {
+    super::waiting::rejected(reason).unwrap_or_else(|| {
+        Notice::bad(t(
+            "You cannot sign in to this app right now. Your helpdesk can look up the reason.",
+        ))
+    })
+}
+
 pub fn unanswered(browser: &Browser, silence: Silence) -> Notice {
     Notice::bad(match silence {
         _ if browser.portal.is_some() => {

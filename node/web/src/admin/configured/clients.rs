@@ -2,7 +2,7 @@
 
 use quorate_api::{Client, ClientSettings, Confidential, Modes, RotateSecret, ShownClient, TrustedNetwork, Waives};
 use quorate_app::{Credentials, Draft, Edit, FieldErrors, SecretChange};
-use quorate_core::{ApplicationId, ClientId, PasscodeSplit, PortalId, State, Trusted};
+use quorate_core::{ApplicationId, ClientId, Level, PasscodeSplit, PortalId, State, Trusted};
 use quorate_message::msg;
 
 use super::read::{groups, referenced, set, set_or_remove};
@@ -17,8 +17,11 @@ use crate::site::Site;
 impl Served for Client {
     type Id = ClientId;
 
-    fn initial(_: &State, _: &ClientSettings) -> quorate_core::ClientSettings {
-        Default::default()
+    fn initial(state: &State, _: &ClientSettings) -> quorate_core::ClientSettings {
+        quorate_core::ClientSettings {
+            single_sign_on: state.level() >= Level::THIRD,
+            ..Default::default()
+        }
     }
 
     fn read(site: &Site, asked: ClientSettings, edit: &mut Edit<ClientId>) -> Result<(), Failure> {
@@ -73,6 +76,7 @@ impl Served for Client {
             trusted_networks: client.entrance.trusted.iter().map(shown_trusted).collect(),
             return_urls: client.returns().map(str::to_owned).collect(),
             portal: client.portal.map(|id| id.to_string()),
+            single_sign_on: client.single_sign_on,
             note: client.note.as_deref().map(str::to_owned),
             enabled: client.enabled,
             revision: client.revision.0,
@@ -136,6 +140,8 @@ fn read_settings(site: &Site, asked: ClientSettings, draft: &mut Draft<quorate_c
             (!urls.is_empty()).then(|| urls.iter().map(|url| quorate_address::url::page(url).into()).collect());
     }
     settings.portal = portal(site, asked.portal.as_deref(), settings.portal).filter(|_| settings.has_login_page());
+    set(&mut settings.single_sign_on, asked.single_sign_on);
+    settings.single_sign_on &= settings.has_login_page();
     let entrance = &mut settings.entrance;
     let required = asked.required_groups.map(|names| groups(site, &names));
     set(&mut entrance.required_groups, required);

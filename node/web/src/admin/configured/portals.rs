@@ -26,6 +26,9 @@ impl Served for Portal {
         set_reference(site, &mut settings.syslog_profile, asked.syslog_profile);
         set_reference(site, &mut settings.captcha, asked.captcha);
         set(&mut settings.help, asked.help);
+        let timeout = |ms: u64| (ms > 0).then_some(ms);
+        set(&mut settings.sso_idle_ms, asked.sso_idle_ms.map(timeout));
+        set(&mut settings.sso_absolute_ms, asked.sso_absolute_ms.map(timeout));
         let application = asked.application.map(|text| referenced(site, &text));
         site.administrator.configured.complete_portal(edit, application);
         Ok(())
@@ -47,6 +50,8 @@ impl Served for Portal {
             syslog_profile: portal.syslog_profile.map(|id| id.to_string()),
             help: portal.help.to_string(),
             captcha: portal.captcha.and_then(|id| Some(state.captcha(id)?.name.to_string())),
+            sso_idle_ms: portal.sso_idle_ms,
+            sso_absolute_ms: portal.sso_absolute_ms,
             enabled: portal.enabled,
             revision: portal.revision.0,
         })

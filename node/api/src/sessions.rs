@@ -1,0 +1,24 @@
+//! The sessions of users in browsers.
+
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+/// A session that has not ended. It is listed until it expires, even if it has been idle for too long to be used.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+pub struct UserSession {
+    /// `e-` and 16 hexadecimal digits.
+    #[schema(example = "e-00c0ffee00c0ffee")]
+    pub id: String,
+    /// Whether it is a single sign-on session, which several clients can share.
+    pub single_sign_on: bool,
+    /// The names of the clients that the user has signed in to with it.
+    pub clients: Vec<String>,
+    /// The IP address from which it started.
+    pub address: String,
+    /// A description of the browser; may be empty.
+    pub browser: String,
+    /// When it started, in milliseconds since 1970.
+    pub started_ms: u64,
+    /// When it ends at the latest, in milliseconds since 1970.
+    pub expires_ms: u64,
+}

@@ -1,0 +1,136 @@
+//! The cookie of a single sign-on session, and how much of a login that session covers.
+
+use std::net::IpAddr;
+use std::sync::Arc;
+
+use minicbor::{Decode, Encode};
+use quorate_core::plan::{LoginContext, plan};
+use quorate_core::{Client, PortalId, SsoClaim, State, User};
+use quorate_seal::Field;
+use zeroize::Zeroizing;
+
+use super::{Session, SessionRefused, Sessions, SignIn};
+use crate::{authenticate::device_claim, ports::aad};
+
+/// A browser's single sign-on session, as of one request.
+pub struct SingleSignOn {
+    claim: SsoClaim,
+    pub user: Arc<User>,
+    /// What the browser has to present from now on, so that its idle time starts again.
+    pub cookie: Zeroizing<String>,
+}
+
+/// How much of a login a single sign-on session covers.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum SsoCoverage {
+    Nothing,
+    SomeFactors,
+    /// Some or all factors, of a login that other users have to approve.
+    NeedsApproval,
+    Everything,
+}
+
+/// The content of the cookie.
+#[derive(Encode, Decode)]
+struct Cookie {
+    #[n(0)]
+    claim: SsoClaim,
+    /// When it was last used, in ms since 1970.
+    #[n(1)]
+    used_ms: u64,
+    /// The idle timeout at that time, so that a longer one brings no session back.
+    #[n(2)]
+    idle_ms: u64,
+}
+
+impl Sessions {
+    /// The single sign-on session that a cookie of this portal stands for.
+    ///
+    /// # Errors
+    /// [`SessionRefused`].
+    pub async fn resume_sso(&self, portal: PortalId, cookie: &str) -> Result<SingleSignOn, SessionRefused> {
+        let cookie = self.open_sso(portal, cookie).ok_or(SessionRefused::Ended)?;
+        let state = self.confirmed_state().await?;
+        let claim = self.claim_of(&state, portal, &cookie);
+        let session = state.claimed_sso(portal, claim, self.now_ms());
+        let user = session.and_then(|session| state.user(session.user));
+        Ok(SingleSignOn {
+            claim,
+            user: user.ok_or(SessionRefused::Ended)?.clone(),
+            cookie: self.seal_sso(&state, portal, claim),
+        })
+    }
+
+    /// How much of a login at this client the session would cover. This only chooses the page that is shown first.
+    /// `device` is what the browser stored when it was trusted.
+    #[must_use]
+    pub fn sso_coverage(
+        &self,
+        sso: &SingleSignOn,
+        client: &Client,
+        source: IpAddr,
+        device: Option<&str>,
+    ) -> SsoCoverage {
+        let station = source.to_canonical().to_string();
+        let context = LoginContext {
+            calling_station_id: Some(station.as_bytes()),
+            device: device.and_then(device_claim),
+            sso: Some(sso.claim),
+            ..LoginContext::of_user(client, &sso.user, self.now_ms())
+        };
+        match plan(&self.deps.state(), &context).filter(|plan| plan.sso.is_some()) {
+            None => SsoCoverage::Nothing,
+            Some(plan) if plan.application.approval.is_some() => SsoCoverage::NeedsApproval,
+            Some(plan) if plan.factors.is_empty() => SsoCoverage::Everything,
+            Some(_) => SsoCoverage::SomeFactors,
+        }
+    }
+
+    /// Ends the session of a cookie, even one that has been idle for too long, with its sessions at all clients.
+    ///
+    /// # Errors
+    /// [`SessionRefused`].
+    pub async fn end_sso(&self, portal: PortalId, cookie: &str, source: IpAddr) -> Result<(), SessionRefused> {
+        let SsoClaim { user, session, .. } = self.open_sso(portal, cookie).ok_or(SessionRefused::Ended)?.claim;
+        let state = self.confirmed_state().await?;
+        state
+            .sso_session(user, session, self.now_ms())
+            .ok_or(SessionRefused::Ended)?;
+        self.end_itself(user, session, source).await
+    }
+
+    /// What the browser presents in a sign-in, if its client uses single sign-on.
+    pub(super) fn presented_sso(&self, entry: &SignIn<'_>) -> Option<SsoClaim> {
+        let state = self.deps.state();
+        let portal = state.client(entry.client)?.sso_portal()?;
+        Some(self.claim_of(&state, portal, &self.open_sso(portal, entry.sso?)?))
+    }
+
+    /// The cookie for the browser that has just started this session. It has the generation of that moment: a later one
+    /// may come from a login in another browser.
+    pub(super) fn sso_cookie_after(&self, session: &Session) -> Option<Zeroizing<String>> {
+        let state = self.deps.state();
+        let claim = state.session(session.user.id, session.id)?.sso?;
+        Some(self.seal_sso(&state, state.client(session.client)?.sso_portal()?, claim))
+    }
+
+    fn claim_of(&self, state: &State, portal: PortalId, cookie: &Cookie) -> SsoClaim {
+        match self.now_ms().saturating_sub(cookie.used_ms) < cookie.idle_ms.min(state.sso_idle_ms(portal)) {
+            true => cookie.claim,
+            false => cookie.claim.lapsed(),
+        }
+    }
+
+    fn open_sso(&self, portal: PortalId, cookie: &str) -> Option<Cookie> {
+        self.deps.open_text(aad(Field::SsoCookie, portal.0), cookie)
+    }
+
+    fn seal_sso(&self, state: &State, portal: PortalId, claim: SsoClaim) -> Zeroizing<String> {
+        let cookie = Cookie {
+            claim,
+            used_ms: self.now_ms(),
+            idle_ms: state.sso_idle_ms(portal),
+        };
+        self.deps.seal_text(aad(Field::SsoCookie, portal.0), &cookie).into()
+    }
+}

@@ -1,0 +1,32 @@
+//! The table of a user's sessions.
+
+use quorate_core::ActiveSession;
+
+use crate::prelude::*;
+
+/// `action` returns the last cell of a row, such as a button that ends the session.
+pub(super) fn table(sessions: &[ActiveSession], action: impl Fn(&ActiveSession) -> Html) -> Table {
+    let row = |session: &ActiveSession| {
+        let badge = Badge(Tone::Neutral, t("Single sign-on")).only_if(session.is_sso);
+        let clients = Text::list(&session.clients).html().and(badge).within("row");
+        let browser = Some(&*session.browser).filter(|name| !name.is_empty());
+        let [begun, ends] = [session.begun_ms, session.ends_ms].map(Text::Time);
+        cells![
+            browser,
+            clients,
+            session.source.to_canonical(),
+            begun,
+            ends,
+            action(session)
+        ]
+    };
+    let columns = [
+        t("Browser"),
+        t("Clients"),
+        t("Address"),
+        t("Signed in"),
+        t("Expires by"),
+        t("Session"),
+    ];
+    Table::new(columns, sessions.iter().map(row))
+}

@@ -1,0 +1,43 @@
+//! Ends another user's sessions.
+
+use minicbor::{Decode, Encode};
+
+use crate::{
+    audit::ChangeKind,
+    change::{Decide, Effect, Terms},
+    event::{Event, SessionEvent},
+    ids::{Revision, SessionId, UserId},
+    level::Level,
+    outcome::Refusal,
+    permissions::Permission,
+    state::State,
+};
+
+/// Ends sessions of a user, effective as soon as this is acknowledged.
+#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
+pub struct EndSessions {
+    #[n(0)]
+    pub user: UserId,
+    /// The session that ends; none for all.
+    #[n(1)]
+    pub session: Option<SessionId>,
+}
+
+impl Decide for EndSessions {
+    fn terms(&self, _: &State) -> Terms {
+        Terms::new(ChangeKind::EndSession, Permission::RevokeDevices).of(self.user)
+    }
+
+    fn required_level(&self) -> Level {
+        Level::THIRD
+    }
+
+    fn decide(&self, state: &State, _: Revision) -> Result<Effect, Refusal> {
+        let user = state.user(self.user).ok_or(Refusal::NotFound)?;
+        let ended = match self.session {
+            Some(session) => SessionEvent::end_of(state, user.id, session).ok_or(Refusal::NotFound)?,
+            None => SessionEvent::SessionsEnded(user.id),
+        };
+        Ok(Effect::of_user(user, vec![Event::Session(ended)]))
+    }
+}

@@ -1,0 +1,45 @@
+//! The sessions of users.
+
+use quorate_api::{Nothing, Page, PageQuery, UserSession};
+use quorate_app::AdminError;
+use quorate_core::ActiveSession;
+
+use super::paging;
+use crate::call::{Answer, Call, Reply};
+
+pub(crate) async fn list(call: Call<Nothing>) -> Answer<Page<UserSession>> {
+    let query: PageQuery = call.query()?;
+    let all = call.site.administrator.users.sessions(call.actor, call.user()?.id)?;
+    // As with tokens: after a cursor that no longer exists, the list starts again.
+    let seen = all.iter().position(|it| Some(it.id.to_string()) == query.after);
+    let left = all.into_iter().skip(seen.map_or(0, |place| place + 1)).map(shape);
+    Ok(Reply::plain(paging::cut(left, &query, |session| session.id.clone())?))
+}
+
+pub(crate) async fn end(call: Call<Nothing>) -> Answer<Nothing> {
+    let (users, user) = (&call.site.administrator.users, call.user()?.id);
+    let session = call
+        .second_name()
+        .parse()
+        .map_err(|_| AdminError::NotFound { what: "session" })?;
+    users.end_sessions(call.actor, user, Some(session)).await?;
+    Ok(Reply::plain(Nothing))
+}
+
+pub(crate) async fn end_all(call: Call<Nothing>) -> Answer<Nothing> {
+    let (users, user) = (&call.site.administrator.users, call.user()?.id);
+    users.end_sessions(call.actor, user, None).await?;
+    Ok(Reply::plain(Nothing))
+}
+
+fn shape(session: ActiveSession) -> UserSession {
+    UserSession {
+        id: session.id.to_string(),
+        single_sign_on: session.is_sso,
+        clients: session.clients.into_iter().map(String::from).collect(),
+        address: session.source.to_canonical().to_string(),
+        browser: session.browser.into(),
+        started_ms: session.begun_ms,
+        expires_ms: session.ends_ms,
+    }
+}
