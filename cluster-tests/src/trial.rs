@@ -13,10 +13,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use anyhow::{Context, Result, ensure};
+use anyhow::{Context, Result, bail, ensure};
 
 use crate::cluster::{self, ACCEPTED};
-use crate::codes::{History, Outcome};
+use crate::codes::{History, Outcome, Violation};
 use crate::load::{Account, Load};
 use crate::registrar::{Changes, Registrar};
 use crate::users::{self, Person};
@@ -100,7 +100,13 @@ pub fn under_load(cluster: &mut Cluster, fault: impl FnOnce(&mut Cluster, &Load)
     cluster.converged()?;
     replay(cluster, &seeds, &mut history)?;
     let wrong = history.check();
-    ensure!(wrong.is_empty(), "{} findings: {wrong:?}", wrong.len());
+    if let Some(first) = wrong.first() {
+        bail!(
+            "{} findings: {wrong:?}\n{}",
+            wrong.len(),
+            evidence(cluster, &seeds, first)
+        );
+    }
     changes.are_everywhere(cluster)?;
     audit_agrees(cluster, &history)?;
     audit_holds_everywhere(cluster)?;
@@ -109,6 +115,16 @@ pub fn under_load(cluster: &mut Cluster, fault: impl FnOnce(&mut Cluster, &Load)
         history,
         changes,
     })
+}
+
+/// What tells a lost write from two timesteps that happen to have the same code.
+fn evidence(cluster: &Cluster, users: &BTreeMap<String, Person>, violation: &Violation) -> String {
+    let (Violation::Twice { token, timestep }
+    | Violation::Backwards { token, timestep }
+    | Violation::Unexplained { token, timestep }) = violation;
+    let codes = Vec::from_iter((timestep - 3..=timestep + 3).map(|step| (step, otp::code(&users[token].seed, step))));
+    let records = cluster.api().and_then(|api| crate::cluster::audit(&api, token));
+    format!("codes of {token}: {codes:?}\naudit of {token}: {records:?}")
 }
 
 /// Waits until every node is ready, has applied what the others have, and accepts a login of its witness. A process

@@ -69,8 +69,9 @@ fn roles(stage: &mut Stage) -> Result<()> {
         let statuses: Vec<u16> = call(stage, "statuses", json!([withheld]))?;
         for (Stop { method, address, .. }, status) in withheld.into_iter().zip(statuses) {
             // Everyone has an account, and what it offers depends on its sessions and passkeys. Likewise, a user's page
-            // offers to end sessions only while there are any.
-            if status != 403 && !address.starts_with("/account") && !address.ends_with("/end-sessions") {
+            // offers to end sessions only while there are any, but an auditor must always be refused.
+            let may_end_sessions = address.ends_with("/end-sessions") && role != "auditor";
+            if status != 403 && !address.starts_with("/account") && !may_end_sessions {
                 findings.push(format!(
                     "{role}: {method} {address} is not offered, but answers {status}"
                 ));

@@ -16,7 +16,7 @@ use std::sync::Arc;
 
 use data_encoding::BASE64URL_NOPAD;
 use quorate_core::command::SpendForm;
-use quorate_core::{Channel, Client, ClientId, Command, SessionId, SpentForm, State, User, UserId};
+use quorate_core::{Actor, Channel, Client, ClientId, Command, SessionId, SpentForm, State, User, UserId};
 use quorate_seal::{Field, constant_time_eq};
 use serde_json::{Value, json};
 use sha2::{Digest, Sha256};
@@ -183,7 +183,7 @@ impl Sessions {
         let (user, session) = opened.ok_or(SessionRefused::Ended)?;
         let state = self.confirmed_state().await?;
         state.session(user, session).ok_or(SessionRefused::Ended)?;
-        self.end_itself(user, session, source).await
+        self.end_as(Actor::Session { user, session, source }, session).await
     }
 
     /// The command that spends an answer, if that is ours, in time, and for this recipient and verifier.

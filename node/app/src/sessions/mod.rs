@@ -122,9 +122,8 @@ impl Sessions {
     pub async fn resume(&self, client: ClientId, cookie: &str, source: IpAddr) -> Result<Session, SessionRefused> {
         let cookie: Cookie = self.deps.open_text(COOKIE, cookie).ok_or(SessionRefused::Ended)?;
         let state = self.confirmed_state().await?;
-        let record = state
-            .session(cookie.user, cookie.session)
-            .ok_or(SessionRefused::Ended)?;
+        let record = state.sessions_of(cookie.user).find(|it| it.id == cookie.session);
+        let record = record.ok_or(SessionRefused::Ended)?;
         if self.now_ms().saturating_sub(cookie.used_ms) >= cookie.idle_ms.min(state.session_idle_ms(record)) {
             return Err(SessionRefused::Ended);
         }
@@ -190,18 +189,12 @@ impl Sessions {
     /// # Errors
     /// [`SessionRefused`].
     pub async fn end(&self, own: &Session, session: SessionId) -> Result<(), SessionRefused> {
-        let end = EndSession {
-            actor: own.actor,
-            node: self.deps.node,
-            session,
-        };
-        self.commit(&Command::EndSession(end)).await.map(drop)
+        self.end_as(own.actor, session).await
     }
 
-    /// Ends a session on its own behalf.
-    async fn end_itself(&self, user: UserId, session: SessionId, source: IpAddr) -> Result<(), SessionRefused> {
+    async fn end_as(&self, actor: Actor, session: SessionId) -> Result<(), SessionRefused> {
         let end = EndSession {
-            actor: Actor::Session { user, session, source },
+            actor,
             node: self.deps.node,
             session,
         };

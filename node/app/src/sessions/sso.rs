@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use minicbor::{Decode, Encode};
 use quorate_core::plan::{LoginContext, plan};
-use quorate_core::{Client, PortalId, SsoClaim, State, User};
+use quorate_core::{Actor, Client, PortalId, SsoClaim, State, User};
 use quorate_seal::Field;
 use zeroize::Zeroizing;
 
@@ -96,7 +96,7 @@ impl Sessions {
         state
             .sso_session(user, session, self.now_ms())
             .ok_or(SessionRefused::Ended)?;
-        self.end_itself(user, session, source).await
+        self.end_as(Actor::Session { user, session, source }, session).await
     }
 
     /// What the browser presents in a sign-in, if its client uses single sign-on.

@@ -15,7 +15,7 @@ use crate::{
 /// Every factor of the login's plan was proven, and none of them is used up by it.
 #[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
 pub struct AcceptSingleFactor {
-    /// What it was judged by; `user` is set.
+    /// What it was evaluated against; `user` is set.
     #[n(0)]
     pub judged: Evaluation,
 }

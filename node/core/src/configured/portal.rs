@@ -228,7 +228,7 @@ impl Behavior for PortalId {
 
     fn reindex(self, old: Option<&PortalSettings>, _: Option<&PortalSettings>, state: &mut State) {
         if let Some(old) = old {
-            state.keep_sso_ends(self, old);
+            state.keep_sso_ends(|id| (id == self).then_some(old));
         }
     }
 

@@ -107,9 +107,7 @@ impl State {
     /// Sessions keep the end that the previous settings gave them, so that longer limits bring none back.
     pub(crate) fn put_console(&mut self, settings: ConsoleSettings) {
         let previous = self.clone();
-        for portal in previous.portals() {
-            self.keep_sso_ends(portal.id, portal);
-        }
+        self.keep_sso_ends(|id| previous.portal(id).map(|portal| &portal.settings));
         self.console = settings;
         self.memory.sessions.revise(|session| {
             let expires_ms = previous.session_ends_ms(session);

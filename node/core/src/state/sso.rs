@@ -43,13 +43,13 @@ impl State {
         session.expires_ms.min(session.begun_ms.saturating_add(absolute_ms))
     }
 
-    /// Stores the ends that these settings have given the sessions at a portal, so that a longer timeout brings none
-    /// back.
-    pub(crate) fn keep_sso_ends(&mut self, portal: PortalId, previous: &PortalSettings) {
+    /// Stores the ends that the previous settings have given the sessions, so that a longer timeout brings none back.
+    /// `previous` returns those settings for each portal that is affected.
+    pub(crate) fn keep_sso_ends<'a>(&mut self, previous: impl Fn(PortalId) -> Option<&'a PortalSettings>) {
         let state = self.clone();
         self.memory.sso_sessions.revise(|session| {
-            let expires_ms = state.sso_end_by(previous, session);
-            (session.portal == portal && expires_ms < session.expires_ms).then(|| SsoSession {
+            let expires_ms = state.sso_end_by(previous(session.portal)?, session);
+            (expires_ms < session.expires_ms).then(|| SsoSession {
                 expires_ms,
                 ..session.clone()
             })

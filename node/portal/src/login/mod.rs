@@ -136,9 +136,12 @@ async fn login(services: Arc<Services>, browser: Browser) -> Response {
     if let Some(why) = fault(&site, &browser.query) {
         return browser.show(faulty(why).part(site.back()));
     }
+    if !site.client.single_sign_on {
+        return admit(&services, &browser, &site, None).await;
+    }
     let shared = match sso::resume(&services, &browser).await {
         Err(SessionRefused::NoQuorum) => return NoSite::NoQuorum.show(&browser),
-        resumed => resumed.ok().filter(|_| site.client.single_sign_on),
+        resumed => resumed.ok(),
     };
     let mut response = admit(&services, &browser, &site, shared.as_ref()).await;
     // A request that waits, such as for a phone, would overwrite a cookie that another tab has received meanwhile.

@@ -17,10 +17,7 @@ pub(crate) async fn list(call: Call<Nothing>) -> Answer<Page<Device>> {
         .map(|device| shape(&state, &user, device))
         .filter(|device| now_ms < device.expires_ms)
         .collect();
-    // As with tokens: after a cursor that no longer exists, the list starts again.
-    let seen = held.iter().position(|it| Some(&it.id) == query.after.as_ref());
-    let left = held.into_iter().skip(seen.map_or(0, |place| place + 1));
-    Ok(Reply::plain(paging::cut(left, &query, |device| device.id.clone())?))
+    Ok(Reply::plain(paging::cut_after(held, &query, |device| &device.id)?))
 }
 
 pub(crate) async fn revoke(call: Call<Nothing>) -> Answer<Nothing> {

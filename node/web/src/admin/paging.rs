@@ -33,6 +33,13 @@ pub(super) fn cut<T>(
     Ok(Page { items: page, next })
 }
 
+/// A page of a short list that is not sorted by its IDs. After a cursor that no longer exists, the list starts again.
+pub(super) fn cut_after<T>(all: Vec<T>, query: &PageQuery, id: impl Fn(&T) -> &String) -> Result<Page<T>, Failure> {
+    let seen = all.iter().position(|item| Some(id(item)) == query.after.as_ref());
+    let left = all.into_iter().skip(seen.map_or(0, |place| place + 1));
+    cut(left, query, |item| id(item).clone())
+}
+
 /// The ID after which a page starts.
 ///
 /// # Errors

@@ -10,10 +10,8 @@ use crate::call::{Answer, Call, Reply};
 pub(crate) async fn list(call: Call<Nothing>) -> Answer<Page<UserSession>> {
     let query: PageQuery = call.query()?;
     let all = call.site.administrator.users.sessions(call.actor, call.user()?.id)?;
-    // As with tokens: after a cursor that no longer exists, the list starts again.
-    let seen = all.iter().position(|it| Some(it.id.to_string()) == query.after);
-    let left = all.into_iter().skip(seen.map_or(0, |place| place + 1)).map(shape);
-    Ok(Reply::plain(paging::cut(left, &query, |session| session.id.clone())?))
+    let all = Vec::from_iter(all.into_iter().map(shape));
+    Ok(Reply::plain(paging::cut_after(all, &query, |session| &session.id)?))
 }
 
 pub(crate) async fn end(call: Call<Nothing>) -> Answer<Nothing> {

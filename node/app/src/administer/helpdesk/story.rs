@@ -137,7 +137,6 @@ impl LoginStory {
     /// What became of the password.
     #[must_use]
     pub fn password(&self, state: &State) -> FactorOutcome {
-        // Several codes without a password are recorded with the same method as a password and a code.
         let application = state.application(self.login.application);
         if self.login.facts.method == Method::SingleSignOn {
             return match application.is_none_or(|it| it.asks_for_password()) {
@@ -145,6 +144,7 @@ impl LoginStory {
                 false => FactorOutcome::NotAsked,
             };
         }
+        // Several codes without a password are recorded with the same method as a password and a code.
         let is_scanned = self.login.facts.method == Method::QrCode;
         let asks_codes_only = application
             .is_some_and(|it| (it.factors.len() > 1 || is_scanned) && !it.factors.contains(&Factor::Password));
