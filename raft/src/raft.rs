@@ -431,6 +431,7 @@ impl Raft {
             id: shared.id,
             role: role_of(metrics.state),
             term: metrics.current_term,
+            since_campaign: shared.log_gauges.campaigned.lock().map(|at| at.elapsed()),
             leader: shared.leader(),
             last_log: shared.log.last(),
             committed: *shared.log_gauges.committed.lock(),

@@ -37,6 +37,8 @@ pub struct RaftStatus {
     pub role: Role,
     /// Current term.
     pub term: u64,
+    /// The time since this node last started an election. A leader has led for no longer than that.
+    pub since_campaign: Option<Duration>,
     /// The leader this node follows, when it knows one.
     pub leader: Option<u64>,
     /// Last entry in this node's log.

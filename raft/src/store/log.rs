@@ -33,6 +33,8 @@ pub struct LogGauges {
     pub grown_bytes: AtomicU64,
     /// Elections this node has started.
     pub elections: AtomicU64,
+    /// When it started the last one.
+    pub campaigned: Mutex<Option<tokio::time::Instant>>,
     /// The newest position that this node was told is committed.
     pub committed: Mutex<Option<LogId>>,
 }
@@ -167,6 +169,7 @@ impl RaftLogStorage<Types> for LogStore {
         self.abdicate = None;
         if vote.node == self.node_id && !vote.committed {
             self.gauges.elections.fetch_add(1, Ordering::Relaxed);
+            *self.gauges.campaigned.lock() = Some(tokio::time::Instant::now());
         }
         Ok(())
     }

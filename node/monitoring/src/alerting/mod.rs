@@ -78,7 +78,6 @@ pub fn start(settings: Settings<'_>, deps: Deps, background: &mut JoinSet<()>) -
         rules: Vec::new(),
         new_settings: alerting.next.clone(),
         looked_ms: now_ms,
-        followed_ms: now_ms,
         outboxes: Vec::new(),
         next: 0,
         first_own: 0,
@@ -99,9 +98,6 @@ struct Watch {
     new_settings: Arc<Mutex<Option<Prepared>>>,
     /// This node's clock at the last evaluation.
     looked_ms: u64,
-    /// When this node was last seen not to lead, or else when it started. Earlier records were another leader's to
-    /// report, or this node's before its restart.
-    followed_ms: u64,
     outboxes: Vec<Outbox>,
     /// The last message of each alert that is not over.
     firing: Vec<Alert>,
@@ -130,7 +126,7 @@ impl Watch {
             if !self.rules.is_empty() {
                 self.evaluate();
             }
-            let leads = self.note_role();
+            let leads = self.leader_since_ms().is_some();
             self.send_due(leads);
             self.show(leads);
         }
@@ -190,8 +186,9 @@ impl Watch {
     /// What is due because of records from before this node's leadership counts as sent. A restarted node reads them
     /// again from its log, and may already lead by then.
     fn observe_records(&mut self, records: Vec<&AuditRecord>) {
-        let (leads, state) = (self.note_role(), self.deps.process.replica.state());
-        let is_own = |record: &&AuditRecord| leads && record.at_ms >= self.followed_ms && record.seq >= self.first_own;
+        let (since_ms, state) = (self.leader_since_ms(), self.deps.process.replica.state());
+        let is_own =
+            |record: &&AuditRecord| since_ms.is_some_and(|ms| record.at_ms >= ms) && record.seq >= self.first_own;
         let (own, earlier): (Vec<_>, Vec<_>) = records.into_iter().partition(is_own);
         for (records, is_own) in [(earlier, false), (own, true)] {
             for record in &records {
@@ -210,13 +207,11 @@ impl Watch {
         }
     }
 
-    /// Returns whether this node leads.
-    fn note_role(&mut self) -> bool {
-        let now_ms = SystemClock.now_ms();
-        let leads = self.deps.raft.status().role == Role::Leader;
-        // The clock may have been set back.
-        self.followed_ms = if leads { self.followed_ms.min(now_ms) } else { now_ms };
-        leads
+    /// When this node's election started, if it is the leader. Earlier records were another leader's to report.
+    fn leader_since_ms(&self) -> Option<u64> {
+        let (now_ms, status) = (SystemClock.now_ms(), self.deps.raft.status());
+        let age_ms = status.since_campaign.map_or(now_ms, |age| age.as_millis() as u64 + 1);
+        (status.role == Role::Leader).then(|| now_ms.saturating_sub(age_ms))
     }
 
     /// The machine's time never decreases. If the clock was ahead and has been set right, it would stand still for as
