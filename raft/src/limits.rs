@@ -222,6 +222,8 @@ pub const ENTER_CHECK_MS: u64 = 50;
 pub const ANNOUNCE_CHECK_MS: u64 = 1_000;
 /// How long an orderly stop waits while peers are notified, in milliseconds.
 pub const CLOSE_PATIENCE_MS: u64 = 200;
+/// How long a closed endpoint may keep its port, in milliseconds. A connection that never got an answer drains for 3 s.
+pub const PORT_RELEASE_MS: u64 = 10_000;
 /// How long a node that stops waits for its threads, in milliseconds. One may hang in the lookup of a name.
 pub const THREADS_PATIENCE_MS: u64 = 2_000;
 /// Entries purged at a time: fewer but larger purges, because each waits for the disk.

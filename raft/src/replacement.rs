@@ -19,7 +19,7 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
-use tokio::time::timeout;
+use tokio::time::{sleep, timeout};
 
 use crate::errors::StartError;
 use crate::join::{AdmissionError, Successor};
@@ -62,7 +62,19 @@ pub async fn ask(
     let network = Quic::new(tls::client_endpoint(listen)?, identity.clone())?;
     let answer = ask_through(&network, identity.node_id, csr_der, info, peers).await;
     network.close().await;
+    drop(network);
+    until_free(listen).await;
     answer
+}
+
+/// QUIC closes its socket in the background, and the successor needs the same port at once.
+async fn until_free(listen: SocketAddr) {
+    let freeing = async {
+        while std::net::UdpSocket::bind(listen).is_err() {
+            sleep(Duration::from_millis(limits::CLOSE_PATIENCE_MS)).await;
+        }
+    };
+    let _ = timeout(Duration::from_millis(limits::PORT_RELEASE_MS), freeing).await;
 }
 
 async fn ask_through(
