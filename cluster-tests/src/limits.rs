@@ -12,6 +12,9 @@ pub const COMMAND_POLL: Duration = Duration::from_millis(100);
 /// For a node to start after a clean or unclean stop, or for a cluster to elect a leader.
 pub const READY: Duration = Duration::from_secs(30);
 
+/// For work of low priority, such as indexing, which gets a tenth of the time of any other thread on a busy machine.
+pub const CHORE: Duration = Duration::from_secs(180);
+
 /// For a learner to catch up under load and become a voter.
 pub const VOTER: Duration = Duration::from_secs(60);
 

@@ -216,7 +216,12 @@ impl Sender {
     fn try_again(&mut self) -> Result<()> {
         let now = Instant::now();
         while let Some(Again { person, timestep, .. }) = self.again.pop_front_if(|again| again.due <= now) {
-            let code = otp::code(&self.people[person].seed, timestep);
+            let code_at = |timestep| otp::code(&self.people[person].seed, timestep);
+            let code = code_at(timestep);
+            // One code in a million is also that of a later timestep, and is then accepted rightly.
+            if (timestep + 1..=otp::timestep() + 3).any(|later| code_at(later) == code) {
+                continue;
+            }
             let role = Role::Again;
             self.begin(&code, person, Tag { person, timestep, role })?;
         }

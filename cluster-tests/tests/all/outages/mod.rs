@@ -215,7 +215,7 @@ fn only_silence_is(node: &Node, cause: &str) -> Result<()> {
 
 fn gauge_becomes(node: &Node, name: &str, wanted: f64) -> Result<()> {
     let what = format!("{name} of {} to be {wanted}", node.name);
-    wait::until_ok(&what, limits::READY, || {
+    wait::until_ok(&what, limits::CHORE, || {
         let found = node.metric(name)?;
         ensure!(found == wanted, "it is {found}");
         Ok(())
