@@ -19,8 +19,10 @@
 
 mod ber;
 mod import;
+mod oauth;
 mod proxy;
 mod radius;
+mod saml;
 mod webauthn;
 
 use std::fs;
@@ -61,6 +63,16 @@ pub const TARGETS: &[Target] = &[
         name: "import",
         run: import::run,
         seeds: import::seeds,
+    },
+    Target {
+        name: "saml",
+        run: saml::run,
+        seeds: saml::seeds,
+    },
+    Target {
+        name: "oauth",
+        run: oauth::run,
+        seeds: oauth::seeds,
     },
 ];
 

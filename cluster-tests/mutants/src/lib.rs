@@ -27,6 +27,11 @@ pub enum Mutant {
     LockoutLocally,
     UsedCodesLocally,
     RememberAcceptsOfTheDisabled,
+    AuthorizationCodesLocally,
+    RetryIsTheft,
+    SuccessorOfTheNode,
+    IntrospectionWithoutQuorum,
+    UnavailableIsInvalid,
     TrustWaivesAnyCode,
     PortalIgnoresPolicy,
     GeneralRuleReplaces,
@@ -37,7 +42,7 @@ pub enum Mutant {
 
 impl Mutant {
     /// The mutants that the simulator of clusters has to find.
-    pub const ALL: [Mutant; 17] = [
+    pub const ALL: [Mutant; 22] = [
         Mutant::ReplyBeforeCommit,
         Mutant::AcknowledgeBeforeFlush,
         Mutant::CommitBeforeOwnFlush,
@@ -55,6 +60,11 @@ impl Mutant {
         Mutant::LockoutLocally,
         Mutant::UsedCodesLocally,
         Mutant::RememberAcceptsOfTheDisabled,
+        Mutant::AuthorizationCodesLocally,
+        Mutant::RetryIsTheft,
+        Mutant::SuccessorOfTheNode,
+        Mutant::IntrospectionWithoutQuorum,
+        Mutant::UnavailableIsInvalid,
     ];
 
     /// The mutants that the intruder in the tests of the core has to find.
@@ -102,6 +112,13 @@ impl Mutant {
             Mutant::RememberAcceptsOfTheDisabled => {
                 "a repeated packet is accepted as before, although the user was disabled"
             }
+            Mutant::AuthorizationCodesLocally => {
+                "only the node that is asked checks whether an authorization code was used"
+            }
+            Mutant::RetryIsTheft => "a repeated refresh revokes the grant",
+            Mutant::SuccessorOfTheNode => "each node derives its own successor of a refresh token",
+            Mutant::IntrospectionWithoutQuorum => "an access token is checked against the node's own state",
+            Mutant::UnavailableIsInvalid => "a refresh without a quorum is answered with invalid_grant",
             Mutant::TrustWaivesAnyCode => "a trusted browser replaces any code, whatever was proven in it",
             Mutant::PortalIgnoresPolicy => "a portal enrols by password although the policy forbids it",
             Mutant::GeneralRuleReplaces => "a rule that names no client replaces the application of a portal",

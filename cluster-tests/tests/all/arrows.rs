@@ -20,6 +20,9 @@ const FORBIDDEN: &[(&str, &[&str])] = &[
     ("quorate-message", EVERY_OTHER),
     ("quorate-address", PERFORMS_IO),
     ("quorate-address", EVERY_OTHER),
+    // Signatures need random bytes, so these two are not checked against `PERFORMS_IO`.
+    ("quorate-oauth", &["quorate-core", "tokio", "hyper"]),
+    ("quorate-saml", &["quorate-core", "tokio", "hyper"]),
     // Its tables change between versions, and `decide` must not.
     ("quorate-core", &["quorate-address"]),
     // The formats of other products must not depend on ours.
@@ -224,7 +227,9 @@ fn no_crate_depends_on_test_tools_or_on_the_binary() {
 
 #[test]
 fn pure_crates_name_no_clock_socket_or_file() {
-    for name in ["core", "radius", "seal", "import", "address", "message"] {
+    for name in [
+        "core", "radius", "seal", "import", "address", "message", "oauth", "saml",
+    ] {
         no_source_names(&format!("node/{name}"), &IMPURE);
     }
 }
@@ -238,6 +243,7 @@ fn no_source_names(folder: &str, forbidden: &[&str]) {
     let mut sources = Vec::new();
     collect(&repository(folder).join("src"), &mut sources);
     assert!(!sources.is_empty(), "{folder} has no sources");
+    sources.retain(|file| !file.ends_with("tests.rs"));
     for file in sources {
         let text = fs::read_to_string(&file).expect("a source file");
         // Unit tests in a pure crate may use whatever they like.

@@ -10,6 +10,7 @@ pub mod directories;
 pub mod gateways;
 pub mod geo_file;
 pub mod installer;
+pub mod peers;
 pub mod recaptcha;
 mod texts;
 pub mod web_push;

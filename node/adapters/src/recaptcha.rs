@@ -7,7 +7,7 @@ use async_trait::async_trait;
 use hyper::{Request, StatusCode, header};
 use quorate_app::{CaptchaAnswer, Recaptcha, RecaptchaVerdict, limits};
 use quorate_core::CaptchaSettings;
-use quorate_outbound::{Authorities, BoxError, HttpsClient};
+use quorate_outbound::BoxError;
 use serde::Deserialize;
 use tokio::{sync::Semaphore, time::timeout};
 
@@ -78,12 +78,11 @@ async fn ask(profile: &CaptchaSettings, secret_key: &[u8], answer: &CaptchaAnswe
     let request = Request::post(format!("{}/recaptcha/api/siteverify", profile.service_url))
         .header(header::CONTENT_TYPE, "application/x-www-form-urlencoded")
         .body(form.into())?;
-    let authorities = match &profile.ca_pem {
-        Some(pem) => Authorities::from_pem(pem.as_bytes())?,
-        None => Authorities::system()?,
-    };
-    let proxy = profile.proxy.as_deref().map(str::to_owned);
-    let client = HttpsClient::new(authorities, proxy, limits::RECAPTCHA_DEADLINE / 3);
+    let client = crate::peers::https_client(
+        profile.ca_pem.as_deref(),
+        profile.proxy.as_deref(),
+        limits::RECAPTCHA_DEADLINE,
+    )?;
     let response = client.send(request).await?;
     if response.status() != StatusCode::OK {
         return Err(format!("the service returned {}", response.status()).into());

@@ -3,8 +3,8 @@
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-use crate::Confidential;
 use crate::configured::configured;
+use crate::{AttributeRule, CodedMessage, Confidential, EntraSettings, OidcSettings, SamlSettings};
 
 configured!(Client {
     settings: ClientSettings,
@@ -37,7 +37,7 @@ pub struct Client {
     /// The NAS-Identifier that it must send. Needed if several clients share an address.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub nas_identifier: Option<String>,
-    /// Number of valid shared secrets: 1, or 2 during a rotation; 0 for API clients.
+    /// Number of valid secrets: 1, or more during a rotation; 0 for clients that have none.
     pub secrets: u8,
     pub modes: Modes,
     /// The character between password and code, if both are typed in one field. Absent if the length of the code
@@ -74,6 +74,25 @@ pub struct Client {
     /// Whether its login page shares sign-ins with the other such clients at the portal.
     #[serde(default)]
     pub single_sign_on: bool,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub oidc: Option<OidcSettings>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub saml: Option<SamlSettings>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub entra: Option<EntraSettings>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub attributes: Vec<AttributeRule>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub home_url: Option<String>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub proxy: Option<String>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub ca_pem: Option<String>,
+    /// With OpenID Connect or SAML: what to enter in the application, such as `issuer` and `metadata_url`.
+    #[serde(default, skip_serializing_if = "std::collections::BTreeMap::is_empty")]
+    pub identity_provider: std::collections::BTreeMap<String, String>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub warnings: Vec<CodedMessage>,
     /// A note, such as where the device is.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub note: Option<String>,
@@ -194,6 +213,25 @@ pub struct ClientSettings {
     /// Default: true, unless an upgrade from release 0.2 has yet to be finalised.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub single_sign_on: Option<bool>,
+    /// Makes a new client an OpenID Connect client. A client has at most one of `oidc`, `saml` and `entra`, permanently.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub oidc: Option<OidcSettings>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub saml: Option<SamlSettings>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub entra: Option<EntraSettings>,
+    /// The claims or SAML attributes that it receives. Replaces the whole list.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub attributes: Option<Vec<AttributeRule>>,
+    /// With OpenID Connect or SAML: where its tile leads. An empty value removes it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub home_url: Option<String>,
+    /// `HOST:PORT` of an HTTP proxy through which nodes reach its metadata, keys and logout URI.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub proxy: Option<String>,
+    /// The CAs that nodes trust for those requests; empty for the system's.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub ca_pem: Option<String>,
     /// A note, such as where the device is. An empty value removes it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub note: Option<String>,

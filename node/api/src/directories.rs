@@ -161,6 +161,10 @@ pub struct DirectoryAttributes {
     /// The attribute with email addresses that users can log in with. Default: the same as `mail`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub login_mail: Option<String>,
+    /// Further attributes of users, for claims and SAML attributes: `{"department": "departmentNumber"}`. `given_name`,
+    /// `surname` and `upn` are read by default.
+    #[serde(default, skip_serializing_if = "std::collections::BTreeMap::is_empty")]
+    pub extra: std::collections::BTreeMap<String, String>,
 }
 
 /// How to find groups. Absent fields have the defaults for the kind of directory.

@@ -13,6 +13,19 @@ pub fn visit_all(visitor: &mut impl Visitor) {
     visit_constants(visitor);
 }
 
+/// The operation IDs of all endpoints.
+pub fn operation_ids() -> Vec<&'static str> {
+    struct Ids(Vec<&'static str>);
+    impl Visitor for Ids {
+        fn visit<Req: Shape, Res: Shape>(&mut self, endpoint: &Endpoint<Req, Res>) {
+            self.0.push(endpoint.id);
+        }
+    }
+    let mut ids = Ids(Vec::new());
+    visit_all(&mut ids);
+    ids.0
+}
+
 macro_rules! endpoints {
     ($(
         $name:ident: $req:ty => $res:ty = $method:ident $path:literal
@@ -143,8 +156,26 @@ endpoints! {
         "subscribePhone" "Phones" "Have the phone woken by Web Push, or no longer".success(204).open();
 
     ROTATE_SECRET: RotateSecret => ShownClient = Put "/clients/{client}/secret"
-        "rotateSecret" "RADIUS clients" "Replace the shared secret of a RADIUS client"
+        "rotateSecret" "RADIUS clients" "Replace the secret of a RADIUS or OpenID Connect client"
         .conditional().query::<ConfirmQuery>();
+
+    PREVIEW_ATTRIBUTES: Nothing => AttributePreview = Get "/clients/{client}/attributes/{user}"
+        "previewAttributes" "RADIUS clients" "Show the claims or SAML attributes that a user would send to a client";
+    ROTATE_OAUTH_SECRET: RotateOauthSecret => ShownOauthClient = Put "/oauth-clients/{client}/secret"
+        "rotateOauthSecret" "OAuth clients" "Generate a new secret for an OAuth client".conditional();
+
+    LIST_OWN_TOKENS: Nothing => Page<Token> = Get "/me/tokens"
+        "listOwnTokens" "Own factors" "List the tokens of the user whose access token is sent".query::<PageQuery>();
+    CREATE_OWN_TOKEN: CreateToken => CreatedToken = Post "/me/tokens"
+        "createOwnToken" "Own factors" "Add a token of a kind that the portal offers".success(201);
+    SEND_OWN_CODE: Nothing => Nothing = Post "/me/tokens/{token}/send"
+        "sendOwnCode" "Own factors" "Send the first code to a new address".success(204);
+    VERIFY_OWN_TOKEN: VerifyToken => Nothing = Post "/me/tokens/{token}/verify"
+        "verifyOwnToken" "Own factors" "Activate a new token with its first code".success(204);
+    RESYNC_OWN_TOKEN: ResyncToken => Nothing = Post "/me/tokens/{token}/resync"
+        "resyncOwnToken" "Own factors" "Resynchronise a token with two consecutive codes".success(204);
+    DELETE_OWN_TOKEN: Nothing => Nothing = Delete "/me/tokens/{token}"
+        "deleteOwnToken" "Own factors" "Remove a token, unless the user depends on it".success(204);
 
     EXPLAIN: Explain => Explanation = Post "/explain"
         "explain" "Rules" "Explain which factors a login would need, and why";

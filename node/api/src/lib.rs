@@ -37,6 +37,7 @@ pub mod drain;
 pub mod endpoint;
 pub mod endpoints;
 pub mod exports;
+pub mod federation;
 pub mod gateways;
 pub mod health;
 pub mod helpdesk;
@@ -48,6 +49,7 @@ pub mod limits;
 pub mod lockouts;
 pub mod logins;
 mod message;
+pub mod oauth_clients;
 pub mod openapi;
 pub mod page;
 pub mod password_rules;
@@ -63,6 +65,7 @@ mod reset_profiles;
 pub mod roles;
 pub mod rules;
 pub mod sessions;
+pub mod signing_keys;
 pub mod statistics;
 pub mod texts;
 pub mod tokens;
@@ -93,6 +96,7 @@ pub use directories::{
 pub use drain::{DrainStage, DrainStatus};
 pub use endpoint::{Endpoint, Method, Nothing};
 pub use exports::{ExportTokens, ExportUsers, ExportedToken, ExportedTokens, ExportedUser, ExportedUsers};
+pub use federation::{AttributePreview, AttributeRule, EntraSettings, OidcSettings, SamlSettings};
 pub use gateways::{Gateway, GatewayHealth, GatewaySettings, GatewayStanding, GatewayState, TestGateway};
 pub use health::{Check, Readiness};
 pub use helpdesk::{AskedCaller, CallerOutcome, Identification, IdentifyCaller, ReplaceTokens};
@@ -108,6 +112,7 @@ pub use logins::{
     AskForPasskey, JudgeLogin, JudgedLogin, LoginBrowser, LoginPasskey, LoginVerdict, PasskeyOptions, RememberedBrowser,
 };
 pub use message::{CodedMessage, MessageArgument};
+pub use oauth_clients::{OauthClient, OauthClientSettings, RotateOauthSecret, ShownOauthClient};
 pub use page::{Page, PageQuery};
 pub use password_rules::{ChangePasswordRules, PasswordRules};
 pub use pending::{ConfirmQuery, PendingChange};
@@ -131,6 +136,7 @@ pub use reset_profiles::{ResetProfile, ResetProfileSettings};
 pub use roles::{ChangeAccess, ChangeRole, MfaRule, Role, RoleRule, TrustRule};
 pub use rules::{Rule, RuleConditions, RuleSettings};
 pub use sessions::UserSession;
+pub use signing_keys::{SigningKey, SigningKeySettings};
 pub use statistics::{ClientUse, LoginCount, Statistics, StatisticsQuery, TokenUse, TokenUseQuery};
 pub use texts::{DefaultLanguage, MessageText, PreviewText, SetDefaultLanguage, SetText, TextPreview, TextSegments};
 pub use tokens::{
@@ -146,6 +152,8 @@ pub use weakest::{WEAKENED_HEADER, WayAction, WayFix, WayIn, WaySetting, WayStep
 fn visit_kinds(visitor: &mut impl endpoints::Visitor) {
     configured::visit::<Application>(visitor);
     configured::visit::<Captcha>(visitor);
+    configured::visit::<OauthClient>(visitor);
+    configured::visit::<SigningKey>(visitor);
     configured::visit::<Client>(visitor);
     configured::visit::<Directory>(visitor);
     configured::visit::<Gateway>(visitor);

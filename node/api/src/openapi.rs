@@ -69,7 +69,9 @@ fn info() -> utoipa::openapi::Info {
 fn bearer() -> SecurityScheme {
     let scheme = HttpBuilder::new()
         .scheme(HttpAuthScheme::Bearer)
-        .description(Some("An API token. Not needed on the root-only Unix socket."))
+        .description(Some(
+            "An API token, or an access token from /api/v1/oauth/token. Not needed on the root-only Unix socket.",
+        ))
         .build();
     SecurityScheme::Http(scheme)
 }

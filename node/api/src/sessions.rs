@@ -11,6 +11,8 @@ pub struct UserSession {
     pub id: String,
     /// Whether it is a single sign-on session, which several clients can share.
     pub single_sign_on: bool,
+    /// Whether it is the offline access of an OpenID Connect client, which no browser holds.
+    pub offline: bool,
     /// The names of the clients that the user has signed in to with it.
     pub clients: Vec<String>,
     /// The IP address from which it started.

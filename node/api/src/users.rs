@@ -1,5 +1,7 @@
 //! Users, who log in.
 
+use std::collections::BTreeMap;
+
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
 
@@ -81,6 +83,9 @@ pub struct User {
     /// The name of the manager who was set in Quorate, in place of the directory's.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub manager: Option<String>,
+    /// The attributes that were set in Quorate. They take precedence over those from a directory.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub attributes: BTreeMap<String, Vec<String>>,
 }
 
 /// Which users to return.
@@ -156,6 +161,9 @@ pub struct ChangeUser {
     /// the directory's then applies.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub manager: Option<String>,
+    /// Sets the attributes with these names, such as `email`, `upn`, `given_name` or `surname`. An empty list removes one.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub attributes: BTreeMap<String, Vec<String>>,
 }
 
 /// A new password. `null` or absent removes the local password. The password of a directory user is set in the

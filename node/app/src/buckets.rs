@@ -68,7 +68,11 @@ impl<K: Eq + Hash> Buckets<K> {
 
     /// Takes one from a key's bucket. False if it is empty.
     pub fn take(&mut self, key: K, now_ms: u64) -> bool {
-        let rate = self.rate;
+        self.take_at(self.rate, key, now_ms)
+    }
+
+    /// The same for a key that has a rate of its own.
+    pub(crate) fn take_at(&mut self, rate: Rate, key: K, now_ms: u64) -> bool {
         let full = Bucket {
             millis: rate.full(),
             at_ms: now_ms,

@@ -1,10 +1,11 @@
 //! Turns what a directory says about a user into a change, and finds the user whom a name refers to.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use quorate_core::change::{SyncPerson, SyncedAddress};
 use quorate_core::command::Administer;
+use quorate_core::federation::UserAttributes;
 use quorate_core::{
     Actor, Change, Channel, Command, Directory, Fingerprint, Group, Level, Origin, Revision, State, TokenId, User,
     UserId, UserName,
@@ -37,6 +38,7 @@ pub(crate) fn sync_person(
     let (name, login_name) = user_name(state, directory, &person.name)?;
     let (groups, groups_known_until) = groups(state, directory, &person);
     let other_names = other_names(state, directory, &person, &name);
+    let attributes = attributes(&person).filter(|_| state.level() >= Level::THIRD);
     let addresses = person.addresses.iter();
     let addresses = addresses.map(|(channel, address)| synced_address(keys, entropy, *channel, address));
     Ok(SyncPerson {
@@ -55,6 +57,7 @@ pub(crate) fn sync_person(
             login_name,
             other_names,
             groups_known_until,
+            attributes,
         },
         addresses: addresses.collect(),
     })
@@ -156,6 +159,27 @@ fn groups(state: &State, directory: &Directory, person: &Person) -> (Box<[Group]
         tracing::warn!(?name, directory = %directory.name, kept, "not all groups of a user can be read or stored");
     }
     (groups.into(), known_until.filter(|_| state.level() >= Level::THIRD))
+}
+
+/// The attributes to store. One whose values do not all fit is left out as a whole, because a part of a list can mean
+/// something else.
+fn attributes(person: &Person) -> Option<UserAttributes> {
+    let mut by_name = BTreeMap::<&str, Vec<&str>>::new();
+    person
+        .attributes
+        .iter()
+        .for_each(|(name, value)| by_name.entry(name).or_default().push(value));
+    let mut lists = Vec::from_iter(by_name);
+    lists.sort_by_key(|(_, values)| values.len());
+    let mut kept = Vec::new();
+    for (name, values) in lists {
+        let fits = kept.len() + values.len() <= quorate_core::limits::USER_ATTRIBUTES;
+        match fits && values.iter().all(|value| quorate_core::names::is_name(value)) {
+            true => kept.extend(values.into_iter().map(|value| (name, value))),
+            false => tracing::warn!(user = ?person.name, name, "an attribute is too large or invalid, and is left out"),
+        }
+    }
+    UserAttributes::new(kept)
 }
 
 fn synced_address(keys: &KeyRing, entropy: &dyn Entropy, channel: Channel, address: &str) -> SyncedAddress {

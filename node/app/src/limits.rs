@@ -561,3 +561,6 @@ pub const WEAKEST_PREVIEW_WAIT: Duration = Duration::from_secs(10);
 
 /// How long the answer to a change waits for the same. The change is already made, and scripts make many in a row.
 pub const WEAKEST_CHANGE_WAIT: Duration = Duration::from_secs(1);
+
+/// The records after a login that its story shows. The audit log has the rest.
+pub const STORY_LOOK_AHEAD: usize = 5;

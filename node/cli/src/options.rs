@@ -23,3 +23,12 @@ pub fn pair(example: &'static str) -> impl Fn(&str) -> Result<(String, String), 
         None => Err(format!("expected NAME=VALUE, such as {example}")),
     }
 }
+
+/// The values of each name. A name that has only an empty value gets an empty list.
+pub fn grouped(pairs: Vec<(String, String)>) -> std::collections::BTreeMap<String, Vec<String>> {
+    let mut all = std::collections::BTreeMap::<_, Vec<_>>::new();
+    pairs
+        .into_iter()
+        .for_each(|(name, value)| all.entry(name).or_default().extend(filled(vec![value])));
+    all
+}

@@ -123,6 +123,22 @@ pub fn text_from(file: &Path) -> Done<String> {
     text.or_fail(format!("cannot read {}", file.display()))
 }
 
+/// Reads metadata or a key set, in the encodings that editors on Windows save too.
+pub fn document_from(file: &Path) -> Done<String> {
+    Ok(quorate_saml::decode_text(&bytes_from(
+        file,
+        quorate_saml::limits::METADATA_BYTES,
+    )?))
+}
+
+/// Reads certificates in PEM, or one in DER, and returns them in PEM.
+pub fn certificates_from(file: &Path) -> Done<String> {
+    Ok(match &bytes_from(file, quorate_saml::limits::METADATA_BYTES)?[..] {
+        der @ [0x30, 0x82, ..] => quorate_app::pem("CERTIFICATE", der),
+        text => quorate_saml::decode_text(text),
+    })
+}
+
 /// Creates a file that only its owner can read.
 ///
 /// # Errors

@@ -15,6 +15,7 @@
 
 mod api;
 mod csv;
+mod federation;
 mod frame;
 mod limits;
 mod objects;

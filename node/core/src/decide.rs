@@ -123,6 +123,8 @@ fn dispatch(state: &State, stamp: Stamp, now_ms: u64, command: &Command) -> Resu
         Command::TurnBackTime(turn) => Ok(turn.decide(state, stamp)),
         Command::HoldTurn(hold) => hold.decide(state, now_ms),
         Command::FoldGroups(fold) => Ok(fold.decide(state)),
+        Command::GrantAccess(grant) => grant.decide(state, now_ms),
+        Command::Federate(federate) => federate.decide(state, now_ms),
         Command::NoteSync(note) => note.decide(state, now_ms),
     }
 }

@@ -39,6 +39,7 @@ mod configured;
 mod decide;
 mod digest;
 mod event;
+pub mod federation;
 mod ids;
 mod level;
 pub mod limits;
@@ -65,7 +66,9 @@ pub use self::{
     command::{Actor, CodeProof, CodeRequester, Command, Evaluation, Failure, LoginFacts, Method},
     configured::*,
     decide::{Decided, advance, apply, apply_decoded, decide},
-    event::{AdminEvent, ClusterEvent, Event, LoginEvent, MessageEvent, SessionEvent, UserEvent, evolve},
+    event::{
+        AdminEvent, ClusterEvent, Event, FederationEvent, LoginEvent, MessageEvent, SessionEvent, UserEvent, evolve,
+    },
     ids::{
         ApiTokenId, CodeId, ConversationId, DeviceId, Fingerprint, JoinTokenId, LoginDigest, MalformedId, NodeId,
         PendingId, ProofDigest, ResetId, Revision, Sealed, SessionId, Stamp, TokenId, UserId,

@@ -17,7 +17,7 @@ pub const TICKETS: usize = 1_000_000;
 pub const CAPTCHA_EFFORT: std::ops::RangeInclusive<u32> = 100..=20_000;
 
 /// Bytes of a CAPTCHA profile's CAs: a chain of several certificates.
-pub const CAPTCHA_CA_BYTES: usize = 16_384;
+pub const CA_PEM_BYTES: usize = 16_384;
 
 /// Pairs of user and source with wrong passwords, remembered at once.
 pub const PASSWORD_DELAYS: usize = 1_000_000;
@@ -431,6 +431,9 @@ pub const RESERVED_FOR_CONSOLE: usize = 10_000;
 /// How long a session at a portal lasts at most, in ms: users come for one job, often from a shared computer.
 pub const PORTAL_SESSION_MS: u64 = HOUR_MS;
 
+/// The same at another identity provider, for which a session only carries one answer.
+pub const EXTERNAL_MFA_SESSION_MS: u64 = 600_000;
+
 /// Sessions of one user at the console, and as many elsewhere; one more ends the oldest. No one uses more in a day.
 pub const SESSIONS_PER_USER: usize = 32;
 
@@ -570,3 +573,57 @@ pub const COUNTRY_CODES: std::ops::RangeInclusive<u16> = 1..=999;
 /// How many plans the search for the weakest ways in makes at most. This is a few seconds of one processor; users who
 /// are left over are counted in its report.
 pub const WEAKEST_PLANS: u64 = 1_000_000;
+
+/// The values of a user's attributes, from the directory and again locally. Every node keeps them in memory.
+pub const USER_ATTRIBUTES: usize = 32;
+pub const USER_ATTRIBUTE_NAME_BYTES: usize = 40;
+
+/// The attribute rules of a client. With the longest texts, they still fit into one command.
+pub const ATTRIBUTE_RULES: usize = 100;
+
+/// The certificates or the key set of one peer: about a dozen keys.
+pub const PEER_KEYS_BYTES: usize = 16 * 1024;
+
+/// The secrets of a client that are valid at the same time, during rotations.
+pub const OAUTH_SECRETS: usize = 4;
+
+/// More programs than one site connects to the API.
+pub const OAUTH_CLIENTS: usize = 1_000;
+
+/// More endpoints than the API has.
+pub const OAUTH_ENDPOINTS: usize = 500;
+
+/// The lifetime of access tokens and ID tokens. An ID token cannot be revoked, so the default is short.
+pub const ACCESS_TOKEN_MS: std::ops::RangeInclusive<u64> = 10_000..=DAY_MS;
+pub const DEFAULT_ACCESS_TOKEN_MS: u64 = 600_000;
+
+/// The lifetime of a grant that outlasts its session.
+pub const OFFLINE_GRANT_MS: std::ops::RangeInclusive<u64> = 0..=366 * DAY_MS;
+
+/// Grants have their own table, so that they cannot take the room of sessions.
+pub const GRANTS: usize = 1_000_000;
+pub const GRANTS_PER_USER: usize = 64;
+
+/// For this long, an authorization code that is presented again is rejected without revoking its tokens. OpenID's tests
+/// expect a revocation after 30 seconds.
+pub const CODE_RETRY_MS: u64 = 25_000;
+
+/// For this long, a refresh token that is presented again gets the same successor. It covers a client's timeout and an
+/// election.
+pub const REFRESH_RETRY_MS: u64 = 60_000;
+
+/// How many refreshes a delayed request can fall behind within that time without being taken for theft.
+pub const REPLACED_TOKENS: usize = 8;
+
+/// Devices that wait for a user. A random code hits one of them with a chance of at most 1 in 250,000.
+pub const DEVICE_REQUESTS: usize = 100_000;
+pub const DEVICE_REQUEST_MS: u64 = 600_000;
+
+/// How long a back-channel logout stays queued. Nodes report a failure long before that.
+pub const BACKCHANNEL_LOGOUT_MS: u64 = DAY_MS;
+
+/// How long a browser has to visit the SAML clients of a session that has ended.
+pub const SAML_LOGOUT_MS: u64 = 600_000;
+
+/// The detail in an audit record of the identity provider: enough for a URL and a sentence.
+pub const FEDERATION_DETAIL_BYTES: usize = 768;

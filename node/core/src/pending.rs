@@ -55,6 +55,9 @@ impl PreviousObject {
                 *object == self.object() || self.record().is_some_and(|record| record.refers_to(*object))
             }
             Event::Admin(AdminEvent::PolicySet(_)) if self.object() == Object::Policy => true,
+            Event::Saved(ConfiguredRecord::Client(other)) => {
+                matches!(self, PreviousObject::Client(client) if client.shares_audience_with(other))
+            }
             _ => self.loses_domain_by(event),
         }
     }

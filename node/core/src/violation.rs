@@ -11,7 +11,7 @@ use quorate_message::{Message, msg};
 use crate::{
     limits, names,
     outcome::{Field, Refusal},
-    records::{Cidr, Group},
+    records::{Cidr, Group, host_of},
 };
 
 /// A rule that a setting breaks.
@@ -164,6 +164,24 @@ impl Violations {
     pub(crate) fn network(&mut self, field: Field, place: usize, network: &Cidr) {
         if !network.is_valid() {
             self.add(field.item(place), msg::is_not_a_network(), None);
+        }
+    }
+
+    /// The proxy and the CAs with which nodes reach another system.
+    pub(crate) fn outbound(&mut self, proxy: Option<&str>, ca_pem: Option<&str>) {
+        if !proxy.is_none_or(|proxy| proxy.contains(':') && host_of(&format!("https://{proxy}")).is_some()) {
+            self.add(
+                Field::Settings.named("proxy"),
+                msg::is_invalid(),
+                msg::use_host_and_port(),
+            );
+        }
+        if !ca_pem.is_none_or(|pem| pem.len() <= limits::CA_PEM_BYTES && pem.contains("-----BEGIN CERTIFICATE-----")) {
+            self.add(
+                Field::Settings.named("ca_pem"),
+                msg::is_invalid(),
+                msg::provide_pem_certificates(),
+            );
         }
     }
 

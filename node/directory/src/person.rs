@@ -29,6 +29,8 @@ pub struct Person {
     pub language: Option<String>,
     /// Distinguished name of the person who approves for this one.
     pub manager: Option<String>,
+    /// The values of the further attributes, each with its name.
+    pub extra: Vec<(String, String)>,
     /// Groups, if the settings say how to find them.
     pub groups: Vec<Group>,
     /// Some groups are missing: there are more than `limits::GROUPS_MAX`, or they are nested too deeply.
@@ -116,6 +118,11 @@ pub(crate) fn person(entry: &Entry, attributes: &Attributes, kind: Kind, now_s: 
         phone: text(&attributes.phone),
         language: text(&attributes.language),
         manager: text(&attributes.manager),
+        extra: attributes
+            .extra
+            .iter()
+            .flat_map(|(name, own)| entry.texts(own).map(|value| (name.clone(), value.to_owned())))
+            .collect(),
         groups: Vec::new(),
         groups_are_cut: false,
         state: match kind {

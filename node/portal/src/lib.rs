@@ -9,6 +9,7 @@ mod admission;
 mod app;
 mod approve;
 mod enrol;
+mod federation;
 mod frame;
 mod limits;
 mod login;
@@ -35,15 +36,15 @@ pub fn router(services: &Arc<Services>) -> Router {
     let for_users = admitted.merge(frame_routes().finish(&host));
     // Web applications and their proxies ask these. A geographic profile is about users, so it does not apply.
     let for_servers = login::server_routes(Routes::default()).finish(&host);
-    protect::around_servers(for_servers).merge(protect::around(services.bundle, for_users))
+    protect::around_servers(for_servers.merge(federation::entry_routes(&host)))
+        .merge(protect::around(services.bundle, for_users))
 }
 
 /// What portals show instead while the node is sealed.
 pub fn sealed_router(services: &Arc<Services>) -> Router {
-    protect::around(
-        services.bundle,
-        trouble::while_sealed(frame_routes()).finish(&host(services)),
-    )
+    let host = host(services);
+    let pages = protect::around(services.bundle, trouble::while_sealed(frame_routes()).finish(&host));
+    protect::around_servers(federation::entry_routes(&host)).merge(pages)
 }
 
 fn host(services: &Arc<Services>) -> Host {
@@ -67,6 +68,7 @@ fn routes() -> Routes {
     routes = reset::routes(routes);
     routes = trouble::routes(routes);
     routes = login::routes(routes);
+    routes = federation::routes(routes);
     routes = approve::routes(routes);
     routes = welcome::routes(routes);
     routes

@@ -1,12 +1,17 @@
 //! The single sign-on session of the browser that asks.
 
+use std::ops::ControlFlow;
 use std::sync::Arc;
 
-use quorate_app::{SessionRefused, SingleSignOn};
-use quorate_core::PortalId;
+use quorate_app::{SessionRefused, SingleSignOn, SsoCoverage};
+use quorate_core::{Client, PortalId};
 use quorate_ui::prelude::*;
 use quorate_ui::protect::{self, SSO_COOKIE};
+use quorate_ui::sign_in::{SignInContext, SignedIn};
 use quorate_ui::{sign_in, trouble};
+
+/// The field of the form with which a user agrees that approvers are asked.
+const ASK_APPROVERS: &str = "ask_approvers";
 
 pub(crate) async fn resume(services: &Services, browser: &Browser) -> Result<SingleSignOn, SessionRefused> {
     let (portal, cookie) = presented(browser)?;
@@ -16,6 +21,47 @@ pub(crate) async fn resume(services: &Services, browser: &Browser) -> Result<Sin
 /// Restarts the idle time of the session, unless the response has a newer cookie already.
 pub(crate) fn renew(response: &mut Response, sso: &SingleSignOn) {
     protect::set_cookie(response, SSO_COOKIE, &sso.cookie, None);
+}
+
+/// Continues the sign-in, or starts it with the factors that single sign-on covers.
+pub(crate) async fn converse(
+    services: &Services,
+    browser: &Browser,
+    client: &Client,
+    site: &str,
+    shared: Option<&SingleSignOn>,
+    mut context: SignInContext,
+) -> ControlFlow<Response, SignedIn> {
+    context.lead = Some(t("After signing in, you will return to {site}.").with("site", site));
+    if let Some(shared) = shared {
+        let (form, device) = (&browser.form, browser.cookie(protect::TRUST_COOKIE));
+        context.starts_by_sso = match services.sessions.sso_coverage(shared, client, browser.source, device) {
+            SsoCoverage::Nothing => false,
+            // Any site can link to this page, and that must not be enough to have approvers asked.
+            SsoCoverage::NeedsApproval if !browser.is_post => {
+                return ControlFlow::Break(browser.show(before_approval(browser, site, shared)));
+            }
+            // The form was opened before the user signed in in another tab.
+            SsoCoverage::Everything if form.has("typed") && !form.has("anew") => {
+                sign_in::is_done_by(services, browser, &shared.user)
+            }
+            _ => !browser.is_post || form.has(ASK_APPROVERS),
+        };
+        context.user = context
+            .starts_by_sso
+            .then(|| shared.user.name.to_string())
+            .or(context.user);
+    }
+    sign_in::converse(services, browser, &context).await
+}
+
+fn before_approval(browser: &Browser, site: &str, shared: &SingleSignOn) -> Page {
+    let button = |label, field| Action::new(label, browser.address.as_str()).with(field, 1);
+    let lead = t("Signing in to {site} as {name} requires approval.");
+    Page::new(t("Sign in"))
+        .lead(lead.with("site", site).with("name", &shared.user.name))
+        .part(button(t("Continue"), ASK_APPROVERS).class("primary"))
+        .part(button(t("Use another account"), "anew"))
 }
 
 /// Ends the session, if there is one. Returns false if it may still be valid.
@@ -31,9 +77,14 @@ pub(crate) async fn sign_out(services: Arc<Services>, browser: Browser) -> Respo
     if browser.is_post && !end(&services, &browser).await {
         let mut response = browser.show(trouble::page(&ProblemKind::NoQuorum.into(), &browser));
         protect::set_cookie(&mut response, &protect::session_cookie(browser.client()), "", Some(0));
+        protect::set_cookie(&mut response, SSO_COOKIE, "", Some(0));
         return response;
     }
-    sign_in::sign_out(services, browser).await
+    let visits = crate::federation::visit_saml_clients(&services, &browser);
+    let response = sign_in::sign_out(services, browser).await;
+    visits
+        .filter(|_| !response.status().is_server_error())
+        .unwrap_or(response)
 }
 
 fn presented(browser: &Browser) -> Result<(PortalId, &str), SessionRefused> {

@@ -103,14 +103,14 @@ impl StateMachine {
 impl Machine for StateMachine {
     fn apply(&mut self, at: LogId, stamp_ms: u64, commands: &[Bytes]) -> Vec<Bytes> {
         let apply = |view: &mut View| self.apply_to(view, at, Stamp { ms: stamp_ms }, commands);
-        match commands.len() <= IN_PLACE_COMMANDS && commands.iter().all(|it| Command::is_plain_verdict(it)) {
+        match commands.len() <= IN_PLACE_COMMANDS && commands.iter().all(|it| Command::is_routine(it)) {
             true => self.published.change_in_place(apply),
             false => self.published.change_copy(apply),
         }
     }
 
     fn routine(&self) -> Routine {
-        Command::is_plain_verdict
+        Command::is_routine
     }
 
     fn frees_space(&self) -> fn(&[u8]) -> bool {

@@ -40,6 +40,19 @@ pub enum Field {
     SignOutTicket = 107,
     /// The cookie of a single sign-on session; the record is its portal.
     SsoCookie = 109,
+    /// A private key that signs ID tokens or SAML messages.
+    SigningKey = 110,
+    /// A client's request for a sign-in, while the user signs in.
+    FederatedRequest = 111,
+    AuthorizationCode = 112,
+    DeviceCode = 113,
+    /// An access token of OpenID Connect.
+    AccessToken = 114,
+    /// An access token for Quorate's own API.
+    ApiAccessToken = 115,
+    SessionIndex = 116,
+    /// A client's request for a logout, and how far it has got.
+    FederatedLogout = 117,
     /// A bulk action between two of its steps; the record is its administrator.
     BulkJob = 58,
     /// The cookie of a password reset.
@@ -75,6 +88,13 @@ impl Field {
             | Field::ApplicationPass
             | Field::SignOutTicket
             | Field::SsoCookie
+            | Field::FederatedRequest
+            | Field::AuthorizationCode
+            | Field::DeviceCode
+            | Field::AccessToken
+            | Field::ApiAccessToken
+            | Field::SessionIndex
+            | Field::FederatedLogout
             | Field::QrOffer
             | Field::Link
             | Field::PasswordReset
@@ -90,6 +110,7 @@ impl Field {
             | Field::DirectorySettings
             | Field::UserPin
             | Field::CaptchaSecret
+            | Field::SigningKey
             | Field::RememberedPassword
             | Field::RecentPassword
             | Field::SentCode

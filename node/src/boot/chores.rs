@@ -1,5 +1,5 @@
-//! Threads of low priority, for work that no login waits for: checking, repairing and indexing the audit, and the
-//! statistics.
+//! Threads of low priority, for work that no RADIUS login waits for: checking, repairing and indexing the audit, the
+//! statistics, and RSA signatures.
 //!
 //! That work comes in bursts of many milliseconds, and at the same moment on every node. At normal priority, each burst
 //! would hold up the logins under way.

@@ -66,6 +66,17 @@ for (const name of ["interrupted", "htmx:sendError", "htmx:responseError"]) {
   document.addEventListener(name, () => show("interrupted", true));
 }
 
+// The text of a file goes into a field, so that it is still there if the form is shown again.
+addEventListener("change", ({ target }) => {
+  if (!(target instanceof HTMLInputElement) || !target.dataset.fills || !target.files?.[0]) return;
+  const area = target.form?.elements.namedItem(target.dataset.fills);
+  const reader = new FileReader();
+  reader.addEventListener("load", () => {
+    if (area instanceof HTMLTextAreaElement && typeof reader.result === "string") area.value = reader.result;
+  });
+  reader.readAsText(target.files[0]);
+});
+
 const atOnce = document.querySelector("button.at-once");
 if (atOnce instanceof HTMLButtonElement) atOnce.click();
 

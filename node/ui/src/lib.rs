@@ -48,6 +48,7 @@ pub use crate::visit::Visit;
 pub struct Services {
     pub administrator: Arc<Administrator>,
     pub sessions: Arc<Sessions>,
+    pub identity_provider: Arc<quorate_app::federation::IdentityProvider>,
     pub audit: AuditReader,
     pub statistics: Arc<dyn LoginStatistics>,
     pub recaptcha: Box<dyn Recaptcha>,

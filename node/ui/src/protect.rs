@@ -20,7 +20,10 @@ pub const SESSION: &str = "session";
 const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; \
                       form-action 'self'; base-uri 'none'; frame-ancestors 'none'";
 
-const HEADERS: [(&str, &str); 5] = [
+/// Every response has these, unless it sets another value.
+const HEADERS: [(&str, &str); 7] = [
+    ("content-security-policy", POLICY),
+    ("cache-control", "no-store"),
     ("x-frame-options", "DENY"),
     ("x-content-type-options", "nosniff"),
     ("referrer-policy", "same-origin"),
@@ -49,10 +52,7 @@ async fn protect(State(bundle): State<&'static Bundle>, request: Request, next: 
 
 fn with_headers(mut response: Response) -> Response {
     let headers = response.headers_mut();
-    for (name, value) in HEADERS {
-        headers.insert(name, HeaderValue::from_static(value));
-    }
-    for (name, usual) in [("content-security-policy", POLICY), ("cache-control", "no-store")] {
+    for (name, usual) in HEADERS {
         headers.entry(name).or_insert(HeaderValue::from_static(usual));
     }
     response
@@ -157,6 +157,41 @@ pub fn away(url: &str) -> Response {
 /// The same after a form: browsers would hold every redirect that follows it to this page's `form-action`.
 pub fn leaving_for(page: Response, url: &str) -> Response {
     ([(header::REFRESH, format!("0; url={url}"))], page).into_response()
+}
+
+/// A page whose form goes to a registered address of another site, which may redirect anywhere. Some sites reject a
+/// form whose origin is withheld.
+pub fn posting_away(page: Response) -> Response {
+    let policy = POLICY.replace("form-action 'self'; ", "");
+    (
+        [
+            (header::CONTENT_SECURITY_POLICY, &*policy),
+            (header::REFERRER_POLICY, "strict-origin"),
+        ],
+        page,
+    )
+        .into_response()
+}
+
+/// A step of a sign-in that an application may have opened in a popup, which must not lose its opener.
+pub fn keeping_opener(response: Response) -> Response {
+    ([("cross-origin-opener-policy", "unsafe-none")], response).into_response()
+}
+
+/// Lets scripts of any site call these routes. They must not read cookies.
+pub fn for_any_origin(routes: Router) -> Router {
+    routes.route_layer(axum::middleware::from_fn(|request: Request, next: Next| async {
+        let headers = [
+            ("access-control-allow-origin", "*"),
+            ("access-control-allow-headers", "authorization, *"),
+            ("access-control-expose-headers", "www-authenticate, retry-after"),
+            ("cross-origin-resource-policy", "cross-origin"),
+        ];
+        match request.method() == axum::http::Method::OPTIONS {
+            true => (StatusCode::NO_CONTENT, headers).into_response(),
+            false => (headers, next.run(request).await).into_response(),
+        }
+    }))
 }
 
 /// A response for a script.

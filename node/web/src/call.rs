@@ -17,8 +17,9 @@ use axum::extract::{FromRequestParts, RawPathParams, Request};
 use axum::http::{HeaderMap, HeaderValue, StatusCode, header, request::Parts};
 use axum::response::{IntoResponse, Response};
 use quorate_api::{Binary, Endpoint, ProblemKind, WEAKENED_HEADER, limits as contract};
+use quorate_app::federation::ApiAccess;
 use quorate_app::{AdminError, Stored, watch_weakening};
-use quorate_core::{Actor, Configured, Permission, Revision, Token, User};
+use quorate_core::{Actor, Configured, Revision, Token, User};
 use quorate_message::{Message, msg};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -37,6 +38,8 @@ pub(crate) struct Call<Req> {
     pub(crate) site: Site,
     /// Who makes the request, as determined by the guard.
     pub(crate) actor: Actor,
+    /// The session behind a user's access token.
+    pub(crate) session: Option<quorate_app::Session>,
     pub(crate) body: Req,
     /// The revision in `If-Match`.
     pub(crate) expected: Option<Revision>,
@@ -193,6 +196,7 @@ impl Unparsed for Call<Bytes> {
             body: parse(&self.body)?,
             site: self.site,
             actor: self.actor,
+            session: self.session,
             expected: self.expected,
             deadline: self.deadline,
             segments: self.segments,
@@ -270,7 +274,7 @@ async fn report_weakening(running: Running, site: Site, actor: Actor) -> Answer<
 
 /// Checks the permission and runs the handler.
 pub(crate) async fn run(
-    permission: Permission,
+    needs: guard::Needs,
     handler: Arc<Handler<Call<Bytes>>>,
     site: Site,
     request: Request,
@@ -279,7 +283,7 @@ pub(crate) async fn run(
     let is_watched = request.headers().contains_key(WEAKENED_HEADER);
     let watcher = actor.filter(|_| is_watched).map(|actor| (site.clone(), actor));
     let answer = async {
-        let call = read_call(request, site, actor, permission).await?;
+        let call = read_call(request, site, actor, needs).await?;
         handler.run(call, watcher).await
     };
     let mut response = answer.await.into_response();
@@ -299,10 +303,7 @@ pub(crate) async fn run_open(
     let (mut parts, body) = request.into_parts();
     let call = OpenCall {
         deadline: Instant::now() + limits::REQUEST,
-        source: match parts.extensions.get::<Peer>() {
-            Some(Peer::Tls(address)) => address.ip(),
-            Some(Peer::Unix { .. }) | None => Ipv6Addr::LOCALHOST.into(),
-        },
+        source: source(&parts),
         segments: segments(&mut parts).await?,
         caller: parts.extensions.get().cloned(),
         body: read(&parts.headers, body, limits::OPEN_BODY_BYTES).await?,
@@ -311,19 +312,28 @@ pub(crate) async fn run_open(
     handler.run(call, None).await
 }
 
+pub(crate) fn source(parts: &Parts) -> IpAddr {
+    match parts.extensions.get::<Peer>() {
+        Some(Peer::Tls(address)) => address.ip(),
+        Some(Peer::Unix { .. }) | None => Ipv6Addr::LOCALHOST.into(),
+    }
+}
+
 async fn read_call(
     request: Request,
     site: Site,
     actor: Option<Actor>,
-    permission: Permission,
+    needs: guard::Needs,
 ) -> Result<Call<Bytes>, Failure> {
     let deadline = Instant::now() + limits::REQUEST;
     // A route without its guard fails closed.
     let actor = actor.ok_or_else(|| Failure::new(ProblemKind::Unauthorized).because("this route has no guard"))?;
     // Checked before the request is parsed or anything is looked up, so that unauthorised callers learn nothing.
-    guard::permit(&site, actor, permission)?;
     let (mut parts, body) = request.into_parts();
+    let access = parts.extensions.remove::<ApiAccess>();
+    guard::permit(&site, actor, access.as_ref(), needs)?;
     Ok(Call {
+        session: access.and_then(|access| access.session),
         segments: segments(&mut parts).await?,
         expected: expected_revision(&parts.headers)?,
         body: read(&parts.headers, body, contract::BODY_MAX_BYTES).await?,
@@ -356,17 +366,21 @@ fn expected_revision(headers: &HeaderMap) -> Result<Option<Revision>, Failure> {
 }
 
 async fn read(headers: &HeaderMap, body: Body, max_bytes: usize) -> Result<Bytes, Failure> {
-    if body.size_hint().lower() > max_bytes as u64 {
-        return Err(too_large(max_bytes));
-    }
-    let bytes = tokio::time::timeout(limits::BODY, axum::body::to_bytes(body, max_bytes)).await;
-    let bytes = bytes
-        .map_err(|_| Failure::new(ProblemKind::RequestTimeout))?
-        .map_err(|error| unreadable(error, max_bytes))?;
+    let bytes = read_bytes(body, max_bytes).await?;
     match bytes.is_empty() || is_json(headers) {
         true => Ok(bytes),
         false => Err(Failure::new(ProblemKind::UnsupportedMediaType)),
     }
+}
+
+pub(crate) async fn read_bytes(body: Body, max_bytes: usize) -> Result<Bytes, Failure> {
+    if body.size_hint().lower() > max_bytes as u64 {
+        return Err(too_large(max_bytes));
+    }
+    let bytes = tokio::time::timeout(limits::BODY, axum::body::to_bytes(body, max_bytes)).await;
+    bytes
+        .map_err(|_| Failure::new(ProblemKind::RequestTimeout))?
+        .map_err(|error| unreadable(error, max_bytes))
 }
 
 fn too_large(max_bytes: usize) -> Failure {

@@ -94,7 +94,7 @@ impl IntoResponse for Failure {
         let said = match self.problem.kind {
             ProblemKind::Unauthorized => Some((header::WWW_AUTHENTICATE, "Bearer realm=\"quorate\"")),
             // A failover takes less than that, and another node may be able to answer at once.
-            ProblemKind::NoQuorum | ProblemKind::Overloaded | ProblemKind::NoVerdict => {
+            ProblemKind::NoQuorum | ProblemKind::Overloaded | ProblemKind::NoVerdict | ProblemKind::TooManyRequests => {
                 Some((header::RETRY_AFTER, "1"))
             }
             _ => None,

@@ -11,6 +11,7 @@ use axum::middleware::Next;
 use axum::response::{IntoResponse, Response};
 use quorate_api::ProblemKind;
 use quorate_api::endpoint::ROOT;
+use quorate_app::federation::{ApiAccess, is_api_access_token};
 use quorate_core::{Actor, Permission};
 use quorate_message::msg;
 use tokio::time::sleep;
@@ -21,10 +22,18 @@ use crate::peer::Peer;
 use crate::serve::Caller;
 use crate::site::Site;
 
-/// Root over the Unix socket, or a valid API token over TLS.
+/// What a route requires of its caller.
+#[derive(Clone, Copy)]
+pub(crate) struct Needs {
+    pub(crate) operation_id: &'static str,
+    /// `None` for a route that only a user's access token can call.
+    pub(crate) permission: Option<Permission>,
+}
+
+/// Root over the Unix socket, or a valid API token or access token over TLS.
 pub(crate) async fn administrators(State(site): State<Site>, mut request: Request, next: Next) -> Response {
     let peer = request.extensions().get::<Peer>().copied();
-    match authorise(&site, &request) {
+    match authorise(&site, &mut request).await {
         Ok(actor) => {
             keep_place(&request);
             request.extensions_mut().insert(actor);
@@ -59,20 +68,35 @@ fn needs_no_key(request: &Request) -> bool {
 ///
 /// # Errors
 /// The response for the client.
-pub(crate) fn permit(site: &Site, actor: Actor, permission: Permission) -> Result<(), Failure> {
-    Ok(site.administrator.permit(actor, permission)?)
+pub(crate) fn permit(site: &Site, actor: Actor, access: Option<&ApiAccess>, needs: Needs) -> Result<(), Failure> {
+    let is_user = access.is_some_and(|access| access.session.is_some());
+    if is_user != needs.permission.is_none() || access.is_some_and(|access| !access.covers(needs.operation_id)) {
+        return Err(Failure::new(ProblemKind::Forbidden).detail(msg::endpoint_not_allowed()));
+    }
+    Ok(needs
+        .permission
+        .map_or(Ok(()), |permission| site.administrator.permit(actor, permission))?)
 }
 
 /// Callers with the permission to read metrics, and everyone in one of the configured networks.
-pub(crate) async fn scrapers(State(site): State<Site>, request: Request, next: Next) -> Response {
+pub(crate) async fn scrapers(State(site): State<Site>, mut request: Request, next: Next) -> Response {
     let peer = request.extensions().get::<Peer>().copied();
     let listed = match peer {
         Some(Peer::Tls(address)) => site.scrape_from.iter().any(|network| network.contains(address.ip())),
         Some(Peer::Unix { .. }) => true,
         None => false,
     };
-    let permitted = || permit(&site, authorise(&site, &request)?, Permission::ReadMetrics);
-    match listed.then_some(()).map_or_else(permitted, Ok) {
+    let needs = Needs {
+        operation_id: quorate_api::oauth_clients::METRICS_OPERATION,
+        permission: Some(Permission::ReadMetrics),
+    };
+    let permitted = match listed {
+        true => Ok(()),
+        false => authorise(&site, &mut request)
+            .await
+            .and_then(|actor| permit(&site, actor, request.extensions().get(), needs)),
+    };
+    match permitted {
         Ok(()) => {
             keep_place(&request);
             next.run(request).await
@@ -88,12 +112,17 @@ fn keep_place(request: &Request) {
     }
 }
 
-fn authorise(site: &Site, request: &Request) -> Result<Actor, Failure> {
+/// For an access token, this also adds its [`ApiAccess`] to the request.
+async fn authorise(site: &Site, request: &mut Request) -> Result<Actor, Failure> {
     match request.extensions().get::<Peer>() {
         Some(&Peer::Unix { uid }) => Ok(Actor::Root { uid }),
         Some(&Peer::Tls(address)) => {
             let bearer = bearer(request.headers())
                 .ok_or_else(|| unauthorised("no bearer token, or more than one Authorization header"))?;
+            if is_api_access_token(bearer) {
+                let access = site.identity_provider.api_access(bearer, address.ip()).await?;
+                return Ok(request.extensions_mut().get_or_insert(access).actor);
+            }
             let actor = site.administrator.access.authenticate_bearer(bearer, address.ip());
             actor.map_err(|refused| unauthorised(&refused.to_string()))
         }
@@ -105,11 +134,7 @@ fn authorise(site: &Site, request: &Request) -> Result<Actor, Failure> {
 fn bearer(headers: &HeaderMap) -> Option<&str> {
     let mut values = headers.get_all(header::AUTHORIZATION).iter();
     let only = values.next().filter(|_| values.next().is_none())?;
-    let (scheme, token) = only.to_str().ok()?.split_once(' ')?;
-    scheme
-        .eq_ignore_ascii_case("bearer")
-        .then(|| token.trim_matches(' '))
-        .filter(|token| !token.is_empty())
+    quorate_oauth::bearer(only.to_str().ok()?)
 }
 
 /// The same response for every cause; only the log says which one it was.

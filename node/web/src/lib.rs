@@ -26,6 +26,7 @@ mod health;
 mod in_process;
 pub mod limits;
 mod metrics;
+mod oauth;
 mod observe;
 mod openapi;
 mod peer;
@@ -46,6 +47,7 @@ pub use admin::backups::body_of_chunks;
 pub use health::ExtraCheck;
 pub use in_process::{InProcessApi, audit_filter, problem_of};
 pub use metrics::Refresh;
+pub use oauth::oauth_response;
 pub use observe::REQUEST_ID;
 pub use peer::Peer;
 pub use serve::{

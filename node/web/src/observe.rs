@@ -117,7 +117,7 @@ impl Counts {
     }
 }
 
-fn registered<M: Collector + Clone + 'static>(registry: &Registry, metric: M) -> prometheus::Result<M> {
+pub(crate) fn registered<M: Collector + Clone + 'static>(registry: &Registry, metric: M) -> prometheus::Result<M> {
     registry.register(Box::new(metric.clone())).map(|()| metric)
 }
 
@@ -217,6 +217,7 @@ fn caller(actor: &Actor) -> String {
     match actor {
         Actor::Root { .. } => "root".to_owned(),
         Actor::ApiToken { id, .. } => id.to_string(),
+        Actor::Agent { id, .. } => id.to_string(),
         Actor::Directory { id } => id.to_string(),
         Actor::Visitor { source } => source.to_string(),
         Actor::Owner { user } | Actor::Session { user, .. } => user.to_string(),

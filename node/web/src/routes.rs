@@ -4,6 +4,7 @@
 //! |----------------|------------------------|---------------------------------------------------|
 //! | everybody      | none                   | `/livez`, `/readyz`, `/api/v1/openapi.json`       |
 //! | phones         | none: each request is signed | `/api/v1/phones/…`                          |
+//! | OAuth clients  | none: each sends its secret | `/api/v1/oauth/token`                        |
 //! | scrapers       | [`guard::scrapers`]    | `/metrics`                                        |
 //! | administrators | [`guard::administrators`] | `/api/v1/…`, as `quorate_api::endpoints` says  |
 //!
@@ -21,7 +22,7 @@ use axum::body::Bytes;
 use axum::extract::{Request, State};
 use axum::middleware::from_fn_with_state;
 use axum::response::{IntoResponse, Response};
-use axum::routing::{MethodFilter, MethodRouter, get, on};
+use axum::routing::{MethodFilter, MethodRouter, get, on, post};
 use quorate_api::endpoint::ROOT;
 use quorate_api::endpoints::*;
 use quorate_api::{Endpoint, Method, ProblemKind};
@@ -30,21 +31,22 @@ use quorate_core::Permission::{self, *};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-use crate::admin::configured::{self, Served, clients, gateways, geo_profiles, replies};
+use crate::admin::configured::{self, Served, clients, federation, gateways, geo_profiles, oauth_clients, replies};
 use crate::admin::{
     api_tokens, audit, authority, backups, cluster, console, devices, directories, drain, exports, helpdesk, imports,
-    invitations, join_tokens, keys, logins, pending, plans, policy, restart_turn, roles, sessions, statistics, texts,
-    tokens, upgrade, users, vitals, weakest,
+    invitations, join_tokens, keys, logins, own_tokens, pending, plans, policy, restart_turn, roles, sessions,
+    statistics, texts, tokens, upgrade, users, vitals, weakest,
 };
 use crate::call::{self, Answer, Call, Handler, OpenCall};
 use crate::failure::Failure;
 use crate::site::Site;
-use crate::{freshness, guard, health, metrics, observe, openapi, phones};
+use crate::{freshness, guard, health, metrics, oauth, observe, openapi, phones};
 
 /// The router for all listeners.
 pub(crate) fn router(site: Site) -> Router {
     Router::new()
         .merge(everybody())
+        .route(quorate_api::oauth_clients::TOKEN_PATH, post(oauth::token))
         .merge(phone_routes(&site))
         .merge(scrapers().route_layer(from_fn_with_state(site.clone(), guard::scrapers)))
         .merge(
@@ -113,6 +115,9 @@ fn scrapers() -> Router<Site> {
     Router::new().route("/metrics", get(metrics::scrape))
 }
 
+/// Takes the place of the permission on routes that only a user's access token can call.
+const OWN: Option<Permission> = None;
+
 #[rustfmt::skip]
 fn administrators() -> Table {
     configured::routes()
@@ -161,6 +166,14 @@ fn administrators() -> Table {
         .at(ReadUsers, LIST_STOCK, tokens::list_stock)
         .at(ManageTokens, CREATE_STOCK, tokens::create_stock)
         .at(ManageClients, ROTATE_SECRET, clients::rotate_secret)
+        .at(ExportUsers, PREVIEW_ATTRIBUTES, federation::preview)
+        .at(ManageApiTokens, ROTATE_OAUTH_SECRET, oauth_clients::rotate_secret)
+        .at(OWN, LIST_OWN_TOKENS, own_tokens::list)
+        .at(OWN, CREATE_OWN_TOKEN, own_tokens::create)
+        .at(OWN, SEND_OWN_CODE, own_tokens::send)
+        .at(OWN, VERIFY_OWN_TOKEN, own_tokens::verify)
+        .at(OWN, RESYNC_OWN_TOKEN, own_tokens::resync)
+        .at(OWN, DELETE_OWN_TOKEN, own_tokens::delete)
         .at(ReadConfiguration, SHOW_POLICY, policy::show)
         .at(ManagePolicy, CHANGE_POLICY, policy::change)
         .at(ReadConfiguration, LIST_WEAKEST_WAYS, weakest::list)
@@ -240,14 +253,23 @@ pub(crate) struct Table {
 
 impl Table {
     /// Serves an endpoint with a handler of the same types, for callers with the permission.
-    fn at<Req, Res, F, Fut>(self, permission: Permission, endpoint: Endpoint<Req, Res>, handler: F) -> Self
+    fn at<Req, Res, F, Fut>(
+        self,
+        permission: impl Into<Option<Permission>>,
+        endpoint: Endpoint<Req, Res>,
+        handler: F,
+    ) -> Self
     where
         Req: DeserializeOwned,
         Res: Serialize,
         F: Fn(Call<Req>) -> Fut + Send + Sync + 'static,
         Fut: Future<Output = Answer<Res>> + Send + 'static,
     {
-        let route = guarded_route(endpoint.method, permission, Handler::new(endpoint, handler));
+        let needs = guard::Needs {
+            operation_id: endpoint.id,
+            permission: permission.into(),
+        };
+        let route = guarded_route(endpoint.method, needs, Handler::new(endpoint, handler));
         self.put(endpoint.id, endpoint.path, route)
     }
 
@@ -282,9 +304,9 @@ impl Table {
     }
 }
 
-fn guarded_route(method: Method, permission: Permission, handler: Handler<Call<Bytes>>) -> MethodRouter<Site> {
+fn guarded_route(method: Method, needs: guard::Needs, handler: Handler<Call<Bytes>>) -> MethodRouter<Site> {
     let handler = Arc::new(handler);
-    let serve = move |State(site), request: Request| call::run(permission, handler, site, request);
+    let serve = move |State(site), request: Request| call::run(needs, handler, site, request);
     on(filter(method), serve)
 }
 

@@ -28,6 +28,7 @@ pub struct Deps {
     pub keys: Arc<Keys>,
     pub authenticator: Arc<Authenticator>,
     pub phones: Arc<Phones>,
+    pub identity_provider: Arc<quorate_app::federation::IdentityProvider>,
     pub nodes: Arc<Nodes>,
     pub replica: Arc<dyn Replica>,
     pub archive: Arc<dyn AuditArchive>,
@@ -84,6 +85,7 @@ pub(crate) struct Parts {
 
 impl Site {
     pub(crate) fn new(deps: Deps) -> prometheus::Result<Self> {
+        deps.identity_provider.observe(crate::oauth::observer(&deps.registry)?);
         Ok(Self(Arc::new(Parts {
             audit: AuditReader::new(
                 deps.replica.clone(),

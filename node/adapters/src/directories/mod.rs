@@ -330,6 +330,7 @@ fn person(addresses: &Addresses, found: quorate_directory::Person) -> Person {
         password_set_ms: found.password_set_ms,
         name: found.name,
         other_names: found.other_names,
+        attributes: found.extra,
         unique_id: found.unique_id.unwrap_or_default(),
         display_name: found.display_name.unwrap_or_default(),
         mail: found.mail.unwrap_or_default(),

@@ -288,6 +288,10 @@ fn attributes(kind: Kind, said: &DirectoryAttributes) -> Attributes {
         Some("") => None,
         Some(name) => Some(name.to_owned()),
     };
+    let mut extra = usual.extra;
+    extra.extend(principal_name(kind, said).map(|name| ("upn".to_owned(), name)));
+    extra.extend(said.extra.clone());
+    extra.retain(|_, name| !name.is_empty());
     Attributes {
         name: said.name.clone().unwrap_or(usual.name),
         unique_id: or(&said.unique_id, usual.unique_id),
@@ -297,14 +301,20 @@ fn attributes(kind: Kind, said: &DirectoryAttributes) -> Attributes {
         phone: or(&said.phone, usual.phone),
         language: or(&said.language, usual.language),
         manager: or(&said.manager, usual.manager),
+        extra,
     }
+}
+
+fn principal_name(kind: Kind, said: &DirectoryAttributes) -> Option<String> {
+    said.principal_name
+        .clone()
+        .or((kind == Kind::ActiveDirectory).then(|| "userPrincipalName".to_owned()))
 }
 
 /// The principal name comes first: users can often edit their own email address.
 fn login_attributes(kind: Kind, said: &DirectoryAttributes, attributes: &Attributes) -> Vec<String> {
-    let usual = (kind == Kind::ActiveDirectory).then(|| "userPrincipalName".to_owned());
     let both = [
-        said.principal_name.clone().or(usual),
+        principal_name(kind, said),
         said.login_mail.clone().or(attributes.mail.clone()),
     ];
     both.into_iter().flatten().filter(|name| !name.is_empty()).collect()

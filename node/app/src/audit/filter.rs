@@ -156,6 +156,7 @@ pub(super) fn subjects_of(entry: &Entry) -> (NodeId, Option<ClientId>, Option<Us
         Entry::MessageReported(report) => (report.node, None, Some(report.user)),
         Entry::PhoneAnswered(phone) => (phone.node, Some(phone.client), Some(phone.user)),
         Entry::Approval(approval) => (approval.node, Some(approval.client), Some(approval.user)),
+        Entry::Federation(entry) => (entry.node, entry.client, entry.user),
         Entry::Restored(restored) => (restored.node, None, None),
         Entry::NodeAdmitted { by: node, .. }
         | Entry::SuccessorAdmitted { by: node, .. }
@@ -182,6 +183,9 @@ fn result_of(entry: &Entry) -> Option<LoginResult> {
 }
 
 pub(super) fn reason_of(entry: &Entry) -> Option<&'static str> {
+    if let Entry::Federation(entry) = entry {
+        return entry.problem.map(|problem| problem.into_str());
+    }
     match login_of(entry)?.verdict {
         Verdict::Accept => None,
         Verdict::Reject(reason) => Some(reason.into_str()),

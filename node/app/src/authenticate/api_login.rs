@@ -94,7 +94,7 @@ impl Authenticator {
             });
         }
         let client = actor.client(&self.deps.state()).cloned();
-        let (Some(client), Actor::ApiToken { source, .. }) = (client, actor) else {
+        let (Some(client), Actor::ApiToken { source, .. } | Actor::Agent { source, .. }) = (client, actor) else {
             return Err(ApiLoginError::NoClient);
         };
         let fingerprint = self.fingerprint_of(&client, &api_login, &attributes);

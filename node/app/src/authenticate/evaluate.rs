@@ -383,6 +383,8 @@ const fn method_of(command: &Command) -> Option<Method> {
         Command::ConcludeApproval(conclude) => Some(conclude.judged.facts.method),
         Command::RecordFailure(record) => Some(record.judged.facts.method),
         Command::Genesis(_)
+        | Command::GrantAccess(_)
+        | Command::Federate(_)
         | Command::SummarizeRejects(_)
         | Command::Administer(_)
         | Command::DeleteJoinToken(_)

@@ -139,6 +139,8 @@ pub struct Person {
     pub mail: String,
     pub mobile: String,
     pub language: String,
+    /// Names and values of the attributes for clients.
+    pub attributes: Vec<(String, String)>,
     /// When the password was set, in ms since 1970 by the directory's clock. Known only for directories that accept
     /// the previous password for a while.
     pub password_set_ms: Option<u64>,

@@ -52,7 +52,7 @@ impl Wiki {
         let wanted = LoginPageRequest {
             recipient: self.to,
             issuer: PORTAL,
-            code_challenge: &code_challenge(verifier),
+            code_challenge: &quorate_oauth::code_challenge(verifier),
             nonce: "",
         };
         self.sessions.answer(&self.session, wanted, source)

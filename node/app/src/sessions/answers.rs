@@ -17,9 +17,9 @@ use std::sync::Arc;
 use data_encoding::BASE64URL_NOPAD;
 use quorate_core::command::SpendForm;
 use quorate_core::{Actor, Channel, Client, ClientId, Command, SessionId, SpentForm, State, User, UserId};
+use quorate_oauth::code_challenge;
 use quorate_seal::{Field, constant_time_eq};
 use serde_json::{Value, json};
-use sha2::{Digest, Sha256};
 use zeroize::Zeroizing;
 
 use super::{Session, SessionRefused, Sessions, jwt};
@@ -50,12 +50,6 @@ pub struct Admitted {
     pub user: Arc<User>,
     pub begun_ms: u64,
     pub ends_ms: u64,
-}
-
-/// The method `S256` of RFC 7636, section 4.2.
-#[must_use]
-pub fn code_challenge(verifier: &str) -> String {
-    BASE64URL_NOPAD.encode(&Sha256::digest(verifier))
 }
 
 impl Sessions {
@@ -151,12 +145,17 @@ impl Sessions {
         self.admitted(&state, to, session).ok_or(SessionRefused::Ended)
     }
 
-    /// The email address that applications may take for the user's: the one that the directory lists, otherwise the
-    /// oldest confirmed one. Applications link accounts by it, so an address that a user has merely typed never counts,
-    /// even if an administrator has enabled its token.
+    /// The email address that applications may take for the user's: the attribute `email`, the one that the directory
+    /// lists, or the oldest confirmed one. Applications link accounts by it, so an address that a user has merely typed
+    /// never counts, even if an administrator has enabled its token.
     #[must_use]
     pub fn email_of(&self, user: &User) -> Option<String> {
         let (state, now_ms) = (self.deps.state(), self.now_ms());
+        // An attribute from the directory would skip the wait for a changed address.
+        let local = user.local.as_ref().and_then(|local| local.attributes.as_ref());
+        if let Some((_, address)) = local.and_then(|all| all.iter().find(|(name, _)| *name == "email")) {
+            return Some(address.to_owned());
+        }
         if user.origin.as_ref().is_some_and(|origin| !origin.mail.is_empty()) {
             return user.listed_address(Channel::Email, now_ms).map(str::to_owned);
         }

@@ -80,7 +80,10 @@ impl Sessions {
         let (sent, token) = (state.sent_code(token)?, state.token(token)?);
         let client = sent.question.as_ref()?.client;
         let kind = state.client_kind(client);
-        let is_at_portal = matches!(kind, Some(ClientKind::Portal | ClientKind::LoginPage));
+        let is_at_portal = matches!(
+            kind,
+            Some(ClientKind::Portal | ClientKind::LoginPage | ClientKind::ExternalMfa)
+        );
         let link = OwnLink {
             shown: Shown::of(state, token)?,
             is_confirmed,

@@ -39,7 +39,7 @@ use sha2::{Digest, Sha256};
 use tokio::time::{Instant, sleep};
 use zeroize::Zeroizing;
 
-pub use self::answers::{Admitted, LoginPageRequest, Recipient, code_challenge};
+pub use self::answers::{Admitted, LoginPageRequest, Recipient};
 pub use self::captcha::{CaptchaAnswer, CaptchaRefused, Puzzle, Recaptcha, RecaptchaVerdict};
 pub use self::forms::FormRefused;
 pub use self::links::{ApprovalLink, LinkProof, OwnLink};
@@ -47,6 +47,7 @@ pub use self::sign_in::{Challenge, FirstKey, SignIn, SignInStep, SignedIn};
 pub use self::sso::{SingleSignOn, SsoCoverage};
 pub(crate) use self::welcome::WelcomeLink;
 pub use self::welcome::{Welcome, WelcomeRefused};
+use crate::barrier::SharedBarrier;
 use crate::ports::{Deps, aad};
 use crate::{Authenticator, limits, secret_text};
 
@@ -58,6 +59,7 @@ const COOKIE: Aad = aad(Field::SessionCookie, 0);
 pub struct Sessions {
     deps: Deps,
     authenticator: Arc<Authenticator>,
+    barrier: SharedBarrier,
 }
 
 /// A session, as of one request.
@@ -69,6 +71,8 @@ pub struct Session {
     pub user: Arc<User>,
     /// Whether the factors were proven recently enough for a dangerous change.
     pub is_fresh: bool,
+    /// When the user last proved a factor for it, in ms since 1970.
+    pub authenticated_ms: u64,
     /// What the browser has to present from now on: its idle time begins anew.
     pub cookie: Zeroizing<String>,
 }
@@ -112,6 +116,7 @@ impl Sessions {
         Self {
             deps: deps.clone(),
             authenticator,
+            barrier: SharedBarrier::default(),
         }
     }
 
@@ -178,6 +183,13 @@ impl Sessions {
         self.session(&state, (user, session), self.now_ms(), source)
     }
 
+    /// The session that a cookie names, even if it has ended or has been idle for too long. Use it only to sign out.
+    #[must_use]
+    pub fn named_by(&self, cookie: &str) -> Option<(UserId, SessionId)> {
+        let cookie: Cookie = self.deps.open_text(COOKIE, cookie)?;
+        Some((cookie.user, cookie.session))
+    }
+
     /// The sessions of the same user, the newest first.
     #[must_use]
     pub fn list(&self, own: &Session) -> Vec<ActiveSession> {
@@ -192,7 +204,7 @@ impl Sessions {
         self.end_as(own.actor, session).await
     }
 
-    async fn end_as(&self, actor: Actor, session: SessionId) -> Result<(), SessionRefused> {
+    pub(crate) async fn end_as(&self, actor: Actor, session: SessionId) -> Result<(), SessionRefused> {
         let end = EndSession {
             actor,
             node: self.deps.node,
@@ -245,15 +257,16 @@ impl Sessions {
             client: record.client,
             user: owner.clone(),
             is_fresh,
+            authenticated_ms: record.proof.as_ref().map_or(record.begun_ms, |proof| proof.at_ms),
             cookie: Zeroizing::new(self.deps.seal_text(COOKIE, &cookie)),
         })
     }
 
     /// A state with everything that was acknowledged anywhere. Waits out an election.
-    async fn confirmed_state(&self) -> Result<Arc<State>, SessionRefused> {
+    pub(crate) async fn confirmed_state(&self) -> Result<Arc<State>, SessionRefused> {
         let deadline = Instant::now() + limits::SESSION_DEADLINE;
         while Instant::now() < deadline {
-            if self.deps.replica.barrier(deadline).await.is_ok() {
+            if self.barrier.pass(&*self.deps.replica, deadline).await {
                 return Ok(self.deps.state());
             }
             sleep(limits::RETRY_PAUSE_MAX).await;

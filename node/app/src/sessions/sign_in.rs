@@ -42,6 +42,8 @@ pub struct SignIn<'a> {
     pub sso: Option<&'a str>,
     /// Whether the login starts with what that session has proven, instead of with something typed.
     pub starts_by_sso: bool,
+    /// The client wants every factor proven now, so nothing counts that the browser has proven before.
+    pub is_forced: bool,
 }
 
 impl SignIn<'_> {
@@ -61,6 +63,7 @@ impl SignIn<'_> {
             trusts: false,
             sso: None,
             starts_by_sso: false,
+            is_forced: false,
         }
     }
 
@@ -105,7 +108,10 @@ pub struct Challenge {
     pub(super) client: ClientId,
     /// Earlier releases do not say.
     #[cbor(n(4), default)]
-    pub(super) relies_on_sso: bool,
+    pub relies_on_sso: bool,
+    /// The question in English, for programs. It is not sealed with the rest.
+    #[cbor(skip)]
+    pub prompt: String,
 }
 
 /// The key of a first token, as authenticator apps take it.
@@ -143,7 +149,10 @@ impl Sessions {
                 state.client(other).cloned().ok_or(SessionRefused::Ended)?
             }
         };
-        let device = entry.device.map(|text| Zeroizing::new(text.to_owned()));
+        let device = entry
+            .device
+            .filter(|_| !entry.is_forced)
+            .map(|text| Zeroizing::new(text.to_owned()));
         let sso = entry
             .relies_on_sso()
             .then(|| self.presented_sso(entry).ok_or(SessionRefused::Ended));
@@ -201,13 +210,17 @@ impl Sessions {
                 })
             }
             Decision::Challenge {
-                state, is_secret, asks, ..
+                state,
+                is_secret,
+                asks,
+                prompt,
             } => SignInStep::Asks(Challenge {
                 asks,
                 is_secret,
                 state,
                 client: entry.client,
                 relies_on_sso: entry.relies_on_sso(),
+                prompt: prompt.into(),
             }),
             Decision::Reject(reason) => SignInStep::Rejected(reason),
             Decision::Silent(silence) => SignInStep::Unanswered(silence),

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use minicbor::{Decode, Encode};
 use quorate_core::plan::{LoginContext, plan};
-use quorate_core::{Actor, Client, PortalId, SsoClaim, State, User};
+use quorate_core::{Actor, Client, PortalId, SessionId, SsoClaim, State, User, UserId};
 use quorate_seal::Field;
 use zeroize::Zeroizing;
 
@@ -16,6 +16,8 @@ use crate::{authenticate::device_claim, ports::aad};
 pub struct SingleSignOn {
     claim: SsoClaim,
     pub user: Arc<User>,
+    /// When the user last proved a factor, in ms since 1970.
+    pub proven_ms: u64,
     /// What the browser has to present from now on, so that its idle time starts again.
     pub cookie: Zeroizing<String>,
 }
@@ -56,6 +58,7 @@ impl Sessions {
         let user = session.and_then(|session| state.user(session.user));
         Ok(SingleSignOn {
             claim,
+            proven_ms: session.map_or(0, |session| session.proof.factors.at_ms),
             user: user.ok_or(SessionRefused::Ended)?.clone(),
             cookie: self.seal_sso(&state, portal, claim),
         })
@@ -91,7 +94,7 @@ impl Sessions {
     /// # Errors
     /// [`SessionRefused`].
     pub async fn end_sso(&self, portal: PortalId, cookie: &str, source: IpAddr) -> Result<(), SessionRefused> {
-        let SsoClaim { user, session, .. } = self.open_sso(portal, cookie).ok_or(SessionRefused::Ended)?.claim;
+        let (user, session) = self.sso_named_by(portal, cookie).ok_or(SessionRefused::Ended)?;
         let state = self.confirmed_state().await?;
         state
             .sso_session(user, session, self.now_ms())
@@ -99,11 +102,19 @@ impl Sessions {
         self.end_as(Actor::Session { user, session, source }, session).await
     }
 
+    /// Like [`Sessions::named_by`], for the cookie of a single sign-on session.
+    #[must_use]
+    pub fn sso_named_by(&self, portal: PortalId, cookie: &str) -> Option<(UserId, SessionId)> {
+        self.open_sso(portal, cookie)
+            .map(|it| (it.claim.user, it.claim.session))
+    }
+
     /// What the browser presents in a sign-in, if its client uses single sign-on.
     pub(super) fn presented_sso(&self, entry: &SignIn<'_>) -> Option<SsoClaim> {
         let state = self.deps.state();
         let portal = state.client(entry.client)?.sso_portal()?;
-        Some(self.claim_of(&state, portal, &self.open_sso(portal, entry.sso?)?))
+        let claim = self.claim_of(&state, portal, &self.open_sso(portal, entry.sso?)?);
+        Some(if entry.is_forced { claim.lapsed() } else { claim })
     }
 
     /// The cookie for the browser that has just started this session. It has the generation of that moment: a later one

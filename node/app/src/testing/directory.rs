@@ -46,6 +46,7 @@ pub(crate) fn groups(names: &[&str]) -> Vec<ListedGroup> {
 impl TestDirectories {
     pub(crate) fn put(&self, name: &str, password: &str, failure: Option<Failure>) -> Person {
         let person = Person {
+            attributes: Vec::new(),
             name: name.to_owned(),
             unique_id: format!("uid of {}", name.to_lowercase()),
             display_name: name.to_uppercase(),

@@ -22,7 +22,7 @@ mod plan;
 pub mod policy;
 mod radius;
 mod restart_turn;
-mod role;
+pub(crate) mod role;
 mod session;
 mod statistics;
 pub mod status;

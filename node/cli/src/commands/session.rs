@@ -36,7 +36,13 @@ fn table(sessions: &[UserSession]) -> String {
         .column("SSO", |session| yes_no(session.single_sign_on))
         .column("CLIENTS", |session| or_dash(&session.clients.join(", ")))
         .column("ADDRESS", |session| &session.address)
-        .column("BROWSER", |session| or_dash(&session.browser))
+        .column("BROWSER", |session| {
+            or_dash(if session.offline {
+                "(offline access)"
+            } else {
+                &session.browser
+            })
+        })
         .column("STARTED", |session| utc(session.started_ms))
         .column("EXPIRES", |session| utc(session.expires_ms))
         .render("No sessions.")

@@ -192,6 +192,9 @@ struct UserChange {
     /// Manager who approves the user's logins; overrides the manager from a directory; "" for none
     #[arg(long, value_name = "USER")]
     manager: Option<String>,
+    /// Attribute for claims and SAML attributes, such as email, upn, given_name or surname; repeat for more; NAME= removes it
+    #[arg(long, value_name = "NAME=VALUE", value_parser = crate::options::pair("given_name=Alice"))]
+    attribute: Vec<(String, String)>,
     /// Language of messages to the user, unless a directory sets one: de, pt-BR; "" for none
     #[arg(long, value_name = "TAG")]
     language: Option<String>,
@@ -328,6 +331,7 @@ impl UserChange {
             must_change_password: self.must_change_password.filter(|_| !sets_password),
             enrol_by_ms: self.enrol_by.as_deref().map(times::coming_ms).transpose()?,
             manager: self.manager,
+            attributes: crate::options::grouped(self.attribute),
             language: self.language,
             mobile: self.mobile,
             mail: self.mail,
@@ -461,6 +465,17 @@ fn text(user: &User) -> String {
         ),
         ("groups in Quorate", or_dash(&user.groups.join(", "))),
         ("language", or_dash(&user.language)),
+        (
+            "attributes",
+            or_dash(
+                &Vec::from_iter(
+                    user.attributes
+                        .iter()
+                        .map(|(name, values)| format!("{name}={}", values.join(","))),
+                )
+                .join(" "),
+            ),
+        ),
         ("manager", or_dash(user.manager.as_deref().unwrap_or_default())),
     ];
     let remaining = |until_ms: u64| format!("for another {}", duration(until_ms.saturating_sub(now_ms())));

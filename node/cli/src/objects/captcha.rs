@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use clap::Args;
 use quorate_api::{Captcha, CaptchaSettings};
-use quorate_core::{CaptchaKind, limits::CAPTCHA_CA_BYTES};
+use quorate_core::{CaptchaKind, limits::CA_PEM_BYTES};
 use strum::IntoEnumIterator;
 
 use super::{Help, Kind, NoExtras, Options};
@@ -98,7 +98,7 @@ pub struct Settings {
 impl Options<CaptchaSettings> for Settings {
     fn request(self, name: Option<String>) -> Done<CaptchaSettings> {
         let secret_key = terminal::secret_if(self.secret_stdin, "secret key")?;
-        let read_ca = |file: PathBuf| terminal::bytes_from(&file, CAPTCHA_CA_BYTES);
+        let read_ca = |file: PathBuf| terminal::bytes_from(&file, CA_PEM_BYTES);
         let ca_pem = self.service_ca.map(read_ca).transpose()?;
         Ok(CaptchaSettings {
             name,

@@ -12,10 +12,12 @@ mod examination;
 mod gateway;
 mod geo_profile;
 mod manage;
+mod oauth_client;
 mod portal;
 pub mod reply;
 mod reset_profile;
 mod rule;
+mod signing_key;
 mod syslog_profile;
 
 use std::fmt::Debug;
@@ -56,6 +58,8 @@ kinds! {
     SyslogProfile: SyslogProfile,
     ResetProfile: ResetProfile,
     Captcha: Captcha,
+    SigningKey: SigningKey,
+    OauthClient: OauthClient,
 }
 
 /// How a kind of object appears on the command line. Its endpoints and its name come from [`ConfiguredObject`].

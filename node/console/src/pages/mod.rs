@@ -22,6 +22,7 @@ pub(crate) mod imports;
 mod key;
 mod lists;
 mod login;
+mod oauth_clients;
 mod outages;
 mod passkeys;
 mod pending;
@@ -35,6 +36,7 @@ mod rules;
 mod search;
 mod sessions;
 pub mod setup;
+mod signing_keys;
 #[cfg(test)]
 mod tests;
 mod texts;
@@ -88,8 +90,10 @@ static MENU: &Menu = &[
         Entry::Page(t("Import"), "/imports", "upload", ManageUsers),
         Entry::Page(t("Backups"), "/backups", "archive", ReadCluster),
         Entry::Page(t("Application key"), "/key", "key", ReadCluster),
+        Entry::Objects(&signing_keys::SIGNING_KEYS, "key"),
         Entry::Page(t("Alerts"), "/alerts", "bell", ReadCluster),
         Entry::Page(t("Access"), "/access", "shield", ReadApiTokens),
+        Entry::Objects(&oauth_clients::OAUTH_CLIENTS, "server"),
         Entry::Page(t("Appearance"), "/appearance", "contrast", ManagePolicy),
     ]),
 ];

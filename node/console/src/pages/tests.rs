@@ -26,6 +26,7 @@ const FORMS: &[(&str, &str, &str)] = &[
     ("explain", "Explain", ""),
     ("gateways/mod", "TestGateway", ""),
     ("key", "RotateKey Unseal", ""),
+    ("oauth_clients", "OauthClientSettings RotateOauthSecret", "OauthClient"),
     ("person/edit", "ChangeUser ChangeAccess SetPassword SetPin", "User"),
     ("person", "CreateUser", "User"),
     ("policy", "ChangePolicy", "Policy"),
@@ -35,6 +36,7 @@ const FORMS: &[(&str, &str, &str)] = &[
     ("reply_rules", "ReplyRuleSettings", "ReplyRule"),
     ("reset_profiles", "ResetProfileSettings", "ResetProfile"),
     ("rules", "RuleSettings", "Rule"),
+    ("signing_keys", "SigningKeySettings", "SigningKey"),
     ("texts", "SetText SetDefaultLanguage", "MessageText DefaultLanguage"),
     ("token/forms", "ChangeToken VerifyToken ResyncToken", "Token"),
     ("token", "CreateToken", ""),
@@ -52,10 +54,10 @@ const FORMS: &[(&str, &str, &str)] = &[
 const SHORTHANDS: &str = "code generated kinds limit message profile written";
 
 /// Fields that a handler takes out of its form and does not send under this name.
-const NOT_SENT: &str = "expected_head file lacking owner";
+const NOT_SENT: &str = "expected_head file lacking owner protocol value";
 
 /// Fields that the API accepts but does not show.
-const NOT_SHOWN: &str = "account_password code codes keep_current mail mobile password pin secret secret_key";
+const NOT_SHOWN: &str = "account_password code codes keep_current mail mobile password pin retire_previous_secrets secret secret_key valid_days";
 
 #[test]
 fn every_kind_of_object_is_in_the_menu_once() {

@@ -6,8 +6,8 @@ use minicbor::{Decode, Encode};
 
 use crate::{
     configured::{
-        ApplicationId, CaptchaId, ClientId, DirectoryId, GatewayId, GeoProfileId, PortalId, ReplyRuleId,
-        ResetProfileId, RuleId, SyslogProfileId,
+        ApplicationId, CaptchaId, ClientId, DirectoryId, GatewayId, GeoProfileId, OauthClientId, PortalId, ReplyRuleId,
+        ResetProfileId, RuleId, SigningKeyId, SyslogProfileId,
     },
     ids::{ApiTokenId, DeviceId, TokenId, UserId},
 };
@@ -318,6 +318,26 @@ pub enum ChangeKind {
     EnableReplyRule,
     #[n(93)]
     DeleteReplyRule,
+    #[n(225)]
+    CreateSigningKey,
+    #[n(226)]
+    ChangeSigningKey,
+    #[n(227)]
+    DisableSigningKey,
+    #[n(228)]
+    EnableSigningKey,
+    #[n(229)]
+    DeleteSigningKey,
+    #[n(230)]
+    CreateOauthClient,
+    #[n(231)]
+    ChangeOauthClient,
+    #[n(232)]
+    DisableOauthClient,
+    #[n(233)]
+    EnableOauthClient,
+    #[n(234)]
+    DeleteOauthClient,
 }
 
 /// The object of a change. Do not reorder the variants: a restore writes audit records in their order.
@@ -367,6 +387,10 @@ pub enum Object {
     SyslogProfile(#[n(0)] SyslogProfileId),
     #[n(12)]
     ReplyRule(#[n(0)] ReplyRuleId),
+    #[n(42)]
+    SigningKey(#[n(0)] SigningKeyId),
+    #[n(43)]
+    OauthClient(#[n(0)] OauthClientId),
 }
 
 impl fmt::Display for Object {
@@ -391,6 +415,8 @@ impl fmt::Display for Object {
             Object::GeoProfile(id) => id.fmt(f),
             Object::SyslogProfile(id) => id.fmt(f),
             Object::ReplyRule(id) => id.fmt(f),
+            Object::SigningKey(id) => id.fmt(f),
+            Object::OauthClient(id) => id.fmt(f),
         }
     }
 }

@@ -16,6 +16,7 @@ mod approval;
 mod chain;
 mod change;
 mod difference;
+mod federation;
 mod record;
 mod segment;
 pub(crate) mod values;
@@ -27,6 +28,7 @@ pub use self::{
     chain::{Chain, Checkpoint, Head, HeadSignature, Seal, head_statement},
     change::{ChangeKind, Object},
     difference::{Difference, Value},
+    federation::{FederationAct, FederationEntry, FederationProblem},
     record::{
         AuditRecord, ChangeEntry, Entry, LoginEntry, PhoneEntry, RejectsEntry, ReportEntry, RestoreEntry, SendEntry,
     },

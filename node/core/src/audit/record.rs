@@ -3,7 +3,7 @@ use std::{net::IpAddr, sync::Arc};
 use minicbor::{Decode, Encode};
 
 use crate::{
-    audit::{ApprovalEntry, ChangeKind, Difference, Head, Object},
+    audit::{ApprovalEntry, ChangeKind, Difference, FederationEntry, Head, Object},
     codec::{self, Undecodable},
     command::{Actor, AuthorityAct, LoginFacts, Maintain},
     configured::{ApplicationId, ClientId, RuleId},
@@ -177,6 +177,9 @@ pub enum Entry {
     /// A step in the approval of a login was taken.
     #[n(79)]
     Approval(#[n(0)] ApprovalEntry),
+    /// Something happened in OAuth 2.0, OpenID Connect or SAML.
+    #[n(80)]
+    Federation(#[n(0)] FederationEntry),
     /// A step of a machine's maintenance was taken.
     #[n(39)]
     Maintained(#[n(0)] Maintain),
@@ -267,6 +270,7 @@ impl Entry {
             },
             Entry::MessageReported(_) => "message_reported",
             Entry::Approval(approval) => approval.label(),
+            Entry::Federation(entry) => entry.act.into_str(),
             Entry::PhoneAnswered(link) if link.by_link => match link.answer == PhoneAnswer::Approved {
                 true => "link_opened",
                 false => "link_denied",

@@ -102,6 +102,7 @@ impl Values {
         if let Some(local) = &user.local {
             self.put("groups", list(&local.groups));
             self.put("language", text(&local.language));
+            self.put("attributes", list(&local.attributes));
             self.put("enrol_by_ms", local.enrol_by_ms.and_then(time));
             self.put("manager", list(user.local_manager(state).map(|manager| &manager.name)));
         }
@@ -113,6 +114,10 @@ impl Values {
             // Addresses would stay in every export, long after their owner has left.
             self.put("directory.mail", hidden(&origin.mail));
             self.put("directory.mobile", hidden(&origin.mobile));
+            self.put(
+                "directory.attributes",
+                origin.attributes.as_ref().and_then(|all| hidden(&all.to_string())),
+            );
         }
     }
 

@@ -32,6 +32,9 @@ pub struct SetLocal {
 
 impl Decide for SetLocal {
     fn required_level(&self) -> Level {
+        if self.local.attributes.is_some() {
+            return Level::THIRD;
+        }
         let level = self.local.manager.map_or(Level::FIRST, |_| Level::SECOND);
         level.max(Group::required_level(&self.local.groups))
     }
@@ -48,6 +51,7 @@ impl Decide for SetLocal {
         require(sorted && bounded, Field::Groups)?;
         let language = &self.local.language;
         require(language.is_empty() || names::is_language(language), Field::Language)?;
+        self.local.attributes.iter().try_for_each(|all| all.check().refuse())?;
         user.local = (self.local != Local::default()).then(|| Box::new(self.local.clone()));
         Ok(saved(user))
     }

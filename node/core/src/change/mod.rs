@@ -61,8 +61,9 @@ use crate::{
     audit::{ChangeKind, Object},
     configured::{
         ApplicationId, ApplicationSettings, CaptchaId, CaptchaSettings, ClientId, ClientSettings, DirectoryId,
-        DirectorySettings, GatewayId, GatewaySettings, GeoProfileId, GeoProfileSettings, PortalId, PortalSettings,
-        ReplyRuleId, ReplyRuleSettings, ResetProfileId, ResetProfileSettings, RuleId, RuleSettings, SyslogProfileId,
+        DirectorySettings, GatewayId, GatewaySettings, GeoProfileId, GeoProfileSettings, OauthClientId,
+        OauthClientSettings, PortalId, PortalSettings, ReplyRuleId, ReplyRuleSettings, ResetProfileId,
+        ResetProfileSettings, RuleId, RuleSettings, SigningKeyId, SigningKeySettings, SyslogProfileId,
         SyslogProfileSettings,
     },
     event::{AdminEvent, Event},
@@ -318,6 +319,26 @@ with_dispatch! {
         /// Ends one or all sessions of a user.
         #[n(224)]
         EndSessions(#[n(0)] EndSessions),
+        #[n(225)]
+        CreateSigningKey(#[n(0)] Create<SigningKeyId, SigningKeySettings>),
+        #[n(226)]
+        ChangeSigningKey(#[n(0)] Configure<SigningKeyId, SigningKeySettings>),
+        #[n(227)]
+        DisableSigningKey(#[n(0)] Disable<SigningKeyId>),
+        #[n(228)]
+        EnableSigningKey(#[n(0)] Enable<SigningKeyId>),
+        #[n(229)]
+        DeleteSigningKey(#[n(0)] Delete<SigningKeyId>),
+        #[n(230)]
+        CreateOauthClient(#[n(0)] Create<OauthClientId, OauthClientSettings>),
+        #[n(231)]
+        ChangeOauthClient(#[n(0)] Configure<OauthClientId, OauthClientSettings>),
+        #[n(232)]
+        DisableOauthClient(#[n(0)] Disable<OauthClientId>),
+        #[n(233)]
+        EnableOauthClient(#[n(0)] Enable<OauthClientId>),
+        #[n(234)]
+        DeleteOauthClient(#[n(0)] Delete<OauthClientId>),
         #[n(83)]
         CreatePortal(#[n(0)] Create<PortalId, PortalSettings>),
         #[n(84)]

@@ -150,6 +150,7 @@ impl SyncPerson {
         let is_bounded = groups.len() <= limits::directory_groups(state.level());
         let is_sorted = groups.is_sorted_by(|previous, next| previous < next);
         require(are_labels && is_bounded && is_sorted, Field::Attributes)?;
+        origin.attributes.iter().try_for_each(|all| all.check().refuse())?;
         for (place, address) in self.addresses.iter().enumerate() {
             let hint = &address.hint;
             require(names::is_label(hint) && hint.len() <= limits::HINT_BYTES, Field::Hint)?;

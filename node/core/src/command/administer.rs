@@ -8,7 +8,7 @@ use crate::{
     audit::{ChangeEntry, evolve_and_compare},
     change::{Change, Effect, Terms},
     command::authority::removes_last_super_admin,
-    configured::DirectoryId,
+    configured::{DirectoryId, OauthClientId},
     decide::Decided,
     event::Event,
     ids::{ApiTokenId, Fingerprint, NodeId, Revision, SessionId, UserId},
@@ -58,6 +58,18 @@ pub enum Actor {
         #[n(2)]
         source: IpAddr,
     },
+    /// The bearer of an access token that an OAuth client has got for itself.
+    #[n(27)]
+    Agent {
+        #[n(0)]
+        id: OauthClientId,
+        /// The revision of the OAuth client when the token was checked.
+        #[n(1)]
+        revision: Revision,
+        /// The address that the request came from.
+        #[n(2)]
+        source: IpAddr,
+    },
     /// A directory; it can change only its own users.
     #[n(2)]
     Directory {
@@ -98,6 +110,7 @@ impl Actor {
             Actor::Root { .. } | Actor::Visitor { .. } => None,
             Actor::Directory { id } => state.directory(id).map(|directory| directory.name.to_string()),
             Actor::Owner { user } | Actor::Session { user, .. } => state.user(user).map(|user| user.name.to_string()),
+            Actor::Agent { id, .. } => state.oauth_client(id).map(|agent| agent.name.to_string()),
             Actor::ApiToken { id, .. } => state.api_token(id).map(|token| token.name.to_string()),
         }
     }

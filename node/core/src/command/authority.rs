@@ -23,7 +23,9 @@ impl Actor {
     pub(crate) fn authorize(&self, state: &State) -> Result<(), Refusal> {
         match self {
             Actor::Session { .. } => self.session(state).map(|_| ()),
-            Actor::Root { .. } | Actor::ApiToken { .. } => self.role(state).map(|_| ()).ok_or(Refusal::NotAllowed),
+            Actor::Root { .. } | Actor::ApiToken { .. } | Actor::Agent { .. } => {
+                self.role(state).map(|_| ()).ok_or(Refusal::NotAllowed)
+            }
             Actor::Directory { id } => Refusal::NotAllowed.unless(state.directory(*id).is_some_and(|it| it.enabled)),
             Actor::Owner { .. } | Actor::Visitor { .. } => Err(Refusal::NotAllowed),
         }
@@ -64,6 +66,12 @@ impl Actor {
                 .api_token(*id)
                 .filter(|token| token.enabled && token.revision == *revision && token.client.is_none())
                 .map(|token| token.role),
+            Actor::Agent { id, revision, .. } => {
+                state
+                    .oauth_client(*id)
+                    .filter(|it| it.enabled && it.revision == *revision)?
+                    .role
+            }
             Actor::Session { user, session, .. } => state
                 .session(*user, *session)
                 .filter(|session| session.client == ClientId::CONSOLE)
@@ -77,13 +85,27 @@ impl Actor {
     /// The API client whose logins the actor may currently have judged, from its source address; none for
     /// administrators.
     pub fn client<'a>(&self, state: &'a State) -> Option<&'a Arc<Client>> {
-        let Actor::ApiToken { id, revision, source } = self else {
-            return None;
+        let (client, source) = match *self {
+            Actor::ApiToken { id, revision, source } => (
+                state
+                    .api_token(id)
+                    .filter(|it| it.enabled && it.revision == revision)?
+                    .client,
+                source,
+            ),
+            Actor::Agent { id, revision, source } => {
+                let client = state
+                    .oauth_client(id)
+                    .filter(|it| it.enabled && it.revision == revision)?
+                    .client;
+                (
+                    client.filter(|id| state.client_kind(*id).is_some_and(ClientKind::takes_api_tokens)),
+                    source,
+                )
+            }
+            _ => return None,
         };
-        let token = state.api_token(*id)?;
-        let is_current = token.enabled && token.revision == *revision;
-        let client = state.client(token.client.filter(|_| is_current)?)?;
-        client.asks_from(*source).then_some(client)
+        state.client(client?).filter(|client| client.asks_from(source))
     }
 
     /// Checks that the actor has this permission.
@@ -126,7 +148,7 @@ impl Actor {
         let shows_secret = match permission {
             Permission::ReplaceTokens | Permission::IdentifyCallers => true,
             // Scripts could always give a code to their own role, and may rely on it.
-            Permission::GiveTemporaryCodes => matches!(self, Actor::Session { .. }),
+            Permission::GiveTemporaryCodes => matches!(self, Actor::Session { .. } | Actor::Agent { .. }),
             _ => false,
         };
         match shows_secret && role == self.role(state) {
@@ -151,7 +173,7 @@ impl Actor {
     /// As [`Actor::permit`] and [`Actor::reach`].
     pub(crate) fn may(&self, state: &State, change: &Change) -> Result<(), Refusal> {
         match self {
-            Actor::Root { .. } | Actor::ApiToken { .. } | Actor::Session { .. } => {
+            Actor::Root { .. } | Actor::ApiToken { .. } | Actor::Agent { .. } | Actor::Session { .. } => {
                 if matches!(change, Change::SyncPerson(_)) {
                     return Err(Refusal::NotAllowed);
                 }

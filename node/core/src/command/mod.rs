@@ -28,8 +28,10 @@ mod delete_join_token;
 mod enrol_phone;
 mod enrol_token;
 mod evaluation;
+mod federate;
 mod fold_groups;
 mod genesis;
+mod grant;
 mod hold_turn;
 mod issue_join_token;
 mod keep_key;
@@ -83,8 +85,10 @@ pub use self::{
     enrol_phone::EnrolPhone,
     enrol_token::EnrolToken,
     evaluation::{Evaluation, LoginFacts, Method},
+    federate::{Federate, FederationStep},
     fold_groups::FoldGroups,
     genesis::Genesis,
+    grant::{GrantAccess, GrantStep},
     hold_turn::HoldTurn,
     issue_join_token::IssueJoinToken,
     keep_key::{KeepKey, KeyStep, Resealed},
@@ -274,6 +278,12 @@ pub enum Command {
     /// Records that a directory was synchronised.
     #[n(111)]
     NoteSync(#[n(0)] NoteSync),
+    /// Issues, refreshes or revokes tokens, or records an assertion.
+    #[n(112)]
+    GrantAccess(#[n(0)] GrantAccess),
+    /// Takes any other step of the identity provider.
+    #[n(113)]
+    Federate(#[n(0)] Federate),
 }
 
 impl Command {
@@ -295,7 +305,7 @@ Command::SpendJoinToken(SpendJoinToken { witness: true, .. }) | Command::Replace
             Command::RecordFailure(record) => record.required_level(),
             Command::KeepKey(_) => Level::SECOND,
             Command::FoldGroups(_) | Command::NoteSync(_) => Level::THIRD,
-            Command::NotePasswordChange(_) => Level::THIRD,
+            Command::NotePasswordChange(_) | Command::GrantAccess(_) | Command::Federate(_) => Level::THIRD,
             Command::EnrolToken(enrol) => enrol.proven.judged.required_level(),
             Command::RenewPassword(renew) => renew.judged.required_level(),
             Command::AnswerQuestion(answer) => answer.required_level(),
@@ -340,11 +350,11 @@ Command::SpendJoinToken(SpendJoinToken { witness: true, .. }) | Command::Replace
         codec::to_bytes(self)
     }
 
-    /// Whether these are the bytes of [`Command::ConsumeCode`], [`Command::AcceptSingleFactor`] or
-    /// [`Command::RecordFailure`], without decoding the rest.
-    pub fn is_plain_verdict(bytes: &[u8]) -> bool {
+    /// Whether these are the bytes of [`Command::ConsumeCode`], [`Command::AcceptSingleFactor`],
+    /// [`Command::RecordFailure`] or [`Command::GrantAccess`], without decoding the rest.
+    pub fn is_routine(bytes: &[u8]) -> bool {
         let mut decoder = minicbor::Decoder::new(bytes);
-        matches!(decoder.array().and_then(|_| decoder.u32()), Ok(1..=3))
+        matches!(decoder.array().and_then(|_| decoder.u32()), Ok(1..=3 | 112))
     }
 
     /// Decodes a command. An error stops the node: a newer version wrote the bytes, or they are damaged.

@@ -274,8 +274,10 @@ impl RecordFailure {
 
     /// As [`crate::plan::Plan::is_open_to_guesses`], where the login's plan is not at hand.
     fn is_open_guess(&self, state: &State) -> bool {
-        let has_pages = state.client_kind(self.judged.client).is_some_and(ClientKind::has_pages);
-        has_pages && self.judged.password_revision.is_none() && state.level() >= Level::THIRD
+        let kind = state.client_kind(self.judged.client);
+        kind.is_some_and(ClientKind::is_open_to_strangers)
+            && self.judged.password_revision.is_none()
+            && state.level() >= Level::THIRD
     }
 
     /// Adds to the audit how far the phone's clock is off, if that is why the login failed.

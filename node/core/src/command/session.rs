@@ -14,6 +14,7 @@ use crate::{
     decide::Decided,
     event::{Event, SessionEvent},
     ids::{Fingerprint, NodeId, SessionId, TokenId, UserId},
+    level::Level,
     limits, names,
     outcome::{Field, Refusal},
     records::{ClientKind, SessionOffer, SessionRecord, SpentForm, SsoClaim, User},
@@ -169,10 +170,16 @@ impl BeginSession {
         let alike = || state.sessions_of(self.user).filter(is_alike);
         let most_ms = match state.client_kind(offer.client) {
             Some(ClientKind::Portal) => limits::PORTAL_SESSION_MS,
+            Some(ClientKind::ExternalMfa) => limits::EXTERNAL_MFA_SESSION_MS,
             _ => u64::MAX,
         };
         if alike().count() >= limits::SESSIONS_PER_USER {
-            let oldest = alike().min_by_key(|session| session.begun_ms);
+            // A client that forces many logins must not sign the user out of the others.
+            let at_others = |client| match state.level() >= Level::THIRD {
+                true => alike().filter(|other| other.client != client).count(),
+                false => 0,
+            };
+            let oldest = alike().min_by_key(|session| (at_others(session.client), session.begun_ms));
             events.extend(oldest.map(|session| Event::Session(SessionEvent::SessionEnded(self.user, session.id))));
         } else if !state.has_room_for_session(offer.client) {
             return Err(Refusal::LimitReached);
@@ -193,6 +200,7 @@ impl BeginSession {
             is_proven: offer.is_proven,
             proof: offer.proof.clone(),
             sso: None,
+            saml: None,
         };
         events.extend(self.join_sso(state, offer, &mut session)?);
         events.push(Event::Session(SessionEvent::SessionSaved(session)));
@@ -220,23 +228,8 @@ impl EndSession {
 impl SpendForm {
     pub(crate) fn decide(&self, state: &State) -> Result<Decided, Refusal> {
         let session = state.session(self.user, self.session).ok_or(Refusal::NotFound)?;
-        match session.forms.iter().find(|spent| spent.id == self.form.id) {
-            Some(spent) if *spent == self.form => return Ok(done(state, Vec::new())),
-            Some(_) => return Err(Refusal::Spent),
-            None => {}
-        }
-        let mut forms = session.forms.to_vec();
-        forms.push(self.form);
-        forms.sort();
-        // A form that is older than all that are remembered may be among the forgotten ones.
-        if forms.len() > limits::FORMS_PER_SESSION && forms.remove(0) == self.form {
-            return Err(Refusal::TooOld);
-        }
-        let session = SessionRecord {
-            forms: forms.into(),
-            ..session.clone()
-        };
-        Ok(done(state, vec![Event::Session(SessionEvent::SessionSaved(session))]))
+        let saved = session.spending(self.form)?.map(SessionEvent::SessionSaved);
+        Ok(done(state, Vec::from_iter(saved.map(Event::Session))))
     }
 }
 

@@ -123,14 +123,7 @@ impl Settings for CaptchaSettings {
         if host_of(&self.service_url).is_none() {
             found.add(at("service_url"), msg::is_invalid(), msg::use_origin());
         }
-        let is_place = |proxy: &str| proxy.contains(':') && host_of(&format!("https://{proxy}")).is_some();
-        if !self.proxy.as_deref().is_none_or(is_place) {
-            found.add(at("proxy"), msg::is_invalid(), msg::use_host_and_port());
-        }
-        let is_pem = |pem: &str| pem.len() <= limits::CAPTCHA_CA_BYTES && pem.contains("-----BEGIN CERTIFICATE-----");
-        if !self.ca_pem.as_deref().is_none_or(is_pem) {
-            found.add(at("ca_pem"), msg::is_invalid(), msg::provide_pem_certificates());
-        }
+        found.outbound(self.proxy.as_deref(), self.ca_pem.as_deref());
         found
     }
 }

@@ -15,6 +15,7 @@ use crate::{
         Application, ApplicationId, Behavior, ConfiguredKind, Factor, Places, PortalId, Record, Reference, Secrets,
         Settings,
     },
+    federation::{Federation, Protocol},
     ids::{Sealed, identifier},
     level::Level,
     limits,
@@ -135,12 +136,15 @@ pub struct ClientSettings {
     /// Where the login page may send its answers; none instead of an empty list.
     #[n(13)]
     pub return_urls: Option<Box<[Box<str>]>>,
-    /// Where its login page is; only with return addresses.
+    /// Where its login page is, if it has one.
     #[n(14)]
     pub portal: Option<PortalId>,
     /// Whether its login page shares sign-ins with the other such clients at the portal.
     #[cbor(n(15), skip_if = "crate::codec::is_false")]
     pub single_sign_on: bool,
+    /// Set if it uses OpenID Connect or SAML. It then has a login page, but no `return_urls`.
+    #[n(16)]
+    pub federation: Option<Box<Federation>>,
 }
 
 impl Default for ClientSettings {
@@ -166,6 +170,7 @@ impl Default for ClientSettings {
             return_urls: None,
             portal: None,
             single_sign_on: false,
+            federation: None,
         }
     }
 }
@@ -181,7 +186,7 @@ impl Settings for ClientSettings {
 
     fn required_level(&self) -> Level {
         let level = match self.note.is_some() || self.has_login_page() || self.portal.is_some() {
-            _ if self.single_sign_on => Level::THIRD,
+            _ if self.single_sign_on || self.federation.is_some() => Level::THIRD,
             false => Level::FIRST,
             true => Level::SECOND,
         };
@@ -219,6 +224,12 @@ impl Settings for ClientSettings {
         self.check_trusted(application.map(|application| &**application), &mut found);
         self.check_networks(&mut found);
         self.check_return_urls(state, &mut found);
+        if self.has_login_page() && !self.modes.two_step {
+            found.add(Field::Modes, msg::unsuitable_for_login_page(), msg::allow_two_step());
+        }
+        if let Some(federation) = &self.federation {
+            federation.check(self, state, &mut found);
+        }
         found
     }
 }
@@ -231,6 +242,9 @@ impl Behavior for ClientId {
             client.application == ApplicationId(id)
         }),
         (ConfiguredKind::Portal, |client, id| client.portal == Some(PortalId(id))),
+        (ConfiguredKind::SigningKey, |client, id| {
+            client.saml().is_some_and(|saml| saml.keys().any(|key| key.0 == id))
+        }),
     ];
     const SECRETS: Option<Secrets<Self>> = Some(Secrets {
         place: SealedPlace::Client,
@@ -256,6 +270,7 @@ impl Behavior for ClientId {
             return_urls,
             portal,
             single_sign_on,
+            federation,
         } = &client.settings;
         values.put("name", text(name));
         values.put("enabled", flag(client.enabled));
@@ -288,10 +303,17 @@ impl Behavior for ClientId {
         // Earlier levels have no such value, and their audit records must keep their bytes.
         values.put("single_sign_on", flag(true).filter(|_| *single_sign_on));
         values.put("return_urls", list(return_urls.iter().flatten()));
+        if let Some(federation) = federation {
+            federation.audit_values(state, values);
+        }
     }
 
-    /// A RADIUS client never becomes an API client, or the other way round.
+    /// A client never changes its protocol.
     fn check_change(previous: &ClientSettings, settings: &ClientSettings) -> Result<(), Refusal> {
+        require(
+            previous.protocol().map(Protocol::into_str) == settings.protocol().map(Protocol::into_str),
+            Field::Settings,
+        )?;
         require(previous.is_of_api() == settings.is_of_api(), Field::Secrets)
     }
 
@@ -302,6 +324,8 @@ impl Behavior for ClientId {
         require(!has_pages || settings.modes.two_step, Field::Modes)?;
         // Anyone who may change clients must not hand sessions of the console or of a portal to another site.
         require(!has_pages || !settings.has_login_page(), Field::Urls)?;
+        let mut namesakes = state.clients().filter(|other| other.shares_audience_with(settings));
+        require(namesakes.all(|other| other.id == self), Field::Settings)?;
         let mut networks = settings.radius_networks().iter();
         Refusal::LimitReached.unless(networks.all(|network| state.networks().has_room(network, self)))
     }

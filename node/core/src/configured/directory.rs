@@ -302,12 +302,19 @@ pub struct Origin {
     /// Set if some groups are missing: none is missing that a rule up to this revision names.
     #[n(10)]
     pub groups_known_until: Option<Revision>,
+    /// Attributes for clients.
+    #[n(11)]
+    pub attributes: Option<crate::federation::UserAttributes>,
 }
 
 impl Origin {
     /// The level that can store it.
     pub(crate) fn required_level(&self) -> Level {
-        match self.login_name.is_some() || self.other_names.is_some() || self.groups_known_until.is_some() {
+        match self.login_name.is_some()
+            || self.other_names.is_some()
+            || self.groups_known_until.is_some()
+            || self.attributes.is_some()
+        {
             true => Level::THIRD,
             false => Group::required_level(&self.groups).max(self.position.map_or(Level::FIRST, |_| Level::SECOND)),
         }

@@ -22,10 +22,12 @@ mod client;
 mod directory;
 mod gateway;
 mod geo_profile;
+mod oauth_client;
 mod portal;
 mod reply_rule;
 mod reset_profile;
 mod rule;
+mod signing_key;
 mod syslog_profile;
 
 use std::sync::Arc;
@@ -43,11 +45,13 @@ pub use self::{
     directory::*,
     gateway::*,
     geo_profile::*,
+    oauth_client::*,
     portal::*,
     record::{Places, Record, Settings},
     reply_rule::*,
     reset_profile::*,
     rule::*,
+    signing_key::*,
     syslog_profile::*,
 };
 use crate::{
@@ -132,5 +136,15 @@ expand::kinds! {
         changes: [
             CreateSyslogProfile, ChangeSyslogProfile, DisableSyslogProfile, EnableSyslogProfile, DeleteSyslogProfile
         ],
+    }
+    SigningKey(SigningKeyId, SigningKeySettings) {
+        table: 102,
+        state: [signing_key, signing_key_by_name, signing_keys],
+        changes: [CreateSigningKey, ChangeSigningKey, DisableSigningKey, EnableSigningKey, DeleteSigningKey],
+    }
+    OauthClient(OauthClientId, OauthClientSettings) {
+        table: 103,
+        state: [oauth_client, oauth_client_by_name, oauth_clients],
+        changes: [CreateOauthClient, ChangeOauthClient, DisableOauthClient, EnableOauthClient, DeleteOauthClient],
     }
 }

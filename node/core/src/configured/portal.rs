@@ -218,9 +218,19 @@ impl Behavior for PortalId {
     fn check_beside_others(self, settings: &PortalSettings, state: &State) -> Result<(), Refusal> {
         let id = settings.client;
         let is_free = match state.client_kind(id) {
-            Some(ClientKind::Api) => state.api_tokens().all(|token| token.client != Some(id)),
+            Some(ClientKind::Api) => {
+                state.api_tokens().all(|token| token.client != Some(id))
+                    && state.oauth_clients().all(|agent| agent.client != Some(id))
+            }
             Some(ClientKind::Portal) => state.portal_of(id).is_some_and(|portal| portal.id == self),
-            Some(ClientKind::Radius | ClientKind::LoginPage | ClientKind::Console | ClientKind::Reset) | None => false,
+            Some(
+                ClientKind::Radius
+                | ClientKind::LoginPage
+                | ClientKind::ExternalMfa
+                | ClientKind::Console
+                | ClientKind::Reset,
+            )
+            | None => false,
         };
         let has_challenges = state.client(id).is_some_and(|client| client.modes.two_step);
         require(is_free && has_challenges, Field::Client)

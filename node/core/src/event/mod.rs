@@ -7,14 +7,15 @@
 
 mod admin;
 mod cluster;
+mod federation;
 mod login;
 mod message;
 mod session;
 mod user;
 
 pub use self::{
-    admin::AdminEvent, cluster::ClusterEvent, login::LoginEvent, message::MessageEvent, session::SessionEvent,
-    user::UserEvent,
+    admin::AdminEvent, cluster::ClusterEvent, federation::FederationEvent, login::LoginEvent, message::MessageEvent,
+    session::SessionEvent, user::UserEvent,
 };
 use crate::{
     audit::{ChangeEntry, Object},
@@ -36,6 +37,7 @@ pub enum Event {
     Admin(AdminEvent),
     Message(MessageEvent),
     Session(SessionEvent),
+    Federation(FederationEvent),
     Cluster(ClusterEvent),
 }
 
@@ -75,6 +77,7 @@ pub fn evolve(state: &mut State, event: &Event) {
         Event::Admin(event) => event.apply(state),
         Event::Message(event) => event.apply(state),
         Event::Session(event) => event.apply(state),
+        Event::Federation(event) => event.apply(state),
         Event::Cluster(event) => event.apply(state),
     }
 }

@@ -21,6 +21,8 @@ pub enum SessionEvent {
     SsoSessionSaved(SsoSession),
     /// A single sign-on session was ended, with its sessions at clients.
     SsoSessionEnded(UserId, SessionId),
+    /// A grant was revoked, with all its tokens.
+    GrantEnded(UserId, SessionId),
     /// All sessions of a user have ended, because someone else may have one of them.
     SessionsEnded(UserId),
     /// Every session has ended, and every sign-in link is void.
@@ -57,6 +59,7 @@ impl SessionEvent {
         match state.session(user, id).map(|session| session.sso_id()) {
             Some(None) => Some(Self::SessionEnded(user, id)),
             Some(Some(sso)) => Some(Self::SsoSessionEnded(user, sso)),
+            None if state.grant(user, id).is_some() => Some(Self::GrantEnded(user, id)),
             None => state.sso_session(user, id, 0).map(|_| Self::SsoSessionEnded(user, id)),
         }
     }
@@ -65,7 +68,8 @@ impl SessionEvent {
         match self {
             Self::SessionOffered(key, offer) => state.offer_session(*key, offer.clone()),
             Self::SessionSaved(session) => state.put_session(session.clone()),
-            Self::SessionEnded(user, session) => state.memory_mut().sessions.remove(&(*user, *session)),
+            Self::SessionEnded(user, session) => state.end_session(*user, *session),
+            Self::GrantEnded(user, grant) => state.memory_mut().grants.remove(&(*user, *grant)),
             Self::SsoSessionSaved(session) => state.put_sso_session(session.clone()),
             Self::SsoSessionEnded(user, session) => state.end_sso_session(*user, *session),
             Self::SessionsEnded(user) => state.end_sessions(*user, None),

@@ -51,8 +51,8 @@ impl Machine {
         let due = attempt.due();
         let is_untyped = attempt.conversation.is_none() && attempt.typed().is_empty();
         if let Some(first) = due.first().filter(|_| is_untyped) {
-            // The PIN of a reset stands for the password, so the login begins with what would follow that.
-            if attempt.plan.kind.follows_pin() {
+            // What was proven beforehand stands for the password, so the login begins with what would follow that.
+            if attempt.plan.kind.follows_first_factor() {
                 return challenge(attempt, &[], *first);
             }
             attempt = match untyped::begin(attempt, *first) {

@@ -37,7 +37,7 @@ pub(super) fn choose<'a>(
     };
     // A refused login is still asked for its factors first. A reset always has its own application.
     let application_of = |rule: Option<&Arc<Rule>>| match rule.map(|rule| rule.then) {
-        Some(RuleAction::Application(id)) if !kind.follows_pin() => state.application(id),
+        Some(RuleAction::Application(id)) if kind != ClientKind::Reset => state.application(id),
         Some(_) | None => state.application(context.client.application),
     };
     let first = rules.find(&mut matches);

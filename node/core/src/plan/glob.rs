@@ -1,7 +1,7 @@
 //! Patterns: `*` stands for any characters, `?` for one; any other character stands for itself, in either ASCII case.
 
 /// Whether a text matches a pattern. Takes at most the product of their lengths, without recursion.
-pub(super) fn is_like(text: &str, pattern: &str) -> bool {
+pub(crate) fn is_like(text: &str, pattern: &str) -> bool {
     let (text, pattern): (Vec<char>, Vec<char>) = (text.chars().collect(), pattern.chars().collect());
     let (mut at, mut wanted) = (0, 0);
     // The position of the last star, and how much of the text it was taken to cover.

@@ -26,7 +26,8 @@ impl Plan {
             }
             self.own = state.own_rules(self.application.own, self.kind, user);
         }
-        self.is_open_to_guesses = state.level() >= Level::THIRD && self.kind.has_pages() && !self.asks_for_password();
+        self.is_open_to_guesses =
+            state.level() >= Level::THIRD && self.kind.is_open_to_strangers() && !self.asks_for_password();
         self.offer_links(state, context);
     }
 
@@ -36,7 +37,7 @@ impl Plan {
             self.refused = Some(Refused::NetworkBlocked);
         }
         // Reading someone's messages is never enough. Without a password, the first code is not one that is sent.
-        if let Some(Factor::Code(kinds)) = self.factors.first_mut() {
+        if let Some(Factor::Code(kinds)) = self.factors.first_mut().filter(|_| !self.kind.follows_first_factor()) {
             *kinds = kinds.without(CodeKinds::SENT);
         }
     }

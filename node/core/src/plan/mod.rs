@@ -32,6 +32,7 @@ use std::sync::Arc;
 
 use minicbor::{Decode, Encode};
 
+pub(crate) use self::glob::is_like;
 pub(crate) use self::matching::is_named_like;
 pub use self::{context::LoginContext, matching::Mismatch, sso::Inherited};
 use crate::{
@@ -194,14 +195,14 @@ impl Plan {
     /// client, and not where codes require a PIN, because there is no place to enter one.
     /// In a password reset, the PIN that was sent stands for the password.
     pub fn may_ask_phone(&self, client: &Client, user: &User, policy: &Policy) -> bool {
-        (self.follows_password() || client.modes.passcode_only || self.kind.follows_pin())
+        (self.follows_password() || client.modes.passcode_only || self.kind.follows_first_factor())
             && user.pin_by(policy).is_none()
     }
 
     /// Whether a passkey may answer the challenge for the code. It need not verify its user then, so this is allowed
     /// only after a password, or the PIN of a reset.
     pub fn may_ask_passkey(&self) -> bool {
-        self.takes_passkey && (self.follows_password() || self.kind.follows_pin()) && self.kind.has_browser()
+        self.takes_passkey && (self.follows_password() || self.kind.follows_first_factor()) && self.kind.has_browser()
     }
 
     /// Whether wrong codes have locked this login.

@@ -5,7 +5,7 @@ use crate::{
     configured::{Application, Enrolment, Factor},
     level::Level,
     plan::{LoginContext, Plan, Refused, Waiver, has_never_enrolled, has_passkey, is_newcomer},
-    records::{ClientKind, CodeKinds, FactorKind, Proof, Role, TokenKind, Trusted, is_multi_factor},
+    records::{ClientKind, CodeKind, CodeKinds, FactorKind, Proof, Role, TokenKind, Trusted, is_multi_factor},
     state::State,
 };
 
@@ -15,6 +15,10 @@ impl Plan {
         let (is_multi_factor, may_enrol) = match self.kind {
             ClientKind::Radius | ClientKind::Api | ClientKind::LoginPage => {
                 (self.waive_as_configured(state, context), true)
+            }
+            ClientKind::ExternalMfa => {
+                self.ask_as_external_mfa();
+                (self.waive_as_configured(state, context), false)
             }
             ClientKind::Console => {
                 self.ask_as_console(state, context);
@@ -50,7 +54,16 @@ impl Plan {
         if let Some(trusted) = trusted {
             self.waive(trusted.waives, Waiver::TrustedNetwork);
         }
-        is_multi_factor(&self.factors, context.client.modes.passcode_only)
+        is_multi_factor(&self.factors, context.client.checks_password())
+    }
+
+    /// Entra ID has no name for these methods, so it would refuse them after the user has proven one.
+    fn ask_as_external_mfa(&mut self) {
+        for factor in &mut self.factors {
+            if let Factor::Code(kinds) = factor {
+                *kinds = kinds.without(CodeKinds::of(&[CodeKind::Email, CodeKind::Link, CodeKind::Static]));
+            }
+        }
     }
 
     /// One code of a kind that can follow the PIN, and only once the PIN was right.
@@ -67,7 +80,7 @@ impl Plan {
 
     /// If the client checks passwords and nothing else is asked for, nothing remains to be proven, and the login fails.
     fn settle_password(&mut self, context: &LoginContext<'_>) {
-        if context.client.modes.passcode_only && self.asks_for_password() {
+        if context.client.checks_password() && self.asks_for_password() {
             self.factors.retain(|factor| *factor != Factor::Password);
             self.waived.push((Factor::Password, Waiver::CheckedByClient));
         }

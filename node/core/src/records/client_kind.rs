@@ -4,7 +4,7 @@
 //! does not compile until it has an answer to each. Do not add a wildcard arm, and do not test a client's ID or fields
 //! elsewhere to find out what it is.
 
-use ClientKind::{Api, Console, LoginPage, Portal, Radius, Reset};
+use ClientKind::{Api, Console, ExternalMfa, LoginPage, Portal, Radius, Reset};
 
 use crate::{
     configured::{Client, ClientId},
@@ -20,6 +20,8 @@ pub enum ClientKind {
     Api,
     /// A web application that sends browsers to the login page. It may call the API as well.
     LoginPage,
+    /// Another identity provider, which has checked the first factor and names the user in a signed request.
+    ExternalMfa,
     /// A portal, where users manage their own factors.
     Portal,
     /// The console.
@@ -36,6 +38,7 @@ impl State {
             ClientId::RESET => Reset,
             _ if !client.is_of_api() => Radius,
             id if self.portal_of(id).is_some() => Portal,
+            _ if client.entra().is_some() => ExternalMfa,
             _ if client.has_login_page() => LoginPage,
             _ => Api,
         }
@@ -52,15 +55,23 @@ impl ClientKind {
     /// Whether users sign in on Quorate's own pages, with no device or application in front of them.
     pub fn has_pages(self) -> bool {
         match self {
-            LoginPage | Portal | Console | Reset => true,
+            LoginPage | ExternalMfa | Portal | Console | Reset => true,
             Radius | Api => false,
+        }
+    }
+
+    /// Whether anyone can name a user on its pages, and so guess at that user's codes.
+    pub(crate) fn is_open_to_strangers(self) -> bool {
+        match self {
+            LoginPage | Portal | Console | Reset => true,
+            Radius | Api | ExternalMfa => false,
         }
     }
 
     /// Whether an accepted login can start a session.
     pub fn has_sessions(self) -> bool {
         match self {
-            LoginPage | Portal | Console => true,
+            LoginPage | ExternalMfa | Portal | Console => true,
             Radius | Api | Reset => false,
         }
     }
@@ -70,7 +81,7 @@ impl ClientKind {
     pub fn controls_accounts(self) -> bool {
         match self {
             Portal | Console | Reset => true,
-            Radius | Api | LoginPage => false,
+            Radius | Api | LoginPage | ExternalMfa => false,
         }
     }
 
@@ -79,7 +90,7 @@ impl ClientKind {
     pub fn guards_staff(self) -> bool {
         match self {
             Console | Reset => true,
-            Radius | Api | LoginPage | Portal => false,
+            Radius | Api | LoginPage | ExternalMfa | Portal => false,
         }
     }
 
@@ -87,14 +98,14 @@ impl ClientKind {
     pub fn takes_api_tokens(self) -> bool {
         match self {
             Api | LoginPage => true,
-            Radius | Portal | Console | Reset => false,
+            Radius | ExternalMfa | Portal | Console | Reset => false,
         }
     }
 
     /// Whether its users are in a browser, which can use a passkey and show a QR code.
     pub fn has_browser(self) -> bool {
         match self {
-            Api | LoginPage | Portal | Console | Reset => true,
+            Api | LoginPage | ExternalMfa | Portal | Console | Reset => true,
             Radius => false,
         }
     }
@@ -103,14 +114,14 @@ impl ClientKind {
     pub fn admits_trust(self) -> bool {
         match self {
             Radius | Api | LoginPage | Portal => true,
-            Console | Reset => false,
+            ExternalMfa | Console | Reset => false,
         }
     }
 
     /// Whether the user has proven something before the login starts, which then stands for the password.
-    pub fn follows_pin(self) -> bool {
+    pub fn follows_first_factor(self) -> bool {
         match self {
-            Reset => true,
+            ExternalMfa | Reset => true,
             Radius | Api | LoginPage | Portal | Console => false,
         }
     }
@@ -120,7 +131,7 @@ impl ClientKind {
     pub(crate) fn signs_repetitions(self) -> bool {
         match self {
             Radius => true,
-            Api | LoginPage | Portal | Console | Reset => false,
+            Api | LoginPage | ExternalMfa | Portal | Console | Reset => false,
         }
     }
 }

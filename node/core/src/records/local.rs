@@ -1,6 +1,6 @@
 use minicbor::{Decode, Encode};
 
-use crate::{ids::UserId, records::Group};
+use crate::{federation::UserAttributes, ids::UserId, records::Group};
 
 /// What administrators record about a user in addition to what a directory says, if there is one.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Encode, Decode)]
@@ -19,4 +19,7 @@ pub struct Local {
     /// The user's manager, in place of the one that a directory names.
     #[n(3)]
     pub manager: Option<UserId>,
+    /// Attributes for clients. They take precedence over those of a directory.
+    #[n(4)]
+    pub attributes: Option<UserAttributes>,
 }

@@ -15,12 +15,13 @@ use crate::{
 impl ClientSettings {
     /// Whether it is a web application whose users sign in at the login page.
     pub fn has_login_page(&self) -> bool {
-        self.return_urls.is_some()
+        self.return_urls.is_some() || self.federation.is_some()
     }
 
     /// The portal whose single sign-on sessions it uses, if it uses any.
     pub fn sso_portal(&self) -> Option<PortalId> {
-        self.portal.filter(|_| self.single_sign_on && self.has_login_page())
+        self.portal
+            .filter(|_| self.single_sign_on && self.has_login_page() && !self.checks_password())
     }
 
     /// Its return addresses.
@@ -46,9 +47,6 @@ impl ClientSettings {
                 let field = Field::Urls.named(format!("return_urls[{place}]"));
                 found.add(field, msg::is_invalid(), msg::use_return_url());
             }
-        }
-        if !self.modes.two_step {
-            found.add(Field::Modes, msg::unsuitable_for_login_page(), msg::allow_two_step());
         }
     }
 }

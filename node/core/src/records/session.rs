@@ -4,7 +4,10 @@ use minicbor::{Decode, Encode};
 
 use crate::{
     configured::ClientId,
+    federation::SamlSubject,
     ids::{DeviceId, Fingerprint, SessionId, TokenId, UserId},
+    limits,
+    outcome::Refusal,
     records::{Proof, Role, SharedProof, SsoClaim, User},
 };
 
@@ -56,12 +59,33 @@ pub struct SessionRecord {
     /// The single sign-on session that it belongs to, as of its own start. The timeouts of that session apply.
     #[n(14)]
     pub sso: Option<SsoClaim>,
+    /// Set once its client has received a SAML assertion.
+    #[n(15)]
+    pub saml: Option<Box<SamlSubject>>,
 }
 
 impl SessionRecord {
     /// The ID of the single sign-on session that it belongs to.
     pub fn sso_id(&self) -> Option<SessionId> {
         self.sso.map(|claim| claim.session)
+    }
+
+    /// A copy in which a form or a code is used up; none if the same request has used it up before.
+    pub(crate) fn spending(&self, form: SpentForm) -> Result<Option<Self>, Refusal> {
+        if let Some(spent) = self.forms.iter().find(|spent| spent.id == form.id) {
+            return Refusal::Spent.unless(*spent == form).map(|()| None);
+        }
+        let mut forms = self.forms.to_vec();
+        forms.push(form);
+        forms.sort();
+        // A form that is older than all that are remembered may be among the forgotten ones.
+        if forms.len() > limits::FORMS_PER_SESSION && forms.remove(0) == form {
+            return Err(Refusal::TooOld);
+        }
+        Ok(Some(SessionRecord {
+            forms: forms.into(),
+            ..self.clone()
+        }))
     }
 }
 
@@ -70,6 +94,8 @@ impl SessionRecord {
 pub struct ActiveSession {
     pub id: SessionId,
     pub is_sso: bool,
+    /// Whether it is a grant with the scope `offline_access`, which no browser holds.
+    pub is_offline: bool,
     /// The names of its clients, sorted.
     pub clients: Vec<Box<str>>,
     /// The address from which it started.

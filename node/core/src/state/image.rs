@@ -84,6 +84,9 @@ mod table {
     pub const NAME_DELAYS: u8 = 96;
     pub const RECENT_PASSWORDS: u8 = 97;
     pub const SSO_SESSIONS: u8 = 98;
+    pub const GRANTS: u8 = 99;
+    pub const LOGOUTS: u8 = 100;
+    pub const DEVICE_REQUESTS: u8 = 101;
 }
 
 /// The one row that changes with every command.
@@ -162,6 +165,9 @@ impl State {
             .chain(table_rows(table::NAME_DELAYS, self.memory.name_delays.rows()))
             .chain(table_rows(table::RECENT_PASSWORDS, self.memory.recent_passwords.rows()))
             .chain(table_rows(table::SSO_SESSIONS, self.memory.sso_sessions.rows()))
+            .chain(table_rows(table::GRANTS, self.memory.grants.rows()))
+            .chain(table_rows(table::LOGOUTS, self.memory.logouts.rows()))
+            .chain(table_rows(table::DEVICE_REQUESTS, self.memory.device_requests.rows()))
             .chain(self.configured_rows(96..=u8::MAX))
     }
 
@@ -315,6 +321,9 @@ impl StateBuilder {
             table::SESSIONS => take_expiring_row(&mut state.memory.sessions, key, value)?,
             table::SESSION_OFFERS => take_expiring_row(&mut state.memory.session_offers, key, value)?,
             table::SSO_SESSIONS => take_expiring_row(&mut state.memory.sso_sessions, key, value)?,
+            table::GRANTS => take_expiring_row(&mut state.memory.grants, key, value)?,
+            table::LOGOUTS => take_expiring_row(&mut state.memory.logouts, key, value)?,
+            table::DEVICE_REQUESTS => take_expiring_row(&mut state.memory.device_requests, key, value)?,
             table::CONSOLE => state.console = codec::from_bytes(value)?,
             table::LOGINS => take_expiring_row(&mut state.memory.logins, key, value)?,
             table::TURNS => take_expiring_row(&mut state.memory.turns, key, value)?,

@@ -9,6 +9,7 @@ use crate::{
     command::Evaluation,
     configured::{ClientId, GatewayId},
     digest::digest_16,
+    federation::{DeviceRequest, Grant, Logout},
     ids::{ConversationId, Fingerprint, LoginDigest, NodeId, ProofDigest, Revision, SessionId, TokenId, UserId},
     level::Level,
     limits,
@@ -206,6 +207,10 @@ pub(crate) struct Memory {
     pub offers: Expiring<Fingerprint, TrustOffer>,
     pub sessions: Expiring<(UserId, SessionId), SessionRecord>,
     pub sso_sessions: Expiring<(UserId, SessionId), SsoSession>,
+    pub grants: Expiring<(UserId, SessionId), Grant>,
+    pub logouts: Expiring<(UserId, SessionId), Logout>,
+    /// Keyed by the code that the user enters.
+    pub device_requests: Expiring<u64, DeviceRequest>,
     /// Keyed by the accepted login, or by the digest of the link.
     pub session_offers: Expiring<Fingerprint, SessionOffer>,
     /// Accepted logins, by what stays the same if their device sends them again as another request.
@@ -232,6 +237,9 @@ impl Memory {
         self.tickets.prune(now_ms, limits::PRUNED_PER_COMMAND);
         self.sessions.prune(now_ms, limits::PRUNED_PER_COMMAND);
         self.sso_sessions.prune(now_ms, limits::PRUNED_PER_COMMAND);
+        self.grants.prune(now_ms, limits::PRUNED_PER_COMMAND);
+        self.logouts.prune(now_ms, limits::PRUNED_PER_COMMAND);
+        self.device_requests.prune(now_ms, limits::PRUNED_PER_COMMAND);
         self.session_offers.prune(now_ms, limits::PRUNED_PER_COMMAND);
         self.offers.prune(now_ms, limits::PRUNED_PER_COMMAND);
         self.logins.prune(now_ms, limits::PRUNED_PER_COMMAND);

@@ -10,6 +10,7 @@ mod approvals;
 mod devices;
 mod expiring;
 mod fatigue;
+mod grants;
 mod image;
 mod memory;
 mod networks;
@@ -308,7 +309,11 @@ impl State {
             .applications()
             .filter_map(|it| it.approval.as_ref()?.group.as_ref());
         let replies = self.reply_rules().flat_map(|rule| &rule.when.groups);
-        rules.chain(clients).chain(approvers).chain(replies)
+        let mapped = self
+            .clients()
+            .flat_map(|client| client.attribute_rules())
+            .flat_map(|rule| &rule.if_group);
+        rules.chain(clients).chain(mapped).chain(approvers).chain(replies)
     }
 
     /// The user with this ID in the directory.

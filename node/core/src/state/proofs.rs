@@ -117,7 +117,13 @@ impl State {
     }
 
     /// The plan for a login on our own pages, which report the browser's address and nothing else.
-    fn plan_on_page(&self, client: ClientId, user: UserId, source: Option<IpAddr>, now_ms: u64) -> Option<Plan> {
+    pub(super) fn plan_on_page(
+        &self,
+        client: ClientId,
+        user: UserId,
+        source: Option<IpAddr>,
+        now_ms: u64,
+    ) -> Option<Plan> {
         let station = source.map(|source| source.to_canonical().to_string());
         let question = LoginContext {
             calling_station_id: station.as_deref().map(str::as_bytes),

@@ -10,7 +10,7 @@ use strum::IntoEnumIterator;
 
 use crate::{
     command::Resealed,
-    configured::{CaptchaId, ClientId, ConfiguredKind, DirectoryId, GatewayId},
+    configured::{CaptchaId, ClientId, ConfiguredKind, DirectoryId, GatewayId, SigningKeyId},
     event::{AdminEvent, ClusterEvent, Event, MessageEvent, UserEvent},
     ids::{ApiTokenId, CodeId, JoinTokenId, Sealed, TokenId, UserId},
     records::{Cluster, KeysInUse, PreviousObject, User},
@@ -53,6 +53,9 @@ pub enum SealedPlace {
     /// A CAPTCHA profile's secret key.
     #[n(26)]
     Captcha(#[n(0)] CaptchaId),
+    /// A private signing key.
+    #[n(28)]
+    SigningKey(#[n(0)] SigningKeyId),
     /// An API token's verifier.
     #[n(9)]
     ApiToken(#[n(0)] ApiTokenId),
@@ -121,6 +124,7 @@ impl State {
             }
             SealedPlace::Gateway(id) => self.with_secrets(id, swap),
             SealedPlace::Captcha(id) => self.with_secrets(id, swap),
+            SealedPlace::SigningKey(id) => self.with_secrets(id, swap),
             SealedPlace::ApiToken(id) => edit(self.api_tokens.get_mut(&id), |it| swap(&mut it.verifier)),
             SealedPlace::JoinToken(id) => edit(self.join_tokens.get_mut(&id), |it| swap(&mut it.secret)),
         }
@@ -141,7 +145,13 @@ impl State {
         edit(self.cluster.as_mut(), |cluster: &mut Cluster| cluster.keys = Some(keys));
     }
 
+    /// Offline grants outlast a routine rotation, but not one without a grace period, which answers a stolen key.
     pub(crate) fn end_all_sessions(&mut self) {
+        let mut grants = std::mem::take(&mut self.memory.grants);
+        let is_routine = self.keys().is_some_and(|keys| keys.grace_ms > 0);
+        grants.remove_where(|grant| !(is_routine && grant.is_offline()));
+        self.end_sessions_where(|_, _, _| true);
+        self.memory.grants = grants;
         self.memory.sessions = Expiring::default();
         self.memory.sso_sessions = Expiring::default();
         self.memory.session_offers = Expiring::default();

@@ -38,6 +38,12 @@ impl State {
         (is_open && is_trusted && now_ms < self.session_ends_ms(session) && holds()).then_some(session)
     }
 
+    /// A session at this client that is still enough for a login from the address where it started.
+    pub fn client_session(&self, client: ClientId, user: UserId, id: SessionId, now_ms: u64) -> Option<&SessionRecord> {
+        self.session_at(user, id, now_ms)
+            .filter(|it| it.client == client && self.session_holds(it, it.source, now_ms))
+    }
+
     /// The actual end of a session. Later settings can shorten it but not extend it.
     pub fn session_ends_ms(&self, session: &SessionRecord) -> u64 {
         session.expires_ms.min(match session.sso_id() {
@@ -71,6 +77,7 @@ impl State {
         let mut all = Vec::from_iter(separate.map(|session| ActiveSession {
             id: session.id,
             is_sso: false,
+            is_offline: false,
             clients: clients(session.id),
             source: session.source,
             browser: session.browser.clone(),
@@ -83,12 +90,14 @@ impl State {
         all.extend(shared.map(|session| ActiveSession {
             id: session.id,
             is_sso: true,
+            is_offline: false,
             clients: clients(session.id),
             source: session.source,
             browser: session.browser.clone(),
             begun_ms: session.begun_ms,
             ends_ms: self.sso_ends_ms(session),
         }));
+        all.extend(self.offline_sessions(user, now_ms));
         all.sort_by_key(|session| Reverse(session.begun_ms));
         all
     }
@@ -138,13 +147,23 @@ impl State {
         self.memory.sessions.insert(key, value, expires_ms);
     }
 
+    /// Ends a session with the grants that depend on it, and queues the logout message for its client.
+    pub(crate) fn end_session(&mut self, user: UserId, id: SessionId) {
+        self.queue_logout(user, id);
+        self.memory.sessions.remove(&(user, id));
+        self.end_grants(user, |grant| grant.session == id && !grant.is_offline());
+    }
+
     /// Ends the sessions of a user, and offers of one: all, or those that rest on a token.
     pub(crate) fn end_sessions(&mut self, user: UserId, token: Option<TokenId>) {
         let ends = |tokens: &[TokenId]| token.is_none_or(|token| tokens.contains(&token));
         let sessions = self.sessions_of(user).filter(|session| ends(&session.tokens));
         for id in sessions.map(|session| session.id).collect::<Vec<_>>() {
-            self.memory.sessions.remove(&(user, id));
+            self.end_session(user, id);
         }
+        self.end_grants(user, |grant| {
+            token.is_none() || grant.proof.codes.iter().any(|code| code.token == token)
+        });
         let has_token =
             |sso: &&SsoSession| token.is_none() || sso.proof.factors.codes.iter().any(|code| code.token == token);
         for id in Vec::from_iter(self.sso_sessions_of(user).filter(has_token).map(|sso| sso.id)) {
@@ -173,10 +192,14 @@ impl State {
     }
 
     /// Earlier levels keep such sessions.
-    fn end_sessions_where(&mut self, ends: impl Fn(&State, UserId, ClientId) -> bool) {
+    pub(super) fn end_sessions_where(&mut self, ends: impl Fn(&State, UserId, ClientId) -> bool) {
         if self.level() >= Level::THIRD {
             let state = self.clone();
-            self.memory.sessions.remove_where(|it| ends(&state, it.user, it.client));
+            let sessions = state.memory.sessions.rows().iter().map(|(_, row)| &row.value);
+            sessions
+                .filter(|it| ends(&state, it.user, it.client))
+                .for_each(|it| self.end_session(it.user, it.id));
+            self.memory.grants.remove_where(|it| ends(&state, it.user, it.client));
             self.memory
                 .session_offers
                 .remove_where(|it| ends(&state, it.user, it.client));

@@ -71,7 +71,7 @@ impl State {
         self.memory.sso_sessions.remove(&(user, id));
         let members = self.sessions_of(user).filter(|session| session.sso_id() == Some(id));
         for member in Vec::from_iter(members.map(|session| session.id)) {
-            self.memory.sessions.remove(&(user, member));
+            self.end_session(user, member);
         }
     }
 

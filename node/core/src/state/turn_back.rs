@@ -205,6 +205,9 @@ impl Memory {
         // Cookies carry times that cannot be turned back, and signing in again costs little.
         self.sessions = Expiring::default();
         self.sso_sessions = Expiring::default();
+        self.grants = Expiring::default();
+        self.logouts = Expiring::default();
+        self.device_requests = Expiring::default();
         self.session_offers = Expiring::default();
         self.waiting = Expiring::default();
         self.approvers = Expiring::default();

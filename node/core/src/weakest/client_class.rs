@@ -74,7 +74,8 @@ fn approaches(state: &State, client: &Client, kind: ClientKind) -> Vec<Approach>
     let portals: Option<Vec<&Arc<Portal>>> = match kind {
         ClientKind::Radius | ClientKind::Api | ClientKind::Console => None,
         ClientKind::LoginPage if state.api_tokens().any(|token| token.client == Some(client.id)) => None,
-        ClientKind::LoginPage => Some(state.login_portal(client).into_iter().collect()),
+        ClientKind::LoginPage if state.oauth_clients().any(|agent| agent.client == Some(client.id)) => None,
+        ClientKind::LoginPage | ClientKind::ExternalMfa => Some(state.login_portal(client).into_iter().collect()),
         ClientKind::Portal => Some(state.portal_of(client.id).into_iter().collect()),
         ClientKind::Reset => Some(state.portals().collect()),
     };

@@ -46,7 +46,7 @@ pub(super) fn logins<'a>(state: &'a State, plan: &Plan, question: &LoginContext<
     let always = Capabilities::default()
         .with(plan.application.approval.as_ref().map(|_| Capability::Approval))
         .with(plan.device.map(|_| Capability::TrustedBrowser))
-        .with(password.iter().filter(|_| question.client.modes.passcode_only));
+        .with(password.iter().filter(|_| question.client.checks_password()));
     let mut found: Vec<Login<'a>> = Vec::new();
     for subset in password.with(tokens.iter().flat_map(|(_, cost)| cost.iter())).subsets() {
         let things = subset.with(always.iter());
@@ -101,7 +101,7 @@ impl Login<'_> {
             Waiver::Device => Some(Fix::Trust(application)),
             Waiver::CheckedByClient | Waiver::Passkey | Waiver::SingleSignOn => None,
         });
-        let is_single = plan.factors.len() < 2 && !question.client.modes.passcode_only;
+        let is_single = plan.factors.len() < 2 && !question.client.checks_password();
         let is_sent = self.things.contains(Capability::Mailbox) || self.things.contains(Capability::PhoneNumber);
         let is_weak = (is_single || is_sent) && !self.things.contains(Capability::Passkey);
         let setting = plan

@@ -59,6 +59,17 @@ fn every_command_and_change_keeps_its_bytes() {
 }
 
 #[test]
+fn every_step_and_protocol_of_the_identity_provider_keeps_its_bytes() {
+    let all = samples::federation::steps();
+    let now = Vec::from_iter(all.iter().map(|(name, step)| (name.to_string(), step.to_bytes())));
+    let frozen = thaw("federation.txt", &now);
+    for (name, command) in all {
+        assert_eq!(Command::from_bytes(&frozen[name]).unwrap(), command, "{name}");
+        assert_eq!(command.required_level(), Level::THIRD, "{name}");
+    }
+}
+
+#[test]
 fn every_outcome_refusal_and_reason_keeps_its_bytes() {
     let outcomes = samples::outcomes();
     let name = |(index, outcome): (usize, &Outcome)| format!("{}.{index}", <&str>::from(outcome));
@@ -148,6 +159,39 @@ fn a_single_sign_on_session_keeps_its_bytes() {
     ]);
     assert!(world.last_words().contains("Access-Accept"), "{}", world.last_words());
     let frozen = thaw_rows("image_sso.txt", &world.state, |_| true);
+    assert!(State::from_rows(frozen).unwrap() == world.state);
+}
+
+#[test]
+fn the_tables_of_the_identity_provider_keep_their_bytes() {
+    let pages = "secrets=none networks=none";
+    let mut world = World::founded(Level::THIRD);
+    world.run_lines(&[
+        &format!("admin create-application app factors=password ; create-client home {pages} ; create-portal home"),
+        "admin create-user alice password=pw ; set-local alice given-name=Alice",
+        "admin create-oauth-client robot role=admin secrets=one endpoints=list_users networks=10.0.0.0/8",
+        "federate first-key first purpose=saml",
+        &format!("admin create-client crm {pages} portal=home protocol=saml key=first"),
+        &format!("admin create-client tv {pages} portal=home protocol=oidc devices=yes offline=86400s"),
+        "login tv alice pw request=first",
+        "session begin alice/desk first",
+        "federate start-device tv lobby code=1",
+        "federate allow alice/desk code=1",
+        "grant redeem tv alice/desk lobby offline=yes",
+        "grant refresh tv alice/lobby r1 r2",
+    ]);
+    for session in ["open", "ended"] {
+        world.run_lines(&[
+            &format!("login crm alice pw request={session}"),
+            &format!("session begin alice/{session} {session}"),
+            &format!("grant assert crm alice/{session} message name-id=alice@example.org"),
+        ]);
+    }
+    world.run_line("session end alice/ended by=alice/ended");
+    let frozen = thaw_rows("image_federation.txt", &world.state, |_| true);
+    for table in 99..=103 {
+        assert!(frozen.iter().any(|(key, _)| key[0] == table), "no row in table {table}");
+    }
     assert!(State::from_rows(frozen).unwrap() == world.state);
 }
 

@@ -61,7 +61,8 @@ static SAMPLE_STATE: LazyLock<State> = LazyLock::new(samples::state);
 /// The bytes of every sample command and change.
 static SAMPLE_COMMANDS: LazyLock<Vec<Vec<u8>>> = LazyLock::new(|| {
     let changes = samples::changes().into_iter().map(samples::administer);
-    let commands = samples::commands().into_iter().chain(changes);
+    let steps = samples::federation::steps().into_iter().map(|(_, step)| step);
+    let commands = samples::commands().into_iter().chain(changes).chain(steps);
     commands.map(|command| command.to_bytes()).collect()
 });
 

@@ -112,6 +112,8 @@ pub struct Attributes {
     pub language: Option<String>,
     /// Distinguished name of the person who approves for this one.
     pub manager: Option<String>,
+    /// Further attributes, by the names under which they are returned.
+    pub extra: std::collections::BTreeMap<String, String>,
 }
 
 /// How groups are found.
@@ -176,6 +178,9 @@ impl Attributes {
             phone: some("telephoneNumber"),
             language: some("preferredLanguage"),
             manager: some("manager"),
+            extra: [("given_name", "givenName"), ("surname", "sn")]
+                .map(|(name, own)| (name.into(), own.into()))
+                .into(),
         }
     }
 
@@ -193,7 +198,10 @@ impl Attributes {
         let optional = optional
             .into_iter()
             .filter_map(|(what, name)| name.as_deref().map(|name| (what, name)));
-        std::iter::once(("name", self.name.as_str())).chain(optional)
+        let extra = self.extra.values().map(|name| ("extra", name.as_str()));
+        std::iter::once(("name", self.name.as_str()))
+            .chain(optional)
+            .chain(extra)
     }
 }
 

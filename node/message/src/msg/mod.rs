@@ -16,6 +16,7 @@ mod clients;
 mod cluster;
 mod directories;
 mod examinations;
+mod federation;
 mod fields;
 mod gateways;
 mod imported_tokens;
@@ -32,8 +33,8 @@ mod users;
 
 pub use self::{
     alerts::*, applications::*, attempts::*, changes::*, clients::*, cluster::*, directories::*, examinations::*,
-    fields::*, gateways::*, imported_tokens::*, imported_users::*, imports::*, limits::*, passwords::*, portals::*,
-    presets::*, requests::*, templates::*, tokens::*, users::*,
+    federation::*, fields::*, gateways::*, imported_tokens::*, imported_users::*, imports::*, limits::*, passwords::*,
+    portals::*, presets::*, requests::*, templates::*, tokens::*, users::*,
 };
 use crate::Declaration;
 
@@ -48,6 +49,7 @@ pub fn all() -> impl Iterator<Item = &'static Declaration> {
         cluster::DECLARED,
         directories::DECLARED,
         examinations::DECLARED,
+        federation::DECLARED,
         fields::DECLARED,
         gateways::DECLARED,
         imported_tokens::DECLARED,

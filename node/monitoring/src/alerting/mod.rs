@@ -31,7 +31,7 @@ use tokio::time::{Instant, sleep, timeout};
 
 pub use self::board::Board;
 pub use self::notice::{Certificates, expiry_ms, overdue_ms};
-use self::notice::{audit, clock, disk, members, of_record, quorum};
+use self::notice::{SamlCertificates, audit, clock, disk, members, of_record, quorum};
 pub use self::settings::{Alerting, Prepared, Settings};
 use crate::MonitoringError;
 use crate::report::Process;
@@ -82,6 +82,7 @@ pub fn start(settings: Settings<'_>, deps: Deps, background: &mut JoinSet<()>) -
         next: 0,
         first_own: 0,
         backup_seen_ms: None,
+        saml: SamlCertificates::default(),
         deps,
     };
     watch.adopt_settings();
@@ -109,6 +110,7 @@ struct Watch {
     looks_at_audit: bool,
     /// End of the last backup that the rules have seen, in ms since 1970.
     backup_seen_ms: Option<u64>,
+    saml: SamlCertificates,
     deps: Deps,
 }
 
@@ -230,7 +232,8 @@ impl Watch {
     fn evaluate(&mut self) {
         let now_ms = self.look_at_clock();
         let status = self.deps.raft.status();
-        let certificates = self.deps.certificates.facts(now_ms);
+        let mut certificates = self.deps.certificates.facts(now_ms);
+        certificates.extend(self.saml.facts(&self.deps.process.replica.state(), now_ms));
         let outside = self.deps.process.outside.facts();
         let own = [quorum(&status), clock(&status), members(&status)];
         if let Some(former) = &self.deps.former {

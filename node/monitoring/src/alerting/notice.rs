@@ -168,6 +168,37 @@ impl Certificates {
     }
 }
 
+/// The certificates of the keys that sign for SAML clients.
+#[derive(Default)]
+pub(super) struct SamlCertificates {
+    /// The revision of the state and the hour at the last look.
+    seen: (quorate_core::Revision, u64),
+    names: Vec<String>,
+}
+
+impl SamlCertificates {
+    /// Empty if nothing has changed within the hour. A key that is no longer in use never expires, which ends its alert.
+    pub(super) fn facts(&mut self, state: &State, now_ms: u64) -> Vec<Fact> {
+        let now = (state.revision(), now_ms / REREAD_INTERVAL_MS);
+        if std::mem::replace(&mut self.seen, now) == now {
+            return Vec::new();
+        }
+        let mut all = std::collections::BTreeMap::from_iter(self.names.drain(..).map(|name| (name, u64::MAX)));
+        for key in state
+            .clients()
+            .filter(|it| it.enabled)
+            .filter_map(|it| state.signing_key(it.saml()?.signing_key))
+        {
+            let name = format!("SAML key {}", key.name);
+            all.insert(name.clone(), key.expires_ms);
+            self.names.push(name);
+        }
+        all.into_iter()
+            .map(|(name, expires_ms)| Fact::Certificate { name, expires_ms })
+            .collect()
+    }
+}
+
 fn is_overdue(file: &Path, now_ms: u64) -> bool {
     overdue_ms(file).is_some_and(|overdue_ms| overdue_ms <= now_ms)
 }

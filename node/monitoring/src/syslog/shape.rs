@@ -97,6 +97,12 @@ fn kind(entry: &Entry) -> Kind {
             Verdict::Reject(reason) if is_suspicious(reason) => Kind::Suspicious,
             Verdict::Reject(_) => Kind::Rejected,
         },
+        Entry::Federation(entry) => match entry.problem {
+            Some(quorate_core::audit::FederationProblem::Reused) => Kind::Suspicious,
+            Some(_) => Kind::Rejected,
+            None if entry.differences.is_some() => Kind::Changed,
+            None => Kind::Message,
+        },
         Entry::Maintained(_) => Kind::Changed,
         Entry::Key { .. } => Kind::Changed,
         Entry::Changed(change) if change.kind == ChangeKind::DisownLogin => Kind::Suspicious,
@@ -158,6 +164,10 @@ fn sentence(told: &quorate_api::AuditRecord, entry: &Entry) -> String {
             let actor = told.actor_name.as_deref().or(told.actor.as_deref());
             format!("{what} {name}{owner} by {}", actor.unwrap_or("?"))
         }
+        Entry::Federation(entry) if entry.problem.is_some() => {
+            format!("{what} for {client}: {}", detail("explanation"))
+        }
+        Entry::Federation(entry) if entry.user.and(entry.client).is_some() => format!("{what} for {user} at {client}"),
         Entry::Approval(approval) => format!("{what} for a login of {user}: {}", approval.approvers.join(", ")),
         Entry::PhoneAnswered(PhoneEntry { by_link: true, .. }) | Entry::CodeQueued(SendEntry { is_link: true, .. }) => {
             format!("{what} for a login of {user}")

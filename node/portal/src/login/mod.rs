@@ -13,7 +13,7 @@ use std::sync::Arc;
 
 use axum::http::StatusCode;
 use data_encoding::BASE64URL_NOPAD;
-use quorate_app::{LoginPageRequest, Recipient, Session, SessionRefused, SingleSignOn, SsoCoverage};
+use quorate_app::{LoginPageRequest, Recipient, Session, SessionRefused, SingleSignOn};
 use quorate_core::Client;
 use quorate_ui::prelude::*;
 use quorate_ui::routes::resume_at;
@@ -25,9 +25,6 @@ use crate::{limits, sso};
 
 /// The field with the return address, named as in OAuth 2.0.
 const RETURN: &str = "redirect_uri";
-
-/// The field of the form with which a user agrees that approvers are asked.
-const ASK_APPROVERS: &str = "ask_approvers";
 
 pub(super) fn routes(routes: Routes) -> Routes {
     routes
@@ -119,7 +116,7 @@ impl NoSite {
     }
 }
 
-fn faulty(why: Text) -> Page {
+pub(crate) fn faulty(why: Text) -> Page {
     Page::new(t("You cannot sign in with this link"))
         .lead(t(
             "Open the application again. If this page reappears, give your helpdesk this message:",
@@ -156,7 +153,16 @@ async fn admit(services: &Services, browser: &Browser, site: &Site, shared: Opti
     let mut signed_in = match resume_at(services, browser, site.client.id).await {
         Ok(session) if sign_in::is_done_by(services, browser, &session.user) => SignedIn::from(session),
         Err(SessionRefused::NoQuorum) => return NoSite::NoQuorum.show(browser),
-        Ok(_) | Err(SessionRefused::Ended) => match converse(services, browser, site, shared).await {
+        Ok(_) | Err(SessionRefused::Ended) => match sso::converse(
+            services,
+            browser,
+            &site.client,
+            &site.host,
+            shared,
+            SignInContext::new(site.client.id, &browser.address),
+        )
+        .await
+        {
             ControlFlow::Continue(signed_in) => signed_in,
             ControlFlow::Break(page) => return page,
         },
@@ -164,48 +170,6 @@ async fn admit(services: &Services, browser: &Browser, site: &Site, shared: Opti
     let mut response = answer(services, browser, site, &signed_in.session, signed_in.news.take());
     signed_in.remember(&mut response);
     response
-}
-
-/// Continues the sign-in, or starts it with the factors that single sign-on covers.
-async fn converse(
-    services: &Services,
-    browser: &Browser,
-    site: &Site,
-    shared: Option<&SingleSignOn>,
-) -> ControlFlow<Response, SignedIn> {
-    let mut context = SignInContext {
-        lead: Some(t("After signing in, you will return to {site}.").with("site", &site.host)),
-        ..SignInContext::new(site.client.id, browser.address.clone())
-    };
-    if let Some(shared) = shared {
-        let (form, device) = (&browser.form, browser.cookie(protect::TRUST_COOKIE));
-        context.starts_by_sso = match services
-            .sessions
-            .sso_coverage(shared, &site.client, browser.source, device)
-        {
-            SsoCoverage::Nothing => false,
-            // Any site can link to this page, and that must not be enough to have approvers asked.
-            SsoCoverage::NeedsApproval if !browser.is_post => {
-                return ControlFlow::Break(browser.show(before_approval(browser, site, shared)));
-            }
-            // The form was opened before the user signed in in another tab.
-            SsoCoverage::Everything if form.has("typed") && !form.has("anew") => {
-                sign_in::is_done_by(services, browser, &shared.user)
-            }
-            _ => !browser.is_post || form.has(ASK_APPROVERS),
-        };
-        context.user = context.starts_by_sso.then(|| shared.user.name.to_string());
-    }
-    sign_in::converse(services, browser, &context).await
-}
-
-fn before_approval(browser: &Browser, site: &Site, shared: &SingleSignOn) -> Page {
-    let button = |label, field| Action::new(label, browser.address.as_str()).with(field, 1);
-    let lead = t("Signing in to {site} as {name} requires approval.");
-    Page::new(t("Sign in"))
-        .lead(lead.with("site", &site.host).with("name", &shared.user.name))
-        .part(button(t("Continue"), ASK_APPROVERS).class("primary"))
-        .part(button(t("Use another account"), "anew"))
 }
 
 /// What is wrong with a request, found before anyone types a password for it.
@@ -240,12 +204,7 @@ fn answer(services: &Services, browser: &Browser, site: &Site, session: &Session
         nonce: browser.query.get("nonce"),
     };
     let Some(answer) = services.sessions.answer(session, wanted, browser.source) else {
-        let why = t("{name} has no access to {site}, at least from this network. Ask your helpdesk for access.");
-        let why = why.with("name", session.user.name.to_string()).with("site", &site.host);
-        let page = Page::new(t("No access to this application"))
-            .part(Notice::warning(why))
-            .part(Action::new(t("Sign out"), site.sign_out_url(None)));
-        return browser.show(page.status(StatusCode::FORBIDDEN));
+        return browser.show(no_access(session, &site.host).part(Action::new(t("Sign out"), site.sign_out_url(None))));
     };
     let page = Page::new(t("Back to the application"));
     // News, such as that the clock of a phone is off, needs time to be read. The link then fetches a new answer.
@@ -257,6 +216,14 @@ fn answer(services: &Services, browser: &Browser, site: &Site, session: &Session
     let url = query.with("state", browser.query.get("state")).at(&site.return_url);
     let onward = Link::new(t("Continue"), url.as_str()).class("button primary answered");
     protect::leaving_for(browser.show(page.part(onward)), &url)
+}
+
+pub(crate) fn no_access(session: &Session, site: &str) -> Page {
+    let why = t("{name} has no access to {site}, at least from this network. Ask your helpdesk for access.");
+    let why = why.with("name", session.user.name.to_string()).with("site", site);
+    Page::new(t("No access to this application"))
+        .part(Notice::warning(why))
+        .status(StatusCode::FORBIDDEN)
 }
 
 /// Where a proxy sends a browser that would otherwise go round in circles.

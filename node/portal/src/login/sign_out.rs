@@ -32,7 +32,8 @@ pub(super) async fn page(services: Arc<Services>, browser: Browser) -> Response 
         return browser.show(page.part(notice).part(button));
     }
     let done = Page::new(t("You are signed out.")).symbol("good").lead(&site.host);
-    let mut response = browser.show(done.part(site.back()));
+    let visits = crate::federation::visit_saml_clients(&services, &browser);
+    let mut response = visits.unwrap_or_else(|| browser.show(done.part(site.back())));
     protect::set_cookie(&mut response, &protect::session_cookie(site.client.id), "", Some(0));
     response
 }

@@ -18,6 +18,7 @@ fn item(session: &ActiveSession) -> Item {
         symbol: "globe",
         tone: Tone::Neutral,
         title: match session.browser.is_empty() {
+            true if session.is_offline => t("Offline access"),
             true => t("Browser"),
             false => session.browser.text(),
         },

@@ -32,12 +32,28 @@ pub(crate) fn tiles(services: &Services, browser: &Browser, user: &User) -> Opti
     let tile = |client: &Client| {
         Some(Tile {
             name: client.name.clone(),
-            url: Url::parse(client.returns().next()?).ok()?.join("/").ok()?,
+            url: home(client, &browser.portal.as_ref()?.url)?,
         })
     };
     let clients = state.sso_clients(browser.portal.as_ref()?.id);
     let tiles = Vec::from_iter(clients.filter(is_open).filter_map(tile));
     (!tiles.is_empty()).then(|| Html::of(Tiles(tiles)))
+}
+
+/// The configured home page, or else the start of a SAML sign-in, or else the site that receives the answers.
+fn home(client: &Client, portal: &str) -> Option<Url> {
+    if let Some(url) = client.federation.as_ref().and_then(|it| it.home_url.as_deref()) {
+        return url.parse().ok();
+    }
+    let answered_at = match (client.oidc(), client.saml()) {
+        (_, Some(saml)) if saml.idp_initiated => {
+            return format!("{portal}{}/{}", quorate_saml::SIGN_ON, client.id).parse().ok();
+        }
+        (_, Some(saml)) => &saml.provider.consumers.first()?.url,
+        (Some(oidc), _) => oidc.redirect_uris.iter().find(|uri| uri.starts_with("https://"))?,
+        _ => client.returns().next()?,
+    };
+    Url::parse(answered_at).ok()?.join("/").ok()
 }
 
 /// The tiles are only links, so a single sign-on session is enough to see them.

@@ -54,6 +54,7 @@ pub(super) fn start(
     jobs.push((Job::Signing, background.spawn(async move { keeper.run().await })));
     let pending = PendingKeeper::new(replica.clone(), clock.clone(), node);
     jobs.push((Job::Undo, background.spawn(async move { pending.run().await })));
+    background.spawn(parts.identity_provider.clone().run());
     let time = TimeKeeper::new(replica.clone(), parts.audit.clone(), clock, node, limits::TIME_PATIENCE);
     background.spawn(async move { time.run().await });
     if config.cluster.replace_dead_after_s > 0 {

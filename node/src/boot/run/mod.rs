@@ -148,12 +148,13 @@ impl Node {
         let join_address = info.cluster.clone();
         let (listen, clock) = (config.cluster.listen, Arc::new(SystemClock));
         let stack = Stack::start(config, data_dir, listen, info, &keys, metrics.observers(), clock)?;
-        let parts = UseCases::new(config, &stack, keys.clone(), store, join_address)?;
+        let chores = Chores::start()?;
+        let parts = UseCases::new(config, &stack, keys.clone(), store, join_address, chores.handle())?;
         check_same_cluster(&stack, &parts)?;
         stack.admissions.serve_with(parts.administrator.clone());
         stack.answers.judge_with(parts.authenticator.clone());
 
-        let (mut background, chores) = (JoinSet::new(), Chores::start()?);
+        let mut background = JoinSet::new();
         stack.certificates.keep(&stack.answers, &mut background).await;
         let tls = tls(config, &parts, &stack, &mut background)?;
         key_store::register(&metrics.registry, &parts.keys)?;

@@ -4,6 +4,8 @@ use std::sync::Arc;
 
 use quorate_adapters::directories::sync::SyncFailures;
 use quorate_adapters::gateways::Gateways;
+use quorate_adapters::peers::PeerHttps;
+use quorate_app::federation::IdentityProvider;
 use quorate_app::keys::Keys;
 use quorate_app::{
     Administrator, AuditReader, Authenticator, ClientSecrets, Drain, HashQueue, Phones, Replica, Sessions,
@@ -33,6 +35,7 @@ pub(super) struct UseCases {
     pub(super) keys: Arc<Keys>,
     pub(super) authenticator: Arc<Authenticator>,
     pub(super) sessions: Arc<Sessions>,
+    pub(super) identity_provider: Arc<IdentityProvider>,
     pub(super) secrets: Arc<ClientSecrets>,
     pub(super) gateways: Arc<Gateways>,
     pub(super) join_address: String,
@@ -52,6 +55,7 @@ impl UseCases {
         keys: Arc<KeyRing>,
         store: key_store::Store,
         join_address: String,
+        chores: &tokio::runtime::Handle,
     ) -> Result<UseCases, BootError> {
         let replica: Arc<dyn Replica> = stack.replica.clone();
         let (deps, gateways) = ports::connect(config, stack, keys.clone(), Arc::new(SystemClock))?;
@@ -65,6 +69,7 @@ impl UseCases {
         });
         let (archive, signer) = (stack.archive.clone(), stack.certificates.clone());
         let audit = AuditReader::new(replica.clone(), archive, signer, deps.node);
+        let sessions = Arc::new(Sessions::new(&deps, authenticator.clone()));
         Ok(UseCases {
             node: deps.node,
             replica,
@@ -74,7 +79,13 @@ impl UseCases {
             keys: quorate_replica::connect_keys(&deps, Arc::new(store), &stack.raft, &stack.published, &stack.answers),
             phones: Arc::new(Phones::new(&deps)),
             administrator,
-            sessions: Arc::new(Sessions::new(&deps, authenticator.clone())),
+            identity_provider: Arc::new(IdentityProvider::new(
+                &deps,
+                sessions.clone(),
+                Arc::new(PeerHttps),
+                chores.clone(),
+            )),
+            sessions,
             authenticator,
             secrets: Arc::new(ClientSecrets::new(keys)),
             gateways,

@@ -21,6 +21,7 @@ pub(crate) mod keys;
 mod lockouts;
 pub(crate) mod logins;
 mod mirror;
+pub(crate) mod own_tokens;
 mod paging;
 mod password_rules;
 pub(crate) mod pending;

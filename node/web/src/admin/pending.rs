@@ -53,6 +53,7 @@ fn shape(pending: &quorate_core::Pending) -> PendingChange {
         actor: match pending.actor {
             Actor::Root { uid } => format!("uid {uid}"),
             Actor::ApiToken { id, .. } => id.to_string(),
+            Actor::Agent { id, .. } => id.to_string(),
             Actor::Directory { id } => id.to_string(),
             Actor::Visitor { source } => source.to_string(),
             Actor::Owner { user } | Actor::Session { user, .. } => user.to_string(),

@@ -34,6 +34,7 @@ fn shape(session: ActiveSession) -> UserSession {
     UserSession {
         id: session.id.to_string(),
         single_sign_on: session.is_sso,
+        offline: session.is_offline,
         clients: session.clients.into_iter().map(String::from).collect(),
         address: session.source.to_canonical().to_string(),
         browser: session.browser.into(),

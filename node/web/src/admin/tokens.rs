@@ -157,7 +157,7 @@ fn reply(site: &Site, token: &quorate_core::Token) -> Answer<Token> {
     Ok(Reply::revised(shape(token, site.clock.now_ms()), token.revision.0))
 }
 
-fn shape(token: &quorate_core::Token, now_ms: u64) -> Token {
+pub(super) fn shape(token: &quorate_core::Token, now_ms: u64) -> Token {
     let mut shaped = Token {
         id: token.id.to_string(),
         user: (token.user != UserId(0)).then(|| token.user.to_string()),

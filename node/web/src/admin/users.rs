@@ -101,6 +101,7 @@ pub(crate) async fn change(call: Call<ChangeUser>) -> Answer<Previewed<User>> {
         enrol_by_ms: call.body.enrol_by_ms.map(|at_ms| (at_ms > 0).then_some(at_ms)),
         language: call.body.language,
         manager: call.body.manager,
+        attributes: call.body.attributes,
         contact: Contact {
             mobile: call.body.mobile,
             mail: call.body.mail,
@@ -153,7 +154,7 @@ pub(crate) async fn change_own_password(call: Call<ChangeOwnPassword>) -> Answer
 /// The address for counting wrong passwords; local callers count as one.
 fn source(actor: &Actor) -> IpAddr {
     match actor {
-        Actor::ApiToken { source, .. } | Actor::Session { source, .. } => *source,
+        Actor::ApiToken { source, .. } | Actor::Agent { source, .. } | Actor::Session { source, .. } => *source,
         Actor::Root { .. } | Actor::Directory { .. } | Actor::Owner { .. } | Actor::Visitor { .. } => {
             IpAddr::V4(Ipv4Addr::LOCALHOST)
         }
@@ -219,8 +220,20 @@ fn shape(site: &Site, user: &Arc<quorate_core::User>) -> User {
         may_trust: user.may_trust(policy),
         groups: strings(user.local.iter().flat_map(|local| local.groups.iter())),
         enrol_by_ms: user.local.as_ref().and_then(|local| local.enrol_by_ms),
+        attributes: local_attributes(user),
         manager: user.local_manager(&state).map(|manager| manager.name.to_string()),
         language: user.language().to_owned(),
         revision: user.revision.0,
     }
+}
+
+fn local_attributes(user: &quorate_core::User) -> std::collections::BTreeMap<String, Vec<String>> {
+    let pairs = user
+        .local
+        .iter()
+        .flat_map(|local| &local.attributes)
+        .flat_map(|all| all.iter());
+    pairs
+        .map(|(name, _)| (name.to_owned(), super::strings(user.attribute(name).iter())))
+        .collect()
 }

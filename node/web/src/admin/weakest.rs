@@ -8,7 +8,6 @@ use quorate_core::{Actor, ApplicationId, ClientId, Permission, ResetProfileId, S
 use super::mirror::Mirror;
 use super::paging;
 use crate::call::{Answer, Call, Reply};
-use crate::guard;
 
 /// The name that the console's client and application get at the first sign-in.
 const CONSOLE: &str = "console";
@@ -18,7 +17,7 @@ pub(crate) async fn list(call: Call<Nothing>) -> Answer<WaysIn> {
     let limit = paging::limit(query.limit, "limit")?;
     if query.user.is_some() {
         // Checked before the lookup, which would reveal whether the user exists.
-        guard::permit(&call.site, call.actor, Permission::ReadUsers)?;
+        call.site.administrator.permit(call.actor, Permission::ReadUsers)?;
     }
     let user = query.user.map(|user| administrator.users.find_user(&user));
     let user = user.transpose()?.map(|user| user.id);

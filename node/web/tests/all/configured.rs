@@ -24,10 +24,12 @@ fn kinds() -> Vec<Kind> {
         ("directories", json!({"domain": "a.test", "settings": connection}), json!({"remember_passwords_h": 2})),
         ("gateways", json!({"settings": {"kind": "console"}}), json!({"priority": 7})),
         ("geo-profiles", json!({"allow": ["DE"]}), json!({"deny": ["FR"]})),
+        ("oauth-clients", json!({"role": "auditor"}), json!({"requests_per_second": 5})),
         ("portals", json!({"url": "https://portal.a.test"}), json!({"help": "Call 123"})),
         ("reply-rules", json!({"attributes": reply}), json!({"last": true})),
         ("reset-profiles", json!({"per_user": 3}), json!({"per_address": 9})),
         ("rules", json!({"application": "vpn", "when": {"user": "adm-*"}}), json!({"position": 5})),
+        ("signing-keys", json!({"algorithm": "ES256"}), json!({"active_from_ms": 5})),
         ("syslog-profiles", json!({"address": "a.test:514", "transport": "udp"}), json!({"address": "b.test:514"})),
     ];
     table.map(|(path, new, change)| Kind { path, new, change }).into()

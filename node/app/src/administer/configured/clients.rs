@@ -53,8 +53,11 @@ impl ConfiguredObjects {
         if let Some(secret) = &secret {
             check_secret(&mut edit.draft.errors, is_of_api, secret);
         }
-        edit.generated_secret = (secret.is_none() && !is_of_api).then(|| self.draw_secret());
-        let secrets = secret.iter().filter(|_| !is_of_api).chain(&edit.generated_secret);
+        if is_of_api {
+            return;
+        }
+        edit.generated_secret = secret.is_none().then(|| self.draw_secret());
+        let secrets = secret.iter().chain(&edit.generated_secret);
         edit.draft.settings.secrets = secrets.map(|secret| self.seal_secret(edit.id, secret)).collect();
     }
 

@@ -20,14 +20,14 @@ pub struct Edit<Id: Configured> {
     /// Whether the request is known to contain no secret, so that all stored ones are kept.
     pub keeps_secrets: bool,
     pub(super) actor: Actor,
-    pub(super) id: Id,
+    pub(crate) id: Id,
     /// The object that is changed, and the revision that it must still have.
     previous: Option<(Stored<Id>, Revision)>,
     /// Changes to other objects that the same command makes first.
     pub(super) before: Vec<Change>,
     /// Changes to other objects that the same command makes last.
     pub(super) after: Vec<Change>,
-    pub(super) generated_secret: Option<Zeroizing<String>>,
+    pub(crate) generated_secret: Option<Zeroizing<String>>,
 }
 
 impl<Id: Configured> Edit<Id> {

@@ -58,9 +58,11 @@ fn size_of_person(sync: &SyncPerson) -> usize {
         .map(|name| name.name.len() + name.domain.len() + 5);
     let login_name = origin.login_name.iter().map(|name| name.len() + 2);
     let groups = origin.groups.iter().map(Group::size).chain(names).chain(login_name);
+    let attributes = origin.attributes.iter().flat_map(|all| all.iter());
+    let attributes = attributes.map(|(name, value)| name.len() + value.len() + 5);
     let addresses = sync.addresses.iter();
     let addresses = addresses.map(|one| one.address.as_bytes().len() + one.hint.len() + 16);
     64 + sync.name.name.len()
         + texts.iter().map(|text| text.len() + 2).sum::<usize>()
-        + groups.chain(addresses).sum::<usize>()
+        + groups.chain(addresses).chain(attributes).sum::<usize>()
 }

@@ -5,7 +5,7 @@
 
 use std::ops::Range;
 
-use quorate_core::audit::{AuditRecord, ChangeKind, Entry, LoginEntry, Object};
+use quorate_core::audit::{AuditRecord, ChangeKind, Entry, FederationEntry, LoginEntry, Object};
 use quorate_core::plan::Waiver;
 use quorate_core::{Actor, ClientId, Factor, Method, Permission, Reason, Refusal, State, UserId, Verdict};
 use tokio::time::Instant;
@@ -130,6 +130,33 @@ impl Helpdesk {
             story.earlier = earlier_use(&story.login, &older.records);
         }
         Ok(story)
+    }
+
+    /// What an OpenID Connect or SAML client has made of a login: the records up to the user's next login there.
+    ///
+    /// # Errors
+    /// [`StoryError`].
+    pub async fn after_login(
+        &self,
+        audit: &AuditReader,
+        story: &LoginStory,
+    ) -> Result<Vec<(u64, FederationEntry)>, StoryError> {
+        let Some(user) = story.login.user else {
+            return Ok(Vec::new());
+        };
+        let filter = AuditFilter {
+            client: Some(story.login.client),
+            ..of_user(user)
+        };
+        let query = AuditQuery {
+            order: Order::OldestFirst,
+            ..newest(filter, story.seq + 1..u64::MAX, limits::STORY_LOOK_AHEAD)
+        };
+        let records = audit.list(query).await?.records.into_iter();
+        Ok(Vec::from_iter(records.map_while(|record| match record.entry {
+            Entry::Federation(entry) => Some((record.at_ms, entry)),
+            _ => None,
+        })))
     }
 }
 

@@ -204,6 +204,7 @@ impl Imports {
         let mut errors = FieldErrors::default();
         let name = self.users.check_user_name(&mut errors, "name", &user.name);
         let local = Local {
+            attributes: None,
             groups: check_own_groups(&self.submitter.state(), &mut errors, &user.groups),
             enrol_by_ms: None,
             manager: None,

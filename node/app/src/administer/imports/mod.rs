@@ -119,6 +119,7 @@ struct GatheredImport {
 enum ImportOwner {
     Root,
     ApiToken(ApiTokenId),
+    Agent(quorate_core::OauthClientId),
     User(quorate_core::UserId),
 }
 
@@ -284,6 +285,7 @@ impl Imports {
 fn import_owner(actor: Actor) -> Result<ImportOwner, AdminError> {
     match actor {
         Actor::Root { .. } => Ok(ImportOwner::Root),
+        Actor::Agent { id, .. } => Ok(ImportOwner::Agent(id)),
         Actor::ApiToken { id, .. } => Ok(ImportOwner::ApiToken(id)),
         Actor::Session { user, .. } => Ok(ImportOwner::User(user)),
         Actor::Directory { .. } | Actor::Owner { .. } | Actor::Visitor { .. } => Err(AdminError::NotAllowed),

@@ -101,7 +101,7 @@ pub(crate) fn can_weaken(kind: ConfiguredKind, action: ConfiguredAction) -> bool
     match kind {
         Kind::Client | Kind::Portal | Kind::ResetProfile => matches!(action, Create | Configure | Enable),
         Kind::Application | Kind::Directory | Kind::GeoProfile => matches!(action, Configure | Enable),
-        Kind::Captcha | Kind::Gateway | Kind::ReplyRule | Kind::SyslogProfile => false,
+        Kind::Captcha | Kind::Gateway | Kind::ReplyRule | Kind::SyslogProfile | Kind::SigningKey => false,
         _ => true,
     }
 }

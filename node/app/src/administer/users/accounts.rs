@@ -54,6 +54,8 @@ pub struct UserChange {
     pub language: Option<String>,
     /// The ID or name of the user's manager, in place of the directory's; empty for none.
     pub manager: Option<String>,
+    /// Replaces the local attributes with these names. An empty list removes one.
+    pub attributes: std::collections::BTreeMap<String, Vec<String>>,
     /// Contact details to write to the user's directory.
     pub contact: Contact,
 }
@@ -152,6 +154,7 @@ impl Users {
             groups: change.groups,
             enrol_by_ms: change.enrol_by_ms,
             manager,
+            attributes: change.attributes,
             language: change.language,
         };
         let local = local.of(&self.submitter.state(), &mut errors, &former);

@@ -1,5 +1,8 @@
 //! Attributes of a user that administrators set here, in addition to those from a directory.
 
+use std::collections::BTreeMap;
+
+use quorate_core::federation::UserAttributes;
 use quorate_core::{Group, Local, State, User, UserId, limits as core_limits};
 use quorate_message::msg;
 
@@ -13,6 +16,7 @@ pub(super) struct LocalAttributes {
     pub(super) enrol_by_ms: Option<Option<u64>>,
     pub(super) language: Option<String>,
     pub(super) manager: Option<Option<UserId>>,
+    pub(super) attributes: BTreeMap<String, Vec<String>>,
 }
 
 impl LocalAttributes {
@@ -37,7 +41,19 @@ impl LocalAttributes {
                 check_own_language(errors, &typed)
             }
         };
+        let untouched = kept
+            .attributes
+            .iter()
+            .flat_map(UserAttributes::iter)
+            .filter(|(name, _)| !self.attributes.contains_key(*name));
+        let set = self
+            .attributes
+            .iter()
+            .flat_map(|(name, values)| values.iter().map(|value| (name.as_str(), value.trim())));
+        let attributes = UserAttributes::new(untouched.chain(set));
+        errors.add_violations(attributes.as_ref().map(UserAttributes::check).unwrap_or_default());
         Some(Local {
+            attributes,
             groups,
             enrol_by_ms: self.enrol_by_ms.unwrap_or(kept.enrol_by_ms),
             manager: self.manager.unwrap_or(kept.manager),

@@ -34,6 +34,7 @@ impl Sessions {
                 state,
                 client: ClientId::RESET,
                 relies_on_sso: false,
+                prompt: String::new(),
             }),
             Decision::Reject(_) => FactorStep::Rejected,
             Decision::Silent(silence) => FactorStep::Unanswered(silence),

@@ -67,6 +67,9 @@ pub struct ConnectionOptions {
     /// Read a field from a different LDAP attribute, such as mobile=telephoneNumber; mobile= for none; repeat for more
     #[arg(long, value_name = "WHAT=ATTRIBUTE", value_parser = pair("mobile=telephoneNumber"))]
     attribute: Vec<(String, String)>,
+    /// Also read this LDAP attribute, for claims and SAML attributes, such as department=departmentNumber; repeat for more
+    #[arg(long, value_name = "NAME=ATTRIBUTE", value_parser = pair("department=departmentNumber"))]
+    extra_attribute: Vec<(String, String)>,
     /// Interval between automatic synchronisations: at least 60, or 0 to turn them off [default for a new directory:
     /// 3600]
     #[arg(long, value_name = "SECONDS")]
@@ -141,7 +144,7 @@ impl ConnectionOptions {
             ("pins", json!(given(self.pin))),
             ("user_filter", json!(self.user_filter)),
             ("member_filter", json!(self.member_filter)),
-            ("attributes", json!(given(self.attribute).map(attributes).transpose()?)),
+            ("attributes", json!(attributes(self.attribute, self.extra_attribute)?)),
             ("sync_every_s", json!(self.sync_every_s)),
             ("send_codes_to", json!(given(self.send_codes_to))),
             ("default_country", json!(self.default_country)),
@@ -162,11 +165,13 @@ impl ConnectionOptions {
     }
 }
 
-fn attributes(typed: Vec<(String, String)>) -> Done<Map<String, Value>> {
+fn attributes(typed: Vec<(String, String)>, extra: Vec<(String, String)>) -> Done<Option<Map<String, Value>>> {
     let field = |(what, name): (String, String)| match ATTRIBUTES.contains(&what.as_str()) {
         true => Ok((what.replace('-', "_"), Value::from(name))),
         false => Err(Failure::refused(format!("--attribute {what}=… does not exist"))
             .advise(format!("use one of: {}", ATTRIBUTES.join(", ")))),
     };
-    typed.into_iter().map(field).collect()
+    let mut fields = typed.into_iter().map(field).collect::<Done<Map<_, _>>>()?;
+    fields.extend(given(extra).map(|extra| ("extra".to_owned(), Value::from_iter(extra))));
+    Ok(Some(fields).filter(|fields| !fields.is_empty()))
 }

@@ -80,6 +80,9 @@ fn look(entry: &Entry) -> (Tone, &'static str) {
         },
         Entry::MessageReported(sent) if sent.report == Report::Failed => (Tone::Warning, "warning"),
         Entry::CodeQueued(_) | Entry::MessageReported(_) => (Tone::Neutral, "message"),
+        Entry::Federation(entry) => entry
+            .problem
+            .map_or((Tone::Neutral, "key"), |_| (Tone::Warning, "warning")),
         Entry::Approval(_) => (Tone::Neutral, "people"),
         Entry::PhoneAnswered(link) if link.by_link => (Tone::Neutral, "mail"),
         Entry::PhoneAnswered(_) => (Tone::Neutral, "phone"),
@@ -125,6 +128,10 @@ fn origin(state: &State, entry: &Entry, actor_name: Option<String>) -> Option<Te
         Entry::RejectsSummarized(rejects) => Some(client(rejects.client)),
         Entry::CodeQueued(send) => send.actor.map(by).or(send.client.map(client)),
         Entry::Approval(approval) => Some(client(approval.client)),
+        Entry::Federation(entry) => entry
+            .client
+            .map(client)
+            .or_else(|| Some(state.oauth_client(entry.oauth_client?)?.name.text())),
         Entry::Key { actor, .. } => actor.map(by),
         Entry::PhoneAnswered(phone) => state.token(phone.token).map(|token| words::token(token)),
         Entry::Maintained(it) => Some(by(it.actor)),
@@ -157,6 +164,7 @@ fn note(visit: &Visit, state: &State, entry: &Entry) -> Option<Text> {
             rejects.refused_place.as_deref().unwrap_or_default().text()
         }
         Entry::RejectsSummarized(rejects) => t("{n} login|{n} logins").with("n", rejects.rejects),
+        Entry::Federation(entry) => crate::federation::note(entry)?,
         Entry::Approval(approval) => Text::list(&approval.approvers),
         Entry::CodeQueued(send) => words::token(state.token(send.token)?),
         Entry::MessageReported(sent) => match sent.report {
@@ -212,6 +220,7 @@ fn named(actor: Actor, actor_name: Option<String>) -> Text {
         (Actor::Visitor { source }, _) => t("Visitor from {address}").with("address", source.to_string()),
         (_, None) => t("Deleted account"),
         (Actor::ApiToken { .. }, Some(name)) => t("API token {name}").with("name", name),
+        (Actor::Agent { .. }, Some(name)) => t("OAuth client {name}").with("name", name),
         (Actor::Directory { .. }, Some(name)) => t("Directory {name}").with("name", name),
         (Actor::Owner { .. } | Actor::Session { .. }, Some(name)) => name.text(),
     }

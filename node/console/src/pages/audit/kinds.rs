@@ -1,11 +1,11 @@
 //! What each kind of record is called.
 
-use quorate_core::audit::{ChangeKind, Entry};
+use quorate_core::audit::{ChangeKind, Entry, FederationAct};
 use strum::IntoEnumIterator;
 
 use crate::frame::menu::Menu;
-use crate::objects;
 use crate::prelude::*;
+use crate::{federation, objects};
 
 /// Records that are not changes, by their labels.
 static OTHERS: &[(&str, Text)] = &[
@@ -53,6 +53,7 @@ static OTHERS: &[(&str, Text)] = &[
 pub(super) fn of(menu: &'static Menu, entry: &Entry) -> Text {
     match entry {
         Entry::Changed(change) => change_words(menu, change.kind),
+        Entry::Federation(entry) => federation::title(entry.act),
         _ => {
             let known = OTHERS.iter().find(|(label, _)| *label == entry.label());
             known.map_or_else(|| entry.label().text(), |(_, words)| words.clone())
@@ -64,7 +65,13 @@ pub(super) fn of(menu: &'static Menu, entry: &Entry) -> Text {
 pub(super) fn all(menu: &'static Menu) -> impl Iterator<Item = (&'static str, Text)> {
     let changes = ChangeKind::iter().map(move |kind| (kind.into_str(), change_words(menu, kind)));
     let configuration = (quorate_app::CONFIGURATION, t("Any configuration change"));
-    OTHERS.iter().cloned().chain(changes).chain([configuration])
+    let federated = FederationAct::iter().map(|act| (act.into_str(), federation::title(act)));
+    OTHERS
+        .iter()
+        .cloned()
+        .chain(federated)
+        .chain(changes)
+        .chain([configuration])
 }
 
 /// The changes of configured objects have their titles in the declaration of their kind.

@@ -23,6 +23,15 @@ pub(super) async fn show(visit: Visit) -> Outcome {
             let differences = change.differences.as_deref().map(card);
             (page_of(&visit, &state, change.object), differences)
         }
+        Entry::Federation(entry) => {
+            let kind = entry
+                .client
+                .map_or(Object::SigningKey(Default::default()), Object::Client);
+            (
+                entry.user.and_then(|id| page_of(&visit, &state, Object::User(id))),
+                entry.differences.as_deref().map(|all| values(&visit, kind, all)),
+            )
+        }
         _ => (None, None),
     };
     let event = Event::of(&visit, &state, record);

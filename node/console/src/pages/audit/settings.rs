@@ -11,7 +11,11 @@ use crate::prelude::*;
 pub(super) fn name(visit: &Visit, object: Object, setting: &str) -> Text {
     let in_form = || objects::kind(visit.menu, object.configured()?)?.label(visit, setting);
     let by_words = || Text::Joined(setting.split('.').map(word).collect(), " · ");
-    known(setting).or_else(in_form).unwrap_or_else(by_words)
+    let of_protocol = || crate::pages::clients::protocols::label(visit, setting);
+    known(setting)
+        .or_else(in_form)
+        .or_else(of_protocol)
+        .unwrap_or_else(by_words)
 }
 
 pub(super) fn value(value: &Value) -> Text {
@@ -48,6 +52,11 @@ fn word(label: &str) -> Text {
 fn known(label: &str) -> Option<Text> {
     Some(match label {
         "absolute_ms" => t("Maximum session length"),
+        "attributes" => t("Attributes"),
+        "certificate_pem" => t("Certificate"),
+        "client_secret" => t("Client secret"),
+        "protocol" => t("Protocol"),
+        "valid_secrets" => t("Valid secrets"),
         "accent" => t("Accent colour"),
         "accept_message" => t("Accept message"),
         "address" => t("Address"),
@@ -58,7 +67,6 @@ fn known(label: &str) -> Option<Text> {
         "password_enrolment" => t("Allow enrolling a first factor with only a password"),
         "allowed" => t("Allowed"),
         "application" => t("Application"),
-        "attributes" => t("RADIUS attributes"),
         "by_role" => t("Role default"),
         "challenge_message" => t("Challenge message"),
         "challenge_ms" => t("Challenge timeout"),

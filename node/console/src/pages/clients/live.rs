@@ -1,10 +1,12 @@
-//! The live test: the last request of a client at any node, whether it was evaluated or dropped.
+//! The live test: the last request of a client at any node, whether it was evaluated, rejected or dropped.
 
 use axum::http::StatusCode;
 use axum::response::IntoResponse;
 use quorate_api::{AuditRecord, Client};
 use quorate_app::nodes::{DropCause, Dropped};
 use quorate_core::Cidr;
+use quorate_core::audit::FederationAct::{AssertionIssued, FederationRejected, MetadataFailed, TokensIssued};
+use quorate_core::audit::FederationProblem;
 use quorate_ui::words;
 
 use crate::prelude::*;
@@ -43,14 +45,35 @@ async fn look(visit: &Visit, client: &Client, since_ms: u64) -> Result<Live, Ref
     for result in ["accepted", "rejected"] {
         let call = visit.api(LIST_AUDIT).query("client", &client.id);
         let logins = call.query("result", result).query("last", 1).call().await?.items;
-        seen.extend(logins.iter().map(|login| (login.at_ms, judged(login))));
+        seen.extend(logins.iter().map(|login| (login.at_ms, judged(client, login))));
+    }
+    let mut strangers = Vec::new();
+    if !client.identity_provider.is_empty() {
+        let last = |name, value: &str| visit.api(LIST_AUDIT).query(name, value).query("last", 1);
+        for act in [TokensIssued, AssertionIssued, FederationRejected, MetadataFailed] {
+            seen.extend(
+                last("kind", act.into_str())
+                    .query("client", &client.id)
+                    .call()
+                    .await?
+                    .items
+                    .iter()
+                    .map(federated),
+            );
+        }
+        let rejections = last("kind", FederationRejected.into_str()).call().await?.items;
+        strangers.extend(
+            rejections
+                .iter()
+                .filter(|it| it.client.is_none() && !it.details.contains_key("oauth_client"))
+                .map(federated),
+        );
     }
     let survey = visit.survey().await?;
     let networks: Vec<Cidr> = client.networks.iter().filter_map(|it| it.parse().ok()).collect();
     let drops = survey
         .reports()
         .flat_map(|(member, report)| report.drops.iter().map(|drop| (&member.name, drop)));
-    let mut strangers = Vec::new();
     for (node, drop) in drops.filter(|_| !client.api) {
         if networks.iter().any(|network| network.contains(drop.source)) {
             seen.push((drop.at_ms, dropped(node, drop)));
@@ -79,8 +102,32 @@ async fn look(visit: &Visit, client: &Client, since_ms: u64) -> Result<Live, Ref
     })
 }
 
-fn judged(login: &AuditRecord) -> Notice {
+/// What has become of a request of OpenID Connect or SAML, with its time.
+fn federated(record: &AuditRecord) -> (u64, Notice) {
+    let notice = match record
+        .reason
+        .as_deref()
+        .and_then(|reason| reason.parse::<FederationProblem>().ok())
+    {
+        Some(problem) => Notice::bad(problem.message()).part(Html::all(
+            record.details.get("detail").map(|it| it.text().within("small")),
+        )),
+        None => Notice::good(t("It works: {name} logged in.").with("name", &record.user)),
+    };
+    (
+        record.at_ms,
+        notice.part(Link::new(Text::Time(record.at_ms), format!("/audit/{}", record.seq))),
+    )
+}
+
+fn judged(client: &Client, login: &AuditRecord) -> Notice {
     let notice = match login.reason.as_deref().and_then(words::reason_of).map(words::reason) {
+        _ if login.kind == "login_accepted" && client.oidc.is_some() => Notice::warning(
+            t("{name} logged in, but the application has not fetched its tokens yet.").with("name", &login.user),
+        )
+        .part(t(
+            "Check that its server can reach the portal and trusts the portal’s certificate.",
+        )),
         _ if login.kind == "login_accepted" => Notice::good(t("It works: {name} logged in.").with("name", &login.user)),
         why => {
             let sentence = t("The device is connected, but the login by {name} was rejected.");

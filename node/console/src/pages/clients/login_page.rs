@@ -5,23 +5,28 @@ use quorate_core::Level;
 
 use crate::prelude::*;
 
+pub(super) fn portal(visit: &Visit) -> Field {
+    let portals = Vec::from_iter(visit.state().portals().map(|it| (it.id, it.name.text())));
+    match portals.is_empty() {
+        true => Field::part(Link::new(
+            t("The login page requires a portal. Add a portal first."),
+            "/portals",
+        )),
+        false => Field::choice("portal", t("Portal"), portals),
+    }
+}
+
+pub(super) fn sso_switch() -> Field {
+    let hint = t("Users are not asked again for factors that they have proven for other clients at this portal.");
+    Field::switch("single_sign_on", t("Single sign-on")).hint(hint)
+}
+
 pub(super) fn fields(visit: &Visit) -> Field {
-    let state = visit.state();
-    let portals = Vec::from_iter(state.portals().map(|it| (it.id, it.name.text())));
-    let lack = t("The login page requires a portal. Add a portal first.");
-    let portal = match portals.is_empty() {
-        true => Field::part(Link::new(lack, "/portals")),
-        false => Field::choice("portal", t("Portal"), portals).or_none("–".text()),
-    };
     let hint = t("For web applications: where users return after signing in. One URL per line.");
     let urls = Field::list("return_urls", t("Return URLs")).hint(hint);
     let urls = urls.example("https://wiki.example.org/.quorate/return");
-    let sso = Field::switch("single_sign_on", t("Single sign-on"))
-        .initially(state.level() >= Level::THIRD)
-        .hint(t(
-            "Users are not asked again for factors that they have proven for other clients at this portal.",
-        ));
-    Field::folded(t("Login page"), vec![urls, portal, sso])
+    let sso = sso_switch().initially(visit.state().level() >= Level::THIRD);
+    Field::folded(t("Login page"), vec![urls, portal(visit).or_none("–".text()), sso])
 }
 
 /// What to enter in the application or its proxy.

@@ -1,12 +1,14 @@
 //! Clients: their settings, their secret, and what they send.
 
+mod federation;
 mod live;
 mod login_page;
+pub(crate) mod protocols;
 
 use quorate_api::{Client, ShownClient};
 use quorate_core::{ApplicationId, ClientId, ClientSettings, ConfiguredKind};
 
-use crate::objects::{Hooks, Kind, Titles, names};
+use crate::objects::{Hooks, Kind, Titles, change, names};
 use crate::pages::reply_rules;
 use crate::prelude::*;
 
@@ -28,12 +30,15 @@ pub(super) static CLIENTS: Kind<Client> = Kind {
             names::of(visit, &client.application).text()
         }),
         (t("Note"), |_, client| client.note.text()),
+        (t("Protocol"), |visit, client| {
+            protocols::of(visit, Some(client)).map_or(if client.api { "API" } else { "RADIUS" }.text(), |it| it.1)
+        }),
     ],
     fields,
     hooks: Hooks {
         routes,
         overview: |visit, client| Box::pin(overview(visit, client)),
-        request: |_, _| {},
+        request: |_, request| drop(change::take(request, "protocol")),
         // A new client comes with its secret.
         created: |visit, shown| Box::pin(connect(visit, shown)),
         trial: None,
@@ -43,6 +48,7 @@ pub(super) static CLIENTS: Kind<Client> = Kind {
 fn routes(routes: Routes) -> Routes {
     routes
         .page("/clients/{id}/live", Permission::ReadAudit, live::update)
+        .page("/clients/{id}/attributes", Permission::ExportUsers, federation::preview)
         .dangerous("/clients/{id}/secret", Permission::ManageClients, rotate)
 }
 
@@ -55,17 +61,30 @@ fn fields(visit: &Visit, client: Option<&Client>) -> Vec<Field> {
         let why = t("A client needs an application, which defines the factors that users must prove.");
         Field::part(Notice::warning(why).part(Link::new(t("Add an application"), "/applications/new")))
     });
-    let mut fields = Vec::from_iter(lacks_application);
+    let protocol = protocols::of(visit, client).map(|(name, _)| name);
+    let tabs = client
+        .is_none()
+        .then(|| Field::part(Html::of(protocols::Tabs(protocol.unwrap_or_default()))));
+    let mut fields = Vec::from_iter(tabs.into_iter().chain(lacks_application));
+    let (name, note) = (
+        Field::line("name", t("Name")).required(),
+        Field::line("note", t("Note")).if_empty(""),
+    );
+    let application = Field::choice("application", t("Application"), applications);
+    if let Some(protocol) = protocol {
+        fields.extend([name, application, login_page::portal(visit), note]);
+        return [fields, protocols::fields(visit, protocol, client), vec![entrance()]].concat();
+    }
     fields.extend([
-        Field::line("name", t("Name")).example("office-firewall").required(),
+        name.example("office-firewall"),
         Field::list("networks", t("Addresses")).example("192.0.2.1").hint(t(
             "The source of the client’s requests. One address or network per line.",
         )),
-        Field::choice("application", t("Application"), applications),
+        application,
         Field::line("device_type", t("Device type"))
             .if_empty(&*usual.device_type)
             .suggesting(["vpn", "firewall", "switch", "router", "wireless"]),
-        Field::line("note", t("Note")).if_empty(""),
+        note,
     ]);
     if client.is_none() {
         fields.push(secret_field());
@@ -127,6 +146,9 @@ fn radius(usual: &ClientSettings) -> Field {
 }
 
 async fn overview(visit: &Visit, client: &Client) -> Result<Html, Refused> {
+    if !client.identity_provider.is_empty() {
+        return federation::overview(visit, client).await;
+    }
     let problems = client.problems.iter().filter_map(|it| live::rejection(&it.reason));
     let secret = (!client.api && visit.may(Permission::ManageClients)).then(|| {
         let lead = match client.secrets {
@@ -145,7 +167,16 @@ async fn overview(visit: &Visit, client: &Client) -> Result<Html, Refused> {
 
 fn secret_form(visit: &Visit, client: &Client) -> Form {
     let keep = Field::switch("keep_current", t("Also keep the current secret valid")).initially(client.secrets == 1);
-    let (action, fields) = (CLIENTS.action(client, "secret"), vec![secret_field(), keep]);
+    let (action, fields) = (
+        CLIENTS.action(client, "secret"),
+        client
+            .oidc
+            .is_none()
+            .then(secret_field)
+            .into_iter()
+            .chain([keep])
+            .collect(),
+    );
     Form::new(visit, action, t("Replace the secret"), fields).showing(client)
 }
 
@@ -163,6 +194,9 @@ async fn rotate(visit: Visit) -> Outcome {
 
 /// What to enter in the device, and its first request as it comes.
 async fn connect(visit: &Visit, ShownClient { client, secret }: ShownClient) -> Outcome {
+    if !client.identity_provider.is_empty() {
+        return federation::connect(visit, &client, secret).await;
+    }
     if !client.return_urls.is_empty() {
         return visit.done(&format!("/clients/{}", client.id), t("Saved."));
     }

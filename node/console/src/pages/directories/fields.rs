@@ -113,6 +113,9 @@ fn attributes(directory: Option<&Directory>) -> Field {
     let fields = all.map(|(name, label)| Field::line(name, label));
     let mut fields = Field::all_under("settings.attributes", fields.into());
     fields.push(lacking);
+    fields.push(
+        Field::pairs("settings.attributes.extra", t("Further attributes")).example("department = departmentNumber"),
+    );
     Field::folded(t("Attribute names"), fields).hint(t("Leave a field empty to use the default."))
 }
 

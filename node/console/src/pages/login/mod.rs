@@ -12,7 +12,7 @@ pub(crate) use self::disowned::disowned;
 pub(crate) use self::told::Told;
 use crate::limits;
 use crate::prelude::*;
-use crate::users;
+use crate::{federation, users};
 
 pub(crate) fn routes(routes: Routes) -> Routes {
     routes
@@ -34,6 +34,25 @@ async fn show(visit: Visit) -> Outcome {
         .part(Html::of(Told::of(&visit, &story)))
         .part(Card::new(t("Step by step")).part(steps::of(&visit, &story)))
         .part(Card::new(t("What the client sent")).part(facts(&story)));
+    if state
+        .client(story.login.client)
+        .is_some_and(|client| client.federation.is_some())
+    {
+        let later = helpdesk.after_login(audit, &story).await?;
+        let rows = later.iter().map(|(at_ms, entry)| {
+            cells![
+                Text::Time(*at_ms),
+                federation::title(entry.act),
+                federation::note(entry)
+            ]
+        });
+        let table = Table::new([t("Time"), t("Event"), t("Details")], rows);
+        page = page.part(
+            Card::new(t("First events after this login"))
+                .part(table)
+                .only_if(!later.is_empty()),
+        );
+    }
     if let Some(user) = user {
         page = page.under(name, users::address(user.id));
     }

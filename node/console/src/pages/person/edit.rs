@@ -78,6 +78,9 @@ async fn remove(visit: Visit, section: Section) -> Outcome {
     super::back(&visit, t("The account was saved."))
 }
 
+/// The field that shows the attributes as a table.
+const ATTRIBUTE_ROWS: &str = "attribute_rows";
+
 /// What the forms show.
 #[derive(Serialize)]
 struct Account {
@@ -86,6 +89,7 @@ struct Account {
     /// From the user's directory; the API does not show them.
     mail: Option<Box<str>>,
     mobile: Option<Box<str>>,
+    attribute_rows: Vec<Value>,
 }
 
 async fn current(visit: &Visit) -> Result<Account, Refused> {
@@ -93,14 +97,29 @@ async fn current(visit: &Visit) -> Result<Account, Refused> {
     let stored = of_path(visit)?;
     let origin = stored.origin.as_ref();
     let (mail, mobile) = origin.map(|it| (it.mail.clone(), it.mobile.clone())).unzip();
-    Ok(Account { user, mail, mobile })
+    let pairs = user
+        .attributes
+        .iter()
+        .flat_map(|(name, values)| values.iter().map(move |value| (name, value)));
+    let attribute_rows = pairs
+        .map(|(name, value)| json!({"name": name, "value": value}))
+        .collect();
+    Ok(Account {
+        user,
+        mail,
+        mobile,
+        attribute_rows,
+    })
 }
 
 /// Only what differs is sent: a higher role then brings its default of two factors, and a directory is not written to
 /// for nothing.
 fn changed(mut typed: Value, current: &Account) -> Option<Value> {
-    let (fields, current) = (typed.as_object_mut()?, json!(current));
-    fields.retain(|name, value| current[name] != *value);
+    let (fields, shown) = (typed.as_object_mut()?, json!(current));
+    fields.retain(|name, value| shown[name] != *value);
+    if let Some(rows) = fields.remove(ATTRIBUTE_ROWS) {
+        fields.insert("attributes".to_owned(), attributes(&rows, current));
+    }
     (!fields.is_empty()).then_some(typed)
 }
 
@@ -183,7 +202,27 @@ fn details(user: &User) -> Vec<Field> {
             .hint(deadline),
     ]);
     fields.extend(user.password.is_some().then(must_change_field));
+    let name = Field::line("name", t("Name")).suggesting(["email", "upn", "given_name", "surname"]);
+    let rows = Field::rows(
+        ATTRIBUTE_ROWS,
+        t("Attributes"),
+        vec![name, Field::line("value", t("Value"))],
+    );
+    let hint = t("For OpenID Connect and SAML. They take precedence over attributes from a directory.");
+    fields.push(Field::folded(t("Attributes"), vec![rows]).hint(hint));
     fields
+}
+
+/// The attributes in these rows. A previous one without a row gets an empty list, which removes it.
+fn attributes(rows: &Value, current: &Account) -> Value {
+    let mut all =
+        std::collections::BTreeMap::from_iter(current.user.attributes.keys().map(|name| (name.as_str(), Vec::new())));
+    for row in rows.as_array().into_iter().flatten() {
+        all.entry(row["name"].as_str().unwrap_or_default())
+            .or_default()
+            .extend(row["value"].as_str());
+    }
+    json!(all)
 }
 
 fn access(visit: &Visit) -> Vec<Field> {

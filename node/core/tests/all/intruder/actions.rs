@@ -4,7 +4,8 @@
 use std::collections::BTreeSet;
 
 use quorate_core::{
-    Channel, CodeKind, Command, NodeId, Outcome, ResetAddress, ResetId, ResetStage, SessionId, Standing, TokenId,
+    Channel, ClientId, ClientKind, CodeKind, Command, NodeId, Outcome, ResetAddress, ResetId, ResetStage, SessionId,
+    Standing, TokenId,
     command::BeginSession,
     weakest::{Capabilities, Capability},
 };
@@ -162,7 +163,10 @@ impl Intruder {
     /// Every login that is accepted, one for each set of tokens.
     pub fn logins(&self, client: &str, from: &str, more: &str) -> Vec<Login> {
         let (more, mut found) = (format!("station={from} {more}"), Vec::new());
-        self.converse(client, &more, &Dialogue::default(), &mut found);
+        // Entra ID sends a user only after it has checked the password.
+        if self.has_password || self.world.state.client_kind(ClientId(id(client))) != Some(ClientKind::ExternalMfa) {
+            self.converse(client, &more, &Dialogue::default(), &mut found);
+        }
         found
     }
 

@@ -68,7 +68,7 @@ impl Site {
             sessions: Vec::new(),
             dice: seed,
         };
-        site.configure();
+        site.configure(seed);
         site.add_victim();
         site.start_sessions();
         site.change();
@@ -94,7 +94,7 @@ impl Site {
         self.history.push(line);
     }
 
-    fn configure(&mut self) {
+    fn configure(&mut self, seed: u64) {
         self.run("genesis".into());
         self.run("session open".into());
         self.run("admin create-api-token desk role=helpdesk ; create-directory hq domain=corp".into());
@@ -113,10 +113,7 @@ impl Site {
             self.clients.push("annex");
         }
         self.add_client("vpn", "modes=two");
-        self.add_client(
-            "shop",
-            &format!("{PAGES} portal=home return=https://shop.example.com/back"),
-        );
+        self.add_shop(seed);
         if self.roll(3) > 0 {
             let factors = self.pick(&["code", "totp|passkey"]);
             let profile = self.pick(&["channel=email", "channel=email", "channel=sms", "factor=yes"]);
@@ -127,6 +124,19 @@ impl Site {
             ));
         }
         self.add_rule("early");
+    }
+
+    /// The seed itself chooses the protocol, so that the first few sites have all of them.
+    fn add_shop(&mut self, seed: u64) {
+        let asks_for_code = self.world.state.application_by_name("shop").unwrap().asks_for_code();
+        let protocol = match seed % 4 {
+            1 => "protocol=oidc",
+            2 => "protocol=saml key=saml",
+            3 if asks_for_code => "protocol=entra",
+            _ => "return=https://shop.example.com/back",
+        };
+        self.run("admin create-signing-key saml purpose=saml".into());
+        self.add_client("shop", &format!("{PAGES} portal=home {protocol}"));
     }
 
     fn add_portal(&mut self, name: &str) {

@@ -106,6 +106,7 @@ impl Dice<'_> {
                     groups: self.groups(),
                     enrol_by_ms: self.soon(),
                     manager: None,
+                    attributes: None,
                     language: self.pick(&["", "de", "DE"]).into(),
                 },
             }),

@@ -280,6 +280,7 @@ pub fn changes() -> Vec<Change> {
                 groups: vec!["admins".into(), "staff".into()].into(),
                 enrol_by_ms: Some(1_760_011_200_000),
                 manager: None,
+                attributes: None,
                 language: "de".into(),
             },
         }),
@@ -326,6 +327,7 @@ pub fn changes() -> Vec<Change> {
     ]
     .into_iter()
     .chain(crate::script::portals::samples())
+    .chain(super::federation::changes())
     .collect()
 }
 
@@ -429,6 +431,7 @@ fn settings() -> ClientSettings {
         note: None,
         return_urls: None,
         single_sign_on: false,
+        federation: None,
         portal: None,
     }
 }

@@ -369,6 +369,12 @@ pub fn commands() -> Vec<Command> {
             }),
             node,
         }),
+        super::federation::grant(GrantStep::Revoke(SessionId(25))),
+        super::federation::federate(FederationStep::ReportLogout {
+            user: UserId(26),
+            session: SessionId(27),
+            failure: None,
+        }),
     ]
 }
 

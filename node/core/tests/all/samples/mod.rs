@@ -2,6 +2,7 @@
 
 mod changes;
 mod commands;
+pub mod federation;
 mod outcomes;
 mod states;
 

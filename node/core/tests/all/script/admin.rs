@@ -2,8 +2,8 @@
 
 use quorate_core::{
     Actor, ApiTokenId, Appearance, Change, Channel, ClientId, Command, DeviceId, DirectoryId, Fingerprint, JoinTokenId,
-    NextAuthority, NodeId, Origin, Pin, Pins, Position, Revision, Role, Sealed, TokenId, UserId, UserName, change::*,
-    command::*, method,
+    NextAuthority, NodeId, OauthClientId, Origin, Pin, Pins, Position, Revision, Role, Sealed, TokenId, UserId,
+    UserName, change::*, command::*, method,
 };
 
 use super::{
@@ -174,10 +174,20 @@ impl World {
         }));
     }
 
+    /// `by=API_TOKEN`, `by=alice/desk`, or `by=agent:NAME [checked-at=REVISION]`.
     pub(super) fn actor(&self, words: &Words) -> Actor {
         match words.key("by") {
             None => Actor::Root { uid: 0 },
             Some(session) if session.contains('/') => super::sessions::actor(session),
+            Some(agent) if agent.starts_with("agent:") => {
+                let id = OauthClientId(id(agent.trim_start_matches("agent:")));
+                let current = self.state.oauth_client(id).map_or(Revision(0), |agent| agent.revision);
+                Actor::Agent {
+                    id,
+                    revision: words.revision("checked-at").unwrap_or(current),
+                    source: "192.0.2.9".parse().unwrap(),
+                }
+            }
             Some(token) => {
                 let id = ApiTokenId(id(token));
                 let revision = self.state.api_token(id).map_or(Revision(0), |token| token.revision);

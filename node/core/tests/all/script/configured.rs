@@ -3,12 +3,13 @@
 
 use quorate_core::{
     ApplicationId, ApplicationSettings, CaptchaId, Change, ClientId, ClientSettings, CodeKind, CodeKinds, Configured,
-    DirectoryId, DirectorySettings, Enrolment, Factor, GatewayId, GeoProfileId, Modes, Naming, OwnRules, PasscodeSplit,
-    PasswordMemory, PortalId, ReplyRuleId, ReplyTexts, ResetProfileId, RuleId, SyslogProfileId,
+    DirectoryId, DirectorySettings, Enrolment, Factor, GatewayId, GeoProfileId, Modes, Naming, OauthClientId, OwnRules,
+    PasscodeSplit, PasswordMemory, PortalId, ReplyRuleId, ReplyTexts, ResetProfileId, RuleId, SigningKeyId,
+    SyslogProfileId,
 };
 
 use super::{
-    World, captchas, portals, replies, resets, rules, sending,
+    World, captchas, federation, portals, replies, resets, rules, sending,
     words::{Words, duration_ms, id, sealed},
 };
 
@@ -22,10 +23,12 @@ pub fn change(world: &World, words: &Words) -> Change {
         "directory" => change_of::<DirectoryId>(words, directory(words, renamed)),
         "gateway" => change_of::<GatewayId>(words, sending::gateway(words, renamed)),
         "geo-profile" => change_of::<GeoProfileId>(words, portals::geo_profile(words, name)),
+        "oauth-client" => change_of::<OauthClientId>(words, federation::oauth_client(words)),
         "portal" => change_of::<PortalId>(words, portals::portal(words, name)),
         "reply-rule" => change_of::<ReplyRuleId>(words, replies::settings(words, name)),
         "reset-profile" => change_of::<ResetProfileId>(words, resets::profile(words, name)),
         "rule" => change_of::<RuleId>(words, rules::settings(words, renamed)),
+        "signing-key" => change_of::<SigningKeyId>(words, federation::signing_key(world, words)),
         "syslog-profile" => change_of::<SyslogProfileId>(words, portals::syslog_profile(words, name)),
         _ => panic!("no such change in golden scripts: {}", words.word(0)),
     }
@@ -133,6 +136,7 @@ fn client(words: &Words, name: Box<str>) -> ClientSettings {
         note: words.key("note").map(Into::into),
         portal: words.key("portal").map(|name| PortalId(id(name))),
         single_sign_on: words.has("sso"),
+        federation: federation::settings(words),
         return_urls: words.has("return").then(|| words.list("return", |url| url.into())),
     }
 }

@@ -11,6 +11,8 @@ mod captchas;
 mod configured;
 pub mod devices;
 pub mod enrolling;
+mod federation;
+mod grants;
 mod groups;
 mod keys;
 pub mod level;
@@ -194,6 +196,8 @@ impl World {
             "passkey" => self.passkey(words),
             "trust" => self.trust(words),
             "session" => self.session(words),
+            "grant" => self.grant(words),
+            "federate" => self.federate(words),
             "back-up" => self.back_up(words),
             "restore" => self.restore(words),
             "plan" => self.plan(words),

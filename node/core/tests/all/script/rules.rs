@@ -4,6 +4,7 @@ use quorate_core::{
     ApplicationId, Attribute, AttributeKind, AttributeTest, Change, ClientId, Entrance, Factor, FactorKind, Local,
     Revision, RuleAction, RuleSettings, Trusted, UserId, UserName, When,
     change::SetLocal,
+    federation::UserAttributes,
     plan::{LoginContext, Mismatch, plan},
 };
 
@@ -54,7 +55,7 @@ pub fn entrance(words: &Words) -> Entrance {
     }
 }
 
-/// `set-local alice groups=staff,vpn enrol=3600s language=de`.
+/// `set-local alice groups=staff,vpn enrol=3600s language=de given-name=Alice`.
 pub fn local(world: &World, words: &Words, user: UserId, expected: Option<Revision>) -> Change {
     Change::SetLocal(SetLocal {
         user,
@@ -64,6 +65,7 @@ pub fn local(world: &World, words: &Words, user: UserId, expected: Option<Revisi
             enrol_by_ms: words.key("enrol").map(|lasts| world.now_ms + duration_ms(lasts)),
             language: words.or("language", "").into(),
             manager: words.key("manager").map(|name| UserId(id(name))),
+            attributes: UserAttributes::new(words.key("given-name").map(|name| ("given_name", name))),
         },
     })
 }

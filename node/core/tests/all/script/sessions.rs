@@ -13,7 +13,7 @@ use super::{
 
 const SOURCE: [u8; 4] = [192, 0, 2, 9];
 
-fn ids(name: &str) -> (UserId, SessionId) {
+pub fn ids(name: &str) -> (UserId, SessionId) {
     let (user, session) = name.split_once('/').unwrap_or((name, ""));
     (UserId(id(user)), SessionId(id(session)))
 }
@@ -104,9 +104,11 @@ impl World {
             }
             "list" => {
                 let all = self.state.active_sessions(user, self.now_ms).into_iter();
-                let mut all = Vec::from_iter(
-                    all.map(|it| format!("{}{}", if it.is_sso { "sso: " } else { "" }, it.clients.join("+"))),
-                );
+                let mut all = Vec::from_iter(all.map(|it| match it.clients.join("+") {
+                    clients if it.is_sso => format!("sso: {clients}"),
+                    clients if it.is_offline => format!("offline: {clients}"),
+                    clients => clients,
+                }));
                 all.sort();
                 return self.say(format_args!("[{}]", all.join(", ")));
             }

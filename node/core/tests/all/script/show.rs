@@ -117,6 +117,10 @@ impl World {
                 format!("{role} mfa={mfa} ({needed}) trust={trust} ({may})")
             }),
             "devices" => self.show_devices(name),
+            "grants" => self.show_grants(name),
+            "logouts" => self.show_logouts(),
+            "device-request" => self.show_device_request(name),
+            "active-key" => self.show_active_key(name),
             "password" => self.show_password(name),
             "pending" => self.show_pending(),
             "rules" => self.show_rules(),
@@ -220,6 +224,7 @@ impl World {
                 Entry::TimeTurnedBack { node, from_ms, to_ms } => {
                     format!("time turned back by {} s, by node {node}", (from_ms - to_ms) / 1_000)
                 }
+                Entry::Federation(entry) => self.show_federation_entry(entry),
                 Entry::Restored(entry) => format!("restored by node {}", entry.node),
                 Entry::AuditPruned { first_seq, .. } => format!("audit begins with record {first_seq}"),
             };

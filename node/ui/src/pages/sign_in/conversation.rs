@@ -34,6 +34,12 @@ pub struct SignInContext {
     pub is_for_newcomer: bool,
     /// The conversation starts with what single sign-on has proven for `user`, instead of with the first form.
     pub starts_by_sso: bool,
+    /// The client wants every factor proven now, so nothing counts that the browser has proven before.
+    pub is_forced: bool,
+    /// Another identity provider has checked the first factor of `user`, so there is no first form.
+    pub follows_first_factor: bool,
+    /// The name that the first form suggests.
+    pub hint: Option<String>,
 }
 
 impl SignInContext {
@@ -48,6 +54,9 @@ impl SignInContext {
             invitation: None,
             is_for_newcomer: false,
             starts_by_sso: false,
+            is_forced: false,
+            follows_first_factor: false,
+            hint: None,
         }
     }
 
@@ -101,7 +110,10 @@ pub fn enter(signed_in: &SignedIn, to: &str) -> Response {
 }
 
 /// The first form.
-pub fn first(services: &Services, browser: &Browser, door: &SignInContext, notice: Option<Notice>) -> Response {
+pub fn first(services: &Services, browser: &Browser, door: &SignInContext, mut notice: Option<Notice>) -> Response {
+    if let Some(notice) = notice.take_if(|_| door.follows_first_factor) {
+        return browser.show(view::after_failed_sso(browser, door, notice));
+    }
     let page = view::first(services, browser, door, notice);
     show(browser, page.captcha(services, captcha::of_sign_in(services, browser)))
 }
@@ -109,7 +121,7 @@ pub fn first(services: &Services, browser: &Browser, door: &SignInContext, notic
 /// Takes one request of a conversation: answers it with the next page, or ends with a session.
 pub async fn converse(services: &Services, browser: &Browser, door: &SignInContext) -> ControlFlow<Response, SignedIn> {
     let form = &browser.form;
-    if door.starts_by_sso {
+    if door.starts_by_sso || (door.follows_first_factor && (form.has("anew") || !form.has("challenge"))) {
         return judge(services, browser, door, None).await;
     }
     if !browser.is_post || form.has("anew") {
@@ -217,6 +229,7 @@ async fn judge(
         trusts: browser.form.has("trust"),
         sso: browser.cookie(protect::SSO_COOKIE),
         starts_by_sso: door.starts_by_sso,
+        is_forced: door.is_forced,
         ..SignIn::at(door.client, browser.source)
     };
     let entered = SignIn {
@@ -259,7 +272,9 @@ async fn judge(
         (SignInStep::Asks(asked), _) | (SignInStep::Unanswered(Silence::Phone), Some(asked)) => ask(&asked, None),
         (SignInStep::Unanswered(silence), Some(asked)) => ask(&asked, Some(words::unanswered(browser, silence))),
         (SignInStep::Unanswered(silence), None) => again(words::unanswered(browser, silence)),
-        (SignInStep::Rejected(reason), None) if relies_on_sso => again(words::sso_rejected(reason)),
+        (SignInStep::Rejected(reason), None) if relies_on_sso || door.follows_first_factor => {
+            again(words::sso_rejected(reason))
+        }
         (SignInStep::Rejected(reason), asked) => {
             let is_known = asked.is_some() || view::begins_with_password(services, door);
             let asks = asked.as_ref().map(|asked| &asked.asks);

@@ -70,7 +70,12 @@ pub(super) fn first(services: &Services, browser: &Browser, door: &SignInContext
     let question = PromptView {
         action: door.path.clone(),
         hidden: door.carried.with(PROBE, 1),
-        user: if is_named { door.user_name(browser) } else { "" }.to_owned(),
+        user: if is_named {
+            door.user_name(browser)
+        } else {
+            door.hint.as_deref().unwrap_or_default()
+        }
+        .to_owned(),
         asks_name: door.user.is_none(),
         field: Some(match begins_with_password(services, door) {
             true => (t("Password"), PASSWORD),
@@ -109,7 +114,11 @@ pub(super) fn after_failed_sso(browser: &Browser, door: &SignInContext, notice: 
         .part(notice)
         .part(Html::of(Who(door.user_name(browser).to_owned())))
         .part(Link::new(t("Try again"), door.path.as_str()).class("button primary"))
-        .part(Action::new(t("Use another account"), door.path.as_str()).with("anew", 1))
+        .part(
+            Action::new(t("Use another account"), door.path.as_str())
+                .with("anew", 1)
+                .only_if(!door.follows_first_factor),
+        )
 }
 
 /// By the client's own application, because the user is not known yet. A portal asks for the password first, if at all.

@@ -6,8 +6,8 @@
 use data_encoding::HEXLOWER;
 use quorate_api::AuditRecord;
 use quorate_core::audit::{
-    ApprovalAct, ApprovalEntry, AuditRecord as Stored, ChangeEntry, Entry, LoginEntry, Object, RejectsEntry,
-    ReportEntry, RestoreEntry, SendEntry,
+    ApprovalAct, ApprovalEntry, AuditRecord as Stored, ChangeEntry, Difference, Entry, FederationEntry, LoginEntry,
+    Object, RejectsEntry, ReportEntry, RestoreEntry, SendEntry,
 };
 use quorate_core::command::{AuthorityAct, Maintenance};
 use quorate_core::{Actor, ClientId, KeyAct, NodeId, Report, State, UserId, Verdict};
@@ -92,6 +92,7 @@ impl Builder<'_> {
             Entry::Restored(restored) => self.restore(restored),
             Entry::CodeQueued(send) => self.send(send),
             Entry::MessageReported(reported) => self.report(reported),
+            Entry::Federation(entry) => self.federation(entry),
             Entry::Approval(approval) => self.approval(approval),
             Entry::PhoneAnswered(phone) => {
                 // A push request about a call to the helpdesk has no client.
@@ -164,14 +165,33 @@ impl Builder<'_> {
             Object::Token(_) => self.record.user = owner(self.state, change),
             _ => {}
         }
-        for difference in change.differences.iter().flatten() {
+        self.differences(change.differences.as_deref());
+        self.with("object", change.object).with("name", &change.name)
+    }
+
+    fn federation(&mut self, entry: &FederationEntry) -> &mut Self {
+        self.record.user = entry.user.map(|id| user_name(self.state, id));
+        self.record.source = entry.source.map(|source| source.to_string());
+        self.record.reason = entry.problem.map(|problem| problem.into_str().to_owned());
+        self.with_any("explanation", entry.problem.map(|problem| problem.message()));
+        self.with_any(
+            "detail",
+            Some(printable(entry.detail.as_bytes())).filter(|detail| !detail.is_empty()),
+        );
+        self.with_any("request", entry.login);
+        self.with_any("oauth_client", entry.oauth_client.map(|id| name_of(self.state, id)));
+        self.differences(entry.differences.as_deref());
+        self.at(entry.node).client(entry.client)
+    }
+
+    fn differences(&mut self, differences: Option<&[Difference]>) {
+        for difference in differences.unwrap_or_default() {
             for (side, value) in [("old", &difference.old), ("new", &difference.new)] {
                 let Some(value) = value else { continue };
                 let text = printable(value.to_string().replace('\n', " ").as_bytes());
                 self.with(&format!("{side}.{}", difference.setting), text);
             }
         }
-        self.with("object", change.object).with("name", &change.name)
     }
 
     fn restore(&mut self, restored: &RestoreEntry) -> &mut Self {
@@ -222,6 +242,7 @@ impl Builder<'_> {
             Actor::Visitor { source } => ("visitor".to_owned(), Some(source)),
             Actor::Owner { user } => (user.to_string(), None),
             Actor::Session { user, source, .. } => (user.to_string(), Some(source)),
+            Actor::Agent { id, source, .. } => (id.to_string(), Some(source)),
             Actor::ApiToken { id, source, .. } => (id.to_string(), Some(source)),
         };
         self.record.actor = Some(name);

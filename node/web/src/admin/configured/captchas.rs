@@ -3,11 +3,10 @@
 use quorate_address::url;
 use quorate_api::{Captcha, CaptchaSettings, Confidential};
 use quorate_app::{Draft, Edit};
-use quorate_core::{CaptchaId, CaptchaKind, State};
-use quorate_message::msg;
+use quorate_core::{CaptchaId, State};
 
 use super::Served;
-use super::read::{set, set_or_remove};
+use super::read::{set, set_label, set_or_remove};
 use crate::failure::Failure;
 use crate::site::Site;
 
@@ -28,13 +27,7 @@ impl Served for Captcha {
         let proxy = asked.proxy.map(|typed| url::server(&typed, "http"));
         set_or_remove(&mut settings.proxy, proxy.map(|proxy| proxy.to_ascii_lowercase()));
         set_or_remove(&mut settings.ca_pem, asked.ca_pem);
-        if let Some(label) = asked.kind {
-            let hint = msg::use_one_of("built_in, recaptcha_v2, recaptcha_v3");
-            match label.parse::<CaptchaKind>().ok() {
-                Some(kind) => settings.kind = kind,
-                None => errors.add("kind", msg::is_invalid(), hint),
-            }
-        }
+        set_label(errors, "kind", &mut settings.kind, asked.kind);
         let secret_key = asked.secret_key.as_ref().map_or("", Confidential::expose);
         site.administrator.configured.set_captcha_secret(edit, secret_key);
         Ok(())

@@ -1,12 +1,12 @@
-//! Clients: RADIUS clients and API clients.
+//! Clients: RADIUS clients, API clients, and web applications.
 
 use quorate_api::{Client, ClientSettings, Confidential, Modes, RotateSecret, ShownClient, TrustedNetwork, Waives};
 use quorate_app::{Credentials, Draft, Edit, FieldErrors, SecretChange};
 use quorate_core::{ApplicationId, ClientId, Level, PasscodeSplit, PortalId, State, Trusted};
 use quorate_message::msg;
 
-use super::read::{groups, referenced, set, set_or_remove};
-use super::{Created, Served, reply};
+use super::read::{groups, referenced, set, set_or_remove, shown_text};
+use super::{Created, Served, federation, oidc, reply, saml};
 use crate::admin::mirror::Mirror;
 use crate::admin::{device_problems, pending, strings};
 use crate::call::{Answer, Call};
@@ -24,12 +24,16 @@ impl Served for Client {
         }
     }
 
+    async fn prepare(site: &Site, asked: &mut ClientSettings, edit: &mut Edit<ClientId>) -> Result<(), Failure> {
+        federation::read(site, asked, edit).await
+    }
+
     fn read(site: &Site, asked: ClientSettings, edit: &mut Edit<ClientId>) -> Result<(), Failure> {
         let (api, secret) = (asked.api, asked.secret.as_ref().map(clear));
-        let has_login_page = asked.return_urls.as_ref().is_some_and(|urls| !urls.is_empty());
         read_settings(site, asked, &mut edit.draft);
+        saml::check_entity_id(&site.replica.state(), edit);
         let Some(was_of_api) = edit.previous().map(|client| client.is_of_api()) else {
-            let is_of_api = api.unwrap_or_default() || has_login_page;
+            let is_of_api = api.unwrap_or_default() || edit.draft.settings.has_login_page();
             let objects = &site.administrator.configured;
             objects.set_client_credentials(edit, Credentials { is_of_api, secret });
             return Ok(());
@@ -45,7 +49,8 @@ impl Served for Client {
         Ok(())
     }
 
-    fn shape(_: &Site, client: &quorate_core::Client) -> Result<Self, Failure> {
+    fn shape(site: &Site, client: &quorate_core::Client) -> Result<Self, Failure> {
+        let (state, federated) = (site.replica.state(), client.federation.as_deref());
         Ok(Client {
             id: client.id.to_string(),
             name: client.name.to_string(),
@@ -53,7 +58,8 @@ impl Served for Client {
             device_type: client.device_type.to_string(),
             networks: strings(client.networks.iter()),
             nas_identifier: client.nas_identifier.as_deref().map(str::to_owned),
-            secrets: u8::try_from(client.secrets.len()).unwrap_or(u8::MAX),
+            secrets: u8::try_from(client.oidc().map_or(client.secrets.len(), |oidc| oidc.secrets.0.len()))
+                .unwrap_or(u8::MAX),
             modes: Modes {
                 one_step: client.modes.one_step,
                 two_step: client.modes.two_step,
@@ -80,6 +86,15 @@ impl Served for Client {
             note: client.note.as_deref().map(str::to_owned),
             enabled: client.enabled,
             revision: client.revision.0,
+            oidc: client.oidc().map(oidc::shape),
+            saml: client.saml().map(|saml| saml::shape(&state, saml)),
+            entra: client.entra().map(oidc::shape_entra),
+            attributes: client.attribute_rules().iter().map(federation::shape_rule).collect(),
+            home_url: federated.and_then(|it| shown_text(&it.home_url)),
+            proxy: federated.and_then(|it| shown_text(&it.proxy)),
+            ca_pem: federated.and_then(|it| shown_text(&it.ca_pem)),
+            identity_provider: federation::identity_provider(&state, client),
+            warnings: Vec::from_iter(client.saml().and_then(saml::warning)),
             problems: Vec::new(),
         })
     }
@@ -104,6 +119,11 @@ pub(crate) async fn rotate_secret(call: Call<RotateSecret>) -> Answer<ShownClien
     let options = pending::options(&call)?;
     let objects = call.site.administrator.configured.with_options(options);
     let client = call.object::<ClientId>()?;
+    if client.oidc().is_some() {
+        let mut edit = Edit::of(call.actor, client, call.expected);
+        oidc::rotate_secret(&call.site, &call.body, &mut edit);
+        return super::save_with_secret::<Client>(&call.site, &objects, edit).await;
+    }
     let asked = call.body.secret.as_ref().map(clear);
     let generated = asked.is_none().then(|| objects.draw_secret());
     let secret = asked.or_else(|| generated.clone()).unwrap_or_default();
@@ -141,7 +161,7 @@ fn read_settings(site: &Site, asked: ClientSettings, draft: &mut Draft<quorate_c
     }
     settings.portal = portal(site, asked.portal.as_deref(), settings.portal).filter(|_| settings.has_login_page());
     set(&mut settings.single_sign_on, asked.single_sign_on);
-    settings.single_sign_on &= settings.has_login_page();
+    settings.single_sign_on = settings.sso_portal().is_some();
     let entrance = &mut settings.entrance;
     let required = asked.required_groups.map(|names| groups(site, &names));
     set(&mut entrance.required_groups, required);

@@ -110,7 +110,7 @@ fn new_connection(
 ) -> DirectoryConnection {
     let level = site.replica.state().level();
     draft.settings.has_default_schedule = schedule(&mut next, true) && level >= Level::THIRD;
-    check_level(level, &next, &mut draft.errors);
+    check_newer_settings(level, &next, &mut draft.errors);
     next
 }
 
@@ -126,7 +126,7 @@ fn changed_connection(
         next.sync_every_s = None;
     }
     settings.has_default_schedule = schedule(&mut next, settings.has_default_schedule);
-    check_level(site.replica.state().level(), &next, errors);
+    check_newer_settings(site.replica.state().level(), &next, errors);
     if next.account_password.is_none() {
         let redirected =
             RedirectedSecret::find("settings.account_password", &destination(&stored), &destination(&next));
@@ -146,12 +146,17 @@ fn schedule(connection: &mut DirectoryConnection, has_default: bool) -> bool {
 }
 
 /// Nodes of release 0.2 cannot use a directory whose settings have a field that they do not know.
-fn check_level(level: Level, connection: &DirectoryConnection, errors: &mut FieldErrors) {
+fn check_newer_settings(level: Level, connection: &DirectoryConnection, errors: &mut FieldErrors) {
     let attributes = &connection.attributes;
+    let extra = quorate_core::federation::UserAttributes::new(attributes.extra.keys().map(|name| (&**name, &**name)));
+    for violation in extra.iter().flat_map(|all| all.check()) {
+        errors.add("settings.attributes.extra", violation.problem, violation.hint);
+    }
     let max_age_s = connection.groups.as_ref().and_then(|groups| groups.max_age_s);
     for (field, is_set) in [
         ("attributes.principal_name", attributes.principal_name.is_some()),
         ("attributes.login_mail", attributes.login_mail.is_some()),
+        ("attributes.extra", !attributes.extra.is_empty()),
         ("groups.max_age_s", max_age_s.is_some()),
     ] {
         if is_set && level < Level::THIRD {

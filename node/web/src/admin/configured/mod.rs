@@ -7,14 +7,19 @@ pub(crate) mod applications;
 mod captchas;
 pub(crate) mod clients;
 mod directories;
+pub(crate) mod federation;
 pub(crate) mod gateways;
 pub(crate) mod geo_profiles;
 mod list;
+pub(crate) mod oauth_clients;
+mod oidc;
 mod portals;
 mod read;
 pub(crate) mod replies;
 mod reset_profiles;
 pub(crate) mod rules;
+mod saml;
+mod signing_keys;
 mod syslog_profiles;
 
 use quorate_api::{Confidential, ConfiguredObject, Nothing, Previewed, Safeguard};
@@ -39,10 +44,12 @@ pub(crate) fn routes() -> Table {
         .configured::<quorate_api::Directory>()
         .configured::<quorate_api::Gateway>()
         .configured::<quorate_api::GeoProfile>()
+        .configured::<quorate_api::OauthClient>()
         .configured::<quorate_api::Portal>()
         .configured::<quorate_api::ReplyRule>()
         .configured::<quorate_api::ResetProfile>()
         .configured::<quorate_api::Rule>()
+        .configured::<quorate_api::SigningKey>()
         .configured::<quorate_api::SyslogProfile>()
 }
 
@@ -58,6 +65,15 @@ pub(crate) trait Served: ConfiguredObject<Created: Created<Self>> {
 
     /// The settings that a new object has before the request is applied to them.
     fn initial(state: &State, asked: &Self::Settings) -> StoredSettings<Self>;
+
+    /// Runs before [`Served::read`], and applies the fields that take time, such as a URL to fetch.
+    fn prepare(
+        _site: &Site,
+        _asked: &mut Self::Settings,
+        _edit: &mut Edit<Self::Id>,
+    ) -> impl Future<Output = Result<(), Failure>> + Send {
+        async { Ok(()) }
+    }
 
     /// Applies the fields that a request has. Invalid fields belong in the draft's errors, so that all are reported at
     /// once.
@@ -94,10 +110,11 @@ pub(crate) async fn show<K: Served>(call: Call<Nothing>) -> Answer<K> {
     Ok(Reply::revised(shown, found.revision.0))
 }
 
-pub(crate) async fn create<K: Served>(call: Call<K::Settings>) -> Answer<Previewed<K::Created>> {
+pub(crate) async fn create<K: Served>(mut call: Call<K::Settings>) -> Answer<Previewed<K::Created>> {
     let objects = objects(&call, K::CREATE.safeguard)?;
     let initial = K::initial(&call.site.replica.state(), &call.body);
     let mut edit = objects.begin::<K::Id>(call.actor, initial);
+    K::prepare(&call.site, &mut call.body, &mut edit).await?;
     K::read(&call.site, call.body, &mut edit)?;
     let generated = edit.take_generated_secret().as_ref().map(secret::shown);
     let created = objects.save(edit).await;
@@ -106,10 +123,11 @@ pub(crate) async fn create<K: Served>(call: Call<K::Settings>) -> Answer<Preview
     })
 }
 
-pub(crate) async fn change<K: Served>(call: Call<K::Settings>) -> Answer<Previewed<K>> {
+pub(crate) async fn change<K: Served>(mut call: Call<K::Settings>) -> Answer<Previewed<K>> {
     let objects = objects(&call, K::CHANGE.safeguard)?;
     let mut edit = Edit::of(call.actor, call.object::<K::Id>()?, call.expected);
     edit.is_preview = objects.is_preview();
+    K::prepare(&call.site, &mut call.body, &mut edit).await?;
     K::read(&call.site, call.body, &mut edit)?;
     changed::<K>(&call.site, call.actor, objects.save(edit).await)
 }
@@ -148,6 +166,16 @@ fn objects<Req>(call: &Call<Req>, safeguard: Option<Safeguard>) -> Result<Config
 
 fn changed<K: Served>(site: &Site, actor: Actor, made: Result<Stored<K::Id>, AdminError>) -> Answer<Previewed<K>> {
     lockouts::try_reply(site, actor, made, |record| reply::<K>(site, &record))
+}
+
+/// Saves an edit, and shows the secret that it has generated.
+async fn save_with_secret<K: Served>(
+    site: &Site,
+    objects: &ConfiguredObjects,
+    mut edit: Edit<K::Id>,
+) -> Answer<K::Created> {
+    let generated = edit.take_generated_secret().as_ref().map(secret::shown);
+    Ok(reply::<K>(site, &*objects.save(edit).await?)?.map(|object| Created::of(object, generated)))
 }
 
 /// An object with its revision.

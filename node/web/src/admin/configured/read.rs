@@ -1,9 +1,10 @@
 //! What requests say about the settings of an object: a field that is absent keeps its value.
 
-use quorate_app::read_group;
+use quorate_app::{FieldErrors, read_group};
 use quorate_core::{Configured, Group};
 use quorate_message::msg;
 use serde_json::{Map, Value};
+use strum::IntoEnumIterator;
 
 use crate::failure::Failure;
 use crate::site::Site;
@@ -18,6 +19,42 @@ pub(crate) fn set<T, U: Into<T>>(field: &mut T, asked: Option<U>) {
 /// The same for a text that can be missing: an empty one removes it.
 pub(crate) fn set_or_remove(field: &mut Option<Box<str>>, asked: Option<String>) {
     set(field, asked.map(|text| (!text.is_empty()).then(|| text.into())));
+}
+
+/// The same for a choice among labels.
+pub(super) fn set_label<T: Copy + IntoEnumIterator + Into<&'static str>>(
+    errors: &mut FieldErrors,
+    name: &str,
+    field: &mut T,
+    asked: Option<String>,
+) {
+    set(field, asked.and_then(|text| label::<T>(errors, name, &text)));
+}
+
+pub(super) fn label<T: Copy + IntoEnumIterator + Into<&'static str>>(
+    errors: &mut FieldErrors,
+    name: &str,
+    text: &str,
+) -> Option<T> {
+    let found = T::iter().find(|one| text.replace('-', "_").eq_ignore_ascii_case((*one).into()));
+    if found.is_none() {
+        errors.add(
+            name,
+            msg::is_invalid(),
+            msg::use_one_of(Vec::from_iter(T::iter().map(T::into)).join(", ")),
+        );
+    }
+    found
+}
+
+/// A list of texts as it is stored, without the spaces that pasting adds.
+pub(super) fn trimmed(texts: Vec<String>) -> Box<[Box<str>]> {
+    texts.iter().map(|text| text.trim().into()).collect()
+}
+
+/// An optional text as the API shows it.
+pub(super) fn shown_text(text: &Option<Box<str>>) -> Option<String> {
+    text.as_deref().map(str::to_owned)
 }
 
 /// The groups that a rule or a client names, as they are stored.

@@ -116,10 +116,19 @@ impl Node {
         let phones = Arc::new(quorate_app::Phones::new(&house));
         let administrator = Arc::new(Administrator::new(house.clone()));
         let registry = Registry::new();
+        let authenticator = Arc::new(Authenticator::new(house.clone()));
+        let sessions = Arc::new(quorate_app::Sessions::new(&house, authenticator.clone()));
+        let runtime = tokio::runtime::Handle::current();
         let mut deps = Deps {
+            identity_provider: Arc::new(quorate_app::federation::IdentityProvider::new(
+                &house,
+                sessions,
+                Arc::new(NoPeers),
+                runtime,
+            )),
             administrator: administrator.clone(),
             keys: Arc::new(keys::Keys::new(&house, Arc::new(NoFiles), Arc::new(NoFiles))),
-            authenticator: Arc::new(Authenticator::new(house)),
+            authenticator,
             phones,
             nodes: Arc::new(Nodes {
                 replica: replica.clone(),
@@ -594,5 +603,19 @@ impl Host for Alone {
 
     fn restart(&self) -> Result<(), Message> {
         Ok(())
+    }
+}
+
+struct NoPeers;
+
+#[async_trait::async_trait]
+impl quorate_app::federation::PeerHttp for NoPeers {
+    async fn send(
+        &self,
+        _: &quorate_core::federation::Federation,
+        _: &str,
+        _: Option<String>,
+    ) -> Result<Vec<u8>, String> {
+        Err("there is no network".to_owned())
     }
 }

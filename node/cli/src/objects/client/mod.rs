@@ -1,4 +1,6 @@
-//! `quorate client`: RADIUS devices, programs that use the API, and login pages.
+//! `quorate client`: RADIUS devices, programs that use the API, and web applications.
+
+mod federation;
 
 use clap::{Args, Subcommand, ValueEnum};
 use quorate_api::{
@@ -28,6 +30,10 @@ Examples:
       --client shop                                    # its API token
   quorate client create wiki --application web \\
       --return-url https://wiki.example.org/.quorate/return
+  quorate client create grafana --application web \\
+      --redirect-uri https://grafana.example.org/login/generic_oauth
+  quorate client create crm --application web --metadata crm.xml
+  quorate client attributes crm alice                  # what alice would send
   quorate client change gate-1 --required-group vpn \\
       --trusted-network 10.0.0.0/8=code
   quorate client change gate-1 --separator ,           # password,492039
@@ -40,7 +46,7 @@ impl Kind for Client {
     type Extras = ClientExtras;
 
     const HELP: Help = Help {
-        about: "Manage clients: RADIUS devices, programs that use the API, and login pages",
+        about: "Manage clients: RADIUS devices, programs that use the API, and web applications",
         details: DETAILS,
         placeholder: "CLIENT",
         none: "No clients yet. Create one:\n  quorate client create NAME --network CIDR --application NAME",
@@ -68,7 +74,11 @@ impl Kind for Client {
             let DeviceProblem { text, advice, .. } = problem;
             format!("\n\n{failed} failed in the last 24 hours, because {text}:\n{advice}.")
         });
-        facts_of(self) + &problems.collect::<String>()
+        federation::text(self).unwrap_or_else(|| facts_of(self)) + &problems.collect::<String>()
+    }
+
+    fn warnings(&self) -> Vec<String> {
+        self.warnings.iter().map(|warning| warning.text.clone()).collect()
     }
 }
 
@@ -79,6 +89,7 @@ impl Creation<Client> for ShownClient {
 
     fn appendix(&self) -> String {
         match &self.secret {
+            Some(secret) if self.client.oidc.is_some() => super::oauth_client::shown_once(secret),
             Some(secret) => format!("\n\nShared secret, shown only this once:\n{}", secret.expose()),
             None => String::new(),
         }
@@ -87,7 +98,7 @@ impl Creation<Client> for ShownClient {
 
 #[derive(Debug, Subcommand)]
 pub enum ClientExtras {
-    /// Replace a client's shared secret. The new secret is shown only once
+    /// Replace a client's secret. The new secret is shown only once
     RotateSecret {
         client: String,
         /// Keep accepting the current secret too, until you rotate again without this option
@@ -97,15 +108,20 @@ pub enum ClientExtras {
         #[arg(long)]
         secret_stdin: bool,
     },
+    /// Show the claims or SAML attributes that a user would send to a client
+    Attributes { client: String, user: String },
 }
 
 impl Extras for ClientExtras {
     async fn perform(self, session: &Session<'_>) -> Done {
-        let Self::RotateSecret {
-            client,
-            keep_current,
-            secret_stdin,
-        } = self;
+        let (client, keep_current, secret_stdin) = match self {
+            Self::RotateSecret {
+                client,
+                keep_current,
+                secret_stdin,
+            } => (client, keep_current, secret_stdin),
+            Self::Attributes { client, user } => return federation::preview(session, &client, &user).await,
+        };
         let secret = terminal::secret_if(secret_stdin, "shared secret")?;
         let rotate = RotateSecret { secret, keep_current };
         let api = session.api()?;
@@ -117,7 +133,7 @@ impl Extras for ClientExtras {
 
 #[derive(Debug, Args)]
 #[command(mut_arg("application", |application| application.required(true)))]
-#[command(mut_arg("network", |network| network.required_unless_present_any(["api", "return_url"])))]
+#[command(mut_arg("network", |network| network.required_unless_present_any(["api", "return_url", "OidcOptions", "SamlOptions", "EntraOptions"])))]
 pub struct NewClient {
     /// Create a client that uses the API instead of RADIUS, and authenticates with API tokens
     #[arg(long, conflicts_with_all = ["secret_stdin", "nas_identifier", "require_message_authenticator"])]
@@ -197,6 +213,8 @@ pub struct Settings {
     /// Note for administrators, such as the location of the device; "" removes it
     #[arg(long, value_name = "TEXT")]
     note: Option<String>,
+    #[command(flatten)]
+    federation: federation::FederationOptions,
 }
 
 impl Options<ClientSettings> for Settings {
@@ -220,7 +238,7 @@ impl Options<ClientSettings> for Settings {
             portal: self.portal,
             single_sign_on: self.single_sign_on,
             note: self.note,
-            ..ClientSettings::default()
+            ..self.federation.request()?
         })
     }
 }

@@ -1,0 +1,241 @@
+//! What a client is told about a user. Logins and the preview use the same functions.
+
+use std::collections::{BTreeMap, HashSet};
+
+use data_encoding::{BASE64, HEXLOWER, HEXLOWER_PERMISSIVE};
+use quorate_core::audit::FederationProblem as Problem;
+use quorate_core::federation::{AttributeSource, NameIdFormat, SamlSettings, Scope, Scopes};
+use quorate_core::{Channel, Client, CodeKind, CodeKinds, Proof, ProvenCode, SessionId, User};
+use quorate_message::{Message, msg};
+use serde_json::{Map, Value};
+use strum::IntoEnumIterator;
+
+use super::client_auth::digest;
+use super::{IdentityProvider, Rejection, assurance, limits};
+
+/// The fields that rules can name for any user. Other names refer to further attributes.
+pub const FIELDS: [&str; 14] = [
+    "username",
+    "short_name",
+    "domain",
+    "display_name",
+    "given_name",
+    "surname",
+    "email",
+    "upn",
+    "mobile",
+    "language",
+    "id",
+    "directory_id",
+    "immutable_id",
+    "amr",
+];
+
+/// The standard claims, each with its scope and its field.
+pub(super) const STANDARD_CLAIMS: [(&str, Scope, &str); 7] = [
+    ("preferred_username", Scope::Profile, "username"),
+    ("name", Scope::Profile, "display_name"),
+    ("given_name", Scope::Profile, "given_name"),
+    ("family_name", Scope::Profile, "surname"),
+    ("locale", Scope::Profile, "language"),
+    ("email", Scope::Email, "email"),
+    ("phone_number", Scope::Phone, "mobile"),
+];
+
+/// What a user would send to a client.
+#[derive(Default)]
+pub struct Preview {
+    /// The claim `sub` or the NameID; `None` if the user has no value for it.
+    pub subject: Option<String>,
+    pub attributes: Map<String, Value>,
+    pub warnings: Vec<Message>,
+}
+
+impl IdentityProvider {
+    /// Assumes that the client asks for all scopes, and that the user signs in with a password and a one-time code.
+    #[must_use]
+    pub fn preview(&self, client: &Client, user: &User) -> Preview {
+        let code = ProvenCode {
+            token: None,
+            kinds: CodeKinds::of(&[CodeKind::Totp]),
+        };
+        let proof = Proof {
+            has_password: true,
+            codes: [code].into(),
+            ..Proof::default()
+        };
+        let (subject, attributes) = match client.saml() {
+            Some(saml) => (
+                self.name_id(saml, saml.name_id_format, user, SessionId(self.deps.random_id())),
+                self.mapped(client, user, &proof).map(|all| {
+                    all.into_iter()
+                        .map(|(name, values)| (name.into(), values.into()))
+                        .collect()
+                }),
+            ),
+            None => (
+                Ok(user.id.to_string()),
+                self.claims(client, user, &proof, Scope::iter().collect()),
+            ),
+        };
+        let problems = [subject.as_ref().err(), attributes.as_ref().err()]
+            .into_iter()
+            .filter_map(|it| it?.problem);
+        let mut warnings = Vec::from_iter(problems.map(Problem::message));
+        let required = &client.entrance.required_groups;
+        if !user.enabled || !user.is_active() || !(required.is_empty() || quorate_core::plan::is_in_any(user, required))
+        {
+            warnings.push(Problem::NoAccess.message());
+        }
+        let attributes = attributes.unwrap_or_default();
+        let missing = client
+            .attribute_rules()
+            .iter()
+            .filter(|rule| !attributes.contains_key(&*rule.name));
+        warnings.extend(missing.map(|rule| msg::preview_no_value(&rule.name)));
+        warnings.dedup();
+        let bytes = Value::from(attributes.clone()).to_string().len();
+        warnings.extend((bytes > limits::ATTRIBUTES_WARNING_BYTES).then(|| msg::preview_too_large(bytes)));
+        Preview {
+            subject: subject.ok(),
+            attributes,
+            warnings,
+        }
+    }
+
+    /// The claims about a user, which are the same in the ID token and at the userinfo endpoint.
+    pub(super) fn claims(
+        &self,
+        client: &Client,
+        user: &User,
+        proof: &Proof,
+        scopes: Scopes,
+    ) -> Result<Map<String, Value>, Rejection> {
+        let rules_for = |name| client.attribute_rules().iter().filter(move |rule| &*rule.name == name);
+        let mut claims = Map::from_iter([("sub".into(), user.id.to_string().into())]);
+        for (name, scope, field) in STANDARD_CLAIMS {
+            if scopes.has(scope) && rules_for(name).next().is_none() {
+                claims.extend(
+                    self.field(user, proof, field)
+                        .into_iter()
+                        .take(1)
+                        .map(|value| (name.into(), value.into())),
+                );
+            }
+        }
+        for (name, mut values) in self.mapped(client, user, proof)? {
+            // A claim that depends on groups is always a list, so that its type is the same for every user.
+            let is_list = values.len() > 1
+                || rules_for(name)
+                    .any(|rule| rule.if_group.is_some() || matches!(rule.source, AttributeSource::Groups(_)));
+            claims.insert(name.into(), if is_list { values.into() } else { values.pop().into() });
+        }
+        if let Some(email) = claims.get("email") {
+            let is_verified = self.sessions.email_of(user).is_some_and(|verified| *email == verified);
+            claims.insert("email_verified".into(), is_verified.into());
+        }
+        Ok(claims)
+    }
+
+    /// The results of the client's rules, without the names that have no value.
+    pub(super) fn mapped<'a>(
+        &self,
+        client: &'a Client,
+        user: &User,
+        proof: &Proof,
+    ) -> Result<BTreeMap<&'a str, Vec<String>>, Rejection> {
+        let are_groups_cut = user
+            .origin
+            .as_ref()
+            .is_some_and(|origin| origin.groups_known_until.is_some());
+        let (mut all, mut seen) = (BTreeMap::<_, Vec<_>>::new(), HashSet::new());
+        for rule in client.attribute_rules() {
+            if are_groups_cut && matches!(rule.source, AttributeSource::Groups(_)) {
+                return Err(Rejection::new(Problem::IncompleteGroups, &rule.name));
+            }
+            for value in rule.values(user, |field| self.field(user, proof, field)) {
+                if seen.insert((&rule.name, value.clone())) {
+                    all.entry(&*rule.name).or_default().push(value);
+                }
+            }
+        }
+        Ok(all)
+    }
+
+    /// A persistent NameID depends only on the user's random ID and the entity ID, so it survives a rename, a restore
+    /// and every key rotation.
+    pub(super) fn name_id(
+        &self,
+        saml: &SamlSettings,
+        format: NameIdFormat,
+        user: &User,
+        session: SessionId,
+    ) -> Result<String, Rejection> {
+        let opaque = |scope: &str| Ok(HEXLOWER.encode(&digest("name id", format!("{} {scope}", user.id).as_bytes()).0));
+        let field = match (saml.name_id_field.as_deref(), format) {
+            (Some(field), _) => field,
+            (None, NameIdFormat::Email) => "email",
+            (None, NameIdFormat::Unspecified) => "username",
+            (None, NameIdFormat::Persistent) => return opaque(&saml.provider.entity_id),
+            (None, NameIdFormat::Transient) => return opaque(&session.to_string()),
+        };
+        let [value] = self
+            .field(user, &Proof::default(), field)
+            .try_into()
+            .map_err(|_| Rejection::new(Problem::NameId, format_args!("the field {field} must have one value")))?;
+        Ok(value)
+    }
+
+    /// Fields that identify the user or the login cannot be overridden by an attribute of the same name.
+    fn field(&self, user: &User, proof: &Proof, name: &str) -> Vec<String> {
+        let (own, directory_id) = (
+            user.attribute(name),
+            user.origin.as_ref().map_or("", |origin| &origin.unique_id),
+        );
+        let value = match name {
+            "amr" => return assurance::amr(proof).into_iter().map(str::to_owned).collect(),
+            "id" => user.id.to_string(),
+            "username" => user.name.to_string(),
+            "short_name" => user.name.name.to_string(),
+            "domain" => user.name.domain.to_string(),
+            "directory_id" => directory_id.to_owned(),
+            _ if !own.is_empty() => return own.into_iter().map(str::to_owned).collect(),
+            "display_name" => user.display_name.to_string(),
+            "email" => self.sessions.email_of(user).unwrap_or_default(),
+            "mobile" => user
+                .listed_address(Channel::Sms, self.now_ms())
+                .unwrap_or_default()
+                .to_owned(),
+            "language" => user.language().to_owned(),
+            "immutable_id" => immutable_id(directory_id).unwrap_or_default(),
+            _ => String::new(),
+        };
+        Vec::from_iter((!value.is_empty()).then_some(value))
+    }
+}
+
+/// The bytes of an `objectGUID` in Base64. Its text has the first three groups in the opposite order.
+fn immutable_id(guid: &str) -> Option<String> {
+    let mut bytes: [u8; 16] = HEXLOWER_PERMISSIVE
+        .decode(guid.replace('-', "").as_bytes())
+        .ok()?
+        .try_into()
+        .ok()?;
+    if guid.contains('-') {
+        [0..4, 4..6, 6..8].into_iter().for_each(|group| bytes[group].reverse());
+    }
+    Some(BASE64.encode(&bytes))
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn an_immutable_id_has_the_bytes_as_active_directory_stores_them() {
+        for text in [
+            "03020100-0504-0706-0809-0a0b0c0d0e0f",
+            "000102030405060708090a0b0c0d0e0f",
+        ] {
+            assert_eq!(super::immutable_id(text).unwrap(), "AAECAwQFBgcICQoLDA0ODw==");
+        }
+    }
+}

@@ -1,0 +1,168 @@
+//! Authenticates clients, by a secret or by a signature.
+
+use std::collections::HashMap;
+use std::sync::Arc;
+
+use parking_lot::Mutex;
+use quorate_core::audit::FederationProblem as Problem;
+use quorate_core::command::SpendTicket;
+use quorate_core::federation::{ClientAuthentication, SecretDigests};
+use quorate_core::{Client, ClientId, Command, Configured, Fingerprint, Portal, Revision, State, otp};
+use quorate_oauth::jwt::{self, Jwt, JwtError};
+use quorate_oauth::{ClientCredentials, ClientProof, ErrorCode, Parameters};
+use quorate_seal::constant_time_eq;
+use quorate_signing::PublicKey;
+use serde_json::Value;
+use sha2::{Digest, Sha256};
+use zeroize::Zeroizing;
+
+use super::{Exchange, IdentityProvider, Limited, Rejection, limits};
+use crate::Edit;
+
+/// The keys that this node has fetched from clients' URLs.
+#[derive(Default)]
+pub(super) struct KeySets(Mutex<HashMap<ClientId, Arc<tokio::sync::Mutex<KeySet>>>>);
+
+#[derive(Default)]
+struct KeySet {
+    /// Of the client, whose URL may change.
+    revision: Revision,
+    keys: Vec<PublicKey>,
+    fetched_ms: u64,
+    tried_ms: u64,
+    failure: Option<String>,
+}
+
+impl IdentityProvider {
+    /// Generates a client secret, which the edit then provides once. Returns the digest to store.
+    pub fn generate_secret<Id: Configured>(&self, edit: &mut Edit<Id>) -> Fingerprint {
+        let secret = Zeroizing::new(["qcs1", &otp::base32(&self.deps.random::<32>())].concat());
+        digest("client secret", edit.generated_secret.insert(secret).as_bytes())
+    }
+
+    /// The OpenID Connect client that has sent a request, with a confirmed state.
+    pub(super) async fn authenticate(
+        &self,
+        exchange: &mut Exchange,
+        portal: &Portal,
+        authorization: &str,
+        form: &Parameters,
+    ) -> Result<(Arc<State>, Arc<Client>), Rejection> {
+        let credentials = ClientCredentials::read(authorization, form)?;
+        let state = self.confirmed_state().await?;
+        let client = exchange.admit_id(&state, portal, &credentials.id)?;
+        let oidc = client.oidc().ok_or(Problem::UnknownClient)?;
+        match (oidc.authentication, &credentials.proof) {
+            (ClientAuthentication::None, ClientProof::None) => {}
+            (ClientAuthentication::Secret, ClientProof::Secret(secret)) => drop(check_secret(&oidc.secrets, secret)?),
+            (ClientAuthentication::PrivateKeyJwt, ClientProof::Assertion(assertion)) => {
+                self.spend_assertion(portal, &client, assertion)
+                    .await
+                    .map_err(|rejection| match rejection.code {
+                        ErrorCode::TemporarilyUnavailable => rejection,
+                        _ => rejection.with_code(ErrorCode::InvalidClient),
+                    })?;
+            }
+            (expected, _) => {
+                return Err(Rejection::new(
+                    Problem::ClientAuthentication,
+                    format_args!("expected method: {}", expected.into_str()),
+                ));
+            }
+        }
+        Ok((state, client))
+    }
+
+    async fn spend_assertion(&self, portal: &Portal, client: &Client, assertion: &Jwt) -> Result<(), Rejection> {
+        let (oidc, id) = (client.oidc().ok_or(Problem::UnknownClient)?, client.id.to_string());
+        let claims = match &oidc.jwks_uri {
+            Some(url) => self.verify_by_url(client, url, assertion).await?,
+            None => assertion.verify(
+                &oidc
+                    .jwks
+                    .as_ref()
+                    .and_then(|set| jwt::read_key_set(set.as_bytes()))
+                    .unwrap_or_default(),
+            )?,
+        };
+        let (jti, ends_s) = jwt::check_assertion(claims, &id, &portal.url, self.now_ms() / 1_000)?;
+        // A full table refuses the tickets that expire first, and strangers can fill it with those of CAPTCHAs.
+        let expires_ms = (ends_s + quorate_oauth::limits::ASSERTION_S) * 1_000;
+        let spend = SpendTicket {
+            ticket: digest(&id, jti.as_bytes()),
+            request: self.deps.random_id(),
+            expires_ms,
+        };
+        if self.deps.state().is_ticket_spent(spend.ticket) {
+            return Err(Rejection::new(Problem::Reused, "client_assertion"));
+        }
+        self.limit(Limited::Assertions(client.id))?;
+        self.commit(&Command::SpendTicket(spend)).await.map(drop)
+    }
+
+    /// Verifies a token with the keys at a URL. While the URL is down, its last keys stay in use for a day.
+    pub(super) async fn verify_by_url<'a>(
+        &self,
+        client: &Client,
+        url: &str,
+        token: &'a Jwt,
+    ) -> Result<&'a Value, Rejection> {
+        let shared = self.key_sets.0.lock().entry(client.id).or_default().clone();
+        let (mut set, now_ms) = (shared.lock().await, self.now_ms());
+        if set.revision != client.revision {
+            *set = KeySet {
+                revision: client.revision,
+                ..KeySet::default()
+            };
+        } else if now_ms.abs_diff(set.fetched_ms) > quorate_core::limits::DAY_MS {
+            set.keys.clear();
+        }
+        let is_due =
+            now_ms.abs_diff(set.fetched_ms) > limits::KEY_SET_MS || token.verify(&set.keys) == Err(JwtError::Signature);
+        if is_due && now_ms.abs_diff(set.tried_ms) > limits::KEY_SET_RETRY_MS {
+            let fetched = self
+                .http
+                .send(client.federation.as_ref().ok_or(Problem::UnknownClient)?, url, None)
+                .await;
+            set.tried_ms = self.now_ms();
+            match fetched.and_then(|body| jwt::read_key_set(&body).ok_or("it is not a usable key set".to_owned())) {
+                Ok(keys) => (set.keys, set.fetched_ms, set.failure) = (keys, now_ms, None),
+                Err(why) => set.failure = Some(why),
+            }
+        }
+        match (token.verify(&set.keys), &set.failure) {
+            (Err(JwtError::Signature), Some(why)) => {
+                Err(Rejection::new(Problem::Unreachable, format_args!("{url}: {why}")))
+            }
+            (verified, _) => Ok(verified?),
+        }
+    }
+}
+
+impl From<JwtError> for Rejection {
+    fn from(error: JwtError) -> Self {
+        match error {
+            JwtError::Algorithm | JwtError::Signature => Self::new(Problem::Signature, error),
+            JwtError::Malformed | JwtError::Claim(_) => Self::new(Problem::Malformed, error),
+        }
+    }
+}
+
+/// Returns the digest of the secret, if it is one of these.
+pub(super) fn check_secret(secrets: &SecretDigests, secret: &str) -> Result<Fingerprint, Problem> {
+    let presented = digest("client secret", secret.as_bytes());
+    secrets
+        .0
+        .iter()
+        .copied()
+        .find(|known| constant_time_eq(&known.0, &presented.0))
+        .ok_or(Problem::ClientAuthentication)
+}
+
+pub(super) fn digest(purpose: &str, value: &[u8]) -> Fingerprint {
+    let full = Sha256::new_with_prefix(purpose)
+        .chain_update([0])
+        .chain_update(value)
+        .finalize();
+    Fingerprint(*full.first_chunk().expect("invariant: SHA-256 gives more than 16 bytes"))
+}

@@ -1,0 +1,137 @@
+//! Quorate as an external MFA method of Microsoft Entra ID, following Microsoft's "external method provider reference".
+//!
+//! Entra has checked the first factor, and names the user in a signed hint. The answer is an ID token in the implicit flow.
+
+use minicbor::{Decode, Encode};
+use quorate_core::audit::{FederationAct, FederationProblem as Problem};
+use quorate_core::command::GrantStep;
+use quorate_core::federation::EntraSettings;
+use quorate_core::{Client, KeyPurpose, SigningAlgorithm, State, UserId};
+use quorate_oauth::jwt::{self, Jwt};
+use quorate_oauth::{AuthorizationRequest, Parameters, limits::HINT_BYTES};
+use serde_json::{Value, json};
+
+use super::authorize::Redirection;
+use super::sign_in::{Login, Reply};
+use super::{Exchange, IdentityProvider, Onward, Rejection, SignInRequest, assurance, limits};
+use crate::user_named;
+
+/// The attribute that pins a user to one account in Entra ID, whose names can be reassigned.
+const OBJECT_ID: &str = "entra_object_id";
+
+#[derive(Encode, Decode)]
+pub(super) struct EntraRequest {
+    #[n(0)]
+    subject: String,
+    #[n(1)]
+    nonce: String,
+    #[n(2)]
+    acr: String,
+}
+
+pub(super) fn redirect_uri(entra: &EntraSettings) -> String {
+    format!("{}/common/federation/externalauthprovider", entra.authority)
+}
+
+impl IdentityProvider {
+    pub(super) async fn read_entra_request(
+        &self,
+        exchange: &mut Exchange,
+        client: &Client,
+        to: Redirection,
+        parameters: &Parameters,
+    ) -> Result<SignInRequest, Rejection> {
+        let EntraSettings {
+            tenant_id,
+            app_id,
+            authority,
+        } = client.entra().ok_or(Problem::UnknownClient)?;
+        let asked = AuthorizationRequest::read(parameters, "id_token")?;
+        let hint = Jwt::parse(parameters.require("id_token_hint")?)?;
+        let claims = self
+            .verify_by_url(client, &format!("{authority}/{tenant_id}/discovery/v2.0/keys"), &hint)
+            .await?;
+        // Entra issues hints already expired, so that they are good for nothing else.
+        let issued_ms = claims["iat"].as_u64().unwrap_or(0).saturating_mul(1_000);
+        let subject = claims["sub"].as_str().unwrap_or_default();
+        jwt::require([
+            ("iss", claims["iss"] == format!("{authority}/{tenant_id}/v2.0")),
+            ("aud", claims["aud"] == **app_id),
+            // A guest's name is chosen by another organisation.
+            ("tid", claims["tid"] == **tenant_id),
+            ("iat", exchange.received_ms.abs_diff(issued_ms) < limits::ENTRA_HINT_MS),
+            ("sub", (1..=HINT_BYTES).contains(&subject.len())),
+        ])?;
+        exchange.user = Some(user_of(&self.deps.state(), claims)?);
+        let acr = asked.acr_values.iter().find(|acr| acr.contains("possession"));
+        let request = EntraRequest {
+            subject: subject.to_owned(),
+            nonce: parameters.require("nonce")?.to_owned(),
+            acr: acr
+                .ok_or_else(|| Rejection::new(Problem::WeakLogin, asked.acr_values.join(" ")))?
+                .clone(),
+        };
+        Ok(SignInRequest {
+            not_before_ms: u64::MAX,
+            user: exchange.user,
+            expires_ms: issued_ms + limits::ENTRA_HINT_MS,
+            ..SignInRequest::new(exchange, client, Reply::Entra(to, request))
+        })
+    }
+
+    pub(super) async fn answer_entra(
+        &self,
+        exchange: &Exchange,
+        login: &Login<'_>,
+        to: &Redirection,
+        asked: &EntraRequest,
+    ) -> Result<Onward, Rejection> {
+        // Entra takes exactly one method, and has none for an email or a static code.
+        let method = assurance::code_methods(login.proof).find(|method| !matches!(*method, "email" | "pin"));
+        let method = method
+            .ok_or_else(|| Rejection::new(Problem::WeakLogin, "Entra ID does not accept email or static codes"))?;
+        let (key, now_ms) = (
+            self.active_key(KeyPurpose::Oidc, SigningAlgorithm::Rs256).await?,
+            self.now_ms(),
+        );
+        let step = GrantStep::Assert {
+            session: login.session.id,
+            message: self.single_use(self.deps.random_id(), now_ms),
+            subject: None,
+        };
+        self.grant(exchange, login.client.id, login.user.id, step).await?;
+        self.count(FederationAct::TokensIssued, None);
+        let claims = json!({
+            "iss": login.portal.url,
+            "aud": login.client.id.to_string(),
+            "sub": asked.subject,
+            "nonce": asked.nonce,
+            "acr": asked.acr,
+            "amr": [method],
+            "iat": now_ms / 1_000,
+            "exp": (now_ms + limits::ENTRA_HINT_MS) / 1_000,
+        });
+        Ok(to.respond(
+            login.portal,
+            &[("id_token", &self.sign_jwt(&key, "JWT", claims).await?)],
+        ))
+    }
+}
+
+/// The user whose name or principal name is that of the hint. An email address that leads to a user is not enough,
+/// because users can often edit their own.
+fn user_of(state: &State, claims: &Value) -> Result<UserId, Rejection> {
+    let [name, object_id] = ["preferred_username", "oid"].map(|claim| claims[claim].as_str().unwrap_or_default());
+    let has = |values: &[&str], wanted| values.iter().any(|value| value.eq_ignore_ascii_case(wanted));
+    let user =
+        user_named(state, name).filter(
+            |user| match (&user.attribute(OBJECT_ID)[..], &user.attribute("upn")[..]) {
+                ([], []) => crate::names::user_by_own_name(state, name).is_some(),
+                // One person's account name can look like another's principal name.
+                ([], principal_names) => has(principal_names, name),
+                (pinned, _) => has(pinned, object_id),
+            },
+        );
+    user.map(|user| user.id)
+        .ok_or_else(|| Rejection::new(Problem::UnknownUser, format_args!("{name}, object ID {object_id}")))
+}

@@ -1,0 +1,147 @@
+//! What the leader does in the background: it delivers logout messages, and refreshes metadata.
+
+use std::collections::{HashMap, HashSet};
+use std::sync::Arc;
+
+use quorate_core::audit::{FederationAct, FederationProblem};
+use quorate_core::command::FederationStep;
+use quorate_core::federation::Logout;
+use quorate_core::{ClientId, KeyPurpose, SessionId, UserId};
+use serde_json::json;
+use tokio::task::JoinSet;
+use tokio::time::{Instant, sleep};
+
+use super::{IdentityProvider, Rejection, detail, form, limits};
+
+impl IdentityProvider {
+    /// Never returns.
+    pub async fn run(self: Arc<Self>) {
+        tokio::join!(self.deliver_logouts(), self.keep_metadata());
+    }
+
+    fn is_leader(&self) -> bool {
+        !self.deps.keys.is_empty() && self.deps.replica.status().leader == Some(self.deps.node)
+    }
+
+    /// A node that becomes the leader starts at once, so frequent restarts cannot postpone a refresh forever.
+    async fn keep_metadata(&self) {
+        let mut due = Instant::now();
+        loop {
+            sleep(limits::KEEPER_INTERVAL).await;
+            if Instant::now() >= due && self.is_leader() {
+                due = Instant::now() + limits::METADATA_INTERVAL;
+                let clients = Vec::from_iter(
+                    self.deps
+                        .state()
+                        .clients()
+                        .filter(|it| it.enabled && it.saml().is_some())
+                        .cloned(),
+                );
+                for client in clients {
+                    self.refresh_metadata(&client).await;
+                }
+            }
+        }
+    }
+
+    /// Delivers each message at least once. The pause before a retry equals the age of the message.
+    async fn deliver_logouts(self: &Arc<Self>) {
+        let (mut sending, mut under_way, mut retry_ms) =
+            (JoinSet::new(), HashMap::<SessionId, ClientId>::new(), HashMap::new());
+        loop {
+            sleep(limits::KEEPER_INTERVAL).await;
+            while let Some(Ok(session)) = sending.try_join_next() {
+                under_way.remove(&session);
+            }
+            let (state, now_ms) = (self.deps.state(), self.now_ms());
+            let queued = || state.logouts().filter(|logout| logout.saml.is_none());
+            if queued().next().is_none() || !self.is_leader() {
+                retry_ms.clear();
+                continue;
+            }
+            let waiting = HashSet::<_>::from_iter(queued().map(|logout| logout.session));
+            retry_ms.retain(|session, at_ms| now_ms < *at_ms && waiting.contains(session));
+            for logout in queued() {
+                let is_due = !retry_ms.contains_key(&logout.session) && !under_way.contains_key(&logout.session);
+                let has_room = || {
+                    under_way.len() < limits::LOGOUTS_AT_ONCE
+                        && under_way.values().filter(|id| **id == logout.client).count() < limits::LOGOUTS_PER_CLIENT
+                };
+                if is_due && has_room() {
+                    under_way.insert(logout.session, logout.client);
+                    retry_ms.insert(logout.session, now_ms + now_ms.saturating_sub(logout.ended_ms));
+                    sending.spawn(self.clone().deliver(logout.clone()));
+                }
+            }
+        }
+    }
+
+    async fn deliver(self: Arc<Self>, logout: Logout) -> SessionId {
+        match self.send_logout_token(&logout).await {
+            Err(why) if self.now_ms() < logout.ended_ms + limits::LOGOUT_PATIENCE_MS => {
+                tracing::warn!(client = %logout.client, why, "cannot deliver a back-channel logout; retrying");
+            }
+            // Without a report, the message stays queued and is sent again.
+            result => drop(self.report_logout(logout.user, logout.session, result).await),
+        }
+        logout.session
+    }
+
+    /// OpenID Connect Back-Channel Logout 1.0, section 2.4.
+    async fn send_logout_token(&self, logout: &Logout) -> Result<(), String> {
+        let state = self.deps.state();
+        let target = state.client(logout.client).and_then(|it| {
+            let oidc = it.oidc()?;
+            Some((
+                it.federation.as_deref()?,
+                state.login_portal(it)?,
+                oidc.algorithm,
+                oidc.backchannel_logout_uri.as_deref()?,
+            ))
+        });
+        let (federation, portal, algorithm, url) = target.ok_or("the client no longer has a logout URL")?;
+        let now_s = self.now_ms() / 1_000;
+        let claims = json!({
+            "iss": portal.url,
+            "aud": logout.client.to_string(),
+            "sub": logout.user.to_string(),
+            "sid": logout.session.to_string(),
+            "jti": self.deps.random_id().to_string(),
+            "iat": now_s,
+            "exp": now_s + limits::LOGOUT_TOKEN_S,
+            "events": {"http://schemas.openid.net/event/backchannel-logout": {}},
+        });
+        let signing = async {
+            self.sign_jwt(
+                &*self.active_key(KeyPurpose::Oidc, algorithm).await?,
+                "logout+jwt",
+                claims,
+            )
+            .await
+        };
+        let token = signing.await.map_err(|rejection| rejection.error().description)?;
+        self.http
+            .send(federation, url, Some(form([("logout_token", token.as_str())])))
+            .await
+            .map(drop)
+    }
+
+    pub(super) async fn report_logout(
+        &self,
+        user: UserId,
+        session: SessionId,
+        result: Result<(), String>,
+    ) -> Result<(), Rejection> {
+        match result {
+            Ok(()) => self.count(FederationAct::LogoutDelivered, None),
+            Err(_) => self.count(FederationAct::LogoutFailed, Some(FederationProblem::Unreachable)),
+        }
+        self.federate(FederationStep::ReportLogout {
+            user,
+            session,
+            failure: result.err().as_deref().map(detail),
+        })
+        .await
+        .map(drop)
+    }
+}

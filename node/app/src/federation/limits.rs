@@ -1,0 +1,97 @@
+//! The limits of the identity provider.
+
+use std::time::Duration;
+
+use quorate_core::limits::DAY_MS;
+
+use crate::Rate;
+
+/// How long a sign-in page can stay open in a tab.
+pub const REQUEST_MS: u64 = DAY_MS;
+
+/// How old a hint of Entra ID may be. Entra gives up after five to ten minutes.
+pub const ENTRA_HINT_MS: u64 = 600_000;
+
+/// The life of an authorization code. It allows for a notice that the user reads before continuing.
+pub const CODE_MS: u64 = 120_000;
+
+/// The state of a logout request, which has to fit into a cookie.
+pub const LOGOUT_STATE_BYTES: usize = 1_536;
+
+/// How long a device should wait between two polls, in seconds.
+pub const DEVICE_INTERVAL_S: u64 = 5;
+
+/// Polls of one device beyond this get `slow_down`.
+pub const DEVICE_POLLS: Rate = Rate {
+    burst: 2,
+    per_second: 1,
+};
+
+/// What one address can cause without signing in, of each of these: records of rejections, waiting devices, guesses at
+/// a device's code, and signed error messages.
+pub const PER_SOURCE: Rate = Rate {
+    burst: 60,
+    per_second: 1,
+};
+
+/// Devices that one client can start at a node. A public client's ID is no secret, and must not fill the table.
+pub const DEVICES_PER_CLIENT: Rate = Rate {
+    burst: 1_000,
+    per_second: 5,
+};
+
+/// Signed client assertions at a node. Each is remembered for up to two hours, in a table that CAPTCHAs also need.
+pub const ASSERTIONS_PER_CLIENT: Rate = Rate {
+    burst: 10_000,
+    per_second: 30,
+};
+
+/// Tokens and assertions that one user can get for one client at a node. Each costs a log entry and a signature.
+pub const ISSUES_PER_USER: Rate = Rate {
+    burst: 300,
+    per_second: 5,
+};
+
+/// Records of rejections for all addresses together. The metrics count the rest.
+pub const REJECTION_RECORDS: Rate = Rate {
+    burst: 300,
+    per_second: 10,
+};
+
+/// Addresses and devices that have a rate limit of their own.
+pub const RATE_KEYS: usize = 50_000;
+
+/// A node records one token of each agent in this time, because an agent can get thousands a second.
+pub const AGENT_RECORD_MS: u64 = 60_000;
+
+/// A new key is published for this long before it is used, because Entra ID asks for two days.
+pub const KEY_OVERLAP_MS: u64 = 2 * DAY_MS;
+
+/// The validity of self-signed certificates. Replacing one means manual work at most service providers.
+pub const CERTIFICATE_DAYS: u32 = 3_650;
+
+/// How long the keys at a client's URL are cached, and how soon an unknown signature has them fetched again.
+pub const KEY_SET_MS: u64 = 3_600_000;
+pub const KEY_SET_RETRY_MS: u64 = 10_000;
+
+/// For one request to a client's URL.
+pub const PEER_DEADLINE: Duration = Duration::from_secs(5);
+
+/// Between two refreshes of a service provider's metadata.
+pub const METADATA_INTERVAL: Duration = Duration::from_secs(3_600);
+
+/// Between two looks at the queue of logout messages.
+pub const KEEPER_INTERVAL: Duration = Duration::from_millis(500);
+
+/// Logout messages that are under way at the same time, in all and to one client.
+pub const LOGOUTS_AT_ONCE: usize = 64;
+pub const LOGOUTS_PER_CLIENT: usize = 8;
+
+/// How long a logout message is retried, with growing pauses.
+pub const LOGOUT_PATIENCE_MS: u64 = 3_600_000;
+
+/// The life of a logout token, as OpenID recommends it.
+pub const LOGOUT_TOKEN_S: u64 = 120;
+
+/// A preview warns above this size: Google Workspace refuses more, and cookies soon overflow.
+pub const ATTRIBUTES_WARNING_BYTES: usize = 2_000;

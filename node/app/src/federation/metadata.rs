@@ -1,0 +1,140 @@
+//! SAML metadata: Quorate's own, and that of service providers.
+
+use quorate_core::audit::{FederationAct, FederationEntry, FederationProblem as Problem};
+use quorate_core::command::FederationStep;
+use quorate_core::federation::{ConsumerService, Federation, LogoutService, NameIdFormat, Protocol, ServiceProvider};
+use quorate_core::{Client, Der, KeyPurpose, Portal, Settings, SigningAlgorithm};
+use quorate_message::{Message, msg};
+use quorate_saml::SpMetadata;
+use strum::IntoEnumIterator;
+
+use super::{IdentityProvider, Rejection, detail, entity_id};
+use crate::FieldError;
+
+impl IdentityProvider {
+    /// The metadata for the client with this ID. Without one, it lists every key that a provider at the portal may see.
+    pub async fn saml_metadata(&self, portal: &Portal, client: Option<&str>) -> Result<String, Rejection> {
+        let default = self.active_key(KeyPurpose::Saml, SigningAlgorithm::Rs256).await?.id;
+        let state = self.deps.state();
+        let here = state.clients().filter(|it| it.portal == Some(portal.id));
+        let mut providers = here.filter_map(|it| it.saml().filter(|_| client.is_none_or(|id| id.parse() == Ok(it.id))));
+        let saml = client
+            .map(|id| {
+                providers
+                    .next()
+                    .ok_or_else(|| Rejection::new(Problem::UnknownClient, id))
+            })
+            .transpose()?;
+        let (keys, formats) = match saml {
+            Some(saml) => (Vec::from_iter(saml.keys()), vec![saml.name_id_format.uri()]),
+            None => {
+                let others = std::collections::BTreeSet::from_iter(
+                    providers.flat_map(|saml| saml.keys()).filter(|id| *id != default),
+                );
+                (
+                    [default].into_iter().chain(others).collect(),
+                    NameIdFormat::iter().map(NameIdFormat::uri).collect(),
+                )
+            }
+        };
+        let keys = keys
+            .into_iter()
+            .filter_map(|id| state.signing_key(id))
+            .filter(|key| key.enabled);
+        let certificates = Vec::from_iter(keys.map(|key| &key.certificate.0[..]));
+        Ok(quorate_saml::idp_metadata(
+            &entity_id(portal, saml),
+            &portal.url,
+            &certificates,
+            &formats,
+        ))
+    }
+
+    /// An error continues the sentence "The metadata …", as that of [`Self::read_metadata`] does.
+    pub async fn fetch_metadata(&self, client: &Federation, url: &str) -> Result<String, Message> {
+        Ok(quorate_saml::decode_text(
+            &self.http.send(client, url, None).await.map_err(msg::cannot_be_read)?,
+        ))
+    }
+
+    /// The provider that the metadata describes, and the NameID format that it prefers.
+    pub fn read_metadata(
+        &self,
+        xml: &str,
+        entity_id: &str,
+    ) -> Result<(ServiceProvider, Option<NameIdFormat>), Message> {
+        let read = SpMetadata::read(xml, Some(entity_id), self.now_ms())?;
+        let format = read
+            .name_id_formats
+            .iter()
+            .find_map(|uri| NameIdFormat::iter().find(|format| format.uri() == uri));
+        let provider = ServiceProvider {
+            entity_id: read.entity_id.into(),
+            consumers: read
+                .consumers
+                .into_iter()
+                .map(|it| ConsumerService {
+                    url: it.url.into(),
+                    index: it.index,
+                })
+                .collect(),
+            logout: read.logout.map(|it| LogoutService {
+                url: it.url.into(),
+                response_url: it.response_url.map(Into::into),
+                is_post: it.is_post,
+            }),
+            signing_certificates: read.signing.into_iter().map(|it| Der(it.der)).collect(),
+            encryption_certificate: read.encryption.map(|it| Der(it.der)),
+            signs_requests: read.signs_requests,
+            is_metadata_intact: read.is_intact,
+        };
+        Ok((provider, format))
+    }
+
+    /// Fetches a client's metadata again, if it has a URL. After a failure, the last good copy stays in use.
+    pub(super) async fn refresh_metadata(&self, client: &Client) {
+        if let Err(why) = self.try_refresh(client).await {
+            let (act, problem) = (FederationAct::MetadataFailed, Some(Problem::Unreachable));
+            self.count(act, problem);
+            self.record(FederationEntry {
+                client: Some(client.id),
+                problem,
+                detail: detail(&why),
+                ..FederationEntry::new(act, self.deps.node)
+            })
+            .await;
+        }
+    }
+
+    async fn try_refresh(&self, client: &Client) -> Result<(), String> {
+        let Some((federation, saml)) = client.federation.as_deref().zip(client.saml()) else {
+            return Ok(());
+        };
+        let Some(url) = &saml.metadata_url else { return Ok(()) };
+        let read = self
+            .fetch_metadata(federation, url)
+            .await
+            .and_then(|xml| self.read_metadata(&xml, &saml.provider.entity_id));
+        let (provider, _) = read.map_err(|problem| format!("the metadata {problem}"))?;
+        if provider == saml.provider {
+            return Ok(());
+        } else if provider.entity_id != saml.provider.entity_id {
+            return Err(format!("the entity ID has changed to {}", provider.entity_id));
+        } else if provider.is_metadata_intact == Some(false) {
+            return Err(msg::metadata_signature_broken().to_string());
+        }
+        let mut changed = client.settings.clone();
+        if let Some(Protocol::Saml(saml)) = changed.federation.as_mut().map(|it| &mut it.protocol) {
+            saml.provider = provider.clone();
+        }
+        if let Some(violation) = changed.check(&self.deps.state()).into_iter().next() {
+            return Err(FieldError::from(violation).to_string());
+        }
+        let step = FederationStep::RefreshMetadata(client.id, client.revision, provider);
+        self.federate(step)
+            .await
+            .map_err(|rejection| rejection.error().description)?;
+        self.count(FederationAct::MetadataChanged, None);
+        Ok(())
+    }
+}

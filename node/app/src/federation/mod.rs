@@ -1,0 +1,339 @@
+//! The identity provider: OAuth 2.0, OpenID Connect and SAML.
+//!
+//! ```text
+//! authorize ─┐                                        ┌─► code ─► token ─► grant
+//! entra      ├─► SignInRequest ─► the login page ─► answer ─► ID token for Entra ID
+//! saml       │   sealed, in the   and its session     ├─► SAML response
+//! device    ─┘   tab's address                        └─► the device's approval
+//! ```
+//!
+//! Every request starts from a state that a quorum has confirmed. A node that cannot get one answers 503, and never
+//! says that a code or token is invalid.
+
+mod access_tokens;
+mod api_clients;
+mod assurance;
+mod attributes;
+mod authorize;
+mod client_auth;
+mod device;
+mod entra;
+mod keeper;
+mod keys;
+pub mod limits;
+mod logout;
+mod metadata;
+mod rejection;
+mod saml;
+mod sign_in;
+mod templates;
+mod token;
+
+use std::collections::HashMap;
+use std::net::IpAddr;
+use std::sync::{Arc, OnceLock};
+
+use async_trait::async_trait;
+use parking_lot::Mutex;
+use quorate_core::audit::{FederationAct, FederationEntry, FederationProblem};
+use quorate_core::command::{Federate, FederationStep, GrantAccess, GrantStep};
+use quorate_core::federation::Federation;
+use quorate_core::{Client, ClientId, Command, OauthClientId, Outcome, Portal, State, UserId, site_of};
+use tokio::runtime::Handle;
+use tokio::time::Instant;
+
+pub use self::api_clients::{ApiAccess, ApiTokenResponse, is_api_access_token};
+pub use self::attributes::{FIELDS, Preview};
+pub use self::device::{DEVICE_PAGE, WaitingDevice};
+pub use self::logout::{LogoutProgress, LogoutRequest, LogoutStep, SamlLogout};
+pub use self::rejection::Rejection;
+pub use self::saml::entity_id;
+pub use self::sign_in::{Denial, SignInRequest, Started};
+pub use self::templates::SamlTemplate;
+use crate::ports::Deps;
+use crate::{Buckets, Rate, Sessions};
+
+/// Sends requests to the HTTPS URLs of clients.
+#[async_trait]
+pub trait PeerHttp: Send + Sync {
+    /// Gets a URL, or posts a form to it. Returns the body of a successful response, or what went wrong.
+    async fn send(&self, client: &Federation, url: &str, form: Option<String>) -> Result<Vec<u8>, String>;
+}
+
+/// Is told about every event, including those that the audit log leaves out.
+pub type Observer = Box<dyn Fn(FederationAct, Option<FederationProblem>) + Send + Sync>;
+
+/// One per node.
+pub struct IdentityProvider {
+    deps: Deps,
+    sessions: Arc<Sessions>,
+    http: Arc<dyn PeerHttp>,
+    /// The runtime whose threads make RSA signatures, each of which takes as long as several RADIUS logins.
+    signers: Handle,
+    keys: keys::OwnKeys,
+    key_sets: client_auth::KeySets,
+    rates: Mutex<Buckets<Limited>>,
+    /// Kept apart from `rates`, which strangers can fill.
+    api_rates: Mutex<Buckets<OauthClientId>>,
+    /// The period of [`limits::AGENT_RECORD_MS`] in which a token of each agent was last recorded.
+    recorded_periods: Mutex<HashMap<OauthClientId, u64>>,
+    observer: OnceLock<Observer>,
+}
+
+/// What has a rate limit.
+#[derive(PartialEq, Eq, Hash)]
+enum Limited {
+    Rejections(Option<IpAddr>),
+    DeviceStarts(IpAddr),
+    DeviceGuesses(IpAddr),
+    DevicePolls(u64),
+    SignedErrors(IpAddr),
+    Devices(ClientId),
+    Assertions(ClientId),
+    Issues(ClientId, UserId),
+}
+
+/// One request, and whom it has turned out to concern. Pass it to [`IdentityProvider::conclude`] with the result.
+pub struct Exchange {
+    source: IpAddr,
+    received_ms: u64,
+    client: Option<ClientId>,
+    oauth_client: Option<OauthClientId>,
+    user: Option<UserId>,
+}
+
+/// How a browser takes a message to a client. The URL is always a registered one.
+#[derive(Debug)]
+pub enum Onward {
+    Redirect(String),
+    /// The form is URL-encoded.
+    Post {
+        url: String,
+        form: String,
+    },
+}
+
+impl IdentityProvider {
+    #[must_use]
+    pub fn new(deps: &Deps, sessions: Arc<Sessions>, http: Arc<dyn PeerHttp>, signers: Handle) -> Self {
+        Self {
+            deps: deps.clone(),
+            sessions,
+            http,
+            signers,
+            keys: keys::OwnKeys::default(),
+            key_sets: client_auth::KeySets::default(),
+            rates: Mutex::new(Buckets::new(limits::PER_SOURCE, limits::RATE_KEYS)),
+            api_rates: Mutex::new(Buckets::new(
+                limits::PER_SOURCE,
+                2 * quorate_core::limits::OAUTH_CLIENTS,
+            )),
+            recorded_periods: Mutex::default(),
+            observer: OnceLock::new(),
+        }
+    }
+
+    /// Only the first observer counts.
+    pub fn observe(&self, observer: Observer) {
+        let _ = self.observer.set(observer);
+    }
+
+    /// Starts the handling of a request from this address.
+    #[must_use]
+    pub fn exchange(&self, source: IpAddr) -> Exchange {
+        Exchange {
+            source,
+            received_ms: self.now_ms(),
+            client: None,
+            oauth_client: None,
+            user: None,
+        }
+    }
+
+    /// Returns the result, after explaining a rejection in the audit log.
+    pub async fn conclude<T>(&self, exchange: &Exchange, result: Result<T, Rejection>) -> Result<T, Rejection> {
+        if let Err(rejection) = &result {
+            self.explain(exchange, rejection).await;
+        }
+        result
+    }
+
+    async fn explain(&self, exchange: &Exchange, rejection: &Rejection) {
+        let Some(problem) = rejection.problem else { return };
+        self.count(FederationAct::FederationRejected, Some(problem));
+        if self.allows(Limited::Rejections(Some(exchange.site())), limits::PER_SOURCE)
+            && self.allows(Limited::Rejections(None), limits::REJECTION_RECORDS)
+        {
+            let entry = self.entry(exchange, FederationAct::FederationRejected);
+            self.record(FederationEntry {
+                problem: Some(problem),
+                detail: detail(&rejection.detail),
+                ..entry
+            })
+            .await;
+        }
+    }
+
+    fn entry(&self, exchange: &Exchange, act: FederationAct) -> FederationEntry {
+        FederationEntry {
+            source: Some(exchange.source),
+            client: exchange.client,
+            user: exchange.user,
+            oauth_client: exchange.oauth_client,
+            ..FederationEntry::new(act, self.deps.node)
+        }
+    }
+
+    /// Proposes a record once, because a repetition would be recorded twice.
+    async fn record(&self, entry: FederationEntry) {
+        let command = Command::Federate(Federate {
+            node: self.deps.node,
+            step: FederationStep::Record(entry),
+        });
+        if command.required_level() <= self.deps.state().level() {
+            let _ = self
+                .deps
+                .replica
+                .propose(&command, Instant::now() + crate::limits::SESSION_DEADLINE)
+                .await;
+        }
+    }
+
+    fn count(&self, act: FederationAct, problem: Option<FederationProblem>) {
+        if let Some(observer) = self.observer.get() {
+            observer(act, problem);
+        }
+    }
+
+    fn allows(&self, what: Limited, rate: Rate) -> bool {
+        self.rates.lock().take_at(rate, what, self.deps.now_ms())
+    }
+
+    fn limit(&self, what: Limited) -> Result<(), Rejection> {
+        let rate = match what {
+            Limited::Devices(_) => limits::DEVICES_PER_CLIENT,
+            Limited::Assertions(_) => limits::ASSERTIONS_PER_CLIENT,
+            Limited::Issues(..) => limits::ISSUES_PER_USER,
+            _ => limits::PER_SOURCE,
+        };
+        self.allows(what, rate)
+            .then_some(())
+            .ok_or(FederationProblem::RateLimit.into())
+    }
+
+    fn now_ms(&self) -> u64 {
+        self.sessions.now_ms()
+    }
+
+    async fn confirmed_state(&self) -> Result<Arc<State>, Rejection> {
+        // To a sealed node, every code and token would look invalid.
+        match self.deps.keys.is_empty() {
+            true => Err(Rejection::unavailable()),
+            false => self
+                .sessions
+                .confirmed_state()
+                .await
+                .map_err(|_| Rejection::unavailable()),
+        }
+    }
+
+    async fn grant(
+        &self,
+        exchange: &Exchange,
+        client: ClientId,
+        user: UserId,
+        step: GrantStep,
+    ) -> Result<Arc<State>, Rejection> {
+        // Whoever has stolen a token must not be able to hold off its revocation by using up the rate.
+        let is_revocation = match &step {
+            GrantStep::Revoke(_) => true,
+            GrantStep::Refresh { grant, presented, .. } => self.deps.state().grant(user, *grant).is_some_and(|it| {
+                let chain = &it.refresh;
+                chain.current != *presented && chain.replaced.iter().all(|(digest, _)| digest != presented)
+            }),
+            GrantStep::Redeem { .. } | GrantStep::Assert { .. } => false,
+        };
+        if !is_revocation {
+            self.limit(Limited::Issues(client, user))?;
+        }
+        let (node, source, received_ms) = (self.deps.node, exchange.source, exchange.received_ms);
+        self.commit(&Command::GrantAccess(GrantAccess {
+            node,
+            source,
+            received_ms,
+            client,
+            user,
+            step,
+        }))
+        .await
+    }
+
+    async fn federate(&self, step: FederationStep) -> Result<Arc<State>, Rejection> {
+        self.commit(&Command::Federate(Federate {
+            node: self.deps.node,
+            step,
+        }))
+        .await
+    }
+
+    /// The state after a command.
+    async fn commit(&self, command: &Command) -> Result<Arc<State>, Rejection> {
+        let deadline = Instant::now() + crate::limits::ADMINISTRATION_DEADLINE;
+        let proposed = self
+            .deps
+            .propose(command, deadline)
+            .await
+            .map_err(|_| Rejection::unavailable())?;
+        if let Outcome::Refused(refusal) = proposed.outcome {
+            return Err(refusal.into());
+        }
+        let applied = self.deps.replica.wait_applied(proposed.index, deadline).await;
+        applied
+            .map(|()| self.deps.state())
+            .map_err(|_| Rejection::unavailable())
+    }
+}
+
+impl Exchange {
+    /// Notes that the request is about this client, and checks that the client is in use at this portal.
+    fn admit(
+        &mut self,
+        state: &State,
+        portal: &Portal,
+        client: Option<&Arc<Client>>,
+        named: &str,
+    ) -> Result<Arc<Client>, Rejection> {
+        self.client = client.map(|client| client.id);
+        let is_here = |client: &&Arc<Client>| {
+            client.enabled
+                && state
+                    .login_portal(client)
+                    .is_some_and(|it| it.id == portal.id && it.enabled)
+        };
+        client
+            .filter(is_here)
+            .cloned()
+            .ok_or_else(|| Rejection::new(FederationProblem::UnknownClient, named))
+    }
+
+    /// The same for a `client_id`.
+    fn admit_id(&mut self, state: &State, portal: &Portal, id: &str) -> Result<Arc<Client>, Rejection> {
+        self.admit(state, portal, id.parse().ok().and_then(|id| state.client(id)), id)
+    }
+
+    fn site(&self) -> IpAddr {
+        site_of(self.source)
+    }
+}
+
+/// A text from outside, made fit for an audit record.
+fn detail(text: &str) -> Box<str> {
+    let kept = &text[..text.floor_char_boundary(quorate_core::limits::FEDERATION_DETAIL_BYTES - '…'.len_utf8())];
+    (kept.replace(char::is_control, " ") + if kept.len() < text.len() { "…" } else { "" }).into()
+}
+
+fn form<'a>(pairs: impl IntoIterator<Item = (&'a str, &'a str)>) -> String {
+    form_urlencoded::Serializer::new(String::new())
+        .extend_pairs(pairs)
+        .finish()
+}

@@ -1,0 +1,371 @@
+//! SAML sign-on: requests of service providers, and the responses to them.
+
+use std::sync::Arc;
+
+use minicbor::{Decode, Encode};
+use quorate_core::audit::{FederationAct, FederationProblem as Problem};
+use quorate_core::command::GrantStep;
+use quorate_core::federation::{Encryption, NameIdFormat, SamlSettings, SamlSubject, Signed};
+use quorate_core::{Client, ClientId, Portal, Proof};
+use quorate_saml::{
+    Assertion, AuthnRequest, Body, Envelope, Error, Header, MessageKind, NameId, Received, Signer, Status,
+};
+use quorate_seal::Field;
+use quorate_signing::{Certificate, Cipher};
+
+use super::sign_in::{Login, Reply};
+use super::{Exchange, IdentityProvider, Limited, Onward, Rejection, SignInRequest, Started, assurance};
+use crate::ports::aad;
+
+#[derive(Encode, Decode)]
+pub(super) struct SamlRequest {
+    #[n(0)]
+    acs_url: String,
+    /// Empty if the sign-in has started here.
+    #[n(1)]
+    id: String,
+    #[n(2)]
+    relay_state: Option<String>,
+    #[n(3)]
+    format: NameIdFormat,
+    /// The name under which the provider has asked for MFA.
+    #[n(4)]
+    mfa_context: Option<String>,
+    /// Whether it accepts nothing less.
+    #[n(5)]
+    requires_mfa: bool,
+}
+
+/// A message of a registered provider, whose signature is valid if one is required.
+pub(super) struct Message {
+    pub client: Arc<Client>,
+    pub received: Received,
+    pub relay_state: Option<String>,
+    pub is_verified: bool,
+}
+
+/// Quorate's own entity ID at a portal, or for one provider there.
+#[must_use]
+pub fn entity_id(portal: &Portal, saml: Option<&SamlSettings>) -> String {
+    saml.and_then(|saml| saml.issuer.as_deref())
+        .map_or_else(|| format!("{}{}", portal.url, quorate_saml::METADATA), str::to_owned)
+}
+
+impl IdentityProvider {
+    /// Checks an `AuthnRequest`. A rejection must be shown as a page.
+    pub async fn saml_sign_on(
+        &self,
+        exchange: &mut Exchange,
+        portal: &Portal,
+        encoded: &str,
+    ) -> Result<Started, Rejection> {
+        let Message {
+            client,
+            received,
+            relay_state,
+            ..
+        } = self.receive(exchange, portal, quorate_saml::SIGN_ON, encoded).await?;
+        let (Body::AuthnRequest(asked), Some(saml)) = (received.body, client.saml()) else {
+            return Err(Error::Missing("AuthnRequest").into());
+        };
+        let format = name_id_format(saml, asked.name_id_format.as_deref());
+        let reply = SamlRequest {
+            id: received.id,
+            format: format.unwrap_or(saml.name_id_format),
+            ..SamlRequest::new(saml, &asked, relay_state)?
+        };
+        let request = SignInRequest {
+            not_before_ms: if asked.force_authn { u64::MAX } else { 0 },
+            is_passive: asked.is_passive,
+            login_hint: asked.subject.filter(|name| quorate_core::names::is_name(name)),
+            ..SignInRequest::new(exchange, &client, Reply::Saml(reply))
+        };
+        if format.is_none() {
+            let rejection = Rejection::new(Problem::NameId, asked.name_id_format.unwrap_or_default());
+            return Ok(Started::Refused(
+                self.refuse(exchange, portal, &request, &rejection).await?,
+            ));
+        }
+        Ok(self.started(portal, &request))
+    }
+
+    /// Starts a sign-in without a request, for the client with this ID or name.
+    pub async fn saml_launch(
+        &self,
+        exchange: &mut Exchange,
+        portal: &Portal,
+        name: &str,
+        relay_state: Option<&str>,
+    ) -> Result<Started, Rejection> {
+        let state = self.confirmed_state().await?;
+        let found = name
+            .parse()
+            .ok()
+            .and_then(|id| state.client(id))
+            .or_else(|| state.client_by_name(name));
+        let client = exchange.admit(&state, portal, found.filter(|it| it.saml().is_some()), name)?;
+        let most = quorate_saml::limits::RELAY_STATE_BYTES;
+        if relay_state.is_some_and(|state| state.len() > most) {
+            return Err(Error::TooLarge("RelayState", most).into());
+        }
+        let reply = SamlRequest::new(
+            client.saml().ok_or(Problem::UnknownClient)?,
+            &AuthnRequest::default(),
+            relay_state.map(str::to_owned),
+        )?;
+        reply.check(&client)?;
+        Ok(self.started(portal, &SignInRequest::new(exchange, &client, Reply::Saml(reply))))
+    }
+
+    pub(super) async fn receive(
+        &self,
+        exchange: &mut Exchange,
+        portal: &Portal,
+        path: &str,
+        encoded: &str,
+    ) -> Result<Message, Rejection> {
+        let envelope = Envelope::open(encoded)?;
+        let (received, state) = (envelope.read()?, self.confirmed_state().await?);
+        let client = exchange.admit(
+            &state,
+            portal,
+            state.service_provider(portal.id, &received.issuer),
+            &received.issuer,
+        )?;
+        let saml = client.saml().ok_or(Problem::UnknownClient)?;
+        let keys = Vec::from_iter(
+            saml.provider
+                .signing_certificates
+                .iter()
+                .filter_map(|der| Some(Certificate::from_der(&der.0).ok()?.key)),
+        );
+        // Metadata speaks only about the signing of AuthnRequests.
+        let must_sign = if path == quorate_saml::SIGN_ON {
+            saml.expects_signed_requests()
+        } else {
+            saml.require_signed_requests
+        };
+        let is_verified = match envelope.verify(&keys) {
+            Ok(()) => true,
+            Err(Error::Unsigned) if !must_sign => false,
+            Err(Error::Signature | Error::Algorithm) if !must_sign && keys.is_empty() => false,
+            Err(error) => return Err(error.into()),
+        };
+        let is_here = |url: &&String| {
+            url::Url::parse(url)
+                .is_ok_and(|url| url.origin().ascii_serialization() == *portal.url && url.path() == path)
+        };
+        if let Some(other) = received.destination.as_ref().filter(|url| !is_here(url)) {
+            return Err(Rejection::new(
+                Problem::Malformed,
+                format_args!("Destination must be {}{path}, but is {other}", portal.url),
+            ));
+        }
+        Ok(Message {
+            client,
+            received,
+            relay_state: envelope.relay_state,
+            is_verified,
+        })
+    }
+
+    pub(super) async fn assert(
+        &self,
+        exchange: &Exchange,
+        login: &Login<'_>,
+        asked: &SamlRequest,
+    ) -> Result<Onward, Rejection> {
+        let (client, saml) = (login.client, login.client.saml().ok_or(Problem::UnknownClient)?);
+        let seal_index = || {
+            self.deps
+                .seal_text(
+                    aad(Field::SessionIndex, client.id.0),
+                    &(login.user.id, login.session.id),
+                )
+                .into()
+        };
+        let subject = SamlSubject {
+            format: asked.format,
+            name_id: self.name_id(saml, asked.format, login.user, login.session.id)?.into(),
+            session_index: login
+                .session
+                .saml
+                .as_ref()
+                .map_or_else(seal_index, |known| known.session_index.clone()),
+        };
+        let (issuer, mapped) = (
+            entity_id(login.portal, Some(saml)),
+            self.mapped(client, login.user, login.proof)?,
+        );
+        let header = self.header(&issuer, &asked.acs_url, &asked.id);
+        let assertion = header.assertion(&Assertion {
+            audience: saml.audience.as_deref().unwrap_or(&saml.provider.entity_id),
+            name_id: NameId {
+                format: subject.format.uri(),
+                value: &subject.name_id,
+            },
+            session_index: &subject.session_index,
+            authenticated_ms: login.proof.at_ms,
+            context: asked.context(saml, login.proof)?,
+            attributes: &Vec::from_iter(mapped.iter().map(|(name, values)| (*name, &values[..]))),
+        });
+        let mut response = header.response(Status::Success, &self.protect(saml, assertion).await?);
+        if saml.signed != Signed::Assertion {
+            response = self.with_signer(saml, move |signer| signer.sign(&response)).await??;
+        }
+        let step = GrantStep::Assert {
+            session: login.session.id,
+            message: self.single_use(self.deps.random_id(), header.now_ms),
+            subject: Some(subject),
+        };
+        self.grant(exchange, client.id, login.user.id, step).await?;
+        self.count(FederationAct::AssertionIssued, None);
+        Ok(asked.post(&response))
+    }
+
+    /// Signs and encrypts an assertion, as far as the settings ask for it.
+    async fn protect(&self, saml: &SamlSettings, mut assertion: String) -> Result<String, Rejection> {
+        if saml.signed != Signed::Response {
+            assertion = self.with_signer(saml, move |signer| signer.sign(&assertion)).await??;
+        }
+        let cipher = match saml.encryption {
+            Encryption::None => return Ok(assertion),
+            Encryption::AesGcm => Cipher::Aes256Gcm,
+            Encryption::AesCbc => Cipher::Aes256Cbc,
+        };
+        Ok(quorate_saml::encrypt(
+            &assertion,
+            cipher,
+            &saml.provider.encryption_certificate.as_ref().ok_or(Problem::NoKey)?.0,
+        )?)
+    }
+
+    pub(super) async fn saml_error(
+        &self,
+        exchange: &Exchange,
+        portal: &Portal,
+        client: ClientId,
+        asked: &SamlRequest,
+        rejection: &Rejection,
+    ) -> Result<Onward, Rejection> {
+        self.limit(Limited::SignedErrors(exchange.site()))?;
+        let state = self.deps.state();
+        let saml = state
+            .client(client)
+            .and_then(|client| client.saml())
+            .ok_or(Problem::UnknownClient)?;
+        let status = match rejection.problem {
+            Some(Problem::WeakLogin) => Status::NoAuthnContext,
+            Some(Problem::NameId) => Status::InvalidNameIdPolicy,
+            _ if rejection.code == quorate_oauth::ErrorCode::LoginRequired => Status::NoPassive,
+            _ => Status::RequestDenied,
+        };
+        let response = self
+            .header(&entity_id(portal, Some(saml)), &asked.acs_url, &asked.id)
+            .response(status, "");
+        Ok(asked.post(&self.with_signer(saml, move |signer| signer.sign(&response)).await??))
+    }
+
+    pub(super) fn header<'a>(&self, issuer: &'a str, destination: &'a str, in_response_to: &'a str) -> Header<'a> {
+        Header {
+            id: self.deps.random(),
+            issuer,
+            destination,
+            in_response_to,
+            now_ms: self.now_ms(),
+        }
+    }
+
+    pub(super) async fn with_signer<T: Send + 'static>(
+        &self,
+        saml: &SamlSettings,
+        sign: impl FnOnce(Signer<'_>) -> T + Send + 'static,
+    ) -> Result<T, Rejection> {
+        let stored = self
+            .deps
+            .state()
+            .signing_key(saml.signing_key)
+            .filter(|key| key.enabled)
+            .ok_or(Problem::NoKey)?
+            .clone();
+        self.with_key(&stored.clone(), move |key| {
+            sign(Signer {
+                key,
+                certificate: &stored.certificate.0,
+            })
+        })
+        .await
+    }
+}
+
+/// A request need not be signed, so it must not be able to choose what the user is called. A NameID that comes from a
+/// field is therefore always sent as configured, and an opaque one can only be exchanged for a transient one.
+fn name_id_format(saml: &SamlSettings, requested: Option<&str>) -> Option<NameIdFormat> {
+    let configured = saml.name_id_format;
+    let is_opaque =
+        saml.name_id_field.is_none() && matches!(configured, NameIdFormat::Persistent | NameIdFormat::Transient);
+    match requested.filter(|uri| is_opaque && !uri.ends_with(":unspecified")) {
+        Some(uri) => [configured, NameIdFormat::Transient]
+            .into_iter()
+            .find(|format| format.uri() == uri),
+        None => Some(configured),
+    }
+}
+
+impl SamlRequest {
+    fn new(saml: &SamlSettings, asked: &AuthnRequest, relay_state: Option<String>) -> Result<Self, Rejection> {
+        let mut consumers = saml.provider.consumers.iter();
+        let consumer = match (&asked.acs_url, asked.acs_index) {
+            (Some(url), _) => consumers.find(|it| *it.url == **url).ok_or(url.clone()),
+            // URLs that were entered by hand have no index.
+            (None, index) => consumers
+                .find(|it| index.is_none() || it.index.is_none() || it.index == index)
+                .ok_or(format!("index {}", index.unwrap_or(0))),
+        };
+        let is_mfa = |context: &String| {
+            assurance::MFA_CONTEXTS.contains(&context.as_str()) || saml.mfa_context.as_deref() == Some(context)
+        };
+        Ok(Self {
+            acs_url: consumer
+                .map_err(|named| Rejection::new(Problem::UnregisteredUrl, named))?
+                .url
+                .to_string(),
+            id: String::new(),
+            relay_state,
+            format: saml.name_id_format,
+            mfa_context: asked.contexts.iter().find(|context| is_mfa(context)).cloned(),
+            requires_mfa: !asked.contexts.is_empty() && asked.contexts.iter().all(is_mfa),
+        })
+    }
+
+    pub(super) fn check(&self, client: &Client) -> Result<(), Rejection> {
+        let saml = client.saml().filter(|saml| saml.idp_initiated || !self.id.is_empty());
+        let saml = saml.ok_or_else(|| Rejection::new(Problem::NotAllowed, "IdP-initiated sign-in is off"))?;
+        let is_registered = saml.provider.consumers.iter().any(|it| *it.url == *self.acs_url);
+        is_registered
+            .then_some(())
+            .ok_or_else(|| Rejection::new(Problem::UnregisteredUrl, &self.acs_url))
+    }
+
+    /// Many libraries ask for exactly a password by default. A stronger login satisfies that, and is stated as it was.
+    fn context<'a>(&'a self, saml: &'a SamlSettings, proof: &Proof) -> Result<&'a str, Rejection> {
+        let mfa = self
+            .mfa_context
+            .as_deref()
+            .or(saml.mfa_context.as_deref())
+            .unwrap_or(assurance::REFEDS_MFA);
+        match assurance::is_multi_factor(proof) {
+            true => Ok(mfa),
+            false if self.requires_mfa => Err(Rejection::new(Problem::WeakLogin, mfa)),
+            false if proof.has_password => Ok("urn:oasis:names:tc:SAML:2.0:ac:classes:PasswordProtectedTransport"),
+            false => Ok("urn:oasis:names:tc:SAML:2.0:ac:classes:unspecified"),
+        }
+    }
+
+    fn post(&self, response: &str) -> Onward {
+        Onward::Post {
+            url: self.acs_url.clone(),
+            form: MessageKind::Response.form(response, self.relay_state.as_deref()),
+        }
+    }
+}

@@ -1,0 +1,214 @@
+//! A client's request while its user signs in, whatever its protocol.
+
+use std::sync::Arc;
+
+use minicbor::{Decode, Encode};
+use quorate_core::audit::FederationProblem as Problem;
+use quorate_core::{Client, ClientId, Portal, Proof, SessionRecord, SpentForm, State, User, UserId};
+use quorate_oauth::ErrorCode;
+use quorate_seal::Field;
+
+use super::authorize::{CodeRequest, Redirection};
+use super::{
+    Exchange, IdentityProvider, Onward, Rejection, WaitingDevice, entra::EntraRequest, limits, saml::SamlRequest,
+};
+use crate::{Session, ports::aad};
+
+/// A request that has been checked.
+#[derive(Encode, Decode)]
+pub struct SignInRequest {
+    #[n(0)]
+    pub client: ClientId,
+    /// A session counts only if a factor was proven since then, in ms since 1970. With the maximum, none counts.
+    #[n(1)]
+    pub not_before_ms: u64,
+    /// No page may be shown.
+    #[n(2)]
+    pub is_passive: bool,
+    /// The name to fill in.
+    #[n(3)]
+    pub login_hint: Option<String>,
+    /// The only user whom the client accepts.
+    #[n(4)]
+    pub user: Option<UserId>,
+    #[n(5)]
+    pub(super) expires_ms: u64,
+    #[n(6)]
+    pub(super) reply: Reply,
+}
+
+#[derive(Encode, Decode)]
+pub(super) enum Reply {
+    #[n(0)]
+    Code(#[n(0)] Redirection, #[n(1)] CodeRequest),
+    #[n(1)]
+    Entra(#[n(0)] Redirection, #[n(1)] EntraRequest),
+    #[n(2)]
+    Saml(#[n(0)] SamlRequest),
+    #[n(3)]
+    Device(#[n(0)] WaitingDevice),
+}
+
+/// What follows a client's request.
+pub enum Started {
+    /// The sign-in, for this sealed request.
+    SignIn(String),
+    /// An error for the client.
+    Refused(Onward),
+}
+
+/// Why a request ends without a sign-in.
+#[derive(Clone, Copy)]
+pub enum Denial {
+    NeedsInteraction,
+    NoAccess,
+}
+
+/// A session that is good for a request.
+pub(super) struct Login<'a> {
+    pub portal: &'a Portal,
+    pub client: &'a Client,
+    pub user: &'a User,
+    pub session: &'a SessionRecord,
+    pub proof: &'a Proof,
+}
+
+impl SignInRequest {
+    pub(super) fn new(exchange: &Exchange, client: &Client, reply: Reply) -> Self {
+        Self {
+            client: client.id,
+            not_before_ms: 0,
+            is_passive: false,
+            login_hint: None,
+            user: None,
+            expires_ms: exchange.received_ms + limits::REQUEST_MS,
+            reply,
+        }
+    }
+
+    /// The device that the user is asked to allow, if the request is for one.
+    #[must_use]
+    pub fn device(&self) -> Option<&WaitingDevice> {
+        let Reply::Device(device) = &self.reply else {
+            return None;
+        };
+        Some(device)
+    }
+}
+
+impl IdentityProvider {
+    pub(super) fn started(&self, portal: &Portal, request: &SignInRequest) -> Started {
+        Started::SignIn(self.deps.seal_text(aad(Field::FederatedRequest, portal.id.0), request))
+    }
+
+    /// Opens a sealed request, if its client still has the address that the answer would go to.
+    pub async fn open_request(
+        &self,
+        exchange: &mut Exchange,
+        portal: &Portal,
+        sealed: &str,
+    ) -> Result<(SignInRequest, Arc<Client>), Rejection> {
+        let state = self.confirmed_state().await?;
+        let request: Option<SignInRequest> = self.deps.open_text(aad(Field::FederatedRequest, portal.id.0), sealed);
+        let request = request
+            .filter(|it| self.now_ms() < it.expires_ms)
+            .ok_or(Problem::InvalidGrant)?;
+        let client = exchange.admit_id(&state, portal, &request.client.to_string())?;
+        match &request.reply {
+            Reply::Code(to, _) | Reply::Entra(to, _) => to.check(&client)?,
+            Reply::Saml(request) => request.check(&client)?,
+            Reply::Device(_) => {}
+        }
+        Ok((request, client))
+    }
+
+    /// The answer for a user who has signed in. A rejection is shown to the user, who can then ask for help.
+    pub async fn answer(
+        &self,
+        exchange: &mut Exchange,
+        portal: &Portal,
+        request: &SignInRequest,
+        session: &Session,
+    ) -> Result<Onward, Rejection> {
+        exchange.user = Some(session.user.id);
+        let state = self.deps.state();
+        let login = self
+            .login(&state, exchange, portal, request, session)
+            .ok_or(Problem::NoAccess)?;
+        let answered = match &request.reply {
+            Reply::Code(to, asked) => self.issue_code(&login, to, asked),
+            Reply::Entra(to, asked) => self.answer_entra(exchange, &login, to, asked).await,
+            Reply::Saml(asked) => self.assert(exchange, &login, asked).await,
+            Reply::Device(_) => Err(Problem::NotAllowed.into()),
+        };
+        match answered {
+            Err(rejection) if rejection.problem == Some(Problem::WeakLogin) => {
+                self.refuse(exchange, portal, request, &rejection).await
+            }
+            other => other,
+        }
+    }
+
+    /// The error for the client.
+    pub async fn deny(
+        &self,
+        exchange: &Exchange,
+        portal: &Portal,
+        request: &SignInRequest,
+        denial: Denial,
+    ) -> Result<Onward, Rejection> {
+        let rejection = match denial {
+            Denial::NeedsInteraction => Rejection::ordinary(ErrorCode::LoginRequired, "The user has to sign in."),
+            Denial::NoAccess => Rejection::ordinary(ErrorCode::AccessDenied, &Problem::NoAccess.message()),
+        };
+        self.refuse(exchange, portal, request, &rejection).await
+    }
+
+    pub(super) async fn refuse(
+        &self,
+        exchange: &Exchange,
+        portal: &Portal,
+        request: &SignInRequest,
+        rejection: &Rejection,
+    ) -> Result<Onward, Rejection> {
+        self.explain(exchange, rejection).await;
+        match &request.reply {
+            Reply::Code(to, _) | Reply::Entra(to, _) => Ok(to.error(portal, rejection)),
+            Reply::Saml(asked) => {
+                self.saml_error(exchange, portal, request.client, asked, rejection)
+                    .await
+            }
+            Reply::Device(_) => Err(Problem::NotAllowed.into()),
+        }
+    }
+
+    pub(super) fn login<'a>(
+        &self,
+        state: &'a State,
+        exchange: &Exchange,
+        portal: &'a Portal,
+        request: &SignInRequest,
+        session: &Session,
+    ) -> Option<Login<'a>> {
+        let (user, now_ms) = (request.user.unwrap_or(session.user.id), self.now_ms());
+        let session = state
+            .client_session(request.client, user, session.id, now_ms)
+            .filter(|it| state.session_holds(it, exchange.source, now_ms))?;
+        Some(Login {
+            portal,
+            client: state.client(request.client)?,
+            user: state.user(user)?,
+            session,
+            proof: session.proof.as_ref()?,
+        })
+    }
+
+    /// Identifies a code or a message, so that its session accepts it only once.
+    pub(super) fn single_use(&self, id: u64, issued_ms: u64) -> SpentForm {
+        SpentForm {
+            shown_ms: issued_ms,
+            id,
+            request: self.deps.random_id(),
+        }
+    }
+}

@@ -1,0 +1,272 @@
+//! The token endpoint of OpenID Connect.
+
+use data_encoding::BASE64URL_NOPAD;
+use minicbor::{Decode, Encode};
+use quorate_core::audit::{FederationAct, FederationProblem as Problem};
+use quorate_core::command::GrantStep;
+use quorate_core::federation::{Grant, RefreshChain, Scope, Scopes};
+use quorate_core::{
+    Client, ClientId, Fingerprint, KeyPurpose, Portal, SessionId, State, UserId, limits::CODE_RETRY_MS,
+};
+use quorate_oauth::{ErrorCode, Parameters, code_challenge, discovery::DEVICE_GRANT, jwt};
+use quorate_seal::{Field, constant_time_eq};
+use serde_json::{Value, json};
+use zeroize::{Zeroize, Zeroizing};
+
+use super::authorize::{Code, bound};
+use super::client_auth::digest;
+use super::{Exchange, IdentityProvider, Rejection, assurance, limits};
+use crate::ports::aad;
+
+const PREFIX: &str = "qrt1.";
+
+/// It is not sealed, so it survives a routine rotation of the application key.
+#[derive(Encode, Decode)]
+pub(super) struct RefreshToken {
+    #[n(0)]
+    user: UserId,
+    #[n(1)]
+    grant: SessionId,
+    /// Random, and the same in all tokens of the grant.
+    #[n(2)]
+    family: Fingerprint,
+    #[n(3)]
+    secret: Fingerprint,
+}
+
+/// A request that is ready to be committed.
+struct Issue {
+    step: GrantStep,
+    act: FederationAct,
+    scopes: Scopes,
+    refresh: RefreshToken,
+    nonce: Option<String>,
+    acr: Option<String>,
+}
+
+impl IdentityProvider {
+    pub async fn token(
+        &self,
+        exchange: &mut Exchange,
+        portal: &Portal,
+        authorization: &str,
+        form: &Parameters,
+    ) -> Result<Value, Rejection> {
+        let (state, client) = self.authenticate(exchange, portal, authorization, form).await?;
+        let issue = match form.require("grant_type")? {
+            "authorization_code" => {
+                let code = self.open_code(&state, &client, form)?;
+                self.redeem(&state, exchange, &client, code)?
+            }
+            DEVICE_GRANT => self.redeem(&state, exchange, &client, self.poll_device(&state, &client, form)?)?,
+            "refresh_token" => self.refresh(&state, exchange, &client, form)?,
+            _ => {
+                return Err(ErrorCode::UnsupportedGrantType
+                    .because("this grant_type is not supported here")
+                    .into());
+            }
+        };
+        // While a state is held, every change to the next one has to copy what they share.
+        drop(state);
+        self.issue(exchange, portal, &client, issue).await
+    }
+
+    /// A request that does not fit the code uses nothing up.
+    fn open_code(&self, state: &State, client: &Client, form: &Parameters) -> Result<Code, Rejection> {
+        let code: Option<Code> = self
+            .deps
+            .open_text(aad(Field::AuthorizationCode, client.id.0), form.require("code")?);
+        let (code, verifier) = (code.ok_or(Problem::InvalidGrant)?, form.get("code_verifier"));
+        let fault = if code.redirect_uri != form.get("redirect_uri").map(bound) {
+            "redirect_uri differs from that of the authorization request"
+        } else if code.challenge != verifier.map(|it| bound(&code_challenge(it)))
+            || verifier.is_some_and(|it| !crate::limits::VERIFIER_CHARS.contains(&it.len()))
+        {
+            "code_verifier does not match code_challenge"
+        } else if self.now_ms() > code.issued_ms + limits::CODE_MS && state.grant(code.user, code.id).is_none() {
+            "the code has expired"
+        } else {
+            return Ok(code);
+        };
+        Err(Rejection::new(Problem::InvalidGrant, fault))
+    }
+
+    /// The checks here and in [`Self::refresh`] only keep hopeless requests out of the log, which checks them again.
+    fn redeem(&self, state: &State, exchange: &mut Exchange, client: &Client, code: Code) -> Result<Issue, Rejection> {
+        exchange.user = Some(code.user);
+        if state
+            .grant(code.user, code.id)
+            .is_none_or(|grant| exchange.received_ms <= grant.issued_ms + CODE_RETRY_MS)
+        {
+            let session = state
+                .client_session(client.id, code.user, code.session, self.now_ms())
+                .ok_or(Problem::InvalidGrant)?;
+            if session.forms.iter().any(|spent| spent.id == code.id.0) {
+                return Err(Problem::Reused.into());
+            }
+        }
+        let [family, secret, salt] = [(); 3].map(|()| Fingerprint(self.deps.random()));
+        let refresh = RefreshToken {
+            user: code.user,
+            grant: code.id,
+            family,
+            secret,
+        };
+        let chain = RefreshChain {
+            family: refresh.family_digest(),
+            salt,
+            current: refresh.digest(),
+            replaced: Box::default(),
+        };
+        let step = GrantStep::Redeem {
+            session: code.session,
+            code: self.single_use(code.id.0, code.issued_ms),
+            scopes: code.scopes,
+            refresh: chain,
+            device_source: code.device_source,
+        };
+        Ok(Issue {
+            step,
+            act: FederationAct::TokensIssued,
+            scopes: code.scopes,
+            refresh,
+            nonce: code.nonce,
+            acr: code.acr,
+        })
+    }
+
+    fn refresh(
+        &self,
+        state: &State,
+        exchange: &mut Exchange,
+        client: &Client,
+        form: &Parameters,
+    ) -> Result<Issue, Rejection> {
+        let (token, grant) =
+            RefreshToken::find(state, client.id, form.require("refresh_token")?).ok_or(Problem::InvalidGrant)?;
+        exchange.user = Some(grant.user);
+        if !state.grant_holds(grant, self.now_ms()) {
+            return Err(if self.now_ms() < state.grant_ends_ms(grant) {
+                Problem::NoAccess
+            } else {
+                Problem::InvalidGrant
+            }
+            .into());
+        }
+        self.mapped(
+            client,
+            state.user(grant.user).ok_or(Problem::InvalidGrant)?,
+            &grant.proof,
+        )?;
+        let is_requested =
+            |scope: &Scope| form.get("scope").is_none() || form.words("scope").any(|word| word == scope.into_str());
+        let salt = grant.refresh.salt.0;
+        #[cfg(feature = "mutants")]
+        let salt = match quorate_mutants::is_planted(quorate_mutants::Mutant::SuccessorOfTheNode) {
+            true => [self.deps.node.0 as u8; 16],
+            false => salt,
+        };
+        let successor = RefreshToken {
+            secret: digest("successor", [salt, token.secret.0].as_flattened()),
+            ..token
+        };
+        Ok(Issue {
+            step: GrantStep::Refresh {
+                grant: grant.id,
+                presented: token.digest(),
+                successor: successor.digest(),
+            },
+            act: FederationAct::TokensRefreshed,
+            scopes: grant.scopes.iter().filter(is_requested).collect(),
+            refresh: successor,
+            nonce: None,
+            acr: None,
+        })
+    }
+
+    async fn issue(
+        &self,
+        exchange: &Exchange,
+        portal: &Portal,
+        client: &Client,
+        issue: Issue,
+    ) -> Result<Value, Rejection> {
+        let (oidc, refresh) = (client.oidc().ok_or(Problem::UnknownClient)?, &issue.refresh);
+        let key = match issue.scopes.has(Scope::Openid) {
+            true => Some(self.active_key(KeyPurpose::Oidc, oidc.algorithm).await?),
+            false => None,
+        };
+        let state = self.grant(exchange, client.id, refresh.user, issue.step).await?;
+        let revoked = || Rejection::new(Problem::Reused, "all tokens of the grant are revoked");
+        let (grant, user) = state
+            .grant(refresh.user, refresh.grant)
+            .zip(state.user(refresh.user))
+            .ok_or_else(revoked)?;
+        self.count(issue.act, None);
+        let now_s = self.now_ms() / 1_000;
+        let expires_s = (now_s + oidc.token_lifetime_ms / 1_000).min(state.grant_ends_ms(grant) / 1_000);
+        let access_token = self.access_token(grant, issue.scopes, now_s..expires_s);
+        let mut response = json!({
+            "token_type": "Bearer",
+            "access_token": access_token,
+            "expires_in": expires_s.saturating_sub(now_s),
+            "refresh_token": refresh.text(),
+            "scope": issue.scopes.to_string(),
+        });
+        let Some(key) = key else { return Ok(response) };
+        let mut claims = self.claims(client, user, &grant.proof, issue.scopes)?;
+        let own = [
+            ("iss", json!(portal.url)),
+            ("aud", client.id.to_string().into()),
+            ("sid", grant.session.to_string().into()),
+            ("iat", now_s.into()),
+            ("exp", expires_s.into()),
+            ("auth_time", (grant.proof.at_ms / 1_000).into()),
+            (
+                "acr",
+                issue.acr.as_deref().unwrap_or(assurance::acr(&grant.proof)).into(),
+            ),
+            ("amr", assurance::amr(&grant.proof).into()),
+            ("at_hash", jwt::token_hash(&access_token).into()),
+        ];
+        claims.extend(
+            own.into_iter()
+                .chain(issue.nonce.map(|nonce| ("nonce", nonce.into())))
+                .map(|(name, value)| (name.to_owned(), value)),
+        );
+        drop(state);
+        response["id_token"] = self.sign_jwt(&key, "JWT", claims.into()).await?.into();
+        Ok(response)
+    }
+}
+
+impl RefreshToken {
+    /// A token with its grant, if it has ever been issued to this client.
+    pub(super) fn find<'a>(state: &'a State, client: ClientId, text: &str) -> Option<(Self, &'a Grant)> {
+        let bytes = Zeroizing::new(BASE64URL_NOPAD.decode(text.strip_prefix(PREFIX)?.as_bytes()).ok()?);
+        let token: Self = minicbor::decode(&bytes).ok()?;
+        let grant = state.grant(token.user, token.grant)?;
+        (grant.client == client && constant_time_eq(&grant.refresh.family.0, &token.family_digest().0))
+            .then_some((token, grant))
+    }
+
+    pub(super) fn digest(&self) -> Fingerprint {
+        digest("refresh token", &self.secret.0)
+    }
+
+    fn family_digest(&self) -> Fingerprint {
+        digest("refresh family", &self.family.0)
+    }
+
+    fn text(&self) -> String {
+        let bytes = Zeroizing::new(minicbor::to_vec(self).expect("invariant: writing to memory does not fail"));
+        format!("{PREFIX}{}", BASE64URL_NOPAD.encode_display(&bytes))
+    }
+}
+
+impl Drop for RefreshToken {
+    fn drop(&mut self) {
+        self.family.0.zeroize();
+        self.secret.0.zeroize();
+    }
+}

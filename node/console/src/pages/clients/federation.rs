@@ -1,0 +1,104 @@
+//! What the pages show about a client that uses OpenID Connect, SAML or Entra ID.
+
+use quorate_api::{Client, CodedMessage, Confidential};
+use quorate_app::pem;
+
+use super::{CLIENTS, live, secret_form};
+use crate::prelude::*;
+
+#[derive(Template)]
+#[template(path = "pages/clients/preview.html")]
+struct PreviewForm {
+    client: String,
+    user: String,
+}
+
+pub(super) async fn overview(visit: &Visit, client: &Client) -> Result<Html, Refused> {
+    let has_secret = client
+        .oidc
+        .as_ref()
+        .is_some_and(|oidc| oidc.authentication.as_deref() == Some("secret"));
+    let secret = Card::new(t("Client secret"))
+        .part(secret_form(visit, client))
+        .only_if(has_secret && visit.may(Permission::ManageClients));
+    let preview = preview_card(client, "").only_if(client.entra.is_none() && visit.may(Permission::ExportUsers));
+    let live = live::card(visit, client, 0).await?;
+    Ok(warnings(&client.warnings)
+        .and(live)
+        .and(settings(visit, client))
+        .and(preview.and(secret).within("columns")))
+}
+
+/// What to enter in the application, and its first request as it comes.
+pub(super) async fn connect(visit: &Visit, client: &Client, secret: Option<Confidential>) -> Outcome {
+    let secret = secret.map(|secret| Shown::new(t("Client secret (shown only once)"), secret.expose()));
+    let live = live::card(visit, client, visit.reader.now_ms).await;
+    let page = CLIENTS
+        .subpage(client, t("Connect the application"))
+        .part(warnings(&client.warnings));
+    visit.show(
+        page.part(settings(visit, client).part(Html::all(secret)))
+            .part(Html::all(live)),
+    )
+}
+
+fn settings(visit: &Visit, client: &Client) -> Card {
+    let labels = [
+        ("issuer", t("Issuer")),
+        ("discovery_url", t("Discovery URL")),
+        ("metadata_url", t("Metadata URL")),
+        ("entity_id", t("Entity ID")),
+        ("sign_on_url", t("Sign-in URL")),
+        ("logout_url", t("Logout URL")),
+        ("launch_url", t("URL for IdP-initiated sign-in")),
+        ("client_id", t("Client ID")),
+    ];
+    let values = labels
+        .into_iter()
+        .filter_map(|(name, label)| Some(Shown::new(label, client.identity_provider.get(name)?)));
+    let state = visit.state();
+    let key = client
+        .saml
+        .as_ref()
+        .and_then(|saml| state.signing_key_by_name(saml.signing_key.as_ref()?));
+    let certificate = key.map(|key| Shown::new(t("Certificate"), &pem("CERTIFICATE", &key.certificate.0)));
+    Card::new(t("Enter these settings in the application")).part(Html::all(values.chain(certificate)))
+}
+
+fn preview_card(client: &Client, user: &str) -> Card {
+    Card::new(t("What a user would send")).part(Html::of(PreviewForm {
+        client: client.id.clone(),
+        user: user.to_owned(),
+    }))
+}
+
+pub(super) async fn preview(visit: Visit) -> Outcome {
+    let (client, user) = (CLIENTS.find(&visit).await?, visit.query.get("user").trim());
+    let result = match visit.api(PREVIEW_ATTRIBUTES).at(&client.id).at(user).call().await {
+        Ok(preview) => {
+            let name_id = preview
+                .subject
+                .filter(|_| client.saml.is_some())
+                .map(|value| ("NameID".to_owned(), value.into()));
+            let rows = name_id
+                .into_iter()
+                .chain(preview.attributes)
+                .map(|(name, value)| cells![name, value.to_string()]);
+            warnings(&preview.warnings).and(Table::new([t("Name"), t("Value")], rows))
+        }
+        Err(refused) if refused.kind == ProblemKind::NotFound => Notice::warning(t("No user has this name.")).html(),
+        Err(refused) => return Err(refused),
+    };
+    visit.show(
+        CLIENTS
+            .subpage(&client, t("Attributes"))
+            .part(preview_card(&client, user).part(result)),
+    )
+}
+
+fn warnings(all: &[CodedMessage]) -> Html {
+    Html::all(
+        all.iter()
+            .map(|warning| Notice::warning(CodedMessage::or_text(Some(warning), &warning.text))),
+    )
+}

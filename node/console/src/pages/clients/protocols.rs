@@ -1,0 +1,246 @@
+//! The forms of clients that use OpenID Connect, SAML or Entra ID.
+
+use quorate_api::Client;
+use quorate_app::federation::{FIELDS, SamlTemplate};
+use quorate_core::KeyPurpose;
+use quorate_core::federation::{EntraSettings, OidcSettings};
+use strum::IntoEnumIterator;
+
+use crate::prelude::*;
+
+/// The links between the forms for a new client.
+#[derive(Template)]
+#[template(path = "pages/clients/protocols.html")]
+pub(super) struct Tabs(pub(super) &'static str);
+
+#[derive(Template)]
+#[template(path = "pages/clients/metadata_file.html")]
+struct MetadataFile;
+
+fn protocols() -> [(&'static str, Text); 4] {
+    [
+        ("", t("RADIUS or API")),
+        ("oidc", "OpenID Connect".text()),
+        ("saml", "SAML".text()),
+        ("entra", "Microsoft Entra ID".text()),
+    ]
+}
+
+/// The protocol of a client, or the one that is chosen for a new client, with its name.
+pub(super) fn of(visit: &Visit, client: Option<&Client>) -> Option<(&'static str, Text)> {
+    let wanted = match client {
+        Some(Client { oidc: Some(_), .. }) => "oidc",
+        Some(Client { saml: Some(_), .. }) => "saml",
+        Some(client) => client.entra.as_ref().map(|_| "entra")?,
+        None => visit.form.filled("protocol").or(visit.query.filled("protocol"))?,
+    };
+    protocols().into_iter().find(|(name, _)| *name == wanted)
+}
+
+/// The label of one of these settings, for the audit log.
+pub(crate) fn label(visit: &Visit, setting: &str) -> Option<Text> {
+    Field::label_at(&[oidc(None), saml(visit), entra(), shared()].concat(), setting)
+}
+
+/// A new SAML client gets a short form, because its template or its metadata provides the other settings.
+pub(super) fn fields(visit: &Visit, protocol: &str, client: Option<&Client>) -> Vec<Field> {
+    let own = match (protocol, client) {
+        ("oidc", _) => [oidc(client), shared()].concat(),
+        ("saml", Some(_)) => [saml(visit), shared()].concat(),
+        ("saml", None) => new_saml(),
+        _ => entra(),
+    };
+    let connection = vec![
+        Field::line("proxy", t("Proxy"))
+            .example("proxy.example.org:3128")
+            .if_empty(""),
+        Field::area("ca_pem", t("Trusted CAs"))
+            .example("-----BEGIN CERTIFICATE-----")
+            .if_empty(""),
+    ];
+    [
+        own,
+        vec![
+            Field::folded(t("Requests from Quorate to the application"), connection),
+            Field::hidden("protocol", protocol),
+        ],
+    ]
+    .concat()
+}
+
+fn shared() -> Vec<Field> {
+    let sources = [
+        ("field", t("User field")),
+        ("constant", t("Constant")),
+        ("groups", t("Groups that match")),
+    ];
+    let rule = vec![
+        Field::line("name", t("Name")),
+        Field::choice("source", t("Source"), sources),
+        Field::line("value", t("Value")).suggesting(FIELDS).if_empty(""),
+        Field::line("if_group", t("Only for members of")),
+    ];
+    let sso = vec![
+        super::login_page::sso_switch().initially(true),
+        Field::line("home_url", t("URL of the tile in My apps")).if_empty(""),
+    ];
+    vec![
+        Field::folded(
+            t("Attributes"),
+            vec![Field::rows("attributes", t("Attributes to send"), rule)],
+        ),
+        Field::folded(t("Single sign-on"), sso),
+    ]
+}
+
+fn oidc(client: Option<&Client>) -> Vec<Field> {
+    let methods = [
+        ("secret", t("Client secret")),
+        ("private_key_jwt", "private_key_jwt".text()),
+        ("none", t("None (public client)")),
+    ];
+    let mut authentication = vec![
+        Field::choice("oidc.authentication", t("Client authentication"), methods),
+        Field::line("oidc.jwks_uri", t("URL of the public keys")).if_empty(""),
+        Field::area("oidc.jwks", t("Public keys (JWKS)")).if_empty(""),
+    ];
+    authentication.extend(
+        client
+            .filter(|it| it.secrets > 1)
+            .map(|_| Field::switch("oidc.retire_previous_secrets", t("Stop accepting the previous secrets"))),
+    );
+    let tokens = vec![
+        Field::choice(
+            "oidc.algorithm",
+            t("Algorithm"),
+            ["RS256", "ES256"].map(|name| (name, name.text())),
+        ),
+        Field::duration("oidc.token_lifetime_ms", t("Token lifetime"))
+            .initially(OidcSettings::default().token_lifetime_ms),
+        Field::duration("oidc.offline_ms", t("Offline access"))
+            .if_empty(0)
+            .hint(t("Without this, refresh tokens end with the session.")),
+        Field::switch("oidc.device_flow", t("Allow the device flow")),
+    ];
+    let logout = vec![
+        Field::list("oidc.post_logout_redirect_uris", t("Redirect URIs after logout")),
+        Field::line("oidc.backchannel_logout_uri", t("Back-channel logout URI")).if_empty(""),
+    ];
+    vec![
+        Field::list("oidc.redirect_uris", t("Redirect URIs")).example("https://app.example.org/callback"),
+        Field::folded(t("Client authentication"), authentication),
+        Field::folded(t("Tokens"), tokens),
+        Field::folded(t("Logout"), logout),
+    ]
+}
+
+fn new_saml() -> Vec<Field> {
+    let templates = SamlTemplate::iter().map(|it| (it.into_str(), it.product().text()));
+    vec![
+        Field::choice("saml.template", t("Template"), templates).or_none("–".text()),
+        Field::line("saml.template_host", t("Host name for the template")).example("vpn.example.org"),
+        Field::group(t("Metadata"), metadata()),
+        Field::folded(t("Without metadata"), addresses()),
+    ]
+}
+
+fn metadata() -> Vec<Field> {
+    vec![
+        Field::line("saml.metadata_url", t("Metadata URL"))
+            .if_empty("")
+            .hint(t("Refreshed every hour.")),
+        Field::part(Html::of(MetadataFile)),
+        Field::area("saml.metadata", t("Metadata as XML")),
+    ]
+}
+
+fn addresses() -> Vec<Field> {
+    vec![
+        Field::line("saml.entity_id", t("Entity ID")),
+        Field::list("saml.acs_urls", t("ACS URLs")),
+    ]
+}
+
+fn saml(visit: &Visit) -> Vec<Field> {
+    let formats = [
+        ("persistent", "persistent"),
+        ("transient", "transient"),
+        ("email", "emailAddress"),
+        ("unspecified", "unspecified"),
+    ];
+    let provider = vec![
+        Field::line("saml.logout_url", t("Logout URL")).if_empty(""),
+        Field::switch("saml.logout_by_post", t("Send logout messages by POST")),
+        Field::switch("saml.idp_initiated", t("Allow IdP-initiated sign-in")),
+    ];
+    let assertion = vec![
+        Field::choice(
+            "saml.name_id_format",
+            t("NameID format"),
+            formats.map(|(name, label)| (name, label.text())),
+        ),
+        Field::line("saml.name_id_field", t("User field for the NameID"))
+            .suggesting(FIELDS)
+            .if_empty(""),
+        Field::line("saml.audience", "Audience".text()).if_empty(""),
+        Field::line("saml.issuer", t("Issuer")).if_empty(""),
+        Field::line("saml.mfa_context", t("Authentication context for MFA")).if_empty(""),
+    ];
+    vec![
+        Field::folded(
+            t("Metadata"),
+            [
+                metadata(),
+                vec![Field::switch("saml.refresh_metadata", t("Refresh now"))],
+            ]
+            .concat(),
+        ),
+        Field::folded(t("Service provider"), [addresses(), provider].concat()),
+        Field::folded(t("Assertion"), assertion).hint(t("Leave a field empty to use the default.")),
+        Field::folded(t("Signatures and encryption"), signatures(visit)),
+    ]
+}
+
+fn signatures(visit: &Visit) -> Vec<Field> {
+    let state = visit.state();
+    let keys = || {
+        state
+            .signing_keys()
+            .filter(|key| key.purpose == KeyPurpose::Saml)
+            .map(|key| (&key.name, key.name.text()))
+    };
+    let parts = [
+        ("both", t("Response and assertion")),
+        ("response", t("Response")),
+        ("assertion", t("Assertion")),
+    ];
+    let ciphers = [("none", "–"), ("aes_gcm", "AES-256-GCM"), ("aes_cbc", "AES-256-CBC")]
+        .map(|(name, label)| (name, label.text()));
+    vec![
+        Field::choice("saml.signing_key", t("Signing key"), keys()),
+        Field::choice("saml.next_signing_key", t("Next signing key"), keys())
+            .or_none("–".text())
+            .if_empty(""),
+        Field::choice("saml.signed", t("Signed parts"), parts),
+        Field::choice("saml.encryption", t("Encryption"), ciphers),
+        Field::switch("saml.require_signed_requests", t("Require signed requests")),
+        Field::area(
+            "saml.certificates_pem",
+            t("Signing certificates of the service provider"),
+        )
+        .if_empty(""),
+        Field::area(
+            "saml.encryption_certificate_pem",
+            t("Encryption certificate of the service provider"),
+        )
+        .if_empty(""),
+    ]
+}
+
+fn entra() -> Vec<Field> {
+    vec![
+        Field::line("entra.tenant_id", t("Tenant ID")).required(),
+        Field::line("entra.app_id", t("Application ID in Entra")).required(),
+        Field::line("entra.authority", t("Sign-in URL")).initially(&*EntraSettings::default().authority),
+    ]
+}

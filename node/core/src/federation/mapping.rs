@@ -1,0 +1,173 @@
+//! The attributes of users, and the rules that say which of them a client receives.
+
+use std::{collections::BTreeSet, fmt};
+
+use minicbor::{Decode, Encode};
+use quorate_message::msg;
+
+use super::at;
+use crate::{
+    limits, names,
+    plan::{groups_of, is_in_any, is_like},
+    records::{Group, User},
+    violation::{Place, Violations},
+};
+
+/// Claims whose meaning the protocol defines, and which a rule therefore cannot set.
+const RESERVED_CLAIMS: [&str; 17] = [
+    "acr",
+    "amr",
+    "at_hash",
+    "aud",
+    "auth_time",
+    "azp",
+    "c_hash",
+    "email_verified",
+    "events",
+    "exp",
+    "iat",
+    "iss",
+    "jti",
+    "nbf",
+    "nonce",
+    "sid",
+    "sub",
+];
+
+/// Names with values, such as `given_name`, sorted. A name with several values occurs several times.
+#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
+#[cbor(transparent)]
+pub struct UserAttributes(#[n(0)] Box<[(Box<str>, Box<str>)]>);
+
+/// Adds values to one claim or SAML attribute. Several rules can have the same name.
+#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
+pub struct AttributeRule {
+    #[n(0)]
+    pub name: Box<str>,
+    #[n(1)]
+    pub source: AttributeSource,
+    /// Limits the rule to the members of this group.
+    #[n(2)]
+    pub if_group: Option<Group>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
+pub enum AttributeSource {
+    /// A built-in field or an attribute of the user.
+    #[n(0)]
+    Field(#[n(0)] Box<str>),
+    #[n(1)]
+    Constant(#[n(0)] Box<str>),
+    /// The user's groups that match this pattern.
+    #[n(2)]
+    Groups(#[n(0)] Box<str>),
+}
+
+impl UserAttributes {
+    /// None instead of an empty list.
+    pub fn new(pairs: impl IntoIterator<Item = (impl Into<Box<str>>, impl Into<Box<str>>)>) -> Option<Self> {
+        let sorted = BTreeSet::from_iter(pairs.into_iter().map(|(name, value)| (name.into(), value.into())));
+        (!sorted.is_empty()).then(|| Self(sorted.into_iter().collect()))
+    }
+
+    pub fn iter(&self) -> impl Iterator<Item = (&str, &str)> {
+        self.0.iter().map(|(name, value)| (&**name, &**value))
+    }
+
+    pub fn is_name(name: &str) -> bool {
+        let is_allowed = |byte| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'_');
+        (1..=limits::USER_ATTRIBUTE_NAME_BYTES).contains(&name.len()) && name.bytes().all(is_allowed)
+    }
+
+    pub fn check(&self) -> Violations {
+        let mut found = Violations::default();
+        found.count(at("attributes"), self.0.len(), limits::USER_ATTRIBUTES);
+        for (name, value) in self.iter().take(limits::USER_ATTRIBUTES) {
+            found.field_name(at("attributes"), name);
+            found.text(at("attributes"), value);
+        }
+        found
+    }
+}
+
+impl fmt::Display for UserAttributes {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&Vec::from_iter(self.iter().map(|(name, value)| format!("{name}={value}"))).join(", "))
+    }
+}
+
+impl User {
+    /// The values of an attribute: those that were set locally, or else the directory's.
+    pub fn attribute(&self, name: &str) -> Vec<&str> {
+        let sources = [
+            self.local.as_ref().map(|it| &it.attributes),
+            self.origin.as_ref().map(|it| &it.attributes),
+        ];
+        let mut found = sources
+            .into_iter()
+            .flatten()
+            .flatten()
+            .map(|all| Vec::from_iter(all.iter().filter(|it| it.0 == name).map(|it| it.1)));
+        found.find(|values| !values.is_empty()).unwrap_or_default()
+    }
+}
+
+impl AttributeRule {
+    /// The values for a user. `field` looks up one of that user's fields.
+    pub fn values(&self, user: &User, field: impl Fn(&str) -> Vec<String>) -> Vec<String> {
+        match &self.source {
+            _ if self.if_group.is_some() && !is_in_any(user, self.if_group.as_slice()) => Vec::new(),
+            AttributeSource::Field(name) => field(name),
+            AttributeSource::Constant(value) => vec![value.to_string()],
+            AttributeSource::Groups(pattern) => groups_of(user)
+                .filter(|name| is_like(name, pattern))
+                .map(str::to_owned)
+                .collect(),
+        }
+    }
+
+    pub(super) fn check(&self, is_claim: bool) -> Violations {
+        let mut found = Violations::default();
+        found.text(at("name"), &self.name);
+        if is_claim && RESERVED_CLAIMS.contains(&&*self.name) {
+            found.add(at("name"), msg::is_reserved_name(), msg::choose_another_name());
+        }
+        match &self.source {
+            AttributeSource::Field(name) => found.field_name(at("value"), name),
+            AttributeSource::Constant(text) | AttributeSource::Groups(text) => found.text(at("value"), text),
+        }
+        if self.if_group.as_ref().is_some_and(|group| !names::is_name(group)) {
+            found.add(at("if_group"), msg::is_invalid(), None);
+        }
+        found
+    }
+}
+
+impl AttributeSource {
+    /// Its label and its text.
+    pub fn parts(&self) -> (&'static str, &str) {
+        match self {
+            Self::Field(name) => ("field", name),
+            Self::Constant(value) => ("constant", value),
+            Self::Groups(pattern) => ("groups", pattern),
+        }
+    }
+}
+
+impl fmt::Display for AttributeRule {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let (source, value) = self.source.parts();
+        write!(f, "{}={source}:{value}", self.name)?;
+        self.if_group
+            .iter()
+            .try_for_each(|group| write!(f, ";if-group={group}"))
+    }
+}
+
+impl Violations {
+    pub(super) fn field_name(&mut self, place: Place, name: &str) {
+        if !UserAttributes::is_name(name) {
+            self.add(place, msg::has_invalid_characters(), msg::use_attribute_name());
+        }
+    }
+}

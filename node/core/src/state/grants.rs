@@ -1,0 +1,131 @@
+//! Grants, waiting devices and queued logout messages.
+
+use std::{ops::RangeInclusive, sync::Arc};
+
+use crate::{
+    configured::{Client, PortalId},
+    federation::{DeviceRequest, Grant, Logout},
+    ids::{SessionId, UserId},
+    limits,
+    records::{ActiveSession, ProvenCode},
+    state::State,
+};
+
+impl State {
+    /// The SAML client with this entity ID at a portal. It may be disabled.
+    pub fn service_provider(&self, portal: PortalId, entity_id: &str) -> Option<&Arc<Client>> {
+        self.clients().find(|it| {
+            it.portal == Some(portal) && it.saml().is_some_and(|saml| *saml.provider.entity_id == *entity_id)
+        })
+    }
+
+    /// A grant that has not been revoked. Its tokens count only if [`State::grant_holds`].
+    pub fn grant(&self, user: UserId, id: SessionId) -> Option<&Grant> {
+        self.memory.grants.find(&(user, id))
+    }
+
+    /// Whether a grant has not ended, and its login would still be enough under the current rules and groups.
+    pub fn grant_holds(&self, grant: &Grant, now_ms: u64) -> bool {
+        let now_ms = now_ms.max(self.stamp.ms);
+        let is_active = |code: &ProvenCode| {
+            code.token
+                .is_none_or(|id| self.token(id).is_some_and(|it| it.active_at(now_ms)))
+        };
+        let plan = self.plan_on_page(grant.client, grant.user, Some(grant.source), now_ms);
+        now_ms < self.grant_ends_ms(grant)
+            && grant.device.is_none_or(|device| self.device(device).is_some())
+            && plan.is_some_and(|plan| match grant.is_offline() {
+                // A temporary code must not give access for longer than it is valid.
+                true => plan.is_satisfied_by(self, &grant.proof.with_codes_where(is_active)),
+                false => plan.is_satisfied_by(self, &grant.proof),
+            })
+    }
+
+    /// The actual end of a grant. Later settings can shorten it.
+    pub fn grant_ends_ms(&self, grant: &Grant) -> u64 {
+        let client = self
+            .client(grant.client)
+            .filter(|it| it.enabled && it.epoch == grant.epoch);
+        let ends_ms = client.and_then(|client| match grant.is_offline() {
+            true => Some(grant.issued_ms.saturating_add(client.oidc()?.offline_ms)),
+            false => Some(self.session_ends_ms(self.session(grant.user, grant.session)?)),
+        });
+        ends_ms.unwrap_or(0).min(grant.expires_ms)
+    }
+
+    /// The device that shows this code.
+    pub fn device_request(&self, user_code: u64, now_ms: u64) -> Option<&DeviceRequest> {
+        self.memory.device_requests.find_at(&user_code, now_ms)
+    }
+
+    pub fn logouts(&self) -> impl Iterator<Item = &Logout> {
+        self.memory.logouts.rows().iter().map(|(_, row)| &row.value)
+    }
+
+    /// In the order of their session IDs.
+    pub fn logouts_of(&self, user: UserId) -> impl Iterator<Item = &Logout> {
+        self.memory
+            .logouts
+            .rows()
+            .range(keys_of(user))
+            .map(|(_, row)| &row.value)
+    }
+
+    pub(crate) fn grants_of(&self, user: UserId) -> impl Iterator<Item = &Grant> {
+        self.memory
+            .grants
+            .rows()
+            .range(keys_of(user))
+            .map(|(_, row)| &row.value)
+    }
+
+    pub(super) fn offline_sessions(&self, user: UserId, now_ms: u64) -> impl Iterator<Item = ActiveSession> {
+        let lasting = self
+            .grants_of(user)
+            .filter(move |it| it.is_offline() && now_ms < self.grant_ends_ms(it));
+        lasting.map(|grant| ActiveSession {
+            id: grant.id,
+            is_sso: false,
+            is_offline: true,
+            clients: Vec::from_iter(self.client(grant.client).map(|client| client.name.clone())),
+            source: grant.source,
+            browser: Box::default(),
+            begun_ms: grant.issued_ms,
+            ends_ms: self.grant_ends_ms(grant),
+        })
+    }
+
+    pub(super) fn end_grants(&mut self, user: UserId, ends: impl Fn(&Grant) -> bool) {
+        for id in Vec::from_iter(self.grants_of(user).filter(|grant| ends(grant)).map(|grant| grant.id)) {
+            self.memory.grants.remove(&(user, id));
+        }
+    }
+
+    /// Does nothing unless the session's client takes logout messages. A full queue drops the message that expires first.
+    pub(super) fn queue_logout(&mut self, user: UserId, id: SessionId) {
+        let session = self.memory.sessions.find(&(user, id));
+        let Some((session, client)) = session.and_then(|it| Some((it, self.client(it.client)?))) else {
+            return;
+        };
+        let lifetime_ms = match (client.oidc(), &session.saml) {
+            (Some(oidc), _) if oidc.backchannel_logout_uri.is_some() => limits::BACKCHANNEL_LOGOUT_MS,
+            (_, Some(_)) => limits::SAML_LOGOUT_MS,
+            _ => return,
+        };
+        let logout = Logout {
+            user,
+            session: id,
+            client: client.id,
+            parent: session.sso_id().unwrap_or(id),
+            saml: session.saml.as_deref().cloned(),
+            ended_ms: self.stamp.ms,
+        };
+        let logouts = &mut self.memory.logouts;
+        logouts.insert((user, id), logout, self.stamp.ms.saturating_add(lifetime_ms));
+        logouts.prune(u64::MAX, logouts.len().saturating_sub(limits::SESSIONS));
+    }
+}
+
+fn keys_of(user: UserId) -> RangeInclusive<(UserId, SessionId)> {
+    (user, SessionId(0))..=(user, SessionId(u64::MAX))
+}

@@ -1,0 +1,43 @@
+//! OAuth 2.0, OpenID Connect and SAML.
+
+use crate::declare::messages;
+
+messages! {
+    expired_on(time) = "expired on {time}";
+    has_no_post_consumer() = "has no assertion consumer service with the HTTP-POST binding";
+    has_unreadable_certificate() = "has a certificate that cannot be read, or whose type of key is not supported";
+    describes_identity_provider() = "describes an identity provider, not a service provider";
+    describes_no_service_provider() = "does not describe a SAML 2.0 service provider";
+    describes_several_service_providers(count, first) =
+        "describes {count} service providers, so also enter the entity ID of one, such as {first}";
+    metadata_signature_broken() = "The metadata was changed after it was signed. Check where it came from.";
+    is_for_another_key() = "was issued for a different key";
+    is_for_another_protocol() = "does not apply to the protocol of this client";
+    is_reserved_name() = "is a reserved name";
+    use_web_url() = "use a complete URL that starts with https://, without spaces, wildcards or #";
+    use_public_key_set() = "use a JSON Web Key Set with public RSA or P-256 keys, and no private keys";
+    use_attribute_name() = "use lower-case letters, digits and underscores";
+    use_operation_id() = "use an operation ID from the OpenAPI document, such as listUsers";
+    use_only_fields(fields) = "set only these fields: {fields}";
+    retire_secrets_first() = "remove the previous secrets first";
+    preview_no_value(name) = "{name} is not sent, because the user has no value for it.";
+    preview_too_large(bytes) = "The attributes take {bytes} bytes. Some applications accept only about 2,000.";
+    endpoint_not_allowed() = "This access token is not valid for this endpoint.";
+
+    federation_malformed() = "The request does not follow the protocol, or uses a feature that is not supported.";
+    federation_unknown_client() = "No enabled client has this client ID or entity ID here.";
+    federation_unregistered_url() = "The return URL is not registered. If it is correct, add it to the client.";
+    federation_client_authentication() = "The client sent wrong credentials. Check its secret or its keys.";
+    federation_signature() = "The signature is missing or invalid. Check the keys that are registered for the client.";
+    federation_not_allowed() = "The settings of the client do not allow this request.";
+    federation_invalid_grant() = "The code or token has expired, was revoked, or belongs to another request.";
+    federation_reused() = "The code or token has already been used.";
+    federation_no_access() = "The user does not have access to this client.";
+    federation_unknown_user() = "The request names a user who is not known here.";
+    federation_weak_login() = "The client requests stronger factors than its application requires.";
+    federation_name_id() = "The user has no value for the NameID, or the client requests a different format.";
+    federation_incomplete_groups() = "The user has more groups than are stored, so the list of groups cannot be sent.";
+    federation_no_key() = "No usable signing key is enabled for this client.";
+    federation_unreachable() = "A URL of the client did not respond as expected.";
+    federation_rate_limit() = "There are too many requests. Try again shortly.";
+}

@@ -1,0 +1,19 @@
+//! Limits on requests.
+
+/// Parameters in one request. The largest standard request has about 20.
+pub const PARAMETERS: usize = 64;
+
+/// `state` travels in the address of the sign-in page, and proxies limit that to 8 KiB.
+pub const STATE_BYTES: usize = 3_072;
+
+/// The same applies to `nonce`, `login_hint` and the requested authentication contexts.
+pub const HINT_BYTES: usize = 512;
+
+/// Keys in a key set, each of which may be tried on a signature.
+pub const KEYS: usize = 32;
+
+/// How far the clock of another system may be off, in seconds.
+pub const CLOCK_SKEW_S: u64 = 60;
+
+/// The longest life of a client assertion, in seconds. Its ID is remembered for that long.
+pub const ASSERTION_S: u64 = 3_600;

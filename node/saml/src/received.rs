@@ -1,0 +1,97 @@
+//! The messages that SPs send.
+
+use crate::xml::{self, ASSERTION, Element, PROTOCOL, attribute, children, flag, only};
+use crate::{Envelope, Error, limits};
+
+#[derive(Debug, PartialEq, Eq)]
+pub struct Received {
+    pub id: String,
+    pub issuer: String,
+    pub destination: Option<String>,
+    pub body: Body,
+}
+
+#[derive(Debug, PartialEq, Eq)]
+pub enum Body {
+    AuthnRequest(AuthnRequest),
+    LogoutRequest(LogoutRequest),
+    LogoutResponse { is_success: bool },
+}
+
+/// `ProtocolBinding` is ignored, because responses are always sent by HTTP-POST.
+#[derive(Debug, Default, PartialEq, Eq)]
+pub struct AuthnRequest {
+    pub acs_url: Option<String>,
+    pub acs_index: Option<u16>,
+    pub force_authn: bool,
+    pub is_passive: bool,
+    pub name_id_format: Option<String>,
+    /// The user whom the SP expects.
+    pub subject: Option<String>,
+    /// The authentication contexts that the SP accepts.
+    pub contexts: Vec<String>,
+}
+
+#[derive(Debug, PartialEq, Eq)]
+pub struct LogoutRequest {
+    pub name_id: String,
+    pub session_indexes: Vec<String>,
+}
+
+impl Envelope {
+    /// Reads the message. Its issuer says with which keys to [verify](Self::verify) it.
+    pub fn read(&self) -> Result<Received, Error> {
+        let document = xml::parse(&self.xml)?;
+        let root = document.root_element();
+        let body = match (
+            root.tag_name().namespace(),
+            root.tag_name().name(),
+            attribute(root, "Version"),
+        ) {
+            (Some(PROTOCOL), "AuthnRequest", Some("2.0")) => Body::AuthnRequest(authn_request(root)?),
+            (Some(PROTOCOL), "LogoutRequest", Some("2.0")) => Body::LogoutRequest(LogoutRequest {
+                name_id: xml::text(only(root, ASSERTION, "NameID")?),
+                session_indexes: children(root, PROTOCOL, "SessionIndex").map(xml::text).collect(),
+            }),
+            (Some(PROTOCOL), "LogoutResponse", Some("2.0")) => {
+                let code = only(only(root, PROTOCOL, "Status")?, PROTOCOL, "StatusCode")?;
+                Body::LogoutResponse {
+                    is_success: attribute(code, "Value").is_some_and(|it| it.ends_with(":Success")),
+                }
+            }
+            _ => return Err(Error::Invalid("the type or version of the message")),
+        };
+        let id = attribute(root, "ID").ok_or(Error::Missing("ID"))?;
+        if id.len() > limits::ID_BYTES {
+            return Err(Error::TooLarge("ID", limits::ID_BYTES));
+        }
+        Ok(Received {
+            id: id.to_owned(),
+            issuer: xml::text(only(root, ASSERTION, "Issuer")?),
+            destination: attribute(root, "Destination").map(str::to_owned),
+            body,
+        })
+    }
+}
+
+fn authn_request(root: Element<'_>) -> Result<AuthnRequest, Error> {
+    let index = attribute(root, "AssertionConsumerServiceIndex")
+        .map(str::parse)
+        .transpose();
+    let below = |namespace, parent, name| {
+        children(root, namespace, parent)
+            .flat_map(move |it| children(it, ASSERTION, name))
+            .map(xml::text)
+    };
+    Ok(AuthnRequest {
+        acs_url: attribute(root, "AssertionConsumerServiceURL").map(str::to_owned),
+        acs_index: index.map_err(|_| Error::Invalid("AssertionConsumerServiceIndex"))?,
+        force_authn: flag(root, "ForceAuthn"),
+        is_passive: flag(root, "IsPassive"),
+        name_id_format: children(root, PROTOCOL, "NameIDPolicy")
+            .find_map(|it| attribute(it, "Format"))
+            .map(str::to_owned),
+        subject: below(ASSERTION, "Subject", "NameID").next(),
+        contexts: below(PROTOCOL, "RequestedAuthnContext", "AuthnContextClassRef").collect(),
+    })
+}

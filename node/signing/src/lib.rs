@@ -1,0 +1,25 @@
+//! The keys with which Quorate signs for other systems, and the public keys of those systems.
+//!
+//! This crate has no clock and no I/O, but it takes random bytes from the operating system. It never decrypts with a
+//! private key, and never signs with SHA-1.
+
+#![forbid(unsafe_code)]
+
+mod certificate;
+mod encryption;
+mod private_key;
+mod public_key;
+
+pub use self::certificate::Certificate;
+pub use self::encryption::{Cipher, Encrypted};
+pub use self::private_key::{KeyType, NewKey, PrivateKey};
+pub use self::public_key::{Hash, PublicKey};
+
+/// A key cannot be read, or cannot be used for the operation.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
+#[error("the key is not usable")]
+pub struct UnusableKey;
+
+fn unusable<E>(_: E) -> UnusableKey {
+    UnusableKey
+}

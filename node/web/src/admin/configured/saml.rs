@@ -1,0 +1,192 @@
+//! The settings of SAML service providers.
+
+use quorate_api::{CodedMessage, SamlSettings};
+use quorate_app::federation::SamlTemplate;
+use quorate_app::{Edit, FieldErrors, pem};
+use quorate_core::federation::{
+    self as stored, AttributeRule, ConsumerService, Federation, LogoutService, ServiceProvider,
+};
+use quorate_core::{ClientId, Der, KeyPurpose, SigningAlgorithm, SigningKeyId, State};
+use quorate_message::msg;
+use quorate_signing::Certificate;
+
+use super::read::{label, referenced, set, set_label, set_or_remove, set_reference, shown_text, trimmed};
+use crate::admin::{name_of, strings};
+use crate::{failure::Failure, site::Site};
+
+/// Returns the attribute rules of the template, if there is one.
+pub(super) async fn read(
+    site: &Site,
+    mut asked: SamlSettings,
+    edit: &mut Edit<ClientId>,
+    connection: &Federation,
+    settings: &mut stored::SamlSettings,
+) -> Result<Vec<AttributeRule>, Failure> {
+    let (is_new, errors, mut rules) = (edit.is_new(), &mut edit.draft.errors, Vec::new());
+    match asked
+        .template
+        .as_deref()
+        .and_then(|name| label::<SamlTemplate>(errors, "saml.template", name))
+    {
+        Some(template) if is_new => {
+            (*settings, rules) = template.settings(asked.template_host.as_deref().unwrap_or_default());
+            edit.draft.settings.single_sign_on &= !template.is_vpn();
+        }
+        Some(_) => errors.add("saml.template", msg::cannot_be_changed(), msg::create_another_client()),
+        None => {}
+    }
+    read_provider(&mut asked, errors, &mut settings.provider);
+    let preferred = read_metadata(site, &mut asked, connection, settings).await?;
+    set(
+        &mut settings.name_id_format,
+        preferred.filter(|_| is_new && asked.template.is_none()),
+    );
+    if is_new && asked.signing_key.is_none() {
+        let active = site
+            .identity_provider
+            .active_key(KeyPurpose::Saml, SigningAlgorithm::Rs256)
+            .await;
+        set(&mut settings.signing_key, active.ok().map(|key| key.id));
+    }
+    set_label(
+        errors,
+        "saml.name_id_format",
+        &mut settings.name_id_format,
+        asked.name_id_format,
+    );
+    set_or_remove(&mut settings.name_id_field, asked.name_id_field);
+    set_label(errors, "saml.signed", &mut settings.signed, asked.signed);
+    set_label(errors, "saml.encryption", &mut settings.encryption, asked.encryption);
+    set(&mut settings.require_signed_requests, asked.require_signed_requests);
+    set(&mut settings.idp_initiated, asked.idp_initiated);
+    set_or_remove(&mut settings.audience, asked.audience);
+    set_or_remove(&mut settings.issuer, asked.issuer);
+    set_or_remove(&mut settings.mfa_context, asked.mfa_context);
+    set(
+        &mut settings.signing_key,
+        asked.signing_key.map(|text| referenced::<SigningKeyId>(site, &text)),
+    );
+    set_reference(site, &mut settings.next_signing_key, asked.next_signing_key);
+    settings.next_signing_key.take_if(|next| *next == settings.signing_key);
+    Ok(rules)
+}
+
+/// A URL that stays the same keeps what only metadata can say about it.
+fn read_provider(asked: &mut SamlSettings, errors: &mut FieldErrors, provider: &mut ServiceProvider) {
+    set(&mut provider.entity_id, asked.entity_id.as_deref().map(str::trim));
+    let urls = asked.acs_urls.take().map(trimmed).unwrap_or_default();
+    if !urls.is_empty() && urls.iter().ne(provider.consumers.iter().map(|it| &it.url)) {
+        let index = |url: &str| provider.consumers.iter().find(|it| *it.url == *url)?.index;
+        provider.consumers = urls
+            .into_iter()
+            .map(|url| ConsumerService {
+                index: index(&url),
+                url,
+            })
+            .collect();
+    }
+    if let Some(url) = asked
+        .logout_url
+        .take()
+        .filter(|url| provider.logout.as_ref().is_none_or(|it| *it.url != **url))
+    {
+        provider.logout = (!url.is_empty()).then(|| LogoutService {
+            url: url.into(),
+            ..LogoutService::default()
+        });
+    }
+    provider
+        .logout
+        .iter_mut()
+        .for_each(|logout| set(&mut logout.is_post, asked.logout_by_post));
+    let mut certificates = |name: &str, text: &Option<String>| {
+        let read = Certificate::all_in(text.as_ref()?)
+            .inspect_err(|_| errors.add(name, msg::has_unreadable_certificate(), msg::provide_pem_certificates()));
+        Some(Vec::from_iter(read.ok()?.into_iter().map(|it| Der(it.der))))
+    };
+    set(
+        &mut provider.signing_certificates,
+        certificates("saml.certificates_pem", &asked.certificates_pem),
+    );
+    let chain = certificates("saml.encryption_certificate_pem", &asked.encryption_certificate_pem);
+    set(
+        &mut provider.encryption_certificate,
+        chain.map(|chain| chain.into_iter().next()),
+    );
+}
+
+/// Returns the NameID format that the metadata prefers. An error ends the request, because everything that the metadata
+/// would have provided would be reported as missing too.
+async fn read_metadata(
+    site: &Site,
+    asked: &mut SamlSettings,
+    connection: &Federation,
+    settings: &mut stored::SamlSettings,
+) -> Result<Option<stored::NameIdFormat>, Failure> {
+    let (previous_url, refreshes) = (settings.metadata_url.clone(), asked.refresh_metadata == Some(true));
+    set_or_remove(&mut settings.metadata_url, asked.metadata_url.take());
+    let (field, xml) = match (asked.metadata.take(), &settings.metadata_url) {
+        (Some(xml), _) => ("saml.metadata", Ok(xml)),
+        (None, Some(url)) if refreshes || settings.metadata_url != previous_url => (
+            "saml.metadata_url",
+            site.identity_provider.fetch_metadata(connection, url).await,
+        ),
+        (None, None) if refreshes => ("saml.metadata_url", Err(msg::is_missing())),
+        (None, _) => return Ok(None),
+    };
+    let entity_id = asked
+        .entity_id
+        .as_deref()
+        .map_or(&*settings.provider.entity_id, str::trim);
+    let read = xml.and_then(|xml| site.identity_provider.read_metadata(&xml, entity_id));
+    let (provider, format) = read.map_err(|problem| Failure::field(field, problem, None))?;
+    // Whoever runs the URL must not be able to choose another provider's audience.
+    if field == "saml.metadata_url" && !entity_id.is_empty() && *provider.entity_id != *entity_id {
+        return Err(Failure::field(
+            "saml.entity_id",
+            msg::is_incorrect(),
+            msg::use_one_of(provider.entity_id),
+        ));
+    }
+    settings.provider = provider;
+    Ok(format)
+}
+
+/// The log refuses a duplicate too, but cannot say why.
+pub(super) fn check_entity_id(state: &State, edit: &mut Edit<ClientId>) {
+    let settings = &edit.draft.settings;
+    let mut others = state.clients().filter(|other| other.shares_audience_with(settings));
+    if others.any(|other| edit.previous().is_none_or(|own| own.id != other.id)) {
+        edit.draft.errors.add("saml.entity_id", msg::is_taken(), None);
+    }
+}
+
+pub(super) fn warning(settings: &stored::SamlSettings) -> Option<CodedMessage> {
+    CodedMessage::of(&msg::metadata_signature_broken()).filter(|_| settings.provider.is_metadata_intact == Some(false))
+}
+
+pub(super) fn shape(state: &State, settings: &stored::SamlSettings) -> SamlSettings {
+    let provider = &settings.provider;
+    let as_pem = |all: &[Der]| (!all.is_empty()).then(|| all.iter().map(|der| pem("CERTIFICATE", &der.0)).collect());
+    SamlSettings {
+        metadata_url: shown_text(&settings.metadata_url),
+        entity_id: Some(provider.entity_id.to_string()),
+        acs_urls: Some(strings(provider.consumers.iter().map(|it| &it.url))),
+        logout_url: provider.logout.as_ref().map(|it| it.url.to_string()),
+        logout_by_post: provider.logout.as_ref().map(|it| it.is_post),
+        certificates_pem: as_pem(&provider.signing_certificates),
+        encryption_certificate_pem: as_pem(provider.encryption_certificate.as_slice()),
+        name_id_format: Some(settings.name_id_format.into_str().to_owned()),
+        name_id_field: shown_text(&settings.name_id_field),
+        signed: Some(settings.signed.into_str().to_owned()),
+        encryption: Some(settings.encryption.into_str().to_owned()),
+        require_signed_requests: Some(settings.require_signed_requests),
+        idp_initiated: Some(settings.idp_initiated),
+        audience: shown_text(&settings.audience),
+        issuer: shown_text(&settings.issuer),
+        mfa_context: shown_text(&settings.mfa_context),
+        signing_key: Some(name_of(state, settings.signing_key)),
+        next_signing_key: settings.next_signing_key.map(|id| name_of(state, id)),
+        ..SamlSettings::default()
+    }
+}
