@@ -6,6 +6,7 @@
 mod audit;
 mod clock;
 mod devices;
+mod eviction;
 mod frozen;
 mod golden;
 mod intruder;

@@ -102,9 +102,10 @@ fn grant_steps() -> [(&'static str, GrantStep); 4] {
         id: 8,
         request: 9,
     };
-    let redeem = GrantStep::Redeem { device_source: None,
+    let redeem = GrantStep::Redeem {
         session,
         code: form,
+        device_source: Some(SOURCE.into()),
         scopes: [Scope::Openid, Scope::Email, Scope::OfflineAccess]
             .into_iter()
             .collect(),

@@ -19,7 +19,7 @@ pub fn scopes(words: &Words) -> Scopes {
 }
 
 impl World {
-    /// `grant redeem CLIENT alice/SESSION CODE`, `grant refresh CLIENT alice/GRANT TOKEN SUCCESSOR`,
+    /// `grant redeem CLIENT alice/SESSION CODE [device=ADDRESS]`, `grant refresh CLIENT alice/GRANT TOKEN SUCCESSOR`,
     /// `grant revoke CLIENT alice/GRANT`, `grant assert CLIENT alice/SESSION MESSAGE [name-id=TEXT]`. With
     /// `delayed=30s` or `ahead=30s`, the node says that the request arrived that much earlier or later.
     pub fn grant(&mut self, words: &Words) {
@@ -30,10 +30,11 @@ impl World {
             request: id(&words.or("request", &self.next_request())),
         };
         let step = match words.word(0) {
-            "redeem" => GrantStep::Redeem { device_source: None,
+            "redeem" => GrantStep::Redeem {
                 session: named,
                 code: form,
                 scopes: scopes(words),
+                device_source: words.parsed("device"),
                 refresh: RefreshChain {
                     family: fingerprint("family"),
                     salt: fingerprint("salt"),
