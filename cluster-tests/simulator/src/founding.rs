@@ -138,7 +138,7 @@ pub async fn populate(parts: &Parts, count: usize) -> Result<Population> {
 
 /// Sets the common password, with a verifier that costs next to nothing: a simulation has no time for Argon2id at full
 /// strength.
-async fn set_password(parts: &Parts, user: UserId) -> Result<()> {
+pub(crate) async fn set_password(parts: &Parts, user: UserId) -> Result<()> {
     let (salt, params) = ([7; SALT_LEN], Params::new(8, 1, 1, Some(PASSWORD_HASH_LEN)));
     let params = params.map_err(|error| anyhow::anyhow!("{error}"))?;
     let mut verifier = vec![1, 0, 0, 0, 8, 0, 1, 1];
@@ -173,6 +173,6 @@ async fn set_password(parts: &Parts, user: UserId) -> Result<()> {
     Ok(())
 }
 
-fn deadline() -> Instant {
+pub(crate) fn deadline() -> Instant {
     Instant::now() + Duration::from_secs(30)
 }

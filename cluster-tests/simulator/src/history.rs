@@ -8,6 +8,8 @@ use parking_lot::Mutex;
 use quorate_app::Decision;
 use quorate_core::Fingerprint;
 
+use crate::oidc::history::OidcHistory;
+
 /// A code that a user types.
 #[derive(Debug, Clone)]
 pub struct Code {
@@ -109,6 +111,7 @@ pub struct History {
     pub jumps: Vec<u64>,
     /// For each rotation, the earliest time at which it may retire a key.
     pub retirements: Vec<u64>,
+    pub oidc: OidcHistory,
 }
 
 impl History {

@@ -8,9 +8,13 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use bytes::Bytes;
+use quorate_app::federation::{IdentityProvider, PeerHttp};
 use quorate_app::keys::Keys;
-use quorate_app::{Administrator, AuditReader, Authenticator, Deps, HashQueue, HeadSigner, INDEX_VERSION, TimeKeeper};
+use quorate_app::{
+    Administrator, AuditReader, Authenticator, Deps, HashQueue, HeadSigner, INDEX_VERSION, Sessions, TimeKeeper,
+};
 use quorate_core::audit::{Head, HeadSignature};
+use quorate_core::federation::Federation;
 use quorate_core::{Level, NodeId, Release};
 use quorate_raft::ports::{Log, Network, Space, Waiting};
 use quorate_raft::{
@@ -19,7 +23,7 @@ use quorate_raft::{
 use quorate_replica::{Archive, ClusterReplica, Halt, PeerAnswers, Published, StateMachine, View};
 use quorate_seal::KeyRing;
 use quorate_storage::{PostingStore, SegmentStore, SnapshotStore};
-use tokio::runtime::Runtime;
+use tokio::runtime::{Handle, Runtime};
 use tokio::task::JoinHandle;
 use zeroize::Zeroizing;
 
@@ -42,6 +46,8 @@ pub struct Parts {
     pub published: Arc<Published>,
     pub replica: Arc<ClusterReplica>,
     pub logins: Arc<Authenticator>,
+    pub sessions: Arc<Sessions>,
+    pub provider: Arc<IdentityProvider>,
     pub admin: Arc<Administrator>,
     pub keys: Arc<Keys>,
     pub clock: NodeClock,
@@ -138,11 +144,15 @@ impl Parts {
             let time = TimeKeeper::new(replica.clone(), reader, clock, NodeId(id), TIME_PATIENCE);
             tokio::spawn(async move { time.run().await });
         }
+        let sessions = Arc::new(Sessions::new(&deps, logins.clone()));
+        let provider = IdentityProvider::new(&deps, sessions.clone(), Arc::new(NoHttp), Handle::current());
         Ok(Parts {
             raft,
             published,
             replica,
             logins,
+            sessions,
+            provider: Arc::new(provider),
             keys,
             admin: Arc::new(Administrator::new(deps)),
             clock: platform.clock,
@@ -382,6 +392,16 @@ impl HeadSigner for NoKey {
 
     fn signer(&self, _records: u64, _head: &Head, _signature: &HeadSignature) -> Option<NodeId> {
         None
+    }
+}
+
+/// Reaches nothing: the simulated client has no URL that nodes would call.
+struct NoHttp;
+
+#[async_trait::async_trait]
+impl PeerHttp for NoHttp {
+    async fn send(&self, _client: &Federation, _url: &str, _form: Option<String>) -> Result<Vec<u8>, String> {
+        Err("HTTP is not simulated".into())
     }
 }
 

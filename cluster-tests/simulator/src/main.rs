@@ -36,7 +36,7 @@ struct Arguments {
     /// Number of runs in parallel
     #[arg(long, default_value_t = 2)]
     jobs: usize,
-    /// Also fail if some kind of fault did not occur
+    /// Also fail if some kind of fault, or some case of OpenID Connect, did not occur
     #[arg(long)]
     covered: bool,
     /// Run only this seed, in this process, and print its report as JSON
@@ -234,9 +234,10 @@ fn summary(reports: &[Report], took: Duration) {
         sum(|report| report.committed),
         sum(|report| report.acts),
     );
-    let faults = faults_of(reports);
-    let named: Vec<String> = faults.iter().map(|(name, count)| format!("{name} {count}")).collect();
-    println!("faults: {}", named.join(", "));
+    let listed =
+        |counts: Counts| Vec::from_iter(counts.iter().map(|(name, count)| format!("{name} {count}"))).join(", ");
+    println!("faults: {}", listed(totals(reports, |report| &report.faults)));
+    println!("OpenID Connect: {}", listed(totals(reports, |report| &report.oidc)));
     println!(
         "frames: {} sent, {} lost, {} blocked, {} duplicated, {} reordered; \
          crashes that lost writes {}, that tore a write {}, nodes that exited by themselves {}",
@@ -251,22 +252,29 @@ fn summary(reports: &[Report], took: Duration) {
     );
 }
 
-fn faults_of(reports: &[Report]) -> BTreeMap<String, u64> {
-    let mut faults: BTreeMap<String, u64> = BTreeMap::new();
-    for (name, count) in reports.iter().flat_map(|report| &report.faults) {
-        *faults.entry(name.clone()).or_default() += count;
+type Counts = BTreeMap<String, u64>;
+
+fn totals(reports: &[Report], of: fn(&Report) -> &Counts) -> Counts {
+    let mut totals = Counts::new();
+    for (name, count) in reports.iter().flat_map(of) {
+        *totals.entry(name.clone()).or_default() += count;
     }
-    faults
+    totals
 }
 
 /// Fails if the runs covered too little: then they prove too little.
 fn check_coverage(reports: &[Report]) -> Result<()> {
-    let faults = faults_of(reports);
+    let faults = totals(reports, |report| &report.faults);
     let runs = reports.len() as u64;
     for kind in Kind::iter() {
         let count = faults.get(&kind.name()).copied().unwrap_or(0);
         if count * 4 < runs {
             bail!("only {count} faults of the kind {kind:?} in {runs} runs");
+        }
+    }
+    for (case, count) in totals(reports, |report| &report.oidc) {
+        if count == 0 {
+            bail!("no case of \"{case}\" in {runs} runs");
         }
     }
     if let Some(missing) = PROCEDURES.iter().find(|name| !faults.contains_key(**name)) {

@@ -5,6 +5,7 @@ use std::path::Path;
 
 use anyhow::Result;
 use quorate_app::Decision;
+use quorate_app::limits::SESSION_DEADLINE;
 use quorate_core::{Level, UserId};
 use quorate_raft::Rank;
 use serde::{Deserialize, Serialize};
@@ -15,6 +16,7 @@ use crate::faults::{Faults, RECOVER, UPGRADE};
 use crate::history::{Action, Answered, Payload};
 use crate::invariants::{self, Evidence, Watch};
 use crate::network::Counts;
+use crate::oidc::RelyingParty;
 use crate::recovery;
 use crate::trace::{self, Trace};
 use crate::upgrade::Upgrade;
@@ -28,6 +30,10 @@ const SECOND_STORM_MS: u64 = 3_000;
 const HEAL_MS: u64 = 15_000;
 /// Mean time between two faults, in ms.
 const FAULT_PAUSE_MS: u64 = 310;
+/// How long a node is cut off, in ms. Other faults end before a request gives up waiting for a quorum.
+const OUTAGE_MS: u64 = SESSION_DEADLINE.as_millis() as u64 + 800;
+/// The sign-ins that start with an outage, early enough to be answered during it.
+const OUTAGE_FLOWS: usize = 12;
 
 /// The outcome of a seed.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
@@ -47,6 +53,8 @@ pub struct Report {
     pub committed: u64,
     pub acts: u64,
     pub faults: BTreeMap<String, u64>,
+    /// The cases of OpenID Connect that were checked.
+    pub oidc: BTreeMap<String, u64>,
     pub frames: Counts,
     pub lost_writes: u64,
     pub torn_writes: u64,
@@ -69,6 +77,7 @@ pub fn run(seed: u64, folder: &Path, traced: bool) -> Result<Report> {
         world: World::new(nodes, folder, dice.fork(1))?,
         watch: Watch::default(),
         upgrade: None,
+        relying_party: None,
     };
     if seed % 4 == 2 {
         run.world.host(nodes, |host| host.config.rank = Rank::Witness);
@@ -90,8 +99,14 @@ pub fn run(seed: u64, folder: &Path, traced: bool) -> Result<Report> {
     // Half of the clusters are new, and the others are in the middle of an upgrade.
     if seed.is_multiple_of(2) {
         run.world.finalize(0);
+        run.relying_party = Some(RelyingParty::register(&mut run.world, dice.fork(5))?);
     }
-    let found = run.storm(&mut faults, &mut clients, STORM_MS);
+    let found = if seed % 8 == 4 {
+        run.outage(dice.of(1..nodes + 1))
+    } else {
+        Ok(())
+    };
+    let found = found.and_then(|()| run.storm(&mut faults, &mut clients, STORM_MS));
     let mut found = found.and_then(|()| run.heal(&mut faults, &mut clients, &users));
     if run.upgrade.take().is_some() {
         faults.count(UPGRADE);
@@ -108,10 +123,15 @@ struct Run {
     world: World,
     watch: Watch,
     upgrade: Option<Upgrade>,
+    /// Only in clusters that start at the newest level.
+    relying_party: Option<RelyingParty>,
 }
 
 impl Run {
-    fn tick(&mut self) -> Result<(), String> {
+    fn tick(&mut self, is_under_load: bool) -> Result<(), String> {
+        if let Some(party) = &mut self.relying_party {
+            party.tick(&self.world, is_under_load);
+        }
         if let Some(upgrade) = &mut self.upgrade {
             upgrade.tick(&mut self.world);
         }
@@ -123,12 +143,31 @@ impl Run {
         self.watch.check(&self.world)
     }
 
+    /// Cuts one node off, while the OpenID Connect client keeps asking it.
+    fn outage(&mut self, id: u64) -> Result<(), String> {
+        let set_blocked = |world: &World, blocked| {
+            for other in world.hosts.iter().map(|host| host.id) {
+                world.net.set_blocked(id, other, blocked);
+                world.net.set_blocked(other, id, blocked);
+            }
+        };
+        set_blocked(&self.world, true);
+        let now_ms = self.world.now_ms();
+        self.world.shared.history.lock().oidc.outage = Some((id, now_ms..now_ms + OUTAGE_MS));
+        if let Some(party) = &mut self.relying_party {
+            (0..OUTAGE_FLOWS).for_each(|_| party.start_flow());
+        }
+        (0..OUTAGE_MS).try_for_each(|_| self.tick(false))?;
+        set_blocked(&self.world, false);
+        Ok(())
+    }
+
     fn storm(&mut self, faults: &mut Faults, clients: &mut Clients, duration_ms: u64) -> Result<(), String> {
         let end_ms = self.world.now_ms() + duration_ms;
         while self.world.now_ms() < end_ms {
             faults.tick(&mut self.world, FAULT_PAUSE_MS);
             clients.tick(&self.world);
-            self.tick()?;
+            self.tick(true)?;
         }
         Ok(())
     }
@@ -142,6 +181,7 @@ impl Run {
         dice: Dice,
     ) -> Result<(), String> {
         faults.count(RECOVER);
+        self.relying_party.iter_mut().for_each(RelyingParty::abandon_flows);
         recovery::lose_majority(&mut self.world, clients, users, dice)
             .map_err(|found| format!("recover: {found:#}"))?;
         self.watch = Watch::beginning_now(&self.world);
@@ -176,7 +216,7 @@ impl Run {
                 self.try_each(clients, &mut user);
             }
             clients.tick_retries(&self.world);
-            self.tick()?;
+            self.tick(false)?;
             self.note_served(&mut served, end_ms - HEAL_MS);
         }
         let not_recovered = |why: &str| Err(format!("not recovered: {why}; {}", self.describe()));
@@ -282,6 +322,7 @@ impl Run {
             committed: self.watch.committed() as u64,
             acts: history.acts.len() as u64,
             faults: faults.counts().clone(),
+            oidc: history.oidc.coverage(),
             frames: self.world.net.counts(),
             lost_writes: self.world.lost_writes,
             rotated: self.world.applied().any(|(_, view, _)| view.state.keys().is_some()),

@@ -6,11 +6,17 @@
 mod accept_is_durable;
 mod acknowledged_survives;
 mod audit_chain;
+mod code_yields_tokens_once;
 mod committed_never_changes;
 mod disabled_is_refused;
 mod equal_state;
+mod grant_survives;
 mod leader_has_all;
 mod lockout;
+mod no_quorum_is_unavailable;
+mod one_successor;
+mod retry_is_not_theft;
+mod revoked_is_refused;
 pub mod rotation_ends;
 mod same_packet_same_verdict;
 mod single_use;
@@ -37,12 +43,18 @@ pub struct Evidence<'a> {
 type Check = fn(&Evidence<'_>) -> Result<(), String>;
 
 /// Checks that run at the end.
-const AT_THE_END: [(&str, Check); 5] = [
+const AT_THE_END: [(&str, Check); 11] = [
     ("single_use", single_use::check),
     ("lockout", lockout::check),
     ("acknowledged_survives", acknowledged_survives::check),
     ("disabled_is_refused", disabled_is_refused::check),
     ("same_packet_same_verdict", same_packet_same_verdict::check),
+    ("code_yields_tokens_once", code_yields_tokens_once::check),
+    ("one_successor", one_successor::check),
+    ("no_quorum_is_unavailable", no_quorum_is_unavailable::check),
+    ("retry_is_not_theft", retry_is_not_theft::check),
+    ("grant_survives", grant_survives::check),
+    ("revoked_is_refused", revoked_is_refused::check),
 ];
 
 /// Checks all invariants, up to the first violation.

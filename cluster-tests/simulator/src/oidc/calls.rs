@@ -1,0 +1,110 @@
+//! Passes a request to a node's use cases, as the portal's routes do.
+
+use std::net::{IpAddr, Ipv4Addr};
+
+use quorate_app::federation::{Exchange, Onward, Rejection, Started};
+use quorate_app::{SignIn, SignInStep};
+use quorate_oauth::{ErrorCode, Parameters};
+use serde_json::Value;
+
+use super::history::{Call, Reply, Request};
+use super::setup::{REDIRECT_URI, Registration};
+use crate::clients::{PASSWORD, ROOT};
+use crate::host::Parts;
+
+const SOURCE: IpAddr = IpAddr::V4(Ipv4Addr::new(203, 0, 113, 1));
+
+pub async fn serve(parts: &Parts, registration: &Registration, request: &Request) -> Reply {
+    let mut exchange = parts.provider.exchange(SOURCE);
+    let result = dispatch(parts, &mut exchange, registration, request).await;
+    let result = parts.provider.conclude(&exchange, result).await;
+    result.unwrap_or_else(|rejection| Reply::Error(rejection.code))
+}
+
+async fn dispatch(
+    parts: &Parts,
+    exchange: &mut Exchange,
+    registration: &Registration,
+    request: &Request,
+) -> Result<Reply, Rejection> {
+    let Registration {
+        portal,
+        client,
+        secret,
+        users,
+    } = registration;
+    let (provider, presented, user) = (&parts.provider, &request.presented, &users[request.user]);
+    let form =
+        |fields: String| Parameters::parse(format!("client_id={client}&client_secret={secret}&{fields}").as_bytes());
+    match request.call {
+        Call::SignIn => sign_in(parts, exchange, registration, &user.name.to_string()).await,
+        Call::Redeem => {
+            let form = form(format!(
+                "grant_type=authorization_code&redirect_uri={REDIRECT_URI}&code={presented}"
+            ))?;
+            Ok(tokens(&provider.token(exchange, portal, "", &form).await?))
+        }
+        Call::Refresh => {
+            let form = form(format!("grant_type=refresh_token&refresh_token={presented}"))?;
+            Ok(tokens(&provider.token(exchange, portal, "", &form).await?))
+        }
+        Call::Introspect => {
+            let form = form(format!("token={presented}"))?;
+            let is_active = provider.introspect(exchange, portal, "", &form).await?["active"] == true;
+            Ok(if is_active { Reply::Done } else { Reply::Inactive })
+        }
+        Call::Userinfo => {
+            let (bearer, form) = (format!("Bearer {presented}"), Parameters::default());
+            provider.userinfo(exchange, portal, &bearer, &form).await?;
+            Ok(Reply::Done)
+        }
+        Call::Revoke => {
+            let form = form(format!("token={presented}"))?;
+            provider.revoke(exchange, portal, "", &form).await?;
+            Ok(Reply::Done)
+        }
+        Call::Disable => {
+            let disabled = parts.admin.users.disable_user(ROOT, user.id, None).await;
+            Ok(disabled.map_or(Reply::UNAVAILABLE, |_| Reply::Done))
+        }
+    }
+}
+
+async fn sign_in(
+    parts: &Parts,
+    exchange: &mut Exchange,
+    registration: &Registration,
+    user_name: &str,
+) -> Result<Reply, Rejection> {
+    let (provider, portal, client) = (&parts.provider, &registration.portal, registration.client);
+    let query = format!("response_type=code&scope=openid&client_id={client}&redirect_uri={REDIRECT_URI}");
+    let Started::SignIn(sealed) = provider.authorize(exchange, portal, &query).await? else {
+        unreachable!("invariant: the authorization request is valid");
+    };
+    let (request, _) = provider.open_request(exchange, portal, &sealed).await?;
+    let entry = SignIn {
+        user_name,
+        typed: str::from_utf8(PASSWORD).expect("invariant: the password is text"),
+        ..SignIn::at(client, SOURCE)
+    };
+    let session = match parts.sessions.sign_in(entry).await {
+        SignInStep::Done(done) => done.session,
+        SignInStep::Unanswered(_) => return Ok(Reply::UNAVAILABLE),
+        SignInStep::Asks(_) | SignInStep::Rejected(_) => return Ok(Reply::Error(ErrorCode::AccessDenied)),
+    };
+    let Onward::Redirect(url) = provider.answer(exchange, portal, &request, &session).await? else {
+        unreachable!("invariant: the default response mode is a redirect");
+    };
+    let (_, query) = url.split_once('?').expect("invariant: the response is in the query");
+    Ok(Reply::Code(
+        Parameters::parse(query.as_bytes())?.require("code")?.to_owned(),
+    ))
+}
+
+fn tokens(response: &Value) -> Reply {
+    let text = |name: &str| response[name].as_str().expect("invariant: a response has both tokens");
+    Reply::Tokens {
+        access: text("access_token").into(),
+        refresh: text("refresh_token").into(),
+    }
+}
