@@ -5,8 +5,8 @@
 //! ready as users grow; `audit` asks ten million records questions; `compare` does the same work with etcd, Galera and
 //! privacyIDEA in turn; `ldap` logs the people of a slapd in, and `sync` takes a hundred thousand of them over; `pages`
 //! times the console; `enrolments` goes through a portal's pages; `path` follows a lone login; `ceilings` measures the
-//! machine alone. `login`, `gap` and `compare` print the ceilings of the same run beside their figures: absolute
-//! figures move from machine to machine.
+//! machine alone; `federation` requests tokens beside oidc-provider. `login`, `gap` and `compare` print the ceilings of
+//! the same run beside their figures: absolute figures move from machine to machine.
 //!
 //! The clusters are the ones of `cluster-tests`: real processes with real fsync, made with the real commands. Caveat:
 //! nodes, load generator and kernel share this machine's processors; the processor time of each is printed.
@@ -18,6 +18,7 @@ mod ceilings;
 mod compare;
 mod directory;
 mod enrolments;
+mod federation;
 mod flood;
 mod gap;
 mod generator;
@@ -32,6 +33,7 @@ mod size;
 mod sockets;
 mod table;
 mod usage;
+mod visitor;
 
 use std::process::Command;
 
@@ -72,6 +74,8 @@ enum Work {
     Pages(pages::Options),
     /// Whole enrolments a minute, through a portal's pages
     Enrolments(enrolments::Options),
+    /// Client credentials and refreshes beside npm's oidc-provider, and RADIUS logins beside refreshes
+    Federation(federation::Options),
     /// UDP echo, batched fdatasync and Argon2id: what this machine can do at all
     Ceilings,
 }
@@ -79,7 +83,9 @@ enum Work {
 impl Work {
     fn needs_quorate(&self) -> bool {
         match self {
-            Work::Login(_) | Work::Path(_) | Work::Gap(_) | Work::Overload(_) | Work::Size(_) => true,
+            Work::Login(_) | Work::Path(_) | Work::Gap(_) | Work::Overload(_) | Work::Size(_) | Work::Federation(_) => {
+                true
+            }
             Work::Noise(_) | Work::Ldap(_) | Work::Sync(_) | Work::Pages(_) | Work::Enrolments(_) => true,
             Work::Compare(options) => options.needs_quorate(),
             Work::Audit(_) | Work::Ceilings => false,
@@ -105,6 +111,7 @@ fn main() -> Result<()> {
         Work::Audit(options) => audit::run(&options),
         Work::Pages(options) => pages::run(&options),
         Work::Enrolments(options) => enrolments::run(&options),
+        Work::Federation(options) => federation::run(&options),
         Work::Ceilings => ceilings::run().map(drop),
     }
 }

@@ -20,7 +20,7 @@ mod peer;
 mod privacyidea;
 mod quorate;
 mod report;
-mod sample;
+pub mod sample;
 mod system;
 mod txn;
 mod wire;

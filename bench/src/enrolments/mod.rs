@@ -1,8 +1,6 @@
-//! Whole enrolments through a portal's pages: sign in, choose an app, read its key, confirm a code, see "Registered".
+//! Whole enrolments through a portal's pages: sign in, choose an app, read its key, and confirm a code.
 //!
 //! Every request has a TLS connection of its own and goes to the next node. Caveat: no browser draws the pages.
-
-mod visitor;
 
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::thread;
@@ -13,9 +11,9 @@ use clap::Args;
 use cluster_tests::{Cluster, figures::percentile, otp, users};
 use serde_json::json;
 
-use self::visitor::{HOST, Site, Visitor, between};
 use crate::table::{Table, milliseconds, whole};
 use crate::usage::{Watch, pids};
+use crate::visitor::{HOST, Site, Visitor, between};
 
 const TARGET_A_MINUTE: f64 = 1_000.0;
 
@@ -104,6 +102,6 @@ fn enrol(mut visitor: Visitor<'_>, name: &str) -> Result<Duration> {
         .and_then(otp::seed_from_base32)
         .with_context(|| format!("no key in {page}"))?;
     let page = visitor.send(&page, &[("code", &otp::code(&seed, otp::timestep()))])?;
-    ensure!(page.contains(">Registered<"), "{name} is not registered: {page}");
+    ensure!(page.contains(">Setup complete<"), "{name} is not registered: {page}");
     Ok(begun.elapsed())
 }

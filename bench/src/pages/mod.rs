@@ -79,8 +79,8 @@ pub fn run(options: &Options) -> Result<()> {
     let logins = population::create(&cluster, &mut office, options)?;
     let visitor = Visitor::sign_in(&cluster, population::ADMINISTRATOR)?;
     let sizes = [options.users, options.tokens].map(|size| whole(size as f64));
-    for (list, size) in ["people", "tokens"].iter().zip(&sizes) {
-        let (page, _) = visitor.fetch(&format!("/{list}"))?;
+    for ((path, list), size) in [("/people", "users"), ("/tokens", "tokens")].iter().zip(&sizes) {
+        let (page, _) = visitor.fetch(path)?;
         ensure!(
             page.contains(&format!(">{size} {list}<")),
             "the console does not list {size} {list}"

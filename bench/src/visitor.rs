@@ -1,4 +1,4 @@
-//! As much of a browser as an enrolment needs: cookies, redirects, and forms with their hidden fields.
+//! As much of a browser as a portal needs: cookies, redirects, and forms with their hidden fields.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{BufRead, BufReader, Read, Write};
@@ -12,9 +12,10 @@ use rustls::{ClientConfig, ClientConnection, RootCertStore, StreamOwned, client:
 
 pub const HOST: &str = "register.localhost";
 
+#[derive(Clone)]
 pub struct Site {
-    nodes: Vec<SocketAddr>,
-    tls: Arc<ClientConfig>,
+    pub nodes: Vec<SocketAddr>,
+    pub tls: Arc<ClientConfig>,
 }
 
 pub struct Visitor<'a> {
@@ -25,15 +26,20 @@ pub struct Visitor<'a> {
 
 impl Site {
     pub fn of(cluster: &Cluster) -> Result<Self> {
+        let nodes = cluster.nodes.iter().map(|node| node.https).collect();
+        Self::new(nodes, CertificateDer::from_pem_file(cluster.nodes[0].ca_file())?)
+    }
+
+    pub fn new(nodes: Vec<SocketAddr>, trusted: CertificateDer<'_>) -> Result<Self> {
         let mut roots = RootCertStore::empty();
-        roots.add(CertificateDer::from_pem_file(cluster.nodes[0].ca_file())?)?;
+        roots.add(trusted)?;
         let mut tls = ClientConfig::builder()
             .with_root_certificates(roots)
             .with_no_client_auth();
         // Different people share no TLS session.
         tls.resumption = Resumption::disabled();
         Ok(Self {
-            nodes: cluster.nodes.iter().map(|node| node.https).collect(),
+            nodes,
             tls: Arc::new(tls),
         })
     }
@@ -75,7 +81,8 @@ impl<'a> Visitor<'a> {
         self.ask("POST", between(form, "action=\"", '"').context("no action")?, &body)
     }
 
-    fn ask(&mut self, method: &str, path: &str, form: &str) -> Result<String> {
+    /// The page, or the URL of a redirect to another site.
+    pub fn ask(&mut self, method: &str, path: &str, form: &str) -> Result<String> {
         let cookies = Vec::from_iter(self.cookies.iter().map(|(name, value)| format!("{name}={value}"))).join("; ");
         let (head, body) = self.exchange(&format!(
             "{method} {path} HTTP/1.1\r\nhost: {HOST}\r\norigin: https://{HOST}\r\ncookie: {cookies}\r\n\
@@ -89,7 +96,8 @@ impl<'a> Visitor<'a> {
             .extend(set.map(|(name, value)| (name.to_owned(), value.to_owned())));
         match (head.split(' ').nth(1), between(&head, "\nlocation: ", '\r')) {
             (Some("200"), _) => Ok(body),
-            (Some("303"), Some(location)) => self.open(location),
+            (Some("303"), Some(location)) if location.starts_with('/') => self.open(location),
+            (Some("303"), Some(elsewhere)) => Ok(elsewhere.to_owned()),
             _ => bail!("{method} {path}: {head}{body}"),
         }
     }
