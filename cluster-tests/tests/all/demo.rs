@@ -40,6 +40,7 @@ fn the_demo_serves_logins_survives_its_leader_and_restarts() -> Result<()> {
     // Restart: the users are the same, and used codes stay used.
     let mut again = Demo::start(&directory.to_string_lossy(), &[])?;
     ensure!(again.said["user"] == user, "the user has changed: {}", again.said);
+    again.sample_apps_reject_forgeries()?;
     let mut seventh = users_of(&directory)?.remove(6);
     again.one_step(&mut seventh)?;
     again.stop()
@@ -75,6 +76,8 @@ impl Demo {
             "ca_file",
             "console",
             "portal",
+            "oidc_app",
+            "saml_app",
         ] {
             ensure!(!said[key].is_null(), "no {key} in {said}");
         }
@@ -150,6 +153,28 @@ impl Demo {
         ensure!(past.len() > 700, "{} logins", past.len());
         for record in past {
             ensure!(record.to_string().contains("\"sample."), "{record}");
+        }
+        Ok(())
+    }
+
+    /// Neither sample application accepts an answer that Quorate has not sent.
+    fn sample_apps_reject_forgeries(&self) -> Result<()> {
+        // The response is `<Response/>`.
+        let unsigned = ["--data", "SAMLResponse=PFJlc3BvbnNlLz4="];
+        for (app, path, options, reason) in [
+            (
+                "oidc_app",
+                "callback?code=a&state=b",
+                &[][..],
+                "did not start the sign-in",
+            ),
+            ("saml_app", "acs", &unsigned[..], "the message is not signed"),
+        ] {
+            let url = self.said[app].as_str().context("no URL")?.replace("sign-in", path);
+            let mut curl = Command::new("curl");
+            curl.args(["--silent", "--noproxy", "*", &url]).args(options);
+            let page = process::succeed(curl)?;
+            ensure!(page.contains(reason), "{page}");
         }
         Ok(())
     }

@@ -10,7 +10,9 @@ use rustix::process::Signal;
 use serde_json::json;
 
 use crate::harness::{Browser, servers::certificate};
-use crate::sign_in::enter;
+use crate::sign_in::{answer, enter};
+
+const MARKUP: &str = "<b>New</b> & Co";
 
 #[test]
 fn the_tour_of_the_readme() -> Result<()> {
@@ -51,7 +53,53 @@ fn the_tour_of_the_readme() -> Result<()> {
     browser.fill("Code", &otp::code(&seed, otp::timestep()))?;
     browser.click("Confirm")?;
     browser.see("Setup complete")?;
+
+    // Markup in a name must reach the sample applications' pages as text.
+    let said = demo.shell(&format!(
+        "eval $(grep QUORATE_SOCKET more.txt); ./quorate user change {user} --display-name '{MARKUP}'"
+    ))?;
+    let line = demo
+        .screen
+        .iter()
+        .find(|line| line.contains("/oidc/"))
+        .context("no sample apps")?;
+    let [oidc, saml] = Vec::from_iter(line.split_whitespace())[..] else {
+        anyhow::bail!("not two apps in {line:?}")
+    };
+    let code = otp::code(&seed, otp::timestep() + 1);
+    sample_apps(&browser, (oidc, "demo-saml"), [user, password, &code], MARKUP).context(said)?;
+    let code = demo.shell("./quorate code - < seed 2> /dev/null")?;
+    sample_apps(
+        &browser,
+        (saml, "demo-oidc"),
+        ["demo-admin", password, code.trim()],
+        "Demo Administrator",
+    )?;
     browser.finish()
+}
+
+/// Signs in to one application, enters the other through its tile, and signs out of both there.
+fn sample_apps(
+    browser: &Browser,
+    (first, tile): (&str, &str),
+    [user, password, code]: [&str; 3],
+    name: &str,
+) -> Result<()> {
+    browser.open(first)?;
+    enter(browser, user, password)?;
+    answer(browser, "Code", code)?;
+    browser.see("verified its signature")?;
+    browser.see(name)?;
+    browser.click("All apps")?;
+    browser.click(tile)?;
+    browser.see("verified its signature")?;
+    browser.see(name)?;
+    browser.inspect(tile)?;
+    browser.click("Sign out")?;
+    browser.see("You are signed out.")?;
+    browser.see("All apps")?;
+    browser.open(first.trim_end_matches("/sign-in"))?;
+    browser.see("You are signed out.")
 }
 
 /// It has what its picture in the README has, and says that this is made up.
@@ -135,7 +183,11 @@ impl Demo {
 
     /// Pastes the commands of a step into a second terminal, and returns what that shows.
     fn run(&self, step: &str) -> Result<String> {
-        let script = format!("exec 2>&1\n{}\n{}", self.below(&self.screen[0]), self.below(step));
+        self.shell(&self.below(step))
+    }
+
+    fn shell(&self, commands: &str) -> Result<String> {
+        let script = format!("exec 2>&1\n{}\n{commands}", self.below(&self.screen[0]));
         let output = Command::new("sh").args(["-c", &script]).output()?;
         Ok(String::from_utf8(output.stdout)?)
     }

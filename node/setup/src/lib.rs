@@ -11,7 +11,7 @@
 //! Only an empty data directory and `init` start a setup. Damage never starts one, and neither does the upgrade of a
 //! cluster that has no administrator.
 //!
-//! [`SampleHistory`] fills the new cluster of `quorate demo` with sample logins.
+//! [`SampleHistory`] fills the new cluster of `quorate demo` with sample logins, and [`SampleApps`] sign in to it.
 
 #![forbid(unsafe_code)]
 #![cfg_attr(test, allow(clippy::unwrap_used, reason = "a panic is a failing test"))]
@@ -20,6 +20,7 @@ mod announce;
 pub mod limits;
 mod machine;
 mod notes;
+mod sample_apps;
 mod sample_history;
 #[cfg(test)]
 mod tests;
@@ -33,6 +34,7 @@ use quorate_storage::DataDir;
 pub use self::announce::announce_certificate;
 pub use self::machine::FirstNode;
 pub use self::notes::{Notes, discard, is_new_cluster, mark_new_cluster};
+pub use self::sample_apps::SampleApps;
 pub use self::sample_history::{SampleHistory, SetClock};
 pub use self::waiting::{HandOver, SetupQueue, Waiting};
 

@@ -1,4 +1,4 @@
-//! The limits of the first start.
+//! The limits of the first start, and of the demo's sample applications.
 
 use std::time::Duration;
 
@@ -28,3 +28,12 @@ pub const QUORUM: Duration = Duration::from_secs(10);
 
 /// For each step of the test of a name; a person is waiting.
 pub const PROBE: Duration = Duration::from_secs(3);
+
+/// Sessions, and sign-ins under way, that a sample application remembers: far more than one user of a demo needs.
+pub const SAMPLE_SESSIONS: usize = 256;
+
+/// For one request of a sample application to the portal: as long as a node may take.
+pub const SAMPLE_REQUEST: Duration = quorate_web::limits::REQUEST;
+
+/// The largest response that a sample application reads. A key set with its certificates has a few kilobytes.
+pub const SAMPLE_RESPONSE_BYTES: usize = 256 * 1024;

@@ -39,7 +39,9 @@ impl SampleApps {
     /// Serves both applications in the background, given the IDs of their clients.
     pub async fn start(self, oidc_client: String, saml_client: String) -> std::io::Result<()> {
         let (listener, apps) = (TcpListener::bind(self.address).await?, Arc::new(self));
-        let routes = Router::new().merge(oidc::routes(apps.clone(), oidc_client)).merge(saml::routes(apps, saml_client));
+        let routes = Router::new()
+            .merge(oidc::routes(apps.clone(), oidc_client))
+            .merge(saml::routes(apps, saml_client));
         tokio::spawn(axum::serve(listener, routes).into_future());
         Ok(())
     }
@@ -58,9 +60,14 @@ impl SampleApps {
         let request = request.header(header::HOST, authority).body(Bytes::from(body))?;
         let tls = Tls::new(Trust::Authorities(self.authorities.clone())).for_http();
         let exchange = async {
-            let stream = tls.connect(TcpStream::connect(self.portal_address).await?, host).await?;
+            let stream = tls
+                .connect(TcpStream::connect(self.portal_address).await?, host)
+                .await?;
             let response = http::exchange(stream, request).await?;
-            Ok((response.status(), String::from_utf8(response.read(limits::SAMPLE_RESPONSE_BYTES).await.bytes)?))
+            Ok((
+                response.status(),
+                String::from_utf8(response.read(limits::SAMPLE_RESPONSE_BYTES).await.bytes)?,
+            ))
         };
         tokio::time::timeout(limits::SAMPLE_REQUEST, exchange).await?
     }
@@ -74,5 +81,7 @@ fn successful((status, body): (StatusCode, String)) -> Result<String, BoxError> 
 }
 
 fn form(pairs: &[(&str, &str)]) -> String {
-    form_urlencoded::Serializer::new(String::new()).extend_pairs(pairs).finish()
+    form_urlencoded::Serializer::new(String::new())
+        .extend_pairs(pairs)
+        .finish()
 }

@@ -58,7 +58,12 @@ pub fn routes(site: Arc<SampleApps>, client_id: String) -> Router {
         .route(SIGN_IN, get(sign_in))
         .route(CALLBACK, get(callback))
         .route(SIGN_OUT, post(sign_out))
-        .with_state(Arc::new(App { site, client_id, started: Store::new(), sessions: Store::new() }))
+        .with_state(Arc::new(App {
+            site,
+            client_id,
+            started: Store::new(),
+            sessions: Store::new(),
+        }))
 }
 
 async fn home(State(app): State<Arc<App>>, headers: HeaderMap) -> Response {
@@ -66,10 +71,13 @@ async fn home(State(app): State<Arc<App>>, headers: HeaderMap) -> Response {
         return app.show(Content::SignedOut);
     };
     // Back-channel logout needs HTTPS, so this application asks whether its sign-in is still valid.
-    let request = Request::get(discovery::USERINFO).header(header::AUTHORIZATION, format!("Bearer {}", tokens.access_token));
+    let request =
+        Request::get(discovery::USERINFO).header(header::AUTHORIZATION, format!("Bearer {}", tokens.access_token));
     app.show(match app.site.send(request, String::new()).await {
         Ok((StatusCode::UNAUTHORIZED, _)) => Content::SignedOut,
-        other => other.and_then(successful).map_or_else(Content::Failed, |_| Content::SignedIn(claims)),
+        other => other
+            .and_then(successful)
+            .map_or_else(Content::Failed, |_| Content::SignedIn(claims)),
     })
 }
 
@@ -86,7 +94,11 @@ async fn sign_in(State(app): State<Arc<App>>) -> Response {
         ("code_challenge", &code_challenge(&verifier)),
         ("code_challenge_method", "S256"),
     ]);
-    redirect_with_cookie(&format!("{}{}?{query}", app.site.portal, discovery::AUTHORIZE), HOME, &state)
+    redirect_with_cookie(
+        &format!("{}{}?{query}", app.site.portal, discovery::AUTHORIZE),
+        HOME,
+        &state,
+    )
 }
 
 async fn callback(State(app): State<Arc<App>>, headers: HeaderMap, uri: Uri) -> Response {
@@ -100,7 +112,10 @@ async fn sign_out(State(app): State<Arc<App>>, headers: HeaderMap) -> Redirect {
     let Some((tokens, _)) = app.sessions.take(cookie(&headers)) else {
         return Redirect::to(HOME);
     };
-    let query = form(&[("id_token_hint", &tokens.id_token), ("post_logout_redirect_uri", &app.site.url(HOME))]);
+    let query = form(&[
+        ("id_token_hint", &tokens.id_token),
+        ("post_logout_redirect_uri", &app.site.url(HOME)),
+    ]);
     Redirect::to(&format!("{}{}?{query}", app.site.portal, discovery::LOGOUT))
 }
 
@@ -108,7 +123,9 @@ impl App {
     async fn redeem(&self, cookie: &str, query: &str) -> Result<(Tokens, Rows), BoxError> {
         let query = Parameters::parse(query.as_bytes())?;
         let state = query.get("state").filter(|state| *state == cookie);
-        let (verifier, nonce) = state.and_then(|state| self.started.take(state)).ok_or("this browser did not start the sign-in")?;
+        let (verifier, nonce) = state
+            .and_then(|state| self.started.take(state))
+            .ok_or("this browser did not start the sign-in")?;
         if let Some(error) = query.get("error") {
             return Err(error.into());
         }
@@ -138,10 +155,22 @@ impl App {
             ("exp", claims["exp"].as_i64() > Some(Timestamp::now().as_second())),
         ])?;
         let shown = |value: &Value| value.as_str().map_or_else(|| value.to_string(), str::to_owned);
-        Ok(claims.as_object().into_iter().flatten().map(|(name, value)| (name.clone(), shown(value))).collect())
+        Ok(claims
+            .as_object()
+            .into_iter()
+            .flatten()
+            .map(|(name, value)| (name.clone(), shown(value)))
+            .collect())
     }
 
     fn show(&self, content: Content) -> Response {
-        Page { protocol: "OpenID Connect", proof: "ID token", home: HOME, portal: &self.site.portal, content }.into_response()
+        Page {
+            protocol: "OpenID Connect",
+            proof: "ID token",
+            home: HOME,
+            portal: &self.site.portal,
+            content,
+        }
+        .into_response()
     }
 }

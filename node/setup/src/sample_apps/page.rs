@@ -32,7 +32,10 @@ impl IntoResponse for Page<'_> {
             Content::SignedOut | Content::SignedIn(_) => StatusCode::OK,
         };
         let policy = "default-src 'none'; style-src 'unsafe-inline'; img-src data:; frame-ancestors 'none'";
-        let headers = [(header::CACHE_CONTROL, "no-store"), (header::CONTENT_SECURITY_POLICY, policy)];
+        let headers = [
+            (header::CACHE_CONTROL, "no-store"),
+            (header::CONTENT_SECURITY_POLICY, policy),
+        ];
         (status, headers, Html(self.to_string())).into_response()
     }
 }

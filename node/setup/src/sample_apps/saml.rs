@@ -43,7 +43,12 @@ struct Session {
 }
 
 pub fn client(site: &SampleApps) -> ClientSettings {
-    let field = |name: &str| AttributeRule { name: name.to_owned(), source: "field".to_owned(), value: name.to_owned(), if_group: None };
+    let field = |name: &str| AttributeRule {
+        name: name.to_owned(),
+        source: "field".to_owned(),
+        value: name.to_owned(),
+        if_group: None,
+    };
     ClientSettings {
         name: Some("demo-saml".to_owned()),
         home_url: Some(site.url(SIGN_IN)),
@@ -67,7 +72,12 @@ pub fn routes(site: Arc<SampleApps>, client_id: String) -> Router {
         .route(ACS, post(consume))
         .route(SIGN_OUT, post(sign_out))
         .route(SINGLE_LOGOUT, get(single_logout))
-        .with_state(Arc::new(App { site, client_id, started: Store::new(), sessions: Store::new() }))
+        .with_state(Arc::new(App {
+            site,
+            client_id,
+            started: Store::new(),
+            sessions: Store::new(),
+        }))
 }
 
 async fn home(State(app): State<Arc<App>>, headers: HeaderMap) -> Response {
@@ -88,7 +98,11 @@ async fn sign_in(State(app): State<Arc<App>>) -> Redirect {
 }
 
 async fn consume(State(app): State<Arc<App>>, form: String) -> Response {
-    match app.verified(&form).await.and_then(|response| app.read_response(&response)) {
+    match app
+        .verified(&form)
+        .await
+        .and_then(|response| app.read_response(&response))
+    {
         Ok(session) => redirect_with_cookie(HOME, HOME, &app.sessions.add(session)),
         Err(error) => app.show(Content::Failed(error)),
     }
@@ -98,8 +112,13 @@ async fn sign_out(State(app): State<Arc<App>>, headers: HeaderMap) -> Redirect {
     let Some(session) = app.sessions.take(cookie(&headers)) else {
         return Redirect::to(HOME);
     };
-    let name_id = NameId { format: &session.name_id_format, value: &session.name_id };
-    app.send_logout("SAMLRequest", "", |header| header.logout_request(name_id, &session.index))
+    let name_id = NameId {
+        format: &session.name_id_format,
+        value: &session.name_id,
+    };
+    app.send_logout("SAMLRequest", "", |header| {
+        header.logout_request(name_id, &session.index)
+    })
 }
 
 async fn single_logout(State(app): State<Arc<App>>, uri: Uri) -> Response {
@@ -116,7 +135,8 @@ impl App {
         let message = Envelope::open(encoded)?;
         let metadata = self.site.get(&format!("{METADATA}?client={}", self.client_id)).await?;
         let metadata = Document::parse(&metadata)?;
-        let keys = named(metadata.root(), "X509Certificate").filter_map(|node| Some(Certificate::from_base64(&text(node)).ok()?.key));
+        let keys = named(metadata.root(), "X509Certificate")
+            .filter_map(|node| Some(Certificate::from_base64(&text(node)).ok()?.key));
         message.verify(&Vec::from_iter(keys))?;
         Ok(message)
     }
@@ -125,21 +145,35 @@ impl App {
     fn read_response(&self, response: &Envelope) -> Result<Session, BoxError> {
         let document = Document::parse(response.xml())?;
         // Only a child counts, because the signature does not cover what is inside the signature's own element.
-        let assertion = document.root_element().children().find(|node| node.tag_name().name() == "Assertion");
+        let assertion = document
+            .root_element()
+            .children()
+            .find(|node| node.tag_name().name() == "Assertion");
         let assertion = assertion.ok_or("the response has no assertion")?;
         let value = |name| named(assertion, name).next().map(text).unwrap_or_default();
-        let attribute = |of, name: &str| named(assertion, of).find_map(|node| node.attribute(name)).unwrap_or_default();
+        let attribute = |of, name: &str| {
+            named(assertion, of)
+                .find_map(|node| node.attribute(name))
+                .unwrap_or_default()
+        };
         let confirmation = |name| attribute("SubjectConfirmationData", name);
         for (name, holds) in [
             ("Issuer", value("Issuer") == self.at_portal(METADATA)),
             ("Audience", value("Audience") == self.site.url(HOME)),
             ("Recipient", confirmation("Recipient") == self.site.url(ACS)),
-            ("NotOnOrAfter", confirmation("NotOnOrAfter").parse::<Timestamp>()? > Timestamp::now()),
-            ("InResponseTo", self.started.take(confirmation("InResponseTo")).is_some()),
+            (
+                "NotOnOrAfter",
+                confirmation("NotOnOrAfter").parse::<Timestamp>()? > Timestamp::now(),
+            ),
+            (
+                "InResponseTo",
+                self.started.take(confirmation("InResponseTo")).is_some(),
+            ),
         ] {
             holds.then_some(()).ok_or(Error::Invalid(name))?;
         }
-        let statements = ["NameID", "Issuer", "Audience", "AuthnContextClassRef"].map(|name| (name.to_owned(), value(name)));
+        let statements =
+            ["NameID", "Issuer", "Audience", "AuthnContextClassRef"].map(|name| (name.to_owned(), value(name)));
         let attributes = named(assertion, "Attribute").map(|node| {
             let values = Vec::from_iter(named(node, "AttributeValue").map(text));
             (node.attribute("Name").unwrap_or_default().to_owned(), values.join(", "))
@@ -156,8 +190,11 @@ impl App {
         let received = message.read()?;
         match received.body {
             Body::LogoutRequest(request) => {
-                self.sessions.remove_if(|session| request.session_indexes.contains(&session.index));
-                Ok(self.send_logout("SAMLResponse", &received.id, |header| header.logout_response(Status::Success)))
+                self.sessions
+                    .remove_if(|session| request.session_indexes.contains(&session.index));
+                Ok(self.send_logout("SAMLResponse", &received.id, |header| {
+                    header.logout_response(Status::Success)
+                }))
             }
             Body::LogoutResponse { is_success: true } => Ok(Redirect::to(HOME)),
             _ => Err("Quorate did not confirm the sign-out".into()),
@@ -181,7 +218,14 @@ impl App {
     }
 
     fn show(&self, content: Content) -> Response {
-        Page { protocol: "SAML", proof: "SAML response", home: HOME, portal: &self.site.portal, content }.into_response()
+        Page {
+            protocol: "SAML",
+            proof: "SAML response",
+            home: HOME,
+            portal: &self.site.portal,
+            content,
+        }
+        .into_response()
     }
 }
 
@@ -197,5 +241,9 @@ fn named<'a>(parent: Node<'a, 'a>, name: &'static str) -> impl Iterator<Item = N
 
 /// All text of an element. Signatures ignore comments, so a comment must not cut a value short.
 fn text(element: Node<'_, '_>) -> String {
-    element.children().filter(Node::is_text).filter_map(|node| node.text()).collect()
+    element
+        .children()
+        .filter(Node::is_text)
+        .filter_map(|node| node.text())
+        .collect()
 }

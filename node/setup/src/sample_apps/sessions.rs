@@ -25,7 +25,11 @@ impl<T: Clone> Store<T> {
     }
 
     pub fn find(&self, key: &str) -> Option<T> {
-        self.0.lock().iter().find(|(other, _)| other == key).map(|(_, value)| value.clone())
+        self.0
+            .lock()
+            .iter()
+            .find(|(other, _)| other == key)
+            .map(|(_, value)| value.clone())
     }
 
     pub fn take(&self, key: &str) -> Option<T> {
@@ -46,8 +50,13 @@ pub fn random_text() -> String {
 
 /// The key in the browser's cookie; empty if it has none.
 pub fn cookie(headers: &HeaderMap) -> &str {
-    let all = headers.get(header::COOKIE).and_then(|all| all.to_str().ok()).unwrap_or_default();
-    all.split("; ").find_map(|pair| pair.strip_prefix("quorate-sample=")).unwrap_or_default()
+    let all = headers
+        .get(header::COOKIE)
+        .and_then(|all| all.to_str().ok())
+        .unwrap_or_default();
+    all.split("; ")
+        .find_map(|pair| pair.strip_prefix("quorate-sample="))
+        .unwrap_or_default()
 }
 
 /// Sets the cookie of the application at `home`, and redirects.

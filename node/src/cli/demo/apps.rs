@@ -36,5 +36,9 @@ async fn register(api: &Api, mut settings: ClientSettings) -> Done<String> {
         return Ok(client.id);
     }
     settings.application = Some(content::APPLICATION.to_owned());
-    Ok(api.tell(Client::CREATE.without_preview(), &[], &settings).await?.client.id)
+    Ok(api
+        .tell(Client::CREATE.without_preview(), &[], &settings)
+        .await?
+        .client
+        .id)
 }

@@ -18,7 +18,7 @@ pub const PASSCODE_FROM: &str = "127.0.0.2";
 /// Has the password and the seed of the demo's user, and so can log in with a code that this user has used up.
 pub const SECOND_USER: &str = "demo-2";
 
-const APPLICATION: &str = "demo";
+pub const APPLICATION: &str = "demo";
 
 /// Creates everything, unless an earlier demo has done so.
 pub async fn create(api: &Api, home: &Home, plan: &mut Plan) -> Done {

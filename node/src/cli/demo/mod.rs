@@ -7,11 +7,13 @@
 //! - [`children`] starts the nodes and watches them. Killing a node, for example with `kill -9`, is what the demo is
 //!   for: it reports that and continues. The nodes end with the demo, however it ends.
 //! - [`content`] creates what a login needs; [`crowd`] creates thousands of users; [`console`] opens the console.
+//! - [`apps`] starts a sample application for OpenID Connect and one for SAML.
 //! - [`front`] gives console and portal an address that outlives any node.
 //! - [`report`] prints the result, as text or as one line of JSON.
 //!
 //! For testing only: everything listens on loopback, and the secrets are printed.
 
+mod apps;
 mod children;
 mod console;
 mod content;
@@ -132,12 +134,21 @@ async fn bring_up(
     content::create(&api, home, plan).await?;
     crowd::create(&api, home, plan, users).await?;
     // The nodes are useful without the links, and the demo's administrator may have been deleted.
-    let reported = |link: Done<String>| link.map_err(|failure| failure.report()).ok();
+    let portal = reported(console::portal(&api, plan).await);
+    let apps = match &portal {
+        Some(portal) => reported(apps::start(&api, home, plan, portal).await),
+        None => None,
+    };
     let links = report::Links {
-        portal: reported(console::portal(&api, plan).await),
+        portal,
+        apps,
         console: reported(console::link(&api, plan).await),
     };
     Ok((status, links))
+}
+
+fn reported<T>(result: Done<T>) -> Option<T> {
+    result.map_err(|failure| failure.report()).ok()
 }
 
 async fn create_cluster(home: &Home, plan: &mut Plan) -> Done {

@@ -56,6 +56,8 @@ pub struct Plan {
     pub nodes: Vec<NodePlan>,
     /// See [`Plan::front`]. Plans of earlier releases get it when they are read.
     front: Option<SocketAddr>,
+    /// The same for [`Plan::apps`].
+    apps: Option<SocketAddr>,
     /// Shared secret of both RADIUS clients.
     pub secret: String,
     pub user: String,
@@ -149,9 +151,10 @@ impl Home {
             Err(e) if e.kind() == std::io::ErrorKind::NotFound => Plan::new()?,
             Err(e) => return Err(unusable(&e)),
         };
-        if plan.front.is_none() {
+        if plan.front.is_none() || plan.apps.is_none() {
             let mut taken = Vec::from_iter(plan.ports().map(|(_, address)| address.port()));
-            plan.front = Some(free_address(&mut taken)?);
+            plan.front.get_or_insert(free_address(&mut taken)?);
+            plan.apps.get_or_insert(free_address(&mut taken)?);
             self.remember(&plan)?;
         }
         Ok(plan)
@@ -257,6 +260,7 @@ impl Plan {
         Ok(Plan {
             nodes,
             front: None,
+            apps: None,
             secret: BASE32_NOPAD.encode(&random::<15>()).to_ascii_lowercase(),
             user: "demo".to_owned(),
             password: pronounceable(),
@@ -290,6 +294,11 @@ impl Plan {
         self.front.expect("invariant: Home::plan has chosen it")
     }
 
+    /// The address of the sample applications.
+    pub fn apps(&self) -> SocketAddr {
+        self.apps.expect("invariant: Home::plan has chosen it")
+    }
+
     /// Every address, with what it is for.
     fn ports(&self) -> impl Iterator<Item = (String, SocketAddr)> {
         let of_node = |node: &NodePlan| {
@@ -301,7 +310,8 @@ impl Plan {
             .map(|(what, address)| (format!("{what} port of {}", node.name), address))
         };
         let front = self.front.map(|address| ("port of the console".to_owned(), address));
-        self.nodes.iter().flat_map(of_node).chain(front)
+        let apps = self.apps.map(|address| ("port of the sample apps".to_owned(), address));
+        self.nodes.iter().flat_map(of_node).chain(front).chain(apps)
     }
 }
 

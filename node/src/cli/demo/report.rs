@@ -20,6 +20,8 @@ use super::{
 pub struct Links {
     pub console: Option<String>,
     pub portal: Option<String>,
+    /// The sample applications for OpenID Connect and SAML.
+    pub apps: Option<[String; 2]>,
 }
 
 /// The output of `--json`. Scripts rely on these names.
@@ -29,6 +31,9 @@ struct Line<'a> {
     /// A one-time sign-in link.
     console: Option<&'a str>,
     portal: Option<&'a str>,
+    /// Where a sign-in to each sample application starts.
+    oidc_app: Option<&'a str>,
+    saml_app: Option<&'a str>,
     /// A user who has `password` and no factor.
     newcomer: &'static str,
     secret: &'a str,
@@ -63,6 +68,8 @@ pub fn json_line(home: &Home, plan: &Plan, children: &Children, status: &Cluster
         nodes: nodes(home, plan, children, status),
         console: links.console.as_deref(),
         portal: links.portal.as_deref(),
+        oidc_app: links.apps.as_ref().map(|[oidc, _]| oidc.as_str()),
+        saml_app: links.apps.as_ref().map(|[_, saml]| saml.as_str()),
         newcomer: NEWCOMER,
         secret: &plan.secret,
         user: &plan.user,
@@ -109,6 +116,7 @@ pub fn tour(home: &Home, plan: &Plan, children: &Children, status: &ClusterStatu
     let (dir, user, password) = (quoted(home.path()), &plan.user, &plan.password);
     let missing = "(not available; see the error above)";
     let [portal, console] = [&links.portal, &links.console].map(|link| link.as_deref().unwrap_or(missing));
+    let apps = links.apps.as_ref().map_or(missing.to_owned(), |urls| urls.join("   "));
     format!(
         "Three nodes are running; Ctrl-C stops them. In a second terminal, start with:
      cd {dir}
@@ -125,6 +133,8 @@ pub fn tour(home: &Home, plan: &Plan, children: &Children, status: &ClusterStatu
          --secret-file secret --password-file password --seed-file seed
 4. Open the portal as a new user, and set up an authenticator app.
      {portal}   user {NEWCOMER}   password {password}
+Then try single sign-on with the sample apps for OpenID Connect and SAML:
+     {apps}
 
 More to try, and a QR code for your phone: cat more.txt
 Users and clients named \"sample\" and their logins are generated data.
