@@ -81,6 +81,26 @@ fn the_chapters_on_the_login_page_and_single_sign_on_work_as_they_are_written() 
 }
 
 #[test]
+fn the_chapters_on_the_identity_provider_work_as_they_are_written() {
+    with_cluster(1, |cluster| {
+        let stage = Stage::after(&[
+            "portal create login --url https://login.example.org",
+            "application create web --factor password --factor code",
+            "user create alice",
+        ]);
+        perform(cluster, "openid-connect", &stage)?;
+        for chapter in ["attributes", "oauth", "entra"] {
+            perform(cluster, chapter, &Stage::default())?;
+        }
+        for file in fs::read_dir(repository("docs/guide/saml"))? {
+            let chapter = format!("saml/{}", file?.file_name().display());
+            perform(cluster, chapter.trim_end_matches(".md"), &Stage::default())?;
+        }
+        Ok(())
+    });
+}
+
+#[test]
 fn the_chapter_on_the_authenticator_works_as_it_is_written() {
     with_cluster(1, |cluster| perform(cluster, "authenticator", &Stage::default()));
 }

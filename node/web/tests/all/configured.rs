@@ -88,6 +88,9 @@ async fn every_kind_is_created_listed_changed_disabled_enabled_and_deleted() {
             for (field, value) in difference.as_object().unwrap() {
                 expected[field] = value.clone();
             }
+            if kind.path == "signing-keys" {
+                expected["active"] = expected["enabled"].clone();
+            }
             assert_eq!(changed, expected, "all other fields keep their value");
         }
         assert_eq!(node.status("DELETE", &path, None).await, 204, "{path}");

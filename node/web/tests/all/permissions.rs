@@ -53,6 +53,14 @@ async fn every_route_refuses_exactly_the_roles_that_the_table_does_not_name() {
     let mut text = format!("{:<22}{:<22}roles\n", "operation", "permission");
     let Routes { guarded, open } = routes();
     for (id, method, path) in guarded {
+        if path.contains("/me/tokens") {
+            for (role, bearer) in &bearers {
+                let answer = node.with_token(bearer, method, &path, None).await;
+                assert_eq!(answer.status, 403, "{id} by {role:?}");
+            }
+            writeln!(text, "{id:<22}{:<22}only a user's access token", "").unwrap();
+            continue;
+        }
         let refused = node.with_token(&bearers[0].1, method, &path, None).await;
         let named = refused.problem().permission;
         let named = named.unwrap_or_else(|| panic!("{id}: no permission is named in the response"));
