@@ -53,7 +53,7 @@ struct OidcOptions {
     /// How the client authenticates; none is for public clients [default: secret]
     #[arg(long, value_name = "secret|private_key_jwt|none")]
     authentication: Option<String>,
-    /// JSON Web Key Set with the client's public keys, for private_key_jwt
+    /// JSON Web Key Set with the client's public keys, for private_key_jwt. An empty file removes them
     #[arg(long, value_name = "FILE")]
     jwks: Option<PathBuf>,
     /// URI at which the client publishes those keys; "" for none

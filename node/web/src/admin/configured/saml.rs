@@ -156,8 +156,14 @@ async fn read_metadata(
 pub(super) fn check_entity_id(state: &State, edit: &mut Edit<ClientId>) {
     let settings = &edit.draft.settings;
     let mut others = state.clients().filter(|other| other.shares_audience_with(settings));
-    if others.any(|other| edit.previous().is_none_or(|own| own.id != other.id)) {
-        edit.draft.errors.add("saml.entity_id", msg::is_taken(), None);
+    let other = others.find(|other| edit.previous().is_none_or(|own| own.id != other.id));
+    if let Some((own, other)) = settings.saml().zip(other.and_then(|other| other.saml())) {
+        let taken = [Some(&other.provider.entity_id), other.audience.as_ref()];
+        let field = match taken.contains(&Some(&own.provider.entity_id)) {
+            true => "saml.entity_id",
+            false => "saml.audience",
+        };
+        edit.draft.errors.add(field, msg::is_taken(), None);
     }
 }
 
