@@ -30,6 +30,7 @@ mod fault_clock;
 mod fault_disk;
 mod fault_network;
 mod fault_process;
+mod federation;
 mod first_hour;
 mod gateway_limits;
 mod guide;

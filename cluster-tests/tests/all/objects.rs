@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 const DIRECTORY: &str = "--controller ldaps://127.0.0.1:1 --base dc=example --account cn=quorate";
 
 /// The command of each kind, the options that create one, and options that change it.
-fn kinds() -> [(&'static str, String, String); 11] {
+fn kinds() -> [(&'static str, String, String); 13] {
     let directory = format!("--domain example.org --sync-every-s 0 --account-password-stdin {DIRECTORY}");
     let directory_change = format!("--sync-every-s 0 --groups {DIRECTORY}");
     [
@@ -28,6 +28,8 @@ fn kinds() -> [(&'static str, String, String); 11] {
         ),
         ("reset-profile", "--per-user 3", "--per-user 4"),
         ("captcha", "--effort 1000", "--effort 2000"),
+        ("signing-key", "--algorithm ES256", "--active-from 7d"),
+        ("oauth-client", "--role auditor", "--endpoint listUsers"),
     ]
     .map(|(kind, create, change)| (kind, create.to_owned(), change.to_owned()))
 }

@@ -1,0 +1,98 @@
+//! What clients can rely on across a rename, a key rotation, a restore and the loss of the quorum.
+
+use std::thread;
+
+use anyhow::{Result, ensure};
+use cluster_tests::{Cluster, Expect, cluster::Sources, with_cluster};
+use serde_json::json;
+
+use super::site::{PASSWORD_ONLY, Site};
+use super::{api_clients::ApiClient, relying_party::RelyingParty, service_provider::ServiceProvider, text};
+use crate::backup::new_machine;
+
+#[test]
+fn identifiers_and_signing_keys_survive_a_restore_and_grants_do_not() {
+    with_cluster(1, |cluster| {
+        let site = Site::create(&cluster.nodes[0])?;
+        let crm = ServiceProvider::create(&site, "crm", PASSWORD_ONLY)?;
+        let mut app = RelyingParty::create(&site, "wiki", &format!("{PASSWORD_ONLY} --offline-days 30"))?;
+        let mut user = site.user("alice")?;
+        let identity = |site: &Site<'_>, app: &RelyingParty, user: &_| {
+            let browser = &mut site.browser();
+            let response = crm.sign_in(browser, user, "")?;
+            let subject = app.claims(&app.tokens(browser, &[])?)?["sub"].take();
+            anyhow::Ok((
+                response.text("NameID"),
+                response.text("X509Certificate"),
+                subject,
+                app.keys()?,
+            ))
+        };
+        let original = identity(&site, &app, &user)?;
+        site.node.cli("user change alice --name alicia")?;
+        user.name = "alicia".to_owned();
+        let tokens = app.sign_in(&mut site.browser(), &user, &[("scope", "openid offline_access")])?;
+        site.node.cli("key rotate --grace 1")?;
+        ensure!(identity(&site, &app, &user)? == original);
+        let tokens = app.refresh(&tokens)?.json(200)?;
+
+        let file = cluster.folder().join("backup").display().to_string();
+        site.node.quorate(&["backup", "create", &file])?;
+        let restored = Cluster::empty(Sources::LOOPBACK)?;
+        let mut node = new_machine(&restored, site.node, None)?;
+        node.quorate(&["restore", &file])?;
+        node.start_and_wait()?;
+        let site = Site { node: &node };
+        app.http = site.browser();
+        ensure!(identity(&site, &app, &user)? == original);
+        app.has_lost(&tokens)
+    });
+}
+
+#[test]
+fn without_a_quorum_tokens_are_neither_accepted_nor_called_invalid() {
+    with_cluster(3, |cluster| {
+        let site = Site::create(&cluster.nodes[0])?;
+        let (mut app, browser) = (RelyingParty::create(&site, "wiki", "")?, &mut site.browser());
+        let first = app.sign_in(browser, &site.user("alice")?, &[])?;
+        let (code, tokens) = (app.callback(browser, &[])?, app.refresh(&first)?.json(200)?);
+        let agent = ApiClient::create(&site, "hr", "--role auditor")?;
+        let access = agent.token(&[])?.json(200)?;
+        cluster.converged()?;
+        app.http = Site {
+            node: &cluster.nodes[1],
+        }
+        .browser();
+        app.refresh(&first)?
+            .json(200)?
+            .must_have(json!({"refresh_token": tokens["refresh_token"]}))?;
+        app.http = site.browser();
+
+        cluster.nodes[1].kill()?;
+        cluster.nodes[2].kill()?;
+        let form = [("token", text(&tokens["access_token"]))];
+        // Each request waits for its deadline.
+        thread::scope(|scope| -> Result<()> {
+            for request in [
+                scope.spawn(|| app.redeem(&code, &[])),
+                scope.spawn(|| app.refresh(&tokens)),
+                scope.spawn(|| app.userinfo(&tokens)),
+                scope.spawn(|| app.call("introspect", &form)),
+                scope.spawn(|| app.call("revoke", &form)),
+                scope.spawn(|| app.authorize(browser, &[("prompt", "none")])),
+                scope.spawn(|| agent.token(&[])),
+                scope.spawn(|| agent.get(&access, "users")),
+            ] {
+                request.join().expect("no panic")?.json(503)?;
+            }
+            Ok(())
+        })?;
+        browser.get("/.well-known/openid-configuration")?.json(200)?;
+        app.claims(&tokens)?;
+
+        cluster.restart(1)?;
+        cluster.nodes[0].ready()?;
+        app.redeem(&code, &[])?.json(200)?;
+        app.refresh(&tokens)?.json(200).map(drop)
+    });
+}
