@@ -20,6 +20,22 @@ pub fn traefik() -> Option<PathBuf> {
     )
 }
 
+/// One of the OpenID Connect clients.
+pub fn oauth2_proxy() -> Option<PathBuf> {
+    find(
+        "oauth2-proxy/bin/oauth2-proxy",
+        "oauth2-proxy, which ops/servers installs with micromamba",
+    )
+}
+
+/// The folder `node_modules` with openid-client and node-saml, which are installed together.
+pub fn sso_libraries() -> Option<PathBuf> {
+    find(
+        "tools/node_modules/openid-client/..",
+        "openid-client and node-saml, which ops/tools installs with npm",
+    )
+}
+
 /// The script that checks pages for accessibility.
 pub fn axe() -> Option<PathBuf> {
     find(

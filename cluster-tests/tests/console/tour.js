@@ -3,6 +3,9 @@
 // Addresses of one kind differ only in IDs, numbers, roles and their query.
 function kindOf(url) {
   const path = url.pathname.replace(/\/([a-z]+-[0-9a-f]{16}|\d+|(?<=roles\/)\w+)(?=\/|$)/g, "/one");
+  // Each protocol has its own form for a new client.
+  const protocol = url.searchParams.get("protocol");
+  if (protocol) return `${path}/${protocol}`;
   return path + (isChosenForm(url) ? "/form" : "");
 }
 

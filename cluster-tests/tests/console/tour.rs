@@ -165,6 +165,8 @@ fn furnish(stage: &Stage) -> Result<()> {
         "account": "cn=quorate", "account_password": "secret",
     });
     api.add_directory("tour-office", "tour.example", &settings)?;
+    api.post("/api/v1/signing-keys", &json!({"name": "tour", "algorithm": "ES256"}))?;
+    api.post("/api/v1/oauth-clients", &json!({"name": "tour", "role": "auditor"}))?;
     let node = &stage.cluster.nodes[0];
     node.quorate(&["rule", "create", "tour-guests", "--user", "tour-*", "--refuse"])?;
     node.quorate(&["reply", "create", "tour-vlan", "--group", "tour", "--vlan", "20"])?;

@@ -53,7 +53,12 @@ impl Browser {
 
     /// Replaces the content of a field in one piece, like a phone's keyboard. [`Browser::press`] types key by key.
     pub fn fill(&self, label: &str, text: &str) -> Result<()> {
-        let field = self.step_to(FIELDS, label, "")?;
+        self.fill_in("", label, text)
+    }
+
+    /// The same for the field that is nearest to the text `near`.
+    pub fn fill_in(&self, near: &str, label: &str, text: &str) -> Result<()> {
+        let field = self.step_to(FIELDS, label, near)?;
         if self.call("prepare", json!([field, text]))? == false {
             return Ok(());
         }

@@ -71,9 +71,14 @@ pub fn configure(nodes: &mut [Node], lines: &str) -> Result<()> {
 
 /// Writes `NAME.pem` and `NAME.pem.key`, for `NAME.test` and this machine.
 pub fn self_signed(folder: &Path, name: &str) -> Result<()> {
+    self_signed_for(folder, name, &format!("{name}.test"))
+}
+
+/// The same for another host name.
+pub fn self_signed_for(folder: &Path, name: &str, host: &str) -> Result<()> {
     let line = format!(
         "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN={name} -out {name}.pem \
-         -keyout {name}.pem.key -addext basicConstraints=CA:FALSE -addext subjectAltName=DNS:{name}.test,IP:127.0.0.1"
+         -keyout {name}.pem.key -addext basicConstraints=CA:FALSE -addext subjectAltName=DNS:{host},IP:127.0.0.1"
     );
     process::succeed(command(folder, &line)).map(drop)
 }
@@ -89,7 +94,7 @@ pub fn certificate(folder: &Path, server: SocketAddr, name: &str, ca: &str) -> R
 }
 
 /// The words of a line, which may begin with variables for the environment.
-fn command(folder: &Path, line: &str) -> Command {
+pub fn command(folder: &Path, line: &str) -> Command {
     let mut command = Command::new("env");
     command.current_dir(folder).args(line.split_whitespace());
     command

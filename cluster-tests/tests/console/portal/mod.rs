@@ -5,6 +5,7 @@ mod authenticator;
 mod captcha;
 mod enrol;
 mod entrance;
+mod federation;
 mod inbox;
 mod languages;
 mod login;
@@ -30,6 +31,7 @@ fn portals() {
         sign_in::SCENARIOS,
         passkeys::SCENARIOS,
         login::SCENARIOS,
+        federation::SCENARIOS,
         captcha::SCENARIOS,
         welcome::SCENARIOS,
         authenticator::SCENARIOS,

@@ -13,7 +13,7 @@ use serde_json::json;
 use super::{inbox::Inbox, push_service::PushService};
 use crate::harness::{
     Browser, Stage, Venue,
-    servers::{BALANCER, Server, configure, self_signed},
+    servers::{BALANCER, Server, configure, self_signed_for},
 };
 
 pub struct Portal {
@@ -22,7 +22,8 @@ pub struct Portal {
     pub url: String,
     pub inbox: Inbox,
     pub push: PushService,
-    front: SocketAddr,
+    /// The address of the balancer.
+    pub front: SocketAddr,
     balancer: Option<Server>,
     played: u8,
 }
@@ -38,7 +39,7 @@ impl Venue for Portal {
             &mut stage.cluster.nodes,
             &format!("http_proxies = '{BALANCER}'\n{}", push.section()),
         )?;
-        self_signed(stage.cluster.folder(), "balancer")?;
+        self_signed_for(stage.cluster.folder(), "balancer", "register.localhost")?;
         let front = free();
         let portal = Self {
             url: format!("https://register.localhost:{}", front.port()),

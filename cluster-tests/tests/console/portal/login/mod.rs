@@ -67,11 +67,12 @@ pub const SCENARIOS: &[Scenario] = &[
 ];
 
 /// Deletes the web applications afterwards: the changes of other scenarios would lock users out of them.
-fn alone(portal: &mut Portal, scenario: fn(&mut Portal) -> Result<()>) -> Result<()> {
+pub fn alone(portal: &mut Portal, scenario: fn(&mut Portal) -> Result<()>) -> Result<()> {
     let played = scenario(portal);
     let api = portal.api()?;
     for client in api.get("/api/v1/clients")?["items"].as_array().context("no clients")? {
-        if let Some(id) = client["id"].as_str().filter(|_| client["return_urls"].is_array()) {
+        let is_web = client["return_urls"].is_array() || client["identity_provider"].is_object();
+        if let Some(id) = client["id"].as_str().filter(|_| is_web) {
             portal.quorate(&["client", "delete", id, "--yes"])?;
         }
     }

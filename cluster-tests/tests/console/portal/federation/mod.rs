@@ -1,0 +1,66 @@
+//! OpenID Connect and SAML with real clients.
+
+mod apache;
+mod console;
+mod libraries;
+mod oauth2_proxy;
+mod site;
+
+use anyhow::Result;
+use cluster_tests::{Person, users::PASSWORD};
+use serde_json::json;
+
+use super::{Portal, Scenario, login::alone};
+use crate::sign_in::{answer, enter};
+
+pub const SCENARIOS: &[Scenario] = &[
+    (
+        "federation: mod_auth_openidc, Shibboleth and mod_auth_mellon",
+        |portal| alone(portal, apache::modules),
+    ),
+    ("federation: openid-client and node-saml", |portal| {
+        alone(portal, libraries::web_applications)
+    }),
+    ("federation: a device with openid-client", |portal| {
+        alone(portal, libraries::device)
+    }),
+    ("federation: oauth2-proxy", |portal| alone(portal, oauth2_proxy::guards)),
+    ("federation: set up in the console", |portal| {
+        alone(portal, console::set_up)
+    }),
+];
+
+/// A value that XML and JSON must escape.
+const TEAM: &str = "R&D <\"north\">";
+
+/// Creates a user with attributes, and with two groups of which clients receive one.
+fn employee(portal: &Portal, name: &str) -> Result<Person> {
+    let user = portal.person(name)?;
+    let attributes = json!({"email": [format!("{name}@example.org")], "team": [TEAM]});
+    let change = json!({"attributes": attributes, "groups": ["app-editors", "payroll"]});
+    portal.api()?.patch(&format!("/api/v1/users/{name}"), &change)?;
+    portal.cluster.converged()?;
+    Ok(user)
+}
+
+fn sign_in(portal: &Portal, user: &mut Person) -> Result<()> {
+    enter(portal, &user.name, PASSWORD)?;
+    answer(portal, "Code", &user.code())
+}
+
+fn sign_in_while_a_node_dies(portal: &mut Portal, user: &mut Person) -> Result<()> {
+    enter(portal, &user.name, PASSWORD)?;
+    portal.kill_a_node()?;
+    answer(portal, "Code", &user.code())
+}
+
+fn encrypt(portal: &Portal, client: &str, cipher: &str) -> Result<()> {
+    let change = json!({"saml": {"encryption": cipher}});
+    portal.api()?.patch(&format!("/api/v1/clients/{client}"), &change)?;
+    portal.cluster.converged()
+}
+
+fn open_tile(portal: &Portal, client: &str) -> Result<()> {
+    portal.open(&format!("{}/apps", portal.url))?;
+    portal.click(client)
+}
