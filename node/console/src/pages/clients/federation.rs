@@ -2,8 +2,10 @@
 
 use quorate_api::{Client, CodedMessage, Confidential};
 use quorate_app::pem;
+use serde_json::Value;
 
 use super::{CLIENTS, live, secret_form};
+use crate::pages::signing_keys::folded_pem;
 use crate::prelude::*;
 
 #[derive(Template)]
@@ -61,8 +63,10 @@ fn settings(visit: &Visit, client: &Client) -> Card {
         .saml
         .as_ref()
         .and_then(|saml| state.signing_key_by_name(saml.signing_key.as_ref()?));
-    let certificate = key.map(|key| Shown::new(t("Certificate"), &pem("CERTIFICATE", &key.certificate.0)));
-    Card::new(t("Enter these settings in the application")).part(Html::all(values.chain(certificate)))
+    let certificate = key.map(|key| folded_pem(t("Certificate"), &pem("CERTIFICATE", &key.certificate.0)));
+    Card::new(t("Enter these settings in the application"))
+        .part(Html::all(values))
+        .part(Html::all(certificate))
 }
 
 fn preview_card(client: &Client, user: &str) -> Card {
@@ -83,7 +87,7 @@ pub(super) async fn preview(visit: Visit) -> Outcome {
             let rows = name_id
                 .into_iter()
                 .chain(preview.attributes)
-                .map(|(name, value)| cells![name, value.to_string()]);
+                .map(|(name, value)| cells![name, as_sent(&client, &value)]);
             warnings(&preview.warnings).and(Table::new([t("Name"), t("Value")], rows))
         }
         Err(refused) if refused.kind == ProblemKind::NotFound => Notice::warning(t("No user has this name.")).html(),
@@ -94,6 +98,15 @@ pub(super) async fn preview(visit: Visit) -> Outcome {
             .subpage(&client, t("Attributes"))
             .part(preview_card(&client, user).part(result)),
     )
+}
+
+/// Claims are JSON, where the type matters. SAML values are plain text.
+fn as_sent(client: &Client, value: &Value) -> Text {
+    match (&client.saml, value) {
+        (Some(_), Value::String(text)) => text.text(),
+        (Some(_), Value::Array(all)) => Text::Joined(all.iter().map(|one| as_sent(client, one)).collect(), " · "),
+        _ => value.to_string().text(),
+    }
 }
 
 fn warnings(all: &[CodedMessage]) -> Html {

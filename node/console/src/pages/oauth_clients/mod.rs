@@ -88,12 +88,13 @@ fn overview(visit: &Visit, client: &OauthClient) -> Html {
     let secret = Card::new(t("Client secret"))
         .part(secret_form(visit, client))
         .only_if(visit.may(Permission::ManageApiTokens));
-    settings(client).html().and(secret).within("columns")
+    settings(visit, client).html().and(secret).within("columns")
 }
 
-fn settings(client: &OauthClient) -> Card {
+fn settings(visit: &Visit, client: &OauthClient) -> Card {
+    let endpoint = format!("https://{}{TOKEN_PATH}", visit.header("host"));
     Card::new(t("Enter these settings in the application"))
-        .part(Shown::new(t("Token endpoint"), TOKEN_PATH))
+        .part(Shown::new(t("Token endpoint"), &endpoint))
         .part(Shown::new(t("Client ID"), &client.id))
 }
 
@@ -126,6 +127,6 @@ fn show_secret(visit: &Visit, ShownOauthClient { client, secret }: ShownOauthCli
     visit.show(
         OAUTH_CLIENTS
             .subpage(&client, t("Connect the application"))
-            .part(settings(&client).part(Html::all(secret))),
+            .part(settings(visit, &client).part(Html::all(secret))),
     )
 }

@@ -63,12 +63,22 @@ fn fields(_: &Visit, key: Option<&SigningKey>) -> Vec<Field> {
 }
 
 fn certificate(key: &SigningKey) -> Card {
-    let (certificate, request) = (
-        Shown::new(t("Certificate"), &key.certificate_pem),
-        Shown::new(t("Certificate signing request"), &key.request_pem),
-    );
     Card::new(t("Certificate"))
         .lead(t("Valid until {time}").with("time", Text::Time(key.expires_ms)))
         .part(Shown::new("SHA-256".text(), &key.fingerprint))
-        .part(certificate.html().and(request).within("columns"))
+        .part(folded_pem(t("Certificate"), &key.certificate_pem))
+        .part(folded_pem(t("Certificate signing request"), &key.request_pem))
+}
+
+#[derive(Template)]
+#[template(path = "pages/signing_keys/pem.html")]
+struct FoldedPem {
+    label: Text,
+    shown: Html,
+}
+
+/// A PEM text for copying. It is folded, because it would fill the screen.
+pub(super) fn folded_pem(label: Text, pem: &str) -> Html {
+    let shown = Shown::new("PEM".text(), pem).html();
+    Html::of(FoldedPem { label, shown })
 }
