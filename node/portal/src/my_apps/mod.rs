@@ -22,7 +22,9 @@ struct Tiles(Vec<Tile>);
 struct Tile {
     name: Box<str>,
     /// The home page of the app.
-    url: Url,
+    home: Url,
+    /// Where the tile leads.
+    link: String,
 }
 
 /// The tiles for a user at this browser's address; none if there is no app to show.
@@ -30,9 +32,11 @@ pub(crate) fn tiles(services: &Services, browser: &Browser, user: &User) -> Opti
     let (state, now_ms) = (services.administrator.state(), services.sessions.now_ms());
     let is_open = |client: &&Client| !state.is_barred_at(client.id, user.id, browser.source, now_ms);
     let tile = |client: &Client| {
+        let home = home(client)?;
         Some(Tile {
             name: client.name.clone(),
-            url: home(client, &browser.portal.as_ref()?.url)?,
+            link: saml_launch(client).unwrap_or_else(|| home.to_string()),
+            home,
         })
     };
     let clients = state.sso_clients(browser.portal.as_ref()?.id);
@@ -40,15 +44,18 @@ pub(crate) fn tiles(services: &Services, browser: &Browser, user: &User) -> Opti
     (!tiles.is_empty()).then(|| Html::of(Tiles(tiles)))
 }
 
-/// The configured home page, or else the start of a SAML sign-in, or else the site that receives the answers.
-fn home(client: &Client, portal: &str) -> Option<Url> {
+/// The path that starts a SAML sign-in, if the client allows that and has no configured home page.
+fn saml_launch(client: &Client) -> Option<String> {
+    let starts_here = client.saml()?.idp_initiated && client.federation.as_ref()?.home_url.is_none();
+    starts_here.then(|| format!("{}/{}", quorate_saml::SIGN_ON, client.id))
+}
+
+/// The configured home page, or else the site that receives the answers.
+fn home(client: &Client) -> Option<Url> {
     if let Some(url) = client.federation.as_ref().and_then(|it| it.home_url.as_deref()) {
         return url.parse().ok();
     }
     let answered_at = match (client.oidc(), client.saml()) {
-        (_, Some(saml)) if saml.idp_initiated => {
-            return format!("{portal}{}/{}", quorate_saml::SIGN_ON, client.id).parse().ok();
-        }
         (_, Some(saml)) => &saml.provider.consumers.first()?.url,
         (Some(oidc), _) => oidc.redirect_uris.iter().find(|uri| uri.starts_with("https://"))?,
         _ => client.returns().next()?,

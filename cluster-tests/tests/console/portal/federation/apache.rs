@@ -86,6 +86,7 @@ fn from_tiles(portal: &Portal, sites: &[Site; 3]) -> Result<()> {
     page.body.must_have(["MELLON_email=tilda.dahl@example.org"])?;
 
     portal.open(&format!("{}/apps", portal.url))?;
+    portal.see("shibboleth.localhost")?;
     portal.look("federation-apps")?;
     portal.click("Sign out")?;
     portal.see("You are signed out")?;
