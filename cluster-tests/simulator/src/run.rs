@@ -32,8 +32,10 @@ const HEAL_MS: u64 = 15_000;
 const FAULT_PAUSE_MS: u64 = 310;
 /// How long a node is cut off, in ms. Other faults end before a request gives up waiting for a quorum.
 const OUTAGE_MS: u64 = SESSION_DEADLINE.as_millis() as u64 + 800;
-/// The sign-ins that start with an outage, early enough to be answered during it.
-const OUTAGE_FLOWS: usize = 12;
+/// The sign-ins that start shortly before an outage, and again with it.
+const OUTAGE_FLOWS: usize = 10;
+/// Enough time to redeem a code, but rarely to finish a flow.
+const BEFORE_OUTAGE_MS: u64 = 150;
 
 /// The outcome of a seed.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
@@ -151,15 +153,22 @@ impl Run {
                 world.net.set_blocked(other, id, blocked);
             }
         };
+        // The node has to know some grants whose revocation it will miss.
+        self.start_flows();
+        (0..BEFORE_OUTAGE_MS).try_for_each(|_| self.tick(false))?;
         set_blocked(&self.world, true);
         let now_ms = self.world.now_ms();
         self.world.shared.history.lock().oidc.outage = Some((id, now_ms..now_ms + OUTAGE_MS));
-        if let Some(party) = &mut self.relying_party {
-            (0..OUTAGE_FLOWS).for_each(|_| party.start_flow());
-        }
+        self.start_flows();
         (0..OUTAGE_MS).try_for_each(|_| self.tick(false))?;
         set_blocked(&self.world, false);
         Ok(())
+    }
+
+    fn start_flows(&mut self) {
+        if let Some(party) = &mut self.relying_party {
+            (0..OUTAGE_FLOWS).for_each(|_| party.start_flow());
+        }
     }
 
     fn storm(&mut self, faults: &mut Faults, clients: &mut Clients, duration_ms: u64) -> Result<(), String> {

@@ -163,16 +163,14 @@ impl OidcHistory {
                 "Redeem without a quorum",
                 self.without_quorum().filter(|it| it.call == Call::Redeem).count(),
             ),
-            (
-                "Refresh without a quorum",
-                self.without_quorum().filter(|it| it.call == Call::Refresh).count(),
-            ),
         ];
         let mut counts = BTreeMap::from(cases.map(|(case, count)| (case.to_owned(), count as u64)));
         let late = Vec::from_iter(self.uses_after_end().map(|(request, end)| (request.call, end.call)));
         for call in Call::USES {
             let successes = self.of(call).filter(|it| it.has_succeeded());
             counts.insert(format!("{call:?} accepted"), successes.count() as u64);
+            let cut_off = self.without_quorum().filter(|it| it.call == call);
+            counts.insert(format!("{call:?} without a quorum"), cut_off.count() as u64);
             for end in [Call::Revoke, Call::Disable] {
                 let uses = late.iter().filter(|pair| **pair == (call, end));
                 counts.insert(format!("{call:?} after {end:?}"), uses.count() as u64);

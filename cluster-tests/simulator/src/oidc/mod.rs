@@ -135,8 +135,9 @@ impl RelyingParty {
     /// Asks all nodes immediately, while some of them have not yet applied the end of the grant.
     fn try_ended_grant(&mut self, world: &World, flow: &mut Flow) {
         for host in world.full_hosts() {
-            let call = *self.dice.pick(&Call::USES);
-            self.send(world, host, flow, call);
+            for call in Call::USES {
+                self.send(world, host, flow, call);
+            }
         }
     }
 
