@@ -266,7 +266,8 @@ impl Sessions {
     pub(crate) async fn confirmed_state(&self) -> Result<Arc<State>, SessionRefused> {
         let deadline = Instant::now() + limits::SESSION_DEADLINE;
         while Instant::now() < deadline {
-            if self.barrier.pass(&*self.deps.replica, deadline).await {
+            let barrier = async { self.deps.replica.barrier(deadline).await.is_ok() };
+            if self.barrier.pass(barrier, deadline).await {
                 return Ok(self.deps.state());
             }
             sleep(limits::RETRY_PAUSE_MAX).await;
