@@ -86,7 +86,7 @@ fn the_chapters_on_the_identity_provider_work_as_they_are_written() {
         let stage = Stage::after(&[
             "portal create login --url https://login.example.org",
             "application create web --factor password --factor code",
-            "user create alice",
+            "user create alice --no-password",
         ]);
         perform(cluster, "openid-connect", &stage)?;
         for chapter in ["attributes", "oauth", "entra"] {

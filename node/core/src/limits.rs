@@ -16,7 +16,7 @@ pub const TICKETS: usize = 1_000_000;
 /// minutes.
 pub const CAPTCHA_EFFORT: std::ops::RangeInclusive<u32> = 100..=20_000;
 
-/// Bytes of a CAPTCHA profile's CAs: a chain of several certificates.
+/// Bytes of the CAs of a CAPTCHA profile or a client: a chain of several certificates.
 pub const CA_PEM_BYTES: usize = 16_384;
 
 /// Pairs of user and source with wrong passwords, remembered at once.

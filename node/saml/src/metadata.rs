@@ -70,7 +70,9 @@ impl SpMetadata {
             consumers,
             logout: [REDIRECT, POST].into_iter().find_map(|binding| logout(role, binding)),
             signing: certificates(role, "signing")?,
-            encryption: certificates(role, "encryption")?.into_iter().next(),
+            encryption: certificates(role, "encryption")?
+                .into_iter()
+                .find(|it| it.key.can_encrypt()),
             signs_requests: flag(role, "AuthnRequestsSigned"),
             name_id_formats: children(role, MD, "NameIDFormat").map(xml::text).collect(),
             is_intact: role.ancestors().find_map(is_intact),

@@ -23,6 +23,10 @@ pub struct Encrypted {
 }
 
 impl PublicKey {
+    pub fn can_encrypt(&self) -> bool {
+        matches!(self, Self::Rsa { .. })
+    }
+
     pub fn encrypt(&self, cipher: Cipher, plain: &[u8]) -> Result<Encrypted, UnusableKey> {
         let Self::Rsa { n, e } = self else {
             return Err(UnusableKey);

@@ -94,9 +94,11 @@ impl IntoResponse for Failure {
         let said = match self.problem.kind {
             ProblemKind::Unauthorized => Some((header::WWW_AUTHENTICATE, "Bearer realm=\"quorate\"")),
             // A failover takes less than that, and another node may be able to answer at once.
-            ProblemKind::NoQuorum | ProblemKind::Overloaded | ProblemKind::NoVerdict | ProblemKind::TooManyRequests => {
+            ProblemKind::NoQuorum | ProblemKind::Overloaded | ProblemKind::NoVerdict => {
                 Some((header::RETRY_AFTER, "1"))
             }
+            // A rate limit refills at once. A longer delay, as after wrong passwords, is explained in the detail.
+            ProblemKind::TooManyRequests if self.problem.detail.is_none() => Some((header::RETRY_AFTER, "1")),
             _ => None,
         };
         if let Some((name, value)) = said {

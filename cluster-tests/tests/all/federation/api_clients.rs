@@ -12,7 +12,7 @@ use super::{Pairs, changed, encode, text};
 pub struct ApiClient {
     id: String,
     secret: String,
-    http: Browser,
+    pub http: Browser,
 }
 
 #[test]

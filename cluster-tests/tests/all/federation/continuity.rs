@@ -3,11 +3,13 @@
 use std::thread;
 
 use anyhow::{Result, ensure};
-use cluster_tests::{Cluster, Expect, cluster::Sources, with_cluster};
+use cluster_tests::{Cluster, Expect, cluster::Sources, otp, with_cluster};
+use quorate_signing::KeyType;
 use serde_json::json;
 
-use super::site::{PASSWORD_ONLY, Site};
+use super::site::{ISSUER, PASSWORD_ONLY, Site};
 use super::{api_clients::ApiClient, relying_party::RelyingParty, service_provider::ServiceProvider, text};
+use super::{browser::Browser, peer::Key};
 use crate::backup::new_machine;
 
 #[test]
@@ -35,6 +37,29 @@ fn identifiers_and_signing_keys_survive_a_restore_and_grants_do_not() {
         site.node.cli("key rotate --grace 1")?;
         ensure!(identity(&site, &app, &user)? == original);
         let tokens = app.refresh(&tokens)?.json(200)?;
+        let mut agent = ApiClient::create(&site, "hr", "--role auditor")?;
+        let access = agent.token(&[])?.json(200)?;
+        let key = Key::generate(KeyType::P256)?;
+        let options = format!(
+            "--authentication private_key_jwt --jwks {}",
+            site.file("keys.json", &key.key_set())?
+        );
+        let mut bank = RelyingParty::create(&site, "bank", &options)?;
+        let authenticate = |bank: &RelyingParty, at_s: u64| {
+            let claims = json!({
+                "iss": bank.id, "sub": bank.id, "aud": ISSUER, "iat": at_s, "exp": at_s + 600, "jti": at_s.to_string(),
+            });
+            let kind = (
+                "client_assertion_type",
+                "urn:ietf:params:oauth:client-assertion-type:jwt-bearer",
+            );
+            bank.call(
+                "introspect",
+                &[kind, ("client_assertion", &key.sign(&claims)), ("token", "any")],
+            )
+        };
+        let used_s = otp::now_s() - 5;
+        authenticate(&bank, used_s)?.json(200)?;
 
         let file = cluster.folder().join("backup").display().to_string();
         site.node.quorate(&["backup", "create", &file])?;
@@ -45,6 +70,11 @@ fn identifiers_and_signing_keys_survive_a_restore_and_grants_do_not() {
         let site = Site { node: &node };
         app.http = site.browser();
         ensure!(identity(&site, &app, &user)? == original);
+        (bank.http, agent.http) = (site.browser(), Browser::new(&node, "127.0.0.1"));
+        authenticate(&bank, used_s)?.fails(401, "invalid_client")?;
+        authenticate(&bank, otp::now_s())?.json(200)?;
+        agent.get(&access, "users")?.json(401)?;
+        agent.get(&agent.token(&[])?.json(200)?, "users")?.json(200)?;
         app.has_lost(&tokens)
     });
 }

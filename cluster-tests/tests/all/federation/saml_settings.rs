@@ -172,6 +172,11 @@ fn metadata_by_url(node: &mut Node) -> Result<()> {
     }
     refused(node, &["client", "change", "erp", "--refresh-metadata"], "503")?;
     node.cli("client change erp --note unaffected")?;
+    refused(
+        node,
+        &["client", "change", "erp", "--acs-url", "https://erp.test/own"],
+        "would replace",
+    )?;
 
     // Only an administrator can choose another entity ID.
     peer.serve("/moved", &metadata("urn:new", &erp.acs));

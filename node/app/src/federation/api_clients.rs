@@ -15,7 +15,7 @@ use quorate_oauth::{ClientCredentials, ClientProof, ErrorCode, Parameters, limit
 use quorate_seal::{Aad, Field};
 use serde_json::{Value, json};
 
-use super::client_auth::check_secret;
+use super::client_auth::{check_secret, restored_ms};
 use super::{Exchange, IdentityProvider, Rejection, detail, limits};
 use crate::ports::aad;
 use crate::{Challenge, GeoAdmission, Rate, Session, SessionRefused, SignIn, SignInStep, Silence};
@@ -39,6 +39,9 @@ struct Token {
     /// The cookie of the user's session.
     #[n(5)]
     session: Option<String>,
+    /// A restore can bring back an earlier epoch.
+    #[n(6)]
+    restored_ms: Option<u64>,
 }
 
 pub enum ApiTokenResponse {
@@ -110,6 +113,7 @@ impl IdentityProvider {
             expires_ms: 0,
             scope: form.at_most("scope", STATE_BYTES)?,
             session: None,
+            restored_ms: restored_ms(&state),
         };
         let mut lifetime_ms = client.token_lifetime_ms;
         match (
@@ -250,6 +254,7 @@ impl Token {
         state
             .oauth_client(self.client)
             .filter(|it| it.enabled && it.epoch == self.epoch && it.secrets.0.contains(&self.secret))
+            .filter(|_| self.restored_ms == restored_ms(state))
     }
 }
 

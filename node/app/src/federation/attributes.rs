@@ -199,13 +199,15 @@ impl IdentityProvider {
             "short_name" => user.name.name.to_string(),
             "domain" => user.name.domain.to_string(),
             "directory_id" => directory_id.to_owned(),
-            _ if !own.is_empty() => return own.into_iter().map(str::to_owned).collect(),
-            "display_name" => user.display_name.to_string(),
+            // No attribute from the directory may skip the wait for a changed address.
+            "mobile" if let Some(number) = user.local_attribute(name) => number.to_owned(),
             "email" => self.sessions.email_of(user).unwrap_or_default(),
             "mobile" => user
                 .listed_address(Channel::Sms, self.now_ms())
                 .unwrap_or_default()
                 .to_owned(),
+            _ if !own.is_empty() => return own.into_iter().map(str::to_owned).collect(),
+            "display_name" => user.display_name.to_string(),
             "language" => user.language().to_owned(),
             "immutable_id" => immutable_id(directory_id).unwrap_or_default(),
             _ => String::new(),

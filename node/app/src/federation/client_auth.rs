@@ -9,7 +9,7 @@ use quorate_core::command::SpendTicket;
 use quorate_core::federation::{ClientAuthentication, SecretDigests};
 use quorate_core::{Client, ClientId, Command, Configured, Fingerprint, Portal, Revision, State, otp};
 use quorate_oauth::jwt::{self, Jwt, JwtError};
-use quorate_oauth::{ClientCredentials, ClientProof, ErrorCode, Parameters};
+use quorate_oauth::{ClientCredentials, ClientProof, ErrorCode, Parameters, limits::ASSERTION_S};
 use quorate_seal::constant_time_eq;
 use quorate_signing::PublicKey;
 use serde_json::Value;
@@ -87,13 +87,18 @@ impl IdentityProvider {
         };
         let (jti, ends_s) = jwt::check_assertion(claims, &id, &portal.url, self.now_ms() / 1_000)?;
         // A full table refuses the tickets that expire first, and strangers can fill it with those of CAPTCHAs.
-        let expires_ms = (ends_s + quorate_oauth::limits::ASSERTION_S) * 1_000;
+        let expires_ms = (ends_s + ASSERTION_S) * 1_000;
         let spend = SpendTicket {
             ticket: digest(&id, jti.as_bytes()),
             request: self.deps.random_id(),
             expires_ms,
         };
-        if self.deps.state().is_ticket_spent(spend.ticket) {
+        // A restore forgets which assertions were used. Without `iat`, only the longest lifetime says how old one can be.
+        let issued_s = claims["iat"]
+            .as_f64()
+            .map_or(ends_s.saturating_sub(ASSERTION_S), |iat| iat as u64);
+        let is_forgotten = restored_ms(&self.deps.state()).is_some_and(|at_ms| issued_s < at_ms / 1_000);
+        if is_forgotten || self.deps.state().is_ticket_spent(spend.ticket) {
             return Err(Rejection::new(Problem::Reused, "client_assertion"));
         }
         self.limit(Limited::Assertions(client.id))?;
@@ -146,6 +151,10 @@ impl From<JwtError> for Rejection {
             JwtError::Malformed | JwtError::Claim(_) => Self::new(Problem::Malformed, error),
         }
     }
+}
+
+pub(super) fn restored_ms(state: &State) -> Option<u64> {
+    state.cluster()?.restored_ms
 }
 
 /// Returns the digest of the secret, if it is one of these.

@@ -152,8 +152,7 @@ impl Sessions {
     pub fn email_of(&self, user: &User) -> Option<String> {
         let (state, now_ms) = (self.deps.state(), self.now_ms());
         // An attribute from the directory would skip the wait for a changed address.
-        let local = user.local.as_ref().and_then(|local| local.attributes.as_ref());
-        if let Some((_, address)) = local.and_then(|all| all.iter().find(|(name, _)| *name == "email")) {
+        if let Some(address) = user.local_attribute("email") {
             return Some(address.to_owned());
         }
         if user.origin.as_ref().is_some_and(|origin| !origin.mail.is_empty()) {

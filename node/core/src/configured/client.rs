@@ -342,6 +342,10 @@ impl Behavior for ClientId {
         for network in new.into_iter().flat_map(ClientSettings::radius_networks) {
             state.networks_mut().insert(*network, self);
         }
+        let [old_ms, new_ms] = [old, new].map(|settings| Some(settings?.oidc()?.offline_ms));
+        if let Some(lifetime_ms) = old_ms.filter(|_| new_ms > old_ms) {
+            state.end_offline_grants(self, lifetime_ms);
+        }
     }
 
     /// The epoch never decreases. Otherwise, accepts that an acknowledged disable has voided would become valid again.

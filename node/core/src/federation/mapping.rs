@@ -110,6 +110,12 @@ impl User {
             .map(|all| Vec::from_iter(all.iter().filter(|it| it.0 == name).map(|it| it.1)));
         found.find(|values| !values.is_empty()).unwrap_or_default()
     }
+
+    /// The first value of an attribute that an administrator has set.
+    pub fn local_attribute(&self, name: &str) -> Option<&str> {
+        let mut all = self.local.as_ref()?.attributes.as_ref()?.iter();
+        all.find(|it| it.0 == name).map(|it| it.1)
+    }
 }
 
 impl AttributeRule {

@@ -3,7 +3,7 @@
 use std::{ops::RangeInclusive, sync::Arc};
 
 use crate::{
-    configured::{Client, PortalId},
+    configured::{Client, ClientId, PortalId},
     federation::{DeviceRequest, Grant, Logout},
     ids::{SessionId, UserId},
     limits,
@@ -99,6 +99,15 @@ impl State {
         for id in Vec::from_iter(self.grants_of(user).filter(|grant| ends(grant)).map(|grant| grant.id)) {
             self.memory.grants.remove(&(user, id));
         }
+    }
+
+    /// Removes the grants that this lifetime has ended, so that a longer one does not bring them back.
+    pub(crate) fn end_offline_grants(&mut self, client: ClientId, lifetime_ms: u64) {
+        let now_ms = self.stamp.ms;
+        let has_ended = |grant: &Grant| grant.is_offline() && grant.issued_ms.saturating_add(lifetime_ms) <= now_ms;
+        self.memory
+            .grants
+            .remove_where(|it| it.client == client && has_ended(it));
     }
 
     /// Does nothing unless the session's client takes logout messages. A full queue drops the message that expires first.

@@ -11,6 +11,7 @@ messages! {
     describes_several_service_providers(count, first) =
         "describes {count} service providers, so also enter the entity ID of one, such as {first}";
     metadata_signature_broken() = "The metadata was changed after it was signed. Check where it came from.";
+    would_replace_settings() = "would replace the URLs or certificates that you have entered";
     is_for_another_key() = "was issued for a different key";
     is_for_another_protocol() = "does not apply to the protocol of this client";
     is_reserved_name() = "is a reserved name";

@@ -35,8 +35,22 @@ pub(super) async fn read(
         Some(_) => errors.add("saml.template", msg::cannot_be_changed(), msg::create_another_client()),
         None => {}
     }
+    set(
+        &mut settings.provider.entity_id,
+        asked.entity_id.as_deref().map(str::trim),
+    );
+    let (before, is_upload) = (settings.provider.clone(), asked.metadata.is_some());
     read_provider(&mut asked, errors, &mut settings.provider);
+    let is_edited = settings.provider != before;
     let preferred = read_metadata(site, &mut asked, connection, settings).await?;
+    if is_edited && (is_upload || settings.metadata_url.is_some()) {
+        let field = if is_upload {
+            "saml.metadata"
+        } else {
+            "saml.metadata_url"
+        };
+        errors.add(field, msg::would_replace_settings(), None);
+    }
     set(
         &mut settings.name_id_format,
         preferred.filter(|_| is_new && asked.template.is_none()),
@@ -73,7 +87,6 @@ pub(super) async fn read(
 
 /// A URL that stays the same keeps what only metadata can say about it.
 fn read_provider(asked: &mut SamlSettings, errors: &mut FieldErrors, provider: &mut ServiceProvider) {
-    set(&mut provider.entity_id, asked.entity_id.as_deref().map(str::trim));
     let urls = asked.acs_urls.take().map(trimmed).unwrap_or_default();
     if !urls.is_empty() && urls.iter().ne(provider.consumers.iter().map(|it| &it.url)) {
         let index = |url: &str| provider.consumers.iter().find(|it| *it.url == *url)?.index;
@@ -102,16 +115,24 @@ fn read_provider(asked: &mut SamlSettings, errors: &mut FieldErrors, provider: &
     let mut certificates = |name: &str, text: &Option<String>| {
         let read = Certificate::all_in(text.as_ref()?)
             .inspect_err(|_| errors.add(name, msg::has_unreadable_certificate(), msg::provide_pem_certificates()));
-        Some(Vec::from_iter(read.ok()?.into_iter().map(|it| Der(it.der))))
+        read.ok()
     };
     set(
         &mut provider.signing_certificates,
-        certificates("saml.certificates_pem", &asked.certificates_pem),
+        certificates("saml.certificates_pem", &asked.certificates_pem)
+            .map(|all| Vec::from_iter(all.into_iter().map(|it| Der(it.der)))),
     );
     let chain = certificates("saml.encryption_certificate_pem", &asked.encryption_certificate_pem);
+    if chain.iter().flatten().next().is_some_and(|it| !it.key.can_encrypt()) {
+        errors.add(
+            "saml.encryption_certificate_pem",
+            msg::is_not_supported(),
+            msg::use_one_of("RSA"),
+        );
+    }
     set(
         &mut provider.encryption_certificate,
-        chain.map(|chain| chain.into_iter().next()),
+        chain.map(|chain| chain.into_iter().next().map(|it| Der(it.der))),
     );
 }
 
@@ -134,14 +155,11 @@ async fn read_metadata(
         (None, None) if refreshes => ("saml.metadata_url", Err(msg::is_missing())),
         (None, _) => return Ok(None),
     };
-    let entity_id = asked
-        .entity_id
-        .as_deref()
-        .map_or(&*settings.provider.entity_id, str::trim);
+    let entity_id = &settings.provider.entity_id;
     let read = xml.and_then(|xml| site.identity_provider.read_metadata(&xml, entity_id));
     let (provider, format) = read.map_err(|problem| Failure::field(field, problem, None))?;
     // Whoever runs the URL must not be able to choose another provider's audience.
-    if field == "saml.metadata_url" && !entity_id.is_empty() && *provider.entity_id != *entity_id {
+    if field == "saml.metadata_url" && !entity_id.is_empty() && provider.entity_id != *entity_id {
         return Err(Failure::field(
             "saml.entity_id",
             msg::is_incorrect(),
