@@ -21,7 +21,7 @@ fn the_tour_of_the_readme() -> Result<()> {
     let demo = Demo::start(&readme, home.path())?;
     let steps = steps_of(&readme);
     let printed = Vec::from_iter(demo.screen.iter().filter(|line| is_step(line)).cloned());
-    ensure!(steps.len() == 4 && steps == printed, "{steps:#?} are not {printed:#?}");
+    ensure!(steps.len() == 5 && steps == printed, "{steps:#?} are not {printed:#?}");
     ensure!(demo.screen.len() < 24, "more than one screen: {:#?}", demo.screen);
 
     let (browser, link) = (Browser::start()?, demo.screen.last().context("no link")?);
@@ -58,11 +58,7 @@ fn the_tour_of_the_readme() -> Result<()> {
     let said = demo.shell(&format!(
         "eval $(grep QUORATE_SOCKET more.txt); ./quorate user change {user} --display-name '{MARKUP}'"
     ))?;
-    let line = demo
-        .screen
-        .iter()
-        .find(|line| line.contains("/oidc/"))
-        .context("no sample apps")?;
+    let line = demo.below(&steps[4]);
     let [oidc, saml] = Vec::from_iter(line.split_whitespace())[..] else {
         anyhow::bail!("not two apps in {line:?}")
     };

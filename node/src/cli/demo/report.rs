@@ -133,7 +133,7 @@ pub fn tour(home: &Home, plan: &Plan, children: &Children, status: &ClusterStatu
          --secret-file secret --password-file password --seed-file seed
 4. Open the portal as a new user, and set up an authenticator app.
      {portal}   user {NEWCOMER}   password {password}
-Then try single sign-on with the sample apps for OpenID Connect and SAML:
+5. Sign in to the sample apps for OpenID Connect and SAML.
      {apps}
 
 More to try, and a QR code for your phone: cat more.txt
