@@ -126,3 +126,23 @@ fn without_a_quorum_tokens_are_neither_accepted_nor_called_invalid() {
         app.refresh(&tokens)?.json(200).map(drop)
     });
 }
+
+#[test]
+fn refreshing_in_a_loop_is_limited_for_that_user_and_does_not_hold_off_a_revocation() {
+    with_cluster(1, |cluster| {
+        let site = Site::create(&cluster.nodes[0])?;
+        let app = RelyingParty::create(&site, "wiki", PASSWORD_ONLY)?;
+        let first = app.sign_in(&mut site.browser(), &site.user("alice")?, &[])?;
+        let mut response = app.refresh(&first)?;
+        let mut latest = response.json(200)?;
+        for _ in 0..3_000 {
+            response = app.refresh(&latest)?;
+            let Ok(tokens) = response.json(200) else { break };
+            latest = tokens;
+        }
+        ensure!(response.status() == 429 && response.header("retry-after").is_some());
+        app.refresh(&first)?.fails(400, "invalid_grant")?;
+        app.has_lost(&latest)?;
+        app.sign_in(&mut site.browser(), &site.user("bob")?, &[]).map(drop)
+    });
+}
