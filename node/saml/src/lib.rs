@@ -2,8 +2,9 @@
 //!
 //! This crate has no clock, state or I/O. It supports the HTTP-Redirect and HTTP-POST bindings.
 //!
-//! Signature wrapping is excluded by design: a signature counts only if it is the only one in the message, is a child of
-//! the root element and covers that whole element. Values are read only from the root and along fixed paths below it.
+//! Signature wrapping is excluded by design: a signature counts only if it is the only one in the message, is a child
+//! of the root element and covers that whole element. Values are read only from the root and along fixed paths below
+//! it.
 
 #![forbid(unsafe_code)]
 

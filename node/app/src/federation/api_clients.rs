@@ -1,6 +1,7 @@
 //! Access tokens for Quorate's own API.
 //!
-//! An agent's token is not stored. It names the client and the secret that it was issued for, and is valid while they are.
+//! An agent's token is not stored. It names the client and the secret that it was issued for, and is valid while they
+//! are.
 //!
 //! The password grant is a sign-in to a portal's self-service, and its token carries that session. So it needs the same
 //! factors as the portal, and can do nothing that the user could not do there.

@@ -93,7 +93,8 @@ impl IdentityProvider {
             request: self.deps.random_id(),
             expires_ms,
         };
-        // A restore forgets which assertions were used. Without `iat`, only the longest lifetime says how old one can be.
+        // A restore forgets which assertions were used. Without `iat`, only the longest lifetime says how old one can
+        // be.
         let issued_s = claims["iat"]
             .as_f64()
             .map_or(ends_s.saturating_sub(ASSERTION_S), |iat| iat as u64);

@@ -1,6 +1,7 @@
 //! Quorate as an external MFA method of Microsoft Entra ID, following Microsoft's "external method provider reference".
 //!
-//! Entra has checked the first factor, and names the user in a signed hint. The answer is an ID token in the implicit flow.
+//! Entra has checked the first factor, and names the user in a signed hint. The answer is an ID token in the implicit
+//! flow.
 
 use minicbor::{Decode, Encode};
 use quorate_core::audit::{FederationAct, FederationProblem as Problem};

@@ -41,9 +41,8 @@ impl IdentityProvider {
     /// The keys of OpenID Connect as a key set. Once there is one, this needs no quorum.
     pub async fn key_set(&self) -> Result<Value, Rejection> {
         let state = self.with_first_key(KeyPurpose::Oidc, SigningAlgorithm::Rs256).await?;
-        Ok(
-            json!({"keys": Vec::from_iter(published(&state).map(|(id, certificate)| jwt::jwk(&id.to_string(), &certificate)))}),
-        )
+        let keys = published(&state).map(|(id, certificate)| jwt::jwk(&id.to_string(), &certificate));
+        Ok(json!({"keys": Vec::from_iter(keys)}))
     }
 
     /// The key that signs ID tokens now, or that a new service provider gets.

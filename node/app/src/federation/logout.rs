@@ -1,8 +1,8 @@
 //! Logouts that go through the browser: those that a client starts, and SAML single logout.
 //!
 //! The session ends first, which queues a message for each of its clients. The browser then visits the SAML clients one
-//! after another, and finally returns to the client that has asked. A client that never sends the browser back therefore
-//! cannot keep the session alive.
+//! after another, and finally returns to the client that has asked. A client that never sends the browser back
+//! therefore cannot keep the session alive.
 
 use minicbor::{Decode, Encode};
 use quorate_core::audit::FederationProblem as Problem;

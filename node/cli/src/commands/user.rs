@@ -192,7 +192,8 @@ struct UserChange {
     /// Manager who approves the user's logins; overrides the manager from a directory; "" for none
     #[arg(long, value_name = "USER")]
     manager: Option<String>,
-    /// Attribute for claims and SAML attributes, such as email, upn, given_name or surname; repeat for more; NAME= removes it
+    /// Attribute for claims and SAML attributes, such as email, upn, given_name or surname; repeat for more; NAME=
+    /// removes it
     #[arg(long, value_name = "NAME=VALUE", value_parser = crate::options::pair("given_name=Alice"))]
     attribute: Vec<(String, String)>,
     /// Language of messages to the user, unless a directory sets one: de, pt-BR; "" for none

@@ -57,7 +57,8 @@ const SHORTHANDS: &str = "code generated kinds limit message profile written";
 const NOT_SENT: &str = "expected_head file lacking owner protocol value";
 
 /// Fields that the API accepts but does not show.
-const NOT_SHOWN: &str = "account_password code codes keep_current mail mobile password pin retire_previous_secrets secret secret_key valid_days";
+const NOT_SHOWN: &str = "account_password code codes keep_current mail mobile password pin \
+    retire_previous_secrets secret secret_key valid_days";
 
 #[test]
 fn every_kind_of_object_is_in_the_menu_once() {

@@ -1,8 +1,8 @@
 //! Issues, refreshes and revokes what a client gets for a session. Proposed by the node that has authenticated the
 //! client.
 //!
-//! A node can fail after the commit, and the client then repeats its request elsewhere. A repetition within a short time
-//! is therefore harmless. A later one means that two parties have the code or token, and revokes the grant. That
+//! A node can fail after the commit, and the client then repeats its request elsewhere. A repetition within a short
+//! time is therefore harmless. A later one means that two parties have the code or token, and revokes the grant. That
 //! revocation is a successful command, so the node must look whether the grant exists before it hands out tokens.
 
 use std::net::IpAddr;

@@ -1,8 +1,8 @@
 //! What the cluster stores as an identity provider: the settings of clients that use OpenID Connect or SAML, and what
 //! was granted to them.
 //!
-//! Such a client is a client with a login page, so rules, approvals and single sign-on apply to it as to any other. Only
-//! the way in which it receives the result differs.
+//! Such a client is a client with a login page, so rules, approvals and single sign-on apply to it as to any other.
+//! Only the way in which it receives the result differs.
 
 mod grant;
 mod mapping;

@@ -110,7 +110,8 @@ impl State {
             .remove_where(|it| it.client == client && has_ended(it));
     }
 
-    /// Does nothing unless the session's client takes logout messages. A full queue drops the message that expires first.
+    /// Does nothing unless the session's client takes logout messages. A full queue drops the message that expires
+    /// first.
     pub(super) fn queue_logout(&mut self, user: UserId, id: SessionId) {
         let session = self.memory.sessions.find(&(user, id));
         let Some((session, client)) = session.and_then(|it| Some((it, self.client(it.client)?))) else {

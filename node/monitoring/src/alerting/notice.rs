@@ -177,7 +177,8 @@ pub(super) struct SamlCertificates {
 }
 
 impl SamlCertificates {
-    /// Empty if nothing has changed within the hour. A key that is no longer in use never expires, which ends its alert.
+    /// Empty if nothing has changed within the hour. A key that is no longer in use never expires, which ends its
+    /// alert.
     pub(super) fn facts(&mut self, state: &State, now_ms: u64) -> Vec<Fact> {
         let now = (state.revision(), now_ms / REREAD_INTERVAL_MS);
         if std::mem::replace(&mut self.seen, now) == now {

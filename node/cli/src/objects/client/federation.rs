@@ -18,8 +18,8 @@ const SHARED: &str = "OpenID Connect and SAML";
 
 #[derive(Debug, Args)]
 pub struct FederationOptions {
-    /// Claim or SAML attribute to send: NAME=field:FIELD, NAME=constant:TEXT or NAME=groups:PATTERN, optionally followed
-    /// by ;if-group=GROUP. Replaces all rules; repeat for more, "" for none
+    /// Claim or SAML attribute to send: NAME=field:FIELD, NAME=constant:TEXT or NAME=groups:PATTERN, optionally
+    /// followed by ;if-group=GROUP. Replaces all rules; repeat for more, "" for none
     #[arg(long, value_name = "RULE", value_parser = rule, help_heading = SHARED)]
     attribute: Vec<Rule>,
     /// URL that the client's tile opens; "" for the default

@@ -133,7 +133,9 @@ impl Extras for ClientExtras {
 
 #[derive(Debug, Args)]
 #[command(mut_arg("application", |application| application.required(true)))]
-#[command(mut_arg("network", |network| network.required_unless_present_any(["api", "return_url", "OidcOptions", "SamlOptions", "EntraOptions"])))]
+#[command(mut_arg("network", |network| {
+    network.required_unless_present_any(["api", "return_url", "OidcOptions", "SamlOptions", "EntraOptions"])
+}))]
 pub struct NewClient {
     /// Create a client that uses the API instead of RADIUS, and authenticates with API tokens
     #[arg(long, conflicts_with_all = ["secret_stdin", "nas_identifier", "require_message_authenticator"])]

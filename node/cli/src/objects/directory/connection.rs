@@ -67,7 +67,8 @@ pub struct ConnectionOptions {
     /// Read a field from a different LDAP attribute, such as mobile=telephoneNumber; mobile= for none; repeat for more
     #[arg(long, value_name = "WHAT=ATTRIBUTE", value_parser = pair("mobile=telephoneNumber"))]
     attribute: Vec<(String, String)>,
-    /// Also read this LDAP attribute, for claims and SAML attributes, such as department=departmentNumber; repeat for more
+    /// Also read this LDAP attribute, for claims and SAML attributes, such as department=departmentNumber; repeat for
+    /// more
     #[arg(long, value_name = "NAME=ATTRIBUTE", value_parser = pair("department=departmentNumber"))]
     extra_attribute: Vec<(String, String)>,
     /// Interval between automatic synchronisations: at least 60, or 0 to turn them off [default for a new directory:
