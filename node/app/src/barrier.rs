@@ -1,20 +1,19 @@
 //! Lets concurrent requests share one confirmation by the quorum.
 
-use std::sync::atomic::{AtomicU64, Ordering::SeqCst};
 use std::time::Duration;
 
-use tokio::sync::Mutex;
-use tokio::time::{Instant, sleep_until, timeout_at};
+use tokio::sync::{Mutex, watch};
+use tokio::time::{Instant, timeout_at};
 
-/// A barrier costs more than most requests. After one that served this many, the next starts no sooner than
-/// [`BUSY_INTERVAL`] later, so that more requests share it.
+/// A barrier costs more than most requests. After one that served at least this many, the next waits until as many
+/// new requests have arrived as it served, but no longer than [`BUSY_WAIT`].
 const BUSY_REQUESTS: u64 = 4;
-const BUSY_INTERVAL: Duration = Duration::from_millis(1);
+const BUSY_WAIT: Duration = Duration::from_millis(1);
 
 #[derive(Default)]
 pub(crate) struct SharedBarrier {
     /// How many requests have arrived.
-    arrived: AtomicU64,
+    arrived: watch::Sender<u64>,
     /// Locked while a barrier is under way.
     progress: Mutex<Progress>,
 }
@@ -23,28 +22,34 @@ pub(crate) struct SharedBarrier {
 struct Progress {
     /// How many requests had arrived when the last successful barrier started.
     confirmed: u64,
-    next_start: Option<Instant>,
+    /// The count of arrivals that the next barrier waits for, and until when.
+    awaited: Option<(u64, Instant)>,
 }
 
 impl SharedBarrier {
     /// Whether this node has applied everything that was committed before the call. Only a barrier that started after
     /// the call can show that.
     pub(crate) async fn pass(&self, barrier: impl Future<Output = bool>, deadline: Instant) -> bool {
-        let earlier = self.arrived.fetch_add(1, SeqCst);
+        let mut number = 0;
+        self.arrived.send_modify(|arrived| {
+            *arrived += 1;
+            number = *arrived;
+        });
         let Ok(mut progress) = timeout_at(deadline, self.progress.lock()).await else {
             return false;
         };
-        if progress.confirmed <= earlier {
-            if let Some(start) = progress.next_start {
-                sleep_until(start).await;
+        if progress.confirmed < number {
+            if let Some((count, until)) = progress.awaited.take() {
+                let _ = timeout_at(until, self.arrived.subscribe().wait_for(|arrived| *arrived >= count)).await;
             }
-            let (arrived, started) = (self.arrived.load(SeqCst), Instant::now());
+            let served = *self.arrived.borrow() - progress.confirmed;
             if barrier.await {
-                progress.next_start = (arrived - progress.confirmed >= BUSY_REQUESTS).then(|| started + BUSY_INTERVAL);
-                progress.confirmed = arrived;
+                progress.confirmed += served;
+                progress.awaited =
+                    (served >= BUSY_REQUESTS).then(|| (*self.arrived.borrow() + served, Instant::now() + BUSY_WAIT));
             }
         }
-        progress.confirmed > earlier
+        progress.confirmed >= number
     }
 }
 
@@ -57,7 +62,7 @@ mod tests {
         let shared = SharedBarrier::default();
         let pass = |succeeds| {
             let barrier = async move {
-                tokio::time::sleep(BUSY_INTERVAL).await;
+                tokio::time::sleep(BUSY_WAIT).await;
                 succeeds
             };
             shared.pass(barrier, Instant::now() + Duration::from_secs(1))
