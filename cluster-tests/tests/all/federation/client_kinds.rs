@@ -160,5 +160,11 @@ fn device_flow(site: &Site<'_>) -> Result<()> {
     let question = browser.submit(&entry, code, &[("code", text(&denied["user_code"]))])?;
     browser.submit(&question, "Deny", &[])?;
     site.audited("device_denied", json!({"user": "dave", "client": "tv"}), "")?;
-    poll(&denied)?.fails(400, "access_denied")
+    poll(&denied)?.fails(400, "access_denied")?;
+
+    ensure!(
+        (0..500).any(|_| start().is_ok_and(|response| response.status() == 429)),
+        "one address can start any number of devices"
+    );
+    Ok(())
 }

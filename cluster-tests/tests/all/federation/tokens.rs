@@ -21,7 +21,8 @@ fn tokens_rotate_and_end_with_their_grant() {
                 rules_apply_at_each_refresh,
                 offline_access,
                 signing_key_rotation,
-                only_late_reuse_revokes
+                only_late_reuse_revokes,
+                expired_hint_and_device_code
             ]
         )
     });
@@ -118,7 +119,7 @@ fn signing_key_rotation(site: &Site<'_>) -> Result<()> {
     signer()?.must_have(json!({"alg": "ES256"}))
 }
 
-/// This case moves the clock, so it comes last.
+/// This case and the next move the clock, so they come last.
 fn only_late_reuse_revokes(site: &Site<'_>) -> Result<()> {
     let (app, browser) = (RelyingParty::create(site, "shop", "")?, &mut site.browser());
     let first = app.sign_in(browser, &site.user("erin")?, &[("nonce", "n")])?;
@@ -152,4 +153,25 @@ fn only_late_reuse_revokes(site: &Site<'_>) -> Result<()> {
     app.redeem(&code, &[])?.fails(400, "invalid_grant")?;
     app.has_lost(&redeemed)?;
     app.refresh(&brief)?.json(200).map(drop)
+}
+
+fn expired_hint_and_device_code(site: &Site<'_>) -> Result<()> {
+    let app = RelyingParty::create(site, "tv", &format!("{PASSWORD_ONLY} --device-flow true"))?;
+    let (device, browser) = (
+        app.call("device", &[("scope", "openid")])?.json(200)?,
+        &mut site.browser(),
+    );
+    let expired = app.sign_in(browser, &site.user("frank")?, &[])?;
+    site.node.clock()?.ahead(Duration::from_secs(900))?;
+    let poll = [
+        ("grant_type", "urn:ietf:params:oauth:grant-type:device_code"),
+        ("device_code", text(&device["device_code"])),
+    ];
+    wait::until_ok("the device code to expire", limits::READY, || {
+        app.call("token", &poll)?.fails(400, "expired_token")
+    })?;
+    app.userinfo(&expired)?.fails(401, "invalid_token")?;
+    let tokens = app.refresh(&expired)?.json(200)?;
+    browser.get(&format!("/oidc/logout?id_token_hint={}", text(&expired["id_token"])))?;
+    app.has_lost(&tokens)
 }
