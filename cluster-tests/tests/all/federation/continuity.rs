@@ -1,9 +1,11 @@
 //! What clients can rely on across a rename, a key rotation, a restore and the loss of the quorum.
 
-use std::thread;
+use std::{thread, time::Duration};
 
 use anyhow::{Result, ensure};
-use cluster_tests::{Cluster, Expect, cluster::Sources, otp, with_cluster};
+use cluster_tests::{
+    Cluster, Environment, Expect, cluster::Sources, faketime::Clocks, limits, otp, wait, with_cluster, with_cluster_on,
+};
 use quorate_signing::KeyType;
 use serde_json::json;
 
@@ -124,6 +126,60 @@ fn without_a_quorum_tokens_are_neither_accepted_nor_called_invalid() {
         cluster.nodes[0].ready()?;
         app.redeem(&code, &[])?.json(200)?;
         app.refresh(&tokens)?.json(200).map(drop)
+    });
+}
+
+#[test]
+fn a_retry_that_an_outage_has_delayed_is_not_theft() {
+    with_cluster_on(Environment::with_clocks(Clocks::Realtime), 3, |cluster| {
+        let site = Site::create(&cluster.nodes[0])?;
+        let (app, browser) = (RelyingParty::create(&site, "wiki", "")?, &mut site.browser());
+        let (retried, stolen) = (
+            app.sign_in(browser, &site.user("alice")?, &[])?,
+            app.tokens(browser, &[])?,
+        );
+        let lost = app.refresh(&retried)?.json(200)?;
+        let owned = app.refresh(&app.refresh(&stolen)?.json(200)?)?.json(200)?;
+        site.node.cli("client change wiki --token-lifetime-s 150")?;
+        let brief = app.tokens(browser, &[])?;
+
+        cluster.nodes[1].kill()?;
+        cluster.nodes[2].kill()?;
+        app.refresh(&retried)?.json(503)?;
+        for node in &cluster.nodes {
+            node.clock()?.ahead(Duration::from_secs(160))?;
+        }
+        app.refresh(&retried)?.json(503)?;
+        cluster.restart(1)?;
+        wait::until_ok("the cluster to return at the later time", limits::READY, || {
+            app.userinfo(&brief)?.fails(401, "invalid_token")
+        })?;
+        app.refresh(&stolen)?.fails(400, "invalid_grant")?;
+        app.has_lost(&owned)?;
+        app.refresh(&retried)?
+            .json(200)?
+            .must_have(json!({"refresh_token": lost["refresh_token"]}))
+    });
+}
+
+#[test]
+fn a_busy_node_refreshes_nothing_for_a_secret_that_another_node_has_retired() {
+    with_cluster(3, |cluster| {
+        let site = Site::create(&cluster.nodes[0])?;
+        let mut app = RelyingParty::create(&site, "wiki", "")?;
+        let mut tokens = app.sign_in(&mut site.browser(), &site.user("alice")?, &[])?;
+        cluster.converged()?;
+        app.http = Site {
+            node: &cluster.nodes[1],
+        }
+        .browser();
+        for _ in 0..20 {
+            tokens = app.refresh(&tokens)?.json(200)?;
+            let rotated = site.node.cli_json("client rotate-secret wiki")?;
+            app.refresh(&tokens)?.fails(401, "invalid_client")?;
+            app.secret = text(&rotated["secret"]).to_owned();
+        }
+        Ok(())
     });
 }
 

@@ -50,7 +50,19 @@ impl IdentityProvider {
     ) -> Result<(Arc<State>, Arc<Client>), Rejection> {
         let credentials = ClientCredentials::read(authorization, form)?;
         let state = self.confirmed_state().await?;
-        let client = exchange.admit_id(&state, portal, &credentials.id)?;
+        let client = self.check_client(&state, exchange, portal, &credentials).await?;
+        Ok((state, client))
+    }
+
+    /// Uses up the client's assertion, if it has sent one.
+    pub(super) async fn check_client(
+        &self,
+        state: &State,
+        exchange: &mut Exchange,
+        portal: &Portal,
+        credentials: &ClientCredentials,
+    ) -> Result<Arc<Client>, Rejection> {
+        let client = exchange.admit_id(state, portal, &credentials.id)?;
         let oidc = client.oidc().ok_or(Problem::UnknownClient)?;
         match (oidc.authentication, &credentials.proof) {
             (ClientAuthentication::None, ClientProof::None) => {}
@@ -70,7 +82,7 @@ impl IdentityProvider {
                 ));
             }
         }
-        Ok((state, client))
+        Ok(client)
     }
 
     async fn spend_assertion(&self, portal: &Portal, client: &Client, assertion: &Jwt) -> Result<(), Rejection> {

@@ -1,4 +1,4 @@
-//! What the leader does in the background: it delivers logout messages, and refreshes metadata.
+//! Background work. Every node watches for outages, and the leader delivers logout messages and refreshes metadata.
 
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
@@ -16,7 +16,18 @@ use super::{IdentityProvider, Rejection, detail, form, limits};
 impl IdentityProvider {
     /// Never returns.
     pub async fn run(self: Arc<Self>) {
-        tokio::join!(self.deliver_logouts(), self.keep_metadata());
+        tokio::join!(self.deliver_logouts(), self.keep_metadata(), self.watch_quorum());
+    }
+
+    async fn watch_quorum(&self) {
+        loop {
+            let (status, from_ms) = (self.deps.replica.status(), self.now_ms());
+            let is_down = !status.has_quorum || status.disk.majority_short || self.deps.keys.is_empty();
+            sleep(limits::KEEPER_INTERVAL).await;
+            if is_down {
+                self.quorum.lock().note_outage(from_ms..self.now_ms());
+            }
+        }
     }
 
     fn is_leader(&self) -> bool {

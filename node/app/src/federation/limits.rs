@@ -15,6 +15,12 @@ pub const ENTRA_HINT_MS: u64 = 600_000;
 /// The life of an authorization code. It allows for a notice that the user reads before continuing.
 pub const CODE_MS: u64 = 120_000;
 
+/// The longest outage that excuses a late retry of a refresh.
+pub const OUTAGE_MS: u64 = 3_600_000;
+
+/// For this long after a commit, a node proposes a refresh without first checking that it has a quorum.
+pub const RECENT_COMMIT: Duration = Duration::from_millis(50);
+
 /// The state of a logout request, which has to fit into a cookie.
 pub const LOGOUT_STATE_BYTES: usize = 1_536;
 
@@ -80,7 +86,7 @@ pub const PEER_DEADLINE: Duration = Duration::from_secs(5);
 /// Between two refreshes of a service provider's metadata.
 pub const METADATA_INTERVAL: Duration = Duration::from_secs(3_600);
 
-/// Between two looks at the queue of logout messages.
+/// Between two looks at the queue of logout messages, and at the quorum.
 pub const KEEPER_INTERVAL: Duration = Duration::from_millis(500);
 
 /// Logout messages that are under way at the same time, in all and to one client.

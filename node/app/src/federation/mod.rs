@@ -7,7 +7,7 @@
 //! device    ─┘   tab's address                        └─► the device's approval
 //! ```
 //!
-//! Every request starts from a state that a quorum has confirmed. A node that cannot get one answers 503, and never
+//! Every response is based on a state that a quorum has confirmed. A node that cannot get one answers 503, and never
 //! says that a code or token is invalid.
 
 mod access_tokens;
@@ -23,6 +23,7 @@ mod keys;
 pub mod limits;
 mod logout;
 mod metadata;
+mod quorum;
 mod rejection;
 mod saml;
 mod sign_in;
@@ -72,6 +73,7 @@ pub struct IdentityProvider {
     signers: Handle,
     keys: keys::OwnKeys,
     key_sets: client_auth::KeySets,
+    quorum: Mutex<quorum::QuorumHistory>,
     rates: Mutex<Buckets<Limited>>,
     /// Kept apart from `rates`, which strangers can fill.
     api_rates: Mutex<Buckets<OauthClientId>>,
@@ -123,6 +125,7 @@ impl IdentityProvider {
             signers,
             keys: keys::OwnKeys::default(),
             key_sets: client_auth::KeySets::default(),
+            quorum: Mutex::new(quorum::QuorumHistory::at_start(deps.now_ms())),
             rates: Mutex::new(Buckets::new(limits::PER_SOURCE, limits::RATE_KEYS)),
             api_rates: Mutex::new(Buckets::new(
                 limits::PER_SOURCE,
@@ -288,9 +291,9 @@ impl IdentityProvider {
             return Err(refusal.into());
         }
         let applied = self.deps.replica.wait_applied(proposed.index, deadline).await;
-        applied
-            .map(|()| self.deps.state())
-            .map_err(|_| Rejection::unavailable())
+        applied.map_err(|_| Rejection::unavailable())?;
+        self.quorum.lock().note_commit();
+        Ok(self.deps.state())
     }
 }
 

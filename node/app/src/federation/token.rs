@@ -8,7 +8,9 @@ use quorate_core::federation::{Grant, RefreshChain, Scope, Scopes};
 use quorate_core::{
     Client, ClientId, Fingerprint, KeyPurpose, Portal, SessionId, State, UserId, limits::CODE_RETRY_MS,
 };
-use quorate_oauth::{ErrorCode, Parameters, code_challenge, discovery::DEVICE_GRANT, jwt};
+use quorate_oauth::{
+    ClientCredentials, ClientProof, ErrorCode, Parameters, code_challenge, discovery::DEVICE_GRANT, jwt,
+};
 use quorate_seal::{Field, constant_time_eq};
 use serde_json::{Value, json};
 use zeroize::{Zeroize, Zeroizing};
@@ -52,6 +54,12 @@ impl IdentityProvider {
         authorization: &str,
         form: &Parameters,
     ) -> Result<Value, Rejection> {
+        if let Some(result) = self
+            .refresh_without_barrier(exchange, portal, authorization, form)
+            .await
+        {
+            return result;
+        }
         let (state, client) = self.authenticate(exchange, portal, authorization, form).await?;
         let issue = match form.require("grant_type")? {
             "authorization_code" => {
@@ -69,6 +77,32 @@ impl IdentityProvider {
         // While a state is held, every change to the next one has to copy what they share.
         drop(state);
         self.issue(exchange, portal, &client, issue).await
+    }
+
+    /// Saves a busy node one round trip to the quorum for an ordinary refresh: the log checks the grant again, and the
+    /// commit confirms the configuration. `None` if the request needs a confirmed state after all. If it was committed
+    /// by then, it is handled as a retry.
+    async fn refresh_without_barrier(
+        &self,
+        exchange: &mut Exchange,
+        portal: &Portal,
+        authorization: &str,
+        form: &Parameters,
+    ) -> Option<Result<Value, Rejection>> {
+        if form.get("grant_type") != Some("refresh_token") || !self.quorum.lock().has_just_committed() {
+            return None;
+        }
+        let credentials = ClientCredentials::read(authorization, form)
+            .ok()
+            .filter(|it| !matches!(it.proof, ClientProof::Assertion(_)))?;
+        let state = self.deps.state();
+        let client = self.check_client(&state, exchange, portal, &credentials).await.ok()?;
+        RefreshToken::find(&state, client.id, form.get("refresh_token")?)
+            .filter(|(token, grant)| token.digest() == grant.refresh.current)?;
+        let (issue, revision) = (self.refresh(&state, exchange, &client, form).ok()?, state.revision());
+        drop(state);
+        let result = self.issue(exchange, portal, &client, issue).await;
+        (result.is_err() || self.deps.state().revision() == revision).then_some(result)
     }
 
     /// A request that does not fit the code uses nothing up.
@@ -170,6 +204,10 @@ impl IdentityProvider {
             secret: digest("successor", [salt, token.secret.0].as_flattened()),
             ..token
         };
+        // Once the successor has been used, the response cannot have been lost.
+        if successor.digest() == grant.refresh.current {
+            exchange.received_ms = self.quorum.lock().first_attempt_ms(exchange.received_ms);
+        }
         Ok(Issue {
             step: GrantStep::Refresh {
                 grant: grant.id,

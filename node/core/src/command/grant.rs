@@ -29,7 +29,8 @@ pub struct GrantAccess {
     /// The address of the request.
     #[n(1)]
     pub source: IpAddr,
-    /// When the request arrived, in ms since 1970. A proposal that was delayed must not look like a late repetition.
+    /// When the request arrived, in ms since 1970. A request that an outage or a slow proposal has delayed must not
+    /// look like a late repetition.
     #[n(2)]
     pub received_ms: u64,
     #[n(3)]
