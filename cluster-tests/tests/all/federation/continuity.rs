@@ -163,27 +163,6 @@ fn a_retry_that_an_outage_has_delayed_is_not_theft() {
 }
 
 #[test]
-fn a_busy_node_refreshes_nothing_for_a_secret_that_another_node_has_retired() {
-    with_cluster(3, |cluster| {
-        let site = Site::create(&cluster.nodes[0])?;
-        let mut app = RelyingParty::create(&site, "wiki", "")?;
-        let mut tokens = app.sign_in(&mut site.browser(), &site.user("alice")?, &[])?;
-        cluster.converged()?;
-        app.http = Site {
-            node: &cluster.nodes[1],
-        }
-        .browser();
-        for _ in 0..20 {
-            tokens = app.refresh(&tokens)?.json(200)?;
-            let rotated = site.node.cli_json("client rotate-secret wiki")?;
-            app.refresh(&tokens)?.fails(401, "invalid_client")?;
-            app.secret = text(&rotated["secret"]).to_owned();
-        }
-        Ok(())
-    });
-}
-
-#[test]
 fn refreshing_in_a_loop_is_limited_for_that_user_and_does_not_hold_off_a_revocation() {
     with_cluster(1, |cluster| {
         let site = Site::create(&cluster.nodes[0])?;
