@@ -6,6 +6,8 @@
 mod calls;
 pub mod history;
 mod setup;
+#[cfg(test)]
+mod tests;
 
 use std::collections::VecDeque;
 use std::sync::Arc;
